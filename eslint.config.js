@@ -8,7 +8,7 @@
 import { defineConfig, globalIgnores } from 'eslint/config';
 import tseslint from 'typescript-eslint';
 
-const roles = ['server', 'coordination', 'slave', 'client', 'dashboard', 'testing'];
+const roles = ['server', 'coordination', 'slave', 'client', 'transfer', 'dashboard', 'testing'];
 
 /** From below: a room may use those before it. Two roles never use each other. */
 const floors = ['common', 'redis', 'gateway'];
@@ -17,13 +17,15 @@ const floors = ['common', 'redis', 'gateway'];
 function closedTo(room) {
   // `piazza-server` runs the other programs.
   if (room === 'server') return ['dashboard'];
-  const others = roles.filter((other) => other !== room);
+  // Transfers lie between the client's library and its command line.
+  if (room === 'transfer') return [...closedTo('client'), 'client/cli', 'client/doctor'];
+  const others = roles.filter((other) => other !== room && !(room === 'client' && other === 'transfer'));
   if (floors.includes(room)) return [...floors.slice(floors.indexOf(room) + 1), ...others];
   return ['client', 'dashboard', 'testing'].includes(room) ? ['gateway', ...others] : others;
 }
 
 /** The doors to the world. Everywhere else in src nothing happens except thinking. */
-const doors = ['src/**/io/**', 'src/**/main.ts', 'src/**/*.tsx', 'src/client/cli/**', 'src/client/client.ts'];
+const doors = ['src/**/io/**', 'src/**/main.ts', 'src/**/*.tsx', 'src/client/cli/**', 'src/client/client.ts', 'src/transfer/**'];
 
 /** What a test may only touch in test/system and test/benchmarks. */
 const worldlyTests = ['test/system/**', 'test/browser/**', 'test/benchmarks/**'];

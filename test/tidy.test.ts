@@ -39,7 +39,7 @@ const prose = [
   ...['docs', 'src', 'test'].flatMap((folder) => filesBelow(folder, '.md')),
 ];
 
-const roles = ['server', 'coordination', 'slave', 'client', 'dashboard', 'testing'] as const;
+const roles = ['server', 'coordination', 'slave', 'client', 'transfer', 'dashboard', 'testing'] as const;
 
 const programs = Object.values(packageJson.bin).map((path) => path.replace(/^dist(.*)\.js$/, 'src$1.ts'));
 
@@ -57,7 +57,14 @@ const trunks = ['src/coordination/coordinator.ts', 'src/slave/slave.ts', 'src/cl
 
 const isMain = (file: string): boolean => /\/main\.tsx?$/.test(file);
 const isShell = (file: string): boolean =>
-  isMain(file) || /\/io\/|\.tsx$|^src\/client\/cli\//.test(file) || file === 'src/client/client.ts';
+  isMain(file) ||
+  /\/io\/|\.tsx$|^src\/(client\/cli|transfer)\//.test(file) ||
+  file === 'src/client/client.ts';
+
+/** Transfers use the client's library, and its command line uses them. */
+const isOfTransfers = (from: string, to: string): boolean =>
+  (from.startsWith('src/transfer/') && to.startsWith('src/client/')) ||
+  (from.startsWith('src/client/cli/') && to.startsWith('src/transfer/'));
 
 /** What a file imports of what is there; a path that leads nowhere has a test of its own. */
 const ours = (file: string): readonly string[] => importsOf(file).filter((to) => known.has(to));
@@ -109,13 +116,28 @@ describe('the house', () => {
       const roleOf = (file: string): string | undefined => file.split('/')[1];
       const roomsOf = (from: string, to: string): boolean =>
         roles.some((role) => role === roleOf(to)) && ![roleOf(to), 'server'].includes(roleOf(from));
-      expect(importsThat(roomsOf)).to.deep.equal([]);
+      expect(importsThat((from, to) => roomsOf(from, to) && !isOfTransfers(from, to))).to.deep.equal([]);
+    });
+
+    // A server calls a transfer as a function, and not by the words of a command.
+    it('never lead to the command line from outside the client', () => {
+      const isOutside = (file: string): boolean => !file.startsWith('src/client/');
+      expect(importsThat((from, to) => isOutside(from) && to.startsWith('src/client/cli/'))).to.deep.equal(
+        [],
+      );
     });
 
     // The same machine runs in production and in the simulator only if it cannot reach the world.
     it('never lead from a pure room to a shell', () => {
       const isIndex = (file: string): boolean => file === 'src/client/index.ts';
-      expect(importsThat((from, to) => !isShell(from) && !isIndex(from) && isShell(to))).to.deep.equal([]);
+      // Transfers have no folders `io`, so their files are judged by what they use.
+      const isWorldly = (file: string): boolean =>
+        file.startsWith('src/transfer/') ? /\b(Promise|async|node:)/.test(textOf(file)) : isShell(file);
+      const reachesWorld = (to: string): boolean =>
+        isShell(to) && [...reachedFrom([to], ours)].some(isWorldly);
+      expect(importsThat((from, to) => !isShell(from) && !isIndex(from) && reachesWorld(to))).to.deep.equal(
+        [],
+      );
     });
 
     // The gateway serves clients, other machines plan or store: only a server that starts both knows the two.

@@ -28,7 +28,7 @@ export const slowFiles = {
     ...below('gateway', ['direct/direct']),
     ...below('slave', ['eviction/eviction']),
     ...below('redis', ['commands/large-values', 'lua/budget', 'lua/script', 'types/gathering']),
-    ...below('client/cli/backup', ['large-collection']),
+    ...below('transfer/load', ['large-collection']),
   ],
   parts: below('system/parts', [
     'backup',
@@ -136,6 +136,7 @@ export const notQuick: readonly string[] = [
   'test/{contract,fuzz,judge,simulation}/**',
   'test/**/*-{law,laws}.test.ts',
   'test/client/cli/**',
+  'test/transfer/{files,load,snapshot}/**',
   ...below('redis', ['commands/part', 'keyspace/opened', 'keyspace/pages/tree']),
   ...below('slave', [
     'control-input',

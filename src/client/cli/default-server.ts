@@ -8,7 +8,7 @@ import { admin } from '../../common/message/admin.ts';
 import { wrongArity } from '../../redis/commands/errors.ts';
 import { PiazzaError } from '../errors.ts';
 import { ConnectionError } from '../io/replies.ts';
-import { replyOf } from './repl/own-connection.ts';
+import { replyOf } from '../io/own-connection.ts';
 import type { Settings } from './settings.ts';
 import type { World } from './world.ts';
 

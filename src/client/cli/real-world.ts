@@ -6,17 +6,16 @@
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 
 import { PiazzaClient } from '../client.ts';
 import { reachOf } from '../io/port-probes.ts';
-import { repliesTo } from '../io/replies.ts';
 import { ReadlineConversation } from './repl/conversation.ts';
 import { PipedConversation } from './repl/piped-conversation.ts';
-import { openSink, openSource, readText } from './files.ts';
-import { keepFile, keepStream } from './backup/kept-source.ts';
+import { openSource, readText } from '../../transfer/files/files.ts';
+import { keepFile, keepStream } from '../../transfer/files/kept-source.ts';
+import { processWorld } from '../../transfer/process-world.ts';
 import { run } from './run.ts';
-import { exit, type Sink, type Terminal, type World } from './world.ts';
+import { exit, type Terminal, type World } from './world.ts';
 import { packageVersion } from '../../common/io/version.ts';
 import { wrongWords } from '../../common/io/wrong-words.ts';
 import { hideSecretArguments } from '../../common/io/process.ts';
@@ -38,33 +37,25 @@ export async function main(): Promise<void> {
   hideSecretArguments();
   for (const complaint of wrong) process.stderr.write(`piazza-client: ${complaint}\n`);
   const status = wrong.length > 0 ? exit.usage : await run(argv, realWorld(stopSignal()));
-  await out('');
+  await processWorld.out('');
   // Without this, a pending read of standard input would keep the process running.
   process.exit(status);
 }
 
 export function realWorld(signal: AbortSignal): World {
   return {
+    ...processWorld,
     version: packageVersion(),
     env: process.env,
     terminal: terminal(),
     signal,
-    out,
-    complain: (line) => void process.stderr.write(`${line}\n`),
-    err: (text) => void process.stderr.write(text),
-    monotonicMs: () => performance.now(),
-    wallMs: () => Date.now(),
-    sleep,
     connect: (options) => PiazzaClient.connect(options),
-    repliesTo,
     reach: reachOf,
     readText,
     exists: existsSync,
     openSource: (path) =>
       path === '-' ? Promise.resolve({ chunks: process.stdin, bytes: undefined }) : openSource(path),
     keepSource: (path) => (path === '-' ? keepStream('standard input', process.stdin) : keepFile(path)),
-    openSink: (path, isPrivate) =>
-      path === '-' ? Promise.resolve(standardOutput) : openSink(path, isPrivate),
     converse: (wish) => {
       const { stdin: input, stdout: output } = process;
       if (!isTerminal(input)) return new PipedConversation(input, signal);
@@ -107,26 +98,4 @@ function stopSignal(): AbortSignal {
     process.on(name, onSignal);
   }
   return stop.signal;
-}
-
-const out = (text: string | Buffer): Promise<void> =>
-  new Promise((resolve) => {
-    process.stdout.write(text, () => {
-      resolve();
-    });
-  });
-
-const standardOutput: Sink = {
-  write: out,
-  finish: () => Promise.resolve(),
-  abandon: () => Promise.resolve(),
-};
-
-/** Ends early when the signal aborts. */
-async function sleep(ms: number, signal: AbortSignal): Promise<void> {
-  try {
-    await pause(ms, undefined, { signal });
-  } catch (error) {
-    if (!signal.aborted) throw error;
-  }
 }

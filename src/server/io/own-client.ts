@@ -1,26 +1,34 @@
-/** The commands of `piazza-client`, run by a machine at its own port. They may do everything, also while other clients get LOADING. */
+/** Transfers that a machine runs at its own port. They may do everything, also while other clients get LOADING. */
 import { rm } from 'node:fs/promises';
 import type { ConnectionOptions } from 'node:tls';
 import { setTimeout as pause } from 'node:timers/promises';
 
-import type { Context } from '../../client/cli/commands/command.ts';
-import { saveDump } from '../../client/cli/commands/backup.ts';
-import { databasesToCount, keysIn, listDatabases } from '../../client/cli/backup/databases.ts';
-import { realWorld } from '../../client/cli/real-world.ts';
-import { run } from '../../client/cli/run.ts';
-import { exit, type World } from '../../client/cli/world.ts';
 import { type ConnectOptions, PiazzaClient } from '../../client/client.ts';
-import { PiazzaError } from '../../client/errors.ts';
+import { PiazzaError, UsageError } from '../../client/errors.ts';
 import { type Address, formatAddress } from '../../common/address.ts';
 import type { Log } from '../../common/io/log.ts';
 import { SeldomLine } from '../../common/io/seldom-line.ts';
 import type { DumpFile } from '../../gateway/io/backup-child.ts';
 import type { OwnLogin } from '../../redis/users/io/passwords.ts';
+import { backUp, saveDump, WITHOUT_USERS } from '../../transfer/backup.ts';
+import { databasesToCount, keysIn, listDatabases } from '../../transfer/cluster/databases.ts';
+import type { Context, World } from '../../transfer/context.ts';
+import { keepFile } from '../../transfer/files/kept-source.ts';
+import { processWorld } from '../../transfer/process-world.ts';
+import { Restore, type RestoreOptions } from '../../transfer/restore.ts';
 import { openDumpSink } from '../saving/io/dump-sink.ts';
 
 /** A disk that is busy with the dump may take its time, and nobody sits in front of it. */
 const TIMEOUT_MS = 60_000;
 const AGAIN_MS = 200;
+
+const ALL_KEYS: RestoreOptions = {
+  merge: 'replace',
+  isPartly: false,
+  isStringsOnly: false,
+  match: undefined,
+  users: false,
+};
 
 interface Outcome {
   readonly isDone: boolean;
@@ -76,56 +84,47 @@ export class OwnClient {
   }
 
   restore(file: string): Promise<Outcome> {
-    return this.#run(['restore', file, '--merge', 'replace']);
+    return this.#run(async (context, say) => {
+      const source = await keepFile(file);
+      return new Restore(context, file, source)
+        .run(ALL_KEYS, (_, line) => say(line))
+        .finally(() => source.close());
+    });
   }
 
   /** Writes to standard output. Like a dump of Redis it has no users, whose passwords its reader may not be allowed to see. */
   backup(): Promise<Outcome> {
-    return this.#run(['backup', '-', '--without-users']);
+    return this.#run(async (context) => (await backUp(context, '-', WITHOUT_USERS)).lacks.length === 0);
   }
 
   /** Rejects unless the file is whole, and on disk. */
   async save(file: DumpFile): Promise<void> {
     // A dump begins anew if a partition changes its owner.
     const openSink: World['openSink'] = () => rm(file.path, { force: true }).then(() => openDumpSink(file));
-    await this.withContext(({ world, ...rest }) =>
-      saveDump({ world: { ...world, openSink }, ...rest }, file.path, file.family),
-    );
+    const options = { ...WITHOUT_USERS, family: file.family };
+    await this.withContext((context) => saveDump(context, file.path, options), { openSink });
   }
 
-  async #run(command: readonly string[]): Promise<Outcome> {
+  async #run(work: (context: Context, say: (line: string) => void) => Promise<boolean>): Promise<Outcome> {
     const lines: string[] = [];
-    const words = [
-      ...command,
-      '--connect',
-      formatAddress(this.#options.address),
-      '--timeout',
-      `${TIMEOUT_MS}`,
-    ];
-    const status = await run(words, { ...this.#world(), complain: (line) => void lines.push(line) });
-    return { isDone: status === exit.done, said: lines.join('; ') };
+    const complain = (line: string): void => void lines.push(line);
+    try {
+      const isDone = await this.withContext((context) => work(context, complain), { complain });
+      return { isDone, said: lines.join('; ') };
+    } catch (error) {
+      if (!(error instanceof PiazzaError)) throw error;
+      const why = error instanceof UsageError ? error.message : `${error.code} ${error.message}`;
+      return { isDone: false, said: [...lines, why].join('; ') };
+    }
   }
 
-  #world(): World {
-    const world = realWorld(this.#options.signal);
-    const connect = (): Promise<PiazzaClient> => PiazzaClient.connect(this.#connecting);
-    return { ...world, env: {}, terminal: { ...world.terminal, err: false }, connect };
-  }
-
-  async withContext<T>(use: (context: Context) => Promise<T>): Promise<T> {
+  async withContext<T>(use: (context: Context) => Promise<T>, own: Partial<World> = {}): Promise<T> {
     const cluster = await PiazzaClient.connect(this.#connecting);
     const { address, tls, login, signal } = this.#options;
     const call = { signal, timeoutMs: TIMEOUT_MS };
     const target = { tls, ...login, addresses: [formatAddress(address)], timeoutMs: TIMEOUT_MS };
     try {
-      return await use({
-        world: this.#world(),
-        cluster,
-        call,
-        json: false,
-        database: 0,
-        target,
-      });
+      return await use({ world: { ...processWorld, ...own }, cluster, call, json: false, target });
     } finally {
       await cluster.close();
     }

@@ -3,9 +3,9 @@
  *
  * Nobody sees the data before all of it is there, so a transaction needs no brackets. As in Redis, no key expires meanwhile.
  */
-import { ApplyError, nameText } from '../../client/moving/apply/apply-error.ts';
-import { decided, PASSED_OVER } from '../../client/moving/apply/decided.ts';
-import { type Routing, routesOf } from '../../client/moving/apply/routing.ts';
+import { ApplyError, nameText } from '../../transfer/apply/apply-error.ts';
+import { decided, PASSED_OVER } from '../../transfer/apply/decided.ts';
+import { type Routing, routesOf } from '../../transfer/apply/routing.ts';
 import { Failure } from '../../common/reply.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { checkCommand, keysOf } from '../../redis/commands/check.ts';

@@ -2,7 +2,7 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { newReader } from '../../../src/client/cli/backup/dump-file.ts';
+import { newReader } from '../../../src/transfer/files/dump-file.ts';
 import { pause } from '../../support/processes/program.ts';
 import type { Server } from '../server.ts';
 import {

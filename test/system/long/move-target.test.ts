@@ -5,7 +5,7 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import { PiazzaClient } from '../../../src/client/client.ts';
-import { Target } from '../../../src/client/moving/io/target.ts';
+import { Target } from '../../../src/transfer/cluster/target.ts';
 import { partitionOfKey } from '../../../src/common/slot.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { usersField } from '../../../src/client/cli/backup/dumped-users.ts';
+import { usersField } from '../../../src/transfer/cluster/dumped-users.ts';
 import type { Context } from '../../../src/client/cli/commands/command.ts';
 import { DumpWriter } from '../../../src/redis/rdb/writer.ts';
 import { mapCluster, stringWorld } from '../../client/cli/string-world.ts';

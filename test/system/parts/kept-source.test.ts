@@ -6,7 +6,7 @@ import { Readable } from 'node:stream';
 
 import { expect } from 'chai';
 
-import { keepStream } from '../../../src/client/cli/backup/kept-source.ts';
+import { keepStream } from '../../../src/transfer/files/kept-source.ts';
 import { UsageError } from '../../../src/client/errors.ts';
 
 const name = 'standard input';

@@ -15,8 +15,8 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { SourceSpool } from '../../../src/client/moving/spool/io/source-spool.ts';
-import { Spool } from '../../../src/client/moving/spool/io/spool.ts';
+import { SourceSpool } from '../../../src/transfer/spool/source-spool.ts';
+import { Spool } from '../../../src/transfer/spool/spool.ts';
 import { SmallDisk } from '../../support/processes/small-disk.ts';
 
 const START = { replicationId: 'a'.repeat(40), dumpOffset: 100 };

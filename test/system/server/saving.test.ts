@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { newReader } from '../../../src/client/cli/backup/dump-file.ts';
+import { newReader } from '../../../src/transfer/files/dump-file.ts';
 import { DumpWriter } from '../../../src/redis/rdb/writer.ts';
 import { askOnce } from '../../support/clients/asking.ts';
 import {

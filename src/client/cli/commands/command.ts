@@ -1,23 +1,16 @@
 /** What a command looks like: it adds itself to the parser, and runs its body in a context. */
 import type { Argv } from 'yargs';
 
-import type { CallOptions } from '../../client.ts';
-import type { Target } from '../repl/own-connection.ts';
+import type { Context as TransferContext, Report } from '../../../transfer/context.ts';
 import { Misuse } from '../run-errors.ts';
 import type { Global } from '../settings.ts';
 import { type Cluster, exit, type ExitStatus, type World } from '../world.ts';
 
-export interface Context {
+export interface Context extends TransferContext {
   readonly world: World;
   readonly cluster: Cluster;
-  /** Print JSON. */
-  readonly json: boolean;
-  /** For a command that needs a connection of its own. */
-  readonly target: Target;
   /** For commands on keys. */
   readonly database: number;
-  /** Pass this to every call: the program's signal and the command's timeout. */
-  readonly call: CallOptions & { readonly timeoutMs: number; readonly signal: AbortSignal };
 }
 
 /** Runs a body with a client for the cluster. Errors that it throws become an exit status. `isOffline`: it needs no server. */
@@ -37,6 +30,11 @@ export function ofAllDatabases(global: Global): Global {
 
 export const printJson = ({ world }: Context, value: unknown): Promise<void> =>
   world.out(`${JSON.stringify(value)}\n`);
+
+export const reportOf =
+  (context: Context): Report =>
+  (figures, line) =>
+    context.json ? printJson(context, figures) : context.world.complain(line);
 
 /** For an order that cannot be taken back: nothing is done before it is given with this confirmation. */
 export function unconfirmed(

@@ -7,7 +7,7 @@
  */
 import { PiazzaError } from '../../errors.ts';
 import { DrainText } from '../format/drain-text.ts';
-import { Progress } from '../format/progress.ts';
+import { Progress } from '../../../transfer/progress.ts';
 import { plainWord } from '../shield.ts';
 import { exit, type ExitStatus } from '../world.ts';
 import { type Command, type Context, printJson } from './command.ts';

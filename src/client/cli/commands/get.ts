@@ -1,5 +1,5 @@
 /** get KEY: prints the value's bytes as they are. A newline is added only on a terminal. */
-import { isUtf8 } from '../backup/record.ts';
+import { isUtf8 } from '../../../common/io/plain-text.ts';
 import { plainWord } from '../shield.ts';
 import { exit } from '../world.ts';
 import { type Command, printJson } from './command.ts';

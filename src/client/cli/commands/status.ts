@@ -6,7 +6,7 @@
  */
 import { PiazzaError } from '../../errors.ts';
 import { healingText } from '../format/healing-text.ts';
-import { Pace } from '../format/pace.ts';
+import { Pace } from '../../../transfer/pace.ts';
 import { painter } from '../format/paint.ts';
 import { statusLine, statusText } from '../format/status-text.ts';
 import { exit, type ExitStatus } from '../world.ts';

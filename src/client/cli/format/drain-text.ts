@@ -5,8 +5,8 @@
  */
 import { counted, durationText } from '../../../common/text/amounts.ts';
 import type { SlaveStatus } from '../../../common/message/admin.ts';
-import { Pace } from './pace.ts';
-import { barText } from './progress.ts';
+import { Pace } from '../../../transfer/pace.ts';
+import { barText } from '../../../transfer/progress.ts';
 
 const partitionsOn = ({ own, previous }: SlaveStatus): number => own.partitions + previous.partitions;
 

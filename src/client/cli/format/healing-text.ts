@@ -7,8 +7,8 @@
  */
 import { bytesText, durationText } from '../../../common/text/amounts.ts';
 import type { Status } from '../../../common/message/admin.ts';
-import type { Pace } from './pace.ts';
-import { barText } from './progress.ts';
+import type { Pace } from '../../../transfer/pace.ts';
+import { barText } from '../../../transfer/progress.ts';
 
 /** Undefined if nothing is healing, or if no partition has an owner yet. */
 export function healingText(status: Status, pace?: Pace): string | undefined {

@@ -9,7 +9,7 @@
 import { quoted } from '../../../common/text/quoted.ts';
 import { Double, Failure, Pairs, type Reply, Simple } from '../../../common/reply.ts';
 import { elementsOf } from '../../../redis/protocol/writer.ts';
-import { isUtf8 } from '../backup/record.ts';
+import { isUtf8 } from '../../../common/io/plain-text.ts';
 
 /** The text has no newline at the end. */
 export function replyText(reply: Reply): string {

@@ -1,7 +1,7 @@
 /** Reads the prompt's input from a pipe or a file, line by line. Each line has its bytes as they are. */
 import { messageOf } from '../../../common/util/thrown.ts';
 import { UsageError } from '../../errors.ts';
-import { linesOf } from '../lines.ts';
+import { linesOf } from '../../../transfer/files/lines.ts';
 import type { Conversation } from '../world.ts';
 
 export class PipedConversation implements Conversation {

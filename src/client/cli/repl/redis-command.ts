@@ -1,7 +1,7 @@
 /** Sends a Redis command that was given as the program's words, or at the prompt, and prints its replies. */
 import type { Reply } from '../../../common/reply.ts';
 import type { Context } from '../commands/command.ts';
-import { repliesOf, replyOf } from './own-connection.ts';
+import { repliesOf, replyOf } from '../../io/own-connection.ts';
 import { isEndless, isForPrompt, isInDatabase, isRead } from './redis-words.ts';
 import { jsonReply, rawReply, replyText } from '../format/reply-text.ts';
 import { exit, type ExitStatus } from '../world.ts';

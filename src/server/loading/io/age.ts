@@ -1,7 +1,7 @@
 /** How new the files of a Redis are, as far as their first bytes and their times tell. */
 import { open } from 'node:fs/promises';
 
-import { newSkimmingReader } from '../../../client/cli/backup/dump-file.ts';
+import { newSkimmingReader } from '../../../transfer/files/dump-file.ts';
 import type { Age } from '../../../common/dump-load.ts';
 import { checksum } from '../../../common/util/checksum.ts';
 import { DumpError } from '../../../redis/rdb/dump-error.ts';

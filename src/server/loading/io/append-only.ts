@@ -3,10 +3,10 @@ import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 
-import { LIMITS } from '../../../client/cli/backup/dump-file.ts';
-import { DumpedLibraries } from '../../../client/cli/backup/dumped-libraries.ts';
-import { BAD_LIBRARY, misfitOf, Misfits, MISSING } from '../../../client/cli/backup/misfits.ts';
-import { ApplyError } from '../../../client/moving/apply/apply-error.ts';
+import { LIMITS } from '../../../transfer/files/dump-file.ts';
+import { DumpedLibraries } from '../../../transfer/cluster/dumped-libraries.ts';
+import { BAD_LIBRARY, misfitOf, Misfits, MISSING } from '../../../transfer/misfits.ts';
+import { ApplyError } from '../../../transfer/apply/apply-error.ts';
 import type { LoggedCommand } from '../../../redis/aof/commands.ts';
 import { partsIn } from '../../../redis/aof/manifest.ts';
 import { type AofItem, AofReader } from '../../../redis/aof/reader.ts';

@@ -6,15 +6,15 @@
  *
  * Invariant: a partition gets its commands in the order of the files, and at most two windows are in memory.
  */
-import { LIMITS } from '../../../client/cli/backup/dump-file.ts';
-import type { Context } from '../../../client/cli/commands/command.ts';
+import { LIMITS } from '../../../transfer/files/dump-file.ts';
+import type { Context } from '../../../transfer/context.ts';
 import { RefusedError } from '../../../client/errors.ts';
-import { commandText } from '../../../client/moving/apply/apply-error.ts';
-import { repeatable } from '../../../client/moving/apply/io/applier.ts';
-import { partOf } from '../../../client/moving/apply/io/dump-passes.ts';
-import { numberSetting } from '../../../client/moving/apply/io/number-setting.ts';
-import { commandsOf } from '../../../client/moving/apply/io/record-commands.ts';
-import { newMoveId, Target } from '../../../client/moving/io/target.ts';
+import { commandText } from '../../../transfer/apply/apply-error.ts';
+import { repeatable } from '../../../transfer/apply/applier.ts';
+import { partOf } from '../../../transfer/apply/dump-passes.ts';
+import { numberSetting } from '../../../transfer/cluster/number-setting.ts';
+import { commandsOf } from '../../../transfer/apply/record-commands.ts';
+import { newMoveId, Target } from '../../../transfer/cluster/target.ts';
 import { key } from '../../../common/ids.ts';
 import { invariant } from '../../../common/invariant.ts';
 import type { Log } from '../../../common/io/log.ts';

@@ -1,5 +1,6 @@
 /** Slaves that answer for snapshots, and the world in which `backup` asks them. */
-import type { Cluster, Sink } from '../../../../src/client/cli/world.ts';
+import type { Cluster } from '../../../../src/client/cli/world.ts';
+import type { Sink } from '../../../../src/transfer/context.ts';
 import type { Status } from '../../../../src/common/message/admin.ts';
 import type { Words } from '../../../../src/client/words.ts';
 import { type Reply, Simple } from '../../../../src/common/reply.ts';

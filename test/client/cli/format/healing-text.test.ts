@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { healingText } from '../../../../src/client/cli/format/healing-text.ts';
-import { Pace } from '../../../../src/client/cli/format/pace.ts';
+import { Pace } from '../../../../src/transfer/pace.ts';
 import type { Status } from '../../../../src/common/message/admin.ts';
 import { status } from '../string-world.ts';
 

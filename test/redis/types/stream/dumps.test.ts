@@ -1,7 +1,7 @@
 /** Streams in payloads, dumps and lines of export. Real servers take part in `system/parts/stream-oracle.test.ts`. */
 import { expect } from 'chai';
 
-import { parseRecord, recordText } from '../../../../src/client/cli/backup/record.ts';
+import { parseRecord, recordText } from '../../../../src/transfer/files/ndjson.ts';
 import { Failure } from '../../../../src/common/reply.ts';
 import { stamp } from '../../../../src/common/time.ts';
 import { Crc64 } from '../../../../src/redis/rdb/crc64.ts';

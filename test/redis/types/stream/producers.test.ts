@@ -1,7 +1,7 @@
 /** Idempotent producers. A real Redis takes part in `system/parts/stream-oracle.test.ts`. */
 import { expect } from 'chai';
 
-import { parseRecord, recordText } from '../../../../src/client/cli/backup/record.ts';
+import { parseRecord, recordText } from '../../../../src/transfer/files/ndjson.ts';
 import { key } from '../../../../src/common/ids.ts';
 import { stamp } from '../../../../src/common/time.ts';
 import { Draft } from '../../../../src/redis/keyspace/draft.ts';

@@ -1,17 +1,18 @@
 import { UsageError } from '../../../errors.ts';
-import { giveUpWithoutSpool } from '../../../moving/in/io/endings.ts';
-import { MoveIn, type MoveInWish, reportDone } from '../../../moving/in/io/move-in.ts';
-import { findingsAbout } from '../../../moving/in/io/check.ts';
-import { holdOrOrder, reportCheck } from '../../../moving/run/io/launch.ts';
-import { millisecondsOf, orderOf, ORDER_OPTIONS, SKIP_OPTION } from '../../../moving/run/io/options.ts';
-import { Reporter } from '../../../moving/run/io/reporter.ts';
-import { endpointOf, endpointOptions } from '../../../moving/source/io/endpoint.ts';
-import { Sources } from '../../../moving/source/io/sources.ts';
-import { Spool } from '../../../moving/spool/io/spool.ts';
+import { giveUpWithoutSpool } from '../../../../transfer/move-in/endings.ts';
+import { MoveIn, type MoveInWish, reportDone } from '../../../../transfer/move-in/move-in.ts';
+import { findingsAbout } from '../../../../transfer/move-in/check.ts';
+import { holdOrOrder } from '../../../../transfer/move/launch.ts';
+import { millisecondsOf, orderOf, ORDER_OPTIONS, SKIP_OPTION } from './options.ts';
+import { Reporter } from '../../../../transfer/move/reporter.ts';
+import { endpointOf, endpointOptions } from './endpoint.ts';
+import { Sources } from '../../../../transfer/remote/sources.ts';
+import { Spool } from '../../../../transfer/spool/spool.ts';
 import { Misuse } from '../../run-errors.ts';
 import { plainWord } from '../../shield.ts';
 import { exit, type ExitStatus } from '../../world.ts';
 import { type Command, type Context, ofAllDatabases } from '../command.ts';
+import { reportCheck } from './check-report.ts';
 
 const LISTEN_SECONDS = 60;
 

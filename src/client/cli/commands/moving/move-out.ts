@@ -1,16 +1,22 @@
 /** move-out --to URL --dir DIR: copies this cluster into a Redis, a Valkey or another Piazza, and follows it until the cut-over. */
 import { UsageError } from '../../../errors.ts';
-import { checkMoveOut } from '../../../moving/out/io/check.ts';
-import { OutDirectory } from '../../../moving/out/io/directory.ts';
-import { liftAnyFence, MoveOut, type MoveOutWish, reportDone } from '../../../moving/out/io/move-out.ts';
-import { holdOrOrder, reportCheck } from '../../../moving/run/io/launch.ts';
-import { ORDER_OPTIONS, orderOf, SKIP_OPTION } from '../../../moving/run/io/options.ts';
-import { Reporter } from '../../../moving/run/io/reporter.ts';
-import { endpointOf, endpointOptions } from '../../../moving/source/io/endpoint.ts';
+import { checkMoveOut } from '../../../../transfer/move-out/check.ts';
+import { OutDirectory } from '../../../../transfer/move-out/directory.ts';
+import {
+  liftAnyFence,
+  MoveOut,
+  type MoveOutWish,
+  reportDone,
+} from '../../../../transfer/move-out/move-out.ts';
+import { holdOrOrder } from '../../../../transfer/move/launch.ts';
+import { ORDER_OPTIONS, orderOf, SKIP_OPTION } from './options.ts';
+import { Reporter } from '../../../../transfer/move/reporter.ts';
+import { endpointOf, endpointOptions } from './endpoint.ts';
 import { Misuse } from '../../run-errors.ts';
 import { plainWord } from '../../shield.ts';
 import { exit, type ExitStatus } from '../../world.ts';
 import { type Command, type Context, ofAllDatabases } from '../command.ts';
+import { reportCheck } from './check-report.ts';
 
 const OPTIONS = {
   dir: {

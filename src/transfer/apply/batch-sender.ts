@@ -1,0 +1,96 @@
+/** Sends the batches that are due, and lets the reader of the spool wait for their answers. It knows neither dump nor stream. */
+import { invariant, unreachable } from '../../common/invariant.ts';
+import type { Target } from '../cluster/target.ts';
+import { Changes } from '../changes.ts';
+import { ApplyError, commandText } from './apply-error.ts';
+import type { Batch, PartitionQueues } from './partition-queues.ts';
+
+export interface Sending {
+  readonly target: Pick<Target, 'apply'>;
+  readonly id: string;
+  readonly source: string;
+  readonly signal: AbortSignal;
+  nowMs(): number;
+  /** While this holds, no batch is sent. */
+  isHeld(): boolean;
+  onAnswer(): void;
+  /** Takes a command that has undone its batch out of the queues. False: the move cannot do without it. */
+  onRefused(batch: Batch, index: number, error: string): boolean;
+  /** It must abort the signal. */
+  onFailure(error: unknown): void;
+}
+
+export class BatchSender {
+  readonly queues: PartitionQueues;
+  readonly #sending: Sending;
+  readonly #answers = new Changes();
+
+  constructor(queues: PartitionQueues, sending: Sending) {
+    this.queues = queues;
+    this.#sending = sending;
+  }
+
+  sendDue(): void {
+    const sending = this.#sending;
+    while (!sending.signal.aborted && !sending.isHeld()) {
+      const batch = this.queues.take(sending.nowMs());
+      if (batch === undefined) return;
+      this.#send(batch).catch((error: unknown) => sending.onFailure(error));
+    }
+  }
+
+  /** Resolves when more may be added to the queues. */
+  untilRoom(): Promise<void> {
+    return this.until(() => !this.queues.isFull);
+  }
+
+  /** Resolves when all marks have reached what was read. */
+  untilSettled(): Promise<void> {
+    return this.until(() => this.queues.isSettled);
+  }
+
+  /** It looks at each answer, and throws when the signal aborts. */
+  async until(isReached: () => boolean): Promise<void> {
+    const { signal } = this.#sending;
+    this.sendDue();
+    await this.#answers.until(isReached, signal);
+    signal.throwIfAborted();
+  }
+
+  async #send(batch: Batch): Promise<void> {
+    const { target, id, source } = this.#sending;
+    const { partition, to } = batch;
+    const answer = await target.apply({ id, source, ...batch });
+    switch (answer.kind) {
+      case 'done':
+        this.queues.onMark(partition, to);
+        break;
+      case 'other-mark':
+        this.queues.onMark(partition, answer.mark);
+        break;
+      case 'too-large':
+        if (!this.queues.onTooLarge(batch)) this.#leaveOut(batch, 0, answer.error);
+        break;
+      case 'failed':
+        this.#leaveOut(batch, answer.index, answer.error);
+        break;
+      default:
+        return unreachable(answer);
+    }
+    // The slave has its next batch before the reader goes on.
+    this.sendDue();
+    this.#sending.onAnswer();
+    this.#answers.notify();
+  }
+
+  #leaveOut(batch: Batch, index: number, error: string): void {
+    if (!this.#sending.onRefused(batch, index, error)) throw refused(batch, index, error);
+  }
+}
+
+/** The source has done the command, so to go on without it would mean other data. */
+function refused({ commands }: Batch, index: number, error: string): ApplyError {
+  const command = commands[index];
+  invariant(command !== undefined, 'only a command of the batch can fail');
+  return new ApplyError(`Piazza refuses ${commandText(command)}: ${error}`);
+}

@@ -1,0 +1,89 @@
+/**
+ * A source passes on only what it has done, but some commands keep the words of their conditions. Here they lose them: Piazza
+ * need not know them, and must not decide otherwise.
+ */
+import { EMPTY } from '../../common/util/empty.ts';
+import { isWord } from '../../redis/commands/parse/word.ts';
+
+type Args = readonly Buffer[];
+
+/** How many words each option has, with its name. */
+type Widths = Readonly<Record<string, number>>;
+
+const DEL = Buffer.from('DEL');
+
+const COMPARISONS: Widths = { ifeq: 2, ifne: 2, ifdeq: 2, ifdne: 2 };
+const OF_SET: Widths = { nx: 1, xx: 1, get: 1, keepttl: 1, ex: 2, px: 2, exat: 2, pxat: 2 };
+
+const OF_STREAMS: Widths = {
+  nomkstream: 1,
+  keepref: 1,
+  delref: 1,
+  acked: 1,
+  maxlen: 2,
+  minid: 2,
+  limit: 2,
+  idmp: 3,
+  idmpauto: 2,
+};
+
+/** `name`: in lower case. */
+export function decided(name: string, args: Args): Args {
+  switch (name) {
+    case 'set':
+      return args.length > 3 ? without(args, 3, COMPARISONS, OF_SET) : args;
+    case 'delex':
+    case 'delifeq':
+      return [DEL, ...args.slice(1, 2)];
+    case 'xadd':
+    case 'xtrim':
+      return isApproximate(args) ? args : without(args, 2, { limit: 2 }, OF_STREAMS);
+    default:
+      return args;
+  }
+}
+
+/** A source replaces `~` by `=` and what its trimming has left, but keeps LIMIT. */
+function isApproximate(args: Args): boolean {
+  for (const [at] of optionsIn(args, 2, OF_STREAMS)) if (hasSign(args, at, '~')) return true;
+  return false;
+}
+
+function without(args: Args, from: number, dropped: Widths, kept: Widths): Args {
+  const places = [...optionsIn(args, from, { ...kept, ...dropped })].filter(([, , name]) => name in dropped);
+  return places.length === 0
+    ? args
+    : args.filter((_, at) => !places.some(([first, end]) => at >= first && at < end));
+}
+
+/** Up to the first word that is none. */
+function* optionsIn(
+  args: Args,
+  from: number,
+  widths: Widths,
+): Generator<[first: number, end: number, name: string]> {
+  const names = Object.keys(widths);
+  for (let at = from; ;) {
+    const word = args[at] ?? EMPTY;
+    const name = names.find((one) => isWord(word, one));
+    if (name === undefined) return;
+    const end = at + (widths[name] ?? 1) + Number(hasSign(args, at, '~') || hasSign(args, at, '='));
+    yield [at, end, name];
+    at = end;
+  }
+}
+
+function hasSign(args: Args, at: number, sign: string): boolean {
+  const [word = EMPTY, next = EMPTY] = [args[at], args[at + 1]];
+  return next.length === 1 && next.toString() === sign && (isWord(word, 'maxlen') || isWord(word, 'minid'));
+}
+
+/** They change nothing that Piazza keeps. Applications load their scripts again after NOSCRIPT, and PFCOUNT only caches its answer. */
+export const PASSED_OVER: ReadonlySet<string> = new Set([
+  'ping',
+  'replconf',
+  'publish',
+  'spublish',
+  'script',
+  'pfcount',
+]);

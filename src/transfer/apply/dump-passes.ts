@@ -1,0 +1,145 @@
+/** The two passes over the dump of a spool: one that checks all of it and writes nothing, and one that copies it. */
+import { key } from '../../common/ids.ts';
+import { invariant } from '../../common/invariant.ts';
+import { slotOf } from '../../common/slot.ts';
+import { commandOf } from '../../redis/commands/registry.ts';
+import type { Part } from '../../redis/commands/part.ts';
+import { DumpError } from '../../redis/rdb/dump-error.ts';
+import type { DumpReader, DumpRecord } from '../../redis/rdb/reader.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { DumpedLibraries } from '../cluster/dumped-libraries.ts';
+import { BAD_LIBRARY, type Kind, misfitOf, Misfits, MISSING } from '../misfits.ts';
+import type { Words } from '../../client/words.ts';
+import type { IsSkipped } from '../skipped-keys.ts';
+import { ApplyError } from './apply-error.ts';
+import { offsetAt } from './positions.ts';
+import { SlotOrder } from './slot-order.ts';
+import type { BatchSender } from './batch-sender.ts';
+import { commandsOf } from './record-commands.ts';
+import type { SpoolReader } from './spool-reader.ts';
+
+export interface DumpMeans {
+  readonly spool: SpoolReader;
+  readonly signal: AbortSignal;
+  readonly isSkipped: IsSkipped;
+  /** How many the cluster has. */
+  readonly databases: number;
+  readonly sweepBytes: number;
+}
+
+const isLibrary = ({ type }: DumpRecord): boolean => type === 'function library';
+
+export class DumpPass {
+  readonly counts = { dumpBytes: 0, keys: 0, skipped: 0 };
+  readonly #means: DumpMeans;
+  readonly #reader: DumpReader;
+  readonly #libraries = new DumpedLibraries();
+  readonly #misfits = new Misfits();
+
+  constructor(means: DumpMeans, reader: DumpReader) {
+    this.#reader = reader;
+    this.#means = means;
+  }
+
+  /**
+   * Returns why Piazza cannot hold all of it.
+   *
+   * @throws ApplyError if the dump is damaged.
+   */
+  async check(): Promise<ApplyError | undefined> {
+    await this.#read((records) => {
+      for (const record of records) if (record.goesOn !== true && this.#isWanted(record)) this.#fits(record);
+    });
+    return this.#misfits.count > 0 ? this.#unfit() : undefined;
+  }
+
+  /** Resolves when all of it is in the queues, with the database in which the stream begins. */
+  async copy(sender: BatchSender, load: (library: Buffer) => Promise<void>): Promise<number> {
+    const { queues } = sender;
+    // The stream may have replaced them since.
+    const hasLibraries = offsetAt(queues.markMax) !== undefined;
+    const order = new SlotOrder(queues.partitions, this.#means.sweepBytes);
+    let position = 0;
+    /** False: the queues are full, and more may be due. */
+    const queueDue = (): boolean => {
+      while (!queues.isFull) {
+        const run = order.take();
+        if (run === undefined) return true;
+        for (const command of run.commands) {
+          queues.add(run.partition, command);
+          position += 1;
+          queues.endAt(position);
+        }
+      }
+      return false;
+    };
+    await this.#read(async (records) => {
+      for (const record of records) {
+        if (!this.#isWanted(record)) continue;
+        if (!this.#fits(record)) throw this.#unfit();
+        if (!isLibrary(record)) addCommands(order, record);
+        else if (!hasLibraries) await load(record.value ?? EMPTY);
+        while (!queueDue()) await sender.untilRoom();
+      }
+      sender.sendDue();
+    });
+    order.end();
+    while (!queueDue()) await sender.untilRoom();
+    sender.sendDue();
+    return this.#reader.streamDatabase;
+  }
+
+  /** `take` gets the records of each chunk. A promise for each record would cost as much as to read it. */
+  async #read(take: (records: Iterable<DumpRecord>) => Promise<void> | void): Promise<void> {
+    const { spool, signal } = this.#means;
+    try {
+      for await (const chunk of spool.readDump(signal)) {
+        signal.throwIfAborted();
+        await take(this.#reader.push(chunk));
+        this.counts.dumpBytes += chunk.length;
+      }
+      signal.throwIfAborted();
+      this.#reader.end();
+    } catch (error) {
+      throw error instanceof DumpError ? new ApplyError(`the dump ${error.message}`) : error;
+    }
+    const lack = this.#reader.unknown ?? this.#reader.gap;
+    if (lack !== undefined) throw new ApplyError(`the dump ${lack}`);
+  }
+
+  /** It also counts the key. */
+  #isWanted(record: DumpRecord): boolean {
+    if (isLibrary(record)) return true;
+    const isSkipped = this.#means.isSkipped(key(record.key));
+    if (record.goesOn !== true) this.counts[isSkipped ? 'skipped' : 'keys'] += 1;
+    return !isSkipped;
+  }
+
+  /** It notes why not. */
+  #fits(record: DumpRecord): boolean {
+    const refusal = this.#libraries.refusalOf(record);
+    const kind = refusal === undefined ? this.#misfitOf(record) : BAD_LIBRARY;
+    if (kind !== undefined) this.#misfits.add(kind, record.key, refusal);
+    return kind === undefined;
+  }
+
+  #misfitOf(record: DumpRecord): Kind | undefined {
+    return record.database >= this.#means.databases ? MISSING : misfitOf(record);
+  }
+
+  #unfit(): ApplyError {
+    return new ApplyError(`Piazza cannot hold ${this.#misfits.text}; --skip leaves keys out`);
+  }
+}
+
+function addCommands(order: SlotOrder, record: DumpRecord): void {
+  const slot = slotOf(key(record.key));
+  for (const words of commandsOf(record)) order.add(slot, partOf(words, record.database));
+}
+
+export function partOf(words: Words, database: number): Part {
+  const args = words.map((word) => (typeof word === 'string' ? Buffer.from(word, 'latin1') : word));
+  const spec = commandOf(args[0] ?? EMPTY);
+  invariant(spec !== undefined, 'a record is stored with known commands');
+  return { spec, args, database };
+}

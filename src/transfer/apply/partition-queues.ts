@@ -1,0 +1,247 @@
+/**
+ * The commands that were read from a spool and are not committed yet, by partition, and the batches in which they go.
+ *
+ *     add, add, endAt(position) ─► a queue for each partition ─► take ─► a batch ─► onMark
+ *
+ * A command stays in its queue until its partition's mark has reached it. So it does not matter whether the mark was moved by this
+ * batch, by an earlier attempt whose answer was lost, or by a late batch of an earlier start.
+ *
+ * Invariants (protocol T5)
+ *   1. A queue has the commands of its partition that end behind its mark, up to the position that was read, unless they are withdrawn.
+ *   2. A batch has all commands of its partition between `from` and `to`. So those of one MULTI, which end together, stay together.
+ *   3. A partition has at most one batch on its way.
+ */
+import { invariant } from '../../common/invariant.ts';
+import { Deque } from '../../common/util/deque.ts';
+import type { Part } from '../../redis/commands/part.ts';
+import { type Packed, Packer } from '../../redis/session/transactions/packed-commands.ts';
+import { ApplyError } from './apply-error.ts';
+import { offsetAt } from './positions.ts';
+
+export interface Batch {
+  readonly partition: number;
+  readonly from: number;
+  readonly to: number;
+  readonly commands: readonly Packed[];
+}
+
+export interface QueueLimits {
+  /** Of a batch, unless a single command or transaction has more. A slave runs a batch in one go, and others wait meanwhile. */
+  readonly commandsMax: number;
+  readonly bytesMax: number;
+  /** On their way at once. The other partitions gather larger ones meanwhile. */
+  readonly batchesMax: number;
+  /** The memory for all that was read since the oldest command that is not committed. Commands share buffers, so any of it may be held. */
+  readonly windowBytes: number;
+}
+
+/** What a command takes in memory besides its bytes. */
+const COMMAND_BYTES = 160;
+
+/** Empty batches are writes, too. A partition that only needs its mark advanced waits so long for each partition that there is. */
+const IDLE_MS_PER_PARTITION = 4;
+
+/** Twice what a slave takes in one write. */
+const TRANSACTION_BYTES_MAX = 512 << 20;
+
+const [MIB, WINDOW_BYTES_MAX] = [1 << 20, 32 << 20];
+
+/** Few partitions need few commands in reserve, and what is held for a short time costs the garbage collector less. */
+export const limitsFor = (partitions: number, sources: number): QueueLimits => ({
+  commandsMax: 1_000,
+  bytesMax: MIB,
+  batchesMax: Math.ceil(32 / sources),
+  windowBytes: Math.max(3 * MIB, Math.min(partitions * MIB, WINDOW_BYTES_MAX / sources)),
+});
+
+interface Queued {
+  readonly partition: number;
+  readonly command: Packed;
+  readonly bytes: number;
+  /** The position that was read, and the memory that was taken, before it came. */
+  readonly start: number;
+  readonly takenBefore: number;
+  end: number;
+}
+
+interface Queue {
+  readonly partition: number;
+  readonly commands: Deque<Queued>;
+  mark: number;
+  isBusy: boolean;
+  sentAtMs: number;
+  /** It is halved when a batch was too large, and grows again slowly. */
+  commandsMax: number;
+}
+
+export class PartitionQueues {
+  readonly #limits: QueueLimits;
+  readonly #queues: readonly Queue[];
+  readonly #packer = new Packer();
+  /** Those whose end is not known yet. */
+  #open: Queued[] = [];
+  #oldest: Queued | undefined;
+  #position: number;
+  /** The memory of all commands so far. */
+  #taken = 0;
+  #busy = 0;
+
+  /** `position`: where reading begins. No mark is below it. */
+  constructor(marks: readonly number[], position: number, limits: QueueLimits) {
+    this.#limits = limits;
+    this.#position = position;
+    this.#queues = marks.map((mark, partition) => {
+      if (mark < position) throw lost(partition);
+      const { commandsMax } = limits;
+      return { partition, commands: new Deque(), mark, isBusy: false, sentAtMs: -Infinity, commandsMax };
+    });
+  }
+
+  get partitions(): number {
+    return this.#queues.length;
+  }
+
+  /** All that ends at or before this position is committed. */
+  get committed(): number {
+    return this.#oldest?.start ?? this.#position;
+  }
+
+  get markMin(): number {
+    return this.#queues.reduce((least, { mark }) => Math.min(least, mark), Infinity);
+  }
+
+  get markMax(): number {
+    return this.#queues.reduce((most, { mark }) => Math.max(most, mark), 0);
+  }
+
+  /** Whether nothing more should be read for now. */
+  get isFull(): boolean {
+    return this.#oldest !== undefined && this.#taken - this.#oldest.takenBefore >= this.#limits.windowBytes;
+  }
+
+  /** Whether all marks have reached what was read. */
+  get isSettled(): boolean {
+    return this.markMin >= this.#position;
+  }
+
+  /** The command's words are copied, unless it is packed. */
+  add(partition: number, part: Part): void {
+    const command = this.#packer.pack(part);
+    const bytes = command.to - command.from;
+    this.#open.push({ partition, command, bytes, start: this.#position, takenBefore: this.#taken, end: 0 });
+    this.#taken += bytes + COMMAND_BYTES;
+    if (this.#taken - (this.#open[0]?.takenBefore ?? 0) > TRANSACTION_BYTES_MAX)
+      throw new ApplyError(`a transaction has more than ${TRANSACTION_BYTES_MAX / MIB} MiB`);
+  }
+
+  /** The spool was read up to here, and this is where the commands end that were added since the last call. */
+  endAt(position: number): void {
+    invariant(position >= this.#position, 'positions only grow');
+    this.#position = position;
+    for (const queued of this.#open) {
+      const queue = this.#queueOf(queued.partition);
+      if (queue.mark >= position) continue;
+      queued.end = position;
+      queue.commands.push(queued);
+      this.#oldest ??= queued;
+    }
+    this.#open = [];
+  }
+
+  /** The next batch that is due. The oldest commands go first, since they hold up the window. */
+  take(nowMs: number): Batch | undefined {
+    if (this.#busy >= this.#limits.batchesMax) return undefined;
+    const queue = this.#longestWaiting(false) ?? this.#idleAndDue(nowMs);
+    if (queue === undefined) return undefined;
+    [queue.isBusy, queue.sentAtMs] = [true, nowMs];
+    this.#busy += 1;
+    return this.#batchOf(queue);
+  }
+
+  /** The answer to a batch: the mark that the partition has now. */
+  onMark(partition: number, mark: number): void {
+    const queue = this.#queueOf(partition);
+    invariant(queue.isBusy, 'only a batch is answered');
+    if (mark <= queue.mark) throw lost(partition);
+    [queue.isBusy, queue.mark] = [false, mark];
+    queue.commandsMax = Math.min(this.#limits.commandsMax, queue.commandsMax + 1 + (queue.commandsMax >> 3));
+    this.#busy -= 1;
+    while ((queue.commands.at(0)?.end ?? Infinity) <= mark) queue.commands.shift();
+    if (this.#oldest?.partition === partition) this.#oldest = this.#longestWaiting(true)?.commands.at(0);
+  }
+
+  /** Nothing of the batch was done, since it takes too long or writes too much. False: it cannot be divided. */
+  onTooLarge({ partition, commands }: Batch): boolean {
+    const queue = this.#queueOf(partition);
+    if (queue.commands.at(0)?.end === queue.commands.at(Math.max(0, commands.length - 1))?.end) return false;
+    [queue.isBusy, queue.commandsMax] = [false, commands.length >> 1];
+    this.#busy -= 1;
+    return true;
+  }
+
+  /** The position at which a command of a batch that is on its way begins, or its transaction. */
+  startOf({ partition }: Batch, index: number): number {
+    return this.#queueOf(partition).commands.at(index)?.start ?? 0;
+  }
+
+  /** Nothing of the batch was done. From this command on, `isLeftOut` is asked in their order which of its partition shall go. */
+  withdraw({ partition }: Batch, index: number, isLeftOut: (command: Packed) => boolean): void {
+    const queue = this.#queueOf(partition);
+    const rest = [...queue.commands].slice(index);
+    queue.commands.truncate(index);
+    for (const queued of rest) if (!isLeftOut(queued.command)) queue.commands.push(queued);
+    this.#open = this.#open.filter((queued) => queued.partition !== partition || !isLeftOut(queued.command));
+    queue.isBusy = false;
+    this.#busy -= 1;
+    this.#oldest = this.#longestWaiting(true)?.commands.at(0);
+  }
+
+  /** Whether the partition's mark has reached a position that was read. If not, it does not wait until it has more to write. */
+  advanceTo(partition: number, position: number): boolean {
+    const queue = this.#queueOf(partition);
+    if (queue.mark < position) queue.sentAtMs = -Infinity;
+    return queue.mark >= position;
+  }
+
+  #longestWaiting(mayBeBusy: boolean): Queue | undefined {
+    let found: Queue | undefined;
+    let least = Infinity;
+    for (const queue of this.#queues) {
+      const age = queue.isBusy && !mayBeBusy ? Infinity : (queue.commands.at(0)?.takenBefore ?? Infinity);
+      if (age < least) [found, least] = [queue, age];
+    }
+    return found;
+  }
+
+  /** One without commands whose mark is behind. Within the dump that does no harm, since it is only deleted as a whole. */
+  #idleAndDue(nowMs: number): Queue | undefined {
+    if (offsetAt(this.#position) === undefined) return undefined;
+    const latestMs = nowMs - IDLE_MS_PER_PARTITION * this.#queues.length;
+    return this.#queues.find((one) => !one.isBusy && one.mark < this.#position && one.sentAtMs <= latestMs);
+  }
+
+  #batchOf({ partition, mark: from, commands: queued, commandsMax }: Queue): Batch {
+    const { bytesMax } = this.#limits;
+    const commands: Packed[] = [];
+    let bytes = 0;
+    // So many commands end at or before `to`.
+    let [whole, to] = [0, from];
+    for (let next = queued.at(0); next !== undefined; next = queued.at(commands.length)) {
+      commands.push(next.command);
+      bytes += next.bytes;
+      if (whole > 0 && (commands.length > commandsMax || bytes > bytesMax))
+        return { partition, from, to, commands: commands.slice(0, whole) };
+      if (queued.at(commands.length)?.end !== next.end) [whole, to] = [commands.length, next.end];
+    }
+    return { partition, from, to: this.#position, commands };
+  }
+
+  #queueOf(partition: number): Queue {
+    const queue = this.#queues[partition];
+    invariant(queue !== undefined, 'each partition has a queue');
+    return queue;
+  }
+}
+
+const lost = (partition: number): ApplyError =>
+  new ApplyError(`partition ${partition} has lost what was copied to it: give up this move, and begin anew`);

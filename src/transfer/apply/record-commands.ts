@@ -1,0 +1,46 @@
+/**
+ * The commands that store a record of a dump. A large value goes straight to its key, part by part: nobody reads it before the move
+ * ends, and marks see to it that each part is added once.
+ *
+ * Invariant: a record gives the same commands in the same order at each start, since their positions are their numbers.
+ */
+import { invariant } from '../../common/invariant.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { type Contents, decodeContents } from '../../redis/keyspace/record.ts';
+import { NEVER } from '../../redis/keyspace/time.ts';
+import type { DumpRecord } from '../../redis/rdb/reader.ts';
+import type { TypeDescriptor } from '../../redis/types/descriptor.ts';
+import { hashType } from '../../redis/types/hash/type.ts';
+import { typeOfRecord } from '../../redis/types/table.ts';
+import { isPart } from '../load/large-collection.ts';
+import { restoring } from '../load/restoring.ts';
+import type { Words } from '../../client/words.ts';
+
+export function commandsOf(record: DumpRecord): Iterable<Words> {
+  const { key, value = EMPTY, isCollection } = record;
+  // Commands take no instant before 1970.
+  const expiresAtMs = record.expiresAtMs === undefined ? undefined : Math.max(1, record.expiresAtMs);
+  if (!isPart(record)) return [restoring({ key, value, isCollection, expiresAtMs })];
+  return commandsOfPart(key, value, record.goesOn === true ? undefined : expiresAtMs);
+}
+
+function* commandsOfPart(key: Buffer, value: Buffer, expiresAtMs: number | undefined): Generator<Words> {
+  const type = typeOfRecord(value);
+  const part = type && decodeContents(type.layout, value);
+  invariant(type !== undefined && part !== undefined, 'a record is whole');
+  yield* commandsOfContents(key, type, part);
+  if (expiresAtMs !== undefined) yield ['PEXPIREAT', key, `${expiresAtMs}`];
+}
+
+/** They add these elements to the key. */
+export function* commandsOfContents(key: Buffer, type: TypeDescriptor, part: Contents): Generator<Words> {
+  if (type.hasTimes === true) yield* commandsOfTimedHash(key, part);
+  else for (const { words } of type.restore.commands(key, part)) yield words;
+}
+
+/** `restore` uses a script for these, which a batch cannot have. Redis 7.4 lacks HSETEX, and Valkey's misreads a key named `fields`. */
+function* commandsOfTimedHash(key: Buffer, { texts, scores }: Contents): Generator<Words> {
+  for (const { words } of hashType.restore.commands(key, { texts, scores: [] })) yield words;
+  for (const [index, time] of scores.entries())
+    if (time !== NEVER) yield ['HPEXPIREAT', key, `${time}`, 'FIELDS', '1', texts[2 * index] ?? EMPTY];
+}

@@ -1,0 +1,75 @@
+/**
+ * To which partitions a command of the stream goes, and what `--skip` leaves of it.
+ *
+ * Commands that do the same to each of their keys are divided. Any other must have all its keys in one partition, as it must when the
+ * application sends it to Piazza itself.
+ */
+import { isSwapdb } from '../../redis/types/generic/swap.ts';
+import { type Key, key } from '../../common/ids.ts';
+import { partitionOfKey } from '../../common/slot.ts';
+import { addAll } from '../../common/util/add-to.ts';
+import { foundBy, keysOf } from '../../redis/commands/check.ts';
+import type { Part } from '../../redis/commands/part.ts';
+import { specIn } from '../../redis/commands/registry.ts';
+import { ApplyError, commandText } from './apply-error.ts';
+
+export interface Routing {
+  readonly partitions: number;
+  readonly isSkipped: (key: Key) => boolean;
+}
+
+/** By partition. It is empty if the command is skipped. */
+export type Routes = readonly (readonly [partition: number, command: Part])[];
+
+/** How many words each key has with it, and whether their number stands before them. Options may follow then. */
+const DIVISIBLE: ReadonlyMap<string, { readonly width: number; readonly isCounted: boolean }> = new Map([
+  ['del', { width: 1, isCounted: false }],
+  ['unlink', { width: 1, isCounted: false }],
+  ['mset', { width: 2, isCounted: false }],
+  ['msetex', { width: 2, isCounted: true }],
+]);
+
+export const ACROSS_PARTITIONS = 'move into a piazza-server, or give such keys the same {tag}';
+
+/** If it can neither be applied nor be left out: why. @throws ApplyError if it names no key. */
+export function routesOf(command: Part, routing: Routing): Routes | string {
+  const { partitions, isSkipped } = routing;
+  if (isSwapdb(command.spec)) return [[0, command]];
+  const keys = keysOf(command.spec, command.args);
+  const [first] = keys;
+  if (first === undefined)
+    throw new ApplyError(`Piazza cannot apply ${commandText(command)}: it names no key`);
+  const partition = partitionOfKey(first, partitions);
+  const isTogether = keys.length === 1 || keys.every((one) => partitionOfKey(one, partitions) === partition);
+  const hasSkipped = keys.some(isSkipped);
+  if (isTogether && !hasSkipped) return [[partition, command]];
+  if (isDivisible(command)) return divided(command, keys.length, routing);
+  if (!hasSkipped) return `${commandText(command)} has keys in several partitions: ${ACROSS_PARTITIONS}`;
+  return writtenKeysOf(command).every(isSkipped) ? [] : `${commandText(command)} has skipped keys and others`;
+}
+
+export const isDivisible = ({ spec }: Part): boolean => DIVISIBLE.has(spec.name);
+
+export const writtenKeysOf = ({ spec, args }: Part): readonly Key[] =>
+  specIn(spec, args)
+    .keys.filter(({ flags }) => !flags.includes('RO'))
+    .flatMap((search) => foundBy(search, args).map(key));
+
+function divided({ spec, args, database = 0 }: Part, count: number, routing: Routing): Routes {
+  const { width = 1, isCounted = false } = DIVISIBLE.get(spec.name) ?? {};
+  const from = isCounted ? 2 : 1;
+  const to = from + count * width;
+  const shares = new Map<number, Buffer[]>();
+  for (let at = from; at < to; at += width) {
+    const name = key(args[at] as Buffer); // It was found as a key.
+    if (routing.isSkipped(name)) continue;
+    const partition = partitionOfKey(name, routing.partitions);
+    const share = shares.get(partition) ?? args.slice(0, from);
+    addAll(share, args.slice(at, at + width));
+    shares.set(partition, share);
+  }
+  return [...shares].map(([partition, share]) => {
+    if (isCounted) share[1] = Buffer.from(`${(share.length - from) / width}`);
+    return [partition, { spec, database, args: share.concat(args.slice(to)) }];
+  });
+}

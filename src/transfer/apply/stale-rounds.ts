@@ -1,0 +1,107 @@
+/**
+ * Keeps the stale keys in the spool, and has them copied, round after round (`stale-keys.ts`).
+ *
+ * Invariant: a key is in the spool from before a mark passes a command on it that was left out, until a copy has made up for that.
+ */
+import type { Key } from '../../common/ids.ts';
+import { partitionOfKey } from '../../common/slot.ts';
+import type { World } from '../context.ts';
+import { Changes } from '../changes.ts';
+import { positionInStream } from './positions.ts';
+import type { StaleKeys } from './stale-keys.ts';
+import type { StreamReader } from './stream-reader.ts';
+import type { BatchSender } from './batch-sender.ts';
+import type { SpoolReader } from './spool-reader.ts';
+
+/** Between rounds. Meanwhile the writes of a busy key become one copy. */
+const REST_MS = 100;
+
+/** What the applier needs of the source itself. Each call goes on through broken links, until its signal aborts. */
+export interface KeyCopier {
+  /** Of a command that Piazza does not know. None if the source does not say. */
+  keysOf(args: readonly Buffer[], signal: AbortSignal): Promise<readonly Key[]>;
+  /** Replaces or deletes them in every database. Resolves with the source's replication offset after the last read. */
+  copy(keys: readonly Key[], signal: AbortSignal): Promise<number>;
+}
+
+export interface RoundMeans {
+  readonly stale: StaleKeys;
+  readonly spool: SpoolReader;
+  readonly copier: KeyCopier;
+  readonly world: Pick<World, 'sleep'>;
+  readonly signal: AbortSignal;
+}
+
+export class StaleRounds {
+  readonly #means: RoundMeans;
+  readonly #changes = new Changes();
+  /** Of the stale keys that are durable. */
+  #version = 0;
+  #hasFewer = false;
+
+  constructor(means: RoundMeans) {
+    this.#means = means;
+  }
+
+  /** While this is false, no batch may be sent, and no part of the spool deleted. */
+  get isDurable(): boolean {
+    return this.#version === this.#means.stale.version;
+  }
+
+  /** To be called when the stream was read further, or a key may have become stale. */
+  notify(): void {
+    this.#changes.notify();
+  }
+
+  /** Resolves when batches may be sent, or the signal aborts. */
+  async untilDurable(): Promise<void> {
+    this.notify();
+    await this.#changes.until(() => this.isDurable, this.#means.signal);
+  }
+
+  /** Runs until the signal aborts. */
+  async keep(sender: BatchSender): Promise<void> {
+    const { stale, spool, signal } = this.#means;
+    while (await this.#changes.until(() => !this.isDurable || this.#hasFewer, signal)) {
+      const { version } = stale;
+      this.#hasFewer = false;
+      await spool.keepStaleKeys(stale.names);
+      this.#version = version;
+      sender.sendDue();
+      this.notify();
+    }
+  }
+
+  /** Runs until the signal aborts. */
+  async copy(sender: BatchSender, stream: StreamReader, onCopied: () => void): Promise<void> {
+    const { stale, world, signal } = this.#means;
+    while (await this.#changes.until(() => stale.size > 0, signal)) {
+      await this.#round(sender, stream);
+      onCopied();
+      await world.sleep(REST_MS, signal);
+    }
+  }
+
+  async #round(sender: BatchSender, stream: StreamReader): Promise<void> {
+    const { stale, spool, copier, signal } = this.#means;
+    const { queues } = sender;
+    const { offset } = stream.point;
+    const { replicationId } = spool;
+    const keys = stale.dueAt(offset);
+    if (keys.length === 0) return;
+    const partitions = [...new Set(keys.map((key) => partitionOfKey(key, queues.partitions)))];
+    // No command from before may come on top of the copy.
+    const areBehind = (): boolean =>
+      partitions.filter((partition) => !queues.advanceTo(partition, positionInStream(offset))).length > 0;
+    if (areBehind()) await sender.until(() => !areBehind());
+    const end = await copier.copy(keys, signal);
+    // After a failover, the copy may have writes that the new master never got.
+    const isSameHistory = (): boolean => spool.replicationId === replicationId;
+    const isRead = await this.#changes.until(() => stream.point.offset >= end || !isSameHistory(), signal);
+    if (!isRead || !isSameHistory()) return;
+    const { size } = stale;
+    stale.onCopied(keys, offset);
+    this.#hasFewer ||= stale.size < size;
+    this.notify();
+  }
+}

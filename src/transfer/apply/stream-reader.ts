@@ -1,0 +1,254 @@
+/**
+ * Reads a replication stream into the partitions' queues. Every byte counts for the offset, also those of what is passed over.
+ *
+ * A command that cannot be applied, or would have another result here, makes its keys stale instead (`stale-keys.ts`).
+ *
+ * Invariant: where a command ends depends only on the bytes behind the resume point, not on the pieces in which they come.
+ */
+import { DATABASES_MAX, type Key, key } from '../../common/ids.ts';
+import { Failure } from '../../common/reply.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { checkCommand, foundBy, keysOf } from '../../redis/commands/check.ts';
+import { databaseFrom } from '../../redis/commands/database.ts';
+import { facts } from '../../redis/commands/facts.ts';
+import { STRING_BYTES_MAX } from '../../redis/commands/limits.ts';
+import type { Part } from '../../redis/commands/part.ts';
+import { adviceFor } from '../../redis/commands/refused.ts';
+import { commandOf, runOf } from '../../redis/commands/registry.ts';
+import { requestLimits, RequestParser } from '../../redis/protocol/request.ts';
+import { isScript } from '../../redis/scripting/script-words.ts';
+import { isSwapdb } from '../../redis/types/generic/swap.ts';
+import type { IsSkipped } from '../skipped-keys.ts';
+import { ApplyError, commandText, nameText } from './apply-error.ts';
+import { decided, PASSED_OVER } from './decided.ts';
+import { isInexact } from './inexact.ts';
+import type { Batch, PartitionQueues } from './partition-queues.ts';
+import { offsetAt, positionInStream, type ResumePoint } from './positions.ts';
+import { isDivisible, type Routes, routesOf, type Routing, writtenKeysOf } from './routing.ts';
+import type { StaleKeys } from './stale-keys.ts';
+
+/** Why the reader does not go on by itself. */
+export type Pause =
+  /** It has read all bytes, or the queues are full. */
+  | { readonly kind: 'hungry' | 'full' }
+  /** These FUNCTION commands belong to no partition. Carry them out before reading on. */
+  | { readonly kind: 'functions'; readonly commands: readonly (readonly Buffer[])[] }
+  /** Only the source knows the keys of this command. Pass them on before reading on, or none if it does not say. */
+  | { readonly kind: 'unknown'; readonly args: readonly Buffer[]; onKeys(keys: readonly Key[]): void }
+  | { readonly kind: 'flushed'; readonly command: string };
+
+export interface StreamMeans {
+  readonly queues: PartitionQueues;
+  readonly stale: StaleKeys;
+  readonly isSkipped: IsSkipped;
+  readonly canSwap: boolean;
+  /** Hears of each command that Piazza refuses, and whose keys are copied instead. */
+  readonly onRefusal: (name: string, why: string) => void;
+}
+
+/** What is too large for Piazza is read all the same, so that it can be named, or skipped by its key. */
+const LIMITS = {
+  ...requestLimits,
+  argumentBytesMax: STRING_BYTES_MAX,
+  commandBytesMax: 2 * STRING_BYTES_MAX,
+};
+
+const FLUSHING = new Set(['flushall', 'flushdb']);
+
+/** How Redis and Valkey replicate that keys come to a master of a cluster, or leave it. */
+const MIGRATING = new Set(['restore-asking', 'trimslots', 'cluster']);
+
+/** A script might do something else here. Redis 5 and 6 send its effects unless they are told otherwise, and later ones always. */
+export const VERBATIM_SCRIPTS =
+  'the source replicates scripts instead of their effects: set lua-replicate-commands to yes, or use --by scan';
+
+export class StreamReader {
+  readonly counts = { commands: 0, divided: 0, skipped: 0 };
+  readonly #queues: PartitionQueues;
+  readonly #routing: Routing;
+  readonly #canSwap: boolean;
+  readonly #stale: StaleKeys;
+  readonly #onRefusal: StreamMeans['onRefusal'];
+  readonly #parser = new RequestParser(LIMITS);
+  /** Behind the last byte that was pushed. */
+  #pushed: number;
+  #database: number;
+  #point: ResumePoint;
+  #isInMulti = false;
+  /** Of the current command or transaction: its first partition, whether it has others, and its FUNCTION commands. */
+  #partition: number | undefined;
+  #isDivided = false;
+  #functions: (readonly Buffer[])[] = [];
+  /** Whether it is read to its end, and only waits for its functions or its keys. */
+  #isWaiting = false;
+
+  constructor(from: ResumePoint, { queues, stale, isSkipped, canSwap, onRefusal }: StreamMeans) {
+    this.#canSwap = canSwap;
+    this.#queues = queues;
+    this.#stale = stale;
+    this.#onRefusal = onRefusal;
+    this.#routing = { partitions: queues.partitions, isSkipped };
+    [this.#point, this.#pushed, this.#database] = [from, from.offset, from.database];
+    queues.endAt(positionInStream(from.offset));
+  }
+
+  /** All before it is in the queues. */
+  get point(): ResumePoint {
+    return this.#point;
+  }
+
+  /** Only when it is hungry. */
+  push(chunk: Buffer): void {
+    this.#parser.push(chunk);
+    this.#pushed += chunk.length;
+  }
+
+  /** @throws ApplyError for what is damaged, or cannot be applied. */
+  read(): Pause {
+    if (this.#isWaiting) this.#end();
+    while (!this.#queues.isFull || this.#isInMulti) {
+      const parsed = this.#parser.next();
+      if (parsed === undefined) return { kind: 'hungry' };
+      if (parsed.kind !== 'request') throw this.#damaged(parsed.why);
+      // An inline command is shorter than its array. No server sends one.
+      if (parsed.request.raw.length !== parsed.request.size)
+        throw this.#damaged('it has text that is no command');
+      const pause = this.#take(parsed.request.args) ?? (this.#isInMulti ? undefined : this.#endOrWait());
+      if (pause !== undefined) return pause;
+    }
+    return { kind: 'full' };
+  }
+
+  /** Nothing of the batch was done, because of this command. Returns false if it is not of the stream, or has no keys. */
+  onRefused(batch: Batch, index: number, error: string): boolean {
+    const culprit = batch.commands[index];
+    const since = offsetAt(this.#queues.startOf(batch, index));
+    if (culprit === undefined || since === undefined || writtenKeysOf(culprit).length === 0) return false;
+    this.#onRefusal(culprit.spec.name, `Piazza refuses ${commandText(culprit)}: ${error}`);
+    this.#queues.withdraw(batch, index, (command) => {
+      const isLeftOut =
+        command === culprit || keysOf(command.spec, command.args).some((name) => this.#stale.has(name));
+      if (isLeftOut) this.#stale.add(writtenKeysOf(command), since, this.#offset);
+      return isLeftOut;
+    });
+    return true;
+  }
+
+  get #offset(): number {
+    return this.#pushed - this.#parser.buffered;
+  }
+
+  #take(args: readonly Buffer[]): Pause | undefined {
+    const word = args[0] ?? EMPTY;
+    const spec = commandOf(word);
+    const name = spec?.name ?? key(word).toLowerCase();
+    if (this.#beginsAnew(name)) return { kind: 'flushed', command: name.toUpperCase() };
+    if (MIGRATING.has(name))
+      throw new ApplyError('keys are moving between the masters of the source: begin anew when that is over');
+    if (name === 'multi' || name === 'exec') this.#onBracket(name);
+    else if (name === 'select') this.#select(args);
+    else if (name === 'function') this.#functions.push(args);
+    else if (!PASSED_OVER.has(name)) return this.#onWrite(name, decided(name, args));
+    return undefined;
+  }
+
+  #beginsAnew(name: string): boolean {
+    return name === 'swapdb' ? !this.#canSwap : FLUSHING.has(name);
+  }
+
+  #onBracket(name: 'multi' | 'exec'): void {
+    if (this.#isInMulti === (name === 'multi')) throw this.#damaged(`${name.toUpperCase()} is out of place`);
+    this.#isInMulti = name === 'multi';
+  }
+
+  #select([, word = EMPTY]: readonly Buffer[]): void {
+    const database = databaseFrom(word, DATABASES_MAX);
+    if (database instanceof Failure)
+      throw new ApplyError(`database ${nameText(word)} is used, and Piazza has at most ${DATABASES_MAX}`);
+    this.#database = database;
+  }
+
+  #onWrite(name: string, args: readonly Buffer[]): Pause | undefined {
+    const spec = commandOf(args[0] ?? EMPTY);
+    if (spec !== undefined && isScript(spec)) throw new ApplyError(VERBATIM_SCRIPTS);
+    this.counts.commands += 1;
+    const checked = checkCommand(args);
+    if (checked instanceof Failure || spec === undefined || runOf(spec) === undefined)
+      return this.#onUnknown(name, args, checked instanceof Failure && spec ? checked : undefined);
+    this.#route({ spec, args, database: this.#database });
+    return undefined;
+  }
+
+  #route(command: Part): void {
+    if (isInexact(command)) return this.#leaveOut(writtenKeysOf(command));
+    const routes =
+      this.#stale.size === 0 ? routesOf(command, this.#routing) : this.#routesBesideStale(command);
+    if (typeof routes === 'string') return this.#leaveOut(writtenKeysOf(command), command.spec.name, routes);
+    if (routes.length === 0) this.counts.skipped += 1;
+    for (const [partition, part] of routes) {
+      this.#isDivided ||= partition !== (this.#partition ??= partition);
+      this.#queues.add(partition, part);
+    }
+  }
+
+  /** What is left of a command without the stale keys. */
+  #routesBesideStale(command: Part): Routes | string {
+    const stale = this.#stale;
+    const { partitions, isSkipped } = this.#routing;
+    if (isSwapdb(command.spec)) this.#leaveOut(stale.names);
+    const named = keysOf(command.spec, command.args).filter((name) => stale.has(name));
+    if (named.length === 0) return routesOf(command, this.#routing);
+    this.#leaveOut(isDivisible(command) ? named : writtenKeysOf(command));
+    if (!isDivisible(command)) return [];
+    return routesOf(command, { partitions, isSkipped: (name) => isSkipped(name) || stale.has(name) });
+  }
+
+  /** A command is not applied that has written these keys. If Piazza would refuse it from a client, too, `why` says so. */
+  #leaveOut(keys: readonly Key[], name = '', why?: string): void {
+    const wanted = keys.filter((one) => !this.#routing.isSkipped(one));
+    this.#stale.add(wanted, this.#point.offset, this.#offset);
+    if (why !== undefined && wanted.length > 0) this.#onRefusal(name, why);
+  }
+
+  /** Nearly all commands of modules have one key, in the first place. That is enough to skip them, and not enough to copy. */
+  #onUnknown(name: string, args: readonly Buffer[], failure: Failure | undefined): Pause | undefined {
+    const keys = facts.get(name)?.keys.flatMap((search) => foundBy(search, args)) ?? args.slice(1, 2);
+    if (keys.length > 0 && keys.map(key).every(this.#routing.isSkipped)) {
+      this.counts.skipped += 1;
+      return undefined;
+    }
+    const command = nameText(Buffer.from(name.toUpperCase(), 'latin1'));
+    const reason = failure?.text ?? adviceFor(name) ?? 'it is unknown, or the stream is damaged';
+    const [first] = keys;
+    const why = `Piazza cannot apply ${command}${first === undefined ? '' : ` of ${nameText(first)}`}: ${reason}`;
+    const onKeys = (named: readonly Key[]): void => {
+      if (named.length === 0)
+        throw new ApplyError(first === undefined ? why : `${why}; --skip leaves keys out`);
+      this.#leaveOut(named, name, why);
+      this.#isWaiting = !this.#isInMulti;
+    };
+    return { kind: 'unknown', args, onKeys };
+  }
+
+  /** No mark passes functions before they are carried out. So if one has, an earlier start has done that. */
+  #endOrWait(): Pause | undefined {
+    this.#isWaiting = this.#functions.length > 0 && this.#queues.markMax < positionInStream(this.#offset);
+    if (this.#isWaiting) return { kind: 'functions', commands: this.#functions };
+    this.#end();
+    return undefined;
+  }
+
+  #end(): void {
+    this.#point = { offset: this.#offset, database: this.#database };
+    this.#queues.endAt(positionInStream(this.#point.offset));
+    if (this.#isDivided) this.counts.divided += 1;
+    if (this.#functions.length > 0) this.#functions = [];
+    this.#partition = undefined;
+    this.#isDivided = false;
+    this.#isWaiting = false;
+  }
+
+  #damaged(why: string): ApplyError {
+    return new ApplyError(`the stream is damaged behind offset ${this.#point.offset}: ${why}`);
+  }
+}

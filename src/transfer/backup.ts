@@ -1,0 +1,154 @@
+/**
+ * Writes all keys as a Redis dump, while clients write, and with them the functions and the users.
+ *
+ * Each partition is as it was at one instant during the command, with everything that was acknowledged before it began
+ * (docs/guarantees.md). If it is exact, all partitions are as they were at the same instant. The file appears under its name when it is
+ * complete. While a partition is lost, a backup fails, unless it is made --without-lost. Damaged data makes it fail, too,
+ * unless it is made with --salvage.
+ */
+import { randomBytes } from 'node:crypto';
+
+import { RefusedError } from '../client/errors.ts';
+import type { KeyRecord } from '../common/key-record.ts';
+import { counted } from '../common/text/amounts.ts';
+import type { Family } from '../redis/rdb/opening.ts';
+import { isKnown } from '../redis/types/collection.ts';
+import { totalOf } from './cluster/databases.ts';
+import { librariesFor } from './cluster/dumped-libraries.ts';
+import { usersField } from './cluster/dumped-users.ts';
+import type { Context } from './context.ts';
+import { BackupOutput, type Made } from './files/backup-output.ts';
+import { Progress } from './progress.ts';
+import { ExactSnapshots } from './snapshot/exact-snapshots.ts';
+import { LostPartitions } from './snapshot/lost-partitions.ts';
+import { TornSnapshot } from './snapshot/snapshot-pages.ts';
+import { reportDone, SnapshotWords } from './snapshot/snapshot-words.ts';
+import { type Finding, type Plan, Snapshots } from './snapshot/snapshots.ts';
+
+/** The version of Redis whose commands Piazza has. */
+const REDIS_VERSION = '7.0.0';
+
+/** How often it begins anew if something changes hands that must be of one instant. */
+const TRIES = 3;
+
+export interface BackupOptions {
+  readonly isExact: boolean;
+  /** Whether to go on without partitions that are lost, and with what is intact of damaged ones. */
+  readonly mayMiss: boolean;
+  readonly maySalvage: boolean;
+  readonly hasUsers: boolean;
+  readonly family: Family | undefined;
+  /** In bytes per second; 0: as fast as it goes. */
+  readonly rate: number;
+}
+
+export const WITHOUT_USERS: BackupOptions = {
+  isExact: false,
+  mayMiss: false,
+  maySalvage: false,
+  hasUsers: false,
+  family: undefined,
+  rate: 0,
+};
+
+export interface Backup extends Made {
+  readonly lost: LostPartitions;
+  /** How many partitions may lack keys. */
+  readonly salvaged: number;
+  /** A line for each thing that it lacks. None: it is complete. */
+  readonly lacks: readonly string[];
+}
+
+/** The cluster records the time of one that is complete. */
+export async function backUp(context: Context, path: string, options: BackupOptions): Promise<Backup> {
+  const backup = await saveDump(context, path, options);
+  if (backup.lacks.length === 0) await reportDone(context);
+  return backup;
+}
+
+/** The same, but it does not count as a backup. A server saves such a dump beside its data. */
+export async function saveDump(context: Context, path: string, options: BackupOptions): Promise<Backup> {
+  const lost = new LostPartitions(context, options.mayMiss);
+  const damaged = options.maySalvage ? new Set<number>() : undefined;
+  const made = await make(context, path, lost, { ...options, salvaged: damaged });
+  const salvaged = damaged?.size ?? 0;
+  const lacks = [...(lost.count > 0 ? [lost.text] : []), ...(salvaged > 0 ? [salvagedText(salvaged)] : [])];
+  return { ...made, lost, salvaged, lacks };
+}
+
+const salvagedText = (partitions: number): string =>
+  `the backup may lack keys: it has only what is intact of ${counted(partitions, 'partition', 'partitions')} on a damaged disk`;
+
+async function make(
+  context: Context,
+  path: string,
+  lost: LostPartitions,
+  wish: BackupOptions & Pick<Plan, 'salvaged'>,
+): Promise<Made> {
+  // Before the file is touched, so that a refusal leaves no file behind.
+  const total = await totalOf(context);
+  const { partitions } = await context.cluster.ring(context.call);
+  const users = wish.hasUsers ? await usersField(context) : {};
+  const libraries = await librariesFor('backup', context);
+  for (let tries = 1; ; tries += 1) {
+    lost.forget();
+    wish.salvaged?.clear();
+    const words = new SnapshotWords(context, wish.rate);
+    const plan = { backup: randomBytes(8).toString('hex'), partitions, lost, words, salvaged: wish.salvaged };
+    const snapshots = wish.isExact ? new ExactSnapshots(context, plan) : new Snapshots(context, plan);
+    const about = { ...aboutOf(context.world.wallMs(), partitions), ...users };
+    const sink = await context.world.openSink(path, true);
+    try {
+      const output = new BackupOutput(
+        sink,
+        (writer) => writer.begin(about, libraries),
+        () => words.renew(),
+        wish.family,
+      );
+      const made = await pour(context, output, snapshots.records(), total);
+      await sink.finish();
+      return made;
+    } catch (error) {
+      await sink.abandon();
+      const mayBeginAnew = error instanceof TornSnapshot || (await lost.isBehind(error, partitions));
+      if (!mayBeginAnew) throw error;
+      // In a pipe, a second dump would follow a part of the first.
+      if (sink.truncate === undefined || tries === TRIES)
+        throw new RefusedError('TRYAGAIN', 'a partition changed its owner while it was read: begin again');
+    }
+  }
+}
+
+async function pour(
+  { world }: Context,
+  output: BackupOutput,
+  findings: AsyncIterable<Finding>,
+  total: number | undefined,
+): Promise<Made> {
+  const progress = new Progress('backup', world);
+  try {
+    for await (const found of findings) {
+      if (found === 'whole') await output.keep();
+      else if (found === 'torn') await output.takeBack();
+      else if (found.some(isOfLater))
+        throw new RefusedError('ERR', 'the cluster has values of a later version: use its piazza-client');
+      else await output.add(found);
+      const { keys } = output;
+      progress.show({ keys, share: total === undefined || total === 0 ? undefined : keys / total });
+    }
+    return await output.end();
+  } finally {
+    progress.end();
+  }
+}
+
+const isOfLater = ({ value, isCollection }: KeyRecord): boolean => isCollection === true && !isKnown(value);
+
+/** What the dump says about itself. Redis skips the fields of Piazza. */
+const aboutOf = (nowMs: number, partitions: number): Readonly<Record<string, string>> => ({
+  'redis-ver': REDIS_VERSION,
+  ctime: `${Math.floor(nowMs / 1_000)}`,
+  'piazza-format': '1',
+  'piazza-partitions': `${partitions}`,
+  'piazza-time': `${nowMs}`,
+});

@@ -1,0 +1,104 @@
+/**
+ * What can be said about a move before it begins. It writes nothing at either side.
+ *
+ * Hosted services forbid one command or another. What could not be checked is said, and keeps no move from beginning.
+ */
+import { isUnderWay } from '../../common/move.ts';
+import { isList, type Reply } from '../../common/reply.ts';
+import { Misfits } from '../misfits.ts';
+import type { Context } from '../context.ts';
+import { RefusedError } from '../../client/errors.ts';
+import { numberSetting } from '../cluster/number-setting.ts';
+import { NOT_EMPTY, Target } from '../cluster/target.ts';
+import { skipping } from '../skipped-keys.ts';
+import type { Server } from '../remote/server.ts';
+import { keyspaceOf } from '../remote/keyspace.ts';
+import { capacityFindings } from './capacity.ts';
+import { type CheckFinding, type ClusterFacts, type SourceFacts } from './finding.ts';
+import { sourceFindings } from './source-findings.ts';
+import { commandFindings } from './used-commands.ts';
+import { sampleKeys, type Sampling } from './key-sample.ts';
+
+export type { CheckFinding };
+
+/** One server, or one master of a Redis Cluster. */
+export type CheckedSource = Pick<Server, 'name' | 'ask' | 'demand' | 'info'>;
+
+export interface CheckOptions {
+  readonly sources: readonly CheckedSource[];
+  readonly skip: readonly string[];
+  /** Where the spool will be. Undefined: there is none, or that is not known. */
+  readonly spoolFreeBytes: number | undefined;
+}
+
+const SEVERITIES: readonly CheckFinding['severity'][] = ['obstacle', 'warning', 'note'];
+
+/** The worst come first. */
+export async function checkMove(context: Context, options: CheckOptions): Promise<readonly CheckFinding[]> {
+  const target = await Target.open(context);
+  const isInUse = !isUnderWay(await target.state()) && (await target.hasKeys());
+  const cluster = await clusterFacts(context);
+  const sampling = {
+    databases: cluster.databases,
+    isSkipped: skipping(options.skip),
+    misfits: new Misfits(),
+  };
+  const checked = await Promise.all(options.sources.map((server) => checkSource(server, sampling)));
+  const sources = checked.flatMap(({ facts }) => facts ?? []);
+  const { misfits } = sampling;
+  const obstacles = [
+    ...(isInUse ? [NOT_EMPTY] : []),
+    ...(misfits.count > 0 ? [`Piazza cannot hold ${misfits.text}; --skip leaves keys out`] : []),
+  ];
+  const findings = [
+    ...obstacles.map((text) => ({ severity: 'obstacle', text }) as const),
+    ...(sources.length > 0 ? capacityFindings(sources, cluster, options.spoolFreeBytes) : []),
+    ...commandFindings(sources, cluster.status.partitions),
+    ...checked.flatMap((one) => one.findings),
+  ];
+  return SEVERITIES.flatMap((severity) => findings.filter((one) => one.severity === severity));
+}
+
+const clusterFacts = async (context: Context): Promise<ClusterFacts> => ({
+  status: await context.cluster.status(context.call),
+  databases: await numberSetting(context, 'databases'),
+  maxmemory: await numberSetting(context, 'maxmemory'),
+});
+
+interface Checked {
+  readonly facts: SourceFacts | undefined;
+  readonly findings: readonly CheckFinding[];
+}
+
+async function checkSource(server: CheckedSource, sampling: Omit<Sampling, 'used'>): Promise<Checked> {
+  let findings: CheckFinding[] = [];
+  let facts: SourceFacts | undefined;
+  try {
+    facts = await sourceFacts(server);
+    findings = sourceFindings(facts, sampling.databases);
+    if (!(await sampleKeys(server, { ...sampling, used: [...facts.keyCounts.keys()] })))
+      findings.push({
+        severity: 'note',
+        text: `only some keys of ${server.name} were looked at: the move itself checks all`,
+      });
+  } catch (error) {
+    if (!(error instanceof RefusedError)) throw error;
+    findings.push({ severity: 'warning', text: `the check is not complete: ${error.message}` });
+  }
+  return { facts, findings };
+}
+
+async function sourceFacts(server: CheckedSource): Promise<SourceFacts> {
+  const info = await server.info('all');
+  const modules = listIn(await server.ask(['MODULE', 'LIST'])).map((module) => textOf(listIn(module)[1]));
+  const [, effects] = listIn(await server.ask(['CONFIG', 'GET', 'lua-replicate-commands']));
+  const major = Number.parseInt(info.get('redis_version') ?? '', 10);
+  const sendsScripts = major < 5 || (major < 7 && textOf(effects) === 'no');
+  const keyCounts = new Map(Array.from(await keyspaceOf(server), ([number, { keys }]) => [number, keys]));
+  // Valkey has its scripts in a module.
+  const others = modules.filter((name) => name !== 'lua');
+  return { name: server.name, info, keyCounts, modules: others, sendsScripts };
+}
+
+const listIn = (reply: Reply): readonly Reply[] => (isList(reply) ? reply : []);
+const textOf = (reply: Reply): string => (Buffer.isBuffer(reply) ? reply.toString() : '');

@@ -1,0 +1,61 @@
+/** Looks at some keys of a source for what Piazza cannot hold. Only its dump shows all of them, and the sizes of their elements. */
+import { key } from '../../common/ids.ts';
+import { isList, type Reply, Simple } from '../../common/reply.ts';
+import { KEY_BYTES_MAX } from '../../redis/commands/limits.ts';
+import { isCollectionType } from '../../redis/types/table.ts';
+import { type Kind, type Misfits, MISSING } from '../misfits.ts';
+import { AnswerError } from '../../client/errors.ts';
+import type { IsSkipped } from '../skipped-keys.ts';
+import type { Server } from '../remote/server.ts';
+
+export type SampledServer = Pick<Server, 'name' | 'demand'>;
+
+/** Of all databases of a source together. That costs it some tens of milliseconds. */
+const KEYS_MAX = 20_000;
+const PAGE_KEYS = 500;
+
+export interface Sampling {
+  /** Those of the source that have keys, and how many the cluster has. */
+  readonly used: readonly number[];
+  readonly databases: number;
+  readonly isSkipped: IsSkipped;
+  readonly misfits: Misfits;
+}
+
+/** Returns whether it has seen all keys. The connection is left in database 0. */
+export async function sampleKeys(server: SampledServer, sampling: Sampling): Promise<boolean> {
+  let isAll = true;
+  for (const database of sampling.used) {
+    if (database !== 0) await server.demand(['SELECT', `${database}`]);
+    if (!(await sampleDatabase(server, database, sampling))) isAll = false;
+  }
+  if (sampling.used.some((database) => database !== 0)) await server.demand(['SELECT', '0']);
+  return isAll;
+}
+
+async function sampleDatabase(server: SampledServer, database: number, sampling: Sampling): Promise<boolean> {
+  const { used, databases, isSkipped, misfits } = sampling;
+  let cursor = '0';
+  for (let pages = KEYS_MAX / PAGE_KEYS / used.length; pages > 0; pages -= 1) {
+    const reply = await server.demand(['SCAN', cursor, 'COUNT', `${PAGE_KEYS}`]);
+    const [next, found] = isList(reply) ? reply : [];
+    if (!Buffer.isBuffer(next) || !isList(found))
+      throw new AnswerError(`${server.name} does not answer SCAN as Redis does`);
+    const names = found.filter((name) => Buffer.isBuffer(name)).filter((name) => !isSkipped(key(name)));
+    const types = await Promise.all(names.map((name) => server.demand(['TYPE', name])));
+    for (const [index, name] of names.entries()) {
+      const kind = database < databases ? misfitOf(name, types[index]) : MISSING;
+      if (kind !== undefined) misfits.add(kind, name);
+    }
+    cursor = next.toString();
+    if (cursor === '0') return true;
+  }
+  return false;
+}
+
+function misfitOf(name: Buffer, type: Reply): Kind | undefined {
+  if (name.length > KEY_BYTES_MAX) return 'key of more than 64 KiB';
+  const text = type instanceof Simple ? type.text : 'none';
+  if (text === 'none' || text === 'string' || isCollectionType(text)) return undefined;
+  return text === 'array' ? 'array' : 'module value';
+}

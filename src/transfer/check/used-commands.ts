@@ -1,0 +1,78 @@
+/** Findings about the commands that the sources have run since their statistics were reset. */
+import { counted } from '../../common/text/amounts.ts';
+import { facts } from '../../redis/commands/facts.ts';
+import { adviceFor } from '../../redis/commands/refused.ts';
+import { commandOf, type CommandSpec, subcommandOf } from '../../redis/commands/registry.ts';
+import { ACROSS_PARTITIONS } from '../apply/routing.ts';
+import type { CheckFinding, SourceFacts } from './finding.ts';
+
+const PREFIX = 'cmdstat_';
+
+/** Replicas and moves send these. */
+const NOT_OF_APPLICATIONS = new Set(['psync', 'sync', 'replconf', 'piazza']);
+
+export type Calls = readonly (readonly [name: string, calls: number])[];
+
+export function commandFindings(
+  sources: readonly SourceFacts[],
+  partitions: number,
+): readonly CheckFinding[] {
+  const used = callsAt(sources);
+  const lacking = used.filter(([name]) => specOf(name) === undefined && !NOT_OF_APPLICATIONS.has(name));
+  // The applications of a Redis Cluster keep the keys of a command in one slot already.
+  const alone = sources.filter(({ info }) => info.get('cluster_enabled') !== '1');
+  return [...lackingFindings(lacking), ...(partitions > 1 ? ringFindings(callsAt(alone)) : [])];
+}
+
+/** The most frequent come first. */
+export function callsAt(sources: readonly Pick<SourceFacts, 'info'>[]): Calls {
+  const sums = new Map<string, number>();
+  for (const [field, value] of sources.flatMap(({ info }) => [...info])) {
+    const calls = field.startsWith(PREFIX) ? Number(/^calls=(\d+)/.exec(value)?.[1] ?? 0) : 0;
+    const name = field.slice(PREFIX.length).toLowerCase();
+    if (calls > 0) sums.set(name, (sums.get(name) ?? 0) + calls);
+  }
+  return [...sums].sort(([, one], [, other]) => other - one);
+}
+
+/** `name`: as `get` or `client|id`. */
+function specOf(name: string): CommandSpec | undefined {
+  const [command = '', subcommand] = name.split('|');
+  const spec = commandOf(Buffer.from(command));
+  return spec === undefined || subcommand === undefined ? spec : subcommandOf(spec, Buffer.from(subcommand));
+}
+
+/** One for each advice. */
+function lackingFindings(lacking: Calls): readonly CheckFinding[] {
+  const byAdvice = new Map<string, Calls>();
+  for (const used of lacking) {
+    const advice =
+      adviceFor(used[0]) ?? adviceFor(used[0].split('|')[0] ?? '') ?? 'it is not a command that Piazza knows';
+    byAdvice.set(advice, [...(byAdvice.get(advice) ?? []), used]);
+  }
+  return [...byAdvice].map(([advice, calls]) => ({
+    severity: calls.every(([name]) => isForOperators(name)) ? 'note' : 'warning',
+    text: `Piazza lacks ${callsText(calls)}: ${advice}`,
+  }));
+}
+
+const isForOperators = (name: string): boolean => facts.get(name)?.flags.includes('admin') === true;
+
+function ringFindings(used: Calls): readonly CheckFinding[] {
+  const several = used.filter(([name]) => name === 'exec' || mayCrossPartitions(specOf(name)));
+  if (several.length === 0) return [];
+  const what = `a ring refuses ${callsText(several)} if the keys are in several partitions`;
+  return [{ severity: 'warning', text: `${what}: ${ACROSS_PARTITIONS}` }];
+}
+
+const mayCrossPartitions = (spec: CommandSpec | undefined): boolean =>
+  spec !== undefined &&
+  spec.kind !== 'pubsub' &&
+  spec.keys.length > 0 &&
+  spec.onlyKey === 0 &&
+  spec.splits === undefined;
+
+export const callsText = (calls: Calls): string =>
+  calls
+    .map(([name, count]) => `${name.replace('|', ' ').toUpperCase()} (${counted(count, 'call', 'calls')})`)
+    .join(', ');

@@ -1,0 +1,65 @@
+/** Which databases of a cluster have keys, for commands that take all of them. */
+import { DATABASES_MAX, EARLIER_DATABASES_MAX } from '../../common/ids.ts';
+import { RefusedError } from '../../client/errors.ts';
+import type { Context } from '../context.ts';
+
+/** Database 0 is always among them. */
+export async function databasesWithKeys(context: Context): Promise<readonly number[]> {
+  const found = [0];
+  for await (const database of databasesToCount(() => listDatabases(context))) {
+    if (database === 0) continue;
+    const keys = await keysIn(context, database);
+    if (keys === undefined) break;
+    if (keys > 0) found.push(database);
+  }
+  return found;
+}
+
+type Asking = Pick<Context, 'cluster' | 'call'>;
+
+/**
+ * The databases that may have keys, in order. The caller stops at the first one that does not exist. So only clusters with more than
+ * 256 are asked for a list, which earlier versions cannot give.
+ */
+export async function* databasesToCount(list: () => Promise<readonly number[]>): AsyncGenerator<number> {
+  for (let database = 0; database <= EARLIER_DATABASES_MAX; database += 1) yield database;
+  yield* (await list()).filter((database) => database > EARLIER_DATABASES_MAX);
+}
+
+/** All that there can be, if the user may not ask. */
+export async function listDatabases({ cluster, call }: Asking): Promise<readonly number[]> {
+  try {
+    const reply = await cluster.command(['PIAZZA', 'KEYSPACE'], { ...call, purpose: 'read' });
+    if (Array.isArray(reply)) return reply.map(Number);
+  } catch (error) {
+    if (!(error instanceof RefusedError) || error.code !== 'NOPERM') throw error;
+  }
+  return Array.from({ length: DATABASES_MAX }, (_, database) => database);
+}
+
+/** Undefined: there is no such database. */
+export async function keysIn({ cluster, call }: Asking, database: number): Promise<number | undefined> {
+  try {
+    const keys = await cluster.command(['DBSIZE'], { ...call, database, purpose: 'read' });
+    return typeof keys === 'number' ? keys : undefined;
+  } catch (error) {
+    if (!(error instanceof RefusedError)) throw error;
+    if (error.code === 'ERR') return undefined;
+    if (error.code !== 'NOPERM') throw error;
+    // The user may not count keys. Then the last reports of the slaves must do.
+    const { slaves } = await cluster.status(call);
+    const counts = slaves.flatMap(({ ownElsewhere = [] }) => ownElsewhere);
+    return counts.reduce((sum, one) => sum + (one.database === database ? one.keys : 0), 0);
+  }
+}
+
+/** How many keys there are, for a progress bar; undefined if it is not known. */
+export async function totalOf({ cluster, call }: Asking): Promise<number | undefined> {
+  try {
+    const { slaves } = await cluster.status(call);
+    return slaves.reduce((sum, { own }) => sum + own.keys, 0);
+  } catch (error) {
+    if (error instanceof RefusedError) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,101 @@
+/**
+ * The libraries of functions in a dump: those of the cluster go into its backups and exports, and a restore loads them.
+ *
+ * They are loaded all at once, and before the first key. So if the cluster refuses them, nothing was written.
+ */
+import { counted } from '../../common/text/amounts.ts';
+import type { DumpRecord } from '../../redis/rdb/reader.ts';
+import { Failure } from '../../common/reply.ts';
+import {
+  changedLibraries,
+  type Library,
+  libraryNameIn,
+  noLibraries,
+} from '../../redis/scripting/libraries.ts';
+import { dumpOf, textsIn } from '../../redis/scripting/library-dump.ts';
+import { AnswerError, RefusedError } from '../../client/errors.ts';
+import type { Context } from '../context.ts';
+
+/** What becomes of those that the cluster has, too. Undefined: there may be none. */
+type Merge = 'keep' | 'replace' | undefined;
+
+/** The texts for a new file. If this user may not see them, there are none, and the reason is said. */
+export async function librariesFor(file: 'backup' | 'export', context: Context): Promise<readonly Buffer[]> {
+  try {
+    return (await textsOf(context)).map((text) => Buffer.from(text, 'latin1'));
+  } catch (error) {
+    if (!(error instanceof RefusedError)) throw error;
+    // A server of a version that has none leaves nothing out.
+    if (!error.message.includes('unknown command'))
+      context.world.complain(`the ${file} is without functions: ${error.message}`);
+    return [];
+  }
+}
+
+const EARLY = 'written by a release candidate of Redis 7.0';
+
+export const librariesText = (count: number): string =>
+  counted(count, 'function library', 'function libraries');
+
+/** Those of a dump that can be loaded. */
+export class DumpedLibraries {
+  #found = noLibraries;
+  #loaded = 0;
+
+  get count(): number {
+    return this.#found.all.size;
+  }
+
+  /** How many the cluster has from here. */
+  get loaded(): number {
+    return this.#loaded;
+  }
+
+  /** Why this record is a library that cannot be loaded with those before it. It may be asked about again. */
+  refusalOf({ type, value }: DumpRecord): string | undefined {
+    if (type !== 'function library') return undefined;
+    if (value === undefined) return EARLY;
+    const change = { kind: 'load', text: value.toString('latin1'), isReplacing: true } as const;
+    const found = changedLibraries(this.#found, change);
+    if (found instanceof Failure) return found.text.replace(/^ERR /, '');
+    this.#found = found;
+    return undefined;
+  }
+
+  /** Loads them all, or none: then it returns why. */
+  async load(context: Context, merge: Merge): Promise<string | undefined> {
+    const all = [...this.#found.all.values()];
+    try {
+      return all.length === 0 ? undefined : await this.#loadInto(context, all, merge);
+    } catch (error) {
+      if (!(error instanceof RefusedError)) throw error;
+      return `the functions were answered with "${error.message}" (--match '*' leaves them out)`;
+    }
+  }
+
+  async #loadInto(context: Context, all: readonly Library[], merge: Merge): Promise<string | undefined> {
+    const { cluster, call, world, json } = context;
+    const there = new Set((await textsOf(context)).map(libraryNameIn));
+    const known = all.find(({ name }) => there.has(name));
+    if (merge === undefined && known !== undefined)
+      return `the cluster has a function library ${known.name}: --merge keep leaves it as it is, --merge replace overwrites it`;
+    const wanted = merge === 'replace' ? all : all.filter(({ name }) => !there.has(name));
+    const dump = dumpOf(wanted.map(({ text }) => text));
+    const policy = merge === 'replace' ? 'REPLACE' : 'APPEND';
+    if (wanted.length > 0) await cluster.command(['FUNCTION', 'RESTORE', dump, policy], call);
+    this.#loaded = wanted.length;
+    const kept = all.length - wanted.length;
+    const rest = kept === 0 ? '' : `; ${kept} kept as they were`;
+    if (!json) world.complain(`loaded ${librariesText(wanted.length)}${rest}`);
+    return undefined;
+  }
+}
+
+async function textsOf({ cluster, call }: Context): Promise<readonly string[]> {
+  const reply = await cluster.command(['FUNCTION', 'DUMP'], { ...call, purpose: 'read' });
+  if (reply === undefined) return [];
+  const texts = Buffer.isBuffer(reply) ? textsIn(reply) : undefined;
+  if (texts === undefined || texts instanceof Failure)
+    throw new AnswerError('FUNCTION DUMP was answered with something that is no such dump');
+  return texts;
+}

@@ -1,0 +1,57 @@
+/**
+ * The users of a cluster in its backup: the lines of ACL LIST, in a field of the dump that Redis skips.
+ *
+ * A restore only adds users. Whoever restores is one that is there already, so nobody can lock himself out.
+ */
+import { counted } from '../../common/text/amounts.ts';
+import { USERS_FIELD } from '../../redis/rdb/users-field.ts';
+import type { Reply } from '../../common/reply.ts';
+import { RefusedError } from '../../client/errors.ts';
+import type { Context } from '../context.ts';
+
+/** The lines have hashes of passwords. redis-check-rdb prints each field up to its first zero byte, often into a log. */
+const HIDDEN = '\0';
+
+/** The field for a new dump. If this user may not see the others, there is none, and the reason is said. */
+export async function usersField(context: Context): Promise<Readonly<Record<string, Buffer>>> {
+  try {
+    const lines = await listOf(context, 'LIST');
+    return { [USERS_FIELD]: Buffer.from(HIDDEN + lines.join('\n'), 'latin1') };
+  } catch (error) {
+    if (!(error instanceof RefusedError)) throw error;
+    context.world.complain(`the backup is without users: ${error.message}`);
+    return {};
+  }
+}
+
+/** Adds those that the cluster does not have. `field` is what a dump has. */
+export async function addUsers(context: Context, field: Buffer): Promise<void> {
+  const { cluster, call, world, json } = context;
+  const there = new Set(await listOf(context, 'USERS'));
+  const users = field
+    .toString('latin1')
+    .slice(HIDDEN.length)
+    .split('\n')
+    .map((line) => line.split(' ').slice(1));
+  const missing = users.filter(([name = '']) => !there.has(name));
+  for (const words of missing) {
+    try {
+      await cluster.command(['ACL', 'SETUSER', ...words.map((word) => Buffer.from(word, 'latin1'))], call);
+    } catch (error) {
+      world.complain(`stopped at user ${words[0] ?? ''}: run it again with --merge keep to add the rest`);
+      throw error;
+    }
+  }
+  const kept = users.length - missing.length;
+  if (!json) world.complain(`added ${counted(missing.length, 'user', 'users')}; ${kept} kept as they were`);
+}
+
+async function listOf({ cluster, call }: Context, what: 'LIST' | 'USERS'): Promise<readonly string[]> {
+  const reply = await cluster.command(['ACL', what], { ...call, purpose: 'read' });
+  if (!isList(reply))
+    throw new RefusedError('ERR', `ACL ${what} was answered with something else than a list`);
+  return reply.map((line) => line.toString('latin1'));
+}
+
+const isList = (reply: Reply): reply is readonly Buffer[] =>
+  Array.isArray(reply) && reply.every((line) => Buffer.isBuffer(line));

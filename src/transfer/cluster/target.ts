@@ -1,0 +1,310 @@
+/**
+ * The cluster's side of a move, as typed calls (`common/move.ts`, protocol T1 to T4).
+ *
+ * Every call is idempotent. It is repeated here through failovers and lost replies, for a minute. What it throws is a `PiazzaError`
+ * whose message can be shown as it is. After that, or after a crash, the same call goes on where it was.
+ */
+import { randomBytes, randomInt } from 'node:crypto';
+
+import { type Partition, partition as partitionAt } from '../../common/ids.ts';
+import { levelHas, levelOf } from '../../common/level.ts';
+import { failureInBatch, type Move, move, moveAfter, type MoveChange } from '../../common/move.ts';
+import { isList, type Reply } from '../../common/reply.ts';
+import {
+  type Packed,
+  packedPieces,
+  type Unpacked,
+} from '../../redis/session/transactions/packed-commands.ts';
+import { databasesToCount, keysIn, listDatabases } from './databases.ts';
+import type { Context } from '../context.ts';
+import { AbortedError, AnswerError, PiazzaError, RefusedError } from '../../client/errors.ts';
+import { judge } from '../../client/retry.ts';
+import type { Words } from '../../client/words.ts';
+import { REFUSED } from '../../common/wire/shape.ts';
+import { addAll } from '../../common/util/add-to.ts';
+
+export type { Move };
+
+export interface Batch {
+  /** Of the move. */
+  readonly id: string;
+  /** Any text of at most 256 bytes. Each source has its own marks. */
+  readonly source: string;
+  readonly partition: number;
+  /** Marks are safe integers, 0 or more. At first each is 0. */
+  readonly from: number;
+  readonly to: number;
+  /** On keys that are all in the partition. No MULTI, SELECT or FUNCTION. A flush stands alone, and needs `write`. */
+  readonly commands: readonly (Packed | Unpacked)[];
+}
+
+/** Nothing of the batch was done. */
+export type Undone =
+  /** `index`: of the command, from 0. */
+  | { readonly kind: 'failed'; readonly index: number; readonly error: string }
+  /** It takes too long or writes too much: send it in halves. */
+  | { readonly kind: 'too-large'; readonly error: string };
+
+export type Applied =
+  /** The mark is `to`, by this call or an earlier one. */
+  | { readonly kind: 'done' }
+  /** The mark is neither `from` nor `to`, so nothing was done. */
+  | { readonly kind: 'other-mark'; readonly mark: number }
+  | Undone;
+
+type Means = Pick<Context, 'cluster' | 'call'> & {
+  readonly world: Pick<Context['world'], 'monotonicMs' | 'sleep'>;
+};
+
+/** A failover takes less, and so does a restart. */
+const PATIENCE_MS = 60_000;
+const PAUSE_MS = 200;
+
+/** How many partitions are asked at once. */
+const TOGETHER = 32;
+
+const RANDOM_MARKS = 2 ** 48;
+
+export const NOT_EMPTY = 'a move needs an empty cluster, and this one has keys';
+
+export const newMoveId = (): string => randomBytes(8).toString('hex');
+
+export class Target {
+  readonly partitions: number;
+  /** Whether a batch may have SWAPDB. */
+  readonly canSwap: boolean;
+  readonly #means: Means;
+  /** For `write`: the last mark that was heard of each partition. */
+  readonly #marks = new Map<number, number>();
+
+  private constructor(means: Means, partitions: number, canSwap: boolean) {
+    this.#means = means;
+    this.canSwap = canSwap;
+    this.partitions = partitions;
+  }
+
+  /** @throws RefusedError if the cluster is no Piazza, or its upgrade is not finished. */
+  static async open(means: Means): Promise<Target> {
+    const status = await means.cluster.status(means.call);
+    if (!levelHas(levelOf(status), 'moves'))
+      throw new RefusedError(
+        'ERR',
+        'a move needs a finished upgrade: upgrade all servers of the cluster first',
+      );
+    const canSwap = status.partitions === 1 && levelHas(levelOf(status), 'swapped-databases');
+    return new Target(means, status.partitions, canSwap);
+  }
+
+  /** The move that is under way (`isUnderWay`), or else the last one. Undefined: there never was one. */
+  async state(): Promise<Move | undefined> {
+    const reply = await this.#ask(['MOVE']);
+    return isList(reply) && reply.length === 0 ? undefined : moveIn(reply);
+  }
+
+  /**
+   * Begins to move in, or goes on: when it returns, batches with this id are taken. An id is a name (`isName`), and is used once.
+   *
+   * @throws RefusedError if the cluster has keys, another move is under way, or this one is over.
+   */
+  async begin(id: string): Promise<void> {
+    const last = await this.state();
+    const wanted = moveAfter(last, { step: 'begin', id });
+    if (typeof wanted === 'string') throw new RefusedError('ERR', wanted);
+    // A cluster that is in use must not refuse writes, not even for a moment.
+    if (last?.id !== id && (await this.hasKeys())) throw notEmpty();
+    const { stage } = await this.#order({ step: 'begin', id });
+    if (stage === 'emptying') await this.#empty(id);
+    if (stage === 'checking') await this.#checkEmpty(id);
+    await this.#order({ step: 'open', id });
+  }
+
+  /** Refuses the batches of `previous`, deletes all keys, and begins `id` with all marks at 0. Libraries of functions stay. */
+  async beginAnew(previous: string, id: string): Promise<void> {
+    await this.#order({ step: 'anew', id, previous });
+    await this.begin(id);
+  }
+
+  /** Cuts a move in over, or lifts a fence: clients write again, and keys expire. Before `onSend`, a failure has changed nothing. */
+  async end(id: string, onSend?: () => void): Promise<void> {
+    const last = await this.state();
+    const isGivenUp = last?.id === id && (last.stage === 'giving-up' || last.stage === 'given-up');
+    if (isGivenUp) throw new RefusedError('ERR', `the move ${id} was given up`);
+    onSend?.();
+    await this.#order({ step: 'end', id });
+  }
+
+  /** Deletes what a move in has copied, and lets clients write again. Who has lost the id finds it with `state`. */
+  async giveUp(id: string): Promise<void> {
+    const { stage } = await this.#order({ step: 'giveup', id });
+    if (stage === 'giving-up') await this.#empty(id);
+    await this.#order({ step: 'end', id });
+  }
+
+  /** For a move out: when it returns, no write of a client can commit any more. `end` lifts it; the next fence needs a new id. */
+  async fence(id: string): Promise<void> {
+    await this.#order({ step: 'fence', id });
+    await this.#awaitWrites(id);
+  }
+
+  /** The marks of a source, by partition. */
+  async marks(id: string, source: string): Promise<readonly number[]> {
+    return this.#inEachPartition((partition) =>
+      this.#markAfter({ id, source, partition, from: 0, to: 0, commands: [] }),
+    );
+  }
+
+  /** Does all commands and sets the mark, or nothing. A partition may have one batch of a source on its way. */
+  async apply(batch: Batch): Promise<Applied> {
+    try {
+      const mark = await this.#markAfter(batch);
+      return mark === batch.to ? { kind: 'done' } : { kind: 'other-mark', mark };
+    } catch (error) {
+      if (!(error instanceof RefusedError)) throw error;
+      if (error.code === 'LIMIT') return { kind: 'too-large', error: error.message };
+      const failure = failureInBatch(`${error.code} ${error.message}`);
+      if (failure === undefined) throw error;
+      return { kind: 'failed', ...failure };
+    }
+  }
+
+  /**
+   * The same for idempotent commands, whose sender needs no marks. They are used all the same, so that a late attempt cannot write
+   * over what came after it. A partition may have one such call under way.
+   */
+  async write(
+    batch: Pick<Batch, 'id' | 'partition' | 'commands'> & Partial<Pick<Batch, 'source'>>,
+  ): Promise<{ readonly kind: 'done' } | Undone> {
+    for (;;) {
+      const [from, to] = [this.#marks.get(batch.partition) ?? 0, randomInt(1, RANDOM_MARKS)];
+      const applied = await this.apply({ source: '', from, to, ...batch });
+      if (applied.kind === 'done') this.#marks.set(batch.partition, to);
+      if (applied.kind !== 'other-mark') return applied;
+      this.#marks.set(batch.partition, applied.mark);
+    }
+  }
+
+  /** Does `FUNCTION LOAD`, `DELETE`, `FLUSH` or `RESTORE`; `words` follow `FUNCTION`. It may be done twice, so say `REPLACE`. */
+  async changeFunctions(id: string, words: Words): Promise<void> {
+    await this.#ask(['MOVE', 'FUNCTION', id, ...words]);
+  }
+
+  /** Asks the owners: the counts in the cluster's status are as old as the last heartbeats. */
+  async hasKeys(): Promise<boolean> {
+    const list = (): Promise<readonly number[]> => this.#patiently(() => listDatabases(this.#means));
+    for await (const database of databasesToCount(list)) {
+      const keys = await this.#patiently(() => keysIn(this.#means, database));
+      if (keys !== 0) return keys !== undefined;
+    }
+    return false;
+  }
+
+  async hasFunctions(): Promise<boolean> {
+    const { cluster, call } = this.#means;
+    const libraries = await this.#patiently(() =>
+      cluster.command(['FUNCTION', 'LIST'], { ...call, purpose: 'read' }),
+    );
+    return isList(libraries) && libraries.length > 0;
+  }
+
+  /** To be called before `beginAnew` and `giveUp`. It does nothing once they have begun. */
+  async deleteFunctions(id: string): Promise<void> {
+    const last = await this.state();
+    if (last?.id === id && last.stage === 'in') await this.changeFunctions(id, ['FLUSH']);
+  }
+
+  async #markAfter({ id, source, partition, from, to, commands }: Batch): Promise<number> {
+    const head = ['APPLY', id, source, `${partition}`, `${from}`, `${to}`];
+    const mark = await this.#ask([...head, ...packedPieces(commands)]);
+    if (typeof mark !== 'number') throw strange('APPLY');
+    return mark;
+  }
+
+  /** An empty batch is answered when all writes before it are committed. */
+  async #awaitWrites(id: string): Promise<void> {
+    await this.marks(id, '');
+  }
+
+  async #checkEmpty(id: string): Promise<void> {
+    await this.#awaitWrites(id);
+    // Another process with the same id may have come further meanwhile.
+    if (!(await this.hasKeys()) || (await this.state())?.stage !== 'checking') return;
+    await this.#order({ step: 'giveup', id });
+    throw notEmpty();
+  }
+
+  async #empty(id: string): Promise<void> {
+    await this.#inEachPartition(async (partition) => {
+      while ((await this.#ask(['MOVE', 'CLEAR', id, `${partition}`])) !== 0);
+    });
+  }
+
+  /** Returns when all servers go by it. */
+  async #order(change: MoveChange): Promise<Move> {
+    const { step, id, previous } = change;
+    const words = ['MOVE', step.toUpperCase(), id, ...(previous === undefined ? [] : [previous])];
+    const isAllowed = async (): Promise<boolean> => typeof moveAfter(await this.state(), change) !== 'string';
+    const reply = await this.#patiently(
+      () => this.#send(words),
+      // If the step fits, then the leader has changed, or a server has not confirmed it in time.
+      async (error) => isPassing(error) || (error.code === 'ERR' && (await isAllowed())),
+    );
+    // Another order may have followed at once.
+    const now = moveAfter(moveIn(reply), change);
+    if (typeof now === 'string') throw new RefusedError('ERR', now);
+    return now;
+  }
+
+  #ask(words: Words): Promise<Reply> {
+    return this.#patiently(() => this.#send(words));
+  }
+
+  #send(words: Words): Promise<Reply> {
+    const { cluster, call } = this.#means;
+    // What is idempotent may be sent again like a read.
+    return cluster.command(['PIAZZA', ...words], { ...call, database: 0, purpose: 'read' });
+  }
+
+  async #patiently<T>(
+    attempt: () => Promise<T>,
+    mayPass: (error: PiazzaError) => boolean | Promise<boolean> = isPassing,
+  ): Promise<T> {
+    const { world, call } = this.#means;
+    for (const until = world.monotonicMs() + PATIENCE_MS; ; await world.sleep(PAUSE_MS, call.signal)) {
+      try {
+        return await attempt();
+      } catch (error) {
+        if (!(error instanceof PiazzaError) || world.monotonicMs() > until || !(await mayPass(error)))
+          throw error;
+      }
+    }
+  }
+
+  async #inEachPartition<T>(ask: (partition: Partition) => Promise<T>): Promise<readonly T[]> {
+    const answers: T[] = [];
+    for (let first = 0; first < this.partitions; first += TOGETHER) {
+      const length = Math.min(TOGETHER, this.partitions - first);
+      addAll(
+        answers,
+        await Promise.all(Array.from({ length }, (_, index) => ask(partitionAt(first + index)))),
+      );
+    }
+    return answers;
+  }
+}
+
+function isPassing(error: PiazzaError): boolean {
+  if (error instanceof RefusedError)
+    return judge({ kind: 'refused', text: `${error.code} ${error.message}` }, 'read') === 'again';
+  return !(error instanceof AbortedError) && ['UNREACHABLE', 'TIMEOUT', 'UNCERTAIN'].includes(error.code);
+}
+
+function moveIn(reply: Reply): Move {
+  const [id, stage] = Array.isArray(reply) ? reply.map(String) : [];
+  const found = move({ id, stage });
+  if (found === REFUSED) throw strange('MOVE');
+  return found;
+}
+
+const notEmpty = (): RefusedError => new RefusedError('ERR', NOT_EMPTY);
+
+const strange = (name: string): AnswerError => new AnswerError(`PIAZZA ${name} got an unexpected answer`);

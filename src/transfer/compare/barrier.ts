@@ -1,0 +1,94 @@
+/**
+ * How `compare` waits for a move that runs in another process, in whichever way and direction. Both meet in this cluster's pub/sub:
+ *
+ *     compare ── PUBLISH piazza:move:catch-up token ──► the move catches up ── PUBLISH piazza:move:caught-up token ──► compare
+ *
+ * Messages can be lost, so the question is repeated until it is answered, or nobody hears it any more.
+ */
+import { randomUUID } from 'node:crypto';
+
+import { isList } from '../../common/reply.ts';
+import type { Context } from '../context.ts';
+import { repliesOf } from '../../client/io/own-connection.ts';
+import { AbortedError, PiazzaError } from '../../client/errors.ts';
+import { inScope } from '../tasks.ts';
+
+const [QUESTIONS, ANSWERS] = ['piazza:move:catch-up', 'piazza:move:caught-up'];
+
+/** Before a question is repeated, or a broken subscription. */
+const PAUSE_MS = 1_000;
+
+/** Further questions are heard when they are repeated. */
+const OPEN_QUESTIONS_MAX = 16;
+
+/** For a running move: lets `compare` wait for `catchUp`. Resolves when the signal aborts, and never rejects but for a bug. */
+export async function serveBarriers(
+  context: Context,
+  catchUp: () => Promise<void>,
+  signal: AbortSignal,
+): Promise<void> {
+  const open = new Set<string>();
+  const answer = async (token: string): Promise<void> => {
+    open.add(token);
+    await catchUp()
+      .then(() => publish(context, ANSWERS, token))
+      .catch(leaveToRepetition);
+    open.delete(token);
+  };
+  const listen = async (): Promise<void> => {
+    for await (const token of messagesOf(context, QUESTIONS, signal))
+      if (token !== undefined && !open.has(token) && open.size < OPEN_QUESTIONS_MAX) void answer(token);
+  };
+  while (!signal.aborted) {
+    await listen().catch(leaveToRepetition);
+    await context.world.sleep(PAUSE_MS, signal);
+  }
+}
+
+/** The move reports its own trouble, and `compare` asks again. */
+function leaveToRepetition(error: unknown): void {
+  if (!(error instanceof PiazzaError)) throw error;
+}
+
+/** Resolves when the move has caught up with this moment; with false if no move is running. `onSlow` is called if that takes a while. */
+export function awaitBarrier(context: Context, onSlow: () => void): Promise<boolean> {
+  return inScope(context.call.signal, async (signal) => {
+    const token = randomUUID();
+    const messages = messagesOf(context, ANSWERS, signal);
+    await messages.next();
+    const hear = async (): Promise<boolean> => {
+      for await (const heard of messages) if (heard === token) return true;
+      throw new AbortedError(true);
+    };
+    const ask = async (): Promise<boolean> => {
+      while (await publish(context, QUESTIONS, token)) {
+        await context.world.sleep(PAUSE_MS, signal);
+        if (signal.aborted) throw new AbortedError(true);
+        onSlow();
+      }
+      return false;
+    };
+    return Promise.race([hear(), ask()]);
+  });
+}
+
+/** Resolves with whether anybody listens. Who listens to a pattern does not count. */
+async function publish({ cluster, call }: Context, channel: string, token: string): Promise<boolean> {
+  const options = { ...call, purpose: 'read' } as const;
+  const counts = await cluster.command(['PUBSUB', 'NUMSUB', channel], options);
+  if (!isList(counts) || counts[1] === 0) return false;
+  await cluster.command(['PUBLISH', channel, token], options);
+  return true;
+}
+
+/** First undefined, when the subscription is confirmed. */
+async function* messagesOf(
+  { target, world }: Context,
+  channel: string,
+  signal: AbortSignal,
+): AsyncGenerator<string | undefined> {
+  for await (const reply of repliesOf(['SUBSCRIBE', channel], target, { ...world, signal })) {
+    const [, , message] = isList(reply) ? reply : [];
+    yield message instanceof Buffer ? message.toString() : undefined;
+  }
+}

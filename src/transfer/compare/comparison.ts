@@ -1,0 +1,98 @@
+/**
+ * Compares all keys of two stores. The other side is scanned, and each key is read at both; then this one is scanned for keys that the
+ * other lacks. Keys that seem to differ are collected, and judged together (`sides.ts`).
+ */
+import type { Key } from '../../common/ids.ts';
+import { addAll } from '../../common/util/add-to.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
+import type { IsSkipped } from '../skipped-keys.ts';
+import { type Difference, type Means, Sides } from './sides.ts';
+
+/** More suspects are judged before the scan goes on. Each judgement waits for the move. */
+const [SUSPECTS_MAX, SUSPECT_BYTES_MAX] = [10_000, 16 << 20];
+
+/** Further differences are only counted. */
+const NAMED_MAX = 100;
+
+export interface Outcome {
+  /** How many were compared. A key that SCAN gives twice counts twice. */
+  readonly keys: number;
+  readonly different: number;
+  /** How many keys never held still. */
+  readonly changing: number;
+  /** The first of those that differ. */
+  readonly differences: readonly Difference[];
+  /** A line for each function library that differs. Undefined: they could not be compared. */
+  readonly libraries: readonly string[] | undefined;
+}
+
+export interface Wish extends Means {
+  readonly isSkipped: IsSkipped;
+  readonly onProgress: (keys: number, share: number) => void;
+}
+
+export class Comparison {
+  readonly #wish: Wish;
+  readonly #sides: Sides;
+  readonly #found = { keys: 0, different: 0, changing: 0, differences: [] as Difference[] };
+  #suspects = new KeyMap<true>();
+  #suspectBytes = 0;
+  /** Keys of both sides. */
+  #scanned = 0;
+  #inAll = 0;
+
+  constructor(wish: Wish) {
+    this.#wish = wish;
+    this.#sides = new Sides(wish);
+  }
+
+  async run(): Promise<Outcome> {
+    const { here, there } = this.#wish;
+    const counts = (await Promise.all([here.counts(), there.counts()])).flatMap((side) => [...side]);
+    this.#inAll = counts.reduce((sum, [, { keys }]) => sum + keys, 0);
+    // Whatever the counts say, database 0 is looked at.
+    const numbers = new Set([0, ...counts.map(([number]) => number)]);
+    for (const number of [...numbers].sort((one, other) => one - other)) await this.#compare(number);
+    return { ...this.#found, libraries: await this.#sides.libraries() };
+  }
+
+  async #compare(number: number): Promise<void> {
+    const { here, there } = this.#wish;
+    for await (const page of there.scan(number)) {
+      const keys = this.#wanted(page);
+      this.#found.keys += keys.length;
+      await this.#suspect(number, await this.#sides.suspects(number, keys));
+    }
+    for await (const page of here.scan(number)) {
+      const keys = this.#wanted(page);
+      const onlyHere = await there.missing(number, keys);
+      this.#found.keys += onlyHere.length;
+      await this.#suspect(number, onlyHere);
+    }
+    await this.#judge(number);
+  }
+
+  #wanted(page: readonly Key[]): readonly Key[] {
+    this.#scanned += page.length;
+    this.#wish.onProgress(this.#found.keys, this.#scanned / Math.max(1, this.#inAll));
+    return page.filter((key) => !this.#wish.isSkipped(key));
+  }
+
+  async #suspect(database: number, keys: readonly Key[]): Promise<void> {
+    for (const key of keys) {
+      this.#suspects.set(key, true);
+      this.#suspectBytes += key.length;
+    }
+    if (this.#suspects.size >= SUSPECTS_MAX || this.#suspectBytes >= SUSPECT_BYTES_MAX)
+      await this.#judge(database);
+  }
+
+  async #judge(database: number): Promise<void> {
+    const found = this.#found;
+    const { differences, changing } = await this.#sides.verdict(database, [...this.#suspects.keys()]);
+    [this.#suspects, this.#suspectBytes] = [new KeyMap(), 0];
+    found.different += differences.length;
+    found.changing += changing.length;
+    addAll(found.differences, differences.slice(0, NAMED_MAX - found.differences.length));
+  }
+}

@@ -1,0 +1,83 @@
+/** Says how a key differs between this cluster (`here`) and the other side (`there`). */
+import { counted } from '../../common/text/amounts.ts';
+import { libraryNameIn } from '../../redis/scripting/libraries.ts';
+import type { Digest } from './digest.ts';
+
+/** Redis 6.2 tells only durations, and the clock of a partition may be a little ahead. */
+const TOLERANCE_MS = 1_000;
+
+/** Undefined stands for a side that has no such key. */
+export interface Pair {
+  readonly here: Digest | undefined;
+  readonly there: Digest | undefined;
+}
+
+/** Before 7.0, Redis sends its replicas durations. So keys live longer here, by whatever the lag was when they were written. */
+export const sendsDurations = (version: string): boolean => Number.parseInt(version, 10) < 7;
+
+/** Undefined if they are equal. `mayLiveLonger`: a later expiry time here is no difference. */
+export function differenceOf({ here, there }: Pair, mayLiveLonger = false): string | undefined {
+  if (here === undefined) return there === undefined ? undefined : 'only there';
+  if (there === undefined) return 'only here';
+  if (here.type !== there.type) return `type: ${here.type} here, ${there.type} there`;
+  return (
+    valueDifference(here, there) ??
+    streamDifference(here, there) ??
+    timeDifference(here, there, mayLiveLonger)
+  );
+}
+
+/** Whether neither side has changed between two readings. */
+export const isUnchanged = (before: Pair, after: Pair): boolean =>
+  differenceOf({ here: before.here, there: after.here }) === undefined &&
+  differenceOf({ here: before.there, there: after.there }) === undefined;
+
+function valueDifference(here: Digest, there: Digest): string | undefined {
+  if (here.size === there.size && here.elements === there.elements) return undefined;
+  if (here.type === 'string') return 'another value';
+  if (here.size === there.size) return `other elements in this ${here.type}`;
+  return `${counted(here.size, 'element', 'elements')} here, ${there.size} there`;
+}
+
+function streamDifference(here: Digest, there: Digest): string | undefined {
+  if (here.lastId !== there.lastId) return 'another last id';
+  if (here.groups !== there.groups) return 'other groups, or groups at other ids';
+  return here.pending === there.pending ? undefined : 'other pending ids';
+}
+
+function timeDifference(here: Digest, there: Digest, mayLiveLonger: boolean): string | undefined {
+  const livesLonger = (here.expiresAtMs ?? -Infinity) > (there.expiresAtMs ?? Infinity);
+  if (!areNear(here.expiresAtMs, there.expiresAtMs) && !(mayLiveLonger && livesLonger))
+    return `expires ${timeText(here.expiresAtMs)} here, ${timeText(there.expiresAtMs)} there`;
+  const [ours, theirs] = [here.keptTimes, there.keptTimes];
+  const areAllNear =
+    ours !== undefined &&
+    ours.size === theirs?.size &&
+    [...ours].every(([field, time]) => areNear(time, theirs.get(field)));
+  return here.times === there.times || areAllNear ? undefined : 'other expiry times of fields';
+}
+
+const areNear = (one: number | undefined, other: number | undefined): boolean =>
+  one === undefined || other === undefined ? one === other : Math.abs(one - other) < TOLERANCE_MS;
+
+/** As PEXPIRETIME says it. */
+const timeText = (ms: number | undefined): string => (ms === undefined ? 'never' : `at ${ms}`);
+
+/** One line for each function library that differs. Each list has the texts of one side. */
+export function libraryDifferences(here: readonly string[], there: readonly string[]): readonly string[] {
+  const byName = (texts: readonly string[]): ReadonlyMap<string, string> =>
+    new Map(texts.map((text) => [nameOf(text), text]));
+  const [ours, theirs] = [byName(here), byName(there)];
+  return [...new Set([...ours.keys(), ...theirs.keys()])]
+    .filter((name) => ours.get(name) !== theirs.get(name))
+    .map((name) => {
+      const how = ours.has(name) ? (theirs.has(name) ? 'another text' : 'only here') : 'only there';
+      return `function library ${name}: ${how}`;
+    });
+}
+
+/** A valid name has only letters, digits and underscores. */
+function nameOf(text: string): string {
+  const name = libraryNameIn(text);
+  return typeof name === 'string' ? name : '(of another engine)';
+}

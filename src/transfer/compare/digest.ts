@@ -1,0 +1,130 @@
+/**
+ * Sums up a value in a few numbers that do not depend on its encoding, or on the order and the parts in which it is read.
+ *
+ * What has expired counts as absent, because a cluster keeps it during a move. Of a stream it leaves out what sources do not always
+ * pass on: consumers without pending ids, how often and when ids were delivered, and the counts of added and read entries.
+ */
+import { checksum } from '../../common/util/checksum.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { finalise, hash32 } from '../../common/util/hash.ts';
+import { Refusal } from '../../redis/keyspace/refusal.ts';
+import { NEVER } from '../../redis/keyspace/time.ts';
+import { checkHead, mergeInto } from '../../redis/types/hyperloglog/encoding.ts';
+import { REGISTERS } from '../../redis/types/hyperloglog/registers.ts';
+import { rowsOf } from '../../redis/types/stream/dumps/contents.ts';
+import { decodeDelivery, decodePosition, HEAD_KEY, lastIdIn, ROW } from '../../redis/types/stream/layout.ts';
+import { type Part, unpacked } from '../parts.ts';
+
+/** The times of so many fields are kept, so that they can be compared with a tolerance. More must be equal. */
+const KEPT_TIMES_MAX = 128;
+
+const SUM_MODULUS = 2 ** 48;
+
+const HYPERLOGLOG = Buffer.from('HYLL');
+
+export class Digest {
+  /** As TYPE says it. Undefined: nothing was added. */
+  type: string | undefined;
+  /** Elements, or the bytes of a string. */
+  size = 0;
+  elements = 0;
+  /** Of a stream: its last id, the positions of its groups, and their pending ids. */
+  lastId = 0;
+  groups = 0;
+  pending = 0;
+  /** Of a hash: all times of its fields, and each by the hash of its field while they are few. */
+  times = 0;
+  keptTimes: Map<number, number> | undefined;
+  readonly expiresAtMs: number | undefined;
+  readonly #nowMs: number;
+  #timed = 0;
+
+  constructor(expiresAtMs: number | undefined, nowMs: number) {
+    this.expiresAtMs = expiresAtMs;
+    this.#nowMs = nowMs;
+  }
+
+  /** Whether there is such a key for clients. */
+  get isThere(): boolean {
+    return this.type !== undefined && (this.expiresAtMs ?? Infinity) > this.#nowMs;
+  }
+
+  addPayload(payload: Buffer): void {
+    const value = unpacked(payload);
+    if (value.kind === 'parts') for (const part of value.parts) this.addPart(part);
+    else if (value.kind === 'unknown') [this.type, this.elements] = [value.what, checksum(payload)];
+    else this.addChunk(registersOf(value.value) ?? value.value);
+  }
+
+  /** Of a string, in their order. */
+  addChunk(chunk: Buffer): void {
+    this.type = 'string';
+    this.size += chunk.length;
+    if (chunk.length > 0) this.elements = checksum(chunk, this.elements);
+  }
+
+  /** Those of a list must come in their order. */
+  addPart(part: Part): void {
+    const { type, texts, scores } = part;
+    if (type.name === 'stream') return this.#addRows(part);
+    const { width } = type.layout;
+    for (let at = 0; at < texts.length; at += width) {
+      const [name = EMPTY, score] = [texts[at], scores[at / width]];
+      if (type.hasTimes === true && !this.#addTime(name, score ?? NEVER)) continue;
+      const seed = type.name === 'list' ? this.size : type.name === 'zset' ? hash32(`${score}`) : 0;
+      const hash = folded(seed, name);
+      this.#addElement(width === 1 ? hash : folded(hash, texts[at + 1] ?? EMPTY));
+      this.type = type.name;
+    }
+  }
+
+  #addElement(hash: number): void {
+    this.elements = sum(this.elements, hash);
+    this.size += 1;
+  }
+
+  /** Returns whether the field is still there. */
+  #addTime(field: Buffer, time: number): boolean {
+    if (time === NEVER) return true;
+    if (time <= this.#nowMs) return false;
+    const hash = folded(0, field);
+    this.times = sum(this.times, finalise(hash ^ hash32(`${time}`)));
+    this.#timed += 1;
+    this.keptTimes =
+      this.#timed > KEPT_TIMES_MAX
+        ? undefined
+        : (this.keptTimes ?? new Map<number, number>()).set(hash, time);
+    return true;
+  }
+
+  #addRows(part: Part): void {
+    this.type = 'stream';
+    for (const [row, value] of rowsOf(part)) {
+      const hash = folded(0, row);
+      if (row[0] === ROW.entry) this.#addElement(folded(hash, value));
+      else if (row.equals(HEAD_KEY)) this.lastId = folded(0, lastIdIn(value));
+      else if (row[0] === ROW.group)
+        this.groups = sum(this.groups, folded(hash, decodePosition(value).lastId));
+      else if (row[0] === ROW.pending)
+        this.pending = sum(this.pending, folded(hash, decodeDelivery(value).consumer));
+    }
+  }
+}
+
+/** The mixing matters: sums of plain CRCs often stay the same when two elements swap their values. */
+const folded = (hash: number, text: Buffer): number =>
+  finalise(finalise(hash + text.length + 1) ^ checksum(text));
+
+const sum = (before: number, hash: number): number => (before + hash + 1) % SUM_MODULUS;
+
+/** Equal HyperLogLogs can differ in their encoding, and in their cached count. Undefined: the string is none. */
+function registersOf(value: Buffer): Buffer | undefined {
+  if (!value.subarray(0, HYPERLOGLOG.length).equals(HYPERLOGLOG)) return undefined;
+  try {
+    checkHead(value);
+    return Buffer.from(mergeInto(new Uint8Array(REGISTERS), value));
+  } catch (error) {
+    if (error instanceof Refusal) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,139 @@
+/** The comparison of a cut-over: the numbers of keys, and a sample of them. Its time does not grow with the data. */
+import { randomInt } from 'node:crypto';
+
+import { type Key, key as keyOf, SLOTS } from '../../common/ids.ts';
+import type { Reply } from '../../common/reply.ts';
+import { addAll } from '../../common/util/add-to.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
+import type { Context } from '../context.ts';
+import { skipping } from '../skipped-keys.ts';
+import type { Endpoint } from '../remote/server.ts';
+import { type Database, pageIn } from '../remote/database.ts';
+import { inScope } from '../tasks.ts';
+import { keysInAll, type Keyspace } from '../remote/keyspace.ts';
+import { ownEndpoints, Store } from '../remote/store.ts';
+import { sizesOf } from '../remote/values.ts';
+import { keyText } from '../key-text.ts';
+import { countDifference } from './counts.ts';
+import { Sides } from './sides.ts';
+
+const SAMPLE_KEYS = 1_000;
+
+/** The smallest keys of the sample are taken, up to so much. Writers wait meanwhile. */
+const SAMPLE_BYTES_MAX = 2 << 20;
+
+/** So many keys of a Piazza are drawn from one place. */
+const RUN_KEYS = 25;
+
+export interface SampleWish {
+  /** Any node of the other side. */
+  readonly other: Endpoint;
+  readonly direction: 'in' | 'out';
+  /** Patterns of keys that were left out, as in KEYS. */
+  readonly skip: readonly string[];
+  /** Resolves when all that the source has done before the call is at the target: keys go on expiring while writers stand still. */
+  readonly catchUp: () => Promise<void>;
+  /** Whether the target may count keys that have expired, and that the source has removed. */
+  readonly mayKeepExpired?: boolean;
+}
+
+/** One line for each difference, and none if all is well. Writers must stand still. `context.call.signal` ends it. */
+export function sampleDifferences(context: Context, wish: SampleWish): Promise<readonly string[]> {
+  return inScope(context.call.signal, async (signal) => {
+    const [here, there] = await Promise.all([
+      Store.open(ownEndpoints(context), signal),
+      Store.open([wish.other], signal),
+    ]);
+    const [source, target] = wish.direction === 'in' ? [there, here] : [here, there];
+    const sides = new Sides({
+      here,
+      there,
+      signal,
+      catchUp: wish.catchUp,
+      wallMs: () => context.world.wallMs(),
+    });
+    const counts = await source.counts();
+    const lines = [...(await countDifferences(source, target, counts, wish))];
+    const inAll = keysInAll(counts);
+    for (const [number, { keys }] of counts) {
+      const sample = await sampleOf(source, number, { share: keys / inAll, inAll }, wish);
+      const { differences, changing } = await sides.verdict(number, await sides.suspects(number, sample));
+      for (const { key, what } of differences) lines.push(`${keyText(number, key)}: ${what}`);
+      for (const key of changing) lines.push(`${keyText(number, key)}: it is still being written`);
+    }
+    return [...lines, ...((await sides.libraries()) ?? [])];
+  });
+}
+
+async function countDifferences(
+  source: Store,
+  target: Store,
+  before: Keyspace,
+  { catchUp, direction, skip, mayKeepExpired = false }: SampleWish,
+): Promise<readonly string[]> {
+  await catchUp();
+  const copied = await target.counts();
+  const after = await source.counts();
+  // A replica and a Piazza count keys that have expired, although they do not show them.
+  const isExact = direction === 'in' && !source.isPiazza && !(await isReplica(source));
+  return [...new Set([...before.keys(), ...copied.keys()])].flatMap((database) => {
+    const keysIn = (counts: Keyspace): number => counts.get(database)?.keys ?? 0;
+    const expiring = isExact ? 0 : (before.get(database)?.expiring ?? Infinity);
+    const difference = countDifference({
+      database,
+      before: keysIn(before),
+      after: keysIn(after),
+      target: keysIn(copied),
+      missingMax: skip.length > 0 ? Infinity : expiring,
+      surplusMax: mayKeepExpired ? (copied.get(database)?.expiring ?? Infinity) : 0,
+    });
+    return difference ?? [];
+  });
+}
+
+const isReplica = async ({ main }: Store): Promise<boolean> =>
+  (await main.first.info('replication')).get('role') === 'slave';
+
+/** `share`: that of this database in the keys of all, which are `inAll`. */
+async function sampleOf(
+  source: Store,
+  number: number,
+  { share, inAll }: { readonly share: number; readonly inAll: number },
+  { skip }: SampleWish,
+): Promise<readonly Key[]> {
+  const database = await source.database(number);
+  if (database === undefined) return [];
+  const isSkipped = skipping(skip);
+  const draw = inAll <= SAMPLE_KEYS ? allKeys : source.isPiazza ? keysOfRandomSlots : randomKeys;
+  const drawn = await draw(database, share * SAMPLE_KEYS);
+  const keys = [...KeyMap.of(drawn).keys()].filter((key) => !isSkipped(key));
+  if (!database.abilities.hasSizes) return keys;
+  const sizes = await sizesOf(database, keys);
+  let room = share * SAMPLE_BYTES_MAX;
+  return keys
+    .map((key, index) => ({ key, bytes: sizes[index] ?? 0 }))
+    .sort((one, other) => one.bytes - other.bytes)
+    .filter(({ bytes }) => (room -= bytes) >= 0)
+    .map(({ key }) => key);
+}
+
+async function allKeys(database: Database): Promise<readonly Key[]> {
+  const keys: Key[] = [];
+  for await (const page of database.scan()) addAll(keys, page);
+  return keys;
+}
+
+async function randomKeys({ servers }: Database, count: number): Promise<readonly Key[]> {
+  const length = Math.ceil(count / servers.length);
+  const replies = await Promise.all(
+    servers.flatMap((server) => Array.from({ length }, () => server.demand(['RANDOMKEY']))),
+  );
+  return replies.filter((name) => Buffer.isBuffer(name)).map(keyOf);
+}
+
+/** RANDOMKEY is slow at a Piazza, and the number of a slot is a cursor there. */
+async function keysOfRandomSlots({ first }: Database, count: number): Promise<readonly Key[]> {
+  const scan = (): Promise<Reply> => first.demand(['SCAN', `${randomInt(SLOTS)}`, 'COUNT', `${RUN_KEYS}`]);
+  const replies = await Promise.all(Array.from({ length: Math.ceil(count / RUN_KEYS) }, scan));
+  return replies.flatMap((reply) => pageIn(reply, first).texts.slice(0, RUN_KEYS).map(keyOf));
+}

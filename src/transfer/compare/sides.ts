@@ -1,0 +1,146 @@
+/**
+ * Decides whether keys differ between two stores, also while both change.
+ *
+ *     read both sides ─► equal? ─► wait until the move has caught up ─► read both again ─► equal?
+ *                                  neither side has changed the key meanwhile ─► it differs
+ *                                  otherwise ─► once more, and in the end it is counted as changing
+ *
+ * A key can change and change back between two readings. Where a store reports changes, that shows, too.
+ */
+import type { Key } from '../../common/ids.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
+import { batchesOf } from '../remote/database.ts';
+import type { Store } from '../remote/store.ts';
+import { Tracking } from '../remote/tracking.ts';
+import { type Value, valuesOf } from '../remote/values.ts';
+import { differenceOf, isUnchanged, libraryDifferences, type Pair, sendsDurations } from './difference.ts';
+import { Digest } from './digest.ts';
+
+/** How often a key is given the time to hold still. */
+const TRIES = 3;
+
+export interface Difference {
+  readonly database: number;
+  readonly key: Key;
+  readonly what: string;
+}
+
+export interface Verdict {
+  readonly differences: readonly Difference[];
+  /** Those that never held still. */
+  readonly changing: readonly Key[];
+}
+
+export interface Means {
+  readonly here: Store;
+  readonly there: Store;
+  readonly wallMs: () => number;
+  /** Resolves when all that the source has done before the call is at the target. */
+  readonly catchUp: () => Promise<void>;
+  readonly signal: AbortSignal;
+}
+
+interface Suspect extends Pair {
+  readonly key: Key;
+}
+
+export class Sides {
+  readonly #means: Means;
+
+  constructor(means: Means) {
+    this.#means = means;
+  }
+
+  /** The keys that are not equal at one reading. */
+  async suspects(database: number, keys: readonly Key[]): Promise<readonly Key[]> {
+    return (await this.#unequal(database, keys)).map(({ key }) => key);
+  }
+
+  async verdict(database: number, suspects: readonly Key[]): Promise<Verdict> {
+    const differences: Difference[] = [];
+    let changing = suspects;
+    for (let tries = 0; tries < TRIES && changing.length > 0; tries += 1) {
+      const { before, after, touched } = await this.#readTwice(database, changing);
+      const isStill = (now: Suspect): boolean =>
+        !touched.has(now.key) && isUnchanged(before.get(now.key) ?? now, now);
+      for (const suspect of after.filter(isStill))
+        differences.push({ database, key: suspect.key, what: this.#differenceOf(suspect) ?? '' });
+      changing = after.filter((suspect) => !isStill(suspect)).map(({ key }) => key);
+    }
+    return { differences, changing };
+  }
+
+  /** One line for each function library that differs. Undefined: a side does not show its libraries. */
+  async libraries(): Promise<readonly string[] | undefined> {
+    const { here, there, catchUp } = this.#means;
+    const read = async (): Promise<readonly string[] | undefined> => {
+      const [ours, theirs] = await Promise.all([here.libraries(), there.libraries()]);
+      return ours && theirs && libraryDifferences(ours, theirs);
+    };
+    const first = await read();
+    if (first === undefined || first.length === 0) return first;
+    await catchUp();
+    return read();
+  }
+
+  #differenceOf(pair: Pair): string | undefined {
+    return differenceOf(pair, sendsDurations(this.#means.there.version));
+  }
+
+  async #readTwice(database: number, keys: readonly Key[]) {
+    const { here, there, catchUp, signal } = this.#means;
+    const watched = KeyMap.of(keys);
+    const touched = new KeyMap<true>();
+    const changed = (key: Key): void => {
+      if (watched.has(key)) touched.set(key, true);
+    };
+    const listener = { changed, missed: () => keys.forEach(changed) };
+    const trackings = await Promise.all([here, there].map((store) => Tracking.open(store, listener, signal)));
+    const before = new KeyMap<Pair>();
+    for (const suspect of await this.#unequal(database, keys)) before.set(suspect.key, suspect);
+    if (before.size > 0) await catchUp();
+    const after = await this.#unequal(database, [...before.keys()]);
+    for (const tracking of trackings) {
+      await tracking?.flush();
+      tracking?.close();
+    }
+    return { before, after, touched };
+  }
+
+  async #unequal(database: number, keys: readonly Key[]): Promise<readonly Suspect[]> {
+    const suspects: Suspect[] = [];
+    for (const batch of batchesOf(keys)) {
+      const nowMs = this.#means.wallMs();
+      const [ours, theirs] = await Promise.all([
+        this.#digests(this.#means.here, database, batch, nowMs),
+        this.#digests(this.#means.there, database, batch, nowMs),
+      ]);
+      for (const key of batch) {
+        const suspect = { key, here: ours.get(key), there: theirs.get(key) };
+        if (this.#differenceOf(suspect) !== undefined) suspects.push(suspect);
+      }
+    }
+    return suspects;
+  }
+
+  /** Of those keys that are there. */
+  async #digests(store: Store, number: number, keys: readonly Key[], nowMs: number): Promise<KeyMap<Digest>> {
+    const digests = new KeyMap<Digest>();
+    const database = await store.database(number);
+    if (database === undefined) return digests;
+    for await (const group of valuesOf(database, keys, this.#means.wallMs))
+      for (const { key, value } of group) {
+        const digest = value && (await digestOf(value, nowMs));
+        if (digest?.isThere === true) digests.set(key, digest);
+      }
+    return digests;
+  }
+}
+
+async function digestOf(value: Value, nowMs: number): Promise<Digest> {
+  const digest = new Digest(value.expiresAtMs, nowMs);
+  if ('payload' in value) digest.addPayload(value.payload);
+  else if ('chunks' in value) for await (const chunk of value.chunks) digest.addChunk(chunk);
+  else for await (const part of value.pages) digest.addPart(part);
+  return digest;
+}

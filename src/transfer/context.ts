@@ -1,0 +1,65 @@
+/** All that a transfer can touch, as interfaces. The command line and `piazza-server` each provide it, and tests replace it. */
+import type { CallOptions, ConnectOptions, PiazzaClient } from '../client/client.ts';
+import type { Connector, Target } from '../client/io/own-connection.ts';
+
+export type Cluster = Pick<PiazzaClient, 'status' | 'keyRanges' | 'ring' | 'scan' | 'command' | 'close'>;
+
+export interface Source {
+  readonly chunks: AsyncIterable<Buffer>;
+  /** Undefined if the length is not known in advance. */
+  readonly bytes: number | undefined;
+}
+
+/** A source that can be read more than once, each time from the start. */
+export interface KeptSource {
+  /** Undefined if the length is not known in advance. */
+  readonly bytes: number | undefined;
+  read(): AsyncIterable<Buffer>;
+  close(): Promise<void>;
+}
+
+/** A file being written. It appears under its name when it is complete, or not at all. */
+export interface Sink {
+  /** Resolves when there is room for more. */
+  write(bytes: Buffer): Promise<void>;
+  /** Goes on behind the first so many bytes. Pipes and devices cannot. */
+  truncate?(bytes: number): Promise<void>;
+  /** Writes these bytes over the first ones. Pipes and devices cannot. */
+  overwrite?(bytes: Buffer): Promise<void>;
+  finish(): Promise<void>;
+  abandon(): Promise<void>;
+}
+
+export interface World extends Pick<Connector, 'repliesTo'> {
+  /** `err`: standard error is a terminal. */
+  readonly terminal: { readonly err: boolean; columns(): number };
+  /** Writes to standard output, without adding anything. Resolves when there is room for more. */
+  out(text: string | Buffer): Promise<void>;
+  /** Writes one line to standard error. */
+  complain(line: string): void;
+  /** Writes to standard error, without adding anything. Used for progress. */
+  err(text: string): void;
+  /** Milliseconds of a clock that never goes back. */
+  monotonicMs(): number;
+  /** Milliseconds since 1970. */
+  wallMs(): number;
+  /** Resolves early, without an error, when the signal aborts. */
+  sleep(ms: number, signal: AbortSignal): Promise<void>;
+  connect(options: ConnectOptions): Promise<Cluster>;
+  /** '-' is standard output. Rejects with a `UsageError` if it cannot be opened. `isPrivate`: only its owner may read it. */
+  openSink(path: string, isPrivate?: boolean): Promise<Sink>;
+}
+
+/** Takes the outcome of a transfer, for programs and for people. */
+export type Report = (figures: object, line: string) => Promise<void> | void;
+
+export interface Context {
+  readonly world: World;
+  readonly cluster: Cluster;
+  /** Print JSON. */
+  readonly json: boolean;
+  /** For a command that needs a connection of its own. */
+  readonly target: Target;
+  /** Pass this to every call: the program's signal and the command's timeout. */
+  readonly call: CallOptions & { readonly timeoutMs: number; readonly signal: AbortSignal };
+}

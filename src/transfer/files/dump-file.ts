@@ -1,0 +1,77 @@
+/** Reads a file that should be a Redis dump, and says what is wrong with it. */
+import { DumpError } from '../../redis/rdb/dump-error.ts';
+import { DumpReader, type DumpRecord } from '../../redis/rdb/reader.ts';
+import { TextMode } from '../../redis/rdb/text-mode.ts';
+import {
+  ELEMENTS_MAX,
+  PART_BYTES_MAX,
+  STRING_BYTES_MAX,
+  VALUE_BYTES_MAX,
+} from '../../redis/commands/limits.ts';
+import { Progress } from '../progress.ts';
+import type { KeptSource, World } from '../context.ts';
+
+/** What is larger comes in parts. */
+export const LIMITS = {
+  bytesMax: PART_BYTES_MAX,
+  textBytesMax: VALUE_BYTES_MAX,
+  textsMax: ELEMENTS_MAX,
+  stringBytesMax: STRING_BYTES_MAX,
+};
+
+export const newReader = (): DumpReader => new DumpReader(LIMITS);
+
+export const newSkimmingReader = (): DumpReader => new DumpReader({ ...LIMITS, skims: true });
+
+/**
+ * Every key, one after the other. `name` stands before the progress bar.
+ *
+ * @throws DumpError as soon as something is wrong. Before the end, it is not known whether the dump is whole.
+ */
+export async function* dumpRecords(
+  name: string,
+  source: KeptSource,
+  world: World,
+  reader: DumpReader,
+): AsyncGenerator<DumpRecord> {
+  const progress = new Progress(name, world);
+  let bytes = 0;
+  let keys = 0;
+  try {
+    for await (const chunk of source.read()) {
+      bytes += chunk.length;
+      for (const record of reader.push(chunk)) {
+        keys += Number(record.goesOn !== true);
+        yield record;
+      }
+      progress.show({ keys, share: source.bytes === undefined ? undefined : bytes / source.bytes });
+    }
+    reader.end();
+  } finally {
+    progress.end();
+  }
+}
+
+/** The users in a dump that was checked; undefined if it has none. */
+export async function usersIn(source: KeptSource): Promise<Buffer | undefined> {
+  const reader = newReader();
+  for await (const chunk of source.read()) {
+    // They stand before the first key.
+    const hasKey = reader.push(chunk).next().done !== true;
+    if (hasKey) break;
+  }
+  return reader.users;
+}
+
+/** Goes on after the name of the file. Other errors are thrown again. */
+export async function dumpComplaint(error: unknown, source: KeptSource): Promise<string> {
+  if (!(error instanceof DumpError)) throw error;
+  const isText = error.isDamaged && (await isTextMode(source));
+  return isText ? 'was copied as text, which has changed its bytes: copy it as a binary file' : error.message;
+}
+
+async function isTextMode(source: KeptSource): Promise<boolean> {
+  const mode = new TextMode();
+  for await (const chunk of source.read()) if (!mode.push(chunk)) return false;
+  return mode.end();
+}

@@ -1,0 +1,54 @@
+/**
+ * Files that are read more than once. What comes through a pipe is kept in a temporary file on the way.
+ *
+ * That file has no name any more when the first byte is written, so it is gone when this process ends, however it ends.
+ */
+import { randomUUID } from 'node:crypto';
+import { type FileHandle, open, unlink } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { openInput, orUsage } from './files.ts';
+import type { KeptSource } from '../context.ts';
+
+const CHUNK_BYTES = 256 * 1024;
+
+export async function keepFile(path: string): Promise<KeptSource> {
+  const { file, bytes } = await openInput(path);
+  if (bytes === undefined) return keepStream(path, file.createReadStream({ highWaterMark: CHUNK_BYTES }));
+  return { bytes, read: () => chunksOf(path, file, bytes), close: () => file.close() };
+}
+
+/** The stream has no encoding. It is read only as far as it is asked for. */
+export async function keepStream(name: string, stream: AsyncIterable<unknown>): Promise<KeptSource> {
+  const place = tmpdir();
+  const what = `a temporary file in ${place} (TMPDIR says where)`;
+  const path = join(place, `piazza-client-${randomUUID()}`);
+  const file = await orUsage(what, open(path, 'wx+', 0o600));
+  await orUsage(what, unlink(path));
+  const coming = stream[Symbol.asyncIterator]();
+  let kept = 0;
+  async function* read(): AsyncGenerator<Buffer> {
+    yield* chunksOf(what, file, kept);
+    for (;;) {
+      const next = await orUsage(name, coming.next());
+      if (next.done === true) return;
+      const chunk = next.value as Buffer; // See above.
+      await orUsage(what, file.appendFile(chunk));
+      kept += chunk.length;
+      yield chunk;
+    }
+  }
+  return { bytes: undefined, read, close: () => file.close() };
+}
+
+/** Ends early if the file has become shorter. */
+async function* chunksOf(what: string, file: FileHandle, length: number): AsyncGenerator<Buffer> {
+  for (let at = 0; at < length;) {
+    const count = Math.min(CHUNK_BYTES, length - at);
+    const { bytesRead, buffer } = await orUsage(what, file.read(Buffer.allocUnsafe(count), 0, count, at));
+    if (bytesRead === 0) return;
+    at += bytesRead;
+    yield buffer.subarray(0, bytesRead);
+  }
+}

@@ -1,0 +1,295 @@
+/**
+ * A line of an NDJSON file: a key, its value, and when it expires.
+ *
+ *     {"key":"colour","value":"ochre","encoding":"utf8"}
+ *     {"key":"photo","value":"/9j/4AAQ","encoding":"base64","expiresAt":1767225600000}
+ *     {"key":"colour","value":"umber","encoding":"utf8","db":1}
+ *     {"key":"user:7","type":"hash","value":["name","Ada","born","1815"],"encoding":"utf8"}
+ *     {"library":"#!lua name=shop\n…","encoding":"utf8"}                  functions: the only line without a key
+ *
+ * `encoding` is that of the value. A key that is not valid UTF-8 also has `"keyEncoding":"base64"`. `expiresAt` is in
+ * milliseconds since 1970, and `db` the key's database, if that is not 0. Any bytes survive an export and import unchanged.
+ * A hash, a list, a set or a sorted set (`zset`) has its texts as HGETALL, LRANGE, SMEMBERS or ZRANGE WITHSCORES give them in
+ * RESP2: a value follows its field, and a score its member. A stream is an object (`stream/dumps/json.ts`).
+ * If fields of a hash expire, `"fieldsExpireAt":[null,1767225600000]` has a time for each.
+ * Every line gives either a record or a complaint.
+ *
+ * Other programs write such lines, too. What can only mean one thing is read: a number stands for its digits, and a comma may
+ * follow the object, as in an array with an object on each line.
+ */
+import type { Collection } from '../../redis/types/collection.ts';
+import { type CollectionType, isCollectionType, typeNamed, typeWith } from '../../redis/types/table.ts';
+import type { TypeDescriptor } from '../../redis/types/descriptor.ts';
+import { NEVER } from '../../redis/keyspace/time.ts';
+import { partsOfString } from '../../redis/types/string/paged-type.ts';
+import { Items } from '../../redis/rdb/values/items.ts';
+import { DATABASES_MAX } from '../../common/ids.ts';
+import { isUtf8 } from '../../common/io/plain-text.ts';
+import { contradictionIn, elementsIn, type Field, fieldsIn } from '../../common/util/json-fields.ts';
+import type { KeyRecord } from '../../common/key-record.ts';
+import { messageOf } from '../../common/util/thrown.ts';
+import { doubleOf } from '../../redis/commands/parse/double.ts';
+import { ELEMENTS_MAX, PART_BYTES_MAX, VALUE_BYTES_MAX } from '../../redis/commands/limits.ts';
+import { general } from '../../redis/lua/numbers.ts';
+import type { FoundKey } from '../../client/scan-page.ts';
+
+export type ParsedRecord =
+  /** Several if it is a collection that is too large for one write. */
+  | { readonly kind: 'records'; readonly records: readonly Part[] }
+  | { readonly kind: 'library'; readonly text: Buffer }
+  | { readonly kind: 'complaint'; readonly text: string };
+
+/** All but the last one say that the collection goes on, and all but the first that some of it was in the one before. */
+type Part = KeyRecord & { readonly isRest?: boolean };
+
+type Encoding = 'utf8' | 'base64';
+
+const FIELDS: ReadonlySet<string> = new Set([
+  'key',
+  'keyEncoding',
+  'value',
+  'encoding',
+  'expiresAt',
+  'fieldsExpireAt',
+  'db',
+  'type',
+]);
+
+/** Half of a pair of UTF-16 units, such as `"\ud83d"`. There are no bytes for it. */
+const HALF = /\p{Surrogate}/u;
+
+/** With an escape of six letters for each byte, a line with a longer text could not be read again. */
+const encodingOf = (bytes: Buffer): Encoding =>
+  bytes.length <= PART_BYTES_MAX && isUtf8(bytes) ? 'utf8' : 'base64';
+
+/** The line without its newline. */
+export function recordText(record: FoundKey & Pick<KeyRecord, 'database'>): string {
+  const { key, value, collection, expiresAtMs, database = 0 } = record;
+  const keyEncoding = encodingOf(key);
+  const { written, encoding } = encoded((textOf) =>
+    collection === undefined ? textOf(value) : jsonOf(collection, textOf),
+  );
+  return JSON.stringify({
+    key: key.toString(keyEncoding),
+    ...(keyEncoding === 'utf8' ? {} : { keyEncoding }),
+    ...(collection === undefined ? {} : { type: collection.type }),
+    value: written,
+    encoding,
+    ...(expiresAtMs === undefined ? {} : { expiresAt: expiresAtMs }),
+    ...(collection !== undefined && hasTimes(collection) ? { fieldsExpireAt: timesOf(collection) } : {}),
+    ...(database === 0 ? {} : { db: database }),
+  });
+}
+
+const hasTimes = ({ type, scores }: Collection): boolean => typeWith(type, scores).hasTimes === true;
+
+/** In a list, JSON has null for what is undefined. */
+const timesOf = ({ scores }: Collection): readonly (number | undefined)[] =>
+  scores.map((time) => (time === NEVER ? undefined : time));
+
+type TextOf = (bytes: Buffer) => string;
+
+/** In UTF-8 if all its texts are, and else in base64. */
+function encoded(write: (textOf: TextOf) => unknown): {
+  readonly written: unknown;
+  readonly encoding: Encoding;
+} {
+  const encodings = new Set<Encoding>();
+  const written = write((bytes) => {
+    encodings.add(encodingOf(bytes));
+    return encodings.has('base64') ? '' : bytes.toString();
+  });
+  if (!encodings.has('base64')) return { written, encoding: 'utf8' };
+  return { written: write((bytes) => bytes.toString('base64')), encoding: 'base64' };
+}
+
+const jsonOf = (collection: Collection, textOf: TextOf): unknown =>
+  typeNamed(collection.type).json?.write(collection, textOf) ?? textsOf(collection).map(textOf);
+
+/** The line for a library of functions. */
+export function libraryText(text: Buffer): string {
+  const encoding = encodingOf(text);
+  return JSON.stringify({ library: text.toString(encoding), encoding });
+}
+
+/** The score of a member follows it. */
+const textsOf = ({ type, texts, scores }: Collection): readonly Buffer[] =>
+  typeNamed(type).layout.fixedBytes === 0
+    ? texts
+    : texts.flatMap((text, index) => [text, Buffer.from(general(scores[index] ?? 0, 17))]);
+
+const WITHOUT_RECORD: ReadonlySet<string> = new Set(['', '[', ']', '],']);
+
+/** Whether there is nothing to import in a line: it is blank, or only opens or closes an array. */
+export const isWithoutRecord = (line: string): boolean => WITHOUT_RECORD.has(line.trim());
+
+export function parseRecord(line: string): ParsedRecord {
+  // This also removes the byte order marks of files that were joined.
+  const trimmed = line.trim();
+  const text = trimmed.endsWith(',') ? trimmed.slice(0, -1) : trimmed;
+  let content: unknown;
+  try {
+    content = JSON.parse(text);
+  } catch (error) {
+    return complaint(whyNotJson(text, messageOf(error)));
+  }
+  if (Array.isArray(content)) return complaint(AN_ARRAY);
+  if (typeof content !== 'object' || content === null) return complaint('is not a JSON object');
+  const written = fieldsIn(text);
+  const twice = contradictionIn(written.filter(({ name }) => FIELDS.has(name)));
+  if (twice !== undefined) return complaint(`has "${twice}" twice, and not with the same value`);
+  const fields = new Map<string, unknown>(Object.entries(content));
+  return fields.has('library') && !fields.has('key') ? libraryOf(fields) : recordOf(fields, written);
+}
+
+function libraryOf(fields: ReadonlyMap<string, unknown>): ParsedRecord {
+  const text = bytesOf(fields.get('library'), fields.get('encoding') ?? 'utf8');
+  return typeof text === 'string'
+    ? complaint(`has no valid "library", which ${text}`)
+    : { kind: 'library', text };
+}
+
+const OWN_LINE = 'put each object on a line of its own';
+const AN_ARRAY = `is a JSON array: ${OWN_LINE}`;
+
+function whyNotJson(text: string, reason: string): string {
+  if (text.includes('\0')) return 'has zero bytes, as in UTF-16: save the file as UTF-8';
+  if (text.startsWith('[')) return AN_ARRAY;
+  if (text === '{') return `has only the start of an object: ${OWN_LINE}`;
+  return text.startsWith('{') ? `is not JSON: ${reason}` : 'is not JSON';
+}
+
+function recordOf(fields: ReadonlyMap<string, unknown>, written: readonly Field[]): ParsedRecord {
+  const key = bytesOf(fields.get('key'), fields.get('keyEncoding') ?? 'utf8');
+  if (typeof key === 'string') return complaint(`has no valid "key", which ${key}`);
+  const times = timesIn(fields);
+  if (times === undefined)
+    return complaint(
+      'has an invalid "fieldsExpireAt", which must have milliseconds since 1970, or null, for each field of a hash',
+    );
+  const values = valuesIn(fields, written, times);
+  if (typeof values === 'string') return complaint(`has no valid "value", which ${values}`);
+  const expiresAtMs = fields.get('expiresAt');
+  if (expiresAtMs !== undefined && !isInstant(expiresAtMs)) {
+    return complaint('has an invalid "expiresAt", which must be in milliseconds since 1970');
+  }
+  const place = placeIn(fields);
+  if (place === undefined)
+    return complaint(`has an invalid "db", which must be from 0 to ${DATABASES_MAX - 1}`);
+  const records = values.map((value) => ({ key, ...value, expiresAtMs, ...place }));
+  return { kind: 'records', records };
+}
+
+type Value = Omit<Part, 'key' | 'expiresAtMs' | 'database'>;
+
+/** What is wrong, as a string, if it cannot be read. */
+function valuesIn(
+  fields: ReadonlyMap<string, unknown>,
+  written: readonly Field[],
+  times: readonly number[],
+): readonly Value[] | string {
+  const [type, content, encoding = 'utf8'] = ['type', 'value', 'encoding'].map((name) => fields.get(name));
+  const { source = '' } = written.find(({ name }) => name === 'value') ?? {};
+  if (!isCollectionType(type)) {
+    const value = textOf(content, source, encoding);
+    if (typeof value === 'string') return value;
+    return value.length > PART_BYTES_MAX ? chained(partsOfString(value)) : [{ value }];
+  }
+  const parts = partsOf(typeWith(type, times), (items) => {
+    const { json } = typeNamed(type);
+    if (json !== undefined) return json.read(content, (text) => bytesOf(text, encoding), items);
+    if (!Array.isArray(content)) return `must be a list, with the texts of the ${type}`;
+    const sources = elementsIn(source);
+    const texts = content.map((text, index) => textOf(text, sources[index] ?? '', encoding));
+    return addTexts(type, texts, items, times);
+  });
+  return typeof parts === 'string' ? parts : chained(parts);
+}
+
+function chained(parts: readonly Buffer[]): readonly Value[] {
+  return parts.map((value, index) => ({
+    value,
+    isCollection: true,
+    ...(index < parts.length - 1 ? { goesOn: true } : {}),
+    ...(index > 0 ? { isRest: true } : {}),
+  }));
+}
+
+/** The records of a collection, as it is restored from a dump. `fill` may say what is wrong with it. */
+function partsOf(
+  type: TypeDescriptor,
+  fill: (items: Items) => string | undefined,
+): readonly Buffer[] | string {
+  const parts: (Buffer | string)[] = [];
+  const items = new Items(type, PART_BYTES_MAX, {
+    textsMax: ELEMENTS_MAX,
+    take: (part) => parts.push(part),
+  });
+  items.textBytesMax = VALUE_BYTES_MAX;
+  const wrong = fill(items);
+  if (wrong !== undefined) return wrong;
+  parts.push(items.count === 0 ? 'nothing' : items.toRecord());
+  const records: Buffer[] = [];
+  for (const part of parts) {
+    if (typeof part === 'string') return `is a ${type.name} with ${part}`;
+    records.push(part);
+  }
+  return records;
+}
+
+/** Each text may also be what is wrong with it. */
+function addTexts(
+  type: CollectionType,
+  texts: readonly (Buffer | string)[],
+  items: Items,
+  times: readonly number[],
+): string | undefined {
+  const hasScores = typeNamed(type).layout.fixedBytes > 0;
+  for (const [index, text] of texts.entries()) {
+    if (typeof text === 'string') return text;
+    if (text.length > VALUE_BYTES_MAX) return 'has a text of more than 128 MiB';
+    if (hasScores && index % 2 === 1) items.addScore(doubleOf(text) ?? NaN);
+    else items.add(text);
+    if (times.length > 0 && index % 2 === 1) items.addScore(times[index >> 1] ?? NEVER);
+  }
+  return undefined;
+}
+
+/** A number stands for its digits, as they are written. */
+const textOf = (value: unknown, source: string, encoding: unknown): Buffer | string =>
+  bytesOf(typeof value === 'number' && encoding === 'utf8' ? source : value, encoding);
+
+/** Undefined: there can be no such database. */
+function placeIn(fields: ReadonlyMap<string, unknown>): Pick<KeyRecord, 'database'> | undefined {
+  const database = fields.get('db') ?? 0;
+  const isOne = typeof database === 'number' && Number.isInteger(database) && database >= 0;
+  if (!isOne || database >= DATABASES_MAX) return undefined;
+  return database === 0 ? {} : { database };
+}
+
+/** None unless a field expires. Undefined: they are no times, or not one for each field. */
+function timesIn(fields: ReadonlyMap<string, unknown>): readonly number[] | undefined {
+  const [times, type, texts] = ['fieldsExpireAt', 'type', 'value'].map((name) => fields.get(name));
+  if (times === undefined) return [];
+  if (type !== 'hash' || !Array.isArray(times) || !Array.isArray(texts)) return undefined;
+  const isValid =
+    2 * times.length === texts.length && times.every((time) => time === null || isInstant(time));
+  if (!isValid) return undefined;
+  return times.some(isInstant) ? times.map((time) => (isInstant(time) ? time : NEVER)) : [];
+}
+
+const isInstant = (value: unknown): value is number =>
+  typeof value === 'number' && Number.isSafeInteger(value) && value > 0;
+
+/** What is wrong, as a string, if they cannot be read without a loss. */
+function bytesOf(text: unknown, encoding: unknown): Buffer | string {
+  if (encoding !== 'utf8' && encoding !== 'base64') return 'must be in the encoding utf8 or base64';
+  if (typeof text !== 'string') return 'must be a string in its encoding, utf8 or base64';
+  const bytes = Buffer.from(text, encoding);
+  if (encoding === 'utf8')
+    return HALF.test(text) ? 'has half of a character (\\ud800 to \\udfff): use base64 for bytes' : bytes;
+  // Buffer skips characters that it cannot decode, so part of the value would be lost silently.
+  return bytes.toString('base64') === text ? bytes : 'is not the base64 that its encoding says';
+}
+
+const complaint = (text: string): ParsedRecord => ({ kind: 'complaint', text });

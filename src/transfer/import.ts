@@ -1,0 +1,148 @@
+/**
+ * Stores every line of an NDJSON file.
+ *
+ * It stops at the first line that cannot be read or stored, waits for the writes under way, and reports how far it
+ * came. What it writes may be repeated, so an import that stopped may be run again.
+ */
+import { PiazzaError, RefusedError } from '../client/errors.ts';
+import { isUtf8, NOT_UTF8 } from '../common/io/plain-text.ts';
+import type { Context, Report, Source } from './context.ts';
+import { linesOf, LineTooLong } from './files/lines.ts';
+import { isWithoutRecord, parseRecord } from './files/ndjson.ts';
+import type { Item } from './load/batches.ts';
+import { isPart, takesLarge } from './load/large-collection.ts';
+import { Loader } from './load/loader.ts';
+import { TOO_EARLY } from './misfits.ts';
+import { Progress } from './progress.ts';
+
+/** Resolves with whether all is stored. It has complained otherwise, and throws the error of a write that has failed. */
+export async function importKeys(context: Context, source: Source, report: Report): Promise<boolean> {
+  const load = new Load(context, source);
+  await load.run();
+  return load.report(report);
+}
+
+class Load {
+  readonly #context: Context;
+  readonly #source: Source;
+  readonly #loader: Loader;
+  readonly #progress: Progress;
+  #line = 0;
+  #bytes = 0;
+  #expired = 0;
+  /** What is wrong with the line at which it stopped. */
+  #complaint: string | undefined;
+  /** The number of keys that were handed to be stored. */
+  #taken = 0;
+
+  constructor(context: Context, source: Source) {
+    this.#context = context;
+    this.#source = source;
+    this.#loader = new Loader(context, false);
+    this.#progress = new Progress('import', context.world);
+  }
+
+  async run(): Promise<void> {
+    try {
+      for await (const line of linesOf(this.#chunks())) {
+        this.#line += 1;
+        if (!(await this.#take(line))) break;
+        this.#showProgress();
+      }
+    } catch (error) {
+      this.#line += 1;
+      this.#complaint = readingComplaint(error);
+    } finally {
+      await this.#loader.end();
+      this.#progress.end();
+    }
+  }
+
+  async *#chunks(): AsyncGenerator<Buffer> {
+    for await (const chunk of this.#source.chunks) {
+      this.#bytes += chunk.length;
+      yield chunk;
+    }
+  }
+
+  /** Returns false to stop. */
+  async #take(line: Buffer): Promise<boolean> {
+    if (this.#context.call.signal.aborted) return false;
+    if (!isUtf8(line)) {
+      this.#complaint = NOT_UTF8;
+      return false;
+    }
+    const text = line.toString('utf8');
+    if (isWithoutRecord(text)) return true;
+    const parsed = parseRecord(text);
+    if (parsed.kind === 'complaint') {
+      this.#complaint = parsed.text;
+      return false;
+    }
+    return parsed.kind === 'library' ? this.#load(parsed.text) : this.#put(parsed.records);
+  }
+
+  /** One of the same name is replaced, as a key is. Returns false to stop. */
+  async #load(library: Buffer): Promise<boolean> {
+    const { cluster, call } = this.#context;
+    try {
+      await cluster.command(['FUNCTION', 'LOAD', 'REPLACE', library], call);
+      return true;
+    } catch (error) {
+      if (!(error instanceof RefusedError)) throw error;
+      this.#complaint = `has functions that were answered with "${error.message}"`;
+      return false;
+    }
+  }
+
+  /** Returns false to stop. */
+  async #put(records: readonly Item[]): Promise<boolean> {
+    const { world } = this.#context;
+    const [{ expiresAtMs = Infinity } = {}] = records;
+    if (expiresAtMs <= world.wallMs()) {
+      this.#expired += 1;
+      return true;
+    }
+    if (records.some(isPart) && !(await takesLarge(this.#context))) {
+      this.#complaint = `has a ${TOO_EARLY}`;
+      return false;
+    }
+    this.#taken += 1;
+    for (const record of records)
+      if (!(await this.#loader.put({ ...record, line: this.#line }))) return false;
+    return true;
+  }
+
+  #showProgress(): void {
+    const { bytes } = this.#source;
+    const share = bytes === undefined || bytes === 0 ? undefined : this.#bytes / bytes;
+    this.#progress.show({ keys: this.#loader.stored, share });
+  }
+
+  async report(report: Report): Promise<boolean> {
+    const { world, call } = this.#context;
+    const { stored, failure } = this.#loader;
+    const failed = this.#taken - stored;
+    const expired = this.#expired;
+    const skipped = expired === 0 ? '' : `, ${expired} skipped because they had expired`;
+    await report({ stored, expired, failed, lines: this.#line }, `${stored} stored${skipped}`);
+    const others = failed > 1 ? `, nor were ${failed - 1} more lines near it` : '';
+    if (failure !== undefined) {
+      world.complain(`stopped: line ${failure.item.line ?? 0} was not acknowledged${others}`);
+      throw failure.error;
+    }
+    if (this.#complaint !== undefined) {
+      world.complain(`stopped: line ${this.#line} ${this.#complaint}; nothing after it was stored`);
+      return false;
+    }
+    if (!call.signal.aborted) return true;
+    world.complain(`interrupted before line ${this.#line}`);
+    return false;
+  }
+}
+
+function readingComplaint(error: unknown): string {
+  if (error instanceof LineTooLong) return error.message;
+  if (error instanceof PiazzaError || !(error instanceof Error) || !('code' in error)) throw error;
+  return `cannot be read: ${error.message}`;
+}

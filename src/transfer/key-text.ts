@@ -1,0 +1,16 @@
+/** A key as a message names it: quoted and escaped, and with its database unless that is 0. */
+import { type Key, keyBytes } from '../common/ids.ts';
+import { quoted } from '../common/text/quoted.ts';
+
+/** Of a longer name, the middle is left out: names that are alike often differ at the end. */
+const SHOWN_BYTES_MAX = 200;
+
+export function keyText(database: number, key: Key): string {
+  const bytes = keyBytes(key);
+  const half = SHOWN_BYTES_MAX / 2;
+  const name =
+    bytes.length <= SHOWN_BYTES_MAX
+      ? quoted(bytes)
+      : `${quoted(bytes.subarray(0, half))}…${quoted(bytes.subarray(-half))}`;
+  return database === 0 ? name : `${name} in database ${database}`;
+}

@@ -1,0 +1,89 @@
+/**
+ * Gathers short values by partition, so that one command can store many of them.
+ *
+ *     a=1  b=2  c=3  d=4   ─►   a=1 c=3 │ b=2 d=4
+ *
+ * Invariant: no key is in two batches that are gathered at the same time, or twice in one.
+ */
+import { type Key, key, keyIn } from '../../common/ids.ts';
+import type { KeyRecord } from '../../common/key-record.ts';
+import { copyOfPart } from '../../common/util/short-copy.ts';
+import { partitionOfKey } from '../../common/slot.ts';
+
+/** A key of a file. */
+export interface Item extends KeyRecord {
+  /** Whether some of this collection was in the item before. */
+  readonly isRest?: boolean;
+  /** Where it stands, if the file has lines. */
+  readonly line?: number | undefined;
+}
+
+/** A slave stores a batch in one go, and others wait meanwhile. */
+const BATCH_MAX = 32;
+
+/** To store a longer value costs more than to take a command for it. */
+const VALUE_BYTES_MAX = 1_024;
+
+/** In all batches together. */
+const ITEMS_MAX = 8_192;
+
+export type Batch = ReadonlyMap<Key, Item>;
+
+export const nameOf = ({ key: bytes, database = 0 }: Pick<Item, 'key' | 'database'>): Key =>
+  keyIn(database, key(bytes));
+
+export const isShort = ({ value }: Item): boolean => value.length <= VALUE_BYTES_MAX;
+
+const copyOf = (bytes: Buffer): Buffer => copyOfPart(bytes, 0, bytes.length);
+
+export class Batches {
+  readonly #partitions: number;
+  /** By database and partition. */
+  readonly #batches = new Map<number, Map<Key, Item>>();
+  #count = 0;
+
+  constructor(partitions: number) {
+    this.#partitions = partitions;
+  }
+
+  /** Takes a short value. Returns the batch that is due now: it is full, or has the same key. */
+  add(name: Key, item: Item): Batch | undefined {
+    const { database = 0, isCollection = false, expiresAtMs, line } = item;
+    const place = this.#placeOf(name, database);
+    const before = this.#batches.get(place);
+    const due = before?.has(name) === true ? this.#take(place, before) : undefined;
+    let batch = due === undefined ? before : undefined;
+    if (batch === undefined) this.#batches.set(place, (batch = new Map<Key, Item>()));
+    // Copies, because the bytes are a part of what was read of the file. That would stay in memory with them.
+    const [ownKey, value] = [copyOf(item.key), copyOf(item.value)];
+    batch.set(name, { key: ownKey, value, isCollection, expiresAtMs, database, line });
+    this.#count += 1;
+    return batch.size < BATCH_MAX ? due : this.#take(place, batch);
+  }
+
+  /** The batch with this key. */
+  takeWith(name: Key, { database }: Item): Batch | undefined {
+    const place = this.#placeOf(name, database);
+    const batch = this.#batches.get(place);
+    return batch?.has(name) === true ? this.#take(place, batch) : undefined;
+  }
+
+  /** Whether no more should be gathered before all is taken. */
+  get isFull(): boolean {
+    return this.#count >= ITEMS_MAX;
+  }
+
+  *takeAll(): Generator<Batch> {
+    for (const [place, batch] of this.#batches) yield this.#take(place, batch);
+  }
+
+  #placeOf(name: Key, database = 0): number {
+    return database * this.#partitions + partitionOfKey(name, this.#partitions);
+  }
+
+  #take(place: number, batch: Batch): Batch {
+    this.#batches.delete(place);
+    this.#count -= batch.size;
+    return batch;
+  }
+}

@@ -1,0 +1,112 @@
+/**
+ * Stores a collection or a string that is too large for one write.
+ *
+ *     each part  ─► RPUSH, HSET, SADD, ZADD or SETRANGE, to a key beside its own, in the same slot
+ *     at the end ─► does it have all elements? ─► RENAME, or RENAMENX to keep what is there
+ *
+ * Invariant: a key has the whole collection, or what it had before. So whoever is interrupted can begin anew, with another key
+ * beside it. What the first one has left expires within a day.
+ */
+import { randomBytes } from 'node:crypto';
+
+import { decodeContents } from '../../redis/keyspace/record.ts';
+import type { DumpRecord } from '../../redis/rdb/reader.ts';
+import { NEVER } from '../../redis/keyspace/time.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { invariant } from '../../common/invariant.ts';
+import type { KeyRecord } from '../../common/key-record.ts';
+import { OK, type Reply } from '../../common/reply.ts';
+import { slotOf } from '../../common/slot.ts';
+import { PART_BYTES_MAX } from '../../redis/commands/limits.ts';
+import { RefusedError } from '../../client/errors.ts';
+import type { Words } from '../../client/words.ts';
+import type { Context } from '../context.ts';
+import { clusterSupports } from '../cluster/level.ts';
+import { typeOfRecord } from '../../redis/types/table.ts';
+
+const DAY_MS = 24 * 60 * 60 * 1_000;
+
+/** So much of its name is in that of the key beside it. */
+const NAME_BYTES_MAX = 64;
+
+/** Whether the cluster takes collections that are too large for one write. */
+export const takesLarge = (context: Context): Promise<boolean> =>
+  clusterSupports(context, 'paged-collections');
+
+/** Whether one write cannot store all of it. */
+export const isPart = ({
+  value = EMPTY,
+  goesOn,
+  isRest,
+}: Partial<Pick<DumpRecord, 'value' | 'goesOn' | 'isRest'>>): boolean =>
+  goesOn === true || isRest === true || value.length > PART_BYTES_MAX;
+
+export interface Destination {
+  readonly send: (words: Words) => Promise<Reply>;
+  /** A key that is there already stays as it is. */
+  readonly keeps: boolean;
+  /** Milliseconds since 1970. */
+  readonly wallMs: () => number;
+}
+
+export class LargeCollection {
+  readonly #to: Destination;
+  readonly #key: Buffer;
+  readonly #beside: Buffer;
+  #count = 0;
+  /** So many of these are fields that may have expired by the end. Their key may go with them, and come again. */
+  #expiring = 0;
+  #isKept = false;
+
+  constructor(key: Buffer, to: Destination) {
+    this.#key = key;
+    this.#to = to;
+    this.#beside = keyBeside(key, randomBytes(8).toString('hex'));
+  }
+
+  /** To be called for each part in turn, when the one before is stored. Gives undefined if the key was there, and was kept. */
+  async add(record: KeyRecord): Promise<Reply> {
+    const { send, keeps } = this.#to;
+    if (this.#count === 0 && keeps) this.#isKept = (await send(['EXISTS', this.#key])) === 1;
+    if (this.#isKept) return record.goesOn === true ? OK : undefined;
+    const type = typeOfRecord(record.value);
+    const part = type && decodeContents(type.layout, record.value);
+    invariant(type !== undefined && part !== undefined, 'a record is whole');
+    const { restore, hasTimes } = type;
+    if (hasTimes === true) this.#expiring += part.scores.filter((time) => time !== NEVER).length;
+    for (const { words, added } of restore.commands(this.#beside, part)) {
+      await send(words);
+      if (this.#count <= this.#expiring) await send(['PEXPIRE', this.#beside, `${DAY_MS}`]);
+      this.#count += added;
+    }
+    return record.goesOn === true ? OK : this.#finish(restore.count, record.expiresAtMs);
+  }
+
+  async #finish(countCommand: string, expiresAtMs: number | undefined): Promise<Reply> {
+    const { send, keeps, wallMs } = this.#to;
+    const count = await send([countCommand, this.#beside]);
+    if (typeof count !== 'number' || count > this.#count || count < this.#count - this.#expiring)
+      throw new RefusedError('ERR', `not all of its ${this.#count} elements were there at the end`);
+    if (count === 0 && this.#expiring > 0) return OK;
+    // A later SETRANGE gives an evicted string its whole length again, but not its expiry time.
+    if (this.#expiring === 0 && (await send(['PTTL', this.#beside])) === -1)
+      throw new RefusedError('ERR', 'it was evicted before all its parts were stored');
+    if (expiresAtMs === undefined) await send(['PERSIST', this.#beside]);
+    else if (expiresAtMs > wallMs()) await send(['PEXPIREAT', this.#beside, `${expiresAtMs}`]);
+    else return send(['DEL', this.#beside]);
+    const isMoved = await send([keeps ? 'RENAMENX' : 'RENAME', this.#beside, this.#key]);
+    if (isMoved !== 0) return OK;
+    await send(['DEL', this.#beside]);
+    return undefined;
+  }
+}
+
+/** A key in the same slot, whose name says what it is. */
+export function keyBeside(key: Buffer, id: string): Buffer {
+  const name = key.toString('latin1');
+  const slot = slotOf(name);
+  for (let tries = 0; ; tries += 1) {
+    const beside = `${name.slice(0, NAME_BYTES_MAX)} (part of a restore: ${id} ${tries})`;
+    if (slotOf(beside) === slot) return Buffer.from(beside, 'latin1');
+  }
+}

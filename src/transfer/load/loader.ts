@@ -1,0 +1,176 @@
+/**
+ * Stores the keys of a file. A command costs the servers several times as much as a short value in it, so one stores many.
+ *
+ *     short values                     ─► `batches.ts` ─► one command for many ─┐
+ *     longer ones                      ─► a command for each ───────────────────┼─► `window.ts`
+ *     what is too large for one write  ─► in parts ─────────────────────────────┘
+ *
+ * What it sends may be repeated. If a batch is refused, its keys are stored one by one, so that the refusal is that of a key. An
+ * earlier server may refuse them all, and so may a Redis Cluster, which takes only keys of one slot together.
+ *
+ * Invariant: the writes of a key take effect in the order of the file.
+ */
+import type { Reply } from '../../common/reply.ts';
+import { RefusedError } from '../../client/errors.ts';
+import type { Words } from '../../client/words.ts';
+import { type Batch, Batches, isShort, type Item, nameOf } from './batches.ts';
+import type { Context } from '../context.ts';
+import { isPart, LargeCollection } from './large-collection.ts';
+import { isThere, restoring, restoringAll } from './restoring.ts';
+import { WriteWindow } from '../window.ts';
+
+/** After so many refusals, no more batches are made. A single one may have come upon a busy moment. */
+const REFUSALS_MAX = 8;
+
+export interface Failed {
+  /** The first that was not acknowledged. */
+  readonly item: Item;
+  readonly error: unknown;
+}
+
+/**
+ * How long a write may take, at least. It comes behind megabytes of others, perhaps on a slow disk, and nobody sits in front of
+ * it. A numbered write is known for two minutes.
+ */
+const WRITE_MS = 60_000;
+
+/** For a single caller, which must wait for each call before the next. */
+export class Loader {
+  readonly #context: Context;
+  readonly #keeps: boolean;
+  readonly #window = new WriteWindow();
+  #batches: Batches | undefined;
+  #refusals = 0;
+  #large: LargeCollection | undefined;
+  #stored = 0;
+  #kept = 0;
+  #refused = 0;
+  #failure: Failed | undefined;
+
+  /** `keeps`: keys that are there already stay as they are. */
+  constructor(context: Context, keeps: boolean) {
+    this.#context = context;
+    this.#keeps = keeps;
+  }
+
+  /** The number of keys that were acknowledged, without those that were kept. */
+  get stored(): number {
+    return this.#stored;
+  }
+
+  get kept(): number {
+    return this.#kept;
+  }
+
+  get refused(): number {
+    return this.#refused;
+  }
+
+  get failure(): Failed | undefined {
+    return this.#failure;
+  }
+
+  get #isGathering(): boolean {
+    return this.#refusals < REFUSALS_MAX;
+  }
+
+  /** Resolves when there is room for more. False: a write has failed, and no more are accepted. */
+  async put(item: Item): Promise<boolean> {
+    const batches = (this.#batches ??= new Batches(await partitionsOf(this.#context)));
+    const name = nameOf(item);
+    if (item.isRest !== true) this.#large = isPart(item) ? this.#largeOf(item) : undefined;
+    if (this.#isGathering && this.#large === undefined && isShort(item)) {
+      const due = batches.add(name, item);
+      if (due !== undefined) return this.#send(due);
+      if (batches.isFull) await this.#sendAll(batches);
+      return this.#failure === undefined;
+    }
+    const before = batches.takeWith(name, item);
+    if (before !== undefined) await this.#send(before);
+    return this.#send(new Map([[name, item]]), this.#large);
+  }
+
+  /** Resolves when nothing is under way any more. */
+  async end(): Promise<void> {
+    if (this.#batches !== undefined) await this.#sendAll(this.#batches);
+    await this.#window.drain();
+  }
+
+  async #sendAll(batches: Batches): Promise<void> {
+    for (const batch of batches.takeAll()) await this.#send(batch);
+  }
+
+  #send(batch: Batch, large?: LargeCollection): Promise<boolean> {
+    const items = [...batch.values()];
+    const bytes = items.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
+    return this.#window.add({ keys: [...batch.keys()], bytes, perform: () => this.#store(items, large) });
+  }
+
+  /** Never rejects. */
+  async #store(items: readonly Item[], large: LargeCollection | undefined): Promise<boolean> {
+    let [item] = items as readonly [Item];
+    try {
+      if (items.length > 1 && this.#isGathering && (await this.#storeTogether(items))) return true;
+      for (item of items) await this.#storeOne(item, large);
+      return true;
+    } catch (error) {
+      if (error instanceof RefusedError) this.#refused += 1;
+      this.#failure ??= { item, error };
+      return false;
+    }
+  }
+
+  /** False: the cluster does not take them together. */
+  async #storeTogether(items: readonly Item[]): Promise<boolean> {
+    const [{ database }] = items as readonly [Item];
+    try {
+      const reply = await this.#command(restoringAll(items, this.#keeps), database);
+      const kept = typeof reply === 'number' ? reply : 0;
+      this.#kept += kept;
+      this.#stored += items.length - kept;
+      return true;
+    } catch (error) {
+      if (!(error instanceof RefusedError)) throw error;
+      this.#refusals += 1;
+      return false;
+    }
+  }
+
+  async #storeOne(item: Item, large: LargeCollection | undefined): Promise<void> {
+    const storing = large?.add(item) ?? this.#command(restoring(item, this.#keeps), item.database);
+    const isKept = await storing.then(
+      (reply) => this.#keeps && reply === undefined,
+      (error: unknown) => {
+        if (isThere(error)) return true;
+        throw error;
+      },
+    );
+    // Of a collection in several parts, the last one counts.
+    if (item.goesOn === true) return;
+    if (isKept) this.#kept += 1;
+    else this.#stored += 1;
+  }
+
+  #command(words: Words, database: number | undefined): Promise<Reply> {
+    const { cluster, call } = this.#context;
+    const timeoutMs = Math.max(call.timeoutMs, WRITE_MS);
+    return cluster.command(words, { database, timeoutMs, signal: call.signal });
+  }
+
+  #largeOf({ key, database }: Item): LargeCollection {
+    const { world } = this.#context;
+    const send = (words: Words): Promise<Reply> => this.#command(words, database);
+    return new LargeCollection(key, { send, keeps: this.#keeps, wallMs: () => world.wallMs() });
+  }
+}
+
+/** A Redis has none, and takes any keys together. */
+async function partitionsOf({ cluster, call }: Context): Promise<number> {
+  try {
+    const ranges = await cluster.keyRanges(call);
+    return ranges.reduce((sum, { partitions }) => sum + partitions, 0);
+  } catch (error) {
+    if (error instanceof RefusedError) return 1;
+    throw error;
+  }
+}

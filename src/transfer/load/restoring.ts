@@ -1,0 +1,53 @@
+/**
+ * The writes that store keys of a file. They may be repeated: they say what a key has, and until when.
+ *
+ * A string is written with SET, which is the fastest of all commands, and a collection with RESTORE. Several strings that do not expire
+ * go with MSET, and all else that is stored together is the work of a script.
+ */
+import { payloadOf } from '../../redis/rdb/payload.ts';
+import type { KeyRecord } from '../../common/key-record.ts';
+import { RefusedError, UncertainError } from '../../client/errors.ts';
+import type { Words } from '../../client/words.ts';
+
+/** `keeps`: a key that is there already stays as it is. */
+export function restoring(record: KeyRecord, keeps = false): Words {
+  const { key, value, expiresAtMs } = record;
+  if (record.isCollection !== true) {
+    const expiry = expiresAtMs === undefined ? [] : ['PXAT', String(expiresAtMs)];
+    return ['SET', key, value, ...expiry, ...(keeps ? ['NX'] : [])];
+  }
+  const options = keeps ? ['ABSTTL'] : ['ABSTTL', 'REPLACE'];
+  return ['RESTORE', key, String(expiresAtMs ?? 0), payloadOf(record), ...options];
+}
+
+/** Each key has the number of words of its command besides the key, and these. Returns how many keys were there, and were kept. */
+const SCRIPT = `
+local kept, at = 0, 2
+for _, key in ipairs(KEYS) do
+  local last = at + tonumber(ARGV[at])
+  if ARGV[1] == 'keep' and redis.call('EXISTS', key) == 1 then kept = kept + 1
+  else redis.call(ARGV[at + 1], key, unpack(ARGV, at + 2, last)) end
+  at = last + 1
+end
+return kept`;
+
+/** The same for several keys of one partition. The answer to a script is the number of those that were kept. */
+export function restoringAll(records: readonly KeyRecord[], keeps: boolean): Words {
+  const isPlain =
+    !keeps && records.every((one) => one.isCollection !== true && one.expiresAtMs === undefined);
+  if (isPlain) return ['MSET', ...records.flatMap(({ key, value }) => [key, value])];
+  const commands = records.flatMap((record) => {
+    const [word = '', , ...rest] = restoring(record);
+    return [`${1 + rest.length}`, word, ...rest];
+  });
+  const keys = records.map(({ key }) => key);
+  return ['EVAL', SCRIPT, `${keys.length}`, ...keys, keeps ? 'keep' : 'replace', ...commands];
+}
+
+/**
+ * Whether RESTORE has found the key. If it was sent twice, this is uncertain, since the first time may have stored it. The key is
+ * there either way.
+ */
+export const isThere = (error: unknown): boolean =>
+  (error instanceof RefusedError && error.code === 'BUSYKEY') ||
+  (error instanceof UncertainError && error.message.includes(' BUSYKEY '));

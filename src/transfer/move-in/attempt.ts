@@ -1,0 +1,186 @@
+/** A move in under one id, by PSYNC or by scan: until it is cut over, is to be given up, is interrupted, or must begin anew. */
+import { counted } from '../../common/text/amounts.ts';
+import { AbortedError, PiazzaError } from '../../client/errors.ts';
+import { sampleDifferences, type SampleWish } from '../compare/sample.ts';
+import { moveError } from '../move-error.ts';
+import { endMove } from '../move/commit.ts';
+import type { Mover, Plan } from '../move/plan.ts';
+import { type Outcome, supervise, type Surroundings } from '../move/supervisor.ts';
+import { firstOf, unlessAborted, withSignal } from '../tasks.ts';
+import { scanMoverIn } from '../scan/movers.ts';
+import type { Endpoint, Server } from '../remote/server.ts';
+import { Sources } from '../remote/sources.ts';
+import { RestartError } from '../psync/restart.ts';
+import type { Spool } from '../spool/spool.ts';
+import { wayBackOf } from './endings.ts';
+import { Replica } from './replica.ts';
+import { SourceFence } from './source-fence.ts';
+import { CountWitness, StreamWitness, type Witness } from './witnesses.ts';
+
+/** It may meet a failover of the cluster. If it gives up too early, the cluster may end the move although the fence is lifted. */
+const COMMIT_MS_MAX = 10_000;
+const LISTEN_STEP_MS = 1_000;
+
+export interface AttemptMeans extends Surroundings {
+  readonly spool: Spool;
+  readonly endpoint: Endpoint;
+  readonly sources: Sources;
+  /** How long to look for writes at the source after the cut-over. */
+  readonly listenMs: number;
+}
+
+interface Way {
+  readonly mover: Mover & Pick<SampleWish, 'mayKeepExpired'>;
+  readonly witness: Witness;
+  masters(): Promise<readonly Server[]>;
+  /** Lines for after the cut-over. */
+  notes(): readonly string[];
+}
+
+export class Attempt {
+  /** Whether it came as far as to follow the source. */
+  hasFollowed = false;
+  readonly #means: AttemptMeans;
+  #isCutOver = false;
+  #lateWrites = 0;
+
+  constructor(means: AttemptMeans) {
+    this.#means = means;
+  }
+
+  /** `isNew`: nothing was copied under this id. @throws RestartError, or a PiazzaError if it cannot go on. */
+  async run(isNew: boolean): Promise<Outcome> {
+    const { spool, reporter } = this.#means;
+    let outcome: Outcome = 'cut-over';
+    try {
+      outcome = await (spool.record.by === 'scan' ? this.#byScan() : this.#byPsync(isNew));
+    } catch (error) {
+      if (!this.#isCutOver || !(error instanceof PiazzaError || error instanceof RestartError)) throw error;
+      if (!(error instanceof AbortedError))
+        reporter.say(`no longer listening to the source: ${error.message}`);
+    }
+    if (!this.#isCutOver) return outcome;
+    await spool.deleteSources();
+    if (this.#lateWrites > 0)
+      throw moveError('cut over, but the source has taken writes since then, which are not in this cluster');
+    return 'cut-over';
+  }
+
+  async #byPsync(isNew: boolean): Promise<Outcome> {
+    const { context, sources, spool, reporter } = this.#means;
+    const { signal } = context.call;
+    sources.expectSlots(spool.record.slots);
+    const replica = await unlessAborted(
+      Replica.open({ context, sources, spool, say: reporter.say }, spool.record, isNew),
+      signal,
+    );
+    const way: Way = {
+      mover: replica,
+      witness: new StreamWitness(replica.feeds),
+      masters: () =>
+        Promise.all(sources.all.map((source) => sources.locate(source).then(() => source.master()))),
+      notes: () => notesAbout(replica),
+    };
+    try {
+      return await firstOf<Outcome>(signal, [
+        (stop) => replica.receive(stop).then(() => 'interrupted'),
+        (stop) => this.#supervise(way, stop),
+      ]);
+    } finally {
+      if (!replica.isResumable) await spool.deleteSources();
+    }
+  }
+
+  async #byScan(): Promise<Outcome> {
+    const { context, endpoint, spool, reporter } = this.#means;
+    const { id: moveId, skip } = spool.record;
+    const mover = scanMoverIn(context, { from: endpoint, moveId, skip, say: reporter.say });
+    // Slots may move during a scan, so the masters are looked for anew.
+    let { sources } = this.#means;
+    const masters = async (): Promise<readonly Server[]> => {
+      const now = await Sources.open(endpoint, context.call);
+      if (namesOf(now) !== namesOf(sources)) {
+        sources.close();
+        sources = now;
+      }
+      return Promise.all(sources.all.map((source) => source.ownMaster()));
+    };
+    try {
+      return await this.#supervise(
+        { mover, witness: new CountWitness(), masters, notes: () => [] },
+        context.call.signal,
+      );
+    } finally {
+      if (sources !== this.#means.sources) sources.close();
+    }
+  }
+
+  async #supervise(way: Way, signal: AbortSignal): Promise<Outcome> {
+    const { context, endpoint, spool, reporter, orders } = this.#means;
+    const fence = new SourceFence(
+      { endpoint, spool, world: context.world, say: reporter.say },
+      () => way.masters(),
+      way.witness,
+    );
+    const outcome = await supervise(this.#planOf(way, fence), this.#means, signal).finally(() => {
+      this.hasFollowed = way.mover.progress.phase === 'following';
+    });
+    if (outcome !== 'cut-over') return outcome;
+    this.#isCutOver = true;
+    for (const line of [...way.notes(), ...wayBackOf(spool.record)]) reporter.say(line);
+    await spool.update({ stage: 'done' }).finally(() => orders.end());
+    await this.#listen(fence, signal);
+    return outcome;
+  }
+
+  #planOf({ mover }: Way, fence: SourceFence): Plan {
+    const { context, endpoint, spool } = this.#means;
+    const { id, skip } = spool.record;
+    return {
+      mover,
+      fence,
+      differences: (signal) => {
+        const other = fence.masters[0]?.endpoint ?? endpoint;
+        const [catchUp, mayKeepExpired] = [() => mover.catchUp(), mover.mayKeepExpired === true];
+        return sampleDifferences(withSignal(context, signal), {
+          other,
+          direction: 'in',
+          skip,
+          catchUp,
+          mayKeepExpired,
+        });
+      },
+      commit: async () => {
+        await fence.recordOutcome();
+        await endMove(context, id, COMMIT_MS_MAX);
+      },
+    };
+  }
+
+  async #listen(fence: SourceFence, signal: AbortSignal): Promise<void> {
+    const { context, reporter, listenMs } = this.#means;
+    const { world } = context;
+    const doubts = new Set<string>();
+    if (listenMs > 0)
+      reporter.say(`listening for ${listenMs / 1_000} s whether the source takes more writes`);
+    for (const endMs = world.monotonicMs() + listenMs; world.monotonicMs() < endMs;) {
+      await world.sleep(LISTEN_STEP_MS, signal);
+      for (const { line, isWrite } of await unlessAborted(fence.lateWrites(signal), signal)) {
+        if (!doubts.has(line)) reporter.say(`after the cut-over, ${line}`);
+        if (isWrite) this.#lateWrites += 1;
+        else doubts.add(line);
+      }
+    }
+  }
+}
+
+const namesOf = ({ all }: Sources): string => all.map(({ name }) => name).join();
+
+function notesAbout({ divided, refusals }: Replica): readonly string[] {
+  const warnings = refusals.map((why) => `warning: ${why}`);
+  if (divided === 0) return warnings;
+  return [
+    ...warnings,
+    `${counted(divided, 'command or transaction', 'commands or transactions')} had keys in several partitions`,
+  ];
+}

@@ -1,0 +1,30 @@
+/** Runs the check of a move in against its sources. */
+import type { Context } from '../context.ts';
+import { type CheckFinding, checkMove } from '../check/check.ts';
+import { type Endpoint, Server } from '../remote/server.ts';
+import type { Sources } from '../remote/sources.ts';
+import { freeBytesAt } from '../spool/spool.ts';
+
+export interface CheckWish {
+  readonly skip: readonly string[];
+  /** Of the spool; undefined if there is none. */
+  readonly dir: string | undefined;
+}
+
+/** The check selects databases, so it has connections of its own. */
+export async function findingsAbout(
+  sources: Sources,
+  { skip, dir }: CheckWish,
+  context: Context,
+): Promise<readonly CheckFinding[]> {
+  const open = (endpoint: Endpoint): Promise<Server> =>
+    Server.open(endpoint, { signal: context.call.signal });
+  const servers: Server[] = [];
+  try {
+    for (const { endpoint } of sources.all) servers.push(await open(endpoint));
+    const spoolFreeBytes = dir === undefined ? undefined : await freeBytesAt(dir);
+    return await checkMove(context, { sources: servers, skip, spoolFreeBytes });
+  } finally {
+    for (const server of servers) server.close();
+  }
+}

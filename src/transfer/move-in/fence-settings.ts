@@ -1,0 +1,118 @@
+/** Changes `min-replicas-to-write` at one server of a source, checks it, and puts it back. */
+import { formatAddress } from '../../common/address.ts';
+import { isList } from '../../common/reply.ts';
+import type { World } from '../context.ts';
+import { PiazzaError } from '../../client/errors.ts';
+import { moveError } from '../move-error.ts';
+import { type Endpoint, Server } from '../remote/server.ts';
+import type { Spool } from '../spool/spool.ts';
+import type { FenceRecord } from '../spool/records.ts';
+
+export const MIN_REPLICAS = 'min-replicas-to-write';
+/** With 0, the setting above has no effect. */
+const MAX_LAG = 'min-replicas-max-lag';
+export const FENCED = { minReplicas: 1_000, maxLag: 10 };
+
+/** The connection may have broken with the cut-over, or the source may be busy with a script. */
+const LIFT_TRIES_MAX = 4;
+const LIFT_PAUSE_MS = 500;
+
+export interface FenceMeans {
+  /** For the log-in. */
+  readonly endpoint: Endpoint;
+  readonly spool: Pick<Spool, 'record' | 'update'>;
+  readonly world: Pick<World, 'sleep'>;
+  readonly say: (line: string) => void;
+}
+
+/** Puts back all settings that are kept, over these connections if they are open. What it cannot put back stays kept, and is said. */
+export async function liftFences(means: FenceMeans, open: readonly Server[] = []): Promise<void> {
+  const { spool, say } = means;
+  const lift = async (own: FenceRecord): Promise<readonly FenceRecord[]> => {
+    const known = open.find(({ name }) => name === formatAddress(own));
+    try {
+      await putBack(own, known, means);
+      return [];
+    } catch (error) {
+      if (!(error instanceof PiazzaError)) throw error;
+      say(
+        `${formatAddress(own)} may still refuse writes (${error.message}); to lift that: ${liftingOf(own)}`,
+      );
+      return [own];
+    }
+  };
+  const { fences } = spool.record;
+  if (fences.length === 0) return;
+  const left = (await Promise.all(fences.map(lift))).flat();
+  await spool.update({ fences: left }).catch((error: unknown) => {
+    if (!(error instanceof PiazzaError)) throw error;
+    say(error.message);
+  });
+}
+
+async function putBack(
+  own: FenceRecord,
+  known: Server | undefined,
+  { endpoint, world }: FenceMeans,
+): Promise<void> {
+  // No interrupt ends this.
+  const { signal } = new AbortController();
+  for (let tries = 1, server = known; ; tries += 1, server = undefined) {
+    try {
+      server ??= await Server.open({ ...endpoint, host: own.host, port: own.port }, { signal });
+      await change(server, own, own);
+      if ((await settingsOf(server))?.minReplicas === own.minReplicas) return;
+      throw moveError('it refuses CONFIG');
+    } catch (error) {
+      if (tries >= LIFT_TRIES_MAX || !(error instanceof PiazzaError)) throw error;
+      await world.sleep((tries - 1) * LIFT_PAUSE_MS, signal);
+    } finally {
+      if (server !== known) server?.close();
+    }
+  }
+}
+
+/** Whether all masters among these still refuse writes. `endpoint` is for the log-in. */
+export async function areFenced(
+  fences: readonly FenceRecord[],
+  endpoint: Endpoint,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const isFenced = async ({ host, port }: FenceRecord): Promise<boolean> => {
+    const server = await Server.open({ ...endpoint, host, port }, { signal });
+    return refusesWrites(server).finally(() => server.close());
+  };
+  const ofMasters = fences.filter(({ isReplica }) => isReplica !== true);
+  return !(await Promise.all(ofMasters.map(isFenced))).includes(false);
+}
+
+/** The command that lifts it by hand. */
+export const liftingOf = ({ host, port, minReplicas }: FenceRecord): string =>
+  `redis-cli -h ${host} -p ${port} CONFIG SET ${MIN_REPLICAS} ${minReplicas}`;
+
+/** Whether it has worked is seen afterwards. Redis 6.2 takes one setting at a time. */
+export async function change(server: Server, own: FenceRecord, to: typeof FENCED): Promise<void> {
+  const set = (name: string, value: number) => server.ask(['CONFIG', 'SET', name, `${value}`]);
+  await Promise.all([own.maxLag === 0 && set(MAX_LAG, to.maxLag), set(MIN_REPLICAS, to.minReplicas)]);
+}
+
+/** Undefined if it does not tell them. */
+export async function settingsOf(server: Server): Promise<FenceRecord | undefined> {
+  const get = async (name: string): Promise<number> => {
+    const reply = await server.ask(['CONFIG', 'GET', name]);
+    const [, value] = isList(reply) ? reply : [];
+    return value instanceof Buffer ? Number.parseInt(value.toString(), 10) : NaN;
+  };
+  const [minReplicas, maxLag] = await Promise.all([get(MIN_REPLICAS), get(MAX_LAG)]);
+  const { host, port } = server.endpoint;
+  return minReplicas >= 0 && maxLag >= 0 ? { host, port, minReplicas, maxLag } : undefined;
+}
+
+export async function refusesWrites(server: Server): Promise<boolean> {
+  const [info, settings] = await Promise.all([server.info('replication'), settingsOf(server)]);
+  return (
+    info.get('role') === 'master' &&
+    info.has('min_slaves_good_slaves') &&
+    settings?.minReplicas === FENCED.minReplicas
+  );
+}

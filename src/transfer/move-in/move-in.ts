@@ -1,0 +1,195 @@
+/**
+ * A move into this cluster, from its start or from where an earlier process has left it.
+ *
+ * Invariant: the id of a move is in the spool before the cluster hears of it, so every move that has begun can be continued.
+ */
+import { isDeepStrictEqual } from 'node:util';
+
+import type { Move } from '../../common/move.ts';
+import { findingText, hasObstacle } from '../check/finding.ts';
+import { newMoveId, Target } from '../cluster/target.ts';
+import { moveError } from '../move-error.ts';
+import type { Wish } from '../move/orders.ts';
+import type { Outcome, Surroundings } from '../move/supervisor.ts';
+import { withSignal } from '../tasks.ts';
+import type { Endpoint } from '../remote/server.ts';
+import { Sources, withoutAnswer } from '../remote/sources.ts';
+import { RestartError } from '../psync/restart.ts';
+import type { Spool } from '../spool/spool.ts';
+import { type Access, FORMAT, type MoveRecord } from '../spool/records.ts';
+import { Attempt } from './attempt.ts';
+import { findingsAbout } from './check.ts';
+import { giveUp, notInMove, wayBackOf } from './endings.ts';
+import { areFenced, liftFences } from './fence-settings.ts';
+
+/** Each costs the source a dump. After so many in a row that did not get to the stream, the next would not either. */
+const RESTARTS_MAX = 3;
+
+/** Writers may be held while the cluster is asked whether the move has ended. */
+const STATE_MS_MAX = 2_000;
+
+const BOTH_OPEN =
+  'the cluster has ended this move, but the source is not fenced, so writes may be missing: if compare finds any, empty the cluster, and begin again with another --dir';
+
+export interface MoveInWish {
+  /** Reads the options. It is not called unless the source is needed. */
+  source(kept: Access | undefined): Promise<{ readonly endpoint: Endpoint; readonly access: Access }>;
+  /** Undefined: as in the spool. */
+  readonly by: MoveRecord['by'];
+  readonly skip: readonly string[] | undefined;
+  readonly order: Wish | undefined;
+  readonly listenMs: number;
+}
+
+/** For a move that is cut over. */
+export function reportDone(record: MoveRecord, order: Wish | undefined, say: (line: string) => void): void {
+  for (const line of wayBackOf(record)) say(line);
+  if (order?.kind === 'give-up')
+    throw moveError('this move is cut over, and cannot be given up: move-out leads back');
+  say('cut over already; another move needs another --dir');
+}
+
+export class MoveIn {
+  readonly #around: Surroundings;
+  readonly #spool: Spool;
+  readonly #wish: MoveInWish;
+
+  constructor(around: Surroundings, spool: Spool, wish: MoveInWish) {
+    this.#around = around;
+    this.#spool = spool;
+    this.#wish = wish;
+  }
+
+  /** Returns false if it was interrupted. */
+  async run(): Promise<boolean> {
+    const [{ context, reporter }, spool, { order }] = [this.#around, this.#spool, this.#wish];
+    if (spool.hasMove && (await this.#recover())) {
+      await spool.deleteSources();
+      await spool.update({ stage: 'done' });
+      reportDone(spool.record, order, reporter.say);
+      return true;
+    }
+    const outcome = order?.kind === 'give-up' ? 'give-up' : await this.#move();
+    if (outcome === 'give-up') await giveUp(spool, context, reporter.say);
+    return outcome !== 'interrupted';
+  }
+
+  /** After a process that died in a cut-over: returns whether that was committed, and otherwise lifts its fence. */
+  async #recover(): Promise<boolean> {
+    const [{ context, reporter }, spool] = [this.#around, this.#spool];
+    const { id, fences, from } = spool.record;
+    const stateAt = async (signal: AbortSignal): Promise<Move | undefined> =>
+      (await Target.open(withSignal(context, signal))).state();
+    const state = await (fences.length === 0
+      ? stateAt(context.call.signal)
+      : stateAt(AbortSignal.timeout(STATE_MS_MAX)).catch(withoutAnswer));
+    const hasEnded = state?.id === id && state.stage === 'ended';
+    if (fences.length === 0 && hasEnded) throw moveError(BOTH_OPEN);
+    if (fences.length === 0) return false;
+    const { endpoint } = await this.#wish.source(from);
+    if (hasEnded && (await areFenced(fences, endpoint, context.call.signal))) return true;
+    await liftFences({ endpoint, spool, world: context.world, say: reporter.say });
+    if (hasEnded) throw moveError(BOTH_OPEN);
+    if (spool.record.fences.length === 0)
+      reporter.say('a cut-over was not finished: the source takes writes again');
+    return false;
+  }
+
+  async #move(): Promise<Outcome> {
+    const [{ context }, spool] = [this.#around, this.#spool];
+    const { endpoint, access } = await this.#wish.source(spool.hasMove ? spool.record.from : undefined);
+    const sources = await Sources.open(endpoint, context.call);
+    try {
+      const target = await Target.open(context);
+      await (spool.hasMove ? this.#resume(target, access) : this.#start(target, sources, access));
+      return await this.#attempts(target, sources, endpoint);
+    } finally {
+      sources.close();
+    }
+  }
+
+  async #start(target: Target, sources: Sources, from: Access): Promise<void> {
+    const [{ context, reporter }, spool, { by, skip = [] }] = [this.#around, this.#spool, this.#wish];
+    const findings = await findingsAbout(
+      sources,
+      { skip, dir: by === 'scan' ? undefined : spool.dir },
+      context,
+    );
+    for (const finding of findings) reporter.say(findingText(finding));
+    if (hasObstacle(findings)) throw moveError('the move has not begun: remove each obstacle first');
+    await spool.save({
+      format: FORMAT,
+      id: newMoveId(),
+      stage: 'beginning',
+      from,
+      by,
+      skip,
+      slots: sources.slots,
+      hadFunctions: await target.hasFunctions(),
+      fences: [],
+    });
+  }
+
+  async #resume(target: Target, from: Access): Promise<void> {
+    const spool = this.#spool;
+    const { record } = spool;
+    if (record.stage !== 'beginning' && (await target.state())?.id !== record.id) throw notInMove(spool);
+    if (!isDeepStrictEqual(from, record.from)) await spool.update({ from });
+  }
+
+  async #attempts(target: Target, sources: Sources, endpoint: Endpoint): Promise<Outcome> {
+    const [spool, { listenMs }] = [this.#spool, this.#wish];
+    for (let restarts = 0; ; restarts += 1) {
+      const isNew = spool.record.stage === 'beginning';
+      await this.#enter(target);
+      const attempt = new Attempt({ ...this.#around, spool, endpoint, sources, listenMs });
+      try {
+        this.#expectSameOptions();
+        return await attempt.run(isNew);
+      } catch (error) {
+        if (!(error instanceof RestartError)) throw error;
+        if (attempt.hasFollowed) restarts = 0;
+        await this.#restart(error, restarts, sources);
+      }
+    }
+  }
+
+  /** Puts the cluster into the move of the spool, unless it is in it. */
+  async #enter(target: Target): Promise<void> {
+    const spool = this.#spool;
+    const { id, previousId, stage, hadFunctions } = spool.record;
+    await spool.deleteSources(id);
+    if (previousId !== undefined && !hadFunctions) await target.deleteFunctions(previousId);
+    if (previousId !== undefined && (await target.state())?.id === previousId)
+      await target.beginAnew(previousId, id);
+    else await target.begin(id);
+    if (stage === 'beginning') await spool.update({ stage: 'moving', previousId: undefined });
+  }
+
+  #expectSameOptions(): void {
+    const { record } = this.#spool;
+    const { by, skip = record.skip } = this.#wish;
+    if (by !== undefined && by !== (record.by ?? 'psync')) throw new RestartError('--by has changed');
+    if (!isDeepStrictEqual(new Set(skip), new Set(record.skip))) throw new RestartError('--skip has changed');
+  }
+
+  async #restart({ message, needsScan }: RestartError, restarts: number, { slots }: Sources): Promise<void> {
+    const [{ say }, spool] = [this.#around.reporter, this.#spool];
+    const { record } = spool;
+    const { by = record.by, skip = record.skip } = this.#wish;
+    if (needsScan && by === 'psync') throw moveError(`${message}; --by scan does without it`);
+    if (restarts >= RESTARTS_MAX)
+      throw moveError(
+        `${message}, again and again: see the log of the source, and its client-output-buffer-limit for replicas`,
+      );
+    say(needsScan ? `${message}; moving by scan instead` : `beginning anew: ${message}`);
+    await spool.update({
+      id: newMoveId(),
+      previousId: record.id,
+      stage: 'beginning',
+      by: needsScan ? 'scan' : by,
+      skip,
+      slots,
+    });
+  }
+}

@@ -1,0 +1,226 @@
+/**
+ * The mover by PSYNC: a link and an applier for each source, with its spool between them.
+ *
+ * `receive` runs the links, and `run` the appliers, because the links go on for a while after the cut-over.
+ */
+import type { Context } from '../context.ts';
+import { AbortedError } from '../../client/errors.ts';
+import { Applier } from '../apply/applier.ts';
+import { offsetAt } from '../apply/positions.ts';
+import { Target } from '../cluster/target.ts';
+import { moveError } from '../move-error.ts';
+import { Changes } from '../changes.ts';
+import type { Mover } from '../move/plan.ts';
+import { firstOf, unlessAborted } from '../tasks.ts';
+import type { MoveProgress } from '../move/progress.ts';
+import { Link } from '../psync/link.ts';
+import type { Server } from '../remote/server.ts';
+import { replicationIn, type Source, type Sources, withoutAnswer } from '../remote/sources.ts';
+import { Lag } from '../psync/lag.ts';
+import { RestartError } from '../psync/restart.ts';
+import { SourceSpool } from '../spool/source-spool.ts';
+import type { Spool } from '../spool/spool.ts';
+import type { MoveRecord } from '../spool/records.ts';
+import { keysInAll, keyspaceOf } from '../remote/keyspace.ts';
+import { SourceCopier } from './source-copier.ts';
+
+/** How often a source is asked for its offset. The lag is too large by as much. */
+const SAMPLE_MS = 200;
+const SAMPLES_PER_SLOT_CHECK = 5;
+
+/** Further commands that Piazza refuses are not named. */
+const REFUSALS_MAX = 32;
+
+const PHASES = ['receiving', 'checking', 'copying', 'following'] as const;
+
+export interface ReplicaMeans {
+  readonly context: Context;
+  readonly sources: Sources;
+  readonly spool: Spool;
+  readonly say: (line: string) => void;
+}
+
+/** All that belongs to one source. */
+export interface Feed {
+  readonly source: Source;
+  readonly link: Link;
+  readonly lag: Lag;
+  /** Whether an earlier start has applied some of its dump. */
+  readonly isBegun: boolean;
+  readonly keysInAll: number;
+  applier?: Applier;
+}
+
+export class Replica implements Mover {
+  readonly feeds: readonly Feed[];
+  readonly #means: ReplicaMeans;
+  readonly #record: MoveRecord;
+  readonly #commits = new Changes();
+  /** Why Piazza has refused a command, by its name. */
+  readonly #refusals = new Map<string, string>();
+  #running = AbortSignal.abort();
+  #hasBadDump = false;
+
+  /** `isNew`: no earlier start has asked for a dump in this move. */
+  static async open(means: ReplicaMeans, record: MoveRecord, isNew: boolean): Promise<Replica> {
+    const { context, sources, spool, say } = means;
+    const [{ world }, target] = [context, await Target.open(context)];
+    const feedOf = async (source: Source, index: number): Promise<Feed> => {
+      const server = await source.server();
+      await expectOffset(server);
+      const folder = spool.folderOf(record.id, index);
+      const kept = await SourceSpool.open(folder, source.name);
+      if (kept === undefined && !isNew)
+        throw new RestartError(`the last start has left no usable dump of ${source.name}`);
+      const marks = isNew ? [] : await target.marks(record.id, `${index}`);
+      const appliedOffset = offsetAt(Math.max(0, ...marks)) ?? 0;
+      const link = new Link({ source, folder, appliedOffset, world, say }, kept);
+      return {
+        source,
+        link,
+        lag: new Lag(world.monotonicMs()),
+        isBegun: marks.some((mark) => mark > 0),
+        keysInAll: keysInAll(await keyspaceOf(server)),
+      };
+    };
+    return new Replica(means, record, await Promise.all(sources.all.map(feedOf)));
+  }
+
+  private constructor(means: ReplicaMeans, record: MoveRecord, feeds: readonly Feed[]) {
+    this.#means = means;
+    this.#record = record;
+    this.feeds = feeds;
+  }
+
+  /** That of the slowest source. One that has left a phase behind counts with all its keys. */
+  get progress(): MoveProgress {
+    const nowMs = this.#means.context.world.monotonicMs();
+    const phase = PHASES.find((one) => this.feeds.some((feed) => phaseOf(feed) === one)) ?? 'following';
+    const sum = (count: (feed: Feed) => number): number =>
+      this.feeds.reduce((all, feed) => all + count(feed), 0);
+    const lags = this.feeds.map(({ lag, applier }) => lag.at(nowMs, applier?.progress.offset ?? -1));
+    return {
+      phase,
+      keys: sum((feed) => (phaseOf(feed) === phase ? (feed.applier?.progress.keys ?? 0) : feed.keysInAll)),
+      keysInAll: sum((feed) => feed.keysInAll),
+      lagMs: phase === 'following' ? Math.max(...lags) : undefined,
+    };
+  }
+
+  /** Whether the next start can go on. Not with a part of a dump, or with one that has failed its check: another may pass. */
+  get isResumable(): boolean {
+    return !this.#hasBadDump && this.feeds.every(({ link }) => link.spool?.hasWholeDump === true);
+  }
+
+  /** The commands and transactions that were divided among partitions since this start. */
+  get divided(): number {
+    return this.feeds.reduce((all, { applier }) => all + (applier?.progress.divided ?? 0), 0);
+  }
+
+  /** A line for each command whose keys were copied since this start, and which applications may send again. */
+  get refusals(): readonly string[] {
+    return [...this.#refusals.values()];
+  }
+
+  receive(signal: AbortSignal): Promise<void> {
+    const links = this.feeds.map(
+      ({ link }) =>
+        (stop: AbortSignal) =>
+          link.run(stop),
+    );
+    return firstOf(signal, [
+      ...links,
+      ...this.feeds.map((feed) => (stop: AbortSignal) => this.#watch(feed, stop)),
+    ]);
+  }
+
+  run(signal: AbortSignal): Promise<void> {
+    this.#running = signal;
+    return firstOf(
+      signal,
+      this.feeds.map((feed) => (stop: AbortSignal) => this.#apply(feed, stop)),
+    );
+  }
+
+  async catchUp(): Promise<void> {
+    const reach = async (feed: Feed): Promise<void> => {
+      const offset = await offsetOf(feed);
+      const isReached = (): boolean => (feed.applier?.progress.offset ?? -1) >= offset;
+      if (!(await this.#commits.until(isReached, this.#running))) throw new AbortedError(true);
+    };
+    await Promise.all(this.feeds.map(reach));
+  }
+
+  finish(): Promise<void> {
+    return this.catchUp();
+  }
+
+  async #apply(feed: Feed, signal: AbortSignal): Promise<void> {
+    const { link } = feed;
+    const spool = await link.untilSpool(signal);
+    if (spool === undefined) return;
+    const { context, say } = this.#means;
+    const moveId = this.#record.id;
+    const index = this.feeds.indexOf(feed);
+    const replicationId = (): string => spool.replicationId;
+    const applier = new Applier(context, spool, {
+      moveId,
+      source: index,
+      copier: new SourceCopier({ context, source: feed.source, moveId, index, replicationId, say }),
+      onRefusal: (name, why) => this.#onRefusal(name, why),
+      sources: this.feeds.length,
+      skip: this.#record.skip,
+      onCommit: () => {
+        link.acknowledge(applier.progress.offset ?? 0);
+        this.#commits.notify();
+      },
+    });
+    feed.applier = applier;
+    const end = await applier.run(signal);
+    if (end.kind === 'flushed') throw new RestartError(`${spool.name} has done ${end.command}`);
+    if (end.kind !== 'failed') return;
+    this.#hasBadDump = !feed.isBegun && applier.progress.phase === 'checking';
+    throw moveError(end.why);
+  }
+
+  #onRefusal(name: string, why: string): void {
+    if (this.#refusals.has(name) || this.#refusals.size >= REFUSALS_MAX) return;
+    this.#refusals.set(name, why);
+    this.#means.say(`copying keys from the source, since ${why}`);
+  }
+
+  async #watch(feed: Feed, signal: AbortSignal): Promise<void> {
+    const { context, sources } = this.#means;
+    for (let round = 1; !signal.aborted; round += 1) {
+      const askedMs = context.world.monotonicMs();
+      const offset = await unlessAborted(offsetOf(feed), signal).catch(withoutAnswer);
+      if (offset !== undefined) feed.lag.add(askedMs, offset);
+      if (offset === undefined || round % SAMPLES_PER_SLOT_CHECK === 0)
+        await unlessAborted(sources.locate(feed.source), signal).catch((error: unknown) => {
+          if (!signal.aborted) throw error;
+        });
+      await context.world.sleep(SAMPLE_MS, signal);
+    }
+  }
+}
+
+function phaseOf({ link, applier }: Feed): (typeof PHASES)[number] {
+  if (link.spool?.resumePoint !== undefined) return 'following';
+  return link.spool?.hasWholeDump === true ? (applier?.progress.phase ?? 'checking') : 'receiving';
+}
+
+const offsetOf = async (feed: Feed): Promise<number> =>
+  offsetIn(await (await feed.source.server()).info('replication'), feed);
+
+/** The replication offset in the source's INFO. It means nothing unless the spool has the same history. */
+export function offsetIn(info: ReadonlyMap<string, string>, { source, link }: Feed): number {
+  const { id, offset } = replicationIn(info, source.name);
+  if (id !== link.spool?.replicationId) throw moveError(`the move is not linked to ${source.name}`);
+  return offset;
+}
+
+/** Without its offset, nobody can tell when all is copied. */
+async function expectOffset(server: Server): Promise<void> {
+  if (!(await server.info('replication')).has('master_repl_offset'))
+    throw new RestartError(`${server.name} does not tell its replication offset`, true);
+}

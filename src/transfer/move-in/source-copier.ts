@@ -1,0 +1,114 @@
+/** Reads keys at one source of a move by PSYNC, and writes them to the cluster as a move by scan does. */
+import { type Key, key } from '../../common/ids.ts';
+import { Failure, isList } from '../../common/reply.ts';
+import type { Context } from '../context.ts';
+import { AbortedError, RefusedError } from '../../client/errors.ts';
+import type { KeyCopier } from '../apply/stale-rounds.ts';
+import { Target } from '../cluster/target.ts';
+import { controllerWithin, unlessAborted, withSignal } from '../tasks.ts';
+import { isPassing } from '../scan/mover.ts';
+import { PiazzaWriter } from '../scan/piazza-writer.ts';
+import { StoreDestination } from '../scan/store-destination.ts';
+import { refusalOf } from '../remote/server.ts';
+import { replicationIn, type Source } from '../remote/sources.ts';
+import { batchesOf } from '../remote/database.ts';
+import { ownEndpoints, Store } from '../remote/store.ts';
+import { valuesOf } from '../remote/values.ts';
+
+const PAUSE_MS = 200;
+
+export interface CopierMeans {
+  readonly context: Context;
+  readonly source: Source;
+  readonly moveId: string;
+  /** Of this source, from 0. */
+  readonly index: number;
+  /** That of the stream in the spool. */
+  readonly replicationId: () => string;
+  readonly say: (line: string) => void;
+}
+
+interface Connections {
+  readonly from: Store;
+  readonly to: StoreDestination;
+}
+
+export class SourceCopier implements KeyCopier {
+  readonly #means: CopierMeans;
+  /** Opened for the first copy, and again after an error. */
+  #connections: Connections | undefined;
+  #closing: AbortController | undefined;
+
+  constructor(means: CopierMeans) {
+    this.#means = means;
+  }
+
+  keysOf(args: readonly Buffer[], signal: AbortSignal): Promise<readonly Key[]> {
+    return this.#repeat(signal, async () => {
+      const server = await this.#means.source.server();
+      const reply = await server.ask(['COMMAND', 'GETKEYS', ...args]);
+      if (reply instanceof Failure && !/^(ERR|NOPERM)/.test(reply.text))
+        throw refusalOf(server.endpoint, 'COMMAND GETKEYS', reply.text);
+      return isList(reply) ? reply.filter((name) => Buffer.isBuffer(name)).map(key) : [];
+    });
+  }
+
+  copy(keys: readonly Key[], signal: AbortSignal): Promise<number> {
+    return this.#repeat(signal, async () => {
+      const connections = (this.#connections ??= await this.#open(signal));
+      // A server that lacks a part of the stream must not be read.
+      await this.#offsetAt(connections);
+      const counts = await Promise.all([connections.from.counts(), connections.to.counts()]);
+      for (const database of new Set(counts.flatMap((side) => [...side.keys()])))
+        for (const batch of batchesOf(keys)) await this.#copyIn(database, batch, connections);
+      return this.#offsetAt(connections);
+    });
+  }
+
+  /** A replica hides a key by its own clock, although its master may just have prolonged it. So the master is read. */
+  async #open(outer: AbortSignal): Promise<Connections> {
+    const { context, source, moveId, index } = this.#means;
+    const { signal } = (this.#closing = controllerWithin(outer));
+    const from = await Store.open([(await source.master()).endpoint], signal);
+    const target = await Target.open(withSignal(context, signal));
+    const writer = await PiazzaWriter.open(target, moveId, `copies of ${index}`);
+    return { from, to: new StoreDestination(await Store.open(ownEndpoints(context), signal), writer) };
+  }
+
+  async #copyIn(number: number, keys: readonly Key[], { from, to }: Connections): Promise<void> {
+    const database = await from.database(number);
+    if (database === undefined)
+      return to.write(
+        number,
+        keys.map((name) => ({ key: name, value: undefined })),
+      );
+    for await (const group of valuesOf(database, keys, () => this.#means.context.world.wallMs()))
+      await to.write(number, group);
+  }
+
+  async #offsetAt({ from }: Connections): Promise<number> {
+    const { source, replicationId } = this.#means;
+    const server = from.main.servers.find(({ name }) => name === source.name) ?? from.main.first;
+    const { id, offset } = replicationIn(await server.info('replication'), server.name);
+    if (id !== replicationId())
+      throw new RefusedError('TRYAGAIN', `the move is not linked to ${server.name}`);
+    return offset;
+  }
+
+  /** A server closes connections that were idle, so the first failure is not said. */
+  async #repeat<Result>(signal: AbortSignal, attempt: () => Promise<Result>): Promise<Result> {
+    const { context, say } = this.#means;
+    for (let failures = 0; !signal.aborted; failures += 1) {
+      try {
+        return await unlessAborted(attempt(), signal);
+      } catch (error) {
+        if (!isPassing(error)) throw error;
+        if (failures === 1) say(`keys cannot be copied (${error.message}); trying again`);
+        this.#closing?.abort();
+        this.#connections = undefined;
+        await context.world.sleep(PAUSE_MS, signal);
+      }
+    }
+    throw new AbortedError(true);
+  }
+}

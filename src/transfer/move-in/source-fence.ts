@@ -1,0 +1,169 @@
+/**
+ * Keeps writers from the masters of a source: with `min-replicas-to-write` too high they get `NOREPLICAS`, and readers go on.
+ * `CLIENT PAUSE` would end by itself, and release writes that nobody copies. Replicas get the same setting, for a later failover.
+ *
+ * Invariants
+ *   1. A server's own settings are in the spool before they are changed, and until they are put back.
+ *   2. From the commit on, the spool names each server whose fence was not seen to hold.
+ */
+import { formatAddress } from '../../common/address.ts';
+import type { PiazzaError } from '../../client/errors.ts';
+import { moveError } from '../move-error.ts';
+import type { CutOverWish } from '../move/orders.ts';
+import type { Fence } from '../move/plan.ts';
+import { unlessAborted } from '../tasks.ts';
+import type { Server } from '../remote/server.ts';
+import { withoutAnswer } from '../remote/sources.ts';
+import type { FenceRecord } from '../spool/records.ts';
+import {
+  change,
+  FENCED,
+  type FenceMeans,
+  liftFences,
+  MIN_REPLICAS,
+  refusesWrites,
+  settingsOf,
+} from './fence-settings.ts';
+import { replicasOf, type SourceReplica } from './source-replicas.ts';
+import type { Observation, Witness } from './witnesses.ts';
+
+/** Without a fence, the source must have taken no write for so long. */
+const STILL_MS = 1_000;
+
+/** `unknown`: the setting may be changed, but nothing shows that it works. */
+type Raising = 'fenced' | 'unchanged' | 'unknown';
+
+export class SourceFence implements Fence {
+  readonly #means: FenceMeans;
+  readonly #find: () => Promise<readonly Server[]>;
+  readonly #witness: Witness;
+  #masters: readonly Server[] = [];
+  #replicas: readonly SourceReplica[] = [];
+  #wish: CutOverWish | undefined;
+  /** By the name of each master and replica. */
+  #raisings = new Map<string, Raising>();
+  #isFenced = false;
+  /** Resolves when a source without a fence was watched long enough. The rest is copied meanwhile. */
+  #watched = Promise.resolve();
+
+  /** `find` gives the masters, and rejects if the move does not fit them any more. */
+  constructor(means: FenceMeans, find: () => Promise<readonly Server[]>, witness: Witness) {
+    this.#means = means;
+    this.#find = find;
+    this.#witness = witness;
+  }
+
+  /** Those that the last cut-over has found. */
+  get masters(): readonly Server[] {
+    return this.#masters;
+  }
+
+  async prepare(wish: CutOverWish, signal: AbortSignal): Promise<void> {
+    const { spool, say } = this.#means;
+    this.#wish = wish;
+    this.#masters = await unlessAborted(this.#find(), signal);
+    const unknown = this.#masters.filter((server) => this.#recordOf(server) === undefined);
+    const found = await unlessAborted(Promise.all(unknown.map(settingsOf)), signal);
+    if (found.includes(undefined) && !wish.areWritersStopped)
+      throw cannotFence(unknown[found.indexOf(undefined)]);
+    const finding = Promise.all(this.#masters.map((master) => replicasOf(master, signal)));
+    this.#replicas = (await unlessAborted(finding, signal)).flat();
+    const ofReplicas = this.#replicas
+      .filter((one) => this.#recordOf(one) === undefined)
+      .map(({ own }) => own);
+    if (!wish.areWritersStopped)
+      say('fencing the writers of the source; if this process dies now, run it again at once');
+    await spool.update({
+      fences: [...spool.record.fences, ...found, ...ofReplicas].filter((record) => record !== undefined),
+    });
+  }
+
+  async raise(signal: AbortSignal): Promise<void> {
+    const raisings = await Promise.all([
+      ...this.#masters.map(async (server) => [server.name, await this.#raiseAt(server, true)] as const),
+      ...this.#replicas.map(async (replica) => [replica.name, await this.#raiseAtReplica(replica)] as const),
+    ]);
+    this.#raisings = new Map(raisings);
+    const open = this.#masters.find(({ name }) => this.#raisings.get(name) !== 'fenced');
+    this.#isFenced = open === undefined;
+    if (open !== undefined && this.#wish?.areWritersStopped !== true) throw cannotFence(open);
+    if (signal.aborted) return;
+    await this.#witness.begin(this.#masters);
+    if (!this.#isFenced) this.#watched = this.#means.world.sleep(STILL_MS, signal);
+  }
+
+  async verify(signal: AbortSignal): Promise<void> {
+    await this.#watched;
+    const now = await this.#find();
+    const isSame = now.map(({ name }) => name).join() === this.#masters.map(({ name }) => name).join();
+    if (!isSame || (this.#isFenced && !(await refuseWrites(now))))
+      throw moveError('the source has had a failover meanwhile, or its fence was lifted');
+    this.#expectNoWrites(await this.#witness.observe(this.#isFenced, signal));
+  }
+
+  /** To be called between `verify` and the commit. */
+  async recordOutcome(): Promise<void> {
+    const { spool } = this.#means;
+    const fences = spool.record.fences.filter(
+      (own) => this.#raisings.get(formatAddress(own)) !== 'unchanged',
+    );
+    const unfenced = [...this.#raisings].filter(([, raising]) => raising !== 'fenced').map(([name]) => name);
+    if (unfenced.length + (spool.record.unfenced?.length ?? 0) > 0) await spool.update({ fences, unfenced });
+  }
+
+  /** After the cut-over: what the source has taken since the last call. */
+  async lateWrites(signal: AbortSignal): Promise<readonly Observation[]> {
+    this.#isFenced &&= await refuseWrites(await this.#find());
+    return this.#witness.observe(this.#isFenced, signal);
+  }
+
+  async lift(): Promise<void> {
+    this.#witness.end();
+    await liftFences(this.#means, [
+      ...this.#masters,
+      ...this.#replicas.flatMap(({ server }) => server ?? []),
+    ]);
+  }
+
+  /** It sends before it waits, so that a `lift` on the same connection comes later. */
+  async #raiseAt(server: Server, isMaster: boolean): Promise<Raising> {
+    const own = this.#recordOf(server);
+    if (own === undefined) return 'unchanged';
+    await change(server, own, FENCED);
+    if (isMaster && (await refusesWrites(server))) return 'fenced';
+    const now = await settingsOf(server);
+    if (!isMaster && now?.minReplicas === FENCED.minReplicas && now.maxLag > 0) return 'fenced';
+    return now?.minReplicas === own.minReplicas && now.maxLag === own.maxLag ? 'unchanged' : 'unknown';
+  }
+
+  /** It takes no writes now, so it keeps no cut-over from going on. */
+  async #raiseAtReplica({ server }: SourceReplica): Promise<Raising> {
+    return (server && (await this.#raiseAt(server, false).catch(withoutAnswer))) ?? 'unknown';
+  }
+
+  #expectNoWrites(observations: readonly Observation[]): void {
+    const write = observations.find(({ isWrite }) => isWrite);
+    const advice = this.#isFenced ? '; scripts pass the fence before Redis 7: stop the writers yourself' : '';
+    if (write !== undefined) throw moveError(`the writers do not stand still: ${write.line}${advice}`);
+    const [doubt] = observations;
+    if (doubt === undefined) return;
+    const unwatched = `the writers cannot be watched: ${doubt.line}`;
+    if (this.#wish?.isUnverified !== true)
+      throw moveError(
+        `${unwatched}; if you are sure that they stand still, say --writers-stopped --unverified`,
+      );
+    this.#means.say(unwatched);
+  }
+
+  #recordOf({ name }: { readonly name: string }): FenceRecord | undefined {
+    return this.#means.spool.record.fences.find((record) => formatAddress(record) === name);
+  }
+}
+
+const refuseWrites = async (masters: readonly Server[]): Promise<boolean> =>
+  !(await Promise.all(masters.map(refusesWrites))).includes(false);
+
+const cannotFence = (server: Server | undefined): PiazzaError =>
+  moveError(
+    `${server?.name ?? 'the source'} does not allow CONFIG SET ${MIN_REPLICAS}, or INFO does not show its effect: stop the writers, and run this again with --writers-stopped`,
+  );

@@ -1,0 +1,38 @@
+/** The replicas of a source's masters. `CONFIG SET` is not replicated, and a failover makes one of them take writes. */
+import { type Address, formatAddress } from '../../common/address.ts';
+import { mastersOf, Server } from '../remote/server.ts';
+import { withoutAnswer } from '../remote/sources.ts';
+import type { FenceRecord } from '../spool/records.ts';
+import { settingsOf } from './fence-settings.ts';
+
+/** One that answers later stays unfenced: writers may be waiting. */
+const ANSWER_MS_MAX = 1_000;
+
+export interface SourceReplica {
+  readonly name: string;
+  /** Undefined: it cannot be reached. */
+  readonly server: Server | undefined;
+  /** Its own settings. Undefined: it does not tell them. */
+  readonly own: FenceRecord | undefined;
+}
+
+/** The signal closes their connections. */
+export async function replicasOf(master: Server, signal: AbortSignal): Promise<readonly SourceReplica[]> {
+  const open = async (address: Address): Promise<SourceReplica> => {
+    const endpoint = { ...master.endpoint, ...address, timeoutMs: ANSWER_MS_MAX };
+    const server = await Server.open(endpoint, { signal }).catch(withoutAnswer);
+    const settings = server && (await settingsOf(server).catch(withoutAnswer));
+    return { name: formatAddress(address), server, own: settings && { ...settings, isReplica: true } };
+  };
+  return Promise.all((await addressesOf(master)).map(open));
+}
+
+/** A replica that announces no port, as a move does, is never promoted. */
+async function addressesOf(master: Server): Promise<readonly Address[]> {
+  const shard = (await mastersOf(master)).find(({ endpoint }) => formatAddress(endpoint) === master.name);
+  if (shard?.slots !== undefined) return shard.replicas;
+  return [...(await master.info('replication')).values()].flatMap((text) => {
+    const [, host, port] = /^ip=([^,]+),port=([1-9]\d*),/.exec(text) ?? [];
+    return host === undefined ? [] : [{ host, port: Number(port) }];
+  });
+}

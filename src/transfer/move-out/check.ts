@@ -1,0 +1,73 @@
+/** Asks both sides of a move out what `findings.ts` needs. It writes nothing. */
+import { isList } from '../../common/reply.ts';
+import type { Context } from '../context.ts';
+import type { CheckFinding } from '../check/finding.ts';
+import { type Calls, callsAt } from '../check/used-commands.ts';
+import { Target } from '../cluster/target.ts';
+import type { Endpoint, Server } from '../remote/server.ts';
+import { inScope } from '../tasks.ts';
+import { keysInAll } from '../remote/keyspace.ts';
+import { ownEndpoints, Store } from '../remote/store.ts';
+import { outFindings } from './findings.ts';
+
+export function checkMoveOut(
+  context: Context,
+  to: Endpoint,
+  skip: readonly string[],
+): Promise<readonly CheckFinding[]> {
+  return inScope(context.call.signal, async (signal) => {
+    const { partitions } = await Target.open(context);
+    const [own, other] = [await Store.open(ownEndpoints(context), signal), await Store.open([to], signal)];
+    const { first, abilities } = other.main;
+    const memory = await first.info('memory');
+    const policy = memory.get('maxmemory_policy');
+    const mayEvict = !other.isPiazza && Number(memory.get('maxmemory')) > 0 && policy !== 'noeviction';
+    const keyspace = [...(await own.main.first.info('keyspace')).values()];
+    return outFindings({
+      name: other.name,
+      isPiazza: other.isPiazza,
+      version: other.version,
+      isReplica: (await first.info('replication')).get('role') === 'slave',
+      dividesKeys: partitions === 1 && (await first.info('cluster')).get('cluster_enabled') === '1',
+      keys: keysInAll(await other.counts()),
+      libraries: (await other.libraries())?.length ?? 0,
+      missingDatabases: await missingDatabases(own, other),
+      evictsBy: mayEvict ? policy : undefined,
+      countsEvictions: other.isPiazza || (await other.sumOf('stats', 'evicted_keys')) !== undefined,
+      aheadMs: await aheadMsOf(own, other),
+      lacking: await lackingCommands(own.main.first, first),
+      lacksFieldTimes: !abilities.hasFieldTimes && keyspace.some((text) => text.includes('volatile_items')),
+      skips: skip.length > 0,
+    });
+  });
+}
+
+async function missingDatabases(own: Store, other: Store): Promise<readonly number[]> {
+  const missing: number[] = [];
+  for (const number of (await own.counts()).keys())
+    if ((await other.database(number)) === undefined) missing.push(number);
+  return missing;
+}
+
+/** The source is asked last, so that the time between the questions cannot make a clock seem ahead. */
+async function aheadMsOf(own: Store, other: Store): Promise<number | undefined> {
+  const theirs = await Promise.all(other.main.servers.map(wallMsAt));
+  const ours = await wallMsAt(own.main.first);
+  if (ours === undefined || !theirs.every((ms) => ms !== undefined)) return undefined;
+  return Math.max(0, ...theirs.map((ms) => ms - ours));
+}
+
+async function wallMsAt(server: Server): Promise<number | undefined> {
+  const reply = await server.ask(['TIME']);
+  const [seconds, microseconds] = isList(reply) ? reply.map(Number) : [];
+  return seconds === undefined ? undefined : 1_000 * seconds + (microseconds ?? 0) / 1_000;
+}
+
+/** A move sends `PIAZZA` and `XRESTORE` itself, and tries `HPEXPIRETIME`. */
+const OF_MOVES = /^(piazza|xrestore|hpexpiretime)\b/;
+
+async function lackingCommands(own: Server, other: Server): Promise<Calls> {
+  const used = callsAt([{ info: await own.info('commandstats') }]).filter(([name]) => !OF_MOVES.test(name));
+  const known = await other.ask(['COMMAND', 'INFO', ...used.map(([name]) => name)]);
+  return isList(known) ? used.filter((_, index) => known[index] === undefined) : [];
+}

@@ -1,0 +1,71 @@
+/**
+ * Keeps writers from this cluster during the cut-over of a move out: they get `READONLY`, and readers go on.
+ *
+ * Invariant: the id of a fence is in the directory before it is raised, so the next start lifts it after a crash.
+ */
+import { PiazzaError } from '../../client/errors.ts';
+import { newMoveId, type Target } from '../cluster/target.ts';
+import { moveError } from '../move-error.ts';
+import type { Fence } from '../move/plan.ts';
+import type { OutDirectory } from './directory.ts';
+
+export const LIFTING = 'piazza-client move-out --give-up';
+
+export class ClusterFence implements Fence {
+  /** From when it stands until it is being lifted. */
+  raisedId: string | undefined;
+  readonly #cluster: Target;
+  readonly #directory: OutDirectory;
+  readonly #say: (line: string) => void;
+  #raising: Promise<void> = Promise.resolve();
+
+  /** No signal may end the calls of `cluster`, since an interrupted cut-over must still lift the fence. */
+  constructor(cluster: Target, directory: OutDirectory, say: (line: string) => void) {
+    this.#cluster = cluster;
+    this.#directory = directory;
+    this.#say = say;
+  }
+
+  async prepare(): Promise<void> {
+    // An earlier one that could not be lifted must not be forgotten.
+    await this.liftKept();
+    await this.#directory.update({ fenceId: newMoveId() });
+    this.#say('fencing the writers of the source; if this process dies now, run it again at once');
+  }
+
+  raise(signal: AbortSignal): Promise<void> {
+    const { fenceId = '' } = this.#directory.record;
+    this.#raising = this.#cluster.fence(fenceId).then(() => {
+      if (!signal.aborted) this.raisedId = fenceId;
+    });
+    return this.#raising;
+  }
+
+  async verify(): Promise<void> {
+    if (!(await this.stands())) throw moveError('the fence was lifted meanwhile');
+  }
+
+  async lift(): Promise<void> {
+    this.raisedId = undefined;
+    // A fence that is still on its way would come after its end.
+    await Promise.allSettled([this.#raising]);
+    try {
+      await this.liftKept();
+    } catch (error) {
+      if (!(error instanceof PiazzaError)) throw error;
+      this.#say(`the source may still refuse writes (${error.message}); to lift that: ${LIFTING}`);
+    }
+  }
+
+  /** Lifts the one that the directory names, if it stands. */
+  async liftKept(): Promise<void> {
+    const { fenceId } = this.#directory.record;
+    if (fenceId !== undefined && (await this.stands())) await this.#cluster.end(fenceId);
+  }
+
+  /** Of the one that the directory names. */
+  async stands(): Promise<boolean> {
+    const state = await this.#cluster.state();
+    return state?.stage === 'out' && state.id === this.#directory.record.fenceId;
+  }
+}

@@ -1,0 +1,95 @@
+/** What can be said about the target of a move out before it begins. */
+import { counted, durationText } from '../../common/text/amounts.ts';
+import type { CheckFinding } from '../check/finding.ts';
+import { type Calls, callsText } from '../check/used-commands.ts';
+
+/** The first that has streams and functions as Piazza writes them. */
+const VERSION_MIN = 7;
+
+const CLOCK_AHEAD_MS_MAX = 1_000;
+
+export interface OutFacts {
+  readonly name: string;
+  readonly isPiazza: boolean;
+  readonly version: string;
+  readonly isReplica: boolean;
+  /** Whether it has several partitions or shards, and the source only one. */
+  readonly dividesKeys: boolean;
+  readonly keys: number;
+  readonly libraries: number;
+  /** Those in which the source has keys. */
+  readonly missingDatabases: readonly number[];
+  /** Its `maxmemory-policy`, if it evicts. */
+  readonly evictsBy: string | undefined;
+  /** Whether its INFO tells if it has evicted keys. */
+  readonly countsEvictions: boolean;
+  /** Of its clock before that of the source, at least. Undefined: it does not tell the time. */
+  readonly aheadMs: number | undefined;
+  /** Commands that the source has been sent. */
+  readonly lacking: Calls;
+  /** Whether the source is known to have fields that expire, which this cannot hold. */
+  readonly lacksFieldTimes: boolean;
+  /** Whether `--skip` may leave out what it cannot hold. */
+  readonly skips: boolean;
+}
+
+type Rule = readonly [applies: boolean, severity: CheckFinding['severity'], text: string];
+
+/** The worst come first. */
+export function outFindings(facts: OutFacts): readonly CheckFinding[] {
+  return [...obstaclesOf(facts), ...misfitsOf(facts), ...warningsOf(facts)]
+    .filter(([applies]) => applies)
+    .map(([, severity, text]) => ({ severity, text: `${facts.name} ${text}` }));
+}
+
+function obstaclesOf({ keys, libraries, version, isReplica, aheadMs = 0 }: OutFacts): readonly Rule[] {
+  const empty = 'a move needs an empty target';
+  return [
+    [keys > 0, 'obstacle', `has ${counted(keys, 'key', 'keys')}: ${empty}`],
+    [libraries > 0, 'obstacle', `has functions: ${empty}`],
+    [
+      parseInt(version) < VERSION_MIN,
+      'obstacle',
+      `is Redis ${version}: a move needs ${VERSION_MIN}.0 or later`,
+    ],
+    [isReplica, 'obstacle', 'is a replica: name its master'],
+    [
+      aheadMs > CLOCK_AHEAD_MS_MAX,
+      'obstacle',
+      `has a clock that is ${durationText(aheadMs)} ahead, so keys would expire early: set it right`,
+    ],
+  ];
+}
+
+function misfitsOf({ missingDatabases, lacksFieldTimes, skips }: OutFacts): readonly Rule[] {
+  const severity = skips ? 'warning' : 'obstacle';
+  return [
+    [
+      missingDatabases.length > 0,
+      severity,
+      `has no database ${missingDatabases.join(', ')}, where this cluster has keys`,
+    ],
+    [
+      lacksFieldTimes,
+      severity,
+      'cannot hold fields that expire, which this cluster has: take Redis 7.4 or Valkey 9',
+    ],
+  ];
+}
+
+function warningsOf(facts: OutFacts): readonly Rule[] {
+  const { lacking, evictsBy, dividesKeys, isPiazza, countsEvictions, aheadMs, version } = facts;
+  const part = isPiazza ? 'partition' : 'slot';
+  return [
+    [lacking.length > 0, 'warning', `lacks ${callsText(lacking)}`],
+    [evictsBy !== undefined, 'warning', `evicts keys (${evictsBy}): the move stops if it does`],
+    [!countsEvictions, 'warning', 'does not tell whether it evicts keys: run compare before the cut-over'],
+    [aheadMs === undefined, 'warning', 'does not tell the time: if its clock is ahead, keys expire early'],
+    [version === '', 'warning', `does not tell its version: a move needs ${VERSION_MIN}.0 or later`],
+    [
+      dividesKeys,
+      'warning',
+      `needs the keys of a transaction or a script in one ${part}: give them the same {tag}`,
+    ],
+  ];
+}

@@ -1,0 +1,198 @@
+/**
+ * A move out of this cluster, from its start or from where an earlier process has left it.
+ *
+ * Invariant: once it is cut over, nothing is written to the target any more. A Piazza sees to that itself. For a Redis the directory
+ * does, so writing `isCutOver` is the commit.
+ */
+import { isDeepStrictEqual } from 'node:util';
+
+import { formatAddress } from '../../common/address.ts';
+import type { Context } from '../context.ts';
+import { PiazzaError, UsageError } from '../../client/errors.ts';
+import { findingText, hasObstacle } from '../check/finding.ts';
+import { sampleDifferences } from '../compare/sample.ts';
+import { newMoveId, Target } from '../cluster/target.ts';
+import { moveError } from '../move-error.ts';
+import { endMove } from '../move/commit.ts';
+import type { Wish } from '../move/orders.ts';
+import { type Outcome, supervise, type Surroundings } from '../move/supervisor.ts';
+import { withSignal } from '../tasks.ts';
+import { scanMoverOut } from '../scan/movers.ts';
+import { type Endpoint, Server, tlsOf } from '../remote/server.ts';
+import type { Access } from '../spool/records.ts';
+import { FORMAT } from './record.ts';
+import { checkMoveOut } from './check.ts';
+import { ClusterFence, LIFTING } from './cluster-fence.ts';
+import type { OutDirectory } from './directory.ts';
+
+/** Writers are held while the target is told to take writes, or asked whether it does. */
+const COMMIT_MS_MAX = 5_000;
+
+const WAY_BACK = `the source stays fenced; to let it take writes again: ${LIFTING}`;
+
+export interface MoveOutWish {
+  /** Reads the options. */
+  target(kept: Access | undefined): Promise<{ readonly endpoint: Endpoint; readonly access: Access }>;
+  /** Undefined: as in the directory. */
+  readonly skip: readonly string[] | undefined;
+  readonly order: Wish | undefined;
+}
+
+/** For a move that is cut over. */
+export function reportDone(order: Wish | undefined, say: (line: string) => void): void {
+  say(WAY_BACK);
+  if (order?.kind === 'give-up')
+    throw moveError('this move is cut over, and cannot be given up: move-in leads back');
+  say('cut over already');
+}
+
+/** For a fence whose directory is lost, or whose move is cut over. */
+export async function liftAnyFence(context: Context, say: (line: string) => void): Promise<void> {
+  const cluster = await Target.open(context);
+  const state = await cluster.state();
+  if (state?.stage !== 'out') throw moveError('no move out has fenced this cluster');
+  await cluster.end(state.id);
+  say('the fence is lifted: this cluster takes writes again');
+}
+
+export class MoveOut {
+  readonly #around: Surroundings;
+  readonly #directory: OutDirectory;
+  readonly #wish: MoveOutWish;
+
+  constructor(around: Surroundings, directory: OutDirectory, wish: MoveOutWish) {
+    this.#around = around;
+    this.#directory = directory;
+    this.#wish = wish;
+  }
+
+  /** Returns false if it was interrupted. */
+  async run(): Promise<boolean> {
+    const [{ context, reporter }, directory] = [this.#around, this.#directory];
+    const { endpoint, access } = await this.#wish.target(directory.hasMove ? directory.record.to : undefined);
+    await (directory.hasMove ? this.#resume(access) : this.#start(endpoint, access));
+    const cluster = await Target.open(withSignal(context, new AbortController().signal));
+    const fence = new ClusterFence(cluster, directory, reporter.say);
+    const piazza = directory.record.isToPiazza ? await contextAt(endpoint, context) : undefined;
+    try {
+      if (await this.#recover(fence, piazza)) reportDone(this.#wish.order, reporter.say);
+      else {
+        const isGivenUp = this.#wish.order?.kind === 'give-up';
+        const outcome = isGivenUp ? 'give-up' : await this.#move(endpoint, fence, piazza);
+        if (outcome === 'interrupted') return false;
+        if (outcome === 'give-up') await this.#giveUp(endpoint, piazza);
+        else reporter.say(WAY_BACK);
+      }
+      return true;
+    } finally {
+      await piazza?.cluster.close();
+    }
+  }
+
+  async #start(endpoint: Endpoint, to: Access): Promise<void> {
+    const [{ context, reporter }, { skip = [] }] = [this.#around, this.#wish];
+    const findings = await checkMoveOut(context, endpoint, skip);
+    for (const finding of findings) reporter.say(findingText(finding));
+    if (hasObstacle(findings)) throw moveError('the move has not begun: remove each obstacle first');
+    await this.#directory.save({
+      format: FORMAT,
+      id: newMoveId(),
+      from: context.target.addresses,
+      to,
+      isToPiazza: await isPiazza(endpoint, context.call.signal),
+      skip,
+      isCutOver: false,
+    });
+  }
+
+  /** Only the first start checks that the target is empty, and each deletes there what the source lacks. */
+  async #resume(to: Access): Promise<void> {
+    const [directory, { addresses }] = [this.#directory, this.#around.context.target];
+    const { record, dir } = directory;
+    const { skip = record.skip } = this.#wish;
+    const addressOf = ({ url }: Access): string => url.replace(/^.*[/@]/, '');
+    if (!record.from.some((address) => addresses.includes(address)))
+      throw new UsageError(`the move in ${dir} is from ${record.from.join(',')}: name that with --connect`);
+    if (addressOf(to) !== addressOf(record.to))
+      throw new UsageError(
+        `the move in ${dir} goes to ${addressOf(record.to)}: another target needs another --dir`,
+      );
+    if (!isDeepStrictEqual(new Set(skip), new Set(record.skip)))
+      throw new UsageError('--skip cannot change during a move out: end it with --give-up, and begin again');
+    if (!isDeepStrictEqual(to, record.to)) await directory.update({ to });
+  }
+
+  /** After a process that died in a cut-over: returns whether that was committed, and otherwise lifts its fence. */
+  async #recover(fence: ClusterFence, piazza: Context | undefined): Promise<boolean> {
+    const directory = this.#directory;
+    const { id, isCutOver } = directory.record;
+    if (isCutOver || !(await fence.stands())) return isCutOver;
+    if (piazza !== undefined && (await hasEnded(piazza, id))) {
+      await directory.update({ isCutOver: true });
+      return true;
+    }
+    await fence.liftKept();
+    this.#around.reporter.say('a cut-over was not finished: the source takes writes again');
+    return false;
+  }
+
+  async #move(to: Endpoint, fence: ClusterFence, piazza: Context | undefined): Promise<Outcome> {
+    const [{ context, reporter }, directory] = [this.#around, this.#directory];
+    const { id, skip } = directory.record;
+    if (piazza !== undefined) await (await Target.open(piazza)).begin(id);
+    const fenceId = (): string | undefined => fence.raisedId;
+    const mover = scanMoverOut(context, { to, piazza, skip, fenceId, moveId: id, say: reporter.say });
+    const differences = (signal: AbortSignal): Promise<readonly string[]> =>
+      sampleDifferences(withSignal(context, signal), {
+        other: to,
+        direction: 'out',
+        skip,
+        // Keys go on expiring. A Piazza keeps each until that is reported, and a Redis counts it until it comes upon it.
+        catchUp: () => (piazza === undefined ? mover.catchUp() : mover.finish()),
+        mayKeepExpired: piazza === undefined || mover.mayKeepExpired,
+      });
+    const commit = (): Promise<void> =>
+      piazza === undefined ? directory.update({ isCutOver: true }) : endMove(piazza, id, COMMIT_MS_MAX);
+    const outcome = await supervise({ mover, fence, differences, commit }, this.#around, context.call.signal);
+    if (outcome === 'cut-over' && piazza !== undefined) await directory.update({ isCutOver: true });
+    return outcome;
+  }
+
+  /** A Redis is left as it is: nothing has kept others from writing to it. */
+  async #giveUp(endpoint: Endpoint, piazza: Context | undefined): Promise<void> {
+    const { id } = this.#directory.record;
+    const target = piazza && (await Target.open(piazza));
+    const state = await target?.state();
+    // It had none before.
+    await target?.deleteFunctions(id);
+    if (state?.id === id) await target?.giveUp(id);
+    await this.#directory.delete();
+    const copy = target === undefined ? `stays at ${formatAddress(endpoint)}` : 'is deleted';
+    this.#around.reporter.say(`given up: what was copied ${copy}, and the source is as it was`);
+  }
+}
+
+async function hasEnded(piazza: Context, id: string): Promise<boolean> {
+  try {
+    const state = await (await Target.open(withSignal(piazza, AbortSignal.timeout(COMMIT_MS_MAX)))).state();
+    return state?.id === id && state.stage === 'ended';
+  } catch (error) {
+    if (!(error instanceof PiazzaError)) throw error;
+    throw moveError(`the target does not say whether it was cut over; ${WAY_BACK}`);
+  }
+}
+
+async function isPiazza(endpoint: Endpoint, signal: AbortSignal): Promise<boolean> {
+  const server = await Server.open(endpoint, { signal });
+  return server
+    .info('server')
+    .then((about) => about.has('piazza_version'))
+    .finally(() => server.close());
+}
+
+/** The same context, for the Piazza at that endpoint. */
+async function contextAt(endpoint: Endpoint, context: Context): Promise<Context> {
+  const { user, password } = endpoint;
+  const options = { addresses: [formatAddress(endpoint)], user, password, tls: tlsOf(endpoint), lazy: true };
+  return { ...context, cluster: await context.world.connect(options) };
+}

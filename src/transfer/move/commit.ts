@@ -1,0 +1,35 @@
+/** The step of a cut-over that lets a Piazza take writes. If it fails once it was begun, nobody knows whether it has happened. */
+import type { Context } from '../context.ts';
+import { AbortedError, PiazzaError } from '../../client/errors.ts';
+import { Target } from '../cluster/target.ts';
+import { moveError } from '../move-error.ts';
+import { withSignal } from '../tasks.ts';
+
+export class UnknownCommitError extends PiazzaError {
+  override readonly name = 'UnknownCommitError';
+
+  constructor(id: string, cause: PiazzaError) {
+    const what = `it is not known whether the target takes writes (${reasonOf(cause)})`;
+    super(
+      'UNCERTAIN',
+      `${what}: do not switch the applications; if its PIAZZA MOVE shows ${id} as ended, it does, and the move cannot go on`,
+      false,
+    );
+  }
+}
+
+const reasonOf = (error: PiazzaError): string =>
+  error instanceof AbortedError ? 'the cluster has not answered in time' : error.message;
+
+/** Ends the move at a Piazza. @throws UnknownCommitError, or another PiazzaError if nothing was done. */
+export async function endMove(piazza: Context, id: string, withinMs: number): Promise<void> {
+  const order = { isSent: false };
+  try {
+    const target = await Target.open(withSignal(piazza, AbortSignal.timeout(withinMs)));
+    await target.end(id, () => (order.isSent = true));
+  } catch (error) {
+    if (!(error instanceof PiazzaError)) throw error;
+    if (!order.isSent) throw moveError(reasonOf(error));
+    throw new UnknownCommitError(id, error);
+  }
+}

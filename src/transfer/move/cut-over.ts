@@ -1,0 +1,91 @@
+/**
+ * Ends a move: waits until the lag is small, fences the writers of the source, copies the rest, compares, and commits.
+ *
+ * Invariant: when this has ended, the move is known to be committed, or the fence is lifted.
+ */
+import type { World } from '../context.ts';
+import { AbortedError, type PiazzaError } from '../../client/errors.ts';
+import { moveError } from '../move-error.ts';
+import { isCaughtUp, leftOf, progressLine, secondsText } from './progress.ts';
+import type { CutOverWish } from './orders.ts';
+import type { Mover, Plan } from './plan.ts';
+import { percentText, type Reporter } from './reporter.ts';
+import { controllerWithin, unlessAborted } from '../tasks.ts';
+
+/** A move that has come no nearer for so long does not catch up while somebody waits. */
+const STALLED_MS = 60_000;
+const LOOK_MS = 50;
+
+/** Of the pause, so much is left for the commit, or for lifting the fence. */
+const COMMIT_SHARE = 0.15;
+
+export interface CutOverMeans {
+  readonly world: Pick<World, 'monotonicMs' | 'sleep'>;
+  readonly say: Reporter['say'];
+  readonly signal: AbortSignal;
+}
+
+/** Returns how long writers were held. */
+export async function cutOver(plan: Plan, wish: CutOverWish, means: CutOverMeans): Promise<number> {
+  const { world, signal } = means;
+  await untilCaughtUp(plan.mover, wish, means);
+  const pause = controllerWithin(signal);
+  try {
+    await plan.fence.prepare(wish, signal);
+    const startMs = world.monotonicMs();
+    if (!wish.areWritersStopped)
+      void world.sleep(wish.pauseMs * (1 - COMMIT_SHARE), pause.signal).then(() => pause.abort());
+    await copyRest(plan, pause.signal);
+    await plan.commit();
+    return world.monotonicMs() - startMs;
+  } catch (error) {
+    const isLate = pause.signal.aborted && !signal.aborted && error instanceof AbortedError;
+    pause.abort();
+    await plan.fence.lift();
+    if (!isLate) throw error;
+    throw moveError(
+      `it would hold writers for more than ${secondsText(wish.pauseMs)}: try again, or allow more with --pause`,
+    );
+  } finally {
+    pause.abort();
+  }
+}
+
+async function copyRest(plan: Plan, signal: AbortSignal): Promise<void> {
+  if (signal.aborted) throw new AbortedError(true);
+  await unlessAborted(plan.fence.raise(signal), signal);
+  await unlessAborted(plan.mover.finish(), signal);
+  const [first, ...others] = await unlessAborted(plan.differences(signal), signal);
+  // A write that has passed explains any difference.
+  await unlessAborted(plan.fence.verify(signal), signal);
+  if (first !== undefined)
+    throw moveError(
+      `the two sides differ: ${first}${others.length === 0 ? '' : `, and ${others.length} more`}`,
+    );
+}
+
+async function untilCaughtUp(
+  mover: Mover,
+  wish: CutOverWish,
+  { world, say, signal }: CutOverMeans,
+): Promise<void> {
+  const line = (): string => progressLine(mover.progress, undefined, percentText);
+  let best = { phase: '', left: Infinity, atMs: 0 };
+  if (!isCaughtUp(mover.progress) && mover.progress.phase !== 'waiting')
+    say('the cut-over waits until the move has caught up');
+  for (; !isCaughtUp(mover.progress); await world.sleep(LOOK_MS, signal)) {
+    const now = { phase: mover.progress.phase, left: leftOf(mover.progress), atMs: world.monotonicMs() };
+    if (signal.aborted) throw new AbortedError(true);
+    if (now.phase === 'waiting' && wish.areWritersStopped) return;
+    if (now.phase === 'waiting')
+      throw moveError(
+        'all keys are still to be copied: stop the writers, and run this again with --writers-stopped',
+      );
+    if (now.phase !== best.phase || now.left < best.left) best = now;
+    if (now.atMs - best.atMs > STALLED_MS) throw moveError(`the move does not catch up (${line()})`);
+  }
+}
+
+/** The same error, as the outcome of an order. */
+export const notCutOver = (error: PiazzaError): PiazzaError =>
+  moveError(`not cut over: ${error instanceof AbortedError ? 'interrupted' : error.message}`);

@@ -1,0 +1,48 @@
+/** What the commands `move-in` and `move-out` have in common. */
+import { Socket } from 'node:net';
+
+import type { Context } from '../context.ts';
+import { AbortedError, PiazzaError } from '../../client/errors.ts';
+import { moveError } from '../move-error.ts';
+import { Orders, sendOrder, type Wish } from './orders.ts';
+import { Reporter } from './reporter.ts';
+import type { Surroundings } from './supervisor.ts';
+
+export interface Launch<Directory> {
+  readonly order: Wish | undefined;
+  /** The complaint if another process has the directory, and there is no order for it. */
+  readonly running: string;
+  /** Gives a connection to that process if there is one. */
+  open(accept: (socket: Socket) => void): Promise<Directory | Socket>;
+  /** Returns false if it was interrupted. */
+  run(around: Surroundings, directory: Directory): Promise<boolean>;
+}
+
+/** Runs the move, or sends the order to the process that runs it. */
+export async function holdOrOrder<Directory extends { close(): Promise<void> }>(
+  context: Context,
+  launch: Launch<Directory>,
+): Promise<void> {
+  const [reporter, { order }] = [new Reporter(context), launch];
+  const orders = new Orders(reporter, order);
+  const directory = await launch.open(orders.accept);
+  if (directory instanceof Socket) {
+    if (order !== undefined) return sendOrder(directory, order, reporter.say, context.call.signal);
+    directory.destroy();
+    throw moveError(launch.running);
+  }
+  try {
+    if (!(await launch.run({ context, reporter, orders }, directory))) throw new AbortedError(true);
+    orders.end();
+  } catch (error) {
+    if (!(error instanceof PiazzaError)) throw error;
+    const told =
+      error instanceof AbortedError
+        ? moveError('interrupted: run it again to go on, or with --give-up')
+        : error;
+    orders.end(told);
+    throw told;
+  } finally {
+    await directory.close();
+  }
+}

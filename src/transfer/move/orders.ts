@@ -1,0 +1,132 @@
+/**
+ * `--cut-over` and `--give-up` are carried out by the process that runs the move. Another process sends them over the socket of the
+ * lock, as a line of JSON. It gets such lines back: what to print, and at last the outcome. If it goes away, its order is withdrawn.
+ */
+import type { Socket } from 'node:net';
+import { createInterface } from 'node:readline';
+
+import { flag, integer, optional, record, text, union } from '../../common/wire/shape.ts';
+import { PiazzaError, RefusedError } from '../../client/errors.ts';
+import { moveError } from '../move-error.ts';
+import { parsed } from '../spool/records.ts';
+import { Changes } from '../changes.ts';
+import type { Reporter } from './reporter.ts';
+
+export interface CutOverWish {
+  readonly kind: 'cut-over';
+  /** The operator has stopped the writers, so it needs no fence, and may take any time. */
+  readonly areWritersStopped: boolean;
+  /** The operator vouches for that, where the source does not show it. */
+  readonly isUnverified?: boolean | undefined;
+  /** How long writers may be held. */
+  readonly pauseMs: number;
+}
+
+export type Wish = CutOverWish | { readonly kind: 'give-up' };
+
+export interface Order {
+  readonly wish: Wish;
+  /** It is on the command line of this process, which ends with it. */
+  readonly isOwn: boolean;
+  /** Aborts when it is withdrawn. */
+  readonly signal: AbortSignal;
+}
+
+interface Answer {
+  readonly line?: string | undefined;
+  readonly isDone?: boolean | undefined;
+  /** With the line of an error. */
+  readonly code?: string | undefined;
+}
+
+const wishShape = union<Wish>({
+  'cut-over': { areWritersStopped: flag, isUnverified: optional(flag), pauseMs: integer(1, 2 ** 31 - 1) },
+  'give-up': {},
+});
+
+const answerShape = record<Answer>({
+  line: optional(text(Infinity)),
+  isDone: optional(flag),
+  code: optional(text(64)),
+});
+
+/** The order that is being carried out. There is one at a time. */
+export class Orders {
+  readonly #reporter: Reporter;
+  #current: (Order & { readonly socket?: Socket }) | undefined;
+  readonly #changes = new Changes();
+
+  constructor(reporter: Reporter, own: Wish | undefined) {
+    this.#reporter = reporter;
+    this.#current = own && { wish: own, isOwn: true, signal: new AbortController().signal };
+  }
+
+  /** Takes a connection to the lock. */
+  readonly accept = (socket: Socket): void => {
+    const gone = new AbortController();
+    socket.unref().on('close', () => gone.abort());
+    linesFrom(socket).once('line', (line) => {
+      const wish = parsed(line, wishShape);
+      if (wish === undefined) return answer(socket, moveError('the running move does not know this order'));
+      if (this.#current !== undefined)
+        return answer(socket, moveError(`another --${this.#current.wish.kind} is under way`));
+      this.#current = { wish, isOwn: false, signal: gone.signal, socket };
+      this.#reporter.echo = (said) => void socket.write(jsonLine({ line: said }));
+      this.#changes.notify();
+    });
+  };
+
+  /** The same until it has ended. Undefined when the signal aborts. */
+  async next(signal: AbortSignal): Promise<Order | undefined> {
+    return (await this.#changes.until(() => this.#current !== undefined, signal)) ? this.#current : undefined;
+  }
+
+  /** Tells the sender of the order, if there is one. */
+  end(error?: PiazzaError): void {
+    const socket = this.#current?.socket;
+    this.#current = this.#reporter.echo = undefined;
+    if (socket !== undefined) answer(socket, error);
+  }
+}
+
+/** Resolves when the holder of the lock has carried it out. The signal withdraws it, and the answer says what has come of it. */
+export async function sendOrder(
+  holder: Socket,
+  wish: Wish,
+  say: Reporter['say'],
+  signal: AbortSignal,
+): Promise<void> {
+  const withdraw = (): void => void holder.destroy();
+  signal.addEventListener('abort', withdraw);
+  holder.write(jsonLine(wish));
+  try {
+    for await (const received of holder.destroyed ? [] : linesFrom(holder)) {
+      const { line = '', isDone, code } = parsed(received, answerShape) ?? {};
+      if (code === 'UNCERTAIN') throw new PiazzaError(code, line, false);
+      if (code !== undefined) throw new RefusedError(code, line);
+      if (isDone === true) return;
+      say(line);
+    }
+  } finally {
+    signal.removeEventListener('abort', withdraw);
+    holder.destroy();
+  }
+  const why = signal.aborted
+    ? 'interrupted: the running move says what has come of it'
+    : 'the running move has ended without an answer: run this again at once, since writers may be held';
+  throw new PiazzaError('UNCERTAIN', why, false);
+}
+
+const jsonLine = (value: Wish | Answer): string => `${JSON.stringify(value)}\n`;
+
+function answer(socket: Socket, error: PiazzaError | undefined): void {
+  socket.end(jsonLine(error === undefined ? { isDone: true } : { code: error.code, line: error.message }));
+}
+
+/** They end with the connection, however that ends. */
+function linesFrom(socket: Socket): ReturnType<typeof createInterface> {
+  const lines = createInterface({ input: socket });
+  const close = (): void => lines.close();
+  socket.on('close', close).prependListener('error', close);
+  return lines.on('error', close);
+}

@@ -1,0 +1,40 @@
+/**
+ * How far a move has come, and its line for the operator.
+ *
+ *     copying  [##########··········]   51%  12345 keys  about 2 min 5 s left
+ */
+import { durationText } from '../../common/text/amounts.ts';
+
+export interface MoveProgress {
+  /** `receiving` and `checking` are for a dump. `waiting`: the source reports no changes, so the one copy is made at the cut-over. */
+  readonly phase: 'receiving' | 'checking' | 'copying' | 'following' | 'waiting';
+  /** Done in this phase, and about how many the source has. */
+  readonly keys: number;
+  readonly keysInAll: number;
+  /** All that the source had so long ago is copied. Undefined unless it is following. */
+  readonly lagMs: number | undefined;
+}
+
+const CAUGHT_UP_MS = 1_000;
+
+export const isCaughtUp = ({ lagMs = Infinity }: MoveProgress): boolean => lagMs < CAUGHT_UP_MS;
+
+/** What is left of the present phase: keys, or milliseconds of lag. */
+export const leftOf = ({ phase, keys, keysInAll, lagMs = Infinity }: MoveProgress): number =>
+  phase === 'following' ? lagMs : Math.max(0, keysInAll - keys);
+
+/** `bar` draws a share between 0 and 1. */
+export function progressLine(
+  progress: MoveProgress,
+  leftMs: number | undefined,
+  bar: (share: number) => string,
+): string {
+  const { phase, keys, keysInAll, lagMs } = progress;
+  if (phase === 'waiting') return 'waiting for the cut-over';
+  const estimate = leftMs === undefined || isCaughtUp(progress) ? '' : `  about ${durationText(leftMs)} left`;
+  if (phase === 'following')
+    return lagMs === undefined ? phase : `${phase}  lag ${secondsText(lagMs)}${estimate}`;
+  return `${phase}  ${bar(Math.min(1, keys / Math.max(1, keysInAll)))}  ${keys} keys${estimate}`;
+}
+
+export const secondsText = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;

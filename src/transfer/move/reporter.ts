@@ -1,0 +1,81 @@
+/** What a move prints: lines on standard output, and its progress, as a bar on a terminal and otherwise as a line now and then. */
+import type { Context } from '../context.ts';
+import { Pace } from '../pace.ts';
+import { barText, Progress } from '../progress.ts';
+import { isCaughtUp, leftOf, type MoveProgress, progressLine, secondsText } from './progress.ts';
+
+const LOOK_MS = 100;
+/** The lag rises between two measurements, which is not to be taken for a trend. */
+const PACE_MS = 1_000;
+const PLAIN_LINE_MS = 10_000;
+/** Well above the lag that counts as caught up, so that the two lines do not alternate. */
+const BEHIND_MS = 5_000;
+
+export class Reporter {
+  /** Also gets every line: the terminal that waits for its order. */
+  echo: ((line: string) => void) | undefined;
+  readonly #context: Pick<Context, 'world' | 'json'>;
+  readonly #bar: Progress;
+
+  constructor(context: Pick<Context, 'world' | 'json'>) {
+    this.#context = context;
+    this.#bar = new Progress('', context.world);
+  }
+
+  readonly say = (line: string): void => {
+    this.#print(line, { message: line });
+    this.echo?.(line);
+  };
+
+  /** Shows the progress until the signal aborts, and says `caught up`. */
+  async follow(mover: { readonly progress: MoveProgress }, signal: AbortSignal): Promise<void> {
+    const { world, json } = this.#context;
+    const shown = { phase: '', pace: new Pace(), pacedMs: 0, printedMs: 0, isCaughtUp: false };
+    for (; !signal.aborted; await world.sleep(LOOK_MS, signal)) {
+      const [{ progress }, nowMs] = [mover, world.monotonicMs()];
+      if (progress.phase !== shown.phase)
+        Object.assign(shown, {
+          phase: progress.phase,
+          pace: new Pace(),
+          pacedMs: -Infinity,
+          printedMs: -Infinity,
+        });
+      if (nowMs - shown.pacedMs >= PACE_MS && Number.isFinite(leftOf(progress))) {
+        shown.pace.add(nowMs, leftOf(progress));
+        shown.pacedMs = nowMs;
+      }
+      shown.isCaughtUp = this.#noteLag(progress, shown.isCaughtUp);
+      const { leftMs } = shown.pace;
+      if (world.terminal.err && !json) this.#bar.draw(() => this.#barLine(progress, leftMs));
+      else if (!shown.isCaughtUp && nowMs - shown.printedMs >= PLAIN_LINE_MS) {
+        this.#print(progressLine(progress, leftMs, percentText), { ...progress, leftMs });
+        shown.printedMs = nowMs;
+      }
+    }
+    this.#bar.end();
+  }
+
+  /** Returns whether the last word is `caught up`. */
+  #noteLag(progress: MoveProgress, was: boolean): boolean {
+    const { lagMs = Infinity } = progress;
+    if (!was && isCaughtUp(progress)) this.say('caught up');
+    if (was && lagMs >= BEHIND_MS && progress.phase === 'following')
+      this.say(`behind by more than ${secondsText(BEHIND_MS)}`);
+    return was ? lagMs < BEHIND_MS : isCaughtUp(progress);
+  }
+
+  /** A line that wraps cannot be drawn over. */
+  #barLine(progress: MoveProgress, leftMs: number | undefined): string {
+    const width = this.#context.world.terminal.columns() - 1;
+    const line = progressLine(progress, leftMs, barText);
+    return line.length <= width ? line : progressLine(progress, leftMs, percentText).slice(0, width);
+  }
+
+  #print(line: string, value: object): void {
+    const { world, json } = this.#context;
+    this.#bar.end();
+    void world.out(`${json ? JSON.stringify(value) : line}\n`);
+  }
+}
+
+export const percentText = (share: number): string => `${Math.floor(share * 100)}%`;

@@ -1,0 +1,71 @@
+/** Runs a move, in or out: shows its progress, answers `compare`, and carries out the orders that come. */
+import type { Context } from '../context.ts';
+import { PiazzaError } from '../../client/errors.ts';
+import { serveBarriers } from '../compare/barrier.ts';
+import { secondsText } from './progress.ts';
+import { UnknownCommitError } from './commit.ts';
+import { cutOver, notCutOver } from './cut-over.ts';
+import type { Orders } from './orders.ts';
+import type { Plan } from './plan.ts';
+import type { Reporter } from './reporter.ts';
+import { controllerWithin, firstOf } from '../tasks.ts';
+
+export interface Surroundings {
+  readonly context: Context;
+  readonly reporter: Reporter;
+  readonly orders: Orders;
+}
+
+/** After `cut-over` and `give-up`, the caller does the rest, and then ends the order. */
+export type Outcome = 'cut-over' | 'give-up' | 'interrupted';
+
+/**
+ * Rejects if the mover cannot go on, the outcome of a cut-over is unknown, or one fails that this process was started for. The mover
+ * has stopped by then.
+ */
+export async function supervise(plan: Plan, around: Surroundings, signal: AbortSignal): Promise<Outcome> {
+  const { mover } = plan;
+  const end: { outcome: Outcome | UnknownCommitError } = { outcome: 'interrupted' };
+  try {
+    await firstOf(signal, [
+      (stop) => mover.run(stop),
+      (stop) => around.reporter.follow(mover, stop),
+      (stop) => serveBarriers(around.context, () => mover.catchUp(), stop),
+      async (stop) => void (end.outcome = await serveOrders(plan, around, stop)),
+    ]);
+  } catch (error) {
+    // What the mover sends after the commit is refused.
+    const mayBeCommitted = end.outcome === 'cut-over' || end.outcome instanceof UnknownCommitError;
+    if (!mayBeCommitted || !(error instanceof PiazzaError)) throw error;
+  }
+  if (end.outcome instanceof UnknownCommitError) throw end.outcome;
+  return end.outcome;
+}
+
+/** An order that the signal interrupts stays, so that a move which begins anew goes on with it. */
+async function serveOrders(
+  plan: Plan,
+  { context, reporter, orders }: Surroundings,
+  signal: AbortSignal,
+): Promise<Outcome | UnknownCommitError> {
+  const { say } = reporter;
+  for (let order = await orders.next(signal); order !== undefined; order = await orders.next(signal)) {
+    if (order.wish.kind === 'give-up') return 'give-up';
+    const attempt = controllerWithin(signal, order.signal);
+    try {
+      const heldMs = await cutOver(plan, order.wish, { world: context.world, say, signal: attempt.signal });
+      say(`cut over in ${secondsText(heldMs)}: switch the applications now`);
+      return 'cut-over';
+    } catch (error) {
+      if (!(error instanceof PiazzaError)) throw error;
+      if (error instanceof UnknownCommitError) return error;
+      if (signal.aborted) break;
+      if (order.isOwn) throw notCutOver(error);
+      orders.end(notCutOver(error));
+      say(notCutOver(error).message);
+    } finally {
+      attempt.abort();
+    }
+  }
+  return 'interrupted';
+}

@@ -1,0 +1,51 @@
+/** A value in parts of bounded size, whether it was read with DUMP or page by page. */
+import { invariant } from '../common/invariant.ts';
+import { PART_BYTES_MAX, STRING_BYTES_MAX, VALUE_BYTES_MAX } from '../redis/commands/limits.ts';
+import { type Contents, decodeContents } from '../redis/keyspace/record.ts';
+import { formatOfPayload, valueIn } from '../redis/rdb/payload.ts';
+import type { DumpValue } from '../redis/rdb/values/types.ts';
+import type { TypeDescriptor } from '../redis/types/descriptor.ts';
+import { streamType } from '../redis/types/stream/type.ts';
+import { typeOfRecord } from '../redis/types/table.ts';
+
+/** Some elements of a collection. */
+export interface Part extends Contents {
+  readonly type: TypeDescriptor;
+}
+
+export type Unpacked =
+  | { readonly kind: 'string'; readonly value: Buffer }
+  /** Each part is decoded when its turn comes. */
+  | { readonly kind: 'parts'; readonly count: number; readonly parts: Iterable<Part> }
+  /** Piazza cannot hold it. `what` is a noun. */
+  | { readonly kind: 'unknown'; readonly what: string };
+
+/** Each text of a decoded part is an object. */
+const TEXTS_MAX = 16_384;
+
+/** The first byte of its payload. */
+const STRING = 0;
+
+export function unpacked(payload: Buffer): Unpacked {
+  const found: DumpValue[] = [];
+  const take = (part: DumpValue): void => void found.push(part);
+  const bytesMax = payload[0] === STRING ? STRING_BYTES_MAX : PART_BYTES_MAX;
+  const last = valueIn(payload, bytesMax, { textBytesMax: VALUE_BYTES_MAX, textsMax: TEXTS_MAX, take });
+  if (last === undefined) return { kind: 'unknown', what: 'damaged value' };
+  if (last.value === undefined)
+    return { kind: 'unknown', what: last.isCollection ? 'element of more than 128 MiB' : last.type };
+  if (!last.isCollection) return { kind: 'string', value: last.value };
+  return { kind: 'parts', count: found.length + 1, parts: decoded([...found, last]) };
+}
+
+function* decoded(records: readonly DumpValue[]): Generator<Part> {
+  for (const { value } of records) {
+    const type = value && typeOfRecord(value);
+    const contents = value && type && decodeContents(type.layout, value);
+    invariant(type !== undefined && contents !== undefined, 'a record is whole');
+    yield { type, ...contents };
+  }
+}
+
+export const isStream = (payload: Buffer): boolean =>
+  streamType.rdb.readers[formatOfPayload(payload).family].some(([number]) => number === payload[0]);

@@ -1,0 +1,79 @@
+/**
+ * Names the writes in a stream that a source whose writers stand still does not make by itself.
+ *
+ * Keys and fields go on expiring, and the stream has that as DEL, UNLINK and HDEL. So removals are counted, and held against what the
+ * source has counted as expired or evicted.
+ */
+import { counted } from '../../common/text/amounts.ts';
+import { quoted } from '../../common/text/quoted.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { RequestParser } from '../../redis/protocol/request.ts';
+
+/** `PFCOUNT` is a read that updates a cache in its value. */
+const HARMLESS = /^(?:PFCOUNT|PING|REPLCONF|SELECT|MULTI|EXEC|S?PUBLISH)$/;
+
+const KEY_BYTES_MAX = 60;
+
+/** Of each kind. */
+const NAMED_MAX = 5;
+
+export interface Removed {
+  readonly keys: number;
+  readonly fields: number;
+}
+
+/** What a server has removed by itself since its start. Undefined: its INFO does not say. */
+export function removedIn(info: ReadonlyMap<string, string>): Removed | undefined {
+  const keys = Number(info.get('expired_keys')) + Number(info.get('evicted_keys'));
+  // Redis and Valkey have their own names, and neither where fields cannot expire.
+  const fields = Number(info.get('expired_subkeys') ?? info.get('expired_fields') ?? 0);
+  return Number.isNaN(keys) ? undefined : { keys, fields };
+}
+
+export class LateWrites {
+  readonly #parser = new RequestParser();
+  readonly #named = { others: new Set<string>(), keys: new Set<string>(), fields: new Set<string>() };
+  readonly #removed = { keys: 0, fields: 0 };
+  /** The key of the last command, if that was HDEL. Valkey deletes a hash whose last field has expired, and does not count it. */
+  #hash: Buffer | undefined;
+
+  get hasRemovals(): boolean {
+    return this.#removed.keys + this.#removed.fields > 0;
+  }
+
+  /** The first chunk begins with a command. */
+  push(chunk: Buffer): void {
+    this.#parser.push(chunk);
+    for (let next = this.#parser.next(); next !== undefined; next = this.#parser.next()) {
+      if (next.kind === 'request') this.#take(next.request.args);
+      else this.#named.others.add('a command that cannot be read');
+    }
+  }
+
+  /** `bySource`: what has expired or was evicted meanwhile. If that is not known, no removal is named. */
+  writes(bySource: Removed | undefined): readonly string[] {
+    const removals = (['keys', 'fields'] as const).flatMap((kind) => {
+      const surplus = this.#removed[kind] - (bySource?.[kind] ?? Infinity);
+      if (surplus <= 0) return [];
+      if (surplus >= this.#removed[kind]) return [...this.#named[kind]];
+      return [`${counted(surplus, 'deletion', 'deletions')} of ${kind} that had not expired`];
+    });
+    return [...this.#named.others, ...removals];
+  }
+
+  #take([command, key, ...rest]: readonly Buffer[]): void {
+    const name = String(command)
+      .replaceAll(/[^!-~]/g, '?')
+      .toUpperCase();
+    if (HARMLESS.test(name)) return;
+    const isEmptied = rest.length === 0 && this.#hash?.equals(key ?? EMPTY) === true;
+    const kind = name === 'HDEL' ? 'fields' : /^(?:DEL|UNLINK)$/.test(name) ? 'keys' : 'others';
+    this.#hash = kind === 'fields' ? key : undefined;
+    if (kind === 'keys' && isEmptied) return;
+    if (kind !== 'others') this.#removed[kind] += rest.length + Number(kind === 'keys');
+    if (this.#named[kind].size < NAMED_MAX) this.#named[kind].add(textOf(name, key));
+  }
+}
+
+const textOf = (name: string, key: Buffer | undefined): string =>
+  key === undefined ? name : `${name} ${quoted(key.subarray(0, KEY_BYTES_MAX))}`;

@@ -1,0 +1,199 @@
+/**
+ * Acts as a replica of one source, and writes what arrives to its spool. A link that breaks is opened again, and goes on behind the
+ * last byte in the spool.
+ *
+ * It announces no port, so that no Sentinel takes it for a replica to promote, and no second channel for the dump. It acknowledges
+ * only what the cluster has committed, so that `WAIT` at the source stays true.
+ */
+import { formatAddress } from '../../common/address.ts';
+import type { World } from '../context.ts';
+import { PiazzaError, RefusedError } from '../../client/errors.ts';
+import { ConnectionError } from '../../client/io/replies.ts';
+import { moveError } from '../move-error.ts';
+import { Changes } from '../changes.ts';
+import { SourceSpool } from '../spool/source-spool.ts';
+import { RestartError } from './restart.ts';
+import type { Received } from './sync-reader.ts';
+import { ReplicaSocket } from './replica-socket.ts';
+import { type Endpoint, greetingOf, refusalOf } from '../remote/server.ts';
+
+/** The source keeps a short backlog, so the link is opened again soon. */
+const REDIAL_MS = 200;
+const ACK_MS = 1_000;
+
+/** After a small piece of the stream, more may gather for the next fsync. */
+const GATHER_MS = 5;
+const GATHERED_BYTES = 64 * 1024;
+
+/** While the disk is full, the source keeps the stream in its memory. Room comes as the spool is applied, or by the operator. */
+const FULL_DISK_MS_MAX = 30_000;
+
+/** Valkey closes the link of a replica that names no version which can read its dump. Redis refuses this command. */
+const VERSION = ['REPLCONF', 'version', '9.1.0'];
+
+const PASSING =
+  /^(?:LOADING|BUSY|NOMASTERLINK|MASTERDOWN|TRYAGAIN)\b|^ERR (?:max number of clients|Can't SYNC|BGSAVE|Unable to perform|Replication not)/;
+
+export interface LinkMeans {
+  /** Its endpoint changes with a failover in a Redis Cluster. */
+  readonly source: { readonly endpoint: Endpoint };
+  /** For the spool. */
+  readonly folder: string;
+  /** The highest replication offset in the cluster at the start. */
+  readonly appliedOffset: number;
+  readonly world: Pick<World, 'monotonicMs' | 'sleep'>;
+  readonly say: (line: string) => void;
+}
+
+export class Link {
+  readonly #means: LinkMeans;
+  #spool: SourceSpool | undefined;
+  /** From when the source takes acknowledgements. */
+  #online: ReplicaSocket | undefined;
+  #committed = 0;
+  #isBroken = false;
+  readonly #changes = new Changes();
+
+  /** `spool`: what an earlier start has left. */
+  constructor(means: LinkMeans, spool: SourceSpool | undefined) {
+    this.#means = means;
+    this.#spool = spool;
+  }
+
+  get spool(): SourceSpool | undefined {
+    return this.#spool;
+  }
+
+  /** Resolves when the source has begun to answer, or with undefined at the signal. */
+  async untilSpool(signal: AbortSignal): Promise<SourceSpool | undefined> {
+    return (await this.#changes.until(() => this.#spool !== undefined, signal)) ? this.#spool : undefined;
+  }
+
+  /** Each commit is reported at once, so `REPLCONF GETACK` needs no answer of its own. */
+  acknowledge(committed: number): void {
+    this.#committed = committed;
+    this.#online?.send(['REPLCONF', 'ACK', `${committed}`]);
+  }
+
+  /** Resolves when the signal aborts. @throws RestartError, or a PiazzaError if it cannot go on. */
+  async run(signal: AbortSignal): Promise<void> {
+    try {
+      for (; !signal.aborted; await this.#means.world.sleep(REDIAL_MS, signal))
+        await this.#connect(signal).catch((error: unknown) => this.#onEnd(error, signal));
+    } finally {
+      await this.#spool?.close();
+    }
+  }
+
+  #onEnd(error: unknown, signal: AbortSignal): void {
+    if (signal.aborted && error instanceof PiazzaError) return;
+    if (!(error instanceof ConnectionError)) throw error;
+    if (this.#spool?.hasWholeDump === false) throw new RestartError(`the dump broke off (${error.message})`);
+    if (!this.#isBroken) this.#means.say(`no link to ${error.message}; trying again`);
+    this.#isBroken = true;
+  }
+
+  /** Ends only with an error. */
+  async #connect(signal: AbortSignal): Promise<void> {
+    const { source } = this.#means;
+    const socket = new ReplicaSocket(source.endpoint, signal);
+    const timer = setInterval(() => {
+      if (source.endpoint === socket.endpoint) this.acknowledge(this.#committed);
+      else socket.close('it is no master any more');
+    }, ACK_MS);
+    try {
+      const spool = await this.#handshake(socket);
+      if (this.#isBroken) this.#means.say(`linked to ${formatAddress(socket.endpoint)} again`);
+      this.#isBroken = false;
+      for (;;) await this.#store(await socket.next(), { socket, spool }, signal);
+    } finally {
+      clearInterval(timer);
+      this.#online = undefined;
+      socket.close('it is not needed any more');
+    }
+  }
+
+  async #handshake(socket: ReplicaSocket): Promise<SourceSpool> {
+    const { endpoint } = socket;
+    const [name, spool, greeting] = [formatAddress(endpoint), this.#spool, greetingOf(endpoint)];
+    for (const words of [greeting, ['REPLCONF', 'capa', 'eof', 'capa', 'psync2'], VERSION])
+      socket.send(words);
+    this.#expectOk(await socket.next(), String(greeting[0]), endpoint);
+    this.#expectOk(await socket.next(), 'REPLCONF', endpoint);
+    await socket.next();
+    // A source refuses this while it still has replies to send.
+    socket.send(
+      spool === undefined ? ['PSYNC', '?', '-1'] : ['PSYNC', spool.replicationId, `${spool.end + 1}`],
+    );
+    const answer = await socket.next();
+    if (answer.kind === 'continue' && spool !== undefined) {
+      await this.#adopt(spool, answer.replicationId ?? spool.replicationId);
+      this.#online = socket;
+      return spool;
+    }
+    if (answer.kind !== 'full-resync') throw this.#errorOf(answer, 'PSYNC', endpoint);
+    if (spool !== undefined)
+      throw new RestartError(
+        `${name} cannot go on where the link broke: it was restarted, or its repl-backlog-size is too small`,
+      );
+    const start = { replicationId: answer.replicationId, dumpOffset: answer.offset };
+    this.#spool = await SourceSpool.create(this.#means.folder, name, start);
+    this.#changes.notify();
+    return this.#spool;
+  }
+
+  /** A spool that has lost its end gets the same bytes again, unless a failover has changed the history behind that end. */
+  async #adopt(spool: SourceSpool, replicationId: string): Promise<void> {
+    if (replicationId === spool.replicationId) return;
+    if (spool.end < this.#means.appliedOffset)
+      throw new RestartError(`the spool has lost its end, and ${spool.name} has had a failover`);
+    await spool.changeReplicationId(replicationId);
+  }
+
+  async #store(
+    received: Received,
+    { socket, spool }: { socket: ReplicaSocket; spool: SourceSpool },
+    signal: AbortSignal,
+  ): Promise<void> {
+    if (received.kind === 'dump') return spool.appendDump(received.bytes);
+    if (received.kind === 'stream') return this.#append(spool, received.bytes, signal);
+    if (received.kind !== 'dump-end') throw this.#errorOf(received, 'a dump', socket.endpoint);
+    // After a dump with an end mark, the stream begins only with the first acknowledgement.
+    this.#online = socket;
+    this.acknowledge(this.#committed);
+    await spool.endDump();
+  }
+
+  async #append(spool: SourceSpool, bytes: Buffer, signal: AbortSignal): Promise<void> {
+    const { world, say } = this.#means;
+    for (let waitedMs = 0; ; waitedMs += ACK_MS) {
+      try {
+        await spool.appendStream(bytes);
+        break;
+      } catch (error) {
+        const isFull = error instanceof RefusedError && error.code === 'NOSPACE';
+        if (!isFull || waitedMs >= FULL_DISK_MS_MAX || signal.aborted) throw error;
+        if (waitedMs === 0)
+          say(`the disk of the spool is full: waiting ${FULL_DISK_MS_MAX / 1_000} s for room`);
+        await world.sleep(ACK_MS, signal);
+      }
+    }
+    if (bytes.length < GATHERED_BYTES) await world.sleep(GATHER_MS, signal);
+  }
+
+  #expectOk(received: Received, command: string, endpoint: Endpoint): void {
+    if (received.kind !== 'reply' || received.error !== undefined)
+      throw this.#errorOf(received, command, endpoint);
+  }
+
+  #errorOf(received: Received, command: string, endpoint: Endpoint): Error {
+    if (received.kind !== 'reply' || received.error === undefined) {
+      const what = received.kind === 'unknown' ? received.line : 'a reply out of turn';
+      return moveError(`${formatAddress(endpoint)} was asked for ${command}, and sent ${what}`);
+    }
+    if (PASSING.test(received.error)) return new ConnectionError(endpoint, received.error);
+    const refusal = refusalOf(endpoint, command, received.error);
+    const isForbidden = this.#spool === undefined && (command === 'PSYNC' || command === 'REPLCONF');
+    return isForbidden ? new RestartError(refusal.message, true) : refusal;
+  }
+}

@@ -1,0 +1,108 @@
+/** One database of a store, with a connection to each master. */
+import { type Key, key as keyOf, keyBytes, SLOTS } from '../../common/ids.ts';
+import { invariant } from '../../common/invariant.ts';
+import { isList, type Reply } from '../../common/reply.ts';
+import { slotOf } from '../../common/slot.ts';
+import { AnswerError } from '../../client/errors.ts';
+import type { Words } from '../../client/words.ts';
+import type { Master, Server } from './server.ts';
+
+/** What differs between servers: old ones lack commands, and hosted ones forbid them. */
+export interface Abilities {
+  /** MEMORY USAGE. */
+  readonly hasSizes: boolean;
+  /** That says little about a string, because runs of zeros take no room. */
+  readonly hasSparseStrings: boolean;
+  /** PEXPIRETIME. */
+  readonly hasInstants: boolean;
+  /** HPEXPIRETIME. */
+  readonly hasFieldTimes: boolean;
+}
+
+/** For a question that only shows whether a server takes a command. */
+export const NO_KEY = 'piazza:no-such-key';
+
+/** So many keys are asked about in one pipeline. */
+export const BATCH_KEYS = 500;
+
+export const FIRST_CURSOR = '0';
+
+export class Database {
+  readonly number: number;
+  readonly servers: readonly Server[];
+  readonly abilities: Abilities;
+  /** For each slot, the index of its server. That of a slot without a master refuses it. */
+  readonly #places = new Uint16Array(SLOTS);
+
+  /** `servers` are in the order of the masters. */
+  constructor(
+    number: number,
+    servers: readonly Server[],
+    { masters, abilities }: { readonly masters: readonly Master[]; readonly abilities: Abilities },
+  ) {
+    this.number = number;
+    this.servers = servers;
+    this.abilities = abilities;
+    for (const [index, { slots = [] }] of masters.entries())
+      for (const [first, last] of slots) this.#places.fill(index, first, last + 1);
+  }
+
+  get first(): Server {
+    return this.#serverAt(0);
+  }
+
+  serverOf(key: Key): Server {
+    return this.#serverAt(this.servers.length === 1 ? 0 : (this.#places[slotOf(key)] ?? 0));
+  }
+
+  /** Sends `command key rest…`. @throws RefusedError for an error reply. */
+  demand(command: string, key: Key, ...rest: Words): Promise<Reply> {
+    return this.serverOf(key).demand([command, keyBytes(key), ...rest]);
+  }
+
+  /** Every key that is there all the time, perhaps twice. `options` are those of SCAN. */
+  async *scan(...options: readonly string[]): AsyncGenerator<readonly Key[]> {
+    for (const server of this.servers) {
+      let cursor = FIRST_CURSOR;
+      do {
+        const page = pageIn(
+          await server.demand(['SCAN', cursor, 'COUNT', `${BATCH_KEYS}`, ...options]),
+          server,
+        );
+        ({ cursor } = page);
+        yield page.texts.map(keyOf);
+      } while (cursor !== FIRST_CURSOR);
+    }
+  }
+
+  /** Those of the keys that it does not have. */
+  async missing(keys: readonly Key[]): Promise<readonly Key[]> {
+    const counts = await Promise.all(keys.map((key) => this.demand('EXISTS', key)));
+    return keys.filter((_, index) => counts[index] === 0);
+  }
+
+  #serverAt(index: number): Server {
+    const server = this.servers[index];
+    invariant(server, 'each master has a connection');
+    return server;
+  }
+}
+
+/** Reads the reply to SCAN or one of its relatives. */
+export function pageIn(reply: Reply, server: Server): { cursor: string; texts: readonly Buffer[] } {
+  const [cursor, texts] = isList(reply) ? reply : [];
+  if (!(cursor instanceof Buffer)) throw strange(server);
+  return { cursor: cursor.toString(), texts: textsOf(texts, server) };
+}
+
+export function textsOf(reply: Reply, server: Server): readonly Buffer[] {
+  if (isList(reply) && reply.every((text) => Buffer.isBuffer(text))) return reply;
+  throw strange(server);
+}
+
+export const strange = ({ name }: Server): AnswerError =>
+  new AnswerError(`${name} does not answer as Redis does`);
+
+export function* batchesOf(keys: readonly Key[], size = BATCH_KEYS): Generator<readonly Key[]> {
+  for (let from = 0; from < keys.length; from += size) yield keys.slice(from, from + size);
+}

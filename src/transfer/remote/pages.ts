@@ -1,0 +1,120 @@
+/** Reads a large value page by page, so that it fills no memory here, and does not hold up its server. */
+import { type Key, keyBytes } from '../../common/ids.ts';
+import { isList, type Reply } from '../../common/reply.ts';
+import { doubleOf } from '../../redis/commands/parse/double.ts';
+import { NEVER } from '../../redis/keyspace/time.ts';
+import { typeNamed, typeWith } from '../../redis/types/table.ts';
+import { RefusedError } from '../../client/errors.ts';
+import type { Part } from '../parts.ts';
+import { type Database, FIRST_CURSOR, pageIn, strange, textsOf } from './database.ts';
+
+const [PAGE_BYTES, PAGE_ELEMENTS_MAX] = [1 << 20, 4_096];
+
+const READERS = { hash: hashPages, set: setPages, zset: sortedSetPages, list: listPages } as const;
+
+type PagedType = keyof typeof READERS;
+
+export const isPaged = (type: string): type is PagedType => Object.hasOwn(READERS, type);
+
+interface Collection {
+  readonly database: Database;
+  readonly key: Key;
+  readonly type: PagedType;
+  /** About so many it takes. */
+  readonly bytes: number;
+}
+
+interface Reading extends Collection {
+  /** Its elements at first, and how many of them make a page. */
+  readonly size: number;
+  readonly count: number;
+}
+
+/** It ends early if the key gets another type. */
+export async function* pagesOf(collection: Collection): AsyncGenerator<Part> {
+  const { database, key, type, bytes } = collection;
+  try {
+    const size = Number(await database.demand(typeNamed(type).restore.count, key));
+    const count = Math.max(1, Math.min(PAGE_ELEMENTS_MAX, Math.floor((size * PAGE_BYTES) / bytes)));
+    for await (const part of READERS[type]({ ...collection, size, count }))
+      if (part.texts.length > 0) yield part;
+  } catch (error) {
+    if (!isOfOtherType(error)) throw error;
+  }
+}
+
+/** The same for a string. */
+export async function* chunksOf(database: Database, key: Key): AsyncGenerator<Buffer> {
+  try {
+    const length = Number(await database.demand('STRLEN', key));
+    for (let from = 0; from < length; from += PAGE_BYTES) {
+      const chunk = await database.demand('GETRANGE', key, `${from}`, `${from + PAGE_BYTES - 1}`);
+      if (!Buffer.isBuffer(chunk)) throw strange(database.serverOf(key));
+      yield chunk;
+    }
+  } catch (error) {
+    if (!isOfOtherType(error)) throw error;
+  }
+}
+
+export const isOfOtherType = (error: unknown): boolean =>
+  error instanceof RefusedError && error.code === 'WRONGTYPE';
+
+/** Of a reply to PEXPIRETIME or a relative. The latest exact number stands for all later instants. */
+export function instantIn(reply: Reply): number | undefined {
+  if (typeof reply !== 'number') return Number.MAX_SAFE_INTEGER;
+  return reply < 0 ? undefined : Math.max(1, reply);
+}
+
+async function* scanned(
+  command: string,
+  { database, key, count }: Reading,
+): AsyncGenerator<readonly Buffer[]> {
+  let cursor = FIRST_CURSOR;
+  do {
+    const page = pageIn(
+      await database.demand(command, key, cursor, 'COUNT', `${count}`),
+      database.serverOf(key),
+    );
+    ({ cursor } = page);
+    yield page.texts;
+  } while (cursor !== FIRST_CURSOR);
+}
+
+const everyOther = (texts: readonly Buffer[], first: 0 | 1): readonly Buffer[] =>
+  texts.filter((_, index) => index % 2 === first);
+
+async function* hashPages(reading: Reading): AsyncGenerator<Part> {
+  for await (const texts of scanned('HSCAN', reading)) {
+    const times = await timesOf(everyOther(texts, 0), reading);
+    const scores = times.some((time) => time !== NEVER) ? times : [];
+    yield { type: typeWith('hash', scores), texts, scores };
+  }
+}
+
+async function timesOf(fields: readonly Buffer[], { database, key }: Reading): Promise<readonly number[]> {
+  if (!database.abilities.hasFieldTimes || fields.length === 0) return [];
+  const words = ['FIELDS', `${fields.length}`, ...fields];
+  const times = await database.serverOf(key).demand(['HPEXPIRETIME', keyBytes(key), ...words]);
+  if (!isList(times)) throw strange(database.serverOf(key));
+  return times.map((time) => instantIn(time) ?? NEVER);
+}
+
+async function* setPages(reading: Reading): AsyncGenerator<Part> {
+  for await (const texts of scanned('SSCAN', reading)) yield { type: typeNamed('set'), texts, scores: [] };
+}
+
+async function* sortedSetPages(reading: Reading): AsyncGenerator<Part> {
+  for await (const texts of scanned('ZSCAN', reading)) {
+    const scores = everyOther(texts, 1).map(doubleOf);
+    if (!scores.every((score) => score !== undefined)) throw strange(reading.database.serverOf(reading.key));
+    yield { type: typeNamed('zset'), texts: everyOther(texts, 0), scores };
+  }
+}
+
+async function* listPages({ database, key, size, count }: Reading): AsyncGenerator<Part> {
+  for (let from = 0; from < size; from += count) {
+    const reply = await database.demand('LRANGE', key, `${from}`, `${from + count - 1}`);
+    yield { type: typeNamed('list'), texts: textsOf(reply, database.serverOf(key)), scores: [] };
+  }
+}

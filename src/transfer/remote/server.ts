@@ -1,0 +1,229 @@
+/**
+ * A pipelined connection to a Redis that is not this cluster: the source of a move, or its destination.
+ *
+ * It is never opened again: after its end, every command fails. Every error is one line that names the server, and never has a
+ * password in it. The caller bounds how many commands wait for their replies.
+ */
+import { isIP } from 'node:net';
+import type { ConnectionOptions } from 'node:tls';
+
+import { type Address, formatAddress } from '../../common/address.ts';
+import { Failure, isList, type Reply } from '../../common/reply.ts';
+import { Deque } from '../../common/util/deque.ts';
+import { ClientConnection } from '../../redis/protocol/io/client-connection.ts';
+import { decodeReply, SIGN } from '../../redis/protocol/scanner.ts';
+import { encodeCommand } from '../../redis/protocol/writer.ts';
+import { AbortedError, type PiazzaError, RefusedError } from '../../client/errors.ts';
+import { ConnectionError } from '../../client/io/replies.ts';
+import { codeOf, detailOf } from '../../client/retry.ts';
+import type { Words } from '../../client/words.ts';
+import { moveError } from '../move-error.ts';
+import { shardsIn, type SlotRange } from './slots.ts';
+
+export const KEEP_ALIVE_MS = 10_000;
+
+/** Where a server is, and how to get in. */
+export interface Endpoint extends Address {
+  /** Undefined: the default user. */
+  readonly user?: string | undefined;
+  readonly password?: string | Buffer | undefined;
+  /** Undefined: the connection is not encrypted. */
+  readonly tls?: ConnectionOptions | undefined;
+  /** How long the server may be silent while a reply is due. */
+  readonly timeoutMs: number;
+}
+
+export interface Opening {
+  /** Closes the connection; commands then fail with an `AbortedError`. */
+  readonly signal: AbortSignal;
+  /** With this, the connection speaks RESP3. A push is passed on before the caller of any later reply goes on. */
+  readonly onPush?: (push: readonly Reply[]) => void;
+}
+
+interface Waiting {
+  resolve(reply: Reply): void;
+  reject(error: PiazzaError): void;
+}
+
+export class Server {
+  readonly endpoint: Endpoint;
+  /** Resolves when the connection has ended, for whatever reason, with the error that commands get from then on. */
+  readonly ended: Promise<PiazzaError>;
+  readonly #wire: ClientConnection;
+  readonly #waiting = new Deque<Waiting>();
+  readonly #opening: Opening;
+  readonly #silence: NodeJS.Timeout;
+  #end: PiazzaError | undefined;
+
+  /**
+   * Connects and logs in.
+   *
+   * @throws ConnectionError if the server cannot be reached; RefusedError if it does not let this user in.
+   */
+  static async open(endpoint: Endpoint, opening: Opening): Promise<Server> {
+    if (opening.signal.aborted) throw new AbortedError(true);
+    const server = new Server(endpoint, opening);
+    try {
+      await server.demand(greetingOf(endpoint));
+      if (opening.onPush !== undefined) await server.demand(['HELLO', '3']);
+      return server;
+    } catch (error) {
+      server.close();
+      throw error;
+    }
+  }
+
+  private constructor(endpoint: Endpoint, opening: Opening) {
+    const { host, port, timeoutMs } = endpoint;
+    const { signal } = opening;
+    this.endpoint = endpoint;
+    this.#opening = opening;
+    this.#silence = setTimeout(() => this.#onSilence(), timeoutMs);
+    const abort = (): void => this.close();
+    let onEnd: (error: PiazzaError) => void;
+    this.ended = new Promise((resolve) => (onEnd = resolve));
+    this.#wire = new ClientConnection(
+      { host, port, tls: tlsOf(endpoint), keepAliveMs: KEEP_ALIVE_MS },
+      {
+        opened: () => this.#silence.refresh(),
+        progressed: () => this.#silence.refresh(),
+        replies: (replies) => this.#onReplies(replies),
+        closed: (why) => {
+          signal.removeEventListener('abort', abort);
+          onEnd(this.#onClosed(why));
+        },
+      },
+    );
+    signal.addEventListener('abort', abort);
+  }
+
+  /** `host:port`. */
+  get name(): string {
+    return formatAddress(this.endpoint);
+  }
+
+  get isOpen(): boolean {
+    return this.#end === undefined;
+  }
+
+  /** An error reply is returned as a `Failure`. Rejects with a `ConnectionError` if the connection ends first. */
+  ask(words: Words): Promise<Reply> {
+    if (this.#end !== undefined) return Promise.reject(this.#end);
+    if (this.#waiting.length === 0) this.#silence.refresh();
+    this.#wire.send(encodeCommand(words));
+    return new Promise((resolve, reject) => this.#waiting.push({ resolve, reject }));
+  }
+
+  /** The same, but an error reply is thrown as a `RefusedError`. */
+  async demand(words: Words): Promise<Reply> {
+    const reply = await this.ask(words);
+    if (reply instanceof Failure) throw refusalOf(this.endpoint, String(words[0]), reply.text);
+    return reply;
+  }
+
+  /** The fields of a section of `INFO`, or of the usual ones. */
+  async info(section?: string): Promise<ReadonlyMap<string, string>> {
+    const reply = await this.demand(section === undefined ? ['INFO'] : ['INFO', section]);
+    if (!(reply instanceof Buffer)) throw moveError(`${this.name} does not answer INFO as Redis does`);
+    const fields = reply.toString().matchAll(/^([^#:\r\n]+):(.*)$/gm);
+    return new Map(Array.from(fields, ([, name = '', value = '']) => [name, value]));
+  }
+
+  close(): void {
+    this.#wire.close('the connection is closed');
+  }
+
+  #onReplies(replies: readonly Buffer[]): void {
+    this.#silence.refresh();
+    for (const raw of replies) {
+      const reply = decodeReply(raw);
+      if (raw[0] === SIGN.push && isList(reply)) this.#opening.onPush?.(reply);
+      else if (this.#waiting.length === 0) return this.#wire.close('it sent a reply to no command');
+      else this.#waiting.shift()?.resolve(reply);
+    }
+  }
+
+  /** If this process was held up, the reply may be there already: timers run before sockets are read. */
+  #onSilence(): void {
+    const { receivedBytes } = this.#wire;
+    const [isDue, { timeoutMs }] = [this.#waiting.length > 0, this.endpoint];
+    // A Redis without TLS waits for the rest of what it takes for a command.
+    const hint = receivedBytes === 0 && this.endpoint.tls !== undefined ? '; does it use TLS?' : '';
+    setImmediate(() => {
+      if (isDue && this.#wire.receivedBytes === receivedBytes)
+        this.#wire.close(`no answer in ${timeoutMs} ms${hint}`);
+    });
+  }
+
+  #onClosed(why: string): PiazzaError {
+    clearTimeout(this.#silence);
+    const end = this.#opening.signal.aborted
+      ? new AbortedError(true)
+      : new ConnectionError(this.endpoint, why);
+    this.#end = end;
+    while (this.#waiting.length > 0) this.#waiting.shift()?.reject(end);
+    return end;
+  }
+}
+
+/** The first command, which shows whether the server lets this user in. Servers without users take only a password. */
+export function greetingOf({ user, password }: Endpoint): Words {
+  if (user !== undefined) return ['AUTH', user, password ?? ''];
+  return password === undefined ? ['PING'] : ['AUTH', password];
+}
+
+/** Hosted services choose their certificate by the name that is asked for. */
+export const tlsOf = ({ host, tls }: Endpoint): ConnectionOptions | undefined =>
+  tls === undefined || isIP(host) !== 0 ? tls : { servername: host, ...tls };
+
+/** An error about an unknown command quotes its arguments, so what may have a password in it is cut off. */
+export function refusalOf(address: Address, command: string, text: string): RefusedError {
+  const detail = detailOf(text).replace(/,? with args beginning with.*/s, '');
+  return new RefusedError(codeOf(text), `${formatAddress(address)} refuses ${command}: ${detail}`);
+}
+
+/** The section `server` of its INFO. @throws if it is a Sentinel, which would pass for a server without keys. */
+export async function aboutDataServer(
+  server: Pick<Server, 'name' | 'info'>,
+): Promise<ReadonlyMap<string, string>> {
+  const about = await server.info('server');
+  if ((about.get('redis_mode') ?? about.get('server_mode')) !== 'sentinel') return about;
+  const masters = [...(await server.info('sentinel')).values()].flatMap((text) => {
+    const [, name, address] = /^name=([^,]*),.*\baddress=([^,]*)/.exec(text) ?? [];
+    return name === undefined ? [] : [`${address} (${name})`];
+  });
+  const known = masters.length === 0 ? '' : `: ${masters.join(', ')}`;
+  throw moveError(`${server.name} is a Sentinel, which has no keys; name the master${known}`);
+}
+
+export interface Master {
+  readonly endpoint: Endpoint;
+  /** Undefined: the server is not part of a Redis Cluster. */
+  readonly slots: readonly SlotRange[] | undefined;
+  readonly replicas: readonly Address[];
+}
+
+/** A node that passed for a single server would give only its own keys. So if INFO does not say, CLUSTER must. */
+async function isInCluster(server: Server): Promise<boolean> {
+  const enabled = (await server.info('cluster')).get('cluster_enabled');
+  if (enabled !== undefined) return enabled === '1';
+  const about = await server.info('server');
+  const mode = about.get('redis_mode') ?? about.get('server_mode');
+  if (mode !== undefined) return mode === 'cluster';
+  const reply = await server.ask(['CLUSTER', 'SLOTS']);
+  return !(reply instanceof Failure && reply.text.startsWith('ERR'));
+}
+
+/** The masters of the Redis Cluster that the server is part of, in the order of their slots; or else the server itself. */
+export async function mastersOf(server: Server): Promise<readonly Master[]> {
+  const { endpoint } = server;
+  if (!(await isInCluster(server))) return [{ endpoint, slots: undefined, replicas: [] }];
+  const shards = shardsIn(await server.demand(['CLUSTER', 'SLOTS']), endpoint.host);
+  if (shards === undefined) throw moveError(`${server.name} does not answer CLUSTER SLOTS as Redis does`);
+  if (shards.length === 0) throw new RefusedError('CLUSTERDOWN', `${server.name} knows no master with slots`);
+  return shards.map(({ master, slots, replicas }) => ({
+    endpoint: { ...endpoint, ...master },
+    slots,
+    replicas,
+  }));
+}

@@ -1,0 +1,229 @@
+/**
+ * One side of a comparison or of a move by scan: a Redis, a Redis Cluster, or a Piazza through its gateway.
+ *
+ * Its connections are never opened again. Whoever goes on after an error opens another store.
+ */
+import { parseRedisAddress } from '../../common/address.ts';
+import { EARLIER_DATABASES_MAX, type Key } from '../../common/ids.ts';
+import { invariant } from '../../common/invariant.ts';
+import { Failure, isList } from '../../common/reply.ts';
+import { textsIn } from '../../redis/scripting/library-dump.ts';
+import type { Context } from '../context.ts';
+import { AnswerError, RefusedError, UnreachableError } from '../../client/errors.ts';
+import { aboutDataServer, type Endpoint, type Master, mastersOf, refusalOf, Server } from './server.ts';
+import { type Abilities, Database, NO_KEY } from './database.ts';
+import { COUNTED_TOGETHER, type KeyCount, type Keyspace, keyspaceOf, sumOfKeyspaces } from './keyspace.ts';
+
+/** A gateway answers late during a failover. */
+const SILENCE_MS_MIN = 30_000;
+
+/** Those of the cluster that the command line names. */
+export function ownEndpoints({ target }: Pick<Context, 'target'>): readonly Endpoint[] {
+  const { addresses, user, password, tls } = target;
+  const login = password === undefined ? {} : { user, password };
+  return addresses.map((text) => {
+    const address = parseRedisAddress(text);
+    invariant(address, 'the settings have been checked');
+    return { ...address, ...login, tls, timeoutMs: Math.max(SILENCE_MS_MIN, target.timeoutMs) };
+  });
+}
+
+/** Opens the first that can be reached. */
+export async function firstOpened(
+  endpoints: readonly Endpoint[],
+  opening: Parameters<typeof Server.open>[1],
+): Promise<Server> {
+  const [first, ...others] = endpoints;
+  invariant(first, 'there is an address');
+  try {
+    return await Server.open(first, opening);
+  } catch (error) {
+    if (others.length === 0 || !(error instanceof UnreachableError)) throw error;
+    return firstOpened(others, opening);
+  }
+}
+
+interface Facts {
+  /** The section `server` of its INFO. */
+  readonly about: ReadonlyMap<string, string>;
+  readonly masters: readonly Master[];
+  readonly abilities: Abilities;
+}
+
+export class Store {
+  /** `host:port`, as it was reached. */
+  readonly name: string;
+  readonly isPiazza: boolean;
+  /** That of the Redis which it is, or stands for. */
+  readonly version: string;
+  readonly masters: readonly Master[];
+  /** Database 0, which every store has. */
+  readonly main: Database;
+  readonly #abilities: Abilities;
+  readonly #signal: AbortSignal;
+  readonly #databases = new Map<number, Promise<Database | undefined>>();
+  /** Those that had keys when they were counted. So they exist, whatever SELECT says. */
+  readonly #counted = new Set<number>();
+
+  /** `endpoints` are tried in turn. Only the signal closes it, also if this fails. */
+  static async open(endpoints: readonly Endpoint[], signal: AbortSignal): Promise<Store> {
+    const first = await firstOpened(endpoints, { signal });
+    const about = await aboutDataServer(first);
+    const isPiazza = about.has('piazza_version');
+    if (isPiazza) await checkGateway(first);
+    const masters = isPiazza
+      ? [{ endpoint: first.endpoint, slots: undefined, replicas: [] }]
+      : await mastersOf(first);
+    const isSingle = masters[0]?.slots === undefined;
+    const servers = isSingle ? [first] : await connectionsTo(masters, signal);
+    const abilities = await abilitiesOf(first, isPiazza);
+    if (!isSingle) first.close();
+    return new Store(first.name, { about, masters, abilities }, servers, signal);
+  }
+
+  private constructor(name: string, facts: Facts, servers: readonly Server[], signal: AbortSignal) {
+    this.name = name;
+    this.isPiazza = facts.about.has('piazza_version');
+    this.version = facts.about.get('redis_version') ?? '';
+    this.masters = facts.masters;
+    this.#abilities = facts.abilities;
+    this.#signal = signal;
+    this.main = new Database(0, servers, facts);
+  }
+
+  /** Undefined if it has no such database. */
+  database(number: number): Promise<Database | undefined> {
+    if (number === 0) return Promise.resolve(this.main);
+    const database = this.#databases.get(number) ?? this.#select(number);
+    this.#databases.set(number, database);
+    return database;
+  }
+
+  /** Every key that is in a database all the time, perhaps twice. */
+  async *scan(number: number, type?: string): AsyncGenerator<readonly Key[]> {
+    yield* (await this.database(number))?.scan(...(type === undefined ? [] : ['TYPE', type])) ?? [];
+  }
+
+  /** Those of the keys that a database does not have. */
+  async missing(number: number, keys: readonly Key[]): Promise<readonly Key[]> {
+    return (await this.database(number))?.missing(keys) ?? keys;
+  }
+
+  /** Each database that has keys. */
+  counts(): Promise<Keyspace> {
+    return this.isPiazza ? this.#countsOfPiazza() : this.#countsOfRedis();
+  }
+
+  /**
+   * The sum of a number in a section of INFO, over all masters. A field may go on behind its number, as in `calls=3,…`.
+   * Undefined: one leaves it out. `absent`: what it means if a section has only other fields.
+   */
+  async sumOf(section: string, field: string, absent?: number): Promise<number | undefined> {
+    let sum = 0;
+    for (const info of await Promise.all(this.main.servers.map((server) => server.info(section)))) {
+      const figure = /\d+/.exec(info.get(field) ?? '')?.[0] ?? (info.size > 0 ? absent : undefined);
+      if (figure === undefined) return undefined;
+      sum += Number(figure);
+    }
+    return sum;
+  }
+
+  /** The texts of its function libraries, sorted. Undefined: this user may not see them. */
+  async libraries(): Promise<readonly string[] | undefined> {
+    const reply = await this.main.first.ask(['FUNCTION', 'DUMP']);
+    if (reply instanceof Failure && reply.text.includes('unknown command')) return [];
+    if (reply instanceof Failure && reply.text.startsWith('NOPERM')) return undefined;
+    if (reply instanceof Failure) throw refusalOf(this.main.first.endpoint, 'FUNCTION DUMP', reply.text);
+    const texts = reply instanceof Buffer ? textsIn(reply) : undefined;
+    if (texts === undefined || texts instanceof Failure)
+      throw new AnswerError(`${this.name} does not answer FUNCTION DUMP as Redis does`);
+    return [...texts].sort();
+  }
+
+  /**
+   * Uses every connection, so that no server closes one for being idle.
+   *
+   * @throws ConnectionError if one has ended; RefusedError with the code MOVED if a slot has another master by now.
+   */
+  async check(): Promise<void> {
+    const databases = [this.main, ...(await Promise.all(this.#databases.values()))];
+    const servers = databases.flatMap((database) => database?.servers ?? []);
+    await Promise.all(servers.map((server) => server.demand(['PING'])));
+    if (this.masters[0]?.slots === undefined) return;
+    const textOf = (masters: readonly Master[]): string =>
+      JSON.stringify(masters.map(({ endpoint, slots }) => [endpoint.host, endpoint.port, slots]));
+    if (textOf(await mastersOf(this.main.first)) !== textOf(this.masters))
+      throw new RefusedError('MOVED', `slots of ${this.name} have another master`);
+  }
+
+  async #select(number: number): Promise<Database | undefined> {
+    const servers = await connectionsTo(this.masters, this.#signal);
+    for (const server of servers) {
+      const reply = await server.ask(['SELECT', `${number}`]);
+      if (!(reply instanceof Failure)) continue;
+      for (const one of servers) one.close();
+      if (reply.text.startsWith('ERR') && !this.#counted.has(number)) return undefined;
+      throw refusalOf(server.endpoint, 'SELECT', reply.text);
+    }
+    return new Database(number, servers, { masters: this.masters, abilities: this.#abilities });
+  }
+
+  async #countsOfRedis(): Promise<Keyspace> {
+    const counts = sumOfKeyspaces(await Promise.all(this.main.servers.map(keyspaceOf)));
+    for (const number of counts.keys()) this.#counted.add(number);
+    return counts;
+  }
+
+  /** The INFO of a gateway has only what the slaves last reported. */
+  async #countsOfPiazza(): Promise<Keyspace> {
+    const { first } = this.main;
+    const counts = new Map<number, KeyCount>();
+    for await (const numbers of databasesOf(first)) {
+      const replies = await Promise.all(
+        numbers.map((number) =>
+          first.ask(number === 0 ? ['DBSIZE'] : ['PIAZZA', 'IN', `${number}`, 'DBSIZE']),
+        ),
+      );
+      for (const [index, keys] of replies.entries()) {
+        const number = numbers[index] ?? 0;
+        if (keys instanceof Failure && number > 0 && keys.text.startsWith('ERR')) return counts;
+        if (keys instanceof Failure) throw refusalOf(first.endpoint, 'DBSIZE', keys.text);
+        if (keys !== 0) counts.set(number, { keys: Number(keys), expiring: undefined });
+      }
+    }
+    return counts;
+  }
+}
+
+/** Some at a time, until one does not exist. Only a Piazza with more than 256 can list those that have keys. */
+async function* databasesOf(gateway: Server): AsyncGenerator<readonly number[]> {
+  for (let from = 0; from <= EARLIER_DATABASES_MAX; from += COUNTED_TOGETHER)
+    yield Array.from({ length: COUNTED_TOGETHER }, (_, index) => from + index);
+  const listed = await gateway.demand(['PIAZZA', 'KEYSPACE']);
+  const rest = (isList(listed) ? listed.map(Number) : []).filter((number) => number > EARLIER_DATABASES_MAX);
+  for (let from = 0; from < rest.length; from += COUNTED_TOGETHER)
+    yield rest.slice(from, from + COUNTED_TOGETHER);
+}
+
+const connectionsTo = (masters: readonly Master[], signal: AbortSignal): Promise<readonly Server[]> =>
+  Promise.all(masters.map(({ endpoint }) => Server.open(endpoint, { signal })));
+
+/** A slave of a ring would show only its own keys. */
+async function checkGateway(server: Server): Promise<void> {
+  const reply = await server.ask(['PIAZZA', 'WHERE', NO_KEY]);
+  if (reply instanceof Failure && reply.text.includes('send it to the gateway'))
+    throw new RefusedError('ERR', `${server.name} is a slave, which has only some keys: name the gateway`);
+}
+
+async function abilitiesOf(server: Server, isPiazza: boolean): Promise<Abilities> {
+  const has = async (...words: readonly string[]): Promise<boolean> => {
+    const reply = await server.ask(words);
+    return !(reply instanceof Failure && /^(ERR|NOPERM)/.test(reply.text));
+  };
+  return {
+    hasSizes: await has('MEMORY', 'USAGE', NO_KEY),
+    hasSparseStrings: isPiazza,
+    hasInstants: await has('PEXPIRETIME', NO_KEY),
+    hasFieldTimes: await has('HPEXPIRETIME', NO_KEY, 'FIELDS', '1', NO_KEY),
+  };
+}

@@ -1,0 +1,63 @@
+/** Hears of every key that changes in a store, with `CLIENT TRACKING ON BCAST`. Reports name no database. */
+import { type Key, key } from '../../common/ids.ts';
+import { isList, type Reply } from '../../common/reply.ts';
+import { RefusedError } from '../../client/errors.ts';
+import { Server } from './server.ts';
+import type { Store } from './store.ts';
+
+export interface Listener {
+  changed(key: Key): void;
+  /** Any key may have changed: the store was flushed, or cannot tell. */
+  missed(): void;
+}
+
+export class Tracking {
+  readonly #servers: readonly Server[];
+
+  /** All changes after this has resolved are reported, until the signal aborts. Undefined: the store does not allow it. */
+  static async open(store: Store, listener: Listener, signal: AbortSignal): Promise<Tracking | undefined> {
+    const onPush = ([kind, keys]: readonly Reply[]): void => {
+      if (!(kind instanceof Buffer) || kind.toString() !== 'invalidate') return;
+      if (!isList(keys)) return listener.missed();
+      for (const name of keys) if (name instanceof Buffer) listener.changed(key(name));
+    };
+    const servers: Server[] = [];
+    try {
+      for (const { endpoint } of store.masters) {
+        const server = await Server.open(endpoint, { signal, onPush });
+        servers.push(server);
+        await server.demand(['CLIENT', 'TRACKING', 'ON', 'BCAST']);
+      }
+      return new Tracking(servers);
+    } catch (error) {
+      for (const server of servers) server.close();
+      if (isForbidden(error)) return undefined;
+      throw error;
+    }
+  }
+
+  private constructor(servers: readonly Server[]) {
+    this.#servers = servers;
+  }
+
+  /**
+   * Resolves when all that the servers knew of before the call has been reported.
+   *
+   * @throws ConnectionError if a link has broken, so that reports may be lost.
+   */
+  async flush(): Promise<void> {
+    // Redis reports at the end of a turn of its event loop, so behind the first reply.
+    await Promise.all(this.#servers.map((server) => server.demand(['PING'])));
+    await Promise.all(this.#servers.map((server) => server.demand(['PING'])));
+  }
+
+  close(): void {
+    for (const server of this.#servers) server.close();
+  }
+}
+
+/** A server that has too many clients says `ERR`, too, but may take one later. */
+const isForbidden = (error: unknown): boolean =>
+  error instanceof RefusedError &&
+  ['ERR', 'NOPERM', 'NOPROTO'].includes(error.code) &&
+  /refuses (HELLO|CLIENT)/.test(error.message);

@@ -1,0 +1,121 @@
+/**
+ * Reads values in bounded memory.
+ *
+ *     MEMORY USAGE of each key ─► small ones: DUMP, several MiB at a time
+ *                                 a large hash, set, sorted set, list or string: page by page
+ *                                 a large stream: DUMP, alone
+ *
+ * Nothing here is atomic. What is read of a key that changes meanwhile may be a value that it never had, so the caller must hear of
+ * changes, and read such a key again.
+ */
+import { type Key, keyBytes } from '../../common/ids.ts';
+import { type Reply, Simple } from '../../common/reply.ts';
+import { PART_BYTES_MAX } from '../../redis/commands/limits.ts';
+import { isIntact } from '../../redis/rdb/payload.ts';
+import { RefusedError } from '../../client/errors.ts';
+import type { Part } from '../parts.ts';
+import { type Database, strange } from './database.ts';
+import { chunksOf, instantIn, isOfOtherType, isPaged, pagesOf } from './pages.ts';
+
+/** Of the values that are read together, and of a value that is not large. */
+const GROUP_BYTES_MAX = 4 << 20;
+
+/** What a value is taken to need if the server does not say. */
+const UNKNOWN_BYTES = 64 << 10;
+
+const ABSENT = -2;
+
+export type Value = {
+  /** In milliseconds since 1970. */
+  readonly expiresAtMs: number | undefined;
+} & (
+  | { readonly payload: Buffer }
+  | { readonly pages: AsyncIterable<Part> }
+  | { readonly chunks: AsyncIterable<Buffer> }
+);
+
+export interface Found {
+  readonly key: Key;
+  /** Undefined: there is no such key. */
+  readonly value: Value | undefined;
+}
+
+/** About how many bytes each takes; undefined for a key that is not there. */
+export async function sizesOf(
+  database: Database,
+  keys: readonly Key[],
+): Promise<readonly (number | undefined)[]> {
+  if (!database.abilities.hasSizes) return keys.map(() => UNKNOWN_BYTES);
+  return Promise.all(keys.map((key) => sizeOf(database, key)));
+}
+
+async function sizeOf(database: Database, key: Key): Promise<number | undefined> {
+  if (database.abilities.hasSparseStrings && (await typeOf(database, key)) === 'string')
+    return database.demand('STRLEN', key).then(Number, (error: unknown) => {
+      if (!isOfOtherType(error)) throw error;
+      return UNKNOWN_BYTES;
+    });
+  const bytes = await database.serverOf(key).demand(['MEMORY', 'USAGE', keyBytes(key)]);
+  return bytes === undefined ? undefined : Number(bytes);
+}
+
+async function typeOf(database: Database, key: Key): Promise<string> {
+  const reply = await database.demand('TYPE', key);
+  if (!(reply instanceof Simple)) throw strange(database.serverOf(key));
+  return reply.text;
+}
+
+/** Each key once, in groups, and in no order. Be done with a group before you ask for the next. */
+export async function* valuesOf(
+  database: Database,
+  keys: readonly Key[],
+  wallMs: () => number,
+): AsyncGenerator<readonly Found[]> {
+  const sizes = await sizesOf(database, keys);
+  const read = (key: Key, bytes: number | undefined): Promise<Found> => {
+    if (bytes === undefined) return Promise.resolve({ key, value: undefined });
+    if (bytes > GROUP_BYTES_MAX) return large(database, key, bytes, wallMs);
+    return dumped(database, key, wallMs).catch((error: unknown) => {
+      // It has grown meanwhile, beyond what Piazza dumps.
+      if (!(error instanceof RefusedError && error.code === 'LIMIT')) throw error;
+      return large(database, key, PART_BYTES_MAX, wallMs);
+    });
+  };
+  let group: Promise<Found>[] = [];
+  let groupBytes = 0;
+  for (const [index, key] of keys.entries()) {
+    const bytes = sizes[index];
+    if (group.length > 0 && groupBytes + (bytes ?? 0) > GROUP_BYTES_MAX) {
+      yield await Promise.all(group);
+      [group, groupBytes] = [[], 0];
+    }
+    group.push(read(key, bytes));
+    groupBytes += bytes ?? 0;
+  }
+  yield await Promise.all(group);
+}
+
+async function dumped(database: Database, key: Key, wallMs: () => number): Promise<Found> {
+  const [payload, time] = await Promise.all([database.demand('DUMP', key), timeOf(database, key)]);
+  if (payload === undefined || time === ABSENT) return { key, value: undefined };
+  if (!(payload instanceof Buffer && isIntact(payload))) throw strange(database.serverOf(key));
+  return { key, value: { payload, expiresAtMs: expiryOf(time, database, wallMs) } };
+}
+
+async function large(database: Database, key: Key, bytes: number, wallMs: () => number): Promise<Found> {
+  const [type, time] = await Promise.all([typeOf(database, key), timeOf(database, key)]);
+  if (time === ABSENT) return { key, value: undefined };
+  const expiresAtMs = expiryOf(time, database, wallMs);
+  if (type === 'string') return { key, value: { chunks: chunksOf(database, key), expiresAtMs } };
+  if (!isPaged(type)) return dumped(database, key, wallMs);
+  return { key, value: { pages: pagesOf({ database, key, type, bytes }), expiresAtMs } };
+}
+
+const timeOf = (database: Database, key: Key): Promise<Reply> =>
+  database.demand(database.abilities.hasInstants ? 'PEXPIRETIME' : 'PTTL', key);
+
+function expiryOf(time: Reply, { abilities }: Database, wallMs: () => number): number | undefined {
+  const ms = instantIn(time);
+  if (ms === undefined || abilities.hasInstants) return ms;
+  return Math.min(Number.MAX_SAFE_INTEGER, Math.ceil(wallMs()) + ms);
+}

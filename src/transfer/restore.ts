@@ -1,0 +1,297 @@
+/**
+ * Stores every key of a Redis dump.
+ *
+ * The dump is read twice. First it is checked as a whole, so that nothing is written if it is damaged, or has what cannot be
+ * stored. Every key gets its value in one write that may be repeated, so a restore that stopped may be run again. With --check, it
+ * ends after the first reading, and needs no cluster.
+ */
+import { counted } from '../common/text/amounts.ts';
+import { DumpError } from '../redis/rdb/dump-error.ts';
+import type { DumpRecord } from '../redis/rdb/reader.ts';
+import { quoted } from '../common/text/quoted.ts';
+import { matchesExactly } from '../redis/commands/glob.ts';
+import type { Feature } from '../common/level.ts';
+import { typeOfRecord } from '../redis/types/table.ts';
+import { SHORT_KEY_BYTES_MAX } from '../redis/commands/limits.ts';
+import { UsageError } from '../client/errors.ts';
+import { nameOf } from './load/batches.ts';
+import { dumpComplaint, dumpRecords, newReader, usersIn } from './files/dump-file.ts';
+import { DumpedLibraries, librariesText } from './cluster/dumped-libraries.ts';
+import { addUsers } from './cluster/dumped-users.ts';
+import { databasesWithKeys, keysIn } from './cluster/databases.ts';
+import { countsKeys, findsKeys } from './cluster/emptiness.ts';
+import { isPart, takesLarge } from './load/large-collection.ts';
+import { clusterSupports } from './cluster/level.ts';
+import { Loader } from './load/loader.ts';
+import {
+  BAD_LIBRARY,
+  isTooLarge,
+  KEY_TOO_EARLY,
+  type Kind,
+  misfitOf,
+  Misfits,
+  MISSING,
+  TOO_EARLY,
+  TYPE_TOO_EARLY,
+  VALUE_TOO_EARLY,
+} from './misfits.ts';
+import type { Context, KeptSource, Report } from './context.ts';
+
+export interface RestoreOptions {
+  /** Undefined: the cluster must be empty. */
+  readonly merge: 'keep' | 'replace' | undefined;
+  /** Whether to leave out what cannot be stored, and to take a dump that lacks something. Otherwise that is a reason to stop. */
+  readonly isPartly: boolean;
+  readonly isStringsOnly: boolean;
+  /** Which keys to take, as in KEYS. Undefined: all. */
+  readonly match: string | undefined;
+  /** Whether to add the users that are only in the dump. */
+  readonly users: boolean;
+}
+
+const NOT_EMPTY =
+  'the cluster is not empty: --merge keep leaves its keys as they are, --merge replace overwrites those in the dump';
+
+const isUnwanted = ({ type }: DumpRecord, { isStringsOnly }: RestoreOptions): boolean =>
+  isStringsOnly && type !== 'string';
+
+const mayLeaveOut = (kind: Kind, { isPartly, isStringsOnly }: RestoreOptions): boolean =>
+  isPartly || (isStringsOnly && !isTooLarge(kind));
+
+/** Of a collection in several parts, only the last one says whether all of it could be read. */
+const isLastPart = ({ goesOn }: DumpRecord): boolean => goesOn !== true;
+
+const hasValue = (record: DumpRecord): record is DumpRecord & { readonly value: Buffer } =>
+  record.value !== undefined;
+
+const isLibrary = ({ type }: DumpRecord): boolean => type === 'function library';
+
+/** `run` and `check` resolve with whether all is well, and have complained otherwise. `run` throws the error of a write that has failed. */
+export class Restore {
+  readonly #context: Context;
+  readonly #name: string;
+  readonly #source: KeptSource;
+  /** How to go on after an interruption. */
+  #again = 'replace';
+  /** The number of keys and libraries that the check has found fit to be restored. */
+  #fit = 0;
+  readonly #libraries = new DumpedLibraries();
+  #leftOut = 0;
+  /** Which databases the cluster has, as far as that was asked. */
+  readonly #databases = new Map<number, boolean>();
+  #isWithoutCluster = false;
+  #takesLarge: boolean | undefined;
+  #takesLongKeys: boolean | undefined;
+  readonly #features = new Map<Feature, boolean>();
+  /** That of the latest reading. */
+  #reader = newReader();
+  /** Collections of which only a late part shows that they cannot be stored. So not even their first part is written. */
+  readonly #unfitLarge = new Set<string>();
+  /** Whether the first part of what is being read was taken. */
+  #isTaken = false;
+  /** To be added when all keys are there. */
+  #users: Buffer | undefined;
+  #expired = 0;
+  /** Why the file cannot be read to its end, although it was checked. */
+  #complaint: string | undefined;
+
+  constructor(context: Context, name: string, source: KeptSource) {
+    this.#context = context;
+    this.#name = name;
+    this.#source = source;
+  }
+
+  async run(wish: RestoreOptions, report: Report): Promise<boolean> {
+    const complaint = (await this.#obstacle(wish)) ?? (wish.users ? await this.#findUsers() : undefined);
+    if (complaint !== undefined) {
+      this.#context.world.complain(`${complaint}; nothing was restored`);
+      return false;
+    }
+    const refusal = await this.#libraries.load(this.#context, wish.merge);
+    if (refusal !== undefined) {
+      this.#context.world.complain(`${refusal}; no key was restored`);
+      return false;
+    }
+    this.#again = wish.merge ?? this.#again;
+    const loader = new Loader(this.#context, wish.merge === 'keep');
+    await this.#write(wish, loader);
+    const isDone = await this.#report(loader, report);
+    // Users come last, so that none of them meets half of the data.
+    if (isDone && this.#users !== undefined) await addUsers(this.#context, this.#users);
+    return isDone;
+  }
+
+  /** Writes nothing. */
+  async check(wish: RestoreOptions, report: Report): Promise<boolean> {
+    const { world } = this.#context;
+    this.#isWithoutCluster = true;
+    const complaint = await this.#check(wish);
+    if (complaint !== undefined) {
+      world.complain(complaint);
+      return false;
+    }
+    const libraries = this.#libraries.count;
+    const keys = this.#fit - libraries;
+    const all = counted(keys, 'key', 'keys') + (libraries === 0 ? '' : ` and ${librariesText(libraries)}`);
+    await report({ keys, libraries }, `${this.#name} is whole: ${all} can be restored`);
+    return this.#done;
+  }
+
+  /** Why nothing can be restored; undefined if all is well. */
+  async #obstacle(wish: RestoreOptions): Promise<string | undefined> {
+    const { cluster, call } = this.#context;
+    if (wish.merge !== undefined) return this.#check(wish);
+    // The quick question comes first, because the check of a large file takes a while.
+    if (await countsKeys(cluster, call)) return NOT_EMPTY;
+    if ((await databasesWithKeys(this.#context)).length > 1) return NOT_EMPTY;
+    const complaint = await this.#check(wish);
+    if (complaint !== undefined) return complaint;
+    return (await findsKeys(cluster, call)) ? NOT_EMPTY : undefined;
+  }
+
+  /** Why the record cannot be stored. */
+  async #misfitOf(record: DumpRecord): Promise<Kind | undefined> {
+    if (isLibrary(record)) return this.#libraries.refusalOf(record) === undefined ? undefined : BAD_LIBRARY;
+    const kind = misfitOf(record);
+    return kind !== undefined || this.#isWithoutCluster ? kind : this.#misfitHere(record);
+  }
+
+  async #takesType({ isCollection, value }: DumpRecord): Promise<boolean> {
+    const feature = isCollection && value !== undefined ? typeOfRecord(value)?.featureOf?.(value) : undefined;
+    if (feature === undefined) return true;
+    const isTaken = this.#features.get(feature) ?? (await clusterSupports(this.#context, feature));
+    this.#features.set(feature, isTaken);
+    return isTaken;
+  }
+
+  /** Why this cluster cannot store it. */
+  async #misfitHere(record: DumpRecord): Promise<Kind | undefined> {
+    const { database } = record;
+    if (!(await this.#takesType(record))) return record.type === 'string' ? VALUE_TOO_EARLY : TYPE_TOO_EARLY;
+    if (isPart(record) && !(this.#takesLarge ??= await takesLarge(this.#context))) return TOO_EARLY;
+    const isLong = record.key.length > SHORT_KEY_BYTES_MAX;
+    if (isLong && !(this.#takesLongKeys ??= await clusterSupports(this.#context, 'long-keys')))
+      return KEY_TOO_EARLY;
+    if (database === 0) return undefined;
+    const isThere = this.#databases.get(database) ?? (await keysIn(this.#context, database)) !== undefined;
+    this.#databases.set(database, isThere);
+    return isThere ? undefined : MISSING;
+  }
+
+  async #findUsers(): Promise<string | undefined> {
+    this.#users = await usersIn(this.#source);
+    return this.#users === undefined ? `${this.#name} has no users, so --users is of no use` : undefined;
+  }
+
+  /** Reads the whole file, and says why it cannot be restored. */
+  async #check(wish: RestoreOptions): Promise<string | undefined> {
+    const { call } = this.#context;
+    const [stopping, leftOut] = [new Misfits(), new Misfits()];
+    try {
+      for await (const record of this.#records('check', wish, isLastPart)) {
+        if (call.signal.aborted) return 'interrupted';
+        if (isUnwanted(record, wish) || this.#isExpired(record)) continue;
+        const kind = await this.#misfitOf(record);
+        if (kind === undefined) this.#fit += 1;
+        else
+          (mayLeaveOut(kind, wish) ? leftOut : stopping).add(
+            kind,
+            record.key,
+            this.#libraries.refusalOf(record),
+          );
+        if (kind !== undefined && record.isRest === true) this.#unfitLarge.add(nameOf(record));
+      }
+    } catch (error) {
+      return `${this.#name} ${await dumpComplaint(error, this.#source)}`;
+    }
+    return this.#verdict(wish, stopping, leftOut);
+  }
+
+  /** Why a file that is whole cannot be restored. If it can, this says what will be missing. */
+  #verdict(wish: RestoreOptions, stopping: Misfits, leftOut: Misfits): string | undefined {
+    const { world } = this.#context;
+    const { gap, unknown, hasChecksum } = this.#reader;
+    const lack = unknown ?? gap;
+    if (lack !== undefined && !wish.isPartly) return `${this.#name} ${lack}; --partly takes what there is`;
+    if (stopping.count > 0) return `${this.#name} has ${stopping.text}; --partly leaves all that out`;
+    if (lack !== undefined) world.complain(`${this.#name} ${lack}`);
+    if (!hasChecksum) world.complain(`${this.#name} has no checksum, so not all damage would show`);
+    if (leftOut.count > 0) world.complain(`left out: ${leftOut.text}`);
+    return undefined;
+  }
+
+  /** Keys that are missing without having been named are a failure, also with --partly. */
+  get #done(): boolean {
+    return this.#reader.unknown === undefined;
+  }
+
+  /** Those that are wanted. Whoever names keys wants no functions. */
+  async *#records(
+    name: string,
+    { match }: RestoreOptions,
+    isWanted = (_: DumpRecord): boolean => true,
+  ): AsyncGenerator<DumpRecord> {
+    // Patterns are compared byte by byte, as in Redis.
+    const pattern = match === undefined ? undefined : Buffer.from(match).toString('latin1');
+    const isMatch = (record: DumpRecord): boolean =>
+      pattern === undefined || (!isLibrary(record) && matchesExactly(pattern, record.key.toString('latin1')));
+    this.#reader = newReader();
+    for await (const record of dumpRecords(name, this.#source, this.#context.world, this.#reader))
+      if (isWanted(record) && isMatch(record)) yield record;
+  }
+
+  #isExpired({ expiresAtMs }: DumpRecord): boolean {
+    return expiresAtMs !== undefined && expiresAtMs <= this.#context.world.wallMs();
+  }
+
+  async #write(wish: RestoreOptions, loader: Loader): Promise<void> {
+    try {
+      for await (const record of this.#records('restore', wish))
+        if (this.#context.call.signal.aborted || !(await this.#take(record, wish, loader))) break;
+    } catch (error) {
+      if (!(error instanceof UsageError || error instanceof DumpError)) throw error;
+      const hasChanged = error instanceof DumpError;
+      this.#complaint = hasChanged ? `${this.#name} has changed since it was checked` : error.message;
+    } finally {
+      await loader.end();
+    }
+  }
+
+  /** Returns false to stop. */
+  async #take(record: DumpRecord, wish: RestoreOptions, loader: Loader): Promise<boolean> {
+    if (record.isRest !== true) this.#isTaken = false;
+    else if (!this.#isTaken) return true; // Its first part was left out.
+    if (!this.#isTaken && this.#isExpired(record)) this.#expired += 1;
+    else if (record.goesOn === true && this.#unfitLarge.has(nameOf(record))) this.#leftOut += 1;
+    else if (!hasValue(record) || isUnwanted(record, wish) || (await this.#misfitOf(record)) !== undefined)
+      this.#leftOut += 1;
+    else if (!isLibrary(record)) {
+      this.#isTaken = true;
+      return loader.put(record);
+    }
+    return true;
+  }
+
+  async #report({ stored: restored, kept, refused, failure }: Loader, report: Report): Promise<boolean> {
+    const { world, call } = this.#context;
+    const [expired, leftOut] = [this.#expired, this.#leftOut];
+    const libraries = this.#libraries.loaded;
+    const line = [
+      `restored ${counted(restored, 'key', 'keys')}`,
+      `${refused} refused`,
+      ...(kept === 0 ? [] : [`${kept} kept as they were`]),
+      ...(expired === 0 ? [] : [`${expired} had expired`]),
+      ...(leftOut === 0 ? [] : [`${leftOut} left out`]),
+    ];
+    await report({ restored, refused, kept, expired, leftOut, libraries }, line.join('; '));
+    if (failure === undefined && this.#complaint === undefined && !call.signal.aborted) return this.#done;
+    const again = `run it again with --merge ${this.#again} to restore the rest`;
+    if (failure !== undefined) {
+      world.complain(`stopped: ${quoted(failure.item.key)} was not acknowledged; ${again}`);
+      throw failure.error;
+    }
+    const why = this.#complaint === undefined ? 'interrupted' : `stopped: ${this.#complaint}`;
+    world.complain(`${why}; ${again}`);
+    return false;
+  }
+}

@@ -1,0 +1,41 @@
+/** What the scan mover needs of its source and its target. It knows neither their kind nor the direction of the move. */
+import type { Key } from '../../common/ids.ts';
+import type { Keyspace } from '../remote/keyspace.ts';
+import type { Listener } from '../remote/tracking.ts';
+import type { Found } from '../remote/values.ts';
+
+export type Pages = AsyncIterable<readonly Key[]>;
+
+interface End {
+  /** Each database that has keys. */
+  counts(): Promise<Keyspace>;
+  /** Every key that is there all the time, perhaps twice. */
+  scan(database: number, type?: 'stream'): Pages;
+}
+
+export interface Source extends End {
+  /** Which changes it reports. */
+  readonly reports: 'all' | 'not-groups' | 'none';
+  /** Resolves when all changes before the call have been reported. `isLast`: writers stand still, and it must be certain. */
+  flush(isLast: boolean): Promise<void>;
+  missing(database: number, keys: readonly Key[]): Promise<readonly Key[]>;
+  read(database: number, keys: readonly Key[]): AsyncIterable<readonly Found[]>;
+  /** Undefined: it does not show them. */
+  libraries(): Promise<readonly string[] | undefined>;
+}
+
+export interface Destination extends End {
+  /** Replaces or deletes each key. No two calls under way may have a key in common. */
+  write(database: number, found: readonly Found[]): Promise<void>;
+  setLibraries(texts: readonly string[]): Promise<void>;
+  /** Rejects if a link has broken, or if it has lost keys. */
+  check(): Promise<void>;
+}
+
+export interface Ends {
+  readonly source: Source;
+  readonly target: Destination;
+}
+
+/** When it resolves, changes are reported, and no write of earlier ends can take effect any more. The signal closes them. */
+export type OpenEnds = (listener: Listener, signal: AbortSignal) => Promise<Ends>;

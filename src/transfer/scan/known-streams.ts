@@ -1,0 +1,43 @@
+/**
+ * The streams that were copied, with the checksum of each copy. Redis reports neither XGROUP, XREADGROUP nor XACK, so all streams are
+ * read again whenever the target must be exact. Only those with another checksum are written.
+ */
+import type { Key } from '../../common/ids.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
+import { weightOf } from './backlog.ts';
+
+/** With more names, streams must be searched for. That is about 300,000. */
+const BYTES_MAX = 32 << 20;
+
+export class KnownStreams {
+  readonly #byDatabase = new Map<number, KeyMap<number>>();
+  readonly #bytesMax: number;
+  #bytes = 0;
+  #isComplete = true;
+
+  constructor(bytesMax = BYTES_MAX) {
+    this.#bytesMax = bytesMax;
+  }
+
+  /** `checksum`: of what is being written to this key; undefined if that is no stream. */
+  note(database: number, key: Key, checksum: number | undefined): void {
+    const known = this.#byDatabase.get(database) ?? new KeyMap<number>();
+    this.#byDatabase.set(database, known);
+    if (known.delete(key)) this.#bytes -= weightOf(key);
+    if (checksum === undefined) return;
+    if (this.#bytes + weightOf(key) > this.#bytesMax) this.#isComplete = false;
+    else {
+      known.set(key, checksum);
+      this.#bytes += weightOf(key);
+    }
+  }
+
+  checksumOf(database: number, key: Key): number | undefined {
+    return this.#byDatabase.get(database)?.get(key);
+  }
+
+  /** Undefined: there may be more than are known. */
+  keysIn(database: number): readonly Key[] | undefined {
+    return this.#isComplete ? [...(this.#byDatabase.get(database)?.keys() ?? [])] : undefined;
+  }
+}

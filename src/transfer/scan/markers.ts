@@ -1,0 +1,75 @@
+/**
+ * Makes certain that a fenced Piazza has reported all its changes. Slaves report to the gateway on links of their own, so no reply
+ * proves that. But each partition reports in order: a *marker* key is set and deleted in each, and its report is awaited.
+ */
+import { randomUUID } from 'node:crypto';
+
+import { type Key, key as keyOf } from '../../common/ids.ts';
+import { partitionOfKey } from '../../common/slot.ts';
+import { AnswerError, RefusedError, TimeoutError } from '../../client/errors.ts';
+import type { Target } from '../cluster/target.ts';
+import { Changes } from '../changes.ts';
+import type { Listener } from '../remote/tracking.ts';
+
+/** A gateway that loses a link says so much sooner. */
+const REPORTS_MS_MAX = 10_000;
+
+/** It stands between the store and the listener, which hears of no marker. */
+export class Markers implements Listener {
+  readonly #listener: Listener;
+  readonly #cluster: Target;
+  readonly #prefix = `piazza:move:marker:${randomUUID()}:`;
+  readonly #awaited = new Set<Key>();
+  readonly #changes = new Changes();
+  #serial = 0;
+
+  constructor(listener: Listener, cluster: Target) {
+    this.#cluster = cluster;
+    this.#listener = listener;
+  }
+
+  changed(key: Key): void {
+    if (!key.startsWith(this.#prefix)) return this.#listener.changed(key);
+    this.#awaited.delete(key);
+    this.#changes.notify();
+  }
+
+  missed(): void {
+    this.#listener.missed();
+    this.#awaited.clear();
+    this.#changes.notify();
+  }
+
+  /** `fenceId` gives undefined once the fence is being lifted. Then nobody waits for this any more. */
+  async awaitReports(fenceId: () => string | undefined): Promise<void> {
+    const id = fenceId();
+    try {
+      if (id !== undefined) await this.#mark(id);
+    } catch (error) {
+      if (!(error instanceof RefusedError) || fenceId() === id) throw error;
+    }
+  }
+
+  async #mark(id: string): Promise<void> {
+    const cluster = this.#cluster;
+    this.#awaited.clear();
+    const markers = new Map<number, Key>();
+    while (markers.size < cluster.partitions) {
+      const marker = keyOf(Buffer.from(`${this.#prefix}${(this.#serial += 1)}`));
+      markers.set(partitionOfKey(marker, cluster.partitions), marker);
+    }
+    for (const marker of markers.values()) this.#awaited.add(marker);
+    await Promise.all(
+      Array.from(markers, async ([partition, marker]) => {
+        const commands = [
+          ['SET', marker, ''],
+          ['DEL', marker],
+        ].map((words) => ({ database: 0, words }));
+        const written = await cluster.write({ id, partition, commands });
+        if (written.kind !== 'done') throw new AnswerError(`a marker was refused: ${written.error}`);
+      }),
+    );
+    if (!(await this.#changes.until(() => this.#awaited.size === 0, AbortSignal.timeout(REPORTS_MS_MAX))))
+      throw new TimeoutError('the cluster has not reported its last changes');
+  }
+}

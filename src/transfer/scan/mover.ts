@@ -1,0 +1,193 @@
+/**
+ * Moves data by reading keys, in either direction: it hears of changes first, then scans, and then copies what is reported.
+ *
+ * It keeps nothing. After a start, a broken link, a failover or a flush it scans both sides again, which may be repeated at will.
+ */
+import type { Key } from '../../common/ids.ts';
+import type { World } from '../context.ts';
+import { AbortedError, PiazzaError, RefusedError } from '../../client/errors.ts';
+import { judge } from '../../client/retry.ts';
+import type { Mover } from '../move/plan.ts';
+import type { MoveProgress } from '../move/progress.ts';
+import type { IsSkipped } from '../skipped-keys.ts';
+import { inScope } from '../tasks.ts';
+import { Backlog } from './backlog.ts';
+import type { Ends, OpenEnds } from './ends.ts';
+import { Rounds, type Tally } from './rounds.ts';
+
+/** Between rounds it rests as long as the last one took, within these bounds. Meanwhile the reports of a busy key become one. */
+const [REST_MS_MIN, REST_MS_MAX] = [100, 300];
+
+/** Before it connects again. The pause doubles while that fails. */
+const [PAUSE_MS_MIN, PAUSE_MS_MAX] = [100, 2_000];
+
+/** What a Redis answers during a failover, a restart, a long script, or while slots move. */
+const PASSING = ['MOVED', 'ASK', 'TRYAGAIN', 'CLUSTERDOWN', 'LOADING', 'BUSY', 'MASTERDOWN', 'READONLY'];
+
+export interface Means {
+  readonly open: OpenEnds;
+  readonly world: Pick<World, 'monotonicMs' | 'sleep'>;
+  readonly isSkipped: IsSkipped;
+  /** Takes a line for the operator. */
+  readonly say: (line: string) => void;
+  readonly backlog?: Backlog;
+}
+
+interface Waiter {
+  readonly isLast: boolean;
+  readonly resolve: () => void;
+  readonly reject: (error: unknown) => void;
+}
+
+export class ScanMover implements Mover {
+  readonly #means: Means;
+  readonly #backlog: Backlog;
+  readonly #tally: Tally = { keys: 0, keysInAll: 0, hasRescanned: false };
+  readonly #waiters: Waiter[] = [];
+  readonly #said = new Set<string>();
+  #phase: MoveProgress['phase'] = 'copying';
+  /** When the last whole round began. */
+  #copiedUntilMs = 0;
+  #rest = new AbortController();
+  #hasOpened = false;
+  #isUntracked = false;
+  /** Since the last whole round. */
+  #failures = 0;
+  #end: { readonly error: unknown } | undefined;
+
+  constructor(means: Means) {
+    this.#means = means;
+    this.#backlog = means.backlog ?? new Backlog();
+  }
+
+  get progress(): MoveProgress {
+    const { keys, keysInAll } = this.#tally;
+    const lagMs =
+      this.#phase === 'following' ? this.#means.world.monotonicMs() - this.#copiedUntilMs : undefined;
+    return { phase: this.#phase, keys, keysInAll, lagMs };
+  }
+
+  /** Whether the target may count keys that have expired, and whose removal at the source was not heard of. */
+  get mayKeepExpired(): boolean {
+    return this.#tally.hasRescanned || this.#isUntracked;
+  }
+
+  /** Resolves when the signal aborts. It repairs broken links by itself. Rejects with a one-line `PiazzaError` if it cannot go on. */
+  async run(signal: AbortSignal): Promise<void> {
+    try {
+      while (!signal.aborted)
+        await inScope(signal, (scope) => this.#follow(scope)).catch((error: unknown) =>
+          this.#onBreak(error, signal),
+        );
+    } catch (error) {
+      this.#end = { error };
+      throw error;
+    } finally {
+      this.#end ??= { error: new AbortedError(true) };
+      for (const waiter of this.#waiters.splice(0)) waiter.reject(this.#end.error);
+    }
+  }
+
+  catchUp(): Promise<void> {
+    return this.#awaitRound(false);
+  }
+
+  /** If the source reports no changes, all is copied now. */
+  finish(): Promise<void> {
+    return this.#awaitRound(true);
+  }
+
+  async #awaitRound(isLast: boolean): Promise<void> {
+    if (this.#end !== undefined) throw this.#end.error;
+    this.#rest.abort();
+    await new Promise<void>((resolve, reject) => this.#waiters.push({ isLast, resolve, reject }));
+  }
+
+  async #onBreak(error: unknown, signal: AbortSignal): Promise<void> {
+    if (signal.aborted && error instanceof PiazzaError) return;
+    if (!this.#hasOpened || !isPassing(error)) throw error;
+    const why = error instanceof RefusedError ? `${error.code} ${error.message}` : error.message;
+    if (this.#failures === 0) this.#means.say(`${why}; both sides will be scanned again`);
+    this.#phase = 'copying';
+    await this.#means.world.sleep(Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** this.#failures), signal);
+    this.#failures += 1;
+  }
+
+  async #follow(signal: AbortSignal): Promise<void> {
+    const { open, world, isSkipped } = this.#means;
+    const backlog = this.#backlog;
+    backlog.miss();
+    const changed = (key: Key): void => {
+      if (!isSkipped(key)) backlog.report(key);
+    };
+    const ends = await open({ changed, missed: () => backlog.miss() }, signal);
+    await this.#onOpened(ends);
+    const rounds = new Rounds(ends, { backlog, isSkipped, tally: this.#tally });
+    signal.addEventListener('abort', () => this.#rest.abort());
+    while (!signal.aborted) {
+      const startMs = world.monotonicMs();
+      const waiters = [...this.#waiters];
+      const isWhole = await (this.#isUntracked
+        ? this.#copyOnce(ends, rounds, waiters)
+        : this.#round(ends, rounds, waiters));
+      if (!isWhole) continue;
+      [this.#copiedUntilMs, this.#failures] = [startMs, 0];
+      this.#phase = this.#isUntracked ? 'waiting' : 'following';
+      for (const waiter of this.#waiters.splice(0, waiters.length)) waiter.resolve();
+      await this.#restAfter(world.monotonicMs() - startMs, signal);
+    }
+  }
+
+  async #onOpened({ source }: Ends): Promise<void> {
+    [this.#hasOpened, this.#isUntracked] = [true, source.reports === 'none'];
+    if (this.#isUntracked)
+      this.#sayOnce(
+        'the source forbids CLIENT TRACKING, so all is copied at the cut-over, while writers stand still',
+      );
+    if ((await source.libraries()) === undefined)
+      this.#sayOnce('the source forbids FUNCTION DUMP, so its functions are not copied');
+  }
+
+  #sayOnce(line: string): void {
+    if (!this.#said.has(line)) this.#means.say(line);
+    this.#said.add(line);
+  }
+
+  /** Returns whether all is copied that the source had done before it. */
+  async #round({ source, target }: Ends, rounds: Rounds, waiters: readonly Waiter[]): Promise<boolean> {
+    const backlog = this.#backlog;
+    const isScanDue = (): boolean => backlog.isScanDue;
+    await source.flush(waiters.some(({ isLast }) => isLast));
+    if (isScanDue()) {
+      if (this.#phase === 'following')
+        this.#means.say('changes may have been missed; both sides will be scanned again');
+      this.#phase = 'copying';
+      await rounds.scan();
+      return false;
+    }
+    await rounds.copyReported();
+    if (waiters.length > 0) await rounds.copyUnreported();
+    await target.check();
+    return !isScanDue();
+  }
+
+  async #copyOnce({ target }: Ends, rounds: Rounds, waiters: readonly Waiter[]): Promise<boolean> {
+    if (!waiters.some(({ isLast }) => isLast)) return true;
+    this.#phase = 'copying';
+    await rounds.scan();
+    await target.check();
+    return true;
+  }
+
+  async #restAfter(tookMs: number, signal: AbortSignal): Promise<void> {
+    if (this.#waiters.length > 0 || signal.aborted) return;
+    this.#rest = new AbortController();
+    await this.#means.world.sleep(Math.min(REST_MS_MAX, Math.max(REST_MS_MIN, tookMs)), this.#rest.signal);
+  }
+}
+
+export function isPassing(error: unknown): error is PiazzaError {
+  if (!(error instanceof RefusedError))
+    return error instanceof PiazzaError && ['UNREACHABLE', 'TIMEOUT', 'UNCERTAIN'].includes(error.code);
+  return PASSING.includes(error.code) || judge({ kind: 'refused', text: error.code }, 'read') === 'again';
+}

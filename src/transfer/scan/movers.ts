@@ -1,0 +1,90 @@
+/** The scan mover with its ends, for a move in and for a move out. */
+import type { Context } from '../context.ts';
+import { Target } from '../cluster/target.ts';
+import { withSignal } from '../tasks.ts';
+import { skipping } from '../skipped-keys.ts';
+import type { Endpoint } from '../remote/server.ts';
+import { ownEndpoints, Store } from '../remote/store.ts';
+import type { OpenEnds } from './ends.ts';
+import { Markers } from './markers.ts';
+import { ScanMover } from './mover.ts';
+import { PiazzaWriter } from './piazza-writer.ts';
+import { RedisWriter } from './redis-writer.ts';
+import { StoreDestination } from './store-destination.ts';
+import { StoreSource } from './store-source.ts';
+
+interface Wish {
+  /** If the target is a Piazza, this move must have begun there. */
+  readonly moveId: string;
+  /** Patterns of keys to leave out, as in KEYS. */
+  readonly skip: readonly string[];
+  /** Takes a line for the operator. */
+  readonly say: (line: string) => void;
+}
+
+export interface MoveInWish extends Wish {
+  /** Any node of the source. */
+  readonly from: Endpoint;
+}
+
+export interface MoveOutWish extends Wish {
+  /** Any node of the target. */
+  readonly to: Endpoint;
+  /** If that is a Piazza. */
+  readonly piazza: Context | undefined;
+  /** That of the fence, whenever `finish` is called. */
+  readonly fenceId: () => string | undefined;
+}
+
+export function scanMoverIn(context: Context, wish: MoveInWish): ScanMover {
+  const openSource = reopening(wish.from);
+  return moverOf(context, wish, async (listener, signal) => {
+    const own = await Store.open(ownEndpoints(context), signal);
+    const writer = await PiazzaWriter.open(await targetOf(context, signal), wish.moveId);
+    const [store, wallMs] = [await openSource(signal), () => context.world.wallMs()];
+    const source = await StoreSource.open({ store, listener, wallMs, signal });
+    return { source, target: new StoreDestination(own, writer) };
+  });
+}
+
+export function scanMoverOut(context: Context, wish: MoveOutWish): ScanMover {
+  const { moveId, piazza, fenceId } = wish;
+  const openTarget = reopening(wish.to);
+  return moverOf(context, wish, async (listener, signal) => {
+    const other = await openTarget(signal);
+    const writer = await (piazza === undefined
+      ? RedisWriter.open(other, moveId)
+      : PiazzaWriter.open(await targetOf(piazza, signal), moveId));
+    const markers = new Markers(listener, await targetOf(context, signal));
+    const source = await StoreSource.open({
+      store: await Store.open(ownEndpoints(context), signal),
+      listener: markers,
+      wallMs: () => context.world.wallMs(),
+      signal,
+      awaitLastReports: () => markers.awaitReports(fenceId),
+    });
+    return { source, target: new StoreDestination(other, writer) };
+  });
+}
+
+const moverOf = ({ world }: Context, { skip, say }: Wish, open: OpenEnds): ScanMover =>
+  new ScanMover({ open, world, say, isSkipped: skipping(skip) });
+
+/** It repeats no write after the signal, so none can overtake those of the next ends. */
+const targetOf = (context: Context, signal: AbortSignal): Promise<Target> =>
+  Target.open(withSignal(context, signal));
+
+/** The node that was named may be the one that has failed, so the nodes that were seen last are tried after it. */
+function reopening(named: Endpoint): (signal: AbortSignal) => Promise<Store> {
+  let known: readonly Endpoint[] = [];
+  return async (signal) => {
+    const store = await Store.open([named, ...known], signal);
+    known = store.masters
+      .filter(({ slots }) => slots !== undefined)
+      .flatMap(({ endpoint, replicas }) => [
+        endpoint,
+        ...replicas.map((replica) => ({ ...named, ...replica })),
+      ]);
+    return store;
+  };
+}

@@ -1,0 +1,69 @@
+/** Writes into a Redis, a Valkey or a Redis Cluster, with plain commands. */
+import { Failure } from '../../common/reply.ts';
+import { RefusedError } from '../../client/errors.ts';
+import type { Server } from '../remote/server.ts';
+import type { Store } from '../remote/store.ts';
+import { type KeyCommand, notStored, type Writer } from './store-destination.ts';
+
+export class RedisWriter implements Writer {
+  readonly dialect = 'redis';
+  readonly #store: Store;
+  /** Of the connections that write. */
+  readonly #name: string;
+  readonly #named = new WeakSet<Server>();
+  /** How many keys it had evicted at first. Undefined: it does not say; the check warns of that. */
+  readonly #evicted: number | undefined;
+
+  /** It closes the connections of earlier writers of this move, whose last commands may still be on their way. */
+  static async open(store: Store, id: string): Promise<RedisWriter> {
+    const name = `piazza-move-${id}`;
+    await Promise.all(store.main.servers.map((server) => closeNamed(server, name)));
+    return new RedisWriter(store, name, await evictedAt(store));
+  }
+
+  private constructor(store: Store, name: string, evicted: number | undefined) {
+    this.#store = store;
+    this.#name = name;
+    this.#evicted = evicted;
+  }
+
+  async send(number: number, commands: readonly KeyCommand[]): Promise<void> {
+    if (commands.length === 0) return;
+    const database = await this.#store.database(number);
+    if (database === undefined)
+      throw new RefusedError('ERR', `${this.#store.name} has no database ${number}`);
+    const unnamed = database.servers.filter((server) => !this.#named.has(server));
+    for (const server of unnamed) this.#named.add(server);
+    await Promise.all([
+      ...unnamed.map((server) => server.ask(['CLIENT', 'SETNAME', this.#name])),
+      ...commands.map(async (command) => {
+        const reply = await database.serverOf(command.key).ask(command.words);
+        if (reply instanceof Failure) throw notStored(number, command, reply.text);
+      }),
+    ]);
+  }
+
+  async restoreFunctions(dump: Buffer): Promise<void> {
+    const { servers } = this.#store.main;
+    await Promise.all(servers.map((server) => server.demand(['FUNCTION', 'RESTORE', dump, 'FLUSH'])));
+  }
+
+  async check(): Promise<void> {
+    const evicted = await evictedAt(this.#store);
+    if (evicted !== undefined && evicted > (this.#evicted ?? evicted))
+      throw new RefusedError(
+        'OOM',
+        `${this.#store.name} has evicted keys: raise its maxmemory, and run this again`,
+      );
+  }
+}
+
+const evictedAt = (store: Store): Promise<number | undefined> => store.sumOf('stats', 'evicted_keys');
+
+/** Where CLIENT is forbidden, a late write is found only by `compare`. */
+async function closeNamed(server: Server, name: string): Promise<void> {
+  const list = await server.ask(['CLIENT', 'LIST', 'TYPE', 'NORMAL']);
+  const lines = list instanceof Buffer ? list.toString().split('\n') : [];
+  for (const line of lines.filter((one) => one.includes(` name=${name} `)))
+    await server.ask(['CLIENT', 'KILL', 'ID', /^id=(\d+)/.exec(line)?.[1] ?? '0']);
+}

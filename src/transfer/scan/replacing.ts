@@ -1,0 +1,87 @@
+/**
+ * The commands that give a key at the target the value that was read. They may be repeated from the first one on.
+ *
+ * A key gets its expiry time with its value. If it expires at the target while the source prolongs it, nothing is lost: that change is
+ * reported, and the whole value is written again.
+ */
+import { keyBytes } from '../../common/ids.ts';
+import { slicesOf } from '../../common/util/slices.ts';
+import { PART_BYTES_MAX } from '../../redis/commands/limits.ts';
+import { VERSIONS } from '../../redis/rdb/opening.ts';
+import { formatOfPayload } from '../../redis/rdb/payload.ts';
+import { RefusedError } from '../../client/errors.ts';
+import type { Words } from '../../client/words.ts';
+import { commandsOfContents } from '../apply/record-commands.ts';
+import type { Found, Value } from '../remote/values.ts';
+import { keyText } from '../key-text.ts';
+import { type Part, unpacked } from '../parts.ts';
+
+/** However well it is compressed, a shorter payload fits into one write of Piazza. */
+const SURE_BYTES_MAX = 32 << 10;
+
+/** The RESTORE of Piazza takes every format, up to a size. That of Redis and Valkey takes every size, up to a format. */
+export type Dialect = 'piazza' | 'redis';
+
+/** One command, or the steps of a longer way. Each step is read when the one before is written. */
+export type Replacement = { readonly words: Words } | { readonly steps: AsyncIterable<readonly Words[]> };
+
+export function replacementOf(database: number, { key, value }: Found, dialect: Dialect): Replacement {
+  const name = keyBytes(key);
+  if (value === undefined) return { words: ['UNLINK', name] };
+  const inSteps = (additions: AsyncIterable<Iterable<Words>>): Replacement => ({
+    steps: stepsOf(name, additions, value),
+  });
+  if ('pages' in value) return inSteps(addingParts(name, value.pages));
+  if ('chunks' in value) return inSteps(addingChunks(name, value.chunks));
+  const { payload, expiresAtMs = 0 } = value;
+  const restore = { words: ['RESTORE', name, `${expiresAtMs}`, payload, 'REPLACE', 'ABSTTL'] };
+  if (surelyTakes(dialect, payload)) return restore;
+  const found = unpacked(payload);
+  if (found.kind === 'unknown')
+    throw new RefusedError(
+      'ERR',
+      `${keyText(database, key)} cannot be moved (${found.what}); --skip leaves it out`,
+    );
+  if (found.kind === 'string')
+    return found.value.length <= PART_BYTES_MAX
+      ? restore
+      : inSteps(addingChunks(name, slicesOf(found.value)));
+  return dialect === 'piazza' && found.count === 1 ? restore : inSteps(addingParts(name, found.parts));
+}
+
+function surelyTakes(dialect: Dialect, payload: Buffer): boolean {
+  if (dialect === 'piazza') return payload.length <= SURE_BYTES_MAX;
+  return formatOfPayload(payload).version <= VERSIONS.withFunctions;
+}
+
+/** The key is built in place: nobody reads the target before the cut-over. */
+async function* stepsOf(
+  name: Buffer,
+  additions: AsyncIterable<Iterable<Words>>,
+  { expiresAtMs }: Value,
+): AsyncGenerator<readonly Words[]> {
+  let start: readonly Words[] = [['UNLINK', name]];
+  for await (const addition of additions) {
+    yield [...start, ...addition];
+    start = [];
+  }
+  yield expiresAtMs === undefined ? start : [...start, ['PEXPIREAT', name, `${expiresAtMs}`]];
+}
+
+async function* addingParts(
+  name: Buffer,
+  parts: Iterable<Part> | AsyncIterable<Part>,
+): AsyncGenerator<Iterable<Words>> {
+  for await (const part of parts) yield commandsOfContents(name, part.type, part);
+}
+
+async function* addingChunks(
+  name: Buffer,
+  chunks: Iterable<Buffer> | AsyncIterable<Buffer>,
+): AsyncGenerator<readonly Words[]> {
+  let at = 0;
+  for await (const chunk of chunks) {
+    yield [['SETRANGE', name, `${at}`, chunk]];
+    at += chunk.length;
+  }
+}

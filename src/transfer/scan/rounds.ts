@@ -1,0 +1,176 @@
+/** The rounds of a move by scan over one pair of ends (`backlog.ts`). After an error they are not used again. */
+import type { Key } from '../../common/ids.ts';
+import { slotOf } from '../../common/slot.ts';
+import { addAll } from '../../common/util/add-to.ts';
+import { checksum } from '../../common/util/checksum.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
+import { contentOf } from '../../redis/rdb/payload.ts';
+import { WriteWindow } from '../window.ts';
+import type { IsSkipped } from '../skipped-keys.ts';
+import { batchesOf } from '../remote/database.ts';
+import { keysInAll } from '../remote/keyspace.ts';
+import type { Found } from '../remote/values.ts';
+import { isStream } from '../parts.ts';
+import { type Backlog, weightOf } from './backlog.ts';
+import { KnownStreams } from './known-streams.ts';
+import type { Ends } from './ends.ts';
+
+/** What the rounds tell of themselves. */
+export interface Tally {
+  /** Found by the present scan, and how many the source had at its start. */
+  keys: number;
+  keysInAll: number;
+  /** Whether a scan has found keys at the target. It does not find those that have expired, and that a Piazza keeps. */
+  hasRescanned: boolean;
+}
+
+export interface Setting {
+  readonly backlog: Backlog;
+  readonly isSkipped: IsSkipped;
+  readonly tally: Tally;
+}
+
+type Work = (keys: readonly Key[]) => Promise<void>;
+
+export class Rounds {
+  readonly #ends: Ends;
+  readonly #setting: Setting;
+  readonly #window = new WriteWindow();
+  /** Database 0, and all in which either side has had keys. */
+  readonly #databases = new Set([0]);
+  #streams = new KnownStreams();
+  /** As they were last copied. */
+  #libraries: string | undefined;
+  #failure: { readonly error: unknown } | undefined;
+
+  constructor(ends: Ends, setting: Setting) {
+    this.#ends = ends;
+    this.#setting = setting;
+  }
+
+  /** Deletes what only the target has, and copies all else. It ends early if another scan becomes due. */
+  async scan(): Promise<void> {
+    const { source, target } = this.#ends;
+    const { backlog, tally } = this.#setting;
+    backlog.beginScan();
+    this.#streams = new KnownStreams();
+    const [ours, theirs] = [await source.counts(), await target.counts()];
+    for (const database of [...ours.keys(), ...theirs.keys()]) this.#databases.add(database);
+    tally.keys = 0;
+    tally.keysInAll = keysInAll(ours);
+    tally.hasRescanned ||= theirs.size > 0;
+    await this.#copyLibraries();
+    for (const database of theirs.keys())
+      await this.#scanOne(target.scan(database), (keys) => this.#prune(database, keys));
+    // Whatever the counts say, database 0 is looked at.
+    for (const database of new Set([0, ...ours.keys()]))
+      await this.#scanOne(source.scan(database), async (keys) => {
+        await this.#copy(database, keys);
+        tally.keys += keys.length;
+      });
+  }
+
+  /** A report names no database, so its key is read in each. */
+  async copyReported(): Promise<void> {
+    const keys = this.#setting.backlog.take();
+    if (keys.length === 0) return;
+    for (const database of (await this.#ends.source.counts()).keys()) this.#databases.add(database);
+    for (const database of this.#databases) await this.#add(keys, (batch) => this.#copy(database, batch));
+    await this.#drain();
+  }
+
+  /** Copies what the source does not report. */
+  async copyUnreported(): Promise<void> {
+    const { source } = this.#ends;
+    await this.#copyLibraries();
+    for (const database of source.reports === 'not-groups' ? this.#databases : []) {
+      const known = this.#streams.keysIn(database);
+      for await (const page of known === undefined ? source.scan(database, 'stream') : [known])
+        await this.#add(page, (keys) => this.#copy(database, keys, 'if-changed'));
+    }
+    await this.#drain();
+  }
+
+  async #scanOne(pages: AsyncIterable<readonly Key[]>, work: Work): Promise<void> {
+    const [{ source, target }, { backlog }] = [this.#ends, this.#setting];
+    let [keys, bytes]: [Key[], number] = [[], 0];
+    for await (const page of pages) {
+      if (backlog.isScanDue) break;
+      addAll(keys, page);
+      bytes += page.reduce((sum, key) => sum + weightOf(key), 0);
+      if (bytes >= backlog.scannedBytesMax) {
+        await this.#add(keys, work);
+        [keys, bytes] = [[], 0];
+        // A broken link makes this scan useless, and servers close links that are idle.
+        await Promise.all([source.flush(false), target.check()]);
+      }
+      if (backlog.isCrowded) await this.copyReported();
+    }
+    await this.#add(keys, work);
+    await this.#drain();
+  }
+
+  async #prune(database: number, keys: readonly Key[]): Promise<void> {
+    const { source, target } = this.#ends;
+    const gone = await source.missing(database, keys);
+    for (const key of gone) this.#streams.note(database, key, undefined);
+    await target.write(
+      database,
+      gone.map((key) => ({ key, value: undefined })),
+    );
+  }
+
+  async #copy(database: number, keys: readonly Key[], when?: 'if-changed'): Promise<void> {
+    const { source, target } = this.#ends;
+    const streams = this.#streams;
+    for await (const group of source.read(database, keys)) {
+      const wanted = group.filter((found) => {
+        const sum = streamChecksumOf(found);
+        const isKnown = sum !== undefined && sum === streams.checksumOf(database, found.key);
+        streams.note(database, found.key, sum);
+        return when === undefined || !isKnown;
+      });
+      await target.write(database, wanted);
+    }
+  }
+
+  async #copyLibraries(): Promise<void> {
+    const texts = await this.#ends.source.libraries();
+    if (texts === undefined || JSON.stringify(texts) === this.#libraries) return;
+    await this.#ends.target.setLibraries(texts);
+    this.#libraries = JSON.stringify(texts);
+  }
+
+  /** Resolves when the work is under way. A key is read only after its last write has ended, so no older value can overtake it. */
+  async #add(keys: readonly Key[], work: Work): Promise<void> {
+    const { isSkipped } = this.#setting;
+    for (const batch of batchesOf(bySlot([...KeyMap.of(keys).keys()].filter((key) => !isSkipped(key))))) {
+      const perform = (): Promise<boolean> =>
+        work(batch).then(
+          () => true,
+          (error: unknown) => {
+            this.#failure ??= { error };
+            return false;
+          },
+        );
+      if (!(await this.#window.add({ keys: batch, bytes: 0, perform }))) await this.#drain();
+    }
+  }
+
+  async #drain(): Promise<void> {
+    await this.#window.drain();
+    if (this.#failure !== undefined) throw this.#failure.error;
+  }
+}
+
+/** So a batch goes to few partitions, each of which writes its keys together. */
+const bySlot = (keys: readonly Key[]): readonly Key[] =>
+  keys
+    .map((key) => ({ key, slot: slotOf(key) }))
+    .sort((one, other) => one.slot - other.slot)
+    .map(({ key }) => key);
+
+const streamChecksumOf = ({ value }: Found): number | undefined =>
+  value !== undefined && 'payload' in value && isStream(value.payload)
+    ? checksum(contentOf(value.payload))
+    : undefined;

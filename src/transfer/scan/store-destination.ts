@@ -1,0 +1,81 @@
+/** A store as the target of a move by scan. How its commands are sent depends on its kind. */
+import type { Key } from '../../common/ids.ts';
+import { dumpOf } from '../../redis/scripting/library-dump.ts';
+import { RefusedError } from '../../client/errors.ts';
+import { codeOf, detailOf } from '../../client/retry.ts';
+import type { Words } from '../../client/words.ts';
+import type { Keyspace } from '../remote/keyspace.ts';
+import type { Store } from '../remote/store.ts';
+import type { Found } from '../remote/values.ts';
+import { keyText } from '../key-text.ts';
+import type { Destination, Pages } from './ends.ts';
+import { type Dialect, replacementOf } from './replacing.ts';
+
+export interface KeyCommand {
+  readonly key: Key;
+  readonly words: Words;
+}
+
+export interface Writer {
+  readonly dialect: Dialect;
+  /** Those of one key are done in their order. @throws RefusedError that names the key if one fails. */
+  send(database: number, commands: readonly KeyCommand[]): Promise<void>;
+  /** `dump`: as of FUNCTION DUMP. It replaces all libraries. */
+  restoreFunctions(dump: Buffer): Promise<void>;
+  /** @throws RefusedError if the store has lost keys. */
+  check(): Promise<void>;
+}
+
+export class StoreDestination implements Destination {
+  readonly #store: Store;
+  readonly #writer: Writer;
+
+  constructor(store: Store, writer: Writer) {
+    this.#store = store;
+    this.#writer = writer;
+  }
+
+  counts(): Promise<Keyspace> {
+    return this.#store.counts();
+  }
+
+  scan(database: number): Pages {
+    return this.#store.scan(database);
+  }
+
+  async write(database: number, found: readonly Found[]): Promise<void> {
+    const writer = this.#writer;
+    const all = found.map((one) => ({ key: one.key, ...replacementOf(database, one, writer.dialect) }));
+    const inSteps = async (key: Key, steps: AsyncIterable<readonly Words[]>): Promise<void> => {
+      for await (const step of steps)
+        await writer.send(
+          database,
+          step.map((words) => ({ key, words })),
+        );
+    };
+    await Promise.all([
+      writer.send(
+        database,
+        all.filter((one) => 'words' in one),
+      ),
+      ...all.filter((one) => 'steps' in one).map(({ key, steps }) => inSteps(key, steps)),
+    ]);
+  }
+
+  async setLibraries(texts: readonly string[]): Promise<void> {
+    const before = await this.#store.libraries();
+    if (JSON.stringify(before ?? []) !== JSON.stringify(texts))
+      await this.#writer.restoreFunctions(dumpOf(texts));
+  }
+
+  async check(): Promise<void> {
+    await Promise.all([this.#store.check(), this.#writer.check()]);
+  }
+}
+
+/** The error of a command that the target has refused. */
+export const notStored = (database: number, { key, words }: KeyCommand, error: string): RefusedError =>
+  new RefusedError(
+    codeOf(error),
+    `the target refuses ${String(words[0])} of ${keyText(database, key)}: ${detailOf(error).replace(/,? with args beginning.*/s, '')}`,
+  );

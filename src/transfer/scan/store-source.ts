@@ -1,0 +1,67 @@
+/** A store as the source of a move by scan. */
+import type { Key } from '../../common/ids.ts';
+import type { Keyspace } from '../remote/keyspace.ts';
+import type { Store } from '../remote/store.ts';
+import { type Listener, Tracking } from '../remote/tracking.ts';
+import { type Found, valuesOf } from '../remote/values.ts';
+import type { Pages, Source } from './ends.ts';
+
+export interface SourceWish {
+  readonly store: Store;
+  readonly listener: Listener;
+  readonly wallMs: () => number;
+  readonly signal: AbortSignal;
+  /** For a store whose replies do not prove that all changes are reported. */
+  readonly awaitLastReports?: () => Promise<void>;
+}
+
+export class StoreSource implements Source {
+  readonly reports: Source['reports'];
+  readonly #wish: SourceWish;
+  readonly #tracking: Tracking | undefined;
+  /** How often SWAPDB was called there, which Redis does not report. Undefined: it does not say; the check warns of that. */
+  #swaps: number | undefined;
+
+  static async open(wish: SourceWish): Promise<StoreSource> {
+    return new StoreSource(wish, await Tracking.open(wish.store, wish.listener, wish.signal));
+  }
+
+  private constructor(wish: SourceWish, tracking: Tracking | undefined) {
+    this.#wish = wish;
+    this.#tracking = tracking;
+    this.reports = tracking === undefined ? 'none' : wish.store.isPiazza ? 'all' : 'not-groups';
+  }
+
+  async flush(isLast: boolean): Promise<void> {
+    const { store, listener, awaitLastReports } = this.#wish;
+    if (isLast) await awaitLastReports?.();
+    await Promise.all([this.#tracking?.flush(), store.check()]);
+    if (store.isPiazza) return;
+    const swaps = await store.sumOf('commandstats', 'cmdstat_swapdb', 0);
+    if (swaps !== undefined && swaps > (this.#swaps ?? swaps)) listener.missed();
+    this.#swaps = swaps;
+  }
+
+  counts(): Promise<Keyspace> {
+    return this.#wish.store.counts();
+  }
+
+  scan(database: number, type?: string): Pages {
+    return this.#wish.store.scan(database, type);
+  }
+
+  missing(database: number, keys: readonly Key[]): Promise<readonly Key[]> {
+    return this.#wish.store.missing(database, keys);
+  }
+
+  async *read(number: number, keys: readonly Key[]): AsyncGenerator<readonly Found[]> {
+    const { store, wallMs } = this.#wish;
+    const database = await store.database(number);
+    if (database === undefined) yield keys.map((key) => ({ key, value: undefined }));
+    else yield* valuesOf(database, keys, wallMs);
+  }
+
+  libraries(): Promise<readonly string[] | undefined> {
+    return this.#wish.store.libraries();
+  }
+}

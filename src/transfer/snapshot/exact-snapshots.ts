@@ -1,0 +1,154 @@
+/**
+ * Reads the whole cluster as it was at one instant.
+ *
+ *     OPEN ─► FILL, until little is left to write ─► HOLD ─► all have answered HELD ─► TAKE ─► pages, by turns
+ *       ▲                                             └───────── a slave says no ◄──────┘          │
+ *       └──────────── close all ◄─────────────────────────────────────┘   TornSnapshot ◄── GONE ───┘
+ *
+ * The rule (W8): TAKE is said only when *all* slaves have answered HELD. Each has held its writes back since then if it takes its
+ * snapshot, so at the instant at which the last HELD arrived, all did. `slave/serving/backup/pause.ts` has the slaves' side.
+ *
+ * All snapshots are open until the end. If one is gone, nothing can take its place, and everything must be read again.
+ */
+import { addTo } from '../../common/util/add-to.ts';
+import { RefusedError } from '../../client/errors.ts';
+import type { KeyRecord } from '../../common/key-record.ts';
+import type { Context } from '../context.ts';
+import { Patience } from './patience.ts';
+import { pagesOf } from './snapshot-pages.ts';
+import type { SnapshotWords } from './snapshot-words.ts';
+import type { Plan } from './snapshots.ts';
+import { wholeRecords } from './whole-records.ts';
+
+/** How often slaves are asked to hold their writes back. Each time, clients wait. */
+const TRIES = 3;
+const REST_MS = 300;
+
+/** The partitions of one owner. */
+interface Share {
+  readonly owner: string;
+  readonly partitions: readonly number[];
+  /** One of them, by which the slave is found. */
+  readonly first: number;
+  readonly name: Buffer;
+}
+
+/** Before the name of a slave, and its reason. */
+const NO = 'NO ';
+
+export class ExactSnapshots {
+  readonly #context: Context;
+  readonly #words: SnapshotWords;
+  readonly #plan: Plan;
+  #shares: Share[] = [];
+
+  constructor(context: Context, plan: Plan) {
+    this.#context = context;
+    this.#words = plan.words;
+    this.#plan = plan;
+  }
+
+  /** @throws RefusedError before anything is given if there is no such instant. */
+  async *records(): AsyncGenerator<readonly KeyRecord[]> {
+    try {
+      await this.#takeAll();
+      const lanes = this.#shares.map((share) => wholeRecords(this.#pages(share)));
+      // By turns, so that no slave has all the work at once.
+      for (let lane = lanes.shift(); lane !== undefined; lane = lanes.shift()) {
+        const page = await lane.next();
+        if (page.done === true) continue;
+        lanes.push(lane);
+        yield page.value;
+      }
+    } finally {
+      await this.#closeAll();
+    }
+  }
+
+  async #takeAll(): Promise<void> {
+    const { world, call } = this.#context;
+    for (let tries = 1; ; tries += 1) {
+      await this.#openAll();
+      const why = (await this.#sayToAll('HOLD', 'HELD')) ?? (await this.#sayToAll('TAKE', 'TAKEN'));
+      if (why === undefined) return;
+      await this.#closeAll();
+      if (tries === TRIES) throw new RefusedError('TRYAGAIN', why);
+      await world.sleep(REST_MS, call.signal);
+    }
+  }
+
+  /** Returns when all slaves have written what they can without holding anything back. */
+  async #openAll(): Promise<void> {
+    const patience = new Patience(this.#context);
+    for (;;) {
+      const { owned, awaited } = await this.#owners();
+      if (awaited === undefined && (await this.#openThese(owned))) return;
+      await this.#closeAll();
+      await patience.pause(awaited ?? 0);
+    }
+  }
+
+  /** Who owns what. `awaited`: a partition that will soon have another owner. */
+  async #owners(): Promise<{ owned: ReadonlyMap<string, readonly number[]>; awaited: number | undefined }> {
+    const { cluster, call } = this.#context;
+    const { owners, slaves } = await cluster.ring(call);
+    const owned = new Map<string, number[]>();
+    const ownerless: number[] = [];
+    for (let index = 0; index < this.#plan.partitions; index += 1) {
+      const owner = slaves[owners[index] ?? -1];
+      if (owner === undefined) ownerless.push(index);
+      else addTo(owned, owner.id, index);
+    }
+    const lost = new Set(await this.#plan.lost.among(ownerless));
+    return { owned, awaited: ownerless.find((index) => !lost.has(index)) };
+  }
+
+  /** Returns whether it has succeeded. If not, somebody else owns a partition by now. */
+  async #openThese(owned: ReadonlyMap<string, readonly number[]>): Promise<boolean> {
+    await allOf(
+      Array.from(owned, async ([owner, partitions]) => {
+        const name = await this.#words.open(partitions, this.#plan.backup);
+        this.#shares.push({ owner, partitions, first: partitions[0] ?? 0, name });
+      }),
+    );
+    const filled = await allOf(this.#shares.map((share) => this.#fill(share)));
+    return !filled.includes(false);
+  }
+
+  async #fill({ first, name }: Share): Promise<boolean> {
+    const patience = new Patience(this.#context);
+    for (;;) {
+      const said = await this.#words.say('FILL', first, name);
+      if (said !== 'WAIT') return said === 'FILLED';
+      await patience.pause(first);
+    }
+  }
+
+  /** Returns why a slave has given another answer; undefined: all have given this one. */
+  async #sayToAll(word: 'HOLD' | 'TAKE', wanted: string): Promise<string | undefined> {
+    const answers = await allOf(this.#shares.map(({ first, name }) => this.#words.say(word, first, name)));
+    const place = answers.findIndex((answer) => answer !== wanted);
+    const answer = answers[place];
+    if (answer === undefined) return undefined;
+    return answer.startsWith(NO)
+      ? answer.slice(NO.length)
+      : `${this.#shares[place]?.owner ?? ''} has transferred partitions to another owner`;
+  }
+
+  async *#pages({ partitions, name }: Share): AsyncGenerator<readonly KeyRecord[], undefined> {
+    const source = { words: this.#words, partitions: this.#plan.partitions, name };
+    for (const index of partitions) yield* pagesOf({ ...source, index });
+  }
+
+  async #closeAll(): Promise<void> {
+    const shares = this.#shares;
+    this.#shares = [];
+    await Promise.all(shares.map(({ first, name }) => this.#words.close(first, name)));
+  }
+}
+
+/** Waits for all of them, also if one fails: what they have opened must be closed. */
+async function allOf<Value>(works: readonly Promise<Value>[]): Promise<readonly Value[]> {
+  await Promise.allSettled(works);
+  return Promise.all(works);
+}

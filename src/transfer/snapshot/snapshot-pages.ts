@@ -1,0 +1,42 @@
+/**
+ * Reads a partition from one snapshot, in all databases.
+ *
+ *     database 0, page by page ─► its last page names the others ─► each of them, page by page
+ *
+ * A key can be moved from one database to another. So all must come from the same snapshot, or the key could be in neither.
+ */
+import { partition } from '../../common/ids.ts';
+import { slotsOf } from '../../common/slot.ts';
+import type { KeyRecord } from '../../common/key-record.ts';
+import type { SnapshotWords } from './snapshot-words.ts';
+
+/** A snapshot has ended before everything was read that must be of the same instant. */
+export class TornSnapshot extends Error {
+  override readonly name = 'TornSnapshot';
+}
+
+interface Source {
+  readonly words: SnapshotWords;
+  /** Which partition, and how many there are. */
+  readonly index: number;
+  readonly partitions: number;
+  /** Of the snapshot. */
+  readonly name: Buffer;
+}
+
+export async function* pagesOf(
+  source: Source,
+  databases: readonly number[] = [0],
+): AsyncGenerator<readonly KeyRecord[], void> {
+  const { words, index, partitions, name } = source;
+  const first = `${slotsOf(partition(index), partitions).first}`;
+  for (const database of databases) {
+    for (let from: readonly (string | Buffer)[] | undefined = [first]; from !== undefined;) {
+      const page = await words.read(index, name, from, database);
+      if (page === undefined) throw new TornSnapshot();
+      yield database === 0 ? page.records : page.records.map((record) => ({ database, ...record }));
+      from = page.rest;
+      if (page.others.length > 0) yield* pagesOf(source, page.others);
+    }
+  }
+}

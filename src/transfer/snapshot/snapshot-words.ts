@@ -1,0 +1,160 @@
+/**
+ * What a backup says to slaves, through the gateway (`slave/serving/backup/snapshots.ts`).
+ *
+ * Each word goes to the owner of a partition. It does not know in which order they are said.
+ */
+import { admin } from '../../common/message/admin.ts';
+import { type Reply, Simple } from '../../common/reply.ts';
+import { key } from '../../common/ids.ts';
+import type { KeyRecord } from '../../common/key-record.ts';
+import { slotOf } from '../../common/slot.ts';
+import { AnswerError, PiazzaError, RefusedError } from '../../client/errors.ts';
+import { recordsOf } from '../../client/scan-page.ts';
+import type { Words } from '../../client/words.ts';
+import type { Context } from '../context.ts';
+import { Patience } from './patience.ts';
+import { Throttle } from './throttle.ts';
+
+const SNAPSHOT = [admin.word, admin.snapshot] as const;
+
+/** For words whose answer does not matter. */
+const TELL_MS = 1_000;
+
+/** A slave ends a snapshot of which it has not heard for a minute. */
+const RENEW_MS = 10_000;
+
+/** How servers refuse a word that they do not know. */
+const UNKNOWN = /^(unknown subcommand|slaves do not support|wrong number of arguments)/;
+
+export interface Page {
+  /** The words that ask for the next page. Undefined: the database ends here. */
+  readonly rest: readonly (string | Buffer)[] | undefined;
+  readonly records: readonly KeyRecord[];
+  /** The last page of database 0 tells which others the partition has. */
+  readonly others: readonly number[];
+}
+
+export class SnapshotWords {
+  readonly #context: Context;
+  readonly #throttle: Throttle;
+  /** The snapshots that are open, each with a partition by which its slave is found. */
+  readonly #open = new Map<Buffer, number>();
+  #renewedMs: number;
+
+  /** `rate`: in bytes per second; 0: as fast as it goes. */
+  constructor(context: Context, rate: number) {
+    this.#context = context;
+    this.#throttle = new Throttle(context, rate);
+    this.#renewedMs = context.world.monotonicMs();
+  }
+
+  /** Returns the snapshot's name. `backup`: 16 hex digits, by which slaves know that snapshots belong together. */
+  async open([first = 0, ...others]: readonly number[], backup: string): Promise<Buffer> {
+    const name = await this.#ask('OPEN', first, backup, ...others.map(String));
+    if (!Buffer.isBuffer(name)) return strange('OPEN');
+    this.#open.set(name, first);
+    return name;
+  }
+
+  /** A page, when the slave is ready and the rate allows it. Undefined: the snapshot is gone, or has not this partition. */
+  async read(index: number, name: Buffer, from: Words, database: number): Promise<Page | undefined> {
+    this.#open.set(name, index);
+    await this.renew();
+    const patience = new Patience(this.#context);
+    for (;;) {
+      const reply = await this.#readRested(index, name, from, database);
+      if (!(reply instanceof Simple)) return this.#throttled(pageOf(reply) ?? strange('READ'));
+      if (reply.text === 'GONE') return undefined;
+      if (reply.text === 'AGAIN') patience.renew();
+      await patience.pause(index);
+    }
+  }
+
+  /** The slave has had time for its clients before. */
+  async #readRested(index: number, name: Buffer, from: Words, database: number): Promise<Reply> {
+    const { world, call } = this.#context;
+    const restMs = Number(await this.#ask('REST', index, name));
+    if (restMs > 0) await world.sleep(restMs, call.signal);
+    return this.#askIn(database, 'READ', index, name, ...from);
+  }
+
+  async #throttled(page: Page): Promise<Page> {
+    await this.#throttle.wait(page.records.reduce((sum, one) => sum + one.key.length + one.value.length, 0));
+    return page;
+  }
+
+  /** Keeps the snapshots open. To be called often while the backup gets on. If one has ended, its next page says so. */
+  async renew(): Promise<void> {
+    const now = this.#context.world.monotonicMs();
+    if (now - this.#renewedMs < RENEW_MS) return;
+    this.#renewedMs = now;
+    await Promise.all(Array.from(this.#open, ([name, index]) => this.#tell('REST', index, name)));
+  }
+
+  /** For a word that is answered with words. */
+  async say(word: 'FILL' | 'HOLD' | 'TAKE' | 'SALVAGE', index: number, name: Buffer): Promise<string> {
+    const reply = await this.#ask(word, index, name);
+    return reply instanceof Simple ? reply.text : strange(word);
+  }
+
+  /** Also after an interruption. If it does not succeed, the snapshot ends by itself in a minute. */
+  async close(index: number, name: Buffer): Promise<void> {
+    this.#open.delete(name);
+    await this.#tell('CLOSE', index, name);
+  }
+
+  async #tell(word: string, index: number, name: Buffer): Promise<void> {
+    const words = [...SNAPSHOT, word, String(index), name];
+    await this.#context.cluster
+      .command(words, { purpose: 'read', timeoutMs: TELL_MS })
+      .catch(() => undefined);
+  }
+
+  #ask(word: string, index: number, ...rest: readonly (string | Buffer)[]): Promise<Reply> {
+    return this.#askIn(0, word, index, ...rest);
+  }
+
+  async #askIn(database: number, word: string, index: number, ...rest: Words): Promise<Reply> {
+    const { cluster, call } = this.#context;
+    const words = [...SNAPSHOT, word, String(index), ...rest];
+    try {
+      return await cluster.command(words, { ...call, database, purpose: 'read' });
+    } catch (error) {
+      if (!(error instanceof RefusedError) || !UNKNOWN.test(error.message)) throw error;
+      throw new RefusedError('ERR', `a server is too old for this backup: upgrade all servers first`);
+    }
+  }
+}
+
+/** Tells the cluster that a complete backup has finished. The backup is good even if that fails. */
+export async function reportDone({ cluster, call, world }: Context): Promise<void> {
+  try {
+    await cluster.command([...SNAPSHOT, admin.done], { ...call, purpose: 'read' });
+  } catch (error) {
+    if (!(error instanceof PiazzaError)) throw error;
+    // Servers of earlier versions keep no time of the last backup. Their gateways expect a partition after the word.
+    if (UNKNOWN.test(error.message) || error.message === 'no such partition') return;
+    world.complain(`the backup is complete, but the cluster may not have recorded that: ${error.message}`);
+  }
+}
+
+function pageOf(reply: Reply): Page | undefined {
+  if (!Array.isArray(reply) || reply.length < 2 || reply.length > 3) return undefined;
+  const [next, flat, others = []] = reply as readonly Reply[]; // Array.isArray loses the type's readonly.
+  if (!Array.isArray(others)) return undefined;
+  const records = Array.isArray(flat) ? recordsOf(flat) : undefined;
+  const isPlace = next === undefined || Buffer.isBuffer(next);
+  if (records === undefined || !isPlace) return undefined;
+  return { rest: next && restOf(next, flat as readonly Reply[]), records, others: others.map(Number) };
+}
+
+/** If the last record of the page is a part of a collection, it says from which element on the next one is. */
+function restOf(next: Buffer, flat: readonly Reply[]): readonly (string | Buffer)[] {
+  const told = flat.at(-2);
+  const element = Array.isArray(told) ? (told as readonly Reply[])[1] : undefined; // Array.isArray loses the type.
+  return [`${slotOf(key(next))}`, next, ...(typeof element === 'number' ? [`${element}`] : [])];
+}
+
+function strange(word: string): never {
+  throw new AnswerError(`${SNAPSHOT.join(' ')} ${word} was answered with something unexpected`);
+}

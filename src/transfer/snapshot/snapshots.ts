@@ -1,0 +1,130 @@
+/**
+ * Reads the whole cluster from snapshots of its slaves.
+ *
+ *     who owns what ─► a snapshot at each owner ─► its partitions, page by page ─► whole
+ *           ▲                                          │ GONE: another slave owns it now, or the snapshot has ended
+ *           └─────── the partition once more ◄─ torn ◄─┘
+ *
+ * A transaction may have keys in any slots and databases of its partition. So all of a partition comes from one snapshot.
+ */
+import { RefusedError } from '../../client/errors.ts';
+import type { KeyRecord } from '../../common/key-record.ts';
+import type { Context } from '../context.ts';
+import type { LostPartitions } from './lost-partitions.ts';
+import { Patience } from './patience.ts';
+import { pagesOf, TornSnapshot } from './snapshot-pages.ts';
+import type { SnapshotWords } from './snapshot-words.ts';
+import { wholeRecords } from './whole-records.ts';
+
+/** A snapshot keeps its slave from reusing space. So it has a share of all partitions at most, and none is begun in an old one. */
+const SHARE_MAX = 1 / 8;
+const AGE_MS_MAX = 600_000;
+
+/** How often a partition is begun. Then the backup fails, since it might never end. */
+const TRIES = 5;
+
+/** What a backup consists of. */
+export interface Plan {
+  /** 16 hex digits, by which slaves know that snapshots belong together. */
+  readonly backup: string;
+  readonly partitions: number;
+  readonly lost: LostPartitions;
+  readonly words: SnapshotWords;
+  /** With --salvage: it is told the partitions of which only what is intact was read. */
+  readonly salvaged?: Set<number> | undefined;
+}
+
+/** Records; or that those since the last such word are a `whole` partition, or must be taken back since it is `torn`. */
+export type Finding = readonly KeyRecord[] | 'whole' | 'torn';
+
+export class Snapshots {
+  readonly #context: Context;
+  readonly #patience: Patience;
+  readonly #plan: Plan;
+  /** The partitions that are not done, each with how often it was torn. */
+  readonly #left: Map<number, number>;
+
+  constructor(context: Context, plan: Plan) {
+    this.#context = context;
+    this.#patience = new Patience(context);
+    this.#plan = plan;
+    this.#left = new Map(Array.from({ length: plan.partitions }, (_, index) => [index, 0]));
+  }
+
+  async *records(): AsyncGenerator<Finding> {
+    const { cluster, call } = this.#context;
+    for (;;) {
+      const { owners } = await cluster.ring(call);
+      const ownerless = [...this.#left.keys()].filter((index) => (owners[index] ?? -1) < 0);
+      for (const index of await this.#plan.lost.among(ownerless)) this.#left.delete(index);
+      for (const group of groupsOf(owners, this.#left)) yield* this.#group(group);
+      const [next] = this.#left.keys();
+      if (next === undefined) return;
+      await this.#patience.pause(next);
+    }
+  }
+
+  /** Partitions of one owner. */
+  async *#group(group: readonly number[]): AsyncGenerator<Finding> {
+    const { world } = this.#context;
+    const { words, backup } = this.#plan;
+    const name = await words.open(group, backup);
+    const openedMs = world.monotonicMs();
+    try {
+      for (const index of group) {
+        yield* this.#partition(index, name);
+        if (world.monotonicMs() - openedMs > AGE_MS_MAX) return;
+      }
+    } finally {
+      await words.close(group[0] ?? 0, name);
+    }
+  }
+
+  async *#partition(index: number, name: Buffer): AsyncGenerator<Finding> {
+    const { words, partitions, salvaged } = this.#plan;
+    const isSalvaged = salvaged !== undefined && (await words.say('SALVAGE', index, name)) === 'SALVAGED';
+    let isBegun = false;
+    try {
+      for await (const records of wholeRecords(pagesOf({ words, index, partitions, name }))) {
+        isBegun = true;
+        yield records;
+      }
+      this.#left.delete(index);
+      if (isSalvaged) salvaged.add(index);
+      yield 'whole';
+    } catch (error) {
+      if (!(error instanceof TornSnapshot)) throw error;
+      if (!isBegun) return;
+      const tries = (this.#left.get(index) ?? 0) + 1;
+      if (tries === TRIES) throw tornTooOften(index);
+      this.#left.set(index, tries);
+      yield 'torn';
+    }
+    this.#patience.renew();
+  }
+}
+
+const tornTooOften = (index: number): RefusedError =>
+  new RefusedError(
+    'TRYAGAIN',
+    `partition ${index} changed its owner or its snapshot ended while it was read, ${TRIES} times: begin again`,
+  );
+
+/** Partitions by their owner, not too many together. Those without an owner are left out. `owners`: of all partitions. */
+function groupsOf(owners: readonly number[], left: ReadonlyMap<number, unknown>): readonly number[][] {
+  const most = Math.max(1, owners.length * SHARE_MAX);
+  const groups: number[][] = [];
+  const open = new Map<number, number[]>();
+  for (const index of left.keys()) {
+    const owner = owners[index] ?? -1;
+    if (owner < 0) continue;
+    const group = open.get(owner);
+    if (group !== undefined && group.length < most) group.push(index);
+    else {
+      const fresh = [index];
+      open.set(owner, fresh);
+      groups.push(fresh);
+    }
+  }
+  return groups;
+}

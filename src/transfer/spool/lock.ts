@@ -1,0 +1,70 @@
+/**
+ * Lets one process at a time use a directory. The lock is a Unix socket in it, at which the holder listens: so a process that was
+ * killed keeps no lock, and others can talk to the holder.
+ *
+ * Each process listens at a name of its own, and only then tries all other names. Of two that start together, at least one finds
+ * the other.
+ */
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { chmod, open, readdir, rm } from 'node:fs/promises';
+import { connect, createServer, type Socket } from 'node:net';
+import { join, resolve } from 'node:path';
+
+import { listen } from '../../common/io/listen.ts';
+import { codeOf } from '../../common/util/thrown.ts';
+import { UsageError } from '../../client/errors.ts';
+import { FILE_MODE } from './files.ts';
+
+/** What `sun_path` holds on every system. Node would cut a longer path short without a word. */
+const PATH_BYTES_MAX = 103;
+
+export const isLockName = (name: string): boolean => /^lock-[0-9a-f]{12}$/.test(name);
+
+export type Locking =
+  | { readonly kind: 'held'; release(): Promise<void> }
+  /** With a connection to the holder. */
+  | { readonly kind: 'taken'; readonly holder: Socket };
+
+/** `onConnection` gets the connections of other processes. */
+export async function lockDirectory(dir: string, onConnection: (socket: Socket) => void): Promise<Locking> {
+  const own = `lock-${randomBytes(6).toString('hex')}`;
+  const isShort = Buffer.byteLength(resolve(dir, own)) <= PATH_BYTES_MAX;
+  if (!isShort && process.platform !== 'linux')
+    throw new UsageError(`the path of ${dir} is too long for a socket in it`);
+  const folder = await open(dir, 'r');
+  const place = isShort ? resolve(dir) : `/proc/self/fd/${folder.fd}`;
+  const server = createServer(onConnection);
+  // Closing the server removes its file.
+  const release = (): Promise<void> => {
+    server.close();
+    return folder.close();
+  };
+  try {
+    await listen(server, { path: join(place, own) });
+    await chmod(join(place, own), FILE_MODE);
+    const holder = await holderAmong(place, own);
+    if (holder === undefined) return { kind: 'held', release };
+    await release();
+    return { kind: 'taken', holder };
+  } catch (error) {
+    await release();
+    throw error;
+  }
+}
+
+/** Removes the sockets of processes that are gone. */
+async function holderAmong(place: string, own: string): Promise<Socket | undefined> {
+  for (const name of (await readdir(place)).filter((name) => isLockName(name) && name !== own)) {
+    const socket = connect(join(place, name));
+    try {
+      await once(socket, 'connect');
+      // The holder may end at any time. That shows as a closed connection.
+      return socket.on('error', () => undefined);
+    } catch (error) {
+      if (!['ECONNREFUSED', 'ECONNRESET', 'ENOENT'].includes(codeOf(error) ?? '')) throw error;
+      await rm(join(place, name), { force: true });
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,129 @@
+/** What a spool says about its move and about each source, as JSON. No password is in it. */
+import { type Address, PORT_MAX } from '../../common/address.ts';
+import { type Key, key } from '../../common/ids.ts';
+import {
+  flag,
+  integer,
+  list,
+  oneOf,
+  optional,
+  record,
+  REFUSED,
+  type Shape,
+  such,
+  text,
+} from '../../common/wire/shape.ts';
+import type { ResumePoint } from '../apply/positions.ts';
+
+export const FORMAT = 'piazza spool 1';
+
+/** All that is needed to reach a server again, except a password that was in its URL. The files have absolute paths. */
+export interface Access {
+  readonly url: string;
+  readonly hasPassword: boolean;
+  readonly 'password-file'?: string;
+  readonly 'tls-ca'?: string;
+  readonly 'tls-cert'?: string;
+  readonly 'tls-key'?: string;
+}
+
+/** The settings of a server before its writers were fenced. */
+export interface FenceRecord extends Address {
+  readonly minReplicas: number;
+  readonly maxLag: number;
+  readonly isReplica?: boolean | undefined;
+}
+
+export interface MoveRecord {
+  readonly format: typeof FORMAT;
+  readonly id: string;
+  /** The move that this one replaces, while the cluster may still be in that. */
+  readonly previousId?: string | undefined;
+  /** `beginning` is written before the cluster is told, and the others after it has confirmed. */
+  readonly stage: 'beginning' | 'moving' | 'done';
+  readonly from: Access;
+  /** Undefined: by PSYNC, unless that is refused. */
+  readonly by?: 'psync' | 'scan' | undefined;
+  readonly skip: readonly string[];
+  /** The slots of each master, as in `CLUSTER NODES`. One empty text for a server that is not in a Redis Cluster. */
+  readonly slots: readonly string[];
+  /** Whether the cluster had function libraries before. Otherwise they are deleted with the keys. */
+  readonly hadFunctions: boolean;
+  /** Written before a setting is changed, and removed after it is put back. */
+  readonly fences: readonly FenceRecord[];
+  /** The servers whose fence the last cut-over has not seen to hold. */
+  readonly unfenced?: readonly string[] | undefined;
+}
+
+/** It exists from when the dump is whole. */
+export interface SourceRecord {
+  readonly replicationId: string;
+  readonly dumpOffset: number;
+  readonly dumpBytes: number;
+  readonly resumePoint?: ResumePoint | undefined;
+}
+
+const MASTERS_MAX = 16_384;
+const TEXT_MAX = 1024 * 1024;
+
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+const anyText = text(TEXT_MAX);
+/** It is a part of the names of folders. */
+const id = such(anyText, (value) => /^[0-9a-f]+$/.test(value));
+
+export const accessShape = record<Access>({
+  url: anyText,
+  hasPassword: flag,
+  'password-file': optional(anyText),
+  'tls-ca': optional(anyText),
+  'tls-cert': optional(anyText),
+  'tls-key': optional(anyText),
+});
+
+const moveShape = record<MoveRecord>({
+  format: oneOf(FORMAT),
+  id,
+  previousId: optional(id),
+  stage: oneOf('beginning', 'moving', 'done'),
+  from: accessShape,
+  by: optional(oneOf('psync', 'scan')),
+  skip: list(anyText, TEXT_MAX),
+  slots: list(anyText, MASTERS_MAX),
+  hadFunctions: flag,
+  fences: list(
+    record<FenceRecord>({
+      host: anyText,
+      port: integer(1, PORT_MAX),
+      minReplicas: count,
+      maxLag: count,
+      isReplica: optional(flag),
+    }),
+    MASTERS_MAX,
+  ),
+  unfenced: optional(list(anyText, MASTERS_MAX)),
+});
+
+const sourceShape = record<SourceRecord>({
+  replicationId: id,
+  dumpOffset: count,
+  dumpBytes: count,
+  resumePoint: optional(record<ResumePoint>({ offset: count, database: count })),
+});
+
+export const moveRecordIn = (json: string): MoveRecord | undefined => parsed(json, moveShape);
+export const sourceRecordIn = (json: string): SourceRecord | undefined => parsed(json, sourceShape);
+
+/** Each byte of a name is a character. */
+export const staleKeysIn = (json: string): readonly Key[] | undefined =>
+  parsed(json, list(anyText, TEXT_MAX))?.map((name) => key(Buffer.from(name, 'latin1')));
+
+/** Undefined if it is no JSON, or has another shape. */
+export function parsed<Value>(json: string, shape: Shape<Value>): Value | undefined {
+  try {
+    const value = shape(JSON.parse(json));
+    return value === REFUSED ? undefined : value;
+  } catch (error) {
+    if (error instanceof SyntaxError) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,166 @@
+/**
+ * The stream of one source on disk: files of frames, each named by the replication offset behind which it begins.
+ *
+ * Invariants
+ *   1. Readers get only what is durable. So the cluster is never ahead of what a power loss leaves here, and what a source sends
+ *      after `+CONTINUE` is what follows the data of the cluster, also after a failover.
+ *   2. Only the last file can be torn, and opening cuts it back to its last whole frame.
+ *   3. Files are deleted from the oldest on.
+ */
+import { type FileHandle, open, readdir, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+
+import { Changes } from '../changes.ts';
+import { FRAME_BYTES_MAX, framed, unframed } from './frames.ts';
+import { damaged, FILE_MODE, readAt, syncFolder, withFile } from './files.ts';
+
+/** Space comes back a file at a time. */
+const FILE_BYTES_MAX = 16 * 1024 * 1024;
+
+const BLOCK_BYTES = 4 * FRAME_BYTES_MAX;
+
+interface Segment {
+  readonly path: string;
+  /** It has the stream behind `start`, up to `end`. */
+  readonly start: number;
+  end: number;
+  /** Of its durable frames. */
+  size: number;
+}
+
+export class StreamFiles {
+  readonly #dir: string;
+  #segments: Segment[];
+  /** The last segment, while it takes more. */
+  #open: { readonly segment: Segment; readonly file: FileHandle } | undefined;
+  #end: number;
+  readonly #changes = new Changes();
+
+  /** `start`: the stream up to this offset is not needed. */
+  static async open(dir: string, start: number): Promise<StreamFiles> {
+    const starts = (await readdir(dir))
+      .flatMap((name) => /^stream-(\d+)$/.exec(name)?.slice(1) ?? [])
+      .map(Number);
+    const segments: Segment[] = [];
+    for (const [index, first] of starts.sort((one, other) => one - other).entries()) {
+      const path = pathOf(dir, first);
+      segments.push({ path, start: first, end: starts[index + 1] ?? first, size: (await stat(path)).size });
+    }
+    const last = segments.at(-1);
+    if (last !== undefined) await repair(last);
+    const files = new StreamFiles(dir, segments, Math.max(start, last?.end ?? 0));
+    await files.deleteUpTo(start);
+    return files;
+  }
+
+  constructor(dir: string, segments: Segment[], end: number) {
+    this.#dir = dir;
+    this.#segments = segments;
+    this.#end = end;
+  }
+
+  /** The replication offset of the last durable byte. */
+  get end(): number {
+    return this.#end;
+  }
+
+  /** One call at a time. After an error nothing of it is kept, and it may be repeated. */
+  async append(bytes: Buffer): Promise<void> {
+    const { segment, file } = (this.#open ??= await this.#begin());
+    const frames = framed(bytes, this.#end);
+    try {
+      await file.appendFile(frames);
+      await file.datasync();
+    } catch (error) {
+      // Once it is closed, it can be deleted to make room.
+      await file.truncate(segment.size).finally(() => this.close());
+      throw error;
+    }
+    segment.size += frames.length;
+    segment.end = this.#end += bytes.length;
+    this.#changes.notify();
+    if (segment.size >= FILE_BYTES_MAX) await this.close();
+  }
+
+  /** The stream behind this offset. It waits for more, and ends only at the signal. */
+  async *read(offset: number, signal: AbortSignal): AsyncGenerator<Buffer> {
+    let at = offset;
+    const hasMore = (): boolean => this.#end > at;
+    while (await this.#changes.until(hasMore, signal)) {
+      const segment = this.#segments.find(({ start, end }) => start <= at && at < end);
+      if (segment === undefined) throw damaged(this.#dir);
+      for await (const { bytes, end } of this.#blocksOf(segment, signal)) {
+        if (end > at) yield bytes.subarray(bytes.length - (end - at));
+        at = Math.max(at, end);
+      }
+      if (at < segment.end && !signal.aborted) throw damaged(segment.path);
+    }
+  }
+
+  async deleteUpTo(offset: number): Promise<void> {
+    const isNeeded = (segment: Segment): boolean => segment.end > offset || segment === this.#open?.segment;
+    const old = this.#segments.filter((segment) => !isNeeded(segment));
+    this.#segments = this.#segments.filter(isNeeded);
+    for (const { path } of old) await rm(path, { force: true });
+  }
+
+  async close(): Promise<void> {
+    const file = this.#open?.file;
+    this.#open = undefined;
+    this.#changes.notify();
+    await file?.close();
+  }
+
+  async #begin(): Promise<{ readonly segment: Segment; readonly file: FileHandle }> {
+    const segment = { path: pathOf(this.#dir, this.#end), start: this.#end, end: this.#end, size: 0 };
+    // A file of this name is empty.
+    this.#segments = this.#segments.filter(({ start }) => start !== segment.start);
+    const file = await open(segment.path, 'a', FILE_MODE);
+    try {
+      await syncFolder(this.#dir);
+    } catch (error) {
+      await file.close();
+      throw error;
+    }
+    this.#open = { segment, file };
+    this.#segments.push(segment);
+    return this.#open;
+  }
+
+  /** Ends when all of a closed segment is read. */
+  async *#blocksOf(segment: Segment, signal: AbortSignal): AsyncGenerator<{ bytes: Buffer; end: number }> {
+    const file = await open(segment.path, 'r');
+    let [at, end] = [0, segment.start];
+    const isReady = (): boolean => at < segment.size || segment !== this.#open?.segment;
+    try {
+      while ((await this.#changes.until(isReady, signal)) && at < segment.size && end < segment.end) {
+        const { bytes, size } = unframed(
+          await readAt(file, at, Math.min(BLOCK_BYTES, segment.size - at)),
+          end,
+        );
+        if (size === 0) throw damaged(segment.path);
+        at += size;
+        end += bytes.length;
+        yield { bytes, end };
+      }
+    } finally {
+      await file.close();
+    }
+  }
+}
+
+const pathOf = (dir: string, start: number): string => join(dir, `stream-${start}`);
+
+/** What a killed process has written may not be durable yet. */
+const repair = (segment: Segment): Promise<void> =>
+  withFile(segment.path, 'r+', async (file) => {
+    segment.size = 0;
+    for (;;) {
+      const { bytes, size } = unframed(await readAt(file, segment.size, BLOCK_BYTES), segment.end);
+      if (size === 0) break;
+      segment.size += size;
+      segment.end += bytes.length;
+    }
+    await file.truncate(segment.size);
+    await file.datasync();
+  });

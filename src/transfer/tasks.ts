@@ -1,0 +1,61 @@
+/** Tasks that run side by side, and end together. */
+import { setMaxListeners } from 'node:events';
+
+import type { Context } from './context.ts';
+import { AbortedError } from '../client/errors.ts';
+
+/** It must end soon after its signal aborts. */
+export type Task<Result> = (signal: AbortSignal) => Promise<Result>;
+
+/** A controller that also aborts with any of these signals. Aborting it takes its listeners from them. */
+export function controllerWithin(...signals: readonly AbortSignal[]): AbortController {
+  const controller = new AbortController();
+  // Each master of a Redis Cluster has some listeners.
+  setMaxListeners(0, controller.signal);
+  for (const signal of signals) {
+    if (signal.aborted) controller.abort();
+    else signal.addEventListener('abort', () => controller.abort(), { signal: controller.signal });
+  }
+  return controller;
+}
+
+/** For work whose connections must not outlast it: `body` gets a signal that aborts when it has ended, or when `outer` does. */
+export async function inScope<Result>(
+  outer: AbortSignal,
+  body: (signal: AbortSignal) => Promise<Result>,
+): Promise<Result> {
+  const scope = controllerWithin(outer);
+  try {
+    return await body(scope.signal);
+  } finally {
+    scope.abort();
+  }
+}
+
+/** The same context, for calls that end with another signal. */
+export const withSignal = (context: Context, signal: AbortSignal): Context => ({
+  ...context,
+  call: { ...context.call, signal },
+});
+
+/** Ends as the first task does, once all others have ended, too. */
+export async function firstOf<Result>(signal: AbortSignal, tasks: readonly Task<Result>[]): Promise<Result> {
+  const all = controllerWithin(signal);
+  const running = tasks.map((task) => task(all.signal));
+  try {
+    return await Promise.race(running);
+  } finally {
+    all.abort();
+    await Promise.allSettled(running);
+  }
+}
+
+/** For work that takes no signal, and does no harm if it goes on: rejects with an `AbortedError` when the signal aborts. */
+export function unlessAborted<Result>(work: Promise<Result>, signal: AbortSignal): Promise<Result> {
+  return new Promise((resolve, reject) => {
+    const abort = (): void => reject(new AbortedError(true));
+    if (signal.aborted) abort();
+    else signal.addEventListener('abort', abort);
+    void work.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
+  });
+}

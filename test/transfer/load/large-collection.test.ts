@@ -1,0 +1,148 @@
+import { expect } from 'chai';
+import fc from 'fast-check';
+
+import { keyBeside } from '../../../src/transfer/load/large-collection.ts';
+import { RefusedError } from '../../../src/client/errors.ts';
+import { OK, type Reply } from '../../../src/common/reply.ts';
+import { slotOf } from '../../../src/common/slot.ts';
+import { KEY_BYTES_MAX } from '../../../src/redis/commands/limits.ts';
+import { bytesOf, dumpOf, lengthOf } from '../../redis/rdb/dump-bytes.ts';
+import { mapCluster, status, stringWorld, told, type Told } from '../../client/cli/string-world.ts';
+
+const COUNT = 140_000;
+const names = Array.from({ length: COUNT }, (_, index) => `${index}`);
+const items = Buffer.concat(names.map((name) => bytesOf(name)));
+const dump = dumpOf(1, 'jobs', lengthOf(COUNT), items, 0, 'a', '1');
+
+type Held = Map<string, readonly string[]>;
+
+/** What a server does with a list, or a string. */
+const commands: Readonly<Record<string, (held: Held, name: string, rest: readonly string[]) => Reply>> = {
+  SET: (held, name, rest) => (held.set(name, rest), OK),
+  RPUSH: (held, name, rest) => held.set(name, [...(held.get(name) ?? []), ...rest]).size,
+  PEXPIRE: () => 1,
+  PERSIST: () => 1,
+  LLEN: (held, name) => held.get(name)?.length ?? 0,
+  EXISTS: (held, name) => Number(held.has(name)),
+  DEL: (held, name) => Number(held.delete(name)),
+  RENAME(held, name, [to = '']) {
+    held.set(to, held.get(name) ?? []);
+    held.delete(name);
+    return OK;
+  },
+  RENAMENX: (held, name, rest) => (held.has(rest[0] ?? '') ? 0 : (commands['RENAME']?.(held, name, rest), 1)),
+};
+
+/** After `last` commands it takes no more. */
+function clusterOf(held: Held, { level = 3, last = Infinity, ttl = 1_000 } = {}) {
+  const asked: string[] = [];
+  const cluster = mapCluster({
+    status: () => Promise.resolve({ ...status, level }),
+    command: (words) => {
+      const [word = '', name = '', ...rest] = words.map(String);
+      if (word === 'DBSIZE' || word === 'PIAZZA') return Promise.resolve(word === 'DBSIZE' ? 0 : []);
+      if (asked.length >= last) return Promise.reject(new RefusedError('NOSPACE', 'full'));
+      asked.push(word);
+      if (word === 'PTTL') return Promise.resolve(ttl);
+      return Promise.resolve(commands[word]?.(held, name, rest));
+    },
+  });
+  return { ...cluster, asked };
+}
+
+async function* inOne(bytes = dump): AsyncGenerator<Buffer> {
+  yield bytes;
+}
+
+function restored(cluster: ReturnType<typeof clusterOf>, ...options: readonly string[]): Promise<Told> {
+  const source = { bytes: undefined, read: inOne, close: () => Promise.resolve() };
+  const world = stringWorld(cluster, { keepSource: () => Promise.resolve(source) });
+  return told(world, 'restore', 'f', ...options);
+}
+
+describe('a collection that is too large for one write', () => {
+  it('is restored as a whole, in its order', async () => {
+    const held: Held = new Map();
+    const { status: ended, err } = await restored(clusterOf(held));
+    expect([ended, err]).to.deep.equal([0, ['restored 2 keys; 0 refused']]);
+    expect([...held.keys()]).to.have.members(['jobs', 'a']);
+    expect(held.get('jobs')).to.deep.equal(names);
+  });
+
+  it('is not there in part, wherever that is interrupted, and comes when it is run again', async () => {
+    const whole = clusterOf(new Map());
+    await restored(whole, '--merge', 'replace');
+    for (const merge of ['keep', 'replace'])
+      for (const last of [2, whole.asked.indexOf('RENAME')]) {
+        const held: Held = new Map();
+        const { err } = await restored(clusterOf(held, { last }), '--merge', merge);
+        expect(err.join()).to.contain(`run it again with --merge ${merge}`);
+        expect([held.size, held.has('jobs')], `${merge} ${last}`).to.deep.equal([1, false]);
+        await restored(clusterOf(held), '--merge', merge);
+        expect(held.get('jobs')).to.deep.equal(names);
+      }
+  });
+
+  it('is refused if it was evicted and made anew on the way', async () => {
+    const held: Held = new Map();
+    const { err } = await restored(clusterOf(held, { ttl: -1 }));
+    expect(err.join()).to.contain('evicted');
+    expect(held.has('jobs')).to.equal(false);
+  });
+
+  it('replaces what is there, or leaves it', async () => {
+    for (const [merge, wanted, report] of [
+      ['keep', ['x'], 'restored 1 key; 0 refused; 1 kept as they were'],
+      ['replace', names, 'restored 2 keys; 0 refused'],
+    ] as const) {
+      const held: Held = new Map([['jobs', ['x']]]);
+      const { err } = await restored(clusterOf(held), '--merge', merge);
+      expect([err, held.get('jobs')]).to.deep.equal([[report], wanted]);
+    }
+  });
+
+  it('is refused while there may be servers that would misread it', async () => {
+    const cluster = clusterOf(new Map(), { level: 2 });
+    expect((await restored(cluster)).err).to.deep.equal([
+      'f has 1 collection that is too large until piazza-client upgrade --finish: "jobs"; --partly leaves all that out; nothing was restored',
+    ]);
+    expect(cluster.asked).to.deep.equal([]);
+  });
+
+  it('is left out as a whole if one of its last elements is too large', async () => {
+    const list = bytesOf(
+      1,
+      'jobs',
+      lengthOf(names.length + 1),
+      Buffer.concat(names.map((name) => bytesOf(name))),
+    );
+    const read = (): AsyncGenerator<Buffer> =>
+      inOne(
+        dumpOf(list, Buffer.concat([lengthOf((128 << 20) + 1), Buffer.alloc((128 << 20) + 1)]), 0, 'a', '1'),
+      );
+    const held: Held = new Map();
+    const source = { bytes: undefined, read, close: () => Promise.resolve() };
+    const world = stringWorld(clusterOf(held), { keepSource: () => Promise.resolve(source) });
+    expect((await told(world, 'restore', 'f', '--partly')).err).to.deep.equal([
+      'left out: 1 value of more than 128 MiB: "jobs"',
+      'restored 1 key; 0 refused; 1 left out',
+    ]);
+    expect([...held.keys()]).to.deep.equal(['a']);
+  });
+
+  it('is put together in the same slot, under a name that is not too long', () => {
+    const name = fc.stringMatching(/^[a-c{}]{0,12}$/);
+    const long = fc
+      .tuple(name, fc.constantFrom(0, 60, 1_000))
+      .map(([text, count]) => 'x'.repeat(count) + text);
+    fc.assert(
+      fc.property(long, (text) => {
+        const beside = keyBeside(Buffer.from(text), '0123456789abcdef').toString('latin1');
+        expect(slotOf(beside)).to.equal(slotOf(text));
+        expect(beside).to.not.equal(text);
+        expect(beside.length).to.be.at.most(KEY_BYTES_MAX);
+      }),
+      { numRuns: 30 },
+    );
+  });
+});

@@ -1,0 +1,86 @@
+import { expect } from 'chai';
+
+import { Loader } from '../../../src/transfer/load/loader.ts';
+import type { Context } from '../../../src/transfer/context.ts';
+import { RefusedError, UncertainError } from '../../../src/client/errors.ts';
+import { OK, type Reply } from '../../../src/common/reply.ts';
+import { partitionOf, slotOf } from '../../../src/common/slot.ts';
+import { mapCluster, stringWorld } from '../../client/cli/string-world.ts';
+
+/** The cluster has as many. */
+const PARTITIONS = 256;
+
+type Asked = readonly string[];
+
+/** Stores the keys `k0`, `k1` and so on, and tells which commands came. */
+async function loaded(
+  count: number,
+  answer: (words: Asked) => Reply | Error,
+  { keeps = false } = {},
+): Promise<{ readonly asked: readonly Asked[]; readonly loader: Loader }> {
+  const asked: Asked[] = [];
+  const cluster = mapCluster({
+    command: (words) => {
+      asked.push(words.map(String));
+      const reply = answer(words.map(String));
+      return reply instanceof Error ? Promise.reject(reply) : Promise.resolve(reply);
+    },
+  });
+  const world = stringWorld(cluster);
+  const call = { timeoutMs: 1_000, signal: world.signal };
+  const context: Context = { world, cluster, json: false, addresses: [], call };
+  const loader = new Loader(context, keeps);
+  for (let index = 0; index < count; index += 1) {
+    const [key, value] = [Buffer.from(`k${index}`), Buffer.from('v')];
+    if (!(await loader.put({ key, value, expiresAtMs: undefined }))) break;
+  }
+  await loader.end();
+  return { asked, loader };
+}
+
+const keysIn = (words: Asked): Asked => words.filter((word) => /^k\d/.test(word));
+
+describe('a loader', () => {
+  it('stores many short strings with one command, if they are in one partition', async () => {
+    const { asked, loader } = await loaded(20_000, () => OK);
+    expect([loader.stored, loader.kept, loader.failure]).to.deep.equal([20_000, 0, undefined]);
+    expect(asked.flatMap(keysIn)).to.have.length(20_000);
+    expect(new Set(asked.flatMap(keysIn)).size).to.equal(20_000);
+    for (const words of asked)
+      expect(new Set(keysIn(words).map((key) => partitionOf(slotOf(key), PARTITIONS))).size).to.equal(1);
+    expect(asked.length).to.be.below(20_000 / 16);
+  });
+
+  it('stores each key alone, and all that follow, if the cluster does not take them together', async () => {
+    const crossSlot = new RefusedError('CROSSSLOT', 'not the same slot');
+    const { asked, loader } = await loaded(20_000, ([word]) => (word === 'MSET' ? crossSlot : OK));
+    expect([loader.stored, loader.refused]).to.deep.equal([20_000, 0]);
+    expect(asked.filter(([word]) => word === 'SET')).to.have.length(20_000);
+    expect(asked.filter(([word]) => word === 'MSET').length).to.be.below(100);
+  });
+
+  it('names the key that is refused, and stops', async () => {
+    const full = new RefusedError('NOSPACE', 'full');
+    const { loader } = await loaded(20_000, (words) => (words.includes('k7') ? full : OK));
+    expect([loader.failure?.item.key.toString(), loader.refused]).to.deep.equal(['k7', 1]);
+    expect(loader.stored).to.be.below(20_000);
+  });
+
+  it('stops if it is not known what has become of a command', async () => {
+    const { loader } = await loaded(20_000, ([word]) =>
+      word === 'MSET' ? new UncertainError('silence') : OK,
+    );
+    expect([loader.stored, loader.refused]).to.deep.equal([0, 0]);
+    expect(loader.failure?.error).to.be.instanceOf(UncertainError);
+  });
+
+  it('keeps the keys that are there, and stores those beside them', async () => {
+    const isThere = (key: string): boolean => key.endsWith('77');
+    const answer = (words: Asked): Reply => {
+      const kept = keysIn(words).filter(isThere).length;
+      return words[0] === 'EVAL' ? kept : kept === 0 ? OK : undefined;
+    };
+    const { loader } = await loaded(20_000, answer, { keeps: true });
+    expect([loader.stored, loader.kept]).to.deep.equal([19_800, 200]);
+  });
+});
