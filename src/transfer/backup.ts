@@ -102,7 +102,7 @@ async function make(
       const output = new BackupOutput(
         sink,
         (writer) => writer.begin(about, libraries),
-        () => words.renew(),
+        { onWritten: () => words.renew(), complain: (line) => context.world.complain(line) },
         wish.family,
       );
       const made = await pour(context, output, snapshots.records(), total);
@@ -139,6 +139,7 @@ async function pour(
     return await output.end();
   } finally {
     progress.end();
+    await output.close();
   }
 }
 

@@ -11,6 +11,7 @@
 import { HEAD_BYTES, type Layout, textAt } from '../keyspace/record.ts';
 import { invariant } from '../../common/invariant.ts';
 import { noteProgress } from '../../common/progress.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { putBytes, roomFor } from '../../common/util/short-copy.ts';
 
 /** Writes the records of one collection type. */
@@ -23,6 +24,26 @@ export interface RdbWriter {
   readonly bytesMax: (record: Buffer) => number;
   /** Returns the place behind it. */
   readonly put: (bytes: Buffer, at: number, record: Buffer) => number;
+  /** For a value that comes in several records. */
+  readonly inParts: () => PartsWriter;
+}
+
+/** A dump says how large a value is before its elements. So it gets all records twice, in their order, and keeps none of them. */
+export interface PartsWriter {
+  measure(record: Buffer): void;
+  /** Once all are measured. */
+  head(): ValueHead;
+  elementsOf(record: Buffer): Iterable<Buffer>;
+  /** What follows the elements. */
+  tail(): Buffer;
+}
+
+export interface ValueHead {
+  /** As `numberOf` and `formatOf` give them. */
+  readonly number: number;
+  readonly format?: number;
+  /** What stands between the key and the elements. */
+  readonly bytes: Buffer;
 }
 
 const [SHORT, MIDDLE] = [0x40, 0x4000];
@@ -79,6 +100,22 @@ export const plainWriter = (number: number, { width }: Layout, put = putTexts): 
     // It is known only now, so it takes the longest form.
     putLongLength(bytes, from, count / width);
     return at;
+  },
+  inParts() {
+    let texts = 0;
+    const written = (record: Buffer): Put & { readonly bytes: Buffer } => {
+      const bytes = roomFor(plainBytesMax(record));
+      return { bytes, ...put(bytes, 0, record) };
+    };
+    return {
+      measure: (record) => void (texts += written(record).count),
+      head: () => ({ number, bytes: exactLengthOf(BigInt(texts / width)) }),
+      elementsOf(record) {
+        const { bytes, at } = written(record);
+        return [bytes.subarray(0, at)];
+      },
+      tail: () => EMPTY,
+    };
   },
 });
 

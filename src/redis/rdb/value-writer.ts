@@ -1,7 +1,8 @@
 /** Writes a value of any type as a dump has it. Each collection type has its writer. */
+import { invariant } from '../../common/invariant.ts';
 import { typeOfRecord } from '../types/table.ts';
 import { type Family, VERSIONS } from './opening.ts';
-import { plainBytesMax, putText, type RdbWriter } from './plain.ts';
+import { type PartsWriter, plainBytesMax, putText, type RdbWriter } from './plain.ts';
 
 export interface Value {
   readonly value: Buffer;
@@ -15,6 +16,13 @@ const STRING = 0;
 function writerOf({ value, isCollection = false }: Value, family: Family = 'redis'): RdbWriter | undefined {
   const form = isCollection ? typeOfRecord(value)?.rdb : undefined;
   return (family === 'valkey' ? form?.writerForValkey : undefined) ?? form?.writer;
+}
+
+/** For the collection or paged string that begins with this record. */
+export function partsWriterOf(first: Value, family: Family): PartsWriter {
+  const writer = writerOf(first, family);
+  invariant(writer !== undefined, 'a plain string has one part');
+  return writer.inParts();
 }
 
 /** What stands before the key. */

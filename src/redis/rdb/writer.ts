@@ -7,11 +7,12 @@
  * The pieces belong into the file in the order in which they are made. It does not know where they go.
  */
 import type { KeyRecord } from '../../common/key-record.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { roomFor } from '../../common/util/short-copy.ts';
 import { Crc64 } from './crc64.ts';
 import { type Family, OPENING_BYTES, openingOf, VERSIONS } from './opening.ts';
-import { lengthOf, putText, textBytes, textOf } from './plain.ts';
-import { formatFor, putValue, typeNumberOf, valueBytesMax } from './value-writer.ts';
+import { lengthOf, type PartsWriter, putText, textBytes, textOf, type ValueHead } from './plain.ts';
+import { formatFor, partsWriterOf, putValue, typeNumberOf, valueBytesMax } from './value-writer.ts';
 
 const OPCODE = { functions: 0xf5, aux: 0xfa, expiryMs: 0xfc, selectDb: 0xfe, end: 0xff } as const;
 
@@ -45,12 +46,38 @@ export class DumpWriter {
     return this.#summed(Buffer.concat([magic, ...fields, ...functions, Buffer.from([OPCODE.selectDb, 0])]));
   }
 
-  /** All of them are in one database. */
+  /** All of them are in one database, and each is a whole value. */
   records(records: readonly KeyRecord[]): Buffer {
     const [{ database = 0 } = {}] = records;
     if (database === this.#database) return this.#recordsOf(records);
+    return Buffer.concat([this.#select(database), this.#recordsOf(records)]);
+  }
+
+  /** For a value in several records, of which this is the first. */
+  partsWriterOf(first: KeyRecord): PartsWriter {
+    return partsWriterOf(first, this.#family);
+  }
+
+  /** Begins such a value. Its elements and its tail follow as `more`. `last`: its last record, which says when it expires. */
+  beginValue(last: KeyRecord, { number, format = 0, bytes }: ValueHead): Buffer {
+    const selection = this.#select(last.database ?? 0);
+    const start = roomFor(EXPIRY_BYTES + 1 + textBytes(last.key));
+    this.#needed = Math.max(this.#needed, format);
+    return Buffer.concat([
+      selection,
+      this.#summed(start.subarray(0, putKey(start, 0, last, number))),
+      this.#summed(bytes),
+    ]);
+  }
+
+  more(bytes: Buffer): Buffer {
+    return this.#summed(bytes);
+  }
+
+  #select(database: number): Buffer {
+    if (database === this.#database) return EMPTY;
     this.#database = database;
-    return Buffer.concat([this.#summed(selecting(database)), this.#recordsOf(records)]);
+    return this.#summed(selecting(database));
   }
 
   #recordsOf(records: readonly KeyRecord[]): Buffer {
@@ -58,13 +85,7 @@ export class DumpWriter {
     const bytes = roomFor(records.reduce((sum, record) => sum + bytesMaxOf(record, family), 0));
     let at = 0;
     for (const record of records) {
-      const { key, expiresAtMs } = record;
-      if (expiresAtMs !== undefined) {
-        bytes[at] = OPCODE.expiryMs;
-        at = bytes.writeBigInt64LE(BigInt(expiresAtMs), at + 1);
-      }
-      bytes[at] = typeNumberOf(record, family);
-      at = putValue(bytes, putText(bytes, at + 1, key), record, family);
+      at = putValue(bytes, putKey(bytes, at, record, typeNumberOf(record, family)), record, family);
       this.#needed = Math.max(this.#needed, formatFor(record, family));
     }
     return this.#summed(bytes.subarray(0, at));
@@ -97,6 +118,17 @@ export class DumpWriter {
     this.#length += bytes.length;
     return bytes;
   }
+}
+
+/** With its expiry time, and the number of its encoding. Returns the place behind it. */
+function putKey(bytes: Buffer, from: number, { key, expiresAtMs }: KeyRecord, number: number): number {
+  let at = from;
+  if (expiresAtMs !== undefined) {
+    bytes[at] = OPCODE.expiryMs;
+    at = bytes.writeBigInt64LE(BigInt(expiresAtMs), at + 1);
+  }
+  bytes[at] = number;
+  return putText(bytes, at + 1, key);
 }
 
 /** The number is written like a length. */

@@ -1,14 +1,16 @@
 /**
  * Writes the records of a backup as a dump, so that those of a partition can be taken back until it is whole.
  *
- * A file is truncated for that. For a pipe they are held in memory, and never in a temporary file: who pipes a backup often does it
- * to encrypt it. What is too large to be held is given out, and if that is torn, the backup fails before the dump has its end.
+ * A file is truncated for that. For a pipe they are held in memory. What is too large to be held is given out, and if that is
+ * torn, the backup fails before the dump has its end.
  */
 import { DumpWriter } from '../../redis/rdb/writer.ts';
 import { type Family, VERSIONS } from '../../redis/rdb/opening.ts';
+import type { PartsWriter } from '../../redis/rdb/plain.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { KeyRecord } from '../../common/key-record.ts';
 import type { Sink } from '../context.ts';
+import { KeptParts } from './kept-parts.ts';
 
 const HELD_BYTES_MAX = 64 * 1024 * 1024;
 
@@ -22,6 +24,11 @@ export interface Made {
   readonly bytes: number;
 }
 
+export interface OutputMeans {
+  readonly onWritten: () => Promise<void>;
+  readonly complain: (line: string) => void;
+}
+
 /** Where the last whole partition ends. */
 interface Mark extends Made {
   readonly writer: DumpWriter;
@@ -29,7 +36,9 @@ interface Mark extends Made {
 
 export class BackupOutput {
   readonly #sink: Sink;
-  readonly #onWritten: () => Promise<void>;
+  readonly #means: OutputMeans;
+  /** The value whose parts are coming. */
+  #large: { readonly writer: PartsWriter; readonly parts: KeptParts } | undefined;
   #writer: DumpWriter;
   #mark: Mark;
   #keys = 0;
@@ -42,16 +51,11 @@ export class BackupOutput {
    * `begin` makes what comes before the keys. It is held with the first of them, so a backup that fails at once writes nothing.
    * `family`: who is to load it. A pipe cannot name a later format afterwards, so it then gets the latest from the start.
    */
-  constructor(
-    sink: Sink,
-    begin: (writer: DumpWriter) => Buffer,
-    onWritten: () => Promise<void>,
-    family?: Family,
-  ) {
+  constructor(sink: Sink, begin: (writer: DumpWriter) => Buffer, means: OutputMeans, family?: Family) {
     const isFinal = family !== undefined && sink.overwrite === undefined;
     this.#writer = new DumpWriter(family, isFinal ? LATEST[family] : undefined);
     this.#sink = sink;
-    this.#onWritten = onWritten;
+    this.#means = means;
     this.#hold(begin(this.#writer));
     this.#mark = this.#here();
   }
@@ -60,12 +64,24 @@ export class BackupOutput {
     return this.#keys;
   }
 
+  /** All of them are in one database. The parts of a value follow each other, also from one call to the next. */
   async add(records: readonly KeyRecord[]): Promise<void> {
-    if (records.length === 0) return;
-    this.#keys += records.length;
-    this.#hold(this.#writer.records(records));
-    const isTooLarge = this.#bytes - this.#mark.bytes > HELD_BYTES_MAX;
-    if (this.#sink.truncate !== undefined || isTooLarge) await this.#write();
+    let whole: KeyRecord[] = [];
+    for (const record of records) {
+      if (record.goesOn !== true && this.#large === undefined) whole.push(record);
+      else {
+        await this.#addWhole(whole);
+        whole = [];
+        await this.#addPart(record);
+      }
+    }
+    await this.#addWhole(whole);
+  }
+
+  /** Gives up a value that has not ended. */
+  async close(): Promise<void> {
+    await this.#large?.parts.close();
+    this.#large = undefined;
   }
 
   /** What was added stays. */
@@ -77,6 +93,7 @@ export class BackupOutput {
   /** Forgets what was added since `keep`. @throws RefusedError if a pipe has some of it. */
   async takeBack(): Promise<void> {
     const { keys, bytes, writer } = this.#mark;
+    await this.close();
     if (this.#written > bytes) {
       if (this.#sink.truncate === undefined) throw tornInPipe();
       await this.#sink.truncate(bytes);
@@ -95,6 +112,33 @@ export class BackupOutput {
     return { keys: this.#keys, bytes: this.#bytes };
   }
 
+  async #addWhole(records: readonly KeyRecord[]): Promise<void> {
+    if (records.length === 0) return;
+    this.#keys += records.length;
+    await this.#put(this.#writer.records(records));
+  }
+
+  async #addPart(record: KeyRecord): Promise<void> {
+    const dump = this.#writer;
+    this.#large ??= { writer: dump.partsWriterOf(record), parts: new KeptParts(this.#means.complain) };
+    const { writer, parts } = this.#large;
+    writer.measure(record.value);
+    await parts.add(record.value);
+    if (record.goesOn === true) return;
+    this.#keys += 1;
+    await this.#put(dump.beginValue(record, writer.head()));
+    for await (const part of parts.read())
+      for (const slice of joinedSlices(writer.elementsOf(part))) await this.#put(dump.more(slice));
+    await this.#put(dump.more(writer.tail()));
+    await this.close();
+  }
+
+  async #put(bytes: Buffer): Promise<void> {
+    this.#hold(bytes);
+    const isTooLarge = this.#bytes - this.#mark.bytes > HELD_BYTES_MAX;
+    if (this.#sink.truncate !== undefined || isTooLarge) await this.#write();
+  }
+
   #here(): Mark {
     return { keys: this.#keys, bytes: this.#bytes, writer: this.#writer.copy() };
   }
@@ -108,11 +152,25 @@ export class BackupOutput {
     for (const part of this.#held.splice(0)) {
       for (let at = 0; at < part.length; at += SLICE_BYTES) {
         await this.#sink.write(part.subarray(at, at + SLICE_BYTES));
-        await this.#onWritten();
+        await this.#means.onWritten();
       }
     }
     this.#written = this.#bytes;
   }
+}
+
+/** Short pieces together, so that each need not be written alone. */
+function* joinedSlices(pieces: Iterable<Buffer>): Generator<Buffer> {
+  let slice: Buffer[] = [];
+  let bytes = 0;
+  for (const piece of pieces) {
+    slice.push(piece);
+    bytes += piece.length;
+    if (bytes < SLICE_BYTES) continue;
+    yield Buffer.concat(slice);
+    [slice, bytes] = [[], 0];
+  }
+  yield Buffer.concat(slice);
 }
 
 const tornInPipe = (): RefusedError =>

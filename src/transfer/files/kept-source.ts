@@ -19,13 +19,19 @@ export async function keepFile(path: string): Promise<KeptSource> {
   return { bytes, read: () => chunksOf(path, file, bytes), close: () => file.close() };
 }
 
+export const temporaryName = (): string => `a temporary file in ${tmpdir()} (TMPDIR says where)`;
+
+export async function openTemporary(): Promise<FileHandle> {
+  const path = join(tmpdir(), `piazza-client-${randomUUID()}`);
+  const file = await orUsage(temporaryName(), open(path, 'wx+', 0o600));
+  await orUsage(temporaryName(), unlink(path));
+  return file;
+}
+
 /** The stream has no encoding. It is read only as far as it is asked for. */
 export async function keepStream(name: string, stream: AsyncIterable<unknown>): Promise<KeptSource> {
-  const place = tmpdir();
-  const what = `a temporary file in ${place} (TMPDIR says where)`;
-  const path = join(place, `piazza-client-${randomUUID()}`);
-  const file = await orUsage(what, open(path, 'wx+', 0o600));
-  await orUsage(what, unlink(path));
+  const what = temporaryName();
+  const file = await openTemporary();
   const coming = stream[Symbol.asyncIterator]();
   let kept = 0;
   async function* read(): AsyncGenerator<Buffer> {

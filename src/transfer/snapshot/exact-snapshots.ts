@@ -18,7 +18,6 @@ import { Patience } from './patience.ts';
 import { pagesOf } from './snapshot-pages.ts';
 import type { SnapshotWords } from './snapshot-words.ts';
 import type { Plan } from './snapshots.ts';
-import { wholeRecords } from './whole-records.ts';
 
 /** How often slaves are asked to hold their writes back. Each time, clients wait. */
 const TRIES = 3;
@@ -52,12 +51,16 @@ export class ExactSnapshots {
   async *records(): AsyncGenerator<readonly KeyRecord[]> {
     try {
       await this.#takeAll();
-      const lanes = this.#shares.map((share) => wholeRecords(this.#pages(share)));
-      // By turns, so that no slave has all the work at once.
+      const lanes = this.#shares.map((share) => this.#pages(share));
+      // By turns, so that no slave has all the work at once. Nothing comes between the parts of a value.
+      let isInValue = false;
       for (let lane = lanes.shift(); lane !== undefined; lane = lanes.shift()) {
         const page = await lane.next();
         if (page.done === true) continue;
-        lanes.push(lane);
+        const last = page.value.at(-1);
+        if (last !== undefined) isInValue = last.goesOn === true;
+        if (isInValue) lanes.unshift(lane);
+        else lanes.push(lane);
         yield page.value;
       }
     } finally {

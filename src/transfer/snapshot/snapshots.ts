@@ -14,7 +14,6 @@ import type { LostPartitions } from './lost-partitions.ts';
 import { Patience } from './patience.ts';
 import { pagesOf, TornSnapshot } from './snapshot-pages.ts';
 import type { SnapshotWords } from './snapshot-words.ts';
-import { wholeRecords } from './whole-records.ts';
 
 /** A snapshot keeps its slave from reusing space. So it has a share of all partitions at most, and none is begun in an old one. */
 const SHARE_MAX = 1 / 8;
@@ -85,7 +84,7 @@ export class Snapshots {
     const isSalvaged = salvaged !== undefined && (await words.say('SALVAGE', index, name)) === 'SALVAGED';
     let isBegun = false;
     try {
-      for await (const records of wholeRecords(pagesOf({ words, index, partitions, name }))) {
+      for await (const records of pagesOf({ words, index, partitions, name })) {
         isBegun = true;
         yield records;
       }

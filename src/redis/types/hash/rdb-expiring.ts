@@ -6,8 +6,10 @@
  *     25   Redis 7.4   i64 earliest time │ a listpack of field, value, time (0: none)
  *     22   Valkey 9    count │ each: field, value, i64 time (-1: none)
  */
+import { EMPTY } from '../../../common/util/empty.ts';
+import { roomFor } from '../../../common/util/short-copy.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
-import { forEachTime, HEAD_BYTES } from '../../keyspace/record.ts';
+import { hasTimes, HEAD_BYTES, PAIRS } from '../../keyspace/record.ts';
 import { NEVER, TIME_BYTES } from '../../keyspace/time.ts';
 import type { Arrivals, Reading } from '../../rdb/arrivals.ts';
 import { VERSIONS } from '../../rdb/opening.ts';
@@ -16,7 +18,9 @@ import type { Unpack } from '../../rdb/packed/unpack.ts';
 import {
   exactLengthOf,
   lengthOf,
+  type PartsWriter,
   plainBytesMax,
+  plainWriter,
   putText,
   type RdbWriter,
   wholeTextAt,
@@ -80,52 +84,131 @@ function addTriples(items: Items): (item: Buffer) => void {
 
 const smallOfRedis: Read = packed(triples, addTriples);
 
-/** Writes how many fields there are, and each of them. Returns the place behind them, as `putField` does. */
-function putFields(
-  bytes: Buffer,
-  from: number,
-  record: Buffer,
-  putField: (at: number, time: number, putPair: (at: number) => number) => number,
-): number {
-  let count = 0;
-  forEachTime(record, () => (count += 1));
-  let at = from + lengthOf(count).copy(bytes, from);
-  const place = { at: HEAD_BYTES };
-  const putPair = (to: number): number =>
-    putText(bytes, putText(bytes, to, wholeTextAt(record, place)), wholeTextAt(record, place));
-  while (place.at < record.length) {
-    const time = record.readDoubleBE(place.at);
-    place.at += TIME_BYTES;
-    at = putField(at, time, putPair);
-  }
-  return at;
+/** How one family writes fields with their times. `earliest`: of all times in the hash. */
+interface TimedForm {
+  readonly number: number;
+  readonly format: number;
+  /** What stands before the number of fields. */
+  readonly start: (earliest: number) => Buffer;
+  /** Both return the place behind what they write. */
+  readonly putField: (
+    to: { bytes: Buffer; at: number },
+    time: number,
+    earliest: number,
+    putPair: (at: number) => number,
+  ) => number;
 }
 
-/** A time takes a byte more than in a record at most, where a field takes ten at least. */
-const bytesMax = (record: Buffer): number => plainBytesMax(record) + (record.length >> 3) + TIME_BYTES;
-
-const forRedis: RdbWriter = {
-  numberOf: () => 24,
-  formatOf: () => VERSIONS.withFieldTimes,
-  bytesMax,
-  put(bytes, from, record) {
-    let earliest = REDIS_TIME_MAX;
-    forEachTime(record, (at) => (earliest = Math.min(earliest, record.readDoubleBE(at) || Infinity)));
-    return putFields(bytes, bytes.writeBigInt64LE(BigInt(earliest), from), record, (at, time, putPair) => {
-      const later = time === NEVER ? 0 : Math.min(time, REDIS_TIME_MAX) - earliest + 1;
-      return putPair(at + exactLengthOf(BigInt(later)).copy(bytes, at));
-    });
+const OF_REDIS: TimedForm = {
+  number: 24,
+  format: VERSIONS.withFieldTimes,
+  start(earliest) {
+    const bytes = roomFor(TIME_BYTES);
+    bytes.writeBigInt64LE(BigInt(earliest));
+    return bytes;
+  },
+  putField({ bytes, at }, time, earliest, putPair) {
+    const later = time === NEVER ? 0 : Math.min(time, REDIS_TIME_MAX) - earliest + 1;
+    return putPair(at + exactLengthOf(BigInt(later)).copy(bytes, at));
   },
 };
 
-const forValkey: RdbWriter = {
-  numberOf: () => 22,
-  formatOf: () => VERSIONS.valkey,
+const OF_VALKEY: TimedForm = {
+  number: 22,
+  format: VERSIONS.valkey,
+  start: () => EMPTY,
+  putField: ({ bytes, at }, time, _, putPair) =>
+    bytes.writeBigInt64LE(time === NEVER ? NONE_IN_VALKEY : BigInt(time), putPair(at)),
+};
+
+/** The fields of one hash, in records with times and without. */
+class TimedFields {
+  hasTimes = false;
+  readonly #form: TimedForm;
+  #count = 0;
+  #earliest = REDIS_TIME_MAX;
+
+  constructor(form: TimedForm) {
+    this.#form = form;
+  }
+
+  get head(): Buffer {
+    return Buffer.concat([this.#form.start(this.#earliest), lengthOf(this.#count)]);
+  }
+
+  measure(record: Buffer): void {
+    this.hasTimes ||= hasTimes(record);
+    forEachField(record, (time, place) => {
+      this.#count += 1;
+      if (time !== NEVER) this.#earliest = Math.min(this.#earliest, time);
+      wholeTextAt(record, place);
+      wholeTextAt(record, place);
+    });
+  }
+
+  /** Returns the place behind them. */
+  put(bytes: Buffer, from: number, record: Buffer): number {
+    const to = { bytes, at: from };
+    forEachField(record, (time, place) => {
+      const putPair = (at: number): number =>
+        putText(bytes, putText(bytes, at, wholeTextAt(record, place)), wholeTextAt(record, place));
+      to.at = this.#form.putField(to, time, this.#earliest, putPair);
+    });
+    return to.at;
+  }
+}
+
+/** `take` must move the place behind the field and its value. */
+function forEachField(record: Buffer, take: (time: number, place: { at: number }) => void): void {
+  const timeBytes = hasTimes(record) ? TIME_BYTES : 0;
+  for (const place = { at: HEAD_BYTES }; place.at < record.length;) {
+    const time = timeBytes === 0 ? NEVER : record.readDoubleBE(place.at);
+    place.at += timeBytes;
+    take(time, place);
+  }
+}
+
+/** A time takes a byte more than in a record at most, where a field takes ten at least. Without times, a field takes two. */
+const bytesMax = (record: Buffer): number =>
+  plainBytesMax(record) + (hasTimes(record) ? record.length >> 3 : 4 * record.length) + TIME_BYTES;
+
+/** A part of a hash has times only if one of its own fields expires. So its encoding is known only at the end. */
+function partsWriterOf(form: TimedForm): PartsWriter {
+  const [timed, plain] = [new TimedFields(form), plainHashWriter.inParts()];
+  return {
+    measure(record) {
+      timed.measure(record);
+      if (!timed.hasTimes) plain.measure(record);
+    },
+    head: () =>
+      timed.hasTimes ? { number: form.number, format: form.format, bytes: timed.head } : plain.head(),
+    elementsOf(record) {
+      if (!timed.hasTimes) return plain.elementsOf(record);
+      const bytes = roomFor(bytesMax(record));
+      return [bytes.subarray(0, timed.put(bytes, 0, record))];
+    },
+    tail: () => EMPTY,
+  };
+}
+
+const writerOf = (form: TimedForm): RdbWriter => ({
+  numberOf: () => form.number,
+  formatOf: () => form.format,
   bytesMax,
-  put: (bytes, from, record) =>
-    putFields(bytes, from, record, (at, time, putPair) =>
-      bytes.writeBigInt64LE(time === NEVER ? NONE_IN_VALKEY : BigInt(time), putPair(at)),
-    ),
+  put(bytes, from, record) {
+    const fields = new TimedFields(form);
+    fields.measure(record);
+    return fields.put(bytes, from + fields.head.copy(bytes, from), record);
+  },
+  inParts: () => partsWriterOf(form),
+});
+
+const plainHashWriter = plainWriter(4, PAIRS);
+
+/** For a record without times, whose hash may have some in a later part. */
+export const hashWriters: Pick<RdbForm, 'writer' | 'writerForValkey'> = {
+  writer: { ...plainHashWriter, inParts: () => partsWriterOf(OF_REDIS) },
+  writerForValkey: { ...plainHashWriter, inParts: () => partsWriterOf(OF_VALKEY) },
 };
 
 export const timedHashRdb: RdbForm = {
@@ -138,6 +221,6 @@ export const timedHashRdb: RdbForm = {
     ],
     valkey: [[22, ofValkey]],
   },
-  writer: forRedis,
-  writerForValkey: forValkey,
+  writer: writerOf(OF_REDIS),
+  writerForValkey: writerOf(OF_VALKEY),
 };

@@ -3,9 +3,8 @@ import { listpack } from '../../rdb/packed/listpack.ts';
 import { ziplist } from '../../rdb/packed/ziplist.ts';
 import { zipmap } from '../../rdb/packed/zipmap.ts';
 import { type Encodings, packed, texts } from '../../rdb/values/encoding.ts';
-import { PAIRS } from '../../keyspace/record.ts';
-import { plainWriter } from '../../rdb/plain.ts';
 import type { RdbForm } from '../descriptor.ts';
+import { hashWriters } from './rdb-expiring.ts';
 
 const readers: Encodings = [
   [4, texts(2)],
@@ -17,5 +16,5 @@ const readers: Encodings = [
 
 export const hashRdb: RdbForm = {
   readers: { redis: readers, valkey: readers },
-  writer: plainWriter(4, PAIRS),
+  ...hashWriters,
 };

@@ -66,6 +66,21 @@ const writer: RdbWriter = {
     for (const [offset, piece] of pieces) piece.copy(bytes, start + offset);
     return start + length;
   },
+  inParts() {
+    let [length, written] = [0, 0];
+    return {
+      measure: (record) => void (length = Math.max(length, endOf(piecesIn(record).at(-1)))),
+      head: () => ({ number: 0, bytes: lengthOf(length) }),
+      *elementsOf(record) {
+        for (const [offset, piece] of piecesIn(record)) {
+          for (; written < offset; written += PIECE_BYTES) yield ZEROS.subarray(0, offset - written);
+          yield piece;
+          written = offset + piece.length;
+        }
+      },
+      tail: () => EMPTY,
+    };
+  },
 };
 
 /** One SETRANGE for each run of adjacent pieces. The part must have its first piece, or the zeros before it are not counted. */

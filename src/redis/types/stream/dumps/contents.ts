@@ -105,27 +105,56 @@ export const recordOf = (type: RecordForm, rows: readonly StreamRow[]): Buffer =
   encodeContents(type, false, { texts: rows.flat(), scores: [] });
 
 export function wholeStreamOf(contents: Contents): WholeStream {
-  let head = FIRST_HEAD;
-  const ofProducers: StreamRow[] = [];
-  const entries: StreamRow[] = [];
-  const groups = new Map<string, WholeGroup>();
-  for (const row of rowsOf(contents)) {
-    noteProgress();
-    const [key, value] = row;
-    if (key[0] === ROW.entry) entries.push(row);
-    else if (isProducerRow(key)) ofProducers.push(row);
-    else if (key[0] === ROW.head) head = decodeHead(value);
-    else if (key[0] !== ROW.owned) addToGroups(groups, row);
+  const outline = new StreamOutline();
+  const entries = outline.add(contents);
+  const { summary, groups, producers } = outline;
+  return { summary, entries, groups, producers };
+}
+
+/** All of a stream but its entries, gathered from its parts in their order. */
+export class StreamOutline implements Omit<WholeStream, 'entries'> {
+  readonly #ofProducers: StreamRow[] = [];
+  readonly #groups = new Map<string, WholeGroup>();
+  #head = FIRST_HEAD;
+  #length = 0;
+  #firstId = ID_MIN;
+  #topId = ID_MIN;
+
+  get summary(): Summary {
+    const { lastId, maxDeletedId, removed } = this.#head;
+    return {
+      length: this.#length,
+      firstId: this.#firstId,
+      lastId: higherOf(lastId, this.#topId),
+      maxDeletedId,
+      entriesAdded: atMost(removed + BigInt(this.#length)),
+    };
   }
-  const idAt = (index: number): Id => idIn(entries.at(index)?.[0] ?? ID_MIN);
-  const summary = {
-    length: entries.length,
-    firstId: idAt(0),
-    lastId: higherOf(head.lastId, idAt(-1)),
-    maxDeletedId: head.maxDeletedId,
-    entriesAdded: atMost(head.removed + BigInt(entries.length)),
-  };
-  return { summary, entries, groups: [...groups.values()], producers: producersIn(ofProducers) };
+
+  get groups(): readonly WholeGroup[] {
+    return [...this.#groups.values()];
+  }
+
+  get producers(): WholeProducers | undefined {
+    return producersIn(this.#ofProducers);
+  }
+
+  /** Returns the entries of this part. */
+  add(part: Contents): readonly StreamRow[] {
+    const entries: StreamRow[] = [];
+    for (const row of rowsOf(part)) {
+      noteProgress();
+      const [key, value] = row;
+      if (key[0] === ROW.entry) entries.push(row);
+      else if (isProducerRow(key)) this.#ofProducers.push(row);
+      else if (key[0] === ROW.head) this.#head = decodeHead(value);
+      else if (key[0] !== ROW.owned) addToGroups(this.#groups, row);
+    }
+    if (this.#length === 0) this.#firstId = idIn(entries[0]?.[0] ?? ID_MIN);
+    this.#topId = idIn(entries.at(-1)?.[0] ?? this.#topId);
+    this.#length += entries.length;
+    return entries;
+  }
 }
 
 function producersIn(rows: readonly StreamRow[]): WholeProducers | undefined {

@@ -6,10 +6,19 @@ import { addTo } from '../../../../common/util/add-to.ts';
 import { EMPTY } from '../../../../common/util/empty.ts';
 import { noteProgress } from '../../../../common/progress.ts';
 import { putBytes, roomFor } from '../../../../common/util/short-copy.ts';
-import { exactLengthOf, lengthOf, type RdbWriter, textOf } from '../../../rdb/plain.ts';
-import { contentsOf, hasProducers, type WholeGroup, type WholeProducers, wholeStreamOf } from './contents.ts';
+import { exactLengthOf, lengthOf, type PartsWriter, type RdbWriter, textOf } from '../../../rdb/plain.ts';
+import {
+  contentsOf,
+  hasProducers,
+  rowsOf,
+  StreamOutline,
+  type WholeGroup,
+  type WholeProducers,
+  type WholeStream,
+  wholeStreamOf,
+} from './contents.ts';
 import { type Id, partsOf } from '../id.ts';
-import { idIn, type StreamRow } from '../layout.ts';
+import { idIn, ROW, type StreamRow } from '../layout.ts';
 import { packNode } from './rdb-node.ts';
 
 const PLAIN = { type: 19, format: 10 };
@@ -29,17 +38,23 @@ function timeBytes(time: number): Buffer {
 /** Their number, and all of them. */
 const counted = (pieces: readonly Buffer[]): Buffer => Buffer.concat([lengthOf(pieces.length), ...pieces]);
 
-function nodesOf(entries: readonly StreamRow[]): readonly Buffer[] {
-  const nodes: Buffer[] = [];
+/** The entries of each node. */
+function runsOf(entries: readonly StreamRow[]): readonly (readonly StreamRow[])[] {
+  const runs: (readonly StreamRow[])[] = [];
   for (let from = 0, to = 0; from < entries.length; from = to) {
-    noteProgress();
     const end = Math.min(entries.length, from + NODE_ENTRIES_MAX);
     for (let bytes = 0; to < end && bytes < NODE_BYTES_MAX; to += 1) bytes += entries[to]?.[1].length ?? 0;
-    const base = idIn(entries[from]?.[0] ?? EMPTY);
-    nodes.push(Buffer.concat([textOf(base), textOf(packNode(base, entries.slice(from, to)))]));
+    runs.push(entries.slice(from, to));
   }
-  return nodes;
+  return runs;
 }
+
+const nodesOf = (entries: readonly StreamRow[]): readonly Buffer[] =>
+  runsOf(entries).map((run) => {
+    noteProgress();
+    const base = idIn(run[0]?.[0] ?? EMPTY);
+    return Buffer.concat([textOf(base), textOf(packNode(base, run))]);
+  });
 
 function groupBytes(
   { name, lastId, entriesRead, consumers, pending }: WholeGroup,
@@ -83,17 +98,39 @@ function producersBytes({ seconds, messagesMax, messages, added, duplicates }: W
   ]);
 }
 
-function streamBytes(record: Buffer, keepsProducers: boolean): Buffer {
-  const { summary, entries, groups, producers } = wholeStreamOf(contentsOf(record));
+/** All that follows the nodes. */
+function tailOf(
+  { summary, groups, producers }: Omit<WholeStream, 'entries'>,
+  keepsProducers: boolean,
+): Buffer {
   const kept = keepsProducers ? producers : undefined;
   return Buffer.concat([
-    counted(nodesOf(entries)),
     lengthOf(summary.length),
     ...[summary.lastId, summary.firstId, summary.maxDeletedId].map(idBytes),
     exactLengthOf(summary.entriesAdded),
     counted(groups.map((group) => groupBytes(group, kept !== undefined))),
     kept === undefined ? EMPTY : producersBytes(kept),
   ]);
+}
+
+function streamBytes(record: Buffer, keepsProducers: boolean): Buffer {
+  const stream = wholeStreamOf(contentsOf(record));
+  return Buffer.concat([counted(nodesOf(stream.entries)), tailOf(stream, keepsProducers)]);
+}
+
+/** Each record has nodes of its own. Groups come before the entries, and follow them in a dump, so they are kept meanwhile. */
+function partsWriterOf(keepsProducers: boolean): PartsWriter {
+  const outline = new StreamOutline();
+  let nodes = 0;
+  return {
+    measure: (record) => void (nodes += runsOf(outline.add(contentsOf(record))).length),
+    head() {
+      const { type, format } = keepsProducers && outline.producers !== undefined ? WITH_PRODUCERS : PLAIN;
+      return { number: type, format, bytes: lengthOf(nodes) };
+    },
+    elementsOf: (record) => nodesOf(rowsOf(contentsOf(record)).filter(([key]) => key[0] === ROW.entry)),
+    tail: () => tailOf(outline, keepsProducers),
+  };
 }
 
 function writerOf(keepsProducers: boolean): RdbWriter {
@@ -111,6 +148,7 @@ function writerOf(keepsProducers: boolean): RdbWriter {
     formatOf: (record) => formOf(record).format,
     bytesMax: (record) => bytesOf(record).length,
     put: (bytes, at, record) => putBytes(bytes, at, bytesOf(record)),
+    inParts: () => partsWriterOf(keepsProducers),
   };
 }
 
