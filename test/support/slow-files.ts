@@ -118,6 +118,7 @@ export const releaseTitles: readonly string[] = [
   '^an elastic cluster under load',
   '^an application with BullMQ',
   '^a move by scan',
+  '^a transfer of every type',
   '^a move that copies keys',
   '^a move from a guarded source',
   '^a cluster that waits for a slave to come back',

@@ -30,12 +30,15 @@ interface Reading extends Collection {
   readonly count: number;
 }
 
+export const elementsPerPage = (size: number, bytes: number): number =>
+  Math.max(1, Math.min(PAGE_ELEMENTS_MAX, Math.floor((size * PAGE_BYTES) / bytes)));
+
 /** It ends early if the key gets another type. */
 export async function* pagesOf(collection: Collection): AsyncGenerator<Part> {
   const { database, key, type, bytes } = collection;
   try {
     const size = Number(await database.demand(typeNamed(type).restore.count, key));
-    const count = Math.max(1, Math.min(PAGE_ELEMENTS_MAX, Math.floor((size * PAGE_BYTES) / bytes)));
+    const count = elementsPerPage(size, bytes);
     for await (const part of READERS[type]({ ...collection, size, count }))
       if (part.texts.length > 0) yield part;
   } catch (error) {

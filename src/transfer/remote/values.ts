@@ -2,8 +2,8 @@
  * Reads values in bounded memory.
  *
  *     MEMORY USAGE of each key ─► small ones: DUMP, several MiB at a time
- *                                 a large hash, set, sorted set, list or string: page by page
- *                                 a large stream: DUMP, alone
+ *                                 large ones: page by page
+ *                                 a large stream with idempotent producers: DUMP, alone
  *
  * Nothing here is atomic. What is read of a key that changes meanwhile may be a value that it never had, so the caller must hear of
  * changes, and read such a key again.
@@ -16,6 +16,7 @@ import { RefusedError } from '../../client/errors.ts';
 import type { Part } from '../parts.ts';
 import { type Database, strange } from './database.ts';
 import { chunksOf, instantIn, isOfOtherType, isPaged, pagesOf } from './pages.ts';
+import { pagedStreamOf } from './stream-pages.ts';
 
 /** Of the values that are read together, and of a value that is not large. */
 const GROUP_BYTES_MAX = 4 << 20;
@@ -30,7 +31,7 @@ export type Value = {
   readonly expiresAtMs: number | undefined;
 } & (
   | { readonly payload: Buffer }
-  | { readonly pages: AsyncIterable<Part> }
+  | { readonly pages: AsyncIterable<Part>; readonly groupsChecksum?: number }
   | { readonly chunks: AsyncIterable<Buffer> }
 );
 
@@ -107,6 +108,9 @@ async function large(database: Database, key: Key, bytes: number, wallMs: () => 
   if (time === ABSENT) return { key, value: undefined };
   const expiresAtMs = expiryOf(time, database, wallMs);
   if (type === 'string') return { key, value: { chunks: chunksOf(database, key), expiresAtMs } };
+  const stream =
+    type === 'stream' ? await pagedStreamOf(database, key, { bytes, nowMs: wallMs() }) : undefined;
+  if (stream !== undefined) return { key, value: { ...stream, expiresAtMs } };
   if (!isPaged(type)) return dumped(database, key, wallMs);
   return { key, value: { pages: pagesOf({ database, key, type, bytes }), expiresAtMs } };
 }

@@ -14,7 +14,8 @@ import type { Words } from '../../client/words.ts';
 import { commandsOfContents } from '../apply/record-commands.ts';
 import type { Found, Value } from '../remote/values.ts';
 import { keyText } from '../key-text.ts';
-import { type Part, unpacked } from '../parts.ts';
+import { isStream, type Part, unpacked } from '../parts.ts';
+import { addingStream } from './stream-commands.ts';
 
 /** However well it is compressed, a shorter payload fits into one write of Piazza. */
 const SURE_BYTES_MAX = 32 << 10;
@@ -31,7 +32,10 @@ export function replacementOf(database: number, { key, value }: Found, dialect: 
   const inSteps = (additions: AsyncIterable<Iterable<Words>>): Replacement => ({
     steps: stepsOf(name, additions, value),
   });
-  if ('pages' in value) return inSteps(addingParts(name, value.pages));
+  if ('pages' in value) {
+    const lacksXrestore = dialect === 'redis' && value.groupsChecksum !== undefined;
+    return inSteps((lacksXrestore ? addingStream : addingParts)(name, value.pages));
+  }
   if ('chunks' in value) return inSteps(addingChunks(name, value.chunks));
   const { payload, expiresAtMs = 0 } = value;
   const restore = { words: ['RESTORE', name, `${expiresAtMs}`, payload, 'REPLACE', 'ABSTTL'] };
@@ -51,7 +55,8 @@ export function replacementOf(database: number, { key, value }: Found, dialect: 
 
 function surelyTakes(dialect: Dialect, payload: Buffer): boolean {
   if (dialect === 'piazza') return payload.length <= SURE_BYTES_MAX;
-  return formatOfPayload(payload).version <= VERSIONS.withFunctions;
+  // Only a dump has the producers of a stream.
+  return formatOfPayload(payload).version <= VERSIONS.withFunctions || isStream(payload);
 }
 
 /** The key is built in place: nobody reads the target before the cut-over. */

@@ -170,7 +170,8 @@ const bySlot = (keys: readonly Key[]): readonly Key[] =>
     .sort((one, other) => one.slot - other.slot)
     .map(({ key }) => key);
 
-const streamChecksumOf = ({ value }: Found): number | undefined =>
-  value !== undefined && 'payload' in value && isStream(value.payload)
-    ? checksum(contentOf(value.payload))
-    : undefined;
+function streamChecksumOf({ value }: Found): number | undefined {
+  if (value === undefined || 'chunks' in value) return undefined;
+  if ('pages' in value) return value.groupsChecksum;
+  return isStream(value.payload) ? checksum(contentOf(value.payload)) : undefined;
+}

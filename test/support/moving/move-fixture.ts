@@ -52,7 +52,9 @@ export class MoveFixture {
 
   async follow(...args: readonly string[]): Promise<Program> {
     const program = this.start(...args);
-    await program.line('caught up');
+    await program.line('caught up').catch((error: unknown) => {
+      throw new Error(program.lines.join('\n'), { cause: error });
+    });
     return program;
   }
 

@@ -1,0 +1,204 @@
+/**
+ * Reads a large stream with XINFO, XPENDING and XRANGE, as rows (`redis/types/stream/layout.ts`). Its first part has all but the
+ * entries, so the pending ids are in memory together.
+ */
+import { type Key, keyBytes } from '../../common/ids.ts';
+import { Failure, isList, type Reply } from '../../common/reply.ts';
+import { addAll } from '../../common/util/add-to.ts';
+import { checksum } from '../../common/util/checksum.ts';
+import { ID_MIN, type Id, idAfter, idText, parseId } from '../../redis/types/stream/id.ts';
+import {
+  decodeDelivery,
+  encodeActivity,
+  encodeDelivery,
+  encodeFields,
+  encodeHead,
+  encodePosition,
+  ENTRIES,
+  HEAD_KEY,
+  keyOf,
+  ROW,
+  type StreamRow,
+  UNKNOWN,
+  withId,
+} from '../../redis/types/stream/layout.ts';
+import { FIRST_SETTINGS } from '../../redis/types/stream/producer-layout.ts';
+import { streamType } from '../../redis/types/stream/type.ts';
+import type { Part } from '../parts.ts';
+import { type Database, strange, textsOf } from './database.ts';
+import { elementsPerPage } from './pages.ts';
+import { refusalOf, type Server } from './server.ts';
+
+const PENDING_PER_PAGE = 4_096;
+
+/** Between two commands, the key or a group has gone or changed its type. */
+const GONE = /^(NOGROUP|WRONGTYPE|ERR no such key)/;
+
+export interface PagedStream {
+  readonly pages: AsyncIterable<Part>;
+  /** It changes with the groups, whose changes Redis does not report. */
+  readonly groupsChecksum: number;
+}
+
+type Facts = ReadonlyMap<string, Reply>;
+
+/** Undefined if only DUMP shows all of it, as with idempotent producers, or if XINFO is refused. */
+export async function pagedStreamOf(
+  database: Database,
+  key: Key,
+  { bytes, nowMs }: { readonly bytes: number; readonly nowMs: number },
+): Promise<PagedStream | undefined> {
+  const reader = new StreamPages(database.serverOf(key), keyBytes(key), nowMs);
+  const about = await reader.about();
+  if (about === undefined || hasProducers(about)) return undefined;
+  const rows = [reader.headOf(about)];
+  await reader.addGroups(rows);
+  return { pages: reader.pages(rows, about, bytes), groupsChecksum: rows.reduce(checksumWith, 0) };
+}
+
+function hasProducers(about: Facts): boolean {
+  const { seconds, messagesMax } = FIRST_SETTINGS;
+  const usual = { 'idmp-duration': seconds, 'idmp-maxsize': messagesMax, 'iids-added': 0, 'iids-tracked': 0 };
+  return Object.entries(usual).some(([name, value]) => (about.get(name) ?? value) !== value);
+}
+
+/** Times are left out: a server tells how long ago they were, so no two readings agree. */
+function checksumWith(before: number, [key, value]: StreamRow): number {
+  const sum = checksum(key, before);
+  if (key[0] === ROW.consumer) return sum;
+  return checksum(
+    key[0] === ROW.pending ? encodeDelivery({ ...decodeDelivery(value), deliveredAt: 0 }) : value,
+    sum,
+  );
+}
+
+const partOf = (rows: readonly StreamRow[]): Part => ({ type: streamType, texts: rows.flat(), scores: [] });
+
+class StreamPages {
+  readonly #server: Server;
+  readonly #key: Buffer;
+  readonly #nowMs: number;
+
+  constructor(server: Server, key: Buffer, nowMs: number) {
+    this.#server = server;
+    this.#key = key;
+    this.#nowMs = Math.floor(nowMs);
+  }
+
+  async about(): Promise<Facts | undefined> {
+    const reply = await this.#server.ask(['XINFO', 'STREAM', this.#key]);
+    return reply instanceof Failure ? undefined : this.#factsIn(reply);
+  }
+
+  /** Redis 6.2 counts neither what was added nor what was deleted. */
+  headOf(about: Facts): StreamRow {
+    const length = this.#countIn(about.get('length'));
+    const head = {
+      lastId: this.#idIn(about.get('last-generated-id')),
+      maxDeletedId: this.#idIn(about.get('max-deleted-entry-id') ?? idText(ID_MIN)),
+      removed: about.has('entries-added') ? this.#countIn(about.get('entries-added')) - length : 0n,
+    };
+    return [HEAD_KEY, encodeHead(head)];
+  }
+
+  async addGroups(rows: StreamRow[]): Promise<void> {
+    for (const reply of await this.#list('XINFO', 'GROUPS', this.#key)) {
+      const group = this.#factsIn(reply);
+      const name = this.#textIn(group.get('name'));
+      const read = group.get('entries-read');
+      const position = {
+        lastId: this.#idIn(group.get('last-delivered-id')),
+        entriesRead: read === undefined ? UNKNOWN : this.#countIn(read),
+      };
+      rows.push([keyOf(ROW.group, name), encodePosition(position)]);
+      addAll(rows, await this.#membersOf(name));
+    }
+  }
+
+  /** Entries that were added after `about` are left out, since the head does not count them. */
+  async *pages(first: readonly StreamRow[], about: Facts, bytes: number): AsyncGenerator<Part> {
+    yield partOf(first);
+    const count = elementsPerPage(Number(about.get('length')), bytes);
+    const last = this.#textIn(about.get('last-generated-id'));
+    const read = (from: Buffer) => this.#list('XRANGE', this.#key, from, last, 'COUNT', `${count}`);
+    for await (const page of this.#byId(read, count))
+      yield partOf(
+        page.map(([id, fields]) => [
+          withId(ENTRIES, this.#idIn(id)),
+          encodeFields(textsOf(fields, this.#server)),
+        ]),
+      );
+  }
+
+  /** The consumers of a group, and then its pending ids. Those of a consumer that has come meanwhile are left out. */
+  async #membersOf(group: Buffer): Promise<readonly StreamRow[]> {
+    const rows: StreamRow[] = [];
+    const names = new Set<string>();
+    for (const reply of await this.#list('XINFO', 'CONSUMERS', this.#key, group)) {
+      const consumer = this.#factsIn(reply);
+      const name = this.#textIn(consumer.get('name'));
+      const seenAt = this.#timeBefore(consumer.get('idle'));
+      names.add(name.toString('latin1'));
+      rows.push([keyOf(ROW.consumer, group, name), encodeActivity({ seenAt, activeAt: seenAt })]);
+    }
+    const prefix = keyOf(ROW.pending, group);
+    const read = (from: Buffer) => this.#list('XPENDING', this.#key, group, from, '+', `${PENDING_PER_PAGE}`);
+    for await (const page of this.#byId(read, PENDING_PER_PAGE))
+      for (const [id, owner, idleMs, count] of page) {
+        const consumer = this.#textIn(owner);
+        const delivery = { consumer, deliveredAt: this.#timeBefore(idleMs), count: this.#countIn(count) };
+        if (names.has(consumer.toString('latin1')))
+          rows.push([withId(prefix, this.#idIn(id)), encodeDelivery(delivery)]);
+      }
+    return rows;
+  }
+
+  /** Pages of lists that begin with their ids. */
+  async *#byId(
+    read: (from: Buffer) => Promise<readonly Reply[]>,
+    count: number,
+  ): AsyncGenerator<readonly (readonly Reply[])[]> {
+    for (let from: Id | undefined = ID_MIN; from !== undefined;) {
+      const page: readonly Reply[] = await read(idText(from));
+      if (!page.every(isList)) throw strange(this.#server);
+      if (page.length > 0) yield page;
+      from = page.length < count ? undefined : idAfter(this.#idIn(page.at(-1)?.[0]));
+    }
+  }
+
+  /** What has gone meanwhile is empty. The caller hears of that change, and reads the key again. */
+  async #list(...words: readonly (string | Buffer)[]): Promise<readonly Reply[]> {
+    const reply = await this.#server.ask(words);
+    if (isList(reply)) return reply;
+    if (!(reply instanceof Failure)) throw strange(this.#server);
+    if (GONE.test(reply.text)) return [];
+    throw refusalOf(this.#server.endpoint, String(words[0]), reply.text);
+  }
+
+  #factsIn(reply: Reply): Facts {
+    if (!isList(reply)) throw strange(this.#server);
+    return new Map(
+      reply.flatMap((name, at) => (at % 2 === 0 ? [[this.#textIn(name).toString(), reply[at + 1]]] : [])),
+    );
+  }
+
+  #timeBefore(idleMs: Reply): number {
+    return this.#nowMs - Number(this.#countIn(idleMs));
+  }
+
+  #idIn(reply: Reply): Id {
+    const id = parseId(this.#textIn(reply));
+    if (id instanceof Failure) throw strange(this.#server);
+    return id;
+  }
+
+  #countIn(reply: Reply): bigint {
+    if (typeof reply !== 'number' && typeof reply !== 'bigint') throw strange(this.#server);
+    return BigInt(reply);
+  }
+
+  #textIn(reply: Reply): Buffer {
+    if (!Buffer.isBuffer(reply)) throw strange(this.#server);
+    return reply;
+  }
+}

@@ -1,0 +1,49 @@
+/**
+ * Builds a large stream at a Redis, which has no XRESTORE.
+ *
+ *     RESTORE of its groups, without entries ─► XADD for each entry ─► XSETID
+ *
+ * No command can make an id pending whose entry is gone, but a dump can.
+ */
+import type { Words } from '../../client/words.ts';
+import { payloadOf } from '../../redis/rdb/payload.ts';
+import { recordOf, rowsOf } from '../../redis/types/stream/dumps/contents.ts';
+import { ID_MIN, idText } from '../../redis/types/stream/id.ts';
+import {
+  decodeFields,
+  decodeHead,
+  encodeHead,
+  FIRST_HEAD,
+  HEAD_KEY,
+  idIn,
+  ROW,
+} from '../../redis/types/stream/layout.ts';
+import { streamType } from '../../redis/types/stream/type.ts';
+import type { Part } from '../parts.ts';
+
+/** Redis refuses a group that has read more than was added. So this is the count until the real one is known. */
+const ADDED_MEANWHILE = 2n ** 62n;
+
+/** `pages`: as `remote/stream-pages.ts` gives them. */
+export async function* addingStream(
+  name: Buffer,
+  pages: AsyncIterable<Part>,
+): AsyncGenerator<readonly Words[]> {
+  let head = FIRST_HEAD;
+  let length = 0n;
+  for await (const page of pages) {
+    const rows = rowsOf(page);
+    const [first, ...others] = rows;
+    if (first?.[0][0] === ROW.head) {
+      head = decodeHead(first[1]);
+      const start = encodeHead({ lastId: ID_MIN, maxDeletedId: ID_MIN, removed: ADDED_MEANWHILE });
+      const value = recordOf(streamType, [[HEAD_KEY, start], ...others]);
+      yield [['RESTORE', name, '0', payloadOf({ value, isCollection: true })]];
+    } else {
+      length += BigInt(rows.length);
+      yield rows.map(([key, fields]) => ['XADD', name, idText(idIn(key)), ...decodeFields(fields)]);
+    }
+  }
+  const counts = ['ENTRIESADDED', `${head.removed + length}`, 'MAXDELETEDID', idText(head.maxDeletedId)];
+  yield [['XSETID', name, idText(head.lastId), ...counts]];
+}

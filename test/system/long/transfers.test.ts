@@ -1,0 +1,104 @@
+/** Every way for data into Piazza, and every way out, with every type, small and large. A real server has what each must give. */
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { expect } from 'chai';
+import type { Redis } from 'ioredis';
+
+import { changeEveryType, fillWithEveryType, TYPES } from '../../support/moving/every-type.ts';
+import { MoveFixture } from '../../support/moving/move-fixture.ts';
+import type { OldRedis } from '../../support/moving/old-redis.ts';
+import { startClient } from '../../support/moving/trial.ts';
+import { type Program, until } from '../../support/processes/program.ts';
+import { describeWith, redis7, redis8, valkey9 } from '../../support/processes/real-redis.ts';
+
+const KEYS = 2 * TYPES.length;
+
+/** These are 30 MB, so it takes longer than a move of a few keys. */
+async function untilCaughtUp(move: Program): Promise<void> {
+  await until('caught up', () => move.isOver || move.lines.includes('caught up'), { withinMs: 120_000 });
+  expect(move.isOver, move.tail).to.equal(false);
+}
+
+/** What a server itself says of the large stream, and of all keys. */
+async function factsAt(redis: Redis): Promise<unknown> {
+  const about = (await redis.xinfo('STREAM', 'stream:large')) as unknown[];
+  const counts = ['entries-added', 'max-deleted-entry-id'].map((name) => about[about.indexOf(name) + 1]);
+  const pending = (await redis.xpending('stream:large', 'readers', '-', '+', 9)) as unknown[][];
+  return [
+    counts,
+    await redis.xinfo('GROUPS', 'stream:large'),
+    pending.map(([id, owner, , count]) => [id, owner, count]),
+  ];
+}
+
+for (const server of [redis7(), redis8(), valkey9()])
+  describeWith(server, `a transfer of every type, beside ${server.name}`, function (program) {
+    this.timeout(240_000);
+    const move = new MoveFixture(4);
+    let old: OldRedis;
+
+    async function done(...args: readonly string[]): Promise<void> {
+      const { status, out, err } = await move.run(...args);
+      expect(status, out + err).to.equal(0);
+    }
+
+    async function expectEqual(other = old): Promise<void> {
+      const { out, err } = await move.run('compare', ...other.optionsAs('with'));
+      expect(out + err).to.equal(`compared ${KEYS} keys: none differs\n`);
+    }
+
+    async function movedIn(by: string): Promise<void> {
+      await untilCaughtUp(move.start(...old.optionsAs('from'), '--by', by));
+      await done('move-in', '--dir', move.spool, '--cut-over', '--writers-stopped');
+      await old.first.config('SET', 'min-replicas-to-write', 0);
+      await expectEqual();
+    }
+
+    beforeEach(async () => {
+      old = await move.startOld({ program });
+      await fillWithEveryType(old.first);
+    });
+
+    it('comes by PSYNC, and goes through an export and a backup, back into Piazza and into that server', async () => {
+      await movedIn('psync');
+      const [lines, dump] = [join(move.cluster.dir, 'all.ndjson'), join(move.cluster.dir, 'all.rdb')];
+      const family = server.name.startsWith('Valkey') ? 'valkey' : 'redis';
+      for (const [out, back] of [
+        [
+          ['export', lines],
+          ['import', lines],
+        ],
+        [
+          ['backup', dump, '--exact', '--for', family],
+          ['restore', dump],
+        ],
+      ] as const) {
+        await done(...out);
+        await move.piazza.flushall();
+        await done(...back);
+        await expectEqual();
+      }
+      const loaded = await move.startOld({
+        program,
+        options: ['--dir', move.cluster.dir, '--dbfilename', 'all.rdb'],
+      });
+      await expectEqual(loaded);
+      expect(await factsAt(loaded.first)).to.deep.equal(await factsAt(old.first));
+    });
+
+    it('comes by scan, moves out again, and a change of each is found', async () => {
+      await movedIn('scan');
+      const next = await move.startOld({ program });
+      const dir = join(move.cluster.dir, 'out');
+      const out = startClient(move.cluster.ports.port, 'move-out', '--dir', dir, ...next.optionsAs('to'));
+      move.atEnd(() => out.kill().then(() => rmSync(dir, { recursive: true })));
+      await untilCaughtUp(out);
+      await out.kill();
+      await expectEqual(next);
+      expect(await factsAt(next.first)).to.deep.equal(await factsAt(old.first));
+      await changeEveryType(next.first);
+      const { err } = await move.run('compare', ...next.optionsAs('with'));
+      expect(err).to.equal(`compared ${KEYS} keys: ${KEYS} differ\n`);
+    });
+  });
