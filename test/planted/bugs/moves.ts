@@ -3,6 +3,13 @@ import type { Bug } from '../bug.ts';
 
 const BATCHES = 'src/slave/serving/move/batches.ts';
 const SIMULATION = 'test/simulation/moving.test.ts';
+const APPLIER = 'test/transfer/apply/applier.test.ts';
+const STALE_KEYS = 'test/transfer/apply/stale-keys-law.test.ts';
+
+/** One edit of a file below `src/transfer`. */
+const inTransfer = (file: string, find: string, replace: string): Bug['edits'] => [
+  { file: `src/transfer/${file}.ts`, find, replace },
+];
 
 export const moves: readonly Bug[] = [
   {
@@ -95,5 +102,91 @@ export const moves: readonly Bug[] = [
         replace: '',
       },
     ],
+  },
+  {
+    name: 'start-repeats-what-marks-cover',
+    rule: 'T5',
+    leavesOut: 'A start queues commands below the mark, and they are done twice.',
+    test: APPLIER,
+    edits: inTransfer('apply/partition-queues', 'if (queue.mark >= position) continue;', ''),
+  },
+  {
+    name: 'command-is-not-divided',
+    rule: 'T6',
+    leavesOut: 'MSET across partitions goes to the partition of its first key.',
+    test: APPLIER,
+    edits: inTransfer('apply/routing', 'if (isTogether && !hasSkipped)', 'if (!hasSkipped)'),
+  },
+  {
+    name: 'flush-is-passed-over',
+    rule: 'T7',
+    leavesOut: 'The move goes on after FLUSHALL, and keeps what the source has deleted.',
+    test: APPLIER,
+    edits: inTransfer(
+      'apply/stream-reader',
+      "if (this.#beginsAnew(name)) return { kind: 'flushed', command: name.toUpperCase() };",
+      'if (this.#beginsAnew(name)) return undefined;',
+    ),
+  },
+  {
+    name: 'migration-is-passed-over',
+    rule: 'T8',
+    leavesOut: 'The move goes on while keys change their master.',
+    test: APPLIER,
+    edits: inTransfer(
+      'apply/stream-reader',
+      'if (MIGRATING.has(name))\n',
+      'if (MIGRATING.has(name)) return undefined;\n    if (MIGRATING.has(name))\n',
+    ),
+  },
+  {
+    name: 'offset-is-ahead-of-commits',
+    rule: 'T9',
+    leavesOut: 'What was only read is acknowledged, so WAIT at the source and the cut-over go on too early.',
+    test: APPLIER,
+    edits: inTransfer(
+      'apply/partition-queues',
+      'return this.#oldest?.start ?? this.#position;',
+      'return this.#position;',
+    ),
+  },
+  {
+    name: 'fence-stays-after-a-failure',
+    rule: 'T10',
+    leavesOut: 'A cut-over that fails leaves the source without writers.',
+    test: 'test/transfer/move/cut-over.test.ts',
+    edits: inTransfer('move/cut-over', 'await plan.fence.lift();', ''),
+  },
+  {
+    name: 'marks-pass-before-stale-keys-are-durable',
+    rule: 'T11',
+    leavesOut: 'A restart forgets a stale key, whose command is never applied.',
+    test: STALE_KEYS,
+    edits: inTransfer(
+      'apply/stale-rounds',
+      'return this.#version === this.#means.stale.version;',
+      'return true;',
+    ),
+  },
+  {
+    name: 'copy-comes-before-the-mark',
+    rule: 'T11',
+    leavesOut: 'A command from before the copy is applied on top of it.',
+    test: STALE_KEYS,
+    edits: inTransfer('apply/stale-rounds', 'if (areBehind()) await sender.until(() => !areBehind());', ''),
+  },
+  {
+    name: 'copy-is-trusted-at-once',
+    rule: 'T11',
+    leavesOut: 'Writes that the copy has already are applied again.',
+    test: STALE_KEYS,
+    edits: inTransfer('apply/stale-rounds', 'stream.point.offset >= end ||', 'end >= 0 ||'),
+  },
+  {
+    name: 'written-key-is-not-copied-again',
+    rule: 'T11',
+    leavesOut: 'A write during the copy is lost.',
+    test: STALE_KEYS,
+    edits: inTransfer('apply/stale-keys', 'if (known.writtenAt > offset) continue;', ''),
   },
 ];
