@@ -11,7 +11,7 @@ import { scanMoverIn } from '../scan/movers.ts';
 import type { Endpoint, Server } from '../remote/server.ts';
 import { Sources } from '../remote/sources.ts';
 import { RestartError } from '../psync/restart.ts';
-import type { Spool } from '../spool/spool.ts';
+import { deleteSources, type Spool } from '../spool/spool.ts';
 import { wayBackOf } from './endings.ts';
 import { Replica } from './replica.ts';
 import { SourceFence } from './source-fence.ts';
@@ -60,7 +60,7 @@ export class Attempt {
         reporter.say(`no longer listening to the source: ${error.message}`);
     }
     if (!this.#isCutOver) return outcome;
-    await spool.deleteSources();
+    await deleteSources(spool);
     if (this.#lateWrites > 0)
       throw moveError('cut over, but the source has taken writes since then, which are not in this cluster');
     return 'cut-over';
@@ -87,7 +87,7 @@ export class Attempt {
         (stop) => this.#supervise(way, stop),
       ]);
     } finally {
-      if (!replica.isResumable) await spool.deleteSources();
+      if (!replica.isResumable) await deleteSources(spool);
     }
   }
 

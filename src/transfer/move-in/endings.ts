@@ -4,7 +4,7 @@ import { isUnderWay, moveText } from '../../common/move.ts';
 import type { Context } from '../context.ts';
 import { Target } from '../cluster/target.ts';
 import { moveError } from '../move-error.ts';
-import type { Spool } from '../spool/spool.ts';
+import { deleteSources, type Spool } from '../spool/spool.ts';
 import type { MoveRecord } from '../spool/records.ts';
 import { liftingOf } from './fence-settings.ts';
 
@@ -36,10 +36,10 @@ export async function giveUp(spool: Spool, context: Context, say: Say): Promise<
     if (!hadFunctions) await target.deleteFunctions(state.id);
     await target.giveUp(state.id);
   } else if (stage !== 'beginning') throw notInMove(spool);
-  await spool.deleteSources();
+  await deleteSources(spool);
   if (fences.length > 0)
     throw moveError('given up, but the source may still be fenced: run this again when it answers');
-  await spool.delete();
+  await spool.deleteRecord();
   say('given up: what was copied is deleted, and the source is as it was');
 }
 

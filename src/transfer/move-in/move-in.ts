@@ -15,7 +15,7 @@ import { withSignal } from '../tasks.ts';
 import type { Endpoint } from '../remote/server.ts';
 import { Sources, withoutAnswer } from '../remote/sources.ts';
 import { RestartError } from '../psync/restart.ts';
-import type { Spool } from '../spool/spool.ts';
+import { deleteSources, type Spool } from '../spool/spool.ts';
 import { type Access, FORMAT, type MoveRecord } from '../spool/records.ts';
 import { Attempt } from './attempt.ts';
 import { findingsAbout } from './check.ts';
@@ -64,7 +64,7 @@ export class MoveIn {
   async run(): Promise<boolean> {
     const [{ context, reporter }, spool, { order }] = [this.#around, this.#spool, this.#wish];
     if (spool.hasMove && (await this.#recover())) {
-      await spool.deleteSources();
+      await deleteSources(spool);
       await spool.update({ stage: 'done' });
       reportDone(spool.record, order, reporter.say);
       return true;
@@ -158,7 +158,7 @@ export class MoveIn {
   async #enter(target: Target): Promise<void> {
     const spool = this.#spool;
     const { id, previousId, stage, hadFunctions } = spool.record;
-    await spool.deleteSources(id);
+    await deleteSources(spool, id);
     if (previousId !== undefined && !hadFunctions) await target.deleteFunctions(previousId);
     if (previousId !== undefined && (await target.state())?.id === previousId)
       await target.beginAnew(previousId, id);

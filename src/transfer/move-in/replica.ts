@@ -19,7 +19,7 @@ import { replicationIn, type Source, type Sources, withoutAnswer } from '../remo
 import { Lag } from '../psync/lag.ts';
 import { RestartError } from '../psync/restart.ts';
 import { SourceSpool } from '../spool/source-spool.ts';
-import type { Spool } from '../spool/spool.ts';
+import { sourceFolderOf, type Spool } from '../spool/spool.ts';
 import type { MoveRecord } from '../spool/records.ts';
 import { keysInAll, keyspaceOf } from '../remote/keyspace.ts';
 import { SourceCopier } from './source-copier.ts';
@@ -68,7 +68,7 @@ export class Replica implements Mover {
     const feedOf = async (source: Source, index: number): Promise<Feed> => {
       const server = await source.server();
       await expectOffset(server);
-      const folder = spool.folderOf(record.id, index);
+      const folder = sourceFolderOf(spool, record.id, index);
       const kept = await SourceSpool.open(folder, source.name);
       if (kept === undefined && !isNew)
         throw new RestartError(`the last start has left no usable dump of ${source.name}`);

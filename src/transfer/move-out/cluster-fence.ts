@@ -7,7 +7,7 @@ import { PiazzaError } from '../../client/errors.ts';
 import { newMoveId, type Target } from '../cluster/target.ts';
 import { moveError } from '../move-error.ts';
 import type { Fence } from '../move/plan.ts';
-import type { OutDirectory } from './directory.ts';
+import type { OutDirectory } from './record.ts';
 
 export const LIFTING = 'piazza-client move-out --give-up';
 

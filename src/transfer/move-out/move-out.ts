@@ -20,10 +20,9 @@ import { withSignal } from '../tasks.ts';
 import { scanMoverOut } from '../scan/movers.ts';
 import { type Endpoint, Server, tlsOf } from '../remote/server.ts';
 import type { Access } from '../spool/records.ts';
-import { FORMAT } from './record.ts';
+import { FORMAT, type OutDirectory } from './record.ts';
 import { checkMoveOut } from './check.ts';
 import { ClusterFence, LIFTING } from './cluster-fence.ts';
-import type { OutDirectory } from './directory.ts';
 
 /** Writers are held while the target is told to take writes, or asked whether it does. */
 const COMMIT_MS_MAX = 5_000;
@@ -166,7 +165,7 @@ export class MoveOut {
     // It had none before.
     await target?.deleteFunctions(id);
     if (state?.id === id) await target?.giveUp(id);
-    await this.#directory.delete();
+    await this.#directory.deleteRecord();
     const copy = target === undefined ? `stays at ${formatAddress(endpoint)}` : 'is deleted';
     this.#around.reporter.say(`given up: what was copied ${copy}, and the source is as it was`);
   }

@@ -1,5 +1,6 @@
 /** What the directory of a move out says about it, as JSON. No password is in it. */
 import { flag, list, oneOf, optional, record, text } from '../../common/wire/shape.ts';
+import type { MoveDirectory, RecordFile } from '../spool/move-directory.ts';
 import { type Access, accessShape, parsed } from '../spool/records.ts';
 
 export const FORMAT = 'piazza move-out 1';
@@ -32,4 +33,11 @@ const shape = record<OutRecord>({
   isCutOver: flag,
 });
 
-export const outRecordIn = (json: string): OutRecord | undefined => parsed(json, shape);
+export const OUT_RECORD: RecordFile<OutRecord> = {
+  name: 'move-out.json',
+  parse: (json) => parsed(json, shape),
+  advice: 'move-out --give-up without --dir lifts its fence',
+};
+
+/** It has no data. */
+export type OutDirectory = MoveDirectory<OutRecord>;

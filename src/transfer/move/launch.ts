@@ -4,28 +4,26 @@ import { Socket } from 'node:net';
 import type { Context } from '../context.ts';
 import { AbortedError, PiazzaError } from '../../client/errors.ts';
 import { moveError } from '../move-error.ts';
+import { MoveDirectory, type RecordFile } from '../spool/move-directory.ts';
 import { Orders, sendOrder, type Wish } from './orders.ts';
 import { Reporter } from './reporter.ts';
 import type { Surroundings } from './supervisor.ts';
 
-export interface Launch<Directory> {
+export interface Launch<Record> {
+  readonly dir: string;
+  readonly file: RecordFile<Record>;
   readonly order: Wish | undefined;
   /** The complaint if another process has the directory, and there is no order for it. */
   readonly running: string;
-  /** Gives a connection to that process if there is one. */
-  open(accept: (socket: Socket) => void): Promise<Directory | Socket>;
   /** Returns false if it was interrupted. */
-  run(around: Surroundings, directory: Directory): Promise<boolean>;
+  run(around: Surroundings, directory: MoveDirectory<Record>): Promise<boolean>;
 }
 
 /** Runs the move, or sends the order to the process that runs it. */
-export async function holdOrOrder<Directory extends { close(): Promise<void> }>(
-  context: Context,
-  launch: Launch<Directory>,
-): Promise<void> {
+export async function holdOrOrder<Record>(context: Context, launch: Launch<Record>): Promise<void> {
   const [reporter, { order }] = [new Reporter(context), launch];
   const orders = new Orders(reporter, order);
-  const directory = await launch.open(orders.accept);
+  const directory = await MoveDirectory.open(launch.dir, launch.file, orders.accept);
   if (directory instanceof Socket) {
     if (order !== undefined) return sendOrder(directory, order, reporter.say, context.call.signal);
     directory.destroy();

@@ -16,7 +16,8 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 
 import { SourceSpool } from '../../../src/transfer/spool/source-spool.ts';
-import { Spool } from '../../../src/transfer/spool/spool.ts';
+import { MoveDirectory } from '../../../src/transfer/spool/move-directory.ts';
+import { type Spool, SPOOL_RECORD } from '../../../src/transfer/spool/spool.ts';
 import { SmallDisk } from '../../support/processes/small-disk.ts';
 
 const START = { replicationId: 'a'.repeat(40), dumpOffset: 100 };
@@ -131,22 +132,28 @@ describe('the spool of a move', () => {
 
   it('is open in one place at a time, however long its path is', async () => {
     const path = join(dir, 'long '.repeat(40));
-    const open = (): Promise<Spool | Socket> => Spool.open(path, (socket) => socket.destroy());
-    const close = (one: Spool | Socket): unknown => (one instanceof Spool ? one.close() : one.destroy());
+    const open = (): Promise<Spool | Socket> =>
+      MoveDirectory.open(path, SPOOL_RECORD, (socket) => socket.destroy());
+    const close = (one: Spool | Socket): unknown =>
+      one instanceof MoveDirectory ? one.close() : one.destroy();
     const together = await Promise.all([open(), open(), open()]);
-    expect(together.filter((one) => one instanceof Spool).length).to.be.at.most(1);
+    expect(together.filter((one) => one instanceof MoveDirectory).length).to.be.at.most(1);
     await Promise.all(together.map(close));
     const [first, second] = [await open(), await open()];
-    expect([first instanceof Spool, second instanceof Socket]).to.deep.equal([true, true]);
+    expect([first instanceof MoveDirectory, second instanceof Socket]).to.deep.equal([true, true]);
     await Promise.all([first, second].map(close));
     expect(readdirSync(path)).to.deep.equal([]);
   });
 
   it('is never made of a directory with other things in it', async () => {
     mkdirSync(folder);
-    expect(await failureOf(Spool.open(dir, () => undefined))).to.contain('is no spool, and is not empty');
+    expect(await failureOf(MoveDirectory.open(dir, SPOOL_RECORD, () => undefined))).to.contain(
+      'is no spool, and is not empty',
+    );
     writeFileSync(join(dir, 'move.json'), '{"of":"another program"}');
-    expect(await failureOf(Spool.open(dir, () => undefined))).to.contain('move.json is damaged');
+    expect(await failureOf(MoveDirectory.open(dir, SPOOL_RECORD, () => undefined))).to.contain(
+      'move.json is damaged',
+    );
     expect(readdirSync(dir)).to.have.members(['move.json', 'source']);
   });
 });

@@ -7,7 +7,8 @@ import { millisecondsOf, orderOf, ORDER_OPTIONS, SKIP_OPTION } from './options.t
 import { Reporter } from '../../../../transfer/move/reporter.ts';
 import { endpointOf, endpointOptions } from './endpoint.ts';
 import { Sources } from '../../../../transfer/remote/sources.ts';
-import { Spool } from '../../../../transfer/spool/spool.ts';
+import { recordIn } from '../../../../transfer/spool/move-directory.ts';
+import { SPOOL_RECORD } from '../../../../transfer/spool/spool.ts';
 import { Misuse } from '../../run-errors.ts';
 import { plainWord } from '../../shield.ts';
 import { exit, type ExitStatus } from '../../world.ts';
@@ -82,7 +83,7 @@ async function check(context: Context, dir: string | undefined, wish: MoveInWish
 
 async function move(context: Context, dir: string, wish: MoveInWish): Promise<ExitStatus> {
   const { order } = wish;
-  const record = await Spool.recordIn(dir);
+  const record = await recordIn(dir, SPOOL_RECORD);
   if (record === undefined && order !== undefined) throw new UsageError(`there is no move in ${dir}`);
   // Wrong options leave no directory behind.
   if (record === undefined) await wish.source(undefined);
@@ -91,7 +92,8 @@ async function move(context: Context, dir: string, wish: MoveInWish): Promise<Ex
     await holdOrOrder(context, {
       order,
       running: `another move-in is running with ${dir}`,
-      open: (accept) => Spool.open(dir, accept),
+      dir,
+      file: SPOOL_RECORD,
       run: (around, spool) => new MoveIn(around, spool, wish).run(),
     });
   return exit.done;

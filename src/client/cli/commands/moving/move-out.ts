@@ -1,7 +1,8 @@
 /** move-out --to URL --dir DIR: copies this cluster into a Redis, a Valkey or another Piazza, and follows it until the cut-over. */
 import { UsageError } from '../../../errors.ts';
 import { checkMoveOut } from '../../../../transfer/move-out/check.ts';
-import { OutDirectory } from '../../../../transfer/move-out/directory.ts';
+import { OUT_RECORD } from '../../../../transfer/move-out/record.ts';
+import { recordIn } from '../../../../transfer/spool/move-directory.ts';
 import {
   liftAnyFence,
   MoveOut,
@@ -61,7 +62,7 @@ async function check(context: Context, wish: MoveOutWish): Promise<ExitStatus> {
 
 async function move(context: Context, dir: string, wish: MoveOutWish): Promise<ExitStatus> {
   const { order } = wish;
-  const record = await OutDirectory.recordIn(dir);
+  const record = await recordIn(dir, OUT_RECORD);
   if (record === undefined && order !== undefined) throw new UsageError(`there is no move in ${dir}`);
   // Wrong options leave no directory behind.
   if (record === undefined) await wish.target(undefined);
@@ -70,7 +71,8 @@ async function move(context: Context, dir: string, wish: MoveOutWish): Promise<E
     await holdOrOrder(context, {
       order,
       running: `another move-out is running with ${dir}`,
-      open: (accept) => OutDirectory.open(dir, accept),
+      dir,
+      file: OUT_RECORD,
       run: (around, directory) => new MoveOut(around, directory, wish).run(),
     });
   return exit.done;

@@ -1,0 +1,101 @@
+/** The directory of a move, in or out: its record, and the lock at which its process takes orders. */
+import { chmod, mkdir, readdir, rm } from 'node:fs/promises';
+import type { Socket } from 'node:net';
+import { dirname, join, resolve } from 'node:path';
+
+import { UsageError } from '../../client/errors.ts';
+import { invariant } from '../../common/invariant.ts';
+import { codeOf } from '../../common/util/thrown.ts';
+import { FOLDER_MODE, inSpool, replaceFile, syncFolder, textIfThere, UNFINISHED } from './files.ts';
+import { isLockName, lockDirectory } from './lock.ts';
+
+export interface RecordFile<Record> {
+  readonly name: string;
+  /** Undefined: it is damaged. */
+  readonly parse: (json: string) => Record | undefined;
+  /** What to do then. */
+  readonly advice: string;
+}
+
+/** Undefined if there is no move yet. It needs no lock. */
+export function recordIn<Record>(dir: string, file: RecordFile<Record>): Promise<Record | undefined> {
+  return inSpool(dir, async () => {
+    const path = join(dir, file.name);
+    const text = await textIfThere(path);
+    const record = text === undefined ? undefined : file.parse(text);
+    if (text !== undefined && record === undefined)
+      throw new UsageError(`${path} is damaged, or not of this release: ${file.advice}`);
+    return record;
+  });
+}
+
+export class MoveDirectory<Record> {
+  readonly dir: string;
+  readonly close: () => Promise<void>;
+  readonly #path: string;
+  #record: Record | undefined;
+
+  /** Makes the directory if it is missing. If another process has it open, this returns a connection to that. */
+  static open<Record>(
+    dir: string,
+    file: RecordFile<Record>,
+    onConnection: (socket: Socket) => void,
+  ): Promise<MoveDirectory<Record> | Socket> {
+    return inSpool(dir, async () => {
+      if ((await recordIn(dir, file)) === undefined) await prepare(dir, file.name);
+      const lock = await lockDirectory(dir, onConnection);
+      if (lock.kind === 'taken') return lock.holder;
+      return new MoveDirectory(dir, file.name, await recordIn(dir, file), () => lock.release());
+    });
+  }
+
+  private constructor(dir: string, name: string, record: Record | undefined, close: () => Promise<void>) {
+    this.dir = dir;
+    this.#path = join(dir, name);
+    this.#record = record;
+    this.close = close;
+  }
+
+  get hasMove(): boolean {
+    return this.#record !== undefined;
+  }
+
+  get record(): Record {
+    invariant(this.#record, 'the move has begun');
+    return this.#record;
+  }
+
+  update(change: Partial<Record>): Promise<void> {
+    return this.save({ ...this.record, ...change });
+  }
+
+  async save(record: Record): Promise<void> {
+    await inSpool(this.dir, () => replaceFile(this.#path, `${JSON.stringify(record, undefined, 2)}\n`));
+    this.#record = record;
+  }
+
+  async deleteRecord(): Promise<void> {
+    await inSpool(this.dir, async () => {
+      for (const path of [this.#path + UNFINISHED, this.#path]) await rm(path, { force: true });
+    });
+    this.#record = undefined;
+  }
+}
+
+/** A file system has the last at its top. */
+const isAllowedWithout = (recordFile: string, name: string): boolean =>
+  isLockName(name) || name === recordFile + UNFINISHED || name === 'lost+found';
+
+/** Makes the directory of a new move. */
+async function prepare(dir: string, recordFile: string): Promise<void> {
+  await mkdir(dir, { recursive: true, mode: FOLDER_MODE });
+  const names = await readdir(dir);
+  // Another process may have made it a spool meanwhile.
+  if (!names.includes(recordFile) && !names.every((name) => isAllowedWithout(recordFile, name)))
+    throw new UsageError(`${dir} is no spool, and is not empty: name a new directory with --dir`);
+  // It may be a volume that belongs to another user. What is in it is private anyway.
+  await chmod(dir, FOLDER_MODE).catch((error: unknown) => {
+    if (codeOf(error) !== 'EPERM') throw error;
+  });
+  await syncFolder(dirname(resolve(dir)));
+}
