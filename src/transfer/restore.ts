@@ -18,8 +18,7 @@ import { nameOf } from './load/batches.ts';
 import { dumpComplaint, dumpRecords, newReader, usersIn } from './files/dump-file.ts';
 import { DumpedLibraries, librariesText } from './cluster/dumped-libraries.ts';
 import { addUsers } from './cluster/dumped-users.ts';
-import { databasesWithKeys, keysIn } from './cluster/databases.ts';
-import { countsKeys, findsKeys } from './cluster/emptiness.ts';
+import { findsKeys, hasKeys, keysIn } from './cluster/databases.ts';
 import { isPart, takesLarge } from './load/large-collection.ts';
 import { clusterSupports } from './cluster/level.ts';
 import { Loader } from './load/loader.ts';
@@ -139,14 +138,12 @@ export class Restore {
 
   /** Why nothing can be restored; undefined if all is well. */
   async #obstacle(wish: RestoreOptions): Promise<string | undefined> {
-    const { cluster, call } = this.#context;
     if (wish.merge !== undefined) return this.#check(wish);
     // The quick question comes first, because the check of a large file takes a while.
-    if (await countsKeys(cluster, call)) return NOT_EMPTY;
-    if ((await databasesWithKeys(this.#context)).length > 1) return NOT_EMPTY;
+    if (await hasKeys(this.#context)) return NOT_EMPTY;
     const complaint = await this.#check(wish);
     if (complaint !== undefined) return complaint;
-    return (await findsKeys(cluster, call)) ? NOT_EMPTY : undefined;
+    return (await findsKeys(this.#context)) ? NOT_EMPTY : undefined;
   }
 
   /** Why the record cannot be stored. */

@@ -11,7 +11,7 @@ import { SeldomLine } from '../../common/io/seldom-line.ts';
 import type { DumpFile } from '../../gateway/io/backup-child.ts';
 import type { OwnLogin } from '../../redis/users/io/passwords.ts';
 import { backUp, saveDump, WITHOUT_USERS } from '../../transfer/backup.ts';
-import { databasesToCount, keysIn, listDatabases } from '../../transfer/cluster/databases.ts';
+import { hasKeys } from '../../transfer/cluster/databases.ts';
 import type { Context, World } from '../../transfer/context.ts';
 import { keepFile } from '../../transfer/files/kept-source.ts';
 import { processWorld } from '../../transfer/process-world.ts';
@@ -134,12 +134,5 @@ export class OwnClient {
 async function hasData(context: Context): Promise<boolean> {
   const { cluster, call } = context;
   const libraries = await cluster.command(['FUNCTION', 'LIST'], { ...call, purpose: 'read' });
-  if (Array.isArray(libraries) && libraries.length > 0) return true;
-  for await (const database of databasesToCount(() => listDatabases(context))) {
-    const keys = await keysIn(context, database);
-    // Database 0 is always there, so whatever was said of it was no count.
-    if (keys === undefined) return database === 0;
-    if (keys > 0) return true;
-  }
-  return false;
+  return (Array.isArray(libraries) && libraries.length > 0) || hasKeys(context);
 }

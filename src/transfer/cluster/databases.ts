@@ -3,31 +3,56 @@ import { DATABASES_MAX, EARLIER_DATABASES_MAX } from '../../common/ids.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { Context } from '../context.ts';
 
-/** Database 0 is always among them. */
-export async function databasesWithKeys(context: Context): Promise<readonly number[]> {
-  const found = [0];
-  for await (const database of databasesToCount(() => listDatabases(context))) {
-    if (database === 0) continue;
-    const keys = await keysIn(context, database);
-    if (keys === undefined) break;
-    if (keys > 0) found.push(database);
-  }
-  return found;
-}
+const FIRST = '0';
 
 type Asking = Pick<Context, 'cluster' | 'call'>;
+
+/** Runs a question, perhaps several times. */
+type Attempting = <Answer>(question: () => Promise<Answer>) => Promise<Answer>;
+
+/** Database 0 is always among them. */
+export async function databasesWithKeys(context: Asking): Promise<readonly number[]> {
+  const found = new Set([0]);
+  for await (const database of usedDatabases(context)) found.add(database);
+  return [...found];
+}
+
+/** Asks the owners: the counts in the cluster's status are as old as the last heartbeats. */
+export async function hasKeys(context: Asking, attempt?: Attempting): Promise<boolean> {
+  return (await usedDatabases(context, attempt).next()).done !== true;
+}
+
+/** Looks into every partition until there is a key. Slaves refuse this, while they answer DBSIZE with only their own keys. */
+export async function findsKeys({ cluster, call }: Asking): Promise<boolean> {
+  let cursor = FIRST;
+  do {
+    const page = await cluster.scan(cursor, 1, call);
+    if (page.records.length > 0) return true;
+    ({ cursor } = page);
+  } while (cursor !== FIRST);
+  return false;
+}
+
+async function* usedDatabases(context: Asking, attempt: Attempting = (ask) => ask()): AsyncGenerator<number> {
+  for await (const database of databasesToCount(() => attempt(() => listDatabases(context)))) {
+    const keys = await attempt(() => keysIn(context, database));
+    // Database 0 is always there, so whatever was said of it was no count.
+    if (keys === undefined && database > 0) return;
+    if (keys !== 0) yield database;
+  }
+}
 
 /**
  * The databases that may have keys, in order. The caller stops at the first one that does not exist. So only clusters with more than
  * 256 are asked for a list, which earlier versions cannot give.
  */
-export async function* databasesToCount(list: () => Promise<readonly number[]>): AsyncGenerator<number> {
+async function* databasesToCount(list: () => Promise<readonly number[]>): AsyncGenerator<number> {
   for (let database = 0; database <= EARLIER_DATABASES_MAX; database += 1) yield database;
   yield* (await list()).filter((database) => database > EARLIER_DATABASES_MAX);
 }
 
 /** All that there can be, if the user may not ask. */
-export async function listDatabases({ cluster, call }: Asking): Promise<readonly number[]> {
+async function listDatabases({ cluster, call }: Asking): Promise<readonly number[]> {
   try {
     const reply = await cluster.command(['PIAZZA', 'KEYSPACE'], { ...call, purpose: 'read' });
     if (Array.isArray(reply)) return reply.map(Number);
@@ -44,7 +69,7 @@ export async function keysIn({ cluster, call }: Asking, database: number): Promi
     return typeof keys === 'number' ? keys : undefined;
   } catch (error) {
     if (!(error instanceof RefusedError)) throw error;
-    if (error.code === 'ERR') return undefined;
+    if (error.code === 'ERR' && database > 0) return undefined;
     if (error.code !== 'NOPERM') throw error;
     // The user may not count keys. Then the last reports of the slaves must do.
     const { slaves } = await cluster.status(call);

@@ -15,7 +15,7 @@ import {
   packedPieces,
   type Unpacked,
 } from '../../redis/session/transactions/packed-commands.ts';
-import { databasesToCount, keysIn, listDatabases } from './databases.ts';
+import { hasKeys } from './databases.ts';
 import type { Context } from '../context.ts';
 import { AbortedError, AnswerError, PiazzaError, RefusedError } from '../../client/errors.ts';
 import { judge } from '../../client/retry.ts';
@@ -188,14 +188,8 @@ export class Target {
     await this.#ask(['MOVE', 'FUNCTION', id, ...words]);
   }
 
-  /** Asks the owners: the counts in the cluster's status are as old as the last heartbeats. */
-  async hasKeys(): Promise<boolean> {
-    const list = (): Promise<readonly number[]> => this.#patiently(() => listDatabases(this.#means));
-    for await (const database of databasesToCount(list)) {
-      const keys = await this.#patiently(() => keysIn(this.#means, database));
-      if (keys !== 0) return keys !== undefined;
-    }
-    return false;
+  hasKeys(): Promise<boolean> {
+    return hasKeys(this.#means, (question) => this.#patiently(question));
   }
 
   async hasFunctions(): Promise<boolean> {

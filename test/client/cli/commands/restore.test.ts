@@ -11,6 +11,10 @@ import { instant, cluster, restored } from './restore-world.ts';
 
 const two = dumpOf(0, 'a', '1', 0, 'b', '2');
 
+/** DBSIZE of an empty cluster with one database. */
+const emptySize = ({ database = 0 }: { readonly database?: number } = {}): Promise<number> =>
+  database === 0 ? Promise.resolve(0) : Promise.reject(new RefusedError('ERR', 'DB index is out of range'));
+
 describe('restore', () => {
   it('stores every string with its expiry, and leaves out what has expired', async () => {
     const there = cluster();
@@ -69,8 +73,9 @@ describe('restore', () => {
     const dump = dumpOf(250, 'piazza-users', lines, 0, 'a', '1');
     const asked: string[] = [];
     const there = mapCluster({
-      command: (words) => {
+      command: (words, options) => {
         asked.push(words.join(' '));
+        if (words[0] === 'DBSIZE') return emptySize(options);
         return Promise.resolve(words[1] === 'USERS' ? [Buffer.from('default')] : OK);
       },
     });
@@ -87,10 +92,12 @@ describe('restore', () => {
     expect(asked).to.deep.equal(['DBSIZE', 'DBSIZE', 'SET a 1']);
 
     const refusing = mapCluster({
-      command: ([, word]) =>
-        word === 'SETUSER'
-          ? Promise.reject(new RefusedError('NOPERM', 'may not'))
-          : Promise.resolve(word === 'USERS' ? [Buffer.from('default')] : OK),
+      command: ([name, word], options) =>
+        name === 'DBSIZE'
+          ? emptySize(options)
+          : word === 'SETUSER'
+            ? Promise.reject(new RefusedError('NOPERM', 'may not'))
+            : Promise.resolve(word === 'USERS' ? [Buffer.from('default')] : OK),
     });
     const refused = await restored(dump, refusing, ['--users']);
     expect([refused.status, refused.err.slice(1)]).to.deep.equal([
@@ -352,7 +359,10 @@ describe('restore', () => {
   it('stops at the first write that is not taken, and says how to go on', async () => {
     const failing = (error: Error) =>
       mapCluster({
-        command: ([, key]) => (key?.toString() === 'b' ? Promise.reject(error) : Promise.resolve(OK)),
+        command: ([name, key], options) => {
+          if (name === 'DBSIZE') return emptySize(options);
+          return key?.toString() === 'b' ? Promise.reject(error) : Promise.resolve(OK);
+        },
       });
     const full = await restored(two, failing(new RefusedError('NOSPACE', 'full')));
     expect([full.status, full.err]).to.deep.equal([
