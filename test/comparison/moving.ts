@@ -64,7 +64,7 @@ async function follow(old: OldRedis, cluster: ClusterProcesses): Promise<string>
   } finally {
     const said = starts
       .flatMap(({ lines }) => lines)
-      .filter((line) => /^(copying keys|beginning)/.test(line));
+      .filter((line) => /^(copying keys.* Piazza|beginning)/.test(line));
     console.log([...new Set(said)].join('\n'));
     await Promise.all(starts.map((one) => one.kill()));
   }

@@ -32,10 +32,7 @@ export function replacementOf(database: number, { key, value }: Found, dialect: 
   const inSteps = (additions: AsyncIterable<Iterable<Words>>): Replacement => ({
     steps: stepsOf(name, additions, value),
   });
-  if ('pages' in value) {
-    const lacksXrestore = dialect === 'redis' && value.groupsChecksum !== undefined;
-    return inSteps((lacksXrestore ? addingStream : addingParts)(name, value.pages));
-  }
+  if ('pages' in value) return inSteps(adderOf(value, dialect)(name, value.pages));
   if ('chunks' in value) return inSteps(addingChunks(name, value.chunks));
   const { payload, expiresAtMs = 0 } = value;
   const restore = { words: ['RESTORE', name, `${expiresAtMs}`, payload, 'REPLACE', 'ABSTTL'] };
@@ -52,6 +49,10 @@ export function replacementOf(database: number, { key, value }: Found, dialect: 
       : inSteps(addingChunks(name, slicesOf(found.value)));
   return dialect === 'piazza' && found.count === 1 ? restore : inSteps(addingParts(name, found.parts));
 }
+
+/** Only a stream has groups. */
+const adderOf = ({ groupsChecksum }: { readonly groupsChecksum?: number }, dialect: Dialect) =>
+  dialect === 'redis' && groupsChecksum !== undefined ? addingStream : addingParts;
 
 function surelyTakes(dialect: Dialect, payload: Buffer): boolean {
   if (dialect === 'piazza') return payload.length <= SURE_BYTES_MAX;

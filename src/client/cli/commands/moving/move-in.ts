@@ -58,6 +58,8 @@ export const moveIn: Command = (parser, run) =>
         if ([words.dir, words.by].some(Array.isArray))
           throw new UsageError('--dir and --by can be given only once');
         const dir = words.dir === undefined ? undefined : plainWord(words.dir);
+        if (words.unverified === true && words['writers-stopped'] !== true)
+          throw new Misuse('--unverified belongs to --writers-stopped');
         const order = orderOf(words);
         const wish: MoveInWish = {
           source: (kept) => endpointOf('from', words, context, kept),

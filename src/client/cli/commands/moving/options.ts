@@ -46,17 +46,14 @@ export function orderOf(words: Words): Wish | undefined {
     'cut-over': isCutOver = false,
     'give-up': isGiveUp = false,
     'writers-stopped': areWritersStopped = false,
-    unverified: isUnverified,
     pause,
   } = words;
-  if (isUnverified === true && !areWritersStopped)
-    throw new Misuse('--unverified belongs to --writers-stopped');
   if (isCutOver && isGiveUp) throw new Misuse('--cut-over and --give-up cannot be given together');
   if (isCutOver)
     return {
       kind: 'cut-over',
       areWritersStopped,
-      isUnverified,
+      isUnverified: words.unverified,
       pauseMs: Math.max(1, millisecondsOf('pause', pause ?? `${PAUSE_SECONDS}`)),
     };
   if (areWritersStopped || pause !== undefined)
