@@ -28,7 +28,7 @@ export const slowFiles = {
     ...below('gateway', ['direct/direct']),
     ...below('slave', ['eviction/eviction']),
     ...below('redis', ['commands/large-values', 'lua/budget', 'lua/script', 'types/gathering']),
-    ...below('transfer/load', ['large-collection']),
+    ...below('transfer', ['apply/stale-keys-law', 'load/large-collection']),
   ],
   parts: below('system/parts', [
     'backup',
