@@ -28,7 +28,7 @@ export const slowFiles = {
     ...below('gateway', ['direct/direct']),
     ...below('slave', ['eviction/eviction']),
     ...below('redis', ['commands/large-values', 'lua/budget', 'lua/script', 'types/gathering']),
-    ...below('client/cli/backup', ['large-collection']),
+    ...below('transfer', ['apply/stale-keys-law', 'load/large-collection']),
   ],
   parts: below('system/parts', [
     'backup',
@@ -118,6 +118,9 @@ export const releaseTitles: readonly string[] = [
   '^an elastic cluster under load',
   '^an application with BullMQ',
   '^a move by scan',
+  '^a transfer of every type',
+  '^a move that copies keys',
+  '^a move from a guarded source',
   '^a cluster that waits for a slave to come back',
   '^a slave that is stopped under load',
   '^collections of any shape beside a real Redis',
@@ -136,6 +139,7 @@ export const notQuick: readonly string[] = [
   'test/{contract,fuzz,judge,simulation}/**',
   'test/**/*-{law,laws}.test.ts',
   'test/client/cli/**',
+  'test/transfer/{files,load,snapshot}/**',
   ...below('redis', ['commands/part', 'keyspace/opened', 'keyspace/pages/tree']),
   ...below('slave', [
     'control-input',

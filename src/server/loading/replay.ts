@@ -3,9 +3,9 @@
  *
  * Nobody sees the data before all of it is there, so a transaction needs no brackets. As in Redis, no key expires meanwhile.
  */
-import { ApplyError, nameText } from '../../client/moving/apply/apply-error.ts';
-import { decided, PASSED_OVER } from '../../client/moving/apply/decided.ts';
-import { type Routing, routesOf } from '../../client/moving/apply/routing.ts';
+import { ApplyError, nameText } from '../../transfer/apply/apply-error.ts';
+import { decided, PASSED_OVER } from '../../transfer/apply/decided.ts';
+import { type Routing, routesOf } from '../../transfer/apply/routing.ts';
 import { Failure } from '../../common/reply.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { checkCommand, keysOf } from '../../redis/commands/check.ts';
@@ -92,7 +92,9 @@ export class Replay {
     if (this.#options.partitions === 1) return [{ kind: 'write', partition: 0, command }];
     if (keysOf(spec, args).length === 0)
       throw new ApplyError(`${spec.name.toUpperCase()} without keys needs --partitions 1`);
-    return routesOf(command, this.#routing).map(([partition, part]) => ({
+    const routes = routesOf(command, this.#routing);
+    if (typeof routes === 'string') throw new ApplyError(routes);
+    return routes.map(([partition, part]) => ({
       kind: 'write',
       partition,
       command: part,

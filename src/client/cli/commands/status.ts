@@ -9,7 +9,7 @@ import { statusLine, statusText } from '../../../common/text/status-text.ts';
 import { PiazzaError } from '../../errors.ts';
 import { Diagnostician } from '../diagnostician.ts';
 import { healingText } from '../format/healing-text.ts';
-import { Pace } from '../format/pace.ts';
+import { Pace } from '../../../transfer/pace.ts';
 import { painter } from '../format/paint.ts';
 import { exit, type ExitStatus } from '../world.ts';
 import { Screen } from '../format/screen.ts';

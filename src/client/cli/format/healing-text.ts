@@ -9,8 +9,8 @@ import { lacksSlaves } from '../../../common/diagnosis/availability.ts';
 import { isLed } from '../../../common/diagnosis/machines.ts';
 import { bytesText, durationText } from '../../../common/text/amounts.ts';
 import type { Status } from '../../../common/message/admin.ts';
-import type { Pace } from './pace.ts';
-import { barText } from './progress.ts';
+import type { Pace } from '../../../transfer/pace.ts';
+import { barText } from '../../../transfer/progress.ts';
 
 /** Undefined if there is no progress to tell. */
 export function healingText(status: Status, pace?: Pace): string | undefined {

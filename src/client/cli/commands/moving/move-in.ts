@@ -1,17 +1,19 @@
 import { UsageError } from '../../../errors.ts';
-import { giveUpWithoutSpool } from '../../../moving/in/io/endings.ts';
-import { MoveIn, type MoveInWish, reportDone } from '../../../moving/in/io/move-in.ts';
-import { findingsAbout } from '../../../moving/in/io/check.ts';
-import { holdOrOrder, reportCheck } from '../../../moving/run/io/launch.ts';
-import { millisecondsOf, orderOf, ORDER_OPTIONS, SKIP_OPTION } from '../../../moving/run/io/options.ts';
-import { Reporter } from '../../../moving/run/io/reporter.ts';
-import { endpointOf, endpointOptions } from '../../../moving/source/io/endpoint.ts';
-import { Sources } from '../../../moving/source/io/sources.ts';
-import { Spool } from '../../../moving/spool/io/spool.ts';
+import { giveUpWithoutSpool } from '../../../../transfer/move-in/endings.ts';
+import { MoveIn, type MoveInWish, reportDone } from '../../../../transfer/move-in/move-in.ts';
+import { findingsAbout } from '../../../../transfer/move-in/check.ts';
+import { holdOrOrder } from '../../../../transfer/move/launch.ts';
+import { millisecondsOf, orderOf, ORDER_OPTIONS, SKIP_OPTION } from './options.ts';
+import { Reporter } from '../../../../transfer/move/reporter.ts';
+import { endpointOf, endpointOptions } from './endpoint.ts';
+import { Sources } from '../../../../transfer/remote/sources.ts';
+import { recordIn } from '../../../../transfer/spool/move-directory.ts';
+import { SPOOL_RECORD } from '../../../../transfer/spool/spool.ts';
 import { Misuse } from '../../run-errors.ts';
 import { plainWord } from '../../shield.ts';
 import { exit, type ExitStatus } from '../../world.ts';
 import { type Command, type Context, ofAllDatabases } from '../command.ts';
+import { reportCheck } from './check-report.ts';
 
 const LISTEN_SECONDS = 60;
 
@@ -32,6 +34,10 @@ const OPTIONS = {
   },
   ...SKIP_OPTION,
   ...ORDER_OPTIONS,
+  unverified: {
+    type: 'boolean',
+    describe: 'with --writers-stopped: go on although the source does not show whether they stand still',
+  },
   listen: {
     type: 'string',
     requiresArg: true,
@@ -52,6 +58,8 @@ export const moveIn: Command = (parser, run) =>
         if ([words.dir, words.by].some(Array.isArray))
           throw new UsageError('--dir and --by can be given only once');
         const dir = words.dir === undefined ? undefined : plainWord(words.dir);
+        if (words.unverified === true && words['writers-stopped'] !== true)
+          throw new Misuse('--unverified belongs to --writers-stopped');
         const order = orderOf(words);
         const wish: MoveInWish = {
           source: (kept) => endpointOf('from', words, context, kept),
@@ -77,7 +85,7 @@ async function check(context: Context, dir: string | undefined, wish: MoveInWish
 
 async function move(context: Context, dir: string, wish: MoveInWish): Promise<ExitStatus> {
   const { order } = wish;
-  const record = await Spool.recordIn(dir);
+  const record = await recordIn(dir, SPOOL_RECORD);
   if (record === undefined && order !== undefined) throw new UsageError(`there is no move in ${dir}`);
   // Wrong options leave no directory behind.
   if (record === undefined) await wish.source(undefined);
@@ -86,7 +94,8 @@ async function move(context: Context, dir: string, wish: MoveInWish): Promise<Ex
     await holdOrOrder(context, {
       order,
       running: `another move-in is running with ${dir}`,
-      open: (accept) => Spool.open(dir, accept),
+      dir,
+      file: SPOOL_RECORD,
       run: (around, spool) => new MoveIn(around, spool, wish).run(),
     });
   return exit.done;

@@ -1,16 +1,23 @@
 /** move-out --to URL --dir DIR: copies this cluster into a Redis, a Valkey or another Piazza, and follows it until the cut-over. */
 import { UsageError } from '../../../errors.ts';
-import { checkMoveOut } from '../../../moving/out/io/check.ts';
-import { OutDirectory } from '../../../moving/out/io/directory.ts';
-import { liftAnyFence, MoveOut, type MoveOutWish, reportDone } from '../../../moving/out/io/move-out.ts';
-import { holdOrOrder, reportCheck } from '../../../moving/run/io/launch.ts';
-import { ORDER_OPTIONS, orderOf, SKIP_OPTION } from '../../../moving/run/io/options.ts';
-import { Reporter } from '../../../moving/run/io/reporter.ts';
-import { endpointOf, endpointOptions } from '../../../moving/source/io/endpoint.ts';
+import { checkMoveOut } from '../../../../transfer/move-out/check.ts';
+import { OUT_RECORD } from '../../../../transfer/move-out/record.ts';
+import { recordIn } from '../../../../transfer/spool/move-directory.ts';
+import {
+  liftAnyFence,
+  MoveOut,
+  type MoveOutWish,
+  reportDone,
+} from '../../../../transfer/move-out/move-out.ts';
+import { holdOrOrder } from '../../../../transfer/move/launch.ts';
+import { ORDER_OPTIONS, orderOf, SKIP_OPTION } from './options.ts';
+import { Reporter } from '../../../../transfer/move/reporter.ts';
+import { endpointOf, endpointOptions } from './endpoint.ts';
 import { Misuse } from '../../run-errors.ts';
 import { plainWord } from '../../shield.ts';
 import { exit, type ExitStatus } from '../../world.ts';
 import { type Command, type Context, ofAllDatabases } from '../command.ts';
+import { reportCheck } from './check-report.ts';
 
 const OPTIONS = {
   dir: {
@@ -55,7 +62,7 @@ async function check(context: Context, wish: MoveOutWish): Promise<ExitStatus> {
 
 async function move(context: Context, dir: string, wish: MoveOutWish): Promise<ExitStatus> {
   const { order } = wish;
-  const record = await OutDirectory.recordIn(dir);
+  const record = await recordIn(dir, OUT_RECORD);
   if (record === undefined && order !== undefined) throw new UsageError(`there is no move in ${dir}`);
   // Wrong options leave no directory behind.
   if (record === undefined) await wish.target(undefined);
@@ -64,7 +71,8 @@ async function move(context: Context, dir: string, wish: MoveOutWish): Promise<E
     await holdOrOrder(context, {
       order,
       running: `another move-out is running with ${dir}`,
-      open: (accept) => OutDirectory.open(dir, accept),
+      dir,
+      file: OUT_RECORD,
       run: (around, directory) => new MoveOut(around, directory, wish).run(),
     });
   return exit.done;

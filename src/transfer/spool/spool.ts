@@ -1,0 +1,51 @@
+/**
+ * The directory of a move in. One process at a time has it open.
+ *
+ *     move.json          the record of the move
+ *     lock-…             the socket of the process that has it open
+ *     ID-0, ID-1, …      a folder for each source (`source-spool.ts`)
+ *
+ * Nothing is deleted but what has one of these names, and a directory with other things in it is never made a spool.
+ */
+import { readdir, rm, statfs } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
+
+import { codeOf } from '../../common/util/thrown.ts';
+import { inSpool } from './files.ts';
+import type { MoveDirectory, RecordFile } from './move-directory.ts';
+import { type MoveRecord, moveRecordIn } from './records.ts';
+
+export type Spool = MoveDirectory<MoveRecord>;
+
+export const SPOOL_RECORD: RecordFile<MoveRecord> = {
+  name: 'move.json',
+  parse: moveRecordIn,
+  advice: 'move-in --give-up without --dir ends its move',
+};
+
+export const sourceFolderOf = ({ dir }: Spool, id: string, source: number): string =>
+  join(dir, `${id}-${source}`);
+
+const isSourceFolder = (name: string): boolean => /^[0-9a-f]{16}-\d+$/.test(name);
+
+/** Deletes the folders of all sources, except those of this move. */
+export function deleteSources({ dir }: Spool, keptId?: string): Promise<void> {
+  return inSpool(dir, async () => {
+    const names = (await readdir(dir)).filter(isSourceFolder);
+    for (const name of names.filter((one) => keptId === undefined || !one.startsWith(keptId)))
+      await rm(join(dir, name), { recursive: true, force: true });
+  });
+}
+
+/** On the disk where this directory is, or will be. */
+export function freeBytesAt(dir: string): Promise<number> {
+  return inSpool(dir, async () => {
+    try {
+      const { bavail, bsize } = await statfs(dir);
+      return bavail * bsize;
+    } catch (error) {
+      if (codeOf(error) !== 'ENOENT') throw error;
+      return freeBytesAt(dirname(resolve(dir)));
+    }
+  });
+}
