@@ -39,7 +39,7 @@ export interface ApplyOptions {
   readonly skip: readonly string[];
   readonly copier: KeyCopier;
   readonly onRefusal: StreamMeans['onRefusal'];
-  /** Called when `progress.offset` has grown. */
+  /** Called when `progress.offset` has grown, or stale keys were copied. */
   readonly onCommit?: () => void;
   /** By default they follow from the numbers of partitions and sources. */
   readonly limits?: QueueLimits;
@@ -92,6 +92,11 @@ export class Applier {
     return { phase, dumpBytes, offset, keys, commands, divided, skipped: keysSkipped + skipped };
   }
 
+  /** These are copied again and again, so the target may have only a part of one, whatever the offset says. */
+  get staleKeys(): number {
+    return this.#stale.size;
+  }
+
   /** Runs until the signal aborts, or it cannot go on. Rejects only with what the spool throws, or with a bug. */
   async run(signal: AbortSignal): Promise<ApplyEnd> {
     const stop = (): void => this.#halt.abort(STOPPED);
@@ -123,7 +128,10 @@ export class Applier {
       this.#follow(target, sender, stream),
       this.#keepHouse(sender, stream),
       this.#rounds.keep(sender),
-      this.#rounds.copy(sender, stream, () => this.#noteCommitted(sender.queues)),
+      this.#rounds.copy(sender, stream, () => {
+        this.#noteCommitted(sender.queues);
+        this.#options.onCommit?.();
+      }),
     ];
     await Promise.all(tasks.map((task) => task.catch((error: unknown) => this.#halt.abort(error))));
   }

@@ -151,8 +151,10 @@ export class Replica implements Mover {
     await Promise.all(this.feeds.map(reach));
   }
 
-  finish(): Promise<void> {
-    return this.catchUp();
+  async finish(): Promise<void> {
+    await this.catchUp();
+    const isWhole = (): boolean => this.feeds.every(({ applier }) => applier?.staleKeys === 0);
+    if (!(await this.#commits.until(isWhole, this.#running))) throw new AbortedError(true);
   }
 
   async #apply(feed: Feed, signal: AbortSignal): Promise<void> {

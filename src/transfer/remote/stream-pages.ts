@@ -17,6 +17,7 @@ import {
   ENTRIES,
   HEAD_KEY,
   keyOf,
+  NEVER_ACTIVE,
   ROW,
   type StreamRow,
   UNKNOWN,
@@ -138,8 +139,11 @@ class StreamPages {
       const consumer = this.#factsIn(reply);
       const name = this.#textIn(consumer.get('name'));
       const seenAt = this.#timeBefore(consumer.get('idle'));
+      // Redis tells this since 7.2.
+      const inactive = consumer.get('inactive') ?? consumer.get('idle');
+      const activeAt = inactive === NEVER_ACTIVE ? NEVER_ACTIVE : this.#timeBefore(inactive);
       names.add(name.toString('latin1'));
-      rows.push([keyOf(ROW.consumer, group, name), encodeActivity({ seenAt, activeAt: seenAt })]);
+      rows.push([keyOf(ROW.consumer, group, name), encodeActivity({ seenAt, activeAt })]);
     }
     const prefix = keyOf(ROW.pending, group);
     const read = (from: Buffer) => this.#list('XPENDING', this.#key, group, from, '+', `${PENDING_PER_PAGE}`);
