@@ -10,13 +10,13 @@
 import { ABANDONED, databaseOf, isHidden, type Key } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { TableStore } from '../../common/store/ordered-store.ts';
+import { READS_AT_ONCE, readTogether } from '../../common/store/read-together.ts';
 import { weightOf } from '../../redis/keyspace/weight.ts';
 import { databaseSpan } from '../log/store-layout.ts';
 import { isOpen, type Replica } from '../replication/replica.ts';
 import type { Role } from '../replication/role.ts';
-import { readAhead, READS_AT_ONCE } from '../storage/read-ahead.ts';
 import { keyOfRecord, type StoredValue } from '../storage/record.ts';
-import { lookup, storedRange, sumsOf, valueBefore } from '../storage/tables.ts';
+import { lookup, storedRange, storeKeysOf, sumsOf, valueBefore } from '../storage/tables.ts';
 
 /** Of more abandoned pages than this, the sweep alone knows. */
 const ABANDONED_MAX = 65_536;
@@ -58,7 +58,7 @@ export class Tally {
     for (const memtable of table.memtables.unmerged)
       for (let row = 0; row < memtable.size; row += 1) {
         if (row % READS_AT_ONCE === 0 && store.isCold === true)
-          readAhead(store, table.id, memtable.keysFrom(row, READS_AT_ONCE));
+          readTogether(store, storeKeysOf(table, memtable, row));
         const key = memtable.keyAt(row);
         this.#replace(key, valueBefore(store, table, memtable, key), memtable.storedAt(row));
       }

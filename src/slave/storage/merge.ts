@@ -12,6 +12,7 @@ import { invariant } from '../../common/invariant.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { slotOf } from '../../common/slot.ts';
 import type { ReadableTree, Work, WritableTree } from '../../common/store/ordered-store.ts';
+import { READS_AT_ONCE } from '../../common/store/read-together.ts';
 import { isLongKey } from '../../redis/commands/limits.ts';
 import { weightOf } from '../../redis/keyspace/weight.ts';
 import { codeOf } from '../log/database-codes.ts';
@@ -124,11 +125,12 @@ export class Merge implements Work {
    * Reads for about so many more keys, and returns how many it has not needed.
    * @throws BrokenStore if a record is damaged.
    */
-  read(tree: Pick<ReadableTree, 'get'>, keys = Infinity): number {
+  read(tree: Pick<ReadableTree, 'get' | 'expect'>, keys = Infinity): number {
     const { id, isFirst } = this.#plan;
     let left = keys;
     for (; left > 0 && !this.isRead; this.#read += 1) {
       noteProgress();
+      if (this.#read % READS_AT_ONCE === 0 && !isFirst) tree.expect?.(() => this.#nextKeys());
       const row = this.#order[this.#read] as number;
       const key = this.#keys[row] as Key;
       const storeKey = dataKey(id, key);
@@ -146,6 +148,11 @@ export class Merge implements Work {
       this.#note(key, storeKey, record, 1);
     }
     return left;
+  }
+
+  #nextKeys(): readonly Buffer[] {
+    const rows = this.#order.subarray(this.#read, this.#read + READS_AT_ONCE);
+    return Array.from(rows, (row) => dataKey(this.#plan.id, this.#keys[row] as Key));
   }
 
   /** It can be repeated. */

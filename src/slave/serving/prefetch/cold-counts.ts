@@ -1,13 +1,12 @@
 /** Without an index of keys, a count looks up each key of the memtables. That is done a slice at a time while its client waits. */
 import type { Prefetch } from '../../../common/store/ordered-store.ts';
+import { READS_AT_ONCE } from '../../../common/store/read-together.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { isWord } from '../../../redis/commands/parse/word.ts';
-import { dataKey } from '../../log/store-layout.ts';
 import { unlessBroken } from '../../replication/damage.ts';
 import type { Replica } from '../../replication/replica.ts';
 import { replicasOf, type State } from '../../state.ts';
-import { READS_AT_ONCE } from '../../storage/read-ahead.ts';
-import { countSome, isSlowToCount } from '../../storage/tables.ts';
+import { countSome, isSlowToCount, storeKeysOf } from '../../storage/tables.ts';
 
 const COUNTING = ['dbsize', 'flushall', 'flushdb', 'databases'];
 
@@ -40,10 +39,9 @@ function nextSlice(state: State): Prefetch | undefined {
   const replicas = replicasOf(state).filter(isUncounted);
   const [replica] = replicas;
   if (replica === undefined || !isSlowToCount(host.tables, replicas)) return undefined;
-  const { id, memtables } = replica.table;
-  let open = memtables.unmerged
-    .flatMap((memtable) => memtable.keysFrom(memtable.counted, READS_AT_ONCE))
-    .flatMap((key) => host.tables.prefetch?.(dataKey(id, key)) ?? []);
+  let open = replica.table.memtables.unmerged
+    .flatMap((memtable) => storeKeysOf(replica.table, memtable, memtable.counted))
+    .flatMap((key) => host.tables.prefetch?.(key) ?? []);
   return {
     isDone() {
       open = open.filter((prefetch) => !prefetch.isDone());

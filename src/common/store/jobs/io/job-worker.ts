@@ -9,6 +9,8 @@ import { KeyHeads } from '../key-heads.ts';
 import type { CheckOrder } from '../../deferred-check/io/check-thread.ts';
 import { runCheck } from '../../deferred-check/io/check-worker.ts';
 import type { Census, StoredRecord, Work } from '../../ordered-store.ts';
+import { Prefetcher } from '../../prefetch/io/prefetcher.ts';
+import { readTogether } from '../../read-together.ts';
 import { BrokenStore } from '../../sealed.ts';
 import type { JobAnswer, JobFailure, JobWorkerData, ToJobWorker, Trust } from './job-thread.ts';
 import { DATA, environmentOptions } from '../../io/lmdb-environment.ts';
@@ -30,6 +32,7 @@ class Jobs {
   readonly #root;
   readonly #tree;
   readonly #file: LmdbFile;
+  readonly #prefetcher: Prefetcher;
   #plans: readonly unknown[] = [];
   #works: readonly Work[] = [];
   #isSuspect = false;
@@ -38,6 +41,7 @@ class Jobs {
     this.#file = new LmdbFile(dir, fd);
     // LMDB shares an environment only if it finds the same file. Otherwise it would make an empty one.
     this.#file.checkName();
+    this.#prefetcher = new Prefetcher(this.#file, (read) => read());
     this.#guard = new ExitGuard(guard);
     this.#program = program;
     this.#root = this.#guard.during(() => open<Buffer, Buffer>(environmentOptions(dir)));
@@ -58,12 +62,25 @@ class Jobs {
     this.#plans = plans;
     this.#works = plans.map(this.#program.workOf);
     try {
-      for (const work of this.#works) work.read({ get, keys: (from, to) => file.tables.keys(from, to) });
+      for (const work of this.#works)
+        work.read({
+          get,
+          keys: (from, to) => file.tables.keys(from, to),
+          expect: (keys) => this.#expect(keys),
+        });
     } finally {
       // An open transaction keeps pages from being used again, and would not show later commits.
       this.#root.resetReadTxn();
     }
     return { heads: heads.packed, results: this.#works.map(({ result }) => result) };
+  }
+
+  #expect(keys: () => readonly Buffer[]): void {
+    const prefetcher = this.#prefetcher;
+    prefetcher.noteDiskReads();
+    if (!prefetcher.isCold) return;
+    const { tables } = this.#file;
+    readTogether({ prefetch: (key) => prefetcher.start(key), get: (key) => tables.around(key, 0) }, keys());
   }
 
   write(): JobAnswer {
@@ -83,6 +100,7 @@ class Jobs {
   }
 
   close(): Promise<void> {
+    this.#prefetcher.close();
     return this.#root.close();
   }
 

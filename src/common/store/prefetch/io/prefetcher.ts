@@ -50,8 +50,11 @@ export class Prefetcher {
 
   /** A read has begun then, by `performance.now`, and has just ended. */
   noteRead(beganAt: number): void {
-    const now = performance.now();
-    if (now - beganAt < FAULT_MS) return;
+    if (performance.now() - beganAt >= FAULT_MS) this.noteDiskReads();
+  }
+
+  /** Looks whether the store is cold, if the process has read from a disk since the last call. */
+  noteDiskReads(): void {
     const reads = diskReads();
     if (reads === this.#diskReads) return;
     this.#diskReads = reads;
