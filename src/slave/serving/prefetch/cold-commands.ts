@@ -38,8 +38,8 @@ export interface ColdHost extends Pick<Clock, 'now' | 'after'> {
   prefetchPages(command: ReadingCommand): Prefetch | undefined;
   /** The same for what a count of keys looks up. */
   prefetchCounts(): Prefetch | undefined;
-  /** Whether there is a `maxmemory`. */
-  isCache(): boolean;
+  /** Whether a write looks at the value that it replaces. */
+  readsReplaced(): boolean;
   atTurnEnd(then: () => void): void;
 }
 
@@ -75,7 +75,7 @@ export class ColdCommands {
     const unseen = requests.filter((request) => !this.#seen.has(request));
     for (const request of unseen) this.#seen.add(request);
     const commands = unseen.flatMap(
-      ({ args }) => readingCommandOf(args, client.database, this.#host.isCache()) ?? [],
+      ({ args }) => readingCommandOf(args, client.database, this.#host.readsReplaced()) ?? [],
     );
     const keys = commands
       .filter((command) => isAllowed(client, command))

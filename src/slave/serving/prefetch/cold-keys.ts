@@ -28,11 +28,11 @@ export interface ReadingCommand {
   readonly keys: readonly Key[];
 }
 
-/** `selected`: the database of the connection. `isCache`: under `maxmemory`, the owner reads what any write replaces. */
+/** `selected`: the database of the connection. `isReplacedRead`: the owner reads what any write replaces. */
 export function readingCommandOf(
   words: readonly Buffer[],
   selected: number,
-  isCache = false,
+  isReplacedRead = false,
 ): ReadingCommand | undefined {
   const carried = isCarried(words) ? carriedIn(words, DATABASES_MAX) : { database: selected, args: words };
   if (carried instanceof Failure) return undefined;
@@ -40,12 +40,17 @@ export function readingCommandOf(
   const checked = checkCommand(args);
   if (checked instanceof Failure) return undefined;
   const { spec } = checked;
-  const isReading = (spec.kind === 'read' || spec.kind === 'write') && (isCache || !overwrites(spec, args));
+  const isReading =
+    (spec.kind === 'read' || spec.kind === 'write') && (isReplacedRead || !overwrites(spec, args));
   return isReading ? { spec, args, database, keys: keysIn(database, keysOf(spec, args)) } : undefined;
 }
 
 const isCarried = ([name = EMPTY, word = EMPTY]: readonly Buffer[]): boolean =>
   isWord(name, 'piazza') && isWord(word, 'in');
+
+/** It does under `maxmemory`, and while it does not know which keys have pages. */
+export const readsReplaced = ({ share, replicas }: State): boolean =>
+  share !== undefined || replicas.some((replica) => replica?.table.paged.isUnknown === true);
 
 /** Undefined if the key can be read without the disk. */
 export function prefetch({ view, replicas, host }: State, selected: Key): Prefetch | undefined {

@@ -43,7 +43,7 @@ class Bench {
       return key.startsWith('cold') ? { isDone: () => this.arrived.has(key) } : undefined;
     },
     prefetchPages: () => undefined,
-    isCache: () => false,
+    readsReplaced: () => false,
     now: () => instant(this.now),
     after: (_, then) => {
       this.due.push(then);

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { LEVEL } from '../../../../src/common/level.ts';
 import { prefetchCounts } from '../../../../src/slave/serving/prefetch/cold-counts.ts';
-import { readingCommandOf } from '../../../../src/slave/serving/prefetch/cold-keys.ts';
+import { readingCommandOf, readsReplaced } from '../../../../src/slave/serving/prefetch/cold-keys.ts';
 import { prefetchPages } from '../../../../src/slave/serving/prefetch/cold-pages.ts';
 import { countKeys } from '../../../../src/slave/storage/tables.ts';
 import { configuration, wireView } from '../../../support/fakes/slave-bench.ts';
@@ -74,6 +74,15 @@ describe('a collection that is not in memory', () => {
     Object.assign(bench.tables, { isCold: true, prefetch: () => undefined });
     expect(desk.say('EXISTS big0 n2')[0]).to.include('CROSSSLOT');
     expect(desk.say('INCR n2')).to.deep.equal([':1001']);
+  });
+});
+
+describe('a plain SET', () => {
+  it('waits for its key while the keys with pages are not known', () => {
+    const { state, replica } = coldDesk(LIST).desk.bench;
+    expect(readsReplaced(state)).to.equal(false);
+    replica.table.paged.isPartial = true;
+    expect(readsReplaced(state)).to.equal(true);
   });
 });
 
