@@ -36,13 +36,13 @@ export const ring: readonly Row[] = [
     'flushall',
     flushall,
     'Remove all keys; refused unless --allow-flush says yes',
-    'needs `--allow-flush yes`. At the gateway it deletes all keys, at a slave those that it owns, and not atomically. In a transaction or a script it needs `--partitions 1`, and is atomic',
+    'needs `--allow-flush yes`. At the gateway it deletes all keys, at a slave those that it owns, in a ring not atomically. In a transaction or a script it needs `--partitions 1`, and is atomic',
   ),
   flush(
     'flushdb',
     flushdb,
     'Remove all keys of the selected database; refused unless --allow-flush says yes',
-    'as `FLUSHALL`, but key by key if other databases have keys',
+    'as `FLUSHALL`, but over 10,000 keys go one by one if other databases have keys',
   ),
   write('swapdb', swapdb, 'Swap two databases', {
     remark: 'needs `--partitions 1`; empties client-side caches',

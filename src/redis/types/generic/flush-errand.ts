@@ -1,6 +1,6 @@
 /** FLUSHALL and FLUSHDB by themselves: errands that delete a few keys, and give a partition with more an empty table. */
 import { isUncertain, uncertain } from '../../../common/fault.ts';
-import { key, type Partition, SLOTS } from '../../../common/ids.ts';
+import { key, type Partition, partition, SLOTS } from '../../../common/ids.ts';
 import { type Feature, supports } from '../../../common/level.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { partitionOf, partitionOfKey, slotsOf } from '../../../common/slot.ts';
@@ -60,10 +60,25 @@ export type Supports = (feature: Feature) => boolean;
 const FEW_KEYS = 32;
 
 /**
+ * A single partition is emptied at one instant. If that takes too many deletions, most keys go before, by a scan. What that has
+ * missed, such as a key that was renamed meanwhile, goes with the rest.
+ */
+export function* flush(partitions: number, database: number | undefined, has: Supports): Errand {
+  if (partitions > 1 || !has('table-generations')) return yield* flushByScan(partitions, database, has);
+  const question = { kind: 'flush', partition: partition(0), database } as const;
+  const [first] = yield [question];
+  if (first !== 0) return first instanceof Failure ? first : OK;
+  const scanned = yield* flushByScan(partitions, database, has);
+  if (scanned instanceof Failure) return scanned;
+  const [last] = yield [question];
+  return last instanceof Failure ? uncertain('partial') : OK;
+}
+
+/**
  * Deletes all keys of a database that exist when it begins, and perhaps some that are written while it runs. `database`
  * undefined: those of all databases. If SWAPDB comes in between, it cannot say which keys are gone.
  */
-export function* flush(partitions: number, database: number | undefined, has: Supports): Errand {
+function* flushByScan(partitions: number, database: number | undefined, has: Supports): Errand {
   // There may be slaves that name no expired keys, and delete in one slot at a time.
   const isSlotBySlot = !has('partition-flush');
   const swaps = yield* swapsNow(partitions, isSlotBySlot);

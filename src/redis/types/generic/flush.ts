@@ -55,6 +55,21 @@ function flush(args: readonly Buffer[], draft: Draft, which: 'selected' | 'all')
   return OK;
 }
 
+/** Deletes the keys of the draft's database, or of all. Returns false, and deletes none, if there are more than so many. */
+export function deleteIfFew(draft: Draft, isOfAll: boolean, keysMax: number): boolean {
+  const keys: Key[] = [];
+  let bytes = 0;
+  for (const key of keysIn(draft.allKeys(), isOfAll)) {
+    bytes += DELETION_BYTES + key.length;
+    if (keys.push(key) > keysMax || bytes > WRITTEN_BYTES_MAX) return false;
+  }
+  for (const key of keys) {
+    noteProgress();
+    draft.delete(draft.databaseMap.nameFor(key));
+  }
+  return true;
+}
+
 /** Also those that have expired. */
 function* keysIn({ committed, changed, database: own }: AllKeys, isOfAll: boolean): Iterable<Key> {
   for (const [key, entry] of changed)

@@ -18,7 +18,7 @@ import type { DataCommands } from '../data-commands.ts';
 import { CLUSTERDOWN } from '../../replication/history.ts';
 import { clockOf } from '../../replication/replica.ts';
 import type { Wanted } from '../request.ts';
-import { flushWrite } from './flush.ts';
+import { emptyingWrite } from './flush.ts';
 import { databasesIn, keysPageOf } from '../scan.ts';
 import type { State } from '../../state.ts';
 
@@ -93,7 +93,7 @@ function ask(around: Around, question: Question, hear: (reply: Reply) => void): 
   data.write(
     client,
     question.kind === 'flush'
-      ? flushWrite(state, question.partition, question.database)
+      ? emptyingWrite(state, question.partition, question.database)
       : deletionOf(question),
   );
 }

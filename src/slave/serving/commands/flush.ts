@@ -1,12 +1,14 @@
 /**
  * `PIAZZA FLUSH partition [database]`: empties a partition with one log entry, however many keys it has. The reply is 1, or 0 if the
- * keys must be deleted one by one, because another database than the named one has some.
+ * keys must be deleted one by one, because they are many, and another database than the named one has some too.
  */
 import { databaseOf, DATABASES_MAX, isHidden, type Partition } from '../../../common/ids.ts';
 import { supports } from '../../../common/level.ts';
 import { Failure } from '../../../common/reply.ts';
 import { slotsOf } from '../../../common/slot.ts';
 import { databaseFrom } from '../../../redis/commands/database.ts';
+import { PAGE_KEYS } from '../../../redis/commands/errand.ts';
+import { deleteIfFew } from '../../../redis/types/generic/flush.ts';
 import { partitionIn } from '../../../redis/commands/parse/place-words.ts';
 import { DATABASE_MAP_KEY } from '../../../redis/keyspace/database-map.ts';
 import type { Draft } from '../../../redis/keyspace/draft.ts';
@@ -21,10 +23,13 @@ export function flushWriteIn(state: State, [index, word]: readonly Buffer[]): Wa
   const partition = partitionIn(index, state.view?.settings.partitions);
   const database = word && databaseFrom(word, DATABASES_MAX);
   if (partition instanceof Failure) return partition;
-  return database instanceof Failure ? database : flushWrite(state, partition, database);
+  return database instanceof Failure ? database : emptyingWrite(state, partition, database);
 }
 
 const FLUSH = [Buffer.from('flush')];
+
+/** A single partition deletes so many keys at once if it cannot take a new table. That takes some tenths of a second. */
+const DELETED_KEYS_MAX = 10_000;
 
 /** `database` undefined: all. */
 export const flushWrite = (state: State, partition: Partition, database: number | undefined): Wanted => ({
@@ -35,6 +40,22 @@ export const flushWrite = (state: State, partition: Partition, database: number 
   run: { kind: 'write', write: (_, draft) => Number(flush(state, partition, draft, database)) },
   grows: false,
 });
+
+/** The same, but a single partition takes no new table for a few keys. */
+export function emptyingWrite(state: State, partition: Partition, database: number | undefined): Wanted {
+  const wanted = flushWrite(state, partition, database);
+  if (state.view?.settings.partitions !== 1) return wanted;
+  const isOfAll = database === undefined;
+  const empties = (draft: Draft): boolean =>
+    deleteIfFew(draft, isOfAll, PAGE_KEYS) ||
+    flush(state, partition, draft, database) ||
+    deleteIfFew(draft, isOfAll, DELETED_KEYS_MAX);
+  return {
+    ...wanted,
+    database: database ?? 0,
+    run: { kind: 'write', write: (_, draft) => Number(empties(draft)) },
+  };
+}
 
 function flush(state: State, partition: Partition, draft: Draft, database: number | undefined): boolean {
   const { view, replicas } = state;

@@ -2,6 +2,7 @@
 import { expect } from 'chai';
 
 import { LEVEL } from '../../../../src/common/level.ts';
+import { flush } from '../../../../src/redis/types/generic/flush-errand.ts';
 import { flushWrite } from '../../../../src/slave/serving/commands/flush.ts';
 import { dataSpan, tableIdsOf } from '../../../../src/slave/log/store-layout.ts';
 import { configuration, FILL_MS, P, SlaveBench } from '../../../support/fakes/slave-bench.ts';
@@ -58,6 +59,24 @@ describe('FLUSHDB of more than a page of keys', () => {
     const desk = filled();
     desk.say('SELECT 1', 'SET k1 other', 'SELECT 0', 'FLUSHDB');
     expect(desk.say('DBSIZE', 'SELECT 1', 'DBSIZE')).to.deep.equal([':0', '+OK', ':1']);
+  });
+
+  it('ends a scan with a flush of the rest, since keys may be renamed meanwhile', () => {
+    const errand = flush(1, 0, () => true);
+    const asked = [errand.next().value];
+    const replyTo = ({ kind }) => ({ flush: 0, databases: [[0, 1]], delete: 1 })[kind] ?? [undefined, 0, []];
+    for (let next = errand.next([0]); !next.done; next = errand.next(next.value.map(replyTo)))
+      asked.push(next.value);
+    expect(asked.length).to.be.above(2);
+    expect([asked[0], asked.at(-1)].flat().map(({ kind }) => kind)).to.deep.equal(['flush', 'flush']);
+  });
+
+  it('is one log entry beside another database, up to a bound', () => {
+    const desk = filled();
+    desk.say('SWAPDB 0 2', 'SET k1 other', 'SELECT 2');
+    const { seq } = desk.bench.replica.log.end;
+    expect(desk.say('FLUSHDB', 'DBSIZE', 'SELECT 0', 'DBSIZE')).to.deep.equal(['+OK', ':0', '+OK', ':1']);
+    expect(desk.bench.replica.log.end.seq).to.equal(seq + 1);
   });
 
   it('takes a new table if there are no others', () => {

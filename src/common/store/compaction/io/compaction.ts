@@ -58,7 +58,7 @@ export async function compact(dir: string): Promise<string> {
   const tablesBytes = reading(dir, (file) => file.tablesBytes);
   const unusedBytes = size - tablesBytes;
   if (unusedBytes < Math.max(UNUSED_BYTES_MIN, tablesBytes))
-    return `${DATA_FILE} is left as it is, since only ${bytesText(unusedBytes)} of ${bytesText(size)} are unused`;
+    return `${DATA_FILE} is left as it is, since only ${bytesText(unusedBytes)} of ${bytesText(size)} are unused; flushed keys count until lazyfree_pending_objects is 0`;
   if (hasCheckMark(dir)) throw new Error('its records must be checked first: restart it once more');
   if (spaceOf(statfsSync(dir)).freeBytes < tablesBytes + SPARE_BYTES)
     throw new Error(`the copy needs ${bytesText(tablesBytes + SPARE_BYTES)} of free space`);
