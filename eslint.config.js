@@ -25,7 +25,14 @@ function closedTo(room) {
 }
 
 /** The doors to the world. Everywhere else in src nothing happens except thinking. */
-const doors = ['src/**/io/**', 'src/**/main.ts', 'src/**/*.tsx', 'src/client/cli/**', 'src/client/client.ts', 'src/transfer/**'];
+const doors = [
+  'src/**/io/**',
+  'src/**/main.ts',
+  'src/**/*.tsx',
+  'src/client/cli/**',
+  'src/client/client.ts',
+  'src/transfer/**',
+];
 
 /** What a test may only touch in test/system and test/benchmarks. */
 const worldlyTests = ['test/system/**', 'test/browser/**', 'test/benchmarks/**'];
