@@ -130,7 +130,7 @@ export class Merge implements Work {
     let left = keys;
     for (; left > 0 && !this.isRead; this.#read += 1) {
       noteProgress();
-      if (this.#read % READS_AT_ONCE === 0 && !isFirst) tree.expect?.(() => this.#nextKeys());
+      if (this.#read % READS_AT_ONCE === 0) this.#announceNext(tree);
       const row = this.#order[this.#read] as number;
       const key = this.#keys[row] as Key;
       const storeKey = dataKey(id, key);
@@ -150,9 +150,10 @@ export class Merge implements Work {
     return left;
   }
 
-  #nextKeys(): readonly Buffer[] {
+  #announceNext(tree: Pick<ReadableTree, 'expect'>): void {
+    const { id, isFirst } = this.#plan;
     const rows = this.#order.subarray(this.#read, this.#read + READS_AT_ONCE);
-    return Array.from(rows, (row) => dataKey(this.#plan.id, this.#keys[row] as Key));
+    if (!isFirst) tree.expect?.(() => Array.from(rows, (row) => dataKey(id, this.#keys[row] as Key)));
   }
 
   /** It can be repeated. */

@@ -92,7 +92,10 @@ describe('databases', function () {
     await connect(0).set('k', 'x');
     await client.set('k', 'x');
     await client.move('k', 2);
-    await until('the events', () => heard.includes('__keyevent@1__:move_from k'));
+    await until(
+      'heard',
+      () => heard.includes('__keyevent@1__:move_from k') && heard.includes('[1] move k 2'),
+    );
     expect(heard).to.include.members(['__keyspace@1__:k set', '__keyevent@1__:set k', '[1] move k 2']);
     expect(heard.filter((text) => text.startsWith('__keyevent@1__:set'))).to.have.length(1);
     expect(await client.client('INFO')).to.contain(' db=1 ');

@@ -1,5 +1,4 @@
 import { once } from 'node:events';
-import { setImmediate } from 'node:timers/promises';
 
 import { expect } from 'chai';
 
@@ -10,6 +9,9 @@ const INFO = new Map([
   ['master_replid', 'a'.repeat(40)],
   ['master_repl_offset', '100'],
 ]);
+
+/** Enough for everything that waits for no event. */
+const TURNS = 100;
 
 /** It is interrupted as soon as it waits. */
 async function finishWith(staleKeys: number): Promise<string> {
@@ -28,7 +30,7 @@ async function finishWith(staleKeys: number): Promise<string> {
     () => 'finished',
     ({ name }) => name,
   );
-  await setImmediate();
+  for (let turn = 0; turn < TURNS; turn += 1) await Promise.resolve();
   stop.abort();
   await running;
   return outcome;
