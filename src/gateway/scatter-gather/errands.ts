@@ -36,7 +36,9 @@ export function commandOf(
       ...aboutRing,
     };
   if (question.kind === 'flush') {
-    const only = question.database === undefined ? [] : [`${question.database}`];
+    const { database, swaps } = question;
+    const only =
+      database === undefined ? [] : [database, swaps].flatMap((number) => number?.toString() ?? []);
     return { partition, write: true, bytes: encodeCommand(['PIAZZA', 'FLUSH', `${partition}`, ...only]) };
   }
   const { database } = question;

@@ -42,7 +42,7 @@ export type Question =
       readonly database: number;
       readonly keys: readonly Buffer[];
     }
-  | { readonly kind: 'flush'; readonly partition: Partition; readonly database: number | undefined }
+  | FlushQuestion
   | { readonly kind: 'databases'; readonly partition: Partition };
 
 export type Errand = Generator<readonly Question[], Reply, readonly Reply[]>;
@@ -237,6 +237,17 @@ export function* look(
 }
 
 /** A page: the key after which the next one begins, the number of keys that were looked at, and those that match. */
+export interface FlushQuestion {
+  readonly kind: 'flush';
+  readonly partition: Partition;
+  readonly database: number | undefined;
+  /** That of the pages which were deleted before, or `NO_SWAPS`. If it has changed, the answer is `WAS_SWAPPED`. */
+  readonly swaps?: number | undefined;
+}
+
+export const NO_SWAPS = -1;
+export const WAS_SWAPPED = 2;
+
 export interface Page {
   /** Undefined: this was the last page of the partition. */
   readonly next: Key | undefined;

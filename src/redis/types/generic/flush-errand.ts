@@ -9,6 +9,7 @@ import type { View } from '../../../common/view.ts';
 import {
   type Errand,
   look,
+  NO_SWAPS,
   type Page,
   PAGE_KEYS,
   populated,
@@ -16,6 +17,7 @@ import {
   startsOf,
   TOGETHER,
   type Wanted,
+  WAS_SWAPPED,
 } from '../../commands/errand.ts';
 import { noView } from '../../commands/errors.ts';
 import type { CommandSpec } from '../../commands/registry.ts';
@@ -64,14 +66,26 @@ const FEW_KEYS = 32;
  * missed, such as a key that was renamed meanwhile, goes with the rest.
  */
 export function* flush(partitions: number, database: number | undefined, has: Supports): Errand {
-  if (partitions > 1 || !has('table-generations')) return yield* flushByScan(partitions, database, has);
-  const question = { kind: 'flush', partition: partition(0), database } as const;
-  const [first] = yield [question];
-  if (first !== 0) return first instanceof Failure ? first : OK;
-  const scanned = yield* flushByScan(partitions, database, has);
-  if (scanned instanceof Failure) return scanned;
-  const [last] = yield [question];
-  return last instanceof Failure ? uncertain('partial') : OK;
+  if (isAtOnce(partitions, has)) {
+    const [reply] = yield [{ kind: 'flush', partition: partition(0), database }];
+    if (reply !== 0) return reply instanceof Failure ? reply : OK;
+  }
+  return yield* flushByScan(partitions, database, has);
+}
+
+const isAtOnce = (partitions: number, has: Supports): boolean => partitions === 1 && has('table-generations');
+
+/** After a SWAPDB it would empty a database that the scan has not begun with. */
+const flushOf = ({ database, swaps = NO_SWAPS }: Flushing, index: Partition): Question => ({
+  kind: 'flush',
+  partition: index,
+  database,
+  swaps,
+});
+
+function* flushRest(flushing: Flushing): Errand {
+  const [reply] = yield [flushOf(flushing, partition(0))];
+  return reply instanceof Failure || reply === WAS_SWAPPED ? uncertain('partial') : OK;
 }
 
 /**
@@ -92,6 +106,7 @@ function* flushByScan(partitions: number, database: number | undefined, has: Sup
     // A refusal says that nothing was done. This is no longer true once keys have been deleted.
     if (failure !== undefined) return flushing.hasDeleted ? uncertain('partial') : failure;
   }
+  if (isAtOnce(partitions, has)) return yield* flushRest(flushing);
   return (yield* swapsNow(partitions, isSlotBySlot)) === swaps ? OK : uncertain('partial');
 }
 
@@ -115,11 +130,7 @@ function* flushAtOnce(flushing: Flushing, database: number, places: Place[]): As
     const large = yield* deletePages(flushing, { database, count }, places.splice(0, TOGETHER));
     if (large instanceof Failure) return large;
     if (large.length === 0) continue;
-    const replies = yield large.map(({ slot }) => ({
-      kind: 'flush',
-      partition: partitionOf(slot, partitions),
-      database: flushing.database,
-    }));
+    const replies = yield large.map(({ slot }) => flushOf(flushing, partitionOf(slot, partitions)));
     const failure = failureAmong(replies, flushing);
     if (failure !== undefined) return failure;
     addAll(

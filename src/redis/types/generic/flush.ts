@@ -5,11 +5,12 @@
 import { databaseOf, isHidden, type Key } from '../../../common/ids.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
+import type { RangeLimit } from '../../../common/store/ordered-store.ts';
 import { syntaxError } from '../../commands/errors.ts';
 import { WRITTEN_BYTES_MAX } from '../../commands/limits.ts';
 import { isWord } from '../../commands/parse/word.ts';
 import type { Draft, Write } from '../../keyspace/draft.ts';
-import type { AllKeys } from '../../keyspace/entry.ts';
+import type { AllKeys, Entry } from '../../keyspace/entry.ts';
 import { TOO_MANY_KEYS, TOO_MUCH } from '../../keyspace/refusal.ts';
 
 export const flushNotAllowed = new Failure(
@@ -44,7 +45,7 @@ function flush(args: readonly Buffer[], draft: Draft, which: 'selected' | 'all')
   if (refusal !== undefined) return refusal;
   const all = draft.allKeys();
   let [count, bytes] = [0, 0];
-  for (const key of keysIn(all, which === 'all')) {
+  for (const [key] of entriesIn(all, which === 'all')) {
     noteProgress();
     if (count % KEYS_BETWEEN_LOOKS === 0 && all.isLate()) throw TOO_MANY_KEYS;
     count += 1;
@@ -55,13 +56,13 @@ function flush(args: readonly Buffer[], draft: Draft, which: 'selected' | 'all')
   return OK;
 }
 
-/** Deletes the keys of the draft's database, or of all. Returns false, and deletes none, if there are more than so many. */
-export function deleteIfFew(draft: Draft, isOfAll: boolean, keysMax: number): boolean {
+/** Deletes the keys of the draft's database, or of all. Returns false, and deletes none, if it would have to read more than so much. */
+export function deleteIfFew(draft: Draft, isOfAll: boolean, limit: RangeLimit): boolean {
   const keys: Key[] = [];
   let bytes = 0;
-  for (const key of keysIn(draft.allKeys(), isOfAll)) {
-    bytes += DELETION_BYTES + key.length;
-    if (keys.push(key) > keysMax || bytes > WRITTEN_BYTES_MAX) return false;
+  for (const [key, { value }] of entriesIn(draft.allKeys(), isOfAll)) {
+    bytes += key.length + value.length;
+    if (keys.push(key) > limit.records || bytes > limit.bytes) return false;
   }
   for (const key of keys) {
     noteProgress();
@@ -71,9 +72,12 @@ export function deleteIfFew(draft: Draft, isOfAll: boolean, keysMax: number): bo
 }
 
 /** Also those that have expired. */
-function* keysIn({ committed, changed, database: own }: AllKeys, isOfAll: boolean): Iterable<Key> {
+function* entriesIn(
+  { committed, changed, database: own }: AllKeys,
+  isOfAll: boolean,
+): Iterable<readonly [Key, Entry]> {
   for (const [key, entry] of changed)
-    if (entry !== undefined && (isOfAll ? !isHidden(key) : databaseOf(key) === own)) yield key;
+    if (entry !== undefined && (isOfAll ? !isHidden(key) : databaseOf(key) === own)) yield [key, entry];
   for (const database of isOfAll ? committed.databases() : [own])
-    for (const [key] of committed.entriesIn(database, 0)) if (!changed.has(key)) yield key;
+    for (const [key, entry] of committed.entriesIn(database, 0)) if (!changed.has(key)) yield [key, entry];
 }

@@ -90,12 +90,7 @@ function ask(around: Around, question: Question, hear: (reply: Reply) => void): 
   // If another slave owns the partition by now, there is nothing left to delete here.
   const answer = (reply: Reply): void => hear(isMoved(reply) ? 0 : reply);
   const client = new Client({ ...nobody, reply: answer, defer: () => ({ ...nobody.defer(), answer }) });
-  data.write(
-    client,
-    question.kind === 'flush'
-      ? emptyingWrite(state, question.partition, question.database)
-      : deletionOf(question),
-  );
+  data.write(client, question.kind === 'flush' ? emptyingWrite(state, question) : deletionOf(question));
 }
 
 function deletionOf({ partition, database, keys }: Question & { readonly kind: 'delete' }): Wanted {

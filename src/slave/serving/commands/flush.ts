@@ -1,13 +1,15 @@
 /**
- * `PIAZZA FLUSH partition [database]`: empties a partition with one log entry, however many keys it has. The reply is 1, or 0 if the
- * keys must be deleted one by one, because they are many, and another database than the named one has some too.
+ * `PIAZZA FLUSH partition [database [swaps]]`: empties a partition with one log entry, however many keys it has. The reply is 1, or 0 if the
+ * keys must be deleted one by one, because they are many, and another database than the named one has some too. It is 2, and
+ * nothing is done, if `swaps` is not the checksum of the map of databases, or -1 where none are swapped.
  */
 import { databaseOf, DATABASES_MAX, isHidden, type Partition } from '../../../common/ids.ts';
 import { supports } from '../../../common/level.ts';
 import { Failure } from '../../../common/reply.ts';
 import { slotsOf } from '../../../common/slot.ts';
 import { databaseFrom } from '../../../redis/commands/database.ts';
-import { PAGE_KEYS } from '../../../redis/commands/errand.ts';
+import { checksum } from '../../../common/util/checksum.ts';
+import { type FlushQuestion, NO_SWAPS, PAGE_KEYS, WAS_SWAPPED } from '../../../redis/commands/errand.ts';
 import { deleteIfFew } from '../../../redis/types/generic/flush.ts';
 import { partitionIn } from '../../../redis/commands/parse/place-words.ts';
 import { DATABASE_MAP_KEY } from '../../../redis/keyspace/database-map.ts';
@@ -19,17 +21,22 @@ import { latestOf } from '../ground.ts';
 import type { Wanted } from '../request.ts';
 
 /** `words`: what follows FLUSH. */
-export function flushWriteIn(state: State, [index, word]: readonly Buffer[]): Wanted | Failure {
+export function flushWriteIn(state: State, [index, word, swaps]: readonly Buffer[]): Wanted | Failure {
   const partition = partitionIn(index, state.view?.settings.partitions);
   const database = word && databaseFrom(word, DATABASES_MAX);
   if (partition instanceof Failure) return partition;
-  return database instanceof Failure ? database : emptyingWrite(state, partition, database);
+  return database instanceof Failure
+    ? database
+    : emptyingWrite(state, { partition, database, swaps: swaps && Number(String(swaps)) });
 }
 
 const FLUSH = [Buffer.from('flush')];
 
-/** A single partition deletes so many keys at once if it cannot take a new table. That takes some tenths of a second. */
-const DELETED_KEYS_MAX = 10_000;
+/** So little is not worth a new table. */
+const FEW = { records: PAGE_KEYS, bytes: 1 << 20 };
+
+/** A single partition deletes so much at once if it cannot take a new table. That takes some tenths of a second. */
+const DELETED_MAX = { records: 10_000, bytes: 32 << 20 };
 
 /** `database` undefined: all. */
 export const flushWrite = (state: State, partition: Partition, database: number | undefined): Wanted => ({
@@ -42,20 +49,30 @@ export const flushWrite = (state: State, partition: Partition, database: number 
 });
 
 /** The same, but a single partition takes no new table for a few keys. */
-export function emptyingWrite(state: State, partition: Partition, database: number | undefined): Wanted {
+export function emptyingWrite(
+  state: State,
+  { partition, database, swaps }: Omit<FlushQuestion, 'kind'>,
+): Wanted {
   const wanted = flushWrite(state, partition, database);
   if (state.view?.settings.partitions !== 1) return wanted;
   const isOfAll = database === undefined;
   const empties = (draft: Draft): boolean =>
-    deleteIfFew(draft, isOfAll, PAGE_KEYS) ||
+    deleteIfFew(draft, isOfAll, FEW) ||
     flush(state, partition, draft, database) ||
-    deleteIfFew(draft, isOfAll, DELETED_KEYS_MAX);
+    deleteIfFew(draft, isOfAll, DELETED_MAX);
   return {
     ...wanted,
     database: database ?? 0,
-    run: { kind: 'write', write: (_, draft) => Number(empties(draft)) },
+    run: {
+      kind: 'write',
+      write: (_, draft) =>
+        swaps === undefined || swaps === swapsOf(draft) ? Number(empties(draft)) : WAS_SWAPPED,
+    },
   };
 }
+
+const swapsOf = ({ databaseMap: { isSwapped, record } }: Draft): number =>
+  isSwapped ? checksum(record) : NO_SWAPS;
 
 function flush(state: State, partition: Partition, draft: Draft, database: number | undefined): boolean {
   const { view, replicas } = state;

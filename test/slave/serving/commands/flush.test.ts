@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { LEVEL } from '../../../../src/common/level.ts';
 import { flush } from '../../../../src/redis/types/generic/flush-errand.ts';
-import { flushWrite } from '../../../../src/slave/serving/commands/flush.ts';
+import { emptyingWrite, flushWrite } from '../../../../src/slave/serving/commands/flush.ts';
 import { dataSpan, tableIdsOf } from '../../../../src/slave/log/store-layout.ts';
 import { configuration, FILL_MS, P, SlaveBench } from '../../../support/fakes/slave-bench.ts';
 import { SlaveDesk } from '../../../support/fakes/slave-desk.ts';
@@ -77,6 +77,34 @@ describe('FLUSHDB of more than a page of keys', () => {
     const { seq } = desk.bench.replica.log.end;
     expect(desk.say('FLUSHDB', 'DBSIZE', 'SELECT 0', 'DBSIZE')).to.deep.equal(['+OK', ':0', '+OK', ':1']);
     expect(desk.bench.replica.log.end.seq).to.equal(seq + 1);
+  });
+
+  it('takes no database that was swapped in behind its scan', () => {
+    const desk = filled();
+    desk.say('SELECT 1', 'SET k1 other', 'SWAPDB 0 1');
+    const { bench } = desk;
+    const request = bench.request(
+      'DEL k1',
+      emptyingWrite(bench.state, { partition: P, database: 0, swaps: -1 }),
+    );
+    bench.feed({ kind: 'requests', requests: [{ ...request, ticket: 1_000 }] });
+    bench.persist();
+    expect(desk.say('SELECT 0', 'DBSIZE')).to.deep.equal(['+OK', ':1']);
+  });
+
+  it('goes by a scan above that bound, also where databases are swapped', () => {
+    const desk = filled();
+    for (const set of 'abcd') desk.say(MANY.replaceAll(' k', ` ${set}`));
+    desk.say('SWAPDB 0 2', 'SET k1 other', 'SELECT 2');
+    expect(desk.say('FLUSHDB', 'DBSIZE', 'SELECT 0', 'DBSIZE')).to.deep.equal(['+OK', ':0', '+OK', ':1']);
+  });
+
+  it('does not read a few large values, but takes a new table', () => {
+    const desk = new SlaveDesk({ level: LEVEL });
+    desk.say(...['a', 'b', 'c'].map((name) => `SET ${name} ${'x'.repeat(500_000)}`));
+    desk.bench.fill();
+    desk.say('FLUSHDB');
+    expect(desk.bench.replica.table.id).not.to.equal(P);
   });
 
   it('takes a new table if there are no others', () => {
