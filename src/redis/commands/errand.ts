@@ -236,7 +236,6 @@ export function* look(
   return { keys, seen, left, swaps };
 }
 
-/** A page: the key after which the next one begins, the number of keys that were looked at, and those that match. */
 export interface FlushQuestion {
   readonly kind: 'flush';
   readonly partition: Partition;
@@ -248,6 +247,7 @@ export interface FlushQuestion {
 export const NO_SWAPS = -1;
 export const WAS_SWAPPED = 2;
 
+/** A page: the key after which the next one begins, the number of keys that were looked at, and those that match. */
 export interface Page {
   /** Undefined: this was the last page of the partition. */
   readonly next: Key | undefined;
