@@ -49,7 +49,10 @@ export class KeyUses implements Uses {
 
   /** For the key of database 0 that has these bytes. */
   touchAt(bytes: Buffer, from: number, to: number, now: Instant): void {
-    this.#touch(this.table.aimAt(bytes, from, to), now);
+    const { policy } = this.#rules.maxmemory;
+    if (isLfu(policy) || isLrm(policy)) return this.#touch(this.table.aimAt(bytes, from, to), now);
+    this.table.nameAt(bytes, from, to);
+    this.table.putSoon(this.#timeOf(now), FIRST_FREQUENCY);
   }
 
   /** The key gets a new value. Its command has touched it already, if it does that. */

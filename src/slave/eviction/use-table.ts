@@ -22,6 +22,9 @@ const COUNTER = 0xff;
 /** A full table drops the oldest of so many keys. */
 const CANDIDATES = 16;
 
+/** So many `putSoon` are done together. Their slots are seldom in the processor's cache, and it can fetch several at once. */
+const SOON_MAX = 32;
+
 const FNV_PRIME = 0x0100_0193;
 const OTHER_PRIME = 0x5bd1_e995;
 
@@ -34,6 +37,9 @@ export class UseTable {
   #size = 0;
   #hash = 1;
   #check = 0;
+  /** For each `putSoon` that waits: its two hashes, its time and its counter. */
+  readonly #soon = new Float64Array(4 * SOON_MAX);
+  #waiting = 0;
   readonly #seed: number;
   readonly #mayGrow: (bytes: number) => boolean;
 
@@ -49,6 +55,7 @@ export class UseTable {
 
   /** Returns its slot, or `ABSENT`. */
   aim(key: Key): number {
+    this.#putWaiting();
     let first = this.#seed;
     let second = ~first;
     for (let at = 0; at < key.length; at += 1) {
@@ -56,11 +63,19 @@ export class UseTable {
       first = Math.imul(first ^ unit, FNV_PRIME);
       second = Math.imul(second ^ (second >>> 15) ^ unit, OTHER_PRIME);
     }
-    return this.#find(first, second);
+    this.#aimBy(first, second);
+    return this.#find();
   }
 
   /** The same for the key of database 0 that has these bytes. */
   aimAt(bytes: Buffer, from: number, to: number): number {
+    this.#putWaiting();
+    this.nameAt(bytes, from, to);
+    return this.#find();
+  }
+
+  /** Names that key for `putSoon`, without looking it up. */
+  nameAt(bytes: Buffer, from: number, to: number): void {
     let first = this.#seed;
     let second = ~first;
     for (let at = from; at < to; at += 1) {
@@ -68,7 +83,17 @@ export class UseTable {
       first = Math.imul(first ^ unit, FNV_PRIME);
       second = Math.imul(second ^ (second >>> 15) ^ unit, OTHER_PRIME);
     }
-    return this.#find(first, second);
+    this.#aimBy(first, second);
+  }
+
+  /** As `put`, but no later than the next look-up. */
+  putSoon(time: number, counter: number): void {
+    const at = 4 * this.#waiting;
+    this.#soon[at] = this.#hash;
+    this.#soon[at + 1] = this.#check;
+    this.#soon[at + 2] = time;
+    this.#soon[at + 3] = counter;
+    if ((this.#waiting += 1) === SOON_MAX) this.#putWaiting();
   }
 
   timeAt(slot: number): number {
@@ -100,9 +125,27 @@ export class UseTable {
     this.#size -= 1;
   }
 
-  #find(first: number, second: number): number {
-    const hash = (this.#hash = finalise(first) | 0 || 1);
-    const check = (this.#check = finalise(second) & ~COUNTER);
+  #putWaiting(): void {
+    const soon = this.#soon;
+    const end = 4 * this.#waiting;
+    // Nothing here waits for what it reads, so the reads overlap.
+    for (let at = 0; at < end; at += 4) this.#check ^= this.#hashAt((soon[at] ?? 0) & this.#mask);
+    for (let at = 0; at < end; at += 4) {
+      this.#hash = (soon[at] ?? 0) | 0;
+      this.#check = (soon[at + 1] ?? 0) | 0;
+      this.put(this.#find(), soon[at + 2] ?? 0, soon[at + 3] ?? 0);
+    }
+    this.#waiting = 0;
+  }
+
+  #aimBy(first: number, second: number): void {
+    this.#hash = finalise(first) | 0 || 1;
+    this.#check = finalise(second) & ~COUNTER;
+  }
+
+  #find(): number {
+    const hash = this.#hash;
+    const check = this.#check;
     for (let slot = hash & this.#mask; ; slot = (slot + 1) & this.#mask) {
       const there = this.#hashAt(slot);
       if (there === 0) return ABSENT;
