@@ -8,9 +8,9 @@ import type { Replica } from '../../replication/replica.ts';
 import { replicasOf, type State } from '../../state.ts';
 import { countSome, isSlowToCount, storeKeysOf } from '../../storage/tables.ts';
 
-const COUNTING = ['dbsize', 'flushall', 'flushdb', 'databases'];
+const COUNTING = ['dbsize', 'flushall', 'flushdb', 'flush', 'databases'];
 
-/** Also in the words of a gateway: `PIAZZA DATABASES`, and `PIAZZA IN database …`. */
+/** Also in the words of a gateway: `PIAZZA DATABASES`, `PIAZZA FLUSH`, and `PIAZZA IN database …`. */
 export function isCounting(words: readonly Buffer[]): boolean {
   const [name = EMPTY, next = EMPTY] = words;
   if (!isWord(name, 'piazza')) return COUNTING.some((word) => isWord(name, word));
