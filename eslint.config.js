@@ -8,7 +8,7 @@
 import { defineConfig, globalIgnores } from 'eslint/config';
 import tseslint from 'typescript-eslint';
 
-const roles = ['server', 'coordination', 'slave', 'client', 'transfer', 'dashboard', 'testing'];
+const roles = ['server', 'coordination', 'slave', 'client', 'transfer', 'archive', 'dashboard', 'testing'];
 
 /** From below: a room may use those before it. Two roles never use each other. */
 const floors = ['common', 'redis', 'gateway'];
@@ -16,7 +16,9 @@ const floors = ['common', 'redis', 'gateway'];
 /** What a room may not use. Only servers pass on commands, so the client and the dashboard do not know the gateway. */
 function closedTo(room) {
   // `piazza-server` runs the other programs.
-  if (room === 'server') return ['dashboard'];
+  if (room === 'server') return ['dashboard', 'archive'];
+  // It replays with the slave's code, and reaches the cluster as the client does.
+  if (room === 'archive') return ['gateway', 'server', 'coordination', 'dashboard', 'testing'];
   // Transfers lie between the client's library and its command line.
   if (room === 'transfer') return [...closedTo('client'), 'client/cli', 'client/doctor'];
   const others = roles.filter((other) => other !== room && !(room === 'client' && other === 'transfer'));

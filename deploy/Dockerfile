@@ -30,6 +30,7 @@ RUN for name in piazza redis valkey; do ln -s /opt/piazza/deploy/image/server.sh
   && ln -sf /opt/piazza/deploy/image/entrypoint.sh /usr/local/bin/docker-entrypoint.sh \
   && ln -s /opt/piazza/deploy/image/valkey-cli.sh /usr/local/bin/valkey-cli \
   && ln -s /opt/piazza/dist/client/main.js /usr/local/bin/piazza-client \
+  && ln -s /opt/piazza/dist/archive/main.js /usr/local/bin/piazza-archive \
   && ln -s /opt/piazza/probe.js /usr/local/bin/piazza-probe \
   && chmod +x probe.js deploy/image/*.sh \
   && mkdir -m 1777 /data && chown 999:999 /data

@@ -39,7 +39,16 @@ const prose = [
   ...['docs', 'src', 'test'].flatMap((folder) => filesBelow(folder, '.md')),
 ];
 
-const roles = ['server', 'coordination', 'slave', 'client', 'transfer', 'dashboard', 'testing'] as const;
+const roles = [
+  'server',
+  'coordination',
+  'slave',
+  'client',
+  'transfer',
+  'archive',
+  'dashboard',
+  'testing',
+] as const;
 
 const programs = Object.values(packageJson.bin).map((path) => path.replace(/^dist(.*)\.js$/, 'src$1.ts'));
 
@@ -65,6 +74,10 @@ const isShell = (file: string): boolean =>
 const isOfTransfers = (from: string, to: string): boolean =>
   (from.startsWith('src/transfer/') && to.startsWith('src/client/')) ||
   (from.startsWith('src/client/cli/') && to.startsWith('src/transfer/'));
+
+/** The archiver replays with the slave's code, and reaches the cluster as the command line does. */
+const isOfArchive = (from: string, to: string): boolean =>
+  from.startsWith('src/archive/') && /^src\/(slave|client|transfer)\//.test(to);
 
 /** What a file imports of what is there; a path that leads nowhere has a test of its own. */
 const ours = (file: string): readonly string[] => importsOf(file).filter((to) => known.has(to));
@@ -116,12 +129,14 @@ describe('the house', () => {
       const roleOf = (file: string): string | undefined => file.split('/')[1];
       const roomsOf = (from: string, to: string): boolean =>
         roles.some((role) => role === roleOf(to)) && ![roleOf(to), 'server'].includes(roleOf(from));
-      expect(importsThat((from, to) => roomsOf(from, to) && !isOfTransfers(from, to))).to.deep.equal([]);
+      expect(
+        importsThat((from, to) => roomsOf(from, to) && !isOfTransfers(from, to) && !isOfArchive(from, to)),
+      ).to.deep.equal([]);
     });
 
     // A server calls a transfer as a function, and not by the words of a command.
     it('never lead to the command line from outside the client', () => {
-      const isOutside = (file: string): boolean => !file.startsWith('src/client/');
+      const isOutside = (file: string): boolean => !/^src\/(client|archive)\//.test(file);
       expect(importsThat((from, to) => isOutside(from) && to.startsWith('src/client/cli/'))).to.deep.equal(
         [],
       );

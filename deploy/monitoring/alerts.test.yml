@@ -585,6 +585,50 @@ tests:
         eval_time: 15m
         exp_alerts: []
 
+  - name: PiazzaArchiveBehind fires
+    interval: 1m
+    input_series:
+      - { series: 'piazza_archived_timestamp_seconds{job="piazza", instance="a:6459"}', values: 4800x100 }
+    alert_rule_test:
+      - alertname: PiazzaArchiveBehind
+        eval_time: 90m
+        exp_alerts:
+          - exp_labels: { job: piazza, severity: warning }
+            exp_annotations:
+              summary: The latest writes of piazza are not archived
+              description: piazza-client doctor says since when, and the log of piazza-archive why.
+
+  - name: PiazzaArchiveBehind is quiet while the archive follows
+    interval: 1m
+    input_series:
+      - { series: 'piazza_archived_timestamp_seconds{job="piazza", instance="a:6459"}', values: 0+60x100 }
+    alert_rule_test:
+      - alertname: PiazzaArchiveBehind
+        eval_time: 90m
+        exp_alerts: []
+
+  - name: PiazzaArchiveGap fires
+    interval: 1m
+    input_series:
+      - { series: 'piazza_archive_gap_timestamp_seconds{job="piazza", instance="a:6459"}', values: 4800x100 }
+    alert_rule_test:
+      - alertname: PiazzaArchiveGap
+        eval_time: 90m
+        exp_alerts:
+          - exp_labels: { job: piazza, severity: warning }
+            exp_annotations:
+              summary: The archive of piazza has a gap
+              description: piazza-archive list shows which times cannot be restored, and its log says why.
+
+  - name: PiazzaArchiveGap is quiet an hour after the gap
+    interval: 1m
+    input_series:
+      - { series: 'piazza_archive_gap_timestamp_seconds{job="piazza", instance="a:6459"}', values: 600x100 }
+    alert_rule_test:
+      - alertname: PiazzaArchiveGap
+        eval_time: 90m
+        exp_alerts: []
+
   - name: PiazzaNoBackup fires
     interval: 1m
     input_series:

@@ -173,6 +173,21 @@ groups:
           summary: The last backup of {{ $labels.job }} is more than a day old
           description: Find out why the job that runs piazza-client backup fails.
 
+      - alert: PiazzaArchiveBehind
+        expr: time() - max by (namespace, job) (piazza_archived_timestamp_seconds != 0) > 120
+        for: 3m
+        labels: { severity: warning }
+        annotations:
+          summary: The latest writes of {{ $labels.job }} are not archived
+          description: piazza-client doctor says since when, and the log of piazza-archive why.
+
+      - alert: PiazzaArchiveGap
+        expr: time() - max by (namespace, job) (piazza_archive_gap_timestamp_seconds) < 3600
+        labels: { severity: warning }
+        annotations:
+          summary: The archive of {{ $labels.job }} has a gap
+          description: piazza-archive list shows which times cannot be restored, and its log says why.
+
       - alert: PiazzaNoBackup
         expr: max by (namespace, job) (piazza_last_backup_timestamp_seconds) == 0
         for: 1h

@@ -78,6 +78,7 @@ export function init(journal: Journal, { now, wall }: Timed, policy: Policy = CA
     health: 'unavailable',
     chronicle: startedChronicle(journal, wall),
     lastBackupAt: journal.lastBackupAt ?? 0,
+    archive: journal.archive,
     sums: noSums(),
     copied: newSum(),
     answered: newSum(),

@@ -6,6 +6,7 @@
  *     s │ id         a slave: its store, its last start, its addresses
  *     e │ u48        an event, by its number; only the newest are kept
  *     b              when the last backup finished; earlier versions copy this record without reading it
+ *     a              how far the archive reaches; likewise
  *     h              the secret from which the keys of heartbeats are derived
  *     u              the users, as lines of a users file, the libraries of functions, `maxmemory`, a move, and how often they have changed
  *
@@ -14,6 +15,7 @@
 import type { DumpLoad } from '../common/dump-load.ts';
 import { epoch, type Epoch, type Partition, type SlaveId, type StoreId } from '../common/ids.ts';
 import type { ClusterEvent } from '../common/message/admin.ts';
+import type { ArchiveStatus } from '../common/message/archive.ts';
 import { LEVEL } from '../common/level.ts';
 import { checkFormat } from '../common/store/format.ts';
 import type { Change, OrderedStore } from '../common/store/ordered-store.ts';
@@ -50,6 +52,7 @@ export interface Journal {
   readonly users?: UsersRecord;
   /** In milliseconds since 1970. Undefined if there has been none. */
   readonly lastBackupAt?: number;
+  readonly archive?: ArchiveStatus;
 }
 
 export interface UsersRecord {
@@ -96,6 +99,7 @@ const slaveKey = (id: SlaveId): Buffer => Buffer.from(`s${id}`);
 const SECRET_KEY = Buffer.from('h');
 const USERS_KEY = Buffer.from('u');
 const BACKUP_KEY = Buffer.from('b');
+const ARCHIVE_KEY = Buffer.from('a');
 
 const EVENT_MARK = 0x65;
 const EVENT_KEY_BYTES = 7;
@@ -175,6 +179,7 @@ export function readJournal(store: OrderedStore): Journal | undefined {
   const secret = store.get(SECRET_KEY);
   const users = store.get(USERS_KEY);
   const backup = store.get(BACKUP_KEY);
+  const archive = store.get(ARCHIVE_KEY);
   return {
     ...head,
     slaves,
@@ -184,6 +189,7 @@ export function readJournal(store: OrderedStore): Journal | undefined {
     ...(secret && { heartbeatSecret: unseal(secret, 'the secret for heartbeats') as string }),
     ...(users && { users: unseal(users, 'the users') as UsersRecord }),
     ...(backup && { lastBackupAt: unseal(backup, 'the time of the last backup') as number }),
+    ...(archive && { archive: unseal(archive, 'the status of the archive') as ArchiveStatus }),
   };
 }
 
@@ -213,6 +219,11 @@ export const usersChange = (record: UsersRecord): Change => ({
 });
 
 export const backupChange = (at: number): Change => ({ kind: 'put', key: BACKUP_KEY, value: seal(at) });
+
+export const archiveChange = (archive: ArchiveStatus | undefined): Change =>
+  archive === undefined
+    ? { kind: 'delete', key: ARCHIVE_KEY }
+    : { kind: 'put', key: ARCHIVE_KEY, value: seal(archive) };
 
 export const partitionChange = (partition: Partition, record: PartitionRecord): Change => ({
   kind: 'put',

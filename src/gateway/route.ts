@@ -65,7 +65,7 @@ export type Routed =
       readonly partition: Partition;
       readonly bytes: Buffer;
     }
-  /** Part of a long answer. */
+  /** Part of a long answer, or of an archive. */
   | {
       readonly kind: 'part';
       readonly request: number;

@@ -24,7 +24,8 @@ export function reportDigests(state: State): void {
   if (items.length > 0) host.out.tell({ kind: 'digests', items });
 }
 
-function digestsOf({ partition, table, log }: Replica): readonly PartitionDigests[] {
+/** Of a member. */
+export function digestsOf({ partition, table, log }: Replica): readonly PartitionDigests[] {
   const exactFrom = (table.exactFrom = Math.min(table.exactFrom, log.end.seq));
   const { agreed } = table;
   const last = digestOfTable(table);

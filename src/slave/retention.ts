@@ -1,6 +1,6 @@
-/** How much of the log a slave keeps: in its WAL and in memory, and in the backlog while another slave is away (G6). */
-import { after } from '../common/time.ts';
-import type { Backlog } from './log/backlog.ts';
+/** How much of the log a slave keeps: in its WAL and in memory, and in the backlog while another slave or an archiver is away (G6, A6). */
+import type { LogPosition } from '../common/message/archive.ts';
+import { after, type Instant } from '../common/time.ts';
 import { hasOutdated, trimRecords } from './log/record-log.ts';
 import { growOf, isMember, type Replica } from './replication/replica.ts';
 import type { State } from './state.ts';
@@ -17,13 +17,31 @@ const BACKLOG_BYTES_MIN = 2 ** 30;
 /** Entries go to the backlog in batches of this share of what is kept, so that those of a partition lie together. */
 const BATCH_SHARE = 1 / 16;
 
+/** For so long after an archiver was last heard, the backlog takes what it lacks. */
+const ARCHIVER_KEEP_MS = 24 * 3_600_000;
+
+/** With several archivers, the one that is behind counts as long as it is heard. */
+const ARCHIVER_HEARD_MS = 5_000;
+
+/** An archiver has stored the logs up to these positions. */
+export function noteArchived({ archived }: State, positions: readonly LogPosition[], now: Instant): void {
+  for (const { partition, seq } of positions) {
+    const before = archived.get(partition);
+    if (before === undefined || seq <= before.seq || now >= after(before.at, ARCHIVER_HEARD_MS))
+      archived.set(partition, { seq, at: now });
+  }
+}
+
 export function trimLog(state: State, replicas: readonly Replica[]): void {
-  const { records, config, host } = state;
-  const backlog = wantedBacklog(state, replicas);
+  const { records, config, host, archived } = state;
+  const isForSlave = isBacklogForSlave(state, replicas);
+  const mayBeWanted = host.backlog !== undefined && (isForSlave || archived.size > 0);
   const bytesMax =
     config.backlogSizeBytes || Math.max(BACKLOG_BYTES_MIN, BACKLOG_SHARE * (host.tables.bytes ?? 0));
-  const isGathering = backlog !== undefined && records.bytes < config.logKeepBytes * (1 + BATCH_SHARE);
+  const isGathering = mayBeWanted && records.bytes < config.logKeepBytes * (1 + BATCH_SHARE);
   const leaving = dropRecords(state, isGathering ? Infinity : config.logKeepBytes);
+  const isWanted = !host.isLowOnSpace && (isForSlave || isArchiverBehind(state, replicas, leaving));
+  const backlog = isWanted ? host.backlog : undefined;
   backlog?.add(new Map([...leaving].filter(([replica]) => isMember(replica))), bytesMax);
   for (const [{ log }, seq] of leaving) log.dropUpTo(seq);
   if (backlog === undefined) host.backlog?.clear();
@@ -64,9 +82,9 @@ function learnerSeqOf(replica: Replica): number {
 }
 
 /** A slave that has come back may have to wait for its turn, so the backlog outlasts its absence. */
-function wantedBacklog(state: State, replicas: readonly Replica[]): Backlog | undefined {
+function isBacklogForSlave(state: State, replicas: readonly Replica[]): boolean {
   const { host, view } = state;
-  if (host.backlog === undefined || view === undefined || host.isLowOnSpace) return undefined;
+  if (host.backlog === undefined || view === undefined || host.isLowOnSpace) return false;
   const isRead = (replica: Replica): boolean => learnerSeqOf(replica) < replica.log.base.seq;
   const isAnyAway = [...view.slaves.values()].some(
     ({ stage, sick }) => stage === 'dead' || sick !== undefined,
@@ -74,5 +92,18 @@ function wantedBacklog(state: State, replicas: readonly Replica[]): Backlog | un
   if (isAnyAway || replicas.some(isRead)) state.backlogUntil = after(host.now, RETIRED_KEEP_MS);
   const lacksOne = (replica: Replica): boolean =>
     isMember(replica) && replica.configuration.members.length < view.slaves.size;
-  return host.now < state.backlogUntil && replicas.some(lacksOne) ? host.backlog : undefined;
+  return host.now < state.backlogUntil && replicas.some(lacksOne);
+}
+
+function isArchiverBehind(
+  { archived, host }: State,
+  replicas: readonly Replica[],
+  leaving: ReadonlyMap<Replica, number>,
+): boolean {
+  const isBehindIn = (replica: Replica): boolean => {
+    const heard = archived.get(replica.partition);
+    if (heard === undefined || host.now >= after(heard.at, ARCHIVER_KEEP_MS)) return false;
+    return isMember(replica) && heard.seq < (leaving.get(replica) ?? replica.log.base.seq);
+  };
+  return archived.size > 0 && replicas.some(isBehindIn);
 }

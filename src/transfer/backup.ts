@@ -146,7 +146,7 @@ async function pour(
 const isOfLater = ({ value, isCollection }: KeyRecord): boolean => isCollection === true && !isKnown(value);
 
 /** What the dump says about itself. Redis skips the fields of Piazza. */
-const aboutOf = (nowMs: number, partitions: number): Readonly<Record<string, string>> => ({
+export const aboutOf = (nowMs: number, partitions: number): Readonly<Record<string, string>> => ({
   'redis-ver': REDIS_VERSION,
   ctime: `${Math.floor(nowMs / 1_000)}`,
   'piazza-format': '1',

@@ -1,5 +1,6 @@
 /** All planted bugs. Each says which rule of docs/protocol.md it leaves out; `hunt.ts` lets the simulator look for them. */
 import type { Bug } from './bug.ts';
+import { archive } from './bugs/archive.ts';
 import { chain } from './bugs/chain.ts';
 import { busy } from './bugs/busy.ts';
 import { clients } from './bugs/clients.ts';
@@ -37,6 +38,7 @@ export const bugs: readonly Bug[] = [
   ...fields,
   ...eviction,
   ...moves,
+  ...archive,
   ...clients,
   ...busy,
   ...fences,

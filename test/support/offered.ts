@@ -1,6 +1,7 @@
 /** Lists what programs can use of the package: its exports with their members, the options and commands of its programs, and the metrics. */
 import ts from 'typescript';
 
+import { runCommandLine } from '../../src/archive/io/command-line.ts';
 import { commandNames } from '../../src/client/cli/commands/index.ts';
 import { programs } from '../../src/common/config/schema.ts';
 import { namesOf } from '../../src/common/config/setting.ts';
@@ -13,7 +14,15 @@ import { mapCluster, stringWorld, told } from '../client/cli/string-world.ts';
 const INDEX = 'src/client/index.ts';
 
 export const offered = async (): Promise<readonly string[]> =>
-  [...new Set([...exported(), ...serverOptions(), ...(await clientWords()), ...(await metrics())])].sort();
+  [
+    ...new Set([
+      ...exported(),
+      ...serverOptions(),
+      ...(await clientWords()),
+      ...(await archiveWords()),
+      ...(await metrics()),
+    ]),
+  ].sort();
 
 function exported(): readonly string[] {
   const options = { strict: true, allowImportingTsExtensions: true, types: [] };
@@ -75,12 +84,26 @@ async function metrics(): Promise<readonly string[]> {
   ].map((line) => `metric ${line}`);
 }
 
+const optionsIn = (help: string): readonly string[] =>
+  help.match(/(?<=^ +(?:-\w, )?)--[a-z-]+|(?<=^ +)-\w(?=,)/gm) ?? [];
+
+async function archiveWords(): Promise<readonly string[]> {
+  const helpOf = async (...words: readonly string[]): Promise<string> => {
+    let help = '';
+    const out = async (text: string): Promise<void> => void (help += text);
+    await runCommandLine([...words, '--help'], { version: '', terminal: { columns: () => 100 }, out });
+    return help;
+  };
+  const lines: string[] = [];
+  for (const name of (await helpOf()).match(/(?<=^ +piazza-archive )\w+/gm) ?? [])
+    lines.push(...optionsIn(await helpOf(name)).map((option) => `piazza-archive ${name} ${option}`));
+  return lines;
+}
+
 /** The commands of `piazza-client`, and the options that each has besides those of all, as its help shows them. */
 async function clientWords(): Promise<readonly string[]> {
   const helpOf = async (...words: readonly string[]): Promise<string> =>
     (await told(stringWorld(mapCluster()), ...words, '--help')).out;
-  const optionsIn = (help: string): readonly string[] =>
-    help.match(/(?<=^ +(?:-\w, )?)--[a-z-]+|(?<=^ +)-\w(?=,)/gm) ?? [];
   const ofAll = optionsIn(await helpOf());
   const lines = ofAll.map((option) => `piazza-client ${option}`);
   for (const name of commandNames) {

@@ -12,6 +12,7 @@ export const slowFiles = {
     ...below('contract', ['chain', 'raft', 'return', 'successor', 'two-phase']),
     ...below('judge', ['linearizability-law']),
     ...below('simulation', [
+      'archiving',
       'busy',
       'lab/lab-world',
       'leaving',

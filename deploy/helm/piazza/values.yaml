@@ -84,6 +84,19 @@ backup:
   # A backup that takes longer is ended, since no other starts meanwhile.
   deadlineSeconds: 21600
 
+# Continuous backup, from which any second can be restored.
+archive:
+  # s3://BUCKET/PREFIX. Empty: there is none.
+  to: ''
+  keep: 7d
+  # The URL of another S3 server than that of AWS.
+  endpoint: ''
+  region: ''
+  # A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+  existingSecret: ''
+  # A Secret whose `key` encrypts the archive. Keep a copy outside the cluster.
+  keySecret: ''
+
 monitoring:
   # Needs the Prometheus Operator, as the alerts do.
   serviceMonitor: false

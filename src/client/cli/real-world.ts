@@ -14,7 +14,6 @@ import { PipedConversation } from './repl/piped-conversation.ts';
 import { openSource, readText } from '../../transfer/files/files.ts';
 import { keepFile, keepStream } from '../../transfer/files/kept-source.ts';
 import { processWorld } from '../../transfer/process-world.ts';
-import { run } from './run.ts';
 import { exit, type Terminal, type World } from './world.ts';
 import { packageVersion } from '../../common/io/version.ts';
 import { wrongWords } from '../../common/io/wrong-words.ts';
@@ -26,7 +25,10 @@ const HISTORY_FILE = '.piazza_history';
 const COLUMNS = 80;
 const ROWS = 24;
 
-export async function main(): Promise<void> {
+export async function main(
+  name: string,
+  run: (argv: readonly string[], world: World) => Promise<number>,
+): Promise<void> {
   // The reader has closed our output (`export - | head`). That is not an error.
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code === 'EPIPE') process.exit(exit.refused);
@@ -35,7 +37,7 @@ export async function main(): Promise<void> {
   const argv = process.argv.slice(2);
   const wrong = wrongWords(argv, process.env);
   hideSecretArguments();
-  for (const complaint of wrong) process.stderr.write(`piazza-client: ${complaint}\n`);
+  for (const complaint of wrong) process.stderr.write(`${name}: ${complaint}\n`);
   const status = wrong.length > 0 ? exit.usage : await run(argv, realWorld(stopSignal()));
   await processWorld.out('');
   // Without this, a pending read of standard input would keep the process running.

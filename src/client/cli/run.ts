@@ -8,9 +8,6 @@ import yargs, { type Argv, type Options } from 'yargs';
 
 import { nearest } from '../../common/config/nearest.ts';
 import { unknownVariables } from '../../common/config/resolve.ts';
-import { clientSettings } from '../../common/config/client-settings.ts';
-import { type Setting, variableOf } from '../../common/config/setting.ts';
-import { presetText } from '../../common/config/setting-text.ts';
 import { PiazzaError } from '../errors.ts';
 import { commandNames, commands } from './commands/index.ts';
 import { COMPLETIONS_OPTION } from './commands/completion.ts';
@@ -18,6 +15,7 @@ import type { Run } from './commands/command.ts';
 import { withServer } from './default-server.ts';
 import { groupedByTask } from './help.ts';
 import { clusterOf } from './log-in.ts';
+import { OPTIONS } from './options.ts';
 import { converse } from './repl/prompt.ts';
 import { runRedisCommand } from './repl/redis-command.ts';
 import { isRedisWord } from './repl/redis-words.ts';
@@ -27,25 +25,6 @@ import { plainText, plainWord, shielded } from './shield.ts';
 import { exit, type ExitStatus, type World } from './world.ts';
 
 const HELP_COLUMNS_MAX = 100;
-
-/** The options of all commands. The short ones are those of redis-cli. */
-const OPTIONS = {
-  connect: { array: true, ...valued(clientSettings.connect) },
-  url: { alias: 'u', ...valued('redis://[[USER:]PASSWORD@]HOST[:PORT][/DATABASE], or rediss:// for TLS') },
-  host: { alias: 'h', ...valued('the host of the server; without -p, its port 7000 or else 6379') },
-  port: { alias: 'p', ...valued('the port of the server') },
-  database: { alias: 'n', ...valued(clientSettings.database) },
-  timeout: valued(clientSettings.timeoutMs),
-  user: valued(clientSettings.user),
-  password: { alias: 'a', ...valued(clientSettings.password) },
-  'password-file': valued(clientSettings.passwordFile),
-  tls: { type: 'boolean', ...describedBy(clientSettings.tls) },
-  'tls-ca': valued(clientSettings.tlsCa),
-  'tls-cert': valued(clientSettings.tlsCert),
-  'tls-key': valued(clientSettings.tlsKey),
-  json: { type: 'boolean', ...describedBy(clientSettings.json) },
-  config: valued('a JSON file of settings: { "connect": ["db1:7000"], "timeout": 2000 }'),
-} as const;
 
 /** Those that the next word belongs to. */
 const VALUED: ReadonlySet<string> = new Set(
@@ -153,15 +132,6 @@ function parserOf(perform: Run, world: World, argv: readonly string[] = []): Arg
       throw error instanceof PiazzaError || error instanceof Misuse ? error : asMisuse(complaint, error);
     });
   return commands.reduce<Argv<Global>>((built, command) => command(built, perform), parser);
-}
-
-function describedBy(setting: Setting): { readonly describe: string; readonly defaultDescription: string } {
-  return { describe: `${setting.what} (${variableOf(setting)})`, defaultDescription: presetText(setting) };
-}
-
-function valued(what: Setting | string) {
-  const description = typeof what === 'string' ? { describe: what } : describedBy(what);
-  return { type: 'string', requiresArg: true, ...description } as const;
 }
 
 /** yargs reports wrong usage as a complaint or as an error named YError. Any other error is a bug. */

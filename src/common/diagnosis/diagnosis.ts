@@ -6,6 +6,7 @@ import { processReportsOf } from '../message/process-reports.ts';
 import type { Status } from '../message/admin.ts';
 import { wordingOf } from '../text/machine-words.ts';
 import { zonesIn } from '../text/machines-text.ts';
+import { archivedText, archiveFindings } from './archive.ts';
 import { availabilityFindings } from './availability.ts';
 import { errorFindings } from './client-errors.ts';
 import { damageFindings } from './damage.ts';
@@ -29,6 +30,8 @@ export interface Diagnosis {
   readonly headline: Headline;
   /** The most urgent one is first. */
   readonly findings: readonly Finding[];
+  /** How far the archive reaches, if there is one. */
+  readonly archived?: string;
 }
 
 /** These ask who is alive, or what holds what. Only a leader knows that. */
@@ -39,6 +42,7 @@ const WITH_LEADER = [
   zoneFindings,
   networkFindings,
   resourceFindings,
+  archiveFindings,
 ];
 
 const ALWAYS = [quorumFindings, guardFindings, maintenanceFindings, usersFindings, errorFindings];
@@ -50,7 +54,8 @@ export function diagnose(seen: Observations): Diagnosis {
     .flatMap((findingsOf) => findingsOf(seen))
     .sort((a, b) => rankOf(a) - rankOf(b))
     .map((finding) => ({ ...finding, text: worded(finding.text), advice: worded(finding.advice) }));
-  return { headline: headlineOf(status, findings), findings };
+  const archived = isLed(status) ? archivedText(seen) : undefined;
+  return { headline: headlineOf(status, findings), findings, ...(archived !== undefined && { archived }) };
 }
 
 /** What clients notice comes first, an outage before all else. */

@@ -24,6 +24,7 @@ export const checks = [
   'memory',
   'maxmemory',
   'backups',
+  'archive',
   'move',
   'users',
   'crossslot',

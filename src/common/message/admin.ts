@@ -39,6 +39,7 @@ import type { Waiting } from '../text/waiting-text.ts';
 import { flag, list, number, oneOf, optional, record, REFUSED, type Shape, text } from '../wire/shape.ts';
 import { type Maxmemory, maxmemory } from '../maxmemory.ts';
 import { type Move, move } from '../move.ts';
+import { type ArchiveStatus, archiveStatusShape } from './archive.ts';
 import { decoderOf } from './json.ts';
 import { type WriteTimes, writeTimes } from './trace.ts';
 import { type DatabaseCount, databaseCounts } from './database-count.ts';
@@ -209,6 +210,8 @@ export interface Status {
   readonly keys?: number | undefined;
   /** When the last complete backup finished, in milliseconds since 1970 by the leader's clock; 0: never. Left out by earlier versions. */
   readonly lastBackupAt?: number;
+  /** Left out unless `piazza-archive` has reported. */
+  readonly archive?: ArchiveStatus;
   /** Left out if there is no bound, and by earlier versions. */
   readonly maxmemory?: Maxmemory;
   /** Only while a move is under way. Clients may not write then. */
@@ -342,6 +345,7 @@ export type EventKind =
   | 'server-up'
   | 'login-refused'
   | 'cross-slot'
+  | 'archive-gap'
   | 'ordered';
 
 const phrase = text(Number.MAX_SAFE_INTEGER);
@@ -426,6 +430,7 @@ const status = record<Status>({
   zoneSafety: optional(safety),
   keys: optional(count),
   lastBackupAt: optional(count),
+  archive: optional(archiveStatusShape),
   maxmemory: optional(maxmemory),
   move: optional(move),
   users: optional(record<UsersStatus>({ groups: all(all(phrase)), isOverridden: flag })),
@@ -494,6 +499,7 @@ export const admin = {
   yesGone: 'YES-THE-OTHERS-ARE-GONE',
   scan: 'SCAN',
   snapshot: 'SNAPSHOT',
+  archive: 'ARCHIVE',
   done: 'DONE',
   once: 'ONCE',
 } as const;

@@ -23,14 +23,14 @@ type Detail = readonly [text: string | undefined, color: Color];
 export function statusText(status: Status, diagnosis: Diagnosis, paint: Paint, progress?: string): string {
   const worded = wordingOf(status);
   const said = new Set(diagnosis.findings.filter(isProblem).map(({ text }) => text));
-  const details = detailsOf(status).flatMap(([text, color]) =>
+  const details = detailsOf(status, diagnosis).flatMap(([text, color]) =>
     text === undefined || said.has(worded(text)) ? [] : paint(worded(text), color),
   );
   const lines = [...briefLines(diagnosis, paint), ...details, ...(progress === undefined ? [] : [progress])];
   return `${lines.join('\n')}\n\n${statusTables(status, paint)}`;
 }
 
-function detailsOf(status: Status): readonly Detail[] {
+function detailsOf(status: Status, { archived }: Diagnosis): readonly Detail[] {
   const { safety, zoneSafety, journal, upgrading } = status;
   if (!isLed(status)) return [[shapeText(status), 'dim']];
   const isRing = !isOneRedis(status);
@@ -40,6 +40,7 @@ function detailsOf(status: Status): readonly Detail[] {
     [zoneSafetyText(status), zoneSafety?.isSafe === true ? 'green' : 'yellow'],
     ...(isRing ? lostDetails(status) : []),
     [isRing ? journal && keepingText(journal) : undefined, 'dim'],
+    [archived, 'dim'],
     [upgrading && upgradeText(upgrading), 'yellow'],
   ];
 }

@@ -35,7 +35,8 @@ import { maxmemoryText } from './maxmemory.ts';
 import { orderTransfer } from './transfer.ts';
 import { finishUpgrade } from './upgrade.ts';
 import { librariesText, noteRefusedLogin, orderUsers, usersText } from './users.ts';
-import { noteBackup } from '../reporting/backups.ts';
+import type { ArchiveReport } from '../../common/message/archive.ts';
+import { noteArchive, noteBackup } from '../reporting/backups.ts';
 import { noteCrossSlot } from '../reporting/cross-slots.ts';
 import { orderVeto } from './veto.ts';
 
@@ -50,6 +51,7 @@ export function onGateway(
 }
 
 function onOrder(state: State, { request, order, by }: Input & { kind: 'order' }): void {
+  if (order.kind === 'archived' && order.report !== undefined) return onReport(state, request, order.report);
   // Machines try steps that the cluster may be past, which is nobody's order.
   const isVoid = order.kind === 'dump' && loadAfter(state.users.dump, order.change) === undefined;
   if (by !== undefined && !isVoid) note(state, 'ordered', `${by}: ${textOf(order)}`);
@@ -63,6 +65,12 @@ function onOrder(state: State, { request, order, by }: Input & { kind: 'order' }
   if (refusal === undefined) return void state.continuations.push(answer);
   answer();
   noteSeldom(state, 'refused', `${order.kind} refused: ${refusal}`);
+}
+
+/** Reports come too often for an event or a commit each. */
+function onReport(state: State, request: number, report: ArchiveReport): void {
+  noteArchive(state, report);
+  state.effects.push({ kind: 'order-answer', request, refusal: undefined });
 }
 
 /** Without passwords, which are in it only as hashes. */
@@ -97,6 +105,8 @@ function textOf(order: Order): string {
       return 'move the master';
     case 'backup-done':
       return 'a backup has finished';
+    case 'archived':
+      return 'forget the archive';
     case 'veto':
       return `veto ${order.slave} ${order.isOn ? 'on' : 'off'}`;
     case 'drain':
@@ -117,6 +127,8 @@ function carryOut(state: State, order: Exclude<Order, SharedOrder | { kind: 'vet
       return orderTransfer(state);
     case 'backup-done':
       return noteBackup(state);
+    case 'archived':
+      return noteArchive(state, order.report);
     case 'forfeit':
       return forfeitLost(state, order.partitions);
     default:

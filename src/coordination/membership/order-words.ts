@@ -6,10 +6,11 @@
 import { wrongArity } from '../../redis/commands/errors.ts';
 import { isName, partition, type Partition, slaveId } from '../../common/ids.ts';
 import { admin } from '../../common/message/admin.ts';
+import { decodeArchiveReport } from '../../common/message/archive.ts';
 import { Failure } from '../../common/reply.ts';
 import type { Order } from './order.ts';
 
-export type OrderName = 'drain' | 'forget' | 'veto' | 'forfeit' | 'upgrade' | 'snapshot';
+export type OrderName = 'drain' | 'forget' | 'veto' | 'forfeit' | 'upgrade' | 'snapshot' | 'archive';
 
 /** `words`: what follows the name. */
 export function orderOf(name: OrderName, words: readonly string[], partitions: number): Order | Failure {
@@ -25,11 +26,20 @@ export function orderOf(name: OrderName, words: readonly string[], partitions: n
       return isOnly(admin.finish, words) ? { kind: 'upgrade' } : wrongArity('piazza|upgrade');
     case 'snapshot':
       return isOnly(admin.done, words) ? { kind: 'backup-done' } : wrongArity('piazza|snapshot');
+    case 'archive':
+      return archiveOf(words);
   }
 }
 
 const isOnly = (word: string, words: readonly string[]): boolean =>
   words.length === 1 && words[0]?.toUpperCase() === word;
+
+function archiveOf(words: readonly string[]): Order | Failure {
+  if (isOnly('FORGET', words)) return { kind: 'archived', report: undefined };
+  const [step = '', json = '', ...more] = words;
+  const report = isOnly('REPORT', [step, ...more]) ? decodeArchiveReport(json) : undefined;
+  return report === undefined ? wrongArity('piazza|archive') : { kind: 'archived', report };
+}
 
 function aboutSlave(kind: 'drain' | 'forget', [id, ...more]: readonly string[]): Order | Failure {
   if (id === undefined || more.length > 0) return wrongArity(`piazza|${kind}`);

@@ -4,6 +4,7 @@ import type { UsersChange } from '../../redis/users/change.ts';
 import type { Users } from '../../redis/users/users.ts';
 import type { DumpLoad } from '../../common/dump-load.ts';
 import type { Partition, SlaveId } from '../../common/ids.ts';
+import type { ArchiveReport } from '../../common/message/archive.ts';
 import type { Instant } from '../../common/time.ts';
 import type { Maxmemory, MaxmemoryChange } from '../../common/maxmemory.ts';
 import type { Move, MoveChange } from '../../common/move.ts';
@@ -23,6 +24,8 @@ export type Order =
   | { readonly kind: 'transfer' }
   /** A complete backup has just finished. */
   | { readonly kind: 'backup-done' }
+  /** An archiver says how far it is. Without a report: no more are to be expected. */
+  | { readonly kind: 'archived'; readonly report: ArchiveReport | undefined }
   | SharedOrder;
 
 /** What all servers go by. */

@@ -1,10 +1,48 @@
-/** When the last backup finished. Only operators need that, and it is shown once it is durable. */
-import { backupChange } from '../journal.ts';
-import type { State } from '../state.ts';
+/** When the last backup finished, and how far the archive reaches. Only operators need that. */
+import type { ArchiveGap, ArchiveReport, ArchiveStatus } from '../../common/message/archive.ts';
+import { durationText } from '../../common/text/amounts.ts';
+import { archiveChange, backupChange } from '../journal.ts';
+import { note, type State } from '../state.ts';
 
+/** Archivers report every few seconds. The first report of each such period is journaled. */
+const JOURNAL_MS = 60_000;
+
+/** A second archiver covers a gap if it has come so much further. */
+const COVERED_MS = 5_000;
+
+/** It is shown once it is durable. */
 export function noteBackup(state: State): undefined {
   const at = Math.floor(state.wall);
   state.changes.push(backupChange(at));
   state.continuations.push(() => void (state.lastBackupAt = at));
   return undefined;
 }
+
+/** Without a report, the archive is forgotten. */
+export function noteArchive(state: State, report: ArchiveReport | undefined): undefined {
+  const before = state.archive;
+  const archive = report && merged(before, report, Math.floor(state.wall));
+  const gap = archive?.gap;
+  const isNewGap = gap !== undefined && (gap.from !== before?.gap?.from || gap.to !== before.gap.to);
+  state.archive = archive;
+  if (isNewGap) note(state, 'archive-gap', gapText(gap), { level: 'warn', since: gap.from });
+  if (isNewGap || periodOf(archive) !== periodOf(before)) state.changes.push(archiveChange(archive));
+  return undefined;
+}
+
+const periodOf = (archive: ArchiveStatus | undefined): number | undefined =>
+  archive && Math.floor(archive.reportedAt / JOURNAL_MS);
+
+function merged(before: ArchiveStatus | undefined, report: ArchiveReport, now: number): ArchiveStatus {
+  const upTo = Math.min(now, Math.max(before?.upTo ?? 0, report.upTo));
+  const [gap] = [report.gap, before?.gap]
+    .flatMap((one) => one ?? [])
+    .filter(({ from, to }) => to !== undefined || upTo <= from + COVERED_MS)
+    .sort((a, b) => b.from - a.from);
+  return { upTo, reportedAt: now, ...(gap && { gap }) };
+}
+
+const gapText = ({ from, to }: ArchiveGap): string =>
+  to === undefined
+    ? 'the archive has a gap, which lasts until a new base backup is complete'
+    : `the archive has a gap of ${durationText(to - from)}, and goes on from a new base backup`;

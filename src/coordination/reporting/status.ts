@@ -123,6 +123,7 @@ export function statusOf(state: State): Status {
     level: levelOf(view),
     keys: keysOf(state, held),
     lastBackupAt: state.lastBackupAt,
+    ...(state.archive && { archive: state.archive }),
     ...(maxmemory !== undefined && maxmemory.bytes > 0 && { maxmemory }),
     ...(isUnderWay(move) && { move }),
     ...(users && { users }),

@@ -73,7 +73,7 @@ export function Machines({ status, findings, scene, theme }: MachinesProps) {
 }
 
 function Facts({ status }: { readonly status: Status }) {
-  const { keys, lastBackupAt } = status;
+  const { keys, lastBackupAt, archive } = status;
   const backup = lastBackupAt === 0 ? 'never' : lastBackupAt && dateAndTime(lastBackupAt);
   return (
     <dl aria-label="Cluster">
@@ -83,6 +83,10 @@ function Facts({ status }: { readonly status: Status }) {
       <dd>{maxmemoryText(status)}</dd>
       <dt>Last backup</dt>
       <dd>{backup ?? NONE}</dd>
+      <dt>Archived up to</dt>
+      <dd>
+        {archive === undefined || archive.upTo === 0 || !isLed(status) ? NONE : dateAndTime(archive.upTo)}
+      </dd>
     </dl>
   );
 }

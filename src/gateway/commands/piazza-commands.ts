@@ -2,10 +2,13 @@
 import { databasesWithKeys, type Errand } from '../../redis/commands/errand.ts';
 import { isHandledAt, type NameAt, piazzaSubcommandOf } from '../../redis/commands/piazza/subcommands.ts';
 import { type Batch, batchIn, clearingIn } from '../../redis/commands/piazza/batch.ts';
-import { syntaxError, textOf, wrongArity } from '../../redis/commands/errors.ts';
+import { noView, syntaxError, textOf, wrongArity } from '../../redis/commands/errors.ts';
 import { isWord } from '../../redis/commands/parse/word.ts';
 import { checkCommand } from '../../redis/commands/check.ts';
 import { EMPTY } from '../../common/util/empty.ts';
+import { isName, slaveId } from '../../common/ids.ts';
+import { archiveViewOf } from '../../common/message/archive.ts';
+import type { View } from '../../common/view.ts';
 import { Failure } from '../../common/reply.ts';
 import { mismatchText } from '../../common/move.ts';
 import { encodeCommand } from '../../redis/protocol/writer.ts';
@@ -23,6 +26,7 @@ import type { Around } from './tickets.ts';
 interface Router extends Pick<GatewayHost, 'admin'> {
   /** The number that the next forwarded command gets. */
   nextRequest(): number;
+  view(): View | undefined;
   forward(connection: Connection, routed: Routed | Failure, done?: readonly Queued[], around?: Around): void;
   onScript(connection: Connection, head: readonly Buffer[], command: Queued, passing: PassingOn): void;
   runErrand(connection: Connection, errand: Errand): void;
@@ -54,6 +58,7 @@ export class PiazzaCommands {
           routeSnapshot(this.#router.nextRequest(), args, this.#options.partitions),
         );
     },
+    archive: (connection, args) => this.#archive(connection, args),
     apply: (connection, args) =>
       this.#toOwner(connection, args, batchIn(args.slice(2), this.#options.partitions)),
     move: (connection, args) => {
@@ -86,6 +91,22 @@ export class PiazzaCommands {
     const row = piazzaSubcommandOf(word);
     if (isHandledAt(row, 'gateway')) this.#handlers[row.name](connection, args);
     else this.#router.admin(connection, word, args);
+  }
+
+  /** See `common/message/archive.ts`. */
+  #archive(connection: Connection, args: readonly Buffer[]): void {
+    const [, word = EMPTY, step = EMPTY, name] = args;
+    const view = this.#router.view();
+    if (isWord(step, 'view'))
+      return connection.reply(view ? Buffer.from(JSON.stringify(archiveViewOf(view))) : noView);
+    if (!isWord(step, 'read') && !isWord(step, 'more')) return this.#router.admin(connection, word, args);
+    if (!isName(textOf(name))) return connection.reply(syntaxError);
+    this.#router.forward(connection, {
+      kind: 'part',
+      request: this.#router.nextRequest(),
+      slave: slaveId(textOf(name)),
+      bytes: encodeCommand(args),
+    });
   }
 
   /** For a write of a move. */

@@ -14,6 +14,7 @@ const EQUIVALENTS: Readonly<Record<string, readonly string[]>> = {
   in: ['select'],
   scan: ['scan'],
   snapshot: ['sync', 'psync'],
+  archive: ['sync', 'psync'],
   move: ['replicaof', 'slaveof'],
   apply: ['replicaof', 'slaveof'],
 };

@@ -91,7 +91,7 @@ export class DumpedLibraries {
   }
 }
 
-async function textsOf({ cluster, call }: Context): Promise<readonly string[]> {
+export async function textsOf({ cluster, call }: Context): Promise<readonly string[]> {
   const reply = await cluster.command(['FUNCTION', 'DUMP'], { ...call, purpose: 'read' });
   if (reply === undefined) return [];
   const texts = Buffer.isBuffer(reply) ? textsIn(reply) : undefined;

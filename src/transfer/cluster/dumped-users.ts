@@ -12,11 +12,14 @@ import type { Context } from '../context.ts';
 /** The lines have hashes of passwords. redis-check-rdb prints each field up to its first zero byte, often into a log. */
 const HIDDEN = '\0';
 
+/** As a dump has them. */
+export const usersOf = async (context: Context): Promise<Buffer> =>
+  Buffer.from(HIDDEN + (await listOf(context, 'LIST')).join('\n'), 'latin1');
+
 /** The field for a new dump. If this user may not see the others, there is none, and the reason is said. */
 export async function usersField(context: Context): Promise<Readonly<Record<string, Buffer>>> {
   try {
-    const lines = await listOf(context, 'LIST');
-    return { [USERS_FIELD]: Buffer.from(HIDDEN + lines.join('\n'), 'latin1') };
+    return { [USERS_FIELD]: await usersOf(context) };
   } catch (error) {
     if (!(error instanceof RefusedError)) throw error;
     context.world.complain(`the backup is without users: ${error.message}`);

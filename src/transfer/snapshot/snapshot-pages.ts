@@ -16,7 +16,7 @@ export class TornSnapshot extends Error {
 }
 
 interface Source {
-  readonly words: SnapshotWords;
+  readonly words: Pick<SnapshotWords, 'read'>;
   /** Which partition, and how many there are. */
   readonly index: number;
   readonly partitions: number;

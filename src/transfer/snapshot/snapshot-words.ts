@@ -138,7 +138,7 @@ export async function reportDone({ cluster, call, world }: Context): Promise<voi
   }
 }
 
-function pageOf(reply: Reply): Page | undefined {
+export function pageOf(reply: Reply): Page | undefined {
   if (!Array.isArray(reply) || reply.length < 2 || reply.length > 3) return undefined;
   const [next, flat, others = []] = reply as readonly Reply[]; // Array.isArray loses the type's readonly.
   if (!Array.isArray(others)) return undefined;

@@ -248,6 +248,18 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
     { c: { usage: { memoryBytes: 0.95 * GIB } } },
     /^warning memory: machine c:6379 uses/,
   ],
+  'a silent archiver': [
+    { status: { archive: { upTo: NOW - HOUR_MS, reportedAt: NOW - HOUR_MS } } },
+    /^warning archive: the archive ends 1 h 0 min ago, and piazza-archive was last heard/,
+  ],
+  'an archiver that does not get on': [
+    { status: { archive: { upTo: NOW - HOUR_MS, reportedAt: NOW } } },
+    /^warning archive: the archive ends 1 h 0 min ago/,
+  ],
+  'a gap in the archive': [
+    { status: { archive: { upTo: NOW, reportedAt: NOW, gap: { from: NOW - 90_000, to: NOW - 30_000 } } } },
+    /^warning archive: a gap in the archive .* 1 min 0 s cannot be restored/,
+  ],
   'an old backup': [{ status: { lastBackupAt: NOW - 30 * HOUR_MS } }, /^warning backups: .*30 h 0 min ago/],
   'no backup after a day': [
     { status: { lastBackupAt: 0 }, events: [{ at: NOW - 30 * HOUR_MS }] },

@@ -20,3 +20,36 @@ describe('the time of the last backup', () => {
     expect(isOfJournal(backupChange(1))).to.equal(true);
   });
 });
+
+describe('the reports of archivers', () => {
+  it('are shown at once, journaled seldom, and forgotten on an order', () => {
+    const { bench } = founded('ab');
+    const upTo = WALL_AT_ZERO + bench.now - 2_000;
+    for (const report of [{ upTo }, { upTo: upTo + 1_000 }, { upTo: 0 }])
+      bench.order({ kind: 'archived', report });
+    bench.persist();
+    expect(statusOf(bench.state).archive).to.include({ upTo: upTo + 1_000 });
+    const restarted = bench.restart();
+    expect(statusOf(restarted.state).archive).to.include({ upTo });
+    restarted.order({ kind: 'archived', report: undefined });
+    restarted.persist();
+    expect(statusOf(restarted.restart().state).archive).to.equal(undefined);
+  });
+
+  it('name a gap in one event, and none that a second archiver covers', () => {
+    const { bench } = founded('ab');
+    const from = WALL_AT_ZERO + bench.now - 60_000;
+    const gapAfter = (report: object): unknown => {
+      bench.order({ kind: 'archived', report });
+      return statusOf(bench.state).archive?.gap;
+    };
+    const open = { upTo: from, gap: { from } };
+    expect([open, open, { upTo: from + 50_000 }, open].map(gapAfter)).to.deep.equal([
+      { from },
+      { from },
+      undefined,
+      undefined,
+    ]);
+    expect(bench.state.chronicle.events.filter(({ kind }) => kind === 'archive-gap')).to.have.length(1);
+  });
+});

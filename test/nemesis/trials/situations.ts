@@ -2,6 +2,8 @@
 import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { startArchiver } from '../../support/archive/programs.ts';
+import type { Program } from '../../support/processes/program.ts';
 import type { DiskKind } from '../disk.ts';
 import { wrongClock } from '../faults/clock.ts';
 import type { Server } from '../server.ts';
@@ -58,6 +60,20 @@ async function restartWithWrongClock({ machines, replica }: Cast): Promise<void>
   await machines.stop(replica);
   replica.wear(wrongClock(-3_600));
   machines.start([replica]);
+}
+
+/** The archiver is away while more is written than the servers keep for it. */
+async function leaveGap({ machines, asked }: Cast): Promise<void> {
+  const places = ['--to', join(machines.dir, 'archive'), '--dir', join(machines.dir, 'spool')];
+  const start = (): Program => startArchiver('--connect', `${asked.seat.host}:${asked.seat.port}`, ...places);
+  const first = start();
+  await machines.until('archived', async () =>
+    (await machines.statusAt(asked))?.archive?.upTo ? undefined : first.tail,
+  );
+  await first.kill();
+  for (let left = 60; left > 0; left -= 1)
+    await insist(asked.seat, [['SET', 'large', `${left}`.repeat(500_000)]]);
+  start();
 }
 
 export const situations = {
@@ -143,6 +159,15 @@ export const situations = {
     culprit: 'clients may only read: the move m1 is copying the data out',
     advice: 'switch the applications to the other server',
     write: 'READONLY',
+  },
+  'archive-gap': {
+    options: ['--log-keep', '1048576', '--backlog-size', '1048576'],
+    cause: leaveGap,
+    ...GOES_ON,
+    condition: 'healthy',
+    culprit:
+      'a gap in the archive began at \\d\\d:\\d\\d.*: the next \\d+ s cannot be restored, but later moments can',
+    advice: 'the log of piazza-archive says why',
   },
 } as const satisfies Readonly<Record<string, Situation>>;
 

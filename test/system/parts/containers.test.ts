@@ -10,6 +10,7 @@ const IMAGE = '--set=image.repository=piazza';
 const EVERYTHING = [
   '--set=backup.enabled=true,tls.existingSecret=tls,partitions=256,machines=5',
   '--set=monitoring.serviceMonitor=true',
+  '--set=archive.to=s3://backups/shop,archive.existingSecret=s3,archive.keySecret=key',
   '--set-file=monitoring.alerts=deploy/monitoring/alerts.yml',
   '--set-file=monitoring.dashboard=deploy/monitoring/grafana-dashboard.json',
   '--set-json=options={"log-keep":100000000,"allow-flush":false}',
@@ -33,7 +34,8 @@ describe('the Helm chart', () => {
 
   it('gives the server options that it takes, and has the alerts and the dashboard', async () => {
     const text = await rendered('cache', ...EVERYTHING);
-    const args = [...text.matchAll(/^ +- "?(--[^"\n]+)/gm)].map(([, word]) =>
+    const servers = text.split('\n---').find((part) => part.includes('kind: StatefulSet'));
+    const args = [...servers.matchAll(/^ +- "?(--[^"\n]+)/gm)].map(([, word]) =>
       word.replace('$(POD_NAME)', 'cache-piazza-4'),
     );
     const config = configOf(args);
@@ -59,6 +61,8 @@ describe('the Helm chart', () => {
     ['leaving=1,options.replicas=1', 'raise that first'],
     ['options.min-replicas=4', 'lower it first'],
     ['options.dir=/data/../dev/shm', 'outside the volume'],
+    ['archive.to=/data/archive', 'would be lost with the pod'],
+    ['archive.to=s3://backups/shop', 'set archive.existingSecret'],
     ['options.port=7000', 'leave ports and addresses to the chart'],
   ])
     it(`refuses ${values}, and says what to do`, async () => {

@@ -1,7 +1,7 @@
 /** The service files in deploy/systemd: the programs take their options, and systemd takes the files. */
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 
 import { expect } from 'chai';
 
@@ -19,8 +19,6 @@ interface ServiceFile extends UnitFile {
 /** A stop takes so much longer than the hand-over in it. */
 const REST_OF_STOP_S = 8;
 
-const CLIENT = '/usr/local/bin/piazza-client';
-
 const serverOf = (program: string) =>
   (['piazza-server', 'slave-server'] as const).find((name) => program.endsWith(name)) ??
   'coordination-server';
@@ -35,8 +33,7 @@ function configOf({ program, args }: ServiceFile): object {
   return outcome.config;
 }
 
-const presentFor = (program: string): string =>
-  resolve(programFile(program === CLIENT ? 'piazza-client' : serverOf(program)));
+const presentFor = (program: string): string => resolve(programFile(basename(program)));
 
 const files = unitFiles.map((file): ServiceFile => {
   const [path = '', ...args] = valuesOf(file, 'ExecStart')[0]?.split(' ') ?? [];
@@ -47,13 +44,14 @@ const files = unitFiles.map((file): ServiceFile => {
 const servers = files.filter(({ program }) => program.endsWith('-server'));
 
 describe('service files in deploy/systemd', () => {
-  it('are there for all servers, and for a backup each night', () => {
+  it('are there for all servers, for a backup each night, and for the archive', () => {
     const programs = files.map(({ program }) => program.replace('/usr/local/bin/', ''));
     expect(programs).to.have.members([
       'piazza-server',
       'coordination-server',
       'slave-server',
       'piazza-client',
+      'piazza-archive',
       '',
     ]);
   });

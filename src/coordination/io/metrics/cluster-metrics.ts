@@ -104,6 +104,16 @@ export const clusterTable: Table<Status> = {
     help: 'Unix time at which the last complete backup finished; 0 if there was none',
     read: ({ lastBackupAt }) => secondsOf(lastBackupAt),
   },
+  archived_timestamp_seconds: {
+    kind: 'gauge',
+    help: 'Unix time up to which piazza-archive can restore; 0 until its first base backup is complete',
+    read: ({ archive }) => secondsOf(archive?.upTo),
+  },
+  archive_gap_timestamp_seconds: {
+    kind: 'gauge',
+    help: "Unix time of the end of the archive's last gap, or of the last report while it lasts; 0 if there was none",
+    read: ({ archive }) => secondsOf(archive && (archive.gap ? (archive.gap.to ?? archive.reportedAt) : 0)),
+  },
   partitions: { kind: 'gauge', help: 'Partitions of the cluster', read: ({ partitions }) => partitions },
   partitions_healing: {
     kind: 'gauge',

@@ -83,6 +83,13 @@ const rows = {
     isInternal: true,
     ...ALL_KEYS,
   },
+  archive: {
+    syntax: 'step ...',
+    summary: 'Reads logs and records, for piazza-archive',
+    at: ['gateway', 'leader', 'slave'],
+    isInternal: true,
+    ...ALL_KEYS,
+  },
 
   drain: order('id', "Moves a slave's data to the others, and removes the slave"),
   forget: order('id', 'Forgets a dead slave that will not return'),

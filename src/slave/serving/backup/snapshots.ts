@@ -383,7 +383,7 @@ export class Snapshots {
 }
 
 /** `slot [key [element]]` */
-function placeIn(
+export function placeIn(
   [slotWord, after, elementWord]: readonly Buffer[],
   partition: Partition,
   partitions: number | undefined,

@@ -1,0 +1,66 @@
+/**
+ * Reads a base backup: all records, in parts of different moments. The log since before the first part makes them consistent, as it
+ * does for a learner (A4). So it needs no snapshot, and goes on at the next owner after a failover.
+ */
+import type { Question } from '../common/message/archive.ts';
+import { entriesIn } from './entries.ts';
+import { ArchiveError } from './error.ts';
+import type { Exchange, Follower } from './follower.ts';
+import type { Track } from './objects.ts';
+
+export class BaseReader {
+  /** Where its log begins. */
+  readonly tracks: readonly Track[];
+  /** For each partition, the latest entry at which a part was read. */
+  readonly highest: number[];
+  /** The one that is being read. */
+  partition = 0;
+  readonly #follower: Follower;
+  #after: string | undefined;
+  /** When the last part came. */
+  #readAt = 0;
+
+  /** To be made right after a cut. */
+  constructor(follower: Follower) {
+    this.#follower = follower;
+    this.tracks = [...follower.tracks];
+    this.highest = this.tracks.map(({ seq }) => seq);
+  }
+
+  get isRead(): boolean {
+    return this.partition === this.tracks.length;
+  }
+
+  /** From when on it can be restored. Undefined until the log has come as far as all parts. */
+  get usableAt(): number | undefined {
+    const { tracks } = this.#follower;
+    if (!this.isRead || tracks.some(({ seq }, at) => seq < (this.highest[at] ?? 0))) return undefined;
+    // A forfeit behind a part shows only in an answer that was asked for later.
+    if (tracks.some(({ complete }) => complete < this.#readAt)) return undefined;
+    return tracks.reduce((latest, { time }) => Math.max(latest, time), this.#readAt);
+  }
+
+  /** Undefined: there is nobody to ask now. */
+  next(): { readonly slave: string; readonly question: Question } | undefined {
+    const { partition } = this;
+    const { cluster, tracks, routes } = this.#follower;
+    const [slave, track] = [routes.slaveOf(partition), tracks[partition]];
+    if (slave === undefined || track === undefined) return undefined;
+    const from = { partition, epoch: track.epoch, seq: track.seq };
+    return { slave, question: { cluster, part: { from, after: this.#after } } };
+  }
+
+  /** Of the last question. Returns whether its entries are a part. */
+  onAnswer({ answer: { part }, entries, heardAt }: Exchange): boolean {
+    if (part === undefined) return false;
+    const { partition } = this;
+    const [entry, ...more] = entriesIn(entries);
+    if (entry?.partition !== partition || more.length > 0)
+      throw new ArchiveError(`a part of partition ${partition} is not what was asked for`);
+    this.highest[partition] = Math.max(this.highest[partition] ?? 0, entry.seq);
+    this.#readAt = Math.max(this.#readAt, heardAt);
+    this.#after = part.next;
+    if (part.next === undefined) this.partition += 1;
+    return true;
+  }
+}

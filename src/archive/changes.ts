@@ -1,0 +1,81 @@
+/** How many keys were written and deleted in each second, so that the moment of a mistake can be found. */
+import { DATABASES_MAX, SWAPS } from '../common/ids.ts';
+import { EffectReader, type Entry, isFlush } from '../slave/log/entry.ts';
+import type { Interval } from './catalog.ts';
+import { entriesIn, framesIn } from './entries.ts';
+import { type SegmentHead, timeOfEntry } from './objects.ts';
+import type { Segment, SegmentTree } from './segment-tree.ts';
+
+const SECOND_MS = 1_000;
+
+/** A dump at this time has nothing of the row. */
+export interface Row {
+  readonly at: number;
+  written: number;
+  /** Also by expiry and eviction. */
+  deleted: number;
+  /** Partitions that were emptied at once. Their keys are not counted. */
+  flushed: number;
+  /** By SWAPDB. */
+  swaps: number;
+}
+
+/** A segment, and the times for which it counts. */
+export type Counted = readonly [Segment, Interval];
+
+/** Two archivers have the same entries. So each time is taken from one branch, the latest that has it. */
+export function segmentsWithin(tree: SegmentTree, { from, to }: Interval): readonly Counted[] {
+  const found: Counted[] = [];
+  let end = to;
+  for (const leaf of [...tree.leaves].sort((a, b) => b - a)) {
+    const within = { from, to: end };
+    for (const index of tree.ancestorsOf(leaf)) {
+      const segment = tree.at(index);
+      const parent = tree.parentOf(index);
+      if (segment.cutAt <= from) break;
+      // Its entries are later than the time up to which its parent is complete.
+      const begin = parent?.complete ?? segment.complete;
+      if (begin < within.to) found.push([segment, within]);
+      end = Math.min(end, begin);
+    }
+    if (end <= from) break;
+  }
+  return found.reverse();
+}
+
+export class Changes {
+  readonly #rows = new Map<number, Row>();
+
+  get rows(): readonly Row[] {
+    const isAny = (row: Row): boolean => row.written + row.deleted + row.flushed + row.swaps > 0;
+    return [...this.#rows.values()].filter(isAny).sort((a, b) => a.at - b.at);
+  }
+
+  take({ frames }: SegmentHead, payload: Buffer, { from, to }: Interval): void {
+    for (const [frame, bytes] of framesIn(frames, payload)) {
+      let time = 0;
+      for (const entry of entriesIn(bytes)) {
+        time = Math.max(time, timeOfEntry(entry, frame));
+        if (time > from && time <= to) count(this.#rowOf(time), entry);
+      }
+    }
+  }
+
+  #rowOf(time: number): Row {
+    const at = Math.floor((time - 1) / SECOND_MS) * SECOND_MS;
+    const row = this.#rows.get(at) ?? { at, written: 0, deleted: 0, flushed: 0, swaps: 0 };
+    this.#rows.set(at, row);
+    return row;
+  }
+}
+
+function count(row: Row, entry: Entry): void {
+  const hasFlushed = isFlush(entry);
+  if (hasFlushed) row.flushed += 1;
+  for (const effect = new EffectReader(entry); effect.next();) {
+    if (effect.database === SWAPS && !hasFlushed) row.swaps += 1;
+    if (effect.database >= DATABASES_MAX) continue;
+    if (effect.isDeleted) row.deleted += 1;
+    else row.written += 1;
+  }
+}

@@ -1,0 +1,45 @@
+/**
+ * The archiver's time: the median of its own wall clock and those of the slaves. So one wrong clock, wherever it is, dates no entry
+ * wrongly (A5).
+ */
+
+/** For so long a slave's clock counts. */
+const HEARD_MS = 10_000;
+
+/** This machine's clocks, in milliseconds. */
+export interface Reading {
+  readonly monotonic: number;
+  readonly wall: number;
+}
+
+/** Where a slave's wall clock minus our monotonic one lies. */
+interface Bounds {
+  readonly min: number;
+  readonly max: number;
+  readonly at: number;
+}
+
+export const clamped = (value: number, min: number, max: number): number =>
+  Math.min(max, Math.max(min, value));
+
+export class ArchiveClock {
+  readonly #slaves = new Map<string, Bounds>();
+  #offset: number | undefined;
+
+  timeAt({ monotonic, wall }: Reading): number {
+    return Math.floor(this.#offset === undefined ? wall : monotonic + this.#offset);
+  }
+
+  /** A slave has read its wall clock between these two readings. */
+  hear(slave: string, wall: number, asked: Reading, heard: Reading): void {
+    const at = heard.monotonic;
+    this.#slaves.set(slave, { min: wall - at, max: wall - asked.monotonic, at });
+    for (const [name, bounds] of this.#slaves) if (at - bounds.at > HEARD_MS) this.#slaves.delete(name);
+    const own = heard.wall - at;
+    const votes = Array.from(this.#slaves.values(), ({ min, max }) => clamped(own, min, max));
+    // In a tie the time stays what it was, and at first it is the cluster's.
+    if (votes.length % 2 === 0) votes.push(own);
+    else if (this.#offset !== undefined) votes.push(own, this.#offset);
+    this.#offset = votes.sort((a, b) => a - b)[votes.length >> 1];
+  }
+}

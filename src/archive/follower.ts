@@ -1,0 +1,177 @@
+/**
+ * Follows the logs of all partitions, as long as they have no gap.
+ *
+ *     locating: each owner names the end of its log ──► following ──► a gap: nobody has a position, or a partition was forfeited
+ *
+ * It makes questions and takes answers, which may be late, repeated or missing. When to ask is not known here.
+ *
+ * Invariants
+ *   1. Each entry that is taken continues the one before (A1).
+ *   2. No entry is given a time up to which its partition was called complete (A2, A5).
+ */
+import type {
+  Answer,
+  ArchiveView,
+  LogAnswer,
+  LogHead,
+  LogPosition,
+  Question,
+} from '../common/message/archive.ts';
+import { clamped } from './clock.ts';
+import { checkNext, entriesIn, framesIn } from './entries.ts';
+import { type Frame, timeOfEntry, type Track } from './objects.ts';
+import { Routes } from './routes.ts';
+
+const ANSWER_BYTES = 1 << 20;
+
+export interface Exchange {
+  readonly slave: string;
+  readonly question: Question;
+  readonly answer: Answer;
+  readonly entries: Buffer;
+  /** The answer was made between these times. */
+  readonly askedAt: number;
+  readonly heardAt: number;
+}
+
+/** What has come since the cut before. */
+export interface Cut {
+  readonly frames: readonly Frame[];
+  readonly payload: readonly Buffer[];
+  readonly tracks: readonly Track[];
+}
+
+const UNKNOWN: Track = { epoch: 0, seq: 0, since: 0, complete: 0, time: 0, aheadMs: 0 };
+
+export const positionsOf = (tracks: readonly Track[]): readonly LogPosition[] =>
+  tracks.map(({ epoch, seq }, partition) => ({ partition, epoch, seq }));
+
+export class Follower {
+  readonly cluster: string;
+  readonly routes: Routes;
+  /** Why it has ended, if it has. */
+  gap: string | undefined;
+  /** Of the entries since the last cut. */
+  bytes = 0;
+  readonly #tracks: Track[];
+  #unlocated: number;
+  #frames: Frame[] = [];
+  #payload: Buffer[] = [];
+  #asked = 0;
+
+  /** `tracks`: where to go on. Without them it begins at the present. */
+  constructor(view: ArchiveView, tracks?: readonly Track[]) {
+    this.cluster = view.cluster;
+    this.routes = new Routes(view);
+    this.#tracks = view.members.map((_, partition) => tracks?.[partition] ?? UNKNOWN);
+    this.#unlocated = tracks === undefined ? view.members.length : 0;
+  }
+
+  get isLocated(): boolean {
+    return this.#unlocated === 0;
+  }
+
+  get tracks(): readonly Track[] {
+    return this.#tracks;
+  }
+
+  /** Undefined: nothing is wanted of this slave now. */
+  questionFor(slave: string): Question | undefined {
+    const all = positionsOf(this.#tracks).filter(({ partition }) => this.routes.slaveOf(partition) === slave);
+    if (all.length === 0 || this.gap !== undefined) return undefined;
+    // The first ones may fill the answer, so they take turns.
+    const first = (this.#asked += 1) % all.length;
+    const after = [...all.slice(first), ...all.slice(0, first)];
+    return { cluster: this.cluster, log: { after, bytes: this.isLocated ? ANSWER_BYTES : 0 } };
+  }
+
+  /**
+   * Returns whether the slave has more.
+   * @throws ArchiveError if the entries make no sense. Then they are not taken.
+   */
+  onAnswer(exchange: Exchange): boolean {
+    const { slave, question, answer, entries, heardAt } = exchange;
+    const asked = new Map(question.log?.after.map((position) => [position.partition, position]));
+    const isLocating = question.log?.bytes === 0;
+    let hasMore = false;
+    for (const [item, bytes] of framesIn(answer.log ?? [], entries)) {
+      const track = this.#tracks[item.partition];
+      if (track === undefined || this.gap !== undefined) continue;
+      if (isLocating) this.#locate(exchange, item);
+      else if (isAt(track, asked.get(item.partition))) {
+        this.#take(exchange, item, { track, bytes });
+        hasMore ||= item.hasMore;
+        if (this.routes.onAnswer(slave, item, heardAt))
+          this.gap ??= `no server has the log of partition ${item.partition} after entry ${track.seq} any more`;
+      }
+    }
+    return hasMore;
+  }
+
+  onFailure(slave: string, { log }: Question): void {
+    for (const { partition } of log?.after ?? []) this.routes.onFailure(slave, partition);
+  }
+
+  cut(): Cut {
+    const cut = { frames: this.#frames, payload: this.#payload, tracks: [...this.#tracks] };
+    this.#frames = [];
+    this.#payload = [];
+    this.bytes = 0;
+    return cut;
+  }
+
+  /** Until all have a position, each moves on with its log. */
+  #locate({ slave, askedAt }: Exchange, { partition, head }: LogAnswer): void {
+    if (head === undefined) return this.routes.onFailure(slave, partition);
+    if (this.isLocated) return;
+    if (this.#tracks[partition] === UNKNOWN) this.#unlocated -= 1;
+    const { epoch, seq, since, aheadMs } = head;
+    this.#tracks[partition] = { epoch, seq, since, aheadMs, complete: askedAt, time: 0 };
+  }
+
+  #take(exchange: Exchange, item: LogAnswer, { track, bytes }: { track: Track; bytes: Buffer }): void {
+    const { partition, head, isFound, hasMore } = item;
+    if (head !== undefined && head.since !== track.since) {
+      this.gap = `partition ${partition} was forfeited`;
+      return;
+    }
+    const next = bytes.length === 0 ? track : this.#append(frameOf(exchange, item, track), track, bytes);
+    const isComplete = head !== undefined && isFound && !hasMore;
+    this.#tracks[partition] = isComplete ? completed(next, head, exchange.askedAt) : next;
+  }
+
+  #append(frame: Frame, track: Track, bytes: Buffer): Track {
+    let { time } = track;
+    let last: Pick<Track, 'epoch' | 'seq'> = track;
+    for (const entry of entriesIn(bytes)) {
+      checkNext(entry, frame.partition, last);
+      time = Math.max(time, timeOfEntry(entry, frame));
+      last = entry;
+    }
+    this.#frames.push(frame);
+    this.#payload.push(bytes);
+    this.bytes += bytes.length;
+    return { ...track, epoch: last.epoch, seq: last.seq, time };
+  }
+}
+
+const isAt = ({ epoch, seq }: Track, position: LogPosition | undefined): boolean =>
+  epoch === position?.epoch && seq === position.seq;
+
+/** Stamps are shifted no more than it takes to bring the partition's clock between question and answer. */
+function frameOf(
+  { askedAt, heardAt }: Exchange,
+  { partition, bytes, clock }: LogAnswer,
+  track: Track,
+): Frame {
+  const from = Math.max(track.complete + 1, track.time);
+  const shiftMs = Math.round(clamped(clock, askedAt, heardAt) - clock);
+  return { partition, bytes, shiftMs, from, to: Math.max(from, heardAt) };
+}
+
+const completed = (track: Track, { aheadMs, checksum }: LogHead, askedAt: number): Track => ({
+  ...track,
+  complete: Math.max(track.complete, askedAt),
+  aheadMs,
+  checksum: checksum && { seq: checksum.seq, count: checksum.count, digest: checksum.digest },
+});

@@ -1,0 +1,128 @@
+/** An archive in its bucket, with its key: whose it is, what it has, and its objects. */
+import { decoderOf } from '../../common/message/json.ts';
+import { integer, optional, record, type Shape, text } from '../../common/wire/shape.ts';
+import { Catalog } from '../catalog.ts';
+import { ArchiveError } from '../error.ts';
+import type { Head } from '../objects.ts';
+import type { Segment } from '../segment-tree.ts';
+import type { Bucket } from './bucket.ts';
+import { type ArchiveKey, FORMAT, LATER_VERSION, type Opened, unseal } from './envelope.ts';
+import { ABOUT, baseIn, FOLDERS, logFrom, partIn, segmentIn } from './names.ts';
+
+/** So many objects are fetched while an earlier one is used. */
+const AHEAD = 8;
+
+export interface About {
+  readonly format: number;
+  readonly cluster: string;
+  /** `check` of the key. Left out if the archive is not encrypted. */
+  readonly key?: string | undefined;
+}
+
+export const decodeAbout = decoderOf(
+  record<About>({ format: integer(1, Infinity), cluster: text(256), key: optional(text(256)) }),
+);
+
+export class Archive {
+  readonly bucket: Bucket;
+  readonly key: ArchiveKey | undefined;
+
+  constructor(bucket: Bucket, key: ArchiveKey | undefined) {
+    this.bucket = bucket;
+    this.key = key;
+  }
+
+  /**
+   * Undefined if there is none yet.
+   * @throws ArchiveError if this program or this key cannot read the archive.
+   */
+  async about(): Promise<About | undefined> {
+    const bytes = await this.bucket.get(ABOUT);
+    if (bytes === undefined) return undefined;
+    const about = decodeAbout(bytes.toString());
+    if (about === undefined) throw this.#final(`has an ${ABOUT} that was altered, or is of another program`);
+    if (about.format > FORMAT) throw this.#final(LATER_VERSION);
+    if (about.key === this.key?.check) return about;
+    if (about.key === undefined) throw this.#final('is not encrypted: leave out --key-file');
+    throw this.#final(
+      this.key === undefined ? 'is encrypted: give --key-file' : 'is encrypted with another key',
+    );
+  }
+
+  /** Makes sure that it is this cluster's (A11). `mayCreate`: a place without any object becomes that. */
+  async claim(cluster: string, mayCreate: boolean): Promise<void> {
+    if (mayCreate && (await this.about()) === undefined && (await this.catalog()).isEmpty) {
+      const about: About = { format: FORMAT, cluster, key: this.key?.check };
+      await this.bucket.put(ABOUT, Buffer.from(`${JSON.stringify(about)}\n`));
+    }
+    const about = await this.about();
+    if (about === undefined)
+      throw new ArchiveError(
+        `${this.bucket.place} has lost its ${ABOUT}: put it back, or begin anew with an empty place and an empty --dir`,
+      );
+    if (about.cluster !== cluster)
+      throw this.#final(
+        `is the archive of another cluster (${about.cluster}): choose a new place for this one`,
+      );
+  }
+
+  /** Manifests are listed first, and written last. So none is found without its other objects. `onOther` hears of other names. */
+  async catalog(onOther?: (name: string) => Promise<void>): Promise<Catalog> {
+    const catalog = new Catalog();
+    for (const folder of [FOLDERS.base, FOLDERS.part, FOLDERS.log])
+      for await (const name of this.bucket.list(folder)) if (!enter(catalog, name)) await onOther?.(name);
+    return catalog;
+  }
+
+  /** Among those from this time on. */
+  async newestSegment(from: number): Promise<Segment | undefined> {
+    let newest: Segment | undefined;
+    for await (const name of this.bucket.list(FOLDERS.log, logFrom(from))) newest = segmentIn(name) ?? newest;
+    return newest;
+  }
+
+  async read<Its extends Head>(name: string, shape: Shape<Its>): Promise<Opened<Its>> {
+    return this.#open(name, await this.bucket.get(name), shape);
+  }
+
+  /** In their order, each with its index. */
+  async *readAll<Its extends Head>(
+    names: readonly string[],
+    shape: Shape<Its>,
+  ): AsyncGenerator<readonly [number, Opened<Its>]> {
+    const coming: Promise<Buffer | undefined>[] = [];
+    for (const [index, name] of names.entries()) {
+      for (const later of names.slice(index + coming.length, index + AHEAD)) {
+        const bytes = this.bucket.get(later);
+        // Its failure counts when its turn comes.
+        bytes.catch(() => undefined);
+        coming.push(bytes);
+      }
+      yield [index, await this.#open(name, await coming.shift(), shape)];
+    }
+  }
+
+  #open<Its extends Head>(name: string, bytes: Buffer | undefined, shape: Shape<Its>): Promise<Opened<Its>> {
+    if (bytes === undefined) throw new ArchiveError(`${name} is missing`);
+    return unseal(name, bytes, shape, this.key);
+  }
+
+  #final(why: string): ArchiveError {
+    return new ArchiveError(`${this.bucket.place} ${why}`, 'final');
+  }
+}
+
+/** Returns whether it is the name of an object. */
+function enter(catalog: Catalog, name: string): boolean {
+  const segment = segmentIn(name);
+  if (segment !== undefined) catalog.segments.add(segment);
+  const base = baseIn(name);
+  if (base !== undefined) catalog.bases.push(base);
+  const part = partIn(name);
+  if (part === undefined) return segment !== undefined || base !== undefined;
+  const { id, begunAt, number } = part;
+  const parts = catalog.parts.get(id) ?? { id, begunAt, numbers: new Set() };
+  parts.numbers.add(number);
+  catalog.parts.set(id, parts);
+  return true;
+}

@@ -1,0 +1,185 @@
+/**
+ * `piazza-archive run`: finds where to go on, and runs all tasks until it is stopped.
+ *
+ *     recorder ─► spool ─► upload ─► bucket ◄─ base backups and retention (`upkeep.ts`) ─► a report to the cluster
+ */
+import type { Log } from '../../common/io/log.ts';
+import type { ArchiveView } from '../../common/message/archive.ts';
+import { RefusedError } from '../../client/errors.ts';
+import { textsOf } from '../../transfer/cluster/dumped-libraries.ts';
+import { usersOf } from '../../transfer/cluster/dumped-users.ts';
+import { ArchiveError } from '../error.ts';
+import { segmentShape, type Settings } from '../objects.ts';
+import type { Segment } from '../segment-tree.ts';
+import type { Archive } from './archive.ts';
+import { isIntact, unseal } from './envelope.ts';
+import type { Gateways } from './gateways.ts';
+import type { Loops } from './loops.ts';
+import { segmentName } from './names.ts';
+import { Recorder, type Resumed } from './recorder.ts';
+import type { Spool } from './spool.ts';
+import { type Schedule, Upkeep } from './upkeep.ts';
+
+const UPLOAD_LOOK_MS = 50;
+const REPORT_MS = 1_000;
+const SETTINGS_MS = 5_000;
+
+/** Without a spool, the segments of this time are listed first, since all may be many. */
+const RECENT_MS = 3_600_000;
+
+/** A stop waits so long for the bucket to have everything. The rest stays in the spool. */
+const STOP_MS = 5_000;
+
+const SETTINGS = 'reading users and functions';
+
+export interface ArchiverDeps extends Schedule {
+  readonly gateways: Gateways;
+  readonly archive: Archive;
+  readonly spool: Spool;
+  readonly spoolBytesMax: number;
+  readonly loops: Loops;
+  readonly log: Log;
+}
+
+export class Archiver {
+  readonly #deps: ArchiverDeps;
+  #recorder: Recorder | undefined;
+  #isClaimed = false;
+  #uploaded: Segment | undefined;
+  #settings: Settings | undefined;
+  /** What this user may not read. */
+  readonly #refused = new Set<string>();
+
+  constructor(deps: ArchiverDeps) {
+    this.#deps = deps;
+  }
+
+  /** Rejects if it cannot begin. From then on the loops say how it ends. */
+  async start(): Promise<void> {
+    const { archive, gateways, loops, log } = this.#deps;
+    const view = await gateways.atAny((task) => gateways.view(task));
+    const resumed = await this.#resume(view);
+    const recorder = new Recorder({ ...this.#deps, key: archive.key }, view, resumed);
+    const upkeep = new Upkeep({
+      ...this.#deps,
+      recorder,
+      uploaded: () => this.#uploaded,
+      settings: () => this.#settings,
+    });
+    await recorder.start();
+    this.#recorder = recorder;
+    loops.start('uploading the log', () => this.#upload(view.cluster, upkeep));
+    loops.start(SETTINGS, () => this.#readSettings(recorder));
+    loops.start('looking through the archive', () => upkeep.step());
+    loops.start('reporting to the cluster', async () => {
+      await gateways.say('report', 'REPORT', JSON.stringify(upkeep.report()));
+      return REPORT_MS;
+    });
+    const from = resumed === undefined ? '' : `, from ${new Date(resumed.segment.complete).toISOString()} on`;
+    log.info(`archiving the cluster ${view.cluster} to ${archive.bucket.place}${from}`);
+  }
+
+  /** Gives the bucket some seconds to get what was written until now. */
+  async stop(): Promise<void> {
+    const { gateways, loops, log } = this.#deps;
+    if (this.#recorder === undefined) return loops.stop();
+    const upTo = (this.#recorder.wantedUpTo = gateways.now());
+    const isUploaded = (): boolean => (this.#uploaded?.complete ?? 0) >= upTo;
+    for (let leftMs = STOP_MS; leftMs > 0 && !isUploaded(); leftMs -= UPLOAD_LOOK_MS)
+      await loops.sleep(UPLOAD_LOOK_MS);
+    if (!isUploaded()) log.warn('the bucket lacks the last writes: a start with the same --dir goes on');
+    loops.stop();
+  }
+
+  /** From the spool, or from the bucket if that has something newer (A7). */
+  async #resume({ cluster }: ArchiveView): Promise<Resumed | undefined> {
+    const { archive, spool, log } = this.#deps;
+    const owner = { cluster, archive: archive.bucket.place, key: archive.key?.check };
+    const isKnown = await spool.open(owner);
+    const spooled = await this.#lastSpooled();
+    try {
+      await archive.claim(cluster, !isKnown);
+      this.#isClaimed = true;
+      await spool.adopt(owner);
+      return (await this.#lastUploaded(cluster, spooled?.segment)) ?? spooled;
+    } catch (error) {
+      if (!isKnown || !(error instanceof ArchiveError) || error.kind !== 'transient') throw error;
+      log.warn(`${error.message}: the spool takes the log meanwhile`);
+      return spooled;
+    }
+  }
+
+  async #lastSpooled(): Promise<Resumed | undefined> {
+    const { spool, archive } = this.#deps;
+    for (const { segment } of spool.waiting.toReversed()) {
+      const name = segmentName(segment);
+      const bytes = await spool.read(segment);
+      if (bytes !== undefined && isIntact(name, bytes))
+        return { segment, tracks: (await unseal(name, bytes, segmentShape, archive.key)).head.tracks };
+    }
+    return undefined;
+  }
+
+  /** Undefined unless there is one after `spooled`. */
+  async #lastUploaded(cluster: string, spooled: Segment | undefined): Promise<Resumed | undefined> {
+    const { archive, gateways, log } = this.#deps;
+    const segment =
+      spooled === undefined
+        ? ((await archive.newestSegment(gateways.now() - RECENT_MS)) ?? (await archive.newestSegment(0)))
+        : await archive.newestSegment(spooled.cutAt + 1);
+    if (segment === undefined) return undefined;
+    try {
+      const { head } = await archive.read(segmentName(segment), segmentShape);
+      return head.cluster === cluster ? { segment, tracks: head.tracks } : undefined;
+    } catch (error) {
+      if (!(error instanceof ArchiveError) || error.kind !== 'refused') throw error;
+      log.warn(`the log cannot go on from the newest segment: ${error.message}`);
+      return undefined;
+    }
+  }
+
+  async #upload(cluster: string, upkeep: Upkeep): Promise<number> {
+    const { spool, archive, log } = this.#deps;
+    const segment = spool.waiting[0]?.segment;
+    if (segment === undefined) return UPLOAD_LOOK_MS;
+    if (!this.#isClaimed) await archive.claim(cluster, false);
+    this.#isClaimed = true;
+    const [name, bytes] = [segmentName(segment), await spool.read(segment)];
+    if (bytes !== undefined && isIntact(name, bytes)) {
+      await archive.bucket.put(name, bytes);
+      this.#uploaded = segment;
+    } else {
+      log.warn(`the spool has lost ${name}, so the archive may have a gap`);
+      this.#uploaded = undefined;
+      upkeep.doubt();
+    }
+    await spool.shift();
+    return 0;
+  }
+
+  async #readSettings(recorder: Recorder): Promise<number> {
+    const { gateways } = this.#deps;
+    const found = await gateways.use(SETTINGS, async (context) => ({
+      users: (await this.#unlessRefused('users', usersOf(context)))?.toString('latin1'),
+      libraries: await this.#unlessRefused('functions', textsOf(context)),
+    }));
+    const { time, ...before } = this.#settings ?? { time: undefined };
+    if (time !== undefined && JSON.stringify(before) === JSON.stringify(found)) return SETTINGS_MS;
+    this.#settings = { time: gateways.now(), ...found };
+    recorder.note(this.#settings);
+    return SETTINGS_MS;
+  }
+
+  async #unlessRefused<Result>(what: string, reading: Promise<Result>): Promise<Result | undefined> {
+    try {
+      return await reading;
+    } catch (error) {
+      const isRefused =
+        error instanceof RefusedError && /^(NOPERM|ERR unknown)/.test(`${error.code} ${error.message}`);
+      if (!isRefused) throw error;
+      if (!this.#refused.has(what)) this.#deps.log.warn(`the archive is without ${what}: ${error.message}`);
+      this.#refused.add(what);
+      return undefined;
+    }
+  }
+}

@@ -1,0 +1,129 @@
+/**
+ * Takes a base backup while the log is followed. Its parts go straight to the bucket, and no faster than that takes them. One that
+ * is broken off is begun again.
+ */
+import type { Log } from '../../common/io/log.ts';
+import { bytesText, counted, durationText } from '../../common/text/amounts.ts';
+import { BaseReader } from '../base-reader.ts';
+import type { Base } from '../catalog.ts';
+import type { Follower } from '../follower.ts';
+import type { Head, Manifest, Settings } from '../objects.ts';
+import type { Archive } from './archive.ts';
+import { seal } from './envelope.ts';
+import type { Gateways } from './gateways.ts';
+import type { Loops } from './loops.ts';
+import { baseName, newId, partName } from './names.ts';
+import type { Recorder } from './recorder.ts';
+
+const PART_BYTES = 8 << 20;
+const WAIT_MS = 100;
+const PROGRESS_MS = 30_000;
+
+const READING = 'reading a base backup';
+
+export interface BaseDeps {
+  readonly gateways: Gateways;
+  readonly recorder: Recorder;
+  readonly archive: Archive;
+  readonly loops: Loops;
+  readonly log: Log;
+  /** Up to when the bucket has the log. */
+  uploadedUpTo(): number;
+}
+
+export class BaseBackup {
+  readonly #deps: BaseDeps;
+  readonly #follower: Follower;
+  readonly #reader: BaseReader;
+  readonly #settings: Settings;
+  readonly #id = newId();
+  readonly #first: number;
+  readonly #begunAt: number;
+  #payload: Buffer[] = [];
+  #heldBytes = 0;
+  #parts = 0;
+  #bytes = 0;
+  #shownAt: number;
+
+  /** The recorder must be located. */
+  constructor(deps: BaseDeps, settings: Settings) {
+    const { recorder, gateways } = deps;
+    recorder.cut();
+    this.#deps = deps;
+    this.#follower = recorder.follower;
+    this.#reader = new BaseReader(recorder.follower);
+    this.#settings = settings;
+    this.#first = recorder.nextId;
+    this.#begunAt = this.#shownAt = gateways.now();
+  }
+
+  get #isGivenUp(): boolean {
+    return this.#deps.loops.signal.aborted || this.#deps.recorder.follower !== this.#follower;
+  }
+
+  /** Resolves with whether it is complete, and was not ended by a gap or a stop. */
+  async take(): Promise<boolean> {
+    const { loops, log, recorder, gateways } = this.#deps;
+    log.info('a base backup begins');
+    while (!this.#reader.isRead && !this.#isGivenUp) {
+      await loops.attempt(READING, () => this.#readPart());
+      if (this.#heldBytes >= PART_BYTES) await this.#putPart();
+      this.#showProgress();
+    }
+    if (this.#heldBytes > 0) await this.#putPart();
+    await this.#until(() => this.#reader.usableAt !== undefined);
+    const usableAt = Math.max(this.#reader.usableAt ?? 0, gateways.now());
+    recorder.wantedUpTo = Math.max(recorder.wantedUpTo, usableAt);
+    await this.#until(() => this.#deps.uploadedUpTo() >= usableAt);
+    const base: Base = { usableAt, id: this.#id, first: this.#first, parts: this.#parts };
+    const { tracks, highest } = this.#reader;
+    const manifest: Manifest = { ...recorder.head, tracks, highest, settings: this.#settings };
+    if (!(await this.#put(baseName(base), manifest, []))) return false;
+    log.info(
+      `the base backup is complete: ${bytesText(this.#bytes)} in ${durationText(usableAt - this.#begunAt)}`,
+    );
+    return true;
+  }
+
+  async #readPart(): Promise<void> {
+    const { gateways, loops } = this.#deps;
+    const next = this.#reader.next();
+    const exchange = next && (await gateways.ask(READING, next.slave, next.question));
+    if (exchange === undefined || !this.#reader.onAnswer(exchange)) return loops.sleep(WAIT_MS);
+    this.#payload.push(exchange.entries);
+    this.#heldBytes += exchange.entries.length;
+    const restMs = exchange.answer.part?.restMs ?? 0;
+    if (restMs > 0) await loops.sleep(restMs);
+  }
+
+  async #putPart(): Promise<void> {
+    const name = partName({ begunAt: this.#begunAt, id: this.#id }, this.#parts);
+    await this.#put(name, this.#deps.recorder.head, this.#payload);
+    this.#parts += 1;
+    this.#payload = [];
+    this.#heldBytes = 0;
+  }
+
+  /** Tries until it succeeds, or is given up. */
+  async #put(name: string, head: Head, payload: readonly Buffer[]): Promise<boolean> {
+    const { archive, loops } = this.#deps;
+    const bytes = await seal(name, { head, payload }, archive.key);
+    this.#bytes += bytes.length;
+    while (!this.#isGivenUp)
+      if (await loops.attempt('uploading a base backup', () => archive.bucket.put(name, bytes))) return true;
+    return false;
+  }
+
+  async #until(isSo: () => boolean): Promise<void> {
+    while (!isSo() && !this.#isGivenUp) await this.#deps.loops.sleep(WAIT_MS);
+  }
+
+  #showProgress(): void {
+    const { gateways, log } = this.#deps;
+    if (gateways.now() - this.#shownAt < PROGRESS_MS) return;
+    this.#shownAt = gateways.now();
+    const { partition, tracks } = this.#reader;
+    const all = counted(tracks.length, 'partition', 'partitions');
+    log.info(`the base backup has ${bytesText(this.#bytes)} so far, and ${partition} of ${all} whole`);
+  }
+}

@@ -1,0 +1,193 @@
+/** The command line of `piazza-archive`: parses the words, runs one command, and returns its exit status. */
+import yargs, { type Argv } from 'yargs';
+
+import { valued } from '../../client/cli/options.ts';
+import { Misuse, statusOf } from '../../client/cli/run-errors.ts';
+import { plainText, plainWord, shielded } from '../../client/cli/shield.ts';
+import { exit, type ExitStatus, type World } from '../../client/cli/world.ts';
+import { PiazzaError, UsageError } from '../../client/errors.ts';
+import { counted } from '../../common/text/amounts.ts';
+import { ArchiveError } from '../error.ts';
+import { dump, type DumpOptions } from './dump.ts';
+import { changes, list, verify } from './inspecting.ts';
+import {
+  archiveAt,
+  BUCKET_OPTIONS,
+  type BucketWords,
+  CONNECTION_OPTIONS,
+  PLACE,
+  SCRATCH,
+} from './options.ts';
+import type { Reader } from './restoring.ts';
+import { forget, run } from './running.ts';
+import { timeIn, timeText } from './times.ts';
+
+const NAME = 'piazza-archive';
+const HELP_COLUMNS_MAX = 100;
+
+const RUN_OPTIONS = {
+  to: PLACE,
+  dir: { ...valued('the spool: a directory for the log on its way to the archive'), demandOption: true },
+  keep: { ...valued('how far back the archive can restore'), default: '7d' },
+  'base-every': { ...valued('the time from one base backup to the next'), default: '1d' },
+  'spool-max': { ...valued('how much may wait in the spool'), default: '1gb' },
+  'log-format': { choices: ['text', 'json'], default: 'text', describe: 'of the lines on standard error' },
+  ...BUCKET_OPTIONS,
+  ...CONNECTION_OPTIONS,
+} as const;
+
+const READ_OPTIONS = {
+  from: PLACE,
+  ...BUCKET_OPTIONS,
+  json: { type: 'boolean', default: false, describe: 'print JSON, for scripts' },
+} as const;
+
+const DUMP_OPTIONS = {
+  at: { ...valued('the time, with a zone: 2026-12-26T14:03:11Z'), defaultDescription: 'the latest' },
+  for: {
+    choices: ['redis', 'valkey'],
+    describe: 'who is to load it, if hash fields expire; Piazza loads both',
+  },
+  dir: SCRATCH,
+} as const;
+
+const CHANGES_OPTIONS = {
+  since: { ...valued('a time with a zone: 2026-12-26T14:00Z'), defaultDescription: 'the last ten minutes' },
+  until: valued('likewise'),
+} as const;
+
+const VERIFY_OPTIONS = { at: valued('only what a dump of this time needs'), dir: SCRATCH } as const;
+
+/** It is told the lines that say what is wrong. */
+type Verdict = (wrong: readonly string[]) => void;
+
+export async function runCommandLine(argv: readonly string[], world: World): Promise<ExitStatus> {
+  let status: ExitStatus = exit.done;
+  let printed = '';
+  const verdict: Verdict = (wrong) => {
+    for (const line of wrong) world.complain(`${NAME}: ${line}`);
+    if (wrong.length > 0) status = exit.refused;
+  };
+  try {
+    const words = argv.length === 1 && argv[0] === '-h' ? ['--help'] : shielded(argv);
+    await withCommands(parserOf(world), world, verdict).parseAsync(
+      [...words],
+      {},
+      (_error, _argv, output) => {
+        printed = output;
+      },
+    );
+  } catch (error) {
+    return explain(error, world);
+  }
+  if (printed !== '') await world.out(`${plainText(printed)}\n`);
+  return status;
+}
+
+const parserOf = (world: World): Argv =>
+  yargs()
+    .scriptName(NAME)
+    .usage('$0 COMMAND [options]\n\nContinuous backup of a Piazza cluster, and recovery to any second.')
+    .locale('en')
+    .wrap(Math.min(HELP_COLUMNS_MAX, world.terminal.columns()))
+    .parserConfiguration({
+      'boolean-negation': false,
+      'camel-case-expansion': false,
+      'dot-notation': false,
+      'greedy-arrays': false,
+      'parse-numbers': false,
+      'parse-positional-numbers': false,
+    })
+    .check((words) => {
+      const twice = Object.keys(words).find(
+        (name) => !['_', 'connect'].includes(name) && Array.isArray(words[name]),
+      );
+      return twice === undefined || `--${twice} can be given only once`;
+    })
+    .epilogue(
+      'S3 needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or the file of AWS_SHARED_CREDENTIALS_FILE.\n' +
+        'Exit status: 0 done, 1 refused or something is wrong with the archive, 2 wrong usage, 3 cluster not reached.',
+    )
+    .demandCommand(1, 'name a command')
+    .recommendCommands()
+    .strict()
+    .exitProcess(false)
+    .help()
+    .version(world.version)
+    .fail((complaint: string | undefined, error: unknown) => {
+      if (error instanceof Error && error.name !== 'YError') throw error;
+      throw new Misuse(plainText(complaint ?? 'wrong usage'));
+    });
+
+function withCommands(parser: Argv, world: World, verdict: Verdict): Argv {
+  const readerOf = (words: BucketWords & { readonly from: string; readonly json: boolean }): Reader => ({
+    archive: archiveAt(words.from, words, world),
+    world,
+    signal: world.signal,
+    json: words.json,
+  });
+  const timeOf = (option: string, text: string | undefined): number | undefined =>
+    text === undefined ? undefined : timeIn(option, text);
+  return parser
+    .command('run', 'Archive every write of a cluster, until stopped', RUN_OPTIONS, (words) =>
+      run(words, world),
+    )
+    .command('list', 'Show which times can be restored', READ_OPTIONS, async (words) =>
+      verdict(await list(readerOf(words))),
+    )
+    .command(
+      'changes',
+      'Show how many keys were written and deleted in each second; a dump of that time has none of it',
+      { ...READ_OPTIONS, ...CHANGES_OPTIONS },
+      async (words) =>
+        verdict(await changes(readerOf(words), timeOf('since', words.since), timeOf('until', words.until))),
+    )
+    .command(
+      'dump <file>',
+      'Write a backup as of a time, for piazza-client restore; - writes to standard output',
+      (args) =>
+        args
+          .positional('file', { type: 'string', demandOption: true })
+          .options({ ...READ_OPTIONS, ...DUMP_OPTIONS }),
+      async (words) => {
+        const options = {
+          path: plainWord(words.file),
+          at: timeOf('at', words.at),
+          dir: words.dir,
+          family: words.for,
+        };
+        verdict(await dumpAndReport(readerOf(words), options));
+      },
+    )
+    .command(
+      'verify',
+      "Replay the whole archive, and compare it with the cluster's digests",
+      { ...READ_OPTIONS, ...VERIFY_OPTIONS },
+      async (words) => verdict(await verify(readerOf(words), words.dir, timeOf('at', words.at))),
+    )
+    .command('forget', 'Tell a cluster that it has no archiver any more', CONNECTION_OPTIONS, (words) =>
+      forget(words, world),
+    );
+}
+
+async function dumpAndReport(reader: Reader, options: DumpOptions): Promise<readonly string[]> {
+  const { keys, bytes, at, doubts } = await dump(reader, options);
+  const { world, json } = reader;
+  // With `-`, standard output carries only the data.
+  if (json && options.path !== '-') await world.out(`${JSON.stringify({ keys, bytes, at: timeText(at) })}\n`);
+  else world.complain(`${counted(keys, 'key', 'keys')} in ${bytes} bytes, as of ${timeText(at)}`);
+  return doubts;
+}
+
+function explain(error: unknown, { complain }: World): ExitStatus {
+  if (error instanceof Misuse || error instanceof UsageError) {
+    complain(`${NAME}: ${error.message}`);
+    if (error instanceof Misuse)
+      complain(`${NAME}: --help lists all commands, and COMMAND --help its options`);
+    return exit.usage;
+  }
+  if (error instanceof ArchiveError) complain(`${NAME}: ${error.message}`);
+  else if (error instanceof PiazzaError) complain(`${NAME}: ${error.code} ${error.message}`);
+  else throw error;
+  return error instanceof PiazzaError ? statusOf(error) : exit.refused;
+}

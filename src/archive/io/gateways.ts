@@ -1,0 +1,160 @@
+/**
+ * The archiver's connections to the cluster. Replies on a connection come in order, so each task has its own, and moves on to the
+ * next address when a call fails.
+ */
+import { AnswerError, PiazzaError, RefusedError } from '../../client/errors.ts';
+import type { Words } from '../../client/words.ts';
+import { LEVEL } from '../../common/level.ts';
+import { admin } from '../../common/message/admin.ts';
+import {
+  type ArchiveView,
+  decodeAnswer,
+  decodeArchiveView,
+  type Question,
+} from '../../common/message/archive.ts';
+import type { Reply } from '../../common/reply.ts';
+import type { Cluster, Context } from '../../transfer/context.ts';
+import { ArchiveClock, type Reading } from '../clock.ts';
+import { ArchiveError } from '../error.ts';
+import type { Exchange } from '../follower.ts';
+
+const ARCHIVE = [admin.word, admin.archive] as const;
+
+const ONCE = 'once';
+
+/** How earlier versions, slaves and Redis refuse it. */
+const UNKNOWN =
+  /^(unknown (sub)?command|slaves do not support|only servers|syntax error|this is another slave)/;
+
+export interface Reach extends Pick<Context, 'world' | 'target' | 'call'> {
+  readonly addresses: readonly string[];
+  connect(address: string): Promise<Cluster>;
+}
+
+interface Line {
+  turn: number;
+  cluster: Cluster | undefined;
+}
+
+export class Gateways {
+  readonly #reach: Reach;
+  readonly #lines = new Map<string, Line>();
+  readonly #clock = new ArchiveClock();
+
+  constructor(reach: Reach) {
+    this.#reach = reach;
+  }
+
+  /** The archive's time. */
+  now(): number {
+    return this.#clock.timeAt(this.#reading());
+  }
+
+  /** Only one call of a task may be under way. */
+  async use<Result>(task: string, work: (context: Context) => Promise<Result>): Promise<Result> {
+    const { addresses, world, target, call } = this.#reach;
+    const line = this.#lines.get(task) ?? { turn: 0, cluster: undefined };
+    this.#lines.set(task, line);
+    const cluster = (line.cluster ??= await this.#reach.connect(
+      addresses[line.turn % addresses.length] ?? '',
+    ));
+    try {
+      return await work({ world, target, call, cluster, json: false });
+    } catch (error) {
+      if (error instanceof PiazzaError) await this.turn(task);
+      throw error;
+    }
+  }
+
+  /** For a call that is made once: tries each address. */
+  async atAny<Result>(call: (task: string) => Promise<Result>): Promise<Result> {
+    try {
+      for (let left = this.#reach.addresses.length; left > 1; left -= 1) {
+        try {
+          return await call(ONCE);
+        } catch (error) {
+          if (!(error instanceof PiazzaError) || error.code === 'WRONGPASS') throw error;
+        }
+      }
+      return await call(ONCE);
+    } finally {
+      await this.close(ONCE);
+    }
+  }
+
+  /** The task's next call goes to the next address. */
+  async turn(task: string): Promise<void> {
+    const line = this.#lines.get(task);
+    if (line === undefined) return;
+    const { cluster } = line;
+    line.turn += 1;
+    line.cluster = undefined;
+    await cluster?.close();
+  }
+
+  say(task: string, ...words: Words): Promise<Reply> {
+    return this.use(task, (context) => said(context, words));
+  }
+
+  async view(task: string): Promise<ArchiveView> {
+    const reply = await this.say(task, 'VIEW').catch((error: unknown) => {
+      if (!(error instanceof RefusedError) || !UNKNOWN.test(error.message)) throw error;
+      throw new RefusedError(
+        'ERR',
+        'that server is no piazza-server or gateway, or is too old for an archive',
+      );
+    });
+    const view = Buffer.isBuffer(reply) ? decodeArchiveView(reply.toString()) : undefined;
+    if (view === undefined) throw strange();
+    if (view.level > LEVEL)
+      throw new ArchiveError('the cluster is of a later version of Piazza: use its piazza-archive', 'final');
+    return view;
+  }
+
+  ask(task: string, slave: string, question: Question): Promise<Exchange> {
+    return this.use(task, async (context) => {
+      const asked = this.#reading();
+      const askedAt = this.#clock.timeAt(asked);
+      const reply = await said(context, ['READ', slave, JSON.stringify(question)]);
+      const [json, bytes, name, first] = Array.isArray(reply) ? (reply as readonly Reply[]) : []; // It is a list.
+      const answer = Buffer.isBuffer(json) ? decodeAnswer(json.toString()) : undefined;
+      if (answer === undefined || typeof bytes !== 'number' || !Buffer.isBuffer(name)) throw strange();
+      this.#clock.hear(slave, answer.wall, asked, this.#reading());
+      const heardAt = this.now();
+      const entries = await gathered(first, bytes, (from) => said(context, ['MORE', slave, name, `${from}`]));
+      return { slave, question, answer, entries, askedAt: Math.min(askedAt, heardAt), heardAt };
+    });
+  }
+
+  async close(task?: string): Promise<void> {
+    for (const name of task === undefined ? [...this.#lines.keys()] : [task]) {
+      await this.turn(name);
+      this.#lines.delete(name);
+    }
+  }
+
+  #reading(): Reading {
+    const { world } = this.#reach;
+    return { monotonic: world.monotonicMs(), wall: world.wallMs() };
+  }
+}
+
+const said = ({ cluster, call }: Context, words: Words): Promise<Reply> =>
+  cluster.command([...ARCHIVE, ...words], { ...call, purpose: 'read' });
+
+const strange = (): AnswerError =>
+  new AnswerError(`${ARCHIVE.join(' ')} was answered with something unexpected`);
+
+async function gathered(
+  first: Reply,
+  bytes: number,
+  more: (from: number) => Promise<Reply>,
+): Promise<Buffer> {
+  const pieces: Buffer[] = [];
+  for (let [piece, from] = [first, 0]; ; piece = await more(from)) {
+    if (!Buffer.isBuffer(piece) || (piece.length === 0 && bytes > 0)) throw strange();
+    pieces.push(piece);
+    from += piece.length;
+    if (from >= bytes) return Buffer.concat(pieces);
+  }
+}

@@ -1,0 +1,118 @@
+/** `piazza-archive list`, `changes` and `verify`. Each resolves with the lines that say what is wrong. */
+import { counted, durationText } from '../../common/text/amounts.ts';
+import type { Interval, Usable } from '../catalog.ts';
+import { Changes, type Row, segmentsWithin } from '../changes.ts';
+import { ArchiveError } from '../error.ts';
+import { segmentShape } from '../objects.ts';
+import { baseName, segmentName } from './names.ts';
+import {
+  basesFor,
+  catalogOf,
+  differencesOf,
+  missingIn,
+  type Plan,
+  readEach,
+  type Reader,
+  replayInto,
+} from './restoring.ts';
+import { withScratch } from './scratch.ts';
+import { intervalText, timeText } from './times.ts';
+
+/** Without `--since`, so much before the end is shown. */
+const CHANGES_MS = 600_000;
+
+const print = ({ world, json }: Reader, figures: object, lines: readonly string[]): Promise<void> =>
+  world.out((json ? [JSON.stringify(figures)] : lines).map((line) => `${line}\n`).join(''));
+
+const told = ({ from, to }: Interval): object => ({ from: timeText(from), to: timeText(to) });
+
+export async function list(reader: Reader): Promise<readonly string[]> {
+  const catalog = await catalogOf(reader);
+  const intervals = catalog.intervals();
+  const lines = intervals.flatMap((interval, index) => {
+    const before = intervals[index - 1];
+    const gap = before === undefined ? [] : [`gap of ${durationText(interval.from - before.to)}`];
+    return [...gap, `restorable ${intervalText(interval)}`];
+  });
+  const end = intervals.at(-1)?.to;
+  if (end === undefined) lines.push('nothing is restorable until a base backup is complete');
+  else if (catalog.endsEarly(end)) lines.push('gap since then, until a new base backup is complete');
+  const bases = catalog.usable().map(({ from }) => timeText(from));
+  await print(reader, { restorable: intervals.map(told), baseBackups: bases }, lines);
+  return missingIn(catalog);
+}
+
+export async function changes(
+  reader: Reader,
+  since: number | undefined,
+  until = Infinity,
+): Promise<readonly string[]> {
+  const catalog = await catalogOf(reader);
+  const { segments } = catalog;
+  const end = Math.min(until, segments.at(segments.size - 1).cutAt);
+  const from = since ?? Math.floor((end - CHANGES_MS) / 1_000) * 1_000;
+  const wanted = segmentsWithin(segments, { from, to: until });
+  if (wanted.length === 0)
+    throw new ArchiveError('the archive has no log of that time: list says what it has');
+  const found = new Changes();
+  const names = wanted.map(([segment]) => segmentName(segment));
+  await readEach(reader, { title: 'log', names, shape: segmentShape }, ({ head, payload }, index) =>
+    found.take(head, payload, wanted[index]?.[1] ?? { from, to: until }),
+  );
+  for (const row of found.rows) await print(reader, { ...row, at: timeText(row.at) }, [rowText(row)]);
+  const intervals = catalog.intervals();
+  for (const [index, { to }] of intervals.entries()) {
+    const next = intervals[index + 1]?.from;
+    if (next !== undefined && next > from && to < until)
+      reader.world.complain(`changes may be missing in the gap from ${timeText(to)} to ${timeText(next)}`);
+  }
+  return missingIn(catalog);
+}
+
+function rowText({ at, written, deleted, flushed, swaps }: Row): string {
+  const counts = `${String(written).padStart(9)} written ${String(deleted).padStart(9)} deleted`;
+  const more = [
+    ...(flushed > 0 ? [`${counted(flushed, 'partition', 'partitions')} flushed`] : []),
+    ...(swaps > 0 ? ['databases swapped'] : []),
+  ];
+  return [`${timeText(at)} ${counts}`, ...more].join('   ');
+}
+
+/** Without a time, each base backup is replayed up to where the next one takes over. */
+export async function verify(
+  reader: Reader,
+  dir: string,
+  wanted: number | undefined,
+): Promise<readonly string[]> {
+  const catalog = await catalogOf(reader);
+  const { at, bases } = basesFor(catalog, wanted);
+  const all = catalog.usable();
+  const endOf = (usable: Usable, index: number): number => {
+    const next = all.slice(index + 1).find(({ from, to }) => from <= usable.to && to >= usable.to);
+    return next?.from ?? usable.to;
+  };
+  const plans =
+    wanted === undefined
+      ? all.map((usable, index) => ({ catalog, usable, at: endOf(usable, index) }))
+      : bases.slice(0, 1).map((usable) => ({ catalog, usable, at }));
+  const wrong = wanted === undefined ? [...missingIn(catalog)] : [];
+  for (const plan of plans) for (const line of await verifyOne(reader, dir, plan)) wrong.push(line);
+  return wrong;
+}
+
+async function verifyOne(reader: Reader, dir: string, plan: Plan): Promise<readonly string[]> {
+  const interval = { from: plan.usable.from, to: plan.at };
+  try {
+    const replay = await withScratch(dir, (store) => replayInto(store, reader, plan));
+    const { compared, differing, tables } = replay;
+    const figures = { ...told(interval), compared: compared.size, differing: [...differing] };
+    const same = `${compared.size - differing.size} of ${counted(tables.length, 'partition', 'partitions')}`;
+    await print(reader, figures, [
+      `replayed ${intervalText(interval)}: ${same} checked against the cluster's digests`,
+    ]);
+    return differencesOf(replay).map((line) => `${line}, after ${baseName(plan.usable.base)}`);
+  } catch (error) {
+    if (!(error instanceof ArchiveError) || error.kind !== 'refused') throw error;
+    return [error.message];
+  }
+}

@@ -1,0 +1,86 @@
+/** The archiver's tasks. Each goes on through failures that may pass, and says when they begin and end. Any other ends all. */
+import { PiazzaError } from '../../client/errors.ts';
+import type { Log } from '../../common/io/log.ts';
+import type { World } from '../../transfer/context.ts';
+import { ArchiveError } from '../error.ts';
+
+const RETRY_MS = 1_000;
+
+/** A failure that lasts is said again after so long. */
+const REMIND_MS = 60_000;
+
+export const isPassing = (error: unknown): error is Error =>
+  error instanceof PiazzaError || (error instanceof ArchiveError && error.kind !== 'final');
+
+export class Loops {
+  readonly #world: World;
+  readonly #log: Log;
+  readonly #ending = new AbortController();
+  readonly #running = new Set<Promise<void>>();
+  /** By task: when its failure was last said. */
+  readonly #failing = new Map<string, number>();
+  #failure: { readonly error: unknown } | undefined;
+
+  constructor(world: World, log: Log) {
+    this.#world = world;
+    this.#log = log;
+  }
+
+  get signal(): AbortSignal {
+    return this.#ending.signal;
+  }
+
+  /** Repeats a step, which resolves with the milliseconds until the next, or with undefined if it is the last. */
+  start(task: string, step: () => Promise<number | undefined>): void {
+    const running = this.#repeat(task, step).catch((error: unknown) => {
+      this.#failure ??= { error };
+      this.stop();
+    });
+    this.#running.add(running);
+    void running.then(() => this.#running.delete(running));
+  }
+
+  /** Resolves with undefined after a failure that may pass, and a pause. */
+  async attempt<Result>(task: string, work: () => Promise<Result>): Promise<{ result: Result } | undefined> {
+    try {
+      const result = await work();
+      if (this.#failing.delete(task)) this.#log.info(`${task} works again`);
+      return { result };
+    } catch (error) {
+      if (!isPassing(error)) throw error;
+      if (!this.signal.aborted) this.#warn(task, error);
+      await this.sleep(RETRY_MS);
+      return undefined;
+    }
+  }
+
+  sleep(ms: number): Promise<void> {
+    return this.#world.sleep(ms, this.signal);
+  }
+
+  stop(): void {
+    this.#ending.abort();
+  }
+
+  /** Resolves when all have ended after `stop`, or rejects with what has stopped them. */
+  async ended(): Promise<void> {
+    while (this.#running.size > 0) await Promise.all(this.#running);
+    if (this.#failure !== undefined) throw this.#failure.error;
+  }
+
+  async #repeat(task: string, step: () => Promise<number | undefined>): Promise<void> {
+    while (!this.signal.aborted) {
+      const { result: pauseMs } = (await this.attempt(task, step)) ?? { result: 0 };
+      if (pauseMs === undefined) return;
+      if (pauseMs > 0) await this.sleep(pauseMs);
+    }
+  }
+
+  #warn(task: string, error: Error): void {
+    const now = this.#world.monotonicMs();
+    if (now - (this.#failing.get(task) ?? -Infinity) < REMIND_MS) return;
+    this.#failing.set(task, now);
+    const code = error instanceof PiazzaError ? `${error.code} ` : '';
+    this.#log.warn(`${task} fails, and is tried again: ${code}${error.message}`);
+  }
+}

@@ -1,0 +1,217 @@
+/**
+ * Follows the cluster's logs into the spool.
+ *
+ *     a task for each slave ─► the follower ─► a segment, each second or 8 MiB ─► sealed ─► the spool
+ *
+ * While the spool is full, nothing is asked for. The slaves then keep what they can, and beyond that there is a gap (A6).
+ */
+import type { Log } from '../../common/io/log.ts';
+import type { ArchiveView } from '../../common/message/archive.ts';
+import { bytesText } from '../../common/text/amounts.ts';
+import { ArchiveError } from '../error.ts';
+import { Follower, positionsOf } from '../follower.ts';
+import type { Head, SegmentHead, Settings, Track } from '../objects.ts';
+import { NO_PARENT, type Segment } from '../segment-tree.ts';
+import { type ArchiveKey, seal } from './envelope.ts';
+import type { Gateways } from './gateways.ts';
+import type { Loops } from './loops.ts';
+import { newId, segmentName } from './names.ts';
+import type { Spool } from './spool.ts';
+
+const POLL_MS = 200;
+const LOOK_MS = 50;
+
+/** How often the view is asked for, and each slave is told what is stored. */
+const VIEW_MS = 1_000;
+
+/** A gateway that is cut off has an old view. Another is asked if the logs are not complete for so long. */
+const STALLED_MS = 3_000;
+
+const SEGMENT_MS = 1_000;
+const IDLE_SEGMENT_MS = 10_000;
+const SEGMENT_BYTES = 8 << 20;
+
+/** So many segments may wait in memory for the spool. */
+const UNWRITTEN_MAX = 2;
+
+const VIEW = 'asking for the view';
+
+export interface RecorderDeps {
+  readonly gateways: Gateways;
+  readonly spool: Spool;
+  readonly spoolBytesMax: number;
+  readonly key: ArchiveKey | undefined;
+  readonly loops: Loops;
+  readonly log: Log;
+}
+
+/** The last segment of an earlier start. */
+export interface Resumed {
+  readonly segment: Segment;
+  readonly tracks: readonly Track[];
+}
+
+interface Unwritten {
+  readonly segment: Segment;
+  readonly head: SegmentHead;
+  readonly payload: readonly Buffer[];
+}
+
+export const completeOf = (tracks: readonly Track[]): number =>
+  tracks.reduce((earliest, { complete }) => Math.min(earliest, complete), Infinity);
+
+export class Recorder {
+  /** A gap replaces it. */
+  follower: Follower;
+  /** The first segment of that follower, once it is cut. */
+  firstCutAt: number | undefined;
+  /** The id of the next segment. */
+  nextId = newId();
+  /** Until a segment is complete up to this time, the cluster does not count as idle. */
+  wantedUpTo = 0;
+  readonly #deps: RecorderDeps;
+  #view: ArchiveView;
+  #last: Segment | undefined;
+  #parent: number;
+  #settings: Settings | undefined;
+  #stored: readonly Track[];
+  readonly #unwritten: Unwritten[] = [];
+  readonly #polled = new Set<string>();
+
+  constructor(deps: RecorderDeps, view: ArchiveView, resumed: Resumed | undefined) {
+    this.#deps = deps;
+    this.#view = view;
+    this.follower = new Follower(view, resumed?.tracks);
+    this.#last = resumed?.segment;
+    this.#parent = resumed?.segment.id ?? NO_PARENT;
+    this.#stored = resumed?.tracks ?? [];
+  }
+
+  get head(): Head {
+    return { cluster: this.#view.cluster, level: this.#view.level };
+  }
+
+  async start(): Promise<void> {
+    const { loops } = this.#deps;
+    // So the clocks of all are heard before anything gets a time.
+    await Promise.allSettled(this.#alive.map((slave) => this.#tellStored(slave)));
+    loops.start(VIEW, () => this.#refreshView());
+    loops.start('writing the spool', () => this.#write());
+  }
+
+  /** They go into the next segment. */
+  note(settings: Settings): void {
+    this.#settings = settings;
+    this.wantedUpTo = Math.max(this.wantedUpTo, settings.time);
+  }
+
+  /** Ends a segment now. */
+  cut(): void {
+    const { frames, payload, tracks } = this.follower.cut();
+    const complete = completeOf(tracks);
+    const latest = tracks.reduce((most, { time }) => Math.max(most, time), 0);
+    const cutAt = Math.max(this.#deps.gateways.now(), complete, latest, (this.#last?.cutAt ?? 0) + 1);
+    const segment = { cutAt, complete, id: this.nextId, parent: this.#parent };
+    this.#unwritten.push({
+      segment,
+      payload,
+      head: { ...this.head, frames, tracks, settings: this.#settings },
+    });
+    this.wantedUpTo = Math.max(this.wantedUpTo, latest);
+    this.firstCutAt ??= cutAt;
+    this.#last = segment;
+    this.#parent = segment.id;
+    this.#settings = undefined;
+    this.nextId = newId();
+  }
+
+  get #alive(): readonly string[] {
+    return this.#view.slaves.flatMap(({ id, isDead }) => (isDead ? [] : id));
+  }
+
+  async #refreshView(): Promise<number> {
+    const { gateways } = this.#deps;
+    for (const slave of this.#alive) if (!this.#polled.has(slave)) this.#startPolling(slave);
+    if (gateways.now() - completeOf(this.follower.tracks) > STALLED_MS) await gateways.turn(VIEW);
+    const view = await gateways.view(VIEW);
+    if (view.cluster !== this.#view.cluster)
+      throw new ArchiveError(`a server of --connect belongs to another cluster (${view.cluster})`, 'final');
+    this.#view = view;
+    this.follower.routes.follow(view);
+    return this.#alive.every((slave) => this.#polled.has(slave)) ? VIEW_MS : 0;
+  }
+
+  #startPolling(slave: string): void {
+    const { loops, gateways } = this.#deps;
+    let toldAt = -Infinity;
+    this.#polled.add(slave);
+    loops.start(taskOf(slave), async () => {
+      if (!this.#alive.includes(slave)) {
+        await gateways.close(taskOf(slave));
+        return void this.#polled.delete(slave);
+      }
+      const hasMore = await this.#poll(slave);
+      if (Math.abs(gateways.now() - toldAt) >= VIEW_MS) {
+        await this.#tellStored(slave);
+        toldAt = gateways.now();
+      }
+      return hasMore ? 0 : POLL_MS;
+    });
+  }
+
+  async #tellStored(slave: string): Promise<void> {
+    const { cluster, members } = this.#view;
+    const keep = positionsOf(this.#stored).filter(({ partition }) => members[partition]?.includes(slave));
+    await this.#deps.gateways.ask(taskOf(slave), slave, { cluster, keep });
+  }
+
+  /** Resolves with whether the slave has more. */
+  async #poll(slave: string): Promise<boolean> {
+    const { follower } = this;
+    const question = this.#unwritten.length < UNWRITTEN_MAX ? follower.questionFor(slave) : undefined;
+    if (question === undefined) return false;
+    try {
+      const hasMore = follower.onAnswer(await this.#deps.gateways.ask(taskOf(slave), slave, question));
+      if (follower !== this.follower) return false;
+      if (follower.gap !== undefined) this.#beginAnew(follower.gap);
+      else if (follower.bytes >= SEGMENT_BYTES) this.cut();
+      return hasMore;
+    } catch (error) {
+      follower.onFailure(slave, question);
+      throw error;
+    }
+  }
+
+  #beginAnew(why: string): void {
+    this.#deps.log.warn(`the archive has a gap: ${why}. It goes on from a new base backup`);
+    this.cut();
+    this.follower = new Follower(this.#view);
+    this.firstCutAt = undefined;
+    this.#parent = NO_PARENT;
+  }
+
+  #isCutDue(): boolean {
+    const { follower } = this;
+    if (!follower.isLocated) return false;
+    if (this.firstCutAt === undefined || this.#last === undefined) return true;
+    const { cutAt, complete } = this.#last;
+    const isWanted = complete < this.wantedUpTo && completeOf(follower.tracks) > complete;
+    const ageMs = Math.abs(this.#deps.gateways.now() - cutAt);
+    return ageMs >= (follower.bytes > 0 || isWanted ? SEGMENT_MS : IDLE_SEGMENT_MS);
+  }
+
+  async #write(): Promise<number> {
+    const { spool, spoolBytesMax, key } = this.#deps;
+    if (this.#unwritten.length < UNWRITTEN_MAX && this.#isCutDue()) this.cut();
+    const [first] = this.#unwritten;
+    if (first === undefined) return LOOK_MS;
+    if (spool.bytes >= spoolBytesMax)
+      throw new ArchiveError(`${bytesText(spool.bytes)} wait for the bucket, and --spool-max allows no more`);
+    await spool.add(first.segment, await seal(segmentName(first.segment), first, key));
+    this.#stored = first.head.tracks;
+    this.#unwritten.shift();
+    return 0;
+  }
+}
+
+const taskOf = (slave: string): string => `reading the log of ${slave}`;

@@ -1,0 +1,165 @@
+/** What the commands that read an archive share: its catalog, which base backups serve a time, and a replay from one. */
+import { AbortedError } from '../../client/errors.ts';
+import type { World } from '../../transfer/context.ts';
+import { barText, Progress } from '../../transfer/progress.ts';
+import type { Catalog, Usable } from '../catalog.ts';
+import { ArchiveError } from '../error.ts';
+import { type Head, manifestShape, partShape, segmentShape } from '../objects.ts';
+import { Replay } from '../replay.ts';
+import type { Shape } from '../../common/wire/shape.ts';
+import type { Archive } from './archive.ts';
+import type { Opened } from './envelope.ts';
+import { ABOUT, baseName, idText, partName, segmentName } from './names.ts';
+import type { DiskScratch } from './scratch.ts';
+import { intervalText, timeText } from './times.ts';
+
+/** Without a terminal, long work says so often how far it is. */
+const LINE_MS = 30_000;
+
+export interface Reader {
+  readonly archive: Archive;
+  readonly world: World;
+  readonly signal: AbortSignal;
+  readonly json: boolean;
+}
+
+export async function catalogOf({ archive, world }: Reader): Promise<Catalog> {
+  const about = await archive.about();
+  const catalog = await archive.catalog();
+  if (about === undefined && catalog.isEmpty)
+    throw new ArchiveError(`there is no archive at ${archive.bucket.place}`);
+  // Each object says enough by itself.
+  if (about === undefined) world.complain(`piazza-archive: ${ABOUT} is missing`);
+  return catalog;
+}
+
+/** A line for each object that is needed and not there. */
+export function missingIn(catalog: Catalog): readonly string[] {
+  const parts = catalog.bases.flatMap((base) => {
+    const [number, folder] = [catalog.lackedPartOf(base), catalog.parts.get(base.id)];
+    if (number === undefined) return [];
+    return folder === undefined
+      ? `the parts of ${baseName(base)} are missing`
+      : `${partName(folder, number)} is missing`;
+  });
+  const segments = catalog
+    .missingSegments()
+    .map(
+      ({ id, before }) => `the segment ${idText(id)} is missing in log/, shortly before ${timeText(before)}`,
+    );
+  return [...parts, ...segments];
+}
+
+/**
+ * The base backups that can restore a time, the newest first. By default it is the latest time.
+ * @throws ArchiveError if there is none.
+ */
+export function basesFor(
+  catalog: Catalog,
+  wanted: number | undefined,
+): { at: number; bases: readonly Usable[] } {
+  const intervals = catalog.intervals();
+  const at = wanted ?? intervals.at(-1)?.to ?? 0;
+  const bases = catalog.usable().filter(({ from, to }) => from <= at && at <= to);
+  const [missing] = missingIn(catalog);
+  if (bases.length > 0) return { at, bases: bases.reverse() };
+  const before = intervals.findLast(({ to }) => to < at);
+  const after = intervals.find(({ from }) => from > at);
+  const near = [before, after].flatMap((one) => (one === undefined ? [] : intervalText(one)));
+  const where =
+    before === undefined ? 'before the archive' : after === undefined ? 'after its end' : 'in a gap';
+  const why =
+    near.length === 0
+      ? 'the archive has no complete base backup'
+      : `${timeText(at)} is ${where}: it can restore ${near.join(', and ')}`;
+  throw new ArchiveError(missing === undefined ? why : `${why}; ${missing}`);
+}
+
+/** Shows how far a long work is: as a bar at a terminal, and otherwise in lines. */
+export class Meter {
+  readonly #reader: Reader;
+  readonly #name: string;
+  readonly #bar: Progress;
+  #saidMs: number;
+
+  constructor(reader: Reader, name: string) {
+    this.#reader = reader;
+    this.#name = name;
+    this.#bar = new Progress(name, reader.world);
+    this.#saidMs = reader.world.monotonicMs();
+  }
+
+  /** @throws AbortedError after a signal. */
+  show(share: number, detail: string): void {
+    const { world, signal } = this.#reader;
+    if (signal.aborted) throw new AbortedError(true);
+    this.#bar.draw(() => `${this.#name}  ${barText(share)}  ${detail}`);
+    if (world.terminal.err || world.monotonicMs() - this.#saidMs < LINE_MS) return;
+    this.#saidMs = world.monotonicMs();
+    world.complain(`${this.#name}: ${Math.floor(100 * share)} %, ${detail}`);
+  }
+
+  end(): void {
+    this.#bar.end();
+  }
+}
+
+/** Reads these objects in order. What is wrong with the contents of one is said with its name. */
+export async function readEach<Its extends Head>(
+  reader: Reader,
+  {
+    title,
+    names,
+    shape,
+  }: { readonly title: string; readonly names: readonly string[]; readonly shape: Shape<Its> },
+  take: (opened: Opened<Its>, index: number) => void,
+): Promise<void> {
+  const meter = new Meter(reader, title);
+  try {
+    for await (const [index, opened] of reader.archive.readAll(names, shape)) {
+      meter.show(index / names.length, `${index} of ${names.length} objects`);
+      try {
+        take(opened, index);
+      } catch (error) {
+        const isOfObject = error instanceof ArchiveError && error.kind === 'refused';
+        throw isOfObject ? new ArchiveError(`${names[index] ?? ''} cannot be used: ${error.message}`) : error;
+      }
+    }
+  } finally {
+    meter.end();
+  }
+}
+
+export interface Plan {
+  readonly catalog: Catalog;
+  readonly usable: Usable;
+  readonly at: number;
+}
+
+export async function replayInto(
+  scratch: DiskScratch,
+  reader: Reader,
+  { catalog, usable, at }: Plan,
+): Promise<Replay> {
+  const { head: manifest } = await reader.archive.read(baseName(usable.base), manifestShape);
+  const replay = new Replay(scratch, manifest, at);
+  const checked = <Its extends Head>(head: Its): Its => {
+    if (head.cluster !== manifest.cluster) throw new ArchiveError('it is of another cluster');
+    return head;
+  };
+  const parts = Array.from({ length: usable.base.parts }, (_, number) => partName(usable.parts, number));
+  await readEach(reader, { title: 'base backup', names: parts, shape: partShape }, ({ head, payload }) => {
+    checked(head);
+    scratch.transact(() => replay.takePart(payload));
+  });
+  const log = catalog.logOf(usable, at).map(segmentName);
+  await readEach(reader, { title: 'log', names: log, shape: segmentShape }, ({ head, payload }) =>
+    scratch.transact(() => replay.takeSegment(checked(head), payload)),
+  );
+  replay.end();
+  return replay;
+}
+
+/** A line for each partition whose replay is not what its owner had (A9). */
+export const differencesOf = ({ differing }: Replay): readonly string[] =>
+  Array.from(differing, (partition) => `partition ${partition} differs from a checkpoint of the cluster`);

@@ -1,0 +1,75 @@
+/** `piazza-archive run` and `forget`: the commands that talk to a cluster. */
+import { setMaxListeners } from 'node:events';
+
+import { withServer } from '../../client/cli/default-server.ts';
+import { clusterOf } from '../../client/cli/log-in.ts';
+import { type Global, settingsOf } from '../../client/cli/settings.ts';
+import type { World } from '../../client/cli/world.ts';
+import { createLog } from '../../common/io/log.ts';
+import { Archiver } from './archiver.ts';
+import { Gateways } from './gateways.ts';
+import { isPassing, Loops } from './loops.ts';
+import { archiveAt, type BucketWords, spoolBytesIn } from './options.ts';
+import { Spool } from './spool.ts';
+import { durationIn } from './times.ts';
+
+export interface RunWords extends Global, BucketWords {
+  readonly to: string;
+  readonly dir: string;
+  readonly keep: string;
+  readonly 'base-every': string;
+  readonly 'spool-max': string;
+  readonly 'log-format': 'text' | 'json';
+}
+
+async function gatewaysOf(words: Global, world: World, signal: AbortSignal): Promise<Gateways> {
+  const settings = await withServer(await settingsOf(words, world), world);
+  return new Gateways({
+    world,
+    target: settings,
+    addresses: settings.addresses,
+    call: { signal, timeoutMs: settings.timeoutMs },
+    connect: (address) => clusterOf({ ...settings, addresses: [address] }, world),
+  });
+}
+
+/** Resolves after a signal. */
+export async function run(words: RunWords, world: World): Promise<void> {
+  const log = createLog({ format: words['log-format'], level: 'info' });
+  const loops = new Loops(world, log);
+  const { signal } = loops;
+  // Each slave has its task.
+  setMaxListeners(0, signal);
+  const spool = new Spool(words.dir);
+  const schedule = {
+    keepMs: durationIn('keep', words.keep),
+    baseEveryMs: durationIn('base-every', words['base-every']),
+  };
+  const spoolBytesMax = spoolBytesIn(words['spool-max']);
+  const archive = archiveAt(words.to, words, { ...world, signal });
+  const gateways = await gatewaysOf(words, { ...world, complain: (line) => log.warn(line) }, signal);
+  const archiver = new Archiver({ gateways, archive, spool, spoolBytesMax, loops, log, ...schedule });
+  const stop = (): void => void archiver.stop();
+  if (world.signal.aborted) return;
+  world.signal.addEventListener('abort', stop);
+  try {
+    await archiver.start();
+    await loops.ended();
+  } catch (error) {
+    if (!world.signal.aborted || !isPassing(error)) throw error;
+  } finally {
+    loops.stop();
+    await gateways.close();
+    await spool.close();
+  }
+}
+
+export async function forget(words: Global, world: World): Promise<void> {
+  const gateways = await gatewaysOf(words, world, world.signal);
+  try {
+    await gateways.atAny((task) => gateways.say(task, 'FORGET'));
+    world.complain('the cluster expects no archiver any more; the archive itself stays');
+  } finally {
+    await gateways.close();
+  }
+}

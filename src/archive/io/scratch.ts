@@ -1,0 +1,79 @@
+/** A temporary store on disk for a replay, which may be larger than memory. Nothing is flushed, and nothing is left of it. */
+import { mkdtemp, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+
+import { open, type RootDatabase } from 'lmdb';
+
+import { takeStored } from '../../common/store/checks.ts';
+import { DATA, FREE_LIST } from '../../common/store/io/lmdb-environment.ts';
+import type { RangeLimit, StoredRecord } from '../../common/store/ordered-store.ts';
+import { messageOf } from '../../common/util/thrown.ts';
+import { orUsage } from '../../transfer/files/files.ts';
+import { ArchiveError } from '../error.ts';
+import type { Scratch } from '../replay.ts';
+
+export class DiskScratch implements Scratch {
+  readonly #db: RootDatabase<Buffer, Buffer>;
+  readonly #dir: string;
+
+  constructor(dir: string) {
+    this.#dir = dir;
+    this.#db = open({
+      path: dir,
+      noSubdir: false,
+      noSync: true,
+      overlappingSync: false,
+      ...FREE_LIST,
+      ...DATA,
+    });
+  }
+
+  get(key: Buffer): Buffer | undefined {
+    return this.#db.getBinary(key);
+  }
+
+  range(from: Buffer, to: Buffer, limit: RangeLimit): readonly StoredRecord[] {
+    return takeStored(this.#db.getRange({ start: from, end: to }), limit);
+  }
+
+  put(key: Buffer, value: Buffer): void {
+    this.#db.putSync(key, value);
+  }
+
+  remove(key: Buffer): void {
+    this.#db.removeSync(key);
+  }
+
+  /** All changes belong in one. */
+  transact(work: () => void): void {
+    try {
+      this.#db.transactionSync(work);
+    } catch (error) {
+      // The library's errors have numbers as their codes.
+      if (!(error instanceof Error && 'code' in error && typeof error.code === 'number')) throw error;
+      throw new ArchiveError(
+        `${this.#dir} cannot hold the data (${messageOf(error)}): give another --dir`,
+        'final',
+      );
+    }
+  }
+
+  close(): Promise<void> {
+    return this.#db.close();
+  }
+}
+
+export async function withScratch<Result>(
+  parent: string,
+  work: (scratch: DiskScratch) => Promise<Result>,
+): Promise<Result> {
+  const dir = await orUsage(parent, mkdtemp(join(parent, 'piazza-replay-')));
+  let scratch: DiskScratch | undefined;
+  try {
+    scratch = new DiskScratch(dir);
+    return await work(scratch);
+  } finally {
+    await scratch?.close();
+    await rm(dir, { recursive: true, force: true });
+  }
+}

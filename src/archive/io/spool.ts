@@ -1,0 +1,116 @@
+/**
+ * The archiver's own directory: segments that wait for the bucket, so that the log is followed meanwhile (A7). The last one stays
+ * after its upload, since a start goes on from it. All are sealed already.
+ */
+import { mkdir, readdir, readFile, rm, stat } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+
+import { codeOf, messageOf } from '../../common/util/thrown.ts';
+import { FOLDER_MODE, textIfThere, UNFINISHED } from '../../transfer/spool/files.ts';
+import { lockDirectory } from '../../transfer/spool/lock.ts';
+import { ArchiveError } from '../error.ts';
+import type { Segment } from '../segment-tree.ts';
+import { writeDurably } from './directory.ts';
+import { segmentIn, segmentName } from './names.ts';
+
+/** It says for which archive the segments are. */
+const OWNER = 'spool.json';
+
+interface Waiting {
+  readonly segment: Segment;
+  readonly bytes: number;
+}
+
+export class Spool {
+  /** Oldest first. */
+  readonly waiting: Waiting[] = [];
+  readonly #dir: string;
+  #bytes = 0;
+  #uploaded: Segment | undefined;
+  #release: (() => Promise<void>) | undefined;
+
+  constructor(dir: string) {
+    this.#dir = resolve(dir);
+  }
+
+  /** Of the segments that wait. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** Returns whether it has served this owner before. */
+  open(owner: object): Promise<boolean> {
+    return this.#work(async () => {
+      await mkdir(this.#dir, { recursive: true, mode: FOLDER_MODE });
+      const locking = await lockDirectory(this.#dir, (socket) => socket.destroy());
+      if (locking.kind === 'taken') {
+        locking.holder.destroy();
+        throw new ArchiveError(`${this.#dir} is used by another process: give each archiver its own --dir`);
+      }
+      this.#release = () => locking.release();
+      for (const name of (await readdir(this.#dir)).sort()) await this.#find(name);
+      const isSame = (await textIfThere(join(this.#dir, OWNER))) === JSON.stringify(owner);
+      if (isSame || this.waiting.length === 0) return isSame && this.waiting.length > 0;
+      throw new ArchiveError(
+        `${this.#dir} is the spool for another cluster, archive or key: choose another --dir, or empty this one`,
+      );
+    });
+  }
+
+  /** To be called before the first segment is added. */
+  adopt(owner: object): Promise<void> {
+    return this.#work(() => writeDurably(join(this.#dir, OWNER), Buffer.from(JSON.stringify(owner))));
+  }
+
+  async add(segment: Segment, bytes: Buffer): Promise<void> {
+    await this.#work(() => writeDurably(this.#pathOf(segment), bytes));
+    this.waiting.push({ segment, bytes: bytes.length });
+    this.#bytes += bytes.length;
+  }
+
+  /** Undefined if somebody has removed it. */
+  read(segment: Segment): Promise<Buffer | undefined> {
+    return this.#work(() =>
+      readFile(this.#pathOf(segment)).catch((error: unknown) => {
+        if (codeOf(error) !== 'ENOENT') throw error;
+        return undefined;
+      }),
+    );
+  }
+
+  /** The first one waits no longer. */
+  async shift(): Promise<void> {
+    const before = this.#uploaded;
+    if (before !== undefined) await this.#work(() => rm(this.#pathOf(before), { force: true }));
+    const first = this.waiting.shift();
+    this.#uploaded = first?.segment;
+    this.#bytes -= first?.bytes ?? 0;
+  }
+
+  async close(): Promise<void> {
+    await this.#release?.();
+  }
+
+  async #find(name: string): Promise<void> {
+    const path = join(this.#dir, name);
+    if (name.startsWith('log_') && name.endsWith(UNFINISHED)) return rm(path);
+    const segment = segmentIn(name.replaceAll('_', '/'));
+    if (segment === undefined) return;
+    const { size: bytes } = await stat(path);
+    this.waiting.push({ segment, bytes });
+    this.#bytes += bytes;
+  }
+
+  #pathOf(segment: Segment): string {
+    return join(this.#dir, segmentName(segment).replaceAll('/', '_'));
+  }
+
+  async #work<Result>(work: () => Promise<Result>): Promise<Result> {
+    try {
+      return await work();
+    } catch (error) {
+      if (codeOf(error) === undefined) throw error;
+      throw new ArchiveError(`the spool in ${this.#dir} cannot be used: ${messageOf(error)}`);
+    }
+  }
+}

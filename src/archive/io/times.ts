@@ -1,0 +1,36 @@
+/** Times and durations as operators type and read them. */
+import { UsageError } from '../../client/errors.ts';
+import type { Interval } from '../catalog.ts';
+
+const TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)(:\d\d(?:[.,]\d{1,9})?)? ?(Z|UTC|[+-]\d\d(?::?\d\d)?)$/i;
+
+const UNIT_MS: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+
+/** It needs a zone: that of a machine is seldom the one that its operator thinks of. */
+export function timeIn(option: string, text: string): number {
+  const [, day = '', minute = '', second = ':00', zone = ''] = TIME.exec(text.trim()) ?? [];
+  const offset = /^[+-]/.test(zone) ? `${zone.slice(0, 3)}:${zone.length > 3 ? zone.slice(-2) : '00'}` : 'Z';
+  const time = Date.parse(`${day}T${minute}${second.replace(',', '.')}${offset}`);
+  // The parser takes the 30th of February.
+  if (day !== '' && time >= 0 && new Date(`${day}T00:00Z`).toISOString().startsWith(day)) return time;
+  throw new UsageError(
+    `--${option} must be a time with a zone, such as 2026-12-26T14:03:11Z or 2026-12-26T15:03+01:00, not ${JSON.stringify(text)}`,
+  );
+}
+
+export function durationIn(option: string, text: string): number {
+  const [, count, unit = ''] = /^(\d{1,6})([smhd])$/.exec(text.trim()) ?? [];
+  const ms = Number(count) * (UNIT_MS[unit] ?? 0);
+  if (ms > 0) return ms;
+  throw new UsageError(`--${option} must be a duration such as 90m, 12h or 7d, not ${JSON.stringify(text)}`);
+}
+
+export const timeText = (time: number): string => new Date(time).toISOString().replace('.000Z', 'Z');
+
+/** In whole seconds, if both ends can be restored as they are printed. */
+export function intervalText({ from, to }: Interval): string {
+  const [first, last] = [Math.ceil(from / 1_000) * 1_000, Math.floor(to / 1_000) * 1_000];
+  return first <= last
+    ? `from ${timeText(first)} to ${timeText(last)}`
+    : `from ${timeText(from)} to ${timeText(to)}`;
+}

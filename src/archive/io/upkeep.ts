@@ -1,0 +1,112 @@
+/**
+ * Looks at the whole archive from time to time: deletes what has expired, and takes a base backup if the last is old, or if none
+ * leads to the newest segment. So an archive heals also when somebody has deleted objects.
+ */
+import type { ArchiveReport } from '../../common/message/archive.ts';
+import { counted } from '../../common/text/amounts.ts';
+import { reportDone } from '../../transfer/snapshot/snapshot-words.ts';
+import type { Catalog, Interval } from '../catalog.ts';
+import type { Follower } from '../follower.ts';
+import type { Settings } from '../objects.ts';
+import { expiredIn } from '../retention.ts';
+import type { Segment } from '../segment-tree.ts';
+import { BaseBackup, type BaseDeps } from './base-backup.ts';
+import { Directory } from './directory.ts';
+import { baseName, partName, segmentName } from './names.ts';
+
+const WAIT_MS = 100;
+const LOOK_MS_MAX = 3_600_000;
+const DELETED_AT_ONCE = 16;
+
+export interface Schedule {
+  readonly keepMs: number;
+  readonly baseEveryMs: number;
+}
+
+export interface UpkeepDeps extends Omit<BaseDeps, 'uploadedUpTo'>, Schedule {
+  /** The last segment that the bucket has taken. */
+  uploaded(): Segment | undefined;
+  /** Undefined until they are read. */
+  settings(): Settings | undefined;
+}
+
+export class Upkeep {
+  readonly #deps: UpkeepDeps;
+  /** Whose log was last looked at, and whether it has a base backup. */
+  #seen: { readonly follower: Follower; readonly hasBase: boolean } | undefined;
+  #intervals: readonly Interval[] = [];
+  #upTo = 0;
+  #dueAt = 0;
+
+  constructor(deps: UpkeepDeps) {
+    this.#deps = deps;
+  }
+
+  /** A segment has not reached the bucket, so the log leads nowhere. */
+  doubt(): void {
+    this.#seen = undefined;
+  }
+
+  report(): ArchiveReport {
+    const seen = this.#seen;
+    const isRestorable = seen?.hasBase === true && seen.follower === this.#deps.recorder.follower;
+    const [before, last] = [this.#intervals.at(-2), this.#intervals.at(-1)];
+    const uploaded = isRestorable ? this.#deps.uploaded()?.complete : undefined;
+    const upTo = (this.#upTo = Math.max(this.#upTo, last?.to ?? 0, uploaded ?? 0));
+    if (isRestorable) return { upTo, gap: before && last && { from: before.to, to: last.from } };
+    return { upTo, gap: seen === undefined || upTo === 0 ? undefined : { from: upTo } };
+  }
+
+  async step(): Promise<number> {
+    const { recorder, gateways, archive, keepMs, baseEveryMs } = this.#deps;
+    const { follower, firstCutAt = Infinity } = recorder;
+    const [uploaded, settings] = [this.#deps.uploaded(), this.#deps.settings()];
+    if (uploaded === undefined || uploaded.cutAt < firstCutAt || settings === undefined) return WAIT_MS;
+    if (this.#seen?.follower === follower && gateways.now() < this.#dueAt) return WAIT_MS;
+    await archive.claim(follower.cluster, false);
+    const catalog = await archive.catalog((name) => this.#sweep(name));
+    const base = catalog.baseBefore(uploaded.id);
+    this.#seen = { follower, hasBase: base !== undefined };
+    this.#intervals = catalog.intervals();
+    this.#upTo = 0;
+    if (base !== undefined) await this.#deps.loops.attempt('retention', () => this.#prune(catalog));
+    const baseDueAt = base === undefined ? 0 : base.from + baseEveryMs;
+    this.#dueAt = Math.min(baseDueAt, gateways.now() + Math.min(LOOK_MS_MAX, keepMs));
+    if (baseDueAt <= gateways.now() && recorder.follower === follower) await this.#takeBase(settings);
+    return 0;
+  }
+
+  async #sweep(name: string): Promise<void> {
+    const { bucket } = this.#deps.archive;
+    if (bucket instanceof Directory) await bucket.sweep(name, Date.now());
+  }
+
+  async #takeBase(before: Settings): Promise<void> {
+    const deps = this.#deps;
+    const uploadedUpTo = (): number => deps.uploaded()?.complete ?? 0;
+    if (await new BaseBackup({ ...deps, uploadedUpTo }, deps.settings() ?? before).take())
+      await deps.gateways.use('recording the backup', reportDone);
+  }
+
+  async #prune(catalog: Catalog): Promise<void> {
+    const { bases, parts, segments } = expiredIn(catalog, this.#deps.keepMs);
+    let count = await this.#removeAll(bases.values(), baseName);
+    for (const one of parts)
+      count += await this.#removeAll(one.numbers.values(), (number) => partName(one, number));
+    count += await this.#removeAll(segments[Symbol.iterator](), segmentName);
+    if (count > 0) this.#deps.log.info(`${counted(count, 'object has', 'objects have')} expired`);
+  }
+
+  async #removeAll<Item>(items: Iterator<Item>, nameOf: (item: Item) => string): Promise<number> {
+    const { archive, loops } = this.#deps;
+    let count = 0;
+    const removeSome = async (): Promise<void> => {
+      for (let next = items.next(); next.done !== true && !loops.signal.aborted; next = items.next()) {
+        await archive.bucket.remove(nameOf(next.value));
+        count += 1;
+      }
+    };
+    await Promise.all(Array.from({ length: DELETED_AT_ONCE }, removeSome));
+    return count;
+  }
+}

@@ -1,0 +1,109 @@
+/**
+ * What the objects of an archive hold. Each has a head in JSON and a payload (`io/envelope.ts`), and a name (`io/names.ts`).
+ *
+ *     segment    the entries of all partitions since its parent, byte for byte (`slave/log/entry.ts`)
+ *     part       records of a base backup, as entries that put them
+ *     manifest   where the log of a base backup begins. It is written last (A8)
+ *
+ * Times are in milliseconds since 1970, by the archiver's clock (`clock.ts`).
+ */
+import { SLOTS } from '../common/ids.ts';
+import { type Checksum, checksumShape } from '../common/message/archive.ts';
+import { integer, list, number, optional, record, text } from '../common/wire/shape.ts';
+import type { Entry } from '../slave/log/entry.ts';
+
+/** How far a partition's log is archived. */
+export interface Track {
+  readonly epoch: number;
+  readonly seq: number;
+  /** The epoch of its last forfeit, or 0. */
+  readonly since: number;
+  /** Every entry of this time or earlier is archived (A2). */
+  readonly complete: number;
+  /** Of its last entry. */
+  readonly time: number;
+  /** How far the partition's clock was ahead at `complete`. */
+  readonly aheadMs: number;
+  readonly checksum?: Checksum | undefined;
+}
+
+/** The entries of one answer for one partition. */
+export interface Frame {
+  readonly partition: number;
+  readonly bytes: number;
+  /** From an entry's stamp to its time, which is within `from` and `to` (A5). */
+  readonly shiftMs: number;
+  readonly from: number;
+  readonly to: number;
+}
+
+/** What a cluster has beside its keys, with a character for each byte. Each is left out if the archiver may not read it. */
+export interface Settings {
+  readonly time: number;
+  readonly users?: string | undefined;
+  readonly libraries?: readonly string[] | undefined;
+}
+
+export interface Head {
+  readonly cluster: string;
+  /** The feature version of the servers, by which the entries are written. */
+  readonly level: number;
+}
+
+export interface SegmentHead extends Head {
+  readonly frames: readonly Frame[];
+  /** At its end. */
+  readonly tracks: readonly Track[];
+  /** Only after a change. */
+  readonly settings?: Settings | undefined;
+}
+
+export interface Manifest extends Head {
+  /** Before its first segment. */
+  readonly tracks: readonly Track[];
+  /** For each partition, the latest entry at which a part was read (A4). */
+  readonly highest: readonly number[];
+  readonly settings: Settings;
+}
+
+export const timeOfEntry = ({ stamp }: Entry, { shiftMs, from, to }: Frame): number =>
+  Math.min(to, Math.max(from, Math.ceil(stamp + shiftMs)));
+
+const whole = integer(0, Number.MAX_SAFE_INTEGER);
+const words = text(Number.MAX_SAFE_INTEGER);
+const head = { cluster: words, level: whole };
+const tracks = list(
+  record<Track>({
+    epoch: whole,
+    seq: whole,
+    since: whole,
+    complete: whole,
+    time: whole,
+    aheadMs: whole,
+    checksum: optional(checksumShape),
+  }),
+  SLOTS,
+);
+const settings = record<Settings>({
+  time: whole,
+  users: optional(words),
+  libraries: optional(list(words, Infinity)),
+});
+const frame = record<Frame>({
+  partition: whole,
+  bytes: whole,
+  shiftMs: number(-Number.MAX_VALUE, Number.MAX_VALUE),
+  from: whole,
+  to: whole,
+});
+
+export const partShape = record<Head>(head);
+
+export const segmentShape = record<SegmentHead>({
+  ...head,
+  frames: list(frame, Infinity),
+  tracks,
+  settings: optional(settings),
+});
+
+export const manifestShape = record<Manifest>({ ...head, tracks, highest: list(whole, SLOTS), settings });

@@ -1,0 +1,171 @@
+/**
+ * Rebuilds all partitions as of one time: the parts of a base backup, and then its log.
+ *
+ * Records are stored as a slave stores them. So their count and digest can be held against those of the owners' checkpoints (A9).
+ */
+import { type Key, partition as partitionAt } from '../common/ids.ts';
+import type { Checksum } from '../common/message/archive.ts';
+import type { StoreSnapshot, WritableTree } from '../common/store/ordered-store.ts';
+import { Deque } from '../common/util/deque.ts';
+import { EMPTY } from '../common/util/empty.ts';
+import { effectsOf, type Entry, isFlush } from '../slave/log/entry.ts';
+import { type LoggedEffect, patched } from '../slave/log/patch.ts';
+import { dataKey, dataSpan, firstIdOf, restOfName, type TableId } from '../slave/log/store-layout.ts';
+import { digestOf, encodeRecord, type StoredValue, valueIn } from '../slave/storage/record.ts';
+import { checkNext, entriesIn, framesIn } from './entries.ts';
+import { ArchiveError } from './error.ts';
+import {
+  type Frame,
+  type Manifest,
+  type SegmentHead,
+  type Settings,
+  timeOfEntry,
+  type Track,
+} from './objects.ts';
+
+export type Scratch = Pick<StoreSnapshot, 'get' | 'range'> & WritableTree;
+
+/** An owner names a checkpoint seconds after its entry. So many checksums of all partitions are remembered for that. */
+const CHECKSUMS_MAX = 1 << 19;
+
+const CLEARED_AT_ONCE = { records: 4_096, bytes: 4 << 20 };
+
+class Table {
+  readonly id: TableId;
+  position: Pick<Track, 'epoch' | 'seq'>;
+  aheadMs: number;
+  /** An entry after the time has come. */
+  isOver = false;
+  count = 0;
+  digest = 0;
+  /** Those after the last entries, from the first at which the table is exact. */
+  readonly checksums = new Deque<Checksum>();
+
+  constructor(partition: number, track: Track) {
+    this.id = firstIdOf(partitionAt(partition));
+    this.position = track;
+    this.aheadMs = track.aheadMs;
+  }
+
+  note(record: Buffer, more: 1 | -1): void {
+    this.count += more;
+    this.digest = (this.digest + more * digestOf(record)) >>> 0;
+  }
+}
+
+export class Replay {
+  readonly tables: readonly Pick<Table, 'id' | 'aheadMs' | 'position' | 'count' | 'digest'>[];
+  settings: Settings;
+  /** The partitions that were compared with a checkpoint, and those that differed from one. */
+  readonly compared = new Set<number>();
+  readonly differing = new Set<number>();
+  readonly #tables: readonly Table[];
+  readonly #store: Scratch;
+  readonly #manifest: Manifest;
+  readonly #at: number;
+
+  constructor(store: Scratch, manifest: Manifest, at: number) {
+    this.#store = store;
+    this.#manifest = manifest;
+    this.#at = at;
+    this.settings = manifest.settings;
+    this.tables = this.#tables = manifest.tracks.map((track, partition) => new Table(partition, track));
+  }
+
+  /** All parts come before the first segment. */
+  takePart(payload: Buffer): void {
+    for (const entry of entriesIn(payload))
+      for (const effect of effectsOf(entry)) this.#write(this.#tableOf(entry.partition), effect);
+  }
+
+  /** @throws ArchiveError if it does not continue the one before. */
+  takeSegment({ frames, tracks, settings }: SegmentHead, payload: Buffer): void {
+    for (const [partition, table] of this.#tables.entries()) this.#remember(partition, table);
+    for (const [frame, bytes] of framesIn(frames, payload)) this.#takeFrame(frame, bytes);
+    for (const [partition, track] of tracks.entries()) this.#check(partition, track);
+    if (settings !== undefined && settings.time <= this.#at) this.settings = settings;
+  }
+
+  /** @throws ArchiveError if a table may hold something of a later time. */
+  end(): void {
+    const early = this.#tables.findIndex((table, partition) => !this.#isExact(partition, table));
+    if (early >= 0) throw new ArchiveError(`the log of partition ${early} ends before its base backup does`);
+  }
+
+  #tableOf(partition: number): Table {
+    const table = this.#tables[partition];
+    if (table === undefined) throw new ArchiveError(`the base backup has no partition ${partition}`);
+    return table;
+  }
+
+  #isExact(partition: number, { position }: Table): boolean {
+    return position.seq >= (this.#manifest.highest[partition] ?? Infinity);
+  }
+
+  #takeFrame(frame: Frame, bytes: Buffer): void {
+    const { partition } = frame;
+    const table = this.#tableOf(partition);
+    for (const entry of entriesIn(bytes)) {
+      table.isOver ||= timeOfEntry(entry, frame) > this.#at;
+      if (table.isOver) return;
+      checkNext(entry, partition, table.position);
+      this.#apply(table, entry);
+      table.position = { epoch: entry.epoch, seq: entry.seq };
+      this.#remember(partition, table);
+    }
+  }
+
+  #apply(table: Table, entry: Entry): void {
+    if (isFlush(entry)) this.#clear(table);
+    for (const effect of effectsOf(entry).slice(isFlush(entry) ? 1 : 0)) this.#write(table, effect);
+  }
+
+  #write(table: Table, effect: LoggedEffect): void {
+    const place = dataKey(table.id, effect.key);
+    const before = this.#store.get(place);
+    if (before !== undefined) table.note(before, -1);
+    if (effect.kind === 'delete') return this.#store.remove(place);
+    const old = (): Buffer => (before === undefined ? EMPTY : valueIn(place, before).value);
+    const { value, expiresAt } = effect;
+    const stored =
+      effect.kind === 'put' ? effect : { value: patched(old(), value), isCollection: false, expiresAt };
+    this.#put(table, place, { key: effect.key, stored });
+  }
+
+  #put(table: Table, place: Buffer, { key, stored }: { key: Key; stored: StoredValue }): void {
+    const record = encodeRecord(place, stored, restOfName(key));
+    table.note(record, 1);
+    this.#store.put(place, record);
+  }
+
+  #clear(table: Table): void {
+    const { from, to } = dataSpan(table.id);
+    for (;;) {
+      const records = this.#store.range(from, to, CLEARED_AT_ONCE);
+      if (records.length === 0) break;
+      for (const { key } of records) this.#store.remove(key);
+    }
+    table.count = table.digest = 0;
+  }
+
+  #remember(partition: number, table: Table): void {
+    const { checksums, position, count, digest } = table;
+    if (!this.#isExact(partition, table) || checksums.last?.seq === position.seq) return;
+    checksums.push({ seq: position.seq, count, digest });
+    if (checksums.length > CHECKSUMS_MAX / this.#tables.length) checksums.shift();
+  }
+
+  #check(partition: number, { seq, complete, aheadMs, checksum }: Track): void {
+    const table = this.#tableOf(partition);
+    if (!table.isOver && table.position.seq !== seq)
+      throw new ArchiveError(`the log of partition ${partition} lacks entries before ${seq}`);
+    if (complete <= this.#at) table.aheadMs = aheadMs;
+    if (checksum === undefined) return;
+    const { checksums } = table;
+    while (checksums.length > 1 && (checksums.at(0)?.seq ?? 0) < checksum.seq) checksums.shift();
+    const ours = checksums.at(0);
+    if (ours?.seq !== checksum.seq) return;
+    this.compared.add(partition);
+    if (ours.count !== checksum.count || ours.digest !== checksum.digest) this.differing.add(partition);
+  }
+}

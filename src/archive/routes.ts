@@ -1,0 +1,79 @@
+/**
+ * Which slave is asked for each partition's log.
+ *
+ *     the owner ── does not answer as one ──► the other members in turn ── one lacks the position ──► all slaves in turn
+ *
+ * Committed entries are the same everywhere, so any slave's will do (A3). Only an owner can say that there are no more.
+ */
+import type { ArchiveView, LogAnswer } from '../common/message/archive.ts';
+
+/** After the owner has lacked a position, slaves that are dead or silent have so long to bring it. */
+const GONE_MS = 20_000;
+
+interface Route {
+  slave: string | undefined;
+  /** Who does not have the present position, and since when an owner is among them. */
+  readonly lackedBy: Set<string>;
+  goneAt: number | undefined;
+}
+
+export class Routes {
+  #view: ArchiveView;
+  readonly #routes: readonly Route[];
+
+  constructor(view: ArchiveView) {
+    this.#view = view;
+    this.#routes = view.members.map(([slave]) => ({ slave, lackedBy: new Set(), goneAt: undefined }));
+  }
+
+  follow(view: ArchiveView): void {
+    const before = this.#view;
+    this.#view = view;
+    const alive = new Set(this.#alive);
+    for (const [partition, route] of this.#routes.entries()) {
+      const owner = view.members[partition]?.[0];
+      if (owner !== before.members[partition]?.[0]) route.slave = owner;
+      if (!alive.has(route.slave ?? '')) this.#turn(partition, route);
+    }
+  }
+
+  slaveOf(partition: number): string | undefined {
+    return this.#routes[partition]?.slave;
+  }
+
+  /** It is only about the present position. Returns whether nobody has that any more. */
+  onAnswer(slave: string, { partition, isFound, hasMore, bytes, head }: LogAnswer, now: number): boolean {
+    const route = this.#routes[partition];
+    if (route === undefined) return false;
+    if (bytes > 0 || (isFound && head !== undefined)) {
+      route.lackedBy.clear();
+      route.goneAt = undefined;
+    }
+    if (!isFound) route.lackedBy.add(slave);
+    if (!isFound && head !== undefined) route.goneAt ??= now;
+    if (!isFound || (head === undefined && !hasMore)) this.onFailure(slave, partition);
+    return this.#isGone(route, now);
+  }
+
+  onFailure(slave: string, partition: number): void {
+    const route = this.#routes[partition];
+    if (route?.slave === slave) this.#turn(partition, route);
+  }
+
+  #isGone({ goneAt, lackedBy }: Route, now: number): boolean {
+    if (goneAt === undefined) return false;
+    return now - goneAt > GONE_MS || this.#view.slaves.every(({ id }) => lackedBy.has(id));
+  }
+
+  get #alive(): readonly string[] {
+    return this.#view.slaves.flatMap(({ id, isDead }) => (isDead ? [] : id));
+  }
+
+  #turn(partition: number, route: Route): void {
+    const alive = this.#alive;
+    const members = this.#view.members[partition]?.filter((id) => alive.includes(id)) ?? [];
+    const others = route.lackedBy.size === 0 ? [] : alive.filter((id) => !members.includes(id));
+    const all = [...members, ...others];
+    route.slave = all[(all.indexOf(route.slave ?? '') + 1) % all.length];
+  }
+}

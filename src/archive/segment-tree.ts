@@ -1,0 +1,99 @@
+/**
+ * The segments of an archive, as their names describe them. Each names its parent.
+ *
+ *     ○──○──○──○──○        ○──○──○      a gap begins another tree,
+ *            ╲                          and a second archiver a branch (A8)
+ *             ○──○
+ *
+ * A week has 600,000 of them, so they are kept in columns, and known by their index, which is their order in time.
+ */
+import { ArchiveError } from './error.ts';
+
+export interface Segment {
+  /** When it was closed. That is later than its parent, and no earlier than any of its entries. */
+  readonly cutAt: number;
+  /** It and its ancestors have every entry up to this time. */
+  readonly complete: number;
+  readonly id: number;
+  readonly parent: number;
+}
+
+/** The parent of the first segment after a gap. */
+export const NO_PARENT = 0;
+
+const NONE = -1;
+
+export class SegmentTree {
+  readonly #cutAts: number[] = [];
+  readonly #completes: number[] = [];
+  readonly #ids: number[] = [];
+  readonly #parents: number[] = [];
+  /** The ids that roots name as their parents, by their index. */
+  readonly roots = new Map<number, number>();
+  readonly leaves = new Set<number>();
+  /** For each: the child on the way to the latest complete time. */
+  #heirs: Int32Array | undefined;
+
+  get size(): number {
+    return this.#ids.length;
+  }
+
+  add({ cutAt, complete, id, parent }: Segment): void {
+    if (cutAt < (this.#cutAts.at(-1) ?? 0))
+      throw new ArchiveError('the bucket lists its objects out of order');
+    const [index, above] = [this.size, this.indexOf(parent) ?? NONE];
+    this.#cutAts.push(cutAt);
+    this.#completes.push(complete);
+    this.#ids.push(id);
+    this.#parents.push(above);
+    if (above === NONE) this.roots.set(index, parent);
+    this.leaves.delete(above);
+    this.leaves.add(index);
+    this.#heirs = undefined;
+  }
+
+  indexOf(id: number): number | undefined {
+    const index = id === NO_PARENT ? NONE : this.#ids.lastIndexOf(id);
+    return index === NONE ? undefined : index;
+  }
+
+  at(index: number): Segment {
+    const parent = this.roots.get(index) ?? this.#ids[this.#parents[index] ?? NONE] ?? NO_PARENT;
+    const [cutAt = 0, complete = 0, id = 0] = [this.#cutAts[index], this.#completes[index], this.#ids[index]];
+    return { cutAt, complete, id, parent };
+  }
+
+  parentOf(index: number): Segment | undefined {
+    return this.roots.has(index) ? undefined : this.at(this.#parents[index] ?? NONE);
+  }
+
+  /** From this one to its root. */
+  *ancestorsOf(index: number): Generator<number> {
+    for (let at = index; at !== NONE; at = this.#parents[at] ?? NONE) yield at;
+  }
+
+  /** From this one to the descendant that is complete up to the latest time. */
+  *pathFrom(index: number): Generator<number> {
+    const heirs = (this.#heirs ??= this.#findHeirs());
+    for (let at = index; at !== NONE; at = heirs[at] ?? NONE) yield at;
+  }
+
+  /** That time. */
+  reachOf(index: number): number {
+    let last = index;
+    for (last of this.pathFrom(index));
+    return this.at(last).complete;
+  }
+
+  #findHeirs(): Int32Array {
+    const heirs = new Int32Array(this.size).fill(NONE);
+    const reaches = Float64Array.from(this.#completes);
+    for (let index = this.size - 1; index >= 0; index -= 1) {
+      const [parent = NONE, reach = 0] = [this.#parents[index], reaches[index]];
+      if (parent === NONE || (heirs[parent] !== NONE && reach <= (reaches[parent] ?? 0))) continue;
+      heirs[parent] = index;
+      reaches[parent] = reach;
+    }
+    return heirs;
+  }
+}

@@ -1,0 +1,167 @@
+/**
+ * What a slave answers an archiver (`common/message/archive.ts`): committed entries, and records for a base backup.
+ *
+ * No answer waits for anything, and the archiver holds nothing back. It is no member, and may be gone at any time (A6).
+ */
+import { epoch } from '../../../common/ids.ts';
+import {
+  type Answer,
+  decodeQuestion,
+  type LogAnswer,
+  type LogHead,
+  type LogPosition,
+  type Question,
+} from '../../../common/message/archive.ts';
+import { Failure, type Reply } from '../../../common/reply.ts';
+import { addAll } from '../../../common/util/add-to.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { noView, syntaxError, textOf } from '../../../redis/commands/errors.ts';
+import { isWord } from '../../../redis/commands/parse/word.ts';
+import { timeOf } from '../../../redis/keyspace/time.ts';
+import { digestsOf } from '../../digests.ts';
+import { encodeDrafts, type Entry, entryBytes } from '../../log/entry.ts';
+import type { Position } from '../../log/position.ts';
+import { DATA_KEY_BYTES_MAX, isDataKey } from '../../log/store-layout.ts';
+import { unlessBroken } from '../../replication/damage.ts';
+import { type Host, isAuthority, isOpen, type Replica } from '../../replication/replica.ts';
+import { noteArchived } from '../../retention.ts';
+import type { Timed } from '../../state.ts';
+import { snapshotPart } from '../../storage/snapshot-part.ts';
+import { ownersTime } from '../committed-reads.ts';
+import { Pieces } from './pieces.ts';
+import { Rests } from './rests.ts';
+import type { SnapshotHost } from './snapshots.ts';
+
+/** Other clients wait while an answer is made. A single entry may be larger. */
+const LOG_BYTES_MAX = 1 << 20;
+
+const elsewhere = new Failure('ERR this is another slave, or another cluster');
+
+type ArchiveHost = Omit<SnapshotHost, 'wish' | 'whenSure'>;
+
+interface Found extends Omit<Answer, 'wall'> {
+  readonly entries: readonly Entry[];
+}
+
+const NOTHING: Found = { entries: [] };
+
+export class ArchiveReads {
+  readonly #host: ArchiveHost;
+  readonly #pieces = new Pieces();
+  readonly #rests = new Rests();
+  /** How many commands were an archiver's. */
+  #taken = 0;
+
+  constructor(host: ArchiveHost) {
+    this.#host = host;
+  }
+
+  /** `words`: what follows `PIAZZA ARCHIVE`. */
+  answer([step = EMPTY, slave, word = EMPTY, from]: readonly Buffer[]): Reply {
+    const { view, config } = this.#host.state;
+    const at = { now: this.#host.now(), wall: this.#host.wall() };
+    this.#taken += 1;
+    if (view === undefined) return noView;
+    if (textOf(slave) !== config.self.slave) return elsewhere;
+    if (isWord(step, 'more')) return this.#pieces.next(textOf(word), Number(textOf(from)), at.now);
+    const question = isWord(step, 'read') ? decodeQuestion(word.toString()) : undefined;
+    if (question === undefined) return syntaxError;
+    if (question.cluster !== view.clusterId) return elsewhere;
+    const { entries, ...found } = this.#find(question, at);
+    const answer: Answer = { wall: at.wall, ...found };
+    const name = `${config.nonce}-${this.#taken}`;
+    return [
+      Buffer.from(JSON.stringify(answer)),
+      ...this.#pieces.begin(name, entries.map(entryBytes), at.now),
+    ];
+  }
+
+  /** To be called from time to time. */
+  review(): void {
+    this.#pieces.forgetUnread(this.#host.now());
+  }
+
+  #find({ log, part, keep }: Question, at: Timed): Found {
+    if (keep !== undefined) noteArchived(this.#host.state, keep, at.now);
+    if (log !== undefined) return this.#log(log.after, Math.min(log.bytes, LOG_BYTES_MAX), at);
+    return part === undefined ? NOTHING : this.#part(part, at);
+  }
+
+  #log(positions: readonly LogPosition[], bytesMax: number, at: Timed): Found {
+    const { replicas, host } = this.#host.state;
+    // Without this, the leases of an idle partition would run out.
+    this.#host.tellUse(at.now);
+    const entries: Entry[] = [];
+    let left = bytesMax;
+    const log = positions.map((position): LogAnswer => {
+      const { partition } = position;
+      const replica = replicas[partition];
+      if (replica === undefined) return { partition, isFound: false, hasMore: false, bytes: 0, clock: 0 };
+      const found = committedAfter(replica, positionOf(position), left, host);
+      const bytes = found?.reduce((sum, { length }) => sum + length, 0) ?? 0;
+      addAll(entries, found ?? []);
+      left -= bytes;
+      const isFound = found !== undefined;
+      const hasMore = isFound && position.seq + found.length < replica.committed;
+      return {
+        partition,
+        isFound,
+        hasMore,
+        bytes,
+        clock: ownersTime(replica, at),
+        head: headOf(replica, at),
+      };
+    });
+    // After a sleep, leases may have run out that hold by the clock (P5).
+    return { entries, log: this.#host.isAwake() ? log : log.map(({ head: _, ...rest }) => rest) };
+  }
+
+  /** Only an open owner is sure to hold no record of a later position than its own (A4). */
+  #part({ from, after }: NonNullable<Question['part']>, at: Timed): Found {
+    const { replicas, host } = this.#host.state;
+    const replica = replicas[from.partition];
+    const place = after === undefined ? undefined : Buffer.from(after, 'base64');
+    if (replica === undefined || !isOpen(replica) || host.damage !== undefined || !isPlace(place))
+      return NOTHING;
+    const { partition, table } = replica;
+    if (table.applied.seq < from.seq || !hasPosition(replica, positionOf(from), host)) return NOTHING;
+    const read = unlessBroken(host, table, () => snapshotPart(host.tables, table, place, host.pace.part));
+    if (read === undefined) return NOTHING;
+    const effects = read.records.map(({ key, stored }) => ({ kind: 'put', key, ...stored }) as const);
+    const { applied, stamp } = table;
+    const entries = encodeDrafts([{ partition, ...applied, previousEpoch: applied.epoch, stamp, effects }]);
+    const now = this.#host.now();
+    this.#rests.made(at.now, now, this.#host.commandCount() - this.#taken);
+    return { entries, part: { next: read.next?.toString('base64'), restMs: this.#rests.leftMs(now) } };
+  }
+}
+
+const positionOf = ({ epoch: number, seq }: LogPosition): Position => ({ epoch: epoch(number), seq });
+
+const isPlace = (place: Buffer | undefined): boolean =>
+  place === undefined || (isDataKey(place) && place.length <= DATA_KEY_BYTES_MAX);
+
+const hasPosition = (replica: Replica, position: Position, { backlog }: Host): boolean =>
+  replica.log.has(position) || backlog?.has(replica, position) === true;
+
+/** Undefined if this log does not go on from there (A1). */
+function committedAfter(
+  replica: Replica,
+  position: Position,
+  bytes: number,
+  host: Host,
+): readonly Entry[] | undefined {
+  const { log, committed } = replica;
+  if (bytes <= 0) return hasPosition(replica, position, host) ? [] : undefined;
+  if (log.has(position)) return log.between(position.seq, committed, bytes);
+  const earlier = host.backlog?.after(replica, position.seq, bytes);
+  return earlier?.[0]?.previousEpoch === position.epoch ? earlier : undefined;
+}
+
+function headOf(replica: Replica, at: Timed): LogHead | undefined {
+  if (!isAuthority(replica, at.now)) return undefined;
+  const { epoch: last, seq } = replica.table.applied;
+  const { aheadMs } = timeOf(ownersTime(replica, at), at.wall);
+  const checksum = digestsOf(replica)[0]?.digests.at(-1);
+  return { epoch: last, seq, since: replica.configuration.since ?? 0, aheadMs, checksum };
+}

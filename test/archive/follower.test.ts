@@ -1,0 +1,93 @@
+import { expect } from 'chai';
+
+import { BaseReader } from '../../src/archive/base-reader.ts';
+import { entriesIn, framesIn } from '../../src/archive/entries.ts';
+import { Follower } from '../../src/archive/follower.ts';
+import { timeOfEntry } from '../../src/archive/objects.ts';
+import { encodeDrafts, entryBytes } from '../../src/slave/log/entry.ts';
+
+const HOUR = 3_600_000;
+const slaves = ['a', 'b', 'c'].map((id) => ({ id, isDead: false }));
+const VIEW = { cluster: 'one', level: 1, slaves, members: [['a', 'b']] };
+const HEAD = { epoch: 1, seq: 0, since: 0, aheadMs: 0 };
+
+const following = (): Follower =>
+  new Follower(VIEW, [{ epoch: 1, seq: 10, since: 0, complete: 1_000, time: 0, aheadMs: 0 }]);
+
+const entryAt = (seq: number, stamp = 0, previousEpoch = 1): Buffer =>
+  entryBytes(encodeDrafts([{ partition: 0, epoch: 1, seq, previousEpoch, stamp, effects: [] }])[0]);
+
+/** The slave whose turn it is answers at once. */
+function exchange(follower: Follower, at: number, { entries = Buffer.alloc(0), ...said } = {}) {
+  const slave = follower.routes.slaveOf(0);
+  const item = { partition: 0, isFound: true, hasMore: false, bytes: entries.length, clock: at, ...said };
+  const question = follower.questionFor(slave);
+  return { slave, question, answer: { wall: at, log: [item] }, entries, askedAt: at, heardAt: at };
+}
+
+const hear = (follower: Follower, at: number, said = {}): boolean =>
+  follower.onAnswer(exchange(follower, at, said));
+
+function timesIn(follower: Follower): readonly number[] {
+  const { frames, payload } = follower.cut();
+  return [...framesIn(frames, Buffer.concat(payload))].flatMap(([frame, bytes]) =>
+    entriesIn(bytes).map((entry) => timeOfEntry(entry, frame)),
+  );
+}
+
+describe('following a log', () => {
+  it('takes an answer once, and no entry that does not continue the log', () => {
+    const follower = following();
+    const twice = exchange(follower, 2_000, { entries: entryAt(11), head: HEAD });
+    follower.onAnswer(twice);
+    follower.onAnswer(twice);
+    for (const entries of [entryAt(13), entryAt(12, 0, 2)])
+      expect(() => hear(follower, 3_000, { entries, head: HEAD })).to.throw('does not continue');
+    expect([follower.tracks[0].seq, timesIn(follower).length]).to.deep.equal([11, 1]);
+  });
+
+  it('is complete only by the word of an owner that has no more', () => {
+    const follower = following();
+    hear(follower, 2_000);
+    hear(follower, 3_000, { head: HEAD, hasMore: true });
+    expect(follower.tracks[0].complete).to.equal(1_000);
+    hear(follower, 4_000, { head: HEAD });
+    expect(follower.tracks[0].complete).to.equal(4_000);
+  });
+
+  it("dates entries by our clock if the partition's is an hour ahead, and never into what is complete", () => {
+    const follower = following();
+    hear(follower, 5_000, { entries: entryAt(11, HOUR + 4_500), clock: HOUR + 5_000, head: HEAD });
+    hear(follower, 6_000, { entries: entryAt(12, HOUR + 5_500), clock: 2 * HOUR, head: HEAD });
+    expect(timesIn(follower)).to.deep.equal([4_500, 5_001]);
+  });
+
+  it('asks every slave before it declares a gap', () => {
+    const follower = following();
+    const asked = [{ head: HEAD }, {}, {}].map((said) => {
+      const [slave, gap] = [follower.routes.slaveOf(0), follower.gap];
+      hear(follower, 2_000, { isFound: false, ...said });
+      return gap ?? slave;
+    });
+    expect(asked).to.deep.equal(['a', 'b', 'c']);
+    expect(follower.gap).to.include('no server has the log');
+  });
+
+  it('declares none while no owner answers, but at once after a forfeit', () => {
+    const follower = following();
+    for (let minute = 1; minute < 9; minute += 1) hear(follower, 60_000 * minute, { isFound: false });
+    expect(follower.gap).to.equal(undefined);
+    hear(follower, HOUR, { head: { ...HEAD, since: 7 } });
+    expect([follower.gap, follower.tracks[0].complete]).to.deep.equal(['partition 0 was forfeited', 1_000]);
+  });
+
+  it('makes a base backup usable only when it has reached its last part', () => {
+    const follower = following();
+    const reader = new BaseReader(follower);
+    reader.onAnswer({ answer: { part: { restMs: 0 } }, entries: entryAt(11), heardAt: 2_000 });
+    hear(follower, 3_000, { head: HEAD });
+    expect(reader.usableAt).to.equal(undefined);
+    hear(follower, 4_000, { entries: entryAt(11, 1_900), head: HEAD });
+    expect(reader.usableAt).to.equal(3_001);
+  });
+});

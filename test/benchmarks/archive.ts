@@ -1,0 +1,97 @@
+/**
+ * What an archiver costs three `piazza-server`: `SET` of 50 clients with and without it, in turns, and its memory as the data grows.
+ *
+ *   npm run bench -- archive [--rounds 7] [--requests 60000] [--keys 200000 --keys 2000000]
+ *
+ * It shares the machine with servers and clients, and writes to a directory.
+ */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+
+import { archiveOutput, startArchiver, untilArchived } from '../support/archive/programs.ts';
+import { memoryOf } from '../support/processes/memory.ts';
+import { type PiazzaServer, removeAll, startPiazzaServers } from '../support/processes/piazza-servers.ts';
+import { processorMsOf } from '../support/processes/processor-time.ts';
+import type { Program } from '../support/processes/program.ts';
+import { connect, LargeStore } from './large-store.ts';
+import { redisBenchmark } from './redis-benchmark.ts';
+import { spreadOf } from './report.ts';
+
+const { values } = parseArgs({
+  options: {
+    rounds: { type: 'string', default: '7' },
+    requests: { type: 'string', default: '60000' },
+    keys: { type: 'string', multiple: true, default: ['200000', '2000000'] },
+  },
+});
+
+type Work = (master: PiazzaServer, start: () => Promise<Program>, archive: string) => Promise<void>;
+
+async function withCluster(machines: number, work: Work): Promise<void> {
+  const dir = mkdtempSync(join(tmpdir(), 'piazza-archive-'));
+  const servers = await startPiazzaServers(machines);
+  const named = await servers[0].namedMaster();
+  const master = servers.find(({ host }) => named.startsWith(`${host}:`));
+  const client = connect(master);
+  const start = async (): Promise<Program> => {
+    const archiver = startArchiver(
+      '--connect',
+      named,
+      '--to',
+      join(dir, 'archive'),
+      '--dir',
+      join(dir, 'spool'),
+    );
+    await untilArchived(client, archiver);
+    return archiver;
+  };
+  try {
+    await work(master, start, join(dir, 'archive'));
+  } finally {
+    client.disconnect();
+    await removeAll(servers);
+    rmSync(dir, { recursive: true });
+  }
+}
+
+const measureRates: Work = async ({ host, port }, start) => {
+  const load = { host, port, connections: 50, pipeline: 1, keys: 100_000, requests: Number(values.requests) };
+  const rate = async (): Promise<number> =>
+    (await redisBenchmark({ ...load, rest: ['SET', 'key:__rand_int__', 'x'.repeat(64)] })).perSecond;
+  const [ratios, shares] = [[] as number[], [] as number[]];
+  await rate();
+  await rate();
+  for (let round = 0; round < Number(values.rounds); round += 1) {
+    const before = round % 2 === 0 ? await rate() : undefined;
+    const archiver = await start();
+    const usedMs = processorMsOf(archiver.pid);
+    const beside = await rate();
+    shares.push(((processorMsOf(archiver.pid) - usedMs) * beside) / load.requests / 10);
+    await archiver.kill();
+    ratios.push(beside / (before ?? (await rate())));
+  }
+  const all = ratios.map((ratio) => ratio.toFixed(2)).join(' ');
+  console.log(`clients keep ${spreadOf(ratios).median.toFixed(2)} of their rate (${all})`);
+  console.log(`the archiver takes ${spreadOf(shares).median.toFixed(0)} % of a processor`);
+};
+
+const measureMemory =
+  (keys: number): Work =>
+  async (master, start, archive) => {
+    const client = connect(master);
+    await new LargeStore(keys, 250).fill(client);
+    client.disconnect();
+    const began = performance.now();
+    const archiver = await start();
+    const [peak, based] = [memoryOf(archiver.pid).peak, performance.now()];
+    await archiver.kill();
+    await archiveOutput('dump', '/dev/null', '--from', archive);
+    const [base, dump] = [based - began, performance.now() - based].map((ms) => (ms / 1_000).toFixed(0));
+    console.log(`${keys} keys: a base backup takes ${base} s and ${peak >> 20} MiB, a dump ${dump} s`);
+  };
+
+if (Number(values.rounds) > 0) await withCluster(3, measureRates);
+for (const keys of values.keys.map(Number).filter((count) => count > 0))
+  await withCluster(1, measureMemory(keys));
