@@ -210,6 +210,21 @@ describe('FLUSHALL', () => {
     expect([endOf(0), endOf(pages.length)]).to.deep.equal([OK, OK]);
   });
 
+  it('scans again while too much is left for the last step, and in the end does not say OK', () => {
+    const endAfter = (refusals: number): unknown => {
+      const errand = flush(1, 0, () => true);
+      let left = refusals;
+      const replyTo = ({ kind }): unknown =>
+        kind === 'flush' ? Number((left -= 1) < 0) : kind === 'keys' ? [undefined, 0, []] : [];
+      for (let step = errand.next(); ; step = errand.next(step.value.map(replyTo)))
+        if (step.done === true) return [step.value, left < 0];
+    };
+    expect([endAfter(3), endAfter(100)]).to.deep.equal([
+      [OK, true],
+      [uncertain('partial'), false],
+    ]);
+  });
+
   it('is refused where nothing was deleted, and uncertain where something was', () => {
     const ring = new Ring(names(300));
     ring.down.add(3);

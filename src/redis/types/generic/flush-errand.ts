@@ -61,6 +61,10 @@ export type Supports = (feature: Feature) => boolean;
 /** A partition with no more keys than this, or than its share of a page, is not worth a new table. */
 const FEW_KEYS = 32;
 
+/** A scan is repeated while more is left behind it than can go at once. Each is usually shorter than the one before. */
+const SCANS_MAX = 8;
+const TOO_MANY = 0;
+
 /**
  * A single partition is emptied at one instant. If that takes too many deletions, most keys go before, by a scan. What that has
  * missed, such as a key that was renamed meanwhile, goes with the rest.
@@ -68,9 +72,14 @@ const FEW_KEYS = 32;
 export function* flush(partitions: number, database: number | undefined, has: Supports): Errand {
   if (isAtOnce(partitions, has)) {
     const [reply] = yield [{ kind: 'flush', partition: partition(0), database }];
-    if (reply !== 0) return reply instanceof Failure ? reply : OK;
+    if (reply !== TOO_MANY) return reply instanceof Failure ? reply : OK;
   }
-  return yield* flushByScan(partitions, database, has);
+  for (let left = SCANS_MAX; left > 0; left -= 1) {
+    const reply = yield* flushByScan(partitions, database, has);
+    if (reply instanceof Failure && left < SCANS_MAX) break;
+    if (reply !== TOO_MANY) return reply;
+  }
+  return uncertain('partial');
 }
 
 const isAtOnce = (partitions: number, has: Supports): boolean => partitions === 1 && has('table-generations');
@@ -85,6 +94,7 @@ const flushOf = ({ database, swaps = NO_SWAPS }: Flushing, index: Partition): Qu
 
 function* flushRest(flushing: Flushing): Errand {
   const [reply] = yield [flushOf(flushing, partition(0))];
+  if (reply === TOO_MANY) return reply;
   return reply instanceof Failure || reply === WAS_SWAPPED ? uncertain('partial') : OK;
 }
 

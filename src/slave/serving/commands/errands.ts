@@ -88,7 +88,7 @@ function ask(around: Around, question: Question, hear: (reply: Reply) => void): 
   if (question.kind !== 'delete' && question.kind !== 'flush')
     return hear(answerOf(state, question, around.now(), around.since));
   // If another slave owns the partition by now, there is nothing left to delete here.
-  const answer = (reply: Reply): void => hear(isMoved(reply) ? 0 : reply);
+  const answer = (reply: Reply): void => hear(isMoved(reply) ? Number(question.kind === 'flush') : reply);
   const client = new Client({ ...nobody, reply: answer, defer: () => ({ ...nobody.defer(), answer }) });
   data.write(client, question.kind === 'flush' ? emptyingWrite(state, question) : deletionOf(question));
 }

@@ -18,36 +18,49 @@ export function isCounting(words: readonly Buffer[]): boolean {
   return COUNTING.some((word) => isWord(command, word));
 }
 
+/** One pass over what is not counted now. Under writes, to wait for none to be left would never end. */
 export function prefetchCounts(state: State): Prefetch | undefined {
-  let slice = nextSlice(state);
-  return (
-    slice && {
-      isDone() {
-        if (slice?.isDone() === true) slice = nextSlice(state);
-        return slice === undefined;
-      },
-    }
-  );
+  const { host } = state;
+  const replicas = replicasOf(state).filter(isUncounted);
+  if (!isSlowToCount(host.tables, replicas)) return undefined;
+  const slices = slicesOf(replicas);
+  let slice: readonly Replica[] = [];
+  let open: readonly Prefetch[] = [];
+  const isDone = (): boolean => {
+    open = open.filter((prefetch) => !prefetch.isDone());
+    if (open.length > 0) return false;
+    for (const { table } of slice.filter(isUncounted))
+      unlessBroken(host, table, () => countSome(host.tables, table, READS_AT_ONCE));
+    const next = slices.next();
+    slice = next.done === true ? [] : next.value;
+    open = slice.flatMap(nextKeysOf).flatMap((key) => host.tables.prefetch?.(key) ?? []);
+    return next.done === true;
+  };
+  return isDone() ? undefined : { isDone };
 }
 
 const isUncounted = ({ role, table }: Replica): boolean =>
   role.kind === 'owner' && !table.isDamaged && table.memtables.uncounted > 0;
 
-/** It is counted when its records have arrived. */
-function nextSlice(state: State): Prefetch | undefined {
-  const { host } = state;
-  const replicas = replicasOf(state).filter(isUncounted);
-  const [replica] = replicas;
-  if (replica === undefined || !isSlowToCount(host.tables, replicas)) return undefined;
-  let open = replica.table.memtables.unmerged
-    .flatMap((memtable) => storeKeysOf(replica.table, memtable, memtable.counted))
-    .flatMap((key) => host.tables.prefetch?.(key) ?? []);
-  return {
-    isDone() {
-      open = open.filter((prefetch) => !prefetch.isDone());
-      if (open.length > 0) return false;
-      unlessBroken(host, replica.table, () => countSome(host.tables, replica.table, READS_AT_ONCE));
-      return true;
-    },
-  };
+const nextKeysOf = ({ table }: Replica): readonly Buffer[] =>
+  table.memtables.unmerged.flatMap((memtable) => storeKeysOf(table, memtable, memtable.counted));
+
+/** Partitions with few keys share a slice, and one with many is in several. */
+function* slicesOf(replicas: readonly Replica[]): Generator<readonly Replica[], void> {
+  let slice: Replica[] = [];
+  let keys = 0;
+  for (const replica of replicas)
+    for (
+      let left = replica.table.memtables.uncounted;
+      left > 0 && isUncounted(replica);
+      left -= READS_AT_ONCE
+    ) {
+      slice.push(replica);
+      keys += Math.min(left, READS_AT_ONCE);
+      if (keys < READS_AT_ONCE) continue;
+      yield slice;
+      slice = [];
+      keys = 0;
+    }
+  if (slice.length > 0) yield slice;
 }

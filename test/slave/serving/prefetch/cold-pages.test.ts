@@ -2,6 +2,8 @@
 import { expect } from 'chai';
 
 import { LEVEL } from '../../../../src/common/level.ts';
+import { encodeCommand } from '../../../../src/redis/protocol/writer.ts';
+import { PlainWrites } from '../../../../src/slave/serving/fast-path/plain-writes.ts';
 import { prefetchCounts } from '../../../../src/slave/serving/prefetch/cold-counts.ts';
 import { readingCommandOf, readsReplaced } from '../../../../src/slave/serving/prefetch/cold-keys.ts';
 import { prefetchPages } from '../../../../src/slave/serving/prefetch/cold-pages.ts';
@@ -83,6 +85,8 @@ describe('a plain SET', () => {
     expect(readsReplaced(state)).to.equal(false);
     replica.table.paged.isPartial = true;
     expect(readsReplaced(state)).to.equal(true);
+    const bytes = encodeCommand(['SET', 'k', 'v']);
+    expect(new PlainWrites(state).next({ bytes, at: 0, end: bytes.length })).to.equal(undefined);
   });
 });
 
@@ -100,7 +104,7 @@ describe('a count of keys without an index', () => {
     const awaited = prefetchCounts(state);
     const uncounted = [];
     for (; !awaited.isDone(); disk.deliver()) uncounted.push(replica.table.memtables.uncounted);
-    expect([uncounted, disk.faults]).to.deep.equal([[200, 136, 72], 0]);
+    expect([uncounted, disk.faults]).to.deep.equal([[200, 136, 72, 8], 0]);
     expect(countKeys(state.host.tables, replica.table)).to.equal(200);
   });
 
