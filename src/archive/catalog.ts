@@ -30,7 +30,7 @@ export interface Usable extends Interval {
   readonly first: number;
 }
 
-/** Unless a partition is unavailable, a segment is complete up to shortly before it is closed. */
+/** Unless a partition is unavailable, a segment is complete up to shortly before its end. */
 const LAG_MS_MAX = 2_000;
 
 export class Catalog {
@@ -95,7 +95,7 @@ export class Catalog {
     return undefined;
   }
 
-  /** The segments that are needed and not there, each with a time shortly after it was closed. */
+  /** The segments that are needed and not there, each with a time shortly after its end. */
   missingSegments(): readonly { readonly id: number; readonly before: number }[] {
     const usable = this.usable();
     const oldest = Math.min(...this.bases.map(({ id, usableAt }) => this.parts.get(id)?.begunAt ?? usableAt));

@@ -1,6 +1,6 @@
 /**
  * The archiver's time: the median of its own wall clock and those of the slaves. So one wrong clock, wherever it is, dates no entry
- * wrongly (A5).
+ * wrongly (A5). If most go back, it does not, since what is complete must stay so. It runs at half speed until they have caught up.
  */
 
 /** For so long a slave's clock counts. */
@@ -25,9 +25,25 @@ export const clamped = (value: number, min: number, max: number): number =>
 export class ArchiveClock {
   readonly #slaves = new Map<string, Bounds>();
   #offset: number | undefined;
+  #last: { readonly time: number; readonly monotonic: number } | undefined;
 
-  timeAt({ monotonic, wall }: Reading): number {
-    return Math.floor(this.#offset === undefined ? wall : monotonic + this.#offset);
+  /** To be called when all slaves were heard. From now on it does not go back, nor is it before this time. */
+  begin(time: number, { monotonic }: Reading): void {
+    this.#last = { time, monotonic };
+  }
+
+  timeAt(reading: Reading): number {
+    const last = this.#last;
+    const { monotonic } = reading;
+    if (last === undefined) return this.#medianAt(reading);
+    const slowed = last.time + (monotonic - last.monotonic) / 2;
+    const time = Math.max(this.#medianAt(reading), slowed);
+    this.#last = { time, monotonic };
+    return Math.floor(time);
+  }
+
+  aheadMsAt(reading: Reading): number {
+    return this.timeAt(reading) - this.#medianAt(reading);
   }
 
   /** A slave has read its wall clock between these two readings. */
@@ -41,5 +57,9 @@ export class ArchiveClock {
     if (votes.length % 2 === 0) votes.push(own);
     else if (this.#offset !== undefined) votes.push(own, this.#offset);
     this.#offset = votes.sort((a, b) => a - b)[votes.length >> 1];
+  }
+
+  #medianAt({ monotonic, wall }: Reading): number {
+    return Math.floor(this.#offset === undefined ? wall : monotonic + this.#offset);
   }
 }

@@ -57,7 +57,8 @@ export class Follower {
   #unlocated: number;
   #frames: Frame[] = [];
   #payload: Buffer[] = [];
-  #asked = 0;
+  /** By slave. */
+  readonly #asked = new Map<string, number>();
 
   /** `tracks`: where to go on. Without them it begins at the present. */
   constructor(view: ArchiveView, tracks?: readonly Track[]) {
@@ -80,7 +81,8 @@ export class Follower {
     const all = positionsOf(this.#tracks).filter(({ partition }) => this.routes.slaveOf(partition) === slave);
     if (all.length === 0 || this.gap !== undefined) return undefined;
     // The first ones may fill the answer, so they take turns.
-    const first = (this.#asked += 1) % all.length;
+    const first = ((this.#asked.get(slave) ?? 0) + 1) % all.length;
+    this.#asked.set(slave, first);
     const after = [...all.slice(first), ...all.slice(0, first)];
     return { cluster: this.cluster, log: { after, bytes: this.isLocated ? ANSWER_BYTES : 0 } };
   }

@@ -14,20 +14,21 @@ export interface Expired {
   readonly segments: Iterable<Segment>;
 }
 
-const NOTHING: Expired = { bases: [], parts: [], segments: [] };
-
-export function expiredIn(catalog: Catalog, keepMs: number): Expired {
-  const end = catalog.intervals().at(-1)?.to;
-  if (end === undefined) return NOTHING;
-  const start = end - keepMs;
+/** `basesMin`: so many stay whatever their age, since all clocks may have jumped ahead. */
+export function expiredIn(catalog: Catalog, keepMs: number, basesMin = 1): Expired {
+  const { segments } = catalog;
+  const usable = catalog.usable();
+  const end = catalog.intervals().at(-1)?.to ?? -Infinity;
+  const start = Math.min(end - keepMs, usable.at(-basesMin)?.from ?? usable[0]?.from ?? -Infinity);
   const isKept = keptSegments(catalog, start);
   const isNeeded = ({ first, usableAt }: Base): boolean =>
-    usableAt > start || isKept[catalog.segments.indexOf(first) ?? -1] === 1;
+    usableAt > start || isKept[segments.indexOf(first) ?? -1] === 1;
   const needed = new Set(catalog.bases.filter(isNeeded).map(({ id }) => id));
+  // Parts without a manifest may still be written.
+  const abandonedAt = segments.at(segments.size - 1).cutAt - keepMs;
   return {
     bases: catalog.bases.filter(({ id }) => !needed.has(id)),
-    // Those without a manifest may still be written.
-    parts: [...catalog.parts.values()].filter(({ id, begunAt }) => !needed.has(id) && begunAt < start),
+    parts: [...catalog.parts.values()].filter(({ id, begunAt }) => !needed.has(id) && begunAt < abandonedAt),
     segments: others(catalog, isKept),
   };
 }

@@ -45,7 +45,7 @@ export class Routes {
   onAnswer(slave: string, { partition, isFound, hasMore, bytes, head }: LogAnswer, now: number): boolean {
     const route = this.#routes[partition];
     if (route === undefined) return false;
-    if (bytes > 0 || (isFound && head !== undefined)) {
+    if (bytes > 0 || (isFound && (hasMore || head !== undefined))) {
       route.lackedBy.clear();
       route.goneAt = undefined;
     }

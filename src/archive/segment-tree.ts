@@ -10,7 +10,7 @@
 import { ArchiveError } from './error.ts';
 
 export interface Segment {
-  /** When it was closed. That is later than its parent, and no earlier than any of its entries. */
+  /** Its end: later than its parent's, and no earlier than any of its entries. */
   readonly cutAt: number;
   /** It and its ancestors have every entry up to this time. */
   readonly complete: number;

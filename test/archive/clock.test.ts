@@ -30,6 +30,15 @@ describe("the archiver's time", () => {
     expect(errorsAfter([HOUR, 0], [0, 0], [0, HOUR], [HOUR, 0])).to.deep.equal([0, 0, 0, 0]);
   });
 
+  it('runs at half speed after all clocks went back, until they have caught up', () => {
+    const clock = new ArchiveClock();
+    clock.begin(NOW + 10_000, { monotonic: 0, wall: NOW });
+    const ahead = [0, 10_000, 20_000, 30_000].map((monotonic) =>
+      clock.aheadMsAt({ monotonic, wall: NOW + monotonic }),
+    );
+    expect(ahead).to.deep.equal([10_000, 5_000, 0, 0]);
+  });
+
   it('takes a slow answer for no wrong clock', () => {
     const clock = new ArchiveClock();
     const heard = { monotonic: 4_000, wall: NOW + 4_000 };

@@ -73,6 +73,13 @@ describe('following a log', () => {
     expect(follower.gap).to.include('no server has the log');
   });
 
+  it('declares none while a slave has the entries, and no room for them in its answers', () => {
+    const follower = following();
+    hear(follower, 2_000, { isFound: false, head: HEAD });
+    hear(follower, HOUR, { hasMore: true });
+    expect([follower.gap, follower.routes.slaveOf(0)]).to.deep.equal([undefined, 'b']);
+  });
+
   it('declares none while no owner answers, but at once after a forfeit', () => {
     const follower = following();
     for (let minute = 1; minute < 9; minute += 1) hear(follower, 60_000 * minute, { isFound: false });

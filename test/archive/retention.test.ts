@@ -83,6 +83,18 @@ describe('retention', () => {
     expect([after.segments.size, after.bases.length, after.parts.size]).to.deep.equal([4, 2, 2]);
   });
 
+  it('keeps as many base backups as the window should have when all clocks jump ahead', () => {
+    const catalog = catalogOf(
+      written([
+        [0, 'base'],
+        [0, 'base'],
+        [0, 'base'],
+        [0, 'segment', 1e6],
+      ]),
+    );
+    expect([1, 3].map((basesMin) => expiredIn(catalog, 3_000, basesMin).bases.length)).to.deep.equal([2, 0]);
+  });
+
   it('keeps the old data when the archiver returns after longer than the window', () => {
     const objects = written([
       [0, 'base'],

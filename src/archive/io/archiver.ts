@@ -5,6 +5,7 @@
  */
 import type { Log } from '../../common/io/log.ts';
 import type { ArchiveView } from '../../common/message/archive.ts';
+import { durationText } from '../../common/text/amounts.ts';
 import { RefusedError } from '../../client/errors.ts';
 import { textsOf } from '../../transfer/cluster/dumped-libraries.ts';
 import { usersOf } from '../../transfer/cluster/dumped-users.ts';
@@ -23,6 +24,9 @@ import { type Schedule, Upkeep } from './upkeep.ts';
 const UPLOAD_LOOK_MS = 50;
 const REPORT_MS = 1_000;
 const SETTINGS_MS = 5_000;
+
+/** Less is not worth a warning. */
+const AHEAD_MS_MAX = 2_000;
 
 /** Without a spool, the segments of this time are listed first, since all may be many. */
 const RECENT_MS = 3_600_000;
@@ -45,6 +49,7 @@ export class Archiver {
   readonly #deps: ArchiverDeps;
   #recorder: Recorder | undefined;
   #isClaimed = false;
+  #isAhead = false;
   #uploaded: Segment | undefined;
   #settings: Settings | undefined;
   /** What this user may not read. */
@@ -71,10 +76,7 @@ export class Archiver {
     loops.start('uploading the log', () => this.#upload(view.cluster, upkeep));
     loops.start(SETTINGS, () => this.#readSettings(recorder));
     loops.start('looking through the archive', () => upkeep.step());
-    loops.start('reporting to the cluster', async () => {
-      await gateways.say('report', 'REPORT', JSON.stringify(upkeep.report()));
-      return REPORT_MS;
-    });
+    loops.start('reporting to the cluster', () => this.#report(upkeep));
     const from = resumed === undefined ? '' : `, from ${new Date(resumed.segment.complete).toISOString()} on`;
     log.info(`archiving the cluster ${view.cluster} to ${archive.bucket.place}${from}`);
   }
@@ -128,11 +130,13 @@ export class Archiver {
         ? ((await archive.newestSegment(gateways.now() - RECENT_MS)) ?? (await archive.newestSegment(0)))
         : await archive.newestSegment(spooled.cutAt + 1);
     if (segment === undefined) return undefined;
+    const name = segmentName(segment);
+    const bytes = (await archive.bucket.get(name)) ?? Buffer.alloc(0);
     try {
-      const { head } = await archive.read(segmentName(segment), segmentShape);
+      const { head } = await unseal(name, bytes, segmentShape, archive.key);
       return head.cluster === cluster ? { segment, tracks: head.tracks } : undefined;
     } catch (error) {
-      if (!(error instanceof ArchiveError) || error.kind !== 'refused') throw error;
+      if (!(error instanceof ArchiveError)) throw error;
       log.warn(`the log cannot go on from the newest segment: ${error.message}`);
       return undefined;
     }
@@ -155,6 +159,20 @@ export class Archiver {
     }
     await spool.shift();
     return 0;
+  }
+
+  async #report(upkeep: Upkeep): Promise<number> {
+    const { gateways, log } = this.#deps;
+    const { upTo, gap } = upkeep.report();
+    const { aheadMs } = gateways;
+    const isAhead = aheadMs > AHEAD_MS_MAX;
+    if (isAhead && !this.#isAhead)
+      log.warn(
+        `the clocks went back by ${durationText(aheadMs)}: for twice as long, times in the archive are ahead`,
+      );
+    this.#isAhead = isAhead;
+    await gateways.say('report', 'REPORT', JSON.stringify({ upTo: Math.max(0, upTo - aheadMs), gap }));
+    return REPORT_MS;
   }
 
   async #readSettings(recorder: Recorder): Promise<number> {

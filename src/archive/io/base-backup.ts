@@ -32,6 +32,7 @@ export interface BaseDeps {
 }
 
 export class BaseBackup {
+  readonly partNames: string[] = [];
   readonly #deps: BaseDeps;
   readonly #follower: Follower;
   readonly #reader: BaseReader;
@@ -41,7 +42,6 @@ export class BaseBackup {
   readonly #begunAt: number;
   #payload: Buffer[] = [];
   #heldBytes = 0;
-  #parts = 0;
   #bytes = 0;
   #shownAt: number;
 
@@ -75,7 +75,7 @@ export class BaseBackup {
     const usableAt = Math.max(this.#reader.usableAt ?? 0, gateways.now());
     recorder.wantedUpTo = Math.max(recorder.wantedUpTo, usableAt);
     await this.#until(() => this.#deps.uploadedUpTo() >= usableAt);
-    const base: Base = { usableAt, id: this.#id, first: this.#first, parts: this.#parts };
+    const base: Base = { usableAt, id: this.#id, first: this.#first, parts: this.partNames.length };
     const { tracks, highest } = this.#reader;
     const manifest: Manifest = { ...recorder.head, tracks, highest, settings: this.#settings };
     if (!(await this.#put(baseName(base), manifest, []))) return false;
@@ -97,9 +97,9 @@ export class BaseBackup {
   }
 
   async #putPart(): Promise<void> {
-    const name = partName({ begunAt: this.#begunAt, id: this.#id }, this.#parts);
+    const name = partName({ begunAt: this.#begunAt, id: this.#id }, this.partNames.length);
     await this.#put(name, this.#deps.recorder.head, this.#payload);
-    this.#parts += 1;
+    this.partNames.push(name);
     this.#payload = [];
     this.#heldBytes = 0;
   }

@@ -50,6 +50,20 @@ export class Gateways {
     return this.#clock.timeAt(this.#reading());
   }
 
+  /** How far that is ahead, after clocks have gone back. */
+  get aheadMs(): number {
+    return this.#clock.aheadMsAt(this.#reading());
+  }
+
+  /** The time is never before this one. */
+  beginAt(time: number): void {
+    this.#clock.begin(time, this.#reading());
+  }
+
+  monotonicMs(): number {
+    return this.#reach.world.monotonicMs();
+  }
+
   /** Only one call of a task may be under way. */
   async use<Result>(task: string, work: (context: Context) => Promise<Result>): Promise<Result> {
     const { addresses, world, target, call } = this.#reach;

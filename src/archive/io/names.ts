@@ -2,7 +2,7 @@
  * The names of an archive's objects. They say enough to find what a time needs without reading any object, and sort by time.
  *
  *     archive.json                               the format, the cluster, and a check value of the key
- *     log/2026-12-26T14/0311.123Z-LAG-ID-PARENT  a segment: when it was closed, and how many milliseconds earlier it is complete
+ *     log/2026-12-26T14/0311.123Z-LAG-ID-PARENT  a segment: its end, and how many milliseconds earlier it is complete
  *     part/BEGUN-ID/NUMBER                       a part of a base backup
  *     base/USABLE-ID-FIRST-PARTS                 its manifest: the first segment of its log, and how many parts it has
  *

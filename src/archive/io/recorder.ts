@@ -72,6 +72,7 @@ export class Recorder {
   readonly #deps: RecorderDeps;
   #view: ArchiveView;
   #last: Segment | undefined;
+  #lastCutMs = 0;
   #parent: number;
   #settings: Settings | undefined;
   #stored: readonly Track[];
@@ -95,6 +96,7 @@ export class Recorder {
     const { loops } = this.#deps;
     // So the clocks of all are heard before anything gets a time.
     await Promise.allSettled(this.#alive.map((slave) => this.#tellStored(slave)));
+    this.#deps.gateways.beginAt(this.#last?.cutAt ?? 0);
     loops.start(VIEW, () => this.#refreshView());
     loops.start('writing the spool', () => this.#write());
   }
@@ -110,7 +112,7 @@ export class Recorder {
     const { frames, payload, tracks } = this.follower.cut();
     const complete = completeOf(tracks);
     const latest = tracks.reduce((most, { time }) => Math.max(most, time), 0);
-    const cutAt = Math.max(this.#deps.gateways.now(), complete, latest, (this.#last?.cutAt ?? 0) + 1);
+    const cutAt = Math.max(complete, latest, (this.#last?.cutAt ?? 0) + 1);
     const segment = { cutAt, complete, id: this.nextId, parent: this.#parent };
     this.#unwritten.push({
       segment,
@@ -120,6 +122,7 @@ export class Recorder {
     this.wantedUpTo = Math.max(this.wantedUpTo, latest);
     this.firstCutAt ??= cutAt;
     this.#last = segment;
+    this.#lastCutMs = this.#deps.gateways.monotonicMs();
     this.#parent = segment.id;
     this.#settings = undefined;
     this.nextId = newId();
@@ -151,9 +154,9 @@ export class Recorder {
         return void this.#polled.delete(slave);
       }
       const hasMore = await this.#poll(slave);
-      if (Math.abs(gateways.now() - toldAt) >= VIEW_MS) {
+      if (gateways.monotonicMs() - toldAt >= VIEW_MS) {
         await this.#tellStored(slave);
-        toldAt = gateways.now();
+        toldAt = gateways.monotonicMs();
       }
       return hasMore ? 0 : POLL_MS;
     });
@@ -194,10 +197,10 @@ export class Recorder {
     const { follower } = this;
     if (!follower.isLocated) return false;
     if (this.firstCutAt === undefined || this.#last === undefined) return true;
-    const { cutAt, complete } = this.#last;
-    const isWanted = complete < this.wantedUpTo && completeOf(follower.tracks) > complete;
-    const ageMs = Math.abs(this.#deps.gateways.now() - cutAt);
-    return ageMs >= (follower.bytes > 0 || isWanted ? SEGMENT_MS : IDLE_SEGMENT_MS);
+    const { complete } = this.#last;
+    if (follower.bytes === 0 && completeOf(follower.tracks) <= complete) return false;
+    const isIdle = follower.bytes === 0 && complete >= this.wantedUpTo;
+    return this.#deps.gateways.monotonicMs() - this.#lastCutMs >= (isIdle ? IDLE_SEGMENT_MS : SEGMENT_MS);
   }
 
   async #write(): Promise<number> {

@@ -18,6 +18,13 @@ const WAIT_MS = 100;
 const LOOK_MS_MAX = 3_600_000;
 const DELETED_AT_ONCE = 16;
 
+/** As many base backups as the window should have stay at any age, up to this number. */
+const KEPT_BASES_MAX = 7;
+
+/** After each base backup that a gap has ended in a row, the next waits so much longer. */
+const BACK_OFF_MS = 10_000;
+const BACK_OFF_MS_MAX = 600_000;
+
 export interface Schedule {
   readonly keepMs: number;
   readonly baseEveryMs: number;
@@ -36,7 +43,11 @@ export class Upkeep {
   #seen: { readonly follower: Follower; readonly hasBase: boolean } | undefined;
   #intervals: readonly Interval[] = [];
   #upTo = 0;
+  /** The highest that it has ever been. */
+  #everUpTo = 0;
   #dueAt = 0;
+  #doubts = 0;
+  #abandoned = 0;
 
   constructor(deps: UpkeepDeps) {
     this.#deps = deps;
@@ -44,6 +55,7 @@ export class Upkeep {
 
   /** A segment has not reached the bucket, so the log leads nowhere. */
   doubt(): void {
+    this.#doubts += 1;
     this.#seen = undefined;
   }
 
@@ -53,8 +65,10 @@ export class Upkeep {
     const [before, last] = [this.#intervals.at(-2), this.#intervals.at(-1)];
     const uploaded = isRestorable ? this.#deps.uploaded()?.complete : undefined;
     const upTo = (this.#upTo = Math.max(this.#upTo, last?.to ?? 0, uploaded ?? 0));
+    this.#everUpTo = Math.max(this.#everUpTo, upTo);
     if (isRestorable) return { upTo, gap: before && last && { from: before.to, to: last.from } };
-    return { upTo, gap: seen === undefined || upTo === 0 ? undefined : { from: upTo } };
+    const from = upTo || this.#everUpTo;
+    return { upTo, gap: seen === undefined || from === 0 ? undefined : { from } };
   }
 
   async step(): Promise<number> {
@@ -63,13 +77,15 @@ export class Upkeep {
     const [uploaded, settings] = [this.#deps.uploaded(), this.#deps.settings()];
     if (uploaded === undefined || uploaded.cutAt < firstCutAt || settings === undefined) return WAIT_MS;
     if (this.#seen?.follower === follower && gateways.now() < this.#dueAt) return WAIT_MS;
+    const doubts = this.#doubts;
     await archive.claim(follower.cluster, false);
     const catalog = await archive.catalog((name) => this.#sweep(name));
+    if (doubts !== this.#doubts) return WAIT_MS;
     const base = catalog.baseBefore(uploaded.id);
     this.#seen = { follower, hasBase: base !== undefined };
     this.#intervals = catalog.intervals();
     this.#upTo = 0;
-    if (base !== undefined) await this.#deps.loops.attempt('retention', () => this.#prune(catalog));
+    await this.#deps.loops.attempt('retention', () => this.#prune(catalog));
     const baseDueAt = base === undefined ? 0 : base.from + baseEveryMs;
     this.#dueAt = Math.min(baseDueAt, gateways.now() + Math.min(LOOK_MS_MAX, keepMs));
     if (baseDueAt <= gateways.now() && recorder.follower === follower) await this.#takeBase(settings);
@@ -84,12 +100,20 @@ export class Upkeep {
   async #takeBase(before: Settings): Promise<void> {
     const deps = this.#deps;
     const uploadedUpTo = (): number => deps.uploaded()?.complete ?? 0;
-    if (await new BaseBackup({ ...deps, uploadedUpTo }, deps.settings() ?? before).take())
-      await deps.gateways.use('recording the backup', reportDone);
+    const backup = new BaseBackup({ ...deps, uploadedUpTo }, deps.settings() ?? before);
+    if (await backup.take()) {
+      this.#abandoned = 0;
+      return deps.gateways.use('recording the backup', reportDone);
+    }
+    await this.#removeAll(backup.partNames.values(), (name) => name);
+    await deps.loops.sleep(Math.min(BACK_OFF_MS_MAX, BACK_OFF_MS * this.#abandoned));
+    this.#abandoned += 1;
   }
 
   async #prune(catalog: Catalog): Promise<void> {
-    const { bases, parts, segments } = expiredIn(catalog, this.#deps.keepMs);
+    const { keepMs, baseEveryMs } = this.#deps;
+    const basesMin = Math.min(KEPT_BASES_MAX, Math.ceil(keepMs / baseEveryMs));
+    const { bases, parts, segments } = expiredIn(catalog, keepMs, basesMin);
     let count = await this.#removeAll(bases.values(), baseName);
     for (const one of parts)
       count += await this.#removeAll(one.numbers.values(), (number) => partName(one, number));

@@ -7,8 +7,9 @@ import { note, type State } from '../state.ts';
 /** Archivers report every few seconds. The first report of each such period is journaled. */
 const JOURNAL_MS = 60_000;
 
-/** A second archiver covers a gap if it has come so much further. */
+/** A second archiver covers a gap if it has come so much further, and to so lately. */
 const COVERED_MS = 5_000;
+const FRESH_MS = 20_000;
 
 /** It is shown once it is durable. */
 export function noteBackup(state: State): undefined {
@@ -34,8 +35,11 @@ const periodOf = (archive: ArchiveStatus | undefined): number | undefined =>
   archive && Math.floor(archive.reportedAt / JOURNAL_MS);
 
 function merged(before: ArchiveStatus | undefined, report: ArchiveReport, now: number): ArchiveStatus {
-  const upTo = Math.min(now, Math.max(before?.upTo ?? 0, report.upTo));
-  const [gap] = [report.gap, before?.gap]
+  const known = before?.upTo ?? 0;
+  const isOpen = report.gap !== undefined && report.gap.to === undefined;
+  const isCovered = isOpen && known > report.upTo + COVERED_MS && now - known < FRESH_MS;
+  const upTo = Math.min(now, isOpen && !isCovered ? report.upTo : Math.max(known, report.upTo));
+  const [gap] = [isCovered ? undefined : report.gap, before?.gap]
     .flatMap((one) => one ?? [])
     .filter(({ from, to }) => to !== undefined || upTo <= from + COVERED_MS)
     .sort((a, b) => b.from - a.from);

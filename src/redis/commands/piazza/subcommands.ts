@@ -83,13 +83,6 @@ const rows = {
     isInternal: true,
     ...ALL_KEYS,
   },
-  archive: {
-    syntax: 'step ...',
-    summary: 'Reads logs and records, for piazza-archive',
-    at: ['gateway', 'leader', 'slave'],
-    isInternal: true,
-    ...ALL_KEYS,
-  },
 
   drain: order('id', "Moves a slave's data to the others, and removes the slave"),
   forget: order('id', 'Forgets a dead slave that will not return'),
@@ -102,6 +95,11 @@ const rows = {
   upgrade: order('FINISH', 'Finishes a rolling upgrade now: earlier versions are refused from then on'),
   move: {
     ...order('[step id ...]', 'Shows or changes the stage of a move, for piazza-client move-in and move-out'),
+    ...MOVING,
+    at: ['gateway', 'leader', 'slave'],
+  },
+  archive: {
+    ...order('step ...', 'Reads logs and records, for piazza-archive'),
     ...MOVING,
     at: ['gateway', 'leader', 'slave'],
   },

@@ -152,8 +152,9 @@ function committedAfter(
   host: Host,
 ): readonly Entry[] | undefined {
   const { log, committed } = replica;
-  if (bytes <= 0) return hasPosition(replica, position, host) ? [] : undefined;
-  if (log.has(position)) return log.between(position.seq, committed, bytes);
+  if (log.has(position)) return bytes > 0 ? log.between(position.seq, committed, bytes) : [];
+  // Its epoch is on the disk, and is checked when its turn comes.
+  if (bytes <= 0) return (host.backlog?.nextBytes(replica, position.seq) ?? 0) > 0 ? [] : undefined;
   const earlier = host.backlog?.after(replica, position.seq, bytes);
   return earlier?.[0]?.previousEpoch === position.epoch ? earlier : undefined;
 }
