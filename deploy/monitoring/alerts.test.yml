@@ -97,7 +97,7 @@ tests:
           - exp_labels: { job: piazza, severity: critical }
             exp_annotations:
               summary: Keys of piazza can be neither read nor written
-              description: Start the slaves that piazza-client status names, with their directories, before you think of a restore.
+              description: Start the machines that piazza-client status names, with their directories, before you think of a restore.
 
   - name: PiazzaDataUnavailable is quiet if a failover has just begun
     interval: 1m
@@ -130,6 +130,50 @@ tests:
         eval_time: 5m
         exp_alerts: []
 
+  - name: PiazzaWritesFail fires
+    interval: 1m
+    input_series:
+      - { series: 'piazza_failing_writes{job="piazza", instance="a:6459", check="maxmemory"}', values: 1x70 }
+    alert_rule_test:
+      - alertname: PiazzaWritesFail
+        eval_time: 65m
+        exp_alerts:
+          - exp_labels: { job: piazza, check: maxmemory, severity: critical }
+            exp_annotations:
+              summary: Writes to piazza fail, by the check "maxmemory"
+              description: piazza-client doctor says why, and what to do.
+
+  - name: PiazzaWritesFail is quiet during a move
+    interval: 1m
+    input_series:
+      - { series: 'piazza_failing_writes{job="piazza", instance="a:6459", check="move"}', values: 1x70 }
+    alert_rule_test:
+      - alertname: PiazzaWritesFail
+        eval_time: 65m
+        exp_alerts: []
+
+  - name: PiazzaMoveUnfinished fires
+    interval: 1m
+    input_series:
+      - { series: 'piazza_failing_writes{job="piazza", instance="a:6459", check="move"}', values: 1x70 }
+    alert_rule_test:
+      - alertname: PiazzaMoveUnfinished
+        eval_time: 65m
+        exp_alerts:
+          - exp_labels: { job: piazza, severity: warning }
+            exp_annotations:
+              summary: piazza has refused writes for an hour because of a move
+              description: Unless it is still copying, piazza-client doctor says how to end it.
+
+  - name: PiazzaMoveUnfinished is quiet if the move ends
+    interval: 1m
+    input_series:
+      - { series: 'piazza_failing_writes{job="piazza", instance="a:6459", check="move"}', values: 1x30 0x40 }
+    alert_rule_test:
+      - alertname: PiazzaMoveUnfinished
+        eval_time: 65m
+        exp_alerts: []
+
   - name: PiazzaProcessDown fires
     interval: 1m
     input_series:
@@ -147,8 +191,8 @@ tests:
         exp_alerts:
           - exp_labels: { job: piazza, machine: 'c:6379', severity: warning }
             exp_annotations:
-              summary: A server on c:6379 is down
-              description: Start it again; piazza-client events says why it was declared dead.
+              summary: A server on c:6379 is not heard
+              description: piazza-client doctor says whether it is dead or cut off, and what to do.
 
   - name: PiazzaProcessDown is quiet if a machine restarts
     interval: 1m

@@ -36,7 +36,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: Keys of {{ $labels.job }} can be neither read nor written
-          description: Start the slaves that piazza-client status names, with their directories, before you think of a restore.
+          description: Start the machines that piazza-client status names, with their directories, before you think of a restore.
 
       - alert: PiazzaReadOnly
         expr: max by (namespace, job) (piazza_partitions_read_only) > 0
@@ -46,13 +46,30 @@ groups:
           summary: Keys of {{ $labels.job }} cannot be written
           description: 'Too few replicas are alive to acknowledge a write: start the missing machines, or add one.'
 
+      # Such as OOM, or a disk that hangs. Missing replicas have the alerts above.
+      - alert: PiazzaWritesFail
+        expr: max by (namespace, job, check) (piazza_failing_writes{check!~"move|replicas"}) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: Writes to {{ $labels.job }} fail, by the check "{{ $labels.check }}"
+          description: piazza-client doctor says why, and what to do.
+
+      - alert: PiazzaMoveUnfinished
+        expr: max by (namespace, job) (piazza_failing_writes{check="move"}) > 0
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.job }} has refused writes for an hour because of a move'
+          description: Unless it is still copying, piazza-client doctor says how to end it.
+
       - alert: PiazzaProcessDown
         expr: min by (namespace, job, machine) (piazza_process_up) == 0
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: A server on {{ $labels.machine }} is down
-          description: Start it again; piazza-client events says why it was declared dead.
+          summary: A server on {{ $labels.machine }} is not heard
+          description: piazza-client doctor says whether it is dead or cut off, and what to do.
 
       - alert: PiazzaNoFaultTolerance
         expr: min by (namespace, job) (piazza_safe) == 0 and sum by (namespace, job) (piazza_machines) > 1

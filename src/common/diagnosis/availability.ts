@@ -14,7 +14,11 @@ const MACHINES_MIN = 3;
 
 export function availabilityFindings(seen: Observations): readonly Finding[] {
   const { status } = seen;
-  const found = [...absenceFindings(seen), ...stalled(seen), ...(unavailable(status) ?? replicas(status))];
+  const found = [
+    ...absenceFindings(seen),
+    ...stalled(seen),
+    ...(unavailable(status) ?? withoutWrites(status) ?? replicas(status)),
+  ];
   // Whatever was found so far is the reason why no machine may be lost.
   return [...found, ...(found.length === 0 ? safety(status) : []), ...flappingFindings(seen)];
 }
@@ -53,6 +57,25 @@ function unavailable(status: Status): readonly Finding[] | undefined {
         : `no live slave has the keys of ${counted(lost.length, 'partition', 'partitions')}`,
       advice: `start one of those that had them: ${holders}. If they are gone for good: piazza-client forfeit, and restore a backup`,
       impact: { condition: 'unavailable', effect: `reads and writes fail with CLUSTERDOWN${where}` },
+    },
+  ];
+}
+
+function withoutWrites({
+  withoutWrites: count,
+  partitions,
+  healing,
+}: Status): readonly Finding[] | undefined {
+  if (count === undefined) return undefined;
+  const where = partitions === 1 ? '' : ` in ${count} of ${partitions} partitions`;
+  const copying = (healing.copiedBytes ?? 0) > 0 ? 'wait for the replica that is being copied, or ' : '';
+  return [
+    {
+      level: 'error',
+      check: 'replicas',
+      text: 'too few replicas are left to acknowledge a write (--min-replicas)',
+      advice: `${copying}bring back a machine that is down, sick or full, or add one`,
+      impact: { condition: 'read-only', effect: `writes fail with NOREPLICAS${where}; reads go on` },
     },
   ];
 }

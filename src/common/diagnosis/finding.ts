@@ -58,6 +58,9 @@ export interface Finding {
 
 export const isProblem = ({ level }: Finding): boolean => level !== 'note';
 
+export const stopsWrites = (impact: Impact | undefined): boolean =>
+  impact?.condition === 'read-only' || impact?.condition === 'unavailable';
+
 const LISTED_MAX = 5;
 
 export function listed(items: readonly string[]): string {

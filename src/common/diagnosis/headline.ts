@@ -2,7 +2,7 @@
 import type { Status } from '../message/admin.ts';
 import { waitingText } from '../text/waiting-text.ts';
 import { lacksSlaves } from './availability.ts';
-import { type Finding, type Impact, isProblem } from './finding.ts';
+import { type Finding, type Impact, isProblem, stopsWrites } from './finding.ts';
 import { isOneRedis } from './machines.ts';
 
 export interface Headline extends Impact {
@@ -15,8 +15,14 @@ const STUCK_MS = 5_000;
 /** `findings`: the most urgent one is first. */
 export function headlineOf(status: Status, findings: readonly Finding[]): Headline {
   const hasProblems = findings.some(isProblem);
-  const impact = findings[0]?.impact ?? waitingImpact(status) ?? usualImpact(status, hasProblems);
+  const impact = worseOf(findings[0]?.impact, waitingImpact(status)) ?? usualImpact(status, hasProblems);
   return { ...impact, tone: toneOf(impact, hasProblems) };
+}
+
+function worseOf(found: Impact | undefined, waiting: Impact | undefined): Impact | undefined {
+  if (found?.condition === 'degraded' && stopsWrites(waiting)) return waiting;
+  if (found?.condition === 'read-only' && waiting?.condition === 'unavailable') return waiting;
+  return found ?? waiting;
 }
 
 function toneOf({ condition }: Impact, hasProblems: boolean): Headline['tone'] {

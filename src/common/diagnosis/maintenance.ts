@@ -45,7 +45,7 @@ function moves({ move }: Status): readonly Finding[] {
   if (move === undefined) return [];
   const advice =
     move.stage === 'out'
-      ? 'switch the applications to the other server; to write here again, run piazza-client move-out --give-up'
+      ? 'if move-out has said "switch the applications now", do that. Otherwise wait, or run it again; to write here again, run piazza-client move-out --give-up'
       : 'finish it with piazza-client move-in --dir SPOOL --cut-over, or delete what it has copied with piazza-client move-in --give-up';
   const impact = { condition: 'read-only', effect: 'writes fail with READONLY; reads go on' } as const;
   return [{ level: 'warning', check: 'move', text: readOnlyText(move), advice, impact }];

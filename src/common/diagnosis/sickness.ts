@@ -1,6 +1,7 @@
 /** Findings about machines that the cluster has found to be sick. Damaged data and a full disk have their own. */
 import type { Sickness } from '../message/health.ts';
-import { processReportsOf } from '../message/process-reports.ts';
+import type { SlaveStatus } from '../message/admin.ts';
+import { type ProcessReport, processReportsOf } from '../message/process-reports.ts';
 import { sicknessText } from '../text/sickness-text.ts';
 import type { Check, Finding } from './finding.ts';
 import { nameOf, type Observations } from './observations.ts';
@@ -17,6 +18,7 @@ const ADVICE: Readonly<Record<Exclude<Sickness, 'damaged' | 'disk-full'>, readon
 
 export function sicknessFindings({ status }: Observations): readonly Finding[] {
   return processReportsOf(status).flatMap((report) => {
+    if (holdsUpWrites(report.slave)) return hungFinding(report);
     const sick = report.slave?.sick;
     if (sick === undefined || sick === 'damaged' || sick === 'disk-full') return [];
     const [check, advice] = ADVICE[sick];
@@ -29,3 +31,16 @@ export function sicknessFindings({ status }: Observations): readonly Finding[] {
     };
   });
 }
+
+/** Nobody has taken over from it: it is alone, or most disks hang. */
+const holdsUpWrites = (slave: SlaveStatus | undefined): boolean =>
+  slave !== undefined && slave.own.partitions > 0 && slave.isHung === true;
+
+const hungFinding = (report: ProcessReport): Finding => ({
+  level: 'error',
+  check: 'disk',
+  text: sicknessText(nameOf(report), 'disk-hung'),
+  advice: 'check its disk, the free space on it, and any storage that the machines share',
+  machine: report.machine,
+  impact: { condition: 'read-only', effect: 'writes wait for a disk, and may end as UNCERTAIN' },
+});

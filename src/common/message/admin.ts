@@ -67,6 +67,8 @@ export interface SlaveStatus {
   readonly state: SlaveState;
   /** What is wrong with its machine. Left out if nothing is known to be. */
   readonly sick?: Sickness;
+  /** Only while a write to its disk does not end. */
+  readonly isHung?: boolean;
   /** Left out if the slave has no zone. */
   readonly zone?: string;
   /** The version of Piazza that it runs. Left out until it has registered with this coordination server. */
@@ -190,6 +192,8 @@ export interface Status {
   readonly healing: Healing;
   /** Left out by servers of earlier versions. */
   readonly waiting?: Waiting;
+  /** How many open partitions have too few replicas to acknowledge a write. Left out if none has. */
+  readonly withoutWrites?: number;
   /** Present and not empty if `state` is `unavailable`, unless no partition has been created yet. */
   readonly lost?: readonly LostPartition[];
   /** Partitions whose replicas hold different data, without a majority. Left out if there are none. */
@@ -367,6 +371,7 @@ const slaveStatus = record<SlaveStatus>({
   peerAddress: phrase,
   state: slaveState,
   sick: optional(oneOf(...SICKNESSES)),
+  isHung: optional(flag),
   zone: optional(phrase),
   version: optional(phrase),
   own: table,
@@ -409,6 +414,7 @@ const status = record<Status>({
     bytesPerSecond: optional(count),
   }),
   waiting: optional(record<Waiting>({ partitions: count, readOnly: count, sinceMs: count })),
+  withoutWrites: optional(count),
   lost: optional(all(record<LostPartition>({ partition: count, slaves: all(phrase) }))),
   diverged: optional(all(record<DivergedPartition>({ partition: count, slaves: all(phrase) }))),
   coordination: optional(record<Coordination>({ pid: count, uptimeMs: count, version: optional(phrase) })),

@@ -11,6 +11,7 @@
 import { counted } from '../../common/text/amounts.ts';
 import { isLoading } from '../../common/dump-load.ts';
 import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
+import { isBlocking } from '../../common/message/health.ts';
 import { areMajority } from '../../common/journal/votes.ts';
 import { type Configuration, copiesMinOf } from '../../common/view.ts';
 import { complaints } from '../liveness/heartbeat-tally.ts';
@@ -47,9 +48,11 @@ export function whyNotReady(state: State, contacts: Contacts, asker: StoreId): s
   );
 }
 
-/** Its clients' commands may not reach the owner. */
-const whyCutOff = ({ view }: State, slave: SlaveId): string | undefined =>
-  view.slaves.get(slave)?.sick === 'network' ? `slave ${sicknessText(slave, 'network')}` : undefined;
+/** Its clients' commands may not reach the owner, and no other machine must be stopped beside it. */
+function whyCutOff({ view }: State, slave: SlaveId): string | undefined {
+  const sick = view.slaves.get(slave)?.sick;
+  return sick && isBlocking(sick) && view.slaves.size > 1 ? `slave ${sicknessText(slave, sick)}` : undefined;
+}
 
 /** Without an `asker`, this is about the cluster alone. */
 export function whyNotSafe(state: State, contacts: Contacts, asker?: StoreId): string | undefined {

@@ -15,7 +15,7 @@ import type {
 } from '../../common/message/admin.ts';
 import { LEVEL, levelOf } from '../../common/level.ts';
 import type { SlaveReport } from '../../common/message/control.ts';
-import { key } from '../../common/ids.ts';
+import { key, partition as partitionAt } from '../../common/ids.ts';
 import { partitionOf, slotOf } from '../../common/slot.ts';
 import {
   type Configuration,
@@ -27,6 +27,7 @@ import {
 } from '../../common/view.ts';
 import type { Waiting } from '../../common/text/waiting-text.ts';
 import { isUnderWay } from '../../common/move.ts';
+import { signsOf } from '../sickness/signs.ts';
 import { compareNames } from './machines.ts';
 import { isRead } from './outages.ts';
 import { perSecond } from './reported-sum.ts';
@@ -120,6 +121,7 @@ export function statusOf(state: State): Status {
     slaves: inOrder(view).map((record) => slaveStatus(state, record, held.get(record.id))),
     healing: healingOf(state),
     waiting: waitingOf(state),
+    ...withoutWritesOf(state),
     level: levelOf(view),
     keys: keysOf(state, held),
     lastBackupAt: state.lastBackupAt,
@@ -143,6 +145,14 @@ export function waitingOf(state: State): Waiting {
     longestMs = Math.max(longestMs, state.now - closing.since);
   }
   return { partitions: state.closed.size - readOnly, readOnly, sinceMs: Math.round(longestMs) };
+}
+
+function withoutWritesOf({ view, closed }: State): Pick<Status, 'withoutWrites'> {
+  const needed = copiesMinOf(view.settings);
+  const { length } = view.configurations.filter(
+    ({ members }, index) => members.length > 0 && members.length < needed && !closed.has(partitionAt(index)),
+  );
+  return length === 0 ? {} : { withoutWrites: length };
 }
 
 function healingOf(state: State): Healing {
@@ -194,6 +204,7 @@ function slaveStatus(state: State, record: SlaveRecord, held: Held = { own: 0, p
     peerAddress: `${host}:${peerPort}`,
     state: stage,
     ...(sick && { sick }),
+    ...(stage !== 'dead' && signsOf(state.sicknesses, record).isHung && { isHung: true }),
     ...(zone === undefined ? {} : { zone }),
     ...(program && { version: program.version }),
     own: { partitions: held.own, keys: report?.ownKeys ?? 0 },

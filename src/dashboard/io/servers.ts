@@ -20,12 +20,11 @@ export interface Answers {
 
 type Outcome = Answers['answers'][number] | string;
 
-/** `most`: how many of the servers are asked. */
-export function useAnswers(command: Command, most = Infinity): Answers {
+export function useAnswers(command: Command): Answers {
   const [loads, reload] = useRefresh();
   const { value: servers, error } = useAsked(findServers, [loads]);
   const [outcomes, set] = useState<readonly Outcome[]>([]);
-  const chosen = (servers ?? []).slice(0, most);
+  const chosen = servers ?? [];
   useEffect(() => {
     let isWanted = true;
     set([]);
@@ -39,7 +38,7 @@ export function useAnswers(command: Command, most = Infinity): Answers {
     return () => {
       isWanted = false;
     };
-  }, [servers, most]);
+  }, [servers]);
   const answers = outcomes.filter((outcome) => typeof outcome !== 'string');
   const failures = [
     ...outcomes.filter((outcome) => typeof outcome === 'string'),

@@ -41,8 +41,8 @@ const cellsOf = (client: Fields): readonly string[] =>
 export function Clients({ isOneList }: { readonly isOneList: boolean }) {
   const [order, setOrder] = useState<string>('age');
   const [filter, setFilter] = useState('');
-  const answers = useAnswers(['CLIENT', 'LIST'], isOneList ? 1 : Infinity);
-  const lists = answers.answers.map(({ answer }) => clientsIn(answer));
+  const answers = useAnswers(['CLIENT', 'LIST']);
+  const lists = answers.answers.slice(0, isOneList ? 1 : Infinity).map(({ answer }) => clientsIn(answer));
   const rows = lists
     .flatMap(({ clients }) => clients)
     .sort((a, b) => Number(b.get(order)) - Number(a.get(order)))

@@ -248,6 +248,10 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
     { c: { usage: { memoryBytes: 0.95 * GIB } } },
     /^warning memory: machine c:6379 uses/,
   ],
+  'too few replicas for a write': [
+    { status: { withoutWrites: 1 } },
+    /^error replicas: too few replicas are left to acknowledge a write/,
+  ],
   'a silent archiver': [
     { status: { archive: { upTo: NOW - HOUR_MS, reportedAt: NOW - HOUR_MS } } },
     /^warning archive: the archive ends 1 h 0 min ago, and piazza-archive was last heard/,

@@ -157,7 +157,7 @@ export const situations = {
     condition: 'read-only',
     effect: 'writes fail with READONLY; reads go on',
     culprit: 'clients may only read: the move m1 is copying the data out',
-    advice: 'switch the applications to the other server',
+    advice: 'if move-out has said "switch the applications now", do that',
     write: 'READONLY',
   },
   'archive-gap': {

@@ -47,7 +47,7 @@ describe('the backup each night', function () {
     const end = await night();
     expect(end.status, end.err).to.equal(0);
     const [today = '', ...others] = readdirSync(dir).sort().reverse();
-    expect(today).to.match(/^20\d\d-\d\d-\d\d\.rdb$/);
+    expect(today).to.match(/^20\d\d-\d\d-\d\dT\d{6}Z\.rdb$/);
     expect(others.reverse()).to.deep.equal(earlier.slice(1 - KEPT));
   });
 

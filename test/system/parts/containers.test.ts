@@ -58,8 +58,9 @@ describe('the Helm chart', () => {
   for (const [values, why] of [
     ['machines=2', 'set machines to 1, or to 3 or more'],
     ['machines=1,leaving=2', 'restore a backup into a new release'],
-    ['leaving=1,options.replicas=1', 'raise that first'],
-    ['options.min-replicas=4', 'lower it first'],
+    ['options.replicas=1', 'raise that first'],
+    ['options.min-replicas=3', 'lower it first'],
+    ['options.min-slaves-to-write=2', 'lower it first'],
     ['options.dir=/data/../dev/shm', 'outside the volume'],
     ['archive.to=/data/archive', 'would be lost with the pod'],
     ['archive.to=s3://backups/shop', 'set archive.existingSecret'],

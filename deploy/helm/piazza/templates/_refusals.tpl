@@ -14,18 +14,16 @@
 {{- if not (hasPrefix "/data/" (print (clean (ternary $dir (print "/data/" $dir) (isAbs $dir))) "/")) -}}
   {{- fail "options.dir is outside the volume, so a restart would lose the data: remove it" -}}
 {{- end -}}
-{{- range list "min-replicas" "min-copies" "min-replicas-to-write" -}}
-  {{- if gt (add (get $options . | default 0) (ternary 1 0 (eq . "min-replicas-to-write"))) $machines -}}
-    {{- fail (printf "with options.%s, %d machines would refuse every write: lower it first, or raise machines" . $machines) -}}
+{{- range list "min-replicas" "min-copies" "min-replicas-to-write" "min-slaves-to-write" -}}
+  {{- if gt (add (get $options . | default 0) (ternary 1 0 (hasSuffix "-to-write" .))) (max 1 (sub $machines 1)) -}}
+    {{- fail (printf "with options.%s, %d machines would refuse writes whenever a pod stops: lower it first, or raise machines" . $machines) -}}
   {{- end -}}
 {{- end -}}
-{{- if .Values.leaving -}}
-  {{- if eq $machines 1 -}}
-    {{- fail (include "piazza.notToOne" .) -}}
-  {{- end -}}
-  {{- if eq (toString $options.replicas) "1" -}}
-    {{- fail "with options.replicas=1, a pod that leaves has the only replica of its keys: raise that first, and wait for /safez" -}}
-  {{- end -}}
+{{- if and .Values.leaving (eq $machines 1) -}}
+  {{- fail (include "piazza.notToOne" .) -}}
+{{- end -}}
+{{- if and (gt $machines 1) (eq (toString $options.replicas) "1") -}}
+  {{- fail "with options.replicas=1, a pod that stops has the only replica of its keys: raise that first, and wait for /safez" -}}
 {{- end -}}
 {{- end -}}
 

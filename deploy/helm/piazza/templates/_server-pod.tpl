@@ -7,7 +7,9 @@
 {{- $servers = append $servers (printf "%s-%d.%s" $name . $pods) }}
 {{- end }}
 {{- $scheme := ternary "HTTP" "HTTPS" (empty .Values.tls.existingSecret) }}
-{{- $safeWait := ternary (int .Values.safeWaitSeconds) 0 (gt (len $servers) 1) }}
+{{- /* A single pod with more replicas is about to be joined, and must then wait for the copies. */}}
+{{- $isJoined := gt (int (dig "replicas" 1 (.Values.options | default dict))) 1 }}
+{{- $safeWait := ternary (int .Values.safeWaitSeconds) 0 (or $isJoined (gt (len $servers) 1)) }}
 metadata:
   labels: {{- include "piazza.servers" . | nindent 4 }}
   annotations: {{ toJson .Values.podAnnotations }}

@@ -1,5 +1,5 @@
 /** The metrics of the whole cluster. Only the leader exports them, and only while a majority hears it. */
-import { checks, type Finding, isProblem } from '../../../common/diagnosis/finding.ts';
+import { checks, type Finding, isProblem, stopsWrites } from '../../../common/diagnosis/finding.ts';
 import { uncertainCauses } from '../../../common/fault.ts';
 import type { SlaveState, SlaveStatus, Status } from '../../../common/message/admin.ts';
 import { type ProcessReport, processReportsOf } from '../../../common/message/process-reports.ts';
@@ -52,6 +52,15 @@ export const findingsTable: Table<readonly Finding[]> = {
     kind: 'gauge',
     help: 'Errors and warnings as piazza-client doctor has them, by check, and by machine if one is to blame',
     read: problemsOf,
+  },
+  failing_writes: {
+    kind: 'gauge',
+    help: '1 if writes fail or wait because of a finding of this check',
+    read: (findings) =>
+      checks.map((check) => [
+        { check },
+        Number(findings.some((one) => one.check === check && stopsWrites(one.impact))),
+      ]),
   },
 };
 
@@ -128,7 +137,7 @@ export const clusterTable: Table<Status> = {
   partitions_read_only: {
     kind: 'gauge',
     help: 'Partitions that are read-only',
-    read: ({ waiting }) => waiting?.readOnly,
+    read: ({ waiting, withoutWrites = 0 }) => waiting && waiting.readOnly + withoutWrites,
   },
   waiting_seconds: {
     kind: 'gauge',
