@@ -160,8 +160,10 @@ export class Replay {
     if (!table.isOver && table.position.seq !== seq)
       throw new ArchiveError(`the log of partition ${partition} lacks entries before ${seq}`);
     if (complete <= this.#at) table.aheadMs = aheadMs;
-    if (checksum === undefined) return;
-    const { checksums } = table;
+    if (checksum !== undefined) this.#compare(partition, table, checksum);
+  }
+
+  #compare(partition: number, { checksums }: Table, checksum: Checksum): void {
     while (checksums.length > 1 && (checksums.at(0)?.seq ?? 0) < checksum.seq) checksums.shift();
     const ours = checksums.at(0);
     if (ours?.seq !== checksum.seq) return;

@@ -45,13 +45,14 @@ export class Routes {
   onAnswer(slave: string, { partition, isFound, hasMore, bytes, head }: LogAnswer, now: number): boolean {
     const route = this.#routes[partition];
     if (route === undefined) return false;
-    if (bytes > 0 || (isFound && (hasMore || head !== undefined))) {
+    const isServing = isFound && (hasMore || head !== undefined);
+    if (bytes > 0 || isServing) {
       route.lackedBy.clear();
       route.goneAt = undefined;
     }
     if (!isFound) route.lackedBy.add(slave);
     if (!isFound && head !== undefined) route.goneAt ??= now;
-    if (!isFound || (head === undefined && !hasMore)) this.onFailure(slave, partition);
+    if (!isServing) this.onFailure(slave, partition);
     return this.#isGone(route, now);
   }
 

@@ -32,12 +32,14 @@ export function noteArchived({ archived }: State, positions: readonly LogPositio
   }
 }
 
+const backlogBytesMax = ({ config, host }: State): number =>
+  config.backlogSizeBytes || Math.max(BACKLOG_BYTES_MIN, BACKLOG_SHARE * (host.tables.bytes ?? 0));
+
 export function trimLog(state: State, replicas: readonly Replica[]): void {
   const { records, config, host, archived } = state;
   const isForSlave = isBacklogForSlave(state, replicas);
   const mayBeWanted = host.backlog !== undefined && (isForSlave || archived.size > 0);
-  const bytesMax =
-    config.backlogSizeBytes || Math.max(BACKLOG_BYTES_MIN, BACKLOG_SHARE * (host.tables.bytes ?? 0));
+  const bytesMax = backlogBytesMax(state);
   const isGathering = mayBeWanted && records.bytes < config.logKeepBytes * (1 + BATCH_SHARE);
   const leaving = dropRecords(state, isGathering ? Infinity : config.logKeepBytes);
   const isWanted = !host.isLowOnSpace && (isForSlave || isArchiverBehind(state, replicas, leaving));

@@ -179,15 +179,15 @@ async function dumpAndReport(reader: Reader, options: DumpOptions): Promise<read
   return doubts;
 }
 
-function explain(error: unknown, { complain }: World): ExitStatus {
+function explain(error: unknown, world: World): ExitStatus {
+  const complain = (line: string): void => world.complain(`${NAME}: ${line}`);
   if (error instanceof Misuse || error instanceof UsageError) {
-    complain(`${NAME}: ${error.message}`);
-    if (error instanceof Misuse)
-      complain(`${NAME}: --help lists all commands, and COMMAND --help its options`);
+    complain(error.message);
+    if (error instanceof Misuse) complain('--help lists all commands, and COMMAND --help its options');
     return exit.usage;
   }
-  if (error instanceof ArchiveError) complain(`${NAME}: ${error.message}`);
-  else if (error instanceof PiazzaError) complain(`${NAME}: ${error.code} ${error.message}`);
+  if (error instanceof ArchiveError) complain(error.message);
+  else if (error instanceof PiazzaError) complain(`${error.code} ${error.message}`);
   else throw error;
   return error instanceof PiazzaError ? statusOf(error) : exit.refused;
 }

@@ -82,15 +82,13 @@ export class Gateways {
 
   /** For a call that is made once: tries each address. */
   async atAny<Result>(call: (task: string) => Promise<Result>): Promise<Result> {
+    const attempt = (left: number): Promise<Result> =>
+      call(ONCE).catch((error: unknown) => {
+        if (left <= 1 || !(error instanceof PiazzaError) || error.code === 'WRONGPASS') throw error;
+        return attempt(left - 1);
+      });
     try {
-      for (let left = this.#reach.addresses.length; left > 1; left -= 1) {
-        try {
-          return await call(ONCE);
-        } catch (error) {
-          if (!(error instanceof PiazzaError) || error.code === 'WRONGPASS') throw error;
-        }
-      }
-      return await call(ONCE);
+      return await attempt(this.#reach.addresses.length);
     } finally {
       await this.close(ONCE);
     }

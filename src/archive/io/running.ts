@@ -50,13 +50,14 @@ export async function run(words: RunWords, world: World): Promise<void> {
   const gateways = await gatewaysOf(words, { ...world, complain: (line) => log.warn(line) }, signal);
   const archiver = new Archiver({ gateways, archive, spool, spoolBytesMax, loops, log, ...schedule });
   const stop = (): void => void archiver.stop();
-  if (world.signal.aborted) return;
+  const isAborted = (): boolean => world.signal.aborted;
+  if (isAborted()) return;
   world.signal.addEventListener('abort', stop);
   try {
     await archiver.start();
     await loops.ended();
   } catch (error) {
-    if (!world.signal.aborted || !isPassing(error)) throw error;
+    if (!isAborted() || !isPassing(error)) throw error;
   } finally {
     loops.stop();
     await gateways.close();

@@ -63,12 +63,16 @@ export class Upkeep {
     const seen = this.#seen;
     const isRestorable = seen?.hasBase === true && seen.follower === this.#deps.recorder.follower;
     const [before, last] = [this.#intervals.at(-2), this.#intervals.at(-1)];
-    const uploaded = isRestorable ? this.#deps.uploaded()?.complete : undefined;
-    const upTo = (this.#upTo = Math.max(this.#upTo, last?.to ?? 0, uploaded ?? 0));
-    this.#everUpTo = Math.max(this.#everUpTo, upTo);
+    const upTo = this.#advance(last?.to, isRestorable ? this.#deps.uploaded()?.complete : undefined);
     if (isRestorable) return { upTo, gap: before && last && { from: before.to, to: last.from } };
     const from = upTo || this.#everUpTo;
     return { upTo, gap: seen === undefined || from === 0 ? undefined : { from } };
+  }
+
+  #advance(listedUpTo = 0, uploadedUpTo = 0): number {
+    this.#upTo = Math.max(this.#upTo, listedUpTo, uploadedUpTo);
+    this.#everUpTo = Math.max(this.#everUpTo, this.#upTo);
+    return this.#upTo;
   }
 
   async step(): Promise<number> {

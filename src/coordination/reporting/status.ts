@@ -207,12 +207,16 @@ function slaveStatus(state: State, record: SlaveRecord, held: Held = { own: 0, p
     ...(stage !== 'dead' && signsOf(state.sicknesses, record).isHung && { isHung: true }),
     ...(zone === undefined ? {} : { zone }),
     ...(program && { version: program.version }),
-    own: { partitions: held.own, keys: report?.ownKeys ?? 0 },
-    previous: { partitions: held.previous, keys: report?.previousKeys ?? 0 },
+    ...tablesOf(held, report),
     ...(report === undefined ? {} : reported(report)),
     ...(damaged && { damage: { why: damaged.why, partitions: [...damaged.partitions] } }),
   };
 }
+
+const tablesOf = (held: Held, report?: SlaveReport): Pick<SlaveStatus, 'own' | 'previous'> => ({
+  own: { partitions: held.own, keys: report?.ownKeys ?? 0 },
+  previous: { partitions: held.previous, keys: report?.previousKeys ?? 0 },
+});
 
 const reported = (report: SlaveReport): Partial<SlaveStatus> => {
   const { commands, isLowOnSpace, writeTimes, uncertain, ownElsewhere, scrubbedAt } = report;
