@@ -18,7 +18,7 @@ const ADVICE: Readonly<Record<Exclude<Sickness, 'damaged' | 'disk-full'>, readon
 
 export function sicknessFindings({ status }: Observations): readonly Finding[] {
   return processReportsOf(status).flatMap((report) => {
-    if (holdsUpWrites(report.slave)) return hungFinding(report);
+    if (holdsUpWrites(report.slave, status.slaves)) return hungFinding(report);
     const sick = report.slave?.sick;
     if (sick === undefined || sick === 'damaged' || sick === 'disk-full') return [];
     const [check, advice] = ADVICE[sick];
@@ -33,8 +33,12 @@ export function sicknessFindings({ status }: Observations): readonly Finding[] {
 }
 
 /** Nobody has taken over from it: it is alone, or most disks hang. */
-const holdsUpWrites = (slave: SlaveStatus | undefined): boolean =>
-  slave !== undefined && slave.own.partitions > 0 && slave.isHung === true;
+function holdsUpWrites(slave: SlaveStatus | undefined, all: readonly SlaveStatus[]): boolean {
+  if (slave?.isHung !== true) return false;
+  const members = all.filter(({ own, previous }) => own.partitions + previous.partitions > 0);
+  const areMostHung = 2 * members.filter(({ isHung }) => isHung).length > members.length;
+  return slave.own.partitions > 0 || (slave.previous.partitions > 0 && areMostHung);
+}
 
 const hungFinding = (report: ProcessReport): Finding => ({
   level: 'error',

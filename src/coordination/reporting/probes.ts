@@ -48,10 +48,16 @@ export function whyNotReady(state: State, contacts: Contacts, asker: StoreId): s
   );
 }
 
-/** Its clients' commands may not reach the owner, and no other machine must be stopped beside it. */
+/**
+ * Its clients' commands may not reach the owner, and no other machine must be stopped beside it. If no other is sound, clients need
+ * this one.
+ */
 function whyCutOff({ view }: State, slave: SlaveId): string | undefined {
   const sick = view.slaves.get(slave)?.sick;
-  return sick && isBlocking(sick) && view.slaves.size > 1 ? `slave ${sicknessText(slave, sick)}` : undefined;
+  const isAnySound = [...view.slaves.values()].some(
+    (one) => one.stage !== 'dead' && (one.sick === undefined || !isBlocking(one.sick)),
+  );
+  return sick && isBlocking(sick) && isAnySound ? `slave ${sicknessText(slave, sick)}` : undefined;
 }
 
 /** Without an `asker`, this is about the cluster alone. */

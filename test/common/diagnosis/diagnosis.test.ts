@@ -252,6 +252,16 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
     { status: { withoutWrites: 1 } },
     /^error replicas: too few replicas are left to acknowledge a write/,
   ],
+  'hung disks at most replicas, though not at the master': [
+    Object.fromEntries(
+      ['b', 'c'].map((id) => [
+        id,
+        { slave: { isHung: true, own: { partitions: 0, keys: 0 }, previous: { partitions: 1, keys: 1 } } },
+      ]),
+    ),
+    /^error disk: machine b:6379 /,
+    /^error disk: machine c:6379 /,
+  ],
   'a silent archiver': [
     { status: { archive: { upTo: NOW - HOUR_MS, reportedAt: NOW - HOUR_MS } } },
     /^warning archive: the archive ends 1 h 0 min ago, and piazza-archive was last heard/,

@@ -219,6 +219,18 @@ describe('whether a machine is ready', () => {
     expect(ready(bench, { hostOf: apart })).to.equal('ok');
   });
 
+  it('is not so with a hung disk, unless no other machine is sound', () => {
+    const { bench } = cluster();
+    const hang = (name: string): void => {
+      const slaves = bench.state.view.slaves as Map<string, object>;
+      slaves.set(name, { ...slaves.get(name), sick: 'disk-hung' });
+    };
+    hang('a');
+    expect(ready(bench)).to.match(/^slave a .*disk/);
+    for (const name of 'bc') hang(name);
+    expect(ready(bench)).to.equal('ok');
+  });
+
   it('is not so if the leader hears no majority, or a partition is lost', () => {
     const { bench } = cluster();
     expect(ready(bench, { silent: 'BC' })).to.match(/^unavailable: .* no quorum/);

@@ -210,6 +210,20 @@ describe('FLUSHALL', () => {
     expect([endOf(0), endOf(pages.length)]).to.deep.equal([OK, OK]);
   });
 
+  it('deletes nothing more after a SWAPDB between two scans', () => {
+    const errand = flush(1, 0, () => true);
+    const name = Buffer.from('k');
+    let flushes = 0;
+    const replyTo = ({ kind }): unknown => {
+      if (kind === 'flush') return Number((flushes += 1) > 2);
+      if (kind === 'keys') return flushes < 2 ? [undefined, 0, []] : [undefined, 1, [name], 77];
+      return flushes < 2 ? [] : [[0, 1]];
+    };
+    let step = errand.next();
+    while (step.done !== true) step = errand.next(step.value.map(replyTo));
+    expect([step.value, flushes]).to.deep.equal([uncertain('partial'), 2]);
+  });
+
   it('scans again while too much is left for the last step, and in the end does not say OK', () => {
     const endAfter = (refusals: number): unknown => {
       const errand = flush(1, 0, () => true);

@@ -60,6 +60,7 @@ describe('the Helm chart', () => {
     ['machines=1,leaving=2', 'restore a backup into a new release'],
     ['options.replicas=1', 'raise that first'],
     ['options.min-replicas=3', 'lower it first'],
+    ['machines=5,options.min-replicas=3', 'raise machines and options.replicas'],
     ['options.min-slaves-to-write=2', 'lower it first'],
     ['options.dir=/data/../dev/shm', 'outside the volume'],
     ['archive.to=/data/archive', 'would be lost with the pod'],

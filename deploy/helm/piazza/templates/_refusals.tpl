@@ -14,9 +14,11 @@
 {{- if not (hasPrefix "/data/" (print (clean (ternary $dir (print "/data/" $dir) (isAbs $dir))) "/")) -}}
   {{- fail "options.dir is outside the volume, so a restart would lose the data: remove it" -}}
 {{- end -}}
+{{- $byDefault := ternary $machines 3 (eq (toString $options.replication) "two-phase") -}}
+{{- $replicas := min $machines (int $options.replicas | default $byDefault) -}}
 {{- range list "min-replicas" "min-copies" "min-replicas-to-write" "min-slaves-to-write" -}}
-  {{- if gt (add (get $options . | default 0) (ternary 1 0 (hasSuffix "-to-write" .))) (max 1 (sub $machines 1)) -}}
-    {{- fail (printf "with options.%s, %d machines would refuse writes whenever a pod stops: lower it first, or raise machines" . $machines) -}}
+  {{- if gt (add (get $options . | default 0) (ternary 1 0 (hasSuffix "-to-write" .))) (max 1 (sub $replicas 1)) -}}
+    {{- fail (printf "with options.%s, %d replicas would refuse writes whenever a pod stops: lower it first, or raise machines and options.replicas" . $replicas) -}}
   {{- end -}}
 {{- end -}}
 {{- if and .Values.leaving (eq $machines 1) -}}

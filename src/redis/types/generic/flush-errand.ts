@@ -74,8 +74,11 @@ export function* flush(partitions: number, database: number | undefined, has: Su
     const [reply] = yield [{ kind: 'flush', partition: partition(0), database }];
     if (reply !== TOO_MANY) return reply instanceof Failure ? reply : OK;
   }
+  // Once for all scans: a later one must not take a swapped database for its own.
+  const swaps = yield* swapsNow(partitions, !has('partition-flush'));
+  if (swaps instanceof Failure) return swaps;
   for (let left = SCANS_MAX; left > 0; left -= 1) {
-    const reply = yield* flushByScan(partitions, database, has);
+    const reply = yield* flushByScan({ partitions, database, swaps }, has);
     if (reply instanceof Failure && left < SCANS_MAX) break;
     if (reply !== TOO_MANY) return reply;
   }
@@ -102,11 +105,10 @@ function* flushRest(flushing: Flushing): Errand {
  * Deletes all keys of a database that exist when it begins, and perhaps some that are written while it runs. `database`
  * undefined: those of all databases. If SWAPDB comes in between, it cannot say which keys are gone.
  */
-function* flushByScan(partitions: number, database: number | undefined, has: Supports): Errand {
+function* flushByScan(wanted: Pick<Flushing, 'partitions' | 'database' | 'swaps'>, has: Supports): Errand {
+  const { partitions, database, swaps } = wanted;
   // There may be slaves that name no expired keys, and delete in one slot at a time.
   const isSlotBySlot = !has('partition-flush');
-  const swaps = yield* swapsNow(partitions, isSlotBySlot);
-  if (swaps instanceof Failure) return swaps;
   const left = yield* populated(partitions, database);
   if (left instanceof Failure) return left;
   const flushing = { partitions, isSlotBySlot, swaps, database, hasDeleted: false };
