@@ -19,7 +19,7 @@ import type {
 } from '../common/message/archive.ts';
 import { clamped } from './clock.ts';
 import { checkNext, entriesIn, framesIn } from './entries.ts';
-import { type Frame, timeOfEntry, type Track } from './objects.ts';
+import { CLOCK_ERROR_MS_MAX, type Frame, type Period, spanning, timeOfEntry, type Track } from './objects.ts';
 import { Routes } from './routes.ts';
 
 const ANSWER_BYTES = 1 << 20;
@@ -39,6 +39,7 @@ export interface Cut {
   readonly frames: readonly Frame[];
   readonly payload: readonly Buffer[];
   readonly tracks: readonly Track[];
+  readonly misdated: Period | undefined;
 }
 
 const UNKNOWN: Track = { epoch: 0, seq: 0, since: 0, complete: 0, time: 0, aheadMs: 0 };
@@ -57,6 +58,7 @@ export class Follower {
   #unlocated: number;
   #frames: Frame[] = [];
   #payload: Buffer[] = [];
+  #misdated: Period | undefined;
   /** By slave. */
   readonly #asked = new Map<string, number>();
 
@@ -115,7 +117,13 @@ export class Follower {
   }
 
   cut(): Cut {
-    const cut = { frames: this.#frames, payload: this.#payload, tracks: [...this.#tracks] };
+    const cut = {
+      frames: this.#frames,
+      payload: this.#payload,
+      tracks: [...this.#tracks],
+      misdated: this.#misdated,
+    };
+    this.#misdated = undefined;
     this.#frames = [];
     this.#payload = [];
     this.bytes = 0;
@@ -137,9 +145,12 @@ export class Follower {
       this.gap = `partition ${partition} was forfeited`;
       return;
     }
-    const next = bytes.length === 0 ? track : this.#append(frameOf(exchange, item, track), track, bytes);
+    const frame = frameOf(exchange, item, track);
+    const next = bytes.length === 0 ? track : this.#append(frame, track, bytes);
     const isComplete = head !== undefined && isFound && !hasMore;
-    this.#tracks[partition] = isComplete ? completed(next, head, exchange.askedAt) : next;
+    this.#tracks[partition] = isComplete
+      ? { ...completed(next, head, exchange.askedAt), shiftMs: frame.shiftMs }
+      : next;
   }
 
   #append(frame: Frame, track: Track, bytes: Buffer): Track {
@@ -150,6 +161,10 @@ export class Follower {
       time = Math.max(time, timeOfEntry(entry, frame));
       last = entry;
     }
+    // Nobody knows which of the entries came before the jump. Their error is within the frame.
+    const jumpMs = Math.abs(frame.shiftMs - (track.shiftMs ?? frame.shiftMs));
+    if (Math.min(jumpMs, frame.to - frame.from) > CLOCK_ERROR_MS_MAX)
+      this.#misdated = spanning(this.#misdated, frame);
     this.#frames.push(frame);
     this.#payload.push(bytes);
     this.bytes += bytes.length;

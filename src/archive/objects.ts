@@ -25,7 +25,22 @@ export interface Track {
   /** How far the partition's clock was ahead at `complete`. */
   readonly aheadMs: number;
   readonly checksum?: Checksum | undefined;
+  /** What a frame would have had at `complete`. */
+  readonly shiftMs?: number | undefined;
 }
+
+export interface Period {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** Clocks that differ by less do not count as wrong. */
+export const CLOCK_ERROR_MS_MAX = 2_000;
+
+export const spanning = (one: Period | undefined, { from, to }: Period): Period => ({
+  from: Math.min(from, one?.from ?? from),
+  to: Math.max(to, one?.to ?? to),
+});
 
 /** The entries of one answer for one partition. */
 export interface Frame {
@@ -56,6 +71,8 @@ export interface SegmentHead extends Head {
   readonly tracks: readonly Track[];
   /** Only after a change. */
   readonly settings?: Settings | undefined;
+  /** A clock has jumped, so entries of this period may have wrong times. */
+  readonly misdated?: Period | undefined;
 }
 
 export interface Manifest extends Head {
@@ -70,6 +87,7 @@ export const timeOfEntry = ({ stamp }: Entry, { shiftMs, from, to }: Frame): num
   Math.min(to, Math.max(from, Math.ceil(stamp + shiftMs)));
 
 const whole = integer(0, Number.MAX_SAFE_INTEGER);
+const shift = number(-Number.MAX_VALUE, Number.MAX_VALUE);
 const words = text(Number.MAX_SAFE_INTEGER);
 const head = { cluster: words, level: whole };
 const tracks = list(
@@ -81,6 +99,7 @@ const tracks = list(
     time: whole,
     aheadMs: whole,
     checksum: optional(checksumShape),
+    shiftMs: optional(shift),
   }),
   SLOTS,
 );
@@ -92,7 +111,7 @@ const settings = record<Settings>({
 const frame = record<Frame>({
   partition: whole,
   bytes: whole,
-  shiftMs: number(-Number.MAX_VALUE, Number.MAX_VALUE),
+  shiftMs: shift,
   from: whole,
   to: whole,
 });
@@ -104,6 +123,7 @@ export const segmentShape = record<SegmentHead>({
   frames: list(frame, Infinity),
   tracks,
   settings: optional(settings),
+  misdated: optional(record<Period>({ from: whole, to: whole })),
 });
 
 export const manifestShape = record<Manifest>({ ...head, tracks, highest: list(whole, SLOTS), settings });

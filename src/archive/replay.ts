@@ -34,6 +34,8 @@ class Table {
   readonly id: TableId;
   position: Pick<Track, 'epoch' | 'seq'>;
   aheadMs: number;
+  /** Of the latest entry, by the partition's clock. */
+  stamp = 0;
   /** An entry after the time has come. */
   isOver = false;
   count = 0;
@@ -54,8 +56,10 @@ class Table {
 }
 
 export class Replay {
-  readonly tables: readonly Pick<Table, 'id' | 'aheadMs' | 'position' | 'count' | 'digest'>[];
+  readonly tables: readonly Pick<Table, 'id' | 'aheadMs' | 'stamp' | 'position' | 'count' | 'digest'>[];
   settings: Settings;
+  /** Whether a clock has jumped around the time. */
+  isMisdated = false;
   /** The partitions that were compared with a checkpoint, and those that differed from one. */
   readonly compared = new Set<number>();
   readonly differing = new Set<number>();
@@ -74,16 +78,16 @@ export class Replay {
 
   /** All parts come before the first segment. */
   takePart(payload: Buffer): void {
-    for (const entry of entriesIn(payload))
-      for (const effect of effectsOf(entry)) this.#write(this.#tableOf(entry.partition), effect);
+    for (const entry of entriesIn(payload)) this.#apply(this.#tableOf(entry.partition), entry);
   }
 
   /** @throws ArchiveError if it does not continue the one before. */
-  takeSegment({ frames, tracks, settings }: SegmentHead, payload: Buffer): void {
+  takeSegment({ frames, tracks, settings, misdated }: SegmentHead, payload: Buffer): void {
     for (const [partition, table] of this.#tables.entries()) this.#remember(partition, table);
     for (const [frame, bytes] of framesIn(frames, payload)) this.#takeFrame(frame, bytes);
     for (const [partition, track] of tracks.entries()) this.#check(partition, track);
     if (settings !== undefined && settings.time <= this.#at) this.settings = settings;
+    this.isMisdated ||= misdated !== undefined && misdated.from < this.#at && this.#at <= misdated.to;
   }
 
   /** @throws ArchiveError if a table may hold something of a later time. */
@@ -116,6 +120,7 @@ export class Replay {
   }
 
   #apply(table: Table, entry: Entry): void {
+    table.stamp = Math.max(table.stamp, entry.stamp);
     if (isFlush(entry)) this.#clear(table);
     for (const effect of effectsOf(entry).slice(isFlush(entry) ? 1 : 0)) this.#write(table, effect);
   }

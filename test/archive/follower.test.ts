@@ -62,6 +62,21 @@ describe('following a log', () => {
     expect(timesIn(follower)).to.deep.equal([4_500, 5_001]);
   });
 
+  it("doubts the times of a catch-up if the partition's clock has jumped meanwhile, and no others", () => {
+    const misdatedAfter = (awayMs: number, jumpMs: number): unknown => {
+      const follower = following();
+      hear(follower, 2_000, { head: HEAD });
+      hear(follower, 2_000 + awayMs, {
+        entries: entryAt(11, 2_100),
+        clock: 2_000 + awayMs + jumpMs,
+        head: HEAD,
+      });
+      return follower.cut().misdated;
+    };
+    expect(misdatedAfter(HOUR, HOUR)).to.deep.equal({ from: 2_001, to: 2_000 + HOUR });
+    expect([misdatedAfter(HOUR, 0), misdatedAfter(200, HOUR)]).to.deep.equal([undefined, undefined]);
+  });
+
   it('asks every slave before it declares a gap', () => {
     const follower = following();
     const asked = [{ head: HEAD }, {}, {}].map((said) => {

@@ -10,7 +10,7 @@ import { RefusedError } from '../../client/errors.ts';
 import { textsOf } from '../../transfer/cluster/dumped-libraries.ts';
 import { usersOf } from '../../transfer/cluster/dumped-users.ts';
 import { ArchiveError } from '../error.ts';
-import { segmentShape, type Settings } from '../objects.ts';
+import { CLOCK_ERROR_MS_MAX, segmentShape, type Settings } from '../objects.ts';
 import type { Segment } from '../segment-tree.ts';
 import type { Archive } from './archive.ts';
 import { isIntact, unseal } from './envelope.ts';
@@ -24,9 +24,6 @@ import { type Schedule, Upkeep } from './upkeep.ts';
 const UPLOAD_LOOK_MS = 50;
 const REPORT_MS = 1_000;
 const SETTINGS_MS = 5_000;
-
-/** Less is not worth a warning. */
-const AHEAD_MS_MAX = 2_000;
 
 /** Without a spool, the segments of this time are listed first, since all may be many. */
 const RECENT_MS = 3_600_000;
@@ -165,7 +162,7 @@ export class Archiver {
     const { gateways, log } = this.#deps;
     const { upTo, gap } = upkeep.report();
     const { aheadMs } = gateways;
-    const isAhead = aheadMs > AHEAD_MS_MAX;
+    const isAhead = aheadMs > CLOCK_ERROR_MS_MAX;
     if (isAhead && !this.#isAhead)
       log.warn(
         `the clocks went back by ${durationText(aheadMs)}: for twice as long, times in the archive are ahead`,

@@ -32,7 +32,8 @@ export interface BaseDeps {
 }
 
 export class BaseBackup {
-  readonly partNames: string[] = [];
+  /** The parts to which no manifest can lead. */
+  readonly orphans: string[] = [];
   readonly #deps: BaseDeps;
   readonly #follower: Follower;
   readonly #reader: BaseReader;
@@ -75,9 +76,11 @@ export class BaseBackup {
     const usableAt = Math.max(this.#reader.usableAt ?? 0, gateways.now());
     recorder.wantedUpTo = Math.max(recorder.wantedUpTo, usableAt);
     await this.#until(() => this.#deps.uploadedUpTo() >= usableAt);
-    const base: Base = { usableAt, id: this.#id, first: this.#first, parts: this.partNames.length };
+    const base: Base = { usableAt, id: this.#id, first: this.#first, parts: this.orphans.length };
     const { tracks, highest } = this.#reader;
     const manifest: Manifest = { ...recorder.head, tracks, highest, settings: this.#settings };
+    // A manifest may be stored though its answer is lost.
+    if (!this.#isGivenUp) this.orphans.length = 0;
     if (!(await this.#put(baseName(base), manifest, []))) return false;
     log.info(
       `the base backup is complete: ${bytesText(this.#bytes)} in ${durationText(usableAt - this.#begunAt)}`,
@@ -97,9 +100,9 @@ export class BaseBackup {
   }
 
   async #putPart(): Promise<void> {
-    const name = partName({ begunAt: this.#begunAt, id: this.#id }, this.partNames.length);
+    const name = partName({ begunAt: this.#begunAt, id: this.#id }, this.orphans.length);
     await this.#put(name, this.#deps.recorder.head, this.#payload);
-    this.partNames.push(name);
+    this.orphans.push(name);
     this.#payload = [];
     this.#heldBytes = 0;
   }

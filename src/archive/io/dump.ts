@@ -66,7 +66,7 @@ export async function dump(reader: Reader, options: DumpOptions): Promise<Dump> 
         });
         if (replay === undefined) return undefined;
         const written = await write(reader, sink, { store, replay, at }, options.family);
-        return { ...written, at, doubts: differencesOf(replay) };
+        return { ...written, at, doubts: doubtsOf(replay, options) };
       });
       if (made === undefined) continue;
       await sink.finish();
@@ -84,6 +84,12 @@ export async function dump(reader: Reader, options: DumpOptions): Promise<Dump> 
       ? new ArchiveError(`the archive is inconsistent: ${error.message}`)
       : error;
   }
+}
+
+function doubtsOf(replay: Replay, { at }: DumpOptions): readonly string[] {
+  if (at === undefined || !replay.isMisdated) return differencesOf(replay);
+  const line = `a clock has jumped around ${timeText(at)}, so the dump may be of another time: look with "changes"`;
+  return [...differencesOf(replay), line];
 }
 
 async function write(
@@ -120,13 +126,11 @@ async function write(
   }
 }
 
-function pagesIn(
-  { store, replay, at }: Replayed,
-  table: Replay['tables'][number],
-): Pick<SnapshotWords, 'read'> {
+function pagesIn({ store, replay }: Replayed, table: Replay['tables'][number]): Pick<SnapshotWords, 'read'> {
   const { id, aheadMs } = table;
   const part = { store, id, databases: new StoredDatabases(store, id), check: undefined };
-  const time = { now: stamp(at + aheadMs), aheadMs };
+  // The archive's time may be ahead of the partition's. What has expired since this entry is dropped by whoever loads it.
+  const time = { now: stamp(table.stamp), aheadMs };
   return {
     read(index, _, from, database) {
       const words = from.map((word) => Buffer.from(word));

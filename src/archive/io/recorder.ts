@@ -10,7 +10,14 @@ import type { ArchiveView } from '../../common/message/archive.ts';
 import { bytesText } from '../../common/text/amounts.ts';
 import { ArchiveError } from '../error.ts';
 import { Follower, positionsOf } from '../follower.ts';
-import type { Head, SegmentHead, Settings, Track } from '../objects.ts';
+import {
+  CLOCK_ERROR_MS_MAX,
+  type Head,
+  type SegmentHead,
+  type Settings,
+  spanning,
+  type Track,
+} from '../objects.ts';
 import { NO_PARENT, type Segment } from '../segment-tree.ts';
 import { type ArchiveKey, seal } from './envelope.ts';
 import type { Gateways } from './gateways.ts';
@@ -73,6 +80,8 @@ export class Recorder {
   #view: ArchiveView;
   #last: Segment | undefined;
   #lastCutMs = 0;
+  /** The archive's time minus the monotonic one, at the last cut. */
+  #offsetMs: number | undefined;
   #parent: number;
   #settings: Settings | undefined;
   #stored: readonly Track[];
@@ -94,8 +103,11 @@ export class Recorder {
 
   async start(): Promise<void> {
     const { loops } = this.#deps;
-    // So the clocks of all are heard before anything gets a time.
-    await Promise.allSettled(this.#alive.map((slave) => this.#tellStored(slave)));
+    while (
+      !loops.signal.aborted &&
+      (await loops.attempt('reading the clocks', () => this.#hearClocks())) === undefined
+    )
+      await loops.attempt(VIEW, () => this.#askForView());
     this.#deps.gateways.beginAt(this.#last?.cutAt ?? 0);
     loops.start(VIEW, () => this.#refreshView());
     loops.start('writing the spool', () => this.#write());
@@ -109,15 +121,17 @@ export class Recorder {
 
   /** Ends a segment now. */
   cut(): void {
-    const { frames, payload, tracks } = this.follower.cut();
+    const { frames, payload, tracks, misdated: found } = this.follower.cut();
     const complete = completeOf(tracks);
     const latest = tracks.reduce((most, { time }) => Math.max(most, time), 0);
     const cutAt = Math.max(complete, latest, (this.#last?.cutAt ?? 0) + 1);
     const segment = { cutAt, complete, id: this.nextId, parent: this.#parent };
+    const covered = { from: this.#last?.complete ?? complete, to: cutAt };
+    const misdated = this.#isClockUnsteady() ? spanning(found, covered) : found;
     this.#unwritten.push({
       segment,
       payload,
-      head: { ...this.head, frames, tracks, settings: this.#settings },
+      head: { ...this.head, frames, tracks, settings: this.#settings, misdated },
     });
     this.wantedUpTo = Math.max(this.wantedUpTo, latest);
     this.firstCutAt ??= cutAt;
@@ -132,16 +146,37 @@ export class Recorder {
     return this.#view.slaves.flatMap(({ id, isDead }) => (isDead ? [] : id));
   }
 
+  /** Whether the archive's time has jumped since the last call, or is ahead of the clocks. */
+  #isClockUnsteady(): boolean {
+    const { gateways } = this.#deps;
+    const offsetMs = gateways.now() - gateways.monotonicMs();
+    const jumpMs = offsetMs - (this.#offsetMs ?? offsetMs);
+    this.#offsetMs = offsetMs;
+    return Math.max(jumpMs, gateways.aheadMs) > CLOCK_ERROR_MS_MAX;
+  }
+
+  /** Most must be heard before anything gets a time, since that never goes back. */
+  async #hearClocks(): Promise<void> {
+    const answers = await Promise.allSettled(this.#alive.map((slave) => this.#tellStored(slave)));
+    const failures = answers.filter((answer) => answer.status === 'rejected');
+    if (2 * failures.length < answers.length) return;
+    throw failures[0]?.reason ?? new ArchiveError('no slave is alive', 'transient');
+  }
+
   async #refreshView(): Promise<number> {
     const { gateways } = this.#deps;
     for (const slave of this.#alive) if (!this.#polled.has(slave)) this.#startPolling(slave);
     if (gateways.now() - completeOf(this.follower.tracks) > STALLED_MS) await gateways.turn(VIEW);
-    const view = await gateways.view(VIEW);
+    await this.#askForView();
+    return this.#alive.every((slave) => this.#polled.has(slave)) ? VIEW_MS : 0;
+  }
+
+  async #askForView(): Promise<void> {
+    const view = await this.#deps.gateways.view(VIEW);
     if (view.cluster !== this.#view.cluster)
       throw new ArchiveError(`a server of --connect belongs to another cluster (${view.cluster})`, 'final');
     this.#view = view;
     this.follower.routes.follow(view);
-    return this.#alive.every((slave) => this.#polled.has(slave)) ? VIEW_MS : 0;
   }
 
   #startPolling(slave: string): void {

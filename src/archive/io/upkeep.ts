@@ -48,6 +48,7 @@ export class Upkeep {
   #dueAt = 0;
   #doubts = 0;
   #abandoned = 0;
+  #hasPruned = false;
 
   constructor(deps: UpkeepDeps) {
     this.#deps = deps;
@@ -76,24 +77,37 @@ export class Upkeep {
   }
 
   async step(): Promise<number> {
-    const { recorder, gateways, archive, keepMs, baseEveryMs } = this.#deps;
+    const { recorder, gateways, keepMs, baseEveryMs } = this.#deps;
+    // A full bucket takes no segment until something has expired.
+    if (!this.#hasPruned) await this.#prune(await this.#look());
     const { follower, firstCutAt = Infinity } = recorder;
     const [uploaded, settings] = [this.#deps.uploaded(), this.#deps.settings()];
     if (uploaded === undefined || uploaded.cutAt < firstCutAt || settings === undefined) return WAIT_MS;
     if (this.#seen?.follower === follower && gateways.now() < this.#dueAt) return WAIT_MS;
     const doubts = this.#doubts;
-    await archive.claim(follower.cluster, false);
-    const catalog = await archive.catalog((name) => this.#sweep(name));
+    const catalog = await this.#look();
     if (doubts !== this.#doubts) return WAIT_MS;
     const base = catalog.baseBefore(uploaded.id);
     this.#seen = { follower, hasBase: base !== undefined };
     this.#intervals = catalog.intervals();
     this.#upTo = 0;
-    await this.#deps.loops.attempt('retention', () => this.#prune(catalog));
+    await this.#prune(catalog);
     const baseDueAt = base === undefined ? 0 : base.from + baseEveryMs;
     this.#dueAt = Math.min(baseDueAt, gateways.now() + Math.min(LOOK_MS_MAX, keepMs));
     if (baseDueAt <= gateways.now() && recorder.follower === follower) await this.#takeBase(settings);
     return 0;
+  }
+
+  /** What cannot be looked at does not count as restorable. */
+  async #look(): Promise<Catalog> {
+    const { archive, recorder } = this.#deps;
+    try {
+      await archive.claim(recorder.follower.cluster, false);
+      return await archive.catalog((name) => this.#sweep(name));
+    } catch (error) {
+      this.#seen = undefined;
+      throw error;
+    }
   }
 
   async #sweep(name: string): Promise<void> {
@@ -109,12 +123,18 @@ export class Upkeep {
       this.#abandoned = 0;
       return deps.gateways.use('recording the backup', reportDone);
     }
-    await this.#removeAll(backup.partNames.values(), (name) => name);
+    await this.#removeAll(backup.orphans.values(), (name) => name);
     await deps.loops.sleep(Math.min(BACK_OFF_MS_MAX, BACK_OFF_MS * this.#abandoned));
     this.#abandoned += 1;
   }
 
   async #prune(catalog: Catalog): Promise<void> {
+    this.#hasPruned = true;
+    if (catalog.segments.size > 0)
+      await this.#deps.loops.attempt('retention', () => this.#removeExpired(catalog));
+  }
+
+  async #removeExpired(catalog: Catalog): Promise<void> {
     const { keepMs, baseEveryMs } = this.#deps;
     const basesMin = Math.min(KEPT_BASES_MAX, Math.ceil(keepMs / baseEveryMs));
     const { bases, parts, segments } = expiredIn(catalog, keepMs, basesMin);

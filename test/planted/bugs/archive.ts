@@ -14,7 +14,7 @@ export const archive: readonly Bug[] = [
     name: 'archive-takes-uncommitted-entries',
     rule: 'A1',
     leavesOut: 'A slave hands out the end of its log, which the next owner may cut off.',
-    test: SIMULATION,
+    test: 'test/slave/serving/backup/archive-reads.test.ts',
     edits: [
       {
         file: READS,
