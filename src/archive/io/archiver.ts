@@ -15,10 +15,10 @@ import type { Segment } from '../segment-tree.ts';
 import type { Archive } from './archive.ts';
 import { isIntact, unseal } from './envelope.ts';
 import type { Gateways } from './gateways.ts';
-import type { Loops } from './loops.ts';
+import { isPassing, type Loops } from './loops.ts';
 import { segmentName } from './names.ts';
 import { Recorder, type Resumed } from './recorder.ts';
-import type { Spool } from './spool.ts';
+import type { Owner, Spool } from './spool.ts';
 import { type Schedule, Upkeep } from './upkeep.ts';
 
 const UPLOAD_LOOK_MS = 50;
@@ -58,9 +58,15 @@ export class Archiver {
 
   /** Rejects if it cannot begin. From then on the loops say how it ends. */
   async start(): Promise<void> {
-    const { archive, gateways, loops, log } = this.#deps;
-    const view = await gateways.atAny((task) => gateways.view(task));
-    const resumed = await this.#resume(view);
+    const { archive, spool, loops, log } = this.#deps;
+    const before = await spool.open();
+    if (
+      before !== undefined &&
+      (before.archive !== archive.bucket.place || before.key !== archive.key?.check)
+    )
+      throw new ArchiveError(`${spool.dir} is the spool for another archive or key: choose another --dir`);
+    const view = await this.#firstView(before);
+    const resumed = await this.#resume(view, before !== undefined);
     const recorder = new Recorder({ ...this.#deps, key: archive.key }, view, resumed);
     const upkeep = new Upkeep({
       ...this.#deps,
@@ -70,12 +76,13 @@ export class Archiver {
     });
     await recorder.start();
     this.#recorder = recorder;
-    loops.start('uploading the log', () => this.#upload(view.cluster, upkeep));
+    loops.start('uploading the log', () => this.#upload(view.cluster, () => upkeep.doubt()));
     loops.start(SETTINGS, () => this.#readSettings(recorder));
     loops.start('looking through the archive', () => upkeep.step());
-    loops.start('reporting to the cluster', () => this.#report(upkeep));
+    loops.start('reporting to the cluster', () => this.#report(view.cluster, upkeep));
     const from = resumed === undefined ? '' : `, from ${new Date(resumed.segment.complete).toISOString()} on`;
-    log.info(`archiving the cluster ${view.cluster} to ${archive.bucket.place}${from}`);
+    const how = archive.key === undefined ? 'unencrypted' : 'encrypted';
+    log.info(`archiving the cluster ${view.cluster} to ${archive.bucket.place}, ${how}${from}`);
   }
 
   /** Gives the bucket some seconds to get what was written until now. */
@@ -86,15 +93,32 @@ export class Archiver {
     const isUploaded = (): boolean => (this.#uploaded?.complete ?? 0) >= upTo;
     for (let leftMs = STOP_MS; leftMs > 0 && !isUploaded(); leftMs -= UPLOAD_LOOK_MS)
       await loops.sleep(UPLOAD_LOOK_MS);
-    if (!isUploaded()) log.warn('the bucket lacks the last writes: a start with the same --dir goes on');
+    if (!isUploaded()) log.warn('the bucket lacks the last writes: a start with the same --dir uploads them');
     loops.stop();
   }
 
+  /** If the spool's cluster is lost, the spool has the only copy of its last writes. So they are uploaded before this fails. */
+  async #firstView(before: Owner | undefined): Promise<ArchiveView> {
+    const { archive, gateways, spool, log } = this.#deps;
+    try {
+      const view = await gateways.atAny((task) => gateways.view(task));
+      if (before === undefined || before.cluster === view.cluster) return view;
+      throw new ArchiveError(
+        `${archive.bucket.place} is the archive of another cluster (${before.cluster}): choose a new place and --dir for this one`,
+      );
+    } catch (error) {
+      if (before === undefined || !isPassing(error)) throw error;
+      const isBehind = spool.waiting.length > 1;
+      while (spool.waiting.length > 0) await this.#upload(before.cluster);
+      if (isBehind) log.info('the archive now has all that was in the spool');
+      throw error;
+    }
+  }
+
   /** From the spool, or from the bucket if that has something newer (A7). */
-  async #resume({ cluster }: ArchiveView): Promise<Resumed | undefined> {
+  async #resume({ cluster }: ArchiveView, isKnown: boolean): Promise<Resumed | undefined> {
     const { archive, spool, log } = this.#deps;
     const owner = { cluster, archive: archive.bucket.place, key: archive.key?.check };
-    const isKnown = await spool.open(owner);
     const spooled = await this.#lastSpooled();
     try {
       await archive.claim(cluster, !isKnown);
@@ -139,7 +163,7 @@ export class Archiver {
     }
   }
 
-  async #upload(cluster: string, upkeep: Upkeep): Promise<number> {
+  async #upload(cluster: string, onLoss?: () => void): Promise<number> {
     const { spool, archive, log } = this.#deps;
     const segment = spool.waiting[0]?.segment;
     if (segment === undefined) return UPLOAD_LOOK_MS;
@@ -152,13 +176,13 @@ export class Archiver {
     } else {
       log.warn(`the spool has lost ${name}, so the archive may have a gap`);
       this.#uploaded = undefined;
-      upkeep.doubt();
+      onLoss?.();
     }
     await spool.shift();
     return 0;
   }
 
-  async #report(upkeep: Upkeep): Promise<number> {
+  async #report(cluster: string, upkeep: Upkeep): Promise<number> {
     const { gateways, log } = this.#deps;
     const { upTo, gap } = upkeep.report();
     const { aheadMs } = gateways;
@@ -168,7 +192,11 @@ export class Archiver {
         `the clocks went back by ${durationText(aheadMs)}: for twice as long, times in the archive are ahead`,
       );
     this.#isAhead = isAhead;
-    await gateways.say('report', 'REPORT', JSON.stringify({ upTo: Math.max(0, upTo - aheadMs), gap }));
+    await gateways.say(
+      'report',
+      'REPORT',
+      JSON.stringify({ cluster, upTo: Math.max(0, upTo - aheadMs), gap }),
+    );
     return REPORT_MS;
   }
 

@@ -28,7 +28,8 @@ const UNKNOWN =
 
 export interface Reach extends Pick<Context, 'world' | 'target' | 'call'> {
   readonly addresses: readonly string[];
-  connect(address: string): Promise<Cluster>;
+  /** `hasFailed`: the connection before it. */
+  connect(address: string, hasFailed: boolean): Promise<Cluster>;
 }
 
 interface Line {
@@ -71,6 +72,7 @@ export class Gateways {
     this.#lines.set(task, line);
     const cluster = (line.cluster ??= await this.#reach.connect(
       addresses[line.turn % addresses.length] ?? '',
+      line.turn > 0,
     ));
     try {
       return await work({ world, target, call, cluster, json: false });

@@ -39,7 +39,9 @@ export async function list(reader: Reader): Promise<readonly string[]> {
   else if (catalog.endsEarly(end)) lines.push('gap since then, until a new base backup is complete');
   const bases = catalog.usable().map(({ from }) => timeText(from));
   await print(reader, { restorable: intervals.map(told), baseBackups: bases }, lines);
-  return missingIn(catalog);
+  const missing = missingIn(catalog);
+  const isOpenEnded = end === undefined || catalog.endsEarly(end);
+  return isOpenEnded && missing.length === 0 ? ['the latest writes cannot be restored'] : missing;
 }
 
 export async function changes(

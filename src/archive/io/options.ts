@@ -1,4 +1,5 @@
 /** The options of `piazza-archive`, and what they name. Those for reaching the cluster are the client's. */
+import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 
 import { OPTIONS, valued } from '../../client/cli/options.ts';
@@ -27,7 +28,9 @@ export const PLACE = {
 } as const;
 
 export const BUCKET_OPTIONS = {
-  'key-file': valued('a file with the key that encrypts the archive: openssl rand -base64 32'),
+  'key-file': valued(
+    'a file with the key that encrypts the archive (PIAZZA_KEY_FILE): openssl rand -base64 32',
+  ),
   endpoint: valued('the URL of another S3 server than that of AWS (AWS_ENDPOINT_URL)'),
   region: { ...valued('the region of the bucket (AWS_REGION)'), defaultDescription: 'us-east-1' },
 } as const;
@@ -40,17 +43,17 @@ export const SCRATCH = {
 
 export type BucketWords = { readonly [Name in keyof typeof BUCKET_OPTIONS]?: string | undefined };
 
-interface Surroundings extends Pick<World, 'sleep'> {
+interface Surroundings extends Pick<World, 'sleep' | 'complain'> {
   readonly env: Env;
   readonly signal: AbortSignal;
 }
 
 export function archiveAt(place: string, words: BucketWords, world: Surroundings): Archive {
-  const file = words['key-file'];
+  const file = words['key-file'] ?? variableIn(world.env, 'PIAZZA_KEY_FILE');
   return new Archive(bucketAt(place, words, world), file === undefined ? undefined : keyIn(file));
 }
 
-function bucketAt(place: string, words: BucketWords, { env, signal, sleep }: Surroundings): Bucket {
+function bucketAt(place: string, words: BucketWords, { env, signal, sleep, complain }: Surroundings): Bucket {
   if (place === '') throw new UsageError('the place of the archive is empty');
   if (!/^(\w+:\/|s3:)/i.test(place)) {
     if (words.endpoint !== undefined)
@@ -67,7 +70,7 @@ function bucketAt(place: string, words: BucketWords, { env, signal, sleep }: Sur
   if (!/^[\w-]+$/.test(region)) throw new UsageError(`${JSON.stringify(region)} is no region`);
   const endpoint = endpointIn(words.endpoint ?? variableIn(env, 'AWS_ENDPOINT_URL_S3', 'AWS_ENDPOINT_URL'));
   const prefix = folders.map((folder) => `${folder}/`).join('');
-  return new S3Bucket({ bucket, prefix, endpoint, region, env, signal, sleep });
+  return new S3Bucket({ bucket, prefix, endpoint, region, env, signal, sleep, complain });
 }
 
 function endpointIn(text: string | undefined): URL | undefined {
@@ -77,6 +80,8 @@ function endpointIn(text: string | undefined): URL | undefined {
 }
 
 function keyIn(file: string): ArchiveKey {
+  // To make a new one, as for a secret, would not open an archive.
+  if (!existsSync(file)) throw new UsageError(`--key-file: there is no file ${file}`);
   let lines: readonly string[];
   try {
     ({ lines } = secretLinesOf(file));

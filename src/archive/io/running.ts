@@ -3,8 +3,9 @@ import { setMaxListeners } from 'node:events';
 
 import { withServer } from '../../client/cli/default-server.ts';
 import { clusterOf } from '../../client/cli/log-in.ts';
-import { type Global, settingsOf } from '../../client/cli/settings.ts';
+import { type Global, type Settings, settingsOf } from '../../client/cli/settings.ts';
 import type { World } from '../../client/cli/world.ts';
+import { UsageError } from '../../client/errors.ts';
 import { createLog } from '../../common/io/log.ts';
 import { Archiver } from './archiver.ts';
 import { Gateways } from './gateways.ts';
@@ -23,14 +24,31 @@ export interface RunWords extends Global, BucketWords {
 }
 
 async function gatewaysOf(words: Global, world: World, signal: AbortSignal): Promise<Gateways> {
-  const settings = await withServer(await settingsOf(words, world), world);
+  let settings = await withServer(await settingsOf(words, world), world);
   return new Gateways({
     world,
     target: settings,
     addresses: settings.addresses,
     call: { signal, timeoutMs: settings.timeoutMs },
-    connect: (address) => clusterOf({ ...settings, addresses: [address] }, world),
+    connect: async (address, hasFailed) => {
+      if (hasFailed) settings = await renewed(settings, words, world);
+      return clusterOf({ ...settings, addresses: [address] }, world);
+    },
   });
+}
+
+/** Passwords and certificates are rotated. What cannot be read now stays as it was: its file may be a pipe, or half written. */
+async function renewed(settings: Settings, words: Global, world: World): Promise<Settings> {
+  try {
+    const { password, spacedPassword, tls } = await settingsOf(words, {
+      ...world,
+      complain: () => undefined,
+    });
+    return password?.length === 0 ? settings : { ...settings, password, spacedPassword, tls };
+  } catch (error) {
+    if (error instanceof UsageError) return settings;
+    throw error;
+  }
 }
 
 /** Resolves after a signal. */
@@ -46,8 +64,9 @@ export async function run(words: RunWords, world: World): Promise<void> {
     baseEveryMs: durationIn('base-every', words['base-every']),
   };
   const spoolBytesMax = spoolBytesIn(words['spool-max']);
-  const archive = archiveAt(words.to, words, { ...world, signal });
-  const gateways = await gatewaysOf(words, { ...world, complain: (line) => log.warn(line) }, signal);
+  const logging = { ...world, complain: (line: string) => log.warn(line) };
+  const archive = archiveAt(words.to, words, { ...logging, signal });
+  const gateways = await gatewaysOf(words, logging, signal);
   const archiver = new Archiver({ gateways, archive, spool, spoolBytesMax, loops, log, ...schedule });
   const stop = (): void => void archiver.stop();
   const isAborted = (): boolean => world.signal.aborted;

@@ -14,7 +14,7 @@ import { AwsV4Signer } from 'aws4fetch';
 
 import { oneLine } from '../../common/io/log.ts';
 import { EMPTY } from '../../common/util/empty.ts';
-import { messageOf } from '../../common/util/thrown.ts';
+import { codeOf, messageOf } from '../../common/util/thrown.ts';
 import { ArchiveError } from '../error.ts';
 import type { Bucket } from './bucket.ts';
 import { credentialsIn, type Env } from './credentials.ts';
@@ -29,6 +29,15 @@ const UPLOAD_BYTES_PER_MS = 100;
 
 const SHOWN_MAX = 200;
 
+const SILENT = 'no answer in time';
+
+/** For failures of `fetch` that do not say what is wrong. */
+const HINTS: Readonly<Record<string, string>> = {
+  'bad port': 'Node.js does not speak HTTP to this port: let the server listen on another',
+  ERR_SSL_WRONG_VERSION_NUMBER: 'it does not speak TLS: try http://',
+  ERR_SSL_PACKET_LENGTH_TOO_LONG: 'it does not speak TLS: try http://',
+};
+
 export interface S3Options {
   readonly bucket: string;
   /** Empty, or ending in a slash. */
@@ -39,6 +48,7 @@ export interface S3Options {
   readonly env: Env;
   readonly signal: AbortSignal;
   sleep(ms: number, signal: AbortSignal): Promise<void>;
+  complain(line: string): void;
 }
 
 interface Call {
@@ -113,6 +123,9 @@ export class S3Bucket implements Bucket {
       } catch (error) {
         if (!(error instanceof ArchiveError) || error.kind !== 'transient') throw error;
         if (tries === TRIES || signal.aborted) throw error;
+        // All tries together would take minutes.
+        if (tries === 1 && error.message.endsWith(SILENT))
+          this.#options.complain(`${error.message}; trying again`);
       }
       await this.#options.sleep(PAUSE_FIRST_MS * 2 ** (tries - 1) * (0.5 + Math.random()), signal);
     }
@@ -146,7 +159,7 @@ export class S3Bucket implements Bucket {
     const { url, headers } = await this.#signed(call);
     const { signal } = this.#options;
     const ending = new AbortController();
-    const end = (): void => ending.abort(new Error(signal.aborted ? 'interrupted' : 'no answer in time'));
+    const end = (): void => ending.abort(new Error(signal.aborted ? 'interrupted' : SILENT));
     const timer = setTimeout(end, SILENCE_MS + (body?.length ?? 0) / UPLOAD_BYTES_PER_MS);
     signal.addEventListener('abort', end);
     if (signal.aborted) end();
@@ -161,9 +174,8 @@ export class S3Bucket implements Bucket {
       const region = response.headers.get('x-amz-bucket-region') ?? undefined;
       return { status: response.status, body: Buffer.concat(chunks), region };
     } catch (error) {
-      const why = messageOf(error instanceof Error && error.cause !== undefined ? error.cause : error);
       throw new ArchiveError(
-        `${this.place} cannot be reached at ${url.origin}: ${oneLine(why)}`,
+        `${this.place} cannot be reached at ${url.origin}: ${causeOf(error)}`,
         'transient',
       );
     } finally {
@@ -187,6 +199,11 @@ export class S3Bucket implements Bucket {
     const request = { method, url, headers, region, service: 's3', cache: this.#cache };
     return new AwsV4Signer({ ...request, ...credentials }).sign();
   }
+}
+
+function causeOf(error: unknown): string {
+  const cause = error instanceof Error && error.cause !== undefined ? error.cause : error;
+  return HINTS[codeOf(cause) ?? messageOf(cause)] ?? oneLine(messageOf(cause));
 }
 
 /** AWS wants the bucket in the host's name, unless its dots would not match the certificate. Other servers take it in the path. */

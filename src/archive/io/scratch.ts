@@ -71,6 +71,8 @@ export async function withScratch<Result>(
   let scratch: DiskScratch | undefined;
   try {
     scratch = new DiskScratch(dir);
+    // It stays open. So not even a kill leaves the data behind.
+    await rm(join(dir, 'data.mdb'));
     return await work(scratch);
   } finally {
     await scratch?.close();

@@ -5,7 +5,9 @@
 import { mkdir, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 
+import { decoderOf } from '../../common/message/json.ts';
 import { codeOf, messageOf } from '../../common/util/thrown.ts';
+import { optional, record, text } from '../../common/wire/shape.ts';
 import { FOLDER_MODE, textIfThere, UNFINISHED } from '../../transfer/spool/files.ts';
 import { lockDirectory } from '../../transfer/spool/lock.ts';
 import { ArchiveError } from '../error.ts';
@@ -16,6 +18,16 @@ import { segmentIn, segmentName } from './names.ts';
 /** It says for which archive the segments are. */
 const OWNER = 'spool.json';
 
+export interface Owner {
+  readonly cluster: string;
+  readonly archive: string;
+  /** Its check value. */
+  readonly key?: string | undefined;
+}
+
+const words = text(Number.MAX_SAFE_INTEGER);
+const decodeOwner = decoderOf(record<Owner>({ cluster: words, archive: words, key: optional(words) }));
+
 interface Waiting {
   readonly segment: Segment;
   readonly bytes: number;
@@ -24,13 +36,13 @@ interface Waiting {
 export class Spool {
   /** Oldest first. */
   readonly waiting: Waiting[] = [];
-  readonly #dir: string;
+  readonly dir: string;
   #bytes = 0;
   #uploaded: Segment | undefined;
   #release: (() => Promise<void>) | undefined;
 
   constructor(dir: string) {
-    this.#dir = resolve(dir);
+    this.dir = resolve(dir);
   }
 
   /** Of the segments that wait. */
@@ -38,28 +50,25 @@ export class Spool {
     return this.#bytes;
   }
 
-  /** Returns whether it has served this owner before. */
-  open(owner: object): Promise<boolean> {
+  /** Returns whose the segments are, if any wait. */
+  open(): Promise<Owner | undefined> {
     return this.#work(async () => {
-      await mkdir(this.#dir, { recursive: true, mode: FOLDER_MODE });
-      const locking = await lockDirectory(this.#dir, (socket) => socket.destroy());
+      await mkdir(this.dir, { recursive: true, mode: FOLDER_MODE });
+      const locking = await lockDirectory(this.dir, (socket) => socket.destroy());
       if (locking.kind === 'taken') {
         locking.holder.destroy();
-        throw new ArchiveError(`${this.#dir} is used by another process: give each archiver its own --dir`);
+        throw new ArchiveError(`${this.dir} is used by another process: give each archiver its own --dir`);
       }
       this.#release = () => locking.release();
-      for (const name of (await readdir(this.#dir)).sort()) await this.#find(name);
-      const isSame = (await textIfThere(join(this.#dir, OWNER))) === JSON.stringify(owner);
-      if (isSame || this.waiting.length === 0) return isSame && this.waiting.length > 0;
-      throw new ArchiveError(
-        `${this.#dir} is the spool for another cluster, archive or key: choose another --dir, or empty this one`,
-      );
+      for (const name of (await readdir(this.dir)).sort()) await this.#find(name);
+      if (this.waiting.length === 0) return undefined;
+      return decodeOwner((await textIfThere(join(this.dir, OWNER))) ?? '') ?? { cluster: '', archive: '' };
     });
   }
 
   /** To be called before the first segment is added. */
-  adopt(owner: object): Promise<void> {
-    return this.#work(() => writeDurably(join(this.#dir, OWNER), Buffer.from(JSON.stringify(owner))));
+  adopt(owner: Owner): Promise<void> {
+    return this.#work(() => writeDurably(join(this.dir, OWNER), Buffer.from(JSON.stringify(owner))));
   }
 
   async add(segment: Segment, bytes: Buffer): Promise<void> {
@@ -92,7 +101,7 @@ export class Spool {
   }
 
   async #find(name: string): Promise<void> {
-    const path = join(this.#dir, name);
+    const path = join(this.dir, name);
     if (name.startsWith('log_') && name.endsWith(UNFINISHED)) return rm(path);
     const segment = segmentIn(name.replaceAll('_', '/'));
     if (segment === undefined) return;
@@ -102,7 +111,7 @@ export class Spool {
   }
 
   #pathOf(segment: Segment): string {
-    return join(this.#dir, segmentName(segment).replaceAll('/', '_'));
+    return join(this.dir, segmentName(segment).replaceAll('/', '_'));
   }
 
   async #work<Result>(work: () => Promise<Result>): Promise<Result> {
@@ -110,7 +119,7 @@ export class Spool {
       return await work();
     } catch (error) {
       if (codeOf(error) === undefined) throw error;
-      throw new ArchiveError(`the spool in ${this.#dir} cannot be used: ${messageOf(error)}`);
+      throw new ArchiveError(`the spool in ${this.dir} cannot be used: ${messageOf(error)}`);
     }
   }
 }

@@ -15,7 +15,10 @@ import { Directory } from './directory.ts';
 import { baseName, partName, segmentName } from './names.ts';
 
 const WAIT_MS = 100;
-const LOOK_MS_MAX = 3_600_000;
+
+/** Lists cost money, so a large archive is looked at less often. */
+const [LOOK_MS_MIN, LOOK_MS_EACH, LOOK_MS_MAX] = [30_000, 5, 3_600_000];
+
 const DELETED_AT_ONCE = 16;
 
 /** As many base backups as the window should have stay at any age, up to this number. */
@@ -93,7 +96,8 @@ export class Upkeep {
     this.#upTo = 0;
     await this.#prune(catalog);
     const baseDueAt = base === undefined ? 0 : base.from + baseEveryMs;
-    this.#dueAt = Math.min(baseDueAt, gateways.now() + Math.min(LOOK_MS_MAX, keepMs));
+    const lookMs = Math.min(LOOK_MS_MAX, keepMs, LOOK_MS_MIN + LOOK_MS_EACH * catalog.segments.size);
+    this.#dueAt = Math.min(baseDueAt, gateways.now() + lookMs);
     if (baseDueAt <= gateways.now() && recorder.follower === follower) await this.#takeBase(settings);
     return 0;
   }

@@ -31,8 +31,8 @@ export async function main(
 ): Promise<void> {
   // The reader has closed our output (`export - | head`). That is not an error.
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code === 'EPIPE') process.exit(exit.refused);
-    throw error;
+    if (error.code !== 'EPIPE') process.stderr.write(`${name}: standard output: ${error.message}\n`);
+    process.exit(exit.refused);
   });
   const argv = process.argv.slice(2);
   const wrong = wrongWords(argv, process.env);

@@ -95,13 +95,15 @@ export interface ArchiveGap {
 }
 
 export interface ArchiveReport {
+  /** Another one may have come to the same address. */
+  readonly cluster?: string | undefined;
   /** The latest time that can be restored; 0 until the first base backup is complete. */
   readonly upTo: number;
   /** The last one. */
   readonly gap?: ArchiveGap | undefined;
 }
 
-export interface ArchiveStatus extends ArchiveReport {
+export interface ArchiveStatus extends Omit<ArchiveReport, 'cluster'> {
   /** When an archiver has last reported. After a change of leader, both times may be a minute too old at first. */
   readonly reportedAt: number;
 }
@@ -149,8 +151,10 @@ const gap = optional(record<ArchiveGap>({ from: instant, to: optional(instant) }
 export const archiveStatusShape = record<ArchiveStatus>({ upTo: instant, gap, reportedAt: instant });
 
 export const decodeArchiveReport = (json: string): ArchiveReport | undefined => {
-  const found = decoderOf(record<ArchiveReport>({ upTo: instant, gap }))(json);
-  return found && { upTo: found.upTo, gap: found.gap && { from: found.gap.from, to: found.gap.to } };
+  const found = decoderOf(record<ArchiveReport>({ cluster: optional(name), upTo: instant, gap }))(json);
+  if (found === undefined) return undefined;
+  const { cluster, upTo } = found;
+  return { cluster, upTo, gap: found.gap && { from: found.gap.from, to: found.gap.to } };
 };
 
 export const decodeArchiveView = decoderOf(

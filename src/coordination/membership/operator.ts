@@ -69,7 +69,8 @@ function onOrder(state: State, { request, order, by }: Input & { kind: 'order' }
 
 /** Reports come too often for an event or a commit each. */
 function onReport(state: State, request: number, report: ArchiveReport): void {
-  noteArchive(state, report);
+  const { cluster = state.view.clusterId, ...rest } = report;
+  if (cluster === state.view.clusterId) noteArchive(state, rest);
   state.effects.push({ kind: 'order-answer', request, refusal: undefined });
 }
 

@@ -4,7 +4,7 @@
  *
  *   npm run nemesis -- archive-bases [--rounds 20] [--s3 minio|PATH/weed]
  *
- * Every client must get its answer, and every archive must have the cluster's digests. At the end all is flushed: in Redis, the dump
+ * Every client must get its answer, and every archive must pass `verify`. At the end all is flushed: in Redis, the dump
  * from before must have the `DEBUG DIGEST` of a backup. Without `--s3` the archives are directories.
  */
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -1,12 +1,13 @@
 /** `piazza-archive` as an operator runs it: at one `piazza-server` into a directory, and at a ring into MinIO. */
 import { randomBytes } from 'node:crypto';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
+import { segmentIn } from '../../../src/archive/io/names.ts';
 import {
   archiveOutput,
   BUCKET,
@@ -17,7 +18,7 @@ import {
   startArchiver,
   untilArchived,
 } from '../../support/archive/programs.ts';
-import { digestOfDump, writeEveryType } from '../../support/archive/contents.ts';
+import { digestOfDump, withDump, writeEveryType } from '../../support/archive/contents.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
 import { type Program, programFile, until } from '../../support/processes/program.ts';
@@ -141,6 +142,19 @@ describeWith(redis8(), 'an archive in a directory', function (redis) {
     expect(await client(address, 'status')).to.include('a gap in the archive');
     await archiveOutput('dump', at('last.rdb'), ...from());
     expect(await digestOfDump(redis, at('last.rdb'))).to.equal(await digestOfDump(redis, at('backup.rdb')));
+  });
+
+  it('uploads what only the spool has, though the cluster is gone', async () => {
+    renameSync(at('archive'), at('away'));
+    await piazza.set('only in the spool', 'yes');
+    const after = Date.now();
+    const isComplete = (name: string): boolean => segmentIn(name.replaceAll('_', '/'))?.complete > after;
+    await until('spooled', () => readdirSync(at('second spool')).some(isComplete));
+    await Promise.all([archiver.kill(), server.kill()]);
+    renameSync(at('away'), at('archive'));
+    expect(await start('second spool').ended).to.include({ status: 3 });
+    await archiveOutput('dump', at('last.rdb'), ...from());
+    expect(await withDump(redis, at('last.rdb'), (one) => one.get('only in the spool'))).to.equal('yes');
   });
 });
 
