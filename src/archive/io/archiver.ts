@@ -47,6 +47,8 @@ export class Archiver {
   #recorder: Recorder | undefined;
   #isClaimed = false;
   #isAhead = false;
+  /** Whether an earlier start has left segments for the bucket. */
+  #isBehind = false;
   #uploaded: Segment | undefined;
   #settings: Settings | undefined;
   /** What this user may not read. */
@@ -65,6 +67,8 @@ export class Archiver {
       (before.archive !== archive.bucket.place || before.key !== archive.key?.check)
     )
       throw new ArchiveError(`${spool.dir} is the spool for another archive or key: choose another --dir`);
+    // The last one stays after its upload.
+    this.#isBehind = spool.waiting.length > 1;
     const view = await this.#firstView(before);
     const resumed = await this.#resume(view, before !== undefined);
     const recorder = new Recorder({ ...this.#deps, key: archive.key }, view, resumed);
@@ -74,9 +78,10 @@ export class Archiver {
       uploaded: () => this.#uploaded,
       settings: () => this.#settings,
     });
+    // First, since the recorder waits for most slaves, which may be lost for good.
+    loops.start('uploading the log', () => this.#upload(view.cluster, () => upkeep.doubt()));
     await recorder.start();
     this.#recorder = recorder;
-    loops.start('uploading the log', () => this.#upload(view.cluster, () => upkeep.doubt()));
     loops.start(SETTINGS, () => this.#readSettings(recorder));
     loops.start('looking through the archive', () => upkeep.step());
     loops.start('reporting to the cluster', () => this.#report(view.cluster, upkeep));
@@ -87,10 +92,12 @@ export class Archiver {
 
   /** Gives the bucket some seconds to get what was written until now. */
   async stop(): Promise<void> {
-    const { gateways, loops, log } = this.#deps;
-    if (this.#recorder === undefined) return loops.stop();
-    const upTo = (this.#recorder.wantedUpTo = gateways.now());
-    const isUploaded = (): boolean => (this.#uploaded?.complete ?? 0) >= upTo;
+    const { gateways, spool, loops, log } = this.#deps;
+    const recorder = this.#recorder;
+    const upTo = gateways.now();
+    if (recorder !== undefined) recorder.wantedUpTo = upTo;
+    const isUploaded = (): boolean =>
+      recorder === undefined ? spool.waiting.length === 0 : (this.#uploaded?.complete ?? 0) >= upTo;
     for (let leftMs = STOP_MS; leftMs > 0 && !isUploaded(); leftMs -= UPLOAD_LOOK_MS)
       await loops.sleep(UPLOAD_LOOK_MS);
     if (!isUploaded()) log.warn('the bucket lacks the last writes: a start with the same --dir uploads them');
@@ -99,7 +106,7 @@ export class Archiver {
 
   /** If the spool's cluster is lost, the spool has the only copy of its last writes. So they are uploaded before this fails. */
   async #firstView(before: Owner | undefined): Promise<ArchiveView> {
-    const { archive, gateways, spool, log } = this.#deps;
+    const { archive, gateways, spool } = this.#deps;
     try {
       const view = await gateways.atAny((task) => gateways.view(task));
       if (before === undefined || before.cluster === view.cluster) return view;
@@ -108,9 +115,7 @@ export class Archiver {
       );
     } catch (error) {
       if (before === undefined || !isPassing(error)) throw error;
-      const isBehind = spool.waiting.length > 1;
       while (spool.waiting.length > 0) await this.#upload(before.cluster);
-      if (isBehind) log.info('the archive now has all that was in the spool');
       throw error;
     }
   }
@@ -179,6 +184,10 @@ export class Archiver {
       onLoss?.();
     }
     await spool.shift();
+    if (this.#isBehind && spool.waiting.length === 0) {
+      this.#isBehind = false;
+      log.info('the archive now has all that was in the spool');
+    }
     return 0;
   }
 

@@ -1,14 +1,13 @@
 /** `piazza-archive run` and `forget`: the commands that talk to a cluster. */
 import { setMaxListeners } from 'node:events';
 
-import { withServer } from '../../client/cli/default-server.ts';
 import { clusterOf } from '../../client/cli/log-in.ts';
-import { type Global, type Settings, settingsOf } from '../../client/cli/settings.ts';
+import type { Global } from '../../client/cli/settings.ts';
 import type { World } from '../../client/cli/world.ts';
-import { UsageError } from '../../client/errors.ts';
 import { createLog } from '../../common/io/log.ts';
 import { Archiver } from './archiver.ts';
 import { Gateways } from './gateways.ts';
+import { Login } from './login.ts';
 import { isPassing, Loops } from './loops.ts';
 import { archiveAt, type BucketWords, spoolBytesIn } from './options.ts';
 import { Spool } from './spool.ts';
@@ -24,31 +23,18 @@ export interface RunWords extends Global, BucketWords {
 }
 
 async function gatewaysOf(words: Global, world: World, signal: AbortSignal): Promise<Gateways> {
-  let settings = await withServer(await settingsOf(words, world), world);
+  const login = await Login.read(words, world);
+  const { settings } = login;
   return new Gateways({
     world,
     target: settings,
     addresses: settings.addresses,
     call: { signal, timeoutMs: settings.timeoutMs },
     connect: async (address, hasFailed) => {
-      if (hasFailed) settings = await renewed(settings, words, world);
-      return clusterOf({ ...settings, addresses: [address] }, world);
+      if (hasFailed) await login.renew();
+      return clusterOf({ ...login.settings, addresses: [address] }, world);
     },
   });
-}
-
-/** Passwords and certificates are rotated. What cannot be read now stays as it was: its file may be a pipe, or half written. */
-async function renewed(settings: Settings, words: Global, world: World): Promise<Settings> {
-  try {
-    const { password, spacedPassword, tls } = await settingsOf(words, {
-      ...world,
-      complain: () => undefined,
-    });
-    return password?.length === 0 ? settings : { ...settings, password, spacedPassword, tls };
-  } catch (error) {
-    if (error instanceof UsageError) return settings;
-    throw error;
-  }
 }
 
 /** Resolves after a signal. */

@@ -81,11 +81,10 @@ export class Upkeep {
 
   async step(): Promise<number> {
     const { recorder, gateways, keepMs, baseEveryMs } = this.#deps;
-    // A full bucket takes no segment until something has expired.
-    if (!this.#hasPruned) await this.#prune(await this.#look());
     const { follower, firstCutAt = Infinity } = recorder;
     const [uploaded, settings] = [this.#deps.uploaded(), this.#deps.settings()];
-    if (uploaded === undefined || uploaded.cutAt < firstCutAt || settings === undefined) return WAIT_MS;
+    if (uploaded === undefined || uploaded.cutAt < firstCutAt || settings === undefined)
+      return this.#makeRoom();
     if (this.#seen?.follower === follower && gateways.now() < this.#dueAt) return WAIT_MS;
     const doubts = this.#doubts;
     const catalog = await this.#look();
@@ -100,6 +99,12 @@ export class Upkeep {
     this.#dueAt = Math.min(baseDueAt, gateways.now() + lookMs);
     if (baseDueAt <= gateways.now() && recorder.follower === follower) await this.#takeBase(settings);
     return 0;
+  }
+
+  /** A full bucket takes no segment until something has expired. */
+  async #makeRoom(): Promise<number> {
+    if (!this.#hasPruned) await this.#prune(await this.#look());
+    return WAIT_MS;
   }
 
   /** What cannot be looked at does not count as restorable. */
@@ -133,9 +138,10 @@ export class Upkeep {
   }
 
   async #prune(catalog: Catalog): Promise<void> {
-    this.#hasPruned = true;
-    if (catalog.segments.size > 0)
-      await this.#deps.loops.attempt('retention', () => this.#removeExpired(catalog));
+    const prune = (): Promise<void> => this.#removeExpired(catalog);
+    const isDone =
+      catalog.segments.size === 0 || (await this.#deps.loops.attempt('retention', prune)) !== undefined;
+    this.#hasPruned ||= isDone;
   }
 
   async #removeExpired(catalog: Catalog): Promise<void> {

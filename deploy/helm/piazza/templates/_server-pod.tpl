@@ -9,7 +9,7 @@
 {{- $scheme := ternary "HTTP" "HTTPS" (empty .Values.tls.existingSecret) }}
 {{- /* A single pod with more replicas is about to be joined, and must then wait for the copies. */}}
 {{- $options := .Values.options | default dict }}
-{{- $isJoined := or (gt (int $options.replicas) 1) (has $options.replication (list "raft" "two-phase")) }}
+{{- $isJoined := gt (int $options.replicas) 1 }}
 {{- $safeWait := ternary (int .Values.safeWaitSeconds) 0 (or $isJoined (gt (len $servers) 1)) }}
 metadata:
   labels: {{- include "piazza.servers" . | nindent 4 }}

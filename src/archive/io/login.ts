@@ -1,0 +1,49 @@
+/** The password and certificates of an archiver. It runs for months, so they are read again after a failure. */
+import { stat } from 'node:fs/promises';
+import { createSecureContext } from 'node:tls';
+
+import { withServer } from '../../client/cli/default-server.ts';
+import { type Global, type Settings, settingsOf } from '../../client/cli/settings.ts';
+import type { World } from '../../client/cli/world.ts';
+import { UsageError } from '../../client/errors.ts';
+import { codeOf } from '../../common/util/thrown.ts';
+
+export class Login {
+  settings: Settings;
+  readonly #readAgain: () => Promise<Settings>;
+
+  private constructor(settings: Settings, readAgain: () => Promise<Settings>) {
+    this.settings = settings;
+    this.#readAgain = readAgain;
+  }
+
+  static async read(words: Global, world: World): Promise<Login> {
+    const texts = new Map<string, string>();
+    const readText: World['readText'] = async (path, encoding) => {
+      const before = texts.get(path);
+      // A pipe can be read only once, and an empty file is being written.
+      if (before !== undefined && !(await hasContents(path))) return before;
+      const text = await world.readText(path, encoding);
+      texts.set(path, text);
+      return text === '' ? (before ?? text) : text;
+    };
+    const settings = await withServer(await settingsOf(words, { ...world, readText }), world);
+    return new Login(settings, () => settingsOf(words, { ...world, readText, complain: () => undefined }));
+  }
+
+  /** What cannot be used now stays as it was, and TLS is never turned off. */
+  async renew(): Promise<void> {
+    try {
+      const { password, spacedPassword, tls = this.settings.tls } = await this.#readAgain();
+      if (tls !== undefined) createSecureContext(tls);
+      this.settings = { ...this.settings, password, spacedPassword, tls };
+    } catch (error) {
+      if (!(error instanceof UsageError) && codeOf(error) === undefined) throw error;
+    }
+  }
+}
+
+async function hasContents(path: string): Promise<boolean> {
+  const about = await stat(path);
+  return about.isFile() && about.size > 0;
+}
