@@ -28,6 +28,9 @@ const SETTINGS_MS = 5_000;
 /** Without a spool, the segments of this time are listed first, since all may be many. */
 const RECENT_MS = 3_600_000;
 
+/** A spool that ends no longer ago is continued without a look at the bucket. */
+const FRESH_MS = 30_000;
+
 /** A stop waits so long for the bucket to have everything. The rest stays in the spool. */
 const STOP_MS = 5_000;
 
@@ -122,9 +125,11 @@ export class Archiver {
 
   /** From the spool, or from the bucket if that has something newer (A7). */
   async #resume({ cluster }: ArchiveView, isKnown: boolean): Promise<Resumed | undefined> {
-    const { archive, spool, log } = this.#deps;
+    const { archive, gateways, spool, log } = this.#deps;
     const owner = { cluster, archive: archive.bucket.place, key: archive.key?.check };
     const spooled = await this.#lastSpooled();
+    // The bucket may be away, and the slaves still have what follows.
+    if (spooled !== undefined && Math.abs(gateways.now() - spooled.segment.cutAt) < FRESH_MS) return spooled;
     try {
       await archive.claim(cluster, !isKnown);
       this.#isClaimed = true;

@@ -84,7 +84,10 @@ export async function unseal<Its extends Head>(
 ): Promise<Opened<Its>> {
   const refusal = (why: string): ArchiveError => new ArchiveError(`${name} ${why}`);
   const isOurs = bytes.subarray(0, MAGIC.length).equals(MAGIC);
-  if (!isOurs || !isIntact(name, bytes)) throw refusal('was altered: it does not match its checksum');
+  if (!isOurs || !isIntact(name, bytes))
+    throw refusal(
+      'was altered: it does not match its checksum. Without it, "list" says what can be restored',
+    );
   if (bytes[MAGIC.length] !== FORMAT) throw refusal(LATER_VERSION);
   if (bytes[MAGIC.length + 1] !== Number(key !== undefined))
     throw refusal(

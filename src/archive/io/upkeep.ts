@@ -90,15 +90,21 @@ export class Upkeep {
     const catalog = await this.#look();
     if (doubts !== this.#doubts) return WAIT_MS;
     const base = catalog.baseBefore(uploaded.id);
-    this.#seen = { follower, hasBase: base !== undefined };
-    this.#intervals = catalog.intervals();
-    this.#upTo = 0;
+    this.#see(catalog, follower, base !== undefined);
     await this.#prune(catalog);
     const baseDueAt = base === undefined ? 0 : base.from + baseEveryMs;
     const lookMs = Math.min(LOOK_MS_MAX, keepMs, LOOK_MS_MIN + LOOK_MS_EACH * catalog.segments.size);
     this.#dueAt = Math.min(baseDueAt, gateways.now() + lookMs);
     if (baseDueAt <= gateways.now() && recorder.follower === follower) await this.#takeBase(settings);
     return 0;
+  }
+
+  #see(catalog: Catalog, follower: Follower, hasBase: boolean): void {
+    if (!hasBase && this.#seen?.follower === follower && this.#seen.hasBase)
+      this.#deps.log.warn('the archive has a gap: objects were deleted, which "list" names');
+    this.#seen = { follower, hasBase };
+    this.#intervals = catalog.intervals();
+    this.#upTo = 0;
   }
 
   /** A full bucket takes no segment until something has expired. */

@@ -51,6 +51,6 @@ function gapFinding({ from, to }: ArchiveGap, seen: Observations): Finding {
       )
     : warning(
         `${began}: the next ${durationText(to - from)} cannot be restored, but later moments can`,
-        'the log of piazza-archive says why; a larger --backlog-size bridges longer absences',
+        'the log of piazza-archive says why. Keep it running while servers restart',
       );
 }

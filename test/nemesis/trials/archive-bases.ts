@@ -118,6 +118,8 @@ async function troubleArchiver(round: number, killed: Program): Promise<readonly
   const first = start(round);
   await pause(s3 === undefined ? 5_000 : OUTAGE_MS);
   await s3?.start();
+  // One that began from the bucket's old end would have a gap, until the first has uploaded its spool.
+  await untilArchived(redis, first);
   return [first, start(round, 'second spool')];
 }
 
