@@ -1,7 +1,7 @@
 /**
- * What an archiver costs three `piazza-server`: `SET` of 50 clients with and without it, in turns, and its memory as the data grows.
+ * What an archiver costs three `piazza-server`: `SET` of 50 clients at two clusters in turns, with and without it, and its memory as the data grows.
  *
- *   npm run bench -- archive [--rounds 7] [--requests 60000] [--keys 200000 --keys 2000000]
+ *   npm run bench -- archive [--rounds 15] [--requests 20000] [--keys 200000 --keys 2000000]
  *
  * It shares the machine with servers and clients, and writes to a directory.
  */
@@ -21,8 +21,8 @@ import { spreadOf } from './report.ts';
 
 const { values } = parseArgs({
   options: {
-    rounds: { type: 'string', default: '7' },
-    requests: { type: 'string', default: '60000' },
+    rounds: { type: 'string', default: '15' },
+    requests: { type: 'string', default: '20000' },
     keys: { type: 'string', multiple: true, default: ['200000', '2000000'] },
   },
 });
@@ -56,26 +56,45 @@ async function withCluster(machines: number, work: Work): Promise<void> {
   }
 }
 
-const measureRates: Work = async ({ host, port }, start) => {
-  const load = { host, port, connections: 50, pipeline: 1, keys: 100_000, requests: Number(values.requests) };
-  const rate = async (): Promise<number> =>
-    (await redisBenchmark({ ...load, rest: ['SET', 'key:__rand_int__', 'x'.repeat(64)] })).perSecond;
-  const [ratios, shares] = [[] as number[], [] as number[]];
-  await rate();
-  await rate();
-  for (let round = 0; round < Number(values.rounds); round += 1) {
-    const before = round % 2 === 0 ? await rate() : undefined;
-    const archiver = await start();
+interface Side {
+  readonly master: PiazzaServer;
+  readonly start: () => Promise<Program>;
+}
+
+async function secondsAt(
+  { master: { host, port } }: Side,
+  requests = Number(values.requests),
+): Promise<number> {
+  const load = { host, port, connections: 50, pipeline: 1, keys: 100_000, requests };
+  const { perSecond } = await redisBenchmark({ ...load, rest: ['SET', 'key:__rand_int__', 'x'.repeat(64)] });
+  return requests / perSecond;
+}
+
+/** Each cluster has the archiver for half of the rounds. */
+async function measureRates(one: Side, other: Side): Promise<void> {
+  const seconds = { with: 0, without: 0, archiver: 0 };
+  const ratios: number[] = [];
+  for (const side of [one, other]) await secondsAt(side, 100_000);
+  for (const [archived, plain] of [
+    [one, other],
+    [other, one],
+  ]) {
+    const archiver = await archived.start();
     const usedMs = processorMsOf(archiver.pid);
-    const beside = await rate();
-    shares.push(((processorMsOf(archiver.pid) - usedMs) * beside) / load.requests / 10);
+    for (let round = 0; round < Number(values.rounds); round += 1) {
+      const beside = await secondsAt(archived);
+      const alone = await secondsAt(plain);
+      seconds.with += beside;
+      seconds.without += alone;
+      ratios.push(alone / beside);
+    }
+    seconds.archiver += (processorMsOf(archiver.pid) - usedMs) / 1_000;
     await archiver.kill();
-    ratios.push(beside / (before ?? (await rate())));
   }
-  const all = ratios.map((ratio) => ratio.toFixed(2)).join(' ');
-  console.log(`clients keep ${spreadOf(ratios).median.toFixed(2)} of their rate (${all})`);
-  console.log(`the archiver takes ${spreadOf(shares).median.toFixed(0)} % of a processor`);
-};
+  const [kept, median] = [seconds.without / seconds.with, spreadOf(ratios).median];
+  console.log(`clients keep ${kept.toFixed(2)} of their rate (the median round: ${median.toFixed(2)})`);
+  console.log(`the archiver takes ${((100 * seconds.archiver) / seconds.with).toFixed(0)} % of a processor`);
+}
 
 const measureMemory =
   (keys: number): Work =>
@@ -92,6 +111,11 @@ const measureMemory =
     console.log(`${keys} keys: a base backup takes ${base} s and ${peak >> 20} MiB, a dump ${dump} s`);
   };
 
-if (Number(values.rounds) > 0) await withCluster(3, measureRates);
+if (Number(values.rounds) > 0)
+  await withCluster(3, (master, start) =>
+    withCluster(3, (second, startThere) =>
+      measureRates({ master, start }, { master: second, start: startThere }),
+    ),
+  );
 for (const keys of values.keys.map(Number).filter((count) => count > 0))
   await withCluster(1, measureMemory(keys));

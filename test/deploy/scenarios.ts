@@ -14,7 +14,7 @@ import { type Release, say, slowly } from './release.ts';
 const HOOK_MS = 25_000;
 
 export async function growFromOne(release: Release): Promise<void> {
-  await release.refuses('machines=3', /single replica.*machines=1,options.replicas=3/);
+  await release.refuses('machines=3', /only replica.*machines=1,options.replicas=3/);
   await release.upgrade('options.replicas=3');
   await kubectl('rollout status statefulset/piazza');
   await release.upgrade('machines=3');

@@ -86,7 +86,7 @@ backup:
 
 # Continuous backup, from which any second can be restored.
 archive:
-  # s3://BUCKET/PREFIX. Empty: there is none.
+  # s3://BUCKET/PREFIX. Empty: there is none. If the pod is evicted while the bucket is away, the archive may get a gap.
   to: ''
   keep: 7d
   # The URL of another S3 server than that of AWS.

@@ -28,8 +28,8 @@ const SETTINGS_MS = 5_000;
 /** Without a spool, the segments of this time are listed first, since all may be many. */
 const RECENT_MS = 3_600_000;
 
-/** A spool that ends no longer ago is continued without a look at the bucket. */
-const FRESH_MS = 30_000;
+/** After so long a start goes on from the spool. The uploads then say what is wrong with the bucket. */
+const BUCKET_MS = 2_000;
 
 /** A stop waits so long for the bucket to have everything. The rest stays in the spool. */
 const STOP_MS = 5_000;
@@ -70,8 +70,7 @@ export class Archiver {
       (before.archive !== archive.bucket.place || before.key !== archive.key?.check)
     )
       throw new ArchiveError(`${spool.dir} is the spool for another archive or key: choose another --dir`);
-    // The last one stays after its upload.
-    this.#isBehind = spool.waiting.length > 1;
+    this.#isBehind = before !== undefined;
     const view = await this.#firstView(before);
     const resumed = await this.#resume(view, before !== undefined);
     const recorder = new Recorder({ ...this.#deps, key: archive.key }, view, resumed);
@@ -125,16 +124,18 @@ export class Archiver {
 
   /** From the spool, or from the bucket if that has something newer (A7). */
   async #resume({ cluster }: ArchiveView, isKnown: boolean): Promise<Resumed | undefined> {
-    const { archive, gateways, spool, log } = this.#deps;
+    const { archive, spool, loops, log } = this.#deps;
     const owner = { cluster, archive: archive.bucket.place, key: archive.key?.check };
     const spooled = await this.#lastSpooled();
-    // The bucket may be away, and the slaves still have what follows.
-    if (spooled !== undefined && Math.abs(gateways.now() - spooled.segment.cutAt) < FRESH_MS) return spooled;
-    try {
+    const looking = (async () => {
       await archive.claim(cluster, !isKnown);
       this.#isClaimed = true;
       await spool.adopt(owner);
-      return (await this.#lastUploaded(cluster, spooled?.segment)) ?? spooled;
+      return this.#lastUploaded(cluster, spooled?.segment);
+    })();
+    try {
+      const unanswered = spooled === undefined ? [] : [loops.sleep(BUCKET_MS).then(() => undefined)];
+      return (await Promise.race([looking, ...unanswered])) ?? spooled;
     } catch (error) {
       if (!isKnown || !(error instanceof ArchiveError) || error.kind !== 'transient') throw error;
       log.warn(`${error.message}: the spool takes the log meanwhile`);
@@ -186,6 +187,7 @@ export class Archiver {
     } else {
       log.warn(`the spool has lost ${name}, so the archive may have a gap`);
       this.#uploaded = undefined;
+      this.#isBehind = false;
       onLoss?.();
     }
     await spool.shift();

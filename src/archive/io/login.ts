@@ -1,4 +1,5 @@
 /** The password and certificates of an archiver. It runs for months, so they are read again after a failure. */
+import { X509Certificate } from 'node:crypto';
 import { stat } from 'node:fs/promises';
 import { createSecureContext } from 'node:tls';
 
@@ -24,8 +25,9 @@ export class Login {
       // A pipe can be read only once, and an empty file is being written.
       if (before !== undefined && !(await hasContents(path))) return before;
       const text = await world.readText(path, encoding);
+      if (before !== undefined && text.trim() === '') return before;
       texts.set(path, text);
-      return text === '' ? (before ?? text) : text;
+      return text;
     };
     const settings = await withServer(await settingsOf(words, { ...world, readText }), world);
     return new Login(settings, () => settingsOf(words, { ...world, readText, complain: () => undefined }));
@@ -36,6 +38,8 @@ export class Login {
     try {
       const { password, spacedPassword, tls = this.settings.tls } = await this.#readAgain();
       if (tls !== undefined) createSecureContext(tls);
+      // That takes a truncated authority.
+      if (typeof tls?.ca === 'string') new X509Certificate(tls.ca);
       this.settings = { ...this.settings, password, spacedPassword, tls };
     } catch (error) {
       if (!(error instanceof UsageError) && codeOf(error) === undefined) throw error;

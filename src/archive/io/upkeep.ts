@@ -52,6 +52,7 @@ export class Upkeep {
   #doubts = 0;
   #abandoned = 0;
   #hasPruned = false;
+  #roomDueAt = 0;
 
   constructor(deps: UpkeepDeps) {
     this.#deps = deps;
@@ -109,7 +110,10 @@ export class Upkeep {
 
   /** A full bucket takes no segment until something has expired. */
   async #makeRoom(): Promise<number> {
-    if (!this.#hasPruned) await this.#prune(await this.#look());
+    const now = this.#deps.gateways.now();
+    if (this.#hasPruned || now < this.#roomDueAt) return WAIT_MS;
+    this.#roomDueAt = now + LOOK_MS_MIN;
+    await this.#prune(await this.#look());
     return WAIT_MS;
   }
 

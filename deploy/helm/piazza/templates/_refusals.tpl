@@ -81,7 +81,7 @@ Then only the hook before a stop protects the cluster, for safeWaitSeconds.
 {{- define "piazza.refuseMore" -}}
 {{- if and (eq (len .pods) 1) (gt .count 1) -}}
   {{- $args := (first (dig "spec" "containers" (list dict) (first .pods))).args | default list -}}
-  {{- if not (regexMatch "--replicas=[2-9]" (join " " $args)) -}}
+  {{- if not (regexMatch "--replicas=([2-9]|1[0-9])" (join " " $args)) -}}
     {{- fail "the first pod would stop with the only replica of each key: first upgrade with machines=1,options.replicas=3, and raise machines when the pod has restarted" -}}
   {{- end -}}
 {{- end -}}

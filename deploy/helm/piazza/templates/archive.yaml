@@ -11,8 +11,10 @@ metadata:
   name: {{ include "piazza.name" . }}-archive
   labels: {{- include "piazza.labels" . | nindent 4 }}
 spec:
-  # A second archiver does no harm, so an update starts the new pod first.
+  # A second archiver does no harm, so an update starts the new pod first. Without the bucket that one ends within three
+  # minutes, and the old one keeps its spool.
   replicas: 1
+  minReadySeconds: 200
   selector:
     matchLabels:
       {{- include "piazza.instance" . | nindent 6 }}
