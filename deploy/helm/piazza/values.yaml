@@ -86,7 +86,7 @@ backup:
 
 # Continuous backup, from which any second can be restored.
 archive:
-  # s3://BUCKET/PREFIX. Empty: there is none. If the pod is evicted while the bucket is away, the archive may get a gap.
+  # s3://BUCKET/PREFIX. Empty: there is none.
   to: ''
   keep: 7d
   # The URL of another S3 server than that of AWS.
@@ -96,6 +96,9 @@ archive:
   existingSecret: ''
   # A Secret whose `key` encrypts the archive. Keep a copy outside the cluster.
   keySecret: ''
+  # For the spool, which has up to 1 GiB.
+  size: 2Gi
+  storageClass: ''
 
 monitoring:
   # Needs the Prometheus Operator, as the alerts do.

@@ -127,17 +127,17 @@ export class Archiver {
     const { archive, spool, loops, log } = this.#deps;
     const owner = { cluster, archive: archive.bucket.place, key: archive.key?.check };
     const spooled = await this.#lastSpooled();
-    const looking = (async () => {
-      await archive.claim(cluster, !isKnown);
+    const silence = async (): Promise<never> => {
+      await loops.sleep(BUCKET_MS);
+      throw new ArchiveError(`${archive.bucket.place} does not answer`, 'transient');
+    };
+    try {
+      await Promise.race([archive.claim(cluster, !isKnown), ...(isKnown ? [silence()] : [])]);
       this.#isClaimed = true;
       await spool.adopt(owner);
-      return this.#lastUploaded(cluster, spooled?.segment);
-    })();
-    try {
-      const unanswered = spooled === undefined ? [] : [loops.sleep(BUCKET_MS).then(() => undefined)];
-      return (await Promise.race([looking, ...unanswered])) ?? spooled;
+      return (await this.#lastUploaded(cluster, spooled?.segment)) ?? spooled;
     } catch (error) {
-      if (!isKnown || !(error instanceof ArchiveError) || error.kind !== 'transient') throw error;
+      if (!isKnown || !(error instanceof ArchiveError) || error.kind === 'final') throw error;
       log.warn(`${error.message}: the spool takes the log meanwhile`);
       return spooled;
     }

@@ -39,7 +39,7 @@ export class Login {
       const { password, spacedPassword, tls = this.settings.tls } = await this.#readAgain();
       if (tls !== undefined) createSecureContext(tls);
       // That takes a truncated authority.
-      if (typeof tls?.ca === 'string') new X509Certificate(tls.ca);
+      if (typeof tls?.ca === 'string' && tls.ca !== this.settings.tls?.ca) new X509Certificate(tls.ca);
       this.settings = { ...this.settings, password, spacedPassword, tls };
     } catch (error) {
       if (!(error instanceof UsageError) && codeOf(error) === undefined) throw error;

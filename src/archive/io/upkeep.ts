@@ -112,8 +112,8 @@ export class Upkeep {
   async #makeRoom(): Promise<number> {
     const now = this.#deps.gateways.now();
     if (this.#hasPruned || now < this.#roomDueAt) return WAIT_MS;
-    this.#roomDueAt = now + LOOK_MS_MIN;
     await this.#prune(await this.#look());
+    this.#roomDueAt = now + LOOK_MS_MIN;
     return WAIT_MS;
   }
 

@@ -5,16 +5,22 @@
 {{- end }}
 {{- $secret := required "set archive.existingSecret: a Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY" $archive.existingSecret }}
 {{- $hasCa := and .Values.tls.existingSecret .Values.tls.caKey }}
+# While the bucket is away, the spool has the only copy of the log. So it outlasts a pod.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: {{ include "piazza.name" . }}-archive
+  labels: {{- include "piazza.labels" . | nindent 4 }}
+spec: {{- include "piazza.claim" (merge (dict) $archive (dict "size" "2Gi")) | nindent 2 }}
+---
 apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: {{ include "piazza.name" . }}-archive
   labels: {{- include "piazza.labels" . | nindent 4 }}
 spec:
-  # A second archiver does no harm, so an update starts the new pod first. Without the bucket that one ends within three
-  # minutes, and the old one keeps its spool.
   replicas: 1
-  minReadySeconds: 200
+  strategy: { type: Recreate }
   selector:
     matchLabels:
       {{- include "piazza.instance" . | nindent 6 }}
@@ -33,7 +39,8 @@ spec:
             - piazza-archive
             - run
             - {{ print "--to=" $archive.to | quote }}
-            - --dir=/data/spool
+            # Another archive needs another spool.
+            - --dir=/data/spool-{{ list $archive.to $archive.keySecret | toJson | sha256sum | trunc 8 }}
             - {{ print "--keep=" ($archive.keep | default "7d") | quote }}
             {{- with $archive.endpoint }}
             - {{ print "--endpoint=" . | quote }}
@@ -67,9 +74,8 @@ spec:
             - { name: tls, mountPath: /etc/piazza/tls, readOnly: true }
             {{- end }}
       volumes:
-        # A new pod goes on from the bucket.
         - name: spool
-          emptyDir: {}
+          persistentVolumeClaim: { claimName: {{ include "piazza.name" . }}-archive }
         - name: auth
           secret:
             secretName: {{ include "piazza.secretName" . | quote }}
