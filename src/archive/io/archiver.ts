@@ -132,12 +132,12 @@ export class Archiver {
       throw new ArchiveError(`${archive.bucket.place} does not answer`, 'transient');
     };
     try {
-      await Promise.race([archive.claim(cluster, !isKnown), ...(isKnown ? [silence()] : [])]);
+      await Promise.race([archive.claim(cluster, !isKnown), ...(spooled === undefined ? [] : [silence()])]);
       this.#isClaimed = true;
       await spool.adopt(owner);
       return (await this.#lastUploaded(cluster, spooled?.segment)) ?? spooled;
     } catch (error) {
-      if (!isKnown || !(error instanceof ArchiveError) || error.kind === 'final') throw error;
+      if (spooled === undefined || !(error instanceof ArchiveError) || error.kind === 'final') throw error;
       log.warn(`${error.message}: the spool takes the log meanwhile`);
       return spooled;
     }

@@ -41,6 +41,9 @@ const SEGMENT_BYTES = 8 << 20;
 /** So many segments may wait in memory for the spool. */
 const UNWRITTEN_MAX = 2;
 
+/** A small volume has hardly more inodes, and a start needs one for its lock. */
+const SPOOLED_MAX = 100_000;
+
 const VIEW = 'asking for the view';
 
 export interface RecorderDeps {
@@ -245,6 +248,8 @@ export class Recorder {
     if (first === undefined) return LOOK_MS;
     if (spool.bytes >= spoolBytesMax)
       throw new ArchiveError(`${bytesText(spool.bytes)} wait for the bucket, and --spool-max allows no more`);
+    if (spool.waiting.length >= SPOOLED_MAX)
+      throw new ArchiveError(`${SPOOLED_MAX} segments wait for the bucket, and the spool takes no more`);
     await spool.add(first.segment, await seal(segmentName(first.segment), first, key));
     this.#stored = first.head.tracks;
     this.#unwritten.shift();

@@ -110,10 +110,10 @@ export class Upkeep {
 
   /** A full bucket takes no segment until something has expired. */
   async #makeRoom(): Promise<number> {
-    const now = this.#deps.gateways.now();
-    if (this.#hasPruned || now < this.#roomDueAt) return WAIT_MS;
+    const { gateways } = this.#deps;
+    if (this.#hasPruned || gateways.now() < this.#roomDueAt) return WAIT_MS;
     await this.#prune(await this.#look());
-    this.#roomDueAt = now + LOOK_MS_MIN;
+    this.#roomDueAt = gateways.now() + LOOK_MS_MIN;
     return WAIT_MS;
   }
 

@@ -11,6 +11,7 @@ kind: PersistentVolumeClaim
 metadata:
   name: {{ include "piazza.name" . }}-archive
   labels: {{- include "piazza.labels" . | nindent 4 }}
+  annotations: { helm.sh/resource-policy: keep }
 spec: {{- include "piazza.claim" (merge (dict) $archive (dict "size" "2Gi")) | nindent 2 }}
 ---
 apiVersion: apps/v1
@@ -40,7 +41,7 @@ spec:
             - run
             - {{ print "--to=" $archive.to | quote }}
             # Another archive needs another spool.
-            - --dir=/data/spool-{{ list $archive.to $archive.keySecret | toJson | sha256sum | trunc 8 }}
+            - --dir=/data/spool-{{ list (trimSuffix "/" $archive.to) (empty $archive.keySecret) | toJson | sha256sum | trunc 8 }}
             - {{ print "--keep=" ($archive.keep | default "7d") | quote }}
             {{- with $archive.endpoint }}
             - {{ print "--endpoint=" . | quote }}
