@@ -23,8 +23,8 @@ export function absenceFindings(seen: Observations): readonly Finding[] {
   const latest = latestOf(seen.events);
   const down = processReportsOf(seen.status).filter((report) => !report.isAlive && !isOnlySick(report));
   return [
-    ...down.map((report) => missing(report, latest.get(report.slave?.id ?? ''), seen)),
     ...refused(seen),
+    ...down.map((report) => missing(report, latest.get(report.slave?.id ?? ''), seen)),
   ];
 }
 
@@ -98,12 +98,25 @@ function refused(seen: Observations): readonly Finding[] {
   const known = new Set(seen.status.slaves.map(({ id }) => id));
   return [...latestOf(recentEvents(seen))]
     .filter(([id, { kind }]) => kind === 'refused' && !known.has(id))
-    .map(([, { text }]) => ({
-      level: 'warning',
-      check: text.includes('UDP') ? 'udp' : 'machines',
-      text: `within the last hour, ${text}`,
-      advice: 'mend that, and start it again',
-    }));
+    .map(([, { text }]) => refusal(text, seen));
+}
+
+/** If a voter is missing and a machine has other data, emptied machines may have founded this cluster without it. */
+function refusal(text: string, { status }: Observations): Finding {
+  if (text.includes('belongs to another cluster') && (status.journal?.away ?? 0) > 0)
+    return {
+      level: 'error',
+      check: 'machines',
+      text: `this may be a new, empty cluster: ${text.replace(/\): .*/, ')')}`,
+      advice:
+        'keep its directory. If your keys are missing here, stop the clients, and see "a new cluster" in docs/troubleshooting.md',
+    };
+  return {
+    level: 'warning',
+    check: text.includes('UDP') ? 'udp' : 'machines',
+    text: `within the last hour, ${text}`,
+    advice: 'mend that, and start it again',
+  };
 }
 
 export function flappingFindings(seen: Observations): readonly Finding[] {

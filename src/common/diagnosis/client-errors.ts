@@ -25,7 +25,7 @@ const ADVICE: ReadonlyMap<string, string> = new Map([
     'DAMAGED',
     'a slave had damaged data, and no sound replica: see "Damaged data" in docs/troubleshooting.md',
   ],
-  ['OOM', 'the data has reached maxmemory: raise it, or choose a maxmemory-policy that evicts'],
+  ['OOM', 'the data has reached maxmemory: raise it, or delete keys'],
   ['LIMIT', 'keys, values or commands are too large: split them'],
   [
     'READONLY',

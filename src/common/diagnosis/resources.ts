@@ -96,7 +96,8 @@ function maxmemory(report: ProcessReport, status: Status): Finding | undefined {
     level: 'error',
     check: 'maxmemory',
     text: `${nameOf(report)} has reached maxmemory with ${bytesText(usedBytes)}, and no key may be evicted`,
-    advice: 'raise it with CONFIG SET maxmemory, delete keys, or choose a maxmemory-policy that evicts',
+    advice:
+      'raise it with CONFIG SET maxmemory, or delete keys. Only for a cache: an allkeys maxmemory-policy deletes them for good',
     impact: refusing('OOM', status),
   };
 }

@@ -262,6 +262,15 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
     /^error disk: machine b:6379 /,
     /^error disk: machine c:6379 /,
   ],
+  'a cluster that emptied machines have founded without the one that has the data': [
+    {
+      status: { journal: { keepers: [], away: 1, critical: [] } },
+      events: [
+        { kind: 'refused', slave: 'd', text: 'd is refused: its data belongs to another cluster (1): so' },
+      ],
+    },
+    /^error machines: this may be a new, empty cluster: d is refused: .* \(1\) → keep its directory/,
+  ],
   'a silent archiver': [
     { status: { archive: { upTo: NOW - HOUR_MS, reportedAt: NOW - HOUR_MS } } },
     /^warning archive: the archive ends 1 h 0 min ago, and piazza-archive was last heard/,

@@ -65,6 +65,10 @@ describe('the Helm chart', () => {
     ['options.dir=/data/../dev/shm', 'outside the volume'],
     ['archive.to=/data/archive', 'would be lost with the pod'],
     ['archive.to=s3://backups/shop', 'set archive.existingSecret'],
+    ['machines=null', 'machines'],
+    ['options.replicas=01', 'raise that first'],
+    ['options.Dir=/tmp', 'in lower case'],
+    ['options.partitions=256', 'use its values'],
     ['options.port=7000', 'leave ports and addresses to the chart'],
   ])
     it(`refuses ${values}, and says what to do`, async () => {

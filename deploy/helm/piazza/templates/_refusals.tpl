@@ -5,8 +5,16 @@
 {{- if eq $machines 2 -}}
   {{- fail "machines=2 would stop with the loss of either machine: set machines to 1, or to 3 or more" -}}
 {{- end -}}
-{{- range list "servers" "advertise" "port" "http-port" -}}
-  {{- if and (hasKey $options .) (not (has (printf "%s=%v" . (get $options .)) (list "port=6379" "http-port=6459"))) -}}
+{{- range $name, $_ := $options -}}
+  {{- if not (regexMatch "^[a-z][a-z0-9-]*$" $name) -}}
+    {{- fail (printf "options.%s cannot be checked: write it in lower case, with hyphens" $name) -}}
+  {{- end -}}
+  {{- if has $name (list "partitions" "password" "password-file" "requirepass" "secret" "secret-file") -}}
+    {{- fail (printf "options.%s would contradict the chart: use its values partitions and auth.existingSecret" $name) -}}
+  {{- end -}}
+{{- end -}}
+{{- range list "servers" "advertise" "bind" "port" "http-port" -}}
+  {{- if and (hasKey $options .) (not (has (printf "%s=%v" . (get $options .)) (list "bind=0.0.0.0" "bind=::" "port=6379" "http-port=6459"))) -}}
     {{- fail (printf "with options.%s, the pods would not be reached: remove it, and leave ports and addresses to the chart" .) -}}
   {{- end -}}
 {{- end -}}
@@ -24,7 +32,7 @@
 {{- if and .Values.leaving (eq $machines 1) -}}
   {{- fail (include "piazza.notToOne" .) -}}
 {{- end -}}
-{{- if and (gt $machines 1) (eq (toString $options.replicas) "1") -}}
+{{- if and (gt $machines 1) (eq (int $options.replicas) 1) -}}
   {{- fail "with options.replicas=1, a pod that stops has the only replica of its keys: raise that first, and wait for /safez" -}}
 {{- end -}}
 {{- end -}}
