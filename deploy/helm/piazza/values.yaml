@@ -86,7 +86,7 @@ backup:
 
 # Continuous backup, from which any second can be restored.
 archive:
-  # s3://BUCKET/PREFIX. Empty: there is none. A new prefix begins a new archive, as another server or key needs.
+  # s3://BUCKET/PREFIX. Empty: there is none. A new prefix begins a new archive, as another cluster, server or key needs.
   # Change it only while the status says that all is archived: the old spool is not uploaded afterwards.
   to: ''
   keep: 7d
@@ -97,7 +97,7 @@ archive:
   existingSecret: ''
   # A Secret whose `key` encrypts the archive. Keep a copy outside the cluster.
   keySecret: ''
-  # For the spool, which has up to 1 GiB. If its node is lost, delete the claim and the pod, and upgrade.
+  # For the spool, which has up to 1 GiB. If its node is lost, or to drop a spool, delete the claim and the pod, and upgrade.
   size: 2Gi
   storageClass: ''
 

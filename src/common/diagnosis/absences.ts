@@ -101,9 +101,11 @@ function refused(seen: Observations): readonly Finding[] {
     .map(([, { text }]) => refusal(text, seen));
 }
 
-/** If a voter is missing and a machine has other data, emptied machines may have founded this cluster without it. */
+/** If a listed machine has never joined, and one has other data, emptied machines may have founded this cluster without it. */
 function refusal(text: string, { status }: Observations): Finding {
-  if (text.includes('belongs to another cluster') && (status.journal?.away ?? 0) > 0)
+  const isNeverSeen = ({ server, slave }: ProcessReport): boolean =>
+    server?.state === 'down' && slave === undefined;
+  if (processReportsOf(status).some(isNeverSeen) && text.includes('belongs to another cluster'))
     return {
       level: 'error',
       check: 'machines',

@@ -292,7 +292,7 @@ export class Colleagues {
     if (clusterId !== undefined && clusterId !== ours)
       return (
         `belongs to another cluster (${clusterId}), and that of ${address} is ${ours}: ` +
-        'correct --coordination, or start the one that is wrong with an empty --dir'
+        'correct --coordination, or start the one that is wrong with an empty --dir. Keep the directory that has your keys'
       );
     return levelOf(program) < level() ? TOO_OLD : undefined;
   }

@@ -264,12 +264,14 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
   ],
   'a cluster that emptied machines have founded without the one that has the data': [
     {
-      status: { journal: { keepers: [], away: 1, critical: [] } },
+      c: DOWN,
+      status: { slaves: observationsOf({}).status.slaves.slice(0, 2) },
       events: [
         { kind: 'refused', slave: 'd', text: 'd is refused: its data belongs to another cluster (1): so' },
       ],
     },
     /^error machines: this may be a new, empty cluster: d is refused: .* \(1\) → keep its directory/,
+    /^error machines: .*c:/,
   ],
   'a silent archiver': [
     { status: { archive: { upTo: NOW - HOUR_MS, reportedAt: NOW - HOUR_MS } } },
