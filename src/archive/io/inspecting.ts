@@ -1,6 +1,6 @@
 /** `piazza-archive list`, `changes` and `verify`. Each resolves with the lines that say what is wrong. */
 import { counted, durationText } from '../../common/text/amounts.ts';
-import type { Interval, Usable } from '../catalog.ts';
+import type { Catalog, Interval, Usable } from '../catalog.ts';
 import { Changes, type Row, segmentsWithin } from '../changes.ts';
 import { ArchiveError } from '../error.ts';
 import { segmentShape } from '../objects.ts';
@@ -39,7 +39,12 @@ export async function list(reader: Reader): Promise<readonly string[]> {
   else if (catalog.endsEarly(end)) lines.push('gap since then, until a new base backup is complete');
   const bases = catalog.usable().map(({ from }) => timeText(from));
   await print(reader, { restorable: intervals.map(told), baseBackups: bases }, lines);
+  return lacksOf(catalog);
+}
+
+function lacksOf(catalog: Catalog): readonly string[] {
   const missing = missingIn(catalog);
+  const end = catalog.intervals().at(-1)?.to;
   const isOpenEnded = end === undefined || catalog.endsEarly(end);
   return isOpenEnded && missing.length === 0 ? ['the latest writes cannot be restored'] : missing;
 }
@@ -97,7 +102,7 @@ export async function verify(
     wanted === undefined
       ? all.map((usable, index) => ({ catalog, usable, at: endOf(usable, index) }))
       : bases.slice(0, 1).map((usable) => ({ catalog, usable, at }));
-  const wrong = wanted === undefined ? [...missingIn(catalog)] : [];
+  const wrong = wanted === undefined ? [...lacksOf(catalog)] : [];
   for (const plan of plans) for (const line of await verifyOne(reader, dir, plan)) wrong.push(line);
   return wrong;
 }

@@ -62,7 +62,10 @@ export async function run(words: RunWords, world: World): Promise<void> {
     await archiver.start();
     await loops.ended();
   } catch (error) {
-    if (!isAborted() || !isPassing(error)) throw error;
+    if (isAborted() && isPassing(error)) return;
+    if (spool.waiting.length > 1)
+      log.warn(`${spool.dir} may have the only copy of the last writes: keep it, and run again to upload it`);
+    throw error;
   } finally {
     loops.stop();
     await gateways.close();
