@@ -171,7 +171,7 @@ export const SUBCOMMANDS: ReadonlyMap<string, readonly [gateway: string, slave?:
   ...each<[string]>('where ring keyrange keyrange_read scan', ['NOAUTH NOPERM NOPERM in']),
   ...each<[string]>('keyspace', ['NOAUTH in NOPERM in']),
   ...each<[string]>('drain forget veto forfeit rescue upgrade', ['NOAUTH NOPERM NOPERM in']),
-  ...each<[string, string]>('snapshot move apply', [
+  ...each<[string, string]>('snapshot archive move apply', [
     'NOAUTH NOPERM NOPERM in',
     'NOAUTH NOPERM NOPERM internal',
   ]),
