@@ -131,6 +131,8 @@ describe('three machines that Prometheus watches', function () {
       ({ query }) => query.match(/piazza_\w+(\{.*?\})?/g) ?? [],
     );
     expect(alerts).to.include('piazza_has_leader');
+    // Only a cluster with an archiver has its metrics.
+    await redis.call('PIAZZA', 'ARCHIVE', 'REPORT', JSON.stringify({ upTo: Date.now() }));
     for (const query of [...alerts, ...grafanaQueries])
       await until(query, async () => (await valuesOf(query)).some(Number.isFinite));
   });
