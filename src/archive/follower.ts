@@ -17,9 +17,10 @@ import type {
   LogPosition,
   Question,
 } from '../common/message/archive.ts';
+import type { Interval } from './catalog.ts';
 import { clamped } from './clock.ts';
 import { checkNext, entriesIn, framesIn } from './entries.ts';
-import { CLOCK_ERROR_MS_MAX, type Frame, type Period, spanning, timeOfEntry, type Track } from './objects.ts';
+import { CLOCK_ERROR_MS_MAX, type Frame, spanning, timeOfEntry, type Track } from './objects.ts';
 import { Routes } from './routes.ts';
 
 const ANSWER_BYTES = 1 << 20;
@@ -39,7 +40,7 @@ export interface Cut {
   readonly frames: readonly Frame[];
   readonly payload: readonly Buffer[];
   readonly tracks: readonly Track[];
-  readonly misdated: Period | undefined;
+  readonly misdated: Interval | undefined;
 }
 
 const UNKNOWN: Track = { epoch: 0, seq: 0, since: 0, complete: 0, time: 0, aheadMs: 0 };
@@ -58,7 +59,7 @@ export class Follower {
   #unlocated: number;
   #frames: Frame[] = [];
   #payload: Buffer[] = [];
-  #misdated: Period | undefined;
+  #misdated: Interval | undefined;
   /** By slave. */
   readonly #asked = new Map<string, number>();
 

@@ -11,6 +11,7 @@ import { SLOTS } from '../common/ids.ts';
 import { type Checksum, checksumShape } from '../common/message/archive.ts';
 import { integer, list, number, optional, record, text } from '../common/wire/shape.ts';
 import type { Entry } from '../slave/log/entry.ts';
+import type { Interval } from './catalog.ts';
 
 /** How far a partition's log is archived. */
 export interface Track {
@@ -29,15 +30,10 @@ export interface Track {
   readonly shiftMs?: number | undefined;
 }
 
-export interface Period {
-  readonly from: number;
-  readonly to: number;
-}
-
 /** Clocks that differ by less do not count as wrong. */
 export const CLOCK_ERROR_MS_MAX = 2_000;
 
-export const spanning = (one: Period | undefined, { from, to }: Period): Period => ({
+export const spanning = (one: Interval | undefined, { from, to }: Interval): Interval => ({
   from: Math.min(from, one?.from ?? from),
   to: Math.max(to, one?.to ?? to),
 });
@@ -72,7 +68,7 @@ export interface SegmentHead extends Head {
   /** Only after a change. */
   readonly settings?: Settings | undefined;
   /** A clock has jumped, so entries of this period may have wrong times. */
-  readonly misdated?: Period | undefined;
+  readonly misdated?: Interval | undefined;
 }
 
 export interface Manifest extends Head {
@@ -123,7 +119,7 @@ export const segmentShape = record<SegmentHead>({
   frames: list(frame, Infinity),
   tracks,
   settings: optional(settings),
-  misdated: optional(record<Period>({ from: whole, to: whole })),
+  misdated: optional(record<Interval>({ from: whole, to: whole })),
 });
 
 export const manifestShape = record<Manifest>({ ...head, tracks, highest: list(whole, SLOTS), settings });

@@ -5,7 +5,7 @@
  *
  * Committed entries are the same everywhere, so any slave's will do (A3). Only an owner can say that there are no more.
  */
-import type { ArchiveView, LogAnswer } from '../common/message/archive.ts';
+import { aliveIn, type ArchiveView, type LogAnswer } from '../common/message/archive.ts';
 
 /** After the owner has lacked a position, slaves that are dead or silent have so long to bring it. */
 const GONE_MS = 20_000;
@@ -29,7 +29,7 @@ export class Routes {
   follow(view: ArchiveView): void {
     const before = this.#view;
     this.#view = view;
-    const alive = new Set(this.#alive);
+    const alive = new Set(aliveIn(this.#view));
     for (const [partition, route] of this.#routes.entries()) {
       const owner = view.members[partition]?.[0];
       if (owner !== before.members[partition]?.[0]) route.slave = owner;
@@ -66,12 +66,8 @@ export class Routes {
     return now - goneAt > GONE_MS || this.#view.slaves.every(({ id }) => lackedBy.has(id));
   }
 
-  get #alive(): readonly string[] {
-    return this.#view.slaves.flatMap(({ id, isDead }) => (isDead ? [] : id));
-  }
-
   #turn(partition: number, route: Route): void {
-    const alive = this.#alive;
+    const alive = aliveIn(this.#view);
     const members = this.#view.members[partition]?.filter((id) => alive.includes(id)) ?? [];
     const others = route.lackedBy.size === 0 ? [] : alive.filter((id) => !members.includes(id));
     const all = [...members, ...others];

@@ -6,7 +6,7 @@
  * While the spool is full, nothing is asked for. The slaves then keep what they can, and beyond that there is a gap (A6).
  */
 import type { Log } from '../../common/io/log.ts';
-import type { ArchiveView } from '../../common/message/archive.ts';
+import { aliveIn, type ArchiveView } from '../../common/message/archive.ts';
 import { bytesText } from '../../common/text/amounts.ts';
 import { ArchiveError } from '../error.ts';
 import { Follower, positionsOf } from '../follower.ts';
@@ -145,10 +145,6 @@ export class Recorder {
     this.nextId = newId();
   }
 
-  get #alive(): readonly string[] {
-    return this.#view.slaves.flatMap(({ id, isDead }) => (isDead ? [] : id));
-  }
-
   /** Whether the archive's time has jumped since the last call, or is ahead of the clocks. */
   #isClockUnsteady(): boolean {
     const { gateways } = this.#deps;
@@ -160,7 +156,7 @@ export class Recorder {
 
   /** Most must be heard before anything gets a time, since that never goes back. */
   async #hearClocks(): Promise<void> {
-    const answers = await Promise.allSettled(this.#alive.map((slave) => this.#tellStored(slave)));
+    const answers = await Promise.allSettled(aliveIn(this.#view).map((slave) => this.#tellStored(slave)));
     const failures = answers.filter((answer) => answer.status === 'rejected');
     if (2 * failures.length < answers.length) return;
     throw failures[0]?.reason ?? new ArchiveError('no slave is alive', 'transient');
@@ -168,10 +164,10 @@ export class Recorder {
 
   async #refreshView(): Promise<number> {
     const { gateways } = this.#deps;
-    for (const slave of this.#alive) if (!this.#polled.has(slave)) this.#startPolling(slave);
+    for (const slave of aliveIn(this.#view)) if (!this.#polled.has(slave)) this.#startPolling(slave);
     if (gateways.now() - completeOf(this.follower.tracks) > STALLED_MS) await gateways.turn(VIEW);
     await this.#askForView();
-    return this.#alive.every((slave) => this.#polled.has(slave)) ? VIEW_MS : 0;
+    return aliveIn(this.#view).every((slave) => this.#polled.has(slave)) ? VIEW_MS : 0;
   }
 
   async #askForView(): Promise<void> {
@@ -187,7 +183,7 @@ export class Recorder {
     let toldAt = -Infinity;
     this.#polled.add(slave);
     loops.start(taskOf(slave), async () => {
-      if (!this.#alive.includes(slave)) {
+      if (!aliveIn(this.#view).includes(slave)) {
         await gateways.close(taskOf(slave));
         return void this.#polled.delete(slave);
       }

@@ -25,8 +25,9 @@ function worseOf(found: Impact | undefined, waiting: Impact | undefined): Impact
   return found ?? waiting;
 }
 
-function toneOf({ condition }: Impact, hasProblems: boolean): Headline['tone'] {
-  if (condition === 'unavailable' || condition === 'read-only') return 'bad';
+function toneOf(impact: Impact, hasProblems: boolean): Headline['tone'] {
+  if (stopsWrites(impact)) return 'bad';
+  const { condition } = impact;
   if (condition === 'unknown' || condition === 'starting') return 'unknown';
   return condition === 'healthy' && !hasProblems ? 'good' : 'warn';
 }

@@ -115,6 +115,9 @@ export const archiveViewOf = (view: View): ArchiveView => ({
   members: view.configurations.map(({ members }) => members.map(({ slave }) => slave)),
 });
 
+export const aliveIn = ({ slaves }: ArchiveView): readonly string[] =>
+  slaves.flatMap(({ id, isDead }) => (isDead ? [] : id));
+
 const NAME_MAX = 256;
 /** A key of the store, in base64. */
 const CURSOR_MAX = 4_096;
@@ -150,8 +153,10 @@ const gap = optional(record<ArchiveGap>({ from: instant, to: optional(instant) }
 
 export const archiveStatusShape = record<ArchiveStatus>({ upTo: instant, gap, reportedAt: instant });
 
+const decodeReport = decoderOf(record<ArchiveReport>({ cluster: optional(name), upTo: instant, gap }));
+
 export const decodeArchiveReport = (json: string): ArchiveReport | undefined => {
-  const found = decoderOf(record<ArchiveReport>({ cluster: optional(name), upTo: instant, gap }))(json);
+  const found = decodeReport(json);
   if (found === undefined) return undefined;
   const { cluster, upTo } = found;
   return { cluster, upTo, gap: found.gap && { from: found.gap.from, to: found.gap.to } };
