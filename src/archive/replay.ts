@@ -81,12 +81,16 @@ export class Replay {
     for (const entry of entriesIn(payload)) this.#apply(this.#tableOf(entry.partition), entry);
   }
 
-  /** @throws ArchiveError if it does not continue the one before. */
+  /**
+   * What an earlier segment has had is passed over.
+   * @throws ArchiveError if the rest does not continue that.
+   */
   takeSegment({ frames, tracks, settings, misdated }: SegmentHead, payload: Buffer): void {
     for (const [partition, table] of this.#tables.entries()) this.#remember(partition, table);
     for (const [frame, bytes] of framesIn(frames, payload)) this.#takeFrame(frame, bytes);
     for (const [partition, track] of tracks.entries()) this.#check(partition, track);
-    if (settings !== undefined && settings.time <= this.#at) this.settings = settings;
+    if (settings !== undefined && this.settings.time <= settings.time && settings.time <= this.#at)
+      this.settings = settings;
     this.isMisdated ||= misdated !== undefined && misdated.from < this.#at && this.#at <= misdated.to;
   }
 
@@ -110,6 +114,7 @@ export class Replay {
     const { partition } = frame;
     const table = this.#tableOf(partition);
     for (const entry of entriesIn(bytes)) {
+      if (entry.seq <= table.position.seq) continue;
       table.isOver ||= timeOfEntry(entry, frame) > this.#at;
       if (table.isOver) return;
       checkNext(entry, partition, table.position);
@@ -162,7 +167,7 @@ export class Replay {
 
   #check(partition: number, { seq, complete, aheadMs, checksum }: Track): void {
     const table = this.#tableOf(partition);
-    if (!table.isOver && table.position.seq !== seq)
+    if (!table.isOver && table.position.seq < seq)
       throw new ArchiveError(`the log of partition ${partition} lacks entries before ${seq}`);
     if (complete <= this.#at) table.aheadMs = aheadMs;
     if (checksum !== undefined) this.#compare(partition, table, checksum);

@@ -46,7 +46,7 @@ function keptSegments(catalog: Catalog, start: number): Uint8Array {
       if (firsts.has(index)) break;
     }
   }
-  const newest = early.at(-1);
+  const newest = early.findLast(({ to }) => to >= start) ?? early.at(-1);
   for (const index of newest === undefined ? [] : segments.pathFrom(newest.first)) isKept[index] = 1;
   return isKept;
 }

@@ -23,11 +23,19 @@ export const NO_PARENT = 0;
 
 const NONE = -1;
 
+/** A tree has every entry that is so much later than its root, whose partitions were located one after another. */
+const LOCATING_MS = 2_000;
+
+/** Where one branch takes over from another, so much is read from both: it may have read users and functions earlier. */
+const OVERLAP_MS = 10_000;
+
 export class SegmentTree {
   readonly #cutAts: number[] = [];
   readonly #completes: number[] = [];
   readonly #ids: number[] = [];
   readonly #parents: number[] = [];
+  /** For each: the end of its root. */
+  readonly #begins: number[] = [];
   /** The ids that roots name as their parents, by their index. */
   readonly roots = new Map<number, number>();
   readonly leaves = new Set<number>();
@@ -46,6 +54,7 @@ export class SegmentTree {
     this.#completes.push(complete);
     this.#ids.push(id);
     this.#parents.push(above);
+    this.#begins.push(this.#begins[above] ?? cutAt);
     if (above === NONE) this.roots.set(index, parent);
     this.leaves.delete(above);
     this.leaves.add(index);
@@ -72,10 +81,17 @@ export class SegmentTree {
     for (let at = index; at !== NONE; at = this.#parents[at] ?? NONE) yield at;
   }
 
-  /** From this one to the descendant that is complete up to the latest time. */
+  /**
+   * From this one to the descendant that is complete up to the latest time, and on through each other branch that began before
+   * and goes further. Such a branch repeats the last entries of the one before.
+   */
   *pathFrom(index: number): Generator<number> {
     const heirs = (this.#heirs ??= this.#findHeirs());
-    for (let at = index; at !== NONE; at = heirs[at] ?? NONE) yield at;
+    for (let at = index; at !== NONE;) {
+      yield at;
+      const heir = heirs[at] ?? NONE;
+      at = heir === NONE ? this.#sequelOf(this.at(at).complete) : heir;
+    }
   }
 
   /** That time. */
@@ -83,6 +99,15 @@ export class SegmentTree {
     let last = index;
     for (last of this.pathFrom(index));
     return this.at(last).complete;
+  }
+
+  #sequelOf(reach: number): number {
+    const goesOn = (leaf: number): boolean =>
+      (this.#completes[leaf] ?? 0) > reach && (this.#begins[leaf] ?? Infinity) + LOCATING_MS <= reach;
+    let sequel = NONE;
+    for (sequel of this.ancestorsOf([...this.leaves].findLast(goesOn) ?? NONE))
+      if (this.at(sequel).cutAt + OVERLAP_MS <= reach) break;
+    return sequel;
   }
 
   #findHeirs(): Int32Array {

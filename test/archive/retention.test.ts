@@ -107,6 +107,20 @@ describe('retention', () => {
 });
 
 describe('the log of a span of time', () => {
+  it('goes on in a branch without a base backup, unless that began too late', () => {
+    const logOf = (seconds: number): readonly number[] => {
+      const catalog = catalogOf(
+        written([
+          [0, 'segment'],
+          [1, 'base', seconds],
+          [0, 'segment'],
+        ]),
+      );
+      return catalog.logOf(catalog.usable()[0], Infinity).map(({ id }) => id);
+    };
+    expect([logOf(3), logOf(1)]).to.deep.equal([[2, 1, 3], [2]]);
+  });
+
   it('has each time from one archiver, also across gaps', () => {
     const objects = written([
       [0, 'base'],

@@ -70,6 +70,6 @@ export const archive: readonly Bug[] = [
     rule: 'A10',
     leavesOut: 'An archiver that returns after long deletes all that it had.',
     test: 'test/archive/retention.test.ts',
-    edits: inArchive('retention', 'const newest = early.at(-1);', 'const newest = early.at(early.length);'),
+    edits: inArchive('retention', 'newest === undefined ? [] : segments.pathFrom(newest.first)', '[]'),
   },
 ];

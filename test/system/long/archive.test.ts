@@ -20,6 +20,7 @@ import {
 } from '../../support/archive/programs.ts';
 import { digestOfDump, withDump, writeEveryType } from '../../support/archive/contents.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { freePort } from '../../support/processes/free-port.ts';
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
 import { type Program, programFile, until } from '../../support/processes/program.ts';
 import { describeWith, redis8 } from '../../support/processes/real-redis.ts';
@@ -43,6 +44,10 @@ describeWith(redis8(), 'an archive in a directory', function (redis) {
   const from = (name = 'archive'): readonly string[] => ['--from', at(name), '--key-file', at('key')];
   const start = (spool = 'spool', to = address): Program =>
     startArchiver('--connect', to, '--to', at('archive'), '--dir', at(spool), '--key-file', at('key'));
+  const untilSpooled = (spool: string, after = Date.now()): Promise<void> =>
+    until('spooled', () =>
+      readdirSync(at(spool)).some((name) => segmentIn(name.replaceAll('_', '/'))?.complete > after),
+    );
 
   before(async () => {
     dir = mkdtempSync(join(tmpdir(), 'piazza-archive-'));
@@ -144,12 +149,44 @@ describeWith(redis8(), 'an archive in a directory', function (redis) {
     expect(await digestOfDump(redis, at('last.rdb'))).to.equal(await digestOfDump(redis, at('backup.rdb')));
   });
 
+  it("joins one archiver's log to the base backup of another", async () => {
+    const to = ['--connect', address, '--to', at('joined')];
+    const first = startArchiver(...to, '--dir', at('spool of one'));
+    await until('a base backup', () => first.errors.join().includes('base backup is complete'));
+    await first.kill();
+    // As if its uploads had failed.
+    for (const folder of ['base', 'part']) rmSync(at(`joined/${folder}`), { recursive: true });
+    renameSync(at('joined/log'), at('late log'));
+    const second = startArchiver(...to, '--dir', at('spool of other'));
+    await until('a base backup', () => second.errors.join().includes('base backup is complete'));
+    await until('overlap', async () => {
+      await piazza.incr('beside both');
+      const [{ from: begin, to: end }] = await intervalsOf(['--from', at('joined')]);
+      return end > begin + 2_000;
+    });
+    await second.kill();
+    renameSync(at('joined'), at('joined away'));
+    const again = startArchiver(...to, '--dir', at('spool of one'));
+    const count = await piazza.incr('beside both');
+    await untilSpooled('spool of one');
+    await again.kill();
+    renameSync(at('joined away'), at('joined'));
+    cpSync(at('late log'), at('joined/log'), { recursive: true });
+    await startArchiver(
+      '--connect',
+      `${HOST}:${await freePort()}`,
+      ...to.slice(2),
+      '--dir',
+      at('spool of one'),
+    ).ended;
+    await archiveOutput('dump', at('joined.rdb'), '--from', at('joined'));
+    expect(await withDump(redis, at('joined.rdb'), (one) => one.get('beside both'))).to.equal(`${count}`);
+  });
+
   it('uploads what only the spool has, though the cluster is gone', async () => {
     renameSync(at('archive'), at('away'));
     await piazza.set('only in the spool', 'yes');
-    const after = Date.now();
-    const isComplete = (name: string): boolean => segmentIn(name.replaceAll('_', '/'))?.complete > after;
-    await until('spooled', () => readdirSync(at('second spool')).some(isComplete));
+    await untilSpooled('second spool');
     await Promise.all([archiver.kill(), server.kill()]);
     renameSync(at('away'), at('archive'));
     expect(await start('second spool').ended).to.include({ status: 3 });
