@@ -273,6 +273,7 @@ export function onReply(state: State, forward: Forward, raw: Buffer, now: Instan
     refusalOf(raw, forward.write) !== undefined || isOpenFor(forward, raw) || isReadAgain(forward, raw);
   if (!comesAgain) {
     lane.pauseMs = PAUSE_MIN_MS;
+    if (forward.number > 0 && !isError(raw)) lane.shortage = undefined;
     if (!forward.answered) answer(state, forward, raw);
     noteHeard(state, forward, raw, now);
   } else {
@@ -280,6 +281,8 @@ export function onReply(state: State, forward: Forward, raw: Buffer, now: Instan
     block(state, lane);
     if (!isDoubtful(forward)) forward.refusal = raw;
     if (!forward.answered) comeBack(state, lane, forward, now);
+    if (refusalOf(raw, forward.write) === 'NOREPLICAS' && lane.shortage?.epoch !== lane.epoch)
+      lane.shortage = { since: now, epoch: lane.epoch };
   }
   if (!lane.open && lane.sent === 0) onDrained(state, lane, now);
 }
@@ -311,13 +314,32 @@ export function onDrained(state: State, lane: Lane, now: Instant): void {
   const sameAsRefused =
     lane.refused && lane.epoch === epochOf(state, lane) && lane.link === ownerLink(state, lane);
   lane.refused = false;
-  if (sameAsRefused) {
+  if (sameAsRefused && !failWrites(state, lane, now)) {
     lane.retryAt = after(now, lane.pauseMs);
     lane.pauseMs = Math.min(lane.pauseMs * 2, PAUSE_MAX_MS);
     state.retryAt = earlier(state.retryAt, lane.retryAt);
   }
   if (queuedOf(lane) === 0) state.troubled.delete(lane);
   else tryOpen(state, lane, now);
+}
+
+/**
+ * Once NOREPLICAS has outlasted a request's time, writes no longer wait for it to end, since reads would wait behind them. Returns
+ * whether they were answered.
+ */
+function failWrites(state: State, lane: Lane, now: Instant): boolean {
+  const { shortage, returned, waiting, epoch } = lane;
+  const refusal = returned.at(0)?.refusal;
+  if (shortage?.epoch !== epoch || now < after(shortage.since, state.config.requestTimeoutMs)) return false;
+  if (refusal === undefined || refusalOf(refusal, true) !== 'NOREPLICAS') return false;
+  for (const queued of [returned, waiting]) {
+    const all = [...queued];
+    queued.clear();
+    for (const forward of all)
+      if (forward.number === NOT_NUMBERED || isDoubtful(forward)) queued.push(forward);
+      else answer(state, forward, refusal);
+  }
+  return true;
 }
 
 /** A link has closed. The last `unsent` of its commands were never sent; the fate of the others is unknown. */

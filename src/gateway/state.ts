@@ -177,6 +177,8 @@ export interface Lane {
   lost: boolean;
   /** A command was refused since the lane was last opened. */
   refused: boolean;
+  /** Since when its writes get NOREPLICAS, and in which epoch. */
+  shortage: { readonly since: Instant; readonly epoch: number } | undefined;
   /** How long to pause after the next refusal. */
   pauseMs: number;
   /** When its slave was last seen to work off the link, while the lane waited for that to change links. */
@@ -342,6 +344,7 @@ const newLane = (place: Partition): Lane => ({
   epoch: 0,
   lost: false,
   refused: false,
+  shortage: undefined,
   pauseMs: PAUSE_MIN_MS,
   drainingAt: LONG_AGO,
   retryAt: undefined,

@@ -199,6 +199,25 @@ describe('gateway', () => {
       }
       expect(world.answers.get(11)).to.equal('-NOREPLICAS too few');
     });
+
+    it('lets no read wait behind writes once NOREPLICAS has lasted', () => {
+      const world = calmWorld();
+      world.commands(1, set(10, 0));
+      world.replies('s1', '-NOREPLICAS too few');
+      world.sentTo('s1');
+      for (let tries = 0; tries < 40; tries += 1) {
+        world.pass(100);
+        if (world.sentTo('s1').length > 0) world.replies('s1', '+OK', '+OK', '-NOREPLICAS too few');
+      }
+      world.commands(1, set(11, 0), set(12, 0));
+      world.commands(2, get(13, 0));
+      world.sentTo('s1');
+      world.replies('s1', '+OK', '-NOREPLICAS too few', '-TRYAGAIN later', '-TRYAGAIN later');
+      expect([11, 12].map((one) => world.answers.get(one))).to.deep.equal(
+        Array(2).fill('-NOREPLICAS too few'),
+      );
+      expect(world.sentTo('s1')).to.deep.equal(['resume 0', 'get13']);
+    });
   });
 
   describe('when a partition changes hands', () => {
