@@ -1,5 +1,5 @@
 /** The backup each night, as deploy/systemd has it: a shell runs the lines of the service. */
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, statfsSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 
@@ -18,7 +18,7 @@ const earlier = Array.from({ length: 20 }, (_, index) => `2020-01-${index + 10}.
 /** As systemd would run them: one after the other, until one fails. */
 const lines = unitFiles
   .filter(({ name }) => name === 'piazza-backup.service')
-  .flatMap((file) => valuesOf(file, 'ExecStart'))
+  .flatMap((file) => [...valuesOf(file, 'ExecStartPre'), ...valuesOf(file, 'ExecStart')])
   .map((line) => line.replaceAll('$$', () => '$').replaceAll('%%', '%'));
 
 describe('the backup each night', function () {
@@ -36,10 +36,17 @@ describe('the backup each night', function () {
   async function night(accident = 'true'): Promise<ToolEnd> {
     const { ports } = await sharedCluster();
     const client = `'${process.execPath}' '${resolve(programFile('piazza-client'))}'`;
-    const [backup = '', ...rest] = lines.map((line) =>
+    const [makeRoom, backup, ...rest] = lines.map((line) =>
       line.replace('/usr/local/bin/piazza-client', () => client),
     );
-    const script = [`cd '${dir}'`, `export PIAZZA_CONNECT=${HOST}:${ports.port}`, backup, accident, ...rest];
+    const script = [
+      `cd '${dir}'`,
+      `export PIAZZA_CONNECT=${HOST}:${ports.port}`,
+      makeRoom,
+      backup,
+      accident,
+      ...rest,
+    ];
     return runTool('sh', ['-e', '-c', script.join('\n')]);
   }
 
@@ -49,6 +56,14 @@ describe('the backup each night', function () {
     const [today = '', ...others] = readdirSync(dir).sort().reverse();
     expect(today).to.match(/^20\d\d-\d\d-\d\dT\d{6}Z\.rdb$/);
     expect(others.reverse()).to.deep.equal(earlier.slice(1 - KEPT));
+  });
+
+  it('removes the oldest ones while the next would not fit, but never the newest', async () => {
+    const { bavail, bsize } = statfsSync(dir);
+    // A sparse file.
+    truncateSync(join(dir, earlier.at(-1)), bavail * bsize);
+    expect(await night()).to.include({ status: 0 });
+    expect(readdirSync(dir)).to.have.length(2).and.include(earlier.at(-1));
   });
 
   it('removes none when the new one is not whole', async () => {

@@ -29,12 +29,29 @@
     {{- fail (printf "with options.%s, %d replicas would refuse writes whenever a pod stops: lower it first, or raise machines and options.replicas" . $replicas) -}}
   {{- end -}}
 {{- end -}}
+{{- if and (gt $machines 1) (lt (int .Values.safeWaitSeconds) 60) -}}
+  {{- fail "with safeWaitSeconds below 60, a pod could stop before the last one is in sync again: raise it" -}}
+{{- end -}}
+{{- $limits := dig "limits" dict (.Values.resources | default dict) | default dict -}}
+{{- if and $limits.memory (lt (float64 (include "piazza.amount" $limits.memory)) 500e6) -}}
+  {{- fail "with resources.limits.memory below 512Mi, the servers would be killed: give them 1Gi or more" -}}
+{{- end -}}
+{{- if and $limits.cpu (lt (float64 (include "piazza.amount" $limits.cpu)) 1.0) -}}
+  {{- fail "with resources.limits.cpu below 1, a throttled server is declared dead: remove that limit, and keep the request" -}}
+{{- end -}}
 {{- if and .Values.leaving (eq $machines 1) -}}
   {{- fail (include "piazza.notToOne" .) -}}
 {{- end -}}
 {{- if and (gt $machines 1) (eq (int $options.replicas) 1) -}}
   {{- fail "with options.replicas=1, a pod that stops has the only replica of its keys: raise that first, and wait for /safez" -}}
 {{- end -}}
+{{- end -}}
+
+{{/* A quantity of Kubernetes, such as 500m or 1Gi, as a number. */}}
+{{- define "piazza.amount" -}}
+{{- $unit := regexFind "[a-zA-Z]*$" (toString .) -}}
+{{- $factors := dict "m" 1e-3 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 -}}
+{{- mulf (trimSuffix $unit (toString .)) (get $factors $unit | default 1) -}}
 {{- end -}}
 
 {{- define "piazza.notToOne" -}}
