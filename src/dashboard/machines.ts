@@ -35,7 +35,9 @@ export function roleText(report: ProcessReport, status: Status): string | undefi
 
 /** A `piazza-server` is known by its address for clients. */
 export const addressOf = ({ slave, server, machine }: ProcessReport): string =>
-  slave?.address ?? server?.address ?? machine;
+  slave?.address ??
+  (/:\d+$/.test(machine) && server?.state === 'down' ? machine : server?.address) ??
+  machine;
 
 export function maxmemoryText({ maxmemory, slaves }: Status): string {
   if (maxmemory === undefined) return 'not set';

@@ -8,6 +8,9 @@ import { nameOf, type Observations, reachOf, recentEvents, whenText } from './ob
 /** So many deaths of one slave in an hour are no restart and no accident. */
 const FLAPPING_DEATHS = 3;
 
+const NEW_CLUSTER =
+  'If your keys are missing here, stop the clients, and see "a new cluster" in docs/troubleshooting.md';
+
 /** The events that say whether a slave is in the cluster. */
 const MEMBERSHIP = [
   'registered',
@@ -43,6 +46,7 @@ function missing(report: ProcessReport, latest: ClusterEvent | undefined, seen: 
   const { server, slave } = report;
   const last = slave?.state === 'dead' ? latest : undefined;
   if (reachOf(report, seen) === 'open' || (server && server.state !== 'down')) return excluded(report, last);
+  if (slave === undefined && isOneRedis(seen.status)) return stranger(report);
   const successor = last && successorAfter(last, seen);
   const who = successor === undefined ? nameOf(report) : `the master ${report.machine}`;
   return {
@@ -53,6 +57,15 @@ function missing(report: ProcessReport, latest: ClusterEvent | undefined, seen: 
     machine: report.machine,
   };
 }
+
+/** It was forgotten, or was down when the others founded the cluster, perhaps with emptied directories. */
+const stranger = (report: ProcessReport): Finding => ({
+  level: 'error',
+  check: 'machines',
+  text: `machine ${report.machine} is in --servers, but has not joined this cluster`,
+  advice: `start it, or take it out of --servers. ${NEW_CLUSTER}`,
+  machine: report.machine,
+});
 
 /** Otherwise it may only be cut off. */
 const hasEnded = (last: ClusterEvent | undefined): boolean =>
@@ -110,8 +123,7 @@ function refusal(text: string, { status }: Observations): Finding {
       level: 'error',
       check: 'machines',
       text: `this may be a new, empty cluster: ${text.replace(/\): .*/, ')')}`,
-      advice:
-        'keep its directory. If your keys are missing here, stop the clients, and see "a new cluster" in docs/troubleshooting.md',
+      advice: `keep its directory. ${NEW_CLUSTER}`,
     };
   return {
     level: 'warning',

@@ -26,6 +26,7 @@ export const checks = [
   'backups',
   'archive',
   'move',
+  'pause',
   'users',
   'crossslot',
   'unknown-commands',

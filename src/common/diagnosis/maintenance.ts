@@ -1,4 +1,4 @@
-/** Findings about what an operator has left undone: upgrades, moves and backups. */
+/** Findings about what an operator has left undone: upgrades, moves, pauses and backups. */
 import type { Status } from '../message/admin.ts';
 import { processReportsOf } from '../message/process-reports.ts';
 import { durationText } from '../text/amounts.ts';
@@ -13,6 +13,7 @@ const BACKUP_AGE_MS_MAX = 26 * 3_600_000;
 export const maintenanceFindings = (seen: Observations): readonly Finding[] => [
   ...versions(seen.status),
   ...moves(seen.status),
+  ...pauses(seen.status),
   ...backups(seen),
 ];
 
@@ -49,6 +50,23 @@ function moves({ move }: Status): readonly Finding[] {
       : 'finish it with piazza-client move-in --dir SPOOL --cut-over, or delete what it has copied with piazza-client move-in --give-up';
   const impact = { condition: 'read-only', effect: 'writes fail with READONLY; reads go on' } as const;
   return [{ level: 'warning', check: 'move', text: readOnlyText(move), advice, impact }];
+}
+
+function pauses(status: Status): readonly Finding[] {
+  const found = processReportsOf(status).flatMap(({ isAlive, usage }) => (isAlive && usage?.pause) || []);
+  if (found.length === 0) return [];
+  const leftMs = Math.max(...found.map((pause) => pause.leftMs));
+  return [
+    {
+      level: 'warning',
+      check: 'pause',
+      text: `CLIENT PAUSE holds clients back for another ${durationText(leftMs)}`,
+      advice: 'if nobody needs that, send CLIENT UNPAUSE',
+      impact: found.some(({ isForAll }) => isForAll)
+        ? { condition: 'unavailable', effect: 'reads and writes wait' }
+        : { condition: 'read-only', effect: 'writes wait; reads go on' },
+    },
+  ];
 }
 
 function backups({ status, events, now }: Observations): readonly Finding[] {

@@ -30,6 +30,12 @@ export interface Guards {
   readonly certificateExpiresAt?: number | undefined;
 }
 
+export interface PauseState {
+  /** 0: there is no pause. */
+  readonly leftMs: number;
+  readonly isForAll: boolean;
+}
+
 /** Counts are since the start of the process. CONFIG RESETSTAT resets those of errors and unknown commands. */
 export interface Usage {
   /** Resident; on Linux without the mapped pages of files. */
@@ -46,6 +52,8 @@ export interface Usage {
   readonly errors: readonly NamedCount[];
   /** By name, in lower case. They count as `ERR`, too. */
   readonly unknownCommands: readonly NamedCount[];
+  /** Left out unless CLIENT PAUSE is in force. */
+  readonly pause?: PauseState | undefined;
   /** Left out by servers of earlier versions. */
   readonly guards?: Guards | undefined;
   /** The file system of its directory. Left out if it has none, or cannot read it. */
@@ -100,6 +108,7 @@ export const usage = record<Usage>({
   commands: count,
   errors: namedCounts,
   unknownCommands: namedCounts,
+  pause: optional(record<PauseState>({ leftMs: count, isForAll: flag })),
   guards: optional(guards),
   disk: optional(record<Space>({ totalBytes: bytes, freeBytes: bytes })),
   dataBytes: optional(bytes),

@@ -14,11 +14,11 @@ export type Wording = (text: string) => string;
 /** An id or an address, perhaps with what it is. Both have a port, which tells them from other words. */
 const NAME = /(slave |coordination server )?([\w.:[\]-]*[-:]\d+(?:-[\da-f]{8})?)(?![\w-])( leads)?/g;
 
-/** It would name each machine twice, and other lines say who is down. */
-const DOWN_LIST = / \(down: [^)]*\)$/;
+/** It names each machine twice. */
+const DOWN_LIST = / \(down: ([^)]*)\)$/;
 
-/** A ring keeps its words. */
-export function wordingOf(status: Status | undefined): Wording {
+/** A ring keeps its words. `isAlone`: no other line says who is down. */
+export function wordingOf(status: Status | undefined, isAlone = false): Wording {
   if (status === undefined || !isOneRedis(status)) return (text) => text;
   const names = namesIn(status);
   const rename = (
@@ -34,8 +34,10 @@ export function wordingOf(status: Status | undefined): Wording {
   };
   return (text) =>
     text
-      .replace(DOWN_LIST, '')
       .replaceAll(NAME, rename)
+      .replace(DOWN_LIST, (_, all: string) =>
+        isAlone ? ` (down: ${[...new Set(all.split(', '))].join(', ')})` : '',
+      )
       .replaceAll(/\b1 partition\b/g, 'the data');
 }
 

@@ -30,6 +30,7 @@ import { NO_MAXMEMORY } from '../../common/maxmemory.ts';
 import { moveChangeIn } from '../../common/move.ts';
 import { diagnose, type Diagnosis } from '../../common/diagnosis/diagnosis.ts';
 import { unpainted } from '../../common/text/paint.ts';
+import { wordingOf } from '../../common/text/machine-words.ts';
 import { statusText } from '../../common/text/status-text.ts';
 import { fault } from '../../common/fault.ts';
 import { eventsSince } from '../reporting/event-log.ts';
@@ -120,7 +121,9 @@ export class Observer {
 
   /** Why the probe fails; undefined if it succeeds. */
   async whyNot(probe: Probe): Promise<string | undefined> {
-    return this.#isServing ? this.#probes.whyNot(probe) : 'starting: not all ports are open yet';
+    if (!this.#isServing) return 'starting: not all ports are open yet';
+    const why = await this.#probes.whyNot(probe);
+    return why && wordingOf(this.status(), true)(why);
   }
 
   /** Answers `PIAZZA …`, and what only servers say (`errands.ts`). `args` begin with that word. `by`: who asks. */

@@ -67,10 +67,29 @@ export function machinesOf(view: View, { servers, slaves }: Contacts): readonly 
       slaves: separate.delete(server.beside) ? [server.beside] : [],
     });
   }
-  for (const server of servers) if (server.beside === undefined) at(server.host).servers.push(server);
+  for (const server of servers.filter(({ beside }) => beside === undefined)) {
+    const address = listedAddressOf(server, machines[0]);
+    const machine =
+      address === undefined ? at(server.host) : add(server.host, { address, servers: [], slaves: [] });
+    machine.servers.push(server);
+  }
   for (const [slave, { host }] of separate) at(host).slaves.push(slave);
   return machines.sort((a, b) => compareNames(a.address, b.address));
 }
+
+/** A `piazza-server` that was never heard has the name by which `--servers` lists it. Its ports are as far apart as the other's. */
+function listedAddressOf(
+  { address, state, version }: ServerContact,
+  other: Machine | undefined,
+): string | undefined {
+  const sibling = other?.servers[0];
+  if (other === undefined || sibling?.beside === undefined || state !== 'down' || version !== undefined)
+    return undefined;
+  const port = portIn(address) - portIn(sibling.address) + portIn(other.address);
+  return port > 0 ? address.replace(/\d+$/, String(port)) : undefined;
+}
+
+const portIn = (address: string): number => Number(/\d+$/.exec(address)?.[0]);
 
 /** The zones that its programs name: one at most, unless somebody has made a mistake. */
 export function zonesAt(view: View, { servers, slaves }: Machine): readonly string[] {

@@ -39,6 +39,11 @@ const headlines: Readonly<Record<string, readonly [Scene, RegExp]>> = {
     { b: DAMAGED, status: { move: { id: 'm', stage: 'in' } } },
     /^bad read-only: writes fail with READONLY/,
   ],
+  'writes are paused': [
+    { a: { usage: { pause: { leftMs: 60_000, isForAll: false } } } },
+    /^bad read-only: writes wait; reads go on/,
+  ],
+  'all commands are paused': [{ b: { usage: { pause: { leftMs: 1, isForAll: true } } } }, /^bad unavailable/],
   'partitions change hands': [waiting(12, 0, 30), /^warn healing: reads and writes go on$/],
   'partitions fail over': [
     waiting(1, 8, 1_200),

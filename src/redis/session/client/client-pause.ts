@@ -4,6 +4,7 @@
  *
  *     PAUSE 5000 WRITE ─► SET … ─► held back, its client is not read ─► time is over, or UNPAUSE ─► handed over again
  */
+import type { PauseState } from '../../../common/message/usage.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { checkCommand } from '../../commands/check.ts';
@@ -34,12 +35,6 @@ interface Around {
 interface Command {
   readonly spec: CommandSpec;
   readonly args: readonly Buffer[];
-}
-
-export interface PauseState {
-  /** 0: there is no pause. */
-  readonly leftMs: number;
-  readonly isForAll: boolean;
 }
 
 /** The longest pause, so that a typing error does not block clients for years. */

@@ -1,23 +1,32 @@
 /** What the clients of a process do, as it reports that to the leader. */
 import { publicCodeOf } from '../../../common/text/error-codes.ts';
-import { NAME_LENGTH_MAX, type NamedCount, NAMES_MAX, type Usage } from '../../../common/message/usage.ts';
+import {
+  NAME_LENGTH_MAX,
+  type NamedCount,
+  NAMES_MAX,
+  type PauseState,
+  type Usage,
+} from '../../../common/message/usage.ts';
 import type { CommandFigures } from './command-figures.ts';
 
 export interface CountingDesk {
   readonly commandCount: number;
   readonly figures: CommandFigures;
+  readonly pause: { readonly state: PauseState };
   sessions(): Iterable<unknown>;
 }
 
-export type ClientUsage = Pick<Usage, 'clients' | 'commands' | 'errors' | 'unknownCommands'>;
+export type ClientUsage = Pick<Usage, 'clients' | 'commands' | 'errors' | 'unknownCommands' | 'pause'>;
 
 /** `behind`: a second desk in the process, which gets commands from other servers. Their errors are counted there. */
 export function clientUsageOf(desk: CountingDesk, behind?: CountingDesk): ClientUsage {
+  const pause = [desk, behind].map((one) => one?.pause.state).find((state) => state && state.leftMs > 0);
   return {
     clients: [...desk.sessions(), ...(behind?.sessions() ?? [])].length,
     commands: desk.commandCount + (behind?.commandCount ?? 0),
     errors: mostFrequent(byPublicCode(desk.figures.errors)),
     unknownCommands: mostFrequent(desk.figures.unknownCommands),
+    ...(pause && { pause }),
   };
 }
 
