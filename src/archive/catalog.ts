@@ -99,7 +99,8 @@ export class Catalog {
   missingSegments(): readonly { readonly id: number; readonly before: number }[] {
     const usable = this.usable();
     const oldest = Math.min(...this.bases.map(({ id, usableAt }) => this.parts.get(id)?.begunAt ?? usableAt));
-    const isCovered = (at: number): boolean => usable.some(({ from, to }) => from <= at && at <= to);
+    const isCovered = (at: number): boolean =>
+      usable.some(({ parts, to }) => parts.begunAt <= at && at <= to);
     const found = new Map<number, number>();
     for (const [index, parent] of this.segments.roots) {
       const { cutAt, id } = this.segments.at(index);

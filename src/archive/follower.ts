@@ -55,6 +55,8 @@ export class Follower {
   gap: string | undefined;
   /** Of the entries since the last cut. */
   bytes = 0;
+  /** It has every entry after this time. */
+  locatedAt = 0;
   readonly #tracks: Track[];
   #unlocated: number;
   #frames: Frame[] = [];
@@ -132,11 +134,12 @@ export class Follower {
   }
 
   /** Until all have a position, each moves on with its log. */
-  #locate({ slave, askedAt }: Exchange, { partition, head }: LogAnswer): void {
+  #locate({ slave, askedAt, heardAt }: Exchange, { partition, head }: LogAnswer): void {
     if (head === undefined) return this.routes.onFailure(slave, partition);
     if (this.isLocated) return;
     if (this.#tracks[partition] === UNKNOWN) this.#unlocated -= 1;
     const { epoch, seq, since, aheadMs } = head;
+    this.locatedAt = Math.max(this.locatedAt, heardAt);
     this.#tracks[partition] = { epoch, seq, since, aheadMs, complete: askedAt, time: 0 };
   }
 

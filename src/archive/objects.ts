@@ -65,7 +65,7 @@ export interface SegmentHead extends Head {
   readonly frames: readonly Frame[];
   /** At its end. */
   readonly tracks: readonly Track[];
-  /** Only after a change. */
+  /** After a change, and now and then. */
   readonly settings?: Settings | undefined;
   /** A clock has jumped, so entries of this period may have wrong times. */
   readonly misdated?: Interval | undefined;

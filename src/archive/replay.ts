@@ -165,8 +165,10 @@ export class Replay {
     if (checksums.length > CHECKSUMS_MAX / this.#tables.length) checksums.shift();
   }
 
-  #check(partition: number, { seq, complete, aheadMs, checksum }: Track): void {
+  #check(partition: number, { seq, since, complete, aheadMs, checksum }: Track): void {
     const table = this.#tableOf(partition);
+    if (since !== this.#manifest.tracks[partition]?.since)
+      throw new ArchiveError(`partition ${partition} was forfeited after the base backup`);
     if (!table.isOver && table.position.seq < seq)
       throw new ArchiveError(`the log of partition ${partition} lacks entries before ${seq}`);
     if (complete <= this.#at) table.aheadMs = aheadMs;

@@ -23,8 +23,8 @@ export const NO_PARENT = 0;
 
 const NONE = -1;
 
-/** A tree has every entry that is so much later than its root, whose partitions were located one after another. */
-const LOCATING_MS = 2_000;
+/** A tree has every entry after its root, by its own archiver's clock. */
+const CLOCKS_APART_MS = 2_000;
 
 /** Where one branch takes over from another, so much is read from both: it may have read users and functions earlier. */
 const OVERLAP_MS = 10_000;
@@ -103,7 +103,7 @@ export class SegmentTree {
 
   #sequelOf(reach: number): number {
     const goesOn = (leaf: number): boolean =>
-      (this.#completes[leaf] ?? 0) > reach && (this.#begins[leaf] ?? Infinity) + LOCATING_MS <= reach;
+      (this.#completes[leaf] ?? 0) > reach && (this.#begins[leaf] ?? Infinity) + CLOCKS_APART_MS <= reach;
     let sequel = NONE;
     for (sequel of this.ancestorsOf([...this.leaves].findLast(goesOn) ?? NONE))
       if (this.at(sequel).cutAt + OVERLAP_MS <= reach) break;

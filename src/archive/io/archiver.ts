@@ -25,6 +25,9 @@ const UPLOAD_LOOK_MS = 50;
 const REPORT_MS = 1_000;
 const SETTINGS_MS = 5_000;
 
+/** Unchanged settings are repeated, since a replay may come from another archiver's branch, which has seen other ones. */
+const [REPEAT_MS_MIN, REPEAT_MS_PER_BYTE] = [30_000, 1];
+
 /** Without a spool, the segments of this time are listed first, since all may be many. */
 const RECENT_MS = 3_600_000;
 
@@ -223,7 +226,9 @@ export class Archiver {
       libraries: await this.#unlessRefused('functions', textsOf(context)),
     }));
     const { time, ...before } = this.#settings ?? { time: undefined };
-    if (time !== undefined && JSON.stringify(before) === JSON.stringify(found)) return SETTINGS_MS;
+    const text = JSON.stringify(found);
+    const repeatAt = (time ?? 0) + Math.max(REPEAT_MS_MIN, REPEAT_MS_PER_BYTE * text.length);
+    if (JSON.stringify(before) === text && gateways.now() < repeatAt) return SETTINGS_MS;
     this.#settings = { time: gateways.now(), ...found };
     recorder.note(this.#settings);
     return SETTINGS_MS;

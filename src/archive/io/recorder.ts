@@ -127,7 +127,7 @@ export class Recorder {
     const { frames, payload, tracks, misdated: found } = this.follower.cut();
     const complete = completeOf(tracks);
     const latest = tracks.reduce((most, { time }) => Math.max(most, time), 0);
-    const cutAt = Math.max(complete, latest, (this.#last?.cutAt ?? 0) + 1);
+    const cutAt = Math.max(complete, latest, this.follower.locatedAt, (this.#last?.cutAt ?? 0) + 1);
     const segment = { cutAt, complete, id: this.nextId, parent: this.#parent };
     const covered = { from: this.#last?.complete ?? complete, to: cutAt };
     const misdated = this.#isClockUnsteady() ? spanning(found, covered) : found;
