@@ -9,21 +9,20 @@
 import { randomBytes } from 'node:crypto';
 
 import { RefusedError } from '../client/errors.ts';
-import type { KeyRecord } from '../common/key-record.ts';
 import { counted } from '../common/text/amounts.ts';
 import type { Family } from '../redis/rdb/opening.ts';
-import { isKnown } from '../redis/types/collection.ts';
 import { totalOf } from './cluster/databases.ts';
 import { librariesFor } from './cluster/dumped-libraries.ts';
 import { usersField } from './cluster/dumped-users.ts';
 import type { Context } from './context.ts';
 import { BackupOutput, type Made } from './files/backup-output.ts';
+import { pour } from './pipeline.ts';
 import { Progress } from './progress.ts';
 import { ExactSnapshots } from './snapshot/exact-snapshots.ts';
 import { LostPartitions } from './snapshot/lost-partitions.ts';
 import { TornSnapshot } from './snapshot/snapshot-pages.ts';
 import { reportDone, SnapshotWords } from './snapshot/snapshot-words.ts';
-import { type Finding, type Plan, Snapshots } from './snapshot/snapshots.ts';
+import { type Plan, Snapshots } from './snapshot/snapshots.ts';
 
 /** The version of Redis whose commands Piazza has. */
 const REDIS_VERSION = '7.0.0';
@@ -105,7 +104,9 @@ async function make(
         { onWritten: () => words.renew(), complain: (line) => context.world.complain(line) },
         wish.family,
       );
-      const made = await pour(context, output, snapshots.records(), total);
+      const progress = new Progress('backup', context.world);
+      await pour(snapshots.records(), output, { progress, total }).finally(() => output.close());
+      const made = await output.end();
       await sink.finish();
       return made;
     } catch (error) {
@@ -118,32 +119,6 @@ async function make(
     }
   }
 }
-
-async function pour(
-  { world }: Context,
-  output: BackupOutput,
-  findings: AsyncIterable<Finding>,
-  total: number | undefined,
-): Promise<Made> {
-  const progress = new Progress('backup', world);
-  try {
-    for await (const found of findings) {
-      if (found === 'whole') await output.keep();
-      else if (found === 'torn') await output.takeBack();
-      else if (found.some(isOfLater))
-        throw new RefusedError('ERR', 'the cluster has values of a later version: use its piazza-client');
-      else await output.add(found);
-      const { keys } = output;
-      progress.show({ keys, share: total === undefined || total === 0 ? undefined : keys / total });
-    }
-    return await output.end();
-  } finally {
-    progress.end();
-    await output.close();
-  }
-}
-
-const isOfLater = ({ value, isCollection }: KeyRecord): boolean => isCollection === true && !isKnown(value);
 
 /** What the dump says about itself. Redis skips the fields of Piazza. */
 export const aboutOf = (nowMs: number, partitions: number): Readonly<Record<string, string>> => ({

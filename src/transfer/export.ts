@@ -1,14 +1,22 @@
 /**
- * Writes every library of functions and every key as a line of NDJSON.
+ * Writes every library of functions and every key as NDJSON.
  *
  * The file appears under its name when it is complete. It is not a snapshot of one instant: each key is as it was at
  * some moment during the export. While a partition is lost, an export fails.
  */
+import { randomBytes } from 'node:crypto';
+
+import { RefusedError } from '../client/errors.ts';
+import { encodeCollection } from '../redis/types/collection.ts';
 import { databasesWithKeys, totalOf } from './cluster/databases.ts';
 import { librariesFor } from './cluster/dumped-libraries.ts';
-import type { Context, Sink } from './context.ts';
-import { libraryText, recordText } from './files/ndjson.ts';
+import type { Context } from './context.ts';
+import { ExportOutput } from './files/export-output.ts';
+import { type Finding, pour } from './pipeline.ts';
 import { Progress } from './progress.ts';
+import { LostPartitions } from './snapshot/lost-partitions.ts';
+import { ServerTooOld, SnapshotWords } from './snapshot/snapshot-words.ts';
+import { Snapshots } from './snapshot/snapshots.ts';
 
 /** Keys per request. The server returns fewer if the values are large. */
 const PAGE_KEYS = 512;
@@ -18,54 +26,52 @@ const FIRST = '0';
 /** Resolves with the number of keys. */
 export async function exportKeys(context: Context, path: string): Promise<number> {
   // Before the file is touched, so that a refusal leaves no file behind.
-  const source = {
-    total: await totalOf(context),
-    databases: await databasesWithKeys(context),
-    libraries: await librariesFor('export', context),
-  };
-  return pour(context, await context.world.openSink(path, true), source);
-}
-
-interface Source {
-  readonly total: number | undefined;
-  readonly databases: readonly number[];
-  readonly libraries: readonly Buffer[];
-}
-
-async function pour(context: Context, sink: Sink, { total, databases, libraries }: Source): Promise<number> {
-  const progress = new Progress('export', context.world);
+  const total = await totalOf(context);
+  const libraries = await librariesFor('export', context);
+  const sink = await context.world.openSink(path, true);
   try {
-    if (libraries.length > 0) await sink.write(linesFor(libraries.map(libraryText)));
-    let keys = 0;
-    for await (const lines of pagesOf(context, databases)) {
-      keys += lines.length;
-      if (lines.length > 0) await sink.write(linesFor(lines));
-      progress.show({ keys, share: total === undefined || total === 0 ? undefined : keys / total });
-    }
+    const words = new SnapshotWords(context, 0);
+    const output = new ExportOutput(sink, () => words.renew());
+    await output.addLibraries(libraries);
+    await pour(recordsOf(context, words), output, { progress: new Progress('export', context.world), total });
     await sink.finish();
-    return keys;
+    return output.keys;
   } catch (error) {
     await sink.abandon();
     throw error;
-  } finally {
-    progress.end();
   }
 }
 
-/** The keys of these databases, one after the other, as lines. */
-async function* pagesOf(
-  { cluster, call }: Context,
-  databases: readonly number[],
-): AsyncGenerator<readonly string[]> {
-  for (const database of databases) {
+/** Only snapshots give large values in parts. Where they are refused, it scans. */
+async function* recordsOf(context: Context, words: SnapshotWords): AsyncGenerator<Finding> {
+  let hasBegun = false;
+  try {
+    const { partitions } = await context.cluster.ring(context.call);
+    const lost = new LostPartitions(context);
+    const plan = { backup: randomBytes(8).toString('hex'), partitions, lost, words, resumes: true };
+    for await (const found of new Snapshots(context, plan).records()) {
+      hasBegun = true;
+      yield found;
+    }
+  } catch (error) {
+    if (hasBegun || !(error instanceof RefusedError)) throw error;
+    if (error instanceof ServerTooOld || error.code === 'NOPERM') yield* scanned(context);
+    else throw error;
+  }
+}
+
+async function* scanned(context: Context): AsyncGenerator<Finding> {
+  const { cluster, call } = context;
+  for (const database of await databasesWithKeys(context)) {
     let cursor = FIRST;
     do {
       const page = await cluster.scan(cursor, PAGE_KEYS, { ...call, database });
-      yield page.records.map((record) => recordText({ ...record, database }));
+      yield page.records.map(({ key, expiresAtMs, value, collection }) =>
+        collection === undefined
+          ? { key, expiresAtMs, database, value }
+          : { key, expiresAtMs, database, value: encodeCollection(collection), isCollection: true },
+      );
       ({ cursor } = page);
     } while (cursor !== FIRST);
   }
 }
-
-const linesFor = (lines: readonly string[]): Buffer =>
-  Buffer.from(lines.map((line) => `${line}\n`).join(''), 'utf8');

@@ -5,11 +5,13 @@
  * came. What it writes may be repeated, so an import that stopped may be run again.
  */
 import { PiazzaError, RefusedError } from '../client/errors.ts';
+import type { Key } from '../common/ids.ts';
+import { invariant } from '../common/invariant.ts';
 import { isUtf8, NOT_UTF8 } from '../common/io/plain-text.ts';
 import type { Context, Report, Source } from './context.ts';
 import { linesOf, LineTooLong } from './files/lines.ts';
 import { isWithoutRecord, parseRecord } from './files/ndjson.ts';
-import type { Item } from './load/batches.ts';
+import { type Item, nameOf } from './load/batches.ts';
 import { isPart, takesLarge } from './load/large-collection.ts';
 import { Loader } from './load/loader.ts';
 import { TOO_EARLY } from './misfits.ts';
@@ -30,10 +32,17 @@ class Load {
   #line = 0;
   #bytes = 0;
   #expired = 0;
+  /** Whether the value that is being read had expired at its first line. */
+  #isExpired = false;
+  #takesLarge: boolean | undefined;
   /** What is wrong with the line at which it stopped. */
   #complaint: string | undefined;
   /** The number of keys that were handed to be stored. */
   #taken = 0;
+  /** The value in several lines that is being read, and the number of its next part. */
+  #open: { readonly name: Key; readonly next: number } | undefined;
+  /** The lines at which values began that have not ended. After a failover, an export begins such a value again. */
+  readonly #unfinished = new Map<Key, number>();
 
   constructor(context: Context, source: Source) {
     this.#context = context;
@@ -46,9 +55,12 @@ class Load {
     try {
       for await (const line of linesOf(this.#chunks())) {
         this.#line += 1;
-        if (!(await this.#take(line))) break;
+        if (!(await this.#take(line))) return;
         this.#showProgress();
       }
+      const [begun] = this.#unfinished.values();
+      if (begun !== undefined)
+        this.#complaint = `ends the file, but the value of line ${begun} lacks its last parts`;
     } catch (error) {
       this.#line += 1;
       this.#complaint = readingComplaint(error);
@@ -79,7 +91,20 @@ class Load {
       this.#complaint = parsed.text;
       return false;
     }
+    if (parsed.kind === 'part') return this.#putPart(parsed.record, parsed.index);
+    this.#open = undefined;
     return parsed.kind === 'library' ? this.#load(parsed.text) : this.#put(parsed.records);
+  }
+
+  #putPart(record: Item, index: number): Promise<boolean> | boolean {
+    const name = nameOf(record);
+    if (index !== 0 && (this.#open?.name !== name || this.#open.next !== index)) {
+      this.#complaint = `has part ${index} of a value, but the line before has not the part before`;
+      return false;
+    }
+    if (index === 0) this.#unfinished.set(name, this.#line);
+    this.#open = record.goesOn === true ? { name, next: index + 1 } : undefined;
+    return this.#put([record]);
   }
 
   /** One of the same name is replaced, as a key is. Returns false to stop. */
@@ -98,16 +123,20 @@ class Load {
   /** Returns false to stop. */
   async #put(records: readonly Item[]): Promise<boolean> {
     const { world } = this.#context;
-    const [{ expiresAtMs = Infinity } = {}] = records;
-    if (expiresAtMs <= world.wallMs()) {
-      this.#expired += 1;
+    const last = records.at(-1);
+    invariant(last !== undefined, 'a line has a record');
+    const isEnd = last.goesOn !== true;
+    if (isEnd && this.#unfinished.size > 0) this.#unfinished.delete(nameOf(last));
+    if (records[0]?.isRest !== true) this.#isExpired = (last.expiresAtMs ?? Infinity) <= world.wallMs();
+    if (this.#isExpired) {
+      this.#expired += Number(isEnd);
       return true;
     }
-    if (records.some(isPart) && !(await takesLarge(this.#context))) {
+    if (records.some(isPart) && !(this.#takesLarge ??= await takesLarge(this.#context))) {
       this.#complaint = `has a ${TOO_EARLY}`;
       return false;
     }
-    this.#taken += 1;
+    this.#taken += Number(isEnd);
     for (const record of records)
       if (!(await this.#loader.put({ ...record, line: this.#line }))) return false;
     return true;

@@ -10,6 +10,7 @@ import type { PartsWriter } from '../../redis/rdb/plain.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { KeyRecord } from '../../common/key-record.ts';
 import type { Sink } from '../context.ts';
+import type { RecordSink } from '../pipeline.ts';
 import { KeptParts } from './kept-parts.ts';
 
 const HELD_BYTES_MAX = 64 * 1024 * 1024;
@@ -34,7 +35,7 @@ interface Mark extends Made {
   readonly writer: DumpWriter;
 }
 
-export class BackupOutput {
+export class BackupOutput implements RecordSink {
   readonly #sink: Sink;
   readonly #means: OutputMeans;
   /** The value whose parts are coming. */
@@ -64,7 +65,6 @@ export class BackupOutput {
     return this.#keys;
   }
 
-  /** All of them are in one database. The parts of a value follow each other, also from one call to the next. */
   async add(records: readonly KeyRecord[]): Promise<void> {
     let whole: KeyRecord[] = [];
     for (const record of records) {
@@ -84,7 +84,6 @@ export class BackupOutput {
     this.#large = undefined;
   }
 
-  /** What was added stays. */
   async keep(): Promise<void> {
     this.#mark = this.#here();
     if (this.#keys > 0) await this.#write();

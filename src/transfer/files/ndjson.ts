@@ -12,13 +12,24 @@
  * A hash, a list, a set or a sorted set (`zset`) has its texts as HGETALL, LRANGE, SMEMBERS or ZRANGE WITHSCORES give them in
  * RESP2: a value follows its field, and a score its member. A stream is an object (`stream/dumps/json.ts`).
  * If fields of a hash expire, `"fieldsExpireAt":[null,1767225600000]` has a time for each.
+ * A value that is too large for a line takes several, numbered from 0, each with a record (`keyspace/record.ts`) in base64:
+ *
+ *     {"key":"log","type":"stream","part":0,"record":"BQAA…","goesOn":true}
+ *
  * Every line gives either a record or a complaint.
  *
  * Other programs write such lines, too. What can only mean one thing is read: a number stands for its digits, and a comma may
  * follow the object, as in an array with an object on each line.
  */
-import type { Collection } from '../../redis/types/collection.ts';
-import { type CollectionType, isCollectionType, typeNamed, typeWith } from '../../redis/types/table.ts';
+import { decodeContents } from '../../redis/keyspace/record.ts';
+import { type Collection, isKnown, typeOfCollection } from '../../redis/types/collection.ts';
+import {
+  type CollectionType,
+  isCollectionType,
+  typeNamed,
+  typeOfRecord,
+  typeWith,
+} from '../../redis/types/table.ts';
 import type { TypeDescriptor } from '../../redis/types/descriptor.ts';
 import { NEVER } from '../../redis/keyspace/time.ts';
 import { partsOfString } from '../../redis/types/string/paged-type.ts';
@@ -36,6 +47,7 @@ import type { FoundKey } from '../../client/scan-page.ts';
 export type ParsedRecord =
   /** Several if it is a collection that is too large for one write. */
   | { readonly kind: 'records'; readonly records: readonly Part[] }
+  | { readonly kind: 'part'; readonly record: Part; readonly index: number }
   | { readonly kind: 'library'; readonly text: Buffer }
   | { readonly kind: 'complaint'; readonly text: string };
 
@@ -65,13 +77,11 @@ const encodingOf = (bytes: Buffer): Encoding =>
 /** The line without its newline. */
 export function recordText(record: FoundKey & Pick<KeyRecord, 'database'>): string {
   const { key, value, collection, expiresAtMs, database = 0 } = record;
-  const keyEncoding = encodingOf(key);
   const { written, encoding } = encoded((textOf) =>
     collection === undefined ? textOf(value) : jsonOf(collection, textOf),
   );
   return JSON.stringify({
-    key: key.toString(keyEncoding),
-    ...(keyEncoding === 'utf8' ? {} : { keyEncoding }),
+    ...keyFieldsOf(key),
     ...(collection === undefined ? {} : { type: collection.type }),
     value: written,
     encoding,
@@ -80,6 +90,26 @@ export function recordText(record: FoundKey & Pick<KeyRecord, 'database'>): stri
     ...(database === 0 ? {} : { db: database }),
   });
 }
+
+const keyFieldsOf = (key: Buffer): object =>
+  encodingOf(key) === 'utf8'
+    ? { key: key.toString() }
+    : { key: key.toString('base64'), keyEncoding: 'base64' };
+
+/** It has no `value`, so that no reader takes it for a whole one. */
+export const partText = (
+  { key, value, goesOn, expiresAtMs, database = 0 }: KeyRecord,
+  index: number,
+): string =>
+  JSON.stringify({
+    ...keyFieldsOf(key),
+    type: typeOfCollection(value),
+    part: index,
+    record: value.toString('base64'),
+    goesOn,
+    expiresAt: expiresAtMs,
+    db: database === 0 ? undefined : database,
+  });
 
 const hasTimes = ({ type, scores }: Collection): boolean => typeWith(type, scores).hasTimes === true;
 
@@ -167,7 +197,8 @@ function recordOf(fields: ReadonlyMap<string, unknown>, written: readonly Field[
     return complaint(
       'has an invalid "fieldsExpireAt", which must have milliseconds since 1970, or null, for each field of a hash',
     );
-  const values = valuesIn(fields, written, times);
+  const index = fields.has('value') ? undefined : fields.get('part');
+  const values = typeof index === 'number' ? partIn(fields, index) : valuesIn(fields, written, times);
   if (typeof values === 'string') return complaint(`has no valid "value", which ${values}`);
   const expiresAtMs = fields.get('expiresAt');
   if (expiresAtMs !== undefined && !isInstant(expiresAtMs)) {
@@ -177,7 +208,23 @@ function recordOf(fields: ReadonlyMap<string, unknown>, written: readonly Field[
   if (place === undefined)
     return complaint(`has an invalid "db", which must be from 0 to ${DATABASES_MAX - 1}`);
   const records = values.map((value) => ({ key, ...value, expiresAtMs, ...place }));
-  return { kind: 'records', records };
+  return parsedOf(records, index);
+}
+
+const parsedOf = (records: readonly Part[], index: unknown): ParsedRecord =>
+  typeof index === 'number' && records[0] !== undefined
+    ? { kind: 'part', record: records[0], index }
+    : { kind: 'records', records };
+
+function partIn(fields: ReadonlyMap<string, unknown>, index: number): readonly Value[] | string {
+  const value = bytesOf(fields.get('record'), 'base64');
+  if (typeof value === 'string') return value;
+  const type = isKnown(value) ? typeOfRecord(value) : undefined;
+  if (type === undefined || decodeContents(type.layout, value) === undefined)
+    return 'is a part that is damaged, or of a later version';
+  return [
+    { value, isCollection: true, isRest: index > 0, ...(fields.get('goesOn') === true && { goesOn: true }) },
+  ];
 }
 
 type Value = Omit<Part, 'key' | 'expiresAtMs' | 'database'>;

@@ -75,9 +75,10 @@ export class LargeCollection {
     const { restore, hasTimes } = type;
     if (hasTimes === true) this.#expiring += part.scores.filter((time) => time !== NEVER).length;
     for (const { words, added } of restore.commands(this.#beside, part)) {
-      await send(words);
+      const reply = await send(words);
       if (this.#count <= this.#expiring) await send(['PEXPIRE', this.#beside, `${DAY_MS}`]);
-      this.#count += added;
+      // Between two parts of a string may be zeros, which neither has.
+      this.#count = type.name === 'string' ? Number(reply) : this.#count + added;
     }
     return record.goesOn === true ? OK : this.#finish(restore.count, record.expiresAtMs);
   }

@@ -5,11 +5,12 @@ import type { Context } from '../context.ts';
 
 export class LostPartitions {
   readonly #context: Context;
-  readonly #mayMiss: boolean;
+  readonly #mayMiss: boolean | undefined;
   /** By partition: the slaves that could bring it back. */
   readonly #missing = new Map<number, readonly string[]>();
 
-  constructor(context: Context, mayMiss: boolean) {
+  /** `mayMiss`: undefined where no option allows that. */
+  constructor(context: Context, mayMiss?: boolean) {
     this.#context = context;
     this.#mayMiss = mayMiss;
   }
@@ -39,9 +40,10 @@ export class LostPartitions {
     const { lost = [] } = await cluster.status(call);
     const found = lost.filter(({ partition }) => ownerless.includes(partition));
     const [first] = found;
-    if (first !== undefined && !this.#mayMiss) {
+    if (first !== undefined && this.#mayMiss !== true) {
       const why = `partition ${first.partition} is lost: no live slave has all of its data`;
-      throw new RefusedError('CLUSTERDOWN', `${why}. --without-lost leaves out what is lost`);
+      const hint = this.#mayMiss === false ? '. --without-lost leaves out what is lost' : '';
+      throw new RefusedError('CLUSTERDOWN', why + hint);
     }
     for (const { partition, slaves } of found) this.#missing.set(partition, slaves);
     return found.map(({ partition }) => partition);
@@ -49,7 +51,8 @@ export class LostPartitions {
 
   /** Whether a part of the backup failed because something was lost meanwhile, and it may do without that. */
   async isBehind(error: unknown, partitions: number): Promise<boolean> {
-    if (!this.#mayMiss || !(error instanceof RefusedError) || error.code !== 'CLUSTERDOWN') return false;
+    if (this.#mayMiss !== true || !(error instanceof RefusedError) || error.code !== 'CLUSTERDOWN')
+      return false;
     const before = this.count;
     await this.among(Array.from({ length: partitions }, (_, index) => index));
     return this.count > before;

@@ -5,8 +5,9 @@
  *
  * A key can be moved from one database to another. So all must come from the same snapshot, or the key could be in neither.
  */
-import { partition } from '../../common/ids.ts';
-import { slotsOf } from '../../common/slot.ts';
+import type { Words } from '../../client/words.ts';
+import { key, partition } from '../../common/ids.ts';
+import { slotOf, slotsOf } from '../../common/slot.ts';
 import type { KeyRecord } from '../../common/key-record.ts';
 import type { SnapshotWords } from './snapshot-words.ts';
 
@@ -22,21 +23,31 @@ interface Source {
   readonly partitions: number;
   /** Of the snapshot. */
   readonly name: Buffer;
+  /** Only what comes behind this key is wanted. */
+  readonly after?: KeyRecord | undefined;
 }
 
 export async function* pagesOf(
   source: Source,
   databases: readonly number[] = [0],
 ): AsyncGenerator<readonly KeyRecord[], void> {
-  const { words, index, partitions, name } = source;
-  const first = `${slotsOf(partition(index), partitions).first}`;
+  const { words, index, name, after } = source;
   for (const database of databases) {
-    for (let from: readonly (string | Buffer)[] | undefined = [first]; from !== undefined;) {
+    for (let from: Words | undefined = startOf(source, database); from !== undefined;) {
       const page = await words.read(index, name, from, database);
       if (page === undefined) throw new TornSnapshot();
-      yield database === 0 ? page.records : page.records.map((record) => ({ database, ...record }));
+      if (database >= (after?.database ?? 0))
+        yield database === 0 ? page.records : page.records.map((record) => ({ database, ...record }));
       from = page.rest;
       if (page.others.length > 0) yield* pagesOf(source, page.others);
     }
   }
+}
+
+/** Of a database that is done, only the last page is needed, which may name the others. */
+function startOf({ index, partitions, after }: Source, database: number): Words {
+  const { first, last } = slotsOf(partition(index), partitions);
+  const begun = after?.database ?? 0;
+  if (after === undefined || database > begun) return [`${first}`];
+  return database < begun ? [`${last}`] : [`${slotOf(key(after.key))}`, after.key];
 }

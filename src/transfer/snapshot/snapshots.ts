@@ -10,6 +10,7 @@
 import { RefusedError } from '../../client/errors.ts';
 import type { KeyRecord } from '../../common/key-record.ts';
 import type { Context } from '../context.ts';
+import type { Finding } from '../pipeline.ts';
 import type { LostPartitions } from './lost-partitions.ts';
 import { Patience } from './patience.ts';
 import { pagesOf, TornSnapshot } from './snapshot-pages.ts';
@@ -31,10 +32,9 @@ export interface Plan {
   readonly words: SnapshotWords;
   /** With --salvage: it is told the partitions of which only what is intact was read. */
   readonly salvaged?: Set<number> | undefined;
+  /** Whether a torn partition goes on behind its last whole key. Then it is not of one instant. */
+  readonly resumes?: boolean;
 }
-
-/** Records; or that those since the last such word are a `whole` partition, or must be taken back since it is `torn`. */
-export type Finding = readonly KeyRecord[] | 'whole' | 'torn';
 
 export class Snapshots {
   readonly #context: Context;
@@ -42,6 +42,8 @@ export class Snapshots {
   readonly #plan: Plan;
   /** The partitions that are not done, each with how often it was torn. */
   readonly #left: Map<number, number>;
+  /** Where those go on that resume. */
+  readonly #lastKeys = new Map<number, KeyRecord>();
 
   constructor(context: Context, plan: Plan) {
     this.#context = context;
@@ -84,11 +86,14 @@ export class Snapshots {
     const isSalvaged = salvaged !== undefined && (await words.say('SALVAGE', index, name)) === 'SALVAGED';
     let isBegun = false;
     try {
-      for await (const records of pagesOf({ words, index, partitions, name })) {
+      const after = this.#lastKeys.get(index);
+      for await (const records of pagesOf({ words, index, partitions, name, after })) {
         isBegun = true;
+        this.#noteLastKey(index, records);
         yield records;
       }
       this.#left.delete(index);
+      this.#lastKeys.delete(index);
       if (isSalvaged) salvaged.add(index);
       yield 'whole';
     } catch (error) {
@@ -100,6 +105,13 @@ export class Snapshots {
       yield 'torn';
     }
     this.#patience.renew();
+  }
+
+  #noteLastKey(index: number, records: readonly KeyRecord[]): void {
+    const last = records.findLast(({ goesOn }) => goesOn !== true);
+    if (this.#plan.resumes !== true || last === undefined) return;
+    this.#lastKeys.set(index, last);
+    this.#left.set(index, 0);
   }
 }
 

@@ -195,9 +195,11 @@ describe('import', () => {
   });
 });
 
-describe('export', () => {
+describe('export, by a user who may only scan', () => {
+  const ring = () => Promise.reject(new RefusedError('NOPERM', 'no permissions'));
+
   it('writes what import reads', async () => {
-    const cluster = mapCluster();
+    const cluster = mapCluster({ ring });
     await cluster.put('a', 'ochre');
     await cluster.put(Buffer.from([0xff]), Buffer.from([0, 0xfe]));
     const world = stringWorld(cluster);
@@ -213,6 +215,7 @@ describe('export', () => {
   it('has the functions, which import loads, and it stops at those that are refused', async () => {
     const texts = ['#!lua name=one\n-- "é"', '#!lua name=two\n-- \xff'];
     const cluster = mapCluster({
+      ring,
       command: ([name]) => Promise.resolve(name === 'FUNCTION' ? dumpOf(texts) : undefined),
     });
     await cluster.put('a', 'ochre');
@@ -240,6 +243,7 @@ describe('export', () => {
 
   it('leaves no file behind when the cluster refuses half way', async () => {
     const cluster = mapCluster({
+      ring,
       scan: () => Promise.reject(new RefusedError('CLUSTERDOWN', 'a partition is lost')),
     });
     const world = stringWorld(cluster);
@@ -255,6 +259,7 @@ describe('export', () => {
     });
     const pages: Record<string, ReturnType<typeof page>> = { '0': page('a', 'x7'), x7: page('b', '0') };
     const cluster = mapCluster({
+      ring,
       scan: (cursor) => {
         asked.push(cursor);
         return Promise.resolve(pages[cursor] ?? page('never', '0'));

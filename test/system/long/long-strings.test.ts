@@ -94,15 +94,18 @@ describeWith(valkey9(), 'long strings', function () {
     expect(await client.dbsize()).to.equal(NAMES.length);
   });
 
-  it('go through an export up to 129 MiB', async () => {
+  it('go through an export, above 129 MiB in several lines', async () => {
     const file = join(dir, 'a.ndjson');
     await client.setbit('long', 130 * 2 ** 23, 1);
-    expect((await run('export', file)).err).to.match(/LIMIT long .* make a backup/);
-    await client.del('long');
+    await client.setrange('long', 0, 'x'.repeat(3 << 20));
+    const ofLong = () => Promise.all([client.strlen('long'), client.bitcount('long')]);
+    const longBefore = await ofLong();
     const before = await factsOf(client);
     await succeed('export', file);
     for (const name of NAMES) await client.del(name);
+    await client.del('long');
     await succeed('import', file);
     expect(await factsOf(client)).to.deep.equal(before);
+    expect(await ofLong()).to.deep.equal(longBefore);
   });
 });

@@ -51,11 +51,21 @@ function piecesIn(record: Buffer): readonly Piece[] {
   return piecesOf(contents);
 }
 
+/** Of the string up to the end of this record. */
+export const lengthOfPieces = (record: Buffer): number => endOf(piecesIn(record).at(-1));
+
+export function stringOfPieces(records: readonly Buffer[]): Buffer {
+  const pieces = records.flatMap(piecesIn);
+  const bytes = Buffer.alloc(endOf(pieces.at(-1)));
+  for (const [offset, piece] of pieces) piece.copy(bytes, offset);
+  return bytes;
+}
+
 /** A dump has it as an ordinary string. */
 const writer: RdbWriter = {
   numberOf: () => 0,
   bytesMax(record) {
-    const length = endOf(piecesIn(record).at(-1));
+    const length = lengthOfPieces(record);
     return lengthOf(length).length + length;
   },
   put(bytes, at, record) {
@@ -69,7 +79,7 @@ const writer: RdbWriter = {
   inParts() {
     let [length, written] = [0, 0];
     return {
-      measure: (record) => void (length = Math.max(length, endOf(piecesIn(record).at(-1)))),
+      measure: (record) => void (length = Math.max(length, lengthOfPieces(record))),
       head: () => ({ number: 0, bytes: lengthOf(length) }),
       *elementsOf(record) {
         for (const [offset, piece] of piecesIn(record)) {
