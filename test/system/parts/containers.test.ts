@@ -68,6 +68,8 @@ describe('the Helm chart', () => {
     ['machines=null', 'machines'],
     ['machine=5', 'machine'],
     ['backup.enable=true', 'enable'],
+    ['options.replicas=2', 'raise it to 3'],
+    ['options.replicas=2,options.min-replicas=1,options.replication=raft', 'raise it to 3'],
     ['safeWaitSeconds=0', 'raise it'],
     ['resources.limits.memory=128Mi', 'give them 1Gi'],
     ['resources.limits.memory=0.25G', 'give them 1Gi'],

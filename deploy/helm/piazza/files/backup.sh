@@ -2,16 +2,20 @@
 set -e
 keep=$1
 
+# Where snapshots keep the space of a file, removing more would not help. So it counts what it has removed.
+removed=0
 remove_oldest() {
   set -- 20*.rdb
-  [ $# -gt 1 ] && rm -- "$1" && echo "removed $1 to make room: enlarge the volume to keep $keep backups"
+  [ $# -gt 1 ] && [ "$removed" -le "$((2 * size))" ] && removed=$((removed + $(stat -c %s "$1"))) && rm -- "$1" &&
+    echo "removed $1 to make room: enlarge the volume to keep $keep backups"
 }
 
 rm -f new.rdb new.rdb.tmp
 for newest in 20*.rdb; do :; done
-if [ -f "$newest" ]; then
-  while [ $(($(stat -f -c '%a * %S' .))) -lt "$(stat -c %s "$newest")" ] && remove_oldest; do :; done
-fi
+size=0
+[ ! -f "$newest" ] || size=$(stat -c %s "$newest")
+free=$(($(stat -f -c '%a * %S' .)))
+while [ $((free + removed)) -lt "$size" ] && remove_oldest; do :; done
 until said=$(piazza-client backup new.rdb 2>&1); do
   echo "$said"
   case $said in *ENOSPC* | *'no space left'*) remove_oldest || exit 1 ;; *) exit 1 ;; esac

@@ -29,7 +29,11 @@
     {{- fail (printf "with options.%s, %d replicas would refuse writes whenever a pod stops: lower it first, or raise machines and options.replicas" . $replicas) -}}
   {{- end -}}
 {{- end -}}
-{{- if and (gt $machines 1) (lt (int .Values.safeWaitSeconds) 60) -}}
+{{- $isOneEnough := and (ne (toString $options.replication) "raft") (has "1" (list (toString (get $options "min-replicas")) (toString (get $options "min-copies")))) -}}
+{{- if and (gt $machines 1) (eq $replicas 2) (not $isOneEnough) -}}
+  {{- fail "with options.replicas=2, writes would stop whenever a pod does: raise it to 3 or, without raft, set options.min-replicas=1" -}}
+{{- end -}}
+{{- if and (gt (max $machines (int $options.replicas)) 1) (lt (int .Values.safeWaitSeconds) 60) -}}
   {{- fail "with safeWaitSeconds below 60, a pod could stop before the last one is in sync again: raise it" -}}
 {{- end -}}
 {{- $limits := dig "limits" dict (.Values.resources | default dict) | default dict -}}
