@@ -12,12 +12,14 @@
  * Invariant: nothing numbered is forwarded while a read of the same client is open.
  */
 import { ANSWER_BYTES_MAX, ANSWERS_MIN } from '../common/kept-answers.ts';
+import type { Reply } from '../common/reply.ts';
 import type { CommandSpec } from '../redis/commands/registry.ts';
 import type { Ticket } from '../redis/protocol/answer-queue.ts';
 import { decodeReply } from '../redis/protocol/scanner.ts';
 import { weightOf } from '../redis/protocol/writer.ts';
 import type { Patient } from '../redis/session/client/client-pause.ts';
 import { after } from './commands/tickets.ts';
+import { refusalOf } from './refusal.ts';
 
 /** The open commands of all clients of a gateway whose answers the partition must keep. */
 export interface KeptCount {
@@ -39,6 +41,8 @@ export class OpenReads {
   #reads = 0;
   #writes = 0;
   #isHeldBack = false;
+  /** Its last write got NOREPLICAS, and so would a read that is numbered. */
+  #lacksReplicas = false;
 
   constructor(client: Patient, kept: KeptCount) {
     this.#client = client;
@@ -58,6 +62,7 @@ export class OpenReads {
 
   /** Whether this read goes as a transaction. The answer to one that lists elements may be too long for one piece. */
   isNumbered(spec: CommandSpec): boolean {
+    if (this.#lacksReplicas) return false;
     return this.#writes > 0 && this.mayWrite && !spec.lists && this.#shortAnswersDue.get(spec) === 0;
   }
 
@@ -99,12 +104,13 @@ export class OpenReads {
     this.#letGo();
   };
 
-  readonly #onKept = (): void => {
+  readonly #onKept = (reply?: Reply, raw?: Buffer): void => {
     this.#kept.open -= 1;
-    this.#onWritten();
+    this.#onWritten(reply, raw);
   };
 
-  readonly #onWritten = (): void => {
+  readonly #onWritten = (_?: Reply, raw?: Buffer): void => {
+    this.#lacksReplicas = raw !== undefined && refusalOf(raw, true) === 'NOREPLICAS';
     this.#writes -= 1;
     this.#letGo();
   };

@@ -46,7 +46,7 @@ function missing(report: ProcessReport, latest: ClusterEvent | undefined, seen: 
   const { server, slave } = report;
   const last = slave?.state === 'dead' ? latest : undefined;
   if (reachOf(report, seen) === 'open' || (server && server.state !== 'down')) return excluded(report, last);
-  if (slave === undefined && isOneRedis(seen.status)) return stranger(report);
+  if (slave === undefined && hasOnlyWholeMachines(seen)) return stranger(report);
   const successor = last && successorAfter(last, seen);
   const who = successor === undefined ? nameOf(report) : `the master ${report.machine}`;
   return {
@@ -57,6 +57,10 @@ function missing(report: ProcessReport, latest: ClusterEvent | undefined, seen: 
     machine: report.machine,
   };
 }
+
+/** Otherwise a slave may belong to a server that is listed under another address. */
+const hasOnlyWholeMachines = ({ status }: Observations): boolean =>
+  isOneRedis(status) && processReportsOf(status).every(({ server }) => server !== undefined);
 
 /** It was forgotten, or was down when the others founded the cluster, perhaps with emptied directories. */
 const stranger = (report: ProcessReport): Finding => ({

@@ -77,14 +77,10 @@ export function machinesOf(view: View, { servers, slaves }: Contacts): readonly 
   return machines.sort((a, b) => compareNames(a.address, b.address));
 }
 
-/** A `piazza-server` that was never heard has the name by which `--servers` lists it. Its ports are as far apart as the other's. */
-function listedAddressOf(
-  { address, state, version }: ServerContact,
-  other: Machine | undefined,
-): string | undefined {
+/** A `piazza-server` that was never heard has no other host than its address. It is named as `--servers` lists it. Its ports are as far apart as the other's. */
+function listedAddressOf({ address, host }: ServerContact, other: Machine | undefined): string | undefined {
   const sibling = other?.servers[0];
-  if (other === undefined || sibling?.beside === undefined || state !== 'down' || version !== undefined)
-    return undefined;
+  if (other === undefined || sibling?.beside === undefined || host !== address) return undefined;
   const port = portIn(address) - portIn(sibling.address) + portIn(other.address);
   return port > 0 ? address.replace(/\d+$/, String(port)) : undefined;
 }

@@ -8,14 +8,14 @@ import { forNumbering } from '../refusal.ts';
 
 export type Around = (ticket: Ticket) => Ticket;
 
-/** Runs `first` before the answer is given, with the reply unless that comes as bytes. */
-export const after = (first: (reply?: Reply) => void, ticket: Ticket): Ticket => ({
+/** Runs `first` before the answer is given, with the reply or with its bytes. */
+export const after = (first: (reply?: Reply, raw?: Buffer) => void, ticket: Ticket): Ticket => ({
   answer: (reply) => {
     first(reply);
     ticket.answer(reply);
   },
   answerRaw: (raw) => {
-    first();
+    first(undefined, raw);
     ticket.answerRaw(raw);
   },
 });

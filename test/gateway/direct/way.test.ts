@@ -127,6 +127,18 @@ describe('the way of commands', () => {
       expect(kinds()).to.deep.equal(['numbered']);
     });
 
+    it('leaves a read as it is while writes get NOREPLICAS', () => {
+      const kindBehind = (reply: string): string | undefined => {
+        client.say('SET k 1');
+        answer(reply);
+        client.say('SET k 1', 'GET k');
+        const kind = kinds()[1];
+        answer(reply, kind === 'read' ? '$-1' : '*1\r\n$-1');
+        return kind;
+      };
+      expect(['-NOREPLICAS too few', '+OK'].map(kindBehind)).to.deep.equal(['read', 'numbered']);
+    });
+
     it('leaves a read as it is after a long answer, until it has had many short ones', () => {
       const kindOfRead = (): string | undefined => {
         client.say('SET k 1', 'GET k');

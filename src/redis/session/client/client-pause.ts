@@ -76,7 +76,9 @@ export class ClientPause {
   holds(client: Patient, spec: CommandSpec, args: readonly Buffer[], queued: readonly Command[]): boolean {
     if (this.#until === 0) return false;
     const commands = spec.name === 'exec' ? queued : [{ spec, args }];
-    const mustWait = this.#isForAll ? !isUnpause(spec, args) : commands.some((one) => this.#mayChange(one));
+    const mustWait = this.#isForAll
+      ? !leadsToUnpause(spec, args)
+      : commands.some((one) => this.#mayChange(one));
     if (!mustWait) return false;
     client.holdBack();
     this.#waiting.add(client);
@@ -137,9 +139,9 @@ export class ClientPause {
   }
 }
 
-/** UNPAUSE always runs. In Redis it has to wait like all others, and so cannot end the pause. */
-const isUnpause = ({ name }: CommandSpec, [, word = EMPTY]: readonly Buffer[]): boolean =>
-  name === 'client' && isWord(word, 'unpause');
+/** UNPAUSE always runs, and so does a login. In Redis they wait like all others, so that nothing can end the pause. */
+const leadsToUnpause = ({ name }: CommandSpec, [, word = EMPTY]: readonly Buffer[]): boolean =>
+  name === 'auth' || name === 'hello' || (name === 'client' && isWord(word, 'unpause'));
 
 const badTime = new Failure('ERR timeout is not an integer or out of range');
 const negativeTime = new Failure('ERR timeout is negative');

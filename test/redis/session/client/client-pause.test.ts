@@ -79,6 +79,13 @@ describe('CLIENT PAUSE', () => {
     expect(isHeld('SET a 1')).to.equal(false);
   });
 
+  it('lets a new client log in, so that it can end the pause', () => {
+    pause.pause(wordsOf('CLIENT PAUSE 500 ALL'));
+    expect(['AUTH secret', 'HELLO 3', 'CLIENT UNPAUSE', 'PING'].filter((line) => isHeld(line))).to.deep.equal(
+      ['PING'],
+    );
+  });
+
   it('ends although a timer fires a moment too early', () => {
     pause.pause(wordsOf('CLIENT PAUSE 500'));
     isHeld('GET a');
