@@ -6,7 +6,7 @@
  */
 import type { Partition } from '../common/ids.ts';
 import { type Configuration, hasMember } from '../common/view.ts';
-import { adopt, release } from './replication/oath.ts';
+import { adopt, release } from './replication/hard-state.ts';
 import { takeOffice } from './replication/owner.ts';
 import type { Replica } from './replication/replica.ts';
 import { replicaAt, type State } from './state.ts';

@@ -20,7 +20,7 @@ import { withElections } from './elected.ts';
 import { onConfirmed } from './serving/authority.ts';
 import { quarantine } from './serving/evaluation.ts';
 import { onDropGrow, onGrow, tellGrown } from './migration/sender.ts';
-import { fence } from './replication/oath.ts';
+import { fence } from './replication/hard-state.ts';
 import { protocols } from './replication/protocols.ts';
 import { growOf, isFenced, isMember, isOpen, type Replica, whenDurable } from './replication/replica.ts';
 import { isPartition, replicaAt, replicasOf, type State } from './state.ts';

@@ -104,7 +104,7 @@ describe('an announced configuration', () => {
     expect(bench.picture.phase).to.equal('open');
   });
 
-  it('opens its owner only when the oath is durable', () => {
+  it('opens its owner only when the hard state is durable', () => {
     const bench = new SlaveBench('a');
     bench.control({
       kind: 'registered',
@@ -121,7 +121,7 @@ describe('an announced configuration', () => {
     expect(bench.picture.phase).to.equal('open');
   });
 
-  it('that was overtaken by a fence before its oath was durable opens nothing', () => {
+  it('that was overtaken by a fence before its hard state was durable opens nothing', () => {
     const [a] = cluster(configuration(3, 'a'), {}, 'a') as [SlaveBench];
     a.announce(configuration(5, 'a'));
     a.fence(6);

@@ -143,7 +143,7 @@ describe('a grow that is taken back', () => {
     expect(grown(a)).to.have.length(2);
   });
 
-  it('while the oath is on its way to the disk is not dropped: the answer will be that it has grown', () => {
+  it('while the hard state is on its way to the disk is not dropped: the answer will be that it has grown', () => {
     const a = adopting();
     drop(a);
     expect(a.toldOf('grow-dropped')).to.deep.equal([]);

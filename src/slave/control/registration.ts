@@ -4,15 +4,15 @@ import type { Instant } from '../../common/time.ts';
 import { damageReportOf } from '../damage.ts';
 import { isSalvaged } from '../replication/damage.ts';
 import { isAuthority } from '../replication/replica.ts';
-import { oathsOf, replicasOf, type State } from '../state.ts';
+import { hardStatesOf, replicasOf, type State } from '../state.ts';
 
 /** What the machine does not know about its own process. */
 export type Particulars = Omit<Registration, 'kind' | 'slave' | 'store' | 'isLeaving' | 'epoch' | 'adopted'>;
 
 export function registrationOf(state: State, particulars: Particulars): Registration {
   const { slave, store } = state.config.self;
-  const oaths = oathsOf(state);
-  state.named = oaths.adopted;
+  const hardStates = hardStatesOf(state);
+  state.named = hardStates.adopted;
   const damaged = damageReportOf(state);
   return {
     kind: 'register',
@@ -20,7 +20,7 @@ export function registrationOf(state: State, particulars: Particulars): Registra
     slave,
     store,
     isLeaving: state.isLeaving,
-    ...oaths,
+    ...hardStates,
     registeredForMs: Math.floor(state.host.now - (state.firstRegisteredAt ?? state.host.now)),
     ...(damaged && { damaged }),
     ...(isSalvaged(state.host) && { isSalvaged: true }),

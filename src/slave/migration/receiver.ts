@@ -9,7 +9,7 @@
  */
 import type { SlaveId } from '../../common/ids.ts';
 import type { CopyPart, PeerMessage } from '../peers/messages.ts';
-import { learn, learnOnward } from '../replication/oath.ts';
+import { learn, learnOnward } from '../replication/hard-state.ts';
 import { samePosition } from '../log/position.ts';
 import { fillNow } from '../replication/filling.ts';
 import {

@@ -19,7 +19,7 @@ import type { ToSlave } from '../../common/message/control.ts';
 import { after } from '../../common/time.ts';
 import type { Position } from '../log/position.ts';
 import type { AckItem, PeerMessage } from '../peers/messages.ts';
-import { adoptLarger, swearLarger } from '../replication/oath.ts';
+import { adoptLarger, swearLarger } from '../replication/hard-state.ts';
 import { probe } from '../replication/owner.ts';
 import { progressOf } from '../replication/progress.ts';
 import { clockOf, growOf, type Host, isFenced, isOpen, type Replica } from '../replication/replica.ts';
@@ -317,7 +317,7 @@ function startAdoption(replica: Replica, grow: Grow, host: Host): void {
   grow.heldBackUntil ??= after(host.now, HOLD_BACK_MS);
   swearLarger(replica, larger, host);
   host.out.afterDurable((later) => {
-    // It may have been fenced in the meantime. Then nobody has heard of the larger configuration, and the fence's oath
+    // It may have been fenced in the meantime. Then nobody has heard of the larger configuration, and the fence's hard state
     // has replaced the one above.
     if (growOf(replica) !== grow || isFenced(replica)) return;
     adoptLarger(replica, larger, later);

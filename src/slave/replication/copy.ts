@@ -19,7 +19,7 @@ import {
   type ProbeItem,
   TURNS_MAX,
 } from '../peers/messages.ts';
-import { adopt } from './oath.ts';
+import { adopt } from './hard-state.ts';
 import { entryBytes } from '../log/entry.ts';
 import { isOutOfRoom } from './damage.ts';
 import { advance, cutAfter, merge } from './history.ts';

@@ -1,5 +1,5 @@
 /**
- * Crash recovery: reads a slave's hard state (oaths), its tables and its write-ahead log back from its stores.
+ * Crash recovery: reads a slave's hard state, its tables and its write-ahead log back from its stores.
  *
  * Everything is checked before it is used (I5): records against their sums, and log entries against those before them.
  * The data is kept, but nothing is served yet. An owner waits for a new epoch (F5), a copy for a probe, and a learner
@@ -13,7 +13,7 @@ import { advance } from './history.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { noteRecord } from '../log/record-log.ts';
 import { decodeItems, type Entry, type LogItem } from '../log/entry.ts';
-import { decodeOath, recallOath, release } from './oath.ts';
+import { decodeHardState, recallHardState, release } from './hard-state.ts';
 import { replicaAt, replicasOf, type State } from '../state.ts';
 import { indexOfLog, logSpan, partitionOfKey, swornSpan } from '../log/store-layout.ts';
 import { recoverTable } from '../storage/table-recovery.ts';
@@ -31,12 +31,12 @@ export function recover(state: State, store: OrderedStore): void {
   const unbegun = new Set<Replica>();
   for (const { key, value } of records(store, swornSpan)) {
     const replica = replicaAt(state, partitionOfKey(key));
-    const oath = decodeOath(value);
-    recallOath(replica, oath, host);
-    replica.table = recoverTable(host.tables, replica.partition, oath.incarnation, (table, check) =>
+    const hardState = decodeHardState(value);
+    recallHardState(replica, hardState, host);
+    replica.table = recoverTable(host.tables, replica.partition, hardState.incarnation, (table, check) =>
       unlessBroken(host, table, check),
     );
-    if (oath.learns > 0 && !replica.table.isStored) unbegun.add(replica);
+    if (hardState.learns > 0 && !replica.table.isStored) unbegun.add(replica);
     else clearLeftovers(replica, replica.table.leftovers, host);
     replica.log.reset(replica.table.filled);
   }
@@ -101,7 +101,7 @@ function withoutCut(items: readonly LogItem[]): readonly LogItem[] {
 function recallItem(state: State, item: LogItem, unbegun: ReadonlySet<Replica>): void {
   const index: Partition = item.kind === 'entry' ? item.entry.partition : item.partition;
   const replica = state.replicas[index];
-  // A replica's first commit contains its oath. So a partition without an oath was never here.
+  // A replica's first commit contains its hard state. So a partition without a hard state was never here.
   if (replica === undefined)
     throw new BrokenStore(
       `the write-ahead log has entries of partition ${index}, which this store never joined`,

@@ -5,7 +5,7 @@
  *       ▲                                                     │                            │
  *       └───────────── a configuration without this slave ────┴────────────────────────────┘
  *
- * Only `oath.ts` gives a replica another role. A fence leaves the role as it is, and stops what the replica does in it
+ * Only `hard-state.ts` gives a replica another role. A fence leaves the role as it is, and stops what the replica does in it
  * (`atRest`).
  */
 import type { Epoch, SlaveId } from '../../common/ids.ts';

@@ -5,7 +5,7 @@ import { COPYING, CRASHES, CUTS, KEEPING } from '../worlds.ts';
 
 const RESULTS = 'src/coordination/reconfiguration/results.ts';
 const FENCING = 'src/coordination/reconfiguration/fencing.ts';
-const OATH = 'src/slave/replication/oath.ts';
+const HARD_STATE = 'src/slave/replication/hard-state.ts';
 const OWNER = 'src/slave/replication/owner.ts';
 const CONTROL = 'src/slave/control-input.ts';
 const CONFIGURATIONS = 'src/slave/configurations.ts';
@@ -38,7 +38,7 @@ export const fences: readonly Bug[] = [
     leavesOut: 'A slave answers a fence that a crash can still make it forget.',
     edits: [
       {
-        file: OATH,
+        file: HARD_STATE,
         find: '  whenDurable(host, () => {\n    // This may be a repeated fence',
         replace:
           '  const atOnce = (then: () => void): void => then();\n  atOnce(() => {\n    // This may be a repeated fence',
@@ -59,9 +59,9 @@ export const fences: readonly Bug[] = [
     worlds: CRASHES,
     edits: [
       {
-        file: OATH,
-        find: '  replica.fence = replica.swornFence = epoch(oath.fence);\n',
-        replace: '  replica.fence = replica.swornFence = epoch(oath.configuration.epoch);\n',
+        file: HARD_STATE,
+        find: '  replica.fence = replica.swornFence = epoch(hardState.fence);\n',
+        replace: '  replica.fence = replica.swornFence = epoch(hardState.configuration.epoch);\n',
       },
     ],
   },
@@ -71,7 +71,7 @@ export const fences: readonly Bug[] = [
     leavesOut: 'A fenced owner relies on the promises that it has until they are over.',
     edits: [
       {
-        file: OATH,
+        file: HARD_STATE,
         find: `    standStill(replica, host);
     replica.fence = number;
     dropHeld(replica);`,
@@ -152,12 +152,12 @@ export const fences: readonly Bug[] = [
     worlds: { ...CUTS, kinds: ['cut-off', 'crash-coordination-behind', 'slow-control', 'crash'] },
     edits: [
       {
-        file: OATH,
+        file: HARD_STATE,
         find: '    for (const [slave, until] of given) if (until <= host.now) given.delete(slave);\n',
         replace: '    given.clear();\n',
       },
       {
-        file: OATH,
+        file: HARD_STATE,
         find: '  // Its owner may not have been heard yet.\n',
         replace: '  replica.given.clear();\n',
       },
@@ -170,7 +170,7 @@ export const fences: readonly Bug[] = [
     worlds: { ...CRASHES, pace: LONG_PROMISES, kinds: ['crash-behind', 'crash', 'cut-off'] },
     edits: [
       {
-        file: OATH,
+        file: HARD_STATE,
         find: '    const promisedAllMs = Math.max(0, after(host.startedAt, host.leaseMs) - host.now);\n',
         replace: '    const promisedAllMs = 0;\n',
       },

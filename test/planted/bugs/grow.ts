@@ -5,7 +5,7 @@ import { COPYING, CRASHES } from '../worlds.ts';
 
 const FENCING = 'src/coordination/reconfiguration/fencing.ts';
 const SENDER = 'src/slave/migration/sender.ts';
-const OATH = 'src/slave/replication/oath.ts';
+const HARD_STATE = 'src/slave/replication/hard-state.ts';
 
 export const grow: readonly Bug[] = [
   {
@@ -98,7 +98,7 @@ export const grow: readonly Bug[] = [
     test: 'test/slave/migration/sender.test.ts',
     edits: [
       {
-        file: OATH,
+        file: HARD_STATE,
         find: 'progress.acked = before.get(slave)?.acked ?? 0;',
         replace: 'progress.acked = before.get(slave)?.acked ?? replica.log.end.seq;',
       },
@@ -164,7 +164,7 @@ export const grow: readonly Bug[] = [
         replace: 'member.slave === slave);',
       },
       {
-        file: OATH,
+        file: HARD_STATE,
         find: '  member.slave === self.slave && member.store === self.store;\n',
         replace: '  member.slave === self.slave;\n',
       },
@@ -239,7 +239,7 @@ export const grow: readonly Bug[] = [
     worlds: COPYING,
     edits: [
       {
-        file: 'src/slave/replication/oath.ts',
+        file: 'src/slave/replication/hard-state.ts',
         find: 'const wasMember = isMember(replica);',
         replace: "const wasMember = replica.role.kind !== 'absent';",
       },

@@ -5,7 +5,7 @@ import { CRASHES, CUTS, under } from '../worlds.ts';
 const ELECTIONS = 'src/slave/replication/raft/elections.ts';
 const MEMBERS = 'src/slave/replication/raft/members.ts';
 const RAFT = 'src/slave/replication/raft/raft.ts';
-const OATH = 'src/slave/replication/oath.ts';
+const HARD_STATE = 'src/slave/replication/hard-state.ts';
 
 const bugs: readonly Bug[] = [
   {
@@ -87,7 +87,7 @@ const bugs: readonly Bug[] = [
     test: 'test/slave/replication/raft/elections.test.ts',
     edits: [
       {
-        file: OATH,
+        file: HARD_STATE,
         find: "role.kind !== 'learner' && comparePositions",
         replace: 'false && comparePositions',
       },

@@ -208,7 +208,7 @@ export const stores: readonly Bug[] = [
     worlds: { ...CRASHES, kinds: ['forfeit'], everyMs: 6_000 },
     edits: [
       {
-        file: 'src/slave/replication/oath.ts',
+        file: 'src/slave/replication/hard-state.ts',
         find: '  if (isAnew) startAnew(replica, START, host);\n',
         replace: '',
       },

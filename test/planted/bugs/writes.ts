@@ -182,7 +182,7 @@ export const writes: readonly Bug[] = [
         replace: 'host.out.answer(first.ticket, TRYAGAIN);',
       },
       {
-        file: 'src/slave/replication/oath.ts',
+        file: 'src/slave/replication/hard-state.ts',
         find: 'host.out.answer(first.ticket, first.isLogged ? CHANGED_HANDS : TRYAGAIN);',
         replace: 'host.out.answer(first.ticket, TRYAGAIN);',
       },

@@ -9,7 +9,7 @@ import {
   type Particulars,
   registrationOf,
 } from '../../../src/slave/control/registration.ts';
-import { oathsOf } from '../../../src/slave/state.ts';
+import { hardStatesOf } from '../../../src/slave/state.ts';
 import { cluster, configuration, P, SlaveBench, storeOf } from '../../support/fakes/slave-bench.ts';
 
 const PARTICULARS: Particulars = {
@@ -36,7 +36,7 @@ describe('a registration', () => {
       port: 1,
       adopted: [{ partition: P, configuration: configuration(3, 'ab') }],
     });
-    expect(oathsOf(a.state).epoch).to.equal(9);
+    expect(hardStatesOf(a.state).epoch).to.equal(9);
   });
 
   it('of a new store tells nothing', () => {

@@ -132,7 +132,7 @@ describe('a slave that is asked for a promise', () => {
     expect(b.picture.role).to.equal('copy');
   });
 
-  it('gives none under an oath that is not durable yet', () => {
+  it('gives none under a hard state that is not durable yet', () => {
     const [, b] = pair();
     b.announce(configuration(5, 'ab'));
     b.from('a', ping(77, 5));

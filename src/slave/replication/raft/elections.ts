@@ -21,7 +21,7 @@ import { type Configuration, historyOf, type Member, sameMember } from '../../..
 import { comparePositions, type Position } from '../../log/position.ts';
 import type { CandidacyItem, SupportItem } from '../../peers/messages.ts';
 import { majorityOf } from '../majority.ts';
-import { adopt, fence, swear } from '../oath.ts';
+import { adopt, fence, swear } from '../hard-state.ts';
 import { takeOffice } from '../owner.ts';
 import {
   boundTo,

@@ -16,7 +16,7 @@ import { after } from '../../../common/time.ts';
 import { type Member, sameMember } from '../../../common/view.ts';
 import { dropGrow, giveUp, startGrow } from '../../migration/sender.ts';
 import type { EpochItem } from '../../peers/messages.ts';
-import { fence } from '../oath.ts';
+import { fence } from '../hard-state.ts';
 import { type Host, isFenced, isOpen, type Replica } from '../replica.ts';
 import type { Grow, Owner } from '../role.ts';
 import { majorityOf } from '../majority.ts';

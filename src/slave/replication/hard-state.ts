@@ -1,5 +1,5 @@
 /**
- * Hard state (oaths): what a replica writes down durably before it speaks of it: its fence, its configuration, and what it
+ * Hard state: what a replica writes down durably before it speaks of it: its fence, its configuration, and what it
  * learns.
  *
  *     fence n     from now on no lease, read, write or append under an older epoch (F1, F2, N2)
@@ -7,7 +7,7 @@
  *     release     this slave is in no configuration: the fence stays, and so does what a member knew to be committed
  *     learn g     the partition is copied here for grow g: from nothing, or only what has changed
  *
- * An oath only restricts, so it takes effect in memory at once. Others are told of it when it is durable.
+ * A hard state only restricts, so it takes effect in memory at once. Others are told of it when it is durable.
  *
  * What a learner has copied survives a fence and a restart: the owner may have adopted the learner before the learner
  * heard of it, and then counts on that data. It is wiped when a configuration of epoch g or later leaves this slave
@@ -42,7 +42,7 @@ import {
 } from './replica.ts';
 import { atRest, type Learning, NEVER_MEMBER, newCopy, newOwner, type Role } from './role.ts';
 
-export interface Oath {
+export interface HardState {
   readonly fence: Epoch;
   readonly configuration: Configuration;
   /** The grow for which the partition is copied here; 0: none. Only the owner knows whether the copy is complete. */
@@ -56,11 +56,12 @@ export interface Oath {
 }
 
 /** @throws BrokenStore when the checksum does not match. */
-export const decodeOath = (bytes: Buffer): Oath => unseal(bytes, 'the hard state of a replica') as Oath;
+export const decodeHardState = (bytes: Buffer): HardState =>
+  unseal(bytes, 'the hard state of a replica') as HardState;
 
-type Sworn = Omit<Oath, 'incarnation' | 'floor' | 'replaced'>;
+type Sworn = Omit<HardState, 'incarnation' | 'floor' | 'replaced'>;
 
-function writeOath({ partition, table, floor, standing }: Replica, sworn: Sworn, host: Host): void {
+function writeHardState({ partition, table, floor, standing }: Replica, sworn: Sworn, host: Host): void {
   const { epoch: last, seq } = floor;
   const { replaced } = standing;
   const mayReturn = replaced?.epoch === sworn.configuration.epoch && !replaced.isOver;
@@ -76,7 +77,7 @@ function writeOath({ partition, table, floor, standing }: Replica, sworn: Sworn,
 export function swear(replica: Replica, host: Host): void {
   const { fence, configuration, role } = replica;
   const learns = role.kind === 'learner' ? role.learns : NO_GROW;
-  writeOath(replica, { fence, configuration, learns }, host);
+  writeHardState(replica, { fence, configuration, learns }, host);
   host.out.afterDurable(() => {
     if (replica.swornFence < fence) replica.swornFence = fence;
   });
@@ -168,7 +169,7 @@ export function adoptLarger(replica: Replica, configuration: Configuration, host
 
 /** Writes the larger configuration to the disk. `adoptLarger` puts it in force when that is durable. */
 export function swearLarger(replica: Replica, configuration: Configuration, host: Host): void {
-  writeOath(replica, { fence: configuration.epoch, configuration, learns: NO_GROW }, host);
+  writeHardState(replica, { fence: configuration.epoch, configuration, learns: NO_GROW }, host);
 }
 
 /** Fences a replica. `answer` runs when the fence is durable, with the end of the log and the leases given (F1). */
@@ -289,20 +290,20 @@ function beLearner(replica: Replica, learning: Learning, host: Host): void {
   swear(replica, host);
 }
 
-/** Restores a replica from its oath after a restart. It serves nothing yet, and holds no lease. */
-export function recallOath(replica: Replica, oath: Oath, host: Host): void {
-  replica.fence = replica.swornFence = epoch(oath.fence);
-  replica.configuration = oath.configuration;
-  replica.role = recalledRole(oath, host);
-  replica.floor = oath.floor ?? START;
-  const { replaced: members, configuration } = oath;
+/** Restores a replica from its hard state after a restart. It serves nothing yet, and holds no lease. */
+export function recallHardState(replica: Replica, hardState: HardState, host: Host): void {
+  replica.fence = replica.swornFence = epoch(hardState.fence);
+  replica.configuration = hardState.configuration;
+  replica.role = recalledRole(hardState, host);
+  replica.floor = hardState.floor ?? START;
+  const { replaced: members, configuration } = hardState;
   if (members !== undefined)
     replica.standing.replaced = { epoch: configuration.epoch, members, at: host.now, isOver: false };
   if (isMember(replica)) meetPeers(replica, host);
   replica.authorityUntil = NEVER;
 }
 
-function recalledRole({ configuration, learns }: Oath, host: Host): Role {
+function recalledRole({ configuration, learns }: HardState, host: Host): Role {
   if (isOwnerIn(configuration, host)) return newOwner();
   if (configuration.members.some((member) => isSelf(member, host))) return newCopy();
   return learns > 0 ? { kind: 'learner', learns: epoch(learns), learning: undefined } : NEVER_MEMBER;

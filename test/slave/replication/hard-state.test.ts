@@ -1,4 +1,4 @@
-/** Oaths: durable before they are spoken of, and never taken back. */
+/** Hard states: durable before they are spoken of, and never taken back. */
 import { expect } from 'chai';
 
 import { epoch } from '../../../src/common/ids.ts';
@@ -6,7 +6,7 @@ import { Bug } from '../../../src/common/invariant.ts';
 import { BrokenStore } from '../../../src/common/store/sealed.ts';
 import { stamp } from '../../../src/common/time.ts';
 import { lookup } from '../../../src/slave/storage/tables.ts';
-import { adopt, decodeOath, peersOf } from '../../../src/slave/replication/oath.ts';
+import { adopt, decodeHardState, peersOf } from '../../../src/slave/replication/hard-state.ts';
 import { swornKey } from '../../../src/slave/log/store-layout.ts';
 import {
   cluster,
@@ -17,7 +17,7 @@ import {
   P,
   type SlaveBench,
 } from '../../support/fakes/slave-bench.ts';
-import { lastAnswer, pair, unheardAdoption, forfeited, filledPair, held } from './oath-scenes.ts';
+import { lastAnswer, pair, unheardAdoption, forfeited, filledPair, held } from './hard-state-scenes.ts';
 
 describe('a fence', () => {
   it('is answered only when it is durable', () => {
@@ -26,7 +26,7 @@ describe('a fence', () => {
     expect(a.toldOf('fenced')).to.deep.equal([]);
     a.persist();
     expect(a.toldOf('fenced')[0]?.epoch).to.equal(7);
-    expect(decodeOath(a.disk.get(swornKey(P)) ?? Buffer.alloc(0)).fence).to.equal(7);
+    expect(decodeHardState(a.disk.get(swornKey(P)) ?? Buffer.alloc(0)).fence).to.equal(7);
   });
 
   it('holds at once: nothing is answered, proposed or taken from then on (F1, F2)', () => {
@@ -385,6 +385,6 @@ describe('what was written since a partition was forfeited', () => {
 
 describe('what was sworn', () => {
   it('is broken when it does not match its checksum', () => {
-    expect(() => decodeOath(Buffer.from('nonsense'))).to.throw(BrokenStore);
+    expect(() => decodeHardState(Buffer.from('nonsense'))).to.throw(BrokenStore);
   });
 });
