@@ -2,7 +2,7 @@
  * The digests that a slave reports, so that the coordination server can compare the replicas (K7).
  *
  * Only checkpoints at the same position can be compared. Those of an idle partition are. Of a busy one, each member makes one at the
- * same entry (`replication/filling.ts`), and keeps its digest until the next.
+ * same entry (`replication/checkpointer.ts`), and keeps its digest until the next.
  *
  * The parts of a full sync are of different positions. So a new member reports nothing before the position at which its log ended
  * when it was first seen as a member: no part was read later than that.

@@ -53,14 +53,14 @@ export function trimLog(state: State, replicas: readonly Replica[]): void {
 /** Returns up to where each log in memory may be dropped. */
 function dropRecords(state: State, keepBytes: number): ReadonlyMap<Replica, number> {
   const { records, replicas, host } = state;
-  const isFilled = (index: number, seq: number): boolean => {
+  const isCheckpointed = (index: number, seq: number): boolean => {
     const replica = replicas[index];
     if (replica === undefined || replica.log.end.seq < seq) return true;
     // A learner is fed from memory, so it need not keep damaged records on disk.
-    return replica.table.filled.seq >= seq && (hasOutdated(records) || lackedAfter(replica) >= seq);
+    return replica.table.checkpointed.seq >= seq && (hasOutdated(records) || lackedAfter(replica) >= seq);
   };
   const leaving = new Map<Replica, number>();
-  for (const { partition, seq } of trimRecords(records, keepBytes, isFilled, host.out.changes)) {
+  for (const { partition, seq } of trimRecords(records, keepBytes, isCheckpointed, host.out.changes)) {
     const replica = replicas[partition];
     if (replica === undefined || seq > replica.log.end.seq) continue;
     const last = Math.min(seq, lackedAfter(replica));

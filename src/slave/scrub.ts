@@ -34,7 +34,7 @@ export function timeSlice({ scrub, host: { now } }: State): void {
   scrub.dueAt = after(now, Math.min(REST_MS_MAX, Math.max(REST_MS_MIN, REST_FACTOR * tookMs)));
 }
 
-/** When a tick has something to do. While the table is filled, the end of the fill wakes the scrub instead. */
+/** When a tick has something to do. While the table is filled, the end of the checkpoint wakes the scrub instead. */
 export function scrubDueAt(state: State): Instant {
   const { scrub, host } = state;
   if (scrub.slicedAt !== undefined || host.damage?.isSurveyed === false || isAnyChecked(host))
@@ -42,7 +42,7 @@ export function scrubDueAt(state: State): Instant {
   return scrub.dueAt > host.now ? scrub.dueAt : after(host.now, REST_MS_MAX);
 }
 
-/** To be called on each tick, and when a fill is durable. So fills that follow each other closely leave room for a slice. */
+/** To be called on each tick, and when a checkpoint is durable. So fills that follow each other closely leave room for a slice. */
 export function scrubSome(state: State): void {
   const { scrub, host, replicas } = state;
   takeCensus(state);
@@ -57,7 +57,7 @@ export function scrubSome(state: State): void {
   for (let index = scrub.next ?? 0; index < replicas.length; scrub.next = index += 1) {
     const table = replicas[index]?.table;
     if (table === undefined || !isWorthScrubbing(table, host)) continue;
-    if (table.filling !== undefined) return;
+    if (table.checkpointing !== undefined) return;
     left = advanceScrub(table, left, host);
     if (table.scrub === undefined) continue;
     scrub.slicedAt = host.now;
@@ -87,5 +87,5 @@ function end(state: State): void {
 }
 
 /** A damaged slave's fill may never end. If it is abandoned, another pass begins. */
-const isWorthScrubbing = ({ isStored, isDamaged, filling }: Table, { damage }: Host): boolean =>
-  isStored && !isDamaged && (filling === undefined || damage === undefined);
+const isWorthScrubbing = ({ isStored, isDamaged, checkpointing }: Table, { damage }: Host): boolean =>
+  isStored && !isDamaged && (checkpointing === undefined || damage === undefined);

@@ -107,7 +107,7 @@ function expectWhole(a: SlaveBench, c: SlaveBench): void {
   expect(c.picture).to.include({ role: 'copy', committed: a.replica.committed });
 }
 
-function fillAndTrim(bench: SlaveBench): void {
+function checkpointAndTrim(bench: SlaveBench): void {
   for (let round = 0; round < 3; round += 1) bench.fill();
 }
 
@@ -123,7 +123,7 @@ describe('a slave that comes back to a partition', () => {
 
   it('also when it was down meanwhile', () => {
     const [a, gone] = separated();
-    fillAndTrim(gone);
+    checkpointAndTrim(gone);
     const c = gone.restart();
     c.open('a');
     c.register(configuration(4, 'a'));
@@ -135,7 +135,7 @@ describe('a slave that comes back to a partition', () => {
   it('also when it was left out and stopped before its first checkpoint', () => {
     const [a, gone] = separated();
     const c = leftOut(gone).restart();
-    expect(c.replica.table.filled.seq).to.equal(0);
+    expect(c.replica.table.checkpointed.seq).to.equal(0);
     c.open('a');
     c.register(configuration(4, 'a'));
     grow(a);
@@ -157,7 +157,7 @@ describe('a slave that comes back to a partition', () => {
   it('is copied anew when the log does not reach back so far', () => {
     const [a, c] = separated({ logKeepBytes: 0 });
     leftOut(c);
-    fillAndTrim(a);
+    checkpointAndTrim(a);
     expect(a.replica.log.base.seq).to.be.above(c.replica.committed);
     grow(a);
     expect(talk(a, c)).to.equal(1);
@@ -271,7 +271,7 @@ describe('a slave that has missed more than the log in memory', () => {
       owner.fill();
     }
     owner.run(`DEL ${K1}`);
-    fillAndTrim(owner);
+    checkpointAndTrim(owner);
   }
 
   function away(backlogSizeBytes = 0): readonly [SlaveBench, SlaveBench] {

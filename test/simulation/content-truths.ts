@@ -32,12 +32,12 @@ export class ContentTruths {
 
   /** A member's table has been filled further. */
   checkFilled({ id, directory }: SlaveProcess, { partition, role, table }: Replica): void {
-    if (role.kind === 'learner' || role.kind === 'absent' || table.filled.seq === 0) return;
+    if (role.kind === 'learner' || role.kind === 'absent' || table.checkpointed.seq === 0) return;
     const unsettled = this.#unsettled.get(tableName(directory.store, partition, table.incarnation)) ?? 0;
-    if (table.filled.seq < unsettled) return;
+    if (table.checkpointed.seq < unsettled) return;
     const contents = (this.#contents[partition] ??= new Map<string, string>());
     const content = `${table.count} records, digest ${table.digest}`;
-    const entry = `${table.filled.seq} of epoch ${table.filled.epoch}`;
+    const entry = `${table.checkpointed.seq} of epoch ${table.checkpointed.epoch}`;
     const before = contents.get(entry);
     invariant(
       before === undefined || before === content,
@@ -98,7 +98,7 @@ function checkHolds(
 ): void {
   const { partition, committed, table } = replica;
   // What is committed and not applied yet is in both logs. A chain's tail may have filled more than its head has heard of.
-  if (table.applied.seq !== committed || theirs.table.filled.seq > committed) return;
+  if (table.applied.seq !== committed || theirs.table.checkpointed.seq > committed) return;
   const heldAt = contentUpTo(member, theirs, committed);
   for (const name of keysOf(owner, replica)) {
     const expected = lookup(owner.directory.tables, table, name);
@@ -145,7 +145,7 @@ function contentUpTo(
   let isFlushed = false;
   const heldAt = (name: Key): StoredValue | undefined =>
     isFlushed || found.has(name) ? found.get(name) : storedAt(member, replica, name);
-  for (let seq = replica.table.filled.seq + 1; seq <= committed; seq += 1) {
+  for (let seq = replica.table.checkpointed.seq + 1; seq <= committed; seq += 1) {
     const entry = replica.log.entryAt(seq);
     if (entry === undefined) continue;
     isFlushed ||= isFlush(entry);

@@ -46,7 +46,7 @@ interface Seen {
   /** Until when it counted on promises. */
   heldUntil: number;
   /** Up to where its table was filled, and as what it held it. */
-  filled: Position | undefined;
+  checkpointed: Position | undefined;
 }
 
 const seenOf = (replica: Replica): Seen => ({
@@ -55,7 +55,7 @@ const seenOf = (replica: Replica): Seen => ({
   committed: replica.committed,
   logged: replica.log.end.seq,
   heldUntil: -1,
-  filled: undefined,
+  checkpointed: undefined,
 });
 
 export class Truths {
@@ -115,8 +115,8 @@ export class Truths {
       if (replica.configuration !== seen.configuration) this.#checkConfiguration(slave, replica, seen);
       this.#checkLog(slave, replica, seen);
       if (replica.role.kind === 'learner') this.contents.noteLearner(slave, replica);
-      if (replica.table.filled !== seen.filled) this.contents.checkFilled(slave, replica);
-      seen.filled = replica.table.filled;
+      if (replica.table.checkpointed !== seen.checkpointed) this.contents.checkFilled(slave, replica);
+      seen.checkpointed = replica.table.checkpointed;
       if (!isOpen(replica)) continue;
       this.#promises.noteOpen(slave, replica);
       this.#checkAuthority(slave, replica);

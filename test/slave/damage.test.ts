@@ -80,10 +80,10 @@ describe('the last replica of a partition, with a damaged record', () => {
 
   it('is found by a checkpoint, which stores nothing, and the write stays readable', () => {
     expect(bench.run(`SET ${K1} new`)).to.equal('OK');
-    const { filled } = bench.replica.table;
+    const { checkpointed } = bench.replica.table;
     bench.feed({ kind: 'snapshot', wish: { kind: 'fill', partitions: [P] } });
     bench.fill();
-    expect(bench.replica.table).to.include({ filled, isDamaged: true });
+    expect(bench.replica.table).to.include({ checkpointed, isDamaged: true });
     expect(say(`GET ${K1}`)).to.equal('$3 new');
   });
 
@@ -178,10 +178,13 @@ describe('a damaged slave with another member', () => {
 
   it('goes on following, without a checkpoint', () => {
     b.feed({ kind: 'damaged', why: 'a page is damaged' });
-    const { filled } = b.replica.table;
+    const { checkpointed } = b.replica.table;
     expect([`SET ${K3} x`, `SET ${K3} y`].map(run)).to.deep.equal(['OK', 'OK']);
     b.fill();
-    expect([b.replica.table.filled, b.replica.log.end]).to.deep.equal([filled, a.replica.log.end]);
+    expect([b.replica.table.checkpointed, b.replica.log.end]).to.deep.equal([
+      checkpointed,
+      a.replica.log.end,
+    ]);
   });
 
   it('takes no more entries when it holds too much, but still stores a fence', () => {

@@ -54,7 +54,7 @@ describe('the digests of two members', () => {
     a.ask(`SET ${K1} two`);
     a.wait(200);
     a.tick();
-    expect([a.replica.table.filled.seq > 0, a.toldOf('digests')]).to.deep.equal([true, []]);
+    expect([a.replica.table.checkpointed.seq > 0, a.toldOf('digests')]).to.deep.equal([true, []]);
   });
 
   it('make the one damaged that a majority contradicts', () => {

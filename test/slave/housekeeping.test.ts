@@ -30,7 +30,7 @@ function later(bench: SlaveBench, ms: number): void {
   bench.persist();
 }
 
-/** Long enough for a fill; then promises are given anew, and there is another tick. */
+/** Long enough for a checkpoint; then promises are given anew, and there is another tick. */
 function pass(benches: readonly SlaveBench[]): void {
   for (const bench of benches) later(bench, FILL_MS);
   exchange(benches);
@@ -48,9 +48,9 @@ describe('filling tables', () => {
     later(a, FILL_MS);
     a.run(`SET ${K1} y`);
     later(a, 0);
-    expect(a.replica.table.filled.seq).to.equal(1);
+    expect(a.replica.table.checkpointed.seq).to.equal(1);
     later(a, FILL_MS);
-    expect(a.replica.table.filled.seq).to.equal(2);
+    expect(a.replica.table.checkpointed.seq).to.equal(2);
     expect(a.replica.table.memtables.size).to.equal(0);
   });
 
@@ -84,7 +84,7 @@ describe('filling tables', () => {
     a.tick();
     a.persist();
     later(a, FILL_MS);
-    expect(a.replica.table.filled.seq).to.equal(2);
+    expect(a.replica.table.checkpointed.seq).to.equal(2);
   });
 });
 
@@ -147,7 +147,7 @@ describe('the search for expired keys', () => {
     exchange([a, b]);
     later(a, 100);
     later(a, 100);
-    expect([a.replica.table.filled.seq, a.replica.log.end.seq]).to.deep.equal([0, 2]);
+    expect([a.replica.table.checkpointed.seq, a.replica.log.end.seq]).to.deep.equal([0, 2]);
   });
 
   it('is the business of the authority alone', () => {

@@ -71,13 +71,13 @@ export interface Droppable {
 }
 
 /**
- * Drops the oldest records while more than `keepBytes` are kept or they are outdated, and while `isFilled` says that their
+ * Drops the oldest records while more than `keepBytes` are kept or they are outdated, and while `isCheckpointed` says that their
  * entries are in the tables. Returns the entries in them. The last record stays: the next start continues its number.
  */
 export function trimRecords(
   log: RecordLog,
   keepBytes: number,
-  isFilled: (partition: Partition, seq: number) => boolean,
+  isCheckpointed: (partition: Partition, seq: number) => boolean,
   changes: Change[],
 ): readonly Droppable[] {
   const dropped: Droppable[] = [];
@@ -92,7 +92,7 @@ export function trimRecords(
       // They are in pairs.
       entries.push({ partition: record.places[at] as Partition, seq: record.places[at + 1] ?? 0 });
     }
-    if (!entries.every(({ partition, seq }) => isFilled(partition, seq))) break;
+    if (!entries.every(({ partition, seq }) => isCheckpointed(partition, seq))) break;
     log.records.shift();
     log.bytes -= record.bytes;
     addAll(dropped, entries);

@@ -11,7 +11,7 @@ import type { SlaveId } from '../../common/ids.ts';
 import type { CopyPart, PeerMessage } from '../peers/messages.ts';
 import { learn, learnOnward } from '../replication/hard-state.ts';
 import { samePosition } from '../log/position.ts';
-import { fillNow } from '../replication/filling.ts';
+import { checkpointNow } from '../replication/checkpointer.ts';
 import {
   boundTo,
   hearStamp,
@@ -77,7 +77,7 @@ function offer(replica: Replica, owner: Member, { partition, epoch, grow }: Begi
  */
 function leadOn(replica: Replica, learning: Learning, host: Host): void {
   learnOnward(replica, learning, host);
-  fillNow(replica, host, (later) => {
+  checkpointNow(replica, host, (later) => {
     learning.saved = 0;
     sayState(replica, later);
   });
@@ -106,7 +106,7 @@ export function onCopyPart(replica: Replica, from: SlaveId, part: CopyPart, host
   takeIn(table, part, host.cache);
   learning.next += 1;
   const { next } = learning;
-  fillNow(replica, host, (later) => {
+  checkpointNow(replica, host, (later) => {
     learning.saved = next;
     sayState(replica, later);
   });

@@ -10,11 +10,11 @@ import { growOf, type Host, type Replica } from '../replication/replica.ts';
 import type { Grow } from '../replication/role.ts';
 import { TableScrub } from '../storage/table-scrub.ts';
 
-/** While a fill waits for the check, a slice is so many times as large as usual. */
+/** While a checkpoint waits for the check, a slice is so many times as large as usual. */
 const CATCH_UP_FACTOR = 4;
 
 /**
- * Whether the next fill must wait, because the check reads only between fills. It waits for a bounded number of slices, and
+ * Whether the next checkpoint must wait, because the check reads only between checkpoints. It waits for a bounded number of slices, and
  * writes stop if too much is held meanwhile.
  */
 export const isCheckBehind = (replica: Replica, { checked }: Host): boolean =>
@@ -32,13 +32,13 @@ export function beginCheck(replica: Replica, grow: Grow, host: Host): void {
   advanceCheck(replica, host);
 }
 
-/** Reads one slice, unless a fill is under way. Returns whether the check is over. */
+/** Reads one slice, unless a checkpoint is under way. Returns whether the check is over. */
 export function advanceCheck(replica: Replica, host: Host): boolean {
   const { table } = replica;
   const grow = growOf(replica);
-  // A fill that was abandoned has taken the pass with it. Then the grow makes no progress, and is given up.
+  // A checkpoint that was abandoned has taken the pass with it. Then the grow makes no progress, and is given up.
   const isWanted = (): boolean => grow?.check !== undefined && grow.check === table.scrub && !table.isDamaged;
-  if (grow !== undefined && isWanted() && table.filling === undefined) {
+  if (grow !== undefined && isWanted() && table.checkpointing === undefined) {
     const factor = isCheckBehind(replica, host) ? CATCH_UP_FACTOR : 1;
     advanceScrub(table, factor * host.limits.scrubRecords, host);
     grow.checkedAt = host.now;
@@ -48,6 +48,6 @@ export function advanceCheck(replica: Replica, host: Host): boolean {
 
 /** Whether a check could go on now. */
 export function isAnyChecked({ checked }: Host): boolean {
-  for (const { table } of checked) if (table.filling === undefined) return true;
+  for (const { table } of checked) if (table.checkpointing === undefined) return true;
   return false;
 }

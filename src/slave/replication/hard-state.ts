@@ -260,7 +260,7 @@ function startAnew(replica: Replica, base: Position, host: Host): void {
   replica.log.reset(base);
   replica.prepared = new Prepared();
   replica.durable = replica.committed = replica.committedTold = base.seq;
-  replica.afterFill = undefined;
+  replica.afterCheckpoint = undefined;
   host.out.logItems.push(encodeMark('reset', { partition: replica.partition, ...base }));
 }
 

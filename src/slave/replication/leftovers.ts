@@ -45,12 +45,12 @@ function clearNext(host: Host): void {
 }
 
 function noteCleared(replica: Replica, leftovers: Leftovers, host: Host): void {
-  const { table, afterFill } = replica;
+  const { table, afterCheckpoint } = replica;
   remove(table.leftovers, leftovers);
   if (table.id !== leftovers.id) return;
   table.hasLeftovers = false;
-  replica.afterFill = undefined;
-  afterFill?.(host);
+  replica.afterCheckpoint = undefined;
+  afterCheckpoint?.(host);
 }
 
 const remove = <Item>(list: Item[], item: Item): void => void list.splice(list.indexOf(item), 1);

@@ -38,7 +38,7 @@ export function recover(state: State, store: OrderedStore): void {
     );
     if (hardState.learns > 0 && !replica.table.isStored) unbegun.add(replica);
     else clearLeftovers(replica, replica.table.leftovers, host);
-    replica.log.reset(replica.table.filled);
+    replica.log.reset(replica.table.checkpointed);
   }
   for (const item of withoutCut(sinceReset(readLog(state, store)))) recallItem(state, item, unbegun);
   for (const replica of replicasOf(state)) if (!unbegun.has(replica)) startFromLogAndTable(replica, state);
@@ -84,7 +84,7 @@ function sinceReset(items: readonly LogItem[]): readonly LogItem[] {
 
 /**
  * Leaves out entries that were cut off later. They need not continue the log: entries before them may be gone, because
- * records of cut-off entries are dropped without waiting for a fill.
+ * records of cut-off entries are dropped without waiting for a checkpoint.
  */
 function withoutCut(items: readonly LogItem[]): readonly LogItem[] {
   const cutAfter = new Map<Partition, number>();
@@ -133,18 +133,18 @@ function recallEntry(replica: Replica, entry: Entry): void {
 /** Checks that log and table match. The front of the log may be gone, but the log never ends before the table does. */
 function startFromLogAndTable(replica: Replica, state: State): void {
   const { log, table } = replica;
-  if (log.end.seq < table.filled.seq) {
+  if (log.end.seq < table.checkpointed.seq) {
     throw new BrokenStore(
       `the write-ahead log of partition ${replica.partition} ends before the data in its table`,
     );
   }
-  if (log.epochAt(table.filled.seq) !== table.filled.epoch) {
+  if (log.epochAt(table.checkpointed.seq) !== table.checkpointed.epoch) {
     throw new BrokenStore(
       `the write-ahead log of partition ${replica.partition} does not match the data in its table`,
     );
   }
   replica.durable = log.end.seq;
-  replica.committed = replica.committedTold = table.filled.seq;
+  replica.committed = replica.committedTold = table.checkpointed.seq;
   const last = log.entryAt(log.end.seq);
   hearStamp(replica, last === undefined ? table.stamp : last.stamp, state.host.now);
   // A former member has cut off all that it did not know to be committed (G4).

@@ -12,7 +12,7 @@ import { fault } from '../../common/fault.ts';
 import type { Failure, Reply } from '../../common/reply.ts';
 import { SHORT_LENGTH_MAX } from '../log/account-lines.ts';
 import { type DoneWrites, costToKeep, type Kept, nothingKept, type Once } from '../log/done-writes.ts';
-import { answersKeptMs } from '../replication/filling.ts';
+import { answersKeptMs } from '../replication/checkpointer.ts';
 import { stampNow } from '../replication/replica.ts';
 import type { State } from '../state.ts';
 import type { Request } from './request.ts';

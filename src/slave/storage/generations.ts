@@ -14,15 +14,24 @@ import { emptyTable, type Table } from './tables.ts';
 /** `hasGenerations`: whether the store may have a table under another id than its partition's number. */
 export function afterWipe(table: Table, at: Position, hasGenerations: boolean): Table {
   const next = successorOf(table, hasGenerations);
-  next.applied = next.filled = at;
+  next.applied = next.checkpointed = at;
   return { ...next, incarnation: table.incarnation + 1 };
 }
 
 /** `seq`: of the entry that flushes it. Until its first checkpoint, the WAL is kept from the last one of the old table. */
 export function afterFlush(table: Table, seq: number): Table {
-  const { applied, filled, stamp, doneWrites, hasPages, isDamaged } = table;
+  const { applied, checkpointed, stamp, doneWrites, hasPages, isDamaged } = table;
   const exactFrom = Math.max(table.exactFrom, seq);
-  return { ...successorOf(table, true), applied, filled, stamp, doneWrites, hasPages, isDamaged, exactFrom };
+  return {
+    ...successorOf(table, true),
+    applied,
+    checkpointed,
+    stamp,
+    doneWrites,
+    hasPages,
+    isDamaged,
+    exactFrom,
+  };
 }
 
 function successorOf(table: Table, hasGenerations: boolean): Table {

@@ -1,6 +1,6 @@
 /**
  * Entries of the dedup table (accounts) with long answers, in the store of the tables. A table's sum has all other accounts,
- * and is written with each fill. These are written only when they have changed, in the same transaction.
+ * and is written with each checkpoint. These are written only when they have changed, in the same transaction.
  *
  *     the key of the sum │ writer          u32 checksum │ account (`log/account-lines.ts`)
  */
@@ -13,7 +13,7 @@ import { AccountChanges, ID_BYTES, type Lines, type WriterId } from '../log/acco
 import type { DoneWrites } from '../log/done-writes.ts';
 import { type Span, sumKey, type TableId, partitionOfTable } from '../log/store-layout.ts';
 
-/** The version of each that the store has, or gets with the fill that is under way. */
+/** The version of each that the store has, or gets with the checkpoint that is under way. */
 export type StoredAccounts = ReadonlyMap<WriterId, string>;
 
 /** As much of a table as matters here. */
@@ -40,7 +40,7 @@ const versionOf = ({ start, done, numbers }: Lines): string => `${start} ${done}
 const versionsOf = (accounts: readonly Lines[]): StoredAccounts =>
   new Map(accounts.map((account) => [account.writer, versionOf(account)]));
 
-/** Adds to the changes of a fill. */
+/** Adds to the changes of a checkpoint. */
 export function storeLongAccounts(table: Accounts, changes: Change[]): void {
   const { id, longAccounts: before } = table;
   const accounts = table.doneWrites.longAccounts;

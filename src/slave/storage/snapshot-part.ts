@@ -42,8 +42,8 @@ export function snapshotPart(
   const stored = completeRange(store, table, { from, to: span.to }, limit);
   const isWhole = stored.length < limit.records && bytesOfRecords(stored) < limit.bytes;
   const end = isWhole ? undefined : stored.at(-1)?.key;
-  const overlaid = table.memtables.within({ from, to: end === undefined ? span.to : keyAbove(end) });
-  return partOf(merged(stored, overlaid), limit, end);
+  const inMemtables = table.memtables.within({ from, to: end === undefined ? span.to : keyAbove(end) });
+  return partOf(merged(stored, inMemtables), limit, end);
 }
 
 /** Deleted keys count, too: they take as long to pass. `end`: the store has more behind this place. */
@@ -72,10 +72,10 @@ interface Found {
 /** Both are in the order of the store. Where both have a key, the memtables know better. */
 function* merged(
   records: readonly StoredRecord[],
-  overlaid: ReturnType<Memtables['within']>,
+  inMemtables: ReturnType<Memtables['within']>,
 ): Iterable<Found> {
   let at = 0;
-  for (const [text, { key, stored }] of overlaid) {
+  for (const [text, { key, stored }] of inMemtables) {
     const place = Buffer.from(text, 'latin1');
     for (let record = records[at]; record && record.key.compare(place) <= 0; record = records[(at += 1)])
       if (!record.key.equals(place)) yield foundIn(record);

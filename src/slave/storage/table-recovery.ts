@@ -48,7 +48,9 @@ export function recoverTable(
 /** Only the latest table of the incarnation that the hard state names counts (I17). */
 function recoverSum(store: OrderedStore, index: Partition, incarnation: number): Table {
   const all = tableIdsOf(index).flatMap((id) => storedSum(store, id, incarnation) ?? []);
-  all.sort((a, b) => a.sum.incarnation - b.sum.incarnation || a.sum.filled.seq - b.sum.filled.seq);
+  all.sort(
+    (a, b) => a.sum.incarnation - b.sum.incarnation || a.sum.checkpointed.seq - b.sum.checkpointed.seq,
+  );
   const latest = all.at(-1)?.sum.incarnation === incarnation ? all.pop() : undefined;
   const table = emptyTable(index, START, incarnation, latest?.id);
   for (const { id, sum } of all) table.leftovers.push({ id, records: sum.count, isObsolete: false });
@@ -56,7 +58,7 @@ function recoverSum(store: OrderedStore, index: Partition, incarnation: number):
   if (latest === undefined) return table;
   const { sum, bytes } = latest;
   table.isStored = true;
-  table.applied = table.filled = sum.filled;
+  table.applied = table.checkpointed = sum.checkpointed;
   table.stamp = sum.stamp;
   table.count = sum.count;
   table.digest = sum.digest;

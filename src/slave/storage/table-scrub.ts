@@ -3,10 +3,10 @@
  *
  *     records ─► the sum and the long accounts ─► the indexes of what expires ─► do the totals agree?
  *
- * It holds no snapshot, since the store's file grows while one is open. It keeps totals of what it has passed instead, and a fill
+ * It holds no snapshot, since the store's file grows while one is open. It keeps totals of what it has passed instead, and a checkpoint
  * corrects them for each key that it changes there. It does not know when it is advanced, or how far.
  *
- * Invariant: while no fill is under way, the totals are those of what the store should hold before the cursor.
+ * Invariant: while no checkpoint is under way, the totals are those of what the store should hold before the cursor.
  */
 import { keyAbove, type StoredRecord, type TableStore } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
@@ -29,7 +29,7 @@ import { decodeSum } from './table-sum.ts';
 
 /** What a table says that its store holds. */
 export interface Expected {
-  readonly filled: Position;
+  readonly checkpointed: Position;
   readonly count: number;
   readonly digest: number;
 }
@@ -105,7 +105,7 @@ export class TableScrub {
   /** Everything before this key was passed. */
   #cursor: Buffer;
   readonly #passed: Totals = { count: 0, digest: 0, unindexed: 0 };
-  /** What it has yet to read to keep ahead of the fills. */
+  /** What it has yet to read to keep ahead of the checkpoints. */
   #backlog = 0;
   #hasSum = false;
   #isDone = false;
@@ -129,13 +129,13 @@ export class TableScrub {
     return this.#isDone;
   }
 
-  /** Whether the table may outgrow it if another fill comes now. */
+  /** Whether the table may outgrow it if another checkpoint comes now. */
   get isBehind(): boolean {
     return this.#backlog > 0;
   }
 
   /**
-   * Reads on for about this budget, and returns what is left of it. No fill of the table may be under way.
+   * Reads on for about this budget, and returns what is left of it. No checkpoint of the table may be under way.
    * @throws BrokenStore if the table is damaged.
    */
   advance(store: TableStore, expected: Expected, budget: number): number {
@@ -191,9 +191,11 @@ export class TableScrub {
   }
 
   #checkSum(value: Buffer, expected: Expected): void {
-    const { filled, count, digest } = decodeSum(value);
+    const { checkpointed, count, digest } = decodeSum(value);
     this.#hasSum =
-      samePosition(filled, expected.filled) && count === expected.count && digest === expected.digest;
+      samePosition(checkpointed, expected.checkpointed) &&
+      count === expected.count &&
+      digest === expected.digest;
   }
 
   #conclude({ count, digest }: Expected): void {

@@ -14,7 +14,7 @@ import { BrokenStore } from '../../common/store/sealed.ts';
 import type { Position } from '../log/position.ts';
 
 export interface TableSum {
-  readonly filled: Position;
+  readonly checkpointed: Position;
   readonly stamp: Stamp;
   readonly count: number;
   readonly digest: number;
@@ -28,8 +28,8 @@ export const SUM_BYTES = 40;
 export function encodeSum(sum: TableSum, accounts = EMPTY): Buffer {
   const bytes = Buffer.alloc(SUM_BYTES + accounts.length);
   bytes.set(accounts, SUM_BYTES);
-  bytes.writeUIntBE(sum.filled.epoch, 4, 6);
-  bytes.writeUIntBE(sum.filled.seq, 10, 6);
+  bytes.writeUIntBE(sum.checkpointed.epoch, 4, 6);
+  bytes.writeUIntBE(sum.checkpointed.seq, 10, 6);
   bytes.writeDoubleBE(sum.stamp, 16);
   bytes.writeUIntBE(sum.count, 24, 6);
   bytes.writeUInt32BE(sum.digest, 30);
@@ -44,7 +44,7 @@ export function decodeSum(bytes: Buffer): TableSum {
     throw new BrokenStore('the checkpoint record of a table does not match its checksum');
   }
   return {
-    filled: { epoch: epoch(bytes.readUIntBE(4, 6)), seq: bytes.readUIntBE(10, 6) },
+    checkpointed: { epoch: epoch(bytes.readUIntBE(4, 6)), seq: bytes.readUIntBE(10, 6) },
     stamp: stamp(bytes.readDoubleBE(16)),
     count: bytes.readUIntBE(24, 6),
     digest: bytes.readUInt32BE(30),

@@ -51,14 +51,9 @@ export const grow: readonly Bug[] = [
       },
       {
         file: 'src/slave/migration/receiver.ts',
-        find: `  fillNow(replica, host, (later) => {
-    learning.saved = next;
-    sayState(replica, later);
-  });`,
-        replace: `  fillNow(replica, host, () => {
-    learning.saved = next;
-  });
-  sayState(replica, host);`,
+        find: '  checkpointNow(replica, host, (later) => {\n    learning.saved = next;\n    sayState(replica, later);\n  });',
+        replace:
+          '  checkpointNow(replica, host, () => {\n    learning.saved = next;\n  });\n  sayState(replica, host);',
       },
     ],
   },

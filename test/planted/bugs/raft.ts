@@ -191,7 +191,7 @@ const bugs: readonly Bug[] = [
     test: 'test/slave/replication/raft/raft.test.ts',
     edits: [
       {
-        file: 'src/slave/replication/filling.ts',
+        file: 'src/slave/replication/checkpointer.ts',
         find: ' && table.applied.seq <= durable;',
         replace: ' && durable >= 0;',
       },

@@ -155,7 +155,7 @@ export const stores: readonly Bug[] = [
     worlds: { ...CRASHES, partitions: 2 },
     edits: [
       {
-        file: 'src/slave/replication/filling.ts',
+        file: 'src/slave/replication/checkpointer.ts',
         find: '  const leftovers = [...replica.table.leftovers];\n',
         replace:
           '  const leftovers = [...replica.table.leftovers];\n  clearLeftovers(replica, leftovers, host);\n',
@@ -170,8 +170,8 @@ export const stores: readonly Bug[] = [
     edits: [
       {
         file: RECOVERY,
-        find: 'a.sum.filled.seq - b.sum.filled.seq',
-        replace: 'b.sum.filled.seq - a.sum.filled.seq',
+        find: 'a.sum.checkpointed.seq - b.sum.checkpointed.seq',
+        replace: 'b.sum.checkpointed.seq - a.sum.checkpointed.seq',
       },
     ],
   },
@@ -222,7 +222,7 @@ export const stores: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/retention.ts',
-        find: 'replica.table.filled.seq >= seq &&',
+        find: 'replica.table.checkpointed.seq >= seq &&',
         replace: 'replica.table.applied.seq >= seq &&',
       },
     ],

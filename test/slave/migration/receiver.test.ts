@@ -118,7 +118,7 @@ describe('a learner', () => {
     accounts.note(once, OK, stamp(WALL_AT_START));
     const learner = new Learner().begin().persist().part(0, 'x', { accounts: accounts.encode() }).persist();
     learner.append(41, 'y', 40).persist().append(42, 'z', 41).persist().bench.fill();
-    expect(learner.bench.replica.table.filled.seq).to.equal(41);
+    expect(learner.bench.replica.table.checkpointed.seq).to.equal(41);
     expect(learner.bench.replica.table.doneWrites.judge(once).kind).to.equal('done');
     expect(learner.bench.restart().replica.table.doneWrites.judge(once).kind).to.equal('done');
   });
@@ -158,7 +158,7 @@ describe('a learner', () => {
     expect(learner.said.at(-1)).to.equal(1);
   });
 
-  it('does not say that it has a part which waits behind another fill', () => {
+  it('does not say that it has a part which waits behind another checkpoint', () => {
     const learner = new Learner().begin().persist().append(41, 'x', 40).persist().append(42, 'y', 41);
     learner.persist().bench.wait(FILL_MS);
     learner.bench.tick();

@@ -52,7 +52,7 @@ describe('a full sync', () => {
       a.ask(...inserts.splice(0, a.replica.table.memtables.size === 0 ? 100 : 1));
       exchange([a, c]);
       // Only checkpoints go by this time.
-      a.state.filledAt = a.replica.filledAt = NEVER;
+      a.state.checkpointedAt = a.replica.checkpointedAt = NEVER;
       a.tick();
       exchange([a, c]);
     }

@@ -45,12 +45,12 @@ class Disk {
     );
   }
 
-  filled(seq: number, number: number, incarnation = 0): this {
+  checkpointed(seq: number, number: number, incarnation = 0): this {
     return this.lay(
       this.tables,
       sumKey(P),
       encodeSum({
-        filled: { epoch: epoch(number), seq },
+        checkpointed: { epoch: epoch(number), seq },
         stamp: stamp(WALL_AT_START + 70),
         count: 0,
         digest: 0,
@@ -87,7 +87,7 @@ describe('a slave that comes back', () => {
 
   it('has its log again, durable to the end, and history only as far as its table is filled', () => {
     const replica = sworn()
-      .filled(2, 3)
+      .checkpointed(2, 3)
       .logged(...entries('3 3'))
       .logged(entry(3, 3, 3))
       .recover();
@@ -116,7 +116,7 @@ describe('a slave that comes back', () => {
 
   it('passes over the rest of what was cut off, when its beginning is dropped already', () => {
     const replica = sworn()
-      .filled(1, 1)
+      .checkpointed(1, 1)
       .logged(entry(3, 2, 2))
       .logged(mark('cut', 1, 1))
       .logged(entry(2, 3, 1))
@@ -127,7 +127,7 @@ describe('a slave that comes back', () => {
 
   it('begins at the last reset: what is older is of another life', () => {
     const replica = sworn()
-      .filled(9, 3)
+      .checkpointed(9, 3)
       .logged(entry(20, 1, 1), entry(21, 1, 1))
       .logged(mark('reset', 2, 8))
       .logged(entry(9, 3, 2), entry(10, 3, 3))
@@ -137,7 +137,7 @@ describe('a slave that comes back', () => {
   });
 
   it('goes on from its table when the whole log was let go', () => {
-    const replica = sworn().filled(40, 3).recover();
+    const replica = sworn().checkpointed(40, 3).recover();
     expect(replica.log.end).to.deep.equal({ epoch: 3, seq: 40 });
     expect(replica.committed).to.equal(40);
   });
@@ -148,7 +148,7 @@ describe('a slave that comes back', () => {
         .logged(...entries('3 3 3'))
         .recover().clock.stamp,
     ).to.equal(WALL_AT_START + 3);
-    expect(sworn().filled(40, 3).recover().clock.stamp).to.equal(WALL_AT_START + 70);
+    expect(sworn().checkpointed(40, 3).recover().clock.stamp).to.equal(WALL_AT_START + 70);
   });
 
   it('wipes what it had only sworn to learn, durably, and keeps the fence', () => {
@@ -168,7 +168,7 @@ describe('a slave that comes back', () => {
       .sworn(0, '', { fence: 2, learns: 8 })
       .logged(mark('reset', 3, 50))
       .logged(entry(51, 3, 3))
-      .filled(50, 3);
+      .checkpointed(50, 3);
     expect(pictureOf(disk.recover())).to.include({
       role: 'learner',
       learns: 8,
@@ -181,7 +181,7 @@ describe('a slave that comes back', () => {
   it('clears what a table that was wiped has left, before anything new is put there', () => {
     const laid = new Disk()
       .sworn(3, 'ba')
-      .filled(5, 3)
+      .checkpointed(5, 3)
       .logged(mark('reset', 0, 0));
     laid.put(
       swornKey(P),
@@ -203,15 +203,19 @@ describe('a slave that comes back', () => {
       /gap before 2/,
     ],
     ['the front of the log is missing', (disk) => disk.logged(entry(2, 3, 3)), /gap before 2/],
-    ['the log ends before the table', (disk) => disk.filled(5, 3).logged(...entries('3 3')), /ends before/],
+    [
+      'the log ends before the table',
+      (disk) => disk.checkpointed(5, 3).logged(...entries('3 3')),
+      /ends before/,
+    ],
     [
       'the log ends at its reset, before the table',
-      (disk) => disk.filled(9, 3).logged(mark('reset', 2, 8)),
+      (disk) => disk.checkpointed(9, 3).logged(mark('reset', 2, 8)),
       /ends before/,
     ],
     [
       'the table is of another history',
-      (disk) => disk.filled(2, 2).logged(...entries('3 3 3')),
+      (disk) => disk.checkpointed(2, 2).logged(...entries('3 3 3')),
       /does not match the data/,
     ],
     [

@@ -10,7 +10,7 @@ const MIB = 1 << 20;
 const isHungAt = (watch: CommitWatch, ms: number): boolean => watch.isHung(instant(ms), WINDOW_MS);
 
 describe('the watch over commits', () => {
-  it('waits for a fill that deletes a million keys, but not for ever', () => {
+  it('waits for a checkpoint that deletes a million keys, but not for ever', () => {
     const watch = new CommitWatch();
     const deletion = { kind: 'delete', key: Buffer.from('k') } as const;
     expect(costOf(Array(8_192).fill(deletion)), 'a usual fill').to.equal(0);

@@ -52,7 +52,7 @@ describe('an account with a long answer', () => {
     expect(fillTable()).to.be.within(JOB.length, JOB.length + 200);
   });
 
-  it('is not written again with the next fill, also after a restart', () => {
+  it('is not written again with the next checkpoint, also after a restart', () => {
     expect(fillTable()).to.be.below(100);
     table = recoverTable(store, P, 0);
     expect(table.doneWrites.judge(write(1))).to.deep.equal({ kind: 'done', answer: JOB });

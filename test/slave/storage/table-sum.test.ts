@@ -7,7 +7,7 @@ import { stamp } from '../../../src/common/time.ts';
 import { decodeSum, encodeSum } from '../../../src/slave/storage/table-sum.ts';
 
 const SUM = {
-  filled: { epoch: epoch(2 ** 40), seq: 2 ** 48 - 1 },
+  checkpointed: { epoch: epoch(2 ** 40), seq: 2 ** 48 - 1 },
   stamp: stamp(1_700_000_000_000.5),
   count: 2 ** 33,
   digest: 0xffffffff,

@@ -134,7 +134,7 @@ const walked = ({ store, table }: Twin, records: number): readonly string[] => {
 };
 
 describe('a table', () => {
-  it('reads, counts and is copied like a map at every moment of its fills', () => {
+  it('reads, counts and is copied like a map at every moment of its checkpoints', () => {
     fc.assert(
       fc.property(fc.array(move, { maxLength: 14 }), fc.integer({ min: 1, max: 4 }), (moves, records) => {
         const twin = new Twin();
@@ -201,7 +201,7 @@ describe('a table', () => {
     );
   });
 
-  it('is, after a crash at any moment, what it was at the last fill that reached the disk', () => {
+  it('is, after a crash at any moment, what it was at the last checkpoint that reached the disk', () => {
     fc.assert(
       fc.property(fc.array(move, { maxLength: 14 }), (moves) => {
         const twin = new Twin();

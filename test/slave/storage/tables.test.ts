@@ -129,7 +129,7 @@ describe('a table', () => {
     expect(namesIn(desk)).to.not.include(K1);
   });
 
-  it('keeps, behind a fill under way, what was written since it began', () => {
+  it('keeps, behind a checkpoint under way, what was written since it began', () => {
     const desk = new Desk();
     desk.write(put(K1, 'first'), put(K2, 'two'));
     desk.begin();
@@ -137,11 +137,11 @@ describe('a table', () => {
     desk.store.completeNext();
     expect([...desk.table.memtables.values()].map((held) => held.key)).to.deep.equal([K1]);
     expect(desk.read(K1)).to.equal('second');
-    expect(desk.table.filled.seq).to.equal(1);
+    expect(desk.table.checkpointed.seq).to.equal(1);
     expect(isDirty(desk.table)).to.equal(true);
   });
 
-  it('has one fill under way at a time', () => {
+  it('has one checkpoint under way at a time', () => {
     const desk = new Desk();
     desk.write(put(K1, 'one'));
     desk.begin();
@@ -164,7 +164,7 @@ describe('a table', () => {
     expect(lookup(createMemoryStore(), table, K1)?.value.toString()).to.equal('one');
   });
 
-  it('knows what it holds in memory to the byte, also when a key was written again during a fill', () => {
+  it('knows what it holds in memory to the byte, also when a key was written again during a checkpoint', () => {
     const desk = new Desk();
     desk.write(put(K1, 'one'), put(K2, 'two'));
     desk.begin();
@@ -178,7 +178,7 @@ describe('a table', () => {
     expect(desk.table.memtables.bytes).to.equal(0);
   });
 
-  it('stores what it held when a fill began, although keys change between its slices', () => {
+  it('stores what it held when a checkpoint began, although keys change between its slices', () => {
     const desk = new Desk();
     desk.write(put(K1, 'one'), put(K2, 'two'));
     const begun = new Checkpoint(desk.store, desk.table);
@@ -189,7 +189,7 @@ describe('a table', () => {
     desk.commit(...begun.changes);
     const recovered = recoverTable(desk.store, P, 0);
     const values = [K1, K2, K3].map((name) => lookup(desk.store, recovered, name)?.value.toString());
-    expect([recovered.filled.seq, ...values]).to.deep.equal([1, 'one', 'two', undefined]);
+    expect([recovered.checkpointed.seq, ...values]).to.deep.equal([1, 'one', 'two', undefined]);
   });
 
   it('keeps its count while keys that it has counted come and go', () => {
@@ -203,7 +203,7 @@ describe('a table', () => {
     expect(counts).to.deep.equal([2, 3, 1, 1]);
   });
 
-  it('counts its keys also while a fill is already visible and not yet reported', () => {
+  it('counts its keys also while a checkpoint is already visible and not yet reported', () => {
     const desk = new Desk();
     desk.write(put(K1, 'one'), put(K2, 'two'));
     const begun = new Checkpoint(desk.store, desk.table);

@@ -17,7 +17,7 @@
  */
 import type { Partition } from '../../../common/ids.ts';
 import { after, FOREVER, type Instant, sooner } from '../../../common/time.ts';
-import { fillSome } from '../../replication/filling.ts';
+import { checkpointSome } from '../../replication/checkpointer.ts';
 import { isAuthority } from '../../replication/replica.ts';
 import { type Pause, type PausedPart, replicasAmong, type SnapshotWish, type State } from '../../state.ts';
 
@@ -28,7 +28,7 @@ export const PAUSE_MS = 200;
 export const isPaused = ({ pauses }: State): boolean => pauses.size > 0;
 
 export function onSnapshotWish(state: State, wish: SnapshotWish): void {
-  if (wish.kind === 'fill') fillSome(replicasAmong(state, wish.partitions), state.host);
+  if (wish.kind === 'fill') checkpointSome(replicasAmong(state, wish.partitions), state.host);
   else if (wish.kind === 'pause') begin(state, wish.name, wish.partitions);
   else end(state, wish.name);
 }
@@ -87,7 +87,7 @@ function whyBroken(
 function isSettled({ host }: State, { parts }: Pause): boolean {
   if (parts.some(({ replica: { committed, log } }) => committed < log.end.seq)) return false;
   const lacking = parts.filter((part) => !isStored(part));
-  fillSome(
+  checkpointSome(
     lacking.map(({ replica }) => replica),
     host,
   );
@@ -98,7 +98,7 @@ const isOwnerOf = (parts: readonly PausedPart[], now: Instant): boolean =>
   parts.every(({ replica }) => isAuthority(replica, now));
 
 const isStored = ({ replica: { log }, table }: PausedPart): boolean =>
-  !table.hasLeftovers && table.filled.seq >= log.end.seq;
+  !table.hasLeftovers && table.checkpointed.seq >= log.end.seq;
 
 /** When the next pause is over. */
 export function pausesEndAt({ pauses }: State): Instant {

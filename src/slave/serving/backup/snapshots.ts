@@ -161,7 +161,7 @@ export class Snapshots {
     if (isWord(word, 'read')) return this.#read({ partition, database: link.database }, textOf(name), rest);
     if (isWord(word, 'salvage')) return this.#salvage(partition, textOf(name));
     if (isWord(word, 'rest')) return this.#rest(textOf(name));
-    if (isWord(word, 'fill')) return this.#fill(textOf(name));
+    if (isWord(word, 'fill')) return this.#checkpoint(textOf(name));
     if (isWord(word, 'hold')) return this.#hold(link, textOf(name));
     if (isWord(word, 'take')) return this.#takeHeld(textOf(name));
     if (!isWord(word, 'close')) return wrongArity('piazza|snapshot');
@@ -205,7 +205,7 @@ export class Snapshots {
     return this.#rests.leftMs(now);
   }
 
-  #fill(name: string): Reply {
+  #checkpoint(name: string): Reply {
     const snapshot = this.#open.get(name);
     if (snapshot === undefined) return GONE;
     const { parts, size } = snapshot;
@@ -365,7 +365,7 @@ export class Snapshots {
     const lacking: Partition[] = [];
     for (const [partition, part] of parts) {
       if (isVoid(part)) parts.delete(partition);
-      else if (!isFilled(part)) lacking.push(partition);
+      else if (!isCheckpointed(part)) lacking.push(partition);
     }
     if (lacking.length > 0) this.#host.wish({ kind: 'fill', partitions: lacking });
     return lacking.length === 0;
@@ -394,11 +394,12 @@ export function placeIn(
   return { slot, after: after && key(after), element };
 }
 
-const isFilled = ({ table, seq }: Part): boolean => !table.hasLeftovers && table.filled.seq >= seq;
+const isCheckpointed = ({ table, seq }: Part): boolean =>
+  !table.hasLeftovers && table.checkpointed.seq >= seq;
 
 /** Its table was wiped, or another owner decides what becomes of the end of its log. */
 function isVoid(part: Part): boolean {
   const { replica, table, seq } = part;
   const isElsewhere = replica.role.kind !== 'owner' || replica.log.end.seq < seq;
-  return replica.table !== table || (isElsewhere && !isFilled(part));
+  return replica.table !== table || (isElsewhere && !isCheckpointed(part));
 }

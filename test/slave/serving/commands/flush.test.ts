@@ -18,7 +18,7 @@ const recordsOf = ({ tables }: SlaveBench): readonly number[] =>
     .map(dataSpan)
     .map(({ from, to }) => tables.range(from, to, { records: 1e6, bytes: 1e9 }).length);
 
-function filled(level = LEVEL): SlaveDesk {
+function checkpointed(level = LEVEL): SlaveDesk {
   const desk = new SlaveDesk({ level });
   desk.say(MANY);
   desk.bench.fill();
@@ -27,7 +27,7 @@ function filled(level = LEVEL): SlaveDesk {
 
 describe('FLUSHALL of more than a page of keys', () => {
   it('answers before the records are deleted, which follows the next checkpoint', () => {
-    const desk = filled();
+    const desk = checkpointed();
     desk.say('GET k1', 'FLUSHALL', 'SET k2 new');
     expect(desk.say('DBSIZE', 'EXISTS k1 k2 k2400')).to.deep.equal([':1', ':1']);
     expect(recordsOf(desk.bench)).to.deep.equal([KEYS, 0, 0]);
@@ -36,14 +36,14 @@ describe('FLUSHALL of more than a page of keys', () => {
   });
 
   it('deletes key by key while there may be servers of the version before', () => {
-    const desk = filled(LEVEL - 1);
+    const desk = checkpointed(LEVEL - 1);
     desk.say('FLUSHALL', 'SET k2 new');
     desk.bench.fill();
     expect(recordsOf(desk.bench)).to.deep.equal([1, 0, 0]);
   });
 
   it('keeps swapped databases swapped, so that it can say OK', () => {
-    const desk = filled();
+    const desk = checkpointed();
     expect(desk.say('SWAPDB 0 1', 'FLUSHALL', 'SELECT 1', 'DBSIZE')).to.deep.equal([
       '+OK',
       '+OK',
@@ -56,7 +56,7 @@ describe('FLUSHALL of more than a page of keys', () => {
 
 describe('FLUSHDB of more than a page of keys', () => {
   it('leaves the other databases alone', () => {
-    const desk = filled();
+    const desk = checkpointed();
     desk.say('SELECT 1', 'SET k1 other', 'SELECT 0', 'FLUSHDB');
     expect(desk.say('DBSIZE', 'SELECT 1', 'DBSIZE')).to.deep.equal([':0', '+OK', ':1']);
   });
@@ -72,7 +72,7 @@ describe('FLUSHDB of more than a page of keys', () => {
   });
 
   it('is one log entry beside another database, up to a bound', () => {
-    const desk = filled();
+    const desk = checkpointed();
     desk.say('SWAPDB 0 2', 'SET k1 other', 'SELECT 2');
     const { seq } = desk.bench.replica.log.end;
     expect(desk.say('FLUSHDB', 'DBSIZE', 'SELECT 0', 'DBSIZE')).to.deep.equal(['+OK', ':0', '+OK', ':1']);
@@ -80,7 +80,7 @@ describe('FLUSHDB of more than a page of keys', () => {
   });
 
   it('takes no database that was swapped in behind its scan', () => {
-    const desk = filled();
+    const desk = checkpointed();
     desk.say('SELECT 1', 'SET k1 other', 'SWAPDB 0 1');
     const { bench } = desk;
     const request = bench.request(
@@ -93,7 +93,7 @@ describe('FLUSHDB of more than a page of keys', () => {
   });
 
   it('goes by a scan above that bound, also where databases are swapped', () => {
-    const desk = filled();
+    const desk = checkpointed();
     for (const set of 'abcd') desk.say(MANY.replaceAll(' k', ` ${set}`));
     desk.say('SWAPDB 0 2', 'SET k1 other', 'SELECT 2');
     expect(desk.say('FLUSHDB', 'DBSIZE', 'SELECT 0', 'DBSIZE')).to.deep.equal(['+OK', ':0', '+OK', ':1']);
@@ -108,7 +108,7 @@ describe('FLUSHDB of more than a page of keys', () => {
   });
 
   it('takes a new table if there are no others', () => {
-    const desk = filled();
+    const desk = checkpointed();
     expect(desk.say('FLUSHDB', 'DBSIZE')).to.deep.equal(['+OK', ':0']);
     expect(desk.bench.replica.table.id).not.to.equal(P);
   });

@@ -1,5 +1,5 @@
 /**
- * Checkpoints (fills): writing memtables to their store.
+ * Checkpoints: writing memtables to their store.
  *
  * No client waits for this, because everything that is written here is in the log already. A learner does wait: it
  * confirms a part of its snapshot only when that part is durable (G5). A damaged slave writes nothing to its tables (K2).
@@ -7,7 +7,7 @@
 import { BUSY_WAIT_MS_MAX } from '../../common/busy.ts';
 import type { Stamp } from '../../common/time.ts';
 import {
-  type BegunFill,
+  type BegunCheckpoint,
   type Continuation,
   type Damage,
   type Host,
@@ -19,8 +19,8 @@ import { digestOfTable, isDirty, type Table } from '../storage/tables.ts';
 import { noteDamage } from './damage.ts';
 import { clearLeftovers } from './leftovers.ts';
 
-/** Begins to write everything that the table holds in memory. To be called only if `mayFill`. */
-function startFill(replica: Replica, host: Host, then: Continuation = () => undefined): void {
+/** Begins to write everything that the table holds in memory. To be called only if `mayCheckpoint`. */
+function startCheckpoint(replica: Replica, host: Host, then: Continuation = () => undefined): void {
   forgetAnswers(replica, host);
   // After it, no start needs the tables that were flushed before.
   const leftovers = [...replica.table.leftovers];
@@ -28,45 +28,46 @@ function startFill(replica: Replica, host: Host, then: Continuation = () => unde
     clearLeftovers(replica, leftovers, later);
     then(later);
   };
-  host.fills.push({ replica, fill: new Checkpoint(host.tables, replica.table), then: stored });
+  host.checkpoints.push({ replica, checkpoint: new Checkpoint(host.tables, replica.table), then: stored });
 }
 
-/** Goes on with the fills that have begun, the oldest first, for as many keys as a step may take. */
-function advanceFills(host: Host): void {
+/** Goes on with the checkpoints that have begun, the oldest first, for as many keys as a step may take. */
+function advanceCheckpoints(host: Host): void {
   let keys = host.limits.fillKeys;
-  for (let begun = host.fills.at(0); begun !== undefined && keys > 0; begun = host.fills.at(0)) {
-    const { replica, fill } = begun;
+  for (let begun = host.checkpoints.at(0); begun !== undefined && keys > 0; begun = host.checkpoints.at(0)) {
+    const { replica, checkpoint } = begun;
     // Nothing more may be stored of a table that was wiped. One that was flushed is needed until the next is stored.
-    const isWanted = replica.table.incarnation === fill.table.incarnation;
-    if (isWanted && host.damage === undefined) keys = fill.advance(keys);
-    if (fill.damage !== undefined) noteDamage(host, fill.table, fill.damage.message);
-    if (host.damage !== undefined) abandon(fill.table, fill, host.damage);
-    else if (isWanted && !fill.isComplete) return;
+    const isWanted = replica.table.incarnation === checkpoint.table.incarnation;
+    if (isWanted && host.damage === undefined) keys = checkpoint.advance(keys);
+    if (checkpoint.damage !== undefined) noteDamage(host, checkpoint.table, checkpoint.damage.message);
+    if (host.damage !== undefined) abandon(checkpoint.table, checkpoint, host.damage);
+    else if (isWanted && !checkpoint.isComplete) return;
     else if (isWanted) commit(begun, host);
-    host.fills.shift();
+    host.checkpoints.shift();
   }
 }
 
 /** The store stays as it was. A pass of the scrub has counted on the changes, so it must begin again. */
 function abandon(table: Table, { isFirst }: Pick<Checkpoint, 'isFirst'>, damage: Damage): void {
-  table.filling = undefined;
+  table.checkpointing = undefined;
   table.scrub = undefined;
   table.isStored = !isFirst;
   damage.isSurveyed = false;
 }
 
-/** Abandons the fills whose commits the store has dropped (I13). Until it says so, one of them may still be written. */
+/** Abandons the checkpoints whose commits the store has dropped (I13). Until it says so, one of them may still be written. */
 export function abandonDropped(replicas: readonly Replica[], { damage, tables }: Host): void {
   if (damage === undefined || tables.isDroppingCommits !== true) return;
-  for (const { table } of replicas) if (table.filling !== undefined) abandon(table, table.filling, damage);
+  for (const { table } of replicas)
+    if (table.checkpointing !== undefined) abandon(table, table.checkpointing, damage);
 }
 
-function commit({ replica, fill, then }: BegunFill, host: Host): void {
-  host.out.writeTables(fill.changes, (later) => {
-    const { bytes } = fill.table.memtables;
-    fill.finish();
+function commit({ replica, checkpoint, then }: BegunCheckpoint, host: Host): void {
+  host.out.writeTables(checkpoint.changes, (later) => {
+    const { bytes } = checkpoint.table.memtables;
+    checkpoint.finish();
     // Commits of the log may wait for this, and nothing need wake a tick before they go on.
-    later.heldBytes = Math.max(0, later.heldBytes - (bytes - fill.table.memtables.bytes));
+    later.heldBytes = Math.max(0, later.heldBytes - (bytes - checkpoint.table.memtables.bytes));
     then(later);
     goOn(replica, later);
   });
@@ -86,20 +87,20 @@ function forgetAnswers({ table, role }: Replica, host: Host): void {
 }
 
 /**
- * Whether a fill may begin: none is under way, nothing of an earlier table is in the way, and the log has everything
+ * Whether a checkpoint may begin: none is under way, nothing of an earlier table is in the way, and the log has everything
  * that would be filled. (With `raft`, an entry may be committed before the owner's own disk has it.)
  */
-export const mayFill = ({ table, durable }: Replica): boolean =>
-  table.filling === undefined && !table.hasLeftovers && table.applied.seq <= durable;
+export const mayCheckpoint = ({ table, durable }: Replica): boolean =>
+  table.checkpointing === undefined && !table.hasLeftovers && table.applied.seq <= durable;
 
 /** Begins to fill those of these tables that have something to write and may be filled. Ticks go on with it. */
-export function fillSome(replicas: readonly Replica[], host: Host): void {
+export function checkpointSome(replicas: readonly Replica[], host: Host): void {
   for (const replica of replicas) {
-    if (!isDirty(replica.table) || !mayFill(replica) || host.damage !== undefined) continue;
-    replica.filledAt = host.now;
-    startFill(replica, host);
+    if (!isDirty(replica.table) || !mayCheckpoint(replica) || host.damage !== undefined) continue;
+    replica.checkpointedAt = host.now;
+    startCheckpoint(replica, host);
   }
-  advanceFills(host);
+  advanceCheckpoints(host);
 }
 
 /** Of so many partitions, each has a checkpoint for comparison once in a scrub interval. More take turns, since each costs a transaction. */
@@ -109,35 +110,35 @@ const COMPARED_PARTITIONS = 32;
  * To be called behind each entry that is applied. `before`: the table's stamp until then. The first entry of each period is followed
  * by a checkpoint, if that may be. Stamps are in the entries, so all members choose the same one (K7).
  */
-export function fillForComparison(replica: Replica, before: Stamp, host: Host): void {
+export function checkpointForComparison(replica: Replica, before: Stamp, host: Host): void {
   const { table, partition } = replica;
   const { intervalMs, partitions } = host.comparing;
   const periodMs = intervalMs * Math.max(1, partitions / COMPARED_PARTITIONS);
   const offsetMs = (partition / partitions) * periodMs;
   if (Math.floor((table.stamp + offsetMs) / periodMs) === Math.floor((before + offsetMs) / periodMs)) return;
-  if (before === 0 || !isMember(replica) || !mayFill(replica) || host.damage !== undefined) return;
-  startFill(replica, host, () => {
+  if (before === 0 || !isMember(replica) || !mayCheckpoint(replica) || host.damage !== undefined) return;
+  startCheckpoint(replica, host, () => {
     table.agreed = digestOfTable(table);
   });
 }
 
-/** Fills a table as soon as that is allowed. `then` runs when the fill is durable. */
-export function fillNow(replica: Replica, host: Host, then: Continuation): void {
+/** Fills a table as soon as that is allowed. `then` runs when the checkpoint is durable. */
+export function checkpointNow(replica: Replica, host: Host, then: Continuation): void {
   if (host.damage !== undefined) return;
-  if (mayFill(replica)) {
-    startFill(replica, host, then);
-    return advanceFills(host);
+  if (mayCheckpoint(replica)) {
+    startCheckpoint(replica, host, then);
+    return advanceCheckpoints(host);
   }
   const { table } = replica;
-  replica.afterFill = (later) => {
+  replica.afterCheckpoint = (later) => {
     // If the replica was wiped in the meantime, this table no longer exists.
-    if (replica.table.incarnation === table.incarnation) fillNow(replica, later, then);
+    if (replica.table.incarnation === table.incarnation) checkpointNow(replica, later, then);
   };
 }
 
 function goOn(replica: Replica, host: Host): void {
-  const { afterFill } = replica;
-  if (afterFill === undefined || !mayFill(replica)) return;
-  replica.afterFill = undefined;
-  afterFill(host);
+  const { afterCheckpoint } = replica;
+  if (afterCheckpoint === undefined || !mayCheckpoint(replica)) return;
+  replica.afterCheckpoint = undefined;
+  afterCheckpoint(host);
 }
