@@ -60,7 +60,7 @@ export const traits: Readonly<Record<Replication, Traits>> = {
   },
 };
 
-/** How many copies surely have a write that was acknowledged, of a partition with so many members. */
-export const copiesWith = (replication: Replication, members: number): number =>
+/** How many replicas surely have a write that was acknowledged, of a partition with so many members. */
+export const replicasWith = (replication: Replication, members: number): number =>
   // A majority, less the owner.
   traits[replication].isMajorityEnough ? Math.floor(members / 2) : members - 1;

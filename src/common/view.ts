@@ -27,7 +27,7 @@ export interface Boot {
 
 export interface Configuration {
   readonly epoch: Epoch;
-  /** `members[0]` is the owner; the others hold copies, in ring order. */
+  /** `members[0]` is the owner; the others hold replicas, in ring order. */
   readonly members: readonly Member[];
   /**
    * The nonce of the start of the owner that was made the owner. After a restart it needs a new epoch (protocol F5).
@@ -97,7 +97,7 @@ export interface ClusterSettings {
 }
 
 /** How many members a partition needs to acknowledge a write. */
-export const copiesMinOf = ({ minCopies, membersMin = 1 }: ClusterSettings): number =>
+export const replicasMinOf = ({ minCopies, membersMin = 1 }: ClusterSettings): number =>
   Math.max(minCopies, membersMin);
 
 export interface View {

@@ -85,7 +85,7 @@ interface PartitionRecord {
 }
 
 /** What to do when the journal in the coordination server's directory cannot be used. */
-export const OTHER_COPIES =
+export const OTHER_REPLICAS =
   'Start this server with an empty directory, and it recovers the metadata log from the other voters. If there are none, restore a backup into a new cluster. Never put an old version of the directory back';
 
 /** A version that does not know the level must not lead. */

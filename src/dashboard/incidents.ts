@@ -15,7 +15,7 @@ export interface Incident {
   /** When the last partition was given to another owner, and to whom. */
   readonly newOwners?: { readonly at: number; readonly shares: Shares };
   /** When it was over, and whether there were enough slaves to replace all copies. */
-  readonly end?: { readonly at: number; readonly hasAllCopies: boolean };
+  readonly end?: { readonly at: number; readonly hasAllReplicas: boolean };
 }
 
 export interface Death {
@@ -45,7 +45,7 @@ function after(open: Incident | undefined, event: ClusterEvent): Incident | unde
   if (kind === 'promoted')
     return { ...open, newOwners: { at: until, shares: together(open.newOwners?.shares, shares) } };
   if (kind === 'healthy' || kind === 'degraded')
-    return { ...open, end: { at, hasAllCopies: kind === 'healthy' } };
+    return { ...open, end: { at, hasAllReplicas: kind === 'healthy' } };
   return undefined;
 }
 

@@ -21,7 +21,7 @@ export interface Sector {
   readonly own: number;
 }
 
-export interface Copy {
+export interface DrawnReplica {
   /** Undefined: no slave is left to hold it. */
   readonly slave: string | undefined;
   readonly state: 'there' | 'copying' | 'missing';
@@ -31,7 +31,7 @@ export interface Column {
   readonly partition: number;
   readonly owner: string;
   readonly phase: Phase;
-  readonly copies: readonly Copy[];
+  readonly copies: readonly DrawnReplica[];
   readonly angle: number;
   readonly width: number;
 }
@@ -64,7 +64,7 @@ export function layoutOf(scene: Scene): Layout {
   const dead = new Set(slaves.filter(({ state }) => state === 'dead').map(({ id }) => id));
   const owned = new Map<string, Held[]>(slaves.map(({ id }) => [id, []]));
   scene.rows.forEach((row, partition) => {
-    const copies = copiesOf(row, { dead, depth });
+    const copies = replicasIn(row, { dead, depth });
     owned
       .get(row.members[0] ?? '')
       ?.push({ partition, phase: row.phase, copies, order: orderOf(row, copies) });
@@ -75,7 +75,7 @@ export function layoutOf(scene: Scene): Layout {
 }
 
 /** While a member is dead, its column stays where it was: a death tears holes, and moves nothing. */
-const orderOf = ({ members }: Row, copies: readonly Copy[]): string => {
+const orderOf = ({ members }: Row, copies: readonly DrawnReplica[]): string => {
   const shown = copies.flatMap(({ slave }) => slave ?? []);
   return members.length > shown.length + 1 ? members.slice(1).sort().join() : shown.join();
 };
@@ -125,16 +125,16 @@ function sectorsOf(slaves: readonly PictureSlave[], ownOf: (id: string) => numbe
  * The copies that a partition has, and those that it lacks. They are counted from the number that the operator asked
  * for, so that a copy which no slave is left to hold is missing, too.
  */
-export function copiesOf(
+export function replicasIn(
   { members, wanted, learner }: Row,
   { dead, depth }: { readonly dead: ReadonlySet<string>; readonly depth: number },
-): readonly Copy[] {
+): readonly DrawnReplica[] {
   const [owner] = members;
   const there = members.slice(1).filter((slave) => !dead.has(slave));
   // Where the owner is dead, one of the copies takes its place. Only then is it known where the next ones will be.
   const isOrphan = owner !== undefined && dead.has(owner);
   const lacking = isOrphan ? [] : wanted.filter((slave) => slave !== owner && !there.includes(slave));
-  const copies: readonly Copy[] = [
+  const copies: readonly DrawnReplica[] = [
     ...there.map((slave) => ({ slave, state: 'there' }) as const),
     ...lacking.map((slave) => ({ slave, state: slave === learner ? 'copying' : 'missing' }) as const),
   ];

@@ -80,7 +80,7 @@ export function paceText({ head }: Scene, leftMs: number | undefined): string {
   ].join(' · ');
 }
 
-export function copiesText({ replicas }: Scene['settings']): string {
+export function replicasText({ replicas }: Scene['settings']): string {
   if (replicas === 0) return 'a replica on every slave';
   return replicas === 1 ? 'no second replica' : `${replicas} replicas of each`;
 }

@@ -2,7 +2,7 @@
  * The gateway: accepts any key from any client and forwards the command to the slave that owns it.
  *
  *    commands ──► route ──► lane ──► link ──► send        (one write for each slave in a step)
- *                     └───► reader ──► read link ──► ask  (reads, where copies may answer them)
+ *                     └───► reader ──► read link ──► ask  (reads, where followers may answer them)
  *    replies  ──► link's queue ──► answer, or back into the lane
  *    view · link opened · tick ──► blocked lanes try again, overdue commands are answered
  *
@@ -11,7 +11,7 @@
  *   - Its commands to one partition take effect in the order in which they were sent, also through a failover.
  *   - A write takes effect at most once, however often it is sent, and the client hears the outcome if any slave can tell
  *     it in time (E1 to E9).
- *   - Its reads of a partition never go back in time, and it reads its own writes, also where copies answer
+ *   - Its reads of a partition never go back in time, and it reads its own writes, also where followers answer
  *     (`readers.ts`).
  *
  * Only the view says who owns what. A MOVED from a slave merely makes the gateway ask for a newer view. Sockets and

@@ -18,7 +18,7 @@ import { earlier, type Forward, type Link, PAUSE_MIN_MS, type State } from './st
 export const DEADLINE_GRAIN_MS = 10;
 
 export function expireOverdue(state: State, now: Instant): void {
-  // First, because reads at a silent copy are passed on to the lanes.
+  // First, because reads at a silent follower are passed on to the lanes.
   let next = expireReadLinks(state, now);
   for (const lane of state.troubled) {
     // Its commands wait behind those in flight, for which only silence counts. Refusals bring them no closer.

@@ -1,21 +1,21 @@
 /**
- * Readers: where each client's reads of a partition go if copies may answer them (`--read-from any`).
+ * Readers: where each client's reads of a partition go if followers may answer them (`--read-from any`).
  *
  *                     ┌── a member, by turns ──► AT A COPY ── write · refusal · link closed · silence ──┐
  *    a client's first read of a partition                                                              ▼
  *                     └── or its first command is for the owner only ───────────────────────────► AT THE OWNER
  *
  * A *reader* stands for one client's reads of one partition. They all go to one place, so the client never sees the
- * data go back in time: a copy shows only what is committed, and the owner has all of that. Going from the owner back
- * to a copy could be a step back in time, so a reader stays at the owner as long as the connection lasts. This does not
+ * data go back in time: a follower shows only what is committed, and the owner has all of that. Going from the owner back
+ * to a follower could be a step back in time, so a reader stays at the owner as long as the connection lasts. This does not
  * apply where every member answers as strongly as the owner. There a client goes back as soon as it has no unanswered
  * commands at the owner.
  *
  * A reader that moves to the owner takes its unanswered reads along. They enter the owner's lane in order, before any
- * later command, and the copy's late replies are ignored. Asking twice does no harm, since they are reads. So a
+ * later command, and the follower's late replies are ignored. Asking twice does no harm, since they are reads. So a
  * client's commands to one partition keep their order, and it reads its own writes.
  *
- * Reads at copies use links of their own. How lanes work is not known here.
+ * Reads at followers use links of their own. How lanes work is not known here.
  */
 import type { Partition, SlaveId } from '../common/ids.ts';
 import { invariant } from '../common/invariant.ts';
@@ -35,13 +35,13 @@ import {
   type State,
 } from './state.ts';
 
-/** A copy gets half of a command's time to answer. The other half is left for the owner, long enough for a failover. */
+/** A follower gets half of a command's time to answer. The other half is left for the owner, long enough for a failover. */
 const PATIENCE_SHARE = 0.5;
 
-/** How long to wait before a copy that refused or was gone is tried again. A failover mostly takes less. */
+/** How long to wait before a follower that refused or was gone is tried again. A failover mostly takes less. */
 const REST_MS = 1_000;
 
-/** Sends a command, or a part of one, to the copy where its client reads, or into its lane. */
+/** Sends a command, or a part of one, to the follower where its client reads, or into its lane. */
 export function enterOrAsk(state: State, lane: Lane, forward: Forward, now: Instant): void {
   const reader = state.config.readFrom === 'any' ? readerOf(state, forward.client, lane, now) : undefined;
   if (reader !== undefined) goBack(state, reader, forward.client, now);
@@ -61,11 +61,11 @@ function stayFor(reader: Reader, forward: Forward): void {
 }
 
 function goBack(state: State, reader: Reader, client: number, now: Instant): void {
-  const mayGo = state.config.areCopiesStrong && reader.link === undefined && reader.atOwner === 0;
+  const mayGo = state.config.areFollowersStrong && reader.link === undefined && reader.atOwner === 0;
   if (mayGo && now >= reader.backAt) reader.link = chooseLink(state, client, reader.lane);
 }
 
-/** The copy does not answer, so the reader moves to the owner. It will be some time before it tries a copy again. */
+/** The follower does not answer, so the reader moves to the owner. It will be some time before it tries a follower again. */
 function leaveCopy(state: State, reader: Reader, now: Instant): void {
   reader.backAt = after(now, REST_MS);
   moveToOwner(state, reader, now);
@@ -112,7 +112,7 @@ interface Question {
 }
 
 function ask(state: State, link: ReadLink, { reader, forward }: Question, now: Instant): void {
-  invariant(!forward.write, 'a copy is asked nothing but reads');
+  invariant(!forward.write, 'a follower is asked nothing but reads');
   const until = after(now, state.config.requestTimeoutMs * PATIENCE_SHARE);
   if (link.outgoingCommands === 0) state.touchedReads.push(link);
   for (const text of textsFor(link, forward.scripts, state.config.largeBytes))
@@ -136,7 +136,7 @@ function moveToOwner(state: State, reader: Reader, now: Instant): void {
   for (const asked of link.inflight) if (asked.reader === reader) takeBack(state, asked, now);
 }
 
-/** Takes a read back from a copy. The copy's reply will be ignored. */
+/** Takes a read back from a follower. The follower's reply will be ignored. */
 function takeBack(state: State, asked: Asked, now: Instant): void {
   const { reader, forward } = asked;
   if (forward === undefined) return;
@@ -184,7 +184,7 @@ function hangUp(state: State, slave: SlaveId, now: Instant): void {
   state.effects.push({ kind: 'hang-up', slave });
 }
 
-/** Closes the links to copies that have been silent for too long. Returns when to look again. */
+/** Closes the links to followers that have been silent for too long. Returns when to look again. */
 export function expireReadLinks(state: State, now: Instant): Instant | undefined {
   let next: Instant | undefined;
   for (const { slave, inflight } of state.readLinks.values()) {

@@ -8,7 +8,7 @@
  *
  * A *lane* keeps the order of one partition's commands, whichever slave they go to. A *link* keeps the order of
  * everything that was sent to one slave, since the replies come in that order. A *reader* stands for one client's reads
- * of one partition where copies may answer them; these reads use links of their own. A `Forward` also serves as the
+ * of one partition where followers may answer them; these reads use links of their own. A `Forward` also serves as the
  * effect that answers it, so that answering a command creates no further object.
  *
  * This file only defines the state. It is changed by `lane.ts`, `readers.ts`, `merge.ts`, `census.ts` and `gateway.ts`.
@@ -33,8 +33,8 @@ export interface Config {
   readonly readFrom: 'owner' | 'any';
   /** With `any`: the slave that answers all reads of what it holds, because the gateway runs in its process. */
   readonly near?: SlaveId | undefined;
-  /** Reads at copies are as strong as at owners. Then a client may go back to a copy after it has written. */
-  readonly areCopiesStrong: boolean;
+  /** Reads at followers are as strong as at owners. Then a client may go back to a follower after it has written. */
+  readonly areFollowersStrong: boolean;
   /** Larger commands go over links of their own. */
   readonly largeBytes: number;
   /** The most readers that are remembered. Clients beyond that read at the owners. */
@@ -81,7 +81,7 @@ export interface Forward {
   readonly request: number;
   readonly client: number;
   readonly write: boolean;
-  /** No copy may answer it. */
+  /** No follower may answer it. */
   readonly isForOwner: boolean;
   /**
    * A write has a number in its lane from when it is first sent; 0: it has none yet. So the slave knows it when it comes
@@ -92,7 +92,7 @@ export interface Forward {
   readonly lane: Lane | undefined;
   /** The larger command that this is a part of. */
   readonly merge: Merge | undefined;
-  /** The reader that cannot go back to a copy before this is answered. */
+  /** The reader that cannot go back to a follower before this is answered. */
   reader: Reader | undefined;
   readonly deadline: Instant;
   /** The bytes for the slave. They are dropped when it is answered, so that a tombstone holds none. */
@@ -190,22 +190,22 @@ export interface Lane {
 /** One client's reads of one partition. */
 export interface Reader {
   readonly lane: Lane;
-  /** The copy that answers them. Undefined if the owner does. */
+  /** The follower that answers them. Undefined if the owner does. */
   link: ReadLink | undefined;
   /** The number of its unanswered commands in the lane. */
   atOwner: number;
-  /** The earliest time to go back to a copy. Only used where copies are strong. */
+  /** The earliest time to go back to a follower. Only used where followers are strong. */
   backAt: Instant;
-  /** Reads sent to the copy that are neither answered nor taken back. */
+  /** Reads sent to the follower that are neither answered nor taken back. */
   sent: number;
 }
 
-/** A read that was sent to a copy. */
+/** A read that was sent to a follower. */
 export interface Asked {
   readonly reader: Reader;
   /** Undefined if it was taken back. Its reply is then ignored. */
   forward: Forward | undefined;
-  /** When the copy's time for the answer is over. */
+  /** When the follower's time for the answer is over. */
   readonly until: Instant;
 }
 
@@ -231,7 +231,7 @@ export interface Link<Sent = Forward, Name = LinkName> {
   outgoingCommands: number;
 }
 
-/** A link on which the slave also answers for its copies. Only reads are sent on it. */
+/** A link on which the slave also answers for its followers. Only reads are sent on it. */
 export type ReadLink = Link<Asked, SlaveId>;
 
 export type Effect =
@@ -278,7 +278,7 @@ export interface State {
   moves: number;
   /** The number of unanswered commands. Each part counts as one. */
   live: number;
-  /** The earliest time at which a command, or a read at a copy, may be overdue. */
+  /** The earliest time at which a command, or a read at a follower, may be overdue. */
   deadlineAt: Instant | undefined;
   /** How much longer than usual slaves may take to answer. */
   slackMs: number;

@@ -23,7 +23,7 @@ export function checkInvariants(state: State): void {
     invariant(link.open, () => `the link to ${link.slave} is kept though it is closed`);
     for (const forward of link.inflight) {
       see(forward);
-      checkNotAtCopy(state, forward);
+      checkNotAtFollower(state, forward);
       const { lane } = forward;
       if (lane === undefined) continue;
       invariant(lane.link === link, () => `partition ${lane.partition} is in flight on two links`);
@@ -62,7 +62,7 @@ function checkQueues(state: State, lane: Lane, see: (forward: Forward) => void):
     see(forward);
     const isWatched = (state.deadlineAt ?? Infinity) <= overdueAt(state, forward) + DEADLINE_GRAIN_MS;
     invariant(isWatched, () => `${name} has something queued that would be answered too late`);
-    checkNotAtCopy(state, forward);
+    checkNotAtFollower(state, forward);
   }
   for (const client of new Set(queued.map((forward) => forward.client))) {
     const theirs = queued.filter((forward) => forward.client === client);
@@ -86,13 +86,13 @@ function checkReaders(state: State): void {
     invariant(link.open, () => `the read link to ${link.slave} is kept though it is closed`);
     for (const { reader, forward, until } of link.inflight) {
       const isWatched = state.deadlineAt !== undefined && state.deadlineAt <= until + DEADLINE_GRAIN_MS;
-      invariant(isWatched || forward === undefined, 'a copy may be silent for ever');
+      invariant(isWatched || forward === undefined, 'a follower may be silent for ever');
       if (forward === undefined) continue;
       invariant(
         !forward.write && !forward.answered,
-        'a copy is asked nothing but reads, which it answers once',
+        'a follower is asked nothing but reads, which it answers once',
       );
-      invariant(reader.link === link, 'a read is at a copy where its client reads no more');
+      invariant(reader.link === link, 'a read is at a follower where its client reads no more');
       sent.set(reader, (sent.get(reader) ?? 0) + 1);
     }
   }
@@ -107,13 +107,13 @@ function checkReaders(state: State): void {
   invariant(count <= state.config.readersMax, 'more readers are remembered than may be');
 }
 
-/** If a copy answers the client's reads of this partition, a command in the lane could be overtaken. */
-function checkNotAtCopy(state: State, { client, answered, lane }: Forward): void {
+/** If a follower answers the client's reads of this partition, a command in the lane could be overtaken. */
+function checkNotAtFollower(state: State, { client, answered, lane }: Forward): void {
   const places = state.readers.get(client);
   if (answered || lane === undefined || places === undefined || places === AT_OWNERS) return;
   invariant(
     places.get(lane.partition)?.link === undefined,
-    'a client has commands at the owner and at a copy',
+    'a client has commands at the owner and at a follower',
   );
 }
 

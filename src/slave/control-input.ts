@@ -9,7 +9,7 @@ import type { Epoch, Partition } from '../common/ids.ts';
 import type { FenceAnswer, ToSlave, Wish } from '../common/message/control.ts';
 import { after } from '../common/time.ts';
 import { levelHas, levelOf } from '../common/level.ts';
-import { changeView, copiesMinOf, viewOf } from '../common/view.ts';
+import { changeView, replicasMinOf, viewOf } from '../common/view.ts';
 import { NO_MAXMEMORY } from '../common/maxmemory.ts';
 import { isUnderWay } from '../common/move.ts';
 import { librariesFrom } from '../redis/scripting/libraries.ts';
@@ -155,7 +155,7 @@ function onRegistered(state: State, { clusterId, view, tendsDamage = false }: Of
   state.host.leaseMs = settings.promiseMs;
   state.host.requestTimeoutMs = settings.requestTimeoutMs;
   state.host.busy.windowMs = settings.windowMs;
-  state.host.minCopies = copiesMinOf(settings);
+  state.host.minCopies = replicasMinOf(settings);
   // Before any answer to a fence, so that a wrong clock is known before this slave is made an owner (U7).
   reportHealth(state);
   noteView(state, state.view);
@@ -189,7 +189,7 @@ function tellWhatIs(state: State): void {
 function onView(state: State, change: Of<'view'>): void {
   if (state.view === undefined) return;
   state.view = withElections(state, changeView(state.view, change));
-  state.host.minCopies = copiesMinOf(state.view.settings);
+  state.host.minCopies = replicasMinOf(state.view.settings);
   state.host.hasGenerations = levelHas(levelOf(state.view), 'table-generations');
   if (change.slaves.length + change.gone.length > 0) noteView(state, state.view);
   for (const { partition, configuration } of change.configurations)

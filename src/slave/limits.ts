@@ -12,13 +12,13 @@ export interface Limits {
   /** A merged message takes no more entries when it has reached this size. */
   readonly messageBytes: number;
   /** The most bytes of entries in one `level` or `fetched` message. The rest follows in further messages. */
-  readonly levelBytes: number;
+  readonly catchUpBytes: number;
   /** How much of the log is on its way to a learner, or to a copy of `raft`. A single entry may be larger. */
   readonly streamBytes: number;
   /** How much of the log may wait for members to acknowledge it. When it is more, clients wait. */
   readonly unsettledBytes: number;
   /** When a learner lacks no more entries than this, new writes are held back. */
-  readonly nearlyLevelEntries: number;
+  readonly nearlyCaughtUpEntries: number;
   /** The most requests that wait for one partition. More are refused. */
   readonly parkedRequests: number;
   /** A step takes so many keys into checkpoints, which is some milliseconds of work. */
@@ -37,10 +37,10 @@ export const LIMITS: Limits = {
   entryBytes: 8 << 20,
   stepBytes: 64 << 20,
   messageBytes: 8 << 20,
-  levelBytes: 4 << 20,
+  catchUpBytes: 4 << 20,
   streamBytes: 4 << 20,
   unsettledBytes: 16 << 20,
-  nearlyLevelEntries: 64,
+  nearlyCaughtUpEntries: 64,
   parkedRequests: 10_000,
   fillKeys: 2_048,
   scrubRecords: 1_024,

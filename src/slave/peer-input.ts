@@ -8,7 +8,7 @@ import type { Partition, SlaveId, StoreId } from '../common/ids.ts';
 import { onCopyBegin, onCopyPart } from './migration/receiver.ts';
 import { onCopyOffer, onCopyState, onLearnerAck } from './migration/sender.ts';
 import type { AckItem, PeerMessage, ProbeItem } from './peers/messages.ts';
-import { onAppend, onCommit, onFetch, onLevel, onProbe } from './replication/copy.ts';
+import { onAppend, onCommit, onFetch, onCatchUp, onProbe } from './replication/follower.ts';
 import { onAck, onFetched, onPeerLink, onPosition } from './replication/owner.ts';
 import { onPing, onPong } from './replication/leases.ts';
 import { forgetRolls, onRenew, onRenewed } from './replication/renewal.ts';
@@ -87,7 +87,7 @@ const hearing: Hearing = {
   },
   level(state, speaker, { item }) {
     forShared(state, speaker, [item], (replica) => {
-      onLevel(replica, speaker.from, item, state.host);
+      onCatchUp(replica, speaker.from, item, state.host);
     });
   },
   fetch(state, speaker, message) {

@@ -161,7 +161,7 @@ async function measureCopies(): Promise<ReadonlyMap<Way, readonly Round[]>> {
   }
 }
 
-function copiesText(rounds: ReadonlyMap<Way, readonly Round[]>): string {
+function replicasText(rounds: ReadonlyMap<Way, readonly Round[]>): string {
   const healthy = rounds.get('healthy') ?? [];
   const row = (way: Way): readonly string[] => {
     const all = rounds.get(way) ?? [];
@@ -187,7 +187,7 @@ async function main(): Promise<void> {
     name: 'majority',
     title: 'What a majority is worth',
     facts: { ...facts, clusters: '--replication raft, otherwise default options' },
-    text: [alone, copiesText(rounds), AIMS].join('\n\n'),
+    text: [alone, replicasText(rounds), AIMS].join('\n\n'),
     data: { felt, rounds: Object.fromEntries(rounds) },
   });
 }

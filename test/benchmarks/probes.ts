@@ -188,7 +188,7 @@ function silenceOf(answers: readonly Answer[], struckAt: number): number {
 /** Reads that no death need disturb: their owner lives. */
 export const needlesslyRefused = (costs: readonly Cost[]): number =>
   costs
-    .filter(({ role, what }) => role === 'copy' && what === 'read')
+    .filter(({ role, what }) => role === 'follower' && what === 'read')
     .reduce((sum, { refused }) => sum + refused, 0);
 
 export function costTable(costs: readonly Cost[]): string {

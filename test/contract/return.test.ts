@@ -104,7 +104,7 @@ function expectWhole(a: SlaveBench, c: SlaveBench): void {
   told(a);
   talk(a, c);
   expect([K1, K2, K3].map((name) => valueAt(c, name))).to.deep.equal([undefined, 'new', 'new']);
-  expect(c.picture).to.include({ role: 'copy', committed: a.replica.committed });
+  expect(c.picture).to.include({ role: 'follower', committed: a.replica.committed });
 }
 
 function checkpointAndTrim(bench: SlaveBench): void {

@@ -27,7 +27,7 @@ describe('an incident', () => {
       since: 1_400,
       deaths: [{ slave: 's3', why: 'its process has exited' }],
       newOwners: { at: 2_600, shares: { s1: 40, s2: 40 } },
-      end: { at: 6_000, hasAllCopies: true },
+      end: { at: 6_000, hasAllReplicas: true },
     });
   });
 
@@ -35,7 +35,7 @@ describe('an incident', () => {
     const incidents = told(death(1, 's1'), death(2, 's2'), event(3, 'degraded'), death(4, 's3'));
     const names = incidents.map(({ deaths }) => deaths.map(({ slave }) => slave));
     expect(names).to.deep.equal([['s3'], ['s1', 's2']]);
-    expect(incidents[1]?.end?.hasAllCopies).to.equal(false);
+    expect(incidents[1]?.end?.hasAllReplicas).to.equal(false);
     expect(incidents[0]?.end).to.equal(undefined);
   });
 });

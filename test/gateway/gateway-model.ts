@@ -9,7 +9,7 @@ import type { View } from '../../src/common/view.ts';
 import { DoneWrites } from '../../src/slave/log/done-writes.ts';
 import { LinkOrder, type Ordered, OVERTAKEN, type Sender } from '../../src/slave/serving/link-order.ts';
 import {
-  type AtCopy,
+  type AtFollower,
   CLIENTS,
   type Event,
   LINKS,
@@ -52,7 +52,7 @@ export class Model {
   readonly sockets = new Map<string, Socket>();
   /** The read links'. */
   readonly readSockets = new Map<string, Pick<Socket, 'unread' | 'replies' | 'scripts'>>();
-  /** How many writes of a partition a slave shows as a copy, by slave and partition. */
+  /** How many writes of a partition a slave shows as a follower, by slave and partition. */
   readonly shown = new Map<string, number>();
   readonly overtaken = new Set<number>();
   readonly owners: string[] = ['s1', 's2', 's1'];
@@ -82,7 +82,7 @@ export class Model {
     for (const name of this.world.dropped.splice(0)) this.breakLink(name, { readFirst: 2, unsent: 0 });
   }
 
-  happenAtCopy(event: AtCopy): void {
+  happenAtCopy(event: AtFollower): void {
     const name = slaveName(event.slave);
     switch (event.kind) {
       case 'read':
@@ -96,7 +96,7 @@ export class Model {
     }
   }
 
-  happenElsewhere(event: Exclude<Event, AtCopy>): void {
+  happenElsewhere(event: Exclude<Event, AtFollower>): void {
     switch (event.kind) {
       case 'commands':
         this.issue(this.clientAt(event.client), event.shape);

@@ -56,7 +56,7 @@ describe('reads from any', () => {
     expect([world.askedOf('s2'), world.sentTo('s1')]).to.deep.equal([[], ['resume 0', 'get10']]);
   });
 
-  it('skip a copy that cannot be reached', () => {
+  it('skip a follower that cannot be reached', () => {
     const world = worldOfThree();
     world.closeReads('s2');
     for (const client of [3, 4, 5]) world.commands(client, get(client, 0));
@@ -80,7 +80,7 @@ describe('reads from any', () => {
       expect(world.askedOf('s2'), 'other partitions stay where they are').to.deep.equal(['get15']);
     });
 
-    it('when the copy refuses, with all that was behind the refusal', () => {
+    it('when the follower refuses, with all that was behind the refusal', () => {
       const world = worldOfThree();
       world.commands(4, get(10, 0), get(11, 0));
       world.commands(7, get(12, 0));
@@ -91,7 +91,7 @@ describe('reads from any', () => {
       expect(world.sentTo('s1')).to.deep.equal(['get13']);
     });
 
-    it('when the link to the copy breaks, without an error', () => {
+    it('when the link to the follower breaks, without an error', () => {
       const world = worldOfThree();
       world.commands(4, get(10, 0));
       world.closeReads('s2');
@@ -103,7 +103,7 @@ describe('reads from any', () => {
       expect([...world.answers.values()]).to.deep.equal(['+a', '+b']);
     });
 
-    it('when the copy is silent for half of the time, and it is hung up on', () => {
+    it('when the follower is silent for half of the time, and it is hung up on', () => {
       const world = worldOfThree();
       world.commands(4, get(10, 0));
       world.pass(1_499);
@@ -146,7 +146,7 @@ describe('reads from any', () => {
     expect(world.answers.get(10)).to.match(/^-CLUSTERDOWN/);
   });
 
-  it('are answered in time behind younger ones of others, when they come back from a copy', () => {
+  it('are answered in time behind younger ones of others, when they come back from a follower', () => {
     const world = worldOfThree();
     world.close('s1');
     world.commands(4, get(10, 0));
@@ -173,7 +173,7 @@ describe('reads from any', () => {
     expect(world.answers.get(10)).to.equal('["x","x","x"]');
   });
 
-  it('hang up on a copy that says what nobody asked', () => {
+  it('hang up on a follower that says what nobody asked', () => {
     const world = worldOfThree();
     world.readReplies('s2', '+hello');
     expect(world.hungUp).to.deep.equal(['s2']);

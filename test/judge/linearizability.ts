@@ -6,7 +6,7 @@
  *
  * Keys that no command joins have nothing to do with each other: a history is possible exactly if each object's part
  * of it is. The verdict is a proof both ways; what was too much to search, or is no command of the judge's, is
- * `undecided` and never passes for fine. Reads that copies answered are not looked at: see `copies.ts`.
+ * `undecided` and never passes for fine. Reads that copies answered are not looked at: see `follower-reads.ts`.
  */
 import type { State } from './cells.ts';
 import { keysOf } from './command-facts.ts';

@@ -5,7 +5,7 @@
  * promise at each hand-over. How early or late a key may go therefore depends on the faults of the run.
  */
 import { partitionOf, slotOf } from '../../src/common/slot.ts';
-import { type CopyVerdict, judgeCopies } from '../judge/copies.ts';
+import { type FollowerVerdict, judgeFollowerReads } from '../judge/follower-reads.ts';
 import { asOnKeys } from '../judge/fields.ts';
 import type { Operation } from '../judge/history.ts';
 import { type Impossible, judge } from '../judge/linearizability.ts';
@@ -49,7 +49,9 @@ export function verdictOn(
   const verdict = judge(history, haveClocksJumped ? JUMPED : { earlyMs, lateMs: LATE_MS });
   if (verdict.verdict === 'undecided') return { kind: 'undecided', why: verdict.why };
   if (verdict.verdict === 'impossible') return { kind: 'impossible', why: toldOrder(verdict) };
-  const copies = judgeCopies(history, { partitionOf: (key) => `${partitionOf(slotOf(key), PARTITIONS)}` });
+  const copies = judgeFollowerReads(history, {
+    partitionOf: (key) => `${partitionOf(slotOf(key), PARTITIONS)}`,
+  });
   if (copies.verdict === 'impossible') return { kind: 'impossible', why: toldCopy(copies) };
   return {
     kind: 'possible',
@@ -66,7 +68,7 @@ function toldOrder({ keys, failed, states, around }: Impossible): string {
   ].join('\n');
 }
 
-function toldCopy({ key, failed, why, seen }: CopyVerdict & { verdict: 'impossible' }): string {
+function toldCopy({ key, failed, why, seen }: FollowerVerdict & { verdict: 'impossible' }): string {
   const before = seen === undefined ? [] : ['after', `  ${lineOf(seen)}`];
   return [`${key}: a copy showed what was ${why}`, `  ${lineOf(failed)}`, ...before].join('\n');
 }

@@ -120,7 +120,7 @@ export class Customer {
 
   #wish(): readonly string[] {
     const { wishes } = this.#workload;
-    if (this.#manner === 'copy' || this.#manner === 'reader') return wishes.atCopy();
+    if (this.#manner === 'copy' || this.#manner === 'reader') return wishes.atFollower();
     return this.#manner.endsWith('-mortal') ? wishes.mortal() : wishes.next();
   }
 

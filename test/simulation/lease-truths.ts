@@ -100,7 +100,7 @@ export class LeaseTruths {
       replica !== undefined && isWholeCopy(replica, slave),
       `${slave.id} answers a READONLY client as ${replica?.role.kind}`,
     );
-    const isPromised = slave.state.host.protocol.mayReadCopy(replica, slave.now(), slave.now());
+    const isPromised = slave.state.host.protocol.mayReadFollower(replica, slave.now(), slave.now());
     if (isPromised) this.#checkCopy(slave, replica);
     else this.#checkNewest(slave, replica, cameAt);
   }
@@ -162,8 +162,8 @@ const isYoung = ({ process: { clock }, state: { host } }: SlaveProcess): boolean
   clock.monotonic() < after(host.startedAt, 2 * host.leaseMs);
 
 const isWholeCopy = (replica: Replica, slave: SlaveProcess): boolean =>
-  replica.role.kind === 'copy' &&
-  replica.role.isLevel &&
+  replica.role.kind === 'follower' &&
+  replica.role.isInSync &&
   !isFenced(replica) &&
   replica.configuration.members.some((member) => isOf(member, slave));
 

@@ -15,7 +15,7 @@ export function checkLeasesKept(
   giver: SlaveProcess,
   { partition, configuration, role }: Replica,
 ): void {
-  if (role.kind !== 'owner' && role.kind !== 'copy') return;
+  if (role.kind !== 'owner' && role.kind !== 'follower') return;
   // Where a majority is enough, others may have gone on without the giver, and it hears of that late.
   if (giver.state.host.protocol.elections !== undefined) return;
   for (const holder of slaves.values()) {

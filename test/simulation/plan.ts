@@ -219,7 +219,7 @@ export function planOf(seed: number, choice: Choice = {}): Plan {
     replication,
     servers,
     slaves,
-    replicas: copiesWith(replication, slaves, replicas),
+    replicas: replicasWith(replication, slaves, replicas),
     partitions,
     weather,
     pace,
@@ -249,7 +249,7 @@ const aheadOf = ({ clients }: Choice, partitions: number): readonly Manner[] =>
   partitions === 1 && clients === undefined ? SENDING_AHEAD : [];
 
 /** Where a majority must be able to go on, there are three copies or five. */
-const copiesWith = (replication: Replication, slaves: number, replicas: number): number =>
+const replicasWith = (replication: Replication, slaves: number, replicas: number): number =>
   traits[replication].isSelfGoverned ? (slaves >= 5 && replicas === 3 ? 5 : 3) : replicas;
 
 const chosenOr = <Item>(chosen: Item | undefined, items: readonly Item[], between: Between): Item =>

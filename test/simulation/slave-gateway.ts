@@ -51,7 +51,7 @@ class WithinSlave implements Within {
   local(): LocalSlave {
     const { local } = this.#slave.commands;
     return {
-      serves: (isCopyEnough) => local.serves(isCopyEnough),
+      serves: (isFollowerEnough) => local.serves(isFollowerEnough),
       clientOf: (connection) => {
         const client = local.clientOf(connection);
         const command: typeof client.command = (spec, args) => {

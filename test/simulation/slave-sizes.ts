@@ -24,10 +24,10 @@ export const SLAVE_LIMITS: readonly Limits[] = [
   {
     entryBytes: 40,
     messageBytes: 300,
-    levelBytes: 300,
+    catchUpBytes: 300,
     streamBytes: 300,
     unsettledBytes: 2_000,
-    nearlyLevelEntries: 4,
+    nearlyCaughtUpEntries: 4,
     parkedRequests: 30,
     fillKeys: 2,
     scrubRecords: 20,

@@ -3,7 +3,7 @@ import { traits } from '../../src/common/replication.ts';
 import { type Cluster } from './cluster.ts';
 import type { SlaveProcess } from './slave.ts';
 import { majorityOf } from '../../src/slave/replication/majority.ts';
-import { isLevel } from '../../src/slave/replication/replica.ts';
+import { isInSync } from '../../src/slave/replication/replica.ts';
 
 /** Whether everything that this slave's store holds is held, whole and durably, by another that is up. */
 export function canSpare(cluster: Cluster, slave: SlaveProcess): boolean {
@@ -22,7 +22,7 @@ export function canSpare(cluster: Cluster, slave: SlaveProcess): boolean {
       if (other === undefined || !other.isUp || other.directory.store !== member.store) return false;
       const replica = other.state.replicas[partition];
       // A majority can commit what a level copy does not have yet.
-      return replica?.configuration.epoch === epoch && isLevel(replica) && replica.durable >= committed;
+      return replica?.configuration.epoch === epoch && isInSync(replica) && replica.durable >= committed;
     });
     const quorum = governsItself ? majorityOf(members.length) : 1;
     return whole.length >= quorum;

@@ -92,7 +92,7 @@ export class Wishes {
   }
 
   /** Of a client that reads at a copy. */
-  atCopy(): Command {
+  atFollower(): Command {
     const world = this.#world;
     const dice = world.between(1, 100);
     if (dice <= 60) return ['GET', world.pick(HOT)];

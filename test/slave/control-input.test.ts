@@ -189,7 +189,7 @@ function calm(bench: SlaveBench, number: number): void {
 
 const fencedAs = (bench: SlaveBench): readonly number[] => bench.toldOf('fenced').map((told) => told.epoch);
 
-/** An owner with a write under way that its copy has not acknowledged, and which is to be calm. */
+/** An owner with a write under way that its follower has not acknowledged, and which is to be calm. */
 function calming(): { readonly a: SlaveBench; readonly b: SlaveBench; readonly underWay: number } {
   const [a, b] = cluster(configuration(3, 'ab'), {}, 'ab') as [SlaveBench, SlaveBench];
   const [underWay = 0] = a.ask(`SET ${K1} one`);
@@ -285,7 +285,7 @@ describe('an owner that is to be handed over', () => {
     expect(a.toldOf('fenced')[0]?.answers[0]?.adopted).to.deep.equal(configuration(4, 'ac'));
   });
 
-  it('does not wait for a copy that is being made', () => {
+  it('does not wait for a follower that is being made', () => {
     const [a, c] = cluster(configuration(3, 'a'), {}, 'ac') as [SlaveBench, SlaveBench];
     const { members } = configuration(4, 'ac');
     a.control({ kind: 'grow', epoch: epoch(4), partition: P, base: epoch(3), members, ownerNonce: 'a.1' });

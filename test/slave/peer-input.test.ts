@@ -49,13 +49,13 @@ const MESSAGES: readonly PeerMessage[] = [
 
 /** All that a message could move, as text. */
 function stateOf({ picture: replica, disk }: SlaveBench): string {
-  const { fence, configuration: own, role, phase, isLevel, committed, given, peers, rounds } = replica;
+  const { fence, configuration: own, role, phase, isInSync, committed, given, peers, rounds } = replica;
   return JSON.stringify([
     fence,
     own,
     role,
     phase,
-    isLevel,
+    isInSync,
     committed,
     [...given],
     [...peers],
@@ -65,7 +65,7 @@ function stateOf({ picture: replica, disk }: SlaveBench): string {
   ]);
 }
 
-/** An owner and its copy, with nothing left to send. */
+/** An owner and its follower, with nothing left to send. */
 function quiet(): readonly [SlaveBench, SlaveBench] {
   const [a, b] = cluster(configuration(3, 'ab'), {}, 'ab') as [SlaveBench, SlaveBench];
   for (const bench of [a, b]) bench.replica.given.clear();
@@ -136,7 +136,7 @@ describe("a peer's message", () => {
     expect(a.sent).to.deep.equal([]);
   });
 
-  it('that is to begin a copy needs a link too (W3)', () => {
+  it('that is to begin a follower needs a link too (W3)', () => {
     const bench = new SlaveBench('c');
     bench.register(configuration(3, 'a'));
     bench.from('a', {

@@ -62,7 +62,7 @@ const PARTITIONS_PER_SLAVE = 16;
 
 const PEER_DISTANCE = 10_000;
 
-/** How many copies there may be where a majority decides. With more, a write would cost too many messages. */
+/** How many replicas there may be where a majority decides. With more, a write would cost too many messages. */
 const COPIES = { least: 3, most: 7 };
 
 const isMajorityPossible = (replicas: number | 'all'): boolean =>

@@ -5,7 +5,7 @@
  *
  *   PIAZZA STATUS           → Status          the gateway only
  *   PIAZZA WHERE key        → Where           any process that knows the view
- *   PIAZZA KEYRANGE         → KeyRange[]      neighbours with the same owner are merged; no copies
+ *   PIAZZA KEYRANGE         → KeyRange[]      neighbours with the same owner are merged; no replicas
  *   PIAZZA KEYRANGE_READ    → KeyRange[]      neighbours with the same members are merged
  *                                             (for people there are KEYRANGE and KEYRANGE_READ, at slaves too)
  *   PIAZZA RING             → RingPicture     the gateway only
@@ -77,7 +77,7 @@ export interface SlaveStatus {
   readonly own: TableCount;
   /** Those of its own keys that are not in database 0. Left out if there are none. */
   readonly ownElsewhere?: readonly DatabaseCount[];
-  /** The partitions of which the slave holds a copy. */
+  /** The partitions of which the slave holds a replica. */
   readonly previous: TableCount;
   /** How late the slave's event loop was, in ms, when it last reported. */
   readonly lag?: number;
@@ -210,7 +210,7 @@ export interface Status {
   readonly safety?: Safety;
   /** Left out unless a server or a slave has a zone. */
   readonly zoneSafety?: Safety;
-  /** In all databases, without copies. Left out until the owner of every partition has reported. */
+  /** In all databases, without replicas. Left out until the owner of every partition has reported. */
   readonly keys?: number | undefined;
   /** When the last complete backup finished, in milliseconds since 1970 by the leader's clock; 0: never. Left out by earlier versions. */
   readonly lastBackupAt?: number;

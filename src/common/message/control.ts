@@ -125,7 +125,7 @@ export interface Newcomer extends Member {
 
 /**
  * What the coordination server wishes for a partition whose members elect their owner. All fields left out: nothing, and
- * a copy that was begun is given up.
+ * a replica that was begun is given up.
  */
 export interface Wish {
   readonly partition: Partition;
@@ -149,7 +149,7 @@ export interface SlaveReport {
   /** About how much data these have. Undefined in slaves from before this was told. */
   readonly ownBytes?: number | undefined;
   readonly previousPartitions: number;
-  /** How many of its copies are not in sync with their owners. Left out if there are none. */
+  /** How many of its replicas are not in sync with their owners. Left out if there are none. */
   readonly outOfSync?: number | undefined;
   /** Its process has been told to stop. Left out if not. */
   readonly isStopping?: boolean | undefined;

@@ -8,7 +8,7 @@
  *
  * There can be thousands of partitions, so each is a short text:
  *
- *     0 s1,s2               open, s1 is the owner, s2 has a copy, and that is as it should be
+ *     0 s1,s2               open, s1 is the owner, s2 has a replica, and that is as it should be
  *     2 s1,s2 s1,s3 s3      unavailable; s1 and s3 should hold it, and it is being copied to s3
  */
 import type { Condition } from '../diagnosis/finding.ts';
@@ -27,7 +27,7 @@ export interface Picture {
 
 export interface PictureSettings {
   readonly partitions: number;
-  /** 0: a copy on every slave. */
+  /** 0: a replica on every slave. */
   readonly replicas: number;
   readonly replication: string;
   readonly heartbeatMs: number;

@@ -41,7 +41,7 @@ import {
   headChange,
   type Journal,
   newJournal,
-  OTHER_COPIES,
+  OTHER_REPLICAS,
   readJournal,
   secretChange,
   startedAt,
@@ -252,7 +252,7 @@ function adviceOf({ message, reason }: StoreFailure, dir: string): string {
 }
 
 const damagedText = (what: string, dir: string): string =>
-  `the metadata log in ${dir} is damaged (${what}). ${OTHER_COPIES}`;
+  `the metadata log in ${dir} is damaged (${what}). ${OTHER_REPLICAS}`;
 
 function replicationOf({ replication }: CoordinationConfig): Replication {
   const found = REPLICATIONS.find((name) => name === replication);

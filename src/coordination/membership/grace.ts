@@ -2,7 +2,7 @@
  * Graces: waits after a death or a return, so that little data moves when a slave merely restarts.
  *
  *     died ────── rejoin grace ──────► its place is given to others        (default 0: at once, for safety)
- *     returned ── hand-back grace ───► what it owned is handed back to it  (its copies are made at once)
+ *     returned ── hand-back grace ───► what it owned is handed back to it  (its replicas are made at once)
  *
  * For a slave that keeps dying, the hand-back grace doubles with each death in ten minutes, up to five times. Graces
  * only change the placement. Safety does not depend on them.

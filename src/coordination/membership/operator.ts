@@ -13,7 +13,7 @@
 import { type DumpLoad, loadAfter } from '../../common/dump-load.ts';
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import { unreachable } from '../../common/invariant.ts';
-import { copiesMinOf, type SlaveRecord } from '../../common/view.ts';
+import { replicasMinOf, type SlaveRecord } from '../../common/view.ts';
 import { forfeit } from '../reconfiguration/director.ts';
 import { forgetGrace } from './grace.ts';
 import { slaveChange, slaveGone } from '../journal.ts';
@@ -167,7 +167,7 @@ function refusalToDrain(state: State, { id, stage }: SlaveRecord): Refusal {
     (other) => other.id !== id && other.stage !== 'dead' && other.stage !== 'draining',
   ).length;
   if (staying === 0) return `${id} is the only slave left: there is no other to move its data to`;
-  const minCopies = copiesMinOf(settingsOf(state));
+  const minCopies = replicasMinOf(settingsOf(state));
   if (staying < minCopies)
     return `--min-replicas ${minCopies} needs ${minCopies} slaves for every write, and without ${id} only ${staying} would be left`;
   return undefined;

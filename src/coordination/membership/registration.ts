@@ -6,7 +6,7 @@
  *     a store opened with --salvage  refused unless it is the last live member of its partitions, failed or not
  *     an id in use by another store  refused while that one lives
  *     same store, same start         a reconnection
- *     same store, later start        a restart: an owner needs a new epoch, a copy goes on
+ *     same store, later start        a restart: an owner needs a new epoch, a replica goes on
  *     same store, earlier start      an old copy of the directory was put back: refused
  *     same store, while it is heard  a copy of a directory that is in use: refused
  *     another store, id free         a stranger without data
@@ -21,7 +21,7 @@ import { MEMBERS_MAX } from '../../common/wire/sound.ts';
 import { onGrown, orderGrow } from '../reconfiguration/director.ts';
 import { askFence } from '../reconfiguration/fencing.ts';
 import { step as stepTally } from '../liveness/heartbeat-tally.ts';
-import { OTHER_COPIES, slaveChange } from '../journal.ts';
+import { OTHER_REPLICAS, slaveChange } from '../journal.ts';
 import { canJudgeJournal } from './credible.ts';
 import { onDamaged, orderRebuild, refusalOfSalvaged } from './damage.ts';
 import { next } from './stages.ts';
@@ -72,7 +72,7 @@ export function onRegister(state: State, link: LinkId, message: Registration): v
   if (isAhead && isOldCopy(state, message)) {
     state.effects.push({
       kind: 'stop',
-      why: `${message.slave} knows epoch ${message.epoch}, but this metadata log ends at ${state.lastNumber}: it is stale. ${OTHER_COPIES}`,
+      why: `${message.slave} knows epoch ${message.epoch}, but this metadata log ends at ${state.lastNumber}: it is stale. ${OTHER_REPLICAS}`,
     });
     return;
   }
@@ -263,7 +263,7 @@ function refusalOfBoot(known: SlaveRecord, { boot }: Registration): Refusal | un
   };
 }
 
-/** A later start at another address has moved, or is a copy. It is a copy if the earlier start outlives its first attempt. */
+/** A later start at another address has moved, or is a replica. It is a replica if the earlier start outlives its first attempt. */
 function refusalOfClone(
   state: State,
   known: SlaveRecord,

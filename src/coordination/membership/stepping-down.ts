@@ -61,7 +61,7 @@ function wantedMeanwhile(
   return [...new Set([...staying, ...stopping.slice(-lacking), ...others])];
 }
 
-/** The slaves that must have the partition first, or its writes would wait for their copies (F9). */
+/** The slaves that must have the partition first, or its writes would wait for their replicas (F9). */
 function sparesFor(
   state: State,
   staying: readonly SlaveId[],
@@ -94,7 +94,7 @@ export function tendStopping(state: State): void {
   }
 }
 
-/** A copy may take minutes, and there is no hand-over before it is done. */
+/** A replica may take minutes, and there is no hand-over before it is done. */
 function dropNeedlessGrows(state: State): void {
   for (const [partition, intention] of state.intentions) {
     if (intention.kind !== 'grow' || state.target[partition]?.includes(intention.learner.slave)) continue;

@@ -1,7 +1,7 @@
 /**
  * The data on which a placement is computed: the ring as flat arrays, and the load of each slave.
  *
- * Nothing is decided here. `placement.ts` chooses owners and limits loads, and `zoned-copies.ts` chooses copies where
+ * Nothing is decided here. `placement.ts` chooses owners and limits loads, and `zoned-replicas.ts` chooses copies where
  * there are zones.
  */
 import type { SlaveId } from '../../common/ids.ts';
@@ -25,7 +25,7 @@ export interface Load {
   readonly met: Int32Array;
   walks: number;
   readonly ownMax: number;
-  readonly copiesMax: number;
+  readonly replicasMax: number;
 }
 
 export function circleOf(ring: Ring, slaves: readonly SlaveId[]): Circle {

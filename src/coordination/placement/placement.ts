@@ -2,12 +2,12 @@
  * The placement: which slaves *should* hold which partition. Which ones *do* is in the view.
  *
  *        p                      Partition p lies at p/partitions of the circle. The first slave on
- *     ───┼──s2──s1──s2──s3──►   the way from there is its owner, and the next ones hold its copies:
+ *     ───┼──s2──s1──s2──s3──►   the way from there is its owner, and the next ones hold its replicas:
  *           own  copy           here s2 and s1 (the second seat of s2 is the same slave).
  *
  * Partitions lie on the circle evenly and in order. So a slave owns runs of neighbouring partitions, which keeps
  * clients' tables short, and only the tokens are uneven. Limits on the load level that out: a slave that already owns
- * ⌈1.25 × the mean⌉ is passed over, and the same limit holds for copies. Partitions choose in a fixed, shuffled order.
+ * ⌈1.25 × the mean⌉ is passed over, and the same limit holds for replicas. Partitions choose in a fixed, shuffled order.
  * In ascending order, those that pass over a full slave would all lie at the far end of its arcs and crowd the same
  * neighbour, and joins would move more data.
  *
@@ -15,17 +15,17 @@
  * predecessor owns, and when a slave dies, its successor takes over the whole arc.
  *
  * Slaves of one zone may fail together. So the copies of a partition are spread over as many zones as possible, and
- * evenly if there are more copies than zones. The owner is chosen by the ring alone. A slave without a zone counts as a
+ * evenly if there are more replicas than zones. The owner is chosen by the ring alone. A slave without a zone counts as a
  * zone of its own. (If all of these were one zone, as in systems with a default rack, the first slave with a named zone
  * would have to hold a copy of everything.) If separate zones and the load limit cannot both be had, zones win: an
- * uneven cluster is slower, but it loses no key when a zone fails. `zoned-copies.ts` shows how the copies are chosen.
+ * uneven cluster is slower, but it loses no key when a zone fails. `zoned-replicas.ts` shows how the replicas are chosen.
  *
  * This is a pure function of ring, settings and zones, so the same ring always gives the same placement.
  *
  * Invariants
  *   1. Every partition has min(replicas, slaves) members, all different; with replicas 0, all slaves.
  *   2. With two tokens or more no slave owns more than `ownMax`.
- *   3. Copies are limited in the same way, but a copy on a full slave is better than none.
+ *   3. Copies are limited in the same way, but a replica on a full slave is better than none.
  *   4. The members of a partition lie in as many zones as possible: min(members, zones).
  *   5. If no two slaves share a zone, the placement is the same as without zones.
  */
@@ -34,7 +34,7 @@ import { SLOTS, type SlaveId } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { type Circle, circleOf, type Load } from './circle.ts';
 import { POINTS, type Ring, slavesOf } from './ring.ts';
-import { copiesAcross, type Zones, zonesOf } from './zoned-copies.ts';
+import { replicasAcross, type Zones, zonesOf } from './zoned-replicas.ts';
 
 /** The settings of the cluster on which the placement depends. */
 export interface PlacementSettings {
@@ -118,7 +118,7 @@ function loadOf(slaves: number, wanted: number, { partitions, tokens }: Placemen
     walks: 0,
     ownMax: bounded ? ownMax(partitions, slaves) : Infinity,
     // If every slave holds everything, there is nothing to choose.
-    copiesMax: bounded && wanted < slaves ? ownMax(partitions * (wanted - 1), slaves) : Infinity,
+    replicasMax: bounded && wanted < slaves ? ownMax(partitions * (wanted - 1), slaves) : Infinity,
   };
 }
 
@@ -137,12 +137,12 @@ function place(circle: Circle, load: Load, want: Want): readonly number[] {
   load.own[owner] = (load.own[owner] ?? 0) + 1;
 
   const from = { ...want, start: seat };
-  const copies =
+  const replicas =
     want.zones === undefined
-      ? copiesAfter(circle, load, from)
-      : copiesAcross(circle, load, { ...from, zones: want.zones });
-  for (const copy of copies) load.copies[copy] = (load.copies[copy] ?? 0) + 1;
-  return [owner, ...copies];
+      ? replicasAfter(circle, load, from)
+      : replicasAcross(circle, load, { ...from, zones: want.zones });
+  for (const copy of replicas) load.copies[copy] = (load.copies[copy] ?? 0) + 1;
+  return [owner, ...replicas];
 }
 
 /**
@@ -158,7 +158,7 @@ function ownerSeat({ seated }: Circle, load: Load, start: number): number {
 }
 
 /** The next different slaves after the owner's seat. Full ones are taken only if there are no others. */
-function copiesAfter({ seated, slaves }: Circle, load: Load, { start, wanted }: Want): readonly number[] {
+function replicasAfter({ seated, slaves }: Circle, load: Load, { start, wanted }: Want): readonly number[] {
   const mark = (load.walks += 1);
   load.met[seated[start] ?? 0] = mark;
   const roomy: number[] = [];
@@ -167,7 +167,7 @@ function copiesAfter({ seated, slaves }: Circle, load: Load, { start, wanted }: 
     const slave = seated[(start + step) % seated.length] ?? 0;
     if (load.met[slave] === mark) continue;
     load.met[slave] = mark;
-    ((load.copies[slave] ?? 0) < load.copiesMax ? roomy : full).push(slave);
+    ((load.copies[slave] ?? 0) < load.replicasMax ? roomy : full).push(slave);
   }
   return full.length === 0 ? roomy : [...roomy, ...full].slice(0, wanted - 1);
 }

@@ -15,7 +15,7 @@ const TOGETHER_BYTES = 1 << 20;
 type Urgency = 'heal' | 'balance';
 
 /** `isForLeaving`: a slave that holds the partition is leaving. `report`: the owner's last. */
-export function mostCopies(urgency: Urgency, isForLeaving: boolean, report?: SlaveReport): number {
+export function mostReplicas(urgency: Urgency, isForLeaving: boolean, report?: SlaveReport): number {
   const usual = PER_SLAVE_MAX[urgency === 'balance' && isForLeaving ? 'leave' : urgency];
   if (report?.ownBytes === undefined) return usual;
   const together = Math.floor((TOGETHER_BYTES * report.ownPartitions) / Math.max(1, report.ownBytes));
@@ -27,7 +27,7 @@ export const urgentFirst = <One extends { readonly urgency: Urgency }>(
 ): readonly One[] =>
   [...steps].sort((a, b) => Number(a.urgency === 'balance') - Number(b.urgency === 'balance'));
 
-/** Counts one more copy for these slaves, unless one of them has its most already. */
+/** Counts one more replica for these slaves, unless one of them has its most already. */
 export function reserve(busy: Map<SlaveId, number>, slaves: readonly SlaveId[], most: number): boolean {
   if (slaves.some((slave) => (busy.get(slave) ?? 0) >= most)) return false;
   for (const slave of slaves) busy.set(slave, (busy.get(slave) ?? 0) + 1);

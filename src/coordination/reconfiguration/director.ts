@@ -31,7 +31,7 @@ import {
   traitsOf,
 } from '../state.ts';
 import { sumCopying, sumNotCopied } from '../reporting/summary.ts';
-import { mostCopies, reserve, urgentFirst } from './copying-limits.ts';
+import { mostReplicas, reserve, urgentFirst } from './copying-limits.ts';
 import { reopen, sendWishes } from './wishes.ts';
 import { avoidedIn } from '../sickness/avoidance.ts';
 import { suspicionOf } from '../sickness/suspicion.ts';
@@ -219,7 +219,7 @@ function startGrows(state: State, steps: readonly (Step & { kind: 'grow' })[]): 
   for (const step of urgentFirst(steps)) {
     const owner = step.members[0];
     if (owner === undefined) continue;
-    const most = mostCopies(
+    const most = mostReplicas(
       step.urgency,
       isAnyLeaving(state, step.members),
       state.sessions.get(owner.slave)?.report,

@@ -9,7 +9,7 @@
  * It returns the next *safe* step for each partition. It keeps no state of its own, so it can be called again at any
  * time. The director carries the steps out.
  *
- * A partition without its owner comes first, then missing copies, then balance.
+ * A partition without its owner comes first, then missing replicas, then balance.
  */
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import { traits } from '../../common/replication.ts';
@@ -104,7 +104,7 @@ function onward(
     });
     return isUnderWay && step.kind !== 'lost' ? undefined : step;
   }
-  // A partition that has lost a member, or must lose one, is unavailable. It cannot wait for a copy to be finished.
+  // A partition that has lost a member, or must lose one, is unavailable. It cannot wait for a replica to be finished.
   const live = configuration.members.filter((member) => isLive(situation, member));
   const without = excluded(situation, partition, live);
   const isWhole = live.length === configuration.members.length && without.length === 0;

@@ -30,8 +30,8 @@ export function selfGovernedStep(
   if (owner === undefined || !live.includes(owner) || !situation.serving.has(partition)) return undefined;
   const wish =
     reliefFor(situation, partition, live) ?? wishFor(situation, partition, { members, live, owner });
-  const isCopyMissing = live.length < (situation.target[partition]?.length ?? 0);
-  const urgency = wish?.comes !== undefined && isCopyMissing ? 'heal' : 'balance';
+  const isReplicaMissing = live.length < (situation.target[partition]?.length ?? 0);
+  const urgency = wish?.comes !== undefined && isReplicaMissing ? 'heal' : 'balance';
   return (
     wish && { kind: 'wish', partition, owner: owner.slave, wish: { ...wish, partition, epoch }, urgency }
   );

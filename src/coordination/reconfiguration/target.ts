@@ -16,7 +16,7 @@ import { withTransfer } from '../membership/transfer.ts';
 import { type Placement, placementOf } from '../placement/placement.ts';
 import { reseated } from '../placement/ring.ts';
 import { singlePlacementOf } from '../placement/single-partition.ts';
-import { zoneNames } from '../placement/zoned-copies.ts';
+import { zoneNames } from '../placement/zoned-replicas.ts';
 import { configurationAt, isAlive, type Seating, settingsOf, type State } from '../state.ts';
 import { avoidedIn, soundFirst } from '../sickness/avoidance.ts';
 import { isAnyShort } from '../membership/members-min.ts';

@@ -12,7 +12,7 @@ import type { AdoptedConfiguration, Wish } from '../../common/message/control.ts
 import type { Configuration } from '../../common/view.ts';
 import { sumCopying } from '../reporting/summary.ts';
 import { configurationAt, isAlive, sendTo, settingsOf, type State } from '../state.ts';
-import { mostCopies, reserve, urgentFirst } from './copying-limits.ts';
+import { mostReplicas, reserve, urgentFirst } from './copying-limits.ts';
 import { isAnyLeaving, ONE_IN } from './hand-overs.ts';
 import type { Step } from './situation.ts';
 import { conclude } from './results.ts';
@@ -77,7 +77,7 @@ function limitsOf(state: State): (step: WishStep) => boolean {
       return reserve(
         busy,
         [owner, wish.comes.slave],
-        mostCopies(urgency, isLeaving, state.sessions.get(owner)?.report),
+        mostReplicas(urgency, isLeaving, state.sessions.get(owner)?.report),
       );
     }
     closing += 1;

@@ -6,14 +6,14 @@
  *
  * The status also says whether it is safe to lose a zone. No probe depends on that (Z5).
  *
- * Only who is heard counts, for copies and for votes. How fresh that knowledge is, is up to the caller (`io/probes.ts`).
+ * Only who is heard counts, for replicas and for votes. How fresh that knowledge is, is up to the caller (`io/probes.ts`).
  */
 import { counted } from '../../common/text/amounts.ts';
 import { isLoading } from '../../common/dump-load.ts';
 import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
 import { isBlocking } from '../../common/message/health.ts';
 import { areMajority } from '../../common/journal/votes.ts';
-import { type Configuration, copiesMinOf } from '../../common/view.ts';
+import { type Configuration, replicasMinOf } from '../../common/view.ts';
 import { complaints } from '../liveness/heartbeat-tally.ts';
 import { isAwaited } from '../reconfiguration/fencing.ts';
 import { isAlive, partitionsText, settingsOf, type State, traitsOf } from '../state.ts';
@@ -27,7 +27,7 @@ import {
   zoneDomainsOf,
   zonesAt,
 } from './machines.ts';
-import { healthOf, newsOf, wantedCopies } from './status.ts';
+import { healthOf, newsOf, wantedReplicas } from './status.ts';
 import { sicknessText } from '../../common/text/sickness-text.ts';
 
 /** Others that are down are only counted. */
@@ -112,10 +112,10 @@ const whyDamaged = ({ sessions }: State): string | undefined =>
   firstOf(sessions.values(), ({ slave, damaged }) => damaged && `slave ${slave} has damaged data`);
 
 function whyNoSecond(state: State, machines: readonly Machine[]): string | undefined {
-  const hasOneCopy = wantedCopies(state) === 1 || state.view.slaves.size === 1;
+  const hasOneReplica = wantedReplicas(state) === 1 || state.view.slaves.size === 1;
   const reasons = [
     ...(machines.length === 1 ? ['everything runs on one machine'] : []),
-    ...(hasOneCopy ? ['no key has a second replica'] : []),
+    ...(hasOneReplica ? ['no key has a second replica'] : []),
   ];
   return reasons.join(', and ') || undefined;
 }
@@ -173,7 +173,7 @@ function whyIncomplete(state: State, slave: SlaveId): string | undefined {
 
 function whyUnsettled(state: State): string | undefined {
   const { configurations } = state.view;
-  const wanted = wantedCopies(state);
+  const wanted = wantedReplicas(state);
   const closed = configurations.filter((configuration, index) => !isOpen(state, configuration, index)).length;
   if (closed > 0) return `${counted(closed, 'partition is', 'partitions are')} changing owner or members`;
   const short = configurations.filter((one, index) => holdersOf(state, one, index).length < wanted).length;
@@ -220,7 +220,7 @@ function lackOfSlaves(state: State, { slaves }: FailureDomain): string | undefin
   const left = [...state.view.slaves.keys()].filter(
     (slave) => isAlive(state, slave) && !slaves.includes(slave),
   );
-  return left.length < copiesMinOf(settingsOf(state))
+  return left.length < replicasMinOf(settingsOf(state))
     ? 'too few slaves would be left for --min-replicas'
     : undefined;
 }

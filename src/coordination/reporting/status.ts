@@ -19,7 +19,7 @@ import { key, partition as partitionAt } from '../../common/ids.ts';
 import { partitionOf, slotOf } from '../../common/slot.ts';
 import {
   type Configuration,
-  copiesMinOf,
+  replicasMinOf,
   isFounded,
   type Member,
   type SlaveRecord,
@@ -59,7 +59,7 @@ export function healthOf(state: State): ClusterState {
   )
     return 'unavailable';
   if (healingPartitions(state) > 0) return 'healing';
-  const wanted = wantedCopies(state);
+  const wanted = wantedReplicas(state);
   return view.configurations.some((configuration) => present(state, configuration).length < wanted)
     ? 'degraded'
     : 'healthy';
@@ -75,13 +75,13 @@ export function present(state: State, { members }: Configuration): readonly Memb
 }
 
 /** How many members a partition should have. With `all`, that is the number of slaves. */
-export function wantedCopies(state: State): number {
+export function wantedReplicas(state: State): number {
   const { replicas } = settingsOf(state);
   const { size } = state.view.slaves;
-  return Math.max(replicas === 0 ? size : replicas, copiesMinOf(settingsOf(state)));
+  return Math.max(replicas === 0 ? size : replicas, replicasMinOf(settingsOf(state)));
 }
 
-/** The number of partitions that are changing owner, waiting for a copy, or not open yet. */
+/** The number of partitions that are changing owner, waiting for a replica, or not open yet. */
 function healingPartitions(state: State): number {
   const { view, target, intentions, serving, closed, unfit } = state;
   let count = 0;
@@ -148,7 +148,7 @@ export function waitingOf(state: State): Waiting {
 }
 
 function withoutWritesOf({ view, closed }: State): Pick<Status, 'withoutWrites'> {
-  const needed = copiesMinOf(view.settings);
+  const needed = replicasMinOf(view.settings);
   const { length } = view.configurations.filter(
     ({ members }, index) => members.length > 0 && members.length < needed && !closed.has(partitionAt(index)),
   );
@@ -162,7 +162,7 @@ function healingOf(state: State): Healing {
   return { partitions, copiedBytes: copied.total, bytesPerSecond: perSecond(copied, now) };
 }
 
-/** How many partitions a slave holds as their owner, and how many as a copy. */
+/** How many partitions a slave holds as their owner, and how many as a replica. */
 interface Held {
   own: number;
   previous: number;
@@ -234,14 +234,14 @@ export function whereOf({ settings, configurations }: View, name: Buffer): Where
   const slot = slotOf(key(name));
   const partition = partitionOf(slot, settings.partitions);
   const configuration = configurations[partition];
-  const [owner, ...copies] = configuration?.members ?? [];
+  const [owner, ...replicas] = configuration?.members ?? [];
   return {
     key: name.toString(),
     slot,
     partition,
     epoch: configuration?.epoch ?? 0,
     ...(owner === undefined ? {} : { owner: owner.slave }),
-    copies: copies.map(({ slave }) => slave),
+    copies: replicas.map(({ slave }) => slave),
   };
 }
 

@@ -66,7 +66,7 @@ export function sumCopying(state: State, learners: readonly Member[]): void {
   }
 }
 
-/** Counts new owners and new copies. The configurations are durable, but not in the view yet. */
+/** Counts new owners and new replicas. The configurations are durable, but not in the view yet. */
 export function sumResults(state: State, results: ReadonlyMap<Partition, Configuration>): void {
   for (const [partition, { members }] of results) {
     const old = configurationAt(state, partition).members;

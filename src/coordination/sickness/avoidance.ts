@@ -9,14 +9,14 @@
 import type { SlaveId } from '../../common/ids.ts';
 import { isSlowing } from '../../common/message/health.ts';
 import { traits } from '../../common/replication.ts';
-import { copiesMinOf, type View } from '../../common/view.ts';
+import { replicasMinOf, type View } from '../../common/view.ts';
 import type { Placement } from '../placement/placement.ts';
 import type { State } from '../state.ts';
 import { severityIn } from './severity.ts';
 
 /** A slave that is merely slow is better than a partition with fewer members. */
 export const soundMinOf = ({ settings }: View): number =>
-  Math.max(copiesMinOf(settings), settings.replicas === 1 ? 1 : 2);
+  Math.max(replicasMinOf(settings), settings.replicas === 1 ? 1 : 2);
 
 export function avoidedIn({ view, stopping }: Pick<State, 'view' | 'stopping'>): ReadonlySet<SlaveId> {
   if (traits[view.settings.replication].isMajorityEnough) return new Set();

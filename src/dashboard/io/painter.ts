@@ -7,7 +7,7 @@
  * A ring that stands still is painted once, and costs nothing after that.
  */
 import { hasHues } from '../hues.ts';
-import type { Column, Copy } from '../layout.ts';
+import type { Column, DrawnReplica } from '../layout.ts';
 import { isOpen } from '../scene.ts';
 import { paintCells } from './cells.ts';
 import { type Bands, bandsOf, type Drawing, innerRadius, shadeOf, tintOf } from './drawing.ts';
@@ -133,7 +133,7 @@ function paintRun(pen: Pen, { column, from, to, lift }: Run, around: Around): vo
   paintOwner(pen, column, { drawing, arc: { radius, height: bands.thick, from, to } });
   let at = radius - bands.thick - bands.gap;
   for (const copy of column.copies) {
-    paintCopy(pen, copy, { ...around, arc: { radius: at, height: bands.copy, from, to } });
+    paintReplica(pen, copy, { ...around, arc: { radius: at, height: bands.copy, from, to } });
     at -= bands.copy + bands.gap;
   }
 }
@@ -155,9 +155,9 @@ function paintOwner(
 }
 
 /** Among greys or thousands of columns a hole is easily overlooked, so there it has the colour of a warning. */
-function paintCopy(
+function paintReplica(
   pen: Pen,
-  { slave, state }: Copy,
+  { slave, state }: DrawnReplica,
   { drawing, arc, isFine, pulse }: Around & { arc: Arc },
 ): void {
   const { theme, scene } = drawing;

@@ -43,13 +43,13 @@ export const USUAL = { hasFaults: false, replication: 'successor', slaves: 5, co
 
 /** What the simulation can show, and the user can look at. */
 export const SLAVES_MAX = 7;
-export const COPIES_MAX = 5;
+export const REPLICAS_MAX = 5;
 
 /** The nearest setup that makes sense. */
 export function sane(setup: Setup): Setup {
   const within = (count: number | undefined, most: number): number | undefined =>
     count === undefined ? undefined : Math.min(most, Math.max(1, Math.round(count)));
-  return { ...setup, slaves: within(setup.slaves, SLAVES_MAX), copies: within(setup.copies, COPIES_MAX) };
+  return { ...setup, slaves: within(setup.slaves, SLAVES_MAX), copies: within(setup.copies, REPLICAS_MAX) };
 }
 
 const DEED = /^([a-z-]+)\.(\d+)@([\d.]+)$/;

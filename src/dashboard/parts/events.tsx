@@ -121,7 +121,7 @@ function waitText(scene: Scene): string {
 
 function endText(end: Incident['end']): string {
   if (end === undefined) return 'No key was affected';
-  return end.hasAllCopies ? 'All replicas restored' : 'Too few are left for all replicas';
+  return end.hasAllReplicas ? 'All replicas restored' : 'Too few are left for all replicas';
 }
 
 /** `after`: how long it took; undefined while it goes on. */

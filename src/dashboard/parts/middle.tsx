@@ -3,7 +3,7 @@ import type { Headline } from '../../common/diagnosis/headline.ts';
 import { countsOf, type Scene } from '../scene.ts';
 import {
   amount,
-  copiesText,
+  replicasText,
   doneText,
   lostWith,
   meaningOf,
@@ -43,7 +43,7 @@ export function Middle({ scene, leftMs, headline }: MiddleProps) {
         <p class="number">
           {[
             ...(isCounted ? [amount(keys, 'key', 'keys')] : []),
-            ...(state === 'healthy' ? [copiesText(settings)] : []),
+            ...(state === 'healthy' ? [replicasText(settings)] : []),
           ].join(' · ')}
         </p>
       )}

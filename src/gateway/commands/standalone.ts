@@ -4,10 +4,10 @@ import type { Standalone } from '../../redis/session/standalone.ts';
 
 /** For `piazza-server`, whose slaves have the ports for clients. */
 export function machinesIn(view: View | undefined): Standalone {
-  const [owner, ...copies] = (view?.configurations[0]?.members ?? []).map(({ slave }) =>
+  const [owner, ...followers] = (view?.configurations[0]?.members ?? []).map(({ slave }) =>
     view?.slaves.get(slave),
   );
-  const replicas = copies.flatMap((copy) =>
+  const replicas = followers.flatMap((copy) =>
     copy === undefined || copy.stage === 'dead'
       ? []
       : [{ host: copy.host, port: copy.readPort ?? copy.port }],

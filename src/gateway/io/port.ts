@@ -84,7 +84,7 @@ export interface GatewayOptions {
   readonly peerPort: number;
   readonly settings: ClusterSettings;
   /**
-   * Which slaves answer reads: the owner, or any member. If the replication protocol makes reads at copies as strong,
+   * Which slaves answer reads: the owner, or any member. If the replication protocol makes reads at followers as strong,
    * it is always any member.
    */
   readonly readFrom: 'owner' | 'any';

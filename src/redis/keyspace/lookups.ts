@@ -40,7 +40,7 @@ interface Around {
   readonly isNoTouch: boolean;
   readonly isLfu: boolean;
   /** Whether every replica answers reads, of which the owner hears nothing. */
-  readonly areCopiesRead: boolean;
+  readonly areFollowersRead: boolean;
 }
 
 export class Lookups {
@@ -96,8 +96,8 @@ export class Lookups {
 
   /** Never more than the truth, since scripts delete keys by it. */
   idleSecondsOf(key: Key): number {
-    const { uses, now, areCopiesRead } = this.#around;
-    return uses === undefined || areCopiesRead ? 0 : Math.floor(uses.idleMsOf(key, now) / 1_000);
+    const { uses, now, areFollowersRead } = this.#around;
+    return uses === undefined || areFollowersRead ? 0 : Math.floor(uses.idleMsOf(key, now) / 1_000);
   }
 
   frequencyOf(key: Key): number {

@@ -202,19 +202,19 @@ export class Audience implements Subscribers {
   }
 
   /**
-   * Reports changes of keys. `areCopiesRead`: clients of this process may read at copies. Otherwise what a copy reports does not
+   * Reports changes of keys. `areFollowersRead`: clients of this process may read at copies. Otherwise what a copy reports does not
    * concern those who have read the key here: the owner has told of it already, and they may have read it again.
    */
-  changed(all: readonly KeyChange[], areCopiesRead = true): void {
+  changed(all: readonly KeyChange[], areFollowersRead = true): void {
     const changes = all.some(isSwap) ? all.filter((change) => !isSwap(change)) : all;
     if (changes !== all) this.missed();
     this.blocked.changed(changes);
     if (this.tracking.isFollowed) {
-      const fromCopies = areCopiesRead ? [] : changes.filter(({ events }) => events.length === 0);
-      const others = fromCopies.length === 0 ? changes : changes.filter(({ events }) => events.length > 0);
+      const fromFollowers = areFollowersRead ? [] : changes.filter(({ events }) => events.length === 0);
+      const others = fromFollowers.length === 0 ? changes : changes.filter(({ events }) => events.length > 0);
       this.tracking.changed(others.map(({ key }) => nameOf(key)));
       this.tracking.changed(
-        fromCopies.map(({ key }) => nameOf(key)),
+        fromFollowers.map(({ key }) => nameOf(key)),
         false,
       );
     }

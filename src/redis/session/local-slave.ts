@@ -57,8 +57,8 @@ export interface LocalReads {
 
 /** The cluster has one partition. */
 export interface LocalSlave {
-  /** Whether it owns the partition and holds its leases. `isCopyEnough`: or may read it as a copy. */
-  serves(isCopyEnough: boolean): boolean;
+  /** Whether it owns the partition and holds its leases. `isFollowerEnough`: or may read it as a copy. */
+  serves(isFollowerEnough: boolean): boolean;
   /** As in `RoleCommands`. */
   awaitsDisk?(connection: ColdClient, requests: readonly Request[]): boolean;
   clientOf(connection: Answering): LocalClient;

@@ -51,7 +51,7 @@ const LOG_LEVELS: Readonly<Record<string, string>> = {
 /** Valkey's names for what is no JSON. */
 const TEXT_FORMATS = ['legacy', 'logfmt'];
 
-const COPIES_NAMES = ['min-replicas-to-write', 'min-slaves-to-write'];
+const REPLICAS_NAMES = ['min-replicas-to-write', 'min-slaves-to-write'];
 
 const known = [
   ...options.keys(),
@@ -59,7 +59,7 @@ const known = [
   ...tuned.map(([name]) => name),
   ...refused.keys(),
   ...passedOver,
-  ...COPIES_NAMES,
+  ...REPLICAS_NAMES,
   'user',
   'rename-command',
   'include',
@@ -92,7 +92,7 @@ function take(sorted: Sorted, directive: Directive): Complaint | undefined {
   if (isRedisName(name)) return takeSetting(sorted, directive, name);
   const read = tunedReaderOf(name);
   if (read !== undefined) return takeTuned(sorted, directive, read);
-  if (COPIES_NAMES.includes(name)) return takeCopies(sorted, directive);
+  if (REPLICAS_NAMES.includes(name)) return takeReplicas(sorted, directive);
   if (name === 'user') sorted.users.push(directive);
   else if (name === 'rename-command') sorted.renames.push(directive);
   else if (name === CONFIG_OPTION && line === undefined) sorted.flags[name] = valueOf(directive);
@@ -174,7 +174,7 @@ function withEarlierPoints(sorted: Sorted, directive: Directive): Directive {
 }
 
 /** Redis counts the replicas, and Piazza the owner, too. Redis' default, 0, stays the default here. */
-function takeCopies(sorted: Sorted, directive: Directive): Complaint | undefined {
+function takeReplicas(sorted: Sorted, directive: Directive): Complaint | undefined {
   const replicas = valueOf(directive);
   if (!/^\d{1,9}$/.test(replicas)) return complaintAbout(directive, 'must be a whole number');
   const copies = Number(replicas) === 0 ? 0 : Math.min(Number(replicas) + 1, serverSettings.minCopies.max);

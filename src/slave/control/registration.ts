@@ -47,7 +47,7 @@ export function holdsAnyLease(state: State, now: Instant): boolean {
 export const readableOf = (state: State, now: Instant): string =>
   replicasOf(state)
     .map((replica) => {
-      const isReadable = isAuthority(replica, now) || state.host.protocol.mayReadCopy(replica, now, now);
+      const isReadable = isAuthority(replica, now) || state.host.protocol.mayReadFollower(replica, now, now);
       return isReadable ? replica.configuration.epoch : '';
     })
     .join();

@@ -37,7 +37,7 @@ export function lookupsFor(state: State, replica: Replica, now: Instant, isNoTou
     now,
     isNoTouch,
     isLfu: isLfu(state.maxmemory.policy),
-    areCopiesRead: state.host.protocol.strongReads !== undefined,
+    areFollowersRead: state.host.protocol.strongReads !== undefined,
   });
 }
 

@@ -14,7 +14,7 @@ const COUNTED_EVERY_MS = 100;
 export interface ClientFigures {
   /** Commands that are not answered yet. */
   readonly pending: number;
-  readonly readsAsCopy: number;
+  readonly readsAsFollower: number;
   readonly readPort: number;
 }
 
@@ -26,7 +26,7 @@ export class SlaveInfo {
     this.#state = state;
   }
 
-  sections({ pending, readsAsCopy, readPort }: ClientFigures): readonly InfoSection[] {
+  sections({ pending, readsAsFollower, readPort }: ClientFigures): readonly InfoSection[] {
     const { view, isRegistered, host, config } = this.#state;
     return [
       [
@@ -37,7 +37,7 @@ export class SlaveInfo {
           ['view_epoch', view?.epoch ?? 0],
           ['commands_pending', pending],
           ['read_port', readPort],
-          ['reads_as_copy', readsAsCopy],
+          ['reads_as_copy', readsAsFollower],
           ['low_on_space', host.isLowOnSpace ? 1 : 0],
           ['vetoes_writes', host.isVetoing ? 1 : 0],
         ],

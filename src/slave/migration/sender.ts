@@ -294,7 +294,7 @@ function tryToAdopt(replica: Replica, host: Host): void {
   const lack = replica.log.end.seq - grow.learner.acked;
   if (lack === 0) return startAdoption(replica, grow, host);
   const mayHold = grow.heldBackUntil === undefined && grow.restUntil <= host.now;
-  if (lack <= host.limits.nearlyLevelEntries && mayHold) {
+  if (lack <= host.limits.nearlyCaughtUpEntries && mayHold) {
     grow.heldBackUntil = after(host.now, HOLD_BACK_MS);
   }
 }

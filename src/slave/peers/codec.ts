@@ -3,7 +3,7 @@
  *
  *     PeerMessage ──encodePeer──► parts ──link──► frame ──decodePeer──► PeerMessage, or an offence
  *
- * All of this is written by hand, because it runs for every copy in every turn, and there are few layouts. `layout.ts`
+ * All of this is written by hand, because it runs for every follower in every turn, and there are few layouts. `layout.ts`
  * describes them, and `envelope.ts` has what all frames begin with. The hello names the version once for each link; this
  * file knows only one.
  *

@@ -115,7 +115,7 @@ export interface PositionItem extends EpochItem {
 /** The most turns that a position names. */
 export const TURNS_MAX = 8;
 
-export interface LevelItem extends EpochItem {
+export interface CatchUpItem extends EpochItem {
   /** The number of the position that this answers. Only the answer to the newest position counts. */
   readonly round: number;
   readonly sentAt: number;
@@ -176,7 +176,7 @@ export type PeerMessage =
   | ({ readonly kind: 'take-over'; readonly highest: Epoch } & EpochItem)
   | { readonly kind: 'probe'; readonly sentAt: number; readonly items: readonly ProbeItem[] }
   | { readonly kind: 'position'; readonly echo: number; readonly items: readonly PositionItem[] }
-  | { readonly kind: 'level'; readonly item: LevelItem }
+  | { readonly kind: 'level'; readonly item: CatchUpItem }
   | ({ readonly kind: 'fetch'; readonly after: number } & EpochItem)
   | { readonly kind: 'fetched'; readonly item: FetchedItem }
   | ({

@@ -40,12 +40,12 @@ import {
   type Replica,
   whenDurable,
 } from './replica.ts';
-import { atRest, type Learning, NEVER_MEMBER, newCopy, newOwner, type Role } from './role.ts';
+import { atRest, type Learning, NEVER_MEMBER, newFollower, newOwner, type Role } from './role.ts';
 
 export interface HardState {
   readonly fence: Epoch;
   readonly configuration: Configuration;
-  /** The grow for which the partition is copied here; 0: none. Only the owner knows whether the copy is complete. */
+  /** The grow for which the partition is copied here; 0: none. Only the owner knows whether the follower is complete. */
   readonly learns: Epoch;
   /** How often the partition was wiped here. What the tables' store holds of an earlier incarnation is void. */
   readonly incarnation: number;
@@ -112,7 +112,7 @@ export function adopt(replica: Replica, configuration: Configuration, host: Host
   replica.configuration = configuration;
   const { role } = replica;
   const isStillOwner = role.kind === 'owner' && !isAnew && configuration.ownerNonce === host.nonce;
-  replica.role = isOwnerIn(configuration, host) ? newOwner(isStillOwner ? role : undefined) : newCopy();
+  replica.role = isOwnerIn(configuration, host) ? newOwner(isStillOwner ? role : undefined) : newFollower();
   meetPeers(replica, host);
   dropHeld(replica);
   // Its owner may not have been heard yet.
@@ -305,6 +305,6 @@ export function recallHardState(replica: Replica, hardState: HardState, host: Ho
 
 function recalledRole({ configuration, learns }: HardState, host: Host): Role {
   if (isOwnerIn(configuration, host)) return newOwner();
-  if (configuration.members.some((member) => isSelf(member, host))) return newCopy();
+  if (configuration.members.some((member) => isSelf(member, host))) return newFollower();
   return learns > 0 ? { kind: 'learner', learns: epoch(learns), learning: undefined } : NEVER_MEMBER;
 }

@@ -3,7 +3,7 @@
  *
  *     command ─► entry, and its events in Redis' words ─► … ─► committed ─► told
  *
- * The events are neither in the log nor sent to copies. A copy says only that a key has changed, for the clients that
+ * The events are neither in the log nor sent to followers. A follower says only that a key has changed, for the clients that
  * have read it there. What a new owner finds in its predecessor's log it reports as `set` or `del`.
  */
 import { isSwap, UNSWAPPED } from '../../redis/keyspace/database-map.ts';
@@ -25,7 +25,7 @@ const NOTHING: readonly string[] = [];
 export type WantedNews = 'none' | 'owned' | 'all';
 
 export class News {
-  isOfCopies = true;
+  isOfFollowers = true;
   /** Changes in entries that are not committed yet, in order. */
   readonly #drafted = new Map<Partition, Drafted[]>();
   #told: KeyChange[] = [];
@@ -43,7 +43,7 @@ export class News {
   settle(entry: Entry, isOwner: boolean, map = UNSWAPPED): void {
     const drafted = this.#draftedAt(entry.partition, entry);
     if (isOwner && drafted !== undefined) return addAll(this.#told, drafted);
-    if (!isOwner && !this.isOfCopies) return;
+    if (!isOwner && !this.isOfFollowers) return;
     const shown = effectsOf(entry).filter((effect) => !isHidden(effect.key) || isSwap(effect));
     addAll(this.#told, map.selectedChanges(shown.map((effect) => changeOf(effect, isOwner))));
   }
@@ -69,7 +69,7 @@ export class News {
 export function newsFor(wanted: WantedNews, before: News | undefined): News | undefined {
   if (wanted === 'none') return undefined;
   const news = before ?? new News();
-  news.isOfCopies = wanted === 'all';
+  news.isOfFollowers = wanted === 'all';
   return news;
 }
 

@@ -2,13 +2,13 @@
  * The contract of replication protocols: which way a partition's log takes from its owner to the other members, which
  * member is the first to know that all of them hold it, and which ones may answer a strong read.
  *
- *     successor   owner ──► every copy             the owner knows first, and tells the copies
+ *     successor   owner ──► every follower             the owner knows first, and tells the followers
  *     chain       owner ──► copy ──► … ──► copy    the last copy knows first, and tells those before it
- *     two-phase   owner ──► every copy             as in successor; before each write, all members vote
- *     raft        owner ──► every copy             a majority is enough, and the members elect their owner
+ *     two-phase   owner ──► every follower             as in successor; before each write, all members vote
+ *     raft        owner ──► every follower             a majority is enough, and the members elect their owner
  *
  * The protocols share everything else. A new owner finds the best log, and a sender brings a member in sync before it
- * streams (`owner.ts`). A receiver stores the log durably (`copy.ts`). Fences, leases and growing are the same.
+ * streams (`owner.ts`). A receiver stores the log durably (`follower.ts`). Fences, leases and growing are the same.
  *
  * The rest of the slave's machine asks these methods, too. All other code goes by the traits in
  * `common/replication.ts`. `protocols.ts` lists the protocols.
@@ -46,16 +46,16 @@ export interface Protocol<Replica, Progress, Host> {
   sendableOf(replica: Replica): number;
   /** The owner has appended an entry to its log. It is on its way to the disk. */
   onProposed(replica: Replica, item: AppendItem, host: Host): void;
-  /** More of the log is durable here. `taken`, at a copy: the frame that brought the last of it. */
+  /** More of the log is durable here. `taken`, at a follower: the frame that brought the last of it. */
   onStored(replica: Replica, taken: Sent | undefined, host: Host): void;
   /** One of the sinks has acknowledged more. */
   onAcked(replica: Replica, sink: Progress, host: Host): void;
   /** Time has passed, or the partition was opened. */
   onTick(replica: Replica, host: Host): void;
-  /** Whether this copy may answer a READONLY client's request that came at `since`. */
-  mayReadCopy(replica: Replica, now: Instant, since: Instant): boolean;
+  /** Whether this follower may answer a READONLY client's request that came at `since`. */
+  mayReadFollower(replica: Replica, now: Instant, since: Instant): boolean;
   /**
-   * Defined if copies answer reads as strongly as the owner does (`reads.ts`). Otherwise their answers may be a moment
+   * Defined if followers answer reads as strongly as the owner does (`reads.ts`). Otherwise their answers may be a moment
    * old.
    */
   readonly strongReads?: StrongReads<Replica, Host>;

@@ -21,7 +21,7 @@ import { effectsOf } from '../log/entry.ts';
 import { advance } from './history.ts';
 import type { CommitItem, EpochItem } from '../peers/messages.ts';
 import type { Asked, Sent, StrongReads } from './protocol.ts';
-import { type Host, isConfirmed, isFenced, isLevel, isLevelCopy, type Replica } from './replica.ts';
+import { type Host, isConfirmed, isFenced, isInSync, isCaughtUp, type Replica } from './replica.ts';
 
 /**
  * How long to wait for an answer before asking again. A frame may be lost, or another member may be the one to ask now.
@@ -57,18 +57,18 @@ export class ReadsAnywhere implements StrongReads<Replica, Host> {
 
   onQuery(replica: Replica, { from, sentAt }: Sent, { partition, epoch }: EpochItem, host: Host): void {
     const isAsked = this.#knowsFirst(replica, host) && replica.configuration.epoch === epoch;
-    if (!isAsked || !isLevel(replica) || isFenced(replica)) return;
+    if (!isAsked || !isInSync(replica) || isFenced(replica)) return;
     host.out.version(from, sentAt, { partition, epoch, committed: replica.committed });
   }
 
   onVersion(replica: Replica, askedAt: number, { epoch, committed }: CommitItem, host: Host): void {
-    if (replica.configuration.epoch !== epoch || isFenced(replica) || !isLevel(replica)) return;
+    if (replica.configuration.epoch !== epoch || isFenced(replica) || !isInSync(replica)) return;
     advance(replica, Math.min(committed, replica.durable), host);
     answerReads(replica, host, askedAt);
   }
 
   /**
-   * Whether this member is the first to know what is committed, and does know it already. A copy does once it has
+   * Whether this member is the first to know what is committed, and does know it already. A follower does once it has
    * committed everything that it was last brought in sync with, and the owner once it is open. Before that, members
    * that are gone may have shown clients more than this one knows to be committed.
    */
@@ -76,7 +76,7 @@ export class ReadsAnywhere implements StrongReads<Replica, Host> {
     if (this.#firstToKnow(configuration) !== self.slave) return false;
     return role.kind === 'owner'
       ? role.phase === 'open'
-      : role.kind === 'copy' && committed >= role.levelledTo;
+      : role.kind === 'follower' && committed >= role.levelledTo;
   }
 
   #query(replica: Replica, host: Host): void {
@@ -88,13 +88,13 @@ export class ReadsAnywhere implements StrongReads<Replica, Host> {
   }
 }
 
-/** Whether a copy may answer a strong read that came at `since` (W5). */
+/** Whether a follower may answer a strong read that came at `since` (W5). */
 export const mayReadStrongly = (replica: Replica, now: Instant, since: Instant): boolean =>
-  isLevelCopy(replica) && (now < replica.authorityUntil || isConfirmed(replica, since));
+  isCaughtUp(replica) && (now < replica.authorityUntil || isConfirmed(replica, since));
 
 /**
  * Whether an uncommitted entry may touch one of the keys; no keys: whether there is any uncommitted entry. The owner
- * has a list of them. A copy searches its log, but not far, since asking another member is never wrong.
+ * has a list of them. A follower searches its log, but not far, since asking another member is never wrong.
  */
 function isDirty({ role, log, committed, prepared, table }: Replica, named: readonly Key[]): boolean {
   if (log.end.seq === committed) return false;

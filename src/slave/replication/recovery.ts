@@ -2,7 +2,7 @@
  * Crash recovery: reads a slave's hard state, its tables and its write-ahead log back from its stores.
  *
  * Everything is checked before it is used (I5): records against their sums, and log entries against those before them.
- * The data is kept, but nothing is served yet. An owner waits for a new epoch (F5), a copy for a probe, and a learner
+ * The data is kept, but nothing is served yet. An owner waits for a new epoch (F5), a follower for a probe, and a learner
  * for news whether it was adopted. Only a learner that had not begun is wiped.
  */
 import type { Partition } from '../../common/ids.ts';

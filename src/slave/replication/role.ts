@@ -19,7 +19,7 @@ import type { CopyMode, Vote } from '../peers/messages.ts';
 import type { Progress } from './progress.ts';
 import type { TableScrub } from '../storage/table-scrub.ts';
 
-export type Role = Absent | Learner | Copy | Owner;
+export type Role = Absent | Learner | Follower | Owner;
 
 /** Not a member. It may still hold what it had as one, so that it lacks only the changes if it returns. */
 export interface Absent {
@@ -37,14 +37,14 @@ export interface Learner {
   readonly learning: Learning | undefined;
 }
 
-export interface Copy {
-  readonly kind: 'copy';
+export interface Follower {
+  readonly kind: 'follower';
   /** Its source has told it where the log ends. Before that it takes no entries and answers no reads. */
-  isLevel: boolean;
+  isInSync: boolean;
   /** How many positions it has sent. Each has its own number, even if a probe came twice. */
   rounds: number;
   /** The position that its source has not answered yet. */
-  levelRound: number | undefined;
+  catchUpRound: number | undefined;
   /** Since when it has waited for that answer, or for its next part. */
   waitingSince: Instant;
   /** Where the log ended when it was last brought in sync. Other members may know that more of it is committed. */
@@ -71,7 +71,7 @@ export interface Owner {
   calm: { readonly number: Epoch; readonly until: Instant } | undefined;
   /** The member to which it hands the partition over as soon as nothing is under way (`raft/members.ts`). */
   heir: { readonly slave: SlaveId; readonly until: Instant } | undefined;
-  /** Requests wait until less of the log is on its way to the copies. */
+  /** Requests wait until less of the log is on its way to the followers. */
   isCongested: boolean;
   /** What gateways' writes were answered since it opened and before, including what is not committed yet (E2). */
   doneWrites: DoneWrites;
@@ -145,11 +145,11 @@ export interface Learning {
 
 export const NEVER_MEMBER: Absent = { kind: 'absent', retiredAt: NEVER };
 
-export const newCopy = (): Copy => ({
-  kind: 'copy',
-  isLevel: false,
+export const newFollower = (): Follower => ({
+  kind: 'follower',
+  isInSync: false,
   rounds: 0,
-  levelRound: undefined,
+  catchUpRound: undefined,
   waitingSince: NEVER,
   levelledTo: 0,
 });
@@ -177,8 +177,8 @@ export function atRest(role: Role): Role {
       return role;
     case 'learner':
       return { ...role, learning: undefined };
-    case 'copy':
-      return newCopy();
+    case 'follower':
+      return newFollower();
     case 'owner':
       return newOwner(role);
     default:

@@ -1,17 +1,17 @@
 /**
  * `successor` replication, Piazza's own: primary to backups, after PacificA (Lin et al., 2008).
  *
- *     owner ── entry, while its own disk still writes ──► every copy
+ *     owner ── entry, while its own disk still writes ──► every follower
  *           ◄── held durably ────────────────────────────
  *           ── committed, with the next entry ──────────►
  *
  * One hop out and one back, however many copies there are. Only the owner knows at once what is committed, so it alone
- * answers strong reads. A copy learns it a little later, and answers clients that accept that (READONLY).
+ * answers strong reads. A follower learns it a little later, and answers clients that accept that (READONLY).
  */
 import { settleOwner, tellCommitted } from './owner.ts';
 import { giveAgain, NO_ECHO } from './leases.ts';
 import type { Progress } from './progress.ts';
-import { mayReadCopy, type ReplicationProtocol } from './replica.ts';
+import { mayReadFollower, type ReplicationProtocol } from './replica.ts';
 
 const NOBODY: readonly Progress[] = [];
 
@@ -44,5 +44,5 @@ export const successor: ReplicationProtocol = {
     tellCommitted(replica, replica.peers.values(), host);
   },
 
-  mayReadCopy,
+  mayReadFollower,
 };

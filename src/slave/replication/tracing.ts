@@ -59,7 +59,7 @@ export function follow(
   if (traced.length < TRACED_MAX) traced.push(one);
 }
 
-/** The log is held up to here, by the owner or by a copy. */
+/** The log is held up to here, by the owner or by a follower. */
 export function noteHeld(traced: readonly Traced[], what: string, upTo: number, now: Instant): void {
   for (const { trace, seq } of traced) if (seq <= upTo) mark(trace, what, now);
 }

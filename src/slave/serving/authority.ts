@@ -17,7 +17,7 @@ import {
   hasLapsed,
   isAuthority,
   isConfirmed,
-  isLevelCopy,
+  isCaughtUp,
   isOpen,
   type Replica,
 } from '../replication/replica.ts';
@@ -27,7 +27,7 @@ import type { State } from '../state.ts';
 /** What decides who may answer a client's request. */
 export interface Access {
   readonly isRead: boolean;
-  /** The client reads from copies, too. */
+  /** The client reads from followers, too. */
   readonly isReadOnly: boolean;
 }
 
@@ -62,10 +62,10 @@ export const isOwnerNow = (replica: Replica, now: Instant, since: Instant): bool
 export const isVouchedFor = ({ role }: Replica, since: Instant): boolean =>
   role.kind === 'owner' && role.isSeated && role.vouchedAt >= since;
 
-/** Whether this slave, as a copy, may answer a READONLY client's request that came at `since`. */
+/** Whether this slave, as a follower, may answer a READONLY client's request that came at `since`. */
 export function mayReadHere(state: State, index: Partition, now: Instant, since = now): boolean {
   const replica = state.replicas[index];
-  return replica !== undefined && state.host.protocol.mayReadCopy(replica, now, since);
+  return replica !== undefined && state.host.protocol.mayReadFollower(replica, now, since);
 }
 
 /** Whether a request that is refused now may be answered after a round trip, because others can say what is missing. */
@@ -73,7 +73,7 @@ export function isWorthAsking(state: State, index: Partition, wish: Access, now:
   const replica = state.replicas[index];
   if (replica === undefined) return false;
   const { role } = replica;
-  if (role.kind !== 'owner') return wish.isRead && wish.isReadOnly && isLevelCopy(replica);
+  if (role.kind !== 'owner') return wish.isRead && wish.isReadOnly && isCaughtUp(replica);
   return hasLapsed(replica, now) || (wish.isRead && role.isSeated && state.isRegistered);
 }
 

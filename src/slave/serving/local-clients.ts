@@ -45,13 +45,13 @@ export class LocalClients implements LocalSlave {
     this.#writes = new PlainWrites(parts.host.state);
   }
 
-  serves(isCopyEnough: boolean): boolean {
+  serves(isFollowerEnough: boolean): boolean {
     const { host } = this.#parts;
     const replica = host.state.replicas[ONLY];
     // An elected owner may be replaced at any time while it lives. Then only numbered writes have a known outcome.
     if (replica === undefined || host.state.host.protocol.elections !== undefined) return false;
     const now = host.now();
-    return isAuthority(replica, now) || (isCopyEnough && mayReadHere(host.state, ONLY, now));
+    return isAuthority(replica, now) || (isFollowerEnough && mayReadHere(host.state, ONLY, now));
   }
 
   /** What is forwarded to another machine reads nothing here. */

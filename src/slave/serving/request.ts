@@ -55,8 +55,8 @@ export interface Request extends Wanted {
    * (P4).
    */
   readonly at: Instant;
-  /** Whether its client reads from copies, too, and this slave is a copy that may answer. */
-  readonly isAtCopy: boolean;
+  /** Whether its client reads from followers, too, and this slave is a follower that may answer. */
+  readonly isAtFollower: boolean;
   /** For a write from a gateway, which may send it again. */
   readonly once?: Once | undefined;
   /** Whether it came behind an unfinished request of its own connection, whose effects it must see. */

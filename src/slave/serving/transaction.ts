@@ -1,6 +1,6 @@
 /**
  * A transaction as one write: each command is evaluated on top of those before it, and all their effects make one log
- * entry. So every copy has either the whole transaction or nothing of it.
+ * entry. So every follower has either the whole transaction or nothing of it.
  *
  * A watched key is unchanged if it still holds the same value. (In Redis it is also changed if somebody writes the same
  * value again.)

@@ -101,7 +101,7 @@ describe('a slave that steps down', () => {
     expect([bench.members, isReleased(bench, owner)]).to.deep.equal([`${next}${last}`, true]);
   });
 
-  it('does not wait for a copy that is being made to it', () => {
+  it('does not wait for a replica that is being made to it', () => {
     const bench = running('abc', { settings, policy });
     const [owner = '', , last = ''] = bench.members;
     stop(bench, last);

@@ -157,7 +157,7 @@ describe('the placement', () => {
   });
 
   describe('in balance', () => {
-    it('keeps the copies even too, where there are slaves to choose from', () => {
+    it('keeps the replicas even too, where there are slaves to choose from', () => {
       for (let seed = 0; seed < 30; seed += 1) {
         for (const [slaves, replicas] of [
           [5, 2],
@@ -258,7 +258,7 @@ function twinOf(slaves: readonly SlaveId[], { partitions, replicas, tokens }: Pl
       Array.from({ length: tokens }, (_, counter) => ({ at: hash32(`${slave}#${counter}`), slave })),
     )
     .sort((a, b) => a.at - b.at || (a.slave < b.slave ? -1 : 1));
-  const copiesWanted = (replicas === 0 ? slaves.length : Math.min(replicas, slaves.length)) - 1;
+  const replicasWanted = (replicas === 0 ? slaves.length : Math.min(replicas, slaves.length)) - 1;
   const isBounded = tokens !== 1;
   const owned: SlaveId[] = [];
   const copied: SlaveId[] = [];
@@ -278,12 +278,12 @@ function twinOf(slaves: readonly SlaveId[], { partitions, replicas, tokens }: Pl
     const owner = walked[seat]?.slave ?? slaveId('nobody');
     const next = [...walked.slice(seat), ...walked.slice(0, seat)].map(({ slave }) => slave);
     const others = [...new Set(next)].filter((slave) => slave !== owner);
-    const copiesMax = Math.ceil((1.25 * partitions * copiesWanted) / slaves.length);
+    const replicasMax = Math.ceil((1.25 * partitions * replicasWanted) / slaves.length);
     const isFull = (slave: SlaveId): boolean =>
-      isBounded && copiesWanted + 1 < slaves.length && times(copied, slave) >= copiesMax;
+      isBounded && replicasWanted + 1 < slaves.length && times(copied, slave) >= replicasMax;
     const copies = [...others.filter((slave) => !isFull(slave)), ...others.filter(isFull)].slice(
       0,
-      copiesWanted,
+      replicasWanted,
     );
     owned.push(owner);
     copied.push(...copies);

@@ -82,7 +82,7 @@ describe('in a cluster with one partition', () => {
     expect([bench.state.health, bench.stageOf('h')]).to.deep.equal(['healthy', 'alive']);
   });
 
-  it('a slave of another zone replaces a copy, never the owner', () => {
+  it('a slave of another zone replaces a replica, never the owner', () => {
     const bench = running('', { settings });
     for (const name of 'abc') start(bench, name, { zone: 'east' });
     obey(bench, LONG_MS);
@@ -106,7 +106,7 @@ describe('in a cluster with one partition', () => {
     expect(bench.state.health).to.equal('healthy');
   });
 
-  it('an owner that is drained hands over to a copy', () => {
+  it('an owner that is drained hands over to a replica', () => {
     const bench = running('abcd', { settings });
     const [owner = '', ...copies] = bench.members;
     bench.order({ kind: 'drain', slave: slaveId(owner) });

@@ -10,7 +10,7 @@ const PARTITIONS = 64;
 
 type Calm = Kind<ToSlave, 'calm'>;
 
-/** `a` and `b` share 64 partitions without copies, and `b` is to leave. */
+/** `a` and `b` share 64 partitions without replicas, and `b` is to leave. */
 function leaving(): CoordinatorBench {
   const { bench } = founded('ab', { ...SETTINGS, partitions: PARTITIONS, replicas: 1 });
   for (const name of 'ab') serve(bench, name);

@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { placementOf } from '../../../src/coordination/placement/placement.ts';
 import { ringOf } from '../../../src/coordination/placement/ring.ts';
 import { slaveId } from '../../../src/common/ids.ts';
-import { zoneNames } from '../../../src/coordination/placement/zoned-copies.ts';
+import { zoneNames } from '../../../src/coordination/placement/zoned-replicas.ts';
 import { CoordinatorBench } from '../../support/fakes/coordinator-bench.ts';
 import { SETTINGS } from '../../support/fakes/slave-bench.ts';
 

@@ -89,7 +89,7 @@ describe('wishes', () => {
     expect(bench.journal.configurations[P]?.epoch).to.equal(21);
   });
 
-  it('ask the owner for a copy when a member has died, and never fence', () => {
+  it('ask the owner for a replica when a member has died, and never fence', () => {
     const { bench, members } = open();
     const [owner = '', , third = ''] = members;
     const other = 'abcd'.split('').find((name) => !members.includes(name)) ?? '';

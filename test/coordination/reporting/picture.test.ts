@@ -5,7 +5,7 @@ import { PictureChanges, pictureOf } from '../../../src/coordination/reporting/p
 import { cast, growing } from '../../support/fakes/coordinator-scenes.ts';
 
 describe('the picture of a cluster', () => {
-  it('has each partition with its owner, its copies, and what is being copied', () => {
+  it('has each partition with its owner, its replicas, and what is being copied', () => {
     const { bench, owner, copy } = cast();
     expect(pictureOf(bench.state, 0).rows).to.deep.equal([`0 ${owner},${copy}`]);
     const learning = growing();

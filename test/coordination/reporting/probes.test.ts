@@ -91,7 +91,7 @@ describe('whether it is safe to lose a machine', () => {
     expect(safe(cluster('abc', { replicas: 2 }).bench)).to.equal('ok');
   });
 
-  it('is never so with one machine, or with one copy', () => {
+  it('is never so with one machine, or with one replica', () => {
     expect(safe(cluster('a', { replicas: 1 }).bench, { servers: 'a' })).to.equal(
       'everything runs on one machine, and no key has a second replica',
     );

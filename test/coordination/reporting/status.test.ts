@@ -40,7 +40,7 @@ describe('the health of a cluster', () => {
     expect(healthOf(bench.state)).to.equal('unavailable');
   });
 
-  it('is healthy when every partition is open and has all its copies', () => {
+  it('is healthy when every partition is open and has all its replicas', () => {
     expect(healthOf(founded('abc').bench.state)).to.equal('healthy');
   });
 
@@ -80,7 +80,7 @@ describe('the health of a cluster', () => {
     expect(healthOf(bench.state)).to.equal('degraded');
   });
 
-  it('is degraded with a single slave where two copies are asked for', () => {
+  it('is degraded with a single slave where two replicas are asked for', () => {
     expect(healthOf(founded('a').bench.state)).to.equal('degraded');
   });
 

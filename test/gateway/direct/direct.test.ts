@@ -200,13 +200,13 @@ describe('commands at a gateway in a slave', () => {
       const client = redis.clientAt(other);
       client.connection.isForReads = true;
       redis.clientAt(owner).say('SET k old');
-      // A copy hears with the next write that one is committed.
+      // A follower hears with the next write that one is committed.
       renewLeases();
       redis.until(() => other.commands.local.serves(true));
       return client;
     }
 
-    it('are read at the copy, but at the owner for a client that caches them', () => {
+    it('are read at the follower, but at the owner for a client that caches them', () => {
       const client = reader();
       const { coverage } = redis.cluster;
       const before = coverage.commandsDirect;

@@ -4,7 +4,7 @@ import { CRASHES, CUTS, under } from '../worlds.ts';
 
 const CHAIN = 'src/slave/replication/chain/chain.ts';
 const READS = 'src/slave/replication/reads.ts';
-const COPY = 'src/slave/replication/copy.ts';
+const COPY = 'src/slave/replication/follower.ts';
 const OWNER = 'src/slave/replication/owner.ts';
 
 const bugs: readonly Bug[] = [
@@ -46,8 +46,8 @@ const bugs: readonly Bug[] = [
     edits: [
       {
         file: OWNER,
-        find: '    const entries = log.between(sent, last, host.limits.levelBytes);\n    sent = entries.at(-1)?.seq ?? sent;\n',
-        replace: '    const entries = log.between(last, last, host.limits.levelBytes);\n    sent = last;\n',
+        find: '    const entries = log.between(sent, last, host.limits.catchUpBytes);\n    sent = entries.at(-1)?.seq ?? sent;\n',
+        replace: '    const entries = log.between(last, last, host.limits.catchUpBytes);\n    sent = last;\n',
       },
     ],
   },

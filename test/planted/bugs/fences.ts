@@ -12,10 +12,8 @@ const CONFIGURATIONS = 'src/slave/configurations.ts';
 
 const OWN_LOG_FOR_THE_BEST = {
   file: OWNER,
-  find: `  role.fetchingFrom = best.slave;
-  if (best.slave === undefined) levelAll(replica, host);
-  else fetch(replica, best.slave, replica.committed, host);`,
-  replace: '  levelAll(replica, host);',
+  find: '  role.fetchingFrom = best.slave;\n  if (best.slave === undefined) catchUpAll(replica, host);\n  else fetch(replica, best.slave, replica.committed, host);',
+  replace: '  catchUpAll(replica, host);',
 };
 
 export const fences: readonly Bug[] = [
@@ -209,7 +207,7 @@ export const fences: readonly Bug[] = [
     edits: [
       OWN_LOG_FOR_THE_BEST,
       {
-        file: 'src/slave/replication/copy.ts',
+        file: 'src/slave/replication/follower.ts',
         find: '  cutAfter(replica, item.end.seq, host);\n',
         replace: '',
       },

@@ -16,7 +16,8 @@ export const grow: readonly Bug[] = [
       {
         file: SENDER,
         find: '  if (lack === 0) return startAdoption(replica, grow, host);\n',
-        replace: '  if (lack <= host.limits.nearlyLevelEntries) return startAdoption(replica, grow, host);\n',
+        replace:
+          '  if (lack <= host.limits.nearlyCaughtUpEntries) return startAdoption(replica, grow, host);\n',
       },
     ],
   },
@@ -80,7 +81,7 @@ export const grow: readonly Bug[] = [
     test: 'test/slave/migration/receiver.test.ts',
     edits: [
       {
-        file: 'src/slave/replication/copy.ts',
+        file: 'src/slave/replication/follower.ts',
         find: '      if (learningOf(replica) !== learning) continue;\n',
         replace: '',
       },
@@ -164,7 +165,7 @@ export const grow: readonly Bug[] = [
         replace: '  member.slave === self.slave;\n',
       },
       {
-        file: 'src/slave/replication/copy.ts',
+        file: 'src/slave/replication/follower.ts',
         find: 'slave === host.self.slave && store === host.self.store,',
         replace: 'slave === host.self.slave,',
       },

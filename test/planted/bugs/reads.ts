@@ -74,9 +74,9 @@ export const reads: readonly Bug[] = [
     edits: [
       {
         file: REPLICA,
-        find: '  if (!isLevelCopy(replica)) return false;\n',
+        find: '  if (!isCaughtUp(replica)) return false;\n',
         replace:
-          "  if (replica.role.kind === 'learner') return true;\n  if (!isLevelCopy(replica)) return false;\n",
+          "  if (replica.role.kind === 'learner') return true;\n  if (!isCaughtUp(replica)) return false;\n",
       },
     ],
   },

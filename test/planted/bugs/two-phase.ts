@@ -70,7 +70,7 @@ const bugs: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/replication/two-phase/two-phase.ts',
-        find: '  mayReadCopy: mayReadStrongly,\n',
+        find: '  mayReadFollower: mayReadStrongly,\n',
         replace: '',
       },
     ],

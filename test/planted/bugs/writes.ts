@@ -2,7 +2,7 @@
 import type { Bug } from '../bug.ts';
 import { RESENDING } from '../worlds.ts';
 
-const COPY = 'src/slave/replication/copy.ts';
+const COPY = 'src/slave/replication/follower.ts';
 const HISTORY = 'src/slave/replication/history.ts';
 const OWNER = 'src/slave/replication/owner.ts';
 const LANE = 'src/gateway/lane.ts';
@@ -65,10 +65,10 @@ export const writes: readonly Bug[] = [
         find: "  if (replica.role.kind !== 'learner') return isOfSource(replica, from, item, host);\n",
         replace: "  if (replica.role.kind !== 'learner') return true;\n",
       },
-      { file: COPY, find: '  if (!isLevel(replica)) return false;\n', replace: '' },
+      { file: COPY, find: '  if (!isInSync(replica)) return false;\n', replace: '' },
       {
         file: COPY,
-        find: '  if (replica.fence !== epoch || isFenced(replica) || !isLevel(replica)) return;\n',
+        find: '  if (replica.fence !== epoch || isFenced(replica) || !isInSync(replica)) return;\n',
         replace: '',
       },
     ],
@@ -85,7 +85,7 @@ export const writes: readonly Bug[] = [
       },
       {
         file: COPY,
-        find: '  if (replica.fence !== epoch || isFenced(replica) || !isLevel(replica)) return;\n',
+        find: '  if (replica.fence !== epoch || isFenced(replica) || !isInSync(replica)) return;\n',
         replace: '',
       },
     ],
@@ -97,8 +97,8 @@ export const writes: readonly Bug[] = [
     edits: [
       {
         file: COPY,
-        find: "role.kind !== 'copy' || role.levelRound !== item.round || !isOfSource(",
-        replace: "role.kind !== 'copy' || !isOfSource(",
+        find: "role.kind !== 'follower' || role.catchUpRound !== item.round || !isOfSource(",
+        replace: "role.kind !== 'follower' || !isOfSource(",
       },
     ],
   },
@@ -108,7 +108,7 @@ export const writes: readonly Bug[] = [
     leavesOut: 'A copy that returns keeps the tail that never became history.',
     guardedBy:
       'F4: the best log of all members is history, so no member has a tail beyond it; and who is left out is wiped.',
-    test: 'test/slave/replication/copy.test.ts',
+    test: 'test/slave/replication/follower.test.ts',
     edits: [{ file: COPY, find: '  cutAfter(replica, item.end.seq, host);\n', replace: '' }],
   },
   {
@@ -137,9 +137,9 @@ export const writes: readonly Bug[] = [
       },
       {
         file: COPY,
-        find: '  if (isForUs(replica, from, item, host) && isLevel(replica))\n    advance(replica, Math.min(item.committed, replica.durable), host);',
+        find: '  if (isForUs(replica, from, item, host) && isInSync(replica))\n    advance(replica, Math.min(item.committed, replica.durable), host);',
         replace:
-          '  if (isForUs(replica, from, item, host) && isLevel(replica)) advance(replica, item.committed, host);',
+          '  if (isForUs(replica, from, item, host) && isInSync(replica)) advance(replica, item.committed, host);',
       },
     ],
   },

@@ -223,9 +223,9 @@ describe('the audience', () => {
       );
     follow(cora);
     follow(everything, 'BCAST');
-    const toldBy = (events: readonly string[], areCopiesRead: boolean): readonly number[] => {
+    const toldBy = (events: readonly string[], areFollowersRead: boolean): readonly number[] => {
       world.say(cora, 'GET', key);
-      world.audience.changed([{ key, events }], areCopiesRead);
+      world.audience.changed([{ key, events }], areFollowersRead);
       return [cora.heard().length, everything.heard().length];
     };
     expect(toldBy(['set'], false)).to.deep.equal([1, 1]);

@@ -10,7 +10,7 @@ import { invariant } from '../../../src/common/invariant.ts';
 import { Failure, type Reply } from '../../../src/common/reply.ts';
 import { partitionOf } from '../../../src/common/slot.ts';
 import type { Change } from '../../../src/common/store/ordered-store.ts';
-import { copiesMinOf } from '../../../src/common/view.ts';
+import { replicasMinOf } from '../../../src/common/view.ts';
 import { logSpan } from '../../../src/slave/log/store-layout.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Connection } from '../connection.ts';
@@ -100,9 +100,9 @@ export class Writer {
       return;
     }
     this.acknowledged.push(world.now);
-    if (write.disks.size < copiesMinOf(settings)) this.#searchLogs(write);
+    if (write.disks.size < replicasMinOf(settings)) this.#searchLogs(write);
     invariant(
-      write.disks.size >= copiesMinOf(settings),
+      write.disks.size >= replicasMinOf(settings),
       () =>
         `${write.mark} is acknowledged, and is only on the disk of ${[...write.disks].join(', ') || 'nobody'}`,
     );

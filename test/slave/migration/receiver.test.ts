@@ -245,7 +245,7 @@ describe('a learner', () => {
     bench.open('a');
     bench.register(configuration(3, 'ac'));
     bench.from('a', beginOf(4, BASE));
-    expect(bench.picture.role).to.equal('copy');
+    expect(bench.picture.role).to.equal('follower');
   });
 
   it('takes up no configuration from before the one that it is to join: what it held then is gone', () => {
@@ -260,7 +260,7 @@ describe('a learner', () => {
     bench.persist();
     const again = bench.restart();
     again.register(configuration(2, 'bc'));
-    expect(again.picture.role).to.not.equal('copy');
+    expect(again.picture.role).to.not.equal('follower');
   });
 
   it('does not begin the same grow again after a restart: what it has may have been adopted', () => {

@@ -27,7 +27,7 @@ describe('an owner that is told to grow', () => {
     exchange([a, c]);
     expect(a.replica.configuration).to.deep.equal(configuration(4, 'ac'));
     expect(grown(a)).to.deep.equal([{ kind: 'grown', partition: P, configuration: configuration(4, 'ac') }]);
-    expect(c.picture).to.include({ role: 'copy', isLevel: true });
+    expect(c.picture).to.include({ role: 'follower', isInSync: true });
     expect(valueAt(c, K1)).to.equal('one');
   });
 

@@ -35,7 +35,7 @@ describe('a fence', () => {
     b.fence(7);
     expect(a.run(`GET ${K1}`)).to.equal(undefined);
     expect(a.run(`SET ${K1} x`)).to.equal('TRYAGAIN');
-    expect(a.picture).to.include({ phase: 'closed', isLevel: false });
+    expect(a.picture).to.include({ phase: 'closed', isInSync: false });
     expect(a.replica.log.end.seq).to.equal(0);
   });
 
@@ -108,7 +108,7 @@ describe('a fence', () => {
     a.fence(8);
     a.persist();
     expect(lastAnswer(a)?.promised, 'b is no member any more').to.deep.equal([{ slave: 'b', ms: 300 }]);
-    expect(b.picture.role).to.equal('copy');
+    expect(b.picture.role).to.equal('follower');
   });
 
   it('tells, soon after a start, that everybody may have been promised something', () => {
@@ -208,7 +208,7 @@ describe('a learner', () => {
     a.run(`SET ${K1} one`);
     exchange([a, c], (_from, { message }) => message.kind === 'probe');
     c.announce(configuration(4, 'ac'));
-    expect(c.picture).to.include({ role: 'copy', committed: 0 });
+    expect(c.picture).to.include({ role: 'follower', committed: 0 });
     expect(lookup(c.tables, c.replica.table, K1)?.value.toString(), 'from the snapshot').to.equal('one');
     c.announce(configuration(5, 'a'));
     c.persist();

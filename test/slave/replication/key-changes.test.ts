@@ -26,7 +26,7 @@ describe('news of keys', () => {
     for (const bench of [a, b]) bench.feed({ kind: 'news', wanted: 'all' });
   });
 
-  /** Until both have it, the copy also that it is history. */
+  /** Until both have it, the follower also that it is history. */
   const settle = (): void => {
     exchange([a, b]);
     a.wait(20);
@@ -34,7 +34,7 @@ describe('news of keys', () => {
     exchange([a, b]);
   };
 
-  it('are told by who owns them and by who holds a copy, when all hold them', () => {
+  it('are told by who owns them and by who holds a follower, when all hold them', () => {
     a.ask(`SET ${K1} 1`, `INCR ${K1}`, `SET ${K2} x EX 10`);
     a.persist();
     expect(newsOf(a), 'the copy lacks it still').to.deep.equal([]);

@@ -19,7 +19,7 @@ import {
   WALL_AT_START,
 } from '../../support/fakes/slave-bench.ts';
 
-/** An owner and its copy, level, and no promise younger than this moment. */
+/** An owner and its follower, level, and no promise younger than this moment. */
 function pair(): readonly [SlaveBench, SlaveBench] {
   const benches = cluster(configuration(3, 'ab'), {}, 'ab') as [SlaveBench, SlaveBench];
   for (const bench of benches) bench.wait(1_000);
@@ -129,7 +129,7 @@ describe('a slave that is asked for a promise', () => {
     expect(a.lastSent('pong').items).to.deep.equal([]);
     expect(given(a)).to.deep.equal([]);
     expect(a.replica.authorityUntil).to.equal(-1);
-    expect(b.picture.role).to.equal('copy');
+    expect(b.picture.role).to.equal('follower');
   });
 
   it('gives none under a hard state that is not durable yet', () => {
@@ -218,7 +218,7 @@ describe("a partition's clock", () => {
   });
 });
 
-describe('a copy that is asked by a READONLY client', () => {
+describe('a follower that is asked by a READONLY client', () => {
   const reads = (bench: SlaveBench): boolean => mayReadHere(bench.state, P, instant(bench.now));
 
   it('answers while the promise of the owner holds (W5)', () => {
@@ -230,7 +230,7 @@ describe('a copy that is asked by a READONLY client', () => {
     expect(reads(b)).to.equal(false);
   });
 
-  it('answers only while it is level, and not when it is fenced', () => {
+  it('answers only while it is caught up, and not when it is fenced', () => {
     const [a, b] = pair();
     b.from('a', pong(b.now));
     const { configuration: own } = a.replica;

@@ -9,7 +9,7 @@ import { propose } from '../../../src/slave/replication/owner.ts';
 import type { Position } from '../../../src/slave/log/position.ts';
 import { entries, entry, put } from '../../support/entries.ts';
 import { cluster, configuration, exchange, K1, K2, P, SlaveBench } from '../../support/fakes/slave-bench.ts';
-import { newCopy } from '../../../src/slave/replication/role.ts';
+import { newFollower } from '../../../src/slave/replication/role.ts';
 
 const at = (number: number, seq: number): Position => ({ epoch: epoch(number), seq });
 
@@ -52,7 +52,7 @@ function levelling(names: string, log: string): readonly [SlaveBench, Peers] {
   before.register(configuration(2, 'ba'));
   before.open('b');
   const items = entries(log).map((one) => ({ partition: P, epoch: epoch(2), committed: 0, entry: one }));
-  before.replica.role = { ...newCopy(), isLevel: true };
+  before.replica.role = { ...newFollower(), isInSync: true };
   before.from('b', { kind: 'append', sentAt: 1, items });
   before.persist();
   const owner = before.restart({ boot: 1 });
@@ -317,7 +317,7 @@ describe('an open owner', () => {
     expect(owner.replica.peers.get(slaveId('b'))?.heldUntil).to.be.below(owner.now);
   });
 
-  it('tells its copies what became history, with the next write or at the next tick', () => {
+  it('tells its followers what became history, with the next write or at the next tick', () => {
     const [owner, peers] = open();
     owner.ask(`SET ${K1} x`);
     owner.persist();
@@ -351,7 +351,7 @@ describe('an open owner', () => {
   });
 });
 
-describe('an owner and its copies', () => {
+describe('an owner and its followers', () => {
   it('lose nothing when frames are lost: the gap is found and filled', () => {
     const benches = cluster(configuration(3, 'abc')) as [SlaveBench, SlaveBench, SlaveBench];
     const [a, b, c] = benches;

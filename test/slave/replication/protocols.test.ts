@@ -1,7 +1,7 @@
 /** What all programs are told of the replication protocols, against the protocols themselves. */
 import { expect } from 'chai';
 
-import { copiesWith, REPLICATIONS, traits } from '../../../src/common/replication.ts';
+import { replicasWith, REPLICATIONS, traits } from '../../../src/common/replication.ts';
 import { protocols } from '../../../src/slave/replication/protocols.ts';
 
 describe('the traits of a replication protocol', () => {
@@ -20,7 +20,7 @@ describe('the traits of a replication protocol', () => {
 
     it(`count as many copies of a write as ${replication} waits for`, () => {
       for (const members of [1, 2, 3, 4, 5, 6, 7])
-        expect(copiesWith(replication, members)).to.equal((protocol.quorumOf?.(members) ?? members) - 1);
+        expect(replicasWith(replication, members)).to.equal((protocol.quorumOf?.(members) ?? members) - 1);
     });
   }
 });

@@ -33,7 +33,7 @@ describe('a read in a chain', () => {
     const [, b] = chainThatRenews();
     const answers = [K1, K2].map((name) => {
       const script = `EVAL_RO return(redis.call('get','${name}')) 1 ${K2}`;
-      const request = b.request(script, { isAtCopy: true, keys: [key(Buffer.from(K2))] });
+      const request = b.request(script, { isAtFollower: true, keys: [key(Buffer.from(K2))] });
       b.feed({ kind: 'requests', requests: [request] });
       return b.answers.get(request.ticket);
     });
@@ -76,7 +76,7 @@ describe('a read in a chain', () => {
     pass(a, b);
     b.persist();
     b.sent = [];
-    const requests = [K1, K2, K1].map((name) => b.request(`GET ${name}`, { isAtCopy: true }));
+    const requests = [K1, K2, K1].map((name) => b.request(`GET ${name}`, { isAtFollower: true }));
     b.feed({ kind: 'requests', requests });
     expect(b.sentOf('query').map(({ items }) => items)).to.deep.equal([[{ partition: P, epoch: 3 }]]);
   });
@@ -118,7 +118,7 @@ describe('a read in a chain', () => {
     pass(again, b);
     again.control({ kind: 'fence', epoch: epoch(9), partitions: [partition(1)] });
     pass(b, again);
-    expect(again.picture).to.include({ isLevel: true, committed: 0 });
+    expect(again.picture).to.include({ isInSync: true, committed: 0 });
     renewPromises([a, b, again]);
     const read = readAt(again, K1);
     expect(read()).to.equal(undefined);
@@ -126,7 +126,7 @@ describe('a read in a chain', () => {
     expect(read()).to.equal('x');
   });
 
-  it('of a key whose time is over at a copy is for the owner to answer (W4)', () => {
+  it('of a key whose time is over at a follower is for the owner to answer (W4)', () => {
     const [a, b, c] = chainOfThree();
     a.ask(`SET ${K1} x PX 50`);
     exchange([a, b, c]);

@@ -237,7 +237,7 @@ describe('a slave that comes back', () => {
 });
 
 describe('a slave that crashed in the middle of its work', () => {
-  /** An owner with a copy; the first key is stored, the second only logged. */
+  /** An owner with a follower; the first key is stored, the second only logged. */
   function worked(): SlaveBench {
     const [a, b] = ['a', 'b'].map((name) => new SlaveBench(name)) as [SlaveBench, SlaveBench];
     for (const bench of [a, b]) bench.open(bench === a ? 'b' : 'a');

@@ -22,7 +22,7 @@ type Renew = Kind<PeerMessage, 'renew'>;
 const EVERY_MS = 170;
 const PAST_ALL_MS = 1_000;
 
-/** An owner and its copy. No lease is younger than this moment, and no renewal was sent before. */
+/** An owner and its follower. No lease is younger than this moment, and no renewal was sent before. */
 function pair(): readonly [SlaveBench, SlaveBench] {
   const benches = cluster(configuration(3, 'ab'), {}, 'ab') as [SlaveBench, SlaveBench];
   for (const bench of benches) {

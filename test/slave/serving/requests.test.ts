@@ -23,7 +23,7 @@ import {
   WALL_AT_START,
 } from '../../support/fakes/slave-bench.ts';
 
-/** An owner and its copy. */
+/** An owner and its follower. */
 const pair = (settings = SETTINGS): readonly [SlaveBench, SlaveBench] =>
   cluster(configuration(3, 'ab'), { settings }, 'ab') as [SlaveBench, SlaveBench];
 
@@ -119,7 +119,7 @@ describe('a write', () => {
   it('is given up when its time is over: uncertain, since it was logged (W2)', () => {
     const [a] = pair();
     const [logged = 0, unlogged = 0] = a.ask(`SET ${K1} x`, `SETNX ${K1} y`);
-    // The copy has promised to go on with it a moment ago, so it may be slow.
+    // The follower has promised to go on with it a moment ago, so it may be slow.
     a.wait(2 * SETTINGS.requestTimeoutMs);
     a.tick();
     expect(answersOf(a, [logged, unlogged])).to.deep.equal([undefined, undefined]);
@@ -287,7 +287,7 @@ describe('a slave that does not answer for a slot', () => {
 });
 
 describe('what a script publishes', () => {
-  it('is announced before its entry leaves, and sent when all copies have that, before its answer', () => {
+  it('is announced before its entry leaves, and sent when all followers have that, before its answer', () => {
     const [a, b] = pair();
     const told = (): readonly string[] =>
       a.effects

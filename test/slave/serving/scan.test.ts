@@ -39,7 +39,7 @@ describe('the members of a partition that is handed over', () => {
 });
 
 describe('an owner whose promises run out while DBSIZE waits for the commands before it', () => {
-  it('asks its copy, and then counts', () => {
+  it('asks its follower, and then counts', () => {
     const scene = new ServingScene('ab');
     const benches = [scene.bench, ...scene.others];
     scene.say(`SET ${K1} x`);

@@ -40,8 +40,8 @@ export function pass(from: SlaveBench, to: SlaveBench): void {
 
 /** A client that has said READONLY reads here: the answer, or nothing yet. */
 export function readAt(bench: SlaveBench, name: string): () => string | undefined {
-  const isAtCopy = mayReadHere(bench.state, P, instant(bench.now));
-  const request = bench.request(`GET ${name}`, { isAtCopy });
+  const isAtFollower = mayReadHere(bench.state, P, instant(bench.now));
+  const request = bench.request(`GET ${name}`, { isAtFollower });
   bench.feed({ kind: 'requests', requests: [request] });
   return () => bench.answers.get(request.ticket);
 }

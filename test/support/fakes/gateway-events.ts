@@ -24,10 +24,10 @@ export type Event =
   | { readonly kind: 'tell'; readonly lost: number | undefined }
   | { readonly kind: 'leave'; readonly client: number }
   | { readonly kind: 'pass'; readonly ms: number }
-  | AtCopy;
+  | AtFollower;
 
 /** On a slave's read link; a slave catches up with what was written to a partition. */
-export type AtCopy = { readonly atCopy: true; readonly slave: number } & (
+export type AtFollower = { readonly atFollower: true; readonly slave: number } & (
   | { readonly kind: 'read'; readonly count: number; readonly mood: Mood }
   | { readonly kind: 'deliver'; readonly count: number }
   | { readonly kind: 'break' }
@@ -69,15 +69,20 @@ export const event: fc.Arbitrary<Event> = fc.oneof(
 );
 
 /** More of these, where copies answer. */
-const atCopy = { atCopy: fc.constant(true as const), slave };
+const atFollower = { atFollower: fc.constant(true as const), slave };
 
 export const eventAtCopies: fc.Arbitrary<Event> = fc.oneof(
   { weight: 36, arbitrary: event },
-  { weight: 8, arbitrary: fc.record({ ...atCopy, kind: fc.constant('read' as const), count, mood }) },
-  { weight: 8, arbitrary: fc.record({ ...atCopy, kind: fc.constant('deliver' as const), count }) },
-  { weight: 2, arbitrary: fc.record({ ...atCopy, kind: fc.constant('break' as const) }) },
+  { weight: 8, arbitrary: fc.record({ ...atFollower, kind: fc.constant('read' as const), count, mood }) },
+  { weight: 8, arbitrary: fc.record({ ...atFollower, kind: fc.constant('deliver' as const), count }) },
+  { weight: 2, arbitrary: fc.record({ ...atFollower, kind: fc.constant('break' as const) }) },
   {
     weight: 3,
-    arbitrary: fc.record({ ...atCopy, kind: fc.constant('catch-up' as const), partition: place, by: count }),
+    arbitrary: fc.record({
+      ...atFollower,
+      kind: fc.constant('catch-up' as const),
+      partition: place,
+      by: count,
+    }),
   },
 );

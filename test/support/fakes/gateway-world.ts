@@ -96,7 +96,7 @@ const usual: Config = {
   requestTimeoutMs: 3000,
   commandsMax: 1000,
   readFrom: 'owner',
-  areCopiesStrong: false,
+  areFollowersStrong: false,
   readersMax: 1000,
   largeBytes: 1000,
 };

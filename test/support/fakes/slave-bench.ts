@@ -21,7 +21,7 @@ import { interpreter } from './desk-options.ts';
 import { commandOf, runOf } from '../../../src/redis/commands/registry.ts';
 import type { PeerMessage } from '../../../src/slave/peers/messages.ts';
 import { recover } from '../../../src/slave/replication/recovery.ts';
-import { growOf, isLevel, learningOf, type Replica } from '../../../src/slave/replication/replica.ts';
+import { growOf, isInSync, learningOf, type Replica } from '../../../src/slave/replication/replica.ts';
 import type { Request } from '../../../src/slave/serving/request.ts';
 import { checkInvariants, step } from '../../../src/slave/slave.ts';
 import {
@@ -325,7 +325,7 @@ export class SlaveBench {
       grows: spec?.grows === true,
       from: this,
       at: instant(this.now),
-      isAtCopy: false,
+      isAtFollower: false,
       isBehind: false,
       ...more,
     };
@@ -408,8 +408,8 @@ export function pictureOf(replica: Replica) {
     ...rest,
     role: role.kind,
     phase: role.kind === 'owner' ? role.phase : 'closed',
-    isLevel: isLevel(replica),
-    rounds: role.kind === 'copy' ? role.rounds : 0,
+    isInSync: isInSync(replica),
+    rounds: role.kind === 'follower' ? role.rounds : 0,
     grow: growOf(replica),
     learns: role.kind === 'learner' ? role.learns : 0,
     learning: learningOf(replica),

@@ -225,7 +225,7 @@ export class ClusterProcesses {
   }
 
   /** How many reads a slave has answered as a copy since it started. */
-  async readsAsCopy(id: string): Promise<number> {
+  async readsAsFollower(id: string): Promise<number> {
     const slave = new Redis({ host: HOST, port: this.seat(id).port });
     try {
       return Number(/reads_as_copy:(\d+)/.exec(await slave.info('piazza'))?.[1]);

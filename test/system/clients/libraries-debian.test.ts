@@ -216,7 +216,7 @@ except redis.ResponseError: print(c.acl_log()[0]['client-info']['cmd'])
       await Promise.all(keys.map((key) => writer.set(key, key)));
       writer.disconnect();
       await pause(COPY_LAG_MS);
-      const before = await cluster.readsAsCopy('s1');
+      const before = await cluster.readsAsFollower('s1');
       const { run, script } = library;
       const [program, option] = run;
       const text = script
@@ -224,7 +224,7 @@ except redis.ResponseError: print(c.acl_log()[0]['client-info']['cmd'])
         .replaceAll('PORT', `${cluster.ports.port}`)
         .replaceAll('PID', `${cluster.slave('s2').pid}`);
       expect(await toolOutput(program, [option, text])).to.equal('all\nall again\n');
-      expect(await cluster.readsAsCopy('s1')).to.be.above(before);
+      expect(await cluster.readsAsFollower('s1')).to.be.above(before);
       await cluster.startAll();
     });
   }

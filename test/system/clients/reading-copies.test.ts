@@ -76,8 +76,8 @@ describe('reads from copies', function () {
     return client;
   }
 
-  const readsAsCopy = (): Promise<readonly number[]> =>
-    Promise.all(cluster.ids.map((id) => cluster.readsAsCopy(id)));
+  const readsAsFollower = (): Promise<readonly number[]> =>
+    Promise.all(cluster.ids.map((id) => cluster.readsAsFollower(id)));
 
   it('happen at the port for reads without a word, and no write', async () => {
     const [name = ''] = KEYS;
@@ -104,10 +104,10 @@ describe('reads from copies', function () {
     it(`happen with ${title}, at every slave`, async () => {
       const reader = await connect(cluster.ports.port);
       ends.push(() => reader.end());
-      const before = await readsAsCopy();
+      const before = await readsAsFollower();
       for (let round = 0; round < 3; round += 1)
         expect(await Promise.all(KEYS.map((key) => reader.get(key)))).to.deep.equal(KEYS);
-      const after = await readsAsCopy();
+      const after = await readsAsFollower();
       const answered = after.map((count, index) => count - (before[index] ?? 0));
       expect(Math.min(...answered), `by slave: ${answered.join()}`).to.be.above(0);
       // A third of them, with `all`, if chance were fair.

@@ -9,7 +9,7 @@ import { EventLog, Incidents } from '../../parts/events.tsx';
 import { Header } from '../../parts/header.tsx';
 import { Ring } from '../../parts/ring.tsx';
 import type { Lab } from '../io/lab.ts';
-import { COPIES_MAX, SLAVES_MAX, USUAL } from '../link.ts';
+import { REPLICAS_MAX, SLAVES_MAX, USUAL } from '../link.ts';
 import type { Setup } from '../messages.ts';
 import { Breakage } from './breakage.tsx';
 import { Guide } from './guide.tsx';
@@ -136,7 +136,7 @@ function Settings({ lab }: { readonly lab: Lab }) {
       />
       <Count
         name="Replicas"
-        most={COPIES_MAX}
+        most={REPLICAS_MAX}
         value={setup.copies}
         onChange={(value) => change({ copies: number(value) })}
       />

@@ -31,9 +31,9 @@ const lineOf = ({ firstSlot, lastSlot, owner, address = '', copies }: KeyRange):
 const textOf = ({ id, address }: Place): Buffer => Buffer.from(`${address} ${id}`.trimStart());
 
 /** The ranges, in order. With copies, neighbours form one range only if all their members are the same. */
-export function keyRangesOf(view: View, withCopies: boolean): readonly KeyRange[] {
+export function keyRangesOf(view: View, withReplicas: boolean): readonly KeyRange[] {
   const slotsEach = SLOTS / view.settings.partitions;
-  return runsOf(view, withCopies ? Infinity : 1).map(({ first, last, slaves }) => {
+  return runsOf(view, withReplicas ? Infinity : 1).map(({ first, last, slaves }) => {
     const [owner, ...copies] = slaves.map((id) => placeOf(view, id));
     return {
       firstSlot: first,

@@ -1,5 +1,5 @@
 /** WAIT and WAITAOF. Both answer at once, since no write is acknowledged before its replicas have it. */
-import { copiesWith } from '../../../common/replication.ts';
+import { replicasWith } from '../../../common/replication.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { View } from '../../../common/view.ts';
@@ -19,15 +19,15 @@ const notFlushed = new Failure(
  * The copies that surely have each acknowledged write, whatever its partition. More may have it where a majority is enough, but
  * only the owner could know that.
  */
-function copiesOf(view: View): number {
+function replicasIn(view: View): number {
   const members = view.configurations.flatMap(({ epoch, members: all }) => (epoch > 0 ? [all.length] : []));
-  return members.length === 0 ? 0 : copiesWith(view.settings.replication, Math.min(...members));
+  return members.length === 0 ? 0 : replicasWith(view.settings.replication, Math.min(...members));
 }
 
 export function wait([, wanted = EMPTY, patience = EMPTY]: readonly Buffer[], view: View): Reply {
   const [copies, timeout] = [integerOf(wanted), integerOf(patience)];
   if (copies === undefined || timeout === undefined) return notAnInteger;
-  return timeout < 0 ? badTimeout : copiesOf(view);
+  return timeout < 0 ? badTimeout : replicasIn(view);
 }
 
 /** `WAITAOF numlocal numreplicas timeout` */
@@ -41,5 +41,5 @@ export function waitaof(args: readonly Buffer[], view: View): Reply {
     members.every(({ slave }) => view.slaves.get(slave)?.durability === 'fsync'),
   );
   if (!isFlushed && local === 1) parser.fail(notFlushed);
-  return parser.finish(isFlushed ? [1, copiesOf(view)] : [0, 0]);
+  return parser.finish(isFlushed ? [1, replicasIn(view)] : [0, 0]);
 }

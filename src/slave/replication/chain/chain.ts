@@ -20,7 +20,7 @@
 import type { SlaveId } from '../../../common/ids.ts';
 import type { Configuration } from '../../../common/view.ts';
 import { advance } from '../history.ts';
-import { bringLevel, heldUpTo, probe, settleOwner, tellCommitted } from '../owner.ts';
+import { bringUpToDate, heldUpTo, probe, settleOwner, tellCommitted } from '../owner.ts';
 import type { Progress } from '../progress.ts';
 import { answerReads, mayReadStrongly, ReadsAnywhere } from '../reads.ts';
 import { type Host, isOpen, type Replica, type ReplicationProtocol } from '../replica.ts';
@@ -47,7 +47,7 @@ function pass(replica: Replica, host: Host): void {
   for (const progress of sinksOf(replica, host)) {
     if (progress.state === 'probing') {
       if (progress.probedAt < 0) probe(replica, progress, host);
-      else bringLevel(replica, host);
+      else bringUpToDate(replica, host);
       continue;
     }
     // A node that had nothing to acknowledge was rightly silent. Its silence counts from now on.
@@ -89,7 +89,7 @@ export const chain: ReplicationProtocol = {
 
   onStored(replica, _, host) {
     // Until it is open, a new owner sends nothing but the best log.
-    if (replica.role.kind === 'copy' || isOpen(replica)) pass(replica, host);
+    if (replica.role.kind === 'follower' || isOpen(replica)) pass(replica, host);
     commitHeld(replica, host);
   },
 
@@ -100,7 +100,7 @@ export const chain: ReplicationProtocol = {
     strongReads.onTick(replica, host);
   },
 
-  mayReadCopy: mayReadStrongly,
+  mayReadFollower: mayReadStrongly,
 
   strongReads,
 };

@@ -77,12 +77,12 @@ function standsFrom(replica: Replica, host: Host): Instant {
   const { now, leaseMs, startedAt, self } = host;
   let quiet = later(standing.quietUntil, after(startedAt, leaseMs));
   for (const until of given.values()) quiet = later(quiet, until);
-  const [owner = self, ...copies] = configuration.members;
+  const [owner = self, ...replicas] = configuration.members;
   quiet = host.busy.silenceEnd(quiet, self.slave, owner.slave);
   if (now < quiet) return quiet;
   const place = Math.max(
     0,
-    copies.findIndex(({ slave }) => slave === self.slave),
+    replicas.findIndex(({ slave }) => slave === self.slave),
   );
   const chance = hash32(`${partition} ${sworn} ${self.slave}`) / 2 ** 32;
   // A sick member lets all others try first (U4).

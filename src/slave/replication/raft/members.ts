@@ -1,7 +1,7 @@
 /**
  * How the owner changes the members of its partition, and hands it over.
  *
- *     add       copy everything to the learner ─► it is level ─► elected anew, with the longer list
+ *     add       copy everything to the learner ─► it is caught up ─► elected anew, with the longer list
  *     remove    elected anew, with the shorter list
  *     hand over hold writes back ─► the heir has everything ─► close for good ─► "take over" ─► the heir is elected
  *
@@ -103,8 +103,8 @@ export function handOver(replica: Replica, host: Host): void {
   const { role, peers, log, committed, waiting, partition, configuration } = replica;
   if (role.kind !== 'owner' || role.heir === undefined || role.phase !== 'open') return;
   const { slave, until } = role.heir;
-  const isLevel = peers.get(slave)?.acked === log.end.seq && committed === log.end.seq;
-  if (isLevel && waiting.length === 0) {
+  const isInSync = peers.get(slave)?.acked === log.end.seq && committed === log.end.seq;
+  if (isInSync && waiting.length === 0) {
     const highest = nextEpoch(replica);
     // From here on it answers nobody under this epoch, whatever happens. So leases to it bind no one (R10).
     fence(replica, highest, host, noop);
@@ -122,7 +122,7 @@ export function onTakeOver(
   host: Host,
 ): void {
   const { configuration, standing, role } = replica;
-  const isHeir = role.kind === 'copy' && configuration.epoch === released && !isFenced(replica);
+  const isHeir = role.kind === 'follower' && configuration.epoch === released && !isFenced(replica);
   if (!isHeir || configuration.members[0]?.slave !== from) return;
   if (standing.highest < highest) standing.highest = highest;
   const members = ownerFirst(configuration, host.self.slave);

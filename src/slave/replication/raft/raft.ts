@@ -1,12 +1,12 @@
 /**
  * Raft (Ongaro and Ousterhout, 2014): a majority is enough, for a write as for an election.
  *
- *     owner ── entry, while its own disk still writes ──► every copy
+ *     owner ── entry, while its own disk still writes ──► every follower
  *           ◄── held durably ────────────────────────────  a majority is enough, whichever it is
  *           ── committed, with the next entry ──────────►
  *
- * So a copy that is slow or dead costs nothing, and the members replace a dead owner without the coordination server.
- * The log, its way to the copies and the way in which a new owner brings them in sync are those of `successor`.
+ * So a follower that is slow or dead costs nothing, and the members replace a dead owner without the coordination server.
+ * The log, its way to the followers and the way in which a new owner brings them in sync are those of `successor`.
  *
  * An elected owner begins its epoch with an entry that changes nothing. Only when a majority holds that one does it know
  * how far the log is committed (R8).
@@ -38,7 +38,7 @@ function onElected(replica: Replica, host: Host): void {
   }
 }
 
-/** More of the log is held by the owner or by a copy. */
+/** More of the log is held by the owner or by a follower. */
 function commitHeld(replica: Replica, host: Host): void {
   const { role, log, peers, durable, needed, configuration } = replica;
   if (role.kind !== 'owner' || role.phase === 'closed') return;

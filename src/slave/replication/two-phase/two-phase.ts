@@ -1,11 +1,11 @@
 /**
  * Two-phase replication: all members vote before a write, and each of them answers strong reads (`../reads.ts`).
  *
- *     owner ── vote-request ──► every copy       first phase: unless all say yes, nothing has happened (`voting.ts`)
+ *     owner ── vote-request ──► every follower       first phase: unless all say yes, nothing has happened (`voting.ts`)
  *           ◄── vote ──────────
- *           ── entry ─────────► every copy       second phase: as with `successor`
+ *           ── entry ─────────► every follower       second phase: as with `successor`
  *           ◄── held durably ──
- *           ── committed ─────► every copy       at once, so that the copies seldom need to ask
+ *           ── committed ─────► every follower       at once, so that the followers seldom need to ask
  *
  * The log entry itself is what binds a member. So a vote need not be durable: a member that has crashed is brought in
  * sync before it takes anything new.
@@ -42,7 +42,7 @@ export const twoPhase: ReplicationProtocol = {
     remindVoters(replica, host);
   },
 
-  mayReadCopy: mayReadStrongly,
+  mayReadFollower: mayReadStrongly,
 
   strongReads,
 

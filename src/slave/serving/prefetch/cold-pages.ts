@@ -13,7 +13,7 @@ import { Draft } from '../../../redis/keyspace/draft.ts';
 import { Refusal } from '../../../redis/keyspace/refusal.ts';
 import { timeOf } from '../../../redis/keyspace/time.ts';
 import { unlessBroken } from '../../replication/damage.ts';
-import { clockOf, isLevelCopy, isOpen, type Replica } from '../../replication/replica.ts';
+import { clockOf, isCaughtUp, isOpen, type Replica } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
 import { prefetchRecord } from '../../storage/tables.ts';
 import { PartitionGround } from '../ground.ts';
@@ -64,7 +64,7 @@ function dryRun(
   run: Run,
 ): Prefetch | undefined {
   // Any other may have a collection without its pages.
-  if (!isOpen(replica) && !isLevelCopy(replica)) return undefined;
+  if (!isOpen(replica) && !isCaughtUp(replica)) return undefined;
   const { partition, table } = replica;
   const { now, wall, tables } = state.host;
   const ground = new PartitionGround(state, replica, timeOf(clockOf(replica, now), wall), 'committed');

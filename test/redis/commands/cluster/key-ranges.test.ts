@@ -78,8 +78,8 @@ describe('KEYRANGE_READ', () => {
   });
 
   it('counts the partitions of each range, and covers all slots', () => {
-    for (const withCopies of [false, true]) {
-      const ranges = keyRangesOf(usual, withCopies);
+    for (const withReplicas of [false, true]) {
+      const ranges = keyRangesOf(usual, withReplicas);
       expect(ranges.reduce((sum, { partitions }) => sum + partitions, 0)).to.equal(4);
       expect([ranges[0]?.firstSlot, ranges.at(-1)?.lastSlot]).to.deep.equal([0, 16_383]);
     }

@@ -221,8 +221,8 @@ describe('elections', () => {
     group.pass(2 * LEASE_MS);
     group.heal();
     group.pass(LEASE_MS);
-    expect(group.at('a').picture.role).to.equal('copy');
-    expect(group.at('a').picture.isLevel).to.equal(true);
+    expect(group.at('a').picture.role).to.equal('follower');
+    expect(group.at('a').picture.isInSync).to.equal(true);
   });
 
   it('an owner is elected anew if a member has sworn to a newer epoch, so that this one can follow (R12)', () => {

@@ -106,7 +106,7 @@ describe('a member that objects', () => {
   });
 });
 
-describe('a strong read at a copy', () => {
+describe('a strong read at a follower', () => {
   it('asks the owner while a write is on its way, and is answered at once when none is (V5)', () => {
     const [a, b, c] = threeSlaves('two-phase');
     a.ask(`SET ${K1} x`);

@@ -1,5 +1,5 @@
 /**
- * The follower's half of replication: a follower (copy) stores what its source sends, once it has caught up. The source is
+ * The follower's half of replication: a follower stores what its source sends, once it has caught up. The source is
  * the owner, or the member that the replication protocol names (`protocol.ts`).
  *
  * A learner takes appends from the owner in the same way while its snapshot is being copied. It gives no leases.
@@ -14,7 +14,7 @@ import {
   type AppendItem,
   type CommitItem,
   type FetchedItem,
-  type LevelItem,
+  type CatchUpItem,
   type PeerMessage,
   type ProbeItem,
   TURNS_MAX,
@@ -29,7 +29,7 @@ import {
   hearStamp,
   type Host,
   isFenced,
-  isLevel,
+  isInSync,
   learningOf,
   NOT_TOLD,
   type Replica,
@@ -37,11 +37,11 @@ import {
 } from './replica.ts';
 import type { Learning } from './role.ts';
 
-/** A source that misses an answer asks again after one lease. A copy waits longer, so that both do not ask at once. */
-const LEVEL_WAIT_LEASES = 4;
+/** A source that misses an answer asks again after one lease. A follower waits longer, so that both do not ask at once. */
+const CATCH_UP_WAIT_LEASES = 4;
 
 /**
- * Its source, or an owner that looks for the best log, tells this copy the configuration and asks where its log ends.
+ * Its source, or an owner that looks for the best log, tells this follower the configuration and asks where its log ends.
  */
 export function onProbe(replica: Replica, { from, sentAt }: Sent, item: ProbeItem, host: Host): void {
   const { configuration, stamp } = item;
@@ -55,23 +55,23 @@ export function onProbe(replica: Replica, { from, sentAt }: Sent, item: ProbeIte
     return host.protocol.elections?.refuse(replica, from, configuration.epoch, host);
   if (configuration.epoch > replica.configuration.epoch) adopt(replica, configuration, host);
   const { role } = replica;
-  if (role.kind !== 'copy' || isFenced(replica)) return;
+  if (role.kind !== 'follower' || isFenced(replica)) return;
   hearStamp(replica, stamp, host.now);
   // Each position has a number of its own. Otherwise, when a probe comes twice, an old `level` could answer a new
   // position.
   role.rounds += 1;
   const round = role.rounds;
-  // Only the source may stop this copy from taking appends, since only the source will bring it in sync again.
+  // Only the source may stop this follower from taking appends, since only the source will bring it in sync again.
   if (isSource) {
-    role.isLevel = false;
-    role.levelRound = round;
+    role.isInSync = false;
+    role.catchUpRound = round;
     role.waitingSince = host.now;
   }
   const { epoch } = configuration;
   const { end } = replica.log;
   const turns = replica.log.turns(TURNS_MAX);
   whenDurable(host, () => {
-    if (replica.fence !== epoch || (isSource && role.levelRound !== round)) return;
+    if (replica.fence !== epoch || (isSource && role.catchUpRound !== round)) return;
     // Everything that was appended before is durable now, because commits are reported in order.
     if (replica.log.has(end)) replica.durable = Math.max(replica.durable, end.seq);
     if (!give(replica, from, host)) return;
@@ -87,18 +87,18 @@ export function onProbe(replica: Replica, { from, sentAt }: Sent, item: ProbeIte
   });
 }
 
-/** The source says where the log ends. From here on this copy is in sync. */
-export function onLevel(replica: Replica, from: SlaveId, item: LevelItem, host: Host): void {
+/** The source says where the log ends. From here on this follower is in sync. */
+export function onCatchUp(replica: Replica, from: SlaveId, item: CatchUpItem, host: Host): void {
   const { role } = replica;
-  if (role.kind !== 'copy' || role.levelRound !== item.round || !isOfSource(replica, from, item, host))
+  if (role.kind !== 'follower' || role.catchUpRound !== item.round || !isOfSource(replica, from, item, host))
     return;
   role.waitingSince = host.now;
   if (!merge(replica, item.entries, host)) return;
   if (item.end === undefined) return;
   if (!replica.log.has(item.end)) return;
   cutAfter(replica, item.end.seq, host);
-  role.levelRound = undefined;
-  role.isLevel = true;
+  role.catchUpRound = undefined;
+  role.isInSync = true;
   role.levelledTo = item.end.seq;
   // The source may have missed what was acknowledged before, so it is told again.
   replica.committedTold = NOT_TOLD;
@@ -111,8 +111,8 @@ export function onLevel(replica: Replica, from: SlaveId, item: LevelItem, host: 
  */
 export function remindSource(replica: Replica, host: Host): void {
   const { role, partition, configuration } = replica;
-  if (role.kind !== 'copy' || role.levelRound === undefined || isFenced(replica)) return;
-  if (host.now - role.waitingSince <= LEVEL_WAIT_LEASES * host.leaseMs) return;
+  if (role.kind !== 'follower' || role.catchUpRound === undefined || isFenced(replica)) return;
+  if (host.now - role.waitingSince <= CATCH_UP_WAIT_LEASES * host.leaseMs) return;
   role.waitingSince = host.now;
   const source = host.protocol.sourceOf(configuration, host.self.slave);
   if (source === undefined) return;
@@ -136,7 +136,7 @@ interface Durable {
 function ackDurable(replica: Replica, to: SlaveId, { seq, epoch, echo }: Durable, host: Host): void {
   // It was fenced or got a new configuration in the meantime. What is durable counts for the fence's answer, not for
   // the old owner.
-  if (replica.fence !== epoch || isFenced(replica) || !isLevel(replica)) return;
+  if (replica.fence !== epoch || isFenced(replica) || !isInSync(replica)) return;
   replica.durable = Math.max(replica.durable, seq);
   host.protocol.onStored(replica, { from: to, sentAt: echo }, host);
 }
@@ -189,7 +189,7 @@ export function onAppend(
   });
 }
 
-/** Whether this replica takes its log from the sender: a learner takes it from the owner, a copy from its source. */
+/** Whether this replica takes its log from the sender: a learner takes it from the owner, a follower from its source. */
 function isForUs(replica: Replica, from: SlaveId, item: { readonly epoch: Epoch }, host: Host): boolean {
   if (replica.role.kind !== 'learner') return isOfSource(replica, from, item, host);
   const { learning } = replica.role;
@@ -199,7 +199,7 @@ function isForUs(replica: Replica, from: SlaveId, item: { readonly epoch: Epoch 
 /** Appends the entry if it continues the log. Returns whether the log has it now. */
 function appendItem(replica: Replica, { entry }: AppendItem, host: Host): boolean {
   const { log } = replica;
-  if (!isLevel(replica)) return false;
+  if (!isInSync(replica)) return false;
   if (log.epochAt(entry.seq) === entry.epoch) return true;
   if (!log.isNext(entry)) return false;
   log.append(entry);
@@ -216,12 +216,12 @@ function ackAsLearner(replica: Replica, to: SlaveId, { seq, epoch, echo }: Durab
 export function onCommit(replica: Replica, from: SlaveId, item: CommitItem, host: Host): void {
   applyCommitted(replica, from, item, host);
   // With `raft`, a quorum may have been faster than this disk, and an idle owner does not say it again.
-  if (replica.role.kind === 'copy' && item.committed > replica.durable)
+  if (replica.role.kind === 'follower' && item.committed > replica.durable)
     whenDurable(host, () => applyCommitted(replica, from, item, host));
 }
 
 function applyCommitted(replica: Replica, from: SlaveId, item: CommitItem, host: Host): void {
-  if (isForUs(replica, from, item, host) && isLevel(replica))
+  if (isForUs(replica, from, item, host) && isInSync(replica))
     advance(replica, Math.min(item.committed, replica.durable), host);
 }
 
@@ -238,7 +238,7 @@ export function onFetch(
   // The owner may hold more than it knows to be committed. If it does not, it finds the gap.
   const after = Math.max(fetch.after, log.base.seq);
   const isTooOld = log.epochAt(after) === undefined;
-  const entries = isTooOld ? [] : log.after(after, host.limits.levelBytes);
+  const entries = isTooOld ? [] : log.after(after, host.limits.catchUpBytes);
   const item: FetchedItem = { partition, epoch, after, entries, isTooOld };
   host.out.send(from, { kind: 'fetched', item });
 }

@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import { type SlaveId, slaveId } from '../../../src/common/ids.ts';
 import { ownMax, type Placement, placementOf } from '../../../src/coordination/placement/placement.ts';
 import { join, ringOf } from '../../../src/coordination/placement/ring.ts';
-import { zoneNames } from '../../../src/coordination/placement/zoned-copies.ts';
+import { zoneNames } from '../../../src/coordination/placement/zoned-replicas.ts';
 import { configuration, wireView } from '../../support/fakes/slave-bench.ts';
 
 type Zoned = ReadonlyMap<SlaveId, string>;
@@ -42,7 +42,7 @@ function dealt(count: number, zones: number, prefix: string): Zoned {
   );
 }
 
-const copiesOf = (placement: Placement, slave: SlaveId): number =>
+const replicasIn = (placement: Placement, slave: SlaveId): number =>
   placement.filter((members) => members.indexOf(slave) > 0).length;
 
 describe('copies across zones', () => {
@@ -120,7 +120,7 @@ describe('copies across zones', () => {
         zoned,
       );
       for (const slave of zoned.keys())
-        expect(copiesOf(placement, slave), slave).to.be.at.most(ownMax(256 * (replicas - 1), slaves));
+        expect(replicasIn(placement, slave), slave).to.be.at.most(ownMax(256 * (replicas - 1), slaves));
     }
   });
 
@@ -134,7 +134,7 @@ describe('copies across zones', () => {
       { partitions: 256, replicas: 2, tokens: 32 },
       zoned,
     );
-    const [one = 0, other = 0] = ['s0', 's1'].map((name) => copiesOf(placement, slaveId(name)));
+    const [one = 0, other = 0] = ['s0', 's1'].map((name) => replicasIn(placement, slaveId(name)));
     expect(Math.abs(one - other), `${one} and ${other} copies`).to.be.at.most(20);
   });
 

@@ -1,7 +1,7 @@
 /**
  * Chooses the slaves for a partition's copies where slaves share zones.
  *
- *     owner in a │ walk on:  a1  a2  b1  a3  c1  b2 …      two copies: b1, c1
+ *     owner in a │ walk on:  a1  a2  b1  a3  c1  b2 …      two replicas: b1, c1
  *                │                   └───────┴── the first of each zone that holds nothing yet
  *
  * It works in rounds: a zone gets a second member only when every zone has one, and so on. Within a round, the next
@@ -49,7 +49,7 @@ interface Choice {
   readonly wanted: number;
 }
 
-export function copiesAcross(
+export function replicasAcross(
   circle: Circle,
   load: Load,
   { start, wanted, zones }: { readonly start: number; readonly wanted: number; readonly zones: Zones },
@@ -89,7 +89,7 @@ function walkRound(circle: Circle, load: Load, at: Round): readonly number[] {
   let due = zones.sizes.reduce((count, size, zone) => count + Number(size > round && isDue(at, zone)), 0);
   for (const slave of slavesAfter(circle, load, at.start)) {
     if (!isDue(at, zones.zoneOf[slave] ?? 0) || choice.members.includes(slave)) continue;
-    if ((load.copies[slave] ?? 0) >= load.copiesMax) {
+    if ((load.copies[slave] ?? 0) >= load.replicasMax) {
       crowded.push(slave);
       continue;
     }
@@ -114,7 +114,7 @@ function* slavesAfter({ seated, slaves }: Circle, load: Load, start: number): Ge
 
 function chooseCrowded(load: Load, at: Round, crowded: readonly number[]): void {
   const { choice, zones } = at;
-  const quarter = Math.max(1, load.copiesMax / 4);
+  const quarter = Math.max(1, load.replicasMax / 4);
   const crowd = (slave: number): number => Math.floor((load.copies[slave] ?? 0) / quarter);
   // The sort is stable, so equal slaves stay in the order of the walk.
   for (const slave of [...crowded].sort((a, b) => crowd(a) - crowd(b))) {

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { judgeCopies } from './copies.ts';
+import { judgeFollowerReads } from './follower-reads.ts';
 import type { Operation } from './history.ts';
 import { randomHistory } from './random-history.ts';
 import { told } from './shorthand.ts';
@@ -14,7 +14,7 @@ const written = `
   a SET l 2 60-70 OK`;
 
 const verdictOf = (reads: string, options = {}): string => {
-  const result = judgeCopies(told(`${written}\n${reads}`), options);
+  const result = judgeFollowerReads(told(`${written}\n${reads}`), options);
   return result.verdict === 'possible' ? 'possible' : result.why;
 };
 
@@ -57,15 +57,15 @@ describe('the judge of reads at copies', () => {
 
   it('cannot say which of two writes at the same time was first, until somebody saw the one before the other', () => {
     const twins = 'a SET k a 0-10 OK\nb SET k b 5-15 OK\nr@s2 GET k 20-21 "b"\nr@s2 GET k 22-23 "a"';
-    expect(judgeCopies(told(twins)).verdict).to.equal('possible');
+    expect(judgeFollowerReads(told(twins)).verdict).to.equal('possible');
     const seen =
       'a SET k a 0-10 OK\nc GET k 2-4 "a"\nb SET k b 5-15 OK\nr@s2 GET k 20-21 "b"\nr@s2 GET k 22-23 "a"';
-    expect(judgeCopies(told(seen)).verdict).to.equal('impossible');
+    expect(judgeFollowerReads(told(seen)).verdict).to.equal('impossible');
   });
 
   it('takes two writes that meet for writes at the same time', () => {
     const meeting = (began: number): string =>
-      judgeCopies(
+      judgeFollowerReads(
         told(`a SET k a 0-10 OK\nb SET k b ${began}-20 OK\nr@s2 GET k 20-21 "b"\nr@s2 GET k 22-23 "a"`),
       ).verdict;
     expect([meeting(10), meeting(11)]).to.deep.equal(['possible', 'impossible']);
@@ -73,21 +73,21 @@ describe('the judge of reads at copies', () => {
 
   it('lets a write with an unknown outcome come late', () => {
     const late = 'a SET k a 0-?\nb SET k b 5-15 OK\nr@s2 GET k 20-21 "b"\nr@s2 GET k 22-23 "a"';
-    expect(judgeCopies(told(late)).verdict).to.equal('possible');
+    expect(judgeFollowerReads(told(late)).verdict).to.equal('possible');
   });
 
   it('lets a value go again that was removed, or that has a time to live', () => {
     const removed = 'a SET k a 0-10 OK\nb DEL k 15-30 1\nr@s2 GET k 20-21 "a"\nr@s2 GET k 22-23 nil';
-    expect(judgeCopies(told(removed)).verdict).to.equal('possible');
+    expect(judgeFollowerReads(told(removed)).verdict).to.equal('possible');
     const mortal = 'a SET k a PX 5 0-10 OK\nr@s2 GET k 20-21 "a"\nr@s2 GET k 22-23 nil';
-    expect(judgeCopies(told(mortal)).verdict).to.equal('possible');
+    expect(judgeFollowerReads(told(mortal)).verdict).to.equal('possible');
   });
 
   it('says of how many reads it cannot tell', () => {
     const history = told(
       'a APPEND k a 0-10 1\nr@s2 GET k 20-21 "x"\nr@s2 EXISTS k 22-23 1\nr@s2 GET l 24-25 nil',
     );
-    expect(judgeCopies(history)).to.deep.equal({ verdict: 'possible', judged: 1, unjudged: 2 });
+    expect(judgeFollowerReads(history)).to.deep.equal({ verdict: 'possible', judged: 1, unjudged: 2 });
   });
 
   it('never accuses a copy that is up to date (law)', () => {
@@ -114,7 +114,7 @@ describe('the judge of reads at copies', () => {
           operation.command[0]?.endsWith('GET') === true ? { ...operation, copy: 's2' } : operation,
         );
         for (const options of [{}, together])
-          expect(judgeCopies(atCopies, options).verdict).to.equal('possible');
+          expect(judgeFollowerReads(atCopies, options).verdict).to.equal('possible');
       }),
     );
   });

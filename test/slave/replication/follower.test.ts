@@ -1,14 +1,14 @@
-/** The copy: it takes what the owner of its epoch sends, in order, and says "durable" not a moment early. */
+/** The follower: it takes what the owner of its epoch sends, in order, and says "durable" not a moment early. */
 import { expect } from 'chai';
 
 import { epoch } from '../../../src/common/ids.ts';
 import { stamp } from '../../../src/common/time.ts';
-import type { LevelItem, PeerMessage } from '../../../src/slave/peers/messages.ts';
+import type { CatchUpItem, PeerMessage } from '../../../src/slave/peers/messages.ts';
 import type { Entry } from '../../../src/slave/log/entry.ts';
 import { entries, entry, put } from '../../support/entries.ts';
 import { configuration, K1, P, SlaveBench } from '../../support/fakes/slave-bench.ts';
 
-/** A copy `b` of an owner `a` whose messages are written by hand. */
+/** A follower `b` of an owner `a` whose messages are written by hand. */
 class Copy {
   readonly bench: SlaveBench;
 
@@ -23,7 +23,7 @@ class Copy {
     this.bench.from('a', { kind: 'probe', sentAt, items: [item] });
   }
 
-  level(found: readonly Entry[], more: Partial<LevelItem> = {}): void {
+  level(found: readonly Entry[], more: Partial<CatchUpItem> = {}): void {
     const end = found.at(-1) ?? this.bench.replica.log.end;
     const round = this.bench.picture.rounds;
     const head = { partition: P, epoch: epoch(3), round, sentAt: this.bench.now };
@@ -61,7 +61,7 @@ function levelled(found: readonly Entry[] = []): Copy {
   return copy;
 }
 
-describe('a copy that is probed', () => {
+describe('a follower that is probed', () => {
   it('tells where it stands when all that it has is durable', () => {
     const copy = levelled(entries('3 3'));
     copy.append(entry(3, 3, 3));
@@ -103,7 +103,7 @@ describe('a copy that is probed', () => {
     expect(copy.bench.replica.configuration.epoch).to.equal(3);
   });
 
-  it('takes no append until it is level again', () => {
+  it('takes no append until it is caught up again', () => {
     const copy = levelled();
     copy.probe(2);
     copy.append(entry(1, 3, 0));
@@ -112,7 +112,7 @@ describe('a copy that is probed', () => {
   });
 });
 
-describe('a copy that is levelled', () => {
+describe('a follower that is levelled', () => {
   it('takes what it lacks, loses what it has too much, and says so when that is durable (F6)', () => {
     const copy = levelled(entries('1 1 1'));
     copy.probe(2);
@@ -136,14 +136,14 @@ describe('a copy that is levelled', () => {
     expect(copy.bench.restart().replica.log.end.seq).to.equal(1);
   });
 
-  it('is level only with the last message of a level that came in several', () => {
+  it('is caught up only with the last message of a level that came in several', () => {
     const copy = levelled();
     copy.probe(2);
     copy.bench.persist();
     copy.level(entries('3 3'), { end: undefined });
-    expect(copy.bench.picture.isLevel).to.equal(false);
+    expect(copy.bench.picture.isInSync).to.equal(false);
     copy.level([entry(3, 3, 3)]);
-    expect(copy.bench.picture.isLevel).to.equal(true);
+    expect(copy.bench.picture.isInSync).to.equal(true);
     expect(copy.end).to.equal('3.3');
   });
 
@@ -181,7 +181,7 @@ describe('a copy that is levelled', () => {
     copy.bench.persist();
     copy.level([], { round: rounds, end: { epoch: epoch(3), seq: 1 } });
     expect(copy.end).to.equal('3.2');
-    expect(copy.bench.picture.isLevel).to.equal(false);
+    expect(copy.bench.picture.isInSync).to.equal(false);
   });
 
   it('takes no level under another epoch, from another slave, or that nobody asked for', () => {
@@ -190,7 +190,7 @@ describe('a copy that is levelled', () => {
     copy.probe();
     copy.bench.persist();
     copy.level(entries('3'), { epoch: epoch(2) });
-    expect(copy.bench.picture.isLevel).to.equal(false);
+    expect(copy.bench.picture.isInSync).to.equal(false);
     expect(copy.end).to.equal('0.0');
   });
 
@@ -199,12 +199,12 @@ describe('a copy that is levelled', () => {
     copy.probe(2);
     copy.bench.persist();
     copy.level([entry(5, 3, 3)]);
-    expect(copy.bench.picture.isLevel).to.equal(false);
+    expect(copy.bench.picture.isInSync).to.equal(false);
     expect(copy.end).to.equal('3.1');
   });
 });
 
-describe('a copy that is sent a write', () => {
+describe('a follower that is sent a write', () => {
   it('acknowledges it when it is durable, and that is a promise too (P3)', () => {
     const copy = levelled();
     copy.bench.replica.given.clear();
@@ -284,7 +284,7 @@ describe('a copy that is sent a write', () => {
   });
 });
 
-describe('a copy that is asked for its log', () => {
+describe('a follower that is asked for its log', () => {
   const fetch = (copy: Copy, after: number, number = 3): void => {
     copy.bench.from('a', { kind: 'fetch', partition: P, epoch: epoch(number), after });
   };

@@ -28,7 +28,7 @@ export interface CopyOptions {
   readonly partitionOf?: (key: string) => string;
 }
 
-export type CopyVerdict =
+export type FollowerVerdict =
   | { readonly verdict: 'possible'; readonly judged: number; readonly unjudged: number }
   | {
       readonly verdict: 'impossible';
@@ -39,7 +39,10 @@ export type CopyVerdict =
       readonly seen?: Operation;
     };
 
-export function judgeCopies(history: readonly Operation[], options: CopyOptions = {}): CopyVerdict {
+export function judgeFollowerReads(
+  history: readonly Operation[],
+  options: CopyOptions = {},
+): FollowerVerdict {
   const writings = writingsOf(history);
   const sights = new Map<string, Sight>();
   const counts = { judged: 0, unjudged: 0 };
@@ -75,7 +78,7 @@ interface Shown {
   readonly names: readonly string[];
 }
 
-type Wrong = Pick<Extract<CopyVerdict, { verdict: 'impossible' }>, 'why' | 'seen'>;
+type Wrong = Pick<Extract<FollowerVerdict, { verdict: 'impossible' }>, 'why' | 'seen'>;
 
 function wrongOf(read: Operation, part: Shown, sights: ReadonlyMap<string, Sight>): Wrong | undefined {
   const { value, writing, names } = part;
