@@ -105,7 +105,7 @@ export interface View {
   /** The highest epoch that the journal has given out for anything in this view. */
   readonly epoch: Epoch;
   readonly settings: ClusterSettings;
-  /** What all its servers can (`level.ts`). */
+  /** What all its servers can (`feature-version.ts`). */
   readonly level?: number;
   readonly slaves: ReadonlyMap<SlaveId, SlaveRecord>;
   /** Indexed by partition. */

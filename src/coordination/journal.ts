@@ -1,7 +1,7 @@
 /**
  * The metadata log (journal): what must be durable before anyone is told of it, as records of an ordered store.
  *
- *     m              the format, which tells the level of the cluster, its id, settings, the last number given out, stores whose disk failed
+ *     m              the format, which tells the feature version of the cluster, its id, settings, the last number given out, stores whose disk failed
  *     p │ u16        a partition: its configuration, and its intention, if there is one (N1)
  *     s │ id         a slave: its store, its last start, its addresses
  *     e │ u48        an event, by its number; only the newest are kept
@@ -16,7 +16,7 @@ import type { DumpLoad } from '../common/dump-load.ts';
 import { epoch, type Epoch, type Partition, type SlaveId, type StoreId } from '../common/ids.ts';
 import type { ClusterEvent } from '../common/message/admin.ts';
 import type { ArchiveStatus } from '../common/message/archive.ts';
-import { LEVEL } from '../common/level.ts';
+import { FEATURE_VERSION } from '../common/feature-version.ts';
 import { checkFormat } from '../common/store/format.ts';
 import type { Change, OrderedStore } from '../common/store/ordered-store.ts';
 import { seal, unseal } from '../common/store/sealed.ts';
@@ -39,7 +39,7 @@ export interface Journal {
   readonly server?: string;
   /** The slave in the process of the leader before this one, if that has fallen silent. It is not kept. */
   readonly silent?: SlaveId | undefined;
-  /** What all servers of the cluster can (`common/level.ts`). */
+  /** What all servers of the cluster can (`common/feature-version.ts`). */
   readonly level: number;
   readonly slaves: readonly SlaveRecord[];
   readonly configurations: readonly Configuration[];
@@ -88,7 +88,7 @@ interface PartitionRecord {
 export const OTHER_REPLICAS =
   'Start this server with an empty directory, and it recovers the metadata log from the other voters. If there are none, restore a backup into a new cluster. Never put an old version of the directory back';
 
-/** A version that does not know the level must not lead. */
+/** A version that does not know the feature version must not lead. */
 const formatOf = (level: number): number => level + 1;
 
 const HEAD_KEY = Buffer.from('m');
@@ -138,8 +138,8 @@ const LIMIT = { records: 65_536, bytes: 1 << 28 };
 /** To which cluster the store belongs; undefined if it is empty. Does not read the rest. */
 export const clusterIn = (store: OrderedStore): string | undefined => headIn(store)?.clusterId;
 
-/** The level of that cluster. */
-export const levelIn = (store: OrderedStore): number => headIn(store)?.level ?? 1;
+/** The feature version of that cluster. */
+export const featureVersionIn = (store: OrderedStore): number => headIn(store)?.level ?? 1;
 
 function headIn(store: OrderedStore): Head | undefined {
   const bytes = store.get(HEAD_KEY);
@@ -158,7 +158,7 @@ function headIn(store: OrderedStore): Head | undefined {
 export function readJournal(store: OrderedStore): Journal | undefined {
   const head = headIn(store);
   if (head === undefined) return undefined;
-  checkFormat(formatOf(head.level), formatOf(LEVEL));
+  checkFormat(formatOf(head.level), formatOf(FEATURE_VERSION));
   const configurations: Configuration[] = [];
   const intentions: (readonly [Partition, Intention])[] = [];
   for (let index = 0; index < head.settings.partitions; index += 1) {

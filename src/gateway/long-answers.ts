@@ -13,7 +13,7 @@ import type { ErrandHost } from './commands/errand-runner.ts';
 import type { Routed } from './route.ts';
 
 const PLUS = 0x2b;
-const PROMISE = /^\+PARTS (\S+) (\S+)\r\n$/;
+const ANNOUNCEMENT = /^\+PARTS (\S+) (\S+)\r\n$/;
 
 /** `[where the next part begins, how many elements there are in all, these elements]` */
 const PART = /^\*3\r\n:(\d+)\r\n:(\d+)\r\n/;
@@ -46,7 +46,7 @@ export class LongAnswers {
     return {
       answer: (reply) => ticket.answer(reply),
       answerRaw: (raw) => {
-        const [, slave, name] = raw[0] === PLUS ? (PROMISE.exec(raw.toString('latin1')) ?? []) : [];
+        const [, slave, name] = raw[0] === PLUS ? (ANNOUNCEMENT.exec(raw.toString('latin1')) ?? []) : [];
         if (slave === undefined || name === undefined) return ticket.answerRaw(raw);
         const ask = this.#askerOf(asking, slave as SlaveId, name); // It is the slave's own name.
         this.#gathering.begin(ask, this.#repeating(asking, ticket, left));

@@ -90,7 +90,7 @@ export function routedIn(database: number, routed: Routed, isNoTouch = false): R
   return { ...routed, parts };
 }
 
-/** What slaves below level 4 take. */
+/** What slaves below feature version 4 take. */
 const [EARLIER_WORDS_MAX, EARLIER_BYTES_MAX] = [65_536, 64 << 20];
 
 const tooLargeYet = fault(
@@ -102,7 +102,7 @@ const isTooLargeYet = ({ bytes }: { readonly bytes: Buffer }): boolean =>
   bytes.length > EARLIER_WORDS_MAX &&
   (bytes.length > EARLIER_BYTES_MAX || (headOf(bytes, 0, '*')?.length ?? 0) > EARLIER_WORDS_MAX);
 
-/** Below level 4, no slave gets what only some would take: one might do it, and the next one say that nothing was done. */
+/** Below feature version 4, no slave gets what only some would take: one might do it, and the next one say that nothing was done. */
 export const refusalOfEarlier = (routed: Routed): Failure | undefined =>
   (routed.kind === 'split' ? routed.parts.some(isTooLargeYet) : isTooLargeYet(routed))
     ? tooLargeYet

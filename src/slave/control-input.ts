@@ -8,7 +8,7 @@ import { isLoading } from '../common/dump-load.ts';
 import type { Epoch, Partition } from '../common/ids.ts';
 import type { FenceAnswer, ToSlave, Wish } from '../common/message/control.ts';
 import { after } from '../common/time.ts';
-import { levelHas, levelOf } from '../common/level.ts';
+import { versionHas, featureVersionOf } from '../common/feature-version.ts';
 import { changeView, replicasMinOf, viewOf } from '../common/view.ts';
 import { NO_MAXMEMORY } from '../common/maxmemory.ts';
 import { isUnderWay } from '../common/move.ts';
@@ -159,7 +159,7 @@ function onRegistered(state: State, { clusterId, view, tendsDamage = false }: Of
   // Before any answer to a fence, so that a wrong clock is known before this slave is made an owner (U7).
   reportHealth(state);
   noteView(state, state.view);
-  state.host.hasGenerations = levelHas(levelOf(state.view), 'table-generations');
+  state.host.hasGenerations = versionHas(featureVersionOf(state.view), 'table-generations');
   state.host.comparing.partitions = settings.partitions;
   state.view.configurations.forEach((configuration, index) => {
     onConfiguration(state, index as Partition, configuration); // An index of configurations is a partition.
@@ -190,7 +190,7 @@ function onView(state: State, change: Of<'view'>): void {
   if (state.view === undefined) return;
   state.view = withElections(state, changeView(state.view, change));
   state.host.minCopies = replicasMinOf(state.view.settings);
-  state.host.hasGenerations = levelHas(levelOf(state.view), 'table-generations');
+  state.host.hasGenerations = versionHas(featureVersionOf(state.view), 'table-generations');
   if (change.slaves.length + change.gone.length > 0) noteView(state, state.view);
   for (const { partition, configuration } of change.configurations)
     onConfiguration(state, partition, configuration);

@@ -10,7 +10,7 @@ import { DumpError } from '../redis/rdb/dump-error.ts';
 import type { DumpRecord } from '../redis/rdb/reader.ts';
 import { quoted } from '../common/text/quoted.ts';
 import { matchesExactly } from '../redis/commands/glob.ts';
-import type { Feature } from '../common/level.ts';
+import type { Feature } from '../common/feature-version.ts';
 import { typeOfRecord } from '../redis/types/table.ts';
 import { SHORT_KEY_BYTES_MAX } from '../redis/commands/limits.ts';
 import { UsageError } from '../client/errors.ts';
@@ -20,7 +20,7 @@ import { DumpedLibraries, librariesText } from './cluster/dumped-libraries.ts';
 import { addUsers } from './cluster/dumped-users.ts';
 import { findsKeys, hasKeys, keysIn } from './cluster/databases.ts';
 import { isPart, takesLarge } from './load/large-collection.ts';
-import { clusterSupports } from './cluster/level.ts';
+import { clusterSupports } from './cluster/features.ts';
 import { Loader } from './load/loader.ts';
 import {
   BAD_LIBRARY,

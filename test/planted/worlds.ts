@@ -1,6 +1,6 @@
 /** Worlds in which one kind of thing happens all the time. They show in a few seeds what mixed ones show in hundreds. */
 import type { Replication } from '../../src/common/replication.ts';
-import { type Choice, LONG_PROMISES } from '../simulation/plan.ts';
+import { type Choice, LONG_LEASES } from '../simulation/plan.ts';
 import type { Manner } from '../simulation/workload.ts';
 import type { Bug } from './bug.ts';
 
@@ -27,7 +27,7 @@ export const CRASHES: Choice = {
 /** Owners are replaced while they live. */
 export const CUTS: Choice = {
   ...SMALL,
-  pace: LONG_PROMISES,
+  pace: LONG_LEASES,
   kinds: ['cut-off', 'cut-one-way', 'slow-control', 'slow-link', 'pause', 'stall'],
 };
 

@@ -9,7 +9,7 @@
  * That a number means one configuration for ever, whoever gives it out, `truths.ts` checks.
  */
 import { invariant } from '../../src/common/invariant.ts';
-import { levelOf } from '../../src/common/level.ts';
+import { featureVersionOf } from '../../src/common/feature-version.ts';
 import type { View } from '../../src/common/view.ts';
 import type { Place } from './weather.ts';
 
@@ -51,7 +51,7 @@ export class LeaderTruths {
 /** The level comes last, as if it were the epoch of one more partition: it never goes back, either. */
 const epochsOf = (view: View): readonly number[] => [
   ...view.configurations.map(({ epoch }) => epoch),
-  levelOf(view),
+  featureVersionOf(view),
 ];
 
 function checkKnown(before: Reign, { leader, term, first }: Reign): void {

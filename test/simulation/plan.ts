@@ -129,20 +129,20 @@ export const QUIET_MS = 3_500;
 export const USUAL_PACE: Pace = { heartbeatMs: 200, windowMs: 600, promiseMs: 500, requestTimeoutMs: 3_000 };
 
 /** They outlast the window: whoever is asked and says nothing still reads when it is over. */
-export const LONG_PROMISES: Pace = { ...USUAL_PACE, promiseMs: 1_400 };
+export const LONG_LEASES: Pace = { ...USUAL_PACE, promiseMs: 1_400 };
 
 /** Long enough for clocks that run apart to show beside what is allowed for sleeps. */
-export const LONGEST_PROMISES: Pace = { ...USUAL_PACE, heartbeatMs: 500, windowMs: 2_000, promiseMs: 5_000 };
+export const LONGEST_LEASES: Pace = { ...USUAL_PACE, heartbeatMs: 500, windowMs: 2_000, promiseMs: 5_000 };
 
 /** What the settings' own relations allow: a promise shorter than three windows. */
 const PACES: readonly Pace[] = [
   USUAL_PACE,
   USUAL_PACE,
   USUAL_PACE,
-  LONG_PROMISES,
-  LONG_PROMISES,
+  LONG_LEASES,
+  LONG_LEASES,
   { heartbeatMs: 300, windowMs: 1_000, promiseMs: 2_400, requestTimeoutMs: 3_000 },
-  LONGEST_PROMISES,
+  LONGEST_LEASES,
   { heartbeatMs: 60, windowMs: 200, promiseMs: 150, requestTimeoutMs: 3_000 },
 ];
 

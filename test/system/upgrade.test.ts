@@ -10,7 +10,7 @@ import { expect } from 'chai';
 import { after, afterEach, before } from 'mocha';
 
 import { uncertainCauses } from '../../src/common/fault.ts';
-import { LEVEL } from '../../src/common/level.ts';
+import { FEATURE_VERSION } from '../../src/common/feature-version.ts';
 import { PiazzaClient } from '../../src/client/index.ts';
 import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
 import { earlierRelease, laterRelease } from '../support/processes/other-releases.ts';
@@ -98,7 +98,7 @@ describe('a cluster of several versions', function () {
   it('uses what is new when all are upgraded and an operator says so, and takes no earlier version then', async () => {
     await restartCoordination(cluster);
     for (const id of cluster.ids) await restartSlave(cluster, id);
-    expect(await cluster.status()).to.deep.include({ level: LEVEL - 1, upgrading: [] });
+    expect(await cluster.status()).to.deep.include({ level: FEATURE_VERSION - 1, upgrading: [] });
     const client = await PiazzaClient.connect({ addresses: [`${HOST}:${cluster.ports.port}`] });
     // Only the second change is logged as a patch.
     const long = 'x'.repeat(2_000);
@@ -109,7 +109,7 @@ describe('a cluster of several versions', function () {
     expect(String(await client.command(['GET', 'long']))).to.equal(`${long}ab`);
     await client.close();
     expect(await cluster.status())
-      .to.include({ level: LEVEL })
+      .to.include({ level: FEATURE_VERSION })
       .and.not.to.have.property('upgrading');
     use(earlier);
     await cluster.kill('s2');

@@ -11,7 +11,7 @@ import { createCipheriv, createDecipheriv, createHash, hkdfSync, randomBytes } f
 import { promisify } from 'node:util';
 import { brotliCompress, brotliDecompress, constants } from 'node:zlib';
 
-import { LEVEL } from '../../common/level.ts';
+import { FEATURE_VERSION } from '../../common/feature-version.ts';
 import { REFUSED, type Shape } from '../../common/wire/shape.ts';
 import { ArchiveError } from '../error.ts';
 import type { Head } from '../objects.ts';
@@ -97,7 +97,7 @@ export async function unseal<Its extends Head>(
   const head = shape(opened?.head);
   if (opened === undefined || head === REFUSED)
     throw refusal(key === undefined ? 'was altered: it cannot be read' : 'was altered, or has another key');
-  if (head.level > LEVEL) throw refusal(LATER_VERSION);
+  if (head.level > FEATURE_VERSION) throw refusal(LATER_VERSION);
   return { head, payload: opened.payload };
 }
 

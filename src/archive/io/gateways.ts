@@ -4,7 +4,7 @@
  */
 import { AnswerError, PiazzaError, RefusedError } from '../../client/errors.ts';
 import type { Words } from '../../client/words.ts';
-import { LEVEL } from '../../common/level.ts';
+import { FEATURE_VERSION } from '../../common/feature-version.ts';
 import { admin } from '../../common/message/admin.ts';
 import {
   type ArchiveView,
@@ -120,7 +120,7 @@ export class Gateways {
     });
     const view = Buffer.isBuffer(reply) ? decodeArchiveView(reply.toString()) : undefined;
     if (view === undefined) throw strange();
-    if (view.level > LEVEL)
+    if (view.level > FEATURE_VERSION)
       throw new ArchiveError('the cluster is of a later version of Piazza: use its piazza-archive', 'final');
     return view;
   }

@@ -201,7 +201,7 @@ export interface Status {
   readonly coordination?: Coordination;
   /** Left out by servers of earlier versions. */
   readonly journal?: Keeping;
-  /** What all servers can (`common/level.ts`). Left out by servers of earlier versions. */
+  /** What all servers can (`common/feature-version.ts`). Left out by servers of earlier versions. */
   readonly level?: number;
   /** While an upgrade is not finished: the servers that it waits for. */
   readonly upgrading?: readonly string[];

@@ -8,7 +8,7 @@
  *     PIAZZA ARCHIVE FORGET                → OK: the cluster expects no more reports
  */
 import { SLOTS } from '../ids.ts';
-import { levelOf } from '../level.ts';
+import { featureVersionOf } from '../feature-version.ts';
 import type { View } from '../view.ts';
 import { flag, integer, list, number, optional, record, text } from '../wire/shape.ts';
 import { decoderOf } from './json.ts';
@@ -110,7 +110,7 @@ export interface ArchiveStatus extends Omit<ArchiveReport, 'cluster'> {
 
 export const archiveViewOf = (view: View): ArchiveView => ({
   cluster: view.clusterId,
-  level: levelOf(view),
+  level: featureVersionOf(view),
   slaves: Array.from(view.slaves.values(), ({ id, stage }) => ({ id, isDead: stage === 'dead' })),
   members: view.configurations.map(({ members }) => members.map(({ slave }) => slave)),
 });

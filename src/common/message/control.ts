@@ -36,7 +36,7 @@ export interface Program {
   readonly version: string;
   /** See `wire/protocol.ts`. */
   readonly protocol: number;
-  /** What it can (`common/level.ts`). */
+  /** What it can (`common/feature-version.ts`). */
   readonly level?: number;
 }
 

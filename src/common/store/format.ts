@@ -1,5 +1,5 @@
 /**
- * The format of what servers keep on disk, in the journal and in each slave's identity. It rises with the level of the cluster
+ * The format of what servers keep on disk, in the journal and in each slave's identity. It rises with the feature version of the cluster
  * (`level.ts`). A server that finds a later format than it knows leaves everything as it is, and says so.
  */
 

@@ -13,7 +13,7 @@ import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { now, wallNow } from '../../common/io/clock.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { Log } from '../../common/io/log.ts';
-import { LEVEL, levelOf } from '../../common/level.ts';
+import { FEATURE_VERSION, featureVersionOf } from '../../common/feature-version.ts';
 import { serverName } from '../../common/text/keeping-text.ts';
 import { proverOf } from '../../common/io/store-key.ts';
 import { packageVersion } from '../../common/io/version.ts';
@@ -294,7 +294,7 @@ export class Colleagues {
         `belongs to another cluster (${clusterId}), and that of ${address} is ${ours}: ` +
         'correct --coordination, or start the one that is wrong with an empty --dir. Keep the directory that has your keys'
       );
-    return levelOf(program) < level() ? TOO_OLD : undefined;
+    return featureVersionOf(program) < level() ? TOO_OLD : undefined;
   }
 
   #attendance(): Attendance {
@@ -306,7 +306,7 @@ export class Colleagues {
       start: `${start}`,
       isLed: this.#isLed,
       ...ports(),
-      program: { version: packageVersion(), protocol: PROTOCOL, level: LEVEL },
+      program: { version: packageVersion(), protocol: PROTOCOL, level: FEATURE_VERSION },
       keeper: { store, mark: keeper.durable, proof: '' },
       beside,
       zone,

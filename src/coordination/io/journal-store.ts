@@ -31,7 +31,7 @@ import { type Change, type OrderedStore, StoreFailure } from '../../common/store
 import { type Replication, REPLICATIONS } from '../../common/replication.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import type { ClusterSettings } from '../../common/view.ts';
-import { LEVEL } from '../../common/level.ts';
+import { FEATURE_VERSION } from '../../common/feature-version.ts';
 import { isSameMaxmemory, type Maxmemory, NO_MAXMEMORY } from '../../common/maxmemory.ts';
 import { optionsAt, withMaxmemoryOptions } from '../membership/maxmemory.ts';
 import type { DeclaredUsers } from '../../common/message/servers.ts';
@@ -133,7 +133,7 @@ export function journalOfStart(
       : areOptionsNew
         ? withSettings(known, wanted, warn)
         : known;
-  const options = (): Maxmemory => optionsAt(known?.level ?? LEVEL, maxmemoryOf(config), warn);
+  const options = (): Maxmemory => optionsAt(known?.level ?? FEATURE_VERSION, maxmemoryOf(config), warn);
   const kept = isNew ? withMaxmemoryOptions(known?.users, options()) : known.users;
   const users = isForced ? beyondAllVersions(kept) : kept;
   const heartbeatSecret = known?.heartbeatSecret ?? randomBytes(SECRET_BYTES).toString('hex');

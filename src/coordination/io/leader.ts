@@ -29,7 +29,7 @@ import type { Change } from '../../common/store/ordered-store.ts';
 import { after, type Instant, later, NEVER, LONG_AGO } from '../../common/time.ts';
 import type { View } from '../../common/view.ts';
 import type { Partition, SlaveId } from '../../common/ids.ts';
-import { clusterIn, levelIn, type Journal, type UsersRecord } from '../journal.ts';
+import { clusterIn, featureVersionIn, type Journal, type UsersRecord } from '../journal.ts';
 import { isAlone, needsQuorumCheck, Leadership } from '../leading/leadership.ts';
 import type { Source } from '../leading/leading.ts';
 import type { SharedOrder } from '../membership/order.ts';
@@ -149,7 +149,7 @@ export class Leader {
       usage: options.usage,
       leadership: () => this.#leadership,
       clusterId: () => clusterIn(directory.store),
-      level: () => levelIn(directory.store),
+      level: () => featureVersionIn(directory.store),
       asked: () => {
         this.#standBy();
         options.changed();

@@ -13,7 +13,7 @@
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import type { Answer, Keeper, Question } from '../../common/journal/keeper.ts';
 import { keepersOf } from '../../common/journal/votes.ts';
-import { LEVEL, levelHas, levelOf } from '../../common/level.ts';
+import { FEATURE_VERSION, versionHas, featureVersionOf } from '../../common/feature-version.ts';
 import { serverName } from '../../common/text/keeping-text.ts';
 import type { Keeping } from '../../common/message/admin.ts';
 import type { Registration, ToSlave } from '../../common/message/control.ts';
@@ -386,7 +386,9 @@ export class Leadership {
 
   /** Other coordination servers whose program is of an earlier version, for people. */
   get earlierServers(): readonly string[] {
-    return this.#callers.servers.flatMap(([, { name, program }]) => (levelOf(program) < LEVEL ? [name] : []));
+    return this.#callers.servers.flatMap(([, { name, program }]) =>
+      featureVersionOf(program) < FEATURE_VERSION ? [name] : [],
+    );
   }
 
   #called(link: LinkId, caller: Caller, now: Instant): void {
@@ -531,7 +533,7 @@ export class Leadership {
     const servers = this.#callers.servers.map(([, caller]) => caller);
     const kept = this.#absent.seatsOf({ lists, seats, servers, listed: this.#options.company().servers });
     const { windowMs } = view.settings;
-    const isReplicated = levelHas(levelOf(view), 'replicated-journal');
+    const isReplicated = versionHas(featureVersionOf(view), 'replicated-journal');
     this.#leading.seat({ seats: [...seats, ...kept], most: isReplicated ? most : 1, windowMs });
   }
 

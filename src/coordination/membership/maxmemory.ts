@@ -4,7 +4,7 @@
  * A server restarts whenever its machine does, which must not undo what an operator has set. But an option with another value
  * than before is a new wish. So the journal has the options, too.
  */
-import { levelHas } from '../../common/level.ts';
+import { versionHas } from '../../common/feature-version.ts';
 import {
   isLrm,
   isSameMaxmemory,
@@ -34,9 +34,9 @@ export function withMaxmemoryOptions(
   };
 }
 
-/** The options, with the nearest policy that all servers of a cluster at this level can read. */
+/** The options, with the nearest policy that all servers of a cluster at this feature version can read. */
 export function optionsAt(level: number, options: Maxmemory, warn: (text: string) => void): Maxmemory {
-  if (!isLrm(options.policy) || levelHas(level, 'lrm-policies')) return options;
+  if (!isLrm(options.policy) || versionHas(level, 'lrm-policies')) return options;
   const policy = options.policy === 'allkeys-lrm' ? 'allkeys-lru' : 'volatile-lru';
   warn(
     `the policy is ${policy}: when the upgrade is finished, run CONFIG SET maxmemory-policy ${options.policy}`,

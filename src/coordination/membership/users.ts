@@ -14,7 +14,7 @@ import { linesOf } from '../../redis/users/users.ts';
 import { type DumpLoad, loadAfter } from '../../common/dump-load.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import { after } from '../../common/time.ts';
-import { levelHas, levelOf, supports } from '../../common/level.ts';
+import { versionHas, featureVersionOf, supports } from '../../common/feature-version.ts';
 import { Failure } from '../../common/reply.ts';
 import { changedMaxmemory, isLrm, NO_MAXMEMORY } from '../../common/maxmemory.ts';
 import { moveAfter, type MoveChange } from '../../common/move.ts';
@@ -154,7 +154,7 @@ function withUsers(
 
 /** A step that is repeated is journaled and confirmed again: the first time may have ended without confirmation. */
 function withMove({ view }: State, shared: Shared, change: MoveChange): Shared | string {
-  if (!levelHas(levelOf(view), 'moves')) return tooEarly('a move needs');
+  if (!versionHas(featureVersionOf(view), 'moves')) return tooEarly('a move needs');
   const move = moveAfter(shared.move, change);
   return typeof move === 'string' ? move : { ...shared, move };
 }
@@ -169,7 +169,7 @@ function withLibraries(
   if (changed instanceof Failure) return changed.text.replace(/^ERR /, '');
   const isInForce = users.orders.size === 0 && users.durable.version === users.version;
   if (changed === libraries && isInForce) return undefined;
-  const isTooEarly = changed.all.size > 0 && !levelHas(levelOf(view), 'functions');
+  const isTooEarly = changed.all.size > 0 && !versionHas(featureVersionOf(view), 'functions');
   return isTooEarly ? tooEarly('functions need') : { ...shared, libraries: changed };
 }
 

@@ -5,12 +5,12 @@
  * two halves that take each other for dead. So it is refused at the door. A refused slave keeps its data, serves clients as
  * long as its leases hold, and goes on asking. When an upgrade is finished, the earlier version is refused, too.
  */
-import { levelOf } from '../../common/level.ts';
+import { featureVersionOf } from '../../common/feature-version.ts';
 import type { Registration } from '../../common/message/control.ts';
 import { haveCommon, PROTOCOL } from '../../common/wire/protocol.ts';
 import type { State } from '../state.ts';
 
-/** Of a server, in a cluster whose level it does not know (`upgrade.ts`). */
+/** Of a server, in a cluster whose feature version it does not know (`upgrade.ts`). */
 export const TOO_OLD =
   'is too old for this cluster, whose upgrade is finished: start it with the version of the other servers';
 
@@ -18,7 +18,7 @@ export const TOO_OLD =
 export function strangenessOf(state: State, { slave, program }: Registration): string | undefined {
   const age = program === undefined ? 'an earlier version' : `version ${program.version}`;
   const own = `${slave} (${age})`;
-  if (levelOf(program) < state.level) return `${own} ${TOO_OLD}`;
+  if (featureVersionOf(program) < state.level) return `${own} ${TOO_OLD}`;
   if (program === undefined) return undefined;
   const { protocol } = program;
   const others = [...state.sessions.values()].flatMap((session) =>

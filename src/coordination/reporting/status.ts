@@ -13,7 +13,7 @@ import type {
   Status,
   Where,
 } from '../../common/message/admin.ts';
-import { LEVEL, levelOf } from '../../common/level.ts';
+import { FEATURE_VERSION, featureVersionOf } from '../../common/feature-version.ts';
 import type { SlaveReport } from '../../common/message/control.ts';
 import { key, partition as partitionAt } from '../../common/ids.ts';
 import { partitionOf, slotOf } from '../../common/slot.ts';
@@ -122,14 +122,14 @@ export function statusOf(state: State): Status {
     healing: healingOf(state),
     waiting: waitingOf(state),
     ...withoutWritesOf(state),
-    level: levelOf(view),
+    level: featureVersionOf(view),
     keys: keysOf(state, held),
     lastBackupAt: state.lastBackupAt,
     ...(state.archive && { archive: state.archive }),
     ...(maxmemory !== undefined && maxmemory.bytes > 0 && { maxmemory }),
     ...(isUnderWay(move) && { move }),
     ...(users && { users }),
-    ...(levelOf(view) < LEVEL && isFounded(view) && { upgrading: laggardsOf(state) }),
+    ...(featureVersionOf(view) < FEATURE_VERSION && isFounded(view) && { upgrading: laggardsOf(state) }),
     ...(state.diverged.size > 0 && {
       diverged: [...state.diverged].map(([partition, slaves]) => ({ partition, slaves })),
     }),

@@ -12,7 +12,7 @@
  * A gateway beside the leader hears of a new owner before any slave does. One elsewhere may hear of it later. If partitions change
  * hands in the very moment in which it asks their owners, the sum may be wrong.
  */
-import { supports } from '../../common/level.ts';
+import { supports } from '../../common/feature-version.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { uncertainCauses } from '../../common/fault.ts';
 import type { Instant } from '../../common/time.ts';

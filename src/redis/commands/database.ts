@@ -1,5 +1,5 @@
 /** Which databases there are, and which one a client names. */
-import { supports } from '../../common/level.ts';
+import { supports } from '../../common/feature-version.ts';
 import { Failure } from '../../common/reply.ts';
 import type { View } from '../../common/view.ts';
 import { notAnInteger, noView } from './errors.ts';

@@ -1,4 +1,4 @@
-/** Values of more than 16 MiB, which servers below level 6 of the cluster refuse. Until then all do, so that they agree. */
+/** Values of more than 16 MiB, which servers below feature version 6 of the cluster refuse. Until then all do, so that they agree. */
 import { fault } from '../../common/fault.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { EARLIER_VALUE_BYTES_MAX, payloadBytesOf } from './limits.ts';

@@ -5,7 +5,7 @@ import { scaledToAmpleMemory } from '../../common/memory-limit.ts';
 /** The longest key in bytes. */
 export const KEY_BYTES_MAX = 64 * 1024;
 
-/** The longest key that fits into a key of the store as it is. Longer ones are written from level 4 of the cluster on. */
+/** The longest key that fits into a key of the store as it is. Longer ones are written from feature version 4 of the cluster on. */
 export const SHORT_KEY_BYTES_MAX = 1024;
 
 export const isLongKey = (key: Key): boolean =>
@@ -14,7 +14,7 @@ export const isLongKey = (key: Key): boolean =>
 /** The longest value in bytes. Every copy holds a value in memory while it writes it. */
 export const VALUE_BYTES_MAX = 128 * 1024 * 1024;
 
-/** The same below level 6 of the cluster. */
+/** The same below feature version 6 of the cluster. */
 export const EARLIER_VALUE_BYTES_MAX = 16 * 1024 * 1024;
 
 /** What can be divided travels in parts of at most this size, which servers of every version and size take. */
@@ -44,7 +44,7 @@ export const ELEMENTS_MAX = 131_072;
  */
 export const WRITTEN_BYTES_MAX = 257 << 20;
 
-/** The same below level 4 of the cluster: 64 MiB, and room for keys. Servers of that time take no frame above 96 MiB. */
+/** The same below feature version 4 of the cluster: 64 MiB, and room for keys. Servers of that time take no frame above 96 MiB. */
 export const EARLIER_WRITTEN_BYTES_MAX = 72 << 20;
 
 /** How long a value of so many bytes may be as RESTORE takes it. There, lengths and a checksum take more room. */

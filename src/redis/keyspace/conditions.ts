@@ -1,5 +1,5 @@
 /** What the cluster and the server allow a command: their limits, their databases, and what all servers know. */
-import type { Feature } from '../../common/level.ts';
+import type { Feature } from '../../common/feature-version.ts';
 import {
   EARLIER_VALUE_BYTES_MAX,
   STRING_BYTES_MAX,

@@ -4,7 +4,7 @@
  *
  * Descriptors set their fields in this order: objects of the same shape are read faster.
  */
-import type { Feature } from '../../common/level.ts';
+import type { Feature } from '../../common/feature-version.ts';
 import type { Element, Packed } from '../keyspace/packed.ts';
 import type { Form } from '../keyspace/pages/tree.ts';
 import type { Contents, RecordForm } from '../keyspace/record.ts';

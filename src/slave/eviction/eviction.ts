@@ -11,7 +11,7 @@
  * Invariant: a write that needs space begins only while no more is used than the share and the backlog.
  */
 import { invariant } from '../../common/invariant.ts';
-import { supports } from '../../common/level.ts';
+import { supports } from '../../common/feature-version.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { evicted } from '../../redis/commands/events.ts';
 import { Draft } from '../../redis/keyspace/draft.ts';

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 
 import type { SlaveConfig } from '../../common/config/schema.ts';
-import { levelHas } from '../../common/level.ts';
+import { versionHas } from '../../common/feature-version.ts';
 import { openDiskStore } from '../../common/store/io/disk-store.ts';
 import { leaveToEarlier } from '../../common/store/io/leaving.ts';
 import { messageOf } from '../../common/util/thrown.ts';
@@ -14,7 +14,7 @@ import { readIdentity } from './store-identity.ts';
 export async function downgrade({ dir }: Pick<SlaveConfig, 'dir'>): Promise<string | undefined> {
   if (!existsSync(dir)) return `there is no directory ${dir}`;
   try {
-    if (levelHas(await levelOfStore(dir), 'final-log-format'))
+    if (versionHas(await featureVersionOfStore(dir), 'final-log-format'))
       return `earlier versions cannot read ${dir}: the upgrade of its cluster is finished`;
     await leaveToEarlier(dir, LOG_LETTER);
     const journal = journalDirectory(dir);
@@ -25,7 +25,7 @@ export async function downgrade({ dir }: Pick<SlaveConfig, 'dir'>): Promise<stri
   }
 }
 
-async function levelOfStore(dir: string): Promise<number> {
+async function featureVersionOfStore(dir: string): Promise<number> {
   const store = openDiskStore({
     dir,
     durability: 'fsync',

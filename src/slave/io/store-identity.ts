@@ -12,7 +12,7 @@ import { join } from 'node:path';
 
 import type { SlaveConfig } from '../../common/config/schema.ts';
 import { type SlaveId, type StoreId, slaveId } from '../../common/ids.ts';
-import { LEVEL } from '../../common/level.ts';
+import { FEATURE_VERSION } from '../../common/feature-version.ts';
 import { kernelBootId } from '../../common/io/clock.ts';
 import { newStoreKey } from '../../common/io/store-key.ts';
 import { messageOf } from '../../common/util/thrown.ts';
@@ -31,7 +31,7 @@ import { seedMemtables } from '../storage/memtable.ts';
 import { randomBytes } from 'node:crypto';
 
 export interface Identity {
-  /** The level of its cluster. Undefined in stores from before there were formats. */
+  /** The feature version of its cluster. Undefined in stores from before there were formats. */
   readonly format?: number | undefined;
   readonly store: StoreId;
   /** The private key of which the store's id is the fingerprint. Undefined in stores of earlier versions. */
@@ -163,7 +163,7 @@ export async function takeIdentity(
 function ownIdentityIn(store: DurableStore, config: SlaveConfig): Identity | undefined {
   const found = readIdentity(store);
   try {
-    checkFormat(found?.format, LEVEL);
+    checkFormat(found?.format, FEATURE_VERSION);
   } catch (error) {
     throw new Error(`the data in ${config.dir} ${messageOf(error)}`, { cause: error });
   }

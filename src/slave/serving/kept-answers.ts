@@ -3,7 +3,7 @@
  * A partition keeps them until they have arrived (`log/done-writes.ts`). So a write is refused before it does anything if
  * there is no room for its answer, or if that could not be sent.
  */
-import { supports } from '../../common/level.ts';
+import { supports } from '../../common/feature-version.ts';
 import type { Effect } from '../../redis/keyspace/draft.ts';
 import { replyTooLarge } from '../../redis/commands/reply-size.ts';
 import { REPLY_BYTES_MAX } from '../../redis/protocol/scanner.ts';

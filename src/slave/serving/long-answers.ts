@@ -46,7 +46,7 @@ export function runInPart(state: State, draft: Draft, reading: Reading): Reply {
 export const isLong = ({ answerPart: part }: Draft): boolean => part !== undefined && part.next < part.total;
 
 /** Keeps what the ground shows now. Returns what is told instead of the answer. */
-export function promise(state: State, reading: Reading, ground: PartitionGround, now: Instant): Reply {
+export function announceParts(state: State, reading: Reading, ground: PartitionGround, now: Instant): Reply {
   const { config, longAnswers, host } = state;
   const { database, user, run } = reading;
   if (longAnswers.open.size >= ANSWERS_MAX)
@@ -70,7 +70,7 @@ export function promise(state: State, reading: Reading, ground: PartitionGround,
 }
 
 /** The name of the answer that this promises. Nothing else that reads like a promise is one. */
-export function promisedBy({ longAnswers: { open } }: State, reply: Reply): string | undefined {
+export function leasedBy({ longAnswers: { open } }: State, reply: Reply): string | undefined {
   if (open.size > 0 && reply instanceof Simple)
     for (const [name, { told }] of open) if (told === reply) return name;
   return undefined;

@@ -4,7 +4,7 @@ import { textOf, wrongArity } from '../../redis/commands/errors.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import type { Instant } from '../../common/time.ts';
 import type { Client } from './client.ts';
-import { partOf, promisedBy } from './long-answers.ts';
+import { partOf, leasedBy } from './long-answers.ts';
 import type { Ticket } from '../../redis/protocol/answer-queue.ts';
 import { encodeReply, type Protocol } from '../../redis/protocol/writer.ts';
 import { Gathering } from '../../redis/session/gathering.ts';
@@ -27,8 +27,8 @@ export class ReplyParts {
   }
 
   /** The name of a long answer, if the client needs it in one piece. */
-  promisedTo({ takesParts }: Client, reply: Reply): string | undefined {
-    return takesParts ? undefined : promisedBy(this.#state, reply);
+  leasedTo({ takesParts }: Client, reply: Reply): string | undefined {
+    return takesParts ? undefined : leasedBy(this.#state, reply);
   }
 
   /** Answers `PIAZZA PART name from`. */

@@ -7,7 +7,7 @@
 import { randomBytes, randomInt } from 'node:crypto';
 
 import { type Partition, partition as partitionAt } from '../../common/ids.ts';
-import { levelHas, levelOf } from '../../common/level.ts';
+import { versionHas, featureVersionOf } from '../../common/feature-version.ts';
 import { failureInBatch, type Move, move, moveAfter, type MoveChange } from '../../common/move.ts';
 import { isList, type Reply } from '../../common/reply.ts';
 import {
@@ -86,12 +86,12 @@ export class Target {
   /** @throws RefusedError if the cluster is no Piazza, or its upgrade is not finished. */
   static async open(means: Means): Promise<Target> {
     const status = await means.cluster.status(means.call);
-    if (!levelHas(levelOf(status), 'moves'))
+    if (!versionHas(featureVersionOf(status), 'moves'))
       throw new RefusedError(
         'ERR',
         'a move needs a finished upgrade: upgrade all servers of the cluster first',
       );
-    const canSwap = status.partitions === 1 && levelHas(levelOf(status), 'swapped-databases');
+    const canSwap = status.partitions === 1 && versionHas(featureVersionOf(status), 'swapped-databases');
     return new Target(means, status.partitions, canSwap);
   }
 

@@ -21,7 +21,7 @@ import { PART_BYTES_MAX } from '../../redis/commands/limits.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { Words } from '../../client/words.ts';
 import type { Context } from '../context.ts';
-import { clusterSupports } from '../cluster/level.ts';
+import { clusterSupports } from '../cluster/features.ts';
 import { typeOfRecord } from '../../redis/types/table.ts';
 
 const DAY_MS = 24 * 60 * 60 * 1_000;

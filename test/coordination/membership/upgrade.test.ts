@@ -1,12 +1,12 @@
-/** The end of an upgrade: the level rises when everybody can do what is new, and never falls. */
+/** The end of an upgrade: the feature version rises when everybody can do what is new, and never falls. */
 import { expect } from 'chai';
 
-import { LEVEL, levelOf } from '../../../src/common/level.ts';
+import { FEATURE_VERSION, featureVersionOf } from '../../../src/common/feature-version.ts';
 import { PROTOCOL } from '../../../src/common/wire/protocol.ts';
 import { statusOf } from '../../../src/coordination/reporting/status.ts';
 import { CoordinatorBench, founded } from '../../support/fakes/coordinator-bench.ts';
 
-const NEW = { program: { version: '0.6.0', protocol: PROTOCOL, level: LEVEL } };
+const NEW = { program: { version: '0.6.0', protocol: PROTOCOL, level: FEATURE_VERSION } };
 const MINUTE = 60_000;
 
 /** Each slave comes back with the new version. */
@@ -25,9 +25,9 @@ function pass(bench: CoordinatorBench, ms: number): void {
   bench.wait(100);
 }
 
-const levelNow = (bench: CoordinatorBench): number => levelOf(bench.state.view);
+const featureVersionNow = (bench: CoordinatorBench): number => featureVersionOf(bench.state.view);
 
-describe('the level of a cluster', () => {
+describe('the feature version of a cluster', () => {
   it('is the highest from the first partition on if nobody can be of an earlier version', () => {
     const bench = new CoordinatorBench();
     for (const name of 'ab') {
@@ -36,8 +36,10 @@ describe('the level of a cluster', () => {
     }
     bench.wait(2 * bench.settings.windowMs);
     const [first] = bench.sent('a', 'view').filter(({ configurations }) => configurations.length > 0);
-    expect(levelOf(first)).to.equal(LEVEL);
-    expect(statusOf(bench.state)).to.include({ level: LEVEL }).and.not.to.have.property('upgrading');
+    expect(featureVersionOf(first)).to.equal(FEATURE_VERSION);
+    expect(statusOf(bench.state))
+      .to.include({ level: FEATURE_VERSION })
+      .and.not.to.have.property('upgrading');
   });
 
   it('is so, too, if a slave is away when the first partitions are given out: it has nothing yet', () => {
@@ -48,7 +50,7 @@ describe('the level of a cluster', () => {
     bench.register('a', NEW);
     bench.beating.add('a');
     bench.wait(10 * bench.settings.windowMs);
-    expect([bench.members.includes('a'), levelNow(bench)]).to.deep.equal([true, LEVEL]);
+    expect([bench.members.includes('a'), featureVersionNow(bench)]).to.deep.equal([true, FEATURE_VERSION]);
   });
 
   it('is so, too, if nobody is there when it is time to give them out: they are kept until somebody is', () => {
@@ -61,7 +63,7 @@ describe('the level of a cluster', () => {
     bench.register('a', NEW);
     bench.beating.add('a');
     bench.wait(10 * bench.settings.windowMs);
-    expect([bench.members.includes('a'), levelNow(bench)]).to.deep.equal([true, LEVEL]);
+    expect([bench.members.includes('a'), featureVersionNow(bench)]).to.deep.equal([true, FEATURE_VERSION]);
   });
 
   it('rises when all slaves have had the new version for ten minutes, and all are told', () => {
@@ -73,8 +75,11 @@ describe('the level of a cluster', () => {
     pass(bench, 9 * MINUTE);
     expect(statusOf(bench.state)).to.deep.include({ level: 1, upgrading: [] });
     pass(bench, MINUTE);
-    expect(['a', 'b'].map((name) => levelOf(bench.lastSent(name, 'view')))).to.deep.equal([LEVEL, LEVEL]);
-    expect(bench.restart().journal.level).to.equal(LEVEL);
+    expect(['a', 'b'].map((name) => featureVersionOf(bench.lastSent(name, 'view')))).to.deep.equal([
+      FEATURE_VERSION,
+      FEATURE_VERSION,
+    ]);
+    expect(bench.restart().journal.level).to.equal(FEATURE_VERSION);
   });
 
   it('rises at once when an operator says so, or he hears who is too old', () => {
@@ -93,7 +98,7 @@ describe('the level of a cluster', () => {
     upgrade(bench, 'b');
     expect(finish()).to.equal('these must be upgraded first: coordination server c:7100');
     bench.feed({ kind: 'earlier-servers', names: [] });
-    expect([finish(), levelNow(bench), finish()]).to.deep.equal(['done', LEVEL, 'done']);
+    expect([finish(), featureVersionNow(bench), finish()]).to.deep.equal(['done', FEATURE_VERSION, 'done']);
   });
 
   it('keeps away a slave of an earlier version that was dead all the time, and says what to do', () => {
@@ -116,9 +121,9 @@ describe('the level of a cluster', () => {
     const { bench } = founded('ab');
     upgrade(bench, 'a', 'b');
     bench.order({ kind: 'upgrade' });
-    expect(levelNow(bench)).to.equal(1);
+    expect(featureVersionNow(bench)).to.equal(1);
     const next = bench.restart();
-    expect(levelNow(next)).to.equal(1);
+    expect(featureVersionNow(next)).to.equal(1);
     next.register('a');
     next.persist();
     expect(next.sent('a', 'registered')).to.have.length(1);

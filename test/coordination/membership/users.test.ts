@@ -5,7 +5,7 @@
 import { expect } from 'chai';
 
 import type { DumpLoad } from '../../../src/common/dump-load.ts';
-import { LEVEL } from '../../../src/common/level.ts';
+import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import type { MoveChange } from '../../../src/common/move.ts';
 import type { ClusterSettings } from '../../../src/common/view.ts';
 import { PROTOCOL } from '../../../src/common/wire/protocol.ts';
@@ -38,7 +38,7 @@ const load = (name: string, isReplacing = false): LibrariesChange => ({
 const orderFunctions = (bench: CoordinatorBench, change: LibrariesChange, request = 1): void =>
   void bench.feed({ kind: 'order', request, order: { kind: 'functions', change } });
 
-const NEW = { program: { version: '0.6.0', protocol: PROTOCOL, level: LEVEL } };
+const NEW = { program: { version: '0.6.0', protocol: PROTOCOL, level: FEATURE_VERSION } };
 
 /** All slaves can do what is new, and the upgrade is finished. */
 function upgraded(settings?: ClusterSettings): CoordinatorBench {

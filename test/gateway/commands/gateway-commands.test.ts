@@ -163,7 +163,7 @@ describe('commands at the gateway', () => {
       expect(ask(), 'it was not done').to.equal('PIAZZA IN 3 GET b');
     });
 
-    it('have no value above 16 MiB below level 6, and no message has', () => {
+    it('have no value above 16 MiB below feature version 6, and no message has', () => {
       gateway.view = { ...viewOf(['s1', 's2']), level: 5 };
       const large = 'x'.repeat((16 << 20) + 1);
       const replies = client.say(`PUBLISH news ${large}`, 'MULTI', `SET a ${large}`, 'EXEC');
@@ -176,7 +176,7 @@ describe('commands at the gateway', () => {
       expect(sent()).to.deep.equal([]);
     });
 
-    it('go packed from level 4 on, and only then with more than 65,536 words', () => {
+    it('go packed from feature version 4 on, and only then with more than 65,536 words', () => {
       const members = ' m'.repeat(70_000);
       expect(client.say(`SADD a${members}`)[0]).to.match(/^-LIMIT .* until the upgrade is finished/);
       expect(client.say('MULTI', `SADD a${members}`, 'EXEC')[2]).to.match(/^-LIMIT .* until the upgrade/);

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { fault } from '../../../src/common/fault.ts';
-import { LEVEL } from '../../../src/common/level.ts';
+import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import { OK } from '../../../src/common/reply.ts';
 import { GatewayCommands } from '../../../src/gateway/commands/gateway-commands.ts';
 import type { GatewayHost } from '../../../src/gateway/commands/gateway-host.ts';
@@ -54,7 +54,7 @@ describe('the way of commands', () => {
     [isOwner, direct, forwarded, turnEnds] = [true, [], [], []];
     const options = { partitions: 1, allowFlush: true, isStandalone: true, local };
     gateway = new GatewayCommands(host, { ...deskOptionsOf(new HandClock()), ...options });
-    gateway.view = { ...viewOf(['a']), level: LEVEL };
+    gateway.view = { ...viewOf(['a']), level: FEATURE_VERSION };
     client = new DeskClient(gateway.desk);
   });
 

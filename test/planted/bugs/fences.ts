@@ -1,5 +1,5 @@
 /** Changes of ownership without one of their rules: what a fence tells, whom it waits for, what is history after it. */
-import { LONG_PROMISES } from '../../simulation/plan.ts';
+import { LONG_LEASES } from '../../simulation/plan.ts';
 import type { Bug } from '../bug.ts';
 import { COPYING, CRASHES, CUTS, KEEPING } from '../worlds.ts';
 
@@ -165,7 +165,7 @@ export const fences: readonly Bug[] = [
     name: 'restarted-promised-nobody',
     rule: 'F1',
     leavesOut: 'A slave that has just started says that it promised nobody: it has only forgotten.',
-    worlds: { ...CRASHES, pace: LONG_PROMISES, kinds: ['crash-behind', 'crash', 'cut-off'] },
+    worlds: { ...CRASHES, pace: LONG_LEASES, kinds: ['crash-behind', 'crash', 'cut-off'] },
     edits: [
       {
         file: HARD_STATE,

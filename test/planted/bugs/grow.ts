@@ -1,5 +1,5 @@
 /** Grow without one of its rules: when a learner counts, what it must hold, and who it is. */
-import { LONG_PROMISES } from '../../simulation/plan.ts';
+import { LONG_LEASES } from '../../simulation/plan.ts';
 import type { Bug } from '../bug.ts';
 import { COPYING, CRASHES } from '../worlds.ts';
 
@@ -131,7 +131,7 @@ export const grow: readonly Bug[] = [
     worlds: {
       ...CRASHES,
       kinds: ['wipe', 'wipe', 'crash-coordination', 'slow-control'],
-      pace: LONG_PROMISES,
+      pace: LONG_LEASES,
     },
     edits: [
       {

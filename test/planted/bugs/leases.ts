@@ -1,5 +1,5 @@
 /** Promises without one of their rules: from when, for what and how long they count, and who looks at them. */
-import { LONGEST_PROMISES } from '../../simulation/plan.ts';
+import { LONGEST_LEASES } from '../../simulation/plan.ts';
 import type { Bug } from '../bug.ts';
 import { CRASHES, CUTS } from '../worlds.ts';
 
@@ -140,7 +140,7 @@ export const leases: readonly Bug[] = [
     name: 'drift-not-counted-off',
     rule: 'P1',
     leavesOut: 'Clocks are taken to run alike: a slow one keeps a promise that a fast one has seen end.',
-    worlds: { ...CUTS, pace: LONGEST_PROMISES },
+    worlds: { ...CUTS, pace: LONGEST_LEASES },
     edits: [
       {
         file: LEASES,

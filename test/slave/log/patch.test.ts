@@ -1,7 +1,7 @@
 /** Patches: small changes of long values in the log. */
 import { expect } from 'chai';
 
-import { LEVEL } from '../../../src/common/level.ts';
+import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import { below, type Prng, prng } from '../../../src/common/util/prng.ts';
 import { isPatch, patched, patchOf } from '../../../src/slave/log/patch.ts';
 import { cluster, configuration, exchange, K1, K2, P, SlaveBench } from '../../support/fakes/slave-bench.ts';
@@ -67,8 +67,8 @@ describe('a small change of a long value', () => {
 
   it('logs few bytes, once all servers can read that', () => {
     for (const one of cases) {
-      expect(loggedBytes(one, LEVEL), one[1]).to.be.below(250);
-      expect(loggedBytes(one, LEVEL - 1), one[1]).to.be.above(4_000);
+      expect(loggedBytes(one, FEATURE_VERSION), one[1]).to.be.below(250);
+      expect(loggedBytes(one, FEATURE_VERSION - 1), one[1]).to.be.above(4_000);
     }
   });
 

@@ -53,7 +53,7 @@ describe('long keys', () => {
     expect(desk.bench.replica.table.count).to.equal(0);
   });
 
-  it('are not written below level 4, and are missing there', () => {
+  it('are not written below feature version 4, and are missing there', () => {
     const desk = new SlaveDesk({ level: 3 });
     const [longest, tooLong] = [NAMES[0], NAMES[2]];
     const writes = [`SET ${tooLong} x`, `HSET ${tooLong} f v`, `RENAME ${longest} ${tooLong}`];

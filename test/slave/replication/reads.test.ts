@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { epoch, key, partition } from '../../../src/common/ids.ts';
-import { chainOfThree, pass, readAt, renewPromises } from '../../support/fakes/chain-bench.ts';
+import { chainOfThree, pass, readAt, renewLeases } from '../../support/fakes/chain-bench.ts';
 import { configuration, exchange, K1, K2, P } from '../../support/fakes/slave-bench.ts';
 
 /** All have the old value; the new one has come to the second node, and is not on its disk yet. */
@@ -98,9 +98,9 @@ describe('a read in a chain', () => {
     exchange([a, b, c]);
     for (const bench of [a, b, c]) bench.wait(600);
     expect(readAt(b, K1)()).to.equal('MOVED');
-    renewPromises([a, b]);
+    renewLeases([a, b]);
     expect(readAt(b, K1)()).to.equal('MOVED');
-    renewPromises([a, b, c]);
+    renewLeases([a, b, c]);
     expect(readAt(b, K1)()).to.equal('x');
   });
 
@@ -119,7 +119,7 @@ describe('a read in a chain', () => {
     again.control({ kind: 'fence', epoch: epoch(9), partitions: [partition(1)] });
     pass(b, again);
     expect(again.picture).to.include({ isInSync: true, committed: 0 });
-    renewPromises([a, b, again]);
+    renewLeases([a, b, again]);
     const read = readAt(again, K1);
     expect(read()).to.equal(undefined);
     again.persist();

@@ -54,7 +54,7 @@ describe('a long answer that has taken something away', () => {
     expect(verdictsOn([values(16), values(3), LARGEST, VALUE])).to.deep.equal([true, 'TRYAGAIN', true, true]);
   });
 
-  it('is not kept below level 4', () => {
+  it('is not kept below feature version 4', () => {
     expect(verdictsOn([VALUE, LARGEST], 3)).to.deep.equal([true, false]);
   });
 });

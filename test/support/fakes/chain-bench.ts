@@ -17,12 +17,12 @@ export function threeSlaves(replication: Replication): Chain {
     settings: { ...CHAIN, replication },
     logKeepBytes: 1 << 20,
   }) as unknown as Chain;
-  renewPromises(slaves);
+  renewLeases(slaves);
   return slaves;
 }
 
 /** Each asks the others for a promise, as the tick does. */
-export function renewPromises(chain: readonly SlaveBench[]): void {
+export function renewLeases(chain: readonly SlaveBench[]): void {
   for (const bench of chain) {
     bench.wait(200);
     bench.tick();

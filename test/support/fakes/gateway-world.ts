@@ -5,7 +5,7 @@
  */
 import { checkCommand } from '../../../src/redis/commands/check.ts';
 import { epoch, type Partition, partition, type SlaveId, slaveId, storeId } from '../../../src/common/ids.ts';
-import { LEVEL } from '../../../src/common/level.ts';
+import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import { Failure } from '../../../src/common/reply.ts';
 import { slotOf } from '../../../src/common/slot.ts';
 import { type Instant, instant } from '../../../src/common/time.ts';
@@ -47,7 +47,7 @@ export function viewOf(owners: readonly string[], epochs: readonly number[] = ow
     clusterId: 'c',
     epoch: epoch(Math.max(1, ...epochs)),
     settings: { ...settings, partitions: owners.length },
-    level: LEVEL,
+    level: FEATURE_VERSION,
     slaves: new Map(),
     configurations,
   };

@@ -15,7 +15,7 @@ import {
   type StoreId,
   storeId,
 } from '../../../src/common/ids.ts';
-import { LEVEL } from '../../../src/common/level.ts';
+import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import { PROTOCOL } from '../../../src/common/wire/protocol.ts';
 import { dialLink, type Link, type LinkListener, listenLinks } from '../../../src/common/io/link.ts';
 import { signed } from '../../../src/common/io/signed-datagram.ts';
@@ -121,7 +121,7 @@ export class LinkSlave {
   #registration(): Registration {
     return {
       kind: 'register',
-      program: { version: 'of a test', protocol: PROTOCOL, level: LEVEL },
+      program: { version: 'of a test', protocol: PROTOCOL, level: FEATURE_VERSION },
       clusterId: this.clusterId,
       slave: this.id,
       store: this.store,

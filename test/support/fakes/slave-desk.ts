@@ -5,7 +5,7 @@ import { DeskClient } from './desk-client.ts';
 import { deskOptionsOf } from './desk-options.ts';
 import { HandClock } from './hand-clock.ts';
 import { configuration, SETTINGS, SlaveBench, type Take, WALL_AT_START, wireView } from './slave-bench.ts';
-import { LEVEL } from '../../../src/common/level.ts';
+import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 
 interface Options {
   readonly partitions?: number;
@@ -20,7 +20,7 @@ export class SlaveDesk {
   readonly client: DeskClient;
   readonly #turns: (() => void)[] = [];
 
-  constructor({ partitions = 1, allowFlush = true, level = LEVEL, manyDatabases }: Options = {}) {
+  constructor({ partitions = 1, allowFlush = true, level = FEATURE_VERSION, manyDatabases }: Options = {}) {
     const bench = new SlaveBench('a', { settings: { ...SETTINGS, partitions, manyDatabases } });
     const view = { ...wireView(configuration(3, 'a'), bench.settings), level };
     bench.control({ kind: 'registered', clusterId: 'c'.repeat(32), view });

@@ -10,7 +10,7 @@ import { build } from 'esbuild';
 
 import { programOptions } from '../../../build/programs.ts';
 import { pack } from '../../../src/common/wire/plain-msgpack.ts';
-import { LEVEL } from '../../../src/common/level.ts';
+import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import { type Edit, planted } from '../../planted/bug.ts';
 
 const laterKind = (type: number): string =>
@@ -53,7 +53,11 @@ export const laterRelease = (dir: string, ahead: number): Promise<string> =>
 /** The release before the present level. */
 export const earlierRelease = (dir: string): Promise<string> =>
   release(dir, 'earlier', [
-    { file: 'src/common/level.ts', find: `LEVEL = ${LEVEL};`, replace: `LEVEL = ${LEVEL - 1};` },
+    {
+      file: 'src/common/feature-version.ts',
+      find: `LEVEL = ${FEATURE_VERSION};`,
+      replace: `LEVEL = ${FEATURE_VERSION - 1};`,
+    },
   ]);
 
 async function release(dir: string, version: string, edits: readonly Edit[]): Promise<string> {

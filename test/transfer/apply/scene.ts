@@ -8,7 +8,7 @@ import type { ApplyEnd } from '../../../src/transfer/apply/progress.ts';
 import type { Words } from '../../../src/client/words.ts';
 import { type Key, key } from '../../../src/common/ids.ts';
 import type { KeyRecord } from '../../../src/common/key-record.ts';
-import { LEVEL } from '../../../src/common/level.ts';
+import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import { failedInBatch } from '../../../src/common/move.ts';
 import { OK, type Reply } from '../../../src/common/reply.ts';
 import { EMPTY } from '../../../src/common/util/empty.ts';
@@ -182,7 +182,7 @@ export class Scene implements SpoolReader {
   }
 
   #context(): Context {
-    const status = { partitions: this.marks.length, level: LEVEL };
+    const status = { partitions: this.marks.length, level: FEATURE_VERSION };
     const command = (words: Words, { signal }: Context['call']): Promise<Reply> =>
       this.#command(words, signal);
     return {

@@ -4,7 +4,7 @@ import type { Context } from '../../../src/transfer/context.ts';
 import { RefusedError } from '../../../src/client/errors.ts';
 import { type CheckedSource, checkMove } from '../../../src/transfer/check/check.ts';
 import type { Words } from '../../../src/client/words.ts';
-import { LEVEL } from '../../../src/common/level.ts';
+import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import { Failure, OK, type Reply, Simple } from '../../../src/common/reply.ts';
 
 const GIB = 2 ** 30;
@@ -58,7 +58,7 @@ async function allLinesOf(sides: Sides): Promise<readonly string[]> {
     state: 'alive',
     usage: { disk: { freeBytes: (at + 1) * GIB } },
   }));
-  const status = { level: LEVEL, partitions: 1, replicas: 2, keys: 0, slaves, ...sides.status };
+  const status = { level: FEATURE_VERSION, partitions: 1, replicas: 2, keys: 0, slaves, ...sides.status };
   const command = (words: Words, { database = 0 }: { database?: number } = {}): Promise<Reply> => {
     if (words[0] === 'DBSIZE')
       return database < held.length

@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { RefusedError, TimeoutError } from '../../../src/client/errors.ts';
 import { Target } from '../../../src/transfer/cluster/target.ts';
 import type { Words } from '../../../src/client/words.ts';
-import { LEVEL } from '../../../src/common/level.ts';
+import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import { type Move, moveAfter, type MoveChange, moveChangeIn } from '../../../src/common/move.ts';
 import type { Reply } from '../../../src/common/reply.ts';
 
@@ -21,7 +21,7 @@ class FakeCluster {
 
   target(): Promise<Target> {
     const cluster = {
-      status: () => Promise.resolve({ level: LEVEL, partitions: 1 }),
+      status: () => Promise.resolve({ level: FEATURE_VERSION, partitions: 1 }),
       command: (words: Words, { database = 0 }) => Promise.resolve().then(() => this.#take(words, database)),
     };
     const sleep = (ms: number): Promise<void> => Promise.resolve(void (this.nowMs += ms));

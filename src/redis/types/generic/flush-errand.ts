@@ -1,7 +1,7 @@
 /** FLUSHALL and FLUSHDB by themselves: errands that delete a few keys, and give a partition with more an empty table. */
 import { isUncertain, uncertain } from '../../../common/fault.ts';
 import { key, type Partition, partition, SLOTS } from '../../../common/ids.ts';
-import { type Feature, supports } from '../../../common/level.ts';
+import { type Feature, supports } from '../../../common/feature-version.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { partitionOf, partitionOfKey, slotsOf } from '../../../common/slot.ts';
 import { addAll, addTo } from '../../../common/util/add-to.ts';

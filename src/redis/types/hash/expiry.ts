@@ -35,7 +35,7 @@ const hashOf = (args: readonly Buffer[], data: Data): TimedHash =>
   new TimedHash(data.open(nameIn(args), Hash), data);
 
 /** Before anything is changed: in a transaction, that could not be undone. */
-function checkLevel(draft: Draft): void {
+function checkFeatureVersion(draft: Draft): void {
   if (!draft.supports('expiring-fields')) throw tooEarly('field that expires');
 }
 
@@ -68,7 +68,7 @@ const expiring =
     const instant = fieldInstantOf(argument(args, 2), { form, time: draft, command });
     if (instant instanceof Failure) return instant;
     const hash = hashOf(args, draft);
-    checkLevel(draft);
+    checkFeatureVersion(draft);
     const replies = parsed.words.map((field) => {
       const time = hash.timeOf(field);
       if (time === undefined) return ABSENT;
@@ -108,7 +108,7 @@ const hpersist: Write = (args, draft) => {
 /** Undefined if the option names no time. */
 function instantIn(expiry: Expiry, draft: Draft, command: string): number | Failure | undefined {
   if (typeof expiry !== 'object') return undefined;
-  checkLevel(draft);
+  checkFeatureVersion(draft);
   return fieldInstantOf(expiry.argument, { form: expiry.form, time: draft, command });
 }
 

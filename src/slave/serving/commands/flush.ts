@@ -4,7 +4,7 @@
  * nothing is done, if `swaps` is not the checksum of the map of databases, or -1 where none are swapped.
  */
 import { databaseOf, DATABASES_MAX, isHidden, type Partition } from '../../../common/ids.ts';
-import { supports } from '../../../common/level.ts';
+import { supports } from '../../../common/feature-version.ts';
 import { Failure } from '../../../common/reply.ts';
 import { slotsOf } from '../../../common/slot.ts';
 import { databaseFrom } from '../../../redis/commands/database.ts';

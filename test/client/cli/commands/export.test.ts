@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { LEVEL } from '../../../../src/common/level.ts';
+import { FEATURE_VERSION } from '../../../../src/common/feature-version.ts';
 import { encodeCollection } from '../../../../src/redis/types/collection.ts';
 import { ExportOutput } from '../../../../src/transfer/files/export-output.ts';
 import { partText } from '../../../../src/transfer/files/ndjson.ts';
@@ -62,7 +62,9 @@ describe('import of a value in several lines', () => {
     ['a part is cut short', [first.replace(/.{4}","goesOn/, '","goesOn')], 'line 1 has no valid'],
   ] as const)
     it(`fails if ${what}`, async () => {
-      const world = stringWorld(mapCluster({ status: () => Promise.resolve({ ...healthy, level: LEVEL }) }));
+      const world = stringWorld(
+        mapCluster({ status: () => Promise.resolve({ ...healthy, level: FEATURE_VERSION }) }),
+      );
       world.files.set('f', lines.join('\n'));
       const { status, err } = await told(world, 'import', 'f');
       expect([status, err.at(-1)].join())

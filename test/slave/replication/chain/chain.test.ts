@@ -1,7 +1,7 @@
 /** A chain: a write goes down it one disk after the other, and is history when the acknowledgement has come back up. */
 import { expect } from 'chai';
 
-import { chainOfThree, pass, renewPromises } from '../../../support/fakes/chain-bench.ts';
+import { chainOfThree, pass, renewLeases } from '../../../support/fakes/chain-bench.ts';
 import { configuration, exchange, K1, K2, type SlaveBench } from '../../../support/fakes/slave-bench.ts';
 
 const committed = (...benches: readonly SlaveBench[]): readonly number[] =>
@@ -89,7 +89,7 @@ describe('a chain that breaks', () => {
     exchange([b, c]);
     for (const bench of [b, c]) bench.announce(configuration(4, 'bc'));
     exchange([b, c]);
-    renewPromises([b, c]);
+    renewLeases([b, c]);
     expect(b.run(`GET ${K1}`)).to.equal('sent');
     expect(b.run(`GET ${K2}`)).to.equal('(absent)');
   });
@@ -110,7 +110,7 @@ describe('a chain that breaks', () => {
     const [ticket = 0] = a.ask(`SET ${K1} x`);
     exchange([a, b, c], (from, { message }) => from === 'b' && message.kind === 'ack');
     expect(a.answers.get(ticket)).to.equal(undefined);
-    renewPromises([a, b, c]);
+    renewLeases([a, b, c]);
     for (let round = 0; round < 4; round += 1) {
       for (const bench of [a, b, c]) {
         bench.wait(200);

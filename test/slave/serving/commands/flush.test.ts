@@ -1,7 +1,7 @@
 /** A flush of many keys: one log entry, and a new table beside the old one. */
 import { expect } from 'chai';
 
-import { LEVEL } from '../../../../src/common/level.ts';
+import { FEATURE_VERSION } from '../../../../src/common/feature-version.ts';
 import { flush } from '../../../../src/redis/types/generic/flush-errand.ts';
 import { emptyingWrite, flushWrite } from '../../../../src/slave/serving/commands/flush.ts';
 import { dataSpan, tableIdsOf } from '../../../../src/slave/log/store-layout.ts';
@@ -18,7 +18,7 @@ const recordsOf = ({ tables }: SlaveBench): readonly number[] =>
     .map(dataSpan)
     .map(({ from, to }) => tables.range(from, to, { records: 1e6, bytes: 1e9 }).length);
 
-function checkpointed(level = LEVEL): SlaveDesk {
+function checkpointed(level = FEATURE_VERSION): SlaveDesk {
   const desk = new SlaveDesk({ level });
   desk.say(MANY);
   desk.bench.fill();
@@ -36,7 +36,7 @@ describe('FLUSHALL of more than a page of keys', () => {
   });
 
   it('deletes key by key while there may be servers of the version before', () => {
-    const desk = checkpointed(LEVEL - 1);
+    const desk = checkpointed(FEATURE_VERSION - 1);
     desk.say('FLUSHALL', 'SET k2 new');
     desk.bench.fill();
     expect(recordsOf(desk.bench)).to.deep.equal([1, 0, 0]);
@@ -100,7 +100,7 @@ describe('FLUSHDB of more than a page of keys', () => {
   });
 
   it('does not read a few large values, but takes a new table', () => {
-    const desk = new SlaveDesk({ level: LEVEL });
+    const desk = new SlaveDesk({ level: FEATURE_VERSION });
     desk.say(...['a', 'b', 'c'].map((name) => `SET ${name} ${'x'.repeat(500_000)}`));
     desk.bench.fill();
     desk.say('FLUSHDB');

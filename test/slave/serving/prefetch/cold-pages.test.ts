@@ -1,7 +1,7 @@
 /** What waits for the pages of a store that is not in memory, beside the keys of commands. */
 import { expect } from 'chai';
 
-import { LEVEL } from '../../../../src/common/level.ts';
+import { FEATURE_VERSION } from '../../../../src/common/feature-version.ts';
 import { encodeCommand } from '../../../../src/redis/protocol/writer.ts';
 import { PlainWrites } from '../../../../src/slave/serving/fast-path/plain-writes.ts';
 import { prefetchCounts } from '../../../../src/slave/serving/prefetch/cold-counts.ts';
@@ -68,7 +68,7 @@ describe('a collection that is not in memory', () => {
     bench.control({
       kind: 'registered',
       clusterId: 'c'.repeat(32),
-      view: { ...view, configurations, level: LEVEL },
+      view: { ...view, configurations, level: FEATURE_VERSION },
     });
     bench.persist();
     desk.say(LIST.replace('list', 'big0'), 'SET n2 1000');

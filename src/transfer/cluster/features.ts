@@ -1,12 +1,12 @@
-/** Asks what a cluster can store. That depends on its level (`common/level.ts`) while it is being upgraded. */
-import { type Feature, levelHas, levelOf } from '../../common/level.ts';
+/** Asks what a cluster can store. That depends on its feature version (`common/feature-version.ts`) while it is being upgraded. */
+import { type Feature, versionHas, featureVersionOf } from '../../common/feature-version.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { Context } from '../context.ts';
 
 /** A Redis has no level, and takes everything. */
 export async function clusterSupports({ cluster, call }: Context, feature: Feature): Promise<boolean> {
   try {
-    return levelHas(levelOf(await cluster.status(call)), feature);
+    return versionHas(featureVersionOf(await cluster.status(call)), feature);
   } catch (error) {
     if (error instanceof RefusedError) return true;
     throw error;

@@ -1,19 +1,19 @@
 /**
- * The level of a cluster, which is its feature version: what all its servers can read, so that each may write it.
+ * The feature version of a cluster: what all its servers can read, so that each may write it.
  *
- * During a rolling upgrade the level stays as it was, and one can go back. It rises when the last server is upgraded
+ * During a rolling upgrade the feature version stays as it was, and one can go back. It rises when the last server is upgraded
  * (`coordination/membership/upgrade.ts`), and never falls. The formats on disk follow it, so that earlier versions leave alone
- * what they would misread: a slave's format is the level, the journal's is the level plus 1.
+ * what they would misread: a slave's format is the feature version, the journal's is the feature version plus 1.
  *
  * Code asks for a feature by its name, and compares no numbers.
  */
 import { isFounded, type View } from './view.ts';
 
 /** What this version can. */
-export const LEVEL = 7;
+export const FEATURE_VERSION = 7;
 
-/** The level that brings each feature. At level 0 one directory keeps the journal. */
-const FEATURE_LEVELS = {
+/** The feature version that brings each feature. At feature version 0 one directory keeps the journal. */
+const FEATURE_VERSIONS = {
   'replicated-journal': 1,
 
   /** Databases other than 0. */
@@ -76,13 +76,13 @@ const FEATURE_LEVELS = {
   patches: 7,
 } as const;
 
-export type Feature = keyof typeof FEATURE_LEVELS;
+export type Feature = keyof typeof FEATURE_VERSIONS;
 
 /** Of a view, or what a program can. Whoever says nothing is of an earlier version. */
-export const levelOf = (one: { readonly level?: number } | undefined): number => one?.level ?? 1;
+export const featureVersionOf = (one: { readonly level?: number } | undefined): number => one?.level ?? 1;
 
 /** For a bare level: of a status, of a directory, or of a view that counts even before the cluster is founded. */
-export const levelHas = (level: number, feature: Feature): boolean => level >= FEATURE_LEVELS[feature];
+export const versionHas = (level: number, feature: Feature): boolean => level >= FEATURE_VERSIONS[feature];
 
 /**
  * Whether all servers that may hold the data know the feature. Before the cluster is founded none holds any.
@@ -91,4 +91,4 @@ export const levelHas = (level: number, feature: Feature): boolean => level >= F
  * `view !== undefined && supports(…)` if it holds back.
  */
 export const supports = (view: View, feature: Feature): boolean =>
-  levelHas(levelOf(view), feature) || !isFounded(view);
+  versionHas(featureVersionOf(view), feature) || !isFounded(view);

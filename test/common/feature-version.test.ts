@@ -1,18 +1,18 @@
 import { expect } from 'chai';
 
-import { levelHas, supports } from '../../src/common/level.ts';
+import { versionHas, supports } from '../../src/common/feature-version.ts';
 import { viewOf } from '../support/fakes/gateway-world.ts';
 
 describe('supports', () => {
   const founded = viewOf(['a']);
 
-  it('has a feature from its level on', () => {
+  it('has a feature from its feature version on', () => {
     const answers = [2, 3, 4].map((level) => supports({ ...founded, level }, 'paged-collections'));
     expect(answers).to.deep.equal([false, true, true]);
   });
 
   it('has every feature before the cluster is founded, unlike the bare level', () => {
     expect(supports({ ...founded, level: 1, configurations: [] }, 'long-keys')).to.equal(true);
-    expect(levelHas(1, 'long-keys')).to.equal(false);
+    expect(versionHas(1, 'long-keys')).to.equal(false);
   });
 });
