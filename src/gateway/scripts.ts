@@ -9,7 +9,7 @@ import { Failure, type Reply } from '../common/reply.ts';
 import type { Stamp } from '../common/time.ts';
 import { keysOf } from '../redis/commands/check.ts';
 import type { CommandNames } from '../redis/commands/command-names.ts';
-import { Draft } from '../redis/keyspace/draft.ts';
+import { WriteSet } from '../redis/keyspace/write-set.ts';
 import { nowhere } from '../redis/keyspace/nowhere.ts';
 import type { Part } from '../redis/commands/part.ts';
 import type { Interpreter } from '../redis/scripting/interpreter.ts';
@@ -83,9 +83,9 @@ export function placeOf(
 ): { readonly keys: readonly Key[] } | { readonly reply: Reply; readonly messages: readonly Message[] } {
   const named = keysOf(spec, args);
   if (named.length > 0) return { keys: keysIn(database, named) };
-  const draft = new Draft(nowhere(wall, databases), database, user);
-  const begun = scripts.begin(args, draft);
-  return begun.kind === 'keys' ? begun : { reply: begun.reply, messages: draft.messages };
+  const writeSet = new WriteSet(nowhere(wall, databases), database, user);
+  const begun = scripts.begin(args, writeSet);
+  return begun.kind === 'keys' ? begun : { reply: begun.reply, messages: writeSet.messages };
 }
 
 /**

@@ -10,7 +10,7 @@ import { keepsExpired } from '../common/move.ts';
 import type { TableStore } from '../common/store/ordered-store.ts';
 import { prefetchRecord, type Table } from './storage/tables.ts';
 import { stamp, type Stamp } from '../common/time.ts';
-import { Draft } from '../redis/keyspace/draft.ts';
+import { WriteSet } from '../redis/keyspace/write-set.ts';
 import { isHeldBack } from './migration/sender.ts';
 import { unlessBroken } from './replication/damage.ts';
 import { isAuthority, isOpen, type Replica, stampNow } from './replication/replica.ts';
@@ -19,7 +19,7 @@ import { removeFields } from './serving/field-notes.ts';
 import { Turn } from './serving/turn.ts';
 import { type State, URGENT_TICK_MS } from './state.ts';
 import { costOfKey, expiredKeys, nextExpiryOf } from './storage/expired.ts';
-import { LONG_AGO, pageKey } from '../redis/keyspace/pages/draft-pages.ts';
+import { LONG_AGO, pageKey } from '../redis/keyspace/pages/write-set-pages.ts';
 
 /** The most keys that one sweep removes. That takes some milliseconds. */
 const BUDGET = 2_048;
@@ -106,20 +106,20 @@ function removeFrom(state: State, turn: Turn, replica: Replica, budget: number):
   const awaitedCost = keys.length < all.length ? budget : 0;
   if (keys.length === 0) return awaitedCost;
   const growing = turn.growing(replica);
-  const draft = new Draft(growing.ground);
+  const writeSet = new WriteSet(growing.readView);
   const wasCold = host.tables.isCold;
   let cost = 0;
   for (const key of keys) {
     if (cost >= budget || host.tables.isCold !== wasCold) break;
     noteProgress();
     if (isFieldNote(key)) continue;
-    if (!isAbandoned(key)) draft.find(key);
-    cost += isAbandoned(key) ? PAGE_COST * draft.removePage(key) : costOfKey(key);
+    if (!isAbandoned(key)) writeSet.find(key);
+    cost += isAbandoned(key) ? PAGE_COST * writeSet.removePage(key) : costOfKey(key);
   }
-  turn.add(growing, draft, []);
+  turn.add(growing, writeSet, []);
   for (const note of keys.filter(isFieldNote)) {
     if (cost >= budget) break;
-    const part = new Draft(growing.ground);
+    const part = new WriteSet(growing.readView);
     cost += removeFields(part, note, budget - cost);
     turn.add(growing, part, []);
   }

@@ -4,7 +4,7 @@ import { BaseReader } from '../../src/archive/base-reader.ts';
 import { entriesIn, framesIn } from '../../src/archive/entries.ts';
 import { Follower } from '../../src/archive/follower.ts';
 import { timeOfEntry } from '../../src/archive/objects.ts';
-import { encodeDrafts, entryBytes } from '../../src/slave/log/entry.ts';
+import { encodeProposals, entryBytes } from '../../src/slave/log/entry.ts';
 
 const HOUR = 3_600_000;
 const slaves = ['a', 'b', 'c'].map((id) => ({ id, isDead: false }));
@@ -15,7 +15,7 @@ const following = (): Follower =>
   new Follower(VIEW, [{ epoch: 1, seq: 10, since: 0, complete: 1_000, time: 0, aheadMs: 0 }]);
 
 const entryAt = (seq: number, stamp = 0, previousEpoch = 1): Buffer =>
-  entryBytes(encodeDrafts([{ partition: 0, epoch: 1, seq, previousEpoch, stamp, effects: [] }])[0]);
+  entryBytes(encodeProposals([{ partition: 0, epoch: 1, seq, previousEpoch, stamp, effects: [] }])[0]);
 
 /** The slave whose turn it is answers at once. */
 function exchange(follower: Follower, at: number, { entries = Buffer.alloc(0), ...said } = {}) {

@@ -4,7 +4,7 @@
  *   npm run bench -- scripts [--rounds 7] [--ms 1500] [--only engine|gateway]
  *
  *     engine    processor time of one warm run, beside `usec_per_call` of redis-server: of the language with commands on a bare
- *               table, and with Piazza's own commands and drafts
+ *               table, and with Piazza's own commands and write sets
  *     gateway   a rate limiter's script a second, beside INCRBY a second, in a cluster of three slaves
  *
  * It is bundled like the servers: tsx names each function as it is made, which makes scripts half as slow again.
@@ -13,7 +13,7 @@ import { parseArgs } from 'node:util';
 
 import { Redis } from 'ioredis';
 
-import { Draft, type Entry } from '../../src/redis/keyspace/draft.ts';
+import { WriteSet, type Entry } from '../../src/redis/keyspace/write-set.ts';
 import { nowhere } from '../../src/redis/keyspace/nowhere.ts';
 import { tuneCollector } from '../../src/common/io/garbage.ts';
 import { stamp } from '../../src/common/time.ts';
@@ -126,12 +126,12 @@ function wholeOf(text: string): Measure {
   interpreter.book.load(Buffer.from(text));
   const entries = new Map<string, Entry>();
   const find = (key: string): Entry | undefined => entries.get(key);
-  const ground = { ...nowhere(stamp(Date.now())), scripts: interpreter.within(200), find };
+  const readView = { ...nowhere(stamp(Date.now())), scripts: interpreter.within(200), find };
   const args = wordsOf(text);
   return timed(() => {
-    const draft = new Draft(ground);
-    const reply = draft.script(args);
-    for (const effect of draft.effects)
+    const writeSet = new WriteSet(readView);
+    const reply = writeSet.script(args);
+    for (const effect of writeSet.effects)
       if (effect.kind === 'put') entries.set(effect.key, effect);
       else entries.delete(effect.key);
     return reply;

@@ -17,7 +17,7 @@ import {
 import { invariant } from '../../src/common/invariant.ts';
 import { lifetimeOf } from '../../src/redis/keyspace/field-times.ts';
 import { NEVER } from '../../src/redis/keyspace/time.ts';
-import { pageKey } from '../../src/redis/keyspace/pages/draft-pages.ts';
+import { pageKey } from '../../src/redis/keyspace/pages/write-set-pages.ts';
 import { rootsAt } from '../../src/redis/keyspace/pages/large.ts';
 import { idsBelow, type PageId } from '../../src/redis/keyspace/pages/page.ts';
 import type { StoredValue } from '../../src/slave/storage/record.ts';

@@ -9,7 +9,7 @@
 import { key, keyElsewhere, MARKS } from '../../src/common/ids.ts';
 import { OK } from '../../src/common/reply.ts';
 import { slotsOf } from '../../src/common/slot.ts';
-import type { Draft, Effect } from '../../src/redis/keyspace/draft.ts';
+import type { WriteSet, Effect } from '../../src/redis/keyspace/write-set.ts';
 import { isOpen, type Replica } from '../../src/slave/replication/replica.ts';
 import { Client, nobody } from '../../src/slave/serving/client.ts';
 import { snapshotPart } from '../../src/slave/storage/snapshot-part.ts';
@@ -36,16 +36,16 @@ export function startRewrites(workload: Workload, cluster: Cluster): void {
       if (!slave.isUp || replica === undefined || !isOpen(replica)) continue;
       const isFlush = world.chance(flushPercent);
       cluster.coverage[isFlush ? 'flushes' : 'edits'] += 1;
-      send(slave, replica, (draft) => (isFlush ? flush(slave, replica, draft) : edit(world, draft)));
+      send(slave, replica, (writeSet) => (isFlush ? flush(slave, replica, writeSet) : edit(world, writeSet)));
     }
     world.in(world.between(5, 300), next);
   };
   next();
 }
 
-function send(slave: SlaveProcess, { partition }: Replica, change: (draft: Draft) => void): void {
+function send(slave: SlaveProcess, { partition }: Replica, change: (writeSet: WriteSet) => void): void {
   const slot = slotsOf(partition, slave.state.view?.settings.partitions ?? 1).first;
-  const write = (_: unknown, draft: Draft): typeof OK => (change(draft), OK);
+  const write = (_: unknown, writeSet: WriteSet): typeof OK => (change(writeSet), OK);
   const wanted = {
     partition,
     slot,
@@ -57,7 +57,7 @@ function send(slave: SlaveProcess, { partition }: Replica, change: (draft: Draft
   slave.process.to(() => slave.commands.data.write(new Client(nobody), wanted));
 }
 
-function flush({ state }: SlaveProcess, { table, prepared }: Replica, draft: Draft): void {
+function flush({ state }: SlaveProcess, { table, prepared }: Replica, writeSet: WriteSet): void {
   const committed = prepared.hasFlush
     ? []
     : snapshotPart(state.host.tables, table, undefined, EVERYTHING).records;
@@ -65,13 +65,13 @@ function flush({ state }: SlaveProcess, { table, prepared }: Replica, draft: Dra
   for (const [name, { stored }] of prepared)
     if (stored === undefined) latest.delete(name);
     else latest.set(name, stored);
-  draft.flush(Array.from(latest, ([name, stored]): Effect => ({ ...stored, kind: 'put', key: name })));
+  writeSet.flush(Array.from(latest, ([name, stored]): Effect => ({ ...stored, kind: 'put', key: name })));
 }
 
-function edit(world: World, draft: Draft): void {
-  if (world.chance(3)) return void draft.delete(EDITED);
+function edit(world: World, writeSet: WriteSet): void {
+  if (world.chance(3)) return void writeSet.delete(EDITED);
   const value = Buffer.alloc(world.between(600, 640), world.between(0, 255));
-  draft.entry(EDITED)?.value.copy(value);
+  writeSet.entry(EDITED)?.value.copy(value);
   value[world.between(0, value.length - 1)] = world.between(0, 255);
-  draft.edit(EDITED, value);
+  writeSet.edit(EDITED, value);
 }

@@ -3,8 +3,8 @@ import type { Key } from '../../src/common/ids.ts';
 import { epoch } from '../../src/common/ids.ts';
 import { invariant } from '../../src/common/invariant.ts';
 import { stamp } from '../../src/common/time.ts';
-import type { Effect } from '../../src/redis/keyspace/draft.ts';
-import { encodeDrafts, type Entry } from '../../src/slave/log/entry.ts';
+import type { Effect } from '../../src/redis/keyspace/write-set.ts';
+import { encodeProposals, type Entry } from '../../src/slave/log/entry.ts';
 import { P, WALL_AT_START } from './fakes/slave-bench.ts';
 
 export const put = (name: Key, value: string, expiresAt = 0): Effect => ({
@@ -18,7 +18,7 @@ export const put = (name: Key, value: string, expiresAt = 0): Effect => ({
 export const remove = (name: Key): Effect => ({ kind: 'delete', key: name });
 
 export function entry(seq: number, number: number, previous: number, effects: readonly Effect[] = []): Entry {
-  const [made] = encodeDrafts([
+  const [made] = encodeProposals([
     {
       partition: P,
       seq,
@@ -28,7 +28,7 @@ export function entry(seq: number, number: number, previous: number, effects: re
       effects,
     },
   ]);
-  invariant(made, 'one draft is one entry');
+  invariant(made, 'one write set is one entry');
   return made;
 }
 

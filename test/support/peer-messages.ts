@@ -7,9 +7,9 @@ import { stamp } from '../../src/common/time.ts';
 import type { WriterId } from '../../src/slave/log/account-lines.ts';
 import { DoneWrites } from '../../src/slave/log/done-writes.ts';
 import { type AppendItem, COPY_MODES, type PeerMessage } from '../../src/slave/peers/messages.ts';
-import type { Effect } from '../../src/redis/keyspace/draft.ts';
+import type { Effect } from '../../src/redis/keyspace/write-set.ts';
 import { encodePeer } from '../../src/slave/peers/codec.ts';
-import { type Draft, encodeDrafts, type Entry, entryBytes } from '../../src/slave/log/entry.ts';
+import { type Proposal, encodeProposals, type Entry, entryBytes } from '../../src/slave/log/entry.ts';
 import { configurations, counts, epochs, finite, partitions, stamps } from './wire-values.ts';
 
 const bytes = (maxLength: number): fc.Arbitrary<Buffer> =>
@@ -37,7 +37,7 @@ const accounts: fc.Arbitrary<DoneWrites> = fc
     return made;
   });
 
-const drafts: fc.Arbitrary<Draft> = fc.record({
+const proposals: fc.Arbitrary<WriteSet> = fc.record({
   partition: partitions,
   epoch: epochs,
   seq: counts,
@@ -48,11 +48,11 @@ const drafts: fc.Arbitrary<Draft> = fc.record({
 });
 
 /** In one buffer, as a turn leaves them, or each in its own, as they come together in a log. */
-const entriesOf = (list: fc.Arbitrary<readonly Draft[]>): fc.Arbitrary<readonly Entry[]> =>
+const entriesOf = (list: fc.Arbitrary<readonly WriteSet[]>): fc.Arbitrary<readonly Entry[]> =>
   fc
     .tuple(list, fc.boolean())
     .map(([all, isTogether]) =>
-      isTogether ? encodeDrafts(all) : all.flatMap((draft) => encodeDrafts([draft])),
+      isTogether ? encodeProposals(all) : all.flatMap((writeSet) => encodeProposals([writeSet])),
     );
 
 const lists = <T>(item: fc.Arbitrary<T>): fc.Arbitrary<readonly T[]> => fc.array(item, { maxLength: 5 });
@@ -63,7 +63,7 @@ const position = fc.record({ epoch: epochs, seq: counts });
 export const appends: fc.Arbitrary<PeerMessage & { kind: 'append' }> = fc.record({
   kind: fc.constant('append' as const),
   sentAt: finite,
-  items: entriesOf(lists(drafts)).chain((entries) =>
+  items: entriesOf(lists(proposals)).chain((entries) =>
     fc.tuple(
       ...entries.map((entry): fc.Arbitrary<AppendItem> =>
         fc.record({
@@ -81,7 +81,7 @@ export const appends: fc.Arbitrary<PeerMessage & { kind: 'append' }> = fc.record
 const fromOne = partitions.chain((partition) =>
   fc.record({
     partition: fc.constant(partition),
-    entries: entriesOf(lists(drafts.map((draft) => ({ ...draft, partition })))),
+    entries: entriesOf(lists(proposals.map((writeSet) => ({ ...writeSet, partition })))),
   }),
 );
 

@@ -13,7 +13,7 @@ import { stamp } from '../../common/time.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { isWrongType } from '../commands/errors.ts';
 import { type EventNamer, type Row, write } from '../commands/row.ts';
-import { Draft, type Write } from '../keyspace/draft.ts';
+import { WriteSet, type Write } from '../keyspace/write-set.ts';
 import { nowhere } from '../keyspace/nowhere.ts';
 import { lmove, lmoveEvent, lmpop, lmpopEvent } from '../types/list/taking.ts';
 import { zmpop, zmpopEvent } from '../types/zset/removing.ts';
@@ -115,13 +115,13 @@ function blocking(name: string, { run, event }: Pop, syntax: Syntax, summary: st
   const { plain, timeoutAt, isFlat, rule } = syntax;
   // What is wrong with the other arguments shows without any key, and is said first. WRONGTYPE comes last.
   const timeout = (args: Args): number | Failure => {
-    const checked = run(plain(args), new Draft(nowhere(stamp(0))));
+    const checked = run(plain(args), new WriteSet(nowhere(stamp(0))));
     return checked instanceof Failure ? checked : timeoutOf(args.at(timeoutAt));
   };
-  const attempt: Write = (args, draft) => {
+  const attempt: Write = (args, writeSet) => {
     const checked = timeout(args);
     if (checked instanceof Failure) return checked;
-    const reply = run(plain(args), draft);
+    const reply = run(plain(args), writeSet);
     return isFlat ? flat(reply) : reply;
   };
   return write(name, attempt, summary, {

@@ -2,7 +2,7 @@
 import { isHidden, nameOf } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
 import { noteProgress } from '../../common/progress.ts';
-import type { Effect } from '../keyspace/draft.ts';
+import type { Effect } from '../keyspace/write-set.ts';
 import { NEVER } from '../keyspace/time.ts';
 import { commandOf, type CommandSpec } from './registry.ts';
 import { isWord } from './parse/word.ts';

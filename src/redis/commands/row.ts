@@ -8,7 +8,7 @@
  * in `table.ts`.
  */
 import type { Key } from '../../common/ids.ts';
-import type { Write } from '../keyspace/draft.ts';
+import type { Write } from '../keyspace/write-set.ts';
 import type { Read } from '../keyspace/data.ts';
 import type { BlockingRule } from '../blocking/rule.ts';
 

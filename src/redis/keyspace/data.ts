@@ -1,4 +1,4 @@
-/** A command that only reads: a function of its arguments and the data. One that writes gets a draft (`draft.ts`). */
+/** A command that only reads: a function of its arguments and the data. One that writes gets a write set (`write-set.ts`). */
 import type { DatabaseMap } from './database-map.ts';
 import type { Key } from '../../common/ids.ts';
 import type { Reply } from '../../common/reply.ts';

@@ -1,7 +1,7 @@
 /**
  * What it means that the commands of one request look up keys: hits and misses for INFO, and uses for eviction and OBJECT.
  *
- * A draft reports each look-up, and each string that is put. What the present command makes of it is in `commands/manners.ts`. It does
+ * A write set reports each look-up, and each string that is put. What the present command makes of it is in `commands/manners.ts`. It does
  * not know where uses are kept.
  */
 import type { Key } from '../../common/ids.ts';

@@ -1,9 +1,9 @@
-/** What a draft lies on where there are no keys: for what may need none. */
+/** What a write set lies on where there are no keys: for what may need none. */
 import type { Stamp } from '../../common/time.ts';
 import { prng } from '../../common/util/prng.ts';
-import type { Ground } from './draft.ts';
+import type { ReadView } from './write-set.ts';
 
-export const nowhere = (now: Stamp, databases?: number): Ground => ({
+export const nowhere = (now: Stamp, databases?: number): ReadView => ({
   databases,
   random: prng(0),
   find: () => undefined,

@@ -1,5 +1,5 @@
 /**
- * Why a draft refuses a command that is under way.
+ * Why a write set refuses a command that is under way.
  *
  * As in Redis, a command learns only in its midst that a key holds something else than it needs. So a refusal is thrown, and no
  * command can forget to ask. Whoever runs commands (`../commands/run.ts`) catches it, and nobody else.

@@ -14,7 +14,7 @@ import { invariant } from '../../common/invariant.ts';
 import { supports } from '../../common/feature-version.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { evicted } from '../../redis/commands/events.ts';
-import { Draft } from '../../redis/keyspace/draft.ts';
+import { WriteSet } from '../../redis/keyspace/write-set.ts';
 import { isHeldBack } from '../migration/sender.ts';
 import { unlessBroken } from '../replication/damage.ts';
 import { isFull } from '../replication/history.ts';
@@ -114,9 +114,9 @@ export class Eviction {
       const [note] = abandoned;
       invariant(note !== undefined, 'it has one');
       const growing = this.#turn.growing(replica);
-      const draft = new Draft(growing.ground);
-      this.#budget.left -= DELETION_COST * draft.removePage(note);
-      this.#turn.add(growing, draft, []);
+      const writeSet = new WriteSet(growing.readView);
+      this.#budget.left -= DELETION_COST * writeSet.removePage(note);
+      this.#turn.add(growing, writeSet, []);
       this.#turn.endIfLarge(growing);
       return true;
     }
@@ -125,11 +125,11 @@ export class Eviction {
 
   #evict({ tally, key }: Victim): void {
     const growing = this.#turn.growing(tally.replica);
-    const draft = new Draft(growing.ground);
+    const writeSet = new WriteSet(growing.readView);
     // If it has expired, it goes as that.
-    draft.delete(draft.databaseMap.nameFor(key));
-    const changes = draft.effects.map(evicted);
-    this.#turn.add(growing, draft, [], changes);
+    writeSet.delete(writeSet.databaseMap.nameFor(key));
+    const changes = writeSet.effects.map(evicted);
+    this.#turn.add(growing, writeSet, [], changes);
     this.#turn.endIfLarge(growing);
     this.#state.host.evictedKeys += changes.length;
     this.#budget.left -= DELETION_COST;

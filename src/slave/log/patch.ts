@@ -9,7 +9,7 @@
 import { databaseOf, type Key, PAGES } from '../../common/ids.ts';
 import type { KeyMap } from '../../common/util/key-map.ts';
 import { roomFor } from '../../common/util/short-copy.ts';
-import type { Effect } from '../../redis/keyspace/draft.ts';
+import type { Effect } from '../../redis/keyspace/write-set.ts';
 
 export type LoggedEffect =
   Effect | { readonly kind: 'patch'; readonly key: Key; readonly value: Buffer; readonly expiresAt: number };

@@ -37,7 +37,7 @@ import {
   writePosition,
 } from './layout.ts';
 import { type AppendItem, COPY_MODES, type EpochItem, type PeerMessage } from './messages.ts';
-import { accountsIn, effectsOf, encodeDrafts, type Entry } from '../log/entry.ts';
+import { accountsIn, effectsOf, encodeProposals, type Entry } from '../log/entry.ts';
 
 type Kind = PeerMessage['kind'];
 type Of<K extends Kind> = Extract<PeerMessage, { readonly kind: K }>;
@@ -266,7 +266,7 @@ const copyPart: Codec<Of<'copy-part'>> = {
     const { partition, records: effects, accounts: bytes, stamp } = part;
     const putInto = (target: Buffer, at: number): number => putBytes(target, at, bytes);
     const carrier = { ...CARRIER, partition, stamp, effects, accounts: { length: bytes.length, putInto } };
-    return [seal(writer), ...tailOf(encodeDrafts([carrier]))];
+    return [seal(writer), ...tailOf(encodeProposals([carrier]))];
   },
   decode(head, tail) {
     const about = epochItem.read(head);

@@ -22,7 +22,7 @@ import type { Epoch, Partition } from '../../common/ids.ts';
 import type { AdoptedConfiguration } from '../../common/message/control.ts';
 import type { Stamp } from '../../common/time.ts';
 import type { Configuration } from '../../common/view.ts';
-import type { Effect } from '../../redis/keyspace/draft.ts';
+import type { Effect } from '../../redis/keyspace/write-set.ts';
 import type { Entry } from '../log/entry.ts';
 import type { Position } from '../log/position.ts';
 

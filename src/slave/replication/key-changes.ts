@@ -31,7 +31,7 @@ export class News {
   #told: KeyChange[] = [];
 
   /** Notes what a command did, in an entry that this slave proposes as the owner. */
-  draft(partition: Partition, at: Position, changes: readonly KeyChange[]): void {
+  proposal(partition: Partition, at: Position, changes: readonly KeyChange[]): void {
     const drafted = this.#drafted.get(partition) ?? [];
     const last = drafted.at(-1);
     if (last !== undefined && samePosition(last.at, at)) addAll(last.changes, changes);

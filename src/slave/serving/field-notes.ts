@@ -10,7 +10,7 @@ import { noteProgress } from '../../common/progress.ts';
 import { Failure } from '../../common/reply.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { runOn } from '../../redis/commands/run.ts';
-import type { Draft, Effect, Entry } from '../../redis/keyspace/draft.ts';
+import type { WriteSet, Effect, Entry } from '../../redis/keyspace/write-set.ts';
 import { lifetimeOf } from '../../redis/keyspace/field-times.ts';
 import { NEVER } from '../../redis/keyspace/time.ts';
 import { Hash } from '../../redis/types/hash/hash.ts';
@@ -32,17 +32,17 @@ export function notesFor(effects: readonly Effect[], before: (key: Key) => Entry
 }
 
 /** Removes expired fields of the hash whose note has expired, until they cost so much. Returns what they cost. */
-export function removeFields(draft: Draft, note: Key, budget: number): number {
-  const name = draft.databaseMap.nameFor(hashOfNote(note));
+export function removeFields(writeSet: WriteSet, note: Key, budget: number): number {
+  const name = writeSet.databaseMap.nameFor(hashOfNote(note));
   const write = (): number => {
-    const hash = new TimedHash(draft.open(name, Hash), draft);
+    const hash = new TimedHash(writeSet.open(name, Hash), writeSet);
     const cost = hash.removeExpired(budget);
-    if (hash.expired > 0) draft.tell(name, ['hexpired']);
-    draft.expiredFields += hash.expired;
+    if (hash.expired > 0) writeSet.tell(name, ['hexpired']);
+    writeSet.expiredFields += hash.expired;
     return cost;
   };
-  const cost = runOn(draft, { kind: 'write', write }, []);
+  const cost = runOn(writeSet, { kind: 'write', write }, []);
   // The note of a damaged hash is removed like any key that has expired, or the sweep would come back to it for ever.
-  if (cost instanceof Failure || cost === 0) draft.find(note);
+  if (cost instanceof Failure || cost === 0) writeSet.find(note);
   return typeof cost === 'number' ? Math.max(1, cost) : 1;
 }

@@ -4,7 +4,7 @@
  * there is no room for its answer, or if that could not be sent.
  */
 import { supports } from '../../common/feature-version.ts';
-import type { Effect } from '../../redis/keyspace/draft.ts';
+import type { Effect } from '../../redis/keyspace/write-set.ts';
 import { replyTooLarge } from '../../redis/commands/reply-size.ts';
 import { REPLY_BYTES_MAX } from '../../redis/protocol/scanner.ts';
 import { weightOf } from '../../redis/protocol/writer.ts';

@@ -14,7 +14,7 @@
  * noted, and the store keeps a snapshot. So when the word PARTS may be told, the whole answer may be, whoever owns the
  * partition while it is read.
  */
-import { Draft } from '../../redis/keyspace/draft.ts';
+import { WriteSet } from '../../redis/keyspace/write-set.ts';
 import { partFrom } from '../../redis/types/answer-part.ts';
 import { sendable } from '../../redis/commands/reply-size.ts';
 import { fault } from '../../common/fault.ts';
@@ -25,7 +25,7 @@ import type { State } from '../state.ts';
 import { unlessDamaged } from './damage.ts';
 import { evaluate } from './evaluation.ts';
 import type { Reading } from './request.ts';
-import type { PartitionGround } from './ground.ts';
+import type { PartitionReadView } from './read-view.ts';
 
 /** Each keeps the store from reusing space. Further ones are read at once, like those of a transaction. */
 const ANSWERS_MAX = 32;
@@ -36,32 +36,38 @@ const UNREAD_MS = 5_000;
 const gone = fault('CLUSTERDOWN', 'the slave has forgotten the rest of this answer: ask again');
 
 /** Reads, but no more than one turn may take. Whoever wants to know where the time goes gets everything at once. */
-export function runInPart(state: State, draft: Draft, reading: Reading): Reply {
+export function runInPart(state: State, writeSet: WriteSet, reading: Reading): Reply {
   const { wholeElements: elements, bytes } = state.host.limits.answer;
-  if (reading.trace === undefined) draft.answerPart = partFrom(0, { elements, bytes });
-  return sendable(evaluate(state, draft, reading.run, reading));
+  if (reading.trace === undefined) writeSet.answerPart = partFrom(0, { elements, bytes });
+  return sendable(evaluate(state, writeSet, reading.run, reading));
 }
 
 /** Whether there is more than this part. */
-export const isLong = ({ answerPart: part }: Draft): boolean => part !== undefined && part.next < part.total;
+export const isLong = ({ answerPart: part }: WriteSet): boolean =>
+  part !== undefined && part.next < part.total;
 
-/** Keeps what the ground shows now. Returns what is told instead of the answer. */
-export function announceParts(state: State, reading: Reading, ground: PartitionGround, now: Instant): Reply {
+/** Keeps what the read view shows now. Returns what is told instead of the answer. */
+export function announceParts(
+  state: State,
+  reading: Reading,
+  readView: PartitionReadView,
+  now: Instant,
+): Reply {
   const { config, longAnswers, host } = state;
   const { database, user, run } = reading;
   if (longAnswers.open.size >= ANSWERS_MAX)
-    return evaluate(state, new Draft(ground, database, user), run, reading);
+    return evaluate(state, new WriteSet(readView, database, user), run, reading);
   longAnswers.count += 1;
   const name = `${config.nonce}-${longAnswers.count}`;
   const told = new Simple(`PARTS ${config.self.slave} ${name}`);
-  const frozen = ground.freeze(reading.keys);
+  const frozen = readView.freeze(reading.keys);
   const replica = state.replicas[reading.partition];
   let skipped: readonly number[] | undefined;
   const read = (from: number): Failure | ListPart<Reply> => {
-    const draft = new Draft(frozen, database, user);
-    const part = (draft.answerPart = partFrom(from, host.limits.answer));
+    const writeSet = new WriteSet(frozen, database, user);
+    const part = (writeSet.answerPart = partFrom(from, host.limits.answer));
     part.skipped = skipped;
-    const list = unlessDamaged(state, replica, () => evaluate(state, draft, run, reading));
+    const list = unlessDamaged(state, replica, () => evaluate(state, writeSet, run, reading));
     ({ skipped } = part);
     return list instanceof Failure ? list : { next: part.next, total: part.total, list };
   };

@@ -10,7 +10,7 @@ import type { Queued } from '../../redis/session/transactions/transaction.ts';
 import { databaseOf, type Key } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { Failure, NO_LIST, type Reply } from '../../common/reply.ts';
-import type { Draft, Entry, Write } from '../../redis/keyspace/draft.ts';
+import type { WriteSet, Entry, Write } from '../../redis/keyspace/write-set.ts';
 import { Refusal, TOO_SLOW } from '../../redis/keyspace/refusal.ts';
 import { runPart } from '../../redis/commands/part.ts';
 import { repliesTo } from '../../redis/commands/reply-size.ts';
@@ -38,16 +38,16 @@ export function printIn(data: Data, key: Key, printOf: Fingerprint): string {
  */
 export const transactionOf =
   (commands: readonly Queued[], watched: readonly Watched[] | undefined, printOf: Fingerprint): Write =>
-  (_, draft) => {
-    const isLate = draft.timer();
-    const isAsItWas = watched?.every(({ key, print }) => printIn(draft, key, printOf) === print) ?? false;
-    return isAsItWas ? repliesTo(commands, (command) => runInTime(draft, command, isLate)) : NO_LIST;
+  (_, writeSet) => {
+    const isLate = writeSet.timer();
+    const isAsItWas = watched?.every(({ key, print }) => printIn(writeSet, key, printOf) === print) ?? false;
+    return isAsItWas ? repliesTo(commands, (command) => runInTime(writeSet, command, isLate)) : NO_LIST;
   };
 
 /** All its commands together have the time of one script (L4). */
-function runInTime(draft: Draft, command: Queued, isLate: () => boolean): Reply {
+function runInTime(writeSet: WriteSet, command: Queued, isLate: () => boolean): Reply {
   noteProgress();
-  const reply = runPart(draft, command);
+  const reply = runPart(writeSet, command);
   if (isLate()) throw TOO_SLOW;
   // Redis would have done it, and those behind it rely on that: DEL must not go on when LRANGE has shown nothing.
   if (reply instanceof Failure && reply.text.startsWith('LIMIT ')) throw new Refusal(reply);

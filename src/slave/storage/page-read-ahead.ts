@@ -1,7 +1,7 @@
 /** The pages of a collection lie anywhere on disk. When a command reads two neighbours, their further siblings are fetched together. */
 import { databaseOf, type Key, nameOf, PAGES } from '../../common/ids.ts';
 import type { TableStore } from '../../common/store/ordered-store.ts';
-import { pageKey } from '../../redis/keyspace/pages/draft-pages.ts';
+import { pageKey } from '../../redis/keyspace/pages/write-set-pages.ts';
 import { heightOf, idsBelow, type PageId } from '../../redis/keyspace/pages/page.ts';
 import type { StoredValue } from './record.ts';
 import { prefetchRecord, type Table } from './tables.ts';

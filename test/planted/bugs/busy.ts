@@ -39,7 +39,7 @@ export const busy: readonly Bug[] = [
     rule: 'B3',
     leavesOut: 'What a command wrote before it broke an invariant is committed.',
     test: 'test/slave/serving/evaluation.test.ts',
-    edits: [{ file: EVALUATION, find: '    draft.undo();\n', replace: '' }],
+    edits: [{ file: EVALUATION, find: '    writeSet.undo();\n', replace: '' }],
   },
   {
     name: 'no-quarantine',

@@ -13,12 +13,9 @@ export const eviction: readonly Bug[] = [
     edits: [
       {
         file: EVICTION,
-        find: '    this.#turn.add(growing, draft, [], changes);\n',
-        replace: `    this.#turn.add(growing, draft, [], changes);
-    growing.effects.delete(key);
-    hold(tally.replica.table, writtenBy({ kind: 'delete', key }), this.#state.host.cache);
-    this.#state.host.cache.forget(key);
-`,
+        find: '    this.#turn.add(growing, writeSet, [], changes);\n',
+        replace:
+          "    this.#turn.add(growing, writeSet, [], changes);\n    growing.effects.delete(key);\n    hold(tally.replica.table, writtenBy({ kind: 'delete', key }), this.#state.host.cache);\n    this.#state.host.cache.forget(key);\n",
       },
       {
         file: EVICTION,

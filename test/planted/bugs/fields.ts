@@ -28,7 +28,7 @@ export const fields: readonly Bug[] = [
     edits: [
       {
         file: TURN,
-        find: '    growing.isNeeded ||= draft.lapsedAt > growing.replica.table.stamp;\n',
+        find: '    growing.isNeeded ||= writeSet.lapsedAt > growing.replica.table.stamp;\n',
         replace: '',
       },
     ],

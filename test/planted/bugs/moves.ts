@@ -21,7 +21,7 @@ export const moves: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/serving/requests.ts',
-        find: 'state.move === undefined ? found : duringMove(state.move, draft, found)',
+        find: 'state.move === undefined ? found : duringMove(state.move, writeSet, found)',
         replace: 'found',
       },
     ],
@@ -33,12 +33,12 @@ export const moves: readonly Bug[] = [
     test: SIMULATION,
     edits: [
       {
-        file: 'src/redis/keyspace/draft.ts',
+        file: 'src/redis/keyspace/write-set.ts',
         find: 'isPast(expiresAt, this.expiredUpTo)',
         replace: '!isMark(name) && isPast(expiresAt, this.now)',
       },
       {
-        file: 'src/redis/keyspace/draft.ts',
+        file: 'src/redis/keyspace/write-set.ts',
         find: 'import { type Key, keyIn }',
         replace: 'import { isMark, type Key, keyIn }',
       },

@@ -123,8 +123,8 @@ export const once: readonly Bug[] = [
     edits: [
       {
         file: REQUESTS,
-        find: 'turn.add(growing, draft, request.args) || own !== undefined;',
-        replace: 'turn.add(growing, draft, request.args);',
+        find: 'turn.add(growing, writeSet, request.args) || own !== undefined;',
+        replace: 'turn.add(growing, writeSet, request.args);',
       },
     ],
   },

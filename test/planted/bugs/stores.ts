@@ -195,7 +195,7 @@ export const stores: readonly Bug[] = [
     test: 'test/slave/log/patch.test.ts',
     edits: [
       {
-        file: 'src/slave/serving/ground.ts',
+        file: 'src/slave/serving/read-view.ts',
         find: 'unlessBroken(host, table, () => this.find(key))?.value;',
         replace: 'lookup(host.tables, table, key)?.value;',
       },

@@ -91,7 +91,7 @@ export const streams: readonly Bug[] = [
     edits: [
       {
         file: 'src/redis/types/stream/entries.ts',
-        find: "draft.isFromSource ? addition.wanted === 'any' : known !== undefined",
+        find: "writeSet.isFromSource ? addition.wanted === 'any' : known !== undefined",
         replace: 'known !== undefined',
       },
     ],

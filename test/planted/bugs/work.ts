@@ -1,7 +1,7 @@
 /** Scripts, and clients that wait for elements, without one of their rules. */
 import type { Bug } from '../bug.ts';
 
-const DRAFT = 'src/redis/keyspace/draft.ts';
+const WRITE_SET = 'src/redis/keyspace/write-set.ts';
 
 export const work: readonly Bug[] = [
   {
@@ -11,8 +11,8 @@ export const work: readonly Bug[] = [
     edits: [
       {
         file: 'src/redis/scripting/interpreter.ts',
-        find: '    if (!ending.isBroken || draft.isFromSource) draft.adopt(own);\n',
-        replace: '    draft.adopt(own);\n',
+        find: '    if (!ending.isBroken || writeSet.isFromSource) writeSet.adopt(own);\n',
+        replace: '    writeSet.adopt(own);\n',
       },
     ],
   },
@@ -22,13 +22,17 @@ export const work: readonly Bug[] = [
     leavesOut: 'Of all strings that a script has written, only the first gets into the log.',
     edits: [
       {
-        file: DRAFT,
+        file: WRITE_SET,
         find: 'for (const effect of part.#effects.list()) this.#take(effect);\n',
         replace: `for (const [place, effect] of part.effects.entries())
       if (place === 0 || effect.kind !== 'put' || effect.isCollection || isHidden(effect.key)) this.#take(effect);
 `,
       },
-      { file: DRAFT, find: 'import { type Key, keyIn }', replace: 'import { isHidden, type Key, keyIn }' },
+      {
+        file: WRITE_SET,
+        find: 'import { type Key, keyIn }',
+        replace: 'import { isHidden, type Key, keyIn }',
+      },
     ],
   },
   {

@@ -272,7 +272,7 @@ export const writes: readonly Bug[] = [
     test: 'test/redis/keyspace/database-map.test.ts',
     edits: [
       {
-        file: 'src/slave/serving/ground.ts',
+        file: 'src/slave/serving/read-view.ts',
         find: 'this.#isCommitted ? undefined : prepared.get(DATABASE_MAP_KEY);',
         replace: '!prepared.isEmpty ? undefined : prepared.get(DATABASE_MAP_KEY);',
       },

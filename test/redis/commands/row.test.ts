@@ -1,12 +1,12 @@
 /** What the compiler refuses in a row, and what a row need not say. */
 import { expect } from 'chai';
 
-import type { Write } from '../../../src/redis/keyspace/draft.ts';
+import type { Write } from '../../../src/redis/keyspace/write-set.ts';
 import type { Read } from '../../../src/redis/keyspace/data.ts';
 import { command, read, write } from '../../../src/redis/commands/row.ts';
 
 const reading: Read = () => 1;
-const writing: Write = (_, draft) => Number(draft.delete('a' as never));
+const writing: Write = (_, writeSet) => Number(writeSet.delete('a' as never));
 
 describe('a row', () => {
   it('has the function that its kind needs, or does not compile', () => {

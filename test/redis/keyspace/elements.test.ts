@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { decodeCollection, encodeCollection } from '../../../src/redis/types/collection.ts';
 import { key } from '../../../src/common/ids.ts';
 import { stamp } from '../../../src/common/time.ts';
-import { Draft } from '../../../src/redis/keyspace/draft.ts';
+import { WriteSet } from '../../../src/redis/keyspace/write-set.ts';
 import { Hash } from '../../../src/redis/types/hash/hash.ts';
 import { ELEMENTS_MAX } from '../../../src/redis/commands/limits.ts';
 import { runOn } from '../../../src/redis/commands/run.ts';
@@ -161,43 +161,43 @@ describe('a collection with as many elements as one record may have', () => {
   });
 });
 
-describe('a collection in a draft', () => {
+describe('a collection in a write set', () => {
   const name = key(H);
 
   it('is read once, however often its key is named, and written once', () => {
-    const draft = new Draft(withHash());
+    const writeSet = new WriteSet(withHash());
     runOn(
-      draft,
+      writeSet,
       {
         kind: 'write',
         write: (_, changed) => {
           const hash = changed.open(name, Hash);
           hash.set(V, V);
           expect(changed.open(name, Hash).get(V)).to.deep.equal(V);
-          expect(draft.effects).to.deep.equal([]);
+          expect(writeSet.effects).to.deep.equal([]);
           return undefined;
         },
       },
       [],
     );
-    const [effect, ...others] = draft.effects;
+    const [effect, ...others] = writeSet.effects;
     expect(others).to.deep.equal([]);
     expect(effect?.kind === 'put' && decodeCollection(effect.value)?.texts).to.deep.equal([F, V, V, V]);
   });
 
   it('shows its changes to whoever looks at the key, and is forgotten when the key is replaced', () => {
-    const draft = new Draft(withHash());
-    draft.open(name, Hash).delete(F);
-    expect(draft.entry(name)).to.equal(undefined);
-    draft.open(name, Hash).set(V, V);
-    draft.delete(name);
-    expect(draft.open(name, Hash).size).to.equal(0);
+    const writeSet = new WriteSet(withHash());
+    writeSet.open(name, Hash).delete(F);
+    expect(writeSet.entry(name)).to.equal(undefined);
+    writeSet.open(name, Hash).set(V, V);
+    writeSet.delete(name);
+    expect(writeSet.open(name, Hash).size).to.equal(0);
   });
 
   it('is not written if nothing was changed', () => {
-    const draft = new Draft(withHash());
-    draft.open(name, Hash).delete(V);
-    draft.end();
-    expect(draft.effects).to.deep.equal([]);
+    const writeSet = new WriteSet(withHash());
+    writeSet.open(name, Hash).delete(V);
+    writeSet.end();
+    expect(writeSet.effects).to.deep.equal([]);
   });
 });

@@ -7,18 +7,18 @@ import type { KeyChange } from '../../../src/common/key-change.ts';
 import { below, type Prng, prng } from '../../../src/common/util/prng.ts';
 import { Failure, type Reply } from '../../../src/common/reply.ts';
 import { checkCommand } from '../../../src/redis/commands/check.ts';
-import { Draft } from '../../../src/redis/keyspace/draft.ts';
+import { WriteSet } from '../../../src/redis/keyspace/write-set.ts';
 import { changesOf } from '../../../src/redis/commands/events.ts';
 import { runPart } from '../../../src/redis/commands/part.ts';
 import { argsOf, expectTalk, Model, textOf } from '../types/model.ts';
 
-function together(model: Model, lines: readonly string[], draft = new Draft(model)): Reply {
+function together(model: Model, lines: readonly string[], writeSet = new WriteSet(model)): Reply {
   const runLine = (line: string): Reply => {
     const args = argsOf(line);
     const checked = checkCommand(args);
-    return checked instanceof Failure ? checked : runPart(draft, { args, spec: checked.spec });
+    return checked instanceof Failure ? checked : runPart(writeSet, { args, spec: checked.spec });
   };
-  return model.evaluate({ kind: 'write', write: () => lines.map(runLine) }, [], draft);
+  return model.evaluate({ kind: 'write', write: () => lines.map(runLine) }, [], writeSet);
 }
 
 /** K is any key, L that of a list, and so on. M is a member, and N a small number. No answer is left to chance. */
@@ -69,14 +69,16 @@ describe('the commands of a transaction', () => {
             const changes: KeyChange[] = [];
             const alone = lines.map((line) => {
               const args = argsOf(line);
-              const draft = new Draft(other);
-              const reply = line.startsWith('EVAL') ? together(other, [line], draft) : [other.answer(args)];
-              changes.push(...(draft.changes ?? changesOf(args, other.effects)));
+              const writeSet = new WriteSet(other);
+              const reply = line.startsWith('EVAL')
+                ? together(other, [line], writeSet)
+                : [other.answer(args)];
+              changes.push(...(writeSet.changes ?? changesOf(args, other.effects)));
               return textOf(reply).slice(1, -1);
             });
-            const draft = new Draft(one);
-            expect(textOf(together(one, lines, draft))).to.equal(`[${alone.join(' ')}]`);
-            expect(draft.changes).to.deep.equal(changes);
+            const writeSet = new WriteSet(one);
+            expect(textOf(together(one, lines, writeSet))).to.equal(`[${alone.join(' ')}]`);
+            expect(writeSet.changes).to.deep.equal(changes);
             expect(shown(one)).to.deep.equal(shown(other));
           }
         },

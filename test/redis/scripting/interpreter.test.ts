@@ -1,10 +1,10 @@
-/** Scripts as parts of a draft. What the language itself does is in `test/redis/lua`. */
+/** Scripts as parts of a write set. What the language itself does is in `test/redis/lua`. */
 import { expect } from 'chai';
 
 import { fault } from '../../../src/common/fault.ts';
 import { keyIn, type Key } from '../../../src/common/ids.ts';
 import { stamp } from '../../../src/common/time.ts';
-import { Draft, type Ground } from '../../../src/redis/keyspace/draft.ts';
+import { WriteSet, type ReadView } from '../../../src/redis/keyspace/write-set.ts';
 import { nowhere } from '../../../src/redis/keyspace/nowhere.ts';
 import { Interpreter } from '../../../src/redis/scripting/interpreter.ts';
 import { openUsers, usersFrom } from '../../../src/redis/users/users.ts';
@@ -16,11 +16,11 @@ const words = (...texts: readonly string[]): readonly Buffer[] => texts.map((tex
 const key = (name: string): Key => name as Key; // Plain letters.
 
 /** Runs `EVAL text 1 k` over these values, and says what it answers and leaves. */
-function run(text: string, values: Readonly<Record<string, string>> = {}, change: Partial<Ground> = {}) {
+function run(text: string, values: Readonly<Record<string, string>> = {}, change: Partial<ReadView> = {}) {
   const model = new Model();
   for (const [name, value] of Object.entries(values))
     model.entries.set(key(name), { value: Buffer.from(value), isCollection: false, expiresAt: 0 });
-  const ground: Ground = {
+  const readView: ReadView = {
     now: stamp(5_000),
     aheadMs: 1_500,
     databases: 16,
@@ -29,12 +29,12 @@ function run(text: string, values: Readonly<Record<string, string>> = {}, change
     find: (name) => model.find(name),
     ...change,
   };
-  const draft = new Draft(ground);
-  const reply = textOf(draft.script(words('EVAL', text, '1', 'k', 'x')));
-  const left = draft.effects.map(
+  const writeSet = new WriteSet(readView);
+  const reply = textOf(writeSet.script(words('EVAL', text, '1', 'k', 'x')));
+  const left = writeSet.effects.map(
     (effect) => `${effect.key}=${effect.kind === 'put' ? effect.value.toString() : 'gone'}`,
   );
-  return { reply: reply.replace(/ script: \w{40}, on @user_script:\d+\.$/, ''), left, draft };
+  return { reply: reply.replace(/ script: \w{40}, on @user_script:\d+\.$/, ''), left, writeSet };
 }
 
 const LIMIT = '(more processor time than --script-time-limit allows)';
@@ -140,12 +140,12 @@ describe('a script', () => {
   it('publishes only with what else it does', () => {
     const say = "redis.call('publish', 'news', 'hello') redis.call('spublish', 'news', 'shard')";
     expect(
-      run(say).draft.messages.map(({ isShard, payload }) => [isShard, payload.toString()]),
+      run(say).writeSet.messages.map(({ isShard, payload }) => [isShard, payload.toString()]),
     ).to.deep.equal([
       [false, 'hello'],
       [true, 'shard'],
     ]);
-    expect(run(`${say} error('no')`).draft.messages).to.deep.equal([]);
+    expect(run(`${say} error('no')`).writeSet.messages).to.deep.equal([]);
   });
 
   it('reaches other databases, and no other partition', () => {
@@ -176,8 +176,8 @@ describe('a script', () => {
       openUsers,
     ).get('ann');
     const tell = (text: string): string => {
-      const draft = new Draft({ ...nowhere(stamp(0)), scripts: interpreter().within(1) }, 0, user);
-      return textOf(draft.script(words('EVAL', text, '0'))).replace(/ script: .*/, '');
+      const writeSet = new WriteSet({ ...nowhere(stamp(0)), scripts: interpreter().within(1) }, 0, user);
+      return textOf(writeSet.script(words('EVAL', text, '0'))).replace(/ script: .*/, '');
     };
     expect(tell("return redis.call('set', 'k', 1)")).to.equal('OK');
     expect(tell("return redis.call('del', 'k')")).to.match(/can't run this command or subcommand$/);
@@ -253,7 +253,7 @@ describe('a script', () => {
 
   it('without keys begins anew where its first key is', () => {
     const scripts = interpreter();
-    const begin = (text: string) => scripts.begin(words('EVAL', text, '0'), new Draft(nowhere(stamp(0))));
+    const begin = (text: string) => scripts.begin(words('EVAL', text, '0'), new WriteSet(nowhere(stamp(0))));
     expect(begin("pcall(redis.call, 'get', 'a') return 1")).to.deep.equal({ kind: 'keys', keys: ['a'] });
     expect(begin("return redis.call('dbsize')")).to.deep.equal({ kind: 'keys', keys: [''] });
     expect(begin("return type(redis.pcall('sintercard', 0, 'a'))")).to.include({ kind: 'done' });
@@ -263,8 +263,8 @@ describe('a script', () => {
   it('that works for long before it needs a key may run anywhere', () => {
     let time = 0;
     const scripts = new Interpreter({ clock: () => (time += 10), log: () => undefined });
-    const draft = new Draft(nowhere(stamp(0)));
-    expect(scripts.begin(words('EVAL', 'while true do pcall(redis.call) end', '0'), draft)).to.deep.equal({
+    const writeSet = new WriteSet(nowhere(stamp(0)));
+    expect(scripts.begin(words('EVAL', 'while true do pcall(redis.call) end', '0'), writeSet)).to.deep.equal({
       kind: 'keys',
       keys: [''],
     });

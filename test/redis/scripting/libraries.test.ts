@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { Failure, type Reply } from '../../../src/common/reply.ts';
 import { stamp } from '../../../src/common/time.ts';
-import { Draft } from '../../../src/redis/keyspace/draft.ts';
+import { WriteSet } from '../../../src/redis/keyspace/write-set.ts';
 import { nowhere } from '../../../src/redis/keyspace/nowhere.ts';
 import { encodeReply } from '../../../src/redis/protocol/writer.ts';
 import {
@@ -64,10 +64,10 @@ describe('a library of functions', () => {
     const { library } = answers;
     const scripts = interpreter();
     scripts.libraries = after(load(library));
-    const ground = { ...nowhere(stamp(0)), scripts: scripts.within(1) };
+    const readView = { ...nowhere(stamp(0)), scripts: scripts.within(1) };
     for (const [words, reply] of answers.calls as readonly [readonly string[], string][]) {
       const args = words.map((word) => Buffer.from(word));
-      expect(wireOf(new Draft(ground).script(args)), words.join(' ')).to.equal(reply);
+      expect(wireOf(new WriteSet(readView).script(args)), words.join(' ')).to.equal(reply);
     }
   });
 

@@ -23,18 +23,18 @@ import {
 import { type Stamp, stamp } from '../../../src/common/time.ts';
 import { interpreter } from '../../support/fakes/desk-options.ts';
 import {
-  Draft,
+  WriteSet,
   type Effect,
   type Entry,
-  type Ground,
+  type ReadView,
   type Scripts,
-} from '../../../src/redis/keyspace/draft.ts';
+} from '../../../src/redis/keyspace/write-set.ts';
 import { runOf } from '../../../src/redis/commands/registry.ts';
 import type { Run } from '../../../src/redis/commands/row.ts';
 import { runOn } from '../../../src/redis/commands/run.ts';
 
 /** What a slave does, without everything that makes it a slave. */
-export class Model implements Ground {
+export class Model implements ReadView {
   readonly entries = new Map<Key, Entry>();
   /** The effects of the last command. */
   effects: readonly Effect[] = [];
@@ -59,12 +59,12 @@ export class Model implements Ground {
     const checked = checkCommand(args);
     if (checked instanceof Failure) return checked;
     const run = runOf(checked.spec);
-    return run && this.evaluate(run, args, new Draft(this, database));
+    return run && this.evaluate(run, args, new WriteSet(this, database));
   }
 
-  evaluate(run: Run, args: readonly Buffer[], draft: Draft): Reply {
-    const reply = runOn(draft, run, args);
-    this.effects = draft.effects;
+  evaluate(run: Run, args: readonly Buffer[], writeSet: WriteSet): Reply {
+    const reply = runOn(writeSet, run, args);
+    this.effects = writeSet.effects;
     checkOutcome(reply, this.effects, this.now);
     for (const effect of this.effects) this.#apply(effect);
     return reply;

@@ -5,13 +5,13 @@ import fc from 'fast-check';
 import { checksum } from '../../../src/common/util/checksum.ts';
 import { epoch, key, keyIn, partition, SLOTS } from '../../../src/common/ids.ts';
 import { stamp } from '../../../src/common/time.ts';
-import type { Effect } from '../../../src/redis/keyspace/draft.ts';
+import type { Effect } from '../../../src/redis/keyspace/write-set.ts';
 import {
   decodeItems,
-  type Draft,
-  draftBytes,
+  type Proposal,
+  proposalBytes,
   effectsOf,
-  encodeDrafts,
+  encodeProposals,
   encodeMark,
   entryBytes,
 } from '../../../src/slave/log/entry.ts';
@@ -32,7 +32,7 @@ const effect: fc.Arbitrary<Effect> = fc.oneof(
     expiresAt: fc.constantFrom(0, 1, 1_700_000_000_000.5),
   }),
 );
-const draft: fc.Arbitrary<Draft> = fc.record({
+const proposal: fc.Arbitrary<Proposal> = fc.record({
   partition: fc.constantFrom(0, 1, SLOTS - 1).map(partition),
   epoch: number.map(epoch),
   seq: number,
@@ -41,9 +41,10 @@ const draft: fc.Arbitrary<Draft> = fc.record({
   effects: fc.array(effect, { maxLength: 4 }),
 });
 
-const bytesOf = (drafts: readonly Draft[]): Buffer => Buffer.concat(encodeDrafts(drafts).map(entryBytes));
+const bytesOf = (proposals: readonly Proposal[]): Buffer =>
+  Buffer.concat(encodeProposals(proposals).map(entryBytes));
 
-const SMALL: Draft = {
+const SMALL: Proposal = {
   partition: partition(3),
   epoch: epoch(9),
   seq: 4,
@@ -65,8 +66,8 @@ const resealed = (bytes: Buffer): Buffer => {
 describe('log entries', () => {
   it('come back from their bytes as they were drafted, one behind the other', () => {
     fc.assert(
-      fc.property(fc.array(draft, { maxLength: 4 }), (drafts) => {
-        const items = decodeItems(bytesOf(drafts)) ?? [];
+      fc.property(fc.array(proposal, { maxLength: 4 }), (proposals) => {
+        const items = decodeItems(bytesOf(proposals)) ?? [];
         const seen = items.map((item) => {
           if (item.kind !== 'entry') return item;
           const { partition: index, epoch: number, seq, previousEpoch, stamp: when } = item.entry;
@@ -79,7 +80,7 @@ describe('log entries', () => {
             effects: effectsOf(item.entry),
           };
         });
-        expect(seen).to.deep.equal(drafts);
+        expect(seen).to.deep.equal(proposals);
       }),
     );
   });
@@ -103,13 +104,13 @@ describe('log entries', () => {
   });
 
   it('of one turn lie in one buffer, each as long as it was said to be', () => {
-    const entries = encodeDrafts([SMALL, { ...SMALL, seq: 5, effects: [] }]);
+    const entries = encodeProposals([SMALL, { ...SMALL, seq: 5, effects: [] }]);
     expect(new Set(entries.map(({ buffer }) => buffer)).size).to.equal(1);
     expect(entries.map(({ length }) => length)).to.deep.equal([
-      draftBytes(SMALL),
-      draftBytes({ effects: [] }),
+      proposalBytes(SMALL),
+      proposalBytes({ effects: [] }),
     ]);
-    expect(entries.map(({ offset }) => offset)).to.deep.equal([0, draftBytes(SMALL)]);
+    expect(entries.map(({ offset }) => offset)).to.deep.equal([0, proposalBytes(SMALL)]);
   });
 
   it('are refused when any bit of them is flipped', () => {

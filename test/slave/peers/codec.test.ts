@@ -6,19 +6,19 @@ import { invariant } from '../../../src/common/invariant.ts';
 import { stamp } from '../../../src/common/time.ts';
 import type { PeerMessage } from '../../../src/slave/peers/messages.ts';
 import { decodePeer, encodePeer } from '../../../src/slave/peers/codec.ts';
-import { encodeDrafts, encodeMark, type Entry } from '../../../src/slave/log/entry.ts';
+import { encodeProposals, encodeMark, type Entry } from '../../../src/slave/log/entry.ts';
 import { put } from '../../support/entries.ts';
 import { appends, comparable, frameOf, peerMessages } from '../../support/peer-messages.ts';
 
 const P = partition(258);
 const E = epoch(3);
 const effects = [put(key(Buffer.from('k')), 'v')];
-const draft = { partition: P, epoch: E, seq: 9, previousEpoch: E, stamp: stamp(7), effects };
-const together = encodeDrafts([draft, { ...draft, seq: 10 }]);
+const proposal = { partition: P, epoch: E, seq: 9, previousEpoch: E, stamp: stamp(7), effects };
+const together = encodeProposals([proposal, { ...proposal, seq: 10 }]);
 
 function entryAt(entries: readonly Entry[], index: number): Entry {
   const entry = entries[index];
-  invariant(entry, 'every draft becomes an entry');
+  invariant(entry, 'every proposal becomes an entry');
   return entry;
 }
 
@@ -153,10 +153,10 @@ describe('the peer codec', () => {
 
     it('copies nothing where the frame has its memory for itself', () => {
       const large = {
-        ...draft,
+        ...proposal,
         effects: effects.map((effect) => ({ ...effect, value: Buffer.alloc(5_000) })),
       };
-      const entries = encodeDrafts([large]);
+      const entries = encodeProposals([large]);
       const frame = frameOf({ ...message, items: [{ ...item, entry: entryAt(entries, 0) }] });
       const alone = Buffer.alloc(frame.length);
       frame.copy(alone);
@@ -182,7 +182,7 @@ describe('the peer codec', () => {
     });
 
     it('refuses marks of a log, which are for the disk only', () => {
-      const mark = encodeMark('cut', draft);
+      const mark = encodeMark('cut', proposal);
       const level = { partition: P, epoch: E, round: 1, sentAt: 2, entries: [], end: undefined };
       const frame = frameOf({ kind: 'level', item: level });
       expect(decodePeer(frame)?.kind).to.equal('level');

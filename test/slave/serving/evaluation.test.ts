@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { slaveId } from '../../../src/common/ids.ts';
 import { invariant } from '../../../src/common/invariant.ts';
 import { BrokenStore } from '../../../src/common/store/sealed.ts';
-import type { Write } from '../../../src/redis/keyspace/draft.ts';
+import type { Write } from '../../../src/redis/keyspace/write-set.ts';
 import { fingerprintOf } from '../../../src/slave/serving/evaluation.ts';
 import { cluster, configuration, K1, K2, type SlaveBench } from '../../support/fakes/slave-bench.ts';
 
@@ -30,8 +30,8 @@ describe('a command', () => {
   }
 
   it('that breaks an invariant fails alone, leaves nothing behind, and is named in the log', () => {
-    const [own, other] = beside((_, draft) => {
-      draft.set(K1, Buffer.from('half done'));
+    const [own, other] = beside((_, writeSet) => {
+      writeSet.set(K1, Buffer.from('half done'));
       invariant(false, 'a page is whole');
     });
     expect(own).to.match(/^ERR/);

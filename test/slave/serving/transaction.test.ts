@@ -7,7 +7,7 @@ import { key } from '../../../src/common/ids.ts';
 import { Failure, NO_LIST } from '../../../src/common/reply.ts';
 import { replyTooLarge } from '../../../src/redis/commands/reply-size.ts';
 import { runOn } from '../../../src/redis/commands/run.ts';
-import { Draft, type Entry, type Write } from '../../../src/redis/keyspace/draft.ts';
+import { WriteSet, type Entry, type Write } from '../../../src/redis/keyspace/write-set.ts';
 import { transactionOf, type Watched, Watches } from '../../../src/slave/serving/transaction.ts';
 import { argsOf, expectTalk, textOf } from '../../redis/types/model.ts';
 
@@ -28,9 +28,9 @@ function run(
   { watches }: { readonly watches: readonly Watched[] | undefined } = { watches: [] },
 ): readonly [string, readonly string[]] {
   const model = expectTalk(before);
-  const draft = new Draft(model);
-  const reply = transactionOf(lines.map(queued), watches, printOf)([], draft);
-  const told = draft.effects.map((effect) => `${effect.kind} ${effect.key}`);
+  const writeSet = new WriteSet(model);
+  const reply = transactionOf(lines.map(queued), watches, printOf)([], writeSet);
+  const told = writeSet.effects.map((effect) => `${effect.kind} ${effect.key}`);
   return [textOf(reply), told];
 }
 
@@ -49,19 +49,19 @@ describe('a transaction', () => {
   });
 
   it('is refused as a whole if one of its commands meets a limit', () => {
-    const draft = new Draft(expectTalk('SET a 1 → OK'));
+    const writeSet = new WriteSet(expectTalk('SET a 1 → OK'));
     const write = transactionOf(['DEL a', 'SADD s x', 'SRANDMEMBER s -99999999'].map(queued), [], printOf);
-    expect(textOf(runOn(draft, { kind: 'write', write }, []))).to.match(/^LIMIT /);
-    expect(draft.effects).to.deep.equal([]);
+    expect(textOf(runOn(writeSet, { kind: 'write', write }, []))).to.match(/^LIMIT /);
+    expect(writeSet.effects).to.deep.equal([]);
   });
 
   it('reads no further, and does nothing, when its reply is too large', () => {
-    const draft = new Draft(expectTalk('SETRANGE a 16777215 x → 16777216'));
+    const writeSet = new WriteSet(expectTalk('SETRANGE a 16777215 x → 16777216'));
     const write = (gets: number): Write =>
       transactionOf([...Array<string>(gets).fill('GET a'), 'DEL a'].map(queued), [], printOf);
-    expect(runOn(draft, { kind: 'write', write: write(33) }, [])).to.equal(replyTooLarge);
-    expect(draft.effects).to.deep.equal([]);
-    expect(runOn(draft, { kind: 'write', write: write(32) }, [])).to.have.length(33);
+    expect(runOn(writeSet, { kind: 'write', write: write(33) }, [])).to.equal(replyTooLarge);
+    expect(writeSet.effects).to.deep.equal([]);
+    expect(runOn(writeSet, { kind: 'write', write: write(32) }, [])).to.have.length(33);
   });
 
   it('does nothing when a watched key has changed, or nobody remembers it', () => {

@@ -6,7 +6,7 @@ import { databaseOf, key, type Key, keyIn } from '../../../src/common/ids.ts';
 import { DatabaseCounts } from '../../../src/common/database-counts.ts';
 import { createMemoryStore, type MemoryStore } from '../../../src/common/store/memory-store.ts';
 import { stamp } from '../../../src/common/time.ts';
-import type { Effect } from '../../../src/redis/keyspace/draft.ts';
+import type { Effect } from '../../../src/redis/keyspace/write-set.ts';
 import { AnswerCache } from '../../../src/slave/storage/answer-cache.ts';
 import { expiredKeys } from '../../../src/slave/storage/expired.ts';
 import type { StoredValue } from '../../../src/slave/storage/record.ts';

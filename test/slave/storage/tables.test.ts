@@ -7,7 +7,7 @@ import { createMemoryStore, type MemoryStore } from '../../../src/common/store/m
 import type { Change } from '../../../src/common/store/ordered-store.ts';
 import { BrokenStore } from '../../../src/common/store/sealed.ts';
 import { stamp } from '../../../src/common/time.ts';
-import type { Effect } from '../../../src/redis/keyspace/draft.ts';
+import type { Effect } from '../../../src/redis/keyspace/write-set.ts';
 import { AnswerCache } from '../../../src/slave/storage/answer-cache.ts';
 import { expiredKeys } from '../../../src/slave/storage/expired.ts';
 import { encodeRecord } from '../../../src/slave/storage/record.ts';

@@ -17,7 +17,7 @@ import { timeOf } from '../../../src/redis/keyspace/time.ts';
 import { dataKey, expiryKey } from '../../../src/slave/log/store-layout.ts';
 import { StoredSnapshot } from '../../../src/slave/serving/backup/stored-snapshot.ts';
 import { GONE } from '../../../src/slave/serving/scan.ts';
-import type { Effect } from '../../../src/redis/keyspace/draft.ts';
+import type { Effect } from '../../../src/redis/keyspace/write-set.ts';
 import { AnswerCache } from '../../../src/slave/storage/answer-cache.ts';
 import { Checkpoint } from '../../../src/slave/storage/checkpoint.ts';
 import { clearingJob } from '../../../src/slave/storage/clearing.ts';

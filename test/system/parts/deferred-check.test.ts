@@ -8,7 +8,7 @@ import { expect } from 'chai';
 
 import { key, type Key, keyIn } from '../../../src/common/ids.ts';
 import type { DiskStore } from '../../../src/common/store/io/disk-store.ts';
-import type { Effect } from '../../../src/redis/keyspace/draft.ts';
+import type { Effect } from '../../../src/redis/keyspace/write-set.ts';
 import { dataKey } from '../../../src/slave/log/store-layout.ts';
 import { AnswerCache } from '../../../src/slave/storage/answer-cache.ts';
 import type { AllCounted } from '../../../src/slave/storage/census.ts';

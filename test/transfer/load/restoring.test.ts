@@ -10,7 +10,7 @@ import { Failure, OK, type Reply } from '../../../src/common/reply.ts';
 import { stamp } from '../../../src/common/time.ts';
 import { prng } from '../../../src/common/util/prng.ts';
 import { PART_BYTES_MAX } from '../../../src/redis/commands/limits.ts';
-import { Draft } from '../../../src/redis/keyspace/draft.ts';
+import { WriteSet } from '../../../src/redis/keyspace/write-set.ts';
 import { NEVER } from '../../../src/redis/keyspace/time.ts';
 import { DumpWriter } from '../../../src/redis/rdb/writer.ts';
 import { shiftedRecord } from '../../../src/redis/types/collection.ts';
@@ -32,9 +32,9 @@ const send = (model: Model, words: Words): Reply =>
 
 /** With the times of the wall clock. */
 function recordsOf(model: Model): readonly KeyRecord[] {
-  const draft = new Draft(model, 0);
-  const found = draft.entry(key(KEY));
-  const entry = found && draft.whole(found);
+  const writeSet = new WriteSet(model, 0);
+  const found = writeSet.entry(key(KEY));
+  const entry = found && writeSet.whole(found);
   if (entry === undefined) return [];
   const { isCollection, expiresAt } = entry;
   const value = isCollection ? shiftedRecord(entry.value, -model.aheadMs) : entry.value;

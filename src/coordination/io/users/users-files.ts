@@ -229,7 +229,10 @@ export class UsersFiles {
 
 /** As a whole or not at all. */
 function save(file: string, users: Users): void {
-  const draft = `${file}.new`;
-  writeFileSync(draft, `${linesOf(users).map(shownLine).join('\n')}\n`, { encoding: 'latin1', mode: MODE });
-  renameSync(draft, file);
+  const writeSet = `${file}.new`;
+  writeFileSync(writeSet, `${linesOf(users).map(shownLine).join('\n')}\n`, {
+    encoding: 'latin1',
+    mode: MODE,
+  });
+  renameSync(writeSet, file);
 }

@@ -1,7 +1,7 @@
 /** The commands that look at all keys. */
 import { swapdb } from '../../types/generic/swap.ts';
 import { dbsize, keys, randomkey, scan } from '../../types/generic/all-keys.ts';
-import type { Write } from '../../keyspace/draft.ts';
+import type { Write } from '../../keyspace/write-set.ts';
 import type { Read } from '../../keyspace/data.ts';
 import { flushall, flushdb } from '../../types/generic/flush.ts';
 import { read, type Row, write } from '../row.ts';

@@ -5,7 +5,7 @@ import { prng } from '../../../common/util/prng.ts';
 import type { Failure } from '../../../common/reply.ts';
 import type { Entry } from '../entry.ts';
 import { Refusal, TOO_MUCH } from '../refusal.ts';
-import { pagesOf } from './draft-pages.ts';
+import { pagesOf } from './write-set-pages.ts';
 import { isHeavier, ItemsOn } from './items.ts';
 import { isLargeEntry, type Large, largeIn, listedTreeOf, recordOf, timesOf, treesOf } from './large.ts';
 import type { Pages } from './open-pages.ts';

@@ -2,7 +2,7 @@
 import { databaseFrom } from '../../commands/database.ts';
 import type { Key } from '../../../common/ids.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
-import { Draft } from '../../keyspace/draft.ts';
+import { WriteSet } from '../../keyspace/write-set.ts';
 import { nowhere } from '../../keyspace/nowhere.ts';
 import { withMessagesInOrder } from '../../pubsub/transactions.ts';
 import { isScript } from '../../scripting/script-words.ts';
@@ -71,8 +71,12 @@ export class Queueing<C extends Client> {
   /** The first keys that a script asks for whose command names none (protocol, L6). */
   #keysWithin({ connection: { database, user } }: C, command: Queued): readonly Key[] | undefined {
     if (!isScript(command.spec)) return undefined;
-    const draft = new Draft(nowhere(this.#options.clock.wall(), this.#role.databases()), database, user);
-    return this.#options.scripts.keysOf(command, draft);
+    const writeSet = new WriteSet(
+      nowhere(this.#options.clock.wall(), this.#role.databases()),
+      database,
+      user,
+    );
+    return this.#options.scripts.keysOf(command, writeSet);
   }
 
   /** The database that a SELECT names, if there is such a one. */

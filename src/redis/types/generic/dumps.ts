@@ -19,7 +19,7 @@ import {
   wholeBytesMax,
 } from '../../commands/limits.ts';
 import { read, type Row, write } from '../../commands/row.ts';
-import type { Draft, Entry, Write } from '../../keyspace/draft.ts';
+import type { WriteSet, Entry, Write } from '../../keyspace/write-set.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { withoutExpired } from '../../keyspace/field-times.ts';
 import { FREQUENCY_MAX } from '../../keyspace/lookups.ts';
@@ -67,26 +67,26 @@ function packedPayloadIn(entry: Entry, data: Data): Buffer | undefined {
     : undefined;
 }
 
-const restore: Write = (args, draft) => {
+const restore: Write = (args, writeSet) => {
   const options = optionsOf(args.slice(4));
   if (options instanceof Failure) return options;
   const name = key(argument(args, 1));
-  if (!options.replaces && draft.entry(name) !== undefined) return busyKey;
+  if (!options.replaces && writeSet.entry(name) !== undefined) return busyKey;
   const ttl = integerOf(argument(args, 2));
   if (ttl === undefined) return notAnInteger;
   if (ttl < 0) return badTtl;
-  const found = restored(argument(args, 3), draft);
+  const found = restored(argument(args, 3), writeSet);
   if (found instanceof Failure) return found;
   const form = options.isAbsolute ? FORMS.pxat : FORMS.px;
   const expiresAt =
-    ttl === 0 ? NEVER : anyInstantOf(argument(args, 2), { form, time: draft, command: 'restore' });
+    ttl === 0 ? NEVER : anyInstantOf(argument(args, 2), { form, time: writeSet, command: 'restore' });
   if (expiresAt instanceof Failure) return expiresAt;
-  draft.writeWhole();
+  writeSet.writeWhole();
   const { value } = found;
   if (needsPages(found, argument(args, 3)))
-    storePieces(name, draft, { length: value.length, parts: [[0, value]] }, expiresAt);
-  else store(draft, name, found, expiresAt);
-  draft.lookups?.restored(draft.keyOf(name), options.idleSeconds, options.frequency);
+    storePieces(name, writeSet, { length: value.length, parts: [[0, value]] }, expiresAt);
+  else store(writeSet, name, found, expiresAt);
+  writeSet.lookups?.restored(writeSet.keyOf(name), options.idleSeconds, options.frequency);
   return OK;
 };
 
@@ -95,14 +95,14 @@ const needsPages = ({ value: { length }, isCollection }: Value, payload: Buffer)
   !isCollection && length > PART_BYTES_MAX && (length > VALUE_BYTES_MAX || length > 2 * payload.length);
 
 /** @throws Refusal if a server of the cluster does not know such a value. */
-function store(draft: Draft, name: Key, found: Value, expiresAt: number): void {
+function store(writeSet: WriteSet, name: Key, found: Value, expiresAt: number): void {
   const type = found.isCollection ? typeOfRecord(found.value) : undefined;
-  if (type?.featureOf !== undefined && !draft.supports(type.featureOf(found.value)))
+  if (type?.featureOf !== undefined && !writeSet.supports(type.featureOf(found.value)))
     throw tooEarly(type.hasTimes === true ? 'field that expires' : type.name);
-  const { value, isCollection } = shifted(found, draft.aheadMs);
-  const left = isCollection ? withoutExpired(value, draft.expiredUpTo) : value;
-  if (left !== value && left.length === HEAD_BYTES) draft.delete(name);
-  else draft.put(name, { value: left, isCollection, expiresAt });
+  const { value, isCollection } = shifted(found, writeSet.aheadMs);
+  const left = isCollection ? withoutExpired(value, writeSet.expiredUpTo) : value;
+  if (left !== value && left.length === HEAD_BYTES) writeSet.delete(name);
+  else writeSet.put(name, { value: left, isCollection, expiresAt });
 }
 
 interface Options {
@@ -132,9 +132,9 @@ function optionsOf(words: readonly Buffer[]): Options | Failure {
 }
 
 /** What a payload has. Whatever DUMP gives is taken. */
-function restored(payload: Buffer, draft: Draft): Value | Failure {
+function restored(payload: Buffer, writeSet: WriteSet): Value | Failure {
   if (!isIntact(payload)) return badPayload;
-  const takesLarge = draft.supports('large-values');
+  const takesLarge = writeSet.supports('large-values');
   const found = takesLarge
     ? valueIn(payload, wholeBytesMax(), {
         textBytesMax: VALUE_BYTES_MAX,

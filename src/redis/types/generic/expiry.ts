@@ -8,7 +8,7 @@ import { Failure, type Reply } from '../../../common/reply.ts';
 import { echoing, textOf } from '../../commands/errors.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { anyInstantOf, FORMS, type TimeForm, toldInstant } from './expiry-time.ts';
-import type { Draft, Write } from '../../keyspace/draft.ts';
+import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { NEVER } from '../../keyspace/time.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
@@ -25,11 +25,11 @@ const gtWithLt = new Failure('ERR GT and LT options at the same time are not com
 
 const expiringCommand =
   (command: string, form: TimeForm): Write =>
-  (args, draft) => {
+  (args, writeSet) => {
     const conditions = conditionsOf(args);
     if (conditions instanceof Failure) return conditions;
-    const instant = anyInstantOf(argument(args, 2), { form, time: draft, command });
-    return instant instanceof Failure ? instant : expireAt(args, draft, { instant, conditions });
+    const instant = anyInstantOf(argument(args, 2), { form, time: writeSet, command });
+    return instant instanceof Failure ? instant : expireAt(args, writeSet, { instant, conditions });
   };
 
 const expire = expiringCommand('expire', FORMS.ex);
@@ -56,14 +56,14 @@ interface Deadline {
   readonly conditions: ReadonlySet<Condition>;
 }
 
-function expireAt(args: readonly Buffer[], draft: Draft, { instant, conditions }: Deadline): Reply {
+function expireAt(args: readonly Buffer[], writeSet: WriteSet, { instant, conditions }: Deadline): Reply {
   const name = key(argument(args, 1));
-  const existing = draft.entry(name);
+  const existing = writeSet.entry(name);
   if (existing === undefined) return 0;
   if (!allHold(conditions, existing.expiresAt, instant)) return 0;
   // An instant of 0 is in 1970 here, but means "never" in an entry.
-  if (instant <= draft.expiredUpTo) draft.delete(name);
-  else if (instant !== existing.expiresAt) draft.put(name, { ...existing, expiresAt: instant });
+  if (instant <= writeSet.expiredUpTo) writeSet.delete(name);
+  else if (instant !== existing.expiresAt) writeSet.put(name, { ...existing, expiresAt: instant });
   return 1;
 }
 
@@ -108,11 +108,11 @@ const pttl = expiryRead(left);
 const expiretime = expiryRead((expiresAt, data) => seconds(toldInstant(expiresAt, data)));
 const pexpiretime = expiryRead(toldInstant);
 
-const persist: Write = (args, draft) => {
+const persist: Write = (args, writeSet) => {
   const name = key(argument(args, 1));
-  const existing = draft.entry(name);
+  const existing = writeSet.entry(name);
   if (existing === undefined || existing.expiresAt === NEVER) return 0;
-  draft.put(name, { ...existing, expiresAt: NEVER });
+  writeSet.put(name, { ...existing, expiresAt: NEVER });
   return 1;
 };
 

@@ -9,7 +9,7 @@ import type { RangeLimit } from '../../../common/store/ordered-store.ts';
 import { syntaxError } from '../../commands/errors.ts';
 import { WRITTEN_BYTES_MAX } from '../../commands/limits.ts';
 import { isWord } from '../../commands/parse/word.ts';
-import type { Draft, Write } from '../../keyspace/draft.ts';
+import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import type { AllKeys, Entry } from '../../keyspace/entry.ts';
 import { TOO_MANY_KEYS, TOO_MUCH } from '../../keyspace/refusal.ts';
 
@@ -31,19 +31,19 @@ export function flushRefusal(
 export const isFlush = ({ name }: { readonly name: string }): boolean =>
   name === 'flushall' || name === 'flushdb';
 
-export const flushdb: Write = (args, draft) => flush(args, draft, 'selected');
+export const flushdb: Write = (args, writeSet) => flush(args, writeSet, 'selected');
 
-export const flushall: Write = (args, draft) => flush(args, draft, 'all');
+export const flushall: Write = (args, writeSet) => flush(args, writeSet, 'all');
 
 const KEYS_BETWEEN_LOOKS = 256;
 
 /** What a deletion takes in the log besides its key, at most. */
 const DELETION_BYTES = 8;
 
-function flush(args: readonly Buffer[], draft: Draft, which: 'selected' | 'all'): Reply {
-  const refusal = flushRefusal(args, draft.user?.mayFlush === true);
+function flush(args: readonly Buffer[], writeSet: WriteSet, which: 'selected' | 'all'): Reply {
+  const refusal = flushRefusal(args, writeSet.user?.mayFlush === true);
   if (refusal !== undefined) return refusal;
-  const all = draft.allKeys();
+  const all = writeSet.allKeys();
   let [count, bytes] = [0, 0];
   for (const [key] of entriesIn(all, which === 'all')) {
     noteProgress();
@@ -51,22 +51,22 @@ function flush(args: readonly Buffer[], draft: Draft, which: 'selected' | 'all')
     count += 1;
     bytes += DELETION_BYTES + key.length;
     if (bytes > WRITTEN_BYTES_MAX) throw TOO_MUCH;
-    draft.delete(draft.databaseMap.nameFor(key));
+    writeSet.delete(writeSet.databaseMap.nameFor(key));
   }
   return OK;
 }
 
-/** Deletes the keys of the draft's database, or of all. Returns false, and deletes none, if it would have to read more than so much. */
-export function deleteIfFew(draft: Draft, isOfAll: boolean, limit: RangeLimit): boolean {
+/** Deletes the keys of the write set's database, or of all. Returns false, and deletes none, if it would have to read more than so much. */
+export function deleteIfFew(writeSet: WriteSet, isOfAll: boolean, limit: RangeLimit): boolean {
   const keys: Key[] = [];
   let bytes = 0;
-  for (const [key, { value }] of entriesIn(draft.allKeys(), isOfAll)) {
+  for (const [key, { value }] of entriesIn(writeSet.allKeys(), isOfAll)) {
     bytes += key.length + value.length;
     if (keys.push(key) > limit.records || bytes > limit.bytes) return false;
   }
   for (const key of keys) {
     noteProgress();
-    draft.delete(draft.databaseMap.nameFor(key));
+    writeSet.delete(writeSet.databaseMap.nameFor(key));
   }
   return true;
 }

@@ -2,7 +2,7 @@
 import { key } from '../../../common/ids.ts';
 import { Simple } from '../../../common/reply.ts';
 import { read, type Row, write } from '../../commands/row.ts';
-import type { Write } from '../../keyspace/draft.ts';
+import type { Write } from '../../keyspace/write-set.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
 import { typeOf } from '../../keyspace/entry.ts';
 
@@ -23,10 +23,10 @@ const type: Read = (args, data) => {
 };
 
 /** DEL and UNLINK do the same: the store always frees the space later. */
-const del: Write = (args, draft) => {
+const del: Write = (args, writeSet) => {
   let count = 0;
   for (let index = 1; index < args.length; index += 1)
-    if (draft.delete(key(argument(args, index)))) count += 1;
+    if (writeSet.delete(key(argument(args, index)))) count += 1;
   return count;
 };
 

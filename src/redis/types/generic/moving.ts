@@ -6,61 +6,61 @@ import { key, type Key, keyElsewhere } from '../../../common/ids.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { databaseFrom, DATABASES_PRESET } from '../../commands/database.ts';
 import { type Row, write } from '../../commands/row.ts';
-import type { Draft, Write } from '../../keyspace/draft.ts';
+import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { argument } from '../../keyspace/data.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 
 const noSuchKey = new Failure('ERR no such key');
 const sameKey = new Failure('ERR source and destination objects are the same');
 
-const rename: Write = (args, draft) => renamed(args, draft, { isNew: false, done: OK });
+const rename: Write = (args, writeSet) => renamed(args, writeSet, { isNew: false, done: OK });
 
-const renamenx: Write = (args, draft) => renamed(args, draft, { isNew: true, done: 1 });
+const renamenx: Write = (args, writeSet) => renamed(args, writeSet, { isNew: true, done: 1 });
 
 function renamed(
   args: readonly Buffer[],
-  draft: Draft,
+  writeSet: WriteSet,
   { isNew, done }: { readonly isNew: boolean; readonly done: Reply },
 ): Reply {
   const [from, to] = [key(argument(args, 1)), key(argument(args, 2))];
-  const existing = draft.entry(from);
+  const existing = writeSet.entry(from);
   if (existing === undefined) return noSuchKey;
   if (from === to) return isNew ? 0 : done;
-  if (isNew && draft.entry(to) !== undefined) return 0;
-  draft.delete(from);
-  draft.put(to, existing);
+  if (isNew && writeSet.entry(to) !== undefined) return 0;
+  writeSet.delete(from);
+  writeSet.put(to, existing);
   return done;
 }
 
-const copy: Write = (args, draft) => {
-  const options = copyOptionsOf(args.slice(3), draft);
+const copy: Write = (args, writeSet) => {
+  const options = copyOptionsOf(args.slice(3), writeSet);
   if (options instanceof Failure) return options;
   const { replaces, database } = options;
   const from = key(argument(args, 1));
-  const to = keyFor(database, key(argument(args, 2)), draft);
+  const to = keyFor(database, key(argument(args, 2)), writeSet);
   if (from === to) return sameKey;
-  const existing = draft.entry(from);
-  if (existing === undefined || (!replaces && draft.entry(to) !== undefined)) return 0;
-  draft.put(to, draft.copyOf(existing));
+  const existing = writeSet.entry(from);
+  if (existing === undefined || (!replaces && writeSet.entry(to) !== undefined)) return 0;
+  writeSet.put(to, writeSet.copyOf(existing));
   return 1;
 };
 
-const move: Write = (args, draft) => {
-  const database = databaseFrom(argument(args, 2), draft.databases ?? DATABASES_PRESET);
+const move: Write = (args, writeSet) => {
+  const database = databaseFrom(argument(args, 2), writeSet.databases ?? DATABASES_PRESET);
   if (database instanceof Failure) return database;
   const from = key(argument(args, 1));
-  const to = keyFor(database, from, draft);
+  const to = keyFor(database, from, writeSet);
   if (from === to) return sameKey;
-  const existing = draft.entry(from);
-  if (existing === undefined || draft.entry(to) !== undefined) return 0;
-  draft.delete(from);
-  draft.put(to, existing);
+  const existing = writeSet.entry(from);
+  if (existing === undefined || writeSet.entry(to) !== undefined) return 0;
+  writeSet.delete(from);
+  writeSet.put(to, existing);
   return 1;
 };
 
 /** The key of this name in another database, or in that of the command. */
-const keyFor = (database: number, name: Key, draft: Draft): Key =>
-  database === draft.database ? name : keyElsewhere(database, name);
+const keyFor = (database: number, name: Key, writeSet: WriteSet): Key =>
+  database === writeSet.database ? name : keyElsewhere(database, name);
 
 interface CopyOptions {
   readonly replaces: boolean;
@@ -68,14 +68,15 @@ interface CopyOptions {
 }
 
 /** `[DB database] [REPLACE]`, in any order. */
-function copyOptionsOf(options: readonly Buffer[], draft: Draft): CopyOptions | Failure {
+function copyOptionsOf(options: readonly Buffer[], writeSet: WriteSet): CopyOptions | Failure {
   let replaces = false;
-  let { database } = draft;
+  let { database } = writeSet;
   const parser = new ArgumentParser(options);
   while (parser.hasMore) {
     if (parser.take('replace')) replaces = true;
     else if (parser.take('db', 1))
-      database = parser.check(databaseFrom(parser.bytes(), draft.databases ?? DATABASES_PRESET)) ?? database;
+      database =
+        parser.check(databaseFrom(parser.bytes(), writeSet.databases ?? DATABASES_PRESET)) ?? database;
     else parser.fail();
   }
   return parser.finish({ replaces, database });

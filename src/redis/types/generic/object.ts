@@ -8,7 +8,7 @@ import { type Key, key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { read, type Row } from '../../commands/row.ts';
 import { isWord } from '../../commands/parse/word.ts';
-import type { Entry } from '../../keyspace/draft.ts';
+import type { Entry } from '../../keyspace/write-set.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { isLargeEntry, largeIn } from '../../keyspace/pages/large.ts';
 import { pagesWeightOf, weightOf } from '../../keyspace/weight.ts';

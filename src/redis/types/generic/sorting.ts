@@ -11,7 +11,7 @@ import { weightOf } from '../../commands/parse/double.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { type SortOptions, sortOptionsOf } from './sort-options.ts';
-import type { Write } from '../../keyspace/draft.ts';
+import type { Write } from '../../keyspace/write-set.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { nameOf } from '../../keyspace/elements.ts';
 import { isOfType } from '../../keyspace/entry.ts';
@@ -135,13 +135,13 @@ const sortReading: Read = (args, data) => {
   return options instanceof Failure ? options : answerTo(args, options, data);
 };
 
-const sort: Write = (args, draft) => {
+const sort: Write = (args, writeSet) => {
   const options = sortOptionsOf(args);
   if (options instanceof Failure) return options;
-  const texts = answerTo(args, options, draft);
+  const texts = answerTo(args, options, writeSet);
   if (options.destination === undefined) return texts;
   const stored = texts.map((text) => text ?? EMPTY);
-  draft.store(key(options.destination), {
+  writeSet.store(key(options.destination), {
     type: List.type.name,
     isOutgrown: false,
     texts: stored,

@@ -4,7 +4,7 @@ import { databaseFrom, DATABASES_PRESET } from '../../commands/database.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import { argument } from '../../keyspace/data.ts';
 import { DATABASE_MAP_KEY } from '../../keyspace/database-map.ts';
-import type { Draft, Write } from '../../keyspace/draft.ts';
+import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { tooEarly } from '../../keyspace/refusal.ts';
 
 const spread = new Failure(
@@ -20,24 +20,24 @@ function isIndex(word: Buffer): boolean {
   return index !== undefined && index >= -(2 ** 31) && index < 2 ** 31;
 }
 
-function swap(draft: Draft, one: number, other: number): void {
-  const map = (draft.databaseMap = draft.databaseMap.swapped(one, other));
-  if (map.isSwapped) draft.set(DATABASE_MAP_KEY, map.record);
-  else draft.delete(DATABASE_MAP_KEY);
-  draft.tell(DATABASE_MAP_KEY, ['swapdb']);
+function swap(writeSet: WriteSet, one: number, other: number): void {
+  const map = (writeSet.databaseMap = writeSet.databaseMap.swapped(one, other));
+  if (map.isSwapped) writeSet.set(DATABASE_MAP_KEY, map.record);
+  else writeSet.delete(DATABASE_MAP_KEY);
+  writeSet.tell(DATABASE_MAP_KEY, ['swapdb']);
 }
 
-export const swapdb: Write = (args, draft) => {
-  if (draft.holdsAll !== true) return spread;
+export const swapdb: Write = (args, writeSet) => {
+  if (writeSet.holdsAll !== true) return spread;
   const [first, second] = [argument(args, 1), argument(args, 2)];
   if (!isIndex(first)) return badFirst;
   if (!isIndex(second)) return badSecond;
-  const count = draft.databases ?? DATABASES_PRESET;
+  const count = writeSet.databases ?? DATABASES_PRESET;
   const [one, other] = [databaseFrom(first, count), databaseFrom(second, count)];
   if (one instanceof Failure) return one;
   if (other instanceof Failure) return other;
   if (one === other) return OK;
-  if (!draft.supports('swapped-databases')) throw tooEarly('swap of databases');
-  swap(draft, one, other);
+  if (!writeSet.supports('swapped-databases')) throw tooEarly('swap of databases');
+  swap(writeSet, one, other);
   return OK;
 };

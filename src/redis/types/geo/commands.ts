@@ -6,7 +6,7 @@ import { syntaxError } from '../../commands/errors.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
-import type { Draft, Write } from '../../keyspace/draft.ts';
+import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { setOf, store } from '../zset/answers.ts';
 import { type Scored, SortedSet } from '../zset/sorted-set.ts';
 import { geohashText, type Point, pointOf, scoreOf } from './geohash.ts';
@@ -18,14 +18,14 @@ import { distanceReply, nextPoint, nextUnit, pointReply } from './words.ts';
 const ADD_OPTIONS = ['nx', 'xx', 'ch'] as const;
 
 /** `GEOADD key [NX | XX] [CH] longitude latitude member …` */
-const geoadd: Write = (args, draft) => {
+const geoadd: Write = (args, writeSet) => {
   const parser = new ArgumentParser(args, 2);
   const options = new Set<string>();
   for (let word = parser.takeOneOf(ADD_OPTIONS); word !== undefined; word = parser.takeOneOf(ADD_OPTIONS))
     options.add(word);
   const places = options.has('nx') && options.has('xx') ? syntaxError : placesIn(parser);
   if (places instanceof Failure) return places;
-  const set = setOf(args, draft);
+  const set = setOf(args, writeSet);
   const { size } = set;
   const isAllowed = (member: Buffer): boolean =>
     !options.has(set.scoreOf(member) === undefined ? 'xx' : 'nx');
@@ -93,7 +93,7 @@ function replyOf({ member, score, distance }: Match, { details, unit }: Query): 
 const listed = (set: SortedSet, query: Query | Failure): Reply =>
   query instanceof Failure ? query : selected(set, query).map((match) => replyOf(match, query));
 
-function listedOrStored(set: SortedSet, query: Query | Failure, draft: Draft): Reply {
+function listedOrStored(set: SortedSet, query: Query | Failure, writeSet: WriteSet): Reply {
   if (query instanceof Failure || query.destination === undefined) return listed(set, query);
   const members = selected(set, query).map(({ member, score, distance }) => ({
     member,
@@ -103,7 +103,7 @@ function listedOrStored(set: SortedSet, query: Query | Failure, draft: Draft): R
     noteProgress();
     return a.score - b.score || Buffer.compare(a.member, b.member);
   });
-  return store(key(query.destination), members, draft);
+  return store(key(query.destination), members, writeSet);
 }
 
 const geosearch: Read = (args, data) => {
@@ -111,16 +111,16 @@ const geosearch: Read = (args, data) => {
   return listed(set, searchQueryOf(args, set, false));
 };
 
-const geosearchstore: Write = (args, draft) => {
-  const set = draft.open(key(argument(args, 2)), SortedSet);
-  return listedOrStored(set, searchQueryOf(args, set, true), draft);
+const geosearchstore: Write = (args, writeSet) => {
+  const set = writeSet.open(key(argument(args, 2)), SortedSet);
+  return listedOrStored(set, searchQueryOf(args, set, true), writeSet);
 };
 
 /** A command that may store its result, and its twin that only reads. */
 function radiusRows(name: string, isByMember: boolean, summary: string): readonly Row[] {
-  const storing = (args: readonly Buffer[], draft: Draft): Reply => {
-    const set = setOf(args, draft);
-    return listedOrStored(set, radiusQueryOf(args, set, { isByMember, mayStore: true }), draft);
+  const storing = (args: readonly Buffer[], writeSet: WriteSet): Reply => {
+    const set = setOf(args, writeSet);
+    return listedOrStored(set, radiusQueryOf(args, set, { isByMember, mayStore: true }), writeSet);
   };
   const reading = (args: readonly Buffer[], data: Data): Reply => {
     const set = setOf(args, data);

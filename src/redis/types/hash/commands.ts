@@ -12,7 +12,7 @@ import {
 import { repliesTo } from '../../commands/reply-size.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { isWord } from '../../commands/parse/word.ts';
-import type { Draft, Write } from '../../keyspace/draft.ts';
+import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { listed } from '../answer-part.ts';
 import { scanOf } from '../element-scan.ts';
@@ -31,10 +31,15 @@ const hashOf = (args: readonly Buffer[], data: Data): Hash | TimedHash =>
   withTimes(data.open(key(argument(args, 1)), Hash), data);
 
 /** If the command has replaced fields that had expired, that is told before its own event. */
-function tellExpired(args: readonly Buffer[], draft: Draft, hash: Hash | TimedHash, event: string): void {
+function tellExpired(
+  args: readonly Buffer[],
+  writeSet: WriteSet,
+  hash: Hash | TimedHash,
+  event: string,
+): void {
   if (!(hash instanceof TimedHash) || hash.expired === 0) return;
-  draft.tell(key(argument(args, 1)), ['hexpired', event]);
-  draft.expiredFields += hash.expired;
+  writeSet.tell(key(argument(args, 1)), ['hexpired', event]);
+  writeSet.expiredFields += hash.expired;
 }
 
 const hget: Read = (args, data) => hashOf(args, data).get(argument(args, 2));
@@ -85,41 +90,41 @@ const hrandfield: Read = (args, data) => {
 };
 
 /** Returns how many fields are new. */
-function set(args: readonly Buffer[], draft: Draft, command: string): number | Failure {
+function set(args: readonly Buffer[], writeSet: WriteSet, command: string): number | Failure {
   if (args.length % 2 === 1) return wrongArity(command);
-  const hash = hashOf(args, draft);
+  const hash = hashOf(args, writeSet);
   const { size } = hash;
   for (let index = 2; index < args.length; index += 2)
     hash.set(argument(args, index), argument(args, index + 1));
-  tellExpired(args, draft, hash, 'hset');
+  tellExpired(args, writeSet, hash, 'hset');
   return hash.size - size;
 }
 
-const hset: Write = (args, draft) => set(args, draft, 'hset');
+const hset: Write = (args, writeSet) => set(args, writeSet, 'hset');
 
-const hmset: Write = (args, draft) => {
-  const added = set(args, draft, 'hmset');
+const hmset: Write = (args, writeSet) => {
+  const added = set(args, writeSet, 'hmset');
   return added instanceof Failure ? added : OK;
 };
 
-const hsetnx: Write = (args, draft) => {
-  const hash = hashOf(args, draft);
+const hsetnx: Write = (args, writeSet) => {
+  const hash = hashOf(args, writeSet);
   const field = argument(args, 2);
   if (hash.get(field) !== undefined) return 0;
   hash.set(field, argument(args, 3));
-  tellExpired(args, draft, hash, 'hset');
+  tellExpired(args, writeSet, hash, 'hset');
   return 1;
 };
 
-const hdel: Write = (args, draft) => {
-  const hash = hashOf(args, draft);
+const hdel: Write = (args, writeSet) => {
+  const hash = hashOf(args, writeSet);
   return args.slice(2).filter((field) => hash.delete(field)).length;
 };
 
-const hincrby: Write = (args, draft) => {
+const hincrby: Write = (args, writeSet) => {
   const step = integerOf(argument(args, 3));
   if (step === undefined) return notAnInteger;
-  const hash = hashOf(args, draft);
+  const hash = hashOf(args, writeSet);
   const field = argument(args, 2);
   const existing = hash.get(field);
   const count = existing === undefined ? 0 : integerOf(existing);
@@ -127,15 +132,15 @@ const hincrby: Write = (args, draft) => {
   const sum = add(count, step);
   if (sum === undefined) return sumOverflows;
   hash.update(field, Buffer.from(sum.toString(), 'latin1'));
-  tellExpired(args, draft, hash, 'hincrby');
+  tellExpired(args, writeSet, hash, 'hincrby');
   return sum;
 };
 
-const hincrbyfloat: Write = (args, draft): Reply => {
+const hincrbyfloat: Write = (args, writeSet): Reply => {
   const step = longDoubleOf(argument(args, 3));
   if (step === undefined) return notAFloat;
   if (step.kind === 'infinite') return notFinite;
-  const hash = hashOf(args, draft);
+  const hash = hashOf(args, writeSet);
   const field = argument(args, 2);
   const existing = hash.get(field);
   const count = existing === undefined ? ZERO : longDoubleOf(existing);
@@ -144,7 +149,7 @@ const hincrbyfloat: Write = (args, draft): Reply => {
   if (sum === undefined) return sumNotFinite;
   const value = Buffer.from(formatLongDouble(sum), 'latin1');
   hash.update(field, value);
-  tellExpired(args, draft, hash, 'hincrbyfloat');
+  tellExpired(args, writeSet, hash, 'hincrbyfloat');
   return value;
 };
 

@@ -11,7 +11,7 @@ import { isWord } from '../../commands/parse/word.ts';
 import { repliesTo } from '../../commands/reply-size.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
-import type { Draft, Write } from '../../keyspace/draft.ts';
+import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { tooEarly } from '../../keyspace/refusal.ts';
 import { NEVER } from '../../keyspace/time.ts';
 import { FORMS, type TimeForm, toldInstant } from '../generic/expiry-time.ts';
@@ -35,12 +35,12 @@ const hashOf = (args: readonly Buffer[], data: Data): TimedHash =>
   new TimedHash(data.open(nameIn(args), Hash), data);
 
 /** Before anything is changed: in a transaction, that could not be undone. */
-function checkFeatureVersion(draft: Draft): void {
-  if (!draft.supports('expiring-fields')) throw tooEarly('field that expires');
+function checkFeatureVersion(writeSet: WriteSet): void {
+  if (!writeSet.supports('expiring-fields')) throw tooEarly('field that expires');
 }
 
 /** Gives a field that is there this time. Returns whether that deletes it. */
-function expire(hash: TimedHash, field: Buffer, instant: number, { expiredUpTo }: Draft): boolean {
+function expire(hash: TimedHash, field: Buffer, instant: number, { expiredUpTo }: WriteSet): boolean {
   if (instant > expiredUpTo) hash.setTime(field, instant);
   else if (hash.delete(field)) hash.expired += 1;
   return instant <= expiredUpTo;
@@ -54,28 +54,28 @@ function persist(hash: TimedHash, field: Buffer): boolean {
 }
 
 /** Unless it has deleted fields, the command's row names its event. */
-function tellExpired(args: readonly Buffer[], draft: Draft, hash: TimedHash): void {
+function tellExpired(args: readonly Buffer[], writeSet: WriteSet, hash: TimedHash): void {
   if (hash.expired === 0) return;
-  draft.tell(nameIn(args), hash.size === 0 ? ['hexpired', 'del'] : ['hexpired']);
-  draft.expiredFields += hash.expired;
+  writeSet.tell(nameIn(args), hash.size === 0 ? ['hexpired', 'del'] : ['hexpired']);
+  writeSet.expiredFields += hash.expired;
 }
 
 const expiring =
   (command: string, form: TimeForm): Write =>
-  (args, draft) => {
+  (args, writeSet) => {
     const parsed = optionsAndFieldsOf(args, { from: 3, width: 1, optionsOf: conditionsOf });
     if (parsed instanceof Failure) return parsed;
-    const instant = fieldInstantOf(argument(args, 2), { form, time: draft, command });
+    const instant = fieldInstantOf(argument(args, 2), { form, time: writeSet, command });
     if (instant instanceof Failure) return instant;
-    const hash = hashOf(args, draft);
-    checkFeatureVersion(draft);
+    const hash = hashOf(args, writeSet);
+    checkFeatureVersion(writeSet);
     const replies = parsed.words.map((field) => {
       const time = hash.timeOf(field);
       if (time === undefined) return ABSENT;
       if (!allHold(parsed.options, time, instant)) return NOT_MET;
-      return expire(hash, field, instant, draft) ? DELETED : CHANGED;
+      return expire(hash, field, instant, writeSet) ? DELETED : CHANGED;
     });
-    tellExpired(args, draft, hash);
+    tellExpired(args, writeSet, hash);
     return replies;
   };
 
@@ -95,10 +95,10 @@ const reading =
 const httl = reading((time, data) => seconds(left(time, data)));
 const hexpiretime = reading((time, data) => seconds(toldInstant(time, data)));
 
-const hpersist: Write = (args, draft) => {
+const hpersist: Write = (args, writeSet) => {
   const fields = fieldsOf(args);
   if (fields instanceof Failure) return fields;
-  const hash = hashOf(args, draft);
+  const hash = hashOf(args, writeSet);
   return fields.map((field) => {
     if (hash.timeOf(field) === undefined) return ABSENT;
     return persist(hash, field) ? CHANGED : FOR_EVER;
@@ -106,10 +106,10 @@ const hpersist: Write = (args, draft) => {
 };
 
 /** Undefined if the option names no time. */
-function instantIn(expiry: Expiry, draft: Draft, command: string): number | Failure | undefined {
+function instantIn(expiry: Expiry, writeSet: WriteSet, command: string): number | Failure | undefined {
   if (typeof expiry !== 'object') return undefined;
-  checkFeatureVersion(draft);
-  return fieldInstantOf(expiry.argument, { form: expiry.form, time: draft, command });
+  checkFeatureVersion(writeSet);
+  return fieldInstantOf(expiry.argument, { form: expiry.form, time: writeSet, command });
 }
 
 /** The values of these fields. They are weighed before anything is changed. `isTaken`: a field that is named again is gone. */
@@ -124,20 +124,21 @@ function valuesOf(hash: TimedHash, fields: readonly Buffer[], isTaken: boolean):
   });
 }
 
-const hgetex: Write = (args, draft) => {
+const hgetex: Write = (args, writeSet) => {
   const parsed = optionsAndFieldsOf(args, { from: 2, width: 1, optionsOf: getexOptionsOf });
   if (parsed instanceof Failure) return parsed;
   const { options, words: fields } = parsed;
-  const hash = hashOf(args, draft);
-  const instant = instantIn(options.expiry, draft, 'hgetex');
+  const hash = hashOf(args, writeSet);
+  const instant = instantIn(options.expiry, writeSet, 'hgetex');
   if (instant instanceof Failure) return instant;
-  const values = valuesOf(hash, fields, instant !== undefined && instant <= draft.expiredUpTo);
+  const values = valuesOf(hash, fields, instant !== undefined && instant <= writeSet.expiredUpTo);
   if (values instanceof Failure) return values;
   for (const field of fields) {
     if (options.expiry === 'persist') persist(hash, field);
-    else if (instant !== undefined && hash.timeOf(field) !== undefined) expire(hash, field, instant, draft);
+    else if (instant !== undefined && hash.timeOf(field) !== undefined)
+      expire(hash, field, instant, writeSet);
   }
-  tellExpired(args, draft, hash);
+  tellExpired(args, writeSet, hash);
   return values;
 };
 
@@ -145,34 +146,34 @@ const hgetex: Write = (args, draft) => {
 const hgetexEvent = (args: readonly Buffer[]): string =>
   isWord(argument(args, 2), 'persist') ? 'hpersist' : 'hexpire';
 
-const hgetdel: Write = (args, draft) => {
+const hgetdel: Write = (args, writeSet) => {
   const fields = fieldsOf(args);
   if (fields instanceof Failure) return fields;
-  const hash = hashOf(args, draft);
+  const hash = hashOf(args, writeSet);
   const values = valuesOf(hash, fields, true);
   if (!(values instanceof Failure)) for (const field of fields) hash.delete(field);
   return values;
 };
 
-const hsetex: Write = (args, draft) => {
+const hsetex: Write = (args, writeSet) => {
   const parsed = optionsAndFieldsOf(args, { from: 2, width: 2, optionsOf: hsetexOptionsOf });
   if (parsed instanceof Failure) return parsed;
   const { options, words } = parsed;
-  const hash = hashOf(args, draft);
+  const hash = hashOf(args, writeSet);
   if (options.onKey === (hash.size > 0 ? 'nx' : 'xx')) return 0;
-  const instant = instantIn(options.expiry, draft, 'hsetex');
+  const instant = instantIn(options.expiry, writeSet, 'hsetex');
   if (instant instanceof Failure) return instant;
   const fields = words.filter((_, index) => index % 2 === 0);
   if (!fields.every((field) => maySet(hash, field, options))) return 0;
-  const isOver = instant !== undefined && instant <= draft.expiredUpTo;
+  const isOver = instant !== undefined && instant <= writeSet.expiredUpTo;
   for (const [index, field] of fields.entries()) {
     const value = argument(words, 2 * index + 1);
     if (isOver) hash.delete(field);
     else if (options.expiry === 'keepttl') hash.update(field, value);
     else hash.set(field, value, instant);
   }
-  draft.tell(nameIn(args), hsetexEvents(hash, instant !== undefined, isOver));
-  draft.expiredFields += hash.expired + (isOver ? fields.length : 0);
+  writeSet.tell(nameIn(args), hsetexEvents(hash, instant !== undefined, isOver));
+  writeSet.expiredFields += hash.expired + (isOver ? fields.length : 0);
   return 1;
 };
 

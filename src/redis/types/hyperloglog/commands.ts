@@ -9,7 +9,7 @@ import { OK } from '../../../common/reply.ts';
 import { INTEGER_MAX, INTEGER_MIN } from '../../commands/parse/integer.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
-import type { Entry, Write } from '../../keyspace/draft.ts';
+import type { Entry, Write } from '../../keyspace/write-set.ts';
 import {
   cachedCountOf,
   checkHead,
@@ -31,13 +31,13 @@ function hyperLogLogAt(name: Buffer, data: Data): Entry | undefined {
   return found;
 }
 
-const pfadd: Write = (args, draft) => {
+const pfadd: Write = (args, writeSet) => {
   const name = argument(args, 1);
-  const existing = hyperLogLogAt(name, draft);
+  const existing = hyperLogLogAt(name, writeSet);
   const before = existing?.value ?? EMPTY_HYPERLOGLOG;
   const raised = (isDense(before) ? denseWith : sparseWith)(before, args.slice(2));
   if (raised === undefined && existing !== undefined) return 0;
-  draft.edit(key(name), raised ?? staleReplicaOf(before), existing?.expiresAt);
+  writeSet.edit(key(name), raised ?? staleReplicaOf(before), existing?.expiresAt);
   return 1;
 };
 
@@ -87,11 +87,15 @@ function countOf(registers: Uint8Array): bigint {
 }
 
 /** The destination is one of the sources. */
-const pfmerge: Write = (args, draft) => {
-  const { registers, isSparse } = unionOf(args.slice(1), draft);
+const pfmerge: Write = (args, writeSet) => {
+  const { registers, isSparse } = unionOf(args.slice(1), writeSet);
   const name = key(argument(args, 1));
-  const existing = draft.get(name);
-  draft.edit(name, encoded(existing?.value ?? EMPTY_HYPERLOGLOG, registers, isSparse), existing?.expiresAt);
+  const existing = writeSet.get(name);
+  writeSet.edit(
+    name,
+    encoded(existing?.value ?? EMPTY_HYPERLOGLOG, registers, isSparse),
+    existing?.expiresAt,
+  );
   return OK;
 };
 

@@ -4,7 +4,7 @@ import { Failure, OK } from '../../../common/reply.ts';
 import { notAnInteger, syntaxError } from '../../commands/errors.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import { read, type Row, write } from '../../commands/row.ts';
-import type { Write } from '../../keyspace/draft.ts';
+import type { Write } from '../../keyspace/write-set.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { boundsOf } from '../../keyspace/pages/items.ts';
 import { listed } from '../answer-part.ts';
@@ -78,8 +78,8 @@ function searchOf(words: readonly Buffer[]): PositionOptions | Failure {
 
 const pushTo =
   (end: End): Write =>
-  (args, draft) => {
-    const list = listOf(args, draft);
+  (args, writeSet) => {
+    const list = listOf(args, writeSet);
     list.push(end, args.slice(2));
     return list.size;
   };
@@ -87,11 +87,11 @@ const pushTo =
 /** Only to a list that is there. */
 const pushMoreTo =
   (end: End): Write =>
-  (args, draft) =>
-    listOf(args, draft).size === 0 ? 0 : pushTo(end)(args, draft);
+  (args, writeSet) =>
+    listOf(args, writeSet).size === 0 ? 0 : pushTo(end)(args, writeSet);
 
-const lset: Write = (args, draft) => {
-  const list = listOf(args, draft);
+const lset: Write = (args, writeSet) => {
+  const list = listOf(args, writeSet);
   if (list.size === 0) return noSuchKey;
   const index = integerOf(argument(args, 2));
   if (index === undefined) return notAnInteger;
@@ -102,10 +102,10 @@ const lset: Write = (args, draft) => {
 };
 
 /** `LINSERT key BEFORE|AFTER pivot element` */
-const linsert: Write = (args, draft) => {
+const linsert: Write = (args, writeSet) => {
   const isAfter = isWord(argument(args, 2), 'after');
   if (!isAfter && !isWord(argument(args, 2), 'before')) return syntaxError;
-  const list = listOf(args, draft);
+  const list = listOf(args, writeSet);
   if (list.size === 0) return 0;
   const [place] = placesOf(argument(args, 3), list.pages, { rank: 1, count: 1 });
   if (place === undefined) return -1;
@@ -114,20 +114,20 @@ const linsert: Write = (args, draft) => {
 };
 
 /** `LREM key count element`: from the right if the count is below 0, and all if it is 0. */
-const lrem: Write = (args, draft) => {
+const lrem: Write = (args, writeSet) => {
   const count = integerOf(argument(args, 2));
   if (count === undefined) return notAnInteger;
-  const list = listOf(args, draft);
+  const list = listOf(args, writeSet);
   const search = { rank: count < 0 ? -1 : 1, count: Math.abs(Number(count)) };
   const places = placesOf(argument(args, 3), list.pages, search);
   list.remove(count < 0 ? places : places.toReversed());
   return places.length;
 };
 
-const ltrim: Write = (args, draft) => {
+const ltrim: Write = (args, writeSet) => {
   const kept = endsOf(args);
   if (kept instanceof Failure) return kept;
-  listOf(args, draft).keep(...kept);
+  listOf(args, writeSet).keep(...kept);
   return OK;
 };
 

@@ -5,7 +5,7 @@ import { syntaxError, wrongArity } from '../../commands/errors.ts';
 import { type EventNamer, type Row, write } from '../../commands/row.ts';
 import { isWord } from '../../commands/parse/word.ts';
 import { countOf, notPositive } from '../../commands/parse/count.ts';
-import type { Write } from '../../keyspace/draft.ts';
+import type { Write } from '../../keyspace/write-set.ts';
 import { argument } from '../../keyspace/data.ts';
 import { type End, List } from './list.ts';
 import { multiPopOf } from '../../commands/parse/multi-pop.ts';
@@ -24,24 +24,24 @@ function endOf(word: Buffer | undefined): End | undefined {
 /** `LPOP key [count]` */
 const popFrom =
   (end: End): Write =>
-  (args, draft) => {
+  (args, writeSet) => {
     const [, , word, ...more] = args;
     if (more.length > 0) return wrongArity(popped[end]);
     const count = word === undefined ? 1 : countOf(word, 0);
     if (count === undefined) return notPositive;
-    const list = draft.open(key(argument(args, 1)), List);
+    const list = writeSet.open(key(argument(args, 1)), List);
     if (word === undefined) return list.pop(end, 1)[0];
     if (list.size === 0) return NO_LIST;
     return count === 0 ? [] : list.pop(end, count);
   };
 
 /** `LMPOP numkeys key … LEFT|RIGHT [COUNT count]`: only from the first list that is there. */
-export const lmpop: Write = (args, draft) => {
+export const lmpop: Write = (args, writeSet) => {
   const popping = multiPopOf(args, ENDS);
   if (popping instanceof Failure) return popping;
   const { names, end, count } = popping;
   for (const name of names) {
-    const list = draft.open(key(name), List);
+    const list = writeSet.open(key(name), List);
     if (list.size > 0) return [name, list.pop(end, count)];
   }
   return NO_LIST;
@@ -53,14 +53,14 @@ export const lmpopEvent: EventNamer = (args) => {
 };
 
 /** `LMOVE source destination LEFT|RIGHT LEFT|RIGHT`, or `RPOPLPUSH source destination` */
-export const lmove: Write = (args, draft) => {
+export const lmove: Write = (args, writeSet) => {
   const [from, to] = endsOf(args);
   if (from === undefined || to === undefined) return syntaxError;
   const name = key(argument(args, 1));
-  if (draft.entry(name) === undefined) return undefined;
+  if (writeSet.entry(name) === undefined) return undefined;
   // In this order, so that the events come as in Redis.
-  const destination = draft.open(key(argument(args, 2)), List);
-  const source = draft.open(name, List);
+  const destination = writeSet.open(key(argument(args, 2)), List);
+  const source = writeSet.open(name, List);
   const taken = source.pop(from, 1);
   destination.push(to, taken);
   return taken[0];

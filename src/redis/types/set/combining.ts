@@ -3,7 +3,7 @@ import { key } from '../../../common/ids.ts';
 import { Failure, Members } from '../../../common/reply.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { countOf, noKeys } from '../../commands/parse/count.ts';
-import type { Write } from '../../keyspace/draft.ts';
+import type { Write } from '../../keyspace/write-set.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { Distinct } from '../distinct.ts';
 import { Gathering } from '../gathering.ts';
@@ -61,9 +61,9 @@ const reading =
 /** Whatever was at the destination is replaced. */
 const storing =
   (combine: Combination): Write =>
-  (args, draft) => {
-    const members = combine(setsOf(args.slice(2), draft));
-    draft.store(key(argument(args, 1)), collectionOfMembers(members));
+  (args, writeSet) => {
+    const members = combine(setsOf(args.slice(2), writeSet));
+    writeSet.store(key(argument(args, 1)), collectionOfMembers(members));
     return members.length;
   };
 

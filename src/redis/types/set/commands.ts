@@ -3,7 +3,7 @@ import { key } from '../../../common/ids.ts';
 import { Failure, Members } from '../../../common/reply.ts';
 import { syntaxError } from '../../commands/errors.ts';
 import { read, type Row, write } from '../../commands/row.ts';
-import type { Write } from '../../keyspace/draft.ts';
+import type { Write } from '../../keyspace/write-set.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { scanOf } from '../element-scan.ts';
 import { listed } from '../answer-part.ts';
@@ -45,22 +45,22 @@ const srandmember: Read = (args, data) => {
   return wanted instanceof Failure ? wanted : chosenFrom(setOf(args, data).members, wanted, data.random);
 };
 
-const sadd: Write = (args, draft) => {
-  const set = setOf(args, draft);
+const sadd: Write = (args, writeSet) => {
+  const set = setOf(args, writeSet);
   return args.slice(2).filter((member) => set.add(member)).length;
 };
 
-const srem: Write = (args, draft) => {
-  const set = setOf(args, draft);
+const srem: Write = (args, writeSet) => {
+  const set = setOf(args, writeSet);
   return args.slice(2).filter((member) => set.delete(member)).length;
 };
 
 /** `SMOVE source destination member` */
-const smove: Write = (args, draft) => {
-  const source = setOf(args, draft);
+const smove: Write = (args, writeSet) => {
+  const source = setOf(args, writeSet);
   // Redis looks at the destination only if there is a source.
   if (source.size === 0) return 0;
-  const destination = draft.open(key(argument(args, 2)), MemberSet);
+  const destination = writeSet.open(key(argument(args, 2)), MemberSet);
   const member = argument(args, 3);
   if (!source.has(member)) return 0;
   if (argument(args, 1).equals(argument(args, 2))) return 1;
@@ -70,13 +70,13 @@ const smove: Write = (args, draft) => {
 };
 
 /** `SPOP key [count]` */
-const spop: Write = (args, draft) => {
+const spop: Write = (args, writeSet) => {
   const [, , word, ...more] = args;
   if (more.length > 0) return syntaxError;
   const count = word === undefined ? 1 : countOf(word, 0);
   if (count === undefined) return notPositive;
-  const set = setOf(args, draft);
-  const taken = chosenFrom(set.members, count, draft.random);
+  const set = setOf(args, writeSet);
+  const taken = chosenFrom(set.members, count, writeSet.random);
   if (taken.length === set.size) set.clear();
   else for (const member of taken) set.delete(member);
   return word === undefined ? taken[0] : new Members(taken);

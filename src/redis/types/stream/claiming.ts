@@ -5,7 +5,7 @@ import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import { type Row, write } from '../../commands/row.ts';
 import { argument } from '../../keyspace/data.ts';
-import type { Draft, Write } from '../../keyspace/draft.ts';
+import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import type { Time } from '../../keyspace/time.ts';
 import { Gathering } from '../gathering.ts';
 import { checkName, entryReply, noKeyOrGroup } from './answers.ts';
@@ -74,8 +74,8 @@ class Claims {
     }
   }
 
-  end(key: Buffer, draft: Draft): void {
-    noteVisit(this.#group, { key, consumer: this.#consumer, isActive: this.claimed.length > 0 }, draft);
+  end(key: Buffer, writeSet: WriteSet): void {
+    noteVisit(this.#group, { key, consumer: this.#consumer, isActive: this.claimed.length > 0 }, writeSet);
   }
 
   #isDue(delivery: Delivery | undefined, now: number): boolean {
@@ -131,17 +131,17 @@ const groupOf = (stream: Stream, args: Args): Group | Failure =>
   stream.group(argument(args, 2)) ??
   noKeyOrGroup(argument(args, 1), argument(args, 2));
 
-const xclaim: Write = (args, draft) => {
-  const stream = streamAt(args, draft);
+const xclaim: Write = (args, writeSet) => {
+  const stream = streamAt(args, writeSet);
   const group = groupOf(stream, args);
   if (group instanceof Failure) return group;
-  const claim = claimOf(args, draft);
+  const claim = claimOf(args, writeSet);
   if (claim instanceof Failure) return claim;
   const { position } = group;
   if (isBelow(position.lastId, claim.lastId)) group.setPosition({ ...position, lastId: claim.lastId });
   const claims = new Claims(stream, group, argument(args, 3), claim.terms);
-  for (const id of claim.ids) claims.claim(id, nowOf(draft));
-  claims.end(argument(args, 1), draft);
+  for (const id of claim.ids) claims.claim(id, nowOf(writeSet));
+  claims.end(argument(args, 1), writeSet);
   return claims.claimed;
 };
 
@@ -172,10 +172,10 @@ function searchOf(args: Args, time: Time): Search | Failure {
   return parser.finish({ terms, start, count });
 }
 
-const xautoclaim: Write = (args, draft) => {
-  const search = searchOf(args, draft);
+const xautoclaim: Write = (args, writeSet) => {
+  const search = searchOf(args, writeSet);
   if (search instanceof Failure) return search;
-  const stream = streamAt(args, draft);
+  const stream = streamAt(args, writeSet);
   const group = groupOf(stream, args);
   if (group instanceof Failure) return group;
   const { terms, start, count } = search;
@@ -187,9 +187,9 @@ const xautoclaim: Write = (args, draft) => {
   const most = Math.min(sizeOf(range), ATTEMPTS * count);
   let seen = 0;
   for (; seen < most && claimed.length + deleted.length < count; seen += 1)
-    claims.claim(idAt(seen), nowOf(draft));
+    claims.claim(idAt(seen), nowOf(writeSet));
   const next = idText(seen < sizeOf(range) ? idAt(seen) : ID_MIN);
-  claims.end(argument(args, 1), draft);
+  claims.end(argument(args, 1), writeSet);
   return [next, claimed, deleted];
 };
 

@@ -4,7 +4,7 @@ import { Failure } from '../../../common/reply.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 import { type Row, write } from '../../commands/row.ts';
 import { argument } from '../../keyspace/data.ts';
-import type { Write } from '../../keyspace/draft.ts';
+import type { Write } from '../../keyspace/write-set.ts';
 import type { Group } from './group.ts';
 import { type Id, isBelow, parseIds } from './id.ts';
 import { streamAt } from './opening.ts';
@@ -15,15 +15,15 @@ const badCount = new Failure('ERR Number of IDs must be a positive integer');
 const fewIds = new Failure('ERR The `numids` parameter must match the number of arguments');
 const noIds = new Failure('ERR IDS option is required');
 
-const xdel: Write = (args, draft) => {
-  const stream = streamAt(args, draft);
+const xdel: Write = (args, writeSet) => {
+  const stream = streamAt(args, writeSet);
   if (!stream.exists) return 0;
   const ids = parseIds(args.slice(2));
   return ids instanceof Failure ? ids : ids.filter((id) => stream.delete(id)).length;
 };
 
-const xack: Write = (args, draft) => {
-  const group = streamAt(args, draft).group(argument(args, 2));
+const xack: Write = (args, writeSet) => {
+  const group = streamAt(args, writeSet).group(argument(args, 2));
   if (group === undefined) return 0;
   const ids = parseIds(args.slice(3));
   return ids instanceof Failure ? ids : ids.filter((id) => group.acknowledge(id)).length;
@@ -68,8 +68,8 @@ function deleterOf(stream: Stream, policy: Policy): (id: Id) => number {
 /** XDELEX, or XACKDEL, which deletes only what it has acknowledged. */
 const deleteBy =
   (isOfGroup: boolean): Write =>
-  (args, draft) => {
-    const stream = streamAt(args, draft);
+  (args, writeSet) => {
+    const stream = streamAt(args, writeSet);
     const deletion = deletionOf(args, isOfGroup ? 3 : 2);
     if (deletion instanceof Failure) return deletion;
     const group = isOfGroup ? stream.group(argument(args, 2)) : undefined;
@@ -82,7 +82,7 @@ const deleteBy =
       if (group === undefined) return remove(id);
       return group.acknowledge(id) ? Math.max(DELETED, remove(id)) : MISSING;
     });
-    if (stream.size < size) draft.tell(key(argument(args, 1)), ['xdel']);
+    if (stream.size < size) writeSet.tell(key(argument(args, 1)), ['xdel']);
     return outcomes;
   };
 

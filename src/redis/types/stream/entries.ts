@@ -9,7 +9,7 @@ import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
-import type { Draft, Write } from '../../keyspace/draft.ts';
+import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { bytesOfElement } from '../../keyspace/packed.ts';
 import type { Time } from '../../keyspace/time.ts';
 import { listed } from '../answer-part.ts';
@@ -60,7 +60,7 @@ function wantedIdOf(word: Buffer): WantedId | Failure {
 }
 
 /** `XADD key [NOMKSTREAM] [idempotence] [trimming] id field value …` */
-function additionOf(args: readonly Buffer[], { isFromSource }: Draft): Addition | Failure {
+function additionOf(args: readonly Buffer[], { isFromSource }: WriteSet): Addition | Failure {
   const parser = new ArgumentParser(args, 2);
   const trimming = noTrimming();
   let mayCreate = true;
@@ -107,48 +107,53 @@ function newId(wanted: WantedId, last: Id, { now, aheadMs }: Time): Id | Failure
 
 const ADDED_AND_TRIMMED = ['xadd', 'xtrim'];
 
-function add(stream: Stream, { name, wanted, fields, trimming }: Addition, draft: Draft): Id | Failure {
-  const id = newId(wanted, stream.lastId, draft);
+function add(stream: Stream, { name, wanted, fields, trimming }: Addition, writeSet: WriteSet): Id | Failure {
+  const id = newId(wanted, stream.lastId, writeSet);
   if (id instanceof Failure) return id;
-  create(stream, draft);
+  create(stream, writeSet);
   stream.add(id, encodeFields(fields));
-  if (trim(stream, trimming) > 0) draft.tell(name, ADDED_AND_TRIMMED);
+  if (trim(stream, trimming) > 0) writeSet.tell(name, ADDED_AND_TRIMMED);
   return id;
 }
 
 /** The source of a move has decided already, by its own clock: it leaves `*` as it is only in a duplicate. */
-function addOnce(stream: Stream, addition: Addition, idempotence: Idempotence, draft: Draft): Id | Failure {
-  checkProducers(draft);
+function addOnce(
+  stream: Stream,
+  addition: Addition,
+  idempotence: Idempotence,
+  writeSet: WriteSet,
+): Id | Failure {
+  checkProducers(writeSet);
   const message = messageNameOf(idempotence, addition.fields);
-  const known = stream.producers.idOf(message, draft);
-  if (draft.isFromSource ? addition.wanted === 'any' : known !== undefined) {
+  const known = stream.producers.idOf(message, writeSet);
+  if (writeSet.isFromSource ? addition.wanted === 'any' : known !== undefined) {
     const id = Buffer.from(known ?? ID_MIN);
     if (stream.exists) stream.producers.noteDuplicate();
-    draft.tell(addition.name, []);
+    writeSet.tell(addition.name, []);
     return id;
   }
-  const id = add(stream, addition, draft);
-  if (!(id instanceof Failure)) stream.producers.add({ id, ...message }, draft);
+  const id = add(stream, addition, writeSet);
+  if (!(id instanceof Failure)) stream.producers.add({ id, ...message }, writeSet);
   return id;
 }
 
-const xadd: Write = (args, draft) => {
-  const addition = additionOf(args, draft);
+const xadd: Write = (args, writeSet) => {
+  const addition = additionOf(args, writeSet);
   if (addition instanceof Failure) return addition;
-  if (bytesOfElement(addition.fields) > EARLIER_VALUE_BYTES_MAX && !draft.supports('large-values'))
+  if (bytesOfElement(addition.fields) > EARLIER_VALUE_BYTES_MAX && !writeSet.supports('large-values'))
     return tooLargeYet;
-  const stream = streamAt(args, draft);
+  const stream = streamAt(args, writeSet);
   if (!stream.exists && !addition.mayCreate) return undefined;
   const { idempotence } = addition;
-  const id = idempotence ? addOnce(stream, addition, idempotence, draft) : add(stream, addition, draft);
+  const id = idempotence ? addOnce(stream, addition, idempotence, writeSet) : add(stream, addition, writeSet);
   return id instanceof Failure ? id : idText(id);
 };
 
-const xtrim: Write = (args, draft) => {
+const xtrim: Write = (args, writeSet) => {
   const parser = new ArgumentParser(args, 2);
   const trimming = noTrimming();
   while (parser.hasMore) if (!takeTrimming(parser, trimming)) parser.fail();
-  return parser.finish(checkTrimming(trimming, true)) ?? trim(streamAt(args, draft), trimming);
+  return parser.finish(checkTrimming(trimming, true)) ?? trim(streamAt(args, writeSet), trimming);
 };
 
 /** `XRANGE key start end [COUNT count]`, and `XREVRANGE key end start [COUNT count]` */
@@ -218,9 +223,9 @@ function setHead(stream: Stream, { lastId, entriesAdded, maxDeletedId }: NewHead
   return undefined;
 }
 
-const xsetid: Write = (args, draft) => {
+const xsetid: Write = (args, writeSet) => {
   const head = newHeadOf(args);
-  return head instanceof Failure ? head : (setHead(streamAt(args, draft), head) ?? OK);
+  return head instanceof Failure ? head : (setHead(streamAt(args, writeSet), head) ?? OK);
 };
 
 export const entryCommands: readonly Row[] = [

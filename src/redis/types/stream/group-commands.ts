@@ -5,7 +5,7 @@ import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import { type Row, write } from '../../commands/row.ts';
 import { argument } from '../../keyspace/data.ts';
-import type { Draft, Write } from '../../keyspace/draft.ts';
+import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { badSubcommand, checkName, noGroup } from './answers.ts';
 import { Group } from './group.ts';
 import { isSign, parseBound, parseId } from './id.ts';
@@ -44,10 +44,10 @@ function optionsOf(args: Args, isCreate: boolean): Options | Failure {
 /** With each option once. */
 const [CREATE_ARGS_MAX, SETID_ARGS_MAX] = [8, 7];
 
-const createGroup: Write = (args, draft) => {
+const createGroup: Write = (args, writeSet) => {
   const options = optionsOf(args, true);
   if (options instanceof Failure) return options;
-  const stream = streamAt(args, draft, 2);
+  const stream = streamAt(args, writeSet, 2);
   if (!stream.exists && !options.mayCreate) return noStream;
   if (args.length > CREATE_ARGS_MAX) return badSubcommand(args);
   const [name, word] = [argument(args, 3), argument(args, 4)];
@@ -55,22 +55,22 @@ const createGroup: Write = (args, draft) => {
   if (lastId instanceof Failure) return lastId;
   const failure = stream.group(name) === undefined ? checkName(name) : busyGroup;
   if (failure !== undefined) return failure;
-  create(stream, draft);
+  create(stream, writeSet);
   new Group(stream.rows, name).setPosition({ lastId, entriesRead: options.entriesRead });
   return OK;
 };
 
-function withGroup(args: Args, draft: Draft, use: (group: Group, stream: Stream) => Reply): Reply {
-  const stream = streamAt(args, draft, 2);
+function withGroup(args: Args, writeSet: WriteSet, use: (group: Group, stream: Stream) => Reply): Reply {
+  const stream = streamAt(args, writeSet, 2);
   if (!stream.exists) return noStream;
   const group = stream.group(argument(args, 3));
   return group === undefined ? noGroup(argument(args, 2), argument(args, 3)) : use(group, stream);
 }
 
-const setId: Write = (args, draft) => {
+const setId: Write = (args, writeSet) => {
   const options = optionsOf(args, false);
   if (options instanceof Failure) return options;
-  return withGroup(args, draft, (group, stream) => {
+  return withGroup(args, writeSet, (group, stream) => {
     if (args.length > SETID_ARGS_MAX) return badSubcommand(args);
     const lastId = isSign(argument(args, 4), '$') ? stream.lastId : parseBound(argument(args, 4));
     if (lastId instanceof Failure) return lastId;
@@ -79,25 +79,25 @@ const setId: Write = (args, draft) => {
   });
 };
 
-const destroy: Write = (args, draft) => {
-  const stream = streamAt(args, draft, 2);
+const destroy: Write = (args, writeSet) => {
+  const stream = streamAt(args, writeSet, 2);
   if (!stream.exists) return noStream;
   const group = stream.group(argument(args, 3));
   group?.destroy();
   return group === undefined ? 0 : 1;
 };
 
-const createConsumer: Write = (args, draft) =>
-  withGroup(args, draft, (group) => {
+const createConsumer: Write = (args, writeSet) =>
+  withGroup(args, writeSet, (group) => {
     const consumer = argument(args, 4);
     const refusal = group.activityOf(consumer) === undefined ? checkName(consumer) : 0;
     if (refusal !== undefined) return refusal;
-    group.setActivity(consumer, { seenAt: nowOf(draft), activeAt: NEVER_ACTIVE });
+    group.setActivity(consumer, { seenAt: nowOf(writeSet), activeAt: NEVER_ACTIVE });
     return 1;
   });
 
-const deleteConsumer: Write = (args, draft) =>
-  withGroup(args, draft, (group) =>
+const deleteConsumer: Write = (args, writeSet) =>
+  withGroup(args, writeSet, (group) =>
     group.activityOf(argument(args, 4)) === undefined ? 0 : group.deleteConsumer(argument(args, 4)),
   );
 
@@ -111,7 +111,8 @@ const subcommands: ReadonlyMap<string, Write> = new Map([
 
 const wordOf = (args: Args): string => argument(args, 1).toString('latin1').toLowerCase();
 
-const xgroup: Write = (args, draft) => subcommands.get(wordOf(args))?.(args, draft) ?? badSubcommand(args);
+const xgroup: Write = (args, writeSet) =>
+  subcommands.get(wordOf(args))?.(args, writeSet) ?? badSubcommand(args);
 
 export const groupCommands: readonly Row[] = [
   write('xgroup', xgroup, 'Commands about consumer groups', {

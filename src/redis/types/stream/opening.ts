@@ -1,7 +1,7 @@
 /** How commands find and make streams and consumers. */
 import { key } from '../../../common/ids.ts';
 import { argument, type Data } from '../../keyspace/data.ts';
-import type { Draft } from '../../keyspace/draft.ts';
+import type { WriteSet } from '../../keyspace/write-set.ts';
 import { tooEarly } from '../../keyspace/refusal.ts';
 import type { Time } from '../../keyspace/time.ts';
 import type { Group } from './group.ts';
@@ -16,9 +16,9 @@ export const streamAt = (args: readonly Buffer[], data: Data, index = 1): Stream
  * Makes it exist.
  * @throws Refusal if a server of the cluster knows no streams.
  */
-export function create(stream: Stream, draft: Draft): void {
+export function create(stream: Stream, writeSet: WriteSet): void {
   if (stream.exists) return;
-  if (!draft.supports('streams')) throw tooEarly('stream');
+  if (!writeSet.supports('streams')) throw tooEarly('stream');
   stream.setHead(FIRST_HEAD);
 }
 
@@ -38,10 +38,10 @@ export interface Visit {
 const CREATED = ['xgroup-createconsumer'];
 
 /** Notes that a consumer has asked, and makes it if it is new. */
-export function noteVisit(group: Group, { key: name, consumer, isActive }: Visit, draft: Draft): void {
-  const now = nowOf(draft);
+export function noteVisit(group: Group, { key: name, consumer, isActive }: Visit, writeSet: WriteSet): void {
+  const now = nowOf(writeSet);
   const before = group.activityOf(consumer);
-  if (before === undefined) draft.tell(key(name), CREATED);
+  if (before === undefined) writeSet.tell(key(name), CREATED);
   else if (!isActive && now - before.seenAt < SEEN_MS) return;
   group.setActivity(consumer, { seenAt: now, activeAt: isActive ? now : (before?.activeAt ?? NEVER_ACTIVE) });
 }

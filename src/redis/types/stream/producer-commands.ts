@@ -5,7 +5,7 @@ import { Failure, OK } from '../../../common/reply.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 import { type Row, write } from '../../commands/row.ts';
 import { argument } from '../../keyspace/data.ts';
-import type { Draft, Write } from '../../keyspace/draft.ts';
+import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { tooEarly } from '../../keyspace/refusal.ts';
 import { xxh128 } from '../xxh3.ts';
 import { noSuchKey } from './answers.ts';
@@ -26,8 +26,8 @@ const tooLong = fault('LIMIT', 'the id of a producer or of its message has at mo
 const isTooLong = (name: Buffer | undefined): boolean => (name?.length ?? 0) > NAME_BYTES_MAX;
 
 /** @throws Refusal if a server of the cluster knows no producers. */
-export function checkProducers(draft: Draft): void {
-  if (!draft.supports('idempotent-producers')) throw tooEarly('stream with idempotent producers');
+export function checkProducers(writeSet: WriteSet): void {
+  if (!writeSet.supports('idempotent-producers')) throw tooEarly('stream with idempotent producers');
 }
 
 /** Takes the option, if it comes next. */
@@ -98,12 +98,12 @@ function parametersOf(args: readonly Buffer[]): Parameters | Failure {
 }
 
 /** `XCFGSET key [IDMP-DURATION seconds] [IDMP-MAXSIZE count]`: with another value, all messages are forgotten. */
-const xcfgset: Write = (args, draft) => {
-  const { exists, producers } = streamAt(args, draft);
+const xcfgset: Write = (args, writeSet) => {
+  const { exists, producers } = streamAt(args, writeSet);
   if (!exists) return noSuchKey;
   const given = parametersOf(args);
   if (given instanceof Failure) return given;
-  checkProducers(draft);
+  checkProducers(writeSet);
   const before = producers.settings;
   const after = { ...before, ...given };
   if (after.seconds !== before.seconds || after.messagesMax !== before.messagesMax) producers.forgetAll();
@@ -123,20 +123,20 @@ function flawOf({ producer, name }: MessageName): Failure | undefined {
 }
 
 /** `XIDMPRECORD key producer message id`: with it Redis rewrites its append-only file. */
-const xidmprecord: Write = (args, draft) => {
+const xidmprecord: Write = (args, writeSet) => {
   const [producer, name, id] = [argument(args, 2), argument(args, 3), parseId(argument(args, 4))];
   if (id instanceof Failure) return id;
   const flaw = flawOf({ producer, name });
   if (flaw !== undefined) return flaw;
-  const stream = streamAt(args, draft);
+  const stream = streamAt(args, writeSet);
   if (!stream.exists) return noSuchKey;
   // A source remembers messages whose entries are trimmed, too.
-  if (!stream.has(id) && !draft.isFromSource) return noMessage;
-  const known = stream.producers.idOf({ producer, name }, draft);
+  if (!stream.has(id) && !writeSet.isFromSource) return noMessage;
+  const known = stream.producers.idOf({ producer, name }, writeSet);
   if (known?.equals(id) === true) return OK;
-  if (known !== undefined && !draft.isFromSource) return otherId;
-  checkProducers(draft);
-  stream.producers.add({ producer, name, id }, draft);
+  if (known !== undefined && !writeSet.isFromSource) return otherId;
+  checkProducers(writeSet);
+  stream.producers.add({ producer, name, id }, writeSet);
   return OK;
 };
 

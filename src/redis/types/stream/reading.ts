@@ -4,7 +4,7 @@ import { Failure, NO_LIST, Pairs, type Reply } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
-import type { Draft, Write } from '../../keyspace/draft.ts';
+import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { bytesOfItem, listed, partFrom } from '../answer-part.ts';
 import { Gathering } from '../gathering.ts';
 import { checkName, countReply, entryReply, noKeyOrGroup, rowReply } from './answers.ts';
@@ -75,8 +75,8 @@ interface Source {
   readonly historyFrom: Id | undefined;
 }
 
-function sourceOf(name: Buffer, word: Buffer, groupName: Buffer, draft: Draft): Source | Failure {
-  const stream = draft.open(key(name), Stream);
+function sourceOf(name: Buffer, word: Buffer, groupName: Buffer, writeSet: WriteSet): Source | Failure {
+  const stream = writeSet.open(key(name), Stream);
   const group = stream.group(groupName);
   if (group === undefined) return noKeyOrGroup(name, groupName, ' in XREADGROUP with GROUP option');
   if (isSign(word, '$') || isSign(word, '+')) return notInGroups(word);
@@ -153,25 +153,27 @@ function deliverAgain(
   return entries;
 }
 
-const xreadgroup: Write = (args, draft) => {
+const xreadgroup: Write = (args, writeSet) => {
   const options = readOptionsOf(args);
   if (options instanceof Failure) return options;
   const sources: Source[] = [];
   for (const [index, name] of options.keys.entries()) {
-    const source = sourceOf(name, argument(options.ids, index), options.group ?? EMPTY, draft);
+    const source = sourceOf(name, argument(options.ids, index), options.group ?? EMPTY, writeSet);
     if (source instanceof Failure) return source;
     sources.push(source);
   }
-  const reader = { options, now: nowOf(draft), gathering: new Gathering() };
-  return checkName(options.consumer) ?? replyOf(sources.flatMap((source) => readFrom(source, reader, draft)));
+  const reader = { options, now: nowOf(writeSet), gathering: new Gathering() };
+  return (
+    checkName(options.consumer) ?? replyOf(sources.flatMap((source) => readFrom(source, reader, writeSet)))
+  );
 };
 
-function readFrom(source: Source, reader: Reader, draft: Draft): readonly Found[] {
+function readFrom(source: Source, reader: Reader, writeSet: WriteSet): readonly Found[] {
   const { name, group, historyFrom } = source;
   const { consumer, isNoAck, count } = reader.options;
   if (historyFrom !== undefined) {
     const entries = deliverAgain(source, historyFrom, reader);
-    noteVisit(group, { key: name, consumer, isActive: false }, draft);
+    noteVisit(group, { key: name, consumer, isActive: false }, writeSet);
     return [[name, entries]];
   }
   const claimed = claimIdle(source, reader);
@@ -179,7 +181,7 @@ function readFrom(source: Source, reader: Reader, draft: Draft): readonly Found[
   noteVisit(
     group,
     { key: name, consumer, isActive: claimed.length > 0 || (!isNoAck && fresh.length > 0) },
-    draft,
+    writeSet,
   );
   return claimed.length + fresh.length === 0 ? [] : [[name, claimed.concat(fresh)]];
 }

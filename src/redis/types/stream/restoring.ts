@@ -12,7 +12,7 @@ import { wrongArity } from '../../commands/errors.ts';
 import { INTEGER_MAX } from '../../commands/parse/integer.ts';
 import { type Row, write } from '../../commands/row.ts';
 import { argument } from '../../keyspace/data.ts';
-import type { Write } from '../../keyspace/draft.ts';
+import type { Write } from '../../keyspace/write-set.ts';
 import { shiftedValue } from './dumps/contents.ts';
 import { Group } from './group.ts';
 import { ID_BYTES, ID_MIN } from './id.ts';
@@ -117,18 +117,18 @@ function areSound(stream: Stream, rows: readonly StreamRow[]): boolean {
   });
 }
 
-const xrestore: Write = (args, draft) => {
+const xrestore: Write = (args, writeSet) => {
   if (args.length % 2 === 1) return wrongArity('xrestore');
-  const stream = streamAt(args, draft);
+  const stream = streamAt(args, writeSet);
   const rows = Array.from({ length: args.length / 2 - 1 }, (_, index): StreamRow => {
     return [argument(args, 2 * index + 2), argument(args, 2 * index + 3)];
   });
   if (!areSound(stream, rows)) return badRow;
-  if (rows.some(([key]) => isProducerRow(key))) checkProducers(draft);
-  create(stream, draft);
+  if (rows.some(([key]) => isProducerRow(key))) checkProducers(writeSet);
+  create(stream, writeSet);
   for (const row of rows) {
     const [key] = row;
-    const value = shiftedValue(row, draft.aheadMs);
+    const value = shiftedValue(row, writeSet.aheadMs);
     if (isProducerRow(key) && !key.equals(SETTINGS_KEY)) stream.producers.put(rememberedBy(row));
     else if (key[0] !== ROW.pending) stream.rows.put(key, value);
     else new Group(stream.rows, namesIn(key, 1)[0] ?? EMPTY).deliver(idIn(key), decodeDelivery(value));

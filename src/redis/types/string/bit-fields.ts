@@ -13,7 +13,7 @@ import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
-import type { Write } from '../../keyspace/draft.ts';
+import type { Write } from '../../keyspace/write-set.ts';
 import { badOffset, BITS, offsetOf } from './bits.ts';
 import { editString, stringAt } from './in-place.ts';
 import { NO_BYTES, type StringBytes, type WritableString } from './string-bytes.ts';
@@ -130,12 +130,12 @@ function valuesOf(args: readonly Buffer[], operations: readonly Operation[], dat
   return operations.map(({ field }) => valueAt(string, field));
 }
 
-const bitfield: Write = (args, draft) => {
-  const operations = operationsOf(args, draft);
+const bitfield: Write = (args, writeSet) => {
+  const operations = operationsOf(args, writeSet);
   if (operations instanceof Failure) return operations;
   const length = lengthFor(operations);
-  if (length === 0) return valuesOf(args, operations, draft);
-  return editString(key(argument(args, 1)), draft, length, (string) =>
+  if (length === 0) return valuesOf(args, operations, writeSet);
+  return editString(key(argument(args, 1)), writeSet, length, (string) =>
     operations.map((operation) => perform(string, operation)),
   );
 };

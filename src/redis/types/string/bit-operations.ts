@@ -6,7 +6,7 @@ import { syntaxError } from '../../commands/errors.ts';
 import { PART_BYTES_MAX, wholeBytesMax } from '../../commands/limits.ts';
 import { type Row, write } from '../../commands/row.ts';
 import { argument } from '../../keyspace/data.ts';
-import type { Draft, Write } from '../../keyspace/draft.ts';
+import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { TOO_LITTLE_MEMORY } from '../../keyspace/refusal.ts';
 import { type Pieces, storePieces, stringAt } from './in-place.ts';
 import { isZeros, PIECE_BYTES } from './paged-type.ts';
@@ -89,17 +89,17 @@ function checkSources(word: string, count: number): Failure | undefined {
   return new Failure(`ERR BITOP ${word} must be called with at least two source keys.`);
 }
 
-const bitop: Write = (args, draft) => {
+const bitop: Write = (args, writeSet) => {
   const word = argument(args, 1).toString('latin1').toUpperCase();
   const operation = OPERATIONS.get(word);
   if (operation === undefined) return syntaxError;
   const failure = checkSources(word, args.length - 3);
   if (failure !== undefined) return failure;
   const target = key(argument(args, 2));
-  const sources = args.slice(3).map((name) => stringAt(key(name), draft) ?? NO_BYTES);
+  const sources = args.slice(3).map((name) => stringAt(key(name), writeSet) ?? NO_BYTES);
   const bytes = sources.reduce((most, { length }) => Math.max(most, length), 0);
-  if (bytes === 0) draft.delete(target);
-  else store(target, draft, { operation, sources, bytes });
+  if (bytes === 0) writeSet.delete(target);
+  else store(target, writeSet, { operation, sources, bytes });
   return bytes;
 };
 
@@ -110,11 +110,11 @@ interface Combination {
   readonly bytes: number;
 }
 
-function store(target: Key, draft: Draft, combination: Combination): void {
+function store(target: Key, writeSet: WriteSet, combination: Combination): void {
   const { bytes } = combination;
-  if (bytes <= PART_BYTES_MAX) return draft.set(target, stretchOf(combination, 0, bytes));
-  draft.writeWhole();
-  storePieces(target, draft, { length: bytes, parts: partsOf(combination) });
+  if (bytes <= PART_BYTES_MAX) return writeSet.set(target, stretchOf(combination, 0, bytes));
+  writeSet.writeWhole();
+  storePieces(target, writeSet, { length: bytes, parts: partsOf(combination) });
 }
 
 /** @throws Refusal if this server cannot hold them. */

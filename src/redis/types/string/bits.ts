@@ -9,7 +9,7 @@ import { notAnInteger, syntaxError } from '../../commands/errors.ts';
 import { type Integer, integerOf } from '../../commands/parse/integer.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { isWord } from '../../commands/parse/word.ts';
-import type { Write } from '../../keyspace/draft.ts';
+import type { Write } from '../../keyspace/write-set.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { editString, stringAt } from './in-place.ts';
 import { NO_BYTES, type StringBytes } from './string-bytes.ts';
@@ -48,13 +48,13 @@ const getbit: Read = (args, data) => {
   return Math.sign(byteAt(stringAt(key(argument(args, 1)), data) ?? NO_BYTES, place) & mask);
 };
 
-const setbit: Write = (args, draft) => {
-  const offset = offsetOf(argument(args, 2), draft);
+const setbit: Write = (args, writeSet) => {
+  const offset = offsetOf(argument(args, 2), writeSet);
   if (offset === undefined) return badOffset;
   const bit = integerOf(argument(args, 3));
   if (bit !== 0 && bit !== 1) return badBit;
   const [place, mask] = locationOf(offset);
-  return editString(key(argument(args, 1)), draft, place + 1, (string) => {
+  return editString(key(argument(args, 1)), writeSet, place + 1, (string) => {
     const byte = byteAt(string, place);
     const was = Math.sign(byte & mask);
     if (was !== bit) string.write(place, Buffer.of(byte ^ mask));

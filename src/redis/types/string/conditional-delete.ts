@@ -5,33 +5,33 @@ import { wrongArity } from '../../commands/errors.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 import { type Row, write } from '../../commands/row.ts';
 import { argument } from '../../keyspace/data.ts';
-import type { Write } from '../../keyspace/draft.ts';
+import type { Write } from '../../keyspace/write-set.ts';
 import { typeOf } from '../../keyspace/entry.ts';
 import { isMet, nextComparison } from './comparison.ts';
 
 const notAString = new Failure('ERR Key should be of string type if conditions are specified');
 const badCondition = new Failure('ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE');
 
-const delifeq: Write = (args, draft) => {
+const delifeq: Write = (args, writeSet) => {
   const name = key(argument(args, 1));
-  if (draft.get(name)?.value.equals(argument(args, 2)) !== true) return 0;
-  draft.delete(name);
+  if (writeSet.get(name)?.value.equals(argument(args, 2)) !== true) return 0;
+  writeSet.delete(name);
   return 1;
 };
 
 /** `DELEX key [IFEQ value | IFNE value | IFDEQ digest | IFDNE digest]` */
-const delex: Write = (args, draft) => {
+const delex: Write = (args, writeSet) => {
   if (args.length !== 2 && args.length !== 4) return wrongArity('delex');
   const name = key(argument(args, 1));
-  const found = draft.entry(name);
+  const found = writeSet.entry(name);
   if (found === undefined) return 0;
   if (args.length === 4) {
     if (typeOf(found) !== 'string') return notAString;
     const comparison = nextComparison(new ArgumentParser(args, 2));
     if (comparison === undefined) return badCondition;
-    if (!isMet(comparison, draft.get(name)?.value)) return 0;
+    if (!isMet(comparison, writeSet.get(name)?.value)) return 0;
   }
-  draft.delete(name);
+  writeSet.delete(name);
   return 1;
 };
 

@@ -9,49 +9,49 @@ import { notAFloat, notAnInteger, sumNotFinite, sumOverflows } from '../../comma
 import { add, type Integer, integerOf, negate } from '../../commands/parse/integer.ts';
 import { type Row, write } from '../../commands/row.ts';
 import { addLongDoubles, formatLongDouble, longDoubleOf, ZERO } from './long-double.ts';
-import type { Draft, Write } from '../../keyspace/draft.ts';
+import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { argument } from '../../keyspace/data.ts';
 
 const decrementOverflow = new Failure('ERR decrement would overflow');
 
-const incr: Write = (args, draft) => countBy(args, draft, 1);
+const incr: Write = (args, writeSet) => countBy(args, writeSet, 1);
 
-const decr: Write = (args, draft) => countBy(args, draft, -1);
+const decr: Write = (args, writeSet) => countBy(args, writeSet, -1);
 
-const incrby: Write = (args, draft) => {
+const incrby: Write = (args, writeSet) => {
   const step = integerOf(argument(args, 2));
-  return step === undefined ? notAnInteger : countBy(args, draft, step);
+  return step === undefined ? notAnInteger : countBy(args, writeSet, step);
 };
 
-const decrby: Write = (args, draft) => {
+const decrby: Write = (args, writeSet) => {
   const step = integerOf(argument(args, 2));
   if (step === undefined) return notAnInteger;
   const opposite = negate(step);
-  return opposite === undefined ? decrementOverflow : countBy(args, draft, opposite);
+  return opposite === undefined ? decrementOverflow : countBy(args, writeSet, opposite);
 };
 
-function countBy(args: readonly Buffer[], draft: Draft, step: Integer): Reply {
+function countBy(args: readonly Buffer[], writeSet: WriteSet, step: Integer): Reply {
   const name = key(argument(args, 1));
-  const existing = draft.get(name);
+  const existing = writeSet.get(name);
   const count = existing === undefined ? 0 : integerOf(existing.value);
   if (count === undefined) return notAnInteger;
   const sum = add(count, step);
   if (sum === undefined) return sumOverflows;
   const value = Buffer.from(sum.toString(), 'latin1');
-  draft.set(name, value, existing?.expiresAt);
+  writeSet.set(name, value, existing?.expiresAt);
   return sum;
 }
 
-const incrbyfloat: Write = (args, draft) => {
+const incrbyfloat: Write = (args, writeSet) => {
   const name = key(argument(args, 1));
-  const existing = draft.get(name);
+  const existing = writeSet.get(name);
   const count = existing === undefined ? ZERO : longDoubleOf(existing.value);
   const step = longDoubleOf(argument(args, 2));
   if (count === undefined || step === undefined) return notAFloat;
   const sum = addLongDoubles(count, step);
   if (sum === undefined) return sumNotFinite;
   const value = Buffer.from(formatLongDouble(sum), 'latin1');
-  draft.set(name, value, existing?.expiresAt);
+  writeSet.set(name, value, existing?.expiresAt);
   return value;
 };
 

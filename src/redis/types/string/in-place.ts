@@ -8,7 +8,7 @@ import { Failure } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { EARLIER_VALUE_BYTES_MAX } from '../../commands/limits.ts';
 import type { Data } from '../../keyspace/data.ts';
-import type { Draft, Entry } from '../../keyspace/draft.ts';
+import type { WriteSet, Entry } from '../../keyspace/write-set.ts';
 import { packedIn } from '../../keyspace/held.ts';
 import { planted } from '../../keyspace/pages/large.ts';
 import { Refusal, TOO_LARGE_YET, WRONG_TYPE } from '../../keyspace/refusal.ts';
@@ -41,17 +41,17 @@ export function stringAt(name: Key, data: Data): StringBytes | undefined {
  */
 export function editString<Result>(
   name: Key,
-  draft: Draft,
+  writeSet: WriteSet,
   lengthMin: number,
   edit: (string: WritableString) => Result,
 ): Result {
-  const found = entryOfString(name, draft);
-  const string = writableOf(found, draft, lengthMin);
+  const found = entryOfString(name, writeSet);
+  const string = writableOf(found, writeSet, lengthMin);
   const result = edit(string);
   if (!string.isChanged) return result;
   const expiresAt = found?.expiresAt ?? NEVER;
-  if (string instanceof PlainString) draft.edit(name, string.value, expiresAt);
-  else draft.putLarge(name, string.large, expiresAt);
+  if (string instanceof PlainString) writeSet.edit(name, string.value, expiresAt);
+  else writeSet.putLarge(name, string.large, expiresAt);
   return result;
 }
 
@@ -65,20 +65,29 @@ export interface Pieces {
  * Replaces whatever is there by a string on pages. Zeros take no room.
  * @throws Refusal if the parts do.
  */
-export function storePieces(name: Key, draft: Draft, { length, parts }: Pieces, expiresAt = NEVER): void {
-  const string = movedToPages(EMPTY, draft);
+export function storePieces(
+  name: Key,
+  writeSet: WriteSet,
+  { length, parts }: Pieces,
+  expiresAt = NEVER,
+): void {
+  const string = movedToPages(EMPTY, writeSet);
   for (const [offset, bytes] of parts) string.write(offset, bytes);
   string.extend(length);
   // Only now: the parts may come from what is there.
-  draft.putLarge(name, string.large, expiresAt);
+  writeSet.putLarge(name, string.large, expiresAt);
 }
 
-function writableOf(found: Entry | undefined, draft: Draft, lengthMin: number): PlainString | PagedString {
-  if (lengthMin > draft.stringBytesMax) throw TOO_LONG;
-  if (found?.isCollection === true) return extended(pagedStringIn(found, draft.pages), lengthMin);
+function writableOf(
+  found: Entry | undefined,
+  writeSet: WriteSet,
+  lengthMin: number,
+): PlainString | PagedString {
+  if (lengthMin > writeSet.stringBytesMax) throw TOO_LONG;
+  if (found?.isCollection === true) return extended(pagedStringIn(found, writeSet.pages), lengthMin);
   const value = found?.value ?? EMPTY;
-  const isLong = Math.max(value.length, lengthMin) > RECORD_FACTOR * draft.recordBytes;
-  if (isLong && draft.supports('paged-strings')) return extended(movedToPages(value, draft), lengthMin);
+  const isLong = Math.max(value.length, lengthMin) > RECORD_FACTOR * writeSet.recordBytes;
+  if (isLong && writeSet.supports('paged-strings')) return extended(movedToPages(value, writeSet), lengthMin);
   if (lengthMin > EARLIER_VALUE_BYTES_MAX) throw TOO_LARGE_YET;
   return new PlainString(value, lengthMin);
 }
@@ -89,7 +98,7 @@ function extended(string: PagedString, lengthMin: number): PagedString {
 }
 
 /** That alone is no change: nothing is written unless the command makes one. */
-function movedToPages(value: Buffer, { pages }: Draft): PagedString {
+function movedToPages(value: Buffer, { pages }: WriteSet): PagedString {
   const string = new PagedString(planted(pagedStringType, packedIn(pagedStringType, undefined), pages));
   string.write(0, value);
   string.isChanged = false;

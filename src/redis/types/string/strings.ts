@@ -10,7 +10,7 @@ import { Failure } from '../../../common/reply.ts';
 import { notAnInteger } from '../../commands/errors.ts';
 import { type Integer, integerOf } from '../../commands/parse/integer.ts';
 import { read, type Row, write } from '../../commands/row.ts';
-import type { Draft, Write } from '../../keyspace/draft.ts';
+import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
 import { editString, stringAt } from './in-place.ts';
 import { NO_BYTES, type StringBytes } from './string-bytes.ts';
@@ -42,29 +42,29 @@ function positionOf(index: Integer, length: number): number {
   return plain < 0 ? Math.max(length + plain, 0) : plain;
 }
 
-const append: Write = (args, draft) => {
+const append: Write = (args, writeSet) => {
   const name = key(argument(args, 1));
   const tail = argument(args, 2);
-  const length = stringAt(name, draft)?.length;
-  if (tail.length > 0) return patch(name, draft, length ?? 0, tail);
-  if (length === undefined) draft.set(name, EMPTY);
+  const length = stringAt(name, writeSet)?.length;
+  if (tail.length > 0) return patch(name, writeSet, length ?? 0, tail);
+  if (length === undefined) writeSet.set(name, EMPTY);
   return length ?? 0;
 };
 
-const setrange: Write = (args, draft) => {
+const setrange: Write = (args, writeSet) => {
   const offset = integerOf(argument(args, 2));
   if (offset === undefined) return notAnInteger;
   if (offset < 0) return offsetOutOfRange;
   const name = key(argument(args, 1));
   const bytes = argument(args, 3);
   return bytes.length === 0
-    ? (stringAt(name, draft)?.length ?? 0)
-    : patch(name, draft, Number(offset), bytes);
+    ? (stringAt(name, writeSet)?.length ?? 0)
+    : patch(name, writeSet, Number(offset), bytes);
 };
 
 /** A gap between the old end and the new bytes is filled with zeros. Returns the new length. */
-const patch = (name: Key, draft: Draft, offset: number, bytes: Buffer): number =>
-  editString(name, draft, offset + bytes.length, (string) => {
+const patch = (name: Key, writeSet: WriteSet, offset: number, bytes: Buffer): number =>
+  editString(name, writeSet, offset + bytes.length, (string) => {
     string.write(offset, bytes);
     return string.length;
   });

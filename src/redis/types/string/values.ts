@@ -11,7 +11,7 @@ import { integerOf } from '../../commands/parse/integer.ts';
 import { repliesTo } from '../../commands/reply-size.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { FORMS, positiveInstantOf, type TimeForm } from '../generic/expiry-time.ts';
-import type { Draft, Entry, Write } from '../../keyspace/draft.ts';
+import type { WriteSet, Entry, Write } from '../../keyspace/write-set.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
 import { NEVER, type Time } from '../../keyspace/time.ts';
 import { getexOptionsOf, msetexOptionsOf, type Options, setOptionsOf } from './set-options.ts';
@@ -22,23 +22,24 @@ const get: Read = (args, data) => data.get(key(argument(args, 1)))?.value;
 /** What is no string counts as absent, as in Redis. */
 const mget: Read = (args, data) => repliesTo(args.slice(1), (name) => stringIn(data.entry(key(name)), data));
 
-export const set: Write = (args, draft) => {
+export const set: Write = (args, writeSet) => {
   if (args.length > 3) {
     const options = setOptionsOf(args);
-    return options instanceof Failure ? options : setWithOptions(args, options, draft);
+    return options instanceof Failure ? options : setWithOptions(args, options, writeSet);
   }
-  draft.set(key(argument(args, 1)), argument(args, 2));
+  writeSet.set(key(argument(args, 1)), argument(args, 2));
   return OK;
 };
 
-function setWithOptions(args: readonly Buffer[], options: Options, draft: Draft): Reply {
+function setWithOptions(args: readonly Buffer[], options: Options, writeSet: WriteSet): Reply {
   const name = key(argument(args, 1));
-  const instant = givenInstantOf(options, draft, 'set');
+  const instant = givenInstantOf(options, writeSet, 'set');
   if (instant instanceof Failure) return instant;
-  const existing = options.get || typeof options.condition === 'object' ? draft.get(name) : draft.entry(name);
+  const existing =
+    options.get || typeof options.condition === 'object' ? writeSet.get(name) : writeSet.entry(name);
   const before = options.get ? existing?.value : undefined;
   if (!conditionHolds(options, existing)) return before;
-  draft.set(name, argument(args, 2), options.expiry === 'keepttl' ? existing?.expiresAt : instant);
+  writeSet.set(name, argument(args, 2), options.expiry === 'keepttl' ? existing?.expiresAt : instant);
   return options.get ? before : OK;
 }
 
@@ -53,85 +54,89 @@ function givenInstantOf({ expiry }: Options, time: Time, command: string): numbe
   return positiveInstantOf(expiry.argument, { form: expiry.form, time, command });
 }
 
-const setnx: Write = (args, draft) => {
+const setnx: Write = (args, writeSet) => {
   const name = key(argument(args, 1));
-  if (draft.entry(name) !== undefined) return 0;
-  draft.set(name, argument(args, 2));
+  if (writeSet.entry(name) !== undefined) return 0;
+  writeSet.set(name, argument(args, 2));
   return 1;
 };
 
-const setex: Write = (args, draft) => setFor(args, draft, { command: 'setex', form: FORMS.ex });
+const setex: Write = (args, writeSet) => setFor(args, writeSet, { command: 'setex', form: FORMS.ex });
 
-const psetex: Write = (args, draft) => setFor(args, draft, { command: 'psetex', form: FORMS.px });
+const psetex: Write = (args, writeSet) => setFor(args, writeSet, { command: 'psetex', form: FORMS.px });
 
-function setFor(args: readonly Buffer[], draft: Draft, how: { command: string; form: TimeForm }): Reply {
-  const expiresAt = positiveInstantOf(argument(args, 2), { time: draft, ...how });
+function setFor(
+  args: readonly Buffer[],
+  writeSet: WriteSet,
+  how: { command: string; form: TimeForm },
+): Reply {
+  const expiresAt = positiveInstantOf(argument(args, 2), { time: writeSet, ...how });
   if (expiresAt instanceof Failure) return expiresAt;
-  draft.set(key(argument(args, 1)), argument(args, 3), expiresAt);
+  writeSet.set(key(argument(args, 1)), argument(args, 3), expiresAt);
   return OK;
 }
 
-const mset: Write = (args, draft) => {
+const mset: Write = (args, writeSet) => {
   if (args.length % 2 === 0) return wrongArity('mset');
   for (let index = 1; index < args.length; index += 2)
-    draft.set(key(argument(args, index)), argument(args, index + 1));
+    writeSet.set(key(argument(args, index)), argument(args, index + 1));
   return OK;
 };
 
-const getset: Write = (args, draft) => {
+const getset: Write = (args, writeSet) => {
   const name = key(argument(args, 1));
-  const before = draft.get(name)?.value;
-  draft.set(name, argument(args, 2));
+  const before = writeSet.get(name)?.value;
+  writeSet.set(name, argument(args, 2));
   return before;
 };
 
-const getdel: Write = (args, draft) => {
+const getdel: Write = (args, writeSet) => {
   const name = key(argument(args, 1));
-  const before = draft.get(name)?.value;
-  draft.delete(name);
+  const before = writeSet.get(name)?.value;
+  writeSet.delete(name);
   return before;
 };
 
-const getex: Write = (args, draft) => {
+const getex: Write = (args, writeSet) => {
   const options = getexOptionsOf(args);
   if (options instanceof Failure) return options;
-  const instant = options.expiry === 'persist' ? NEVER : givenInstantOf(options, draft, 'getex');
+  const instant = options.expiry === 'persist' ? NEVER : givenInstantOf(options, writeSet, 'getex');
   if (instant instanceof Failure) return instant;
   const name = key(argument(args, 1));
-  const existing = draft.get(name);
+  const existing = writeSet.get(name);
   if (existing === undefined) return undefined;
   if (instant === undefined || instant === existing.expiresAt) return existing.value;
   // A string on pages stays there. Any other is put back as the very buffer of the reply, which then needs no caching.
-  const stored = draft.entry(name);
-  draft.put(name, { ...(stored?.isCollection === true ? stored : existing), expiresAt: instant });
+  const stored = writeSet.entry(name);
+  writeSet.put(name, { ...(stored?.isCollection === true ? stored : existing), expiresAt: instant });
   return existing.value;
 };
 
-const msetnx: Write = (args, draft) => {
+const msetnx: Write = (args, writeSet) => {
   if (args.length % 2 === 0) return wrongArity('msetnx');
   for (let index = 1; index < args.length; index += 2)
-    if (draft.entry(key(argument(args, index))) !== undefined) return 0;
-  mset(args, draft);
+    if (writeSet.entry(key(argument(args, index))) !== undefined) return 0;
+  mset(args, writeSet);
   return 1;
 };
 
 const badKeyCount = new Failure('ERR invalid numkeys value or out of range');
 
 /** `MSETEX count key value … [NX | XX] [expiry]` */
-const msetex: Write = (args, draft) => {
+const msetex: Write = (args, writeSet) => {
   const count = integerOf(argument(args, 1));
   if (typeof count !== 'number' || count < 1 || count >= 2 ** 31) return badKeyCount;
   const end = 2 + 2 * count;
   const options = end > args.length ? syntaxError : msetexOptionsOf(args, end);
   if (options instanceof Failure) return options;
-  const instant = givenInstantOf(options, draft, 'msetex');
+  const instant = givenInstantOf(options, writeSet, 'msetex');
   if (instant instanceof Failure) return instant;
   const names = Array.from({ length: count }, (_, at) => key(argument(args, 2 + 2 * at)));
-  const isBarred = (name: Key): boolean => !conditionHolds(options, draft.entry(name));
+  const isBarred = (name: Key): boolean => !conditionHolds(options, writeSet.entry(name));
   if (options.condition !== undefined && names.some(isBarred)) return 0;
   names.forEach((name, at) => {
-    const expiresAt = options.expiry === 'keepttl' ? draft.entry(name)?.expiresAt : instant;
-    draft.set(name, argument(args, 3 + 2 * at), expiresAt);
+    const expiresAt = options.expiry === 'keepttl' ? writeSet.entry(name)?.expiresAt : instant;
+    writeSet.set(name, argument(args, 3 + 2 * at), expiresAt);
   });
   return 1;
 };

@@ -4,7 +4,7 @@ import { Failure, type Reply } from '../../../common/reply.ts';
 import { doubleOf } from '../../commands/parse/double.ts';
 import { notAFloat, syntaxError } from '../../commands/errors.ts';
 import { type Row, write } from '../../commands/row.ts';
-import type { Draft, Write } from '../../keyspace/draft.ts';
+import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { scoreAnswer, setOf } from './answers.ts';
 import type { Scored } from './sorted-set.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
@@ -18,10 +18,10 @@ const onlyOne = new Failure('ERR INCR option supports a single increment-element
 const notANumber = new Failure('ERR resulting score is not a number (NaN)');
 
 /** `ZADD key [NX | XX] [GT | LT] [CH] [INCR] score member …` */
-const zadd: Write = (args, draft) => add(args, draft, false);
+const zadd: Write = (args, writeSet) => add(args, writeSet, false);
 
 /** Redis takes the options of ZADD here too. */
-const zincrby: Write = (args, draft) => add(args, draft, true);
+const zincrby: Write = (args, writeSet) => add(args, writeSet, true);
 
 function optionsOf(parser: ArgumentParser): Set<Option> {
   const options = new Set<Option>();
@@ -30,13 +30,13 @@ function optionsOf(parser: ArgumentParser): Set<Option> {
   return options;
 }
 
-function add(args: readonly Buffer[], draft: Draft, isIncrement: boolean): Reply {
+function add(args: readonly Buffer[], writeSet: WriteSet, isIncrement: boolean): Reply {
   const parser = new ArgumentParser(args, 2);
   const options = optionsOf(parser);
   if (isIncrement) options.add('incr');
   const pairs = pairsIn(parser, options);
   if (pairs instanceof Failure) return pairs;
-  const set = setOf(args, draft);
+  const set = setOf(args, writeSet);
   const { size } = set;
   let changed = 0;
   let latest: number | undefined;

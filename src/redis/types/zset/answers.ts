@@ -2,7 +2,7 @@
 import { key, type Key } from '../../../common/ids.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Double, type Reply, Rows } from '../../../common/reply.ts';
-import type { Draft } from '../../keyspace/draft.ts';
+import type { WriteSet } from '../../keyspace/write-set.ts';
 import { argument, type Data } from '../../keyspace/data.ts';
 import { collectionOfScored, type Scored, SortedSet } from './sorted-set.ts';
 
@@ -22,7 +22,7 @@ export const scoreAnswer = (score: number | undefined): Reply =>
   score === undefined ? undefined : new Double(score);
 
 /** For ZUNIONSTORE and its relatives. The members replace whatever is there, and must be in their order. Returns how many they are. */
-export function store(name: Key, members: readonly Scored[], draft: Draft): number {
-  draft.store(name, collectionOfScored(members));
+export function store(name: Key, members: readonly Scored[], writeSet: WriteSet): number {
+  writeSet.store(name, collectionOfScored(members));
   return members.length;
 }

@@ -6,7 +6,7 @@ import { Failure } from '../../../common/reply.ts';
 import { notAnInteger, syntaxError } from '../../commands/errors.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import { read, type Row, write } from '../../commands/row.ts';
-import type { Write } from '../../keyspace/draft.ts';
+import type { Write } from '../../keyspace/write-set.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { isOfType } from '../../keyspace/entry.ts';
 import { MemberSet } from '../set/member-set.ts';
@@ -83,10 +83,10 @@ const reader =
 
 const storer =
   (form: Form): Write =>
-  (args, draft) => {
-    const asked = askedIn(args.slice(2), draft, form);
+  (args, writeSet) => {
+    const asked = askedIn(args.slice(2), writeSet, form);
     if (asked instanceof Failure) return asked;
-    return store(key(argument(args, 1)), form.combine(asked.sources, asked.aggregate), draft);
+    return store(key(argument(args, 1)), form.combine(asked.sources, asked.aggregate), writeSet);
   };
 
 const zintercard: Read = (args, data) => {

@@ -6,7 +6,7 @@ import { syntaxError } from '../../commands/errors.ts';
 import { type EventNamer, type Row, write } from '../../commands/row.ts';
 import { isWord } from '../../commands/parse/word.ts';
 import { countOf, notPositive } from '../../commands/parse/count.ts';
-import type { Write } from '../../keyspace/draft.ts';
+import type { Write } from '../../keyspace/write-set.ts';
 import { argument } from '../../keyspace/data.ts';
 import { answerOf, rowOf, setOf } from './answers.ts';
 import { type By, rangeOf } from './ranges.ts';
@@ -15,17 +15,17 @@ import { multiPopOf } from '../../commands/parse/multi-pop.ts';
 
 const ENDS = ['min', 'max'] as const;
 
-const zrem: Write = (args, draft) => {
-  const set = setOf(args, draft);
+const zrem: Write = (args, writeSet) => {
+  const set = setOf(args, writeSet);
   return args.slice(2).filter((member) => set.delete(member)).length;
 };
 
 const rangeRemover =
   (by: By): Write =>
-  (args, draft) => {
+  (args, writeSet) => {
     const range = rangeOf(by, argument(args, 2), argument(args, 3));
     if (range instanceof Failure) return range;
-    const set = setOf(args, draft);
+    const set = setOf(args, writeSet);
     const { from, to } = range(set);
     set.remove(from, to);
     return to - from;
@@ -40,23 +40,23 @@ function popped(set: SortedSet, count: number, isMax: boolean): readonly Scored[
 /** `ZPOPMIN key [count]` */
 const popper =
   (isMax: boolean): Write =>
-  (args, draft) => {
+  (args, writeSet) => {
     const [, , count, ...more] = args;
     if (more.length > 0) return syntaxError;
     const wanted = count === undefined ? 1 : countOf(count, 0);
     if (wanted === undefined) return notPositive;
-    const members = popped(setOf(args, draft), wanted, isMax);
+    const members = popped(setOf(args, writeSet), wanted, isMax);
     // Without a count, the member and its score are in one list, also in RESP3.
     return count === undefined ? flat<Reply>(members.map(rowOf)) : answerOf(members, true);
   };
 
 /** `ZMPOP number key … MIN | MAX [COUNT count]`: from the first of these keys that has any. */
-export const zmpop: Write = (args, draft) => {
+export const zmpop: Write = (args, writeSet) => {
   const popping = multiPopOf(args, ENDS);
   if (popping instanceof Failure) return popping;
   const { names, end, count } = popping;
   for (const name of names) {
-    const set = draft.open(key(name), SortedSet);
+    const set = writeSet.open(key(name), SortedSet);
     if (set.size > 0) return [name, popped(set, count, end === 'max').map(rowOf)];
   }
   return NO_LIST;

@@ -2,7 +2,7 @@
 import { key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { read, type Row, write } from '../../commands/row.ts';
-import type { Write } from '../../keyspace/draft.ts';
+import type { Write } from '../../keyspace/write-set.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { answerOf, store } from './answers.ts';
 import { listed } from '../answer-part.ts';
@@ -78,11 +78,11 @@ const reader =
       : answerOf(listed(found.items, data.answerPart, found), found.hasScores);
   };
 
-const zrangestore: Write = (args, draft) => {
-  const found = select(args.slice(2), draft, { isStored: true });
+const zrangestore: Write = (args, writeSet) => {
+  const found = select(args.slice(2), writeSet, { isStored: true });
   if (found instanceof Failure) return found;
   const members = listed(found.items, undefined, found);
-  return store(key(argument(args, 1)), found.isReversed ? members.toReversed() : members, draft);
+  return store(key(argument(args, 1)), found.isReversed ? members.toReversed() : members, writeSet);
 };
 
 const [forwards, backwards] = [{ isReversed: false }, { isReversed: true }];

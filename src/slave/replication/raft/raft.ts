@@ -12,7 +12,7 @@
  * how far the log is committed (R8).
  */
 import { after, sooner } from '../../../common/time.ts';
-import { encodeDrafts } from '../../log/entry.ts';
+import { encodeProposals } from '../../log/entry.ts';
 import { advance } from '../history.ts';
 import { majorityOf, nthHighest } from '../majority.ts';
 import { append, onDurable, open, tellCommitted } from '../owner.ts';
@@ -28,8 +28,15 @@ function onElected(replica: Replica, host: Host): void {
   const { partition, log, configuration } = replica;
   const { epoch: previousEpoch, seq: last } = log.end;
   const stamp = stampNow(replica, host);
-  const draft = { partition, epoch: configuration.epoch, seq: last + 1, previousEpoch, stamp, effects: [] };
-  for (const entry of encodeDrafts([draft])) {
+  const proposal = {
+    partition,
+    epoch: configuration.epoch,
+    seq: last + 1,
+    previousEpoch,
+    stamp,
+    effects: [],
+  };
+  for (const entry of encodeProposals([proposal])) {
     host.out.logItems.push(entry.buffer);
     append(replica, entry, host);
     host.out.afterDurable((later) => {

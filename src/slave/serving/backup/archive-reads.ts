@@ -19,7 +19,7 @@ import { noView, syntaxError, textOf } from '../../../redis/commands/errors.ts';
 import { isWord } from '../../../redis/commands/parse/word.ts';
 import { timeOf } from '../../../redis/keyspace/time.ts';
 import { digestsOf } from '../../digests.ts';
-import { encodeDrafts, type Entry, entryBytes } from '../../log/entry.ts';
+import { encodeProposals, type Entry, entryBytes } from '../../log/entry.ts';
 import type { Position } from '../../log/position.ts';
 import { DATA_KEY_BYTES_MAX, isDataKey } from '../../log/store-layout.ts';
 import { unlessBroken } from '../../replication/damage.ts';
@@ -129,7 +129,9 @@ export class ArchiveReads {
     if (read === undefined) return NOTHING;
     const effects = read.records.map(({ key, stored }) => ({ kind: 'put', key, ...stored }) as const);
     const { applied, stamp } = table;
-    const entries = encodeDrafts([{ partition, ...applied, previousEpoch: applied.epoch, stamp, effects }]);
+    const entries = encodeProposals([
+      { partition, ...applied, previousEpoch: applied.epoch, stamp, effects },
+    ]);
     const now = this.#host.now();
     this.#rests.made(at.now, now, this.#host.commandCount() - this.#taken);
     return { entries, part: { next: read.next?.toString('base64'), restMs: this.#rests.leftMs(now) } };

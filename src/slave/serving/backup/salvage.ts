@@ -16,7 +16,7 @@ import {
   type TableStore,
 } from '../../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../../common/store/sealed.ts';
-import type { Entry } from '../../../redis/keyspace/draft.ts';
+import type { Entry } from '../../../redis/keyspace/write-set.ts';
 import { isLargeEntry } from '../../../redis/keyspace/pages/large.ts';
 import { partOfEntry } from '../../../redis/keyspace/pages/whole-collection.ts';
 import { restOfName, type Span } from '../../log/store-layout.ts';

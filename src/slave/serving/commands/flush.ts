@@ -13,11 +13,11 @@ import { type FlushQuestion, NO_SWAPS, PAGE_KEYS, WAS_SWAPPED } from '../../../r
 import { deleteIfFew } from '../../../redis/types/generic/flush.ts';
 import { partitionIn } from '../../../redis/commands/parse/place-words.ts';
 import { DATABASE_MAP_KEY } from '../../../redis/keyspace/database-map.ts';
-import type { Draft } from '../../../redis/keyspace/draft.ts';
+import type { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 import type { Changed } from '../../../redis/keyspace/entry.ts';
 import type { State } from '../../state.ts';
-import { latestOf } from '../ground.ts';
+import { latestOf } from '../read-view.ts';
 import type { Wanted } from '../request.ts';
 
 /** `words`: what follows FLUSH. */
@@ -44,7 +44,7 @@ export const flushWrite = (state: State, partition: Partition, database: number 
   slot: slotsOf(partition, state.view?.settings.partitions ?? 1).first,
   keys: [],
   args: FLUSH,
-  run: { kind: 'write', write: (_, draft) => Number(flush(state, partition, draft, database)) },
+  run: { kind: 'write', write: (_, writeSet) => Number(flush(state, partition, writeSet, database)) },
   grows: false,
 });
 
@@ -56,25 +56,30 @@ export function emptyingWrite(
   const wanted = flushWrite(state, partition, database);
   if (state.view?.settings.partitions !== 1) return wanted;
   const isOfAll = database === undefined;
-  const empties = (draft: Draft): boolean =>
-    deleteIfFew(draft, isOfAll, FEW) ||
-    flush(state, partition, draft, database) ||
-    deleteIfFew(draft, isOfAll, DELETED_MAX);
+  const empties = (writeSet: WriteSet): boolean =>
+    deleteIfFew(writeSet, isOfAll, FEW) ||
+    flush(state, partition, writeSet, database) ||
+    deleteIfFew(writeSet, isOfAll, DELETED_MAX);
   return {
     ...wanted,
     database: database ?? 0,
     run: {
       kind: 'write',
-      write: (_, draft) =>
-        swaps === undefined || swaps === swapsOf(draft) ? Number(empties(draft)) : WAS_SWAPPED,
+      write: (_, writeSet) =>
+        swaps === undefined || swaps === swapsOf(writeSet) ? Number(empties(writeSet)) : WAS_SWAPPED,
     },
   };
 }
 
-const swapsOf = ({ databaseMap: { isSwapped, record } }: Draft): number =>
+const swapsOf = ({ databaseMap: { isSwapped, record } }: WriteSet): number =>
   isSwapped ? checksum(record) : NO_SWAPS;
 
-function flush(state: State, partition: Partition, draft: Draft, database: number | undefined): boolean {
+function flush(
+  state: State,
+  partition: Partition,
+  writeSet: WriteSet,
+  database: number | undefined,
+): boolean {
   const { view, replicas } = state;
   const replica = replicas[partition];
   if (replica === undefined || view === undefined || !supports(view, 'table-generations')) return false;
@@ -83,9 +88,9 @@ function flush(state: State, partition: Partition, draft: Draft, database: numbe
     const committed = latestOf(state, replica, changed);
     const written = [...changed].map(([key]) => key);
     const used = [...committed.databases(), ...written.filter((key) => !isHidden(key)).map(databaseOf)];
-    if (used.some((one) => one !== draft.databaseMap.stored(database))) return false;
+    if (used.some((one) => one !== writeSet.databaseMap.stored(database))) return false;
   }
-  const map = draft.find(DATABASE_MAP_KEY);
-  draft.flush(map === undefined ? [] : [{ ...map, kind: 'put', key: DATABASE_MAP_KEY }]);
+  const map = writeSet.find(DATABASE_MAP_KEY);
+  writeSet.flush(map === undefined ? [] : [{ ...map, kind: 'put', key: DATABASE_MAP_KEY }]);
   return true;
 }

@@ -17,7 +17,7 @@ import { isWord } from '../../../redis/commands/parse/word.ts';
 import { runPart } from '../../../redis/commands/part.ts';
 import { type Batch, batchIn } from '../../../redis/commands/piazza/batch.ts';
 import type { CommandSpec } from '../../../redis/commands/registry.ts';
-import type { Draft } from '../../../redis/keyspace/draft.ts';
+import type { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { Refusal, TOO_MUCH, TOO_SLOW } from '../../../redis/keyspace/refusal.ts';
 import { isScript } from '../../../redis/scripting/script-words.ts';
 import { type Unchecked, uncheckedIn } from '../../../redis/session/transactions/packed-commands.ts';
@@ -46,25 +46,25 @@ export function batchWrite(state: State, words: readonly Buffer[]): Wanted | Fai
     slot: slotsOf(partition, partitions ?? 1).first,
     keys: [],
     args: [APPLY, ...words],
-    run: { kind: 'write', write: (_, draft) => apply(state, batch, draft) },
+    run: { kind: 'write', write: (_, writeSet) => apply(state, batch, writeSet) },
     grows: pieces.length > 0,
   };
 }
 
-function apply(state: State, batch: Batch, draft: Draft): Reply {
+function apply(state: State, batch: Batch, writeSet: WriteSet): Reply {
   const { move } = state;
   const { id, from, to, pieces } = batch;
   // One that changes nothing reads the mark, and waits for the writes before it. That is needed at every stage.
   if (move?.id !== id || (from !== to && !TAKES_BATCHES.includes(move.stage)))
     return new Failure(`ERR ${mismatchText(move, id)}`);
-  draft.isFromSource = true;
-  const mark = markOf(draft, batch);
+  writeSet.isFromSource = true;
+  const mark = markOf(writeSet, batch);
   if (mark !== from || from === to) return mark;
   const commands = uncheckedIn(pieces);
   if (commands === undefined) return malformed;
-  const rest = carryOut(state, batch, draft, commands);
+  const rest = carryOut(state, batch, writeSet, commands);
   if (rest !== 0) return rest instanceof Failure ? rest : mark;
-  draft.set(markKey(batch), Buffer.from(`${id} ${to}`), Math.floor(draft.now));
+  writeSet.set(markKey(batch), Buffer.from(`${id} ${to}`), Math.floor(writeSet.now));
   return to;
 }
 
@@ -72,12 +72,12 @@ function apply(state: State, batch: Batch, draft: Draft): Reply {
 function carryOut(
   state: State,
   { partition }: Batch,
-  draft: Draft,
+  writeSet: WriteSet,
   commands: readonly Unchecked[],
 ): number | Failure {
   const flush = flushIn(commands);
-  if (flush !== undefined) return clearSome(state, partition, draft, flush.database);
-  runAll(draft, commands, state.view?.settings.partitions === 1);
+  if (flush !== undefined) return clearSome(state, partition, writeSet, flush.database);
+  runAll(writeSet, commands, state.view?.settings.partitions === 1);
   return 0;
 }
 
@@ -91,18 +91,18 @@ function flushIn([first, second]: readonly Unchecked[]): { readonly database?: n
 const markKey = ({ source }: Batch): Key => keyElsewhere(MARKS, key(source));
 
 /** That of an earlier move does not count. */
-function markOf(draft: Draft, batch: Batch): number {
-  const [id, mark] = draft.get(markKey(batch))?.value.toString('latin1').split(' ') ?? [];
+function markOf(writeSet: WriteSet, batch: Batch): number {
+  const [id, mark] = writeSet.get(markKey(batch))?.value.toString('latin1').split(' ') ?? [];
   return id === batch.id ? Number(mark) : 0;
 }
 
 /** @throws Refusal if the batch must be undone. */
-function runAll(draft: Draft, commands: readonly Unchecked[], holdsAll: boolean): void {
-  const isLate = draft.timer();
+function runAll(writeSet: WriteSet, commands: readonly Unchecked[], holdsAll: boolean): void {
+  const isLate = writeSet.timer();
   for (const [index, command] of commands.entries()) {
     // A single command cannot be halved, so it may take as long as it needs.
     if (index > 0 && isLate()) throw TOO_SLOW;
-    const reply = run(draft, command, holdsAll);
+    const reply = run(writeSet, command, holdsAll);
     if (reply instanceof Failure) throw new Refusal(failedInBatch(index, reply.text));
   }
 }
@@ -116,15 +116,15 @@ const ofScript = (reply: Reply): Reply =>
     ? reply
     : OK;
 
-function run(draft: Draft, { args, database }: Unchecked, holdsAll: boolean): Reply {
+function run(writeSet: WriteSet, { args, database }: Unchecked, holdsAll: boolean): Reply {
   const checked = checkCommand(args);
   if (checked instanceof Failure) return checked;
   const { spec } = checked;
   if (!isOnKeys(spec)) return notOnKeys;
-  if (database > 0 && database >= (draft.databases ?? 0)) return noDatabase;
-  if (!holdsAll && !keysOf(spec, args).every((name) => draft.holds(name))) return elsewhere;
+  if (database > 0 && database >= (writeSet.databases ?? 0)) return noDatabase;
+  if (!holdsAll && !keysOf(spec, args).every((name) => writeSet.holds(name))) return elsewhere;
   try {
-    const reply = runPart(draft, { spec, args, database });
+    const reply = runPart(writeSet, { spec, args, database });
     return isScript(spec) ? ofScript(reply) : reply;
   } catch (error) {
     // Too much is the fault of all commands together.

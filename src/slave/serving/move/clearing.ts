@@ -4,7 +4,7 @@ import { mismatchText } from '../../../common/move.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { slotsOf } from '../../../common/slot.ts';
 import { type Batch, clearingIn } from '../../../redis/commands/piazza/batch.ts';
-import type { Draft } from '../../../redis/keyspace/draft.ts';
+import type { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { CLUSTERDOWN } from '../../replication/history.ts';
 import type { Replica } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
@@ -26,35 +26,35 @@ export function clearingWrite(state: State, words: readonly Buffer[]): Wanted | 
     slot: slotsOf(partition, partitions ?? 1).first,
     keys: [],
     args: words,
-    run: { kind: 'write', write: (_, draft) => clear(state, clearing, draft) },
+    run: { kind: 'write', write: (_, writeSet) => clear(state, clearing, writeSet) },
     grows: false,
   };
 }
 
-function clear(state: State, { id, partition }: Pick<Batch, 'id' | 'partition'>, draft: Draft): Reply {
+function clear(state: State, { id, partition }: Pick<Batch, 'id' | 'partition'>, writeSet: WriteSet): Reply {
   const { move } = state;
   const isWanted = move?.id === id && (move.stage === 'emptying' || move.stage === 'giving-up');
   if (!isWanted) return new Failure(`ERR ${mismatchText(move, id)}`);
-  return clearSome(state, partition, draft);
+  return clearSome(state, partition, writeSet);
 }
 
 /** Returns how many keys it has deleted. `database`: left out for all. */
 export function clearSome(
   state: State,
   partition: Partition,
-  draft: Draft,
+  writeSet: WriteSet,
   database?: number,
 ): number | Failure {
   const replica = state.replicas[partition];
   if (replica === undefined) return CLUSTERDOWN;
-  draft.isFromSource = true;
+  writeSet.isFromSource = true;
   let [deleted, cost] = [0, 0];
   for (const key of keysOf(
     state,
     replica,
-    database === undefined ? undefined : draft.databaseMap.stored(database),
+    database === undefined ? undefined : writeSet.databaseMap.stored(database),
   )) {
-    if (!draft.delete(draft.databaseMap.nameFor(key))) continue;
+    if (!writeSet.delete(writeSet.databaseMap.nameFor(key))) continue;
     deleted += 1;
     cost += costOfKey(key);
     if (cost >= BUDGET) break;

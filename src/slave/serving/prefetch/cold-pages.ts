@@ -1,6 +1,6 @@
 /**
  * Finds out which pages of a collection a command is going to read: by a dry run, which stops at each page that is not in memory.
- * Its draft is dropped, so it changes nothing.
+ * Its write set is dropped, so it changes nothing.
  */
 import type { Key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
@@ -9,14 +9,14 @@ import type { Prefetch } from '../../../common/store/ordered-store.ts';
 import type { Prng } from '../../../common/util/prng.ts';
 import { slotOfKeys } from '../../../redis/commands/check.ts';
 import { type Run, runOf } from '../../../redis/commands/registry.ts';
-import { Draft } from '../../../redis/keyspace/draft.ts';
+import { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { Refusal } from '../../../redis/keyspace/refusal.ts';
 import { timeOf } from '../../../redis/keyspace/time.ts';
 import { unlessBroken } from '../../replication/damage.ts';
 import { clockOf, isCaughtUp, isOpen, type Replica } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
 import { prefetchRecord } from '../../storage/tables.ts';
-import { PartitionGround } from '../ground.ts';
+import { PartitionReadView } from '../read-view.ts';
 import { runInPart } from '../long-answers.ts';
 import type { ReadingCommand } from './cold-keys.ts';
 
@@ -67,15 +67,15 @@ function dryRun(
   if (!isOpen(replica) && !isCaughtUp(replica)) return undefined;
   const { partition, table } = replica;
   const { now, wall, tables } = state.host;
-  const ground = new PartitionGround(state, replica, timeOf(clockOf(replica, now), wall), 'committed');
+  const readView = new PartitionReadView(state, replica, timeOf(clockOf(replica, now), wall), 'committed');
   let awaited: Prefetch | undefined;
   let left = RECORDS_MAX;
   const beforeFind = (key: Key): void => {
     awaited ??= prefetchRecord(tables, table, key);
     if (awaited !== undefined || (left -= 1) < 0) throw STOP;
   };
-  ground.dryRun = { random: NO_CHANCE, beforeFind };
+  readView.dryRun = { random: NO_CHANCE, beforeFind };
   const reading = { partition, slot: slotOf(keys[0] as Key), keys, args, run }; // It has a key.
-  unlessBroken(state.host, table, () => runInPart(state, new Draft(ground, database), reading));
+  unlessBroken(state.host, table, () => runInPart(state, new WriteSet(readView, database), reading));
   return awaited;
 }

@@ -4,8 +4,8 @@ import { expect } from 'chai';
 import { encodeCollection } from '../../../../src/redis/types/collection.ts';
 import { isHidden, key, type Key } from '../../../../src/common/ids.ts';
 import { Failure } from '../../../../src/common/reply.ts';
-import { Draft } from '../../../../src/redis/keyspace/draft.ts';
-import { abandonment, pageKey } from '../../../../src/redis/keyspace/pages/draft-pages.ts';
+import { WriteSet } from '../../../../src/redis/keyspace/write-set.ts';
+import { abandonment, pageKey } from '../../../../src/redis/keyspace/pages/write-set-pages.ts';
 import { rootsAt } from '../../../../src/redis/keyspace/pages/large.ts';
 import { emptyPage, insertBranch } from '../../../../src/redis/keyspace/pages/page.ts';
 import { partOfEntry } from '../../../../src/redis/keyspace/pages/whole-collection.ts';
@@ -22,11 +22,11 @@ const hiddenIn = ({ entries }: Model): readonly Key[] => [...entries.keys()].fil
 /** Removes the pages below these, as their owner does by and by. */
 function sweep(model: Model, roots: readonly string[]): void {
   for (let effects = roots.map(abandonment); effects.length > 0;) {
-    const draft = new Draft(model);
+    const writeSet = new WriteSet(model);
     for (const effect of effects)
       if (effect.kind === 'delete') model.entries.delete(effect.key);
-      else draft.removePage(effect.key);
-    effects = [...draft.effects];
+      else writeSet.removePage(effect.key);
+    effects = [...writeSet.effects];
   }
 }
 

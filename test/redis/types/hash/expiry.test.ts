@@ -5,18 +5,18 @@ import { invariant } from '../../../../src/common/invariant.ts';
 import { stamp } from '../../../../src/common/time.ts';
 import { below, prng } from '../../../../src/common/util/prng.ts';
 import { runOf, commandOf } from '../../../../src/redis/commands/registry.ts';
-import { Draft } from '../../../../src/redis/keyspace/draft.ts';
+import { WriteSet } from '../../../../src/redis/keyspace/write-set.ts';
 import { lifetimeOf } from '../../../../src/redis/keyspace/field-times.ts';
 import { argsOf, expectTalk, Model, textOf } from '../model.ts';
 
-function draftAfter(model: Model, line: string): Draft {
+function writeSetAfter(model: Model, line: string): WriteSet {
   const args = argsOf(line);
-  const draft = new Draft(model);
+  const writeSet = new WriteSet(model);
   const spec = args[0] && commandOf(args[0]);
   const run = spec && runOf(spec);
   invariant(run !== undefined, 'it is a command on data');
-  model.evaluate(run, args, draft);
-  return draft;
+  model.evaluate(run, args, writeSet);
+  return writeSet;
 }
 
 for (const [form, recordBytes] of [
@@ -115,14 +115,14 @@ for (const [form, recordBytes] of [
         'HDEL h b',
         `EVAL redis.call('hget','h','a')error() 0`,
       ];
-      expect(lapses.map((line) => draftAfter(modelAt(5_000), line).lapsedAt)).to.eql([
+      expect(lapses.map((line) => writeSetAfter(modelAt(5_000), line).lapsedAt)).to.eql([
         0, 1_000, 2_000, 2_000, 1_000,
       ]);
     });
 
     it('tell that they have expired if a command removes them', () => {
       const eventsOf = (line: string): string | undefined =>
-        draftAfter(modelAt(1_000), line).changes?.[0]?.events.join();
+        writeSetAfter(modelAt(1_000), line).changes?.[0]?.events.join();
       expect(eventsOf('HSET h a 1')).to.equal('hexpired,hset');
       expect(eventsOf('HEXPIRE h 0 FIELDS 2 b c')).to.equal('hexpired,del');
       expect(eventsOf('HSETEX h EX 5 FIELDS 1 d 1')).to.equal('hset,hexpire');

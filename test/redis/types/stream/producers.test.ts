@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { parseRecord, recordText } from '../../../../src/transfer/files/ndjson.ts';
 import { key } from '../../../../src/common/ids.ts';
 import { stamp } from '../../../../src/common/time.ts';
-import { Draft } from '../../../../src/redis/keyspace/draft.ts';
+import { WriteSet } from '../../../../src/redis/keyspace/write-set.ts';
 import { decodeCollection } from '../../../../src/redis/types/collection.ts';
 import { Stream } from '../../../../src/redis/types/stream/stream.ts';
 import { streamType } from '../../../../src/redis/types/stream/type.ts';
@@ -38,7 +38,7 @@ describe('a message of an idempotent producer', () => {
     const model = new Model();
     for (let second = 1; second <= 300; second += 1)
       at(second * 10_000, model).answer(argsOf(`XADD s MAXLEN 0 IDMP p${second} a * f v`));
-    expect(new Draft(model).open(key('s'), Stream).rows.size).to.be.below(50);
+    expect(new WriteSet(model).open(key('s'), Stream).rows.size).to.be.below(50);
   });
 
   it('is a duplicate during a move only if it was one at the source', () => {

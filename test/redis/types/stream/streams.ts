@@ -4,7 +4,7 @@ import type { KeyChange } from '../../../../src/common/key-change.ts';
 import type { Reply } from '../../../../src/common/reply.ts';
 import { changesOf } from '../../../../src/redis/commands/events.ts';
 import { commandOf, type CommandSpec, type Run, runOf } from '../../../../src/redis/commands/registry.ts';
-import { Draft } from '../../../../src/redis/keyspace/draft.ts';
+import { WriteSet } from '../../../../src/redis/keyspace/write-set.ts';
 import { argsOf, Model } from '../model.ts';
 
 /** The stream `s` has the entries 1-0, 2-0 and so on. */
@@ -20,8 +20,8 @@ export function filled(count: number): Model {
 
 /** All rows of the stream `s`, in one record. */
 export function recordIn(model: Model): Buffer {
-  const draft = new Draft(model);
-  return draft.whole(draft.entry(key('s'))).value;
+  const writeSet = new WriteSet(model);
+  return writeSet.whole(writeSet.entry(key('s'))).value;
 }
 
 export const runNamed = (name: string): Run => runOf(commandOf(Buffer.from(name)) as CommandSpec) as Run;
@@ -30,9 +30,9 @@ export function changesBy(
   model: Model,
   args: readonly Buffer[],
 ): { reply: Reply; changes: readonly KeyChange[] } {
-  const draft = new Draft(model);
-  const reply = model.evaluate(runNamed(`${args[0]}`), args, draft);
-  return { reply, changes: draft.changes ?? changesOf(args, draft.effects) };
+  const writeSet = new WriteSet(model);
+  const reply = model.evaluate(runNamed(`${args[0]}`), args, writeSet);
+  return { reply, changes: writeSet.changes ?? changesOf(args, writeSet.effects) };
 }
 
 /** Runs the command, and gives its keyspace events. */
@@ -48,6 +48,6 @@ export function pagesReadBy(model: Model, line: string): number {
     return entry;
   };
   const { now, aheadMs, random } = model;
-  model.evaluate(runNamed(`${args[0]}`), args, new Draft({ find, now, aheadMs, random }));
+  model.evaluate(runNamed(`${args[0]}`), args, new WriteSet({ find, now, aheadMs, random }));
   return found.size;
 }

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { isHidden, key } from '../../../../src/common/ids.ts';
 import { below, prng } from '../../../../src/common/util/prng.ts';
-import { Draft } from '../../../../src/redis/keyspace/draft.ts';
+import { WriteSet } from '../../../../src/redis/keyspace/write-set.ts';
 import { rootsAt } from '../../../../src/redis/keyspace/pages/large.ts';
 import { argsOf, expectTalk, Model, textOf } from '../model.ts';
 
@@ -113,9 +113,9 @@ describe('a string on pages', () => {
   it('tells where its new pages begin, so that they are removed if its script overwrites it', () => {
     const model = new Model();
     const args = [...argsOf('EVAL'), Buffer.from("redis.call('SETBIT', 'a', 1e6, 1)"), ...argsOf('0')];
-    const draft = new Draft(model);
-    model.evaluate({ kind: 'write', write: (words, on) => on.script(words) }, args, draft);
-    expect(draft.planted)
+    const writeSet = new WriteSet(model);
+    model.evaluate({ kind: 'write', write: (words, on) => on.script(words) }, args, writeSet);
+    expect(writeSet.planted)
       .to.have.length(1)
       .and.deep.equal(rootsAt(model.find(key(Buffer.from('a')))));
   });

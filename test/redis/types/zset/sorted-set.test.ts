@@ -4,13 +4,13 @@ import fc from 'fast-check';
 
 import { isOutgrown } from '../../../../src/redis/keyspace/record.ts';
 import { stamp } from '../../../../src/common/time.ts';
-import { Draft } from '../../../../src/redis/keyspace/draft.ts';
+import { WriteSet } from '../../../../src/redis/keyspace/write-set.ts';
 import { nowhere } from '../../../../src/redis/keyspace/nowhere.ts';
 import { Held } from '../../../../src/redis/keyspace/held.ts';
 import { type Scored, SortedSet } from '../../../../src/redis/types/zset/sorted-set.ts';
 
 function opened(record?: Buffer): { readonly held: Held; readonly set: SortedSet } {
-  const { pages } = new Draft(nowhere(stamp(0)));
+  const { pages } = new WriteSet(nowhere(stamp(0)));
   const held = new Held(SortedSet.type, record, { pages, recordBytes: Infinity, notePlanted: () => {} });
   return { held, set: new SortedSet(held) };
 }

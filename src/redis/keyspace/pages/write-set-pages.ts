@@ -1,4 +1,4 @@
-/** Pages as a draft sees them: those that it has changed, and those below. They are keys that no client can name. */
+/** Pages as a write set sees them: those that it has changed, and those below. They are keys that no client can name. */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { ABANDONED, type Key, keyElsewhere, nameOf, PAGES } from '../../../common/ids.ts';
 import { invariant } from '../../../common/invariant.ts';

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { prng } from '../../../../src/common/util/prng.ts';
-import { pageKey, pagesOf } from '../../../../src/redis/keyspace/pages/draft-pages.ts';
+import { pageKey, pagesOf } from '../../../../src/redis/keyspace/pages/write-set-pages.ts';
 
 describe('a new page', () => {
   it('gets no id that another one has, also if chance repeats itself', () => {

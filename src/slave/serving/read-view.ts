@@ -1,14 +1,14 @@
 /**
- * The read view (ground): a partition's data, as commands find it. Reads begin on what is committed, and writes also on the
+ * The read view: a partition's data, as commands find it. Reads begin on what is committed, and writes also on the
  * writes before them.
  *
- *     draft of a command ─► [uncommitted writes] ─► answer cache ─► committed, in memory ─► store
+ *     write set of a command ─► [uncommitted writes] ─► answer cache ─► committed, in memory ─► store
  */
 import { DATABASE_MAP_KEY, DatabaseMap } from '../../redis/keyspace/database-map.ts';
 import { type Feature, supports } from '../../common/feature-version.ts';
 import { databasesOf } from '../../redis/commands/database.ts';
 import type { Changed, Committed } from '../../redis/keyspace/entry.ts';
-import type { Ground, Scripts } from '../../redis/keyspace/draft.ts';
+import type { ReadView, Scripts } from '../../redis/keyspace/write-set.ts';
 import type { Time } from '../../redis/keyspace/time.ts';
 import { EARLIER_WRITTEN_BYTES_MAX, WRITTEN_BYTES_MAX } from '../../redis/commands/limits.ts';
 import { SCRIPT_TIME_LIMIT_MS } from '../../common/busy.ts';
@@ -28,12 +28,12 @@ import { isReplaceable } from './damage.ts';
 import { committedOf, storedAt } from './scan.ts';
 
 /** A part of a partition's data as it was at one moment. */
-export interface FrozenGround extends Ground {
+export interface FrozenReadView extends ReadView {
   /** To be called once, and nothing is read afterwards. */
   close(): void;
 }
 
-export class PartitionGround implements Ground {
+export class PartitionReadView implements ReadView {
   readonly now: Stamp;
   readonly aheadMs: number;
   readonly #state: State;
@@ -150,7 +150,7 @@ export class PartitionGround implements Ground {
   }
 
   /** What it shows now of these keys and their pages, for as long as it is needed. */
-  freeze(named: readonly Key[]): FrozenGround {
+  freeze(named: readonly Key[]): FrozenReadView {
     const { databaseMap } = this;
     const keys = named.map((key) => databaseMap.storedKey(key));
     const { prepared, partition } = this.#replica;

@@ -1,15 +1,15 @@
 /**
- * The write set (draft) of a command: what it reads and changes.
+ * The write set of a command: what it reads and changes.
  *
- *     a command's draft ─► that of its transaction or script ─► uncommitted writes ─► committed ones ─► the store
+ *     a command's write set ─► that of its transaction or script ─► uncommitted writes ─► committed ones ─► the store
  *
- * A command is a function of its arguments (its name first) and a draft. It reads through the draft, changes the draft, and
+ * A command is a function of its arguments (its name first) and a write set. It reads through the write set, changes the write set, and
  * returns its answer. Nobody else sees the changes until whoever runs it takes the effects. Only these are logged and sent to
  * copies. So copies never evaluate a command, and relative times have already been turned into instants.
  *
- *     draft.get(name)          a string                              draft.set(name, value, expiresAt)
- *     draft.open(name, Hash)   a hash, or an empty one               is changed itself, and written when the command ends
- *     draft.entry(name)        whatever is there, to look at it      draft.put(name, entry), draft.delete(name)
+ *     write set.get(name)          a string                              write set.set(name, value, expiresAt)
+ *     write set.open(name, Hash)   a hash, or an empty one               is changed itself, and written when the command ends
+ *     write set.entry(name)        whatever is there, to look at it      write set.put(name, entry), write set.delete(name)
  *
  * The commands of a transaction or a script change its open collections themselves (`opened.ts`), not copies of them.
  *
@@ -49,7 +49,7 @@ import { isGone, lifetimeOf, withoutExpired } from './field-times.ts';
 import { Held } from './held.ts';
 import type { Lookups } from './lookups.ts';
 import { type Borrowed, borrowed, type Open, Opened } from './opened.ts';
-import { removePage, type Under } from './pages/draft-pages.ts';
+import { removePage, type Under } from './pages/write-set-pages.ts';
 import { isLarge, isLargeEntry, type Large, largeIn, rootsOf, save } from './pages/large.ts';
 import type { Pages } from './pages/open-pages.ts';
 import type { PageId } from './pages/page.ts';
@@ -73,11 +73,11 @@ export type { Effect, Entry } from './entry.ts';
 
 /** Runs the scripts of EVAL and its relatives. `args` begins with the command's name. */
 export interface Scripts {
-  run(args: readonly Buffer[], draft: Draft): Reply;
+  run(args: readonly Buffer[], writeSet: WriteSet): Reply;
 }
 
-/** What a draft lies on. */
-export interface Ground extends Time, Conditions {
+/** What a write set lies on. */
+export interface ReadView extends Time, Conditions {
   /** For commands whose answer is left to chance. */
   readonly random: Prng;
   readonly scripts?: Scripts | undefined;
@@ -95,7 +95,7 @@ export interface Ground extends Time, Conditions {
   below?(changed: Changed): Committed | undefined;
 }
 
-export type Write = (args: readonly Buffer[], draft: Draft) => Reply;
+export type Write = (args: readonly Buffer[], writeSet: WriteSet) => Reply;
 
 const NOTHING: readonly never[] = [];
 
@@ -103,8 +103,8 @@ const never = (): boolean => false;
 
 const noScripts = new Failure('ERR there are no scripts here');
 
-/** Names are those of the draft's database, unless they say otherwise (`keyElsewhere`). */
-export class Draft implements Data, Ground {
+/** Names are those of the write set's database, unless they say otherwise (`keyElsewhere`). */
+export class WriteSet implements Data, ReadView {
   readonly database: number;
   /** Whose scripts may do only what the user may. Undefined: they may do everything. */
   readonly user: User | undefined;
@@ -122,12 +122,12 @@ export class Draft implements Data, Ground {
   readonly wantsChanges: boolean;
   /** Whoever changes it writes its record, too. */
   databaseMap: DatabaseMap;
-  readonly #ground: Ground;
+  readonly #readView: ReadView;
   /** The last effect on each key. */
   #effects: KeyMap<Effect> | undefined;
   #opened: Opened | undefined;
   /** The transaction or script whose collections it uses, and those that it has used. */
-  #lender: Draft | undefined;
+  #lender: WriteSet | undefined;
   #borrowed: KeyMap<Borrowed> | undefined;
   #expired: KeyMap<Key> | undefined;
   #changes: KeyChange[] | undefined;
@@ -137,53 +137,53 @@ export class Draft implements Data, Ground {
   #wholeBytesMax = 0;
   #isLate: (() => boolean) | undefined;
 
-  constructor(ground: Ground, database = 0, user?: User) {
-    this.#ground = ground;
+  constructor(readView: ReadView, database = 0, user?: User) {
+    this.#readView = readView;
     this.database = database;
     this.user = user;
-    this.isFromSource = ground.isFromSource === true;
-    this.wantsChanges = ground.wantsChanges ?? true;
-    this.databaseMap = ground.databaseMap ?? UNSWAPPED;
+    this.isFromSource = readView.isFromSource === true;
+    this.wantsChanges = readView.wantsChanges ?? true;
+    this.databaseMap = readView.databaseMap ?? UNSWAPPED;
   }
 
   get now(): Stamp {
-    return this.#ground.now;
+    return this.#readView.now;
   }
 
   get expiredUpTo(): Stamp {
-    return this.isFromSource ? NO_TIME : this.#ground.now;
+    return this.isFromSource ? NO_TIME : this.#readView.now;
   }
 
   get aheadMs(): number {
-    return this.#ground.aheadMs;
+    return this.#readView.aheadMs;
   }
 
   get random(): Prng {
-    return this.#ground.random;
+    return this.#readView.random;
   }
 
   get databases(): number | undefined {
-    return this.#ground.databases;
+    return this.#readView.databases;
   }
 
   get holdsAll(): boolean | undefined {
-    return this.#ground.holdsAll;
+    return this.#readView.holdsAll;
   }
 
   get hasStringsOnly(): boolean | undefined {
-    return this.#ground.hasStringsOnly;
+    return this.#readView.hasStringsOnly;
   }
 
   get hasShortKeysOnly(): boolean | undefined {
-    return this.#ground.hasShortKeysOnly;
+    return this.#readView.hasShortKeysOnly;
   }
 
   get recordBytes(): number {
-    return this.#ground.recordBytes ?? RECORD_BYTES_MAX;
+    return this.#readView.recordBytes ?? RECORD_BYTES_MAX;
   }
 
   get writtenBytesMax(): number {
-    return Math.max(this.#ground.writtenBytesMax ?? WRITTEN_BYTES_MAX, this.#wholeBytesMax);
+    return Math.max(this.#readView.writtenBytesMax ?? WRITTEN_BYTES_MAX, this.#wholeBytesMax);
   }
 
   /** The command writes a whole string or collection, which may be larger than what can be sent. */
@@ -192,11 +192,11 @@ export class Draft implements Data, Ground {
   }
 
   get stringBytesMax(): number {
-    return stringBytesMaxOf(this.#ground);
+    return stringBytesMaxOf(this.#readView);
   }
 
   get scripts(): Scripts | undefined {
-    return this.#ground.scripts;
+    return this.#readView.scripts;
   }
 
   get effects(): readonly Effect[] {
@@ -310,7 +310,7 @@ export class Draft implements Data, Ground {
     this.#opened?.writeAll();
     for (const [key, effect] of this.#effects ?? NOTHING)
       if (!changed.has(key)) changed.set(key, effect.kind === 'put' ? effect : undefined);
-    return this.#ground.below?.(changed);
+    return this.#readView.below?.(changed);
   }
 
   /** Removes pages to which nothing leads any more (`abandonment`). Returns how many records that changes. */
@@ -336,7 +336,7 @@ export class Draft implements Data, Ground {
     this.#opened?.write(key);
     const effect = this.#effects?.get(key);
     if (effect !== undefined) return effect.kind === 'put' ? effect : undefined;
-    const found = this.#ground.find(key);
+    const found = this.#readView.find(key);
     if (found === undefined || !isGone(found, this.expiredUpTo)) return found;
     (this.#expired ??= new KeyMap<Key>()).set(key, key);
     return undefined;
@@ -398,7 +398,7 @@ export class Draft implements Data, Ground {
   }
 
   supports(feature: Feature): boolean {
-    return this.#ground.supports?.(feature) ?? true;
+    return this.#readView.supports?.(feature) ?? true;
   }
 
   /** Names the events of a key where they depend on the data. The command's row then names none, for any key. */
@@ -407,21 +407,21 @@ export class Draft implements Data, Ground {
   }
 
   holds(key: Key): boolean {
-    return this.#ground.holds?.(key) ?? true;
+    return this.#readView.holds?.(key) ?? true;
   }
 
   noteLapse(time: number): void {
     this.lapsedAt = Math.max(this.lapsedAt, time);
-    this.#ground.noteLapse?.(time);
+    this.#readView.noteLapse?.(time);
   }
 
   stray(): void {
-    this.#ground.stray?.();
+    this.#readView.stray?.();
   }
 
   /** Its parts have no more time together. */
   timer(): () => boolean {
-    return (this.#isLate ??= this.#ground.timer?.() ?? never);
+    return (this.#isLate ??= this.#readView.timer?.() ?? never);
   }
 
   /** This says from now on whether its parts have searched for too long. */
@@ -437,17 +437,17 @@ export class Draft implements Data, Ground {
     return this.scripts === undefined ? noScripts : this.scripts.run(args, this);
   }
 
-  /** A draft for a script that this one runs. It can be dropped, whatever it has done. */
-  begin(): Draft {
-    const part = new Draft(this, this.database, this.user);
+  /** A write set for a script that this one runs. It can be dropped, whatever it has done. */
+  begin(): WriteSet {
+    const part = new WriteSet(this, this.database, this.user);
     part.isInScript = true;
     part.lookups = this.lookups;
     return part;
   }
 
-  /** A draft for a command of this transaction or script. It must be adopted. */
-  beginCommand(database: number): Draft {
-    const part = new Draft(this, database, this.user);
+  /** A write set for a command of this transaction or script. It must be adopted. */
+  beginCommand(database: number): WriteSet {
+    const part = new WriteSet(this, database, this.user);
     part.isInScript = this.isInScript;
     part.lookups = this.lookups;
     part.#lender = this;
@@ -467,7 +467,7 @@ export class Draft implements Data, Ground {
   undo(): void {
     this.#effects = this.#opened = this.#changes = this.#messages = undefined;
     this.#bytes = this.expiredFields = 0;
-    this.databaseMap = this.#ground.databaseMap ?? UNSWAPPED;
+    this.databaseMap = this.#readView.databaseMap ?? UNSWAPPED;
   }
 
   /**
@@ -475,7 +475,10 @@ export class Draft implements Data, Ground {
    * its own.
    * @throws Refusal if all parts together write too much.
    */
-  adopt(part: Draft, changesIn: (effects: readonly Effect[]) => readonly KeyChange[] = () => NOTHING): void {
+  adopt(
+    part: WriteSet,
+    changesIn: (effects: readonly Effect[]) => readonly KeyChange[] = () => NOTHING,
+  ): void {
     part.end();
     this.expiredFields += part.expiredFields;
     this.#wholeBytesMax ||= part.#wholeBytesMax;
@@ -494,7 +497,7 @@ export class Draft implements Data, Ground {
   }
 
   /** What a command has done to the collections that it has borrowed. */
-  #takeBack(part: Draft): readonly Effect[] {
+  #takeBack(part: WriteSet): readonly Effect[] {
     if (part.#borrowed === undefined) return NOTHING;
     const effects: Effect[] = [];
     for (const used of part.#borrowed.list()) {
@@ -531,7 +534,7 @@ export class Draft implements Data, Ground {
     const replaced = effects.get(effect.key);
     if (replaced !== undefined) this.#bytes -= bytesOfEffect(replaced);
     const isMadeHere = effect.kind === 'delete' && replaced !== undefined;
-    if (isMadeHere && this.#ground.find(effect.key) === undefined) {
+    if (isMadeHere && this.#readView.find(effect.key) === undefined) {
       effects.delete(effect.key);
       return this.lookups?.vanished(effect.key);
     }
