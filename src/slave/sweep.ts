@@ -16,7 +16,7 @@ import { unlessBroken } from './replication/damage.ts';
 import { isAuthority, isOpen, type Replica, stampNow } from './replication/replica.ts';
 import { isPaused } from './serving/backup/pause.ts';
 import { removeFields } from './serving/field-notes.ts';
-import { Turn } from './serving/turn.ts';
+import { WriteBatch } from './serving/write-batch.ts';
 import { type State, URGENT_TICK_MS } from './state.ts';
 import { costOfKey, expiredKeys, nextExpiryOf } from './storage/expired.ts';
 import { LONG_AGO, pageKey } from '../redis/keyspace/pages/write-set-pages.ts';
@@ -62,16 +62,16 @@ export function sweepSome(state: State, replicas: readonly Replica[]): void {
   sweep.at = host.now;
   const due = dueAmong(state, replicas);
   const ready = due.filter((replica) => !isRemoving(state, replica));
-  const turn = new Turn(state);
+  const batch = new WriteBatch(state);
   let left = BUDGET;
   for (const replica of inTurn(ready, sweep.last)) {
     if (left <= 0 || host.damage !== undefined) break;
     sweep.last = replica.partition;
     const budget = left;
     left -=
-      SEARCH_COST + (unlessBroken(host, replica.table, () => removeFrom(state, turn, replica, budget)) ?? 0);
+      SEARCH_COST + (unlessBroken(host, replica.table, () => removeFrom(state, batch, replica, budget)) ?? 0);
   }
-  turn.propose();
+  batch.propose();
   sweep.isBehind = left <= 0 || (sweep.isBehind && ready.length < due.length);
 }
 
@@ -97,7 +97,7 @@ const inTurn = (replicas: readonly Replica[], last: number): readonly Replica[] 
 ];
 
 /** Returns how much of the budget that takes. */
-function removeFrom(state: State, turn: Turn, replica: Replica, budget: number): number {
+function removeFrom(state: State, batch: WriteBatch, replica: Replica, budget: number): number {
   const { host, sweep } = state;
   const due = expiredKeys(host.tables, replica.table, dueBefore(state, stampNow(replica, host)), budget);
   const all = removesPagesOnly(state) ? due.filter(isAbandoned) : due;
@@ -105,8 +105,8 @@ function removeFrom(state: State, turn: Turn, replica: Replica, budget: number):
   // The next sweep follows soon, and takes those that have arrived by then.
   const awaitedCost = keys.length < all.length ? budget : 0;
   if (keys.length === 0) return awaitedCost;
-  const growing = turn.growing(replica);
-  const writeSet = new WriteSet(growing.readView);
+  const pendingEntry = batch.pendingEntry(replica);
+  const writeSet = new WriteSet(pendingEntry.readView);
   const wasCold = host.tables.isCold;
   let cost = 0;
   for (const key of keys) {
@@ -116,14 +116,14 @@ function removeFrom(state: State, turn: Turn, replica: Replica, budget: number):
     if (!isAbandoned(key)) writeSet.find(key);
     cost += isAbandoned(key) ? PAGE_COST * writeSet.removePage(key) : costOfKey(key);
   }
-  turn.add(growing, writeSet, []);
+  batch.add(pendingEntry, writeSet, []);
   for (const note of keys.filter(isFieldNote)) {
     if (cost >= budget) break;
-    const part = new WriteSet(growing.readView);
+    const part = new WriteSet(pendingEntry.readView);
     cost += removeFields(part, note, budget - cost);
-    turn.add(growing, part, []);
+    batch.add(pendingEntry, part, []);
   }
-  sweep.logged.set(replica.partition, turn.seqOf(growing));
+  sweep.logged.set(replica.partition, batch.seqOf(pendingEntry));
   return Math.max(cost, awaitedCost);
 }
 

@@ -16,7 +16,7 @@ export interface RoutedPart {
   readonly places: readonly number[];
 }
 
-interface Growing {
+interface SlotPart {
   readonly places: number[];
   /** What its keys take. */
   length: number;
@@ -34,7 +34,7 @@ export function split(
   slots: readonly Slot[],
   partitions: number,
 ): readonly RoutedPart[] {
-  const bySlot = new Map<Slot, Growing>();
+  const bySlot = new Map<Slot, SlotPart>();
   const parts = slots.map((slot, place) => {
     let part = bySlot.get(slot);
     if (part === undefined) bySlot.set(slot, (part = { places: [], length: 0, from: 0, at: 0 }));
@@ -52,7 +52,7 @@ export function split(
 }
 
 /** One buffer for all parts, with what stands before the keys of each. */
-function begun(name: Buffer, parts: readonly Growing[]): Buffer {
+function begun(name: Buffer, parts: readonly SlotPart[]): Buffer {
   let end = 0;
   for (const part of parts) {
     part.from = end;

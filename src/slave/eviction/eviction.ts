@@ -20,7 +20,7 @@ import { unlessBroken } from '../replication/damage.ts';
 import { isFull } from '../replication/history.ts';
 import { isAuthority, isOpen, type Replica } from '../replication/replica.ts';
 import { isPaused } from '../serving/backup/pause.ts';
-import { Turn } from '../serving/turn.ts';
+import { WriteBatch } from '../serving/write-batch.ts';
 import type { State } from '../state.ts';
 import { usesOf } from './owners-uses.ts';
 import { Share } from './share.ts';
@@ -52,18 +52,18 @@ export function currentShare(state: State): Share | undefined {
   return share;
 }
 
-/** The evictions of one turn. */
+/** The evictions of one batch. */
 export class Eviction {
   readonly #state: State;
   readonly #share: Share;
-  readonly #turn: Turn;
+  readonly #batch: WriteBatch;
   readonly #budget: Budget = { left: BUDGET };
   #writable: ReadonlySet<Tally> | undefined;
 
-  constructor(state: State, share: Share, turn: Turn) {
+  constructor(state: State, share: Share, batch: WriteBatch) {
     this.#state = state;
     this.#share = share;
-    this.#turn = turn;
+    this.#batch = batch;
   }
 
   /** Makes room for a write to this partition. `later`: it is to be parked, and is released at the next tick. */
@@ -113,33 +113,33 @@ export class Eviction {
       if (abandoned.size === 0) continue;
       const [note] = abandoned;
       invariant(note !== undefined, 'it has one');
-      const growing = this.#turn.growing(replica);
-      const writeSet = new WriteSet(growing.readView);
+      const pendingEntry = this.#batch.pendingEntry(replica);
+      const writeSet = new WriteSet(pendingEntry.readView);
       this.#budget.left -= DELETION_COST * writeSet.removePage(note);
-      this.#turn.add(growing, writeSet, []);
-      this.#turn.endIfLarge(growing);
+      this.#batch.add(pendingEntry, writeSet, []);
+      this.#batch.endIfLarge(pendingEntry);
       return true;
     }
     return false;
   }
 
   #evict({ tally, key }: Victim): void {
-    const growing = this.#turn.growing(tally.replica);
-    const writeSet = new WriteSet(growing.readView);
+    const pendingEntry = this.#batch.pendingEntry(tally.replica);
+    const writeSet = new WriteSet(pendingEntry.readView);
     // If it has expired, it goes as that.
     writeSet.delete(writeSet.databaseMap.nameFor(key));
     const changes = writeSet.effects.map(evicted);
-    this.#turn.add(growing, writeSet, [], changes);
-    this.#turn.endIfLarge(growing);
+    this.#batch.add(pendingEntry, writeSet, [], changes);
+    this.#batch.endIfLarge(pendingEntry);
     this.#state.host.evictedKeys += changes.length;
     this.#budget.left -= DELETION_COST;
   }
 }
 
 /** Undefined: there is no bound. */
-export function evictionFor(state: State, turn: Turn): Eviction | undefined {
+export function evictionFor(state: State, batch: WriteBatch): Eviction | undefined {
   const share = currentShare(state);
-  return share && new Eviction(state, share, turn);
+  return share && new Eviction(state, share, batch);
 }
 
 /** On each tick: evicts what is too much, and lets the parked writes try again. */
@@ -151,9 +151,9 @@ export function evictSome(state: State): void {
   const share = currentShare(state);
   if (share === undefined || isPaused(state)) return;
   share.endWrite();
-  const turn = new Turn(state);
-  unlessBroken(state.host, undefined, () => new Eviction(state, share, turn).freeDownTo(0));
-  turn.propose();
+  const batch = new WriteBatch(state);
+  unlessBroken(state.host, undefined, () => new Eviction(state, share, batch).freeDownTo(0));
+  batch.propose();
   share.backlogSizeBytes = Math.min(share.backlogSizeBytes, share.excessBytes);
 }
 

@@ -13,9 +13,9 @@ export const eviction: readonly Bug[] = [
     edits: [
       {
         file: EVICTION,
-        find: '    this.#turn.add(growing, writeSet, [], changes);\n',
+        find: '    this.#batch.add(pendingEntry, writeSet, [], changes);\n',
         replace:
-          "    this.#turn.add(growing, writeSet, [], changes);\n    growing.effects.delete(key);\n    hold(tally.replica.table, writtenBy({ kind: 'delete', key }), this.#state.host.cache);\n    this.#state.host.cache.forget(key);\n",
+          "    this.#batch.add(pendingEntry, writeSet, [], changes);\n    pendingEntry.effects.delete(key);\n    hold(tally.replica.table, writtenBy({ kind: 'delete', key }), this.#state.host.cache);\n    this.#state.host.cache.forget(key);\n",
       },
       {
         file: EVICTION,

@@ -2,7 +2,7 @@
 import type { Bug } from '../bug.ts';
 import { CRASHES, MORTALS } from '../worlds.ts';
 
-const TURN = 'src/slave/serving/turn.ts';
+const TURN = 'src/slave/serving/write-batch.ts';
 const TEST = 'test/slave/serving/field-notes.test.ts';
 
 export const fields: readonly Bug[] = [
@@ -28,7 +28,7 @@ export const fields: readonly Bug[] = [
     edits: [
       {
         file: TURN,
-        find: '    growing.isNeeded ||= writeSet.lapsedAt > growing.replica.table.stamp;\n',
+        find: '    pendingEntry.isNeeded ||= writeSet.lapsedAt > pendingEntry.replica.table.stamp;\n',
         replace: '',
       },
     ],
@@ -41,9 +41,9 @@ export const fields: readonly Bug[] = [
     edits: [
       {
         file: TURN,
-        find: 'of effects) this.#put(growing, effect, seq);',
+        find: 'of effects) this.#put(pendingEntry, effect, seq);',
         replace:
-          "of effects) if (String(args[0]) !== 'COPY' || !isFieldNote(effect.key)) this.#put(growing, effect, seq);",
+          "of effects) if (String(args[0]) !== 'COPY' || !isFieldNote(effect.key)) this.#put(pendingEntry, effect, seq);",
       },
       { file: TURN, find: 'import { isHidden,', replace: 'import { isFieldNote, isHidden,' },
     ],

@@ -42,7 +42,7 @@ export const once: readonly Bug[] = [
     edits: [
       {
         file: REQUESTS,
-        find: '    return wait(state, replica, waitingOf(request, turn.seqOf(growing), verdict.answer, true));\n',
+        find: '    return wait(state, replica, waitingOf(request, batch.seqOf(pendingEntry), verdict.answer, true));\n',
         replace: '    return out.answer(ticket, verdict.answer);\n',
       },
     ],
@@ -123,8 +123,8 @@ export const once: readonly Bug[] = [
     edits: [
       {
         file: REQUESTS,
-        find: 'turn.add(growing, writeSet, request.args) || own !== undefined;',
-        replace: 'turn.add(growing, writeSet, request.args);',
+        find: 'batch.add(pendingEntry, writeSet, request.args) || own !== undefined;',
+        replace: 'batch.add(pendingEntry, writeSet, request.args);',
       },
     ],
   },

@@ -15,7 +15,7 @@ export const writes: readonly Bug[] = [
       'A turn fills several entries, and all of its writes are answered when the first one is committed.',
     edits: [
       {
-        file: 'src/slave/serving/turn.ts',
+        file: 'src/slave/serving/write-batch.ts',
         find: 'drafted + (isNeeded ? 1 : 0)',
         replace: '(drafted > 0 ? 1 : isNeeded ? 1 : 0)',
       },
@@ -151,9 +151,9 @@ export const writes: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/serving/requests.ts',
-        find: '  const waiting = waitingOf(request, turn.seqOf(growing), reply, isLogged);\n',
+        find: '  const waiting = waitingOf(request, batch.seqOf(pendingEntry), reply, isLogged);\n',
         replace:
-          '  if (!isLogged) {\n    state.host.out.answer(request.ticket, reply);\n    return undefined;\n  }\n  const waiting = waitingOf(request, turn.seqOf(growing), reply, isLogged);\n',
+          '  if (!isLogged) {\n    state.host.out.answer(request.ticket, reply);\n    return undefined;\n  }\n  const waiting = waitingOf(request, batch.seqOf(pendingEntry), reply, isLogged);\n',
       },
     ],
   },

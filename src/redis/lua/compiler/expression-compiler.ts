@@ -17,7 +17,7 @@ import {
 } from './calls.ts';
 import type { Body, Code, Frame, ListCode, ManyCode, Step } from './code.ts';
 import { announcedSizeOf, grownSizeOf, isIndex } from '../layout.ts';
-import type { Turn } from './loops.ts';
+import type { Iteration } from './loops.ts';
 import { binaryCode, unaryCode } from './operations.ts';
 import { index, isTrue } from '../operators.ts';
 import { SyntaxFaultError } from '../syntax/tokens.ts';
@@ -173,7 +173,7 @@ export class ExpressionCompiler {
   }
 
   /** Code that runs again and again. It costs as many steps as were compiled since `before`. */
-  turn(nodes: readonly Statement[], before = this.nodes): Turn {
+  turn(nodes: readonly Statement[], before = this.nodes): Iteration {
     const run = this.#block(nodes);
     return { run, steps: 1 + Math.floor((this.nodes - before) / NODES_A_STEP) };
   }

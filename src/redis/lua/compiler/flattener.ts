@@ -10,7 +10,7 @@ import { unreachable } from '../../../common/invariant.ts';
 import { BREAK, type FlatBody, type Instruction, type Label, type Step } from './code.ts';
 import { type Compiler, putting } from './compiler.ts';
 import { type ExpressionCompiler, NODES_A_STEP } from './expression-compiler.ts';
-import { countTurns, eachTurns, type Turns } from './loops.ts';
+import { countTurns, eachTurns, type Iterations } from './loops.ts';
 import { isTrue } from '../operators.ts';
 import {
   type Assignment,
@@ -144,7 +144,7 @@ class Flattener {
     }
   }
 
-  #turns(begin: Turns, exit: Label): Label {
+  #turns(begin: Iterations, exit: Label): Label {
     const slot = this.#slot();
     this.#add((frame) => void (frame.saved[slot] = begin(frame)));
     const turn = this.#mark();

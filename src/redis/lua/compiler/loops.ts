@@ -6,12 +6,12 @@ import { fail, first, listOf, type LuaFunction, type Run, type Site, type Value 
 /** Gives a declared variable its value. */
 export type Put = (frame: Frame, value: Value) => void;
 
-export interface Turn {
+export interface Iteration {
   readonly run: Step;
   readonly steps: number;
 }
 
-export function whileCode(test: Code, { run, steps }: Turn): Step {
+export function whileCode(test: Code, { run, steps }: Iteration): Step {
   return (frame) => {
     while (isTrue(test(frame))) {
       frame.run.budget.spend(steps);
@@ -23,7 +23,7 @@ export function whileCode(test: Code, { run, steps }: Turn): Step {
   };
 }
 
-export function repeatCode(test: Code, { run, steps }: Turn): Step {
+export function repeatCode(test: Code, { run, steps }: Iteration): Step {
   return (frame) => {
     do {
       frame.run.budget.spend(steps);
@@ -54,7 +54,7 @@ function rangeOf(
 }
 
 /** `for i = from, to, by do` */
-export function countCode(range: readonly Code[], put: Put, { run, steps }: Turn, site: Site): Step {
+export function countCode(range: readonly Code[], put: Put, { run, steps }: Iteration, site: Site): Step {
   return (frame) => {
     const [start, limit, step] = rangeOf(frame, range, site);
     for (let at = start; step > 0 ? at <= limit : at >= limit; at += step) {
@@ -69,7 +69,12 @@ export function countCode(range: readonly Code[], put: Put, { run, steps }: Turn
 }
 
 /** `for a, b in next, state, start do` */
-export function eachCode(puts: readonly Put[], values: ListCode, { run, steps }: Turn, site: Site): Step {
+export function eachCode(
+  puts: readonly Put[],
+  values: ListCode,
+  { run, steps }: Iteration,
+  site: Site,
+): Step {
   return (frame) => {
     const [next, state, start] = values(frame);
     frame.run.site = site;
@@ -92,10 +97,10 @@ export function eachCode(puts: readonly Put[], values: ListCode, { run, steps }:
 }
 
 /** For instructions: begins a loop, and gives a function that begins its next turn and says whether there is one. */
-export type Turns = (frame: Frame) => LuaFunction;
+export type Iterations = (frame: Frame) => LuaFunction;
 
 export const countTurns =
-  (range: readonly Code[], put: Put, site: Site): Turns =>
+  (range: readonly Code[], put: Put, site: Site): Iterations =>
   (frame) => {
     const [start, limit, step] = rangeOf(frame, range, site);
     let at = start;
@@ -108,7 +113,7 @@ export const countTurns =
   };
 
 export const eachTurns =
-  (puts: readonly Put[], values: ListCode, site: Site): Turns =>
+  (puts: readonly Put[], values: ListCode, site: Site): Iterations =>
   (frame) => {
     const [next, state, start] = values(frame);
     frame.run.site = site;

@@ -1,7 +1,7 @@
 /** What connects the admission of large commands (`../admission.ts`) with a clock, and with one connection. */
 import { Admission, type Applicant } from '../admission.ts';
 import { LargeReplies } from './large-replies.ts';
-import type { Turn, Work } from './shared.ts';
+import type { TickEnd, Work } from './shared.ts';
 
 const LOOK_MS = 250;
 
@@ -9,10 +9,10 @@ const LOOK_MS = 250;
 export class LargeCommands {
   readonly admission: Admission;
   readonly replies: LargeReplies;
-  readonly turn: Turn;
+  readonly turn: TickEnd;
   #look: NodeJS.Timeout | undefined;
 
-  constructor(bytesMax: number, turn: Turn) {
+  constructor(bytesMax: number, turn: TickEnd) {
     this.turn = turn;
     this.admission = new Admission(bytesMax);
     this.replies = new LargeReplies(new Admission(2 * bytesMax));

@@ -37,7 +37,7 @@ import { type Request, requestLimits } from '../request.ts';
 import { encodeReply, SegmentPool } from '../writer.ts';
 import { RespConnection, type RespHandler } from './connection.ts';
 import { LargeCommands } from './large-commands.ts';
-import { Budget, type ConnectionLimits, type Traffic, Turn } from './shared.ts';
+import { Budget, type ConnectionLimits, type Traffic, TickEnd } from './shared.ts';
 import type { Surroundings } from './surroundings.ts';
 import { HANDSHAKE_MS_MAX } from '../../../common/io/cluster-secret.ts';
 
@@ -268,7 +268,7 @@ class Clients {
 
   constructor(limits: RespLimits, { handler, latencies, encryption, log, nextId }: RespServerOptions) {
     this.#nextId = nextId ?? (() => this.accepted);
-    const turn = new Turn();
+    const turn = new TickEnd();
     const cut = (connection: RespConnection, why: string): void => this.#cut(connection, why);
     this.#cuts = log && new SeldomLine(log);
     this.#refusals = log && new SeldomLine(log);

@@ -7,13 +7,13 @@ import type { SegmentPool } from '../writer.ts';
 import type { ClientGuard } from './client-guard.ts';
 import type { Handler } from './handler.ts';
 import type { LargeCommands } from './large-commands.ts';
-import type { Budget, ConnectionLimits, Traffic, Turn } from './shared.ts';
+import type { Budget, ConnectionLimits, Traffic, TickEnd } from './shared.ts';
 
 export interface Surroundings<Connection extends Holder & Limited> {
   readonly limits: ConnectionLimits;
   readonly handler: Handler<Connection>;
   readonly pool: SegmentPool;
-  readonly turn: Turn;
+  readonly turn: TickEnd;
   /** For the commands of those who have not logged in. */
   readonly throttle: Throttle;
   readonly budget: Budget;

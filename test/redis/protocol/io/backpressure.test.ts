@@ -8,7 +8,7 @@ import { Backpressure } from '../../../../src/redis/protocol/io/backpressure.ts'
 import { ClientGuard } from '../../../../src/redis/protocol/io/client-guard.ts';
 import { LargeCommands } from '../../../../src/redis/protocol/io/large-commands.ts';
 import { respLimits as limits } from '../../../../src/redis/protocol/io/server.ts';
-import { Budget, Open, Turn } from '../../../../src/redis/protocol/io/shared.ts';
+import { Budget, Open, TickEnd } from '../../../../src/redis/protocol/io/shared.ts';
 import { WireRequest } from '../../../../src/redis/protocol/request.ts';
 import { RespWriter, SegmentPool } from '../../../../src/redis/protocol/writer.ts';
 
@@ -18,7 +18,7 @@ const ignore = (): void => undefined;
 
 /** A connection, at a server that has room for one large command. */
 function connection() {
-  const turn = new Turn();
+  const turn = new TickEnd();
   const large = new LargeCommands(BYTES, turn);
   const answers = new AnswerQueue<WireRequest>(new RespWriter(new SegmentPool()), ignore);
   const inbox = new Inbox(limits.request);

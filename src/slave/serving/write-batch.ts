@@ -1,5 +1,5 @@
 /**
- * A write batch: what the writes of one event-loop tick (turn) do, partition by partition.
+ * A write batch: what the writes of one event-loop tick do, partition by partition.
  *
  *     write ─► evaluated on what is committed, and on the writes before it ─► effects ─┐
  *     write ─► …                                                              effects ─┴─► one entry of the partition's log
@@ -31,8 +31,8 @@ import { notesFor } from './field-notes.ts';
 import { PartitionReadView } from './read-view.ts';
 import { KeptAnswers } from './kept-answers.ts';
 
-/** The entry to which a turn's commands to one partition are added. */
-export interface Growing {
+/** The entry to which a batch's commands to one partition are added. */
+export interface PendingEntry {
   readonly replica: Replica;
   /** The uncommitted writes, on top of the committed data. Writes are evaluated on this. */
   readonly readView: PartitionReadView;
@@ -47,12 +47,12 @@ export interface Growing {
   drafted: number;
 }
 
-export class Turn {
+export class WriteBatch {
   readonly kept: KeptAnswers;
   /** Undefined: there is no `maxmemory`. */
   eviction: { makeRoom(replica: Replica): 'room' | 'later' | 'full' } | undefined = undefined;
   readonly #state: State;
-  readonly #growing = new Map<Replica, Growing>();
+  readonly #pendingEntry = new Map<Replica, PendingEntry>();
   readonly #proposals: Proposal[] = [];
   /** What this step logs, with the turns before this one. */
   #bytes: number;
@@ -68,8 +68,8 @@ export class Turn {
     return this.#bytes >= this.#state.host.limits.stepBytes;
   }
 
-  growing(replica: Replica): Growing {
-    let found = this.#growing.get(replica);
+  pendingEntry(replica: Replica): PendingEntry {
+    let found = this.#pendingEntry.get(replica);
     if (found === undefined) {
       found = {
         replica,
@@ -85,13 +85,13 @@ export class Turn {
         isNeeded: false,
         drafted: 0,
       };
-      this.#growing.set(replica, found);
+      this.#pendingEntry.set(replica, found);
     }
     return found;
   }
 
   /** The sequence number of the last entry that a command evaluated now depends on. */
-  seqOf({ replica, isNeeded, drafted }: Growing): number {
+  seqOf({ replica, isNeeded, drafted }: PendingEntry): number {
     return replica.log.end.seq + drafted + (isNeeded ? 1 : 0);
   }
 
@@ -102,47 +102,47 @@ export class Turn {
    * @throws BrokenStore, and then nothing was added.
    */
   add(
-    growing: Growing,
+    pendingEntry: PendingEntry,
     writeSet: WriteSet,
     args: readonly Buffer[],
     changes?: readonly KeyChange[],
   ): boolean {
     const { host } = this.#state;
     const { effects: own } = writeSet;
-    if (beginsWithFlush(own)) return this.#flush(growing, own);
+    if (beginsWithFlush(own)) return this.#flush(pendingEntry, own);
     const met = this.#removable(writeSet);
     const removals = met.length === 0 ? NOTHING : removalsOf(met, own);
-    this.#noteExpired(growing, met, writeSet);
+    this.#noteExpired(pendingEntry, met, writeSet);
     const seen = removals.length === 0 ? own : [...removals, ...own];
     if (seen.length === 0) return false;
-    growing.isNeeded = true;
-    const { partition, configuration, table } = growing.replica;
+    pendingEntry.isNeeded = true;
+    const { partition, configuration, table } = pendingEntry.replica;
     table.hasPages ||= writeSet.planted.length > 0 || own.some(putsTimes);
-    const effects = table.hasPages ? withHiddenEffects(seen, writeSet.planted, growing) : seen;
-    const seq = this.seqOf(growing);
+    const effects = table.hasPages ? withHiddenEffects(seen, writeSet.planted, pendingEntry) : seen;
+    const seq = this.seqOf(pendingEntry);
     host.news?.writeSet(partition, { epoch: configuration.epoch, seq }, [
-      ...growing.readView.databaseMap.selectedChanges(
-        flat(removals.map((one) => changesOfRemoval(growing, one))),
+      ...pendingEntry.readView.databaseMap.selectedChanges(
+        flat(removals.map((one) => changesOfRemoval(pendingEntry, one))),
       ),
       ...(writeSet.changes ?? writeSet.databaseMap.selectedChanges(changes ?? changesOf(args, own))),
     ]);
-    for (const effect of effects) this.#put(growing, effect, seq);
+    for (const effect of effects) this.#put(pendingEntry, effect, seq);
     return true;
   }
 
   /** A flush begins an entry of its own. */
-  #flush(growing: Growing, effects: readonly Effect[]): true {
-    const { replica } = growing;
+  #flush(pendingEntry: PendingEntry, effects: readonly Effect[]): true {
+    const { replica } = pendingEntry;
     const { partition, configuration, role } = replica;
-    this.#end(growing);
-    growing.isNeeded = true;
-    const seq = this.seqOf(growing);
+    this.#end(pendingEntry);
+    pendingEntry.isNeeded = true;
+    const seq = this.seqOf(pendingEntry);
     replica.prepared.flushAt(seq);
     this.#state.share?.noteFlush(replica);
     if (role.kind === 'owner') role.uses = undefined;
     const changes = [{ key: FLUSH_KEY, events: ['flush'] }];
     this.#state.host.news?.writeSet(partition, { epoch: configuration.epoch, seq }, changes);
-    for (const kept of effects) this.#put(growing, kept, seq);
+    for (const kept of effects) this.#put(pendingEntry, kept, seq);
     return true;
   }
 
@@ -151,18 +151,20 @@ export class Turn {
     return met.length > 0 && keepsExpired(this.#state.move) ? [] : met;
   }
 
-  #put(growing: Growing, effect: Effect, seq: number): void {
+  #put(pendingEntry: PendingEntry, effect: Effect, seq: number): void {
     noteProgress();
     // An effect that puts a value is that value.
-    this.#state.share?.note(growing.replica, effect.key, effect.kind === 'put' ? effect : undefined);
-    const effects = (growing.effects ??= growing.replica.prepared.effectsAt(seq));
+    this.#state.share?.note(pendingEntry.replica, effect.key, effect.kind === 'put' ? effect : undefined);
+    const effects = (pendingEntry.effects ??= pendingEntry.replica.prepared.effectsAt(seq));
     const replaced = effects.get(effect.key);
     const base =
-      replaced === undefined && isWorthPatching(effect) ? growing.readView.baseOf(effect.key) : undefined;
-    if (base !== undefined) (growing.bases ??= new KeyMap()).set(effect.key, base);
+      replaced === undefined && isWorthPatching(effect)
+        ? pendingEntry.readView.baseOf(effect.key)
+        : undefined;
+    if (base !== undefined) (pendingEntry.bases ??= new KeyMap()).set(effect.key, base);
     effects.set(effect.key, effect);
-    this.count(growing, effectBytes(effect) - (replaced === undefined ? 0 : effectBytes(replaced)));
-    if (!isHidden(effect.key)) this.#noteUse(growing.replica, effect);
+    this.count(pendingEntry, effectBytes(effect) - (replaced === undefined ? 0 : effectBytes(replaced)));
+    if (!isHidden(effect.key)) this.#noteUse(pendingEntry.replica, effect);
   }
 
   #noteUse(replica: Replica, { kind, key }: Effect): void {
@@ -173,37 +175,37 @@ export class Turn {
   }
 
   /** `met`: the keys that the write set has found expired. */
-  #noteExpired(growing: Growing, met: readonly Key[], writeSet: WriteSet): void {
+  #noteExpired(pendingEntry: PendingEntry, met: readonly Key[], writeSet: WriteSet): void {
     const { host } = this.#state;
-    growing.isNeeded ||= writeSet.lapsedAt > growing.replica.table.stamp;
+    pendingEntry.isNeeded ||= writeSet.lapsedAt > pendingEntry.replica.table.stamp;
     host.expiredFields += writeSet.expiredFields;
     for (const key of met) {
-      const fields = expiredFieldsIn(entryBefore(growing, key), growing.readView.now);
+      const fields = expiredFieldsIn(entryBefore(pendingEntry, key), pendingEntry.readView.now);
       host.expiredFields += fields;
       if (fields === 0 && !isHidden(key)) host.expiredKeys += 1;
     }
   }
 
   /** The entry gets so many more bytes. */
-  count(growing: Growing, bytes: number): void {
-    growing.bytes += bytes;
+  count(pendingEntry: PendingEntry, bytes: number): void {
+    pendingEntry.bytes += bytes;
     this.#bytes += bytes;
   }
 
   /** Ends an entry that has reached its limit. The next command begins another one. */
-  endIfLarge(growing: Growing): void {
-    if (growing.bytes >= this.#state.host.limits.entryBytes) this.#end(growing);
+  endIfLarge(pendingEntry: PendingEntry): void {
+    if (pendingEntry.bytes >= this.#state.host.limits.entryBytes) this.#end(pendingEntry);
   }
 
-  #end(growing: Growing): void {
-    this.#writeSet(growing);
-    growing.effects = growing.bases = undefined;
-    growing.bytes = 0;
-    growing.isNeeded = false;
+  #end(pendingEntry: PendingEntry): void {
+    this.#writeSet(pendingEntry);
+    pendingEntry.effects = pendingEntry.bases = undefined;
+    pendingEntry.bytes = 0;
+    pendingEntry.isNeeded = false;
   }
 
-  #writeSet(growing: Growing): void {
-    const { replica, effects, bases, readView, isNeeded, drafted } = growing;
+  #writeSet(pendingEntry: PendingEntry): void {
+    const { replica, effects, bases, readView, isNeeded, drafted } = pendingEntry;
     if (!isNeeded) return;
     const { epoch } = replica.configuration;
     const { end } = replica.log;
@@ -216,12 +218,12 @@ export class Turn {
       effects: withPatches(effects?.list() ?? NOTHING, bases),
       accounts: doneWritesOf(replica).takeUnlogged(),
     });
-    growing.drafted += 1;
+    pendingEntry.drafted += 1;
   }
 
   /** Proposes all entries: one record of the log, and one frame for each peer. */
   propose(): void {
-    for (const growing of this.#growing.values()) this.#writeSet(growing);
+    for (const pendingEntry of this.#pendingEntry.values()) this.#writeSet(pendingEntry);
     if (this.#proposals.length === 0) return;
     const { host, replicas } = this.#state;
     const entries = encodeProposals(this.#proposals);
@@ -247,33 +249,36 @@ const beginsWithFlush = (effects: readonly Effect[]): boolean => effects[0]?.key
 const putsTimes = (effect: Effect): boolean => effect.kind === 'put' && isTimed(effect);
 
 /** What a key holds, at least if that has pages or times. Most writes replace neither, and need not look into the store. */
-const entryBefore = ({ readView, replica: { prepared, table } }: Growing, key: Key): Entry | undefined =>
-  prepared.has(key) || table.paged.mayHave(key) ? readView.find(key) : undefined;
+const entryBefore = (
+  { readView, replica: { prepared, table } }: PendingEntry,
+  key: Key,
+): Entry | undefined => (prepared.has(key) || table.paged.mayHave(key) ? readView.find(key) : undefined);
 
-function changesOfRemoval(growing: Growing, removal: Effect): readonly KeyChange[] {
+function changesOfRemoval(pendingEntry: PendingEntry, removal: Effect): readonly KeyChange[] {
   if (isHidden(removal.key)) return [];
-  const isEmptied = expiredFieldsIn(entryBefore(growing, removal.key), growing.readView.now) > 0;
+  const isEmptied = expiredFieldsIn(entryBefore(pendingEntry, removal.key), pendingEntry.readView.now) > 0;
   return [isEmptied ? emptied(removal) : expired(removal)];
 }
 
 function withHiddenEffects(
   effects: readonly Effect[],
   planted: readonly PageId[],
-  growing: Growing,
+  pendingEntry: PendingEntry,
 ): readonly Effect[] {
-  if (planted.length === 0 && effects.every((effect) => keepsHiddenKeys(effect, growing))) return effects;
+  if (planted.length === 0 && effects.every((effect) => keepsHiddenKeys(effect, pendingEntry)))
+    return effects;
   return [
     ...effects,
-    ...abandonedBy(effects, planted, growing),
-    ...notesFor(effects, (key) => entryBefore(growing, key)),
+    ...abandonedBy(effects, planted, pendingEntry),
+    ...notesFor(effects, (key) => entryBefore(pendingEntry, key)),
   ];
 }
 
 /** The usual case: its key has no times, and the same pages as before, or none. */
-function keepsHiddenKeys(effect: Effect, growing: Growing): boolean {
+function keepsHiddenKeys(effect: Effect, pendingEntry: PendingEntry): boolean {
   noteProgress();
   if (isHidden(effect.key)) return true;
-  const before = entryBefore(growing, effect.key);
+  const before = entryBefore(pendingEntry, effect.key);
   const after = effect.kind === 'put' ? effect : undefined;
   return !(before && isTimed(before)) && !(after && isTimed(after)) && haveSameRoots(before, after);
 }
@@ -282,13 +287,13 @@ function keepsHiddenKeys(effect: Effect, growing: Growing): boolean {
 function abandonedBy(
   effects: readonly Effect[],
   planted: readonly PageId[],
-  growing: Growing,
+  pendingEntry: PendingEntry,
 ): readonly Effect[] {
   const roots = new Set(planted);
   const keys = effects.filter(({ key }) => !isHidden(key));
   for (const { key } of keys) {
     noteProgress();
-    for (const root of rootsAt(entryBefore(growing, key))) roots.add(root);
+    for (const root of rootsAt(entryBefore(pendingEntry, key))) roots.add(root);
   }
   for (const effect of keys)
     if (effect.kind === 'put') for (const root of rootsAt(effect)) roots.delete(root);
