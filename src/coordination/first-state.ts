@@ -48,7 +48,7 @@ export function init(journal: Journal, { now, wall }: Timed, policy: Policy = CA
     tally: initTally(settings, now),
     fences: new Map(),
     grows: new Map(),
-    wishes: new Map(),
+    membersRequests: new Map(),
     serving: new Map(),
     closed: new Map(neverGivenOut(configurations, now)),
     concluding: new Map(),

@@ -6,7 +6,7 @@
 import { addTo } from '../common/util/add-to.ts';
 import { isLoading } from '../common/dump-load.ts';
 import type { Epoch, Partition } from '../common/ids.ts';
-import type { FenceAnswer, ToSlave, Wish } from '../common/message/control.ts';
+import type { FenceAnswer, ToSlave, MembersRequest } from '../common/message/control.ts';
 import { after } from '../common/time.ts';
 import { versionHas, featureVersionOf } from '../common/feature-version.ts';
 import { changeView, replicasMinOf, viewOf } from '../common/view.ts';
@@ -48,7 +48,7 @@ const hearing: Hearing = {
   'drop-grow'(state, { partition, epoch }) {
     if (isPartition(state, partition)) onDropGrow(replicaAt(state, partition), epoch, state.host);
   },
-  wish: (state, { partitions }) => onWishes(state, partitions),
+  wish: (state, { partitions }) => onMembersRequests(state, partitions),
   confirmed: (state, { askedAt, partitions }) => onConfirmed(state, askedAt, partitions),
   busy({ host }, { slaves }) {
     for (const slave of slaves) host.busy.note(slave, host.now);
@@ -106,10 +106,11 @@ function onBuried(state: State): void {
   state.isRegistered = false;
 }
 
-function onWishes(state: State, wishes: readonly Wish[]): void {
-  for (const wish of wishes) {
-    const replica = state.replicas[wish.partition];
-    if (replica !== undefined) state.host.protocol.elections?.onWish(replica, wish, state.host);
+function onMembersRequests(state: State, membersRequests: readonly MembersRequest[]): void {
+  for (const membersRequest of membersRequests) {
+    const replica = state.replicas[membersRequest.partition];
+    if (replica !== undefined)
+      state.host.protocol.elections?.onMembersRequest(replica, membersRequest, state.host);
   }
 }
 

@@ -82,19 +82,25 @@ async function make(
   context: Context,
   path: string,
   lost: LostPartitions,
-  wish: BackupOptions & Pick<Plan, 'salvaged'>,
+  options: BackupOptions & Pick<Plan, 'salvaged'>,
 ): Promise<Made> {
   // Before the file is touched, so that a refusal leaves no file behind.
   const total = await totalOf(context);
   const { partitions } = await context.cluster.ring(context.call);
-  const users = wish.hasUsers ? await usersField(context) : {};
+  const users = options.hasUsers ? await usersField(context) : {};
   const libraries = await librariesFor('backup', context);
   for (let tries = 1; ; tries += 1) {
     lost.forget();
-    wish.salvaged?.clear();
-    const words = new SnapshotWords(context, wish.rate);
-    const plan = { backup: randomBytes(8).toString('hex'), partitions, lost, words, salvaged: wish.salvaged };
-    const snapshots = wish.isExact ? new ExactSnapshots(context, plan) : new Snapshots(context, plan);
+    options.salvaged?.clear();
+    const words = new SnapshotWords(context, options.rate);
+    const plan = {
+      backup: randomBytes(8).toString('hex'),
+      partitions,
+      lost,
+      words,
+      salvaged: options.salvaged,
+    };
+    const snapshots = options.isExact ? new ExactSnapshots(context, plan) : new Snapshots(context, plan);
     const about = { ...aboutOf(context.world.wallMs(), partitions), ...users };
     const sink = await context.world.openSink(path, true);
     try {
@@ -102,7 +108,7 @@ async function make(
         sink,
         (writer) => writer.begin(about, libraries),
         { onWritten: () => words.renew(), complain: (line) => context.world.complain(line) },
-        wish.family,
+        options.family,
       );
       const progress = new Progress('backup', context.world);
       await pour(snapshots.records(), output, { progress, total }).finally(() => output.close());

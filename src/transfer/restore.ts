@@ -100,20 +100,21 @@ export class Restore {
     this.#source = source;
   }
 
-  async run(wish: RestoreOptions, report: Report): Promise<boolean> {
-    const complaint = (await this.#obstacle(wish)) ?? (wish.users ? await this.#findUsers() : undefined);
+  async run(options: RestoreOptions, report: Report): Promise<boolean> {
+    const complaint =
+      (await this.#obstacle(options)) ?? (options.users ? await this.#findUsers() : undefined);
     if (complaint !== undefined) {
       this.#context.world.complain(`${complaint}; nothing was restored`);
       return false;
     }
-    const refusal = await this.#libraries.load(this.#context, wish.merge);
+    const refusal = await this.#libraries.load(this.#context, options.merge);
     if (refusal !== undefined) {
       this.#context.world.complain(`${refusal}; no key was restored`);
       return false;
     }
-    this.#again = wish.merge ?? this.#again;
-    const loader = new Loader(this.#context, wish.merge === 'keep');
-    await this.#write(wish, loader);
+    this.#again = options.merge ?? this.#again;
+    const loader = new Loader(this.#context, options.merge === 'keep');
+    await this.#write(options, loader);
     const isDone = await this.#report(loader, report);
     // Users come last, so that none of them meets half of the data.
     if (isDone && this.#users !== undefined) await addUsers(this.#context, this.#users);
@@ -121,10 +122,10 @@ export class Restore {
   }
 
   /** Writes nothing. */
-  async check(wish: RestoreOptions, report: Report): Promise<boolean> {
+  async check(options: RestoreOptions, report: Report): Promise<boolean> {
     const { world } = this.#context;
     this.#isWithoutCluster = true;
-    const complaint = await this.#check(wish);
+    const complaint = await this.#check(options);
     if (complaint !== undefined) {
       world.complain(complaint);
       return false;
@@ -137,11 +138,11 @@ export class Restore {
   }
 
   /** Why nothing can be restored; undefined if all is well. */
-  async #obstacle(wish: RestoreOptions): Promise<string | undefined> {
-    if (wish.merge !== undefined) return this.#check(wish);
+  async #obstacle(options: RestoreOptions): Promise<string | undefined> {
+    if (options.merge !== undefined) return this.#check(options);
     // The quick question comes first, because the check of a large file takes a while.
     if (await hasKeys(this.#context)) return NOT_EMPTY;
-    const complaint = await this.#check(wish);
+    const complaint = await this.#check(options);
     if (complaint !== undefined) return complaint;
     return (await findsKeys(this.#context)) ? NOT_EMPTY : undefined;
   }
@@ -181,17 +182,17 @@ export class Restore {
   }
 
   /** Reads the whole file, and says why it cannot be restored. */
-  async #check(wish: RestoreOptions): Promise<string | undefined> {
+  async #check(options: RestoreOptions): Promise<string | undefined> {
     const { call } = this.#context;
     const [stopping, leftOut] = [new Misfits(), new Misfits()];
     try {
-      for await (const record of this.#records('check', wish, isLastPart)) {
+      for await (const record of this.#records('check', options, isLastPart)) {
         if (call.signal.aborted) return 'interrupted';
-        if (isUnwanted(record, wish) || this.#isExpired(record)) continue;
+        if (isUnwanted(record, options) || this.#isExpired(record)) continue;
         const kind = await this.#misfitOf(record);
         if (kind === undefined) this.#fit += 1;
         else
-          (mayLeaveOut(kind, wish) ? leftOut : stopping).add(
+          (mayLeaveOut(kind, options) ? leftOut : stopping).add(
             kind,
             record.key,
             this.#libraries.refusalOf(record),
@@ -201,15 +202,15 @@ export class Restore {
     } catch (error) {
       return `${this.#name} ${await dumpComplaint(error, this.#source)}`;
     }
-    return this.#verdict(wish, stopping, leftOut);
+    return this.#verdict(options, stopping, leftOut);
   }
 
   /** Why a file that is whole cannot be restored. If it can, this says what will be missing. */
-  #verdict(wish: RestoreOptions, stopping: Misfits, leftOut: Misfits): string | undefined {
+  #verdict(options: RestoreOptions, stopping: Misfits, leftOut: Misfits): string | undefined {
     const { world } = this.#context;
     const { gap, unknown, hasChecksum } = this.#reader;
     const lack = unknown ?? gap;
-    if (lack !== undefined && !wish.isPartly) return `${this.#name} ${lack}; --partly takes what there is`;
+    if (lack !== undefined && !options.isPartly) return `${this.#name} ${lack}; --partly takes what there is`;
     if (stopping.count > 0) return `${this.#name} has ${stopping.text}; --partly leaves all that out`;
     if (lack !== undefined) world.complain(`${this.#name} ${lack}`);
     if (!hasChecksum) world.complain(`${this.#name} has no checksum, so not all damage would show`);
@@ -241,10 +242,10 @@ export class Restore {
     return expiresAtMs !== undefined && expiresAtMs <= this.#context.world.wallMs();
   }
 
-  async #write(wish: RestoreOptions, loader: Loader): Promise<void> {
+  async #write(options: RestoreOptions, loader: Loader): Promise<void> {
     try {
-      for await (const record of this.#records('restore', wish))
-        if (this.#context.call.signal.aborted || !(await this.#take(record, wish, loader))) break;
+      for await (const record of this.#records('restore', options))
+        if (this.#context.call.signal.aborted || !(await this.#take(record, options, loader))) break;
     } catch (error) {
       if (!(error instanceof UsageError || error instanceof DumpError)) throw error;
       const hasChanged = error instanceof DumpError;
@@ -255,12 +256,12 @@ export class Restore {
   }
 
   /** Returns false to stop. */
-  async #take(record: DumpRecord, wish: RestoreOptions, loader: Loader): Promise<boolean> {
+  async #take(record: DumpRecord, options: RestoreOptions, loader: Loader): Promise<boolean> {
     if (record.isRest !== true) this.#isTaken = false;
     else if (!this.#isTaken) return true; // Its first part was left out.
     if (!this.#isTaken && this.#isExpired(record)) this.#expired += 1;
     else if (record.goesOn === true && this.#unfitLarge.has(nameOf(record))) this.#leftOut += 1;
-    else if (!hasValue(record) || isUnwanted(record, wish) || (await this.#misfitOf(record)) !== undefined)
+    else if (!hasValue(record) || isUnwanted(record, options) || (await this.#misfitOf(record)) !== undefined)
       this.#leftOut += 1;
     else if (!isLibrary(record)) {
       this.#isTaken = true;

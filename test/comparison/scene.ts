@@ -9,7 +9,7 @@ export const TYPES = ['zset', 'list', 'hash', 'set', 'string', 'stream'] as cons
 export type Type = (typeof TYPES)[number];
 
 /** What is not left to the seed. */
-export interface Wishes {
+export interface MembersRequests {
   readonly type?: Type | undefined;
   readonly size?: number | undefined;
   readonly sizeMax?: number | undefined;
@@ -39,7 +39,7 @@ export class Scene {
   readonly stranger: string;
   readonly #keyShape: Shape;
 
-  constructor(seed: number, wishes: Wishes = {}) {
+  constructor(seed: number, wishes: MembersRequests = {}) {
     const dice = new Dice(seed);
     this.seed = seed;
     this.dice = dice;
@@ -149,7 +149,7 @@ type Contents = Pick<Scene, 'members' | 'values' | 'size' | 'elementBytes'>;
 const bytesMaxOf = (wished = 0): number => Math.max(BYTES_MAX, wished * 20);
 
 /** They are drawn until the size fits with the shapes: many elements are short, and long ones are few. */
-function contentsOf(dice: Dice, type: Type, { size: wished, sizeMax = Infinity }: Wishes): Contents {
+function contentsOf(dice: Dice, type: Type, { size: wished, sizeMax = Infinity }: MembersRequests): Contents {
   const isBulky = sizeMax === Infinity && type !== 'string' && dice.oneIn(30) && wished === undefined;
   const [bytesMin, bytesMax] = isBulky ? [BYTES_MAX, BULKY_BYTES_MAX] : [0, bytesMaxOf(wished)];
   for (;;) {

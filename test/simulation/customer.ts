@@ -43,7 +43,7 @@ const UNTIL_MS = 60_000;
 const STREAM_PERCENT = 20;
 const WITH_STREAMS: readonly Manner[] = ['gateway', 'direct', 'numbered'];
 
-interface Wish extends Asked {
+interface CustomerOptions extends Asked {
   /** What is sent. */
   readonly words: readonly string[];
   readonly isNumbered: boolean;
@@ -61,7 +61,7 @@ export class Customer {
   #connection: Connection | undefined;
   #stream: StreamClient | undefined;
   #name = '';
-  #waiting: Wish | undefined;
+  #waiting: CustomerOptions | undefined;
   #sent: Sent | undefined;
   #attempts = 0;
 
@@ -77,7 +77,7 @@ export class Customer {
     if (this.#manner === 'reader' && this.#cluster.world.chance(NEW_CONNECTION_PERCENT)) this.#leave();
     this.#cluster.world.in(this.#workload.thinkingMs(), () => {
       const stream = this.#streamInTurn();
-      const command = stream?.next() ?? this.#wish();
+      const command = stream?.next() ?? this.#options();
       this.operate(command, (outcome) => {
         if (typeof outcome === 'object') stream?.hear(command, outcome.reply);
         this.next();
@@ -87,7 +87,7 @@ export class Customer {
 
   #streamInTurn(): StreamClient | undefined {
     if (!WITH_STREAMS.includes(this.#manner) || !this.#cluster.world.chance(STREAM_PERCENT)) return undefined;
-    return (this.#stream ??= this.#workload.wishes.streamClient());
+    return (this.#stream ??= this.#workload.membersRequests.streamClient());
   }
 
   operate(command: readonly string[], then: (outcome: Outcome) => void): void {
@@ -95,7 +95,7 @@ export class Customer {
     const asked = this.#workload.asked(command);
     const isNumbered = this.#manner === 'numbered' && !isRead(command);
     const sent = maybeScripted(command, asked.id);
-    const wish: Wish = {
+    const options: CustomerOptions = {
       ...asked,
       words: isNumbered ? this.#numbered(asked, sent) : sent,
       isNumbered,
@@ -104,11 +104,11 @@ export class Customer {
         if (isSettled) return;
         isSettled = true;
         this.#waiting = undefined;
-        this.#workload.note(this.#name, wish, outcome);
+        this.#workload.note(this.#name, options, outcome);
         then(outcome);
       },
     };
-    this.#attempt(wish);
+    this.#attempt(options);
   }
 
   /** Each write has a writer of its own. It must not be that of a gateway, whose ids are small numbers here. */
@@ -118,27 +118,27 @@ export class Customer {
     return ['PIAZZA', 'ONCE', writer, '1', `${until}`, ...command];
   }
 
-  #wish(): readonly string[] {
-    const { wishes } = this.#workload;
-    if (this.#manner === 'copy' || this.#manner === 'reader') return wishes.atFollower();
-    return this.#manner.endsWith('-mortal') ? wishes.mortal() : wishes.next();
+  #options(): readonly string[] {
+    const { membersRequests } = this.#workload;
+    if (this.#manner === 'copy' || this.#manner === 'reader') return membersRequests.atFollower();
+    return this.#manner.endsWith('-mortal') ? membersRequests.mortal() : membersRequests.next();
   }
 
-  #attempt(wish: Wish): void {
-    this.#waiting = wish;
-    this.#server ??= this.#find(wish);
+  #attempt(options: CustomerOptions): void {
+    this.#waiting = options;
+    this.#server ??= this.#find(options);
     const server = this.#server;
     if (server?.isUp !== true) {
       // Another gateway may be there.
       if (this.#cluster.servers.length > 1 || this.#cluster.settings.partitions === 1) this.#leave();
-      return this.#again(wish);
+      return this.#again(options);
     }
     const connection = (this.#connection ??= this.#connect(server));
     const attempt = (this.#attempts += 1);
-    const sent = send(this.#cluster, server, connection, wish);
+    const sent = send(this.#cluster, server, connection, options);
     this.#sent = sent;
     const isStillWaiting = (): boolean =>
-      this.#waiting === wish && this.#connection === connection && this.#attempts === attempt;
+      this.#waiting === options && this.#connection === connection && this.#attempts === attempt;
     watch(this.#cluster, {
       server,
       connection,
@@ -146,26 +146,26 @@ export class Customer {
       giveUp: (isOwed) => {
         if (isOwed)
           this.#workload.unanswered.push(
-            `${wish.command.join(' ')}, sent at ${sent.at.toFixed(1)} to ${nameOf(server)}`,
+            `${options.command.join(' ')}, sent at ${sent.at.toFixed(1)} to ${nameOf(server)}`,
           );
-        this.#doubt(wish);
+        this.#doubt(options);
       },
     });
   }
 
   #hear(connection: Connection, reply: Reply): void {
-    const wish = this.#waiting;
-    if (wish === undefined || this.#connection !== connection) return;
-    this.#workload.hear(wish, reply);
+    const options = this.#waiting;
+    if (options === undefined || this.#connection !== connection) return;
+    this.#workload.hear(options, reply);
     const outcome = outcomeOf(reply);
     const copy = this.#copyThatAnswered(reply);
-    if (outcome === 'unknown' && wish.isNumbered) return this.#doubt(wish);
-    if (outcome !== 'refused') return wish.settle(asReadAt(copy, outcome));
+    if (outcome === 'unknown' && options.isNumbered) return this.#doubt(options);
+    if (outcome !== 'refused') return options.settle(asReadAt(copy, outcome));
     if (!this.#isAtGateway) this.#leave();
-    if (this.#manner === 'copy') return wish.settle('refused');
+    if (this.#manner === 'copy') return options.settle('refused');
     const named = movedTo(reply);
     if (named !== undefined) this.#server = this.#cluster.slaves.get(slaveId(named));
-    this.#again(wish);
+    this.#again(options);
   }
 
   /** Undefined: the answer is as strong as the owner's. */
@@ -176,19 +176,20 @@ export class Customer {
   }
 
   /** The write may or may not have been done. */
-  #doubt(wish: Wish): void {
+  #doubt(options: CustomerOptions): void {
     this.#leave();
-    if (!wish.isNumbered) return wish.settle('unknown');
-    wish.isDoubtful = true;
-    this.#again(wish);
+    if (!options.isNumbered) return options.settle('unknown');
+    options.isDoubtful = true;
+    this.#again(options);
   }
 
   /** Asks again a little later, until its patience is over. */
-  #again(wish: Wish): void {
+  #again(options: CustomerOptions): void {
     const { world } = this.#cluster;
-    if (world.now - wish.began > RETRIES_MS) return wish.settle(wish.isDoubtful ? 'unknown' : 'refused');
+    if (world.now - options.began > RETRIES_MS)
+      return options.settle(options.isDoubtful ? 'unknown' : 'refused');
     world.in(world.between(5, 60), () => {
-      if (this.#waiting === wish) this.#attempt(wish);
+      if (this.#waiting === options) this.#attempt(options);
     });
   }
 
@@ -207,7 +208,7 @@ export class Customer {
     this.#server = undefined;
   }
 
-  #find({ command }: Wish): Server | undefined {
+  #find({ command }: CustomerOptions): Server | undefined {
     const { slaves, world } = this.#cluster;
     if (this.#isAtGateway || (this.#manner === 'numbered' && world.chance(50))) return this.#cluster.gateway;
     if (this.#manner !== 'copy') return ownerInSomeView(this.#cluster, command);

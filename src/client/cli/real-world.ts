@@ -58,13 +58,13 @@ export function realWorld(signal: AbortSignal): World {
     openSource: (path) =>
       path === '-' ? Promise.resolve({ chunks: process.stdin, bytes: undefined }) : openSource(path),
     keepSource: (path) => (path === '-' ? keepStream('standard input', process.stdin) : keepFile(path)),
-    converse: (wish) => {
+    converse: (given) => {
       const { stdin: input, stdout: output } = process;
       if (!isTerminal(input)) return new PipedConversation(input, signal);
       const historyFile = join(homedir(), HISTORY_FILE);
       return new ReadlineConversation(
         { input, output, terminal: isTerminal(output), historyFile, signal },
-        wish,
+        given,
       );
     },
   };

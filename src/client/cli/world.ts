@@ -62,7 +62,7 @@ export interface Conversation {
   close(): Promise<void>;
 }
 
-export interface ConversationWish {
+export interface ConversationOptions {
   /** Completions for the typed text, and the part of it that they replace. */
   complete(typed: string): readonly [readonly string[], string];
   /** Whether a line may be written to the history. */
@@ -89,5 +89,5 @@ export interface World extends TransferWorld {
   openSource(path: string): Promise<Source>;
   /** The same for what is read more than once. Standard input and pipes are kept in a temporary file meanwhile. */
   keepSource(path: string): Promise<KeptSource>;
-  converse(wish: ConversationWish): Conversation;
+  converse(given: ConversationOptions): Conversation;
 }

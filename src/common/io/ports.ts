@@ -21,7 +21,7 @@ export class PortError extends Error {
   override readonly name = 'PortError';
 }
 
-export interface PortWish {
+export interface PortOptions {
   readonly host: string;
   /** 0: the system chooses a port. */
   readonly port: number;
@@ -30,36 +30,36 @@ export interface PortWish {
 }
 
 /** Calls `bind`. If the port is not available, the error becomes a `PortError`. */
-export async function bindPort<T>(wish: PortWish, bind: (port: number) => Promise<T>): Promise<T> {
+export async function bindPort<T>(options: PortOptions, bind: (port: number) => Promise<T>): Promise<T> {
   try {
-    return await bind(wish.port);
+    return await bind(options.port);
   } catch (error) {
-    throw readable(error, wish);
+    throw readable(error, options);
   }
 }
 
-export interface PairWish<T extends Bound, U extends Bound> extends PortWish {
+export interface PairOptions<T extends Bound, U extends Bound> extends PortOptions {
   readonly tcp: (port: number) => Promise<T>;
   readonly udp: (port: number) => Promise<U>;
 }
 
 /** Binds the same number for TCP and UDP. If it cannot have both, nothing stays bound. */
 export async function bindPair<T extends Bound, U extends Bound>(
-  wish: PairWish<T, U>,
+  options: PairOptions<T, U>,
 ): Promise<{ readonly tcp: T; readonly udp: U }> {
   for (let picks = 1; ; picks += 1) {
-    const tcp = await bindPort(wish, wish.tcp);
+    const tcp = await bindPort(options, options.tcp);
     try {
-      return { tcp, udp: await wish.udp(tcp.port) };
+      return { tcp, udp: await options.udp(tcp.port) };
     } catch (error) {
       await tcp.close();
-      const mayPickAgain = wish.port === 0 && codeOf(error) === 'EADDRINUSE' && picks < PICKS_MAX;
-      if (!mayPickAgain) throw readable(error, { ...wish, port: tcp.port });
+      const mayPickAgain = options.port === 0 && codeOf(error) === 'EADDRINUSE' && picks < PICKS_MAX;
+      if (!mayPickAgain) throw readable(error, { ...options, port: tcp.port });
     }
   }
 }
 
-function readable(error: unknown, { host, port, option }: PortWish): unknown {
+function readable(error: unknown, { host, port, option }: PortOptions): unknown {
   switch (codeOf(error) ?? '') {
     case 'EADDRINUSE':
       return new PortError(

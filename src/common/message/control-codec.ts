@@ -53,7 +53,7 @@ import type {
   Program,
   TableDigest,
   ToSlave,
-  Wish,
+  MembersRequest,
 } from './control.ts';
 import type { DeclaredUsers, FromServer, InfoPart, ServerPlace, ToServer } from './servers.ts';
 import { type LinkDelay, SICKNESSES } from './health.ts';
@@ -169,7 +169,7 @@ const fenceAnswer = record<FenceAnswer>({
   promisedAllMs: ms,
 });
 
-const wish = record<Wish>({
+const membersRequest = record<MembersRequest>({
   partition,
   epoch,
   comes: optional(record<Newcomer>({ slave, store, start: name })),
@@ -331,7 +331,7 @@ const toSlave = union<ToSlave>({
   calm: { epoch, partitions: perPartition(partition) },
   grow: { epoch, partition, base: epoch, members, ownerNonce },
   'drop-grow': { partition, epoch },
-  wish: { partitions: perPartition(wish) },
+  wish: { partitions: perPartition(membersRequest) },
   confirmed: { askedAt, partitions: perPartition(partition) },
   veto: { isOn: flag },
   users: {

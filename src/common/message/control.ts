@@ -127,7 +127,7 @@ export interface Newcomer extends Member {
  * What the coordination server wishes for a partition whose members elect their owner. All fields left out: nothing, and
  * a replica that was begun is given up.
  */
-export interface Wish {
+export interface MembersRequest {
   readonly partition: Partition;
   /** The configuration for which it was planned. Under any other one it does not count (R15). */
   readonly epoch: Epoch;
@@ -273,7 +273,7 @@ export type ToSlave =
       readonly ownerNonce: string;
     }
   | { readonly kind: 'drop-grow'; readonly partition: Partition; readonly epoch: Epoch }
-  | { readonly kind: 'wish'; readonly partitions: readonly Wish[] }
+  | { readonly kind: 'wish'; readonly partitions: readonly MembersRequest[] }
   /** Those of the partitions in question of which the slave is still the owner. */
   | { readonly kind: 'confirmed'; readonly askedAt: Instant; readonly partitions: readonly Partition[] }
   /** An operator wants the slave to vote against all writes, or no longer to (two-phase). */

@@ -42,7 +42,7 @@ const ZONE_VOTERS_MAX = 2;
 /** With so many machines, no two keepers share one. */
 const MACHINES_MIN = 3;
 
-interface Wish {
+interface SeatsOptions {
   readonly own: StoreId;
   /** Who could keep it, ourselves among them. */
   readonly seats: readonly Seat[];
@@ -53,7 +53,13 @@ interface Wish {
   readonly awaited?: readonly Voter[];
 }
 
-export function wantedKeepers({ own, seats: all, now, most, awaited = [] }: Wish): readonly StoreId[] {
+export function wantedKeepers({
+  own,
+  seats: all,
+  now,
+  most,
+  awaited = [],
+}: SeatsOptions): readonly StoreId[] {
   const seats = all.filter(({ isLeaving }) => !isLeaving);
   const here = seats.filter(({ isAway }) => isAway !== true);
   // Where an absent server runs may be a guess. That must cost no server its vote.

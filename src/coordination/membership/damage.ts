@@ -155,7 +155,7 @@ const isNeeded = (state: State, session: Session, partition: Partition): boolean
   traitsOf(state).isSelfGoverned &&
   2 * othersOf(state, session, partition).length < configurationAt(state, partition).members.length;
 
-/** The owner would refuse to remove it, and that wish would keep back the one that helps. */
+/** The owner would refuse to remove it, and that request would keep back the one that helps. */
 function withdrawRemoval({ unfit }: State, slave: SlaveId, partition: Partition): void {
   unfit.get(partition)?.delete(slave);
   if (unfit.get(partition)?.size === 0) unfit.delete(partition);

@@ -20,7 +20,7 @@ import {
   NO_DECLARERS,
   withPresent,
 } from './declarers.ts';
-import { merged, passwordsIn, restricted, usersBy, type Wanted } from './merged-users.ts';
+import { merged, passwordsIn, restricted, usersBy, type ConfiguredUsers } from './merged-users.ts';
 
 export interface Declared {
   readonly all: Users;
@@ -40,8 +40,10 @@ export function settled({ all, declarers }: Declared, declarations: Declarations
     const users = closed(all, after);
     return users === all ? undefined : { all: users, declarers };
   }
-  const wishes = news.filter((one) => one.isAdopted !== true || knownStartOf(before, one) === undefined);
-  const users = wishes.length === 0 ? all : usersAfter(all, { before, after, wishes });
+  const membersRequests = news.filter(
+    (one) => one.isAdopted !== true || knownStartOf(before, one) === undefined,
+  );
+  const users = membersRequests.length === 0 ? all : usersAfter(all, { before, after, membersRequests });
   const next = { ...after, named: namedAfter(users, after) };
   return { all: users, declarers: isHeld(next) && differs(users, next) ? next : withOverride(next, false) };
 }
@@ -74,7 +76,7 @@ const withOverride = (declarers: Declarers, isOverridden: boolean): Declarers =>
   overridden: isOverridden ? declarers.configurations.map(({ digest }) => digest) : [],
 });
 
-const wantedBy = (inForce: Users, { configurations, named, retired }: Declarers): Wanted => ({
+const wantedBy = (inForce: Users, { configurations, named, retired }: Declarers): ConfiguredUsers => ({
   each: configurations.map(({ declared }) => usersBy(declared, inForce, named)),
   retired: new Set(retired),
 });
@@ -91,12 +93,12 @@ const differs = (inForce: Users, declarers: Declarers): boolean =>
 interface Step {
   readonly before: Declarers;
   readonly after: Declarers;
-  readonly wishes: readonly Declaration[];
+  readonly membersRequests: readonly Declaration[];
 }
 
-function usersAfter(inForce: Users, { before, after, wishes }: Step): Users {
+function usersAfter(inForce: Users, { before, after, membersRequests }: Step): Users {
   if (!isHeld(after)) return byConfigurations(inForce, after);
-  const changed = wishes.flatMap((one) => (isChanged(before, one) ? (one.declared ?? []) : []));
+  const changed = membersRequests.flatMap((one) => (isChanged(before, one) ? (one.declared ?? []) : []));
   if (changed.length === 0) return closed(inForce, after);
   const [only, other] = after.configurations;
   if (other === undefined && !after.overridden.includes(only?.digest ?? ''))

@@ -14,7 +14,7 @@ interface Declarer {
 
 export interface Declaration extends Declarer {
   readonly declared: DeclaredUsers | undefined;
-  /** Its file was found to say what was in force. That is no wish to change anything. */
+  /** Its file was found to say what was in force. That is no request to change anything. */
   readonly isAdopted?: boolean | undefined;
 }
 

@@ -2,7 +2,7 @@
  * How the options `--maxmemory` and `--maxmemory-policy` relate to `CONFIG SET`: for each of the two, the later change wins.
  *
  * A server restarts whenever its machine does, which must not undo what an operator has set. But an option with another value
- * than before is a new wish. So the journal has the options, too.
+ * than before is a new request. So the journal has the options, too.
  */
 import { versionHas } from '../../common/feature-version.ts';
 import {

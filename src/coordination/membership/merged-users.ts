@@ -15,7 +15,7 @@ import { linesOf, openUsers, type Users, usersFrom } from '../../redis/users/use
 type Login = Pick<Rules, 'isOpen' | 'passwords'>;
 
 /** The users by each configuration. */
-export interface Wanted {
+export interface ConfiguredUsers {
   readonly each: readonly Users[];
   /** Passwords that count no more, although a configuration still has them: as `passwordsIn` names them. */
   readonly retired: ReadonlySet<string>;
@@ -52,11 +52,12 @@ function withoutLines(inForce: Users, left: Users): Users {
 export const passwordsIn = (users: Users): readonly string[] =>
   [...users.values()].flatMap(({ name, passwords }) => passwords.map((hash) => `${name} ${hash}`));
 
-export const merged = (wanted: Wanted): Users => shared(wanted.each, (name) => loginBy(wanted, name));
+export const merged = (wanted: ConfiguredUsers): Users =>
+  shared(wanted.each, (name) => loginBy(wanted, name));
 
 interface Edit {
-  readonly before: Wanted;
-  readonly after: Wanted;
+  readonly before: ConfiguredUsers;
+  readonly after: ConfiguredUsers;
   /** Those of `after` that are new. */
   readonly changed: readonly Users[];
 }
@@ -93,7 +94,7 @@ function sharedUser(first: User, others: readonly User[], { isOpen, passwords }:
 }
 
 /** `nopass` counts only if all say it. */
-function loginBy({ each, retired }: Wanted, name: string): Login {
+function loginBy({ each, retired }: ConfiguredUsers, name: string): Login {
   const lists = each.flatMap((users) => {
     const user = users.get(name);
     return user === undefined || user.isOpen ? [] : [user.passwords];

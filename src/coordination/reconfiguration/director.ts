@@ -32,7 +32,7 @@ import {
 } from '../state.ts';
 import { sumCopying, sumNotCopied } from '../reporting/summary.ts';
 import { mostReplicas, reserve, urgentFirst } from './copying-limits.ts';
-import { reopen, sendWishes } from './wishes.ts';
+import { reopen, sendMembersRequests } from './members-requests.ts';
 import { avoidedIn } from '../sickness/avoidance.ts';
 import { suspicionOf } from '../sickness/suspicion.ts';
 import { severityIn } from '../sickness/severity.ts';
@@ -71,7 +71,7 @@ export function plan(state: State): void {
     state,
     steps.filter((step) => step.kind === 'grow'),
   );
-  sendWishes(
+  sendMembersRequests(
     state,
     steps.filter((step) => step.kind === 'wish'),
   );
@@ -304,10 +304,10 @@ export function onGrown(
 }
 
 export function onGrowDropped(state: State, partition: Partition, epoch: Epoch, why: string): void {
-  const wished = state.wishes.get(partition)?.wish.comes;
+  const wished = state.membersRequests.get(partition)?.wish.comes;
   if (wished !== undefined) {
     sumNotCopied(state, wished.slave, why);
-    state.wishes.delete(partition);
+    state.membersRequests.delete(partition);
   }
   const intention = state.intentions.get(partition);
   if (intention?.kind !== 'grow' || intention.epoch !== epoch || state.concluding.has(partition)) return;

@@ -6,11 +6,11 @@
  *     is: {B A C}   A should own it             wish: A leads
  *     is: {A x x}   no majority is alive        lost, until one of them returns
  *
- * A wish changes one thing, and the next plan finds out what is still missing. A dead member stays in the list until
+ * A request changes one thing, and the next plan finds out what is still missing. A dead member stays in the list until
  * another slave can take its place: it costs nothing there, and if it returns soon, nothing has to be copied.
  */
 import type { Partition, SlaveId } from '../../common/ids.ts';
-import type { Newcomer, Wish } from '../../common/message/control.ts';
+import type { Newcomer, MembersRequest } from '../../common/message/control.ts';
 import { type Configuration, type Member, sameMember } from '../../common/view.ts';
 import { isLive, mayLearn, memberOf, type Situation, sounderOf, type Step } from './situation.ts';
 
@@ -28,12 +28,19 @@ export function selfGovernedStep(
   const [owner] = members;
   // Only an open owner can change its members. If it is dead, the others elect another one first.
   if (owner === undefined || !live.includes(owner) || !situation.serving.has(partition)) return undefined;
-  const wish =
-    reliefFor(situation, partition, live) ?? wishFor(situation, partition, { members, live, owner });
+  const membersRequest =
+    reliefFor(situation, partition, live) ??
+    membersRequestFor(situation, partition, { members, live, owner });
   const isReplicaMissing = live.length < (situation.target[partition]?.length ?? 0);
-  const urgency = wish?.comes !== undefined && isReplicaMissing ? 'heal' : 'balance';
+  const urgency = membersRequest?.comes !== undefined && isReplicaMissing ? 'heal' : 'balance';
   return (
-    wish && { kind: 'wish', partition, owner: owner.slave, wish: { ...wish, partition, epoch }, urgency }
+    membersRequest && {
+      kind: 'wish',
+      partition,
+      owner: owner.slave,
+      wish: { ...membersRequest, partition, epoch },
+      urgency,
+    }
   );
 }
 
@@ -43,7 +50,7 @@ interface Present {
   readonly owner: Member;
 }
 
-type Change = Pick<Wish, 'comes' | 'goes' | 'leads'>;
+type Change = Pick<MembersRequest, 'comes' | 'goes' | 'leads'>;
 
 /** A sick owner gives way before anything else changes (U4). */
 function reliefFor(situation: Situation, partition: Partition, live: readonly Member[]): Change | undefined {
@@ -51,7 +58,7 @@ function reliefFor(situation: Situation, partition: Partition, live: readonly Me
   return leads === undefined || situation.unfit.get(partition)?.has(leads) === true ? undefined : { leads };
 }
 
-function wishFor(situation: Situation, partition: Partition, present: Present): Change | undefined {
+function membersRequestFor(situation: Situation, partition: Partition, present: Present): Change | undefined {
   const { members, live, owner } = present;
   const wanted = situation.target[partition] ?? [];
   const unfit = situation.unfit.get(partition);

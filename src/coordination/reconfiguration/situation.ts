@@ -1,6 +1,6 @@
 /** What the planner is given, and the steps that it can answer with. */
 import type { Epoch, Partition, SlaveId } from '../../common/ids.ts';
-import type { Wish } from '../../common/message/control.ts';
+import type { MembersRequest } from '../../common/message/control.ts';
 import type { Member, View } from '../../common/view.ts';
 import type { Placement } from '../placement/placement.ts';
 import { severityIn } from '../sickness/severity.ts';
@@ -51,7 +51,7 @@ export type Step =
       readonly kind: 'wish';
       readonly partition: Partition;
       readonly owner: SlaveId;
-      readonly wish: Wish;
+      readonly wish: MembersRequest;
       readonly urgency: 'heal' | 'balance';
     }
   /** No member with all data is alive. These slaves could bring the data back. */

@@ -102,9 +102,11 @@ function phaseOf(state: State, partition: Partition, { epoch }: Configuration): 
   return state.serving.has(partition) ? 'open' : 'assumed';
 }
 
-function learnerOf({ intentions, wishes }: State, partition: Partition): SlaveId | undefined {
+function learnerOf({ intentions, membersRequests }: State, partition: Partition): SlaveId | undefined {
   const intention = intentions.get(partition);
-  return intention?.kind === 'grow' ? intention.learner.slave : wishes.get(partition)?.wish.comes?.slave;
+  return intention?.kind === 'grow'
+    ? intention.learner.slave
+    : membersRequests.get(partition)?.wish.comes?.slave;
 }
 
 /** What a row was made from. */
@@ -148,8 +150,8 @@ export class PictureChanges {
   }
 
   #rowsOf(state: State): Partial<PictureChange> {
-    const { view, target, serving, closed, intentions, wishes, lost } = state;
-    const isBusy = closed.size + intentions.size + wishes.size + lost.size > 0;
+    const { view, target, serving, closed, intentions, membersRequests, lost } = state;
+    const isBusy = closed.size + intentions.size + membersRequests.size + lost.size > 0;
     const isSame = view === this.#view && target === this.#target && serving.size === this.#serving;
     if (isSame && !isBusy && !this.#isBusy) return {};
     // Rows depend on the target, and on which slaves are alive.

@@ -133,9 +133,10 @@ function tellSum(state: State, sum: Sum): void {
 
 const wallAt = ({ wall, now }: State, at: Instant): number => Math.round(wall - (now - at));
 
-function learnersOf({ intentions, wishes }: State): ReadonlySet<SlaveId> {
+function learnersOf({ intentions, membersRequests }: State): ReadonlySet<SlaveId> {
   const learners = new Set<SlaveId>();
-  for (const { wish } of wishes.values()) if (wish.comes !== undefined) learners.add(wish.comes.slave);
+  for (const { wish: membersRequest } of membersRequests.values())
+    if (membersRequest.comes !== undefined) learners.add(membersRequest.comes.slave);
   for (const intention of intentions.values())
     if (intention.kind === 'grow') learners.add(intention.learner.slave);
   return learners;

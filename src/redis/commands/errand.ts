@@ -184,7 +184,7 @@ export const startsOf = (partitions: number): Place[] =>
     after: undefined,
   }));
 
-export interface Wanted {
+export interface KeysQuery {
   readonly partitions: number;
   readonly database: number;
   readonly count: number;
@@ -206,7 +206,7 @@ interface Round {
 /** Asks each of these partitions for one page. */
 export function* look(
   places: readonly Place[],
-  { partitions, database, count, match, type, hasExpired, isVisible = () => true }: Wanted,
+  { partitions, database, count, match, type, hasExpired, isVisible = () => true }: KeysQuery,
 ): Generator<readonly Question[], Round | Failure, readonly Reply[]> {
   const questions = places.map((place) => ({
     ...({ kind: 'keys', partition: partitionOf(place.slot, partitions) } as const),

@@ -24,7 +24,7 @@ export interface Saving {
   cancel(): Reply;
   rewrite(): Reply;
   /** `then` hears whether all that was wanted is written. */
-  beforeShutdown(wish: LastDump, then: (isDone: boolean) => void): void;
+  beforeShutdown(options: LastDump, then: (isDone: boolean) => void): void;
 }
 
 type Asker = Patient & { readonly pending: number };

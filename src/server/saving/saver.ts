@@ -184,9 +184,9 @@ export class Saver implements Saving {
   }
 
   /** Of several machines, one without a majority could not stop if it waited for a dump. So there only SAVE does. */
-  beforeShutdown(wish: LastDump, then: (isDone: boolean) => void): void {
-    this.#isNosave = wish === 'nosave';
-    if (wish === 'save' && !this.#means.isFilling()) this.#saveLast(['stop', 'save'], then);
+  beforeShutdown(options: LastDump, then: (isDone: boolean) => void): void {
+    this.#isNosave = options === 'nosave';
+    if (options === 'save' && !this.#means.isFilling()) this.#saveLast(['stop', 'save'], then);
     else if (this.#means.machines === 1 && this.needsLast && !this.#isNosave) this.#saveLast(['stop'], then);
     else then(true);
   }

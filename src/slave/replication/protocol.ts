@@ -19,7 +19,7 @@ import type { Epoch, Key, SlaveId } from '../../common/ids.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { Instant } from '../../common/time.ts';
 import type { Configuration, Member } from '../../common/view.ts';
-import type { Wish } from '../../common/message/control.ts';
+import type { MembersRequest } from '../../common/message/control.ts';
 import type {
   AppendItem,
   CandidacyItem,
@@ -88,7 +88,7 @@ export interface Elections<Replica, Host> {
   /** Tells a slave that speaks under an older epoch which one is known here (R12). */
   refuse(replica: Replica, to: SlaveId, epoch: Epoch, host: Host): void;
   /** The coordination server wishes for other members, or another owner. */
-  onWish(replica: Replica, wish: Wish, host: Host): void;
+  onMembersRequest(replica: Replica, membersRequest: MembersRequest, host: Host): void;
   /** A learner has everything, and may become a member. */
   admit(replica: Replica, grow: Grow, host: Host): void;
 }

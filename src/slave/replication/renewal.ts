@@ -38,20 +38,21 @@ export function renew(replicas: Iterable<Replica>, host: Host): ReadonlySet<Slav
     if (!needsLeases(replica, host)) continue;
     const lead = isOpen(replica) ? leadOf(replica, host) : 0;
     for (const peer of replica.peers.keys()) {
-      let wishes = ours.get(peer);
-      if (wishes === undefined) ours.set(peer, (wishes = { answeredAt: NEVER, byPartition: [] }));
-      wish(wishes, replica, lead, host.now);
+      let membersRequests = ours.get(peer);
+      if (membersRequests === undefined)
+        ours.set(peer, (membersRequests = { answeredAt: NEVER, byPartition: [] }));
+      membersRequest(membersRequests, replica, lead, host.now);
     }
   }
   const asked = new Set<SlaveId>();
-  for (const [peer, wishes] of ours) {
-    if (ask(peer, wishes, host)) asked.add(peer);
+  for (const [peer, membersRequests] of ours) {
+    if (ask(peer, membersRequests, host)) asked.add(peer);
     else ours.delete(peer);
   }
   return asked;
 }
 
-function wish({ byPartition }: WantedLeases, replica: Replica, lead: number, now: Instant): void {
+function membersRequest({ byPartition }: WantedLeases, replica: Replica, lead: number, now: Instant): void {
   const { partition, configuration } = replica;
   const before = byPartition[partition];
   if (before === undefined) {
@@ -77,20 +78,25 @@ function leadOf(replica: Replica, host: Host): number {
 }
 
 /** Returns false if we want nothing of this peer. */
-function ask(peer: SlaveId, wishes: WantedLeases, host: Host): boolean {
+function ask(peer: SlaveId, membersRequests: WantedLeases, host: Host): boolean {
   const { now: sentAt } = host;
-  if ((host.unanswered.get(peer)?.count ?? 0) >= UNANSWERED_MAX) wishes.answeredAt = NEVER;
-  const { answeredAt: after } = wishes;
+  if ((host.unanswered.get(peer)?.count ?? 0) >= UNANSWERED_MAX) membersRequests.answeredAt = NEVER;
+  const { answeredAt: after } = membersRequests;
   const items: RenewItem[] = [];
   let isAny = false;
-  for (const wish of wishes.byPartition) {
-    if (wish === undefined) continue;
-    if (wish.meantAt === sentAt) isAny = true;
-    else if (wish.epoch !== NONE) {
-      wish.epoch = NONE;
-      wish.changedAt = sentAt;
+  for (const membersRequest of membersRequests.byPartition) {
+    if (membersRequest === undefined) continue;
+    if (membersRequest.meantAt === sentAt) isAny = true;
+    else if (membersRequest.epoch !== NONE) {
+      membersRequest.epoch = NONE;
+      membersRequest.changedAt = sentAt;
     }
-    if (wish.changedAt > after) items.push({ partition: wish.partition, epoch: wish.epoch, lead: wish.lead });
+    if (membersRequest.changedAt > after)
+      items.push({
+        partition: membersRequest.partition,
+        epoch: membersRequest.epoch,
+        lead: membersRequest.lead,
+      });
   }
   if (!isAny) return false;
   noteAsked(peer, host);
@@ -135,14 +141,15 @@ export function onRenewed(
   host: Host,
 ): void {
   host.unanswered.delete(from);
-  const wishes = host.rolls.ours.get(from);
-  if (wishes === undefined) return;
-  if (echo > wishes.answeredAt) wishes.answeredAt = instant(echo);
+  const membersRequests = host.rolls.ours.get(from);
+  if (membersRequests === undefined) return;
+  if (echo > membersRequests.answeredAt) membersRequests.answeredAt = instant(echo);
   const refused = new Set(items.map(({ partition }) => partition));
-  for (const wish of wishes.byPartition) {
-    if (wish === undefined || wish.epoch === NONE || wish.changedAt > echo) continue;
-    if (refused.size > 0 && refused.has(wish.partition)) continue;
-    const replica = find(wish.partition);
-    if (replica?.configuration.epoch === wish.epoch) hold(replica, from, echo, host);
+  for (const membersRequest of membersRequests.byPartition) {
+    if (membersRequest === undefined || membersRequest.epoch === NONE || membersRequest.changedAt > echo)
+      continue;
+    if (refused.size > 0 && refused.has(membersRequest.partition)) continue;
+    const replica = find(membersRequest.partition);
+    if (replica?.configuration.epoch === membersRequest.epoch) hold(replica, from, echo, host);
   }
 }

@@ -26,7 +26,7 @@ export class Client<Connection extends Answering = Answering> {
   /** The names of commands at that server, if they are not those of this one. */
   names: CommandNames | undefined;
   /** For a gateway's link only. */
-  order: LinkOrder<Handed> | undefined;
+  order: LinkOrder<InFlight> | undefined;
   readonly pending = new Pending();
   /** What is run when it has none. */
   afterwards: (() => void)[] = [];
@@ -55,7 +55,7 @@ export class Client<Connection extends Answering = Answering> {
 }
 
 /** A command that was handed to the machine. */
-export interface Handed extends Request, Ordered {
+export interface InFlight extends Request, Ordered {
   readonly from: Client;
   /** For the answer to the client, in its version of RESP. */
   response: Ticket;
@@ -63,7 +63,7 @@ export interface Handed extends Request, Ordered {
   readonly bytes: number;
   readonly line: Line;
   /** For a command from a gateway's link. */
-  readonly lane: LinkLane<Handed> | undefined;
+  readonly lane: LinkLane<InFlight> | undefined;
   /** Turns the machine's answer into the client's. */
   readonly finish: Finish | undefined;
 }

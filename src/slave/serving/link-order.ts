@@ -44,7 +44,7 @@ export const isRefusal = (reply: Reply): boolean =>
 
 /** The commands of one partition on one link. */
 export class LinkLane<Command extends Ordered> {
-  #handed: Command[] = [];
+  #inFlight: Command[] = [];
   /** The ticket of the first command that was refused since the last RESUME. */
   #refusedFrom = Infinity;
   /** A write's number is its place on the link and this. */
@@ -80,18 +80,18 @@ export class LinkLane<Command extends Ordered> {
   }
 
   hand(command: Command): void {
-    this.#handed.push(command);
+    this.#inFlight.push(command);
   }
 
   /** Returns the commands that can be answered now, in order and with their final replies, and forgets them. */
   settle(): readonly Command[] {
-    const handed = this.#handed;
-    const isAll = handed.every(({ isKnown }) => isKnown);
-    const known = isAll ? handed : handed.filter(({ isKnown }) => isKnown);
+    const inFlight = this.#inFlight;
+    const isAll = inFlight.every(({ isKnown }) => isKnown);
+    const known = isAll ? inFlight : inFlight.filter(({ isKnown }) => isKnown);
     if (this.isRefused || known.some(({ reply }) => isRefusal(reply))) this.#turnAway(known);
     for (const { ticket, isWrite, reply } of known)
       if (isWrite && !isRefusal(reply)) this.#lastDone = Math.max(this.#lastDone, ticket);
-    this.#handed = isAll ? [] : handed.filter(({ isKnown }) => !isKnown);
+    this.#inFlight = isAll ? [] : inFlight.filter(({ isKnown }) => !isKnown);
     return known;
   }
 
@@ -112,7 +112,7 @@ export class LinkLane<Command extends Ordered> {
 
   /** The ticket of the last write that was done, or may be. */
   #lastWrite(): number {
-    const last = this.#handed.findLast(
+    const last = this.#inFlight.findLast(
       ({ isWrite, isKnown, reply }) => isWrite && !(isKnown && isRefusal(reply)),
     );
     return Math.max(this.#lastDone, last?.ticket ?? 0);

@@ -25,7 +25,7 @@ export interface Own {
 }
 
 /** What a client asks for. */
-export interface Wanted extends Place {
+export interface ClientCommand extends Place {
   readonly keys: readonly Key[];
   readonly args: readonly Buffer[];
   /** In which it runs; 0 if it is left out. */
@@ -46,7 +46,7 @@ export interface Wanted extends Place {
 }
 
 /** A request that needs the machine: a write, or a read that cannot be answered at once. */
-export interface Request extends Wanted {
+export interface Request extends ClientCommand {
   readonly ticket: number;
   /** Identifies the connection. The requests of one connection take effect in order. */
   readonly from: object;
@@ -65,7 +65,7 @@ export interface Request extends Wanted {
 
 /** What is needed to read. */
 export interface Reading extends Pick<
-  Wanted,
+  ClientCommand,
   'partition' | 'slot' | 'keys' | 'args' | 'database' | 'user' | 'isNoTouch' | 'trace'
 > {
   readonly run: Run;

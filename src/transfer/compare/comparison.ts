@@ -26,13 +26,13 @@ export interface Outcome {
   readonly libraries: readonly string[] | undefined;
 }
 
-export interface Wish extends Means {
+export interface ComparisonOptions extends Means {
   readonly isSkipped: IsSkipped;
   readonly onProgress: (keys: number, share: number) => void;
 }
 
 export class Comparison {
-  readonly #wish: Wish;
+  readonly #options: ComparisonOptions;
   readonly #sides: Sides;
   readonly #found = { keys: 0, different: 0, changing: 0, differences: [] as Difference[] };
   #suspects = new KeyMap<true>();
@@ -41,13 +41,13 @@ export class Comparison {
   #scanned = 0;
   #inAll = 0;
 
-  constructor(wish: Wish) {
-    this.#wish = wish;
-    this.#sides = new Sides(wish);
+  constructor(options: ComparisonOptions) {
+    this.#options = options;
+    this.#sides = new Sides(options);
   }
 
   async run(): Promise<Outcome> {
-    const { here, there } = this.#wish;
+    const { here, there } = this.#options;
     const counts = (await Promise.all([here.counts(), there.counts()])).flatMap((side) => [...side]);
     this.#inAll = counts.reduce((sum, [, { keys }]) => sum + keys, 0);
     // Whatever the counts say, database 0 is looked at.
@@ -57,7 +57,7 @@ export class Comparison {
   }
 
   async #compare(number: number): Promise<void> {
-    const { here, there } = this.#wish;
+    const { here, there } = this.#options;
     for await (const page of there.scan(number)) {
       const keys = this.#wanted(page);
       this.#found.keys += keys.length;
@@ -74,8 +74,8 @@ export class Comparison {
 
   #wanted(page: readonly Key[]): readonly Key[] {
     this.#scanned += page.length;
-    this.#wish.onProgress(this.#found.keys, this.#scanned / Math.max(1, this.#inAll));
-    return page.filter((key) => !this.#wish.isSkipped(key));
+    this.#options.onProgress(this.#found.keys, this.#scanned / Math.max(1, this.#inAll));
+    return page.filter((key) => !this.#options.isSkipped(key));
   }
 
   async #suspect(database: number, keys: readonly Key[]): Promise<void> {

@@ -25,7 +25,7 @@ const SAMPLE_BYTES_MAX = 2 << 20;
 /** So many keys of a Piazza are drawn from one place. */
 const RUN_KEYS = 25;
 
-export interface SampleWish {
+export interface SampleOptions {
   /** Any node of the other side. */
   readonly other: Endpoint;
   readonly direction: 'in' | 'out';
@@ -38,25 +38,25 @@ export interface SampleWish {
 }
 
 /** One line for each difference, and none if all is well. Writers must stand still. `context.call.signal` ends it. */
-export function sampleDifferences(context: Context, wish: SampleWish): Promise<readonly string[]> {
+export function sampleDifferences(context: Context, options: SampleOptions): Promise<readonly string[]> {
   return inScope(context.call.signal, async (signal) => {
     const [here, there] = await Promise.all([
       Store.open(ownEndpoints(context), signal),
-      Store.open([wish.other], signal),
+      Store.open([options.other], signal),
     ]);
-    const [source, target] = wish.direction === 'in' ? [there, here] : [here, there];
+    const [source, target] = options.direction === 'in' ? [there, here] : [here, there];
     const sides = new Sides({
       here,
       there,
       signal,
-      catchUp: wish.catchUp,
+      catchUp: options.catchUp,
       wallMs: () => context.world.wallMs(),
     });
     const counts = await source.counts();
-    const lines = [...(await countDifferences(source, target, counts, wish))];
+    const lines = [...(await countDifferences(source, target, counts, options))];
     const inAll = keysInAll(counts);
     for (const [number, { keys }] of counts) {
-      const sample = await sampleOf(source, number, { share: keys / inAll, inAll }, wish);
+      const sample = await sampleOf(source, number, { share: keys / inAll, inAll }, options);
       const { differences, changing } = await sides.verdict(number, await sides.suspects(number, sample));
       for (const { key, what } of differences) lines.push(`${keyText(number, key)}: ${what}`);
       for (const key of changing) lines.push(`${keyText(number, key)}: it is still being written`);
@@ -69,7 +69,7 @@ async function countDifferences(
   source: Store,
   target: Store,
   before: Keyspace,
-  { catchUp, direction, skip, mayKeepExpired = false }: SampleWish,
+  { catchUp, direction, skip, mayKeepExpired = false }: SampleOptions,
 ): Promise<readonly string[]> {
   await catchUp();
   const copied = await target.counts();
@@ -99,7 +99,7 @@ async function sampleOf(
   source: Store,
   number: number,
   { share, inAll }: { readonly share: number; readonly inAll: number },
-  { skip }: SampleWish,
+  { skip }: SampleOptions,
 ): Promise<readonly Key[]> {
   const database = await source.database(number);
   if (database === undefined) return [];

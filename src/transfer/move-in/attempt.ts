@@ -1,7 +1,7 @@
 /** A move in under one id, by PSYNC or by scan: until it is cut over, is to be given up, is interrupted, or must begin anew. */
 import { counted } from '../../common/text/amounts.ts';
 import { AbortedError, PiazzaError } from '../../client/errors.ts';
-import { sampleDifferences, type SampleWish } from '../compare/sample.ts';
+import { sampleDifferences, type SampleOptions } from '../compare/sample.ts';
 import { moveError } from '../move-error.ts';
 import { endMove } from '../move/commit.ts';
 import type { Mover, Plan } from '../move/plan.ts';
@@ -30,7 +30,7 @@ export interface AttemptMeans extends Surroundings {
 }
 
 interface Way {
-  readonly mover: Mover & Pick<SampleWish, 'mayKeepExpired'>;
+  readonly mover: Mover & Pick<SampleOptions, 'mayKeepExpired'>;
   readonly witness: Witness;
   masters(): Promise<readonly Server[]>;
   /** Lines for after the cut-over. */

@@ -5,7 +5,7 @@ import { type Endpoint, Server } from '../remote/server.ts';
 import type { Sources } from '../remote/sources.ts';
 import { freeBytesAt } from '../spool/spool.ts';
 
-export interface CheckWish {
+export interface CheckOptions {
   readonly skip: readonly string[];
   /** Of the spool; undefined if there is none. */
   readonly dir: string | undefined;
@@ -14,7 +14,7 @@ export interface CheckWish {
 /** The check selects databases, so it has connections of its own. */
 export async function findingsAbout(
   sources: Sources,
-  { skip, dir }: CheckWish,
+  { skip, dir }: CheckOptions,
   context: Context,
 ): Promise<readonly CheckFinding[]> {
   const open = (endpoint: Endpoint): Promise<Server> =>

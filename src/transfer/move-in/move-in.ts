@@ -9,7 +9,7 @@ import type { Move } from '../../common/move.ts';
 import { findingText, hasObstacle } from '../check/finding.ts';
 import { newMoveId, Target } from '../cluster/target.ts';
 import { moveError } from '../move-error.ts';
-import type { Wish } from '../move/orders.ts';
+import type { OrderOptions } from '../move/orders.ts';
 import type { Outcome, Surroundings } from '../move/supervisor.ts';
 import { withSignal } from '../tasks.ts';
 import type { Endpoint } from '../remote/server.ts';
@@ -31,18 +31,22 @@ const STATE_MS_MAX = 2_000;
 const BOTH_OPEN =
   'the cluster has ended this move, but the source is not fenced, so writes may be missing: if compare finds any, empty the cluster, and begin again with another --dir';
 
-export interface MoveInWish {
+export interface MoveInOptions {
   /** Reads the options. It is not called unless the source is needed. */
   source(kept: Access | undefined): Promise<{ readonly endpoint: Endpoint; readonly access: Access }>;
   /** Undefined: as in the spool. */
   readonly by: MoveRecord['by'];
   readonly skip: readonly string[] | undefined;
-  readonly order: Wish | undefined;
+  readonly order: OrderOptions | undefined;
   readonly listenMs: number;
 }
 
 /** For a move that is cut over. */
-export function reportDone(record: MoveRecord, order: Wish | undefined, say: (line: string) => void): void {
+export function reportDone(
+  record: MoveRecord,
+  order: OrderOptions | undefined,
+  say: (line: string) => void,
+): void {
   for (const line of wayBackOf(record)) say(line);
   if (order?.kind === 'give-up')
     throw moveError('this move is cut over, and cannot be given up: move-out leads back');
@@ -52,17 +56,17 @@ export function reportDone(record: MoveRecord, order: Wish | undefined, say: (li
 export class MoveIn {
   readonly #around: Surroundings;
   readonly #spool: Spool;
-  readonly #wish: MoveInWish;
+  readonly #options: MoveInOptions;
 
-  constructor(around: Surroundings, spool: Spool, wish: MoveInWish) {
+  constructor(around: Surroundings, spool: Spool, options: MoveInOptions) {
     this.#around = around;
     this.#spool = spool;
-    this.#wish = wish;
+    this.#options = options;
   }
 
   /** Returns false if it was interrupted. */
   async run(): Promise<boolean> {
-    const [{ context, reporter }, spool, { order }] = [this.#around, this.#spool, this.#wish];
+    const [{ context, reporter }, spool, { order }] = [this.#around, this.#spool, this.#options];
     if (spool.hasMove && (await this.#recover())) {
       await deleteSources(spool);
       await spool.update({ stage: 'done' });
@@ -86,7 +90,7 @@ export class MoveIn {
     const hasEnded = state?.id === id && state.stage === 'ended';
     if (fences.length === 0 && hasEnded) throw moveError(BOTH_OPEN);
     if (fences.length === 0) return false;
-    const { endpoint } = await this.#wish.source(from);
+    const { endpoint } = await this.#options.source(from);
     if (hasEnded && (await areFenced(fences, endpoint, context.call.signal))) return true;
     await liftFences({ endpoint, spool, world: context.world, say: reporter.say });
     if (hasEnded) throw moveError(BOTH_OPEN);
@@ -97,7 +101,7 @@ export class MoveIn {
 
   async #move(): Promise<Outcome> {
     const [{ context }, spool] = [this.#around, this.#spool];
-    const { endpoint, access } = await this.#wish.source(spool.hasMove ? spool.record.from : undefined);
+    const { endpoint, access } = await this.#options.source(spool.hasMove ? spool.record.from : undefined);
     const sources = await Sources.open(endpoint, context.call);
     try {
       const target = await Target.open(context);
@@ -109,7 +113,7 @@ export class MoveIn {
   }
 
   async #start(target: Target, sources: Sources, from: Access): Promise<void> {
-    const [{ context, reporter }, spool, { by, skip = [] }] = [this.#around, this.#spool, this.#wish];
+    const [{ context, reporter }, spool, { by, skip = [] }] = [this.#around, this.#spool, this.#options];
     const findings = await findingsAbout(
       sources,
       { skip, dir: by === 'scan' ? undefined : spool.dir },
@@ -138,7 +142,7 @@ export class MoveIn {
   }
 
   async #attempts(target: Target, sources: Sources, endpoint: Endpoint): Promise<Outcome> {
-    const [spool, { listenMs }] = [this.#spool, this.#wish];
+    const [spool, { listenMs }] = [this.#spool, this.#options];
     for (let restarts = 0; ; restarts += 1) {
       const isNew = spool.record.stage === 'beginning';
       await this.#enter(target);
@@ -168,7 +172,7 @@ export class MoveIn {
 
   #expectSameOptions(): void {
     const { record } = this.#spool;
-    const { by, skip = record.skip } = this.#wish;
+    const { by, skip = record.skip } = this.#options;
     if (by !== undefined && by !== (record.by ?? 'psync')) throw new RestartError('--by has changed');
     if (!isDeepStrictEqual(new Set(skip), new Set(record.skip))) throw new RestartError('--skip has changed');
   }
@@ -176,7 +180,7 @@ export class MoveIn {
   async #restart({ message, needsScan }: RestartError, restarts: number, { slots }: Sources): Promise<void> {
     const [{ say }, spool] = [this.#around.reporter, this.#spool];
     const { record } = spool;
-    const { by = record.by, skip = record.skip } = this.#wish;
+    const { by = record.by, skip = record.skip } = this.#options;
     if (needsScan && by === 'psync') throw moveError(`${message}; --by scan does without it`);
     if (restarts >= RESTARTS_MAX)
       throw moveError(

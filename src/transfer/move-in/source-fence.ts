@@ -9,7 +9,7 @@
 import { formatAddress } from '../../common/address.ts';
 import type { PiazzaError } from '../../client/errors.ts';
 import { moveError } from '../move-error.ts';
-import type { CutOverWish } from '../move/orders.ts';
+import type { CutOverOptions } from '../move/orders.ts';
 import type { Fence } from '../move/plan.ts';
 import { unlessAborted } from '../tasks.ts';
 import type { Server } from '../remote/server.ts';
@@ -39,7 +39,7 @@ export class SourceFence implements Fence {
   readonly #witness: Witness;
   #masters: readonly Server[] = [];
   #replicas: readonly SourceReplica[] = [];
-  #wish: CutOverWish | undefined;
+  #options: CutOverOptions | undefined;
   /** By the name of each master and replica. */
   #raisings = new Map<string, Raising>();
   #isFenced = false;
@@ -58,20 +58,20 @@ export class SourceFence implements Fence {
     return this.#masters;
   }
 
-  async prepare(wish: CutOverWish, signal: AbortSignal): Promise<void> {
+  async prepare(options: CutOverOptions, signal: AbortSignal): Promise<void> {
     const { spool, say } = this.#means;
-    this.#wish = wish;
+    this.#options = options;
     this.#masters = await unlessAborted(this.#find(), signal);
     const unknown = this.#masters.filter((server) => this.#recordOf(server) === undefined);
     const found = await unlessAborted(Promise.all(unknown.map(settingsOf)), signal);
-    if (found.includes(undefined) && !wish.areWritersStopped)
+    if (found.includes(undefined) && !options.areWritersStopped)
       throw cannotFence(unknown[found.indexOf(undefined)]);
     const finding = Promise.all(this.#masters.map((master) => replicasOf(master, signal)));
     this.#replicas = (await unlessAborted(finding, signal)).flat();
     const ofReplicas = this.#replicas
       .filter((one) => this.#recordOf(one) === undefined)
       .map(({ own }) => own);
-    if (!wish.areWritersStopped)
+    if (!options.areWritersStopped)
       say('fencing the writers of the source; if this process dies now, run it again at once');
     await spool.update({
       fences: [...spool.record.fences, ...found, ...ofReplicas].filter((record) => record !== undefined),
@@ -86,7 +86,7 @@ export class SourceFence implements Fence {
     this.#raisings = new Map(raisings);
     const open = this.#masters.find(({ name }) => this.#raisings.get(name) !== 'fenced');
     this.#isFenced = open === undefined;
-    if (open !== undefined && this.#wish?.areWritersStopped !== true) throw cannotFence(open);
+    if (open !== undefined && this.#options?.areWritersStopped !== true) throw cannotFence(open);
     if (signal.aborted) return;
     await this.#witness.begin(this.#masters);
     if (!this.#isFenced) this.#watched = this.#means.world.sleep(STILL_MS, signal);
@@ -148,7 +148,7 @@ export class SourceFence implements Fence {
     const [doubt] = observations;
     if (doubt === undefined) return;
     const unwatched = `the writers cannot be watched: ${doubt.line}`;
-    if (this.#wish?.isUnverified !== true)
+    if (this.#options?.isUnverified !== true)
       throw moveError(
         `${unwatched}; if you are sure that they stand still, say --writers-stopped --unverified`,
       );

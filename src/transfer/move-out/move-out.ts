@@ -14,7 +14,7 @@ import { sampleDifferences } from '../compare/sample.ts';
 import { newMoveId, Target } from '../cluster/target.ts';
 import { moveError } from '../move-error.ts';
 import { endMove } from '../move/commit.ts';
-import type { Wish } from '../move/orders.ts';
+import type { OrderOptions } from '../move/orders.ts';
 import { type Outcome, supervise, type Surroundings } from '../move/supervisor.ts';
 import { withSignal } from '../tasks.ts';
 import { scanMoverOut } from '../scan/movers.ts';
@@ -29,16 +29,16 @@ const COMMIT_MS_MAX = 5_000;
 
 const WAY_BACK = `the source stays fenced; to let it take writes again: ${LIFTING}`;
 
-export interface MoveOutWish {
+export interface MoveOutOptions {
   /** Reads the options. */
   target(kept: Access | undefined): Promise<{ readonly endpoint: Endpoint; readonly access: Access }>;
   /** Undefined: as in the directory. */
   readonly skip: readonly string[] | undefined;
-  readonly order: Wish | undefined;
+  readonly order: OrderOptions | undefined;
 }
 
 /** For a move that is cut over. */
-export function reportDone(order: Wish | undefined, say: (line: string) => void): void {
+export function reportDone(order: OrderOptions | undefined, say: (line: string) => void): void {
   say(WAY_BACK);
   if (order?.kind === 'give-up')
     throw moveError('this move is cut over, and cannot be given up: move-in leads back');
@@ -57,26 +57,28 @@ export async function liftAnyFence(context: Context, say: (line: string) => void
 export class MoveOut {
   readonly #around: Surroundings;
   readonly #directory: OutDirectory;
-  readonly #wish: MoveOutWish;
+  readonly #options: MoveOutOptions;
 
-  constructor(around: Surroundings, directory: OutDirectory, wish: MoveOutWish) {
+  constructor(around: Surroundings, directory: OutDirectory, options: MoveOutOptions) {
     this.#around = around;
     this.#directory = directory;
-    this.#wish = wish;
+    this.#options = options;
   }
 
   /** Returns false if it was interrupted. */
   async run(): Promise<boolean> {
     const [{ context, reporter }, directory] = [this.#around, this.#directory];
-    const { endpoint, access } = await this.#wish.target(directory.hasMove ? directory.record.to : undefined);
+    const { endpoint, access } = await this.#options.target(
+      directory.hasMove ? directory.record.to : undefined,
+    );
     await (directory.hasMove ? this.#resume(access) : this.#start(endpoint, access));
     const cluster = await Target.open(withSignal(context, new AbortController().signal));
     const fence = new ClusterFence(cluster, directory, reporter.say);
     const piazza = directory.record.isToPiazza ? await contextAt(endpoint, context) : undefined;
     try {
-      if (await this.#recover(fence, piazza)) reportDone(this.#wish.order, reporter.say);
+      if (await this.#recover(fence, piazza)) reportDone(this.#options.order, reporter.say);
       else {
-        const isGivenUp = this.#wish.order?.kind === 'give-up';
+        const isGivenUp = this.#options.order?.kind === 'give-up';
         const outcome = isGivenUp ? 'give-up' : await this.#move(endpoint, fence, piazza);
         if (outcome === 'interrupted') return false;
         if (outcome === 'give-up') await this.#giveUp(endpoint, piazza);
@@ -89,7 +91,7 @@ export class MoveOut {
   }
 
   async #start(endpoint: Endpoint, to: Access): Promise<void> {
-    const [{ context, reporter }, { skip = [] }] = [this.#around, this.#wish];
+    const [{ context, reporter }, { skip = [] }] = [this.#around, this.#options];
     const findings = await checkMoveOut(context, endpoint, skip);
     for (const finding of findings) reporter.say(findingText(finding));
     if (hasObstacle(findings)) throw moveError('the move has not begun: remove each obstacle first');
@@ -108,7 +110,7 @@ export class MoveOut {
   async #resume(to: Access): Promise<void> {
     const [directory, { addresses }] = [this.#directory, this.#around.context.target];
     const { record, dir } = directory;
-    const { skip = record.skip } = this.#wish;
+    const { skip = record.skip } = this.#options;
     const addressOf = ({ url }: Access): string => url.replace(/^.*[/@]/, '');
     if (!record.from.some((address) => addresses.includes(address)))
       throw new UsageError(`the move in ${dir} is from ${record.from.join(',')}: name that with --connect`);

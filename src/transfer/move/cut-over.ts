@@ -7,7 +7,7 @@ import type { World } from '../context.ts';
 import { AbortedError, type PiazzaError } from '../../client/errors.ts';
 import { moveError } from '../move-error.ts';
 import { isCaughtUp, leftOf, progressLine, secondsText } from './progress.ts';
-import type { CutOverWish } from './orders.ts';
+import type { CutOverOptions } from './orders.ts';
 import type { Mover, Plan } from './plan.ts';
 import { percentText, type Reporter } from './reporter.ts';
 import { controllerWithin, unlessAborted } from '../tasks.ts';
@@ -26,15 +26,15 @@ export interface CutOverMeans {
 }
 
 /** Returns how long writers were held. */
-export async function cutOver(plan: Plan, wish: CutOverWish, means: CutOverMeans): Promise<number> {
+export async function cutOver(plan: Plan, options: CutOverOptions, means: CutOverMeans): Promise<number> {
   const { world, signal } = means;
-  await untilCaughtUp(plan.mover, wish, means);
+  await untilCaughtUp(plan.mover, options, means);
   const pause = controllerWithin(signal);
   try {
-    await plan.fence.prepare(wish, signal);
+    await plan.fence.prepare(options, signal);
     const startMs = world.monotonicMs();
-    if (!wish.areWritersStopped)
-      void world.sleep(wish.pauseMs * (1 - COMMIT_SHARE), pause.signal).then(() => pause.abort());
+    if (!options.areWritersStopped)
+      void world.sleep(options.pauseMs * (1 - COMMIT_SHARE), pause.signal).then(() => pause.abort());
     await copyRest(plan, pause.signal);
     await plan.commit();
     return world.monotonicMs() - startMs;
@@ -44,7 +44,7 @@ export async function cutOver(plan: Plan, wish: CutOverWish, means: CutOverMeans
     await plan.fence.lift();
     if (!isLate) throw error;
     throw moveError(
-      `it would hold writers for more than ${secondsText(wish.pauseMs)}: try again, or allow more with --pause`,
+      `it would hold writers for more than ${secondsText(options.pauseMs)}: try again, or allow more with --pause`,
     );
   } finally {
     pause.abort();
@@ -66,7 +66,7 @@ async function copyRest(plan: Plan, signal: AbortSignal): Promise<void> {
 
 async function untilCaughtUp(
   mover: Mover,
-  wish: CutOverWish,
+  options: CutOverOptions,
   { world, say, signal }: CutOverMeans,
 ): Promise<void> {
   const line = (): string => progressLine(mover.progress, undefined, percentText);
@@ -76,7 +76,7 @@ async function untilCaughtUp(
   for (; !isCaughtUp(mover.progress); await world.sleep(LOOK_MS, signal)) {
     const now = { phase: mover.progress.phase, left: leftOf(mover.progress), atMs: world.monotonicMs() };
     if (signal.aborted) throw new AbortedError(true);
-    if (now.phase === 'waiting' && wish.areWritersStopped) return;
+    if (now.phase === 'waiting' && options.areWritersStopped) return;
     if (now.phase === 'waiting')
       throw moveError(
         'all keys are still to be copied: stop the writers, and run this again with --writers-stopped',

@@ -5,14 +5,14 @@ import type { Context } from '../context.ts';
 import { AbortedError, PiazzaError } from '../../client/errors.ts';
 import { moveError } from '../move-error.ts';
 import { MoveDirectory, type RecordFile } from '../spool/move-directory.ts';
-import { Orders, sendOrder, type Wish } from './orders.ts';
+import { Orders, sendOrder, type OrderOptions } from './orders.ts';
 import { Reporter } from './reporter.ts';
 import type { Surroundings } from './supervisor.ts';
 
 export interface Launch<Record> {
   readonly dir: string;
   readonly file: RecordFile<Record>;
-  readonly order: Wish | undefined;
+  readonly order: OrderOptions | undefined;
   /** The complaint if another process has the directory, and there is no order for it. */
   readonly running: string;
   /** Returns false if it was interrupted. */

@@ -12,7 +12,7 @@ import { parsed } from '../spool/records.ts';
 import { Changes } from '../changes.ts';
 import type { Reporter } from './reporter.ts';
 
-export interface CutOverWish {
+export interface CutOverOptions {
   readonly kind: 'cut-over';
   /** The operator has stopped the writers, so it needs no fence, and may take any time. */
   readonly areWritersStopped: boolean;
@@ -22,10 +22,10 @@ export interface CutOverWish {
   readonly pauseMs: number;
 }
 
-export type Wish = CutOverWish | { readonly kind: 'give-up' };
+export type OrderOptions = CutOverOptions | { readonly kind: 'give-up' };
 
 export interface Order {
-  readonly wish: Wish;
+  readonly wish: OrderOptions;
   /** It is on the command line of this process, which ends with it. */
   readonly isOwn: boolean;
   /** Aborts when it is withdrawn. */
@@ -39,7 +39,7 @@ interface Answer {
   readonly code?: string | undefined;
 }
 
-const wishShape = union<Wish>({
+const optionsShape = union<OrderOptions>({
   'cut-over': { areWritersStopped: flag, isUnverified: optional(flag), pauseMs: integer(1, 2 ** 31 - 1) },
   'give-up': {},
 });
@@ -56,7 +56,7 @@ export class Orders {
   #current: (Order & { readonly socket?: Socket }) | undefined;
   readonly #changes = new Changes();
 
-  constructor(reporter: Reporter, own: Wish | undefined) {
+  constructor(reporter: Reporter, own: OrderOptions | undefined) {
     this.#reporter = reporter;
     this.#current = own && { wish: own, isOwn: true, signal: new AbortController().signal };
   }
@@ -66,11 +66,12 @@ export class Orders {
     const gone = new AbortController();
     socket.unref().on('close', () => gone.abort());
     linesFrom(socket).once('line', (line) => {
-      const wish = parsed(line, wishShape);
-      if (wish === undefined) return answer(socket, moveError('the running move does not know this order'));
+      const options = parsed(line, optionsShape);
+      if (options === undefined)
+        return answer(socket, moveError('the running move does not know this order'));
       if (this.#current !== undefined)
         return answer(socket, moveError(`another --${this.#current.wish.kind} is under way`));
-      this.#current = { wish, isOwn: false, signal: gone.signal, socket };
+      this.#current = { wish: options, isOwn: false, signal: gone.signal, socket };
       this.#reporter.echo = (said) => void socket.write(jsonLine({ line: said }));
       this.#changes.notify();
     });
@@ -92,13 +93,13 @@ export class Orders {
 /** Resolves when the holder of the lock has carried it out. The signal withdraws it, and the answer says what has come of it. */
 export async function sendOrder(
   holder: Socket,
-  wish: Wish,
+  options: OrderOptions,
   say: Reporter['say'],
   signal: AbortSignal,
 ): Promise<void> {
   const withdraw = (): void => void holder.destroy();
   signal.addEventListener('abort', withdraw);
-  holder.write(jsonLine(wish));
+  holder.write(jsonLine(options));
   try {
     for await (const received of holder.destroyed ? [] : linesFrom(holder)) {
       const { line = '', isDone, code } = parsed(received, answerShape) ?? {};
@@ -117,7 +118,7 @@ export async function sendOrder(
   throw new PiazzaError('UNCERTAIN', why, false);
 }
 
-const jsonLine = (value: Wish | Answer): string => `${JSON.stringify(value)}\n`;
+const jsonLine = (value: OrderOptions | Answer): string => `${JSON.stringify(value)}\n`;
 
 function answer(socket: Socket, error: PiazzaError | undefined): void {
   socket.end(jsonLine(error === undefined ? { isDone: true } : { code: error.code, line: error.message }));

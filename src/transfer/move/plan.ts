@@ -1,6 +1,6 @@
 /** What `supervisor.ts` and `cut-over.ts` need to know of a move, in or out. All errors are `PiazzaError`s of one line. */
 import type { MoveProgress } from './progress.ts';
-import type { CutOverWish } from './orders.ts';
+import type { CutOverOptions } from './orders.ts';
 
 export interface Mover {
   readonly progress: MoveProgress;
@@ -15,7 +15,7 @@ export interface Mover {
 /** Keeps writers from the source. Each cut-over calls these in this order, up to the first that fails; `lift` only then. */
 export interface Fence {
   /** All that can be done before writers are held. It makes durable what `lift` needs after a crash. */
-  prepare(wish: CutOverWish, signal: AbortSignal): Promise<void>;
+  prepare(options: CutOverOptions, signal: AbortSignal): Promise<void>;
   raise(signal: AbortSignal): Promise<void>;
   /** Just before the commit: rejects if a write has passed, or could have. */
   verify(signal: AbortSignal): Promise<void>;

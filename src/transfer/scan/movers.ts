@@ -13,7 +13,7 @@ import { RedisWriter } from './redis-writer.ts';
 import { StoreDestination } from './store-destination.ts';
 import { StoreSource } from './store-source.ts';
 
-interface Wish {
+interface MoversOptions {
   /** If the target is a Piazza, this move must have begun there. */
   readonly moveId: string;
   /** Patterns of keys to leave out, as in KEYS. */
@@ -22,12 +22,12 @@ interface Wish {
   readonly say: (line: string) => void;
 }
 
-export interface MoveInWish extends Wish {
+export interface MoveInOptions extends MoversOptions {
   /** Any node of the source. */
   readonly from: Endpoint;
 }
 
-export interface MoveOutWish extends Wish {
+export interface MoveOutOptions extends MoversOptions {
   /** Any node of the target. */
   readonly to: Endpoint;
   /** If that is a Piazza. */
@@ -36,21 +36,21 @@ export interface MoveOutWish extends Wish {
   readonly fenceId: () => string | undefined;
 }
 
-export function scanMoverIn(context: Context, wish: MoveInWish): ScanMover {
-  const openSource = reopening(wish.from);
-  return moverOf(context, wish, async (listener, signal) => {
+export function scanMoverIn(context: Context, options: MoveInOptions): ScanMover {
+  const openSource = reopening(options.from);
+  return moverOf(context, options, async (listener, signal) => {
     const own = await Store.open(ownEndpoints(context), signal);
-    const writer = await PiazzaWriter.open(await targetOf(context, signal), wish.moveId);
+    const writer = await PiazzaWriter.open(await targetOf(context, signal), options.moveId);
     const [store, wallMs] = [await openSource(signal), () => context.world.wallMs()];
     const source = await StoreSource.open({ store, listener, wallMs, signal });
     return { source, target: new StoreDestination(own, writer) };
   });
 }
 
-export function scanMoverOut(context: Context, wish: MoveOutWish): ScanMover {
-  const { moveId, piazza, fenceId } = wish;
-  const openTarget = reopening(wish.to);
-  return moverOf(context, wish, async (listener, signal) => {
+export function scanMoverOut(context: Context, options: MoveOutOptions): ScanMover {
+  const { moveId, piazza, fenceId } = options;
+  const openTarget = reopening(options.to);
+  return moverOf(context, options, async (listener, signal) => {
     const other = await openTarget(signal);
     const writer = await (piazza === undefined
       ? RedisWriter.open(other, moveId)
@@ -67,7 +67,7 @@ export function scanMoverOut(context: Context, wish: MoveOutWish): ScanMover {
   });
 }
 
-const moverOf = ({ world }: Context, { skip, say }: Wish, open: OpenEnds): ScanMover =>
+const moverOf = ({ world }: Context, { skip, say }: MoversOptions, open: OpenEnds): ScanMover =>
   new ScanMover({ open, world, say, isSkipped: skipping(skip) });
 
 /** It repeats no write after the signal, so none can overtake those of the next ends. */

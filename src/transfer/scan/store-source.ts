@@ -6,7 +6,7 @@ import { type Listener, Tracking } from '../remote/tracking.ts';
 import { type Found, valuesOf } from '../remote/values.ts';
 import type { Pages, Source } from './ends.ts';
 
-export interface SourceWish {
+export interface SourceOptions {
   readonly store: Store;
   readonly listener: Listener;
   readonly wallMs: () => number;
@@ -17,23 +17,23 @@ export interface SourceWish {
 
 export class StoreSource implements Source {
   readonly reports: Source['reports'];
-  readonly #wish: SourceWish;
+  readonly #options: SourceOptions;
   readonly #tracking: Tracking | undefined;
   /** How often SWAPDB was called there, which Redis does not report. Undefined: it does not say; the check warns of that. */
   #swaps: number | undefined;
 
-  static async open(wish: SourceWish): Promise<StoreSource> {
-    return new StoreSource(wish, await Tracking.open(wish.store, wish.listener, wish.signal));
+  static async open(options: SourceOptions): Promise<StoreSource> {
+    return new StoreSource(options, await Tracking.open(options.store, options.listener, options.signal));
   }
 
-  private constructor(wish: SourceWish, tracking: Tracking | undefined) {
-    this.#wish = wish;
+  private constructor(options: SourceOptions, tracking: Tracking | undefined) {
+    this.#options = options;
     this.#tracking = tracking;
-    this.reports = tracking === undefined ? 'none' : wish.store.isPiazza ? 'all' : 'not-groups';
+    this.reports = tracking === undefined ? 'none' : options.store.isPiazza ? 'all' : 'not-groups';
   }
 
   async flush(isLast: boolean): Promise<void> {
-    const { store, listener, awaitLastReports } = this.#wish;
+    const { store, listener, awaitLastReports } = this.#options;
     if (isLast) await awaitLastReports?.();
     await Promise.all([this.#tracking?.flush(), store.check()]);
     if (store.isPiazza) return;
@@ -43,25 +43,25 @@ export class StoreSource implements Source {
   }
 
   counts(): Promise<Keyspace> {
-    return this.#wish.store.counts();
+    return this.#options.store.counts();
   }
 
   scan(database: number, type?: string): Pages {
-    return this.#wish.store.scan(database, type);
+    return this.#options.store.scan(database, type);
   }
 
   missing(database: number, keys: readonly Key[]): Promise<readonly Key[]> {
-    return this.#wish.store.missing(database, keys);
+    return this.#options.store.missing(database, keys);
   }
 
   async *read(number: number, keys: readonly Key[]): AsyncGenerator<readonly Found[]> {
-    const { store, wallMs } = this.#wish;
+    const { store, wallMs } = this.#options;
     const database = await store.database(number);
     if (database === undefined) yield keys.map((key) => ({ key, value: undefined }));
     else yield* valuesOf(database, keys, wallMs);
   }
 
   libraries(): Promise<readonly string[] | undefined> {
-    return this.#wish.store.libraries();
+    return this.#options.store.libraries();
   }
 }

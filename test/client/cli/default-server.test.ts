@@ -24,8 +24,8 @@ async function connected(ports: Ports, argv: readonly string[], env: World['env'
       if (typeof answer === 'string') throw new ConnectionError(dial, answer);
       yield answer;
     },
-    connect: (wish) => {
-      options = wish;
+    connect: (given) => {
+      options = given;
       return Promise.resolve(mapCluster());
     },
   });

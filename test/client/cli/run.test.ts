@@ -142,8 +142,8 @@ describe('piazza-client', () => {
       const cluster = mapCluster();
       const world = stringWorld(cluster, {
         env,
-        connect: (wish) => {
-          options = { addresses: wish.addresses, timeoutMs: wish.timeoutMs };
+        connect: (options) => {
+          options = { addresses: options.addresses, timeoutMs: options.timeoutMs };
           return Promise.resolve(cluster);
         },
       });

@@ -52,16 +52,16 @@ describe('the placement', () => {
   describe('as a law', () => {
     it('gives every partition as many different members as it can have', () => {
       fc.assert(
-        fc.property(cluster, ({ slaves, ...wish }) => {
+        fc.property(cluster, ({ slaves, ...options }) => {
           const placement = placementOf(
             ringOf(
               slaves.map((name) => slaveId(`s${name}`)),
-              wish.tokens,
+              options.tokens,
             ),
-            wish,
+            options,
           );
-          const wanted = wish.replicas === 0 ? slaves.length : Math.min(wish.replicas, slaves.length);
-          expect(placement).to.have.length(wish.partitions);
+          const wanted = options.replicas === 0 ? slaves.length : Math.min(options.replicas, slaves.length);
+          expect(placement).to.have.length(options.partitions);
           for (const members of placement) {
             expect(members).to.have.length(wanted);
             expect(new Set(members).size).to.equal(wanted);
@@ -72,17 +72,17 @@ describe('the placement', () => {
 
     it('lets no slave own more than the bound', () => {
       fc.assert(
-        fc.property(cluster, ({ slaves, ...wish }) => {
-          fc.pre(wish.tokens > 1 && slaves.length > 0);
+        fc.property(cluster, ({ slaves, ...options }) => {
+          fc.pre(options.tokens > 1 && slaves.length > 0);
           const placement = placementOf(
             ringOf(
               slaves.map((name) => slaveId(`s${name}`)),
-              wish.tokens,
+              options.tokens,
             ),
-            wish,
+            options,
           );
           expect(fullest(countOf(placement, 0, 1))).to.be.at.most(
-            Math.ceil((1.25 * wish.partitions) / slaves.length),
+            Math.ceil((1.25 * options.partitions) / slaves.length),
           );
         }),
       );
@@ -90,31 +90,31 @@ describe('the placement', () => {
 
     it('follows from who is there, and not from who came first', () => {
       fc.assert(
-        fc.property(cluster, ({ slaves, ...wish }) => {
+        fc.property(cluster, ({ slaves, ...options }) => {
           const names = slaves.map((name) => slaveId(`s${name}`));
-          const there = placementOf(ringOf(names, wish.tokens), wish);
-          expect(placementOf(ringOf(names.toReversed(), wish.tokens), wish)).to.deep.equal(there);
+          const there = placementOf(ringOf(names, options.tokens), options);
+          expect(placementOf(ringOf(names.toReversed(), options.tokens), options)).to.deep.equal(there);
         }),
       );
     });
 
     it('agrees with a twin that searches sorted arrays', () => {
       fc.assert(
-        fc.property(cluster, ({ slaves, ...wish }) => {
+        fc.property(cluster, ({ slaves, ...options }) => {
           const names = slaves.map((name) => slaveId(`s${name}`));
-          expect(placementOf(ringOf(names, wish.tokens), wish)).to.deep.equal(twinOf(names, wish));
+          expect(placementOf(ringOf(names, options.tokens), options)).to.deep.equal(twinOf(names, options));
         }),
       );
     });
   });
 
   describe('with one token each', () => {
-    const wish = settings(256, 2, 1);
+    const options = settings(256, 2, 1);
 
     it('gives each partition to the successor of its point, and the copy to the next', () => {
       for (const slaves of [1, 2, 3, 7, 16]) {
         const ring = ringOf(named(slaves, `r${slaves}-`), 1);
-        placementOf(ring, wish).forEach((members, partition) => {
+        placementOf(ring, options).forEach((members, partition) => {
           const owner = successor(ring, point(pointOf(partition, 256)));
           const copy = owner && successor(ring, point(owner.token + 1));
           expect(members).to.deep.equal(slaves === 1 ? [owner?.slave] : [owner?.slave, copy?.slave]);
@@ -132,7 +132,7 @@ describe('the placement', () => {
 
     it("makes a slave's copies what its predecessor owns", () => {
       const ring = ringOf(named(7, 's'), 1);
-      const placement = placementOf(ring, wish);
+      const placement = placementOf(ring, options);
       for (const [slave] of ring.tokensOf) {
         const before = [...walk(ring, point(hash32(`${slave}#0`)))].at(-1);
         const previous = placement.flatMap((members, partition) => (members[1] === slave ? [partition] : []));
@@ -145,10 +145,10 @@ describe('the placement', () => {
 
     it('lets the range of a dead slave fall whole to its one successor, and moves nothing else', () => {
       const ring = ringOf(named(7, 's'), 1);
-      const before = placementOf(ring, wish);
+      const before = placementOf(ring, options);
       for (const [dead] of ring.tokensOf) {
         const heir = successor(ring, point(hash32(`${dead}#0`) + 1))?.slave;
-        placementOf(leave(ring, dead), wish).forEach(([owner], partition) => {
+        placementOf(leave(ring, dead), options).forEach(([owner], partition) => {
           const was = before[partition]?.[0];
           expect(owner).to.equal(was === dead ? heir : was);
         });
@@ -224,16 +224,16 @@ interface Moves {
 }
 
 /** How much moves when one slave joins, and when it leaves again, in shares of the least that must. */
-function movesOf(wish: { partitions: number; slaves: readonly number[]; rings: number }): Moves {
+function movesOf(options: { partitions: number; slaves: readonly number[]; rings: number }): Moves {
   const sums = { moved: 0, mean: 0, held: 0, copied: 0, memberships: 0 };
-  const placing = settings(wish.partitions, 2, 32);
-  for (const slaves of wish.slaves) {
-    for (let seed = 0; seed < wish.rings; seed += 1) {
+  const placing = settings(options.partitions, 2, 32);
+  for (const slaves of options.slaves) {
+    for (let seed = 0; seed < options.rings; seed += 1) {
       const ring = ringOf(named(slaves, `r${seed}-`), 32);
       const guest = slaveId('guest');
       const without = placementOf(ring, placing);
       const withGuest = placementOf(join(ring, guest, 32), placing);
-      sums.mean += wish.partitions / (slaves + 1);
+      sums.mean += options.partitions / (slaves + 1);
       withGuest.forEach((members, partition) => {
         const before = without[partition] ?? [];
         sums.moved += members[0] === before[0] ? 0 : 1;

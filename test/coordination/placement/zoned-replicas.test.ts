@@ -49,12 +49,12 @@ describe('copies across zones', () => {
   describe('as a law', () => {
     it('lie in as many zones as they can, and evenly over them', () => {
       fc.assert(
-        fc.property(cluster, ({ slaves, ...wish }) => {
+        fc.property(cluster, ({ slaves, ...options }) => {
           const zones = zonesOf(slaves);
           const names = namesOf(slaves);
           const all = new Set(names.map((slave) => zoneOf(zones, slave)));
-          const wanted = wish.replicas === 0 ? names.length : Math.min(wish.replicas, names.length);
-          for (const members of placementOf(ringOf(names, wish.tokens), wish, zones)) {
+          const wanted = options.replicas === 0 ? names.length : Math.min(options.replicas, names.length);
+          for (const members of placementOf(ringOf(names, options.tokens), options, zones)) {
             expect(new Set(members).size, 'different slaves').to.equal(wanted);
             const held = members.map((slave) => zoneOf(zones, slave));
             expect(new Set(held).size, 'different zones').to.equal(Math.min(wanted, all.size));
@@ -71,22 +71,22 @@ describe('copies across zones', () => {
 
     it('follow from who is there, and not from who came first', () => {
       fc.assert(
-        fc.property(cluster, ({ slaves, ...wish }) => {
-          const there = placementOf(ringOf(namesOf(slaves), wish.tokens), wish, zonesOf(slaves));
+        fc.property(cluster, ({ slaves, ...options }) => {
+          const there = placementOf(ringOf(namesOf(slaves), options.tokens), options, zonesOf(slaves));
           const turned = slaves.toReversed();
-          expect(placementOf(ringOf(namesOf(turned), wish.tokens), wish, zonesOf(turned))).to.deep.equal(
-            there,
-          );
+          expect(
+            placementOf(ringOf(namesOf(turned), options.tokens), options, zonesOf(turned)),
+          ).to.deep.equal(there);
         }),
       );
     });
 
     it('leave owners where they are', () => {
       fc.assert(
-        fc.property(cluster, ({ slaves, ...wish }) => {
-          const ring = ringOf(namesOf(slaves), wish.tokens);
-          expect(placementOf(ring, wish, zonesOf(slaves)).map(([owner]) => owner)).to.deep.equal(
-            placementOf(ring, wish).map(([owner]) => owner),
+        fc.property(cluster, ({ slaves, ...options }) => {
+          const ring = ringOf(namesOf(slaves), options.tokens);
+          expect(placementOf(ring, options, zonesOf(slaves)).map(([owner]) => owner)).to.deep.equal(
+            placementOf(ring, options).map(([owner]) => owner),
           );
         }),
       );
@@ -94,14 +94,14 @@ describe('copies across zones', () => {
 
     it('are what they are without zones where no two slaves share one', () => {
       fc.assert(
-        fc.property(cluster, fc.func(fc.boolean()), ({ slaves, ...wish }, isNamed) => {
-          const ring = ringOf(namesOf(slaves), wish.tokens);
+        fc.property(cluster, fc.func(fc.boolean()), ({ slaves, ...options }, isNamed) => {
+          const ring = ringOf(namesOf(slaves), options.tokens);
           const zones = new Map(
             namesOf(slaves)
               .filter((slave) => isNamed(slave))
               .map((slave) => [slave, `only ${slave}`]),
           );
-          expect(placementOf(ring, wish, zones)).to.deep.equal(placementOf(ring, wish));
+          expect(placementOf(ring, options, zones)).to.deep.equal(placementOf(ring, options));
         }),
       );
     });
@@ -147,9 +147,9 @@ describe('copies across zones', () => {
         const guest = slaveId('guest');
         const withGuest = new Map(zoned).set(guest, 'zone-0');
         const ring = ringOf(zoned.keys(), 32);
-        const wish = { partitions: 256, replicas: 2, tokens: 32 };
-        const before = placementOf(ring, wish, zoned);
-        placementOf(join(ring, guest, 32), wish, withGuest).forEach((members, partition) => {
+        const options = { partitions: 256, replicas: 2, tokens: 32 };
+        const before = placementOf(ring, options, zoned);
+        placementOf(join(ring, guest, 32), options, withGuest).forEach((members, partition) => {
           sums.copied += members.filter((member) => before[partition]?.includes(member) === false).length;
           sums.due += Number(members.includes(guest));
         });

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { epoch, type SlaveId, slaveId } from '../../../src/common/ids.ts';
-import type { Wish } from '../../../src/common/message/control.ts';
+import type { MembersRequest } from '../../../src/common/message/control.ts';
 import type { Member, SlaveRecord } from '../../../src/common/view.ts';
 import { selfGovernedStep } from '../../../src/coordination/reconfiguration/self-governed.ts';
 import type { Situation, Step } from '../../../src/coordination/reconfiguration/situation.ts';
@@ -62,7 +62,7 @@ function stepOf(one: Case): Step | undefined {
 
 const nameOf = ({ slave, store }: Member): string => (store === storeOf(slave) ? slave : `new ${slave}`);
 
-const textOf = ({ comes, goes, leads }: Wish): string =>
+const textOf = ({ comes, goes, leads }: MembersRequest): string =>
   [comes && `${nameOf(comes)} comes`, goes && `${nameOf(goes)} goes`, leads && `${leads} leads`]
     .filter((part) => part !== undefined)
     .join(', ');
@@ -72,7 +72,7 @@ function wished(one: Case): string {
   return step?.kind === 'wish' ? textOf(step.wish) : (step?.kind ?? 'nothing');
 }
 
-describe('what is wished for members that govern themselves', () => {
+describe('which members are wanted for members that govern themselves', () => {
   const cases: readonly (readonly [what: string, one: Case, expected: string])[] = [
     ['nothing, if all is as it should be', { members: 'abc', wanted: 'abc' }, 'nothing'],
     ['another slave for a dead one', { members: 'abc', wanted: 'abd', alive: 'abde' }, 'd comes, c goes'],

@@ -50,7 +50,7 @@ export const leases: readonly Bug[] = [
       },
       {
         file: DATA_COMMANDS,
-        find: 'return readRefusalOf(this.#state, handed, now, at) ?? reply;',
+        find: 'return readRefusalOf(this.#state, inFlight, now, at) ?? reply;',
         replace: 'return reply;',
       },
     ],

@@ -13,14 +13,14 @@ const network: Network = {
 
 const USUAL = '127.0.0.1';
 
-interface Wish {
+interface OwnAddressOptions {
   readonly host?: string;
   readonly advertise?: string;
   readonly coordination: readonly string[];
   readonly typed?: string;
 }
 
-const complaint = ({ host = USUAL, advertise = host, coordination, typed = '--id b' }: Wish) =>
+const complaint = ({ host = USUAL, advertise = host, coordination, typed = '--id b' }: OwnAddressOptions) =>
   unreachableComplaint(
     { host, advertise, coordination: coordination.flatMap((text) => parseAddress(text) ?? []) },
     typed.split(' '),
@@ -28,7 +28,8 @@ const complaint = ({ host = USUAL, advertise = host, coordination, typed = '--id
   );
 
 /** The line that it says to type. */
-const line = async (wish: Wish): Promise<string | undefined> => (await complaint(wish))?.split('\n  ')[1];
+const line = async (options: OwnAddressOptions): Promise<string | undefined> =>
+  (await complaint(options))?.split('\n  ')[1];
 
 describe('a slave that would tell others to dial the loop', () => {
   it('is told what to type, as it was typed, with its own address', async () => {

@@ -5,7 +5,7 @@
 import { invariant } from '../../../src/common/invariant.ts';
 import { isAuthority } from '../../../src/slave/replication/replica.ts';
 import { cluster, configuration, exchange, P, SETTINGS, type SlaveBench, storeOf } from './slave-bench.ts';
-import type { Wish } from '../../../src/common/message/control.ts';
+import type { MembersRequest } from '../../../src/common/message/control.ts';
 import { epoch, slaveId } from '../../../src/common/ids.ts';
 import { instant } from '../../../src/common/time.ts';
 
@@ -93,10 +93,10 @@ export class RaftGroup {
   }
 
   wish(
-    wish: Omit<Wish, 'partition' | 'epoch'>,
+    options: Omit<MembersRequest, 'partition' | 'epoch'>,
     number: number = this.owner.replica.configuration.epoch,
   ): void {
-    const partitions = [{ partition: P, epoch: epoch(number), ...wish }];
+    const partitions = [{ partition: P, epoch: epoch(number), ...options }];
     this.owner.control({ kind: 'wish', partitions });
     this.talk();
   }

@@ -7,7 +7,7 @@ import { Redis } from 'ioredis';
 import { ClusterProcesses, HOST } from '../processes/cluster-processes.ts';
 import type { Program } from '../processes/program.ts';
 import type { ToolEnd } from '../processes/tools.ts';
-import { OldRedis, type OldRedisWish } from './old-redis.ts';
+import { OldRedis, type OldRedisOptions } from './old-redis.ts';
 import { runClient, startClient } from './trial.ts';
 
 export class MoveFixture {
@@ -38,8 +38,8 @@ export class MoveFixture {
     this.#ends.push(end);
   }
 
-  async startOld(wish: OldRedisWish): Promise<OldRedis> {
-    const old = await OldRedis.start(wish);
+  async startOld(options: OldRedisOptions): Promise<OldRedis> {
+    const old = await OldRedis.start(options);
     this.atEnd(() => old.stop());
     return old;
   }

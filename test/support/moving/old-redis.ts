@@ -14,7 +14,7 @@ export const PASSWORD = 'pass/word#of@mover';
 
 const SLOTS = 16_384;
 
-export interface OldRedisWish {
+export interface OldRedisOptions {
   readonly program: string;
   /** More than one: a Redis Cluster. */
   readonly masters?: number;
@@ -29,22 +29,22 @@ export class OldRedis {
   readonly servers: RealRedis[] = [];
   /** A connection to each master, with all rights. */
   readonly nodes: Redis[] = [];
-  readonly #wish: OldRedisWish;
+  readonly #options: OldRedisOptions;
   readonly #authority: Authority | undefined;
   readonly #clients: (Redis | Cluster)[] = [];
 
-  private constructor(wish: OldRedisWish) {
-    this.#wish = wish;
-    if (wish.secretsDir === undefined) return;
-    this.#authority = new Authority(wish.secretsDir);
+  private constructor(options: OldRedisOptions) {
+    this.#options = options;
+    if (options.secretsDir === undefined) return;
+    this.#authority = new Authority(options.secretsDir);
     for (const name of ['server', 'client']) this.#authority.sign(name);
     writeFileSync(this.#file('password'), `${PASSWORD}\r\n`);
   }
 
-  static async start(wish: OldRedisWish): Promise<OldRedis> {
-    const old = new OldRedis(wish);
+  static async start(options: OldRedisOptions): Promise<OldRedis> {
+    const old = new OldRedis(options);
     try {
-      for (let count = 0; count < (wish.masters ?? 1); count += 1) await old.#add();
+      for (let count = 0; count < (options.masters ?? 1); count += 1) await old.#add();
       if (old.#isCluster) await old.#join();
       return old;
     } catch (error) {
@@ -96,7 +96,7 @@ export class OldRedis {
   }
 
   get #isCluster(): boolean {
-    return (this.#wish.masters ?? 1) > 1;
+    return (this.#options.masters ?? 1) > 1;
   }
 
   get #entry(): RedisOptions {
@@ -108,11 +108,11 @@ export class OldRedis {
   }
 
   #file(name: string): string {
-    return join(this.#wish.secretsDir ?? '', name);
+    return join(this.#options.secretsDir ?? '', name);
   }
 
   async #add(): Promise<void> {
-    const { program, rules = ['+@all'], options = [] } = this.#wish;
+    const { program, rules = ['+@all'], options = [] } = this.#options;
     const tlsPort = await freePort();
     const secure = [
       ...`--tls-port ${tlsPort} --tls-cluster ${this.#isCluster ? 'yes' : 'no'}`.split(' '),

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { OldRedis, type OldRedisWish, PASSWORD } from '../../support/moving/old-redis.ts';
+import { OldRedis, type OldRedisOptions, PASSWORD } from '../../support/moving/old-redis.ts';
 import { moveInUnderLoad, runClient, startClient } from '../../support/moving/trial.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { type Program, until } from '../../support/processes/program.ts';
@@ -24,8 +24,8 @@ describeWith(redis7(), 'a move in', function (program) {
   const fenceOf = async (node: Redis): Promise<unknown> =>
     ((await node.config('GET', 'min-replicas-to-write')) as string[])[1];
 
-  async function follow(wish: Partial<OldRedisWish>, ...args: readonly string[]): Promise<Program> {
-    old = await OldRedis.start({ program, ...wish });
+  async function follow(options: Partial<OldRedisOptions>, ...args: readonly string[]): Promise<Program> {
+    old = await OldRedis.start({ program, ...options });
     await old.client().set('key', 'value');
     follower = startClient(cluster.ports.port, 'move-in', '--dir', dir, ...old.optionsAs('from'), ...args);
     await follower.line('caught up');

@@ -221,8 +221,8 @@ describe('heartbeats over UDP', () => {
 
   it('cannot be listened for on a port that is taken', async () => {
     const ignored = { keyOf: () => KEY, onHeartbeat: () => undefined, onFailure: fail };
-    const wish = { ...ignored, host: '127.0.0.1', port: listener.port };
-    const error: unknown = await listenForHeartbeats(wish).catch((refusal: unknown) => refusal);
+    const options = { ...ignored, host: '127.0.0.1', port: listener.port };
+    const error: unknown = await listenForHeartbeats(options).catch((refusal: unknown) => refusal);
     expect(error).to.have.property('code', 'EADDRINUSE');
   });
 

@@ -47,14 +47,14 @@ export const restore: Command = (parser, run) =>
         try {
           const work = new Restore(context, path === '-' ? 'standard input' : path, source);
           const pattern = match === undefined ? undefined : plainWord(match);
-          const wish = {
+          const options = {
             merge,
             isPartly: partly === true,
             isStringsOnly: stringsOnly === true,
             match: pattern,
             users,
           };
-          const isDone = await work[check ? 'check' : 'run'](wish, reportOf(context));
+          const isDone = await work[check ? 'check' : 'run'](options, reportOf(context));
           return isDone ? exit.done : exit.refused;
         } finally {
           await source.close();

@@ -9,7 +9,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { createInterface, type Interface } from 'node:readline';
 import { StringDecoder } from 'node:string_decoder';
 
-import type { Conversation, ConversationWish } from '../world.ts';
+import type { Conversation, ConversationOptions } from '../world.ts';
 
 const HISTORY_LINES_MAX = 1_000;
 
@@ -30,7 +30,7 @@ export interface ConversationPlace {
 export class ReadlineConversation implements Conversation {
   readonly #interface: Interface;
   readonly #place: ConversationPlace;
-  readonly #wish: ConversationWish;
+  readonly #options: ConversationOptions;
   /** Lines that were typed before they were asked for. */
   readonly #ahead: string[] = [];
   #waiting: ((line: string | undefined) => void) | undefined;
@@ -40,9 +40,9 @@ export class ReadlineConversation implements Conversation {
   /** The terminal has sent bytes that are not UTF-8 since the last line. */
   #isGarbled = false;
 
-  constructor(place: ConversationPlace, wish: ConversationWish) {
+  constructor(place: ConversationPlace, options: ConversationOptions) {
     this.#place = place;
-    this.#wish = wish;
+    this.#options = options;
     this.#history = place.terminal ? readHistory(place.historyFile) : [];
     this.#watchBytes();
     this.#interface = createInterface({
@@ -52,7 +52,7 @@ export class ReadlineConversation implements Conversation {
       history: [...this.#history],
       historySize: HISTORY_LINES_MAX,
       removeHistoryDuplicates: true,
-      completer: (typed: string) => wish.complete(typed),
+      completer: (typed: string) => options.complete(typed),
     });
     this.#listen();
     place.signal.addEventListener('abort', () => {
@@ -86,7 +86,7 @@ export class ReadlineConversation implements Conversation {
     if (this.#place.terminal)
       writeHistory(
         this.#place.historyFile,
-        this.#history.filter((line) => this.#wish.worthKeeping(line)),
+        this.#history.filter((line) => this.#options.worthKeeping(line)),
       );
     return Promise.resolve();
   }

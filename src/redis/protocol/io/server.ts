@@ -165,13 +165,13 @@ export interface RespServerOptions {
 
 /** Starts listening. Rejects if it cannot, for instance because the port is taken. */
 export async function serveResp(options: RespServerOptions): Promise<RespServer> {
-  const { host, port, limits, sockets: wish = 'auto', encryption, log } = options;
+  const { host, port, limits, sockets: given = 'auto', encryption, log } = options;
   const files = filesMax();
   const clients = new Clients(
     { ...respLimits, ...limitsForMemory(), connectionsMax: clientsMaxOf(files), ...limits },
     options,
   );
-  const sockets = await socketsOf(wish);
+  const sockets = await socketsOf(given);
   const manner = {
     backlog: BACKLOG,
     keepAliveMs: KEEP_ALIVE_MS,

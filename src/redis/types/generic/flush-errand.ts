@@ -16,7 +16,7 @@ import {
   type Question,
   startsOf,
   TOGETHER,
-  type Wanted,
+  type KeysQuery,
   WAS_SWAPPED,
 } from '../../commands/errand.ts';
 import { noView } from '../../commands/errors.ts';
@@ -165,7 +165,7 @@ function* flushKeyByKey(flushing: Flushing, database: number, places: Place[]): 
 /** Deletes one page from each of these places on. Returns where more keys follow. */
 function* deletePages(
   flushing: Flushing,
-  page: Pick<Wanted, 'database' | 'count'>,
+  page: Pick<KeysQuery, 'database' | 'count'>,
   places: readonly Place[],
 ): Asking<readonly Place[]> {
   const { partitions, isSlotBySlot } = flushing;
@@ -197,7 +197,7 @@ function* swapsNow(
 /** One for each of so many equal runs of slots that has keys. */
 function deletionsOf(
   keys: readonly Buffer[],
-  { partitions, database }: Pick<Wanted, 'partitions' | 'database'>,
+  { partitions, database }: Pick<KeysQuery, 'partitions' | 'database'>,
   runs: number,
 ): readonly Question[] {
   const byRun = new Map<Partition, Buffer[]>();

@@ -5,13 +5,13 @@
  *     remove    elected anew, with the shorter list
  *     hand over hold writes back ─► the heir has everything ─► close for good ─► "take over" ─► the heir is elected
  *
- * The coordination server wishes for these changes, one at a time, and the owner carries them out (`Wish`). Two lists
+ * The coordination server wishes for these changes, one at a time, and the owner carries them out (`MembersRequest`). Two lists
  * that follow each other differ in one member, so any majority of one has a member in common with any majority of the
  * other. That holds only from list to list. Therefore an owner changes nothing before it is open: then a majority holds
  * an entry of its epoch, and with that no older list can elect anybody any more (R13).
  */
 import { epoch, type Epoch, type SlaveId } from '../../../common/ids.ts';
-import type { Newcomer, Wish } from '../../../common/message/control.ts';
+import type { Newcomer, MembersRequest } from '../../../common/message/control.ts';
 import { after } from '../../../common/time.ts';
 import { type Member, sameMember } from '../../../common/view.ts';
 import { dropGrow, giveUp, startGrow } from '../../migration/sender.ts';
@@ -31,15 +31,15 @@ const EPOCHS_TO_WAIT = 16;
 /** How long new writes may be held back for a hand-over. */
 const HAND_OVER_MS = 1_000;
 
-export function onWish(replica: Replica, wish: Wish, host: Host): void {
+export function onMembersRequest(replica: Replica, membersRequest: MembersRequest, host: Host): void {
   const { role, configuration, partition } = replica;
   if (role.kind !== 'owner' || role.phase !== 'open' || isFenced(replica)) return;
   // It was planned for other members (R15). The coordination server may not have heard of these.
-  if (configuration.epoch !== wish.epoch) host.out.elected.push({ partition, configuration });
-  else fulfil(replica, role, wish, host);
+  if (configuration.epoch !== membersRequest.epoch) host.out.elected.push({ partition, configuration });
+  else fulfil(replica, role, membersRequest, host);
 }
 
-function fulfil(replica: Replica, role: Owner, { comes, goes, leads }: Wish, host: Host): void {
+function fulfil(replica: Replica, role: Owner, { comes, goes, leads }: MembersRequest, host: Host): void {
   if (role.grow !== undefined && !isFor(role.grow, comes)) dropGrow(replica, host);
   if (comes !== undefined) copyTo(replica, role, { comes, goes }, host);
   // An owner does not remove itself, and need not be asked to lead (R15).

@@ -77,7 +77,7 @@ const elections: Elections<Replica, Host> = {
   onSupport: voters.onSupport,
   onTakeOver: members.onTakeOver,
   refuse: voters.refuse,
-  onWish: members.onWish,
+  onMembersRequest: members.onMembersRequest,
   admit: members.admit,
 };
 

@@ -19,7 +19,7 @@ import type { Partition } from '../../../common/ids.ts';
 import { after, FOREVER, type Instant, sooner } from '../../../common/time.ts';
 import { checkpointSome } from '../../replication/checkpointer.ts';
 import { isAuthority } from '../../replication/replica.ts';
-import { type Pause, type PausedPart, replicasAmong, type SnapshotWish, type State } from '../../state.ts';
+import { type Pause, type PausedPart, replicasAmong, type SnapshotOptions, type State } from '../../state.ts';
 
 /** How long writes may wait. A client notices a second, and hardly this. */
 export const PAUSE_MS = 200;
@@ -27,10 +27,10 @@ export const PAUSE_MS = 200;
 /** Whether new writes must wait, whatever their partition. */
 export const isPaused = ({ pauses }: State): boolean => pauses.size > 0;
 
-export function onSnapshotWish(state: State, wish: SnapshotWish): void {
-  if (wish.kind === 'fill') checkpointSome(replicasAmong(state, wish.partitions), state.host);
-  else if (wish.kind === 'pause') begin(state, wish.name, wish.partitions);
-  else end(state, wish.name);
+export function onSnapshotOptions(state: State, options: SnapshotOptions): void {
+  if (options.kind === 'fill') checkpointSome(replicasAmong(state, options.partitions), state.host);
+  else if (options.kind === 'pause') begin(state, options.name, options.partitions);
+  else end(state, options.name);
 }
 
 /** The effect `paused` says what becomes of it. */

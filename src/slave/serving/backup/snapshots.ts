@@ -39,7 +39,7 @@ import { key, type Partition } from '../../../common/ids.ts';
 import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
 import { after, type Instant, type Stamp } from '../../../common/time.ts';
 import { isAuthority, isOpen, type Replica } from '../../replication/replica.ts';
-import type { SnapshotWish, State } from '../../state.ts';
+import type { SnapshotOptions, State } from '../../state.ts';
 import type { Table } from '../../storage/tables.ts';
 import { isOwnerNow } from '../authority.ts';
 import { ownersTime } from '../committed-reads.ts';
@@ -82,7 +82,7 @@ export interface SnapshotHost {
   wall(): Stamp;
   isAwake(): boolean;
   /** Hands a wish to the machine. */
-  wish(wish: SnapshotWish): void;
+  wish(options: SnapshotOptions): void;
   /** Makes the machine renew its leases. */
   tellUse(now: Instant): void;
   /** Runs `then` when others have confirmed the partitions of which this slave is not sure. `since`: when it was asked. */

@@ -17,7 +17,7 @@ import { unlessDamaged } from '../damage.ts';
 import type { DataCommands } from '../data-commands.ts';
 import { CLUSTERDOWN } from '../../replication/history.ts';
 import { clockOf } from '../../replication/replica.ts';
-import type { Wanted } from '../request.ts';
+import type { ClientCommand } from '../request.ts';
 import { emptyingWrite } from './flush.ts';
 import { databasesIn, keysPageOf } from '../scan.ts';
 import type { State } from '../../state.ts';
@@ -93,7 +93,7 @@ function ask(around: Around, question: Question, hear: (reply: Reply) => void): 
   data.write(client, question.kind === 'flush' ? emptyingWrite(state, question) : deletionOf(question));
 }
 
-function deletionOf({ partition, database, keys }: Question & { readonly kind: 'delete' }): Wanted {
+function deletionOf({ partition, database, keys }: Question & { readonly kind: 'delete' }): ClientCommand {
   const [first] = keys;
   const run = spec && runOf(spec);
   invariant(first !== undefined && run !== undefined, 'a deletion names a key');

@@ -18,10 +18,10 @@ import { KeyMap } from '../../../common/util/key-map.ts';
 import type { Changed } from '../../../redis/keyspace/entry.ts';
 import type { State } from '../../state.ts';
 import { latestOf } from '../read-view.ts';
-import type { Wanted } from '../request.ts';
+import type { ClientCommand } from '../request.ts';
 
 /** `words`: what follows FLUSH. */
-export function flushWriteIn(state: State, [index, word, swaps]: readonly Buffer[]): Wanted | Failure {
+export function flushWriteIn(state: State, [index, word, swaps]: readonly Buffer[]): ClientCommand | Failure {
   const partition = partitionIn(index, state.view?.settings.partitions);
   const database = word && databaseFrom(word, DATABASES_MAX);
   if (partition instanceof Failure) return partition;
@@ -39,7 +39,11 @@ const FEW = { records: PAGE_KEYS, bytes: 1 << 20 };
 const DELETED_MAX = { records: 10_000, bytes: 32 << 20 };
 
 /** `database` undefined: all. */
-export const flushWrite = (state: State, partition: Partition, database: number | undefined): Wanted => ({
+export const flushWrite = (
+  state: State,
+  partition: Partition,
+  database: number | undefined,
+): ClientCommand => ({
   partition,
   slot: slotsOf(partition, state.view?.settings.partitions ?? 1).first,
   keys: [],
@@ -52,7 +56,7 @@ export const flushWrite = (state: State, partition: Partition, database: number 
 export function emptyingWrite(
   state: State,
   { partition, database, swaps }: Omit<FlushQuestion, 'kind'>,
-): Wanted {
+): ClientCommand {
   const wanted = flushWrite(state, partition, database);
   if (state.view?.settings.partitions !== 1) return wanted;
   const isOfAll = database === undefined;

@@ -22,7 +22,7 @@ import { Refusal, TOO_MUCH, TOO_SLOW } from '../../../redis/keyspace/refusal.ts'
 import { isScript } from '../../../redis/scripting/script-words.ts';
 import { type Unchecked, uncheckedIn } from '../../../redis/session/transactions/packed-commands.ts';
 import type { State } from '../../state.ts';
-import type { Wanted } from '../request.ts';
+import type { ClientCommand } from '../request.ts';
 import { clearSome } from './clearing.ts';
 
 const APPLY = Buffer.from('APPLY');
@@ -36,7 +36,7 @@ const elsewhere = new Failure('CROSSSLOT one of its keys is in another partition
 const noDatabase = new Failure('ERR DB index is out of range');
 
 /** `words`: what follows APPLY. */
-export function batchWrite(state: State, words: readonly Buffer[]): Wanted | Failure {
+export function batchWrite(state: State, words: readonly Buffer[]): ClientCommand | Failure {
   const partitions = state.view?.settings.partitions;
   const batch = batchIn(words, partitions);
   if (batch instanceof Failure) return batch;

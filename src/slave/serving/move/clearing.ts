@@ -9,14 +9,14 @@ import { CLUSTERDOWN } from '../../replication/history.ts';
 import type { Replica } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
 import { costOfKey } from '../../storage/expired.ts';
-import type { Wanted } from '../request.ts';
+import type { ClientCommand } from '../request.ts';
 import { committedOf } from '../scan.ts';
 
 /** How many short keys one such write deletes. That takes some milliseconds. */
 const BUDGET = 4_096;
 
 /** `words`: what follows MOVE. The reply is the number of deleted keys: 0 once the partition is empty. */
-export function clearingWrite(state: State, words: readonly Buffer[]): Wanted | Failure {
+export function clearingWrite(state: State, words: readonly Buffer[]): ClientCommand | Failure {
   const partitions = state.view?.settings.partitions;
   const clearing = clearingIn(words, partitions);
   if (clearing instanceof Failure) return clearing;

@@ -68,7 +68,7 @@ describe('elections', () => {
     expect(group.owner.replica.configuration.epoch).to.be.above(3);
   });
 
-  it('replace an owner whose network is sick, although it hears no wish', () => {
+  it('replace an owner whose network is sick, although it hears no request', () => {
     const group = withSickOwner();
     group.pass(3 * LEASE_MS);
     expect(group.owners).to.match(/^[bc]$/);

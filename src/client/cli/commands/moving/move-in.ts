@@ -1,6 +1,6 @@
 import { UsageError } from '../../../errors.ts';
 import { giveUpWithoutSpool } from '../../../../transfer/move-in/endings.ts';
-import { MoveIn, type MoveInWish, reportDone } from '../../../../transfer/move-in/move-in.ts';
+import { MoveIn, type MoveInOptions, reportDone } from '../../../../transfer/move-in/move-in.ts';
 import { findingsAbout } from '../../../../transfer/move-in/check.ts';
 import { holdOrOrder } from '../../../../transfer/move/launch.ts';
 import { millisecondsOf, orderOf, ORDER_OPTIONS, SKIP_OPTION } from './options.ts';
@@ -61,34 +61,35 @@ export const moveIn: Command = (parser, run) =>
         if (words.unverified === true && words['writers-stopped'] !== true)
           throw new Misuse('--unverified belongs to --writers-stopped');
         const order = orderOf(words);
-        const wish: MoveInWish = {
+        const options: MoveInOptions = {
           source: (kept) => endpointOf('from', words, context, kept),
           by: words.by,
           skip: words.skip?.map(plainWord),
           order,
           listenMs: millisecondsOf('listen', words.listen ?? `${order === undefined ? LISTEN_SECONDS : 0}`),
         };
-        if (words.check === true) return check(context, dir, wish);
-        if (dir !== undefined) return move(context, dir, wish);
+        if (words.check === true) return check(context, dir, options);
+        if (dir !== undefined) return move(context, dir, options);
         if (order?.kind !== 'give-up') throw new Misuse('move-in needs --dir, or --check');
         await giveUpWithoutSpool(context, new Reporter(context).say);
         return exit.done;
       }),
   );
 
-async function check(context: Context, dir: string | undefined, wish: MoveInWish): Promise<ExitStatus> {
-  if (wish.order !== undefined) throw new Misuse(`--check and --${wish.order.kind} cannot be given together`);
-  const { endpoint } = await wish.source(undefined);
+async function check(context: Context, dir: string | undefined, options: MoveInOptions): Promise<ExitStatus> {
+  if (options.order !== undefined)
+    throw new Misuse(`--check and --${options.order.kind} cannot be given together`);
+  const { endpoint } = await options.source(undefined);
   const sources = await Sources.open(endpoint, context.call);
-  return reportCheck(context, await findingsAbout(sources, { skip: wish.skip ?? [], dir }, context));
+  return reportCheck(context, await findingsAbout(sources, { skip: options.skip ?? [], dir }, context));
 }
 
-async function move(context: Context, dir: string, wish: MoveInWish): Promise<ExitStatus> {
-  const { order } = wish;
+async function move(context: Context, dir: string, options: MoveInOptions): Promise<ExitStatus> {
+  const { order } = options;
   const record = await recordIn(dir, SPOOL_RECORD);
   if (record === undefined && order !== undefined) throw new UsageError(`there is no move in ${dir}`);
   // Wrong options leave no directory behind.
-  if (record === undefined) await wish.source(undefined);
+  if (record === undefined) await options.source(undefined);
   if (record?.stage === 'done') reportDone(record, order, new Reporter(context).say);
   else
     await holdOrOrder(context, {
@@ -96,7 +97,7 @@ async function move(context: Context, dir: string, wish: MoveInWish): Promise<Ex
       running: `another move-in is running with ${dir}`,
       dir,
       file: SPOOL_RECORD,
-      run: (around, spool) => new MoveIn(around, spool, wish).run(),
+      run: (around, spool) => new MoveIn(around, spool, options).run(),
     });
   return exit.done;
 }

@@ -6,7 +6,7 @@ import { recordIn } from '../../../../transfer/spool/move-directory.ts';
 import {
   liftAnyFence,
   MoveOut,
-  type MoveOutWish,
+  type MoveOutOptions,
   reportDone,
 } from '../../../../transfer/move-out/move-out.ts';
 import { holdOrOrder } from '../../../../transfer/move/launch.ts';
@@ -41,31 +41,32 @@ export const moveOut: Command = (parser, run) =>
         // The parser makes a list of an option that is given twice.
         if (Array.isArray(words.dir)) throw new UsageError('--dir can be given only once');
         const order = orderOf(words);
-        const wish: MoveOutWish = {
+        const options: MoveOutOptions = {
           target: (kept) => endpointOf('to', words, context, kept),
           skip: words.skip?.map(plainWord),
           order,
         };
-        if (words.check === true) return check(context, wish);
-        if (words.dir !== undefined) return move(context, plainWord(words.dir), wish);
+        if (words.check === true) return check(context, options);
+        if (words.dir !== undefined) return move(context, plainWord(words.dir), options);
         if (order?.kind !== 'give-up') throw new Misuse('move-out needs --dir, or --check');
         await liftAnyFence(context, new Reporter(context).say);
         return exit.done;
       }),
   );
 
-async function check(context: Context, wish: MoveOutWish): Promise<ExitStatus> {
-  if (wish.order !== undefined) throw new Misuse(`--check and --${wish.order.kind} cannot be given together`);
-  const { endpoint } = await wish.target(undefined);
-  return reportCheck(context, await checkMoveOut(context, endpoint, wish.skip ?? []));
+async function check(context: Context, options: MoveOutOptions): Promise<ExitStatus> {
+  if (options.order !== undefined)
+    throw new Misuse(`--check and --${options.order.kind} cannot be given together`);
+  const { endpoint } = await options.target(undefined);
+  return reportCheck(context, await checkMoveOut(context, endpoint, options.skip ?? []));
 }
 
-async function move(context: Context, dir: string, wish: MoveOutWish): Promise<ExitStatus> {
-  const { order } = wish;
+async function move(context: Context, dir: string, options: MoveOutOptions): Promise<ExitStatus> {
+  const { order } = options;
   const record = await recordIn(dir, OUT_RECORD);
   if (record === undefined && order !== undefined) throw new UsageError(`there is no move in ${dir}`);
   // Wrong options leave no directory behind.
-  if (record === undefined) await wish.target(undefined);
+  if (record === undefined) await options.target(undefined);
   if (record?.isCutOver === true) reportDone(order, new Reporter(context).say);
   else
     await holdOrOrder(context, {
@@ -73,7 +74,7 @@ async function move(context: Context, dir: string, wish: MoveOutWish): Promise<E
       running: `another move-out is running with ${dir}`,
       dir,
       file: OUT_RECORD,
-      run: (around, directory) => new MoveOut(around, directory, wish).run(),
+      run: (around, directory) => new MoveOut(around, directory, options).run(),
     });
   return exit.done;
 }

@@ -1,7 +1,7 @@
 /** The options that a move in and a move out have in common. */
 import { Misuse } from '../../run-errors.ts';
 import { UsageError } from '../../../errors.ts';
-import type { Wish } from '../../../../transfer/move/orders.ts';
+import type { OrderOptions } from '../../../../transfer/move/orders.ts';
 
 const PAUSE_SECONDS = 3;
 const SECONDS_MAX = 86_400;
@@ -41,7 +41,7 @@ interface Words {
   readonly 'give-up'?: boolean | undefined;
 }
 
-export function orderOf(words: Words): Wish | undefined {
+export function orderOf(words: Words): OrderOptions | undefined {
   const {
     'cut-over': isCutOver = false,
     'give-up': isGiveUp = false,

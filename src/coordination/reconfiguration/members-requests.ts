@@ -1,14 +1,14 @@
 /**
- * Tells owners what is wished for their partitions, and hears what became of it (`--replication raft`).
+ * Tells owners which members are wanted for their partitions, and hears what became of it (`--replication raft`).
  *
  *     wish ─► the owner ─► its members agree ─► elected ─► journaled ─► announced
  *
- * The members decide, and the journal only follows them. So nothing is journaled beforehand. A wish may get lost, and is
+ * The members decide, and the journal only follows them. So nothing is journaled beforehand. A request may get lost, and is
  * sent again until the view shows its result.
  */
 import { addTo } from '../../common/util/add-to.ts';
 import { epoch, type Partition, type SlaveId } from '../../common/ids.ts';
-import type { AdoptedConfiguration, Wish } from '../../common/message/control.ts';
+import type { AdoptedConfiguration, MembersRequest } from '../../common/message/control.ts';
 import type { Configuration } from '../../common/view.ts';
 import { sumCopying } from '../reporting/summary.ts';
 import { configurationAt, isAlive, sendTo, settingsOf, type State } from '../state.ts';
@@ -20,40 +20,43 @@ import { severityIn } from '../sickness/severity.ts';
 
 const REPEAT_MS = 1_000;
 
-type WishStep = Step & { readonly kind: 'wish' };
+type MembersRequestStep = Step & { readonly kind: 'wish' };
 
-/** Sends what is wished now, a limited number of changes at a time, and takes back copies that are not wanted any more. */
-export function sendWishes(state: State, steps: readonly WishStep[]): void {
-  const { wishes, now } = state;
-  const letters = new Map<SlaveId, Wish[]>();
-  for (const { owner, wish } of takeBack(state, steps)) addTo(letters, owner, wish);
+/** Sends which members are wanted now, a limited number of changes at a time, and takes back copies that are not wanted any more. */
+export function sendMembersRequests(state: State, steps: readonly MembersRequestStep[]): void {
+  const { membersRequests, now } = state;
+  const letters = new Map<SlaveId, MembersRequest[]>();
+  for (const { owner, wish: membersRequest } of takeBack(state, steps)) addTo(letters, owner, membersRequest);
   const mayBegin = limitsOf(state);
   for (const step of urgentFirst(steps)) {
-    const { partition, owner, wish } = step;
-    const sent = wishes.get(partition);
+    const { partition, owner, wish: membersRequest } = step;
+    const sent = membersRequests.get(partition);
     if (sent === undefined ? !mayBegin(step) : now - sent.at < REPEAT_MS) continue;
-    if (sent === undefined && wish.comes !== undefined) sumCopying(state, [wish.comes]);
-    wishes.set(partition, { wish, owner, since: sent?.since ?? now, at: now });
-    addTo(letters, owner, wish);
+    if (sent === undefined && membersRequest.comes !== undefined) sumCopying(state, [membersRequest.comes]);
+    membersRequests.set(partition, { wish: membersRequest, owner, since: sent?.since ?? now, at: now });
+    addTo(letters, owner, membersRequest);
   }
   for (const [owner, partitions] of letters) sendTo(state, owner, { kind: 'wish', partitions });
 }
 
-/** Forgets the wishes that are fulfilled or have changed, and returns what tells owners to stop copying. */
-function takeBack(state: State, steps: readonly WishStep[]): readonly Pick<WishStep, 'owner' | 'wish'>[] {
-  const wanted = new Map(steps.map(({ partition, wish }) => [partition, wish]));
-  const ends: Pick<WishStep, 'owner' | 'wish'>[] = [];
-  for (const [partition, { wish, owner }] of state.wishes) {
+/** Forgets the requests that are fulfilled or have changed, and returns what tells owners to stop copying. */
+function takeBack(
+  state: State,
+  steps: readonly MembersRequestStep[],
+): readonly Pick<MembersRequestStep, 'owner' | 'wish'>[] {
+  const wanted = new Map(steps.map(({ partition, wish: membersRequest }) => [partition, membersRequest]));
+  const ends: Pick<MembersRequestStep, 'owner' | 'wish'>[] = [];
+  for (const [partition, { wish: membersRequest, owner }] of state.membersRequests) {
     const next = wanted.get(partition);
-    if (next !== undefined && isSame(next, wish)) continue;
-    state.wishes.delete(partition);
-    const { epoch: planned, comes } = wish;
+    if (next !== undefined && isSame(next, membersRequest)) continue;
+    state.membersRequests.delete(partition);
+    const { epoch: planned, comes } = membersRequest;
     if (next === undefined && comes !== undefined) ends.push({ owner, wish: { partition, epoch: planned } });
   }
   return ends;
 }
 
-const isSame = (a: Wish, b: Wish): boolean =>
+const isSame = (a: MembersRequest, b: MembersRequest): boolean =>
   a.epoch === b.epoch &&
   a.leads === b.leads &&
   a.comes?.store === b.comes?.store &&
@@ -64,25 +67,27 @@ const isSame = (a: Wish, b: Wish): boolean =>
  * Copies are limited for each slave. All other changes close the partition for a moment, so they are limited for the
  * whole cluster.
  */
-function limitsOf(state: State): (step: WishStep) => boolean {
+function limitsOf(state: State): (step: MembersRequestStep) => boolean {
   const busy = new Map<SlaveId, number>();
   let closing = 0;
-  for (const { wish, owner, since } of state.wishes.values()) {
-    if (wish.comes !== undefined) reserve(busy, [owner, wish.comes.slave], Infinity);
+  for (const { wish: membersRequest, owner, since } of state.membersRequests.values()) {
+    if (membersRequest.comes !== undefined) reserve(busy, [owner, membersRequest.comes.slave], Infinity);
     else if (state.now - since < REPEAT_MS) closing += 1;
   }
-  return ({ partition, wish, owner, urgency }) => {
+  return ({ partition, wish: membersRequest, owner, urgency }) => {
     const isLeaving = isAnyLeaving(state, configurationAt(state, partition).members);
-    if (wish.comes !== undefined) {
+    if (membersRequest.comes !== undefined) {
       return reserve(
         busy,
-        [owner, wish.comes.slave],
+        [owner, membersRequest.comes.slave],
         mostReplicas(urgency, isLeaving, state.sessions.get(owner)?.report),
       );
     }
     closing += 1;
     const usual = isLeaving ? ONE_IN.leaving : ONE_IN.balance;
-    const isForSick = [owner, wish.goes?.slave ?? owner].some((slave) => severityIn(state.view, slave) > 0);
+    const isForSick = [owner, membersRequest.goes?.slave ?? owner].some(
+      (slave) => severityIn(state.view, slave) > 0,
+    );
     const oneIn = isForSick ? ONE_IN.stopping : usual;
     return closing <= Math.max(1, settingsOf(state).partitions / oneIn);
   };

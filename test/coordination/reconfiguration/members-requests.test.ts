@@ -96,8 +96,8 @@ describe('wishes', () => {
     const newcomer = (name: string) => ({ ...member(name), start: bench.nonceOf(name) });
     bench.kill(third);
     bench.wait(100);
-    const [wish] = bench.lastSent(owner, 'wish').partitions;
-    expect(wish).to.deep.equal({
+    const [membersRequest] = bench.lastSent(owner, 'wish').partitions;
+    expect(membersRequest).to.deep.equal({
       partition: P,
       epoch: bench.configuration.epoch,
       comes: newcomer(other),
