@@ -6,7 +6,7 @@ import { encodeReply } from '../../src/redis/protocol/writer.ts';
 import type { NamedText } from '../../src/redis/scripting/script-book.ts';
 import { stamp } from '../../src/common/time.ts';
 import type { View } from '../../src/common/view.ts';
-import { DoneWrites } from '../../src/slave/log/done-writes.ts';
+import { DedupTable } from '../../src/slave/log/dedup-table.ts';
 import { LinkOrder, type Ordered, OVERTAKEN, type Sender } from '../../src/slave/serving/link-order.ts';
 import {
   type AtFollower,
@@ -47,7 +47,7 @@ interface Deed {
 export class Model {
   readonly world: World;
   readonly deeds: Deed[][] = Array.from({ length: PARTITIONS }, () => []);
-  readonly accounts = Array.from({ length: PARTITIONS }, () => new DoneWrites());
+  readonly accounts = Array.from({ length: PARTITIONS }, () => new DedupTable());
   readonly issued: { client: number; write: boolean; partition: number }[] = [];
   readonly sockets = new Map<string, Socket>();
   /** The read links'. */
@@ -257,7 +257,7 @@ export class Model {
   }
 
   writeOnce(socket: Socket, request: number, index: number): string {
-    const accounts = this.accounts[index] ?? new DoneWrites();
+    const accounts = this.accounts[index] ?? new DedupTable();
     const once = socket.order.onceOf(socket.order.lane(partition(index)), socket.place);
     const verdict = accounts.judge(once);
     if (verdict.kind === 'done') {

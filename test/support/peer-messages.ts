@@ -4,8 +4,8 @@ import fc from 'fast-check';
 import { key } from '../../src/common/ids.ts';
 import { OK, type Reply } from '../../src/common/reply.ts';
 import { stamp } from '../../src/common/time.ts';
-import type { WriterId } from '../../src/slave/log/account-lines.ts';
-import { DoneWrites } from '../../src/slave/log/done-writes.ts';
+import type { WriterId } from '../../src/slave/log/dedup-lines.ts';
+import { DedupTable } from '../../src/slave/log/dedup-table.ts';
 import { type AppendItem, COPY_MODES, type PeerMessage } from '../../src/slave/peers/messages.ts';
 import type { Effect } from '../../src/redis/keyspace/write-set.ts';
 import { encodePeer } from '../../src/slave/peers/codec.ts';
@@ -27,10 +27,10 @@ const effects: fc.Arbitrary<Effect> = fc.oneof(
 );
 
 /** Of one gateway, with a few answers. */
-const accounts: fc.Arbitrary<DoneWrites> = fc
+const accounts: fc.Arbitrary<DedupTable> = fc
   .array(fc.constantFrom<Reply>(OK, 7, undefined, Buffer.from('x')), { maxLength: 3 })
   .map((replies) => {
-    const made = new DoneWrites();
+    const made = new DedupTable();
     const sender = { writer: 'gateway1' as WriterId, start: 1, after: 0 }; // Eight characters.
     for (const [place, reply] of replies.entries())
       made.note({ ...sender, number: place + 1 }, reply, stamp(1));

@@ -225,7 +225,7 @@ function sendPart(replica: Replica, grow: Grow, host: Host): void {
   grow.askedAt = host.now;
   const bytes = bytesOf(records);
   host.copiedBytes += bytes;
-  const { doneWrites } = replica.table;
+  const { dedupTable } = replica.table;
   const part = {
     partition,
     epoch: grow.base,
@@ -233,11 +233,11 @@ function sendPart(replica: Replica, grow: Grow, host: Host): void {
     number: grow.part,
     committed,
     records: records.map(({ key, stored }) => ({ kind: 'put', key, ...stored }) as const),
-    accounts: grow.isLastPart ? doneWrites.encode() : doneWrites.encodeShort(),
+    dedupEntries: grow.isLastPart ? dedupTable.encode() : dedupTable.encodeShort(),
     stamp: clockOf(replica, host.now),
     isLast: grow.isLastPart,
   };
-  grow.partMs = transferMsOf(bytes + part.accounts.length);
+  grow.partMs = transferMsOf(bytes + part.dedupEntries.length);
   host.out.send(grow.learner.member.slave, { kind: 'copy-part', part });
   noteSent(host.pace, replica, bytes, host.now);
 }

@@ -37,7 +37,7 @@ import {
   writePosition,
 } from './layout.ts';
 import { type AppendItem, COPY_MODES, type EpochItem, type PeerMessage } from './messages.ts';
-import { accountsIn, effectsOf, encodeProposals, type Entry } from '../log/entry.ts';
+import { dedupEntriesIn, effectsOf, encodeProposals, type Entry } from '../log/entry.ts';
 
 type Kind = PeerMessage['kind'];
 type Of<K extends Kind> = Extract<PeerMessage, { readonly kind: K }>;
@@ -263,9 +263,15 @@ const copyPart: Codec<Of<'copy-part'>> = {
     writer.u48(part.number);
     writer.u48(part.committed);
     writer.flag(part.isLast);
-    const { partition, records: effects, accounts: bytes, stamp } = part;
+    const { partition, records: effects, dedupEntries: bytes, stamp } = part;
     const putInto = (target: Buffer, at: number): number => putBytes(target, at, bytes);
-    const carrier = { ...CARRIER, partition, stamp, effects, accounts: { length: bytes.length, putInto } };
+    const carrier = {
+      ...CARRIER,
+      partition,
+      stamp,
+      effects,
+      dedupEntries: { length: bytes.length, putInto },
+    };
     return [seal(writer), ...tailOf(encodeProposals([carrier]))];
   },
   decode(head, tail) {
@@ -278,11 +284,11 @@ const copyPart: Codec<Of<'copy-part'>> = {
     const carrier = carriers?.length === 1 ? carriers[0] : undefined;
     if (carrier === undefined) return undefined;
     const { stamp } = carrier;
-    const [records, accounts] = [effectsOf(carrier), accountsIn(carrier)];
+    const [records, dedupEntries] = [effectsOf(carrier), dedupEntriesIn(carrier)];
     if (!records.every((effect) => effect.kind !== 'patch')) return undefined;
     return {
       kind: 'copy-part',
-      part: { ...about, grow, number, committed, records, accounts, stamp, isLast },
+      part: { ...about, grow, number, committed, records, dedupEntries, stamp, isLast },
     };
   },
 };

@@ -32,7 +32,7 @@
  *     copy-offer     u48 grow │ u48 epoch │ u48 seq of what the learner has
  *     copy-state     u48 grow │ u48 next part │ u8 is onward │ u48 base's epoch │ u48 base's seq
  *     copy-part *    u48 grow │ u48 number │ u48 committed │ u8 is last
- *                    one entry: the records are its effects, and it has all accounts and the partition's clock
+ *                    one entry: the records are its effects, and it has all dedup entries and the partition's clock
  */
 import type { Epoch } from '../../common/ids.ts';
 import type { Configuration, Member } from '../../common/view.ts';

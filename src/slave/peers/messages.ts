@@ -137,8 +137,8 @@ export interface CopyPart extends EpochItem {
   /** The committed point at which the records were read. */
   readonly committed: number;
   readonly records: readonly Effect[];
-  /** The gateways' accounts at that point (`log/done-writes.ts`). */
-  readonly accounts: Buffer;
+  /** The gateways' dedup entries at that point (`log/dedup-table.ts`). */
+  readonly dedupEntries: Buffer;
   /** The partition's clock when they were read. */
   readonly stamp: Stamp;
   readonly isLast: boolean;

@@ -82,8 +82,8 @@ export const answersKeptMs = ({ requestTimeoutMs, now, busy }: Host): number =>
 
 function forgetAnswers({ table, role }: Replica, host: Host): void {
   const keptMs = answersKeptMs(host);
-  table.doneWrites.forgetIdle(table.stamp, keptMs);
-  if (role.kind === 'owner') role.doneWrites.forgetIdle(table.stamp, keptMs);
+  table.dedupTable.forgetIdle(table.stamp, keptMs);
+  if (role.kind === 'owner') role.dedupTable.forgetIdle(table.stamp, keptMs);
 }
 
 /**

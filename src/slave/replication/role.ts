@@ -13,7 +13,7 @@ import { unreachable } from '../../common/invariant.ts';
 import { type Instant, NEVER } from '../../common/time.ts';
 import type { Member } from '../../common/view.ts';
 import type { KeyUses } from '../eviction/key-uses.ts';
-import { DoneWrites } from '../log/done-writes.ts';
+import { DedupTable } from '../log/dedup-table.ts';
 import type { Position } from '../log/position.ts';
 import type { CopyMode, Vote } from '../peers/messages.ts';
 import type { Progress } from './progress.ts';
@@ -74,7 +74,7 @@ export interface Owner {
   /** Requests wait until less of the log is on its way to the followers. */
   isCongested: boolean;
   /** What gateways' writes were answered since it opened and before, including what is not committed yet (E2). */
-  doneWrites: DoneWrites;
+  dedupTable: DedupTable;
   /** The latest vote of the members on writes (`two-phase/voting.ts`). */
   ballot: Ballot | undefined;
   /** Undefined until it first opens. */
@@ -165,7 +165,7 @@ export const newOwner = (seat?: Pick<Owner, 'isSeated' | 'vouchedAt' | 'uses'>):
   calm: undefined,
   heir: undefined,
   isCongested: false,
-  doneWrites: new DoneWrites(),
+  dedupTable: new DedupTable(),
   ballot: undefined,
   uses: seat?.uses,
 });

@@ -1,6 +1,6 @@
 /**
  * Admission to the reply cache, for answers that may be all that is left of what they tell: a `GETDEL` takes the value away.
- * A partition keeps them until they have arrived (`log/done-writes.ts`). So a write is refused before it does anything if
+ * A partition keeps them until they have arrived (`log/dedup-table.ts`). So a write is refused before it does anything if
  * there is no room for its answer, or if that could not be sent.
  */
 import { supports } from '../../common/feature-version.ts';
@@ -10,8 +10,8 @@ import { REPLY_BYTES_MAX } from '../../redis/protocol/scanner.ts';
 import { weightOf } from '../../redis/protocol/writer.ts';
 import { fault } from '../../common/fault.ts';
 import type { Failure, Reply } from '../../common/reply.ts';
-import { SHORT_LENGTH_MAX } from '../log/account-lines.ts';
-import { type DoneWrites, costToKeep, type Kept, nothingKept, type Once } from '../log/done-writes.ts';
+import { SHORT_LENGTH_MAX } from '../log/dedup-lines.ts';
+import { type DedupTable, costToKeep, type Kept, nothingKept, type Once } from '../log/dedup-table.ts';
 import { answersKeptMs } from '../replication/checkpointer.ts';
 import { stampNow } from '../replication/replica.ts';
 import type { State } from '../state.ts';
@@ -25,9 +25,9 @@ const ANSWER_BYTES_MAX = 257 << 20;
  * for them. The last part of a snapshot brings all answers of its partition, so together they must fit in a frame.
  */
 const KEPT_MAX: Readonly<Kept> = {
-  shelves: 48 << 20,
+  replyCaches: 48 << 20,
   clients: 48 << 20,
-  longShelves: ANSWER_BYTES_MAX + (32 << 20),
+  longReplyCaches: ANSWER_BYTES_MAX + (32 << 20),
   longClients: ANSWER_BYTES_MAX + (32 << 20),
 };
 
@@ -60,7 +60,7 @@ export class KeptAnswers {
 
   /** Whether the answer to this write is kept until it has arrived, or why the write is refused. */
   admit(
-    doneWrites: DoneWrites,
+    dedupTable: DedupTable,
     request: Request,
     reply: Reply,
     effects: readonly Effect[],
@@ -68,7 +68,7 @@ export class KeptAnswers {
     const bytes = weightOf(reply);
     if (bytes > REPLY_BYTES_MAX) return replyTooLarge;
     if (!isTaken(request, reply, effects) || (bytes > SHORT_LENGTH_MAX && !this.#keepsLong)) return false;
-    return bytes > ANSWER_BYTES_MAX ? tooLong : (this.#reserveFor(request, doneWrites, bytes) ?? true);
+    return bytes > ANSWER_BYTES_MAX ? tooLong : (this.#reserveFor(request, dedupTable, bytes) ?? true);
   }
 
   /** Slaves of an earlier version would misread them. */
@@ -81,19 +81,19 @@ export class KeptAnswers {
    * Why there is no room; undefined: there is, or nobody would ask for the answer again. After TRYAGAIN the gateway sends the
    * write again. By then it has told which answers it has.
    */
-  #reserveFor({ once, own }: Request, doneWrites: DoneWrites, bytes: number): Failure | undefined {
-    if (own !== undefined) return this.#reserve(doneWrites, own.once, bytes, OF_CLIENTS) ? undefined : noRoom;
-    return once?.hears !== true || this.#reserve(doneWrites, once, bytes, OF_GATEWAYS) ? undefined : notHeard;
+  #reserveFor({ once, own }: Request, dedupTable: DedupTable, bytes: number): Failure | undefined {
+    if (own !== undefined) return this.#reserve(dedupTable, own.once, bytes, OF_CLIENTS) ? undefined : noRoom;
+    return once?.hears !== true || this.#reserve(dedupTable, once, bytes, OF_GATEWAYS) ? undefined : notHeard;
   }
 
-  #reserve(doneWrites: DoneWrites, writer: Once, bytes: number, [short, long]: Kinds): boolean {
+  #reserve(dedupTable: DedupTable, writer: Once, bytes: number, [short, long]: Kinds): boolean {
     const cost = costToKeep(writer, bytes);
     if (cost === 0) return true;
     const kind = bytes > SHORT_LENGTH_MAX ? long : short;
     const kept = (this.#kept ??= this.#count());
     // What is weighed as long may turn out short, so those must not be above their limit either.
     const shortCost = kind === short ? cost : 0;
-    const hasRoom = kept[short] <= KEPT_MAX[short] && doneWrites.canKeep(writer, shortCost);
+    const hasRoom = kept[short] <= KEPT_MAX[short] && dedupTable.canKeep(writer, shortCost);
     if (!hasRoom || kept[kind] + cost > KEPT_MAX[kind]) return false;
     kept[kind] += cost;
     return true;
@@ -101,12 +101,12 @@ export class KeptAnswers {
 
   #count(): Kept {
     const kept = this.#sum();
-    if (KINDS.every((kind) => kept[kind] <= KEPT_MAX.shelves / 2)) return kept;
+    if (KINDS.every((kind) => kept[kind] <= KEPT_MAX.replyCaches / 2)) return kept;
     // Where nothing is written, nobody has looked yet for answers that were kept for long enough.
     const { host, replicas } = this.#state;
     for (const replica of replicas)
       if (replica?.role.kind === 'owner')
-        replica.role.doneWrites.forgetIdle(stampNow(replica, host), answersKeptMs(host));
+        replica.role.dedupTable.forgetIdle(stampNow(replica, host), answersKeptMs(host));
     return this.#sum();
   }
 
@@ -114,11 +114,11 @@ export class KeptAnswers {
     const sum = nothingKept();
     for (const replica of this.#state.replicas) {
       if (replica?.role.kind !== 'owner') continue;
-      const { clients, shelves, longClients, longShelves } = replica.role.doneWrites.kept;
+      const { clients, replyCaches, longClients, longReplyCaches } = replica.role.dedupTable.kept;
       sum.clients += clients;
-      sum.shelves += shelves;
+      sum.replyCaches += replyCaches;
       sum.longClients += longClients;
-      sum.longShelves += longShelves;
+      sum.longReplyCaches += longReplyCaches;
     }
     return sum;
   }

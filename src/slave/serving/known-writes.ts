@@ -1,12 +1,12 @@
 /**
  * Idempotent retries: writes that may have been done before. The gateway numbers its writes, and a client may number its own
- * (`PIAZZA ONCE`). Its partition's dedup table (accounts) tells which of them are done (`log/done-writes.ts`).
+ * (`PIAZZA ONCE`). Its partition's dedup table tells which of them are done (`log/dedup-table.ts`).
  */
 import { UNTIL_MS_MAX } from '../../redis/commands/piazza/once.ts';
 import { fault } from '../../common/fault.ts';
 import type { Failure } from '../../common/reply.ts';
 import type { Stamp } from '../../common/time.ts';
-import { type DoneWrites, LOST, NEW, type Verdict } from '../log/done-writes.ts';
+import { type DedupTable, LOST, NEW, type Verdict } from '../log/dedup-table.ts';
 import type { Own, Request } from './request.ts';
 
 const tooManyWriters = fault(
@@ -15,25 +15,25 @@ const tooManyWriters = fault(
 );
 
 /** Whether the write is to be done, or what it was answered before. The gateway may have numbered it, and its client. */
-export function judge(doneWrites: DoneWrites, { once, own }: Request, now: Stamp): Verdict {
-  const verdict = once === undefined ? NEW : doneWrites.judge(once);
+export function judge(dedupTable: DedupTable, { once, own }: Request, now: Stamp): Verdict {
+  const verdict = once === undefined ? NEW : dedupTable.judge(once);
   if (own === undefined) return verdict;
   // A long answer is kept for the client alone.
-  if (verdict.kind === 'done' && verdict.answer === LOST) return knownOr(verdict, doneWrites.judge(own.once));
+  if (verdict.kind === 'done' && verdict.answer === LOST) return knownOr(verdict, dedupTable.judge(own.once));
   if (verdict.kind !== 'new') return verdict;
-  const ownVerdict = judgeOwn(doneWrites, own, now);
-  if (ownVerdict.kind === 'done' && once !== undefined) doneWrites.note(once, ownVerdict.answer, now);
+  const ownVerdict = judgeOwn(dedupTable, own, now);
+  if (ownVerdict.kind === 'done' && once !== undefined) dedupTable.note(once, ownVerdict.answer, now);
   return ownVerdict;
 }
 
 const knownOr = (lost: Verdict, own: Verdict): Verdict => (own.kind === 'done' ? own : lost);
 
 /** The same for a write that its client has numbered. If it is neither known nor to be done, the answer says why. */
-function judgeOwn(doneWrites: DoneWrites, own: Own, now: Stamp): Verdict {
-  const verdict = doneWrites.judge(own.once);
+function judgeOwn(dedupTable: DedupTable, own: Own, now: Stamp): Verdict {
+  const verdict = dedupTable.judge(own.once);
   // The client has sent a later one meanwhile.
   if (verdict.kind === 'refused') return { kind: 'done', answer: LOST };
-  const refusal = verdict.kind === 'new' ? refusalOf(doneWrites, own, now) : undefined;
+  const refusal = verdict.kind === 'new' ? refusalOf(dedupTable, own, now) : undefined;
   return refusal === undefined ? verdict : { kind: 'done', answer: refusal };
 }
 
@@ -41,8 +41,8 @@ function judgeOwn(doneWrites: DoneWrites, own: Own, now: Stamp): Verdict {
 const untimely = (now: Stamp, why: string): Failure =>
   fault('NOTONCE', `${Math.floor(now)} is the time of its partition, and ${why}`);
 
-function refusalOf(doneWrites: DoneWrites, { once, until }: Own, now: Stamp): Failure | undefined {
+function refusalOf(dedupTable: DedupTable, { once, until }: Own, now: Stamp): Failure | undefined {
   if (now >= until) return untimely(now, 'its time is over');
   if (until > now + UNTIL_MS_MAX) return untimely(now, 'its time ends more than two minutes from now');
-  return doneWrites.hasRoomFor(once, now) ? undefined : tooManyWriters;
+  return dedupTable.hasRoomFor(once, now) ? undefined : tooManyWriters;
 }

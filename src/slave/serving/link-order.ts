@@ -14,7 +14,7 @@
  *     a refused read before a write  becomes `UNCERTAIN`, unless the write is refused in the same step. Nobody repeats
  *                                    it then. If it were repeated, it would show the write that came after it.
  *
- * Writes need no such rule. The gateway numbers them, and the partition knows which it has done (`log/done-writes.ts`).
+ * Writes need no such rule. The gateway numbers them, and the partition knows which it has done (`log/dedup-table.ts`).
  * Neither side sends the numbers with the commands: both count what goes over the link. This file does not know what
  * commands do.
  *
@@ -23,7 +23,7 @@
 import { refusalIn, uncertain } from '../../common/fault.ts';
 import type { Partition } from '../../common/ids.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
-import type { Once } from '../log/done-writes.ts';
+import type { Once } from '../log/dedup-table.ts';
 import { TRYAGAIN } from '../replication/history.ts';
 
 /** A command that the machine has, or has answered in the present step. */

@@ -4,7 +4,7 @@ import type { User } from '../../redis/users/rights.ts';
 import type { Run } from '../../redis/commands/registry.ts';
 import type { Key, Partition, Slot } from '../../common/ids.ts';
 import type { Reply } from '../../common/reply.ts';
-import type { Once } from '../log/done-writes.ts';
+import type { Once } from '../log/dedup-table.ts';
 import type { Sender } from './link-order.ts';
 import type { Trace } from '../replication/tracing.ts';
 import type { Instant, Stamp } from '../../common/time.ts';

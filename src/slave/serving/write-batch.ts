@@ -21,7 +21,7 @@ import { KeyMap } from '../../common/util/key-map.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { keepsExpired } from '../../common/move.ts';
 import { usesOf } from '../eviction/owners-uses.ts';
-import type { DoneWrites } from '../log/done-writes.ts';
+import type { DedupTable } from '../log/dedup-table.ts';
 import { type Proposal, effectBytes, encodeProposals } from '../log/entry.ts';
 import { isWorthPatching, withPatches } from '../log/patch.ts';
 import { onDurable, propose } from '../replication/owner.ts';
@@ -216,7 +216,7 @@ export class WriteBatch {
       previousEpoch: drafted === 0 ? end.epoch : epoch,
       stamp: readView.now,
       effects: withPatches(effects?.list() ?? NOTHING, bases),
-      accounts: doneWritesOf(replica).takeUnlogged(),
+      dedupEntries: dedupTableOf(replica).takeUnlogged(),
     });
     pendingEntry.drafted += 1;
   }
@@ -308,8 +308,8 @@ function removalsOf(met: readonly Key[], effects: readonly Effect[]): readonly E
   return [...removals.values()];
 }
 
-/** The accounts on which writes are judged. Only an owner evaluates writes. */
-export function doneWritesOf({ role }: Replica): DoneWrites {
+/** The dedup entries on which writes are judged. Only an owner evaluates writes. */
+export function dedupTableOf({ role }: Replica): DedupTable {
   invariant(role.kind === 'owner', 'writes are evaluated by the owner');
-  return role.doneWrites;
+  return role.dedupTable;
 }

@@ -17,7 +17,7 @@ import {
   type TableId,
   totalsKey,
 } from '../log/store-layout.ts';
-import { longAccountsSpan } from './long-accounts.ts';
+import { longDedupEntriesSpan } from './long-dedup-entries.ts';
 
 /** A checkpoint waits for at most one slice. */
 const SLICE = { keys: 8_192, bytes: 16 << 20 };
@@ -30,7 +30,7 @@ const spanOf = (key: Buffer): Span => ({ from: key, to: keyAbove(key) });
 
 /** The sum goes last: while it is there, it says what the rest belongs to. */
 const spansOf = (id: TableId): readonly Span[] => [
-  longAccountsSpan(id),
+  longDedupEntriesSpan(id),
   dataSpan(id),
   ...expirySpans(id),
   spanOf(totalsKey(id)),

@@ -20,14 +20,14 @@ export function afterWipe(table: Table, at: Position, hasGenerations: boolean): 
 
 /** `seq`: of the entry that flushes it. Until its first checkpoint, the WAL is kept from the last one of the old table. */
 export function afterFlush(table: Table, seq: number): Table {
-  const { applied, checkpointed, stamp, doneWrites, hasPages, isDamaged } = table;
+  const { applied, checkpointed, stamp, dedupTable, hasPages, isDamaged } = table;
   const exactFrom = Math.max(table.exactFrom, seq);
   return {
     ...successorOf(table, true),
     applied,
     checkpointed,
     stamp,
-    doneWrites,
+    dedupTable,
     hasPages,
     isDamaged,
     exactFrom,

@@ -30,8 +30,8 @@ export interface Plan {
   readonly sum: TableSum;
   /** From before, too. Undefined: they are not stored. */
   readonly totals: Totals | undefined;
-  readonly accounts: Uint8Array;
-  /** Those of the long accounts. Without a value, the key is deleted. */
+  readonly dedupEntries: Uint8Array;
+  /** Those of the long dedup entries. Without a value, the key is deleted. */
   readonly others: readonly { readonly key: Uint8Array; readonly value: Uint8Array | undefined }[];
   /** See `packed-rows.ts`. */
   readonly packs: readonly Uint8Array[];
@@ -158,7 +158,7 @@ export class Merge implements Work {
 
   /** It can be repeated. */
   write(tree: WritableTree): void {
-    const { id, sum, totals, accounts, others } = this.#plan;
+    const { id, sum, totals, dedupEntries, others } = this.#plan;
     invariant(this.isRead, 'a merge reads before it writes');
     for (const row of this.#order) this.#writeRow(tree, row);
     for (const { key, value } of others)
@@ -166,7 +166,7 @@ export class Merge implements Work {
       else tree.put(bufferOf(key), bufferOf(value));
     const count = sum.count + this.result.count;
     const digest = (sum.digest + this.result.digest) >>> 0;
-    const record = encodeSum({ ...sum, count, digest }, bufferOf(accounts));
+    const record = encodeSum({ ...sum, count, digest }, bufferOf(dedupEntries));
     tree.put(sumKey(id), record);
     if (totals !== undefined) tree.put(totalsKey(id), encodeTotals(record, this.#totalsAfter(totals)));
   }

@@ -22,7 +22,7 @@ import {
 } from '../log/store-layout.ts';
 import { decodeTotals, type Totals } from './table-totals.ts';
 import { DatabaseCounts } from '../../common/database-counts.ts';
-import { recoverLongAccounts } from './long-accounts.ts';
+import { recoverLongDedupEntries } from './long-dedup-entries.ts';
 import { decodeSum, SUM_BYTES, type TableSum } from './table-sum.ts';
 import { type Table, emptyTable } from './tables.ts';
 
@@ -62,7 +62,7 @@ function recoverSum(store: OrderedStore, index: Partition, incarnation: number):
   table.stamp = sum.stamp;
   table.count = sum.count;
   table.digest = sum.digest;
-  table.doneWrites.take(bytes, SUM_BYTES, bytes.length, sum.stamp);
+  table.dedupTable.take(bytes, SUM_BYTES, bytes.length, sum.stamp);
   return table;
 }
 
@@ -100,7 +100,7 @@ function recoverDatabaseMap(store: OrderedStore, table: Table): void {
 
 function recoverRecords(store: Store, table: Table): void {
   recoverDatabaseMap(store, table);
-  recoverLongAccounts(store, table);
+  recoverLongDedupEntries(store, table);
   const totals = store.deferredCheck && storedTotals(store, table.id);
   const { bytes, expiring, elsewhere } = totals ?? countRecords(store, table);
   table.bytes = bytes;

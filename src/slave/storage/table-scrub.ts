@@ -1,7 +1,7 @@
 /**
  * One pass of the scrub over one table, a slice at a time (K1).
  *
- *     records ─► the sum and the long accounts ─► the indexes of what expires ─► do the totals agree?
+ *     records ─► the sum and the long dedup entries ─► the indexes of what expires ─► do the totals agree?
  *
  * It holds no snapshot, since the store's file grows while one is open. It keeps totals of what it has passed instead, and a checkpoint
  * corrects them for each key that it changes there. It does not know when it is advanced, or how far.
@@ -23,7 +23,7 @@ import {
   type TableId,
   partitionOfTable,
 } from '../log/store-layout.ts';
-import { checkLongAccount, longAccountsSpan } from './long-accounts.ts';
+import { checkLongDedupEntry, longDedupEntriesSpan } from './long-dedup-entries.ts';
 import { checkRecord, digestOf, expiryOf, keyOfRecord } from './record.ts';
 import { decodeSum } from './table-sum.ts';
 
@@ -115,7 +115,7 @@ export class TableScrub {
     this.#cursor = dataSpan(id).from;
     this.#stages = [
       { kind: 'records', ...dataSpan(id) },
-      { kind: 'sum', from: sumKey(id), to: longAccountsSpan(id).to },
+      { kind: 'sum', from: sumKey(id), to: longDedupEntriesSpan(id).to },
       ...expirySpans(id).map((span) => ({ kind: 'index', ...span }) as const),
     ];
   }
@@ -187,7 +187,7 @@ export class TableScrub {
       countRecord(this.#passed, record, 1);
     } else if (kind === 'index') countIndexEntry(this.#passed, record, -1);
     else if (key.equals(sumKey(this.#id))) this.#checkSum(value, expected);
-    else checkLongAccount(this.#id, value);
+    else checkLongDedupEntry(this.#id, value);
   }
 
   #checkSum(value: Buffer, expected: Expected): void {

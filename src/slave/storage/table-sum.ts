@@ -2,9 +2,9 @@
  * The checkpoint record (sum) that is stored with a table, in the same transaction: up to where the table is filled, how
  * many records it has, and a digest of them that does not depend on their order (I5).
  *
- *     u32 checksum │ u48 epoch │ u48 seq │ f64 stamp │ u48 count │ u32 digest │ u48 incarnation │ accounts
+ *     u32 checksum │ u48 epoch │ u48 seq │ f64 stamp │ u48 count │ u32 digest │ u48 incarnation │ dedup entries
  *
- * The accounts of the gateways (`log/done-writes.ts`) are a part of the table's state, so they are stored here, too (E6).
+ * The dedup entries of the gateways (`log/dedup-table.ts`) are a part of the table's state, so they are stored here, too (E6).
  */
 import { checksum } from '../../common/util/checksum.ts';
 import { EMPTY } from '../../common/util/empty.ts';
@@ -22,12 +22,12 @@ export interface TableSum {
   readonly incarnation: number;
 }
 
-/** How long it is without the accounts. */
+/** How long it is without the dedup entries. */
 export const SUM_BYTES = 40;
 
-export function encodeSum(sum: TableSum, accounts = EMPTY): Buffer {
-  const bytes = Buffer.alloc(SUM_BYTES + accounts.length);
-  bytes.set(accounts, SUM_BYTES);
+export function encodeSum(sum: TableSum, dedupEntries = EMPTY): Buffer {
+  const bytes = Buffer.alloc(SUM_BYTES + dedupEntries.length);
+  bytes.set(dedupEntries, SUM_BYTES);
   bytes.writeUIntBE(sum.checkpointed.epoch, 4, 6);
   bytes.writeUIntBE(sum.checkpointed.seq, 10, 6);
   bytes.writeDoubleBE(sum.stamp, 16);

@@ -1,7 +1,7 @@
 /**
  * What a start would otherwise learn only from all records of a table (I16). A checkpoint of a large store writes it with the sum.
  *
- *     u32 checksum │ the sum without its accounts │ f64 expiring │ f64 bytes │ for each other database: f64 number, keys, expiring
+ *     u32 checksum │ the sum without its dedup entries │ f64 expiring │ f64 bytes │ for each other database: f64 number, keys, expiring
  *
  * It counts only beside that very sum, since small stores and earlier releases do not write it. Otherwise, or if it is damaged, the
  * start reads the records.

@@ -2,7 +2,7 @@
 import type { Bug } from '../bug.ts';
 import { RESENDING } from '../worlds.ts';
 
-const ACCOUNTS = 'src/slave/log/done-writes.ts';
+const ACCOUNTS = 'src/slave/log/dedup-table.ts';
 const REQUESTS = 'src/slave/serving/requests.ts';
 const KNOWN = 'src/slave/serving/known-writes.ts';
 const LANE = 'src/gateway/lane.ts';
@@ -15,7 +15,7 @@ export const once: readonly Bug[] = [
     edits: [
       {
         file: ACCOUNTS,
-        find: "    if (account !== undefined && number <= done)\n      return { kind: 'done', answer: this.#answerTo(account, number) };\n",
+        find: "    if (dedupEntry !== undefined && number <= done)\n      return { kind: 'done', answer: this.#answerTo(dedupEntry, number) };\n",
         replace: '',
       },
     ],
@@ -28,9 +28,9 @@ export const once: readonly Bug[] = [
     edits: [
       {
         file: REQUESTS,
-        find: '  const verdict = judge(doneWrites, request, now);\n',
+        find: '  const verdict = judge(dedupTable, request, now);\n',
         replace:
-          '  const verdict = judge(replica.table.doneWrites, { ...request, once: request.once && { ...request.once, after: 0 } }, now);\n',
+          '  const verdict = judge(replica.table.dedupTable, { ...request, once: request.once && { ...request.once, after: 0 } }, now);\n',
       },
     ],
   },
@@ -60,8 +60,8 @@ export const once: readonly Bug[] = [
       },
       {
         file: REQUESTS,
-        find: '  if (once !== undefined) doneWrites.note(',
-        replace: '  if (once !== undefined && isLogged) doneWrites.note(',
+        find: '  if (once !== undefined) dedupTable.note(',
+        replace: '  if (once !== undefined && isLogged) dedupTable.note(',
       },
     ],
   },
@@ -83,7 +83,7 @@ export const once: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/storage/tables.ts',
-        find: '  table.doneWrites.takeWhole(accounts, at);\n',
+        find: '  table.dedupTable.takeWhole(dedupEntries, at);\n',
         replace: '',
       },
     ],
@@ -109,7 +109,7 @@ export const once: readonly Bug[] = [
     edits: [
       {
         file: KNOWN,
-        find: '  const verdict = doneWrites.judge(own.once);\n',
+        find: '  const verdict = dedupTable.judge(own.once);\n',
         replace: '  const verdict: Verdict = NEW;\n',
       },
     ],
@@ -145,8 +145,8 @@ export const once: readonly Bug[] = [
     edits: [
       {
         file: ACCOUNTS,
-        find: '      else if (idleMs > UNTIL_MS_MAX) this.#delete(account);\n',
-        replace: '      else this.#delete(account);\n',
+        find: '      else if (idleMs > UNTIL_MS_MAX) this.#delete(dedupEntry);\n',
+        replace: '      else this.#delete(dedupEntry);\n',
       },
     ],
   },
@@ -158,8 +158,8 @@ export const once: readonly Bug[] = [
     edits: [
       {
         file: ACCOUNTS,
-        find: '    const isShelved = isTaken && hears === true;\n',
-        replace: '    const isShelved = isTaken && hears === true && isHere;\n',
+        find: '    const isCached = isTaken && hears === true;\n',
+        replace: '    const isCached = isTaken && hears === true && isHere;\n',
       },
     ],
   },

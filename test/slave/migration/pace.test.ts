@@ -13,7 +13,7 @@ import {
 } from '../../../src/slave/migration/pace.ts';
 import { type CopyPace, emptyReplica, type Replica } from '../../../src/slave/replication/replica.ts';
 import { START } from '../../../src/slave/log/position.ts';
-import { onceOfClient } from '../../../src/slave/log/done-writes.ts';
+import { onceOfClient } from '../../../src/slave/log/dedup-table.ts';
 import type { PeerMessage } from '../../../src/slave/peers/messages.ts';
 import {
   cluster,
@@ -209,7 +209,7 @@ describe('an owner that copies much at once', () => {
     while (a.state.host.checked.size > 0) a.tick();
     exchange([a, c]);
     expect(a.toldOf('grown')).to.have.length(1);
-    const verdict = c.replica.table.doneWrites.judge(own.once);
+    const verdict = c.replica.table.dedupTable.judge(own.once);
     expect(verdict.kind === 'done' && verdict.answer).to.have.length(1 + (8 << 20));
   });
 

@@ -4,8 +4,8 @@ import { expect } from 'chai';
 import { epoch, type Key } from '../../../src/common/ids.ts';
 import { OK } from '../../../src/common/reply.ts';
 import { instant, stamp } from '../../../src/common/time.ts';
-import type { WriterId } from '../../../src/slave/log/account-lines.ts';
-import { DoneWrites, onceOfClient } from '../../../src/slave/log/done-writes.ts';
+import type { WriterId } from '../../../src/slave/log/dedup-lines.ts';
+import { DedupTable, onceOfClient } from '../../../src/slave/log/dedup-table.ts';
 import type { CopyPart, PeerMessage } from '../../../src/slave/peers/messages.ts';
 import type { Position } from '../../../src/slave/log/position.ts';
 import { dataKey } from '../../../src/slave/log/store-layout.ts';
@@ -55,7 +55,7 @@ class Learner {
       number,
       committed: 40,
       records: [put(K1, value)],
-      accounts: Buffer.alloc(0),
+      dedupEntries: Buffer.alloc(0),
       stamp: stamp(WALL_AT_START),
       isLast: false,
       ...more,
@@ -105,22 +105,30 @@ describe('a learner', () => {
 
   it('knows the writes that were done before its snapshot (E6)', () => {
     const once = { writer: 'gateway1' as WriterId, start: 1, number: 7, after: 0 }; // Eight characters.
-    const accounts = new DoneWrites();
-    accounts.note(once, OK, stamp(1));
-    const learner = new Learner().begin().persist().part(0, 'x', { accounts: accounts.encode() }).persist();
-    expect(learner.bench.replica.table.doneWrites.judge(once)).to.deep.equal({ kind: 'done', answer: OK });
-    expect(learner.bench.restart().replica.table.doneWrites.judge(once).kind).to.equal('done');
+    const dedupEntries = new DedupTable();
+    dedupEntries.note(once, OK, stamp(1));
+    const learner = new Learner()
+      .begin()
+      .persist()
+      .part(0, 'x', { dedupEntries: dedupEntries.encode() })
+      .persist();
+    expect(learner.bench.replica.table.dedupTable.judge(once)).to.deep.equal({ kind: 'done', answer: OK });
+    expect(learner.bench.restart().replica.table.dedupTable.judge(once).kind).to.equal('done');
   });
 
   it('remembers the clients in its snapshot as long as their writes may come again (O2)', () => {
     const once = onceOfClient({ writer: 'client_1', number: 7 }); // Eight characters.
-    const accounts = new DoneWrites();
-    accounts.note(once, OK, stamp(WALL_AT_START));
-    const learner = new Learner().begin().persist().part(0, 'x', { accounts: accounts.encode() }).persist();
+    const dedupEntries = new DedupTable();
+    dedupEntries.note(once, OK, stamp(WALL_AT_START));
+    const learner = new Learner()
+      .begin()
+      .persist()
+      .part(0, 'x', { dedupEntries: dedupEntries.encode() })
+      .persist();
     learner.append(41, 'y', 40).persist().append(42, 'z', 41).persist().bench.fill();
     expect(learner.bench.replica.table.checkpointed.seq).to.equal(41);
-    expect(learner.bench.replica.table.doneWrites.judge(once).kind).to.equal('done');
-    expect(learner.bench.restart().replica.table.doneWrites.judge(once).kind).to.equal('done');
+    expect(learner.bench.replica.table.dedupTable.judge(once).kind).to.equal('done');
+    expect(learner.bench.restart().replica.table.dedupTable.judge(once).kind).to.equal('done');
   });
 
   it('goes by the time of its owner, not by that of data that it has given up (W4)', () => {
@@ -213,7 +221,7 @@ describe('a learner', () => {
       number: 0,
       committed: 40,
       records: [put(K1, 'x')],
-      accounts: Buffer.alloc(0),
+      dedupEntries: Buffer.alloc(0),
       stamp: stamp(WALL_AT_START),
       isLast: true,
     };

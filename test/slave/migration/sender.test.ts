@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { START } from '../../../src/slave/log/position.ts';
 import { epoch, key } from '../../../src/common/ids.ts';
 import { stamp } from '../../../src/common/time.ts';
-import { onceOfClient } from '../../../src/slave/log/done-writes.ts';
+import { onceOfClient } from '../../../src/slave/log/dedup-table.ts';
 import type { PeerMessage } from '../../../src/slave/peers/messages.ts';
 import { isHeldBack } from '../../../src/slave/migration/sender.ts';
 import {
@@ -143,7 +143,7 @@ describe('an owner that is told to grow', () => {
     a.ask(`SET ${K3} four`);
     exchange([a, c]);
     c.fill();
-    expect(c.replica.table.doneWrites.judge(own.once)).to.deep.equal({ kind: 'done', answer: 1 });
+    expect(c.replica.table.dedupTable.judge(own.once)).to.deep.equal({ kind: 'done', answer: 1 });
   });
 
   it('adopts the larger list only when that is durable', () => {

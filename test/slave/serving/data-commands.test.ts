@@ -6,7 +6,7 @@ import { uncertain, type Uncertainty } from '../../../src/common/fault.ts';
 import { invariant } from '../../../src/common/invariant.ts';
 import { OK, type Reply } from '../../../src/common/reply.ts';
 import { instant, stamp } from '../../../src/common/time.ts';
-import type { WriterId } from '../../../src/slave/log/account-lines.ts';
+import type { WriterId } from '../../../src/slave/log/dedup-lines.ts';
 import { TRYAGAIN } from '../../../src/slave/replication/history.ts';
 import { Client } from '../../../src/slave/serving/client.ts';
 import { DataCommands } from '../../../src/slave/serving/data-commands.ts';

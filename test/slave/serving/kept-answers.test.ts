@@ -4,8 +4,8 @@ import { expect } from 'chai';
 import { invariant } from '../../../src/common/invariant.ts';
 import { Failure, type Reply } from '../../../src/common/reply.ts';
 import { stamp } from '../../../src/common/time.ts';
-import type { WriterId } from '../../../src/slave/log/account-lines.ts';
-import { DoneWrites, costToKeep, type Once, onceOfClient } from '../../../src/slave/log/done-writes.ts';
+import type { WriterId } from '../../../src/slave/log/dedup-lines.ts';
+import { DedupTable, costToKeep, type Once, onceOfClient } from '../../../src/slave/log/dedup-table.ts';
 import { KeptAnswers } from '../../../src/slave/serving/kept-answers.ts';
 import {
   cluster,
@@ -20,15 +20,19 @@ const VALUE = Buffer.alloc(60_000);
 const REMOVAL = [{ kind: 'delete', key: K1 }] as const;
 
 /** A partition that keeps as much for a gateway as it may. */
-function fullAccounts(): DoneWrites {
-  const accounts = new DoneWrites();
+function fullDedupEntries(): DedupTable {
+  const dedupEntries = new DedupTable();
   const once = (number: number): Once => ({ ...GATEWAY, number });
-  for (let number = 1; accounts.canKeep(once(number), costToKeep(once(number), VALUE.length)); number += 1) {
-    expect(accounts.kept.shelves, 'each answer is kept').to.be.at.least((number - 1) * VALUE.length);
-    accounts.note(once(number), VALUE, stamp(WALL_AT_START), true);
+  for (
+    let number = 1;
+    dedupEntries.canKeep(once(number), costToKeep(once(number), VALUE.length));
+    number += 1
+  ) {
+    expect(dedupEntries.kept.replyCaches, 'each answer is kept').to.be.at.least((number - 1) * VALUE.length);
+    dedupEntries.note(once(number), VALUE, stamp(WALL_AT_START), true);
   }
-  accounts.takeUnlogged();
-  return accounts;
+  dedupEntries.takeUnlogged();
+  return dedupEntries;
 }
 
 describe('a long answer that has taken something away', () => {
@@ -42,7 +46,7 @@ describe('a long answer that has taken something away', () => {
     const kept = new KeptAnswers(bench.state);
     const request = bench.request(`GETDEL ${K1}`, { once: { ...GATEWAY, number: 1 } });
     return replies
-      .map((reply) => kept.admit(new DoneWrites(), request, reply, REMOVAL))
+      .map((reply) => kept.admit(new DedupTable(), request, reply, REMOVAL))
       .map((verdict) => (verdict instanceof Failure ? verdict.text.split(' ')[0] : verdict));
   }
 
@@ -68,13 +72,13 @@ describe('answers that are kept in several partitions', () => {
     const { role } = own;
     const refusalTo = (more: Parameters<SlaveBench['request']>[1]): string | undefined => {
       const request = bench.request(`GETDEL ${K1}`, more);
-      const verdict = new KeptAnswers(bench.state).admit(role.doneWrites, request, VALUE, REMOVAL);
+      const verdict = new KeptAnswers(bench.state).admit(role.dedupTable, request, VALUE, REMOVAL);
       return verdict instanceof Failure ? verdict.text : undefined;
     };
     const once = { ...GATEWAY, number: 1 };
     for (let others = 1; others <= 3; others += 1) {
       expect(refusalTo({ once }), `with ${others - 1} others`).to.equal(undefined);
-      replicas.push({ ...own, role: { ...role, doneWrites: fullAccounts() } });
+      replicas.push({ ...own, role: { ...role, dedupTable: fullDedupEntries() } });
     }
     expect(refusalTo({ once })).to.match(/^TRYAGAIN/);
     const mine = { once: onceOfClient({ writer: 'client-1', number: 1 }), until: stamp(0) };

@@ -10,7 +10,7 @@ import {
   type Ordered,
   OVERTAKEN,
 } from '../../../src/slave/serving/link-order.ts';
-import type { WriterId } from '../../../src/slave/log/account-lines.ts';
+import type { WriterId } from '../../../src/slave/log/dedup-lines.ts';
 import { CLUSTERDOWN, TRYAGAIN } from '../../../src/slave/replication/history.ts';
 
 const VALUE = Buffer.from('value');

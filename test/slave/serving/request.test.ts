@@ -3,8 +3,8 @@ import { expect } from 'chai';
 
 import { OK } from '../../../src/common/reply.ts';
 import { stamp } from '../../../src/common/time.ts';
-import type { WriterId } from '../../../src/slave/log/account-lines.ts';
-import { DoneWrites, onceOfClient, type Once } from '../../../src/slave/log/done-writes.ts';
+import type { WriterId } from '../../../src/slave/log/dedup-lines.ts';
+import { DedupTable, onceOfClient, type Once } from '../../../src/slave/log/dedup-table.ts';
 import {
   cluster,
   configuration,
@@ -195,7 +195,7 @@ describe('a write that its client has numbered', () => {
   });
 
   it('is refused if too many clients number their writes', () => {
-    const accounts = new DoneWrites();
+    const accounts = new DedupTable();
     const onceOf = (writer: number): Once =>
       onceOfClient({ writer: String(writer).padStart(8, '0'), number: 1 });
     for (let writer = 0; writer < 10_000; writer += 1) accounts.note(onceOf(writer), OK, stamp(writer));

@@ -44,7 +44,7 @@ describe('the keys with pages', () => {
     const part = snapshotPart(tables, replica.table, undefined, { records: 1_000, bytes: 1 << 20 });
     const records = part.records.map(({ key, stored }) => ({ kind: 'put', key, ...stored }) as const);
     const table = emptyTable(P);
-    takeIn(table, { records, accounts: Buffer.alloc(0), stamp: stamp(1) }, state.host.cache);
+    takeIn(table, { records, dedupEntries: Buffer.alloc(0), stamp: stamp(1) }, state.host.cache);
     expect(pagedIn(table)).to.deep.equal(['large']);
   });
 

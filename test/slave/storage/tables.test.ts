@@ -71,7 +71,7 @@ class Desk {
 /** A part of a snapshot. */
 const partOf = (...records: readonly Effect[]): Taken => ({
   records,
-  accounts: Buffer.alloc(0),
+  dedupEntries: Buffer.alloc(0),
   stamp: stamp(7),
 });
 

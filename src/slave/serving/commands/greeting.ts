@@ -3,7 +3,7 @@ import { Failure } from '../../../common/reply.ts';
 import { textOf } from '../../../redis/commands/errors.ts';
 import { isWord } from '../../../redis/commands/parse/word.ts';
 import { piazzaSubcommandOf } from '../../../redis/commands/piazza/subcommands.ts';
-import type { WriterId } from '../../log/account-lines.ts';
+import type { WriterId } from '../../log/dedup-lines.ts';
 import type { Sender } from '../link-order.ts';
 
 /** Whether these are the words of a greeting. */

@@ -16,7 +16,7 @@ import { below, prng } from '../../../../src/common/util/prng.ts';
 const SORTED = { width: 2, isSorted: true };
 const LISTED = { width: 1, isSorted: false };
 
-class Shelf implements Pages {
+class ReplyCache implements Pages {
   readonly pages = new Map<PageId, Buffer>();
   readonly abandoned: PageId[] = [];
   #count = 0;
@@ -58,20 +58,20 @@ class Shelf implements Pages {
 const text = (word: string | number): Buffer => Buffer.from(String(word), 'latin1');
 
 /** As the next command finds it. */
-function reopened(shelf: Shelf, tree: Tree, form: typeof SORTED): Tree {
+function reopened(replyCache: ReplyCache, tree: Tree, form: typeof SORTED): Tree {
   tree.save();
-  return new Tree(shelf, form, tree.root, tree.size);
+  return new Tree(replyCache, form, tree.root, tree.size);
 }
 
 describe('a tree of pages', () => {
   it('holds what a map holds, in the order of its keys', () => {
     const random = prng(1);
-    const shelf = new Shelf();
+    const replyCache = new ReplyCache();
     const wanted = new Map<string, string>();
     const inOrder = (): [string, string][] => [...wanted].sort(([a], [b]) => (a < b ? -1 : 1));
     for (let number = 0; number < 2_000; number += 1) wanted.set(`${number}`, 'v'.repeat(number % 50));
     let tree = Tree.plant(
-      shelf,
+      replyCache,
       SORTED,
       inOrder().map((element) => element.map(text)),
     );
@@ -88,7 +88,7 @@ describe('a tree of pages', () => {
         for (const [key] of inOrder().slice(from, to)) wanted.delete(key);
         tree.cut(from, to);
       }
-      if (step % 7 === 0) tree = reopened(shelf, tree, SORTED);
+      if (step % 7 === 0) tree = reopened(replyCache, tree, SORTED);
       expect(tree.get(text(name))?.toString('latin1')).to.equal(wanted.get(name));
       if (step % 500 > 0) continue;
       const held = tree.slice(0, tree.size).map((element) => element.map((part) => part.toString('latin1')));
@@ -98,15 +98,15 @@ describe('a tree of pages', () => {
     }
     tree.cut(0, tree.size);
     tree.save();
-    shelf.sweep(...shelf.abandoned);
-    expect([...shelf.pages.keys()], 'all pages but the root are gone').to.deep.equal([tree.root]);
+    replyCache.sweep(...replyCache.abandoned);
+    expect([...replyCache.pages.keys()], 'all pages but the root are gone').to.deep.equal([tree.root]);
   });
 
   it('holds what a list holds', () => {
     const random = prng(2);
-    const shelf = new Shelf();
+    const replyCache = new ReplyCache();
     const wanted: string[] = [];
-    let tree = Tree.plant(shelf, LISTED);
+    let tree = Tree.plant(replyCache, LISTED);
     for (let step = 0; step < 6_000; step += 1) {
       const word = String(step);
       const kind = below(random, 10);
@@ -128,7 +128,7 @@ describe('a tree of pages', () => {
         tree.cut(place, place + count);
         wanted.splice(place, count);
       }
-      if (step % 5 === 0) tree = reopened(shelf, tree, LISTED);
+      if (step % 5 === 0) tree = reopened(replyCache, tree, LISTED);
       expect(tree.size).to.equal(wanted.length);
       const shown = tree.slice(place, place + 3).map(([part]) => part?.toString('latin1'));
       expect(shown).to.deep.equal(wanted.slice(place, place + 3));
@@ -138,10 +138,10 @@ describe('a tree of pages', () => {
 
   it('loses any of its elements, wherever they are', () => {
     const random = prng(3);
-    const shelf = new Shelf();
+    const replyCache = new ReplyCache();
     let left = Array.from({ length: 9_000 }, (_, index) => String(index)).sort();
     let tree = Tree.plant(
-      shelf,
+      replyCache,
       SORTED,
       left.map((name) => [text(name), text('v'.repeat(Number(name) % 30))]),
     );
@@ -154,42 +154,42 @@ describe('a tree of pages', () => {
       );
       for (const name of left.filter((_, place) => isGone[place])) tree.delete(text(name));
       left = left.filter((_, place) => isGone[place] !== true);
-      tree = reopened(shelf, tree, SORTED);
+      tree = reopened(replyCache, tree, SORTED);
       expect(tree.slice(0, tree.size).map(([name]) => name?.toString('latin1'))).to.deep.equal(left);
       expect(left.map((name) => tree.placeOf(text(name)))).to.deep.equal([...left.keys()]);
     }
-    shelf.sweep(...shelf.abandoned);
-    expect([...shelf.pages.keys()]).to.deep.equal([tree.root]);
+    replyCache.sweep(...replyCache.abandoned);
+    expect([...replyCache.pages.keys()]).to.deep.equal([tree.root]);
   });
 
   it('needs few pages for a change, and fills those to which nobody comes back', () => {
-    const shelf = new Shelf();
-    let tree = Tree.plant(shelf, LISTED);
+    const replyCache = new ReplyCache();
+    let tree = Tree.plant(replyCache, LISTED);
     for (let index = 0; index < 50_000; index += 1) tree.insert(index, [text(`job ${index}`)]);
-    tree = reopened(shelf, tree, LISTED);
-    const bytes = [...shelf.pages.values()].reduce((sum, page) => sum + page.length, 0);
-    expect(bytes / shelf.pages.size).to.be.greaterThan(0.9 * PAGE_BYTES_MAX);
-    shelf.reads = 0;
+    tree = reopened(replyCache, tree, LISTED);
+    const bytes = [...replyCache.pages.values()].reduce((sum, page) => sum + page.length, 0);
+    expect(bytes / replyCache.pages.size).to.be.greaterThan(0.9 * PAGE_BYTES_MAX);
+    replyCache.reads = 0;
     tree.cut(0, 1);
     tree.insert(tree.size, [text('the last one')]);
-    expect(shelf.reads).to.be.lessThan(8);
+    expect(replyCache.reads).to.be.lessThan(8);
   });
 
   it('abandons what is below a page without reading it', () => {
-    const shelf = new Shelf();
-    let tree = Tree.plant(shelf, LISTED);
+    const replyCache = new ReplyCache();
+    let tree = Tree.plant(replyCache, LISTED);
     for (let index = 0; index < 50_000; index += 1) tree.insert(index, [text(index)]);
-    tree = reopened(shelf, tree, LISTED);
-    shelf.reads = 0;
+    tree = reopened(replyCache, tree, LISTED);
+    replyCache.reads = 0;
     tree.cut(10, 49_990);
     tree.save();
-    expect(shelf.reads).to.be.lessThan(10);
+    expect(replyCache.reads).to.be.lessThan(10);
     expect(tree.slice(0, 20).map(([part]) => Number(part))).to.deep.equal([
       ...Array.from({ length: 10 }, (_, index) => index),
       ...Array.from({ length: 10 }, (_, index) => 49_990 + index),
     ]);
-    shelf.sweep(...shelf.abandoned);
-    expect(shelf.pages.size).to.be.lessThan(5);
+    replyCache.sweep(...replyCache.abandoned);
+    expect(replyCache.pages.size).to.be.lessThan(5);
   });
 
   it('writes a page as its description says', () => {
@@ -228,10 +228,10 @@ describe('a tree of keys that are long, alike or empty', () => {
           const beginning = 'a'.repeat(beginnings[below(random, beginnings.length)] ?? 0);
           return below(random, 50) === 0 ? beginning : beginning + String(number).padStart(3, '0');
         };
-        const shelf = new Shelf();
+        const replyCache = new ReplyCache();
         const wanted = new Set(Array.from({ length: planted }, (_, step) => nameOf(step)));
         let tree = Tree.plant(
-          shelf,
+          replyCache,
           KEYS,
           [...wanted].sort().map((name) => [text(name)]),
         );
@@ -245,35 +245,37 @@ describe('a tree of keys that are long, alike or empty', () => {
             for (const [key] of gone) wanted.delete(key?.toString('latin1') ?? '');
             tree.cut(from, from + gone.length);
           }
-          if (below(random, 10) === 0) tree = reopened(shelf, tree, KEYS);
+          if (below(random, 10) === 0) tree = reopened(replyCache, tree, KEYS);
         }
-        tree = reopened(shelf, tree, KEYS);
+        tree = reopened(replyCache, tree, KEYS);
         const inOrder = [...wanted].sort();
         expect(keysOf(tree).join()).to.equal(inOrder.join());
         expect(inOrder.map((name) => tree.placeOf(text(name)))).to.deep.equal([...inOrder.keys()]);
-        expect(heightOf(shelf.read(tree.root))).to.be.at.most(4);
+        expect(heightOf(replyCache.read(tree.root))).to.be.at.most(4);
         expect(inOrder.every((name) => tree.delete(text(name)))).to.equal(true);
         tree.save();
-        shelf.sweep(...shelf.abandoned);
-        expect([...shelf.pages.keys()]).to.deep.equal([tree.root]);
+        replyCache.sweep(...replyCache.abandoned);
+        expect([...replyCache.pages.keys()]).to.deep.equal([tree.root]);
       }),
     );
   });
 
   it('has pages of at most two lows if each is a megabyte', () => {
-    const shelf = new Shelf();
+    const replyCache = new ReplyCache();
     const names = Array.from({ length: 20 }, (_, number) => 'a'.repeat(1 << 20) + String(10 + number));
     const tree = reopened(
-      shelf,
+      replyCache,
       Tree.plant(
-        shelf,
+        replyCache,
         KEYS,
         names.map((name) => [text(name)]),
       ),
       KEYS,
     );
     expect(names.map((name) => tree.placeOf(text(name)))).to.deep.equal([...names.keys()]);
-    expect(heightOf(shelf.read(tree.root))).to.be.at.most(4);
-    expect(Math.max(...[...shelf.pages.values()].map(({ length }) => length))).to.be.below(2.1 * 2 ** 20);
+    expect(heightOf(replyCache.read(tree.root))).to.be.at.most(4);
+    expect(Math.max(...[...replyCache.pages.values()].map(({ length }) => length))).to.be.below(
+      2.1 * 2 ** 20,
+    );
   });
 });

@@ -6,9 +6,9 @@ import { createMemoryStore, type MemoryStore } from '../../../src/common/store/m
 import type { Change } from '../../../src/common/store/ordered-store.ts';
 import { BrokenStore } from '../../../src/common/store/sealed.ts';
 import { stamp } from '../../../src/common/time.ts';
-import { type Once, onceOfClient } from '../../../src/slave/log/done-writes.ts';
+import { type Once, onceOfClient } from '../../../src/slave/log/dedup-table.ts';
 import { bytesOf } from '../../../src/slave/storage/commit-watch.ts';
-import { longAccountsSpan } from '../../../src/slave/storage/long-accounts.ts';
+import { longDedupEntriesSpan } from '../../../src/slave/storage/long-dedup-entries.ts';
 import { deletionsOf } from '../../../src/slave/storage/clearing.ts';
 import { emptyTable, type Table } from '../../../src/slave/storage/tables.ts';
 import { recoverTable } from '../../../src/slave/storage/table-recovery.ts';
@@ -19,7 +19,7 @@ const JOB = Buffer.alloc(100_000, 'j');
 
 const write = (number: number): Once => onceOfClient({ writer: '\xff'.repeat(8), number });
 
-describe('an account with a long answer', () => {
+describe('a dedup entry with a long answer', () => {
   let store: MemoryStore;
   let table: Table;
 
@@ -38,10 +38,10 @@ describe('an account with a long answer', () => {
   }
 
   const answer = (number: number, reply: Reply): void =>
-    table.doneWrites.note(write(number), reply, stamp(0), true);
+    table.dedupTable.note(write(number), reply, stamp(0), true);
 
   const stored = (): readonly Buffer[] => {
-    const { from, to } = longAccountsSpan(P);
+    const { from, to } = longDedupEntriesSpan(P);
     return store.range(from, to, { records: 10, bytes: Infinity }).map(({ key }) => key);
   };
 
@@ -55,7 +55,7 @@ describe('an account with a long answer', () => {
   it('is not written again with the next checkpoint, also after a restart', () => {
     expect(fillTable()).to.be.below(100);
     table = recoverTable(store, P, 0);
-    expect(table.doneWrites.judge(write(1))).to.deep.equal({ kind: 'done', answer: JOB });
+    expect(table.dedupTable.judge(write(1))).to.deep.equal({ kind: 'done', answer: JOB });
     expect(fillTable()).to.be.below(100);
   });
 
@@ -64,7 +64,7 @@ describe('an account with a long answer', () => {
     answer(2, next);
     fillTable();
     table = recoverTable(store, P, 0);
-    expect(table.doneWrites.judge(write(2))).to.deep.equal({ kind: 'done', answer: next });
+    expect(table.dedupTable.judge(write(2))).to.deep.equal({ kind: 'done', answer: next });
     answer(3, OK);
     fillTable();
     expect(stored()).to.deep.equal([]);

@@ -1,8 +1,8 @@
 /**
- * Entries of the dedup table (accounts) as bytes, in a log entry, in a table's sum and in a snapshot. What they mean is in
- * `done-writes.ts`.
+ * Entries of the dedup table as bytes, in a log entry, in a table's sum and in a snapshot. What they mean is in
+ * `dedup-table.ts`.
  *
- *     account   8 bytes: the writer │ u48 start │ u48 done │ u16 answers │ answer …
+ *     dedup entry   8 bytes: the writer │ u48 start │ u48 done │ u16 answers │ answer …
  *     answer    u48 number │ u16 length │ RESP2      length 65,535: it was too long to keep
  *                                                           65,534: it is forgotten, with all before it
  *                                                           65,533: it is long, and a u32 length follows (from feature version 4 on)
@@ -15,7 +15,7 @@ import { writeU48 } from '../../common/util/u48.ts';
 /** Eight bytes, one character each: the first ones of the id of a gateway's directory. */
 export type WriterId = Brand<string, 'WriterId'>;
 
-/** An account, or what has changed in it. */
+/** A dedup entry, or what has changed in it. */
 export interface Lines {
   readonly writer: WriterId;
   readonly start: number;
@@ -44,8 +44,8 @@ export const FORGOTTEN = Buffer.from('forgotten');
 const TOO_LONG_MARK = 0xffff;
 const FORGOTTEN_MARK = 0xfffe;
 
-/** What an entry says of the accounts. It is written into the entry directly: one buffer less for each. */
-export class AccountChanges {
+/** What an entry says of the dedup entries. It is written into the entry directly: one buffer less for each. */
+export class DedupChanges {
   readonly length: number;
   readonly #changes: readonly Lines[];
 
@@ -125,8 +125,8 @@ export function answerAt(buffer: Buffer, at: number): Buffer {
   return isMost ? buffer.subarray(from, to) : copyOfPart(buffer, from, to);
 }
 
-/** Whether these bytes are accounts and nothing else. So they can be read without further checks. */
-export function areAccounts(buffer: Buffer, from: number, to: number): boolean {
+/** Whether these bytes are dedup entries and nothing else. So they can be read without further checks. */
+export function areDedupEntries(buffer: Buffer, from: number, to: number): boolean {
   let at = from;
   while (at < to) {
     if (to - at < HEAD_BYTES) return false;

@@ -1,27 +1,27 @@
 /**
- * Entries of the dedup table (accounts) with long answers, in the store of the tables. A table's sum has all other accounts,
+ * Entries of the dedup table with long answers, in the store of the tables. A table's sum has all other dedup entries,
  * and is written with each checkpoint. These are written only when they have changed, in the same transaction.
  *
- *     the key of the sum │ writer          u32 checksum │ account (`log/account-lines.ts`)
+ *     the key of the sum │ writer          u32 checksum │ dedup entry (`log/dedup-lines.ts`)
  */
 import { checksum } from '../../common/util/checksum.ts';
 import { allocate } from '../../common/util/large-buffers.ts';
 import type { Change, OrderedStore } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import type { Stamp } from '../../common/time.ts';
-import { AccountChanges, ID_BYTES, type Lines, type WriterId } from '../log/account-lines.ts';
-import type { DoneWrites } from '../log/done-writes.ts';
+import { DedupChanges, ID_BYTES, type Lines, type WriterId } from '../log/dedup-lines.ts';
+import type { DedupTable } from '../log/dedup-table.ts';
 import { type Span, sumKey, type TableId, partitionOfTable } from '../log/store-layout.ts';
 
 /** The version of each that the store has, or gets with the checkpoint that is under way. */
-export type StoredAccounts = ReadonlyMap<WriterId, string>;
+export type StoredDedupEntries = ReadonlyMap<WriterId, string>;
 
 /** As much of a table as matters here. */
-interface Accounts {
+interface DedupEntries {
   readonly id: TableId;
   readonly stamp: Stamp;
-  readonly doneWrites: DoneWrites;
-  longAccounts: StoredAccounts;
+  readonly dedupTable: DedupTable;
+  longDedupEntries: StoredDedupEntries;
 }
 
 const CHECKSUM_BYTES = 4;
@@ -29,7 +29,7 @@ const CHECKSUM_BYTES = 4;
 const keyOf = (id: TableId, writer: string): Buffer =>
   Buffer.concat([sumKey(id), Buffer.from(writer, 'latin1')]);
 
-export const longAccountsSpan = (id: TableId): Span => ({
+export const longDedupEntriesSpan = (id: TableId): Span => ({
   from: keyOf(id, '\x00'),
   to: keyOf(id, '\xff'.repeat(ID_BYTES + 1)),
 });
@@ -37,23 +37,23 @@ export const longAccountsSpan = (id: TableId): Span => ({
 /** A learner may hear of earlier answers later. */
 const versionOf = ({ start, done, numbers }: Lines): string => `${start} ${done} ${numbers.length}`;
 
-const versionsOf = (accounts: readonly Lines[]): StoredAccounts =>
-  new Map(accounts.map((account) => [account.writer, versionOf(account)]));
+const versionsOf = (dedupEntries: readonly Lines[]): StoredDedupEntries =>
+  new Map(dedupEntries.map((dedupEntry) => [dedupEntry.writer, versionOf(dedupEntry)]));
 
 /** Adds to the changes of a checkpoint. */
-export function storeLongAccounts(table: Accounts, changes: Change[]): void {
-  const { id, longAccounts: before } = table;
-  const accounts = table.doneWrites.longAccounts;
-  table.longAccounts = versionsOf(accounts);
+export function storeLongDedupEntries(table: DedupEntries, changes: Change[]): void {
+  const { id, longDedupEntries: before } = table;
+  const dedupEntries = table.dedupTable.longDedupEntries;
+  table.longDedupEntries = versionsOf(dedupEntries);
   for (const writer of before.keys())
-    if (!table.longAccounts.has(writer)) changes.push({ kind: 'delete', key: keyOf(id, writer) });
-  for (const account of accounts)
-    if (before.get(account.writer) !== versionOf(account))
-      changes.push({ kind: 'put', key: keyOf(id, account.writer), value: recordOf(account) });
+    if (!table.longDedupEntries.has(writer)) changes.push({ kind: 'delete', key: keyOf(id, writer) });
+  for (const dedupEntry of dedupEntries)
+    if (before.get(dedupEntry.writer) !== versionOf(dedupEntry))
+      changes.push({ kind: 'put', key: keyOf(id, dedupEntry.writer), value: recordOf(dedupEntry) });
 }
 
-function recordOf(account: Lines): Buffer {
-  const lines = new AccountChanges([account]);
+function recordOf(dedupEntry: Lines): Buffer {
+  const lines = new DedupChanges([dedupEntry]);
   const record = allocate(CHECKSUM_BYTES + lines.length);
   lines.putInto(record, CHECKSUM_BYTES);
   record.writeUInt32BE(checksum(record.subarray(CHECKSUM_BYTES)), 0);
@@ -61,7 +61,7 @@ function recordOf(account: Lines): Buffer {
 }
 
 /** @throws BrokenStore when the checksum does not match. */
-export function checkLongAccount(id: TableId, value: Buffer): void {
+export function checkLongDedupEntry(id: TableId, value: Buffer): void {
   if (value.length < CHECKSUM_BYTES || checksum(value.subarray(CHECKSUM_BYTES)) !== value.readUInt32BE(0))
     throw new BrokenStore(
       `a dedup table entry of partition ${partitionOfTable(id)} does not match its checksum`,
@@ -69,12 +69,12 @@ export function checkLongAccount(id: TableId, value: Buffer): void {
 }
 
 /** @throws BrokenStore when a checksum does not match. */
-export function recoverLongAccounts(store: OrderedStore, table: Accounts): void {
-  const { from, to } = longAccountsSpan(table.id);
+export function recoverLongDedupEntries(store: OrderedStore, table: DedupEntries): void {
+  const { from, to } = longDedupEntriesSpan(table.id);
   // What a partition keeps is limited (`serving/kept-answers.ts`).
   for (const { value } of store.range(from, to, { records: Infinity, bytes: Infinity })) {
-    checkLongAccount(table.id, value);
-    table.doneWrites.take(value, CHECKSUM_BYTES, value.length, table.stamp);
+    checkLongDedupEntry(table.id, value);
+    table.dedupTable.take(value, CHECKSUM_BYTES, value.length, table.stamp);
   }
-  table.longAccounts = versionsOf(table.doneWrites.longAccounts);
+  table.longDedupEntries = versionsOf(table.dedupTable.longDedupEntries);
 }

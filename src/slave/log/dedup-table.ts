@@ -1,0 +1,457 @@
+/**
+ * The dedup table and reply cache: which idempotent (numbered) writes a partition has done, and what they were answered, in
+ * a dedup entry for each writer.
+ *
+ *     gateway   write 7 ──►            the link breaks            write 7 again ──►
+ *     dedup entry             7 is done: OK                                             OK, and nothing is done (E2)
+ *
+ * So a writer sends a write again until it knows the outcome, and the write still takes effect once. A dedup entry is a
+ * part of the partition's state. Each log entry says how the dedup entries change with it (E3), and they are stored and
+ * copied together with the table (E6).
+ *
+ * A client may number its writes, too (`PIAZZA ONCE`). Each of them counts as a new start of the client, so its dedup entry
+ * holds the last one only. Their starts are above all those of gateways.
+ *
+ * The answer to `GETDEL` is the only thing that is left of the value. Such answers also stand on the gateway's *reply cache*
+ * until it says that it has them (`PIAZZA HEARD`, E10). The reply cache is one more dedup entry, which begins anew, with the answers
+ * that are left, each time that some are forgotten. So every copy forgets them with the same log entry, and slaves of
+ * the version before do, too.
+ *
+ *     GETDEL 7, 8, 9     reply cache, start 1   7: "a"   8: "b"   9: "c"
+ *     HEARD 8            reply cache, start 2   9: "c"
+ *
+ * Most writes are answered OK, and that is not written down: a write that is done and has no answer here was answered
+ * so. This file does not know what the writes do.
+ *
+ * Invariants
+ *   1. `done` never goes back, except for a newer start of the writer.
+ *   2. The numbers of the answers rise, and none is above `done`.
+ *   3. An answer leaves the reply cache only when the gateway never asks for it again: it has it, has begun anew, or has been
+ *      silent for far longer than a client waits.
+ */
+import { UNTIL_MS_MAX } from '../../redis/commands/piazza/once.ts';
+import { uncertain } from '../../common/fault.ts';
+import { ANSWER_BYTES_MAX, ANSWERS_MIN } from '../../common/kept-answers.ts';
+import { NO_LIST, OK, type Reply, Simple } from '../../common/reply.ts';
+import { decodeReply } from '../../redis/protocol/scanner.ts';
+import { encodeReply, weightOf } from '../../redis/protocol/writer.ts';
+import { laterStamp, type Stamp, stamp } from '../../common/time.ts';
+import { readU48 } from '../../common/util/u48.ts';
+import {
+  DedupChanges,
+  answerAt,
+  endOfAnswer,
+  FORGOTTEN,
+  HEAD_BYTES,
+  ID_BYTES,
+  idAt,
+  isLong,
+  type Lines,
+  TOO_LONG,
+  type WriterId,
+} from './dedup-lines.ts';
+
+/** How a write is recognised when it comes again. */
+export interface Once {
+  readonly writer: WriterId;
+  /** Which start of the writer sent it. */
+  readonly start: number;
+  /** Rises with each write of the writer to this partition. */
+  readonly number: number;
+  /** The number of the write before it on its link; 0: it is the first since the writer began there. */
+  readonly after: number;
+  /** Whether the writer says which answers it has (`PIAZZA HEARD`). Gateways of the version before do not. */
+  readonly hears?: boolean | undefined;
+  /** Its answer is kept in the form in which it was asked for. By default, RESP2. */
+  readonly protocol?: 2 | 3;
+}
+
+interface DedupEntry extends Lines {
+  done: number;
+  /** The same, as of the last entry that was logged. Used only where writes are evaluated. */
+  logged: number;
+  /** When it last changed. */
+  at: Stamp;
+  numbers: number[];
+  answers: Buffer[];
+  /** What its answers cost that count in `Kept`: the short ones, and the long ones. */
+  bytes: number;
+  longBytes: number;
+}
+
+/**
+ * Answers of up to 64 KiB that have taken something away may cost so much for each gateway, and for all clients together. As much of the
+ * log may be on its way to the copies, and a gateway tells what it has heard after a quarter of it.
+ */
+const KEPT_BYTES_MAX = 16 << 20;
+
+/** What the answers cost that must be kept, roughly: those above 1 KiB for clients, and all on the reply caches of gateways. */
+export interface Kept {
+  clients: number;
+  replyCaches: number;
+  /** Those above 64 KiB count here instead. */
+  longClients: number;
+  longReplyCaches: number;
+}
+
+export const nothingKept = (): Kept => ({ clients: 0, replyCaches: 0, longClients: 0, longReplyCaches: 0 });
+
+/** What an answer costs besides its bytes. With it, the number of answers on a reply cache also fits its 16 bits. */
+const ANSWER_COST = 300;
+
+/** There is one dedup entry for each gateway: the coordination server's and, in some clusters, each slave's. */
+const GATEWAYS_MAX = 2_048;
+
+/** With more dedup entries than this, a partition takes no numbered writes of further clients. */
+const DEDUP_ENTRIES_MAX = 10_000;
+
+/** The starts of clients begin here. */
+const CLIENTS_FROM = 2 ** 47;
+
+export const onceOfClient = ({ writer, number }: { writer: string; number: number }): Once => ({
+  writer: writer as WriterId, // Eight bytes.
+  start: CLIENTS_FROM + number,
+  number: 1,
+  after: 0,
+});
+
+/** What it costs to keep an answer of this weight that has taken something away. 0: there is always room for it. */
+export const costToKeep = (once: Once, bytes: number): number =>
+  bytes <= ANSWER_BYTES_MAX && isOfClient(once) ? 0 : bytes + ANSWER_COST;
+
+/** Also true of reply caches: slaves of the version before take them for clients. */
+const isOfClient = ({ start }: Pick<Once, 'start'>): boolean => start >= CLIENTS_FROM;
+
+/** The starts of reply caches begin here. A client's number has at most 13 digits, so its starts are lower. */
+const REPLY_CACHES_FROM = CLIENTS_FROM + 2 ** 46;
+
+const isReplyCache = ({ start }: Pick<Once, 'start'>): boolean => start >= REPLY_CACHES_FROM;
+
+/** Ids are random, so nobody else has this one. */
+const replyCacheOf = (writer: WriterId): WriterId =>
+  (String.fromCharCode(writer.charCodeAt(0) ^ 0xff) + writer.slice(1)) as WriterId; // Eight bytes, too.
+
+const NO_LIST_BYTES = encodeReply(NO_LIST, 2);
+
+/** The write was done, but nobody knows its answer any more. */
+export const LOST = uncertain('answer-lost');
+
+/** What becomes of a write: it is `new`, or must be `refused`, or was `done` and `answer` says what it was told. */
+export type Verdict =
+  { readonly kind: 'new' | 'refused' } | { readonly kind: 'done'; readonly answer: Reply };
+
+export const NEW: Verdict = { kind: 'new' };
+const REFUSED: Verdict = { kind: 'refused' };
+
+const NO_CHANGES = new DedupChanges([]);
+
+export class DedupTable {
+  readonly #dedupEntries = new Map<WriterId, DedupEntry>();
+  /** The one that was used last. Most writes come from one gateway, the coordination server's. */
+  #last: DedupEntry | undefined;
+  /** Those that have changed since the last entry was logged. */
+  #unlogged: DedupEntry[] = [];
+  readonly #kept = nothingKept();
+
+  get kept(): Readonly<Kept> {
+    return this.#kept;
+  }
+
+  /**
+   * A write is new only if the one before it on its link was done. If that one was refused late, this one must be, too:
+   * otherwise the earlier one could never be done (E1).
+   */
+  judge({ writer, start, number, after }: Once): Verdict {
+    const dedupEntry = this.#find(writer);
+    if (dedupEntry !== undefined && start < dedupEntry.start) return REFUSED;
+    const done = dedupEntry?.start === start ? dedupEntry.done : 0;
+    if (dedupEntry !== undefined && number <= done)
+      return { kind: 'done', answer: this.#answerTo(dedupEntry, number) };
+    return after > done ? REFUSED : NEW;
+  }
+
+  /**
+   * The write was evaluated. What it did is in the next entry of the log, and so is this answer. `isTaken`: what it tells
+   * is not in the data any more, and there is room for it, however long it is.
+   */
+  note(once: Once, reply: Reply, at: Stamp, isTaken = false): void {
+    const { writer, number, hears, protocol = 2 } = once;
+    const dedupEntry = this.#markDone(once, at);
+    if (isOk(reply)) return;
+    const isHere = weightOf(reply) <= ANSWER_BYTES_MAX || (isTaken && isOfClient(dedupEntry));
+    const isCached = isTaken && hears === true;
+    const answer = isHere || isCached ? encodeReply(reply, protocol) : TOO_LONG;
+    this.#keep(dedupEntry, number, isHere ? answer : TOO_LONG);
+    if (isCached) this.#cacheReply(writer, number, answer, at);
+  }
+
+  #markDone({ writer, start, number }: Once, at: Stamp): DedupEntry {
+    const dedupEntry = this.#dedupEntryOf(writer, start, at);
+    // What is on the reply cache was for the start before.
+    if (dedupEntry.done === 0 && !isOfClient(dedupEntry)) this.#clearReplyCache(writer, Infinity, at);
+    this.#setDone(dedupEntry, number);
+    return dedupEntry;
+  }
+
+  #cacheReply(writer: WriterId, number: number, answer: Buffer, at: Stamp): void {
+    const replyCache =
+      this.#find(replyCacheOf(writer)) ?? this.#dedupEntryOf(replyCacheOf(writer), replyCacheStartAt(at), at);
+    replyCache.at = laterStamp(replyCache.at, at);
+    this.#setDone(replyCache, number);
+    this.#keep(replyCache, number, answer);
+  }
+
+  /**
+   * A gateway has the answers to its writes up to this number, or will never ask for them. Returns whether anything was
+   * forgotten. That must be logged.
+   */
+  hear({ writer, start }: Pick<Once, 'writer' | 'start'>, number: number, at: Stamp): boolean {
+    return this.#find(writer)?.start === start && this.#clearReplyCache(writer, number, at);
+  }
+
+  /** Whether there is room for so much more that must be kept until this writer has heard it. */
+  canKeep({ writer, start }: Once, bytes: number): boolean {
+    const isNew = this.#find(writer)?.start !== start;
+    const cached = isNew ? 0 : (this.#find(replyCacheOf(writer))?.bytes ?? 0);
+    return (isOfClient({ start }) ? this.#kept.clients : cached) + bytes <= KEPT_BYTES_MAX;
+  }
+
+  /** What has changed since the last entry, for the next one. */
+  takeUnlogged(): DedupChanges {
+    if (this.#unlogged.length === 0) return NO_CHANGES;
+    const changes = new DedupChanges(this.#unlogged.map(changeIn));
+    this.#unlogged = [];
+    return changes;
+  }
+
+  /** All of it. */
+  encode(): Buffer {
+    return new DedupChanges([...this.#dedupEntries.values()]).encode();
+  }
+
+  /** All but `longDedupEntries`, which are too large to be written again and again. */
+  encodeShort(): Buffer {
+    return new DedupChanges(
+      [...this.#dedupEntries.values()].filter(({ longBytes }) => longBytes === 0),
+    ).encode();
+  }
+
+  /** Those with an answer above 64 KiB. Such a dedup entry changes only together with its start, or with what is done. */
+  get longDedupEntries(): readonly Lines[] {
+    return [...this.#dedupEntries.values()].filter(({ longBytes }) => longBytes > 0);
+  }
+
+  /** Takes in what was encoded here or at another slave, of the same time or later. It may come twice. */
+  take(buffer: Buffer, from: number, to: number, at: Stamp): void {
+    for (let next = from; next < to;) next = this.#takeOne(buffer, next, at);
+  }
+
+  /** The same for whole dedup entries, as a snapshot has them. They also bring answers from before those that are known here. */
+  takeWhole(buffer: Buffer, at: Stamp): void {
+    for (let next = 0; next < buffer.length; next = this.#takeOne(buffer, next, at)) {
+      const known = this.#find(idAt(buffer, next, undefined));
+      const [start, done] = [readU48(buffer, next + ID_BYTES), readU48(buffer, next + ID_BYTES + 6)];
+      if (known?.start === start && known.done <= done) this.#delete(known);
+    }
+  }
+
+  /** Returns where the dedup entry ends that begins here. */
+  #takeOne(buffer: Buffer, from: number, at: Stamp): number {
+    const writer = idAt(buffer, from, this.#last?.writer);
+    const start = readU48(buffer, from + ID_BYTES);
+    const done = readU48(buffer, from + ID_BYTES + 6);
+    const known = this.#find(writer);
+    const dedupEntry =
+      known !== undefined && start < known.start ? undefined : this.#dedupEntryOf(writer, start, at);
+    let next = from + HEAD_BYTES;
+    for (let left = buffer.readUInt16BE(next - 2); left > 0; left -= 1) {
+      const number = readU48(buffer, next);
+      const answer = answerAt(buffer, next);
+      if (dedupEntry !== undefined && number > dedupEntry.done && answer.length > 0)
+        this.#keep(dedupEntry, number, answer);
+      next = endOfAnswer(buffer, next);
+    }
+    if (dedupEntry !== undefined && done > dedupEntry.done) dedupEntry.done = dedupEntry.logged = done;
+    return next;
+  }
+
+  copy(): DedupTable {
+    const copy = new DedupTable();
+    const at = this.#latest();
+    for (const { writer, start, done, numbers, answers } of this.#dedupEntries.values()) {
+      const dedupEntry = copy.#dedupEntryOf(writer, start, at);
+      dedupEntry.done = dedupEntry.logged = done;
+      for (const [place, answer] of answers.entries()) copy.#keep(dedupEntry, numbers[place] ?? 0, answer);
+    }
+    return copy;
+  }
+
+  /**
+   * Forgets what nobody asks for any more: the answers to gateways that have written nothing for `answersMs`, and clients
+   * that have written nothing for as long as a write may come again (O2).
+   */
+  forgetIdle(now: Stamp, answersMs: number): void {
+    for (const dedupEntry of this.#dedupEntries.values()) {
+      const idleMs = now - dedupEntry.at;
+      if (dedupEntry.done !== dedupEntry.logged) continue;
+      if (!isOfClient(dedupEntry)) {
+        if (idleMs > answersMs) forget(dedupEntry, dedupEntry.numbers.length);
+      } else if (isReplyCache(dedupEntry) && idleMs <= answersMs) continue;
+      else if (idleMs > UNTIL_MS_MAX) this.#delete(dedupEntry);
+    }
+  }
+
+  /** Whether there is room for the dedup entry of this client. */
+  hasRoomFor({ writer }: Once, now: Stamp): boolean {
+    if (this.#dedupEntries.size < DEDUP_ENTRIES_MAX || this.#dedupEntries.has(writer)) return true;
+    this.forgetIdle(now, Infinity);
+    return this.#dedupEntries.size < DEDUP_ENTRIES_MAX;
+  }
+
+  #find(writer: WriterId): DedupEntry | undefined {
+    if (this.#last?.writer === writer) return this.#last;
+    const found = this.#dedupEntries.get(writer);
+    if (found !== undefined) this.#last = found;
+    return found;
+  }
+
+  #latest(): Stamp {
+    let latest = stamp(0);
+    for (const { at } of this.#dedupEntries.values()) latest = laterStamp(latest, at);
+    return latest;
+  }
+
+  /** The dedup entry of this start of the writer. A newer start begins a new one (E5). */
+  #dedupEntryOf(writer: WriterId, start: number, at: Stamp): DedupEntry {
+    let dedupEntry = this.#find(writer);
+    if (dedupEntry?.start !== start) {
+      if (dedupEntry === undefined && !isOfClient({ start })) this.#makeRoom();
+      if (dedupEntry !== undefined) this.#count(dedupEntry, -dedupEntry.bytes, -dedupEntry.longBytes);
+      dedupEntry = {
+        writer,
+        start,
+        done: 0,
+        logged: 0,
+        at,
+        numbers: [],
+        answers: [],
+        bytes: 0,
+        longBytes: 0,
+      };
+      this.#last = dedupEntry;
+      this.#dedupEntries.set(writer, dedupEntry);
+    }
+    dedupEntry.at = laterStamp(dedupEntry.at, at);
+    return dedupEntry;
+  }
+
+  /** Lets go of the gateway that has written nothing for longest, if there are too many. */
+  #makeRoom(): void {
+    if (this.#dedupEntries.size < GATEWAYS_MAX) return;
+    const gateways = [...this.#dedupEntries.values()].filter((dedupEntry) => !isOfClient(dedupEntry));
+    const [oldest] = gateways.sort((a, b) => a.at - b.at);
+    if (oldest !== undefined && gateways.length >= GATEWAYS_MAX) this.#delete(oldest);
+  }
+
+  #delete(dedupEntry: DedupEntry): void {
+    this.#count(dedupEntry, -dedupEntry.bytes, -dedupEntry.longBytes);
+    this.#dedupEntries.delete(dedupEntry.writer);
+    this.#last = undefined;
+  }
+
+  #setDone(dedupEntry: DedupEntry, number: number): void {
+    if (dedupEntry.done === dedupEntry.logged) this.#unlogged.push(dedupEntry);
+    dedupEntry.done = number;
+  }
+
+  #keep(dedupEntry: DedupEntry, number: number, answer: Buffer): void {
+    dedupEntry.numbers.push(number);
+    dedupEntry.answers.push(answer);
+    const isCounted =
+      isReplyCache(dedupEntry) || (isOfClient(dedupEntry) && answer.length > ANSWER_BYTES_MAX);
+    if (isLong(answer)) this.#count(dedupEntry, 0, answer.length + ANSWER_COST);
+    else if (isCounted) this.#count(dedupEntry, answer.length + ANSWER_COST, 0);
+    else if (dedupEntry.numbers.length > 2 * ANSWERS_MIN) forget(dedupEntry, ANSWERS_MIN);
+  }
+
+  #count(dedupEntry: DedupEntry, bytes: number, longBytes: number): void {
+    dedupEntry.bytes += bytes;
+    dedupEntry.longBytes += longBytes;
+    this.#kept[isReplyCache(dedupEntry) ? 'shelves' : 'clients'] += bytes;
+    this.#kept[isReplyCache(dedupEntry) ? 'longShelves' : 'longClients'] += longBytes;
+  }
+
+  /** Begins the gateway's reply cache anew, with the answers behind this number. Returns whether anything is forgotten. */
+  #clearReplyCache(writer: WriterId, upTo: number, at: Stamp): boolean {
+    const before = this.#find(replyCacheOf(writer));
+    const [first] = before?.numbers ?? [];
+    if (before === undefined || first === undefined || first > upTo) return false;
+    const { numbers, answers, done, longBytes } = before;
+    const firstLeft = placeAfter(numbers, upTo);
+    // What is left is logged once more. With long answers that waits until as much is forgotten.
+    const left = answers.slice(firstLeft).filter(isLong);
+    if (2 * left.reduce((sum, { length }) => sum + length, 0) > longBytes) return false;
+    const replyCache = this.#dedupEntryOf(
+      before.writer,
+      Math.max(before.start + 1, replyCacheStartAt(at)),
+      at,
+    );
+    this.#setDone(replyCache, done);
+    for (let place = firstLeft; place < numbers.length; place += 1)
+      this.#keep(replyCache, numbers[place] ?? 0, answers[place] ?? FORGOTTEN);
+    return true;
+  }
+
+  /** What the write with this number was answered, if it is done. */
+  #answerTo(dedupEntry: DedupEntry, number: number): Reply {
+    const answer = answerIn(dedupEntry, number);
+    if (answer !== LOST || isOfClient(dedupEntry)) return answer;
+    const replyCache = this.#find(replyCacheOf(dedupEntry.writer));
+    return replyCache?.numbers.includes(number) === true ? answerIn(replyCache, number) : LOST;
+  }
+}
+
+/**
+ * A reply cache that was idle is forgotten, at each copy at another time. By the partition's clock, which never goes back, the
+ * next one begins above it everywhere.
+ */
+const replyCacheStartAt = (at: Stamp): number => REPLY_CACHES_FROM + Math.floor(at);
+
+/** Forgets the first answers. The last of them becomes a mark: nothing is known up to here. */
+function forget(dedupEntry: DedupEntry, count: number): void {
+  if (count === 0) return;
+  dedupEntry.numbers = dedupEntry.numbers.slice(count - 1);
+  dedupEntry.answers = [FORGOTTEN, ...dedupEntry.answers.slice(count)];
+}
+
+/** The same, as far as this dedup entry tells. */
+function answerIn({ numbers, answers }: Lines, number: number): Reply {
+  const place = placeAfter(numbers, number - 1);
+  const bytes = answers[place];
+  if (bytes === FORGOTTEN) return LOST;
+  if (bytes === undefined || numbers[place] !== number) return OK;
+  if (bytes === TOO_LONG) return LOST;
+  return bytes.equals(NO_LIST_BYTES) ? NO_LIST : decodeReply(bytes);
+}
+
+/** The place of the first answer whose number is above this one. */
+function placeAfter(numbers: readonly number[], number: number): number {
+  let place = numbers.length;
+  while (place > 0 && (numbers[place - 1] ?? 0) > number) place -= 1;
+  return place;
+}
+
+/** Also that of a script: gateways tell of neither. */
+const isOk = (reply: Reply): boolean => reply instanceof Simple && reply.text === OK.text;
+
+const NO_NUMBERS: readonly number[] = [];
+const NO_ANSWERS: readonly Buffer[] = [];
+
+/** What has changed in the dedup entry since the last entry. It counts as logged from now on. */
+function changeIn(dedupEntry: DedupEntry): Lines {
+  const { writer, start, done, logged, numbers, answers } = dedupEntry;
+  dedupEntry.logged = done;
+  const first = placeAfter(numbers, logged);
+  if (first === numbers.length) return { writer, start, done, numbers: NO_NUMBERS, answers: NO_ANSWERS };
+  return { writer, start, done, numbers: numbers.slice(first), answers: answers.slice(first) };
+}
