@@ -77,7 +77,7 @@ export const READERS_MAX = 500_000;
  */
 export interface Forward {
   readonly kind: 'answer';
-  /** The front desk's number for the client's request. */
+  /** The dispatcher's number for the client's request. */
   readonly request: number;
   readonly client: number;
   readonly write: boolean;

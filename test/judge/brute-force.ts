@@ -4,7 +4,7 @@
  */
 import type { Answer, Operation } from './history.ts';
 import { Model } from '../redis/types/model.ts';
-import { interpreter } from '../support/fakes/desk-options.ts';
+import { interpreter } from '../support/fakes/dispatcher-options.ts';
 import { keysOf } from './command-facts.ts';
 import { perform } from './random-history.ts';
 

@@ -10,12 +10,12 @@ import { isRead, keysOf } from '../judge/command-facts.ts';
 import type { Cluster } from './cluster.ts';
 import type { Connection } from './connection.ts';
 import { slotOfName, wordsFor } from './databases.ts';
-import type { GatewayDesk } from './gateway-desk.ts';
+import type { GatewayDispatcher } from './gateway-dispatcher.ts';
 import type { SlaveProcess } from './slave.ts';
 import { Transacted } from './transacted.ts';
 import type { Outcome } from './workload.ts';
 
-export type Server = SlaveProcess | GatewayDesk;
+export type Server = SlaveProcess | GatewayDispatcher;
 
 /** Longer than the gateway and a slave may take with a request, together with a little; in trouble, and in peace. */
 const PATIENCE_MS = 13_500;

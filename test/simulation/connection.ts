@@ -10,7 +10,7 @@ import type { Reply } from '../../src/common/reply.ts';
 import type { Ticket } from '../../src/redis/protocol/answer-queue.ts';
 import { decodeReply } from '../../src/redis/protocol/scanner.ts';
 import { encodeReply } from '../../src/redis/protocol/writer.ts';
-import type { DeskConnection } from '../../src/redis/session/front-desk.ts';
+import type { DispatcherConnection } from '../../src/redis/session/dispatcher.ts';
 import type { Frame } from './packet-loss.ts';
 import type { World } from './world.ts';
 
@@ -26,7 +26,7 @@ export type Hearing = (reply: Reply, protocol: 2 | 3) => void;
 
 const nothing = (): void => undefined;
 
-export class Connection implements DeskConnection {
+export class Connection implements DispatcherConnection {
   readonly id: number;
   readOnly = false;
   database = 0;
@@ -47,7 +47,7 @@ export class Connection implements DeskConnection {
   readonly outputBytes = 0;
   isForReads = false;
   readonly isClosing = false;
-  user: DeskConnection['user'];
+  user: DispatcherConnection['user'];
   readonly isFromServer = true;
   /** How many commands were answered, or will be. */
   nextAnswer = 0;

@@ -4,7 +4,7 @@ import { answerOf } from '../judge/answer.ts';
 import type { Answer } from '../judge/history.ts';
 import { Cluster } from './cluster.ts';
 import type { Connection } from './connection.ts';
-import type { GatewayDesk } from './gateway-desk.ts';
+import type { GatewayDispatcher } from './gateway-dispatcher.ts';
 import { USUAL_PACE } from './plan.ts';
 import type { SlaveProcess } from './slave.ts';
 import { World } from './world.ts';
@@ -60,10 +60,10 @@ export class Talker {
   /** The same as they were written. */
   readonly bytes: string[] = [];
   readonly #redis: OneRedis;
-  readonly #gateway: GatewayDesk;
+  readonly #gateway: GatewayDispatcher;
   #sent = 0;
 
-  constructor(redis: OneRedis, gateway: GatewayDesk) {
+  constructor(redis: OneRedis, gateway: GatewayDispatcher) {
     this.#redis = redis;
     this.#gateway = gateway;
     this.connection = gateway.accept((reply) => this.heard.push(answerOf(reply)));

@@ -11,7 +11,7 @@ import type { LocalSlave } from '../../src/redis/session/local-slave.ts';
 import type { Connection } from './connection.ts';
 import type { Coverage } from './coverage.ts';
 import { commandIn } from './databases.ts';
-import { GatewayDesk, type Within } from './gateway-desk.ts';
+import { GatewayDispatcher, type Within } from './gateway-dispatcher.ts';
 import type { SlaveProcess } from './slave.ts';
 import type { Cuts } from './weather.ts';
 
@@ -22,10 +22,13 @@ interface Around {
   readonly coverage: Coverage;
 }
 
-export function gatewayIn(slave: SlaveProcess, { slaves, cuts, settings, coverage }: Around): GatewayDesk {
+export function gatewayIn(
+  slave: SlaveProcess,
+  { slaves, cuts, settings, coverage }: Around,
+): GatewayDispatcher {
   const within = new WithinSlave(slave, coverage);
   const options = { name: slave.id, id: () => slave.directory.store, cuts, settings, within };
-  return new GatewayDesk(slave.process, slaves, { readFrom: 'owner', ...options });
+  return new GatewayDispatcher(slave.process, slaves, { readFrom: 'owner', ...options });
 }
 
 /** Also counts which way commands take. */

@@ -5,18 +5,18 @@ import { wakeAt } from '../../src/slave/slave.ts';
 import { URGENT_TICK_MS } from '../../src/slave/state.ts';
 import { countKeys } from '../../src/slave/storage/tables.ts';
 import { FILL_MS, type SlaveBench } from '../support/fakes/slave-bench.ts';
-import { SlaveDesk } from '../support/fakes/slave-desk.ts';
+import { SlaveDispatcher } from '../support/fakes/slave-dispatcher.ts';
 
 const KEYS = 10_000;
 
 /** All keys expire at one instant, which has just passed. */
 function withExpired(isStored: boolean): SlaveBench {
-  const desk = new SlaveDesk();
-  desk.say(`EVAL for\ti=1,${KEYS}\tdo\tredis.call('set',i,'x','px',${FILL_MS + 1})end 0`);
-  if (isStored) desk.bench.fill();
-  else desk.bench.wait(FILL_MS);
-  desk.bench.wait(100);
-  return desk.bench;
+  const dispatcher = new SlaveDispatcher();
+  dispatcher.say(`EVAL for\ti=1,${KEYS}\tdo\tredis.call('set',i,'x','px',${FILL_MS + 1})end 0`);
+  if (isStored) dispatcher.bench.fill();
+  else dispatcher.bench.wait(FILL_MS);
+  dispatcher.bench.wait(100);
+  return dispatcher.bench;
 }
 
 const countOf = ({ tables, replica }: SlaveBench): number => countKeys(tables, replica.table);
@@ -67,12 +67,12 @@ describe('the sweep', () => {
   });
 
   it('removes the pages of a deleted collection', () => {
-    const desk = new SlaveDesk();
-    desk.say(`EVAL for\ti=1,3000\tdo\tredis.call('rpush','q',string.rep('x',1000))end 0`);
-    desk.bench.fill();
-    expect(countOf(desk.bench)).to.be.above(1_000);
-    desk.say('DEL q');
-    for (let ticks = 0; ticks < 12; ticks += 1) tick(desk.bench);
-    expect(countOf(desk.bench)).to.equal(0);
+    const dispatcher = new SlaveDispatcher();
+    dispatcher.say(`EVAL for\ti=1,3000\tdo\tredis.call('rpush','q',string.rep('x',1000))end 0`);
+    dispatcher.bench.fill();
+    expect(countOf(dispatcher.bench)).to.be.above(1_000);
+    dispatcher.say('DEL q');
+    for (let ticks = 0; ticks < 12; ticks += 1) tick(dispatcher.bench);
+    expect(countOf(dispatcher.bench)).to.equal(0);
   });
 });

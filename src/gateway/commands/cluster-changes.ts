@@ -2,7 +2,7 @@
 import { Failure, OK, type Reply } from '../../common/reply.ts';
 import { orderErrorOf } from '../../common/message/order-errors.ts';
 import type { Libraries } from '../../redis/scripting/libraries.ts';
-import type { DeskConnection } from '../../redis/session/front-desk.ts';
+import type { DispatcherConnection } from '../../redis/session/dispatcher.ts';
 import { answerElsewhere, librariesOrderIn } from '../../redis/session/functions.ts';
 import type { Accounts } from '../../redis/users/accounts.ts';
 import { notHere, usersRequestIn } from '../../redis/users/change.ts';
@@ -10,7 +10,7 @@ import type { GatewayHost } from './gateway-host.ts';
 import { holding } from './tickets.ts';
 
 interface Asked {
-  readonly connection: DeskConnection;
+  readonly connection: DispatcherConnection;
   readonly args: readonly Buffer[];
 }
 
@@ -39,7 +39,7 @@ export function askForLibraries(
 }
 
 /** The client's later commands wait until the change is in force at every server. */
-function answering(connection: DeskConnection, reply: Reply): (refusal: string | undefined) => void {
+function answering(connection: DispatcherConnection, reply: Reply): (refusal: string | undefined) => void {
   const ticket = holding(connection, connection.defer());
   return (refusal) => ticket.answer(refusal === undefined ? reply : orderErrorOf(refusal));
 }

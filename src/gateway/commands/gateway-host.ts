@@ -6,7 +6,7 @@ import type { Happening } from '../../common/runner.ts';
 import type { Answerer } from '../../redis/commands/cluster/cluster-commands.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
 import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
-import type { DeskConnection as Connection } from '../../redis/session/front-desk.ts';
+import type { DispatcherConnection as Connection } from '../../redis/session/dispatcher.ts';
 import type { UsersRequest } from '../../redis/users/change.ts';
 import type { Input } from '../gateway.ts';
 

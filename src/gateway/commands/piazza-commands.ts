@@ -13,7 +13,10 @@ import { Failure } from '../../common/reply.ts';
 import { mismatchText } from '../../common/move.ts';
 import { encodeCommand } from '../../redis/protocol/writer.ts';
 import { isScript } from '../../redis/scripting/script-words.ts';
-import type { DeskConnection as Connection, DeskOptions } from '../../redis/session/front-desk.ts';
+import type {
+  DispatcherConnection as Connection,
+  DispatcherOptions,
+} from '../../redis/session/dispatcher.ts';
 import { readOnlyReplica } from '../../redis/session/standalone.ts';
 import type { Queued } from '../../redis/session/transactions/transaction.ts';
 import { isLibrariesChange } from '../../redis/session/functions.ts';
@@ -34,7 +37,7 @@ interface Router extends Pick<GatewayHost, 'admin'> {
   changeLibraries(connection: Connection, args: readonly Buffer[]): void;
 }
 
-type Options = Pick<DeskOptions, 'clock' | 'accounts'> & { readonly partitions: number };
+type Options = Pick<DispatcherOptions, 'clock' | 'accounts'> & { readonly partitions: number };
 
 export class PiazzaCommands {
   readonly #router: Router;

@@ -1,6 +1,6 @@
 /** Tickets that do something at the gateway before the client gets its answer. */
 import type { Patient } from '../../redis/session/client/client-pause.ts';
-import type { Finish } from '../../redis/session/front-desk.ts';
+import type { Finish } from '../../redis/session/dispatcher.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { Ticket } from '../../redis/protocol/answer-queue.ts';
 import { decodeReply } from '../../redis/protocol/scanner.ts';

@@ -2,44 +2,44 @@
 import { invariant } from '../../common/invariant.ts';
 import type { Input, Output } from '../../common/wire/in-place.ts';
 import { commandOf, type CommandSpec } from '../../redis/commands/registry.ts';
-import type { DeskConnection } from '../../redis/session/front-desk.ts';
+import type { DispatcherConnection } from '../../redis/session/dispatcher.ts';
 import type { LocalReads, LocalSlave } from '../../redis/session/local-slave.ts';
 import type { GatewayCommands } from '../commands/gateway-commands.ts';
 
-interface Connection extends DeskConnection {
+interface Connection extends DispatcherConnection {
   /** Announces a command that was taken. It is the next one to be answered or deferred. */
   accept(args: readonly Buffer[], size: number): void;
 }
 
 export class InPlace {
-  readonly #desk: GatewayCommands['desk'];
+  readonly #dispatcher: GatewayCommands['dispatcher'];
   readonly #reads: LocalReads;
   readonly #set: CommandSpec;
 
-  constructor(desk: GatewayCommands['desk'], slave: LocalSlave) {
+  constructor(dispatcher: GatewayCommands['dispatcher'], slave: LocalSlave) {
     const set = commandOf(Buffer.from('set'));
     invariant(set !== undefined, 'SET is a command');
-    this.#desk = desk;
-    this.#reads = slave.readsFor(desk.figures);
+    this.#dispatcher = dispatcher;
+    this.#reads = slave.readsFor(dispatcher.figures);
     this.#set = set;
   }
 
   /** Only for a connection whose earlier commands are all answered. Returns how many it has answered. */
   answer(connection: Connection, input: Input, output: Output): number {
-    const client = this.#desk.passing(connection);
+    const client = this.#dispatcher.passing(connection);
     if (client === undefined) return 0;
     const count = this.#reads.answer(input, output, connection.protocol);
-    if (count > 0) this.#desk.passed(client, count, this.#reads.lastCommand);
+    if (count > 0) this.#dispatcher.passed(client, count, this.#reads.lastCommand);
     return count;
   }
 
   take(connection: Connection, input: Input): boolean {
-    const client = this.#desk.passing(connection);
+    const client = this.#dispatcher.passing(connection);
     const direct = client?.way?.direct;
     if (client === undefined || direct === undefined) return false;
     return direct.takeInPlace(input, this.#set, (args, size) => {
       connection.accept(args, size);
-      this.#desk.passed(client, 1, 'set');
+      this.#dispatcher.passed(client, 1, 'set');
     });
   }
 }

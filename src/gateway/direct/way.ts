@@ -5,7 +5,7 @@ import { Failure, OK } from '../../common/reply.ts';
 import { isFlush } from '../../redis/types/generic/flush.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
 import type { Ticket } from '../../redis/protocol/answer-queue.ts';
-import type { DeskConnection, Finish } from '../../redis/session/front-desk.ts';
+import type { DispatcherConnection, Finish } from '../../redis/session/dispatcher.ts';
 import type { OwnerStep, Queued, Transaction } from '../../redis/session/transactions/transaction.ts';
 import { Direct, type DirectHost, type Need, type Work } from './direct.ts';
 import { type KeptCount, OpenReads } from '../open-reads.ts';
@@ -25,7 +25,7 @@ export class Way {
   #read: CommandSpec | undefined;
   #isPlainSet = false;
 
-  constructor(connection: DeskConnection, transaction: Transaction, { kept, direct }: WayHost) {
+  constructor(connection: DispatcherConnection, transaction: Transaction, { kept, direct }: WayHost) {
     this.direct = direct && new Direct(connection, direct);
     this.#reads = new OpenReads(connection, kept);
     this.#transaction = transaction;

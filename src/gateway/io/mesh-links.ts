@@ -4,7 +4,7 @@
  *     a slave     dials the other slaves of its view
  *     a gateway   of a coordination server dials all slaves, and the other such gateways
  *
- * Links that others open arrive at the front desk (`redis/pubsub/accepted-link.ts`).
+ * Links that others open arrive at the dispatcher (`redis/pubsub/accepted-link.ts`).
  */
 import { setTimeout as pause } from 'node:timers/promises';
 

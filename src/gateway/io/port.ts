@@ -3,7 +3,7 @@ import type { Accounts } from '../../redis/users/accounts.ts';
 import type { UsersRequest } from '../../redis/users/change.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
 import type { Uncertainty } from '../../common/fault.ts';
-import type { CountingDesk } from '../../redis/session/info/client-usage.ts';
+import type { CountingDispatcher } from '../../redis/session/info/client-usage.ts';
 import type { InfoSection } from '../../redis/session/info/info.ts';
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
@@ -110,7 +110,7 @@ export interface GatewayOptions {
   readonly saving?: Saving | undefined;
   /** For CONFIG. */
   readonly configuration: Settings;
-  /** Shared with other front desks of the process. */
+  /** Shared with other dispatchers of the process. */
   readonly accounts: Accounts;
   /** Those of the process, if others of it know scripts, too. */
   readonly scripts?: Interpreter;
@@ -152,7 +152,7 @@ export interface Gateway {
   /** Serves connections. */
   readonly handler: RespHandler;
   readonly counters: GatewayCounters;
-  readonly desk: CountingDesk & { readonly pause: ClientPause };
+  readonly dispatcher: CountingDispatcher & { readonly pause: ClientPause };
   /** How long forwarded commands took. Whoever shows them clears them. */
   readonly latencies: Latencies;
   /** Delivers a message to its clients. */

@@ -16,7 +16,7 @@ import { Failure } from '../../common/reply.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import { echoing } from '../../redis/commands/errors.ts';
-import type { DeskConnection } from '../../redis/session/role.ts';
+import type { DispatcherConnection } from '../../redis/session/role.ts';
 import type { Accounts } from '../../redis/users/accounts.ts';
 import { ownLoginAt } from '../../redis/users/io/passwords.ts';
 import { dumpOf } from './backup-child.ts';
@@ -45,7 +45,7 @@ export class RdbTransfers {
   }
 
   /** Answers SYNC. The connection takes no further commands. */
-  send(connection: DeskConnection): void {
+  send(connection: DispatcherConnection): void {
     if (this.#isBusy) return connection.reply(busy);
     this.#isBusy = true;
     // Its answer is pushed, piece by piece.
@@ -56,7 +56,7 @@ export class RdbTransfers {
     });
   }
 
-  async #transfer(connection: DeskConnection): Promise<void> {
+  async #transfer(connection: DispatcherConnection): Promise<void> {
     const { accounts, secretFile, address, warn } = this.#around;
     const mark = randomBytes(20).toString('hex');
     let hasBegun = false;
@@ -78,7 +78,7 @@ export class RdbTransfers {
 }
 
 /** Rejects if the client has gone, or takes nothing. */
-async function untilTaken(connection: DeskConnection): Promise<void> {
+async function untilTaken(connection: DispatcherConnection): Promise<void> {
   const end = performance.now() + STALL_MS_MAX;
   while (!connection.isClosing && connection.outputBytes >= UNREAD_BYTES_MAX) {
     if (performance.now() > end) throw new Error('the client does not read it');

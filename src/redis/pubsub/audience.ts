@@ -5,7 +5,7 @@
  *     every command ─► notice ─► clients that monitor               SUBSCRIBE, PUBLISH, PUBSUB, MONITOR … ─► take
  *     every change  ─► changed ─► keyspace notifications, and clients that cache what they read (`tracking.ts`)
  *
- * Each front desk has one. Subscriptions and messages concern all servers, so they go through `pubsub/pubsub.ts`. Changes need
+ * Each dispatcher has one. Subscriptions and messages concern all servers, so they go through `pubsub/pubsub.ts`. Changes need
  * only be reported while `wantsChanges` is true.
  */
 import { isSwap } from '../keyspace/database-map.ts';
@@ -96,7 +96,7 @@ export class Audience implements Subscribers {
     this.blocked = new BlockedClients(around);
     this.monitors = new Monitors(around.pubsub);
     this.publishers = new Publishers(around.pubsub);
-    around.pubsub.desks.add(this);
+    around.pubsub.dispatchers.add(this);
   }
 
   /** Whether any client of this process wants to know about changes of keys. */
@@ -194,7 +194,7 @@ export class Audience implements Subscribers {
     return clients.length;
   }
 
-  /** Sends a message to the clients of this front desk, and returns to how many. */
+  /** Sends a message to the clients of this dispatcher, and returns to how many. */
   deliver(message: Message, literalMin = 0): number {
     if (this.#around.isWithheld?.() !== true) return this.#channels.deliver(message, literalMin);
     this.cutOff({ kind: message.isShard ? 'shard' : 'channel', name: message.channel.toString('latin1') });

@@ -34,7 +34,7 @@ const SHORT_BYTES = 1_024;
 
 const UNKNOWN = 'the other machines';
 
-/** The front desk that has the clients. */
+/** The dispatcher that has the clients. */
 export interface Participant {
   /** What a machine must know that may have missed items. */
   allShared(): readonly Item[];

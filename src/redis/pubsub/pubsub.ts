@@ -2,7 +2,7 @@
  * What the dispatchers of one process share with all other servers: subscribers, messages, scripts, and the settings
  * that have an effect (`shared-settings.ts`).
  *
- *     a client or a script ── publish ─┬─► the subscribers of each front desk here
+ *     a client or a script ── publish ─┬─► the subscribers of each dispatcher here
  *                                      └─► `mesh.ts` ─► those of other servers
  *
  * While the cluster has a server of the release before, messages take the way that it knows instead of the mesh (`Relaying`).
@@ -36,7 +36,7 @@ export const isShared = ({ name }: CommandSpec, [, word = EMPTY]: readonly Buffe
     ? isWord(word, 'load') || isWord(word, 'flush')
     : name === 'config' && isWord(word, 'set');
 
-/** The subscribers of one front desk. */
+/** The subscribers of one dispatcher. */
 export interface Subscribers {
   /** Returns how many times the message was sent. */
   deliver(message: Message): number;
@@ -69,7 +69,7 @@ export class PubSub {
   readonly users: SharedUsers;
   readonly mesh: Mesh;
   readonly machines: Machines;
-  readonly desks = new Set<Subscribers>();
+  readonly dispatchers = new Set<Subscribers>();
   relaying: Relaying | undefined;
   readonly #options: PubSubOptions;
   /** Defined while this process starts, with what waits for that. */
@@ -147,7 +147,7 @@ export class PubSub {
   /** Sends a message to the subscribers at this server, and returns to how many. */
   deliver(message: Message): number {
     let count = 0;
-    for (const desk of this.desks) count += desk.deliver(message);
+    for (const dispatcher of this.dispatchers) count += dispatcher.deliver(message);
     return count;
   }
 
@@ -183,7 +183,7 @@ export class PubSub {
 
   #cutOff(gap: Gap): void {
     let count = 0;
-    for (const desk of this.desks) count += desk.cutOff(gap);
+    for (const dispatcher of this.dispatchers) count += dispatcher.cutOff(gap);
     if (count > 0)
       this.#options.log?.warn(
         `closing ${count} subscribers: they may have missed messages from another server`,

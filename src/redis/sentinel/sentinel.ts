@@ -5,7 +5,7 @@
  *     the topology changes ─► +switch-master mymaster …, and other events
  *
  * It decides no failover, and does not know where the topology comes from. It answers at a gateway's port, or at a port of its
- * own (`sentinel-desk.ts`).
+ * own (`sentinel-handler.ts`).
  *
  * Applications have names of their own for the master, and all are right. But listeners compare the name in an event with
  * theirs, so names that were asked for are remembered.

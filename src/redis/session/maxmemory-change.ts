@@ -4,13 +4,13 @@ import { Failure, OK } from '../../common/reply.ts';
 import { orderErrorOf } from '../../common/message/order-errors.ts';
 import { isWord } from '../commands/parse/word.ts';
 import { clientNameOf } from './client/client-line.ts';
-import type { DeskConnection } from './role.ts';
+import type { DispatcherConnection } from './role.ts';
 import type { Queued } from './transactions/transaction.ts';
 import type { Settings } from './config/settings.ts';
 
 /** Returns false for any other command. The client's later commands wait until the change is in force at every server. */
 export function passOnMaxmemoryChange(
-  connection: DeskConnection,
+  connection: DispatcherConnection,
   { spec, args: [, word = EMPTY, ...words] }: Queued,
   settings: Settings,
 ): boolean {

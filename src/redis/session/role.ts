@@ -1,4 +1,4 @@
-/** What a dispatcher (`front-desk.ts`) needs of its clients, of its process, and of the slave or the gateway that it works for. */
+/** What a dispatcher (`dispatcher.ts`) needs of its clients, of its process, and of the slave or the gateway that it works for. */
 import type { Slot } from '../../common/ids.ts';
 import type { Failure, Reply } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
@@ -18,7 +18,7 @@ import type { Stoppable, StoppingClient } from './shutdown.ts';
 import type { Standalone } from './standalone.ts';
 import type { OwnerStep, Transaction } from './transactions/transaction.ts';
 
-export interface DeskConnection extends Spectator, BlockingClient, LinkConnection, StoppingClient {
+export interface DispatcherConnection extends Spectator, BlockingClient, LinkConnection, StoppingClient {
   /** Whether the next command may be handled now: the connection has not ended and is not held back. */
   readonly isOpen: boolean;
   /** So many bytes are kept here for the client until further notice. Clients for which too much is kept are cut off. */
@@ -32,7 +32,7 @@ export interface DeskConnection extends Spectator, BlockingClient, LinkConnectio
 }
 
 export interface Client {
-  readonly connection: DeskConnection;
+  readonly connection: DispatcherConnection;
   readonly transaction: Transaction;
   /** Whether the client is another server of the cluster. Such a client is never paused, listed or killed. */
   isServer: boolean;
@@ -98,29 +98,29 @@ export interface RoleCommands<C extends Client> extends Router<C> {
   onLibrariesChange?(client: C, args: readonly Buffer[]): void;
 }
 
-export interface DeskOptions extends Pick<Stoppable, 'shutDown' | 'saving'> {
+export interface DispatcherOptions extends Pick<Stoppable, 'shutDown' | 'saving'> {
   /** The version of Piazza. */
   readonly version: string;
-  /** Shared by all front desks of the process. */
+  /** Shared by all dispatchers of the process. */
   readonly configuration: Settings;
   readonly clock: Clock;
-  /** Shared by all front desks of the process. */
+  /** Shared by all dispatchers of the process. */
   readonly accounts: Accounts;
-  /** Shared by all front desks of the process. */
+  /** Shared by all dispatchers of the process. */
   readonly scripts: Interpreter;
-  /** Shared by all front desks of the process. Left out: there are no other servers. */
+  /** Shared by all dispatchers of the process. Left out: there are no other servers. */
   readonly pubsub?: PubSub | undefined;
   /** Whether other machines have clients of the same Redis (`client/other-clients.ts`). */
   readonly isOneOfSeveral?: boolean | undefined;
   /** Left out where SENTINEL is not answered. */
   readonly sentinel?: Sentinel | undefined;
   /** Answers the SYNC of `redis-cli --rdb`. Left out where no backup can be made. */
-  readonly sendRdb?: ((connection: DeskConnection) => void) | undefined;
+  readonly sendRdb?: ((connection: DispatcherConnection) => void) | undefined;
   /** Returns a random number, 0 ≤ x < 1. */
   readonly random: () => number;
   /**
-   * The sections for INFO. `commands` is the number of commands since the start, and `own` the sections of the front
-   * desk.
+   * The sections for INFO. `commands` is the number of commands since the start, and `own` the sections of the
+   * dispatcher.
    */
   info(commands: number, own: readonly InfoSection[]): readonly InfoSection[];
 }

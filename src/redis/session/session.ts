@@ -36,7 +36,7 @@ export interface Session extends Listener, Guest {
   readonly openedAtMs: number;
   /** When its last command was handled, or when it connected if there was none. */
   readonly lastActiveAtMs: number;
-  /** Bytes of commands that are not handled yet, and what the front desk keeps for the client. */
+  /** Bytes of commands that are not handled yet, and what the dispatcher keeps for the client. */
   readonly inputBytes: number;
   /** Bytes of answers that have not left yet. */
   readonly outputBytes: number;
@@ -64,7 +64,7 @@ export interface Session extends Listener, Guest {
   closeAfterThis(): void;
 }
 
-/** What the front desk knows of a client. */
+/** What the dispatcher knows of a client. */
 export interface Standing {
   /** To how many channels, patterns and shard channels it has subscribed. */
   readonly channels: number;

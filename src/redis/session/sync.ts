@@ -7,7 +7,7 @@
  */
 import { Failure, OK } from '../../common/reply.ts';
 import { syntaxError, textOf } from '../commands/errors.ts';
-import type { DeskConnection, DeskOptions } from './role.ts';
+import type { DispatcherConnection, DispatcherOptions } from './role.ts';
 import type { Session, SessionCommand } from './session.ts';
 
 const notForReplicas = new Failure(
@@ -30,7 +30,7 @@ export const replconf: SessionCommand = (args, session) => {
   return OK;
 };
 
-export function sync(connection: DeskConnection, sendRdb: DeskOptions['sendRdb']): void {
+export function sync(connection: DispatcherConnection, sendRdb: DispatcherOptions['sendRdb']): void {
   if (!wantingRdb.has(connection)) connection.reply(notForReplicas);
   else if (sendRdb === undefined) connection.reply(notHere);
   else sendRdb(connection);

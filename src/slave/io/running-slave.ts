@@ -4,7 +4,7 @@ import type { Log } from '../../common/io/log.ts';
 import type { Ending, Running } from '../../common/io/process.ts';
 import type { Coordination, OwnFigures } from '../../gateway/io/port.ts';
 import type { RespServer } from '../../redis/protocol/io/server.ts';
-import type { FrontDesk } from '../../redis/session/front-desk.ts';
+import type { Dispatcher } from '../../redis/session/dispatcher.ts';
 import type { Saving } from '../../redis/session/saving.ts';
 import type { Address } from '../../common/address.ts';
 
@@ -39,7 +39,7 @@ export interface RunningSlave extends Running {
   /** Resolves when it knows who owns the partitions. */
   readonly served: Promise<void>;
   /** For what only `piazza-server` offers them. */
-  readonly clients: Pick<FrontDesk<never>, 'settings' | 'accounts'> & {
+  readonly clients: Pick<Dispatcher<never>, 'settings' | 'accounts'> & {
     readonly server: RespServer;
     readonly forDumps: ForDumps;
     /** Redis' `proto-max-bulk-len`, for strings that grow here. */

@@ -2,7 +2,7 @@
 import type { CommandSpec } from '../../redis/commands/registry.ts';
 import type { Ticket } from '../../redis/protocol/answer-queue.ts';
 import type { Protocol } from '../../redis/protocol/writer.ts';
-import type { Finish } from '../../redis/session/front-desk.ts';
+import type { Finish } from '../../redis/session/dispatcher.ts';
 import type { Answering } from '../../redis/session/local-slave.ts';
 import { Transaction } from '../../redis/session/transactions/transaction.ts';
 import type { User } from '../../redis/users/rights.ts';

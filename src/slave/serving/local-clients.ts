@@ -33,7 +33,7 @@ interface Parts {
 
 export class LocalClients implements LocalSlave {
   wantsChanges = false;
-  /** Their commands pass no front desk of the slave, so they are counted here. */
+  /** Their commands pass no dispatcher of the slave, so they are counted here. */
   commandCount = 0;
   /** Also those of the gateway's links to this slave, since WATCH may come on one way and EXEC on the other. */
   readonly watches = new Watches();

@@ -10,8 +10,8 @@ import type { Routed } from '../../../src/gateway/route.ts';
 import type { Forward } from '../../../src/gateway/state.ts';
 import { encodeSpans } from '../../../src/common/message/trace.ts';
 import { Failure, OK } from '../../../src/common/reply.ts';
-import { DeskClient } from '../../support/fakes/desk-client.ts';
-import { deskOptionsOf } from '../../support/fakes/desk-options.ts';
+import { DispatcherClient } from '../../support/fakes/dispatcher-client.ts';
+import { dispatcherOptionsOf } from '../../support/fakes/dispatcher-options.ts';
 import { viewOf } from '../../support/fakes/gateway-world.ts';
 import { HandClock } from '../../support/fakes/hand-clock.ts';
 
@@ -31,7 +31,7 @@ describe('commands at the gateway', () => {
   /** What the process was told of unknown outcomes. */
   let doubts: Uncertainty[];
   let gateway: GatewayCommands;
-  let client: DeskClient;
+  let client: DispatcherClient;
 
   const answer = (request: number, text: string): void =>
     gateway.answer({ request, raw: Buffer.from(text), reply: undefined });
@@ -71,12 +71,12 @@ describe('commands at the gateway', () => {
       uncertain: (what) => void doubts.push(what),
     };
     const options = {
-      ...deskOptionsOf(new HandClock()),
+      ...dispatcherOptionsOf(new HandClock()),
       partitions: PARTITIONS,
       allowFlush: true,
     };
     gateway = new GatewayCommands(host, options);
-    client = new DeskClient(gateway.desk);
+    client = new DispatcherClient(gateway.dispatcher);
   });
 
   it('get a long answer in parts from the slave that promises it', () => {
@@ -245,7 +245,7 @@ describe('commands at the gateway', () => {
   });
 
   it('that delete users are answered with how many there were', () => {
-    gateway.desk.accounts.replace(usersFrom(['user a on', 'user b on']));
+    gateway.dispatcher.accounts.replace(usersFrom(['user a on', 'user b on']));
     client.say('ACL DELUSER a a b c');
     changes[0]?.[1](undefined);
     expect(client.heard()).to.deep.equal([':2']);
@@ -273,7 +273,7 @@ describe('commands at the gateway', () => {
   });
 
   it('that may come upon any key say for whom they are, unless that user may do everything', () => {
-    gateway.desk.accounts.replace(
+    gateway.dispatcher.accounts.replace(
       usersFrom(['user default on nopass ~* &* +@all', 'user ann on nopass ~a* +@all']),
     );
     const script = 'EVAL return 1 a';
@@ -365,7 +365,7 @@ describe('commands at the gateway', () => {
     client.say('HELLO 3', 'CLIENT TRACKING ON', 'GET a');
     answer(0, '$1\r\n1\r\n');
     client.heard();
-    const writer = new DeskClient(gateway.desk, { id: 8 });
+    const writer = new DispatcherClient(gateway.dispatcher, { id: 8 });
     writer.say('SET a 2');
     expect(client.heard()).to.deep.equal([]);
     answer(1, '+OK\r\n');

@@ -9,8 +9,8 @@ import type { GatewayHost } from '../../../src/gateway/commands/gateway-host.ts'
 import type { Routed } from '../../../src/gateway/route.ts';
 import type { Ticket } from '../../../src/redis/protocol/answer-queue.ts';
 import type { LocalSlave } from '../../../src/redis/session/local-slave.ts';
-import { DeskClient } from '../../support/fakes/desk-client.ts';
-import { deskOptionsOf } from '../../support/fakes/desk-options.ts';
+import { DispatcherClient } from '../../support/fakes/dispatcher-client.ts';
+import { dispatcherOptionsOf } from '../../support/fakes/dispatcher-options.ts';
 import { viewOf } from '../../support/fakes/gateway-world.ts';
 import { HandClock } from '../../support/fakes/hand-clock.ts';
 
@@ -23,7 +23,7 @@ describe('the way of commands', () => {
   let forwarded: Routed[];
   let turnEnds: (() => void)[];
   let gateway: GatewayCommands;
-  let client: DeskClient;
+  let client: DispatcherClient;
 
   const local: LocalSlave = {
     serves: () => isOwner,
@@ -53,9 +53,9 @@ describe('the way of commands', () => {
   beforeEach(() => {
     [isOwner, direct, forwarded, turnEnds] = [true, [], [], []];
     const options = { partitions: 1, allowFlush: true, isStandalone: true, local };
-    gateway = new GatewayCommands(host, { ...deskOptionsOf(new HandClock()), ...options });
+    gateway = new GatewayCommands(host, { ...dispatcherOptionsOf(new HandClock()), ...options });
     gateway.view = { ...viewOf(['a']), level: FEATURE_VERSION };
-    client = new DeskClient(gateway.desk);
+    client = new DispatcherClient(gateway.dispatcher);
   });
 
   function endTurn(): readonly string[] {
@@ -154,7 +154,7 @@ describe('the way of commands', () => {
     it('is open to a client without writes while another one has too many', () => {
       client.say(...Array.from({ length: 1_000 }, () => 'INCR n'));
       expect(forwarded).to.have.length(384);
-      new DeskClient(gateway.desk, { id: 8 }).say('INCR n', 'INCR n');
+      new DispatcherClient(gateway.dispatcher, { id: 8 }).say('INCR n', 'INCR n');
       expect(forwarded).to.have.length(385);
     });
 

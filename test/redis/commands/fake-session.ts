@@ -1,6 +1,6 @@
 /** A connection and a process made of plain records, and commands said to them as text. */
 import { openUsers } from '../../../src/redis/users/users.ts';
-import { interpreter, openAccounts } from '../../support/fakes/desk-options.ts';
+import { interpreter, openAccounts } from '../../support/fakes/dispatcher-options.ts';
 import { checkCommand } from '../../../src/redis/commands/check.ts';
 import type { Standing } from '../../../src/redis/session/session.ts';
 import { ClientPause } from '../../../src/redis/session/client/client-pause.ts';

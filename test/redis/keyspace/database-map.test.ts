@@ -4,19 +4,19 @@ import { expect } from 'chai';
 import { below, prng } from '../../../src/common/util/prng.ts';
 import { UNSWAPPED } from '../../../src/redis/keyspace/database-map.ts';
 import { cluster, configuration, exchange, SETTINGS } from '../../support/fakes/slave-bench.ts';
-import { SlaveDesk } from '../../support/fakes/slave-desk.ts';
+import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
 
 const LAST = 16_383;
 
 describe('swapped databases', () => {
-  let desk: SlaveDesk;
+  let dispatcher: SlaveDispatcher;
 
   beforeEach(() => {
-    desk = new SlaveDesk({ manyDatabases: LAST + 1 });
+    dispatcher = new SlaveDispatcher({ manyDatabases: LAST + 1 });
   });
 
   const last = (...lines: readonly string[]): string | undefined =>
-    lines.map((line) => desk.say(line)[0]).at(-1);
+    lines.map((line) => dispatcher.say(line)[0]).at(-1);
 
   it('need no record when all are back in their places', () => {
     expect(UNSWAPPED.swapped(1, 300).swapped(0, 1).swapped(0, 1).swapped(300, 1).isSwapped).to.equal(false);
@@ -57,14 +57,14 @@ describe('swapped databases', () => {
       if (round % 3 === 0) expect(last('MULTI', ...lines, 'EXEC')).to.equal(`*6 ${replies.join(' ')}`);
       else if (lines.some((line) => /^(DBSIZE|FLUSH)/.test(line)))
         expect(lines.map((line) => last(line))).to.deep.equal(replies);
-      else expect(desk.say(...lines)).to.deep.equal(replies);
-      if (round % 7 === 0) desk.bench.fill();
+      else expect(dispatcher.say(...lines)).to.deep.equal(replies);
+      if (round % 7 === 0) dispatcher.bench.fill();
     }
   });
 
   it('refuse what Valkey refuses', () => {
     expect(
-      desk.say('SWAPDB a 1', 'SWAPDB 99999 a', 'SWAPDB 0 16384', 'SWAPDB -1 0', 'SWAPDB 1 1'),
+      dispatcher.say('SWAPDB a 1', 'SWAPDB 99999 a', 'SWAPDB 0 16384', 'SWAPDB -1 0', 'SWAPDB 1 1'),
     ).to.deep.equal([
       '-ERR invalid first DB index',
       '-ERR invalid second DB index',
@@ -75,10 +75,10 @@ describe('swapped databases', () => {
   });
 
   it('need one partition, and a finished upgrade', () => {
-    expect(new SlaveDesk({ partitions: 2 }).say('SWAPDB 0 1')[0]).to.match(
+    expect(new SlaveDispatcher({ partitions: 2 }).say('SWAPDB 0 1')[0]).to.match(
       /^-ERR SWAPDB is not allowed in cluster/,
     );
-    const early = new SlaveDesk({ level: 5, manyDatabases: 512 });
+    const early = new SlaveDispatcher({ level: 5, manyDatabases: 512 });
     expect(early.say('SWAPDB 0 1')[0]).to.include('finished upgrade');
     expect(early.say('SELECT 256')).to.deep.equal(['-ERR DB index is out of range']);
   });
@@ -106,26 +106,29 @@ describe('swapped databases', () => {
       'SET a 2',
       'HSET h f v',
     );
-    desk.bench.fill();
+    dispatcher.bench.fill();
     for (let round = 0; round < 3; round += 1) {
-      desk.bench.wait(200);
-      desk.bench.tick();
-      desk.say();
+      dispatcher.bench.wait(200);
+      dispatcher.bench.tick();
+      dispatcher.say();
     }
-    expect([desk.bench.state.host.expiredKeys, desk.bench.state.host.expiredFields]).to.deep.equal([1, 1]);
+    expect([
+      dispatcher.bench.state.host.expiredKeys,
+      dispatcher.bench.state.host.expiredFields,
+    ]).to.deep.equal([1, 1]);
     expect([last('GET a'), last('HLEN h'), last(`SELECT ${LAST}`, 'DBSIZE')]).to.deep.equal([
       '$1 2',
       ':1',
       ':1',
     ]);
-    desk.bench.control({
+    dispatcher.bench.control({
       kind: 'users',
       version: 1,
       lines: [],
       maxmemory: { bytes: 1, policy: 'allkeys-random' },
     });
-    desk.bench.tick();
-    desk.say();
+    dispatcher.bench.tick();
+    dispatcher.say();
     expect([last('DBSIZE'), last('SELECT 0', 'DBSIZE')]).to.deep.equal([':0', ':0']);
   });
 
@@ -143,7 +146,7 @@ describe('swapped databases', () => {
     const name = last('PIAZZA SNAPSHOT OPEN 0 0123456789abcdef')?.split(' ')[1];
     const read = `PIAZZA SNAPSHOT READ 0 ${name} 0`;
     expect(last(read, read, 'SWAPDB 0 7', read)).to.equal('*3 $-1 *3 $1 a $3 300 :0 *2 :7 :300');
-    desk.bench.fill();
+    dispatcher.bench.fill();
     expect(last('SELECT 7', read)).to.equal('*2 $-1 *3 $1 a $1 2 :0');
     expect(last('SELECT 300', read)).to.equal('*2 $-1 *3 $1 a $1 0 :0');
   });

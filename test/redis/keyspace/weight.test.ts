@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import { key, keyElsewhere, PAGES } from '../../../src/common/ids.ts';
 import { weightOf } from '../../../src/redis/keyspace/weight.ts';
 import { checkTallies } from '../../../src/slave/eviction/eviction.ts';
-import { SlaveDesk } from '../../support/fakes/slave-desk.ts';
+import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
 
 /** A command that is run for `j` from 1 on, and by how much `used_memory` of Valkey rises for each such key. */
 const SHAPES: readonly (readonly [command: string, times: number, bytes: number])[] = [
@@ -28,21 +28,21 @@ const SHAPES: readonly (readonly [command: string, times: number, bytes: number]
 describe('the weight of data', () => {
   for (const [command, times, bytes] of SHAPES)
     it(`is about as in Valkey for ${times} of ${command}, and nothing is left of it`, () => {
-      const desk = new SlaveDesk();
-      const { bench } = desk;
+      const dispatcher = new SlaveDispatcher();
+      const { bench } = dispatcher;
       bench.control({
         kind: 'users',
         version: 1,
         lines: [],
         maxmemory: { bytes: 1e9, policy: 'noeviction' },
       });
-      desk.say(`EVAL local\tk=KEYS[1]\tfor\tj=1,${times}\tdo\tredis.call(${command})end 1 key:100001`);
+      dispatcher.say(`EVAL local\tk=KEYS[1]\tfor\tj=1,${times}\tdo\tredis.call(${command})end 1 key:100001`);
       bench.fill();
       checkTallies(bench.state);
       const used = bench.replica.table.bytes;
       expect(used / bytes).to.be.within(0.75, 1.3);
-      expect(Number(desk.say('MEMORY USAGE key:100001')[0]?.slice(1)) / used).to.be.within(0.8, 1.2);
-      desk.say('DEL key:100001');
+      expect(Number(dispatcher.say('MEMORY USAGE key:100001')[0]?.slice(1)) / used).to.be.within(0.8, 1.2);
+      dispatcher.say('DEL key:100001');
       bench.control({ kind: 'users', version: 2, lines: [], maxmemory: { bytes: 1, policy: 'noeviction' } });
       bench.tick();
       bench.persist();

@@ -2,10 +2,10 @@
 import { expect } from 'chai';
 
 import type { Ticket } from '../../../src/redis/protocol/answer-queue.ts';
-import { FrontDesk } from '../../../src/redis/session/front-desk.ts';
+import { Dispatcher } from '../../../src/redis/session/dispatcher.ts';
 import { Transaction } from '../../../src/redis/session/transactions/transaction.ts';
-import { DeskClient } from '../../support/fakes/desk-client.ts';
-import { deskOptionsOf } from '../../support/fakes/desk-options.ts';
+import { DispatcherClient } from '../../support/fakes/dispatcher-client.ts';
+import { dispatcherOptionsOf } from '../../support/fakes/dispatcher-options.ts';
 import { HandClock } from '../../support/fakes/hand-clock.ts';
 import { Client, type Server, World } from './mesh-world.ts';
 
@@ -14,7 +14,7 @@ describe('a connection that publishes', () => {
   let here: Server;
   /** At another server. */
   let listener: Client;
-  let client: DeskClient;
+  let client: DispatcherClient;
   /** The commands that an owner has got. */
   let atOwner: Ticket[];
 
@@ -24,7 +24,7 @@ describe('a connection that publishes', () => {
     listener = new Client(world.start()).say('SUBSCRIBE', 'news');
     world.connect();
     atOwner = [];
-    const desk = new FrontDesk(
+    const dispatcher = new Dispatcher(
       {
         clientOf: (connection) => ({ connection, transaction: new Transaction(), isServer: false }),
         onKeys: ({ connection }) => void atOwner.push(connection.defer()),
@@ -32,9 +32,9 @@ describe('a connection that publishes', () => {
         batchTaken: () => undefined,
         closed: () => undefined,
       },
-      { ...deskOptionsOf(new HandClock()), pubsub: here.pubsub },
+      { ...dispatcherOptionsOf(new HandClock()), pubsub: here.pubsub },
     );
-    client = new DeskClient(desk);
+    client = new DispatcherClient(dispatcher);
   });
 
   it('is answered when the other server has the messages, which leave together', () => {

@@ -8,7 +8,7 @@ import { WriteSet, type ReadView } from '../../../src/redis/keyspace/write-set.t
 import { nowhere } from '../../../src/redis/keyspace/nowhere.ts';
 import { Interpreter } from '../../../src/redis/scripting/interpreter.ts';
 import { openUsers, usersFrom } from '../../../src/redis/users/users.ts';
-import { interpreter } from '../../support/fakes/desk-options.ts';
+import { interpreter } from '../../support/fakes/dispatcher-options.ts';
 import { Model, textOf } from '../types/model.ts';
 
 const words = (...texts: readonly string[]): readonly Buffer[] => texts.map((text) => Buffer.from(text));

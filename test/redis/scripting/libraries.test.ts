@@ -15,7 +15,7 @@ import {
 } from '../../../src/redis/scripting/libraries.ts';
 import { dumpOf, textsIn } from '../../../src/redis/scripting/library-dump.ts';
 import { listOf } from '../../../src/redis/session/functions.ts';
-import { interpreter } from '../../support/fakes/desk-options.ts';
+import { interpreter } from '../../support/fakes/dispatcher-options.ts';
 import answers from './functions.json' with { type: 'json' };
 
 const wireOf = (reply: Reply): string => encodeReply(reply, 2).toString('latin1');

@@ -1,10 +1,10 @@
 /** Most answers are compared with those of a real Redis in `test/system/parts/redis-access.test.ts`. */
 import { expect } from 'chai';
 
-import { GuardedDesk } from '../../support/fakes/guarded-desk.ts';
+import { GuardedDispatcher } from '../../support/fakes/guarded-dispatcher.ts';
 
 describe('ACL', () => {
-  const say = (line: string): string | undefined => new GuardedDesk().connect().say(line)[0];
+  const say = (line: string): string | undefined => new GuardedDispatcher().connect().say(line)[0];
 
   it('makes passwords of as many bits as wanted, each time another', () => {
     expect(say('ACL GENPASS')).to.match(/^\$64 [0-9a-f]{64}$/);
@@ -18,7 +18,7 @@ describe('ACL', () => {
   });
 
   it('tries a command without running it', () => {
-    const client = new GuardedDesk().connect();
+    const client = new GuardedDispatcher().connect();
     client.say('ACL SETUSER app +get ~a*');
     expect(client.say('ACL DRYRUN app GET a', 'ACL DRYRUN app GET b')).to.deep.equal([
       '+OK',
@@ -27,8 +27,8 @@ describe('ACL', () => {
   });
 
   it('shows who was refused what, but not the tries of DRYRUN', () => {
-    const desk = new GuardedDesk();
-    const [admin, guest] = [desk.connect(), desk.connect()];
+    const dispatcher = new GuardedDispatcher();
+    const [admin, guest] = [dispatcher.connect(), dispatcher.connect()];
     admin.say('ACL SETUSER app on nopass +multi ~a*', 'ACL DRYRUN app GET b');
     expect(admin.say('ACL LOG')).to.deep.equal(['*0']);
     guest.say('AUTH app x', 'GET a', 'auth nobody x', 'MULTI', 'GET a');

@@ -1,30 +1,30 @@
-/** What clients may do at the front desk, also when their users change. */
+/** What clients may do at the dispatcher, also when their users change. */
 import { expect } from 'chai';
 
 import { Accounts } from '../../../src/redis/users/accounts.ts';
 import { openUsers, usersFrom } from '../../../src/redis/users/users.ts';
 import { passwords } from '../../../src/redis/users/io/passwords.ts';
-import type { DeskClient } from '../../support/fakes/desk-client.ts';
-import { GuardedDesk } from '../../support/fakes/guarded-desk.ts';
+import type { DispatcherClient } from '../../support/fakes/dispatcher-client.ts';
+import { GuardedDispatcher } from '../../support/fakes/guarded-dispatcher.ts';
 
 const LOCKED = `user default on #${passwords.hash('x')} ~* &* +@all`;
 const NOAUTH = '-NOAUTH Authentication required.';
 const noperm = (name: string): string => `-NOPERM this user has no permissions to run the '${name}' command`;
 
 /** Two clients: one that may do everything, and one that has logged in as `app` with these rules. */
-function scene(rules: string): Readonly<Record<'admin' | 'app', DeskClient>> {
-  const desk = new GuardedDesk();
-  const [admin, app] = [desk.connect(), desk.connect()];
+function scene(rules: string): Readonly<Record<'admin' | 'app', DispatcherClient>> {
+  const dispatcher = new GuardedDispatcher();
+  const [admin, app] = [dispatcher.connect(), dispatcher.connect()];
   expect(admin.say(`ACL SETUSER app on nopass ${rules}`)).to.deep.equal(['+OK']);
   expect(app.say('AUTH app x')).to.deep.equal(['+OK']);
   return { admin, app };
 }
 
-const isGone = ({ connection }: DeskClient): boolean => connection.isClosing;
+const isGone = ({ connection }: DispatcherClient): boolean => connection.isClosing;
 
 describe('a client that must log in', () => {
   it('can do nothing else before', () => {
-    const client = new GuardedDesk(usersFrom([LOCKED])).connect();
+    const client = new GuardedDispatcher(usersFrom([LOCKED])).connect();
     const lines = ['GET a', 'PING', 'PIAZZA STATUS', 'MULTI', 'SUBSCRIBE a', 'CLIENT LIST', 'ACL WHOAMI'];
     for (const line of lines) expect(client.say(line), line).to.deep.equal([NOAUTH]);
     expect(client.say('HELLO 3')[0]).to.match(/^-NOAUTH HELLO must be called/);
@@ -37,7 +37,7 @@ describe('a client that must log in', () => {
   });
 
   it('can do so with HELLO, which takes effect as a whole', () => {
-    const client = new GuardedDesk(usersFrom([LOCKED])).connect();
+    const client = new GuardedDispatcher(usersFrom([LOCKED])).connect();
     expect(client.say('HELLO 3 AUTH default y SETNAME n')[0]).to.match(/^-WRONGPASS/);
     expect([client.connection.protocol, client.connection.name]).to.deep.equal([2, '']);
     expect(client.say('HELLO 3 AUTH default x SETNAME n')[0]).to.match(/^%/);
@@ -47,16 +47,16 @@ describe('a client that must log in', () => {
   it('from elsewhere hears that it needs a password, but none is set', () => {
     const accounts = new Accounts({ passwords, isProtected: true });
     accounts.replace(openUsers);
-    const desk = new GuardedDesk(openUsers, accounts);
-    expect(desk.connect('10.0.0.1:5').say('GET a')[0]).to.match(/^-DENIED no password is set/);
-    expect(desk.connect().say('GET a')).to.deep.equal(['+OK']);
+    const dispatcher = new GuardedDispatcher(openUsers, accounts);
+    expect(dispatcher.connect('10.0.0.1:5').say('GET a')[0]).to.match(/^-DENIED no password is set/);
+    expect(dispatcher.connect().say('GET a')).to.deep.equal(['+OK']);
   });
 
   it('from elsewhere gets in with a real password only, while protected mode holds', () => {
     const accounts = new Accounts({ passwords, isProtected: true });
     const others = ['user any on nopass ~* +@all', LOCKED.replace('default', 'app')];
     accounts.replace(usersFrom(['user default on nopass ~* &* +@all', ...others]));
-    const far = new GuardedDesk(openUsers, accounts).connect('10.0.0.1:5');
+    const far = new GuardedDispatcher(openUsers, accounts).connect('10.0.0.1:5');
     for (const line of ['AUTH default x', 'HELLO 3 AUTH default x', 'AUTH any x', 'GET a'])
       expect(far.say(line)[0], line).to.match(/^-DENIED /);
     expect(far.say('AUTH app x', 'GET a')).to.deep.equal(['+OK', '+OK']);
@@ -68,18 +68,18 @@ describe('clients of one machine', () => {
   const from = '10.0.0.1:5';
 
   it('get in at once while another one there tries an old password again and again', () => {
-    const desk = new GuardedDesk(usersFrom([LOCKED]));
+    const dispatcher = new GuardedDispatcher(usersFrom([LOCKED]));
     for (let time = 0; time < 1_000; time += 1)
-      expect(desk.connect(from).say('AUTH old')).to.deep.equal([WRONG]);
-    expect(desk.connect(from).say('HELLO 2 AUTH default x', 'PING')[1]).to.equal('+PONG');
+      expect(dispatcher.connect(from).say('AUTH old')).to.deep.equal([WRONG]);
+    expect(dispatcher.connect(from).say('HELLO 2 AUTH default x', 'PING')[1]).to.equal('+PONG');
   });
 
   it('wait while somebody there guesses, whatever their own password is', () => {
-    const desk = new GuardedDesk(usersFrom([LOCKED]));
-    for (const guess of 'abcde') expect(desk.connect(from).say(`AUTH ${guess}`)).to.deep.equal([WRONG]);
+    const dispatcher = new GuardedDispatcher(usersFrom([LOCKED]));
+    for (const guess of 'abcde') expect(dispatcher.connect(from).say(`AUTH ${guess}`)).to.deep.equal([WRONG]);
     for (const password of ['x', 'a', 'f']) {
-      expect(desk.connect(from).say(`AUTH ${password}`), password).to.deep.equal([]);
-      expect(desk.connect('10.0.0.2:5').say('AUTH x')).to.deep.equal(['+OK']);
+      expect(dispatcher.connect(from).say(`AUTH ${password}`), password).to.deep.equal([]);
+      expect(dispatcher.connect('10.0.0.2:5').say('AUTH x')).to.deep.equal(['+OK']);
     }
   });
 });
@@ -104,7 +104,7 @@ describe('what a client says to PIAZZA', () => {
   it('needs a log-in for HELP, but no permission', () => {
     const { app } = scene('+get');
     expect(app.say('PIAZZA HELP')[0]).to.include('+PIAZZA <subcommand>');
-    expect(new GuardedDesk(usersFrom([LOCKED])).connect().say('PIAZZA HELP')).to.deep.equal([NOAUTH]);
+    expect(new GuardedDispatcher(usersFrom([LOCKED])).connect().say('PIAZZA HELP')).to.deep.equal([NOAUTH]);
   });
 });
 
@@ -160,46 +160,46 @@ describe('a client whose user changes', () => {
 });
 
 describe('a client that came before the users were known', () => {
-  const waiting = (): { readonly desk: GuardedDesk; readonly client: DeskClient } => {
-    const desk = new GuardedDesk(openUsers, new Accounts({ passwords, isProtected: false }));
-    const client = desk.connect();
+  const waiting = (): { readonly dispatcher: GuardedDispatcher; readonly client: DispatcherClient } => {
+    const dispatcher = new GuardedDispatcher(openUsers, new Accounts({ passwords, isProtected: false }));
+    const client = dispatcher.connect();
     expect(client.say('AUTH app secret', 'AUTH secret', 'PING')).to.deep.equal(['+OK', '+OK', '+PONG']);
-    return { desk, client };
+    return { dispatcher, client };
   };
 
   it('stays if there is only the default user, without a password', () => {
-    const { desk, client } = waiting();
-    desk.replace(openUsers);
+    const { dispatcher, client } = waiting();
+    dispatcher.replace(openUsers);
     expect(isGone(client)).to.equal(false);
   });
 
   it('has to come again if its password is not right', () => {
-    const { desk, client } = waiting();
-    desk.replace(usersFrom([`user default on #${passwords.hash('other')} +@all`]));
+    const { dispatcher, client } = waiting();
+    dispatcher.replace(usersFrom([`user default on #${passwords.hash('other')} +@all`]));
     expect(isGone(client)).to.equal(true);
   });
 
   it('may subscribe, but is cut off instead of getting a message', () => {
-    const desk = new GuardedDesk(
+    const dispatcher = new GuardedDispatcher(
       openUsers,
       new Accounts({ passwords, isProtected: false, mayHavePassword: true }),
     );
-    const client = desk.connect();
+    const client = dispatcher.connect();
     expect(client.say('PSUBSCRIBE *').join()).to.contain('psubscribe');
     const message = { isShard: false, channel: Buffer.from('news'), payload: Buffer.from('secret') };
-    expect([desk.desk.audience.deliver(message), isGone(client)]).to.deep.equal([0, true]);
+    expect([dispatcher.dispatcher.audience.deliver(message), isGone(client)]).to.deep.equal([0, true]);
   });
 
   it('becomes the user that it has logged in as, and is kept from commands until then', () => {
-    const desk = new GuardedDesk(
+    const dispatcher = new GuardedDispatcher(
       openUsers,
       new Accounts({ passwords, isProtected: false, mayHavePassword: true }),
     );
-    const client = desk.connect();
+    const client = dispatcher.connect();
     expect(client.say('AUTH app secret', 'PING', 'CLIENT PAUSE 1000').join()).to.match(
       /^\+OK,\+PONG,-CLUSTERDOWN /,
     );
-    desk.replace(usersFrom([LOCKED, `user app on #${passwords.hash('secret')} +@all`]));
+    dispatcher.replace(usersFrom([LOCKED, `user app on #${passwords.hash('secret')} +@all`]));
     expect(client.say('ACL WHOAMI').join()).to.contain('app');
   });
 });

@@ -5,13 +5,13 @@ import type { Renames } from '../../../src/redis/commands/command-names.ts';
 import { Accounts } from '../../../src/redis/users/accounts.ts';
 import { ownLoginAt, passwords } from '../../../src/redis/users/io/passwords.ts';
 import { openUsers } from '../../../src/redis/users/users.ts';
-import { GuardedDesk } from '../../support/fakes/guarded-desk.ts';
+import { GuardedDispatcher } from '../../support/fakes/guarded-dispatcher.ts';
 
-function deskWith(renames: Readonly<Record<string, string>>): GuardedDesk {
+function dispatcherWith(renames: Readonly<Record<string, string>>): GuardedDispatcher {
   const pairs: Renames = Object.entries(renames);
   const accounts = new Accounts({ passwords, isProtected: true, renames: pairs });
   accounts.replace(openUsers);
-  return new GuardedDesk(openUsers, accounts);
+  return new GuardedDispatcher(openUsers, accounts);
 }
 
 const unknown = (name: string, rest = ''): string =>
@@ -19,7 +19,7 @@ const unknown = (name: string, rest = ''): string =>
 
 describe('a command that is renamed or disabled', () => {
   it('is unknown by its real name, and runs by its new one in any case', () => {
-    const client = deskWith({ echo: 'say', flushall: '', ping: 'echo', debug: '' }).connect();
+    const client = dispatcherWith({ echo: 'say', flushall: '', ping: 'echo', debug: '' }).connect();
     expect(client.say('flushALL', 'DEBUG x', 'PING', 'ECHO', 'Say')).to.deep.equal([
       unknown('flushALL'),
       unknown('DEBUG', "'x' "),
@@ -30,12 +30,12 @@ describe('a command that is renamed or disabled', () => {
   });
 
   it('spoils a transaction', () => {
-    const replies = deskWith({ del: '' }).connect().say('MULTI', 'DEL a', 'EXEC');
+    const replies = dispatcherWith({ del: '' }).connect().say('MULTI', 'DEL a', 'EXEC');
     expect(replies[2]).to.match(/^-EXECABORT/);
   });
 
   it('is so inside the wrappers of PIAZZA', () => {
-    const client = deskWith({ del: 'remove' }).connect();
+    const client = dispatcherWith({ del: 'remove' }).connect();
     for (const wrapper of ['TRACE', 'IN 1', 'ONCE 0000000000000001 1 1', 'IN 1 PIAZZA TRACE'])
       expect(client.say(`PIAZZA ${wrapper} DEL a`, `PIAZZA ${wrapper} REMOVE a`)).to.deep.equal([
         unknown('DEL', "'a' "),
@@ -44,14 +44,14 @@ describe('a command that is renamed or disabled', () => {
   });
 
   it('takes with it the subcommands of PIAZZA that do its work', () => {
-    const client = deskWith({ select: '', scan: 's', sync: '', psync: '', replicaof: '' }).connect();
+    const client = dispatcherWith({ select: '', scan: 's', sync: '', psync: '', replicaof: '' }).connect();
     for (const line of ['PIAZZA IN 1 GET a', 'PIAZZA SCAN 0 1', 'PIAZZA SNAPSHOT OPEN'])
       expect(client.say(line)[0], line).to.match(/^-ERR 'piazza\|\w+' is disabled/);
     expect(client.say('PIAZZA MOVE BEGIN 1'), 'SLAVEOF is left').to.deep.equal(['+OK']);
   });
 
   it('has its real name in ACL rules, and its new one in ACL DRYRUN', () => {
-    const client = deskWith({ get: 'fetch' }).connect();
+    const client = dispatcherWith({ get: 'fetch' }).connect();
     expect(client.say('ACL SETUSER a +fetch')[0]).to.match(/Unknown command or category/);
     expect(client.say('ACL SETUSER a ~* +get', 'ACL DRYRUN a fetch k', 'ACL DRYRUN a get k')).to.deep.equal([
       '+OK',
@@ -61,7 +61,7 @@ describe('a command that is renamed or disabled', () => {
   });
 
   it('is found by COMMAND under its new name, which that never shows', () => {
-    const client = deskWith({ config: 'hush', flushall: '' }).connect();
+    const client = dispatcherWith({ config: 'hush', flushall: '' }).connect();
     const [byNew = '', byReal, all = ''] = client.say(
       'COMMAND INFO hush|get',
       'COMMAND INFO config',
@@ -76,8 +76,8 @@ describe('a command that is renamed or disabled', () => {
 
   it('keeps clients off the fast path only if that could answer it', () => {
     const passes = (renames: Readonly<Record<string, string>>): boolean => {
-      const guarded = deskWith(renames);
-      return guarded.desk.passing(guarded.connect().connection) !== undefined;
+      const guarded = dispatcherWith(renames);
+      return guarded.dispatcher.passing(guarded.connect().connection) !== undefined;
     };
     expect([{ keys: '', eval: '' }, { get: '' }, { set: 'put' }, { ping: '' }].map(passes)).to.deep.equal([
       true,
@@ -88,9 +88,9 @@ describe('a command that is renamed or disabled', () => {
   });
 
   it("has its real name for the server's own client alone", () => {
-    const desk = deskWith({ auth: '', flushall: '' });
-    const { user, password } = ownLoginAt(desk.accounts);
-    expect(desk.connect().say(`AUTH ${user} ${password}`, 'FLUSHALL')).to.deep.equal(['+OK', '+OK']);
-    expect(desk.connect().say(`AUTH ${user} guess`, 'FLUSHALL')[1]).to.equal(unknown('FLUSHALL'));
+    const dispatcher = dispatcherWith({ auth: '', flushall: '' });
+    const { user, password } = ownLoginAt(dispatcher.accounts);
+    expect(dispatcher.connect().say(`AUTH ${user} ${password}`, 'FLUSHALL')).to.deep.equal(['+OK', '+OK']);
+    expect(dispatcher.connect().say(`AUTH ${user} guess`, 'FLUSHALL')[1]).to.equal(unknown('FLUSHALL'));
   });
 });

@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { Rest } from '../../../src/redis/scripting/rest.ts';
 import { PORTION, RestingClients } from '../../../src/redis/session/resting-clients.ts';
 import { after } from '../../../src/common/time.ts';
-import { requestOf } from '../../support/fakes/desk-client.ts';
+import { requestOf } from '../../support/fakes/dispatcher-client.ts';
 import { HandClock } from '../../support/fakes/hand-clock.ts';
 
 describe('thousands of clients with scripts', () => {

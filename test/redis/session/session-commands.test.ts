@@ -122,7 +122,7 @@ describe('INFO and CONFIG', () => {
 describe('sessionCommandOf', () => {
   it('covers every command of a connection and of the server', () => {
     const without = commands.filter((spec) => sessionCommandOf(spec) === undefined);
-    // SAVE, SHUTDOWN and SYNC have no ordinary answer, so the front desk sees to them.
+    // SAVE, SHUTDOWN and SYNC have no ordinary answer, so the dispatcher sees to them.
     const expected = commands.filter(
       ({ kind, name }) =>
         ['read', 'write', 'cluster', 'ring', 'transaction', 'pubsub'].includes(kind) ||

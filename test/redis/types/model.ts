@@ -21,7 +21,7 @@ import {
   Simple,
 } from '../../../src/common/reply.ts';
 import { type Stamp, stamp } from '../../../src/common/time.ts';
-import { interpreter } from '../../support/fakes/desk-options.ts';
+import { interpreter } from '../../support/fakes/dispatcher-options.ts';
 import {
   WriteSet,
   type Effect,

@@ -6,7 +6,7 @@ import { passwords } from '../../../src/redis/users/io/passwords.ts';
 import { Mistake } from '../../../src/redis/users/rules.ts';
 import { shownLine } from '../../../src/redis/users/user.ts';
 import { linesOf, openUsers, usersFrom, usersIn } from '../../../src/redis/users/users.ts';
-import { GuardedDesk } from '../../support/fakes/guarded-desk.ts';
+import { GuardedDispatcher } from '../../support/fakes/guarded-dispatcher.ts';
 
 const RULES = 'on nopass ~a* +get +mget +sort (~b* +set +mget) (%R~* +sort) (&news +publish)';
 
@@ -14,11 +14,11 @@ const LINE =
   'user u on nopass ~a* resetchannels -@all +get +mget +sort (~b* resetchannels -@all +set +mget)' +
   ' (%R~* resetchannels -@all +sort) (resetchannels &news -@all +publish)';
 
-function scene(rules = RULES, desk = new GuardedDesk()) {
-  const admin = desk.connect();
+function scene(rules = RULES, dispatcher = new GuardedDispatcher()) {
+  const admin = dispatcher.connect();
   expect(admin.say(`ACL SETUSER u ${rules}`)).to.deep.equal(['+OK']);
   return {
-    desk,
+    dispatcher,
     admin,
     listed: (): string =>
       admin
@@ -52,7 +52,7 @@ describe('a user with selectors', () => {
 
   it('may sort by patterns only with a selector that has both SORT and all keys', () => {
     const sorted = (rules: string): string | undefined =>
-      scene(rules).desk.connect().say('AUTH u x', 'SORT a BY w*')[1];
+      scene(rules).dispatcher.connect().say('AUTH u x', 'SORT a BY w*')[1];
     expect(sorted(RULES)).to.equal('+OK');
     expect(sorted('on nopass ~a +sort (~* +get)')).to.match(/BY option of SORT denied/);
   });
@@ -105,7 +105,7 @@ describe('acl-pubsub-default allchannels', () => {
   it('gives all channels to new users and selectors, and after reset', () => {
     const accounts = new Accounts({ passwords, isProtected: true, hasAllChannels: true });
     accounts.replace(openUsers);
-    const { admin, listed } = scene('(+get)', new GuardedDesk(openUsers, accounts));
+    const { admin, listed } = scene('(+get)', new GuardedDispatcher(openUsers, accounts));
     expect(listed()).to.equal('user u off &* -@all (&* -@all +get)');
     admin.say('ACL SETUSER u resetchannels clearselectors', 'ACL SETUSER u on');
     expect(listed()).to.equal('user u on resetchannels -@all');

@@ -15,7 +15,7 @@ import { logSpan } from '../../../src/slave/log/store-layout.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Connection } from '../connection.ts';
 import { slotOfName } from '../databases.ts';
-import type { GatewayDesk } from '../gateway-desk.ts';
+import type { GatewayDispatcher } from '../gateway-dispatcher.ts';
 
 const EVERYTHING = { records: 1_000_000, bytes: 1 << 30 };
 
@@ -37,7 +37,7 @@ interface Write {
 
 export class Writer {
   readonly name: string;
-  readonly gateway: GatewayDesk;
+  readonly gateway: GatewayDispatcher;
   /** When it heard each `OK`. */
   readonly acknowledged: number[] = [];
   /** The latest error, or the end of its connection. */
@@ -49,7 +49,7 @@ export class Writer {
   #write: Write | undefined;
   #sent = 0;
 
-  constructor(cluster: Cluster, name: string, gateway: GatewayDesk) {
+  constructor(cluster: Cluster, name: string, gateway: GatewayDispatcher) {
     this.#cluster = cluster;
     this.name = name;
     this.gateway = gateway;

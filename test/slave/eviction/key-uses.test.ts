@@ -9,26 +9,26 @@ import { KeyUses } from '../../../src/slave/eviction/key-uses.ts';
 import { UseTable } from '../../../src/slave/eviction/use-table.ts';
 import { payloadOf } from '../../../src/redis/rdb/payload.ts';
 import { configuration, P } from '../../support/fakes/slave-bench.ts';
-import { SlaveDesk } from '../../support/fakes/slave-desk.ts';
+import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
 
 const PAYLOAD = payloadOf({ value: Buffer.from('v'), isCollection: false });
 
 describe('the uses of keys', () => {
-  let desk: SlaveDesk;
+  let dispatcher: SlaveDispatcher;
 
   function begin(policy: Policy): void {
-    desk = new SlaveDesk();
-    desk.bench.control({ kind: 'users', version: 1, lines: [], maxmemory: { bytes: 0, policy } });
-    desk.bench.feed({ kind: 'lfu', lfu: { logFactor: 0, decayMinutes: 2 } });
-    desk.say('SET s 1', 'HSET h f 1', 'RPUSH l a');
+    dispatcher = new SlaveDispatcher();
+    dispatcher.bench.control({ kind: 'users', version: 1, lines: [], maxmemory: { bytes: 0, policy } });
+    dispatcher.bench.feed({ kind: 'lfu', lfu: { logFactor: 0, decayMinutes: 2 } });
+    dispatcher.say('SET s 1', 'HSET h f 1', 'RPUSH l a');
   }
 
-  const ask = (line: string): string | undefined => desk.say(line)[0];
+  const ask = (line: string): string | undefined => dispatcher.say(line)[0];
 
   it('say for how long a key is idle, whatever only looks at it', () => {
     begin('noeviction');
-    desk.bench.wait(7_000);
-    desk.say(
+    dispatcher.bench.wait(7_000);
+    dispatcher.say(
       'EXISTS s',
       'TYPE s',
       'TTL s',
@@ -38,7 +38,7 @@ describe('the uses of keys', () => {
       'KEYS *',
       'HLEN h',
     );
-    desk.say(
+    dispatcher.say(
       'CLIENT NO-TOUCH ON',
       'GET s',
       'INCR s',
@@ -49,20 +49,20 @@ describe('the uses of keys', () => {
       'RESET',
       'PIAZZA IN 0T GET s',
     );
-    desk.bench.wait(2_000);
-    expect(desk.say(...['s', 'h', 'l'].map((name) => `OBJECT IDLETIME ${name}`))).to.deep.equal([
+    dispatcher.bench.wait(2_000);
+    expect(dispatcher.say(...['s', 'h', 'l'].map((name) => `OBJECT IDLETIME ${name}`))).to.deep.equal([
       ':9',
       ':2',
       ':2',
     ]);
     expect(ask('OBJECT FREQ s')).to.match(/^-ERR An LFU maxmemory policy is not selected/);
-    expect(desk.say('GET s', 'OBJECT IDLETIME s').at(-1)).to.equal(':0');
-    expect(desk.say('MULTI', 'SADD new a', 'OBJECT IDLETIME new', 'EXEC').at(-1)).to.equal('*2 :1 :0');
+    expect(dispatcher.say('GET s', 'OBJECT IDLETIME s').at(-1)).to.equal(':0');
+    expect(dispatcher.say('MULTI', 'SADD new a', 'OBJECT IDLETIME new', 'EXEC').at(-1)).to.equal('*2 :1 :0');
   });
 
   it('count each command once, fall with time, and begin anew after a deletion', () => {
     begin('allkeys-lfu');
-    desk.say(
+    dispatcher.say(
       'GET s',
       'SET s 2',
       'INCR s',
@@ -70,19 +70,19 @@ describe('the uses of keys', () => {
       "EVAL return(redis.call('get','s')) 1 s",
       'EXISTS s',
     );
-    expect(desk.say('OBJECT FREQ s', 'OBJECT FREQ h')).to.deep.equal([':10', ':5']);
-    desk.bench.wait(4 * 60_000);
+    expect(dispatcher.say('OBJECT FREQ s', 'OBJECT FREQ h')).to.deep.equal([':10', ':5']);
+    dispatcher.bench.wait(4 * 60_000);
     expect(ask('OBJECT FREQ s')).to.equal(':8');
-    expect(desk.say('DEL s', 'SET s 1', 'OBJECT FREQ s').at(-1)).to.equal(':5');
+    expect(dispatcher.say('DEL s', 'SET s 1', 'OBJECT FREQ s').at(-1)).to.equal(':5');
     expect(ask('OBJECT IDLETIME s')).to.match(/^-ERR An LFU maxmemory policy is selected/);
   });
 
   it('begin anew for a key that takes the place of an expired one', () => {
     begin('noeviction');
-    desk.say('SADD from a', 'SET a 1 PX 5000', 'SET b 1 PX 5000');
-    desk.bench.wait(7_000);
-    desk.say('GETSET a 2', 'SMOVE from b a');
-    expect(desk.say('OBJECT IDLETIME a', 'OBJECT IDLETIME b')).to.deep.equal([':0', ':0']);
+    dispatcher.say('SADD from a', 'SET a 1 PX 5000', 'SET b 1 PX 5000');
+    dispatcher.bench.wait(7_000);
+    dispatcher.say('GETSET a 2', 'SMOVE from b a');
+    expect(dispatcher.say('OBJECT IDLETIME a', 'OBJECT IDLETIME b')).to.deep.equal([':0', ':0']);
   });
 
   it('are what RESTORE says', () => {
@@ -91,8 +91,8 @@ describe('the uses of keys', () => {
       ['allkeys-lru', 'IDLETIME'],
     ] as const) {
       begin(policy);
-      desk.client.sayWords(['RESTORE', 'a', '0', PAYLOAD, word, '100'].map((one) => Buffer.from(one)));
-      expect(desk.say(`OBJECT ${word} a`)).to.deep.equal(['+OK', ':100']);
+      dispatcher.client.sayWords(['RESTORE', 'a', '0', PAYLOAD, word, '100'].map((one) => Buffer.from(one)));
+      expect(dispatcher.say(`OBJECT ${word} a`)).to.deep.equal(['+OK', ':100']);
     }
   });
 
@@ -100,10 +100,16 @@ describe('the uses of keys', () => {
     begin('noeviction');
     const adopt = (number: number, members: string): void => {
       const configurations = [{ partition: P, configuration: configuration(number, members) }];
-      desk.bench.control({ kind: 'view', epoch: epoch(100 + number), slaves: [], gone: [], configurations });
-      desk.bench.persist();
+      dispatcher.bench.control({
+        kind: 'view',
+        epoch: epoch(100 + number),
+        slaves: [],
+        gone: [],
+        configurations,
+      });
+      dispatcher.bench.persist();
     };
-    desk.bench.wait(7_000);
+    dispatcher.bench.wait(7_000);
     adopt(4, 'a');
     expect(ask('OBJECT IDLETIME s')).to.equal(':7');
     adopt(5, 'ba');
@@ -113,18 +119,18 @@ describe('the uses of keys', () => {
 
   it('are hits and misses for all types, also in scripts and transactions', () => {
     begin('noeviction');
-    const { host } = desk.bench.state;
+    const { host } = dispatcher.bench.state;
     const counted = (...lines: readonly string[]): readonly number[] => {
       host.hits = host.misses = 0;
-      desk.say(...lines);
+      dispatcher.say(...lines);
       return [host.hits, host.misses];
     };
     const script = "EVAL return(redis.call('get','s')) 1 s";
     expect(counted('HGET h f', 'LRANGE l 0 -1', script, 'HGETALL no', 'SMEMBERS no')).to.deep.equal([3, 2]);
     expect(counted('WATCH s', 'MULTI', 'MGET s s no', 'INCR s', 'LPOP no', 'EXEC')).to.deep.equal([2, 1]);
     expect(counted('SET s 1 GET', 'GETEX s', 'COPY s h', 'SUNIONSTORE u no')).to.deep.equal([3, 1]);
-    desk.say('SET short 1 PX 5');
-    desk.bench.wait(10);
+    dispatcher.say('SET short 1 PX 5');
+    dispatcher.bench.wait(10);
     expect(counted('GET short')).to.deep.equal([0, 1]);
   });
 

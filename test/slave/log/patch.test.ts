@@ -6,7 +6,7 @@ import { below, type Prng, prng } from '../../../src/common/util/prng.ts';
 import { isPatch, patched, patchOf } from '../../../src/slave/log/patch.ts';
 import { cluster, configuration, exchange, K1, K2, P, SlaveBench } from '../../support/fakes/slave-bench.ts';
 import { spoil } from '../../support/fakes/table-damage.ts';
-import { SlaveDesk } from '../../support/fakes/slave-desk.ts';
+import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
 import { lookup } from '../../../src/slave/storage/tables.ts';
 
 function edited(before: Buffer, random: Prng): Buffer {
@@ -57,11 +57,11 @@ describe('a small change of a long value', () => {
   ];
 
   function loggedBytes([first, change]: readonly string[], level: number): number {
-    const desk = new SlaveDesk({ level });
-    desk.say(first);
-    const { log } = desk.bench.replica;
+    const dispatcher = new SlaveDispatcher({ level });
+    dispatcher.say(first);
+    const { log } = dispatcher.bench.replica;
     const { seq } = log.end;
-    desk.say(change);
+    dispatcher.say(change);
     return log.entryAt(seq + 1).length;
   }
 

@@ -8,7 +8,7 @@ import { advance } from '../../../src/slave/replication/history.ts';
 import { decodeRecord, encodeRecord } from '../../../src/slave/storage/record.ts';
 import { lookup } from '../../../src/slave/storage/tables.ts';
 import { FILL_MS, P } from '../../support/fakes/slave-bench.ts';
-import { SlaveDesk } from '../../support/fakes/slave-desk.ts';
+import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
 
 /** In one slot, and alike but for their ends. */
 const NAMES = [1_024, 1_025, 32_768, 65_536].flatMap((length) =>
@@ -19,25 +19,25 @@ const LONGEST = NAMES.at(-1) ?? '';
 describe('long keys', () => {
   for (const isStored of [false, true])
     it(`are told apart, also after a restart (${isStored ? 'stored' : 'in the log'})`, () => {
-      const desk = new SlaveDesk();
+      const dispatcher = new SlaveDispatcher();
       const values = NAMES.map((_, index) => `$1 ${index}`);
-      desk.say(...NAMES.map((name, index) => `SET ${name} ${index}`));
-      if (isStored) desk.bench.fill();
-      expect(desk.say(...NAMES.map((name) => `GET ${name}`))).to.deep.equal(values);
-      const again = desk.bench.restart();
+      dispatcher.say(...NAMES.map((name, index) => `SET ${name} ${index}`));
+      if (isStored) dispatcher.bench.fill();
+      expect(dispatcher.say(...NAMES.map((name) => `GET ${name}`))).to.deep.equal(values);
+      const again = dispatcher.bench.restart();
       advance(again.replica, again.replica.log.end.seq, again.state.host);
       const found = NAMES.map((name) => lookup(again.tables, again.replica.table, key(Buffer.from(name))));
       expect(found.map((stored) => `$1 ${stored?.value.toString()}`)).to.deep.equal(values);
     });
 
   it('are each scanned once, with cursors that end at them', () => {
-    const desk = new SlaveDesk();
-    desk.say(...NAMES.slice(3).map((name) => `SET ${name} x`));
-    desk.bench.fill();
-    desk.say(...NAMES.slice(0, 4).map((name) => `SET ${name} x`));
+    const dispatcher = new SlaveDispatcher();
+    dispatcher.say(...NAMES.slice(3).map((name) => `SET ${name} x`));
+    dispatcher.bench.fill();
+    dispatcher.say(...NAMES.slice(0, 4).map((name) => `SET ${name} x`));
     const found: string[] = [];
     for (let cursor: string | undefined; cursor !== '0';) {
-      const words = desk.say(`SCAN ${cursor ?? 0} COUNT 1`)[0]?.split(' ') ?? [];
+      const words = dispatcher.say(`SCAN ${cursor ?? 0} COUNT 1`)[0]?.split(' ') ?? [];
       cursor = words[2];
       found.push(...words.filter((word) => word.startsWith('{t}')));
     }
@@ -45,26 +45,26 @@ describe('long keys', () => {
   });
 
   it('are removed from the store when they have expired', () => {
-    const desk = new SlaveDesk();
-    desk.say(`SET ${LONGEST} x PX ${FILL_MS + 1}`, 'SELECT 1', `SET ${LONGEST} x PX ${FILL_MS + 1}`);
-    desk.bench.fill();
-    expect(desk.bench.replica.table.count).to.equal(2);
-    for (let times = 0; times < 2; times += 1) desk.bench.fill();
-    expect(desk.bench.replica.table.count).to.equal(0);
+    const dispatcher = new SlaveDispatcher();
+    dispatcher.say(`SET ${LONGEST} x PX ${FILL_MS + 1}`, 'SELECT 1', `SET ${LONGEST} x PX ${FILL_MS + 1}`);
+    dispatcher.bench.fill();
+    expect(dispatcher.bench.replica.table.count).to.equal(2);
+    for (let times = 0; times < 2; times += 1) dispatcher.bench.fill();
+    expect(dispatcher.bench.replica.table.count).to.equal(0);
   });
 
   it('are not written below feature version 4, and are missing there', () => {
-    const desk = new SlaveDesk({ level: 3 });
+    const dispatcher = new SlaveDispatcher({ level: 3 });
     const [longest, tooLong] = [NAMES[0], NAMES[2]];
     const writes = [`SET ${tooLong} x`, `HSET ${tooLong} f v`, `RENAME ${longest} ${tooLong}`];
-    expect(desk.say(`SET ${longest} x`)).to.deep.equal(['+OK']);
-    for (const answer of desk.say(...writes))
+    expect(dispatcher.say(`SET ${longest} x`)).to.deep.equal(['+OK']);
+    for (const answer of dispatcher.say(...writes))
       expect(answer).to.match(/^-LIMIT a key has at most 1 KiB until/);
-    expect(desk.say(`GET ${tooLong}`, `DEL ${tooLong} ${longest}`)).to.deep.equal(['$-1', ':1']);
+    expect(dispatcher.say(`GET ${tooLong}`, `DEL ${tooLong} ${longest}`)).to.deep.equal(['$-1', ':1']);
   });
 
   it('end at 64 KiB', () => {
-    expect(new SlaveDesk().say(`SET ${LONGEST}k x`)[0]).to.match(/^-LIMIT /);
+    expect(new SlaveDispatcher().say(`SET ${LONGEST}k x`)[0]).to.match(/^-LIMIT /);
   });
 
   it('have a key in the store that no short one has, and those are stored as they are', () => {

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { K1 } from '../../support/fakes/slave-bench.ts';
-import { DeskClient } from '../../support/fakes/desk-client.ts';
+import { DispatcherClient } from '../../support/fakes/dispatcher-client.ts';
 import { ServingScene } from '../../support/fakes/serving-scene.ts';
 
 const COUNT = 10_000;
@@ -41,7 +41,7 @@ describe('a long answer of a slave', () => {
   });
 
   describe('to a gateway', () => {
-    let gateway: DeskClient;
+    let gateway: DispatcherClient;
 
     const ask = (line: string): string => {
       const [answer] = gateway.say(line);
@@ -50,7 +50,7 @@ describe('a long answer of a slave', () => {
     const promised = (): string => /^\+PARTS a (\S+)$/.exec(ask(`LRANGE ${K1} 0 -1`))?.[1] ?? '';
 
     beforeEach(() => {
-      gateway = new DeskClient(scene.slave.desk, { id: 8 });
+      gateway = new DispatcherClient(scene.slave.dispatcher, { id: 8 });
       ask('PIAZZA GATEWAY 0123456789abcdef 1 HEARD PARTS');
     });
 
@@ -83,7 +83,7 @@ describe('a long answer of a slave', () => {
     });
 
     it('is one answer if the gateway is of the version before', () => {
-      gateway = new DeskClient(scene.slave.desk, { id: 9 });
+      gateway = new DispatcherClient(scene.slave.dispatcher, { id: 9 });
       ask('PIAZZA GATEWAY 0123456789abcdee 1 HEARD');
       expect(ask(`LRANGE ${K1} 0 -1`)).to.equal('');
       scene.say('PING');

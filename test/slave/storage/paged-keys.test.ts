@@ -8,30 +8,30 @@ import { emptyTable, type Table, takeIn } from '../../../src/slave/storage/table
 import { recoverTable } from '../../../src/slave/storage/table-recovery.ts';
 import { snapshotPart } from '../../../src/slave/storage/snapshot-part.ts';
 import { P } from '../../support/fakes/slave-bench.ts';
-import { SlaveDesk } from '../../support/fakes/slave-desk.ts';
+import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
 
 const keyOf = (name: string): Key => key(Buffer.from(name));
 
 const pagedIn = ({ paged }: Table): readonly string[] =>
   ['large', 'small', 'text'].filter((name) => paged.mayHave(keyOf(name)));
 
-function populated(): SlaveDesk {
-  const desk = new SlaveDesk();
-  desk.say(
+function populated(): SlaveDispatcher {
+  const dispatcher = new SlaveDispatcher();
+  dispatcher.say(
     `RPUSH large ${Array.from({ length: 50 }, () => 'x'.repeat(200)).join(' ')}`,
     'RPUSH small x',
     'SET text \x01\x01',
   );
-  desk.bench.fill();
-  return desk;
+  dispatcher.bench.fill();
+  return dispatcher;
 }
 
 describe('the keys with pages', () => {
   it('are known from the log, until they hold something else', () => {
-    const desk = populated();
-    expect(pagedIn(desk.bench.replica.table)).to.deep.equal(['large']);
-    desk.say('SET large x');
-    expect(pagedIn(desk.bench.replica.table)).to.deep.equal([]);
+    const dispatcher = populated();
+    expect(pagedIn(dispatcher.bench.replica.table)).to.deep.equal(['large']);
+    dispatcher.say('SET large x');
+    expect(pagedIn(dispatcher.bench.replica.table)).to.deep.equal([]);
   });
 
   it('are known after a restart', () => {

@@ -34,7 +34,7 @@ import { K1, K2, K3, P } from '../../support/fakes/slave-bench.ts';
 const LIMIT = { records: 100, bytes: 1 << 20 };
 
 /** A table and its store; `write` is one entry. */
-class Desk {
+class TablesDeps {
   readonly store: MemoryStore = createMemoryStore();
   readonly table: Table = emptyTable(P);
   readonly cache = new AnswerCache(8_192);
@@ -76,11 +76,11 @@ const partOf = (...records: readonly Effect[]): Taken => ({
 });
 
 /** One with all three keys on the disk. */
-function stored(): Desk {
-  const desk = new Desk();
-  desk.write(put(K1, 'one'), put(K2, 'two'), put(K3, 'three', 500));
-  desk.fill();
-  return desk;
+function stored(): TablesDeps {
+  const dispatcher = new TablesDeps();
+  dispatcher.write(put(K1, 'one'), put(K2, 'two'), put(K3, 'three', 500));
+  dispatcher.fill();
+  return dispatcher;
 }
 
 function recordOf(index: Table['partition'], name: Key, value: string): Change {
@@ -92,180 +92,180 @@ function recordOf(index: Table['partition'], name: Key, value: string): Change {
   };
 }
 
-const namesIn = (desk: Desk, after?: Buffer, limit = LIMIT): readonly string[] =>
-  snapshotPart(desk.store, desk.table, after, limit).records.map(({ key }) => key);
+const namesIn = (dispatcher: TablesDeps, after?: Buffer, limit = LIMIT): readonly string[] =>
+  snapshotPart(dispatcher.store, dispatcher.table, after, limit).records.map(({ key }) => key);
 
 describe('a table', () => {
   it('gives the later of two writes before either is stored, and stores it once', () => {
-    const desk = new Desk();
-    desk.write(put(K1, 'old'));
-    desk.write(put(K1, 'new'));
-    expect(desk.read(K1)).to.equal('new');
-    desk.fill();
-    expect(desk.read(K1)).to.equal('new');
-    expect(countKeys(desk.store, desk.table)).to.equal(1);
+    const dispatcher = new TablesDeps();
+    dispatcher.write(put(K1, 'old'));
+    dispatcher.write(put(K1, 'new'));
+    expect(dispatcher.read(K1)).to.equal('new');
+    dispatcher.fill();
+    expect(dispatcher.read(K1)).to.equal('new');
+    expect(countKeys(dispatcher.store, dispatcher.table)).to.equal(1);
   });
 
   it('takes its entries in order and only once', () => {
-    const desk = new Desk();
-    desk.write(put(K1, 'one'));
+    const dispatcher = new TablesDeps();
+    dispatcher.write(put(K1, 'one'));
     expect(() => {
-      apply(desk.table, entry(1, 3, 3), desk.cache);
+      apply(dispatcher.table, entry(1, 3, 3), dispatcher.cache);
     }).to.throw(Bug, 'entry 1 is applied after 1');
   });
 
   it('remembers the highest stamp, whatever the last one was', () => {
-    const { table, cache } = new Desk();
+    const { table, cache } = new TablesDeps();
     apply(table, { ...entry(1, 3, 3), stamp: stamp(90) }, cache);
     apply(table, { ...entry(2, 3, 3), stamp: stamp(80) }, cache);
     expect(table.stamp).to.equal(90);
   });
 
   it('hides a deleted key while the disk still holds it', () => {
-    const desk = stored();
-    desk.write(remove(K1));
-    desk.begin();
-    expect(desk.read(K1)).to.equal(undefined);
-    expect(namesIn(desk)).to.not.include(K1);
+    const dispatcher = stored();
+    dispatcher.write(remove(K1));
+    dispatcher.begin();
+    expect(dispatcher.read(K1)).to.equal(undefined);
+    expect(namesIn(dispatcher)).to.not.include(K1);
   });
 
   it('keeps, behind a checkpoint under way, what was written since it began', () => {
-    const desk = new Desk();
-    desk.write(put(K1, 'first'), put(K2, 'two'));
-    desk.begin();
-    desk.write(put(K1, 'second'));
-    desk.store.completeNext();
-    expect([...desk.table.memtables.values()].map((held) => held.key)).to.deep.equal([K1]);
-    expect(desk.read(K1)).to.equal('second');
-    expect(desk.table.checkpointed.seq).to.equal(1);
-    expect(isDirty(desk.table)).to.equal(true);
+    const dispatcher = new TablesDeps();
+    dispatcher.write(put(K1, 'first'), put(K2, 'two'));
+    dispatcher.begin();
+    dispatcher.write(put(K1, 'second'));
+    dispatcher.store.completeNext();
+    expect([...dispatcher.table.memtables.values()].map((held) => held.key)).to.deep.equal([K1]);
+    expect(dispatcher.read(K1)).to.equal('second');
+    expect(dispatcher.table.checkpointed.seq).to.equal(1);
+    expect(isDirty(dispatcher.table)).to.equal(true);
   });
 
   it('has one checkpoint under way at a time', () => {
-    const desk = new Desk();
-    desk.write(put(K1, 'one'));
-    desk.begin();
-    expect(() => desk.begin()).to.throw(Bug);
+    const dispatcher = new TablesDeps();
+    dispatcher.write(put(K1, 'one'));
+    dispatcher.begin();
+    expect(() => dispatcher.begin()).to.throw(Bug);
   });
 
   it('is clean when all that was applied is stored, also when an entry changed nothing', () => {
-    const desk = stored();
-    expect(isDirty(desk.table)).to.equal(false);
-    desk.write();
-    expect(isDirty(desk.table)).to.equal(true);
-    desk.fill();
-    expect(recoverTable(desk.store, P, 0).applied).to.deep.equal({ epoch: 3, seq: 2 });
+    const dispatcher = stored();
+    expect(isDirty(dispatcher.table)).to.equal(false);
+    dispatcher.write();
+    expect(isDirty(dispatcher.table)).to.equal(true);
+    dispatcher.fill();
+    expect(recoverTable(dispatcher.store, P, 0).applied).to.deep.equal({ epoch: 3, seq: 2 });
   });
 
   it('takes in the records of a snapshot without moving its place in the log', () => {
     const table = emptyTable(P, { epoch: epoch(3), seq: 40 });
-    takeIn(table, partOf(put(K1, 'one')), new Desk().cache);
+    takeIn(table, partOf(put(K1, 'one')), new TablesDeps().cache);
     expect(table.applied).to.deep.equal({ epoch: 3, seq: 40 });
     expect(lookup(createMemoryStore(), table, K1)?.value.toString()).to.equal('one');
   });
 
   it('knows what it holds in memory to the byte, also when a key was written again during a checkpoint', () => {
-    const desk = new Desk();
-    desk.write(put(K1, 'one'), put(K2, 'two'));
-    desk.begin();
-    desk.write(put(K1, 'longer'));
-    desk.store.completeNext();
-    const { bytes } = desk.table.memtables;
-    const fresh = new Desk();
+    const dispatcher = new TablesDeps();
+    dispatcher.write(put(K1, 'one'), put(K2, 'two'));
+    dispatcher.begin();
+    dispatcher.write(put(K1, 'longer'));
+    dispatcher.store.completeNext();
+    const { bytes } = dispatcher.table.memtables;
+    const fresh = new TablesDeps();
     fresh.write(put(K1, 'longer'));
     expect(bytes).to.equal(fresh.table.memtables.bytes);
-    desk.fill();
-    expect(desk.table.memtables.bytes).to.equal(0);
+    dispatcher.fill();
+    expect(dispatcher.table.memtables.bytes).to.equal(0);
   });
 
   it('stores what it held when a checkpoint began, although keys change between its slices', () => {
-    const desk = new Desk();
-    desk.write(put(K1, 'one'), put(K2, 'two'));
-    const begun = new Checkpoint(desk.store, desk.table);
+    const dispatcher = new TablesDeps();
+    dispatcher.write(put(K1, 'one'), put(K2, 'two'));
+    const begun = new Checkpoint(dispatcher.store, dispatcher.table);
     begun.advance(1);
     expect(begun.isComplete).to.equal(false);
-    desk.write(put(K1, 'later'), remove(K2), put(K3, 'new'));
+    dispatcher.write(put(K1, 'later'), remove(K2), put(K3, 'new'));
     begun.advance();
-    desk.commit(...begun.changes);
-    const recovered = recoverTable(desk.store, P, 0);
-    const values = [K1, K2, K3].map((name) => lookup(desk.store, recovered, name)?.value.toString());
+    dispatcher.commit(...begun.changes);
+    const recovered = recoverTable(dispatcher.store, P, 0);
+    const values = [K1, K2, K3].map((name) => lookup(dispatcher.store, recovered, name)?.value.toString());
     expect([recovered.checkpointed.seq, ...values]).to.deep.equal([1, 'one', 'two', undefined]);
   });
 
   it('keeps its count while keys that it has counted come and go', () => {
-    const desk = stored();
+    const dispatcher = stored();
     const counts = [[remove(K1)], [put(K1, 'back')], [remove(K1), remove(K2)], [remove(K2)]].map(
       (effects) => {
-        desk.write(...effects);
-        return countKeys(desk.store, desk.table);
+        dispatcher.write(...effects);
+        return countKeys(dispatcher.store, dispatcher.table);
       },
     );
     expect(counts).to.deep.equal([2, 3, 1, 1]);
   });
 
   it('counts its keys also while a checkpoint is already visible and not yet reported', () => {
-    const desk = new Desk();
-    desk.write(put(K1, 'one'), put(K2, 'two'));
-    const begun = new Checkpoint(desk.store, desk.table);
+    const dispatcher = new TablesDeps();
+    dispatcher.write(put(K1, 'one'), put(K2, 'two'));
+    const begun = new Checkpoint(dispatcher.store, dispatcher.table);
     begun.advance();
-    desk.commit(...begun.changes);
-    expect(countKeys(desk.store, desk.table)).to.equal(2);
+    dispatcher.commit(...begun.changes);
+    expect(countKeys(dispatcher.store, dispatcher.table)).to.equal(2);
     begun.finish();
-    expect(countKeys(desk.store, desk.table)).to.equal(2);
+    expect(countKeys(dispatcher.store, dispatcher.table)).to.equal(2);
   });
 
   it('is gone from the store when it was wiped, and others are not', () => {
-    const desk = stored();
+    const dispatcher = stored();
     const other = partition(1);
-    desk.commit(recordOf(other, K1, 'x'));
-    desk.commit(...deletionsOf(desk.table.id));
-    expect(recoverTable(desk.store, P, 0)).to.deep.equal(emptyTable(P));
-    expect(expiredKeys(desk.store, emptyTable(P), stamp(1_000), 10)).to.deep.equal([]);
-    expect(desk.store.get(dataKey(other, K1))).to.not.equal(undefined);
+    dispatcher.commit(recordOf(other, K1, 'x'));
+    dispatcher.commit(...deletionsOf(dispatcher.table.id));
+    expect(recoverTable(dispatcher.store, P, 0)).to.deep.equal(emptyTable(P));
+    expect(expiredKeys(dispatcher.store, emptyTable(P), stamp(1_000), 10)).to.deep.equal([]);
+    expect(dispatcher.store.get(dataKey(other, K1))).to.not.equal(undefined);
   });
 });
 
 describe('the index of what expires', () => {
   it('tells the keys whose time is over, the longest over first, up to so many', () => {
-    const desk = new Desk();
-    desk.write(put(K1, 'one', 300), put(K2, 'two', 100), put(K3, 'three', 200));
-    desk.fill();
-    expect(expiredKeys(desk.store, desk.table, stamp(250), 10)).to.deep.equal([K2, K3]);
-    expect(expiredKeys(desk.store, desk.table, stamp(250), 1)).to.deep.equal([K2]);
+    const dispatcher = new TablesDeps();
+    dispatcher.write(put(K1, 'one', 300), put(K2, 'two', 100), put(K3, 'three', 200));
+    dispatcher.fill();
+    expect(expiredKeys(dispatcher.store, dispatcher.table, stamp(250), 10)).to.deep.equal([K2, K3]);
+    expect(expiredKeys(dispatcher.store, dispatcher.table, stamp(250), 1)).to.deep.equal([K2]);
   });
 
   it('hears of a key that is on its way to the store while nothing was to come', () => {
-    const desk = new Desk();
-    desk.write(put(K1, 'for good'));
-    desk.fill();
-    expect(expiredKeys(desk.store, desk.table, stamp(50), 10)).to.deep.equal([]);
-    desk.write(put(K2, 'not for long', 100));
-    desk.begin();
-    expect(expiredKeys(desk.store, desk.table, stamp(150), 10)).to.deep.equal([K2]);
-    desk.store.completeNext();
-    expect(expiredKeys(desk.store, desk.table, stamp(150), 10)).to.deep.equal([K2]);
+    const dispatcher = new TablesDeps();
+    dispatcher.write(put(K1, 'for good'));
+    dispatcher.fill();
+    expect(expiredKeys(dispatcher.store, dispatcher.table, stamp(50), 10)).to.deep.equal([]);
+    dispatcher.write(put(K2, 'not for long', 100));
+    dispatcher.begin();
+    expect(expiredKeys(dispatcher.store, dispatcher.table, stamp(150), 10)).to.deep.equal([K2]);
+    dispatcher.store.completeNext();
+    expect(expiredKeys(dispatcher.store, dispatcher.table, stamp(150), 10)).to.deep.equal([K2]);
   });
 
   it('forgets the time of a key that was written again', () => {
-    const desk = stored();
-    desk.write(put(K3, 'for good'));
-    desk.fill();
-    expect(expiredKeys(desk.store, desk.table, stamp(10_000), 10)).to.deep.equal([]);
+    const dispatcher = stored();
+    dispatcher.write(put(K3, 'for good'));
+    dispatcher.fill();
+    expect(expiredKeys(dispatcher.store, dispatcher.table, stamp(10_000), 10)).to.deep.equal([]);
   });
 });
 
 describe('a part of a snapshot', () => {
   it('has the keys of both memtables in the order of the store, over many slots and databases', () => {
-    const desk = new Desk();
+    const dispatcher = new TablesDeps();
     const nameAt = (at: number): Key =>
       keyIn([0, 0, 1, 300][at % 4], key(Buffer.from(at % 5 ? `k${at}` : `{a}${at}`)));
     const names = Array.from({ length: 1_500 }, (_, at) => nameAt(at));
-    desk.write(...names.slice(0, 1_000).map((name) => put(name, 'frozen')));
-    desk.begin();
-    desk.write(...names.slice(500).map((name) => put(name, 'active')));
+    dispatcher.write(...names.slice(0, 1_000).map((name) => put(name, 'frozen')));
+    dispatcher.begin();
+    dispatcher.write(...names.slice(500).map((name) => put(name, 'active')));
     const found: Key[] = [];
     for (let after: Buffer | undefined; found.length === 0 || after !== undefined;) {
-      const part = snapshotPart(desk.store, desk.table, after, LIMIT);
+      const part = snapshotPart(dispatcher.store, dispatcher.table, after, LIMIT);
       found.push(...part.records.map((record) => record.key));
       after = part.next;
     }
@@ -273,30 +273,30 @@ describe('a part of a snapshot', () => {
   });
 
   it('merges what is stored with what is not yet, in the order of the store', () => {
-    const desk = new Desk();
+    const dispatcher = new TablesDeps();
     const names = ['f', 'j', 'g', 'n', 'b'].map((text) => key(Buffer.from(text)));
-    desk.write(...names.slice(0, 3).map((name) => put(name, 'stored')));
-    desk.fill();
-    desk.write(...names.slice(3).map((name) => put(name, 'fresh')));
-    const { records, next } = snapshotPart(desk.store, desk.table, undefined, LIMIT);
+    dispatcher.write(...names.slice(0, 3).map((name) => put(name, 'stored')));
+    dispatcher.fill();
+    dispatcher.write(...names.slice(3).map((name) => put(name, 'fresh')));
+    const { records, next } = snapshotPart(dispatcher.store, dispatcher.table, undefined, LIMIT);
     const inOrder = [...names].sort((a, b) => Buffer.compare(dataKey(P, a), dataKey(P, b)));
     expect(records.map(({ key }) => key)).to.deep.equal(inOrder);
     expect(next).to.equal(undefined);
   });
 
   it('goes on behind the last stored record of the one before', () => {
-    const desk = stored();
-    const first = snapshotPart(desk.store, desk.table, undefined, { records: 2, bytes: 1 << 20 });
+    const dispatcher = stored();
+    const first = snapshotPart(dispatcher.store, dispatcher.table, undefined, { records: 2, bytes: 1 << 20 });
     expect(first.records).to.have.length(2);
-    const rest = snapshotPart(desk.store, desk.table, first.next, LIMIT);
+    const rest = snapshotPart(dispatcher.store, dispatcher.table, first.next, LIMIT);
     expect(rest.records).to.have.length(1);
     expect(rest.next).to.equal(undefined);
   });
 
   it('ends early when its bytes are enough', () => {
-    const desk = stored();
+    const dispatcher = stored();
     expect(
-      snapshotPart(desk.store, desk.table, undefined, { records: 100, bytes: 1 }).records,
+      snapshotPart(dispatcher.store, dispatcher.table, undefined, { records: 100, bytes: 1 }).records,
     ).to.have.length(1);
   });
 });
@@ -311,7 +311,7 @@ describe('a table that was wiped in a store without generations', () => {
     expect(countKeys(store, table)).to.equal(0);
     expect(snapshotPart(store, table, undefined, LIMIT).records).to.deep.equal([]);
     expect(expiredKeys(store, table, stamp(10_000), 10)).to.deep.equal([]);
-    takeIn(table, partOf(put(K1, 'new')), new Desk().cache);
+    takeIn(table, partOf(put(K1, 'new')), new TablesDeps().cache);
     expect(lookup(store, table, K1)?.value.toString()).to.equal('new');
     expect(countKeys(store, table)).to.equal(1);
   });
@@ -319,7 +319,7 @@ describe('a table that was wiped in a store without generations', () => {
   it('is not filled before what the one before left is cleared', () => {
     const { store, table: before } = stored();
     const table = wiped(before, { epoch: epoch(5), seq: 9 });
-    takeIn(table, partOf(put(K1, 'new')), new Desk().cache);
+    takeIn(table, partOf(put(K1, 'new')), new TablesDeps().cache);
     expect(() => new Checkpoint(store, table)).to.throw(Bug);
   });
 
@@ -334,17 +334,17 @@ describe('a table that was wiped in a store without generations', () => {
 
   it('is empty after a restart, and what lies there is not believed, cleared in part or not at all', () => {
     for (const gone of [[], [K1], [K1, K2, K3]]) {
-      const desk = stored();
-      desk.commit(...gone.map((name) => ({ kind: 'delete', key: dataKey(P, name) }) as const));
-      const table = recoverTable(desk.store, P, 1);
+      const dispatcher = stored();
+      dispatcher.commit(...gone.map((name) => ({ kind: 'delete', key: dataKey(P, name) }) as const));
+      const table = recoverTable(dispatcher.store, P, 1);
       expect(table).to.deep.include({ count: 0, hasLeftovers: true, isStored: false, incarnation: 1 });
-      expect(lookup(desk.store, table, K1)).to.equal(undefined);
+      expect(lookup(dispatcher.store, table, K1)).to.equal(undefined);
     }
   });
 });
 
 describe('a table that was down', () => {
-  const broken: readonly (readonly [string, (desk: Desk) => Change])[] = [
+  const broken: readonly (readonly [string, (dispatcher: TablesDeps) => Change])[] = [
     ['a record is missing', () => ({ kind: 'delete', key: dataKey(P, K1) })],
     ['a record is one too many', () => recordOf(P, key(Buffer.from('n')), 'x')],
     ['a record is an old one', () => recordOf(P, K1, 'old')],
@@ -362,20 +362,20 @@ describe('a table that was down', () => {
   ];
   for (const [what, damage] of broken) {
     it(`is broken when ${what} (I5)`, () => {
-      const desk = stored();
-      desk.commit(damage(desk));
-      expect(() => recoverTable(desk.store, P, 0)).to.throw(BrokenStore);
+      const dispatcher = stored();
+      dispatcher.commit(damage(dispatcher));
+      expect(() => recoverTable(dispatcher.store, P, 0)).to.throw(BrokenStore);
     });
   }
 
   it('is broken when nobody swore to it (I5)', () => {
-    const desk = stored();
-    desk.commit({
+    const dispatcher = stored();
+    dispatcher.commit({
       kind: 'put',
       key: sumKey(P),
-      value: encodeSum({ ...desk.table, incarnation: 1 }),
+      value: encodeSum({ ...dispatcher.table, incarnation: 1 }),
     });
-    expect(() => recoverTable(desk.store, P, 0)).to.throw(BrokenStore, 'never recorded');
+    expect(() => recoverTable(dispatcher.store, P, 0)).to.throw(BrokenStore, 'never recorded');
   });
 
   it('is empty and at its start when nothing was ever stored', () => {

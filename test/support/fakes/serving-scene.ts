@@ -2,8 +2,8 @@
 import { SlaveCommands } from '../../../src/slave/serving/commands/slave-commands.ts';
 import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
 import { after, type Instant, instant, stamp } from '../../../src/common/time.ts';
-import { DeskClient } from './desk-client.ts';
-import { deskOptionsOf } from './desk-options.ts';
+import { DispatcherClient } from './dispatcher-client.ts';
+import { dispatcherOptionsOf } from './dispatcher-options.ts';
 import { HandClock } from './hand-clock.ts';
 import { cluster, configuration, type SlaveBench, type Take, WALL_AT_START } from './slave-bench.ts';
 
@@ -16,7 +16,7 @@ export class ServingScene {
   /** The other members of its partition. */
   readonly others: readonly SlaveBench[];
   readonly slave: SlaveCommands;
-  readonly client: DeskClient;
+  readonly client: DispatcherClient;
   isAwake = true;
   /** How far the clock moves each time that it is read. */
   lookMs = 0;
@@ -36,8 +36,8 @@ export class ServingScene {
       atTurnEnd: (then: () => void) => this.#turns.push(then),
     };
     const options = { allowFlush: true, isAlone: () => false, printOf: () => '' };
-    this.slave = new SlaveCommands(host, { ...deskOptionsOf(new HandClock()), ...options });
-    this.client = new DeskClient(this.slave.desk);
+    this.slave = new SlaveCommands(host, { ...dispatcherOptionsOf(new HandClock()), ...options });
+    this.client = new DispatcherClient(this.slave.dispatcher);
   }
 
   #look(): Instant {

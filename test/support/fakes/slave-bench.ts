@@ -17,7 +17,7 @@ import type {
   SlaveRecord,
   WireView,
 } from '../../../src/common/view.ts';
-import { interpreter } from './desk-options.ts';
+import { interpreter } from './dispatcher-options.ts';
 import { commandOf, runOf } from '../../../src/redis/commands/registry.ts';
 import type { PeerMessage } from '../../../src/slave/peers/messages.ts';
 import { recover } from '../../../src/slave/replication/recovery.ts';

@@ -12,7 +12,7 @@ import { partitionOf, slotOf } from '../../../src/common/slot.ts';
 import type { SlaveRecord, View } from '../../../src/common/view.ts';
 import type { Gateway } from '../../../src/gateway/io/port.ts';
 import { serveGateway } from '../../../src/gateway/io/gateway-server.ts';
-import { openAccounts } from '../../support/fakes/desk-options.ts';
+import { openAccounts } from '../../support/fakes/dispatcher-options.ts';
 import { settings } from '../../support/fakes/gateway-world.ts';
 import { until } from '../../support/processes/program.ts';
 

@@ -12,8 +12,8 @@ import { CATEGORIES, powersIn } from '../../../src/redis/users/powers.ts';
 import { commandOf, commands, type CommandSpec } from '../../../src/redis/commands/registry.ts';
 import { prng } from '../../../src/common/util/prng.ts';
 import { randomCommands } from '../../redis/types/random-commands.ts';
-import type { DeskClient } from '../../support/fakes/desk-client.ts';
-import { GuardedDesk } from '../../support/fakes/guarded-desk.ts';
+import type { DispatcherClient } from '../../support/fakes/dispatcher-client.ts';
+import { GuardedDispatcher } from '../../support/fakes/guarded-dispatcher.ts';
 import { connected, type RealRedis, startRedis } from '../../support/processes/real-redis.ts';
 import { RedisConnection } from '../../support/clients/redis-connection.ts';
 
@@ -31,12 +31,12 @@ const wordsOf = (line: string): Words => line.split(' ').map((word) => Buffer.fr
     this.timeout(60_000);
     let redis: RealRedis;
     let theirs: Readonly<Record<'admin' | 'guest', RedisConnection>>;
-    let ours: Readonly<Record<'admin' | 'guest', DeskClient>>;
+    let ours: Readonly<Record<'admin' | 'guest', DispatcherClient>>;
 
     beforeEach(async () => {
       redis = await startRedis();
-      const desk = new GuardedDesk();
-      ours = { admin: desk.connect(), guest: desk.connect() };
+      const dispatcher = new GuardedDispatcher();
+      ours = { admin: dispatcher.connect(), guest: dispatcher.connect() };
       const connect = async (): Promise<RedisConnection> => new RedisConnection(await connected(redis.port));
       theirs = { admin: await connect(), guest: await connect() };
     });

@@ -14,7 +14,7 @@ import { WriteSet } from '../../../src/redis/keyspace/write-set.ts';
 import { NEVER } from '../../../src/redis/keyspace/time.ts';
 import { DumpWriter } from '../../../src/redis/rdb/writer.ts';
 import { shiftedRecord } from '../../../src/redis/types/collection.ts';
-import { interpreter } from '../../support/fakes/desk-options.ts';
+import { interpreter } from '../../support/fakes/dispatcher-options.ts';
 import { recordsIn } from '../../redis/rdb/dump-bytes.ts';
 import { argsOf, Model, textOf } from '../../redis/types/model.ts';
 import { drawFrom } from '../../redis/types/random-commands.ts';

@@ -10,7 +10,7 @@ import { isWord } from '../parse/word.ts';
 /**
  * Who has a handler.
  *
- * - `session`: every server alike (`session/front-desk.ts`)
+ * - `session`: every server alike (`session/dispatcher.ts`)
  * - `gateway`: `gateway/commands/piazza-commands.ts`, which passes on to the leader what it has no handler for
  * - `leader`: the leading coordination server (`coordination/io/observer.ts`)
  * - `slave`: `slave/serving/commands/piazza-commands.ts`

@@ -1,4 +1,4 @@
-/** Opens the Sentinel port: connects `sentinel-desk.ts` to sockets, a clock and its password. */
+/** Opens the Sentinel port: connects `sentinel-handler.ts` to sockets, a clock and its password. */
 import { idleClock } from '../../../common/io/clock.ts';
 import type { Log } from '../../../common/io/log.ts';
 import type { Bound } from '../../../common/io/ports.ts';
@@ -16,7 +16,7 @@ import { Accounts } from '../../users/accounts.ts';
 import { passwords } from '../../users/io/passwords.ts';
 import { DEFAULT_USER } from '../../users/user.ts';
 import { openUsers, type Users, usersFrom } from '../../users/users.ts';
-import { SentinelDesk, type SentinelDeskOptions } from '../sentinel-desk.ts';
+import { SentinelHandler, type SentinelHandlerOptions } from '../sentinel-handler.ts';
 
 const [KiB, MiB] = [1024, 1024 * 1024];
 
@@ -31,7 +31,7 @@ const LIMITS: Partial<RespLimits> = {
 
 export interface SentinelPortOptions
   extends
-    Pick<SentinelDeskOptions, 'names' | 'topology' | 'failover' | 'mayFailOver'>,
+    Pick<SentinelHandlerOptions, 'names' | 'topology' | 'failover' | 'mayFailOver'>,
     Pick<RespServerOptions, 'host' | 'port' | 'sockets' | 'encryption'> {
   readonly password: string | undefined;
   readonly log: Log;
@@ -54,7 +54,7 @@ export async function serveSentinel(options: SentinelPortOptions): Promise<Senti
   });
   accounts.replace(password === undefined ? openUsers : usersWith(password));
   const process = new ProcessInfo({ version: packageVersion(), role: 'sentinel' });
-  const desk = new SentinelDesk({
+  const dispatcher = new SentinelHandler({
     names,
     topology,
     failover,
@@ -70,10 +70,10 @@ export async function serveSentinel(options: SentinelPortOptions): Promise<Senti
     sockets,
     encryption,
     log,
-    handler: desk,
+    handler: dispatcher,
     limits: LIMITS,
   });
-  return { port: server.port, close: () => server.close(), refresh: () => desk.refresh() };
+  return { port: server.port, close: () => server.close(), refresh: () => dispatcher.refresh() };
 }
 
 function usersWith(password: string): Users {

@@ -12,7 +12,7 @@ import { Failure, isList, type Reply } from '../../../common/reply.ts';
 import { isWord } from '../../commands/parse/word.ts';
 import type { Machines, Outcome } from '../../pubsub/machines.ts';
 import { Receipt } from '../../pubsub/receipt.ts';
-import type { Client, DeskConnection, Finish } from '../role.ts';
+import type { Client, DispatcherConnection, Finish } from '../role.ts';
 import { redirectIn } from '../tracking/tracking-options.ts';
 import type { Queued } from '../transactions/transaction.ts';
 import {
@@ -23,7 +23,7 @@ import {
   spreadOf,
   unanswered,
 } from './client-questions.ts';
-import { type ClientCounts, countsIn, type Desk, OwnClients, wordsOf } from './own-clients.ts';
+import { type ClientCounts, countsIn, type OwnClientsDeps, OwnClients, wordsOf } from './own-clients.ts';
 
 /** Health checks send INFO. A machine that takes longer counts with its last figures. */
 const INFO_WAIT_MS = 100;
@@ -51,16 +51,16 @@ const showsClients = (command: Queued): boolean =>
 export class OtherClients {
   readonly own: OwnClients;
   readonly #machines: Machines;
-  readonly #desk: Desk;
+  readonly #dispatcher: OwnClientsDeps;
   /** Clients whose next command has what it had to know, with the error if that could not be learned. */
-  readonly #prepared = new WeakMap<DeskConnection, Failure | undefined>();
+  readonly #prepared = new WeakMap<DispatcherConnection, Failure | undefined>();
   /** What the others have said before the transaction of this command. */
   readonly #foreseen = new WeakMap<Queued, Outcome>();
 
-  constructor(desk: Desk) {
-    this.#desk = desk;
-    this.#machines = desk.pubsub.machines;
-    this.own = new OwnClients(desk);
+  constructor(dispatcher: OwnClientsDeps) {
+    this.#dispatcher = dispatcher;
+    this.#machines = dispatcher.pubsub.machines;
+    this.own = new OwnClients(dispatcher);
   }
 
   /** Of all other machines together, when they were last asked. */
@@ -80,7 +80,7 @@ export class OtherClients {
   }
 
   /** Answers the command and returns true if it concerns the others. `here` runs it at this machine. */
-  takes(connection: DeskConnection, command: Queued, here: () => Reply): boolean {
+  takes(connection: DispatcherConnection, command: Queued, here: () => Reply): boolean {
     if (showsClients(command)) {
       const answer = deferring(connection);
       this.#count(() => answer(here()));
@@ -101,7 +101,7 @@ export class OtherClients {
    * Completes the reply to a transaction, before that is answered or deferred. The reply waits until the others have done their
    * part. It cannot be changed any more by then, so if one is silent the connection breaks, which means the same as `UNCERTAIN`.
    */
-  finishOf(connection: DeskConnection, all: readonly Queued[], finish: Finish): Finish {
+  finishOf(connection: DispatcherConnection, all: readonly Queued[], finish: Finish): Finish {
     if (!all.some(isSpread)) return finish;
     const release = connection.withhold(0);
     return (theirs) => {
@@ -163,10 +163,11 @@ export class OtherClients {
     this.#machines.ask({ words: [...wordsOf('is-blocked'), args[2] ?? EMPTY], waitMs: LIST_WAIT_MS }, then);
   }
 
-  #findTarget(connection: DeskConnection, command: Queued): boolean {
+  #findTarget(connection: DispatcherConnection, command: Queued): boolean {
     const id = isSubcommand(command, 'tracking') ? redirectIn(command.args.slice(3)) : undefined;
     const { redirects } = this.own;
-    if (id === undefined || (this.#desk.sessionOf(id) ?? redirects.targetOf(id)) !== undefined) return false;
+    if (id === undefined || (this.#dispatcher.sessionOf(id) ?? redirects.targetOf(id)) !== undefined)
+      return false;
     const isFound = (answer: Reply): boolean => answer === 1;
     const onAnswer = (answer: Reply, machine: string): void => {
       if (isFound(answer)) redirects.found(id, machine);
@@ -185,14 +186,14 @@ export class OtherClients {
     return true;
   }
 
-  #letGo(connection: DeskConnection, refusal: Failure | undefined): void {
+  #letGo(connection: DispatcherConnection, refusal: Failure | undefined): void {
     this.#prepared.set(connection, refusal);
     connection.letGo();
   }
 }
 
 /** Returns what answers the command. The client's later commands wait for that. */
-function deferring(connection: DeskConnection): (reply: Reply) => void {
+function deferring(connection: DispatcherConnection): (reply: Reply) => void {
   const ticket = connection.defer();
   connection.holdBack();
   return (reply) => {

@@ -29,8 +29,8 @@ export interface ClientCounts {
   readonly tracking: number;
 }
 
-/** What it uses of `front-desk.ts`. */
-export interface Desk extends Surroundings {
+/** What it uses of `dispatcher.ts`. */
+export interface OwnClientsDeps extends Surroundings {
   readonly pubsub: PubSub;
   readonly audience: Audience;
   readonly counts: ClientCounts;
@@ -59,16 +59,16 @@ const isAboutPause = (word: Buffer = EMPTY): boolean => isWord(word, 'pause') ||
 
 export class OwnClients implements Participant {
   readonly redirects: Redirects;
-  readonly #desk: Desk;
+  readonly #dispatcher: OwnClientsDeps;
   readonly #counts = new Map<string, ClientCounts>();
   #pauseVersion = 0;
 
-  constructor(desk: Desk) {
-    this.#desk = desk;
-    this.redirects = new Redirects(desk.pubsub.machines, desk.tracking);
-    desk.tracking.remoteTargetOf = (id) => this.redirects.targetOf(id);
-    desk.audience.monitors.isShared = true;
-    desk.pubsub.machines.join(this);
+  constructor(dispatcher: OwnClientsDeps) {
+    this.#dispatcher = dispatcher;
+    this.redirects = new Redirects(dispatcher.pubsub.machines, dispatcher.tracking);
+    dispatcher.tracking.remoteTargetOf = (id) => this.redirects.targetOf(id);
+    dispatcher.audience.monitors.isShared = true;
+    dispatcher.pubsub.machines.join(this);
   }
 
   get countsElsewhere(): ClientCounts {
@@ -86,20 +86,20 @@ export class OwnClients implements Participant {
   }
 
   allShared(): readonly Item[] {
-    const { leftMs, isForAll } = this.#desk.pause.state;
+    const { leftMs, isForAll } = this.#dispatcher.pause.state;
     const pause = itemOf('pause', `${this.#pauseVersion}`, `${leftMs} ${isForAll ? 'all' : 'write'}`);
-    return [pause, this.#desk.audience.monitors.item];
+    return [pause, this.#dispatcher.audience.monitors.item];
   }
 
   answer([kind = EMPTY, ...words]: readonly Buffer[], machine: string): Reply {
     if (isWord(kind, 'client')) return this.#run(words);
     if (isWord(kind, 'counts')) {
-      const { connected, blocked, tracking } = this.#desk.counts;
+      const { connected, blocked, tracking } = this.#dispatcher.counts;
       return [connected, blocked, tracking];
     }
-    const session = this.#desk.sessionOf(Number(words[0]?.toString('latin1')));
+    const session = this.#dispatcher.sessionOf(Number(words[0]?.toString('latin1')));
     if (isWord(kind, 'is-blocked'))
-      return Number(session !== undefined && this.#desk.blocked.isWaiting(session));
+      return Number(session !== undefined && this.#dispatcher.blocked.isWaiting(session));
     if (!isWord(kind, 'target')) return unknownQuestion;
     if (session !== undefined) this.redirects.named(session, machine);
     return Number(session !== undefined);
@@ -107,13 +107,13 @@ export class OwnClients implements Participant {
 
   heard(item: Item, machine: string): void {
     if (item.kind === 'pause') return this.#onPause(item);
-    this.#desk.audience.monitors.heard(item, machine);
+    this.#dispatcher.audience.monitors.heard(item, machine);
     this.redirects.heard(item);
   }
 
   lost(machine: string): void {
     this.#counts.delete(machine);
-    this.#desk.audience.monitors.lost(machine);
+    this.#dispatcher.audience.monitors.lost(machine);
     this.redirects.lost(machine);
   }
 
@@ -121,7 +121,7 @@ export class OwnClients implements Participant {
   #run(args: readonly Buffer[]): Reply {
     const [version = EMPTY, word] = args;
     if (isAboutPause(word)) this.#pauseVersion = Math.max(this.#pauseVersion, numberIn(version) ?? 0);
-    return aboutOthers(args, this.#desk) ?? unknownQuestion;
+    return aboutOthers(args, this.#dispatcher) ?? unknownQuestion;
   }
 
   #onPause({ name, value }: Item): void {
@@ -129,6 +129,6 @@ export class OwnClients implements Participant {
     if (version <= this.#pauseVersion) return;
     this.#pauseVersion = version;
     const [leftMs, mode] = value.toString('latin1').split(' ');
-    this.#desk.pause.adopt({ leftMs: Number(leftMs), isForAll: mode === 'all' });
+    this.#dispatcher.pause.adopt({ leftMs: Number(leftMs), isForAll: mode === 'all' });
   }
 }

@@ -9,7 +9,7 @@ import {
 } from '../../../common/message/usage.ts';
 import type { CommandFigures } from './command-figures.ts';
 
-export interface CountingDesk {
+export interface CountingDispatcher {
   readonly commandCount: number;
   readonly figures: CommandFigures;
   readonly pause: { readonly state: PauseState };
@@ -18,14 +18,16 @@ export interface CountingDesk {
 
 export type ClientUsage = Pick<Usage, 'clients' | 'commands' | 'errors' | 'unknownCommands' | 'pause'>;
 
-/** `behind`: a second desk in the process, which gets commands from other servers. Their errors are counted there. */
-export function clientUsageOf(desk: CountingDesk, behind?: CountingDesk): ClientUsage {
-  const pause = [desk, behind].map((one) => one?.pause.state).find((state) => state && state.leftMs > 0);
+/** `behind`: a second dispatcher in the process, which gets commands from other servers. Their errors are counted there. */
+export function clientUsageOf(dispatcher: CountingDispatcher, behind?: CountingDispatcher): ClientUsage {
+  const pause = [dispatcher, behind]
+    .map((one) => one?.pause.state)
+    .find((state) => state && state.leftMs > 0);
   return {
-    clients: [...desk.sessions(), ...(behind?.sessions() ?? [])].length,
-    commands: desk.commandCount + (behind?.commandCount ?? 0),
-    errors: mostFrequent(byPublicCode(desk.figures.errors)),
-    unknownCommands: mostFrequent(desk.figures.unknownCommands),
+    clients: [...dispatcher.sessions(), ...(behind?.sessions() ?? [])].length,
+    commands: dispatcher.commandCount + (behind?.commandCount ?? 0),
+    errors: mostFrequent(byPublicCode(dispatcher.figures.errors)),
+    unknownCommands: mostFrequent(dispatcher.figures.unknownCommands),
     ...(pause && { pause }),
   };
 }

@@ -7,29 +7,30 @@ import { nowhere } from '../../keyspace/nowhere.ts';
 import { withMessagesInOrder } from '../../pubsub/transactions.ts';
 import { isScript } from '../../scripting/script-words.ts';
 import type { Audience } from '../../pubsub/audience.ts';
-import type { Client, DeskConnection, DeskOptions, Finish, RoleCommands } from '../role.ts';
+import type { Client, DispatcherConnection, DispatcherOptions, Finish, RoleCommands } from '../role.ts';
 import type { OwnerStep, Queued } from './transaction.ts';
 
-/** What it uses of `front-desk.ts`. */
-interface Desk<C> {
+/** What it uses of `dispatcher.ts`. */
+interface QueueingDeps<C> {
   readonly audience: Audience;
   /** The clients of other machines. */
   readonly others:
-    { finishOf(connection: DeskConnection, all: readonly Queued[], finish: Finish): Finish } | undefined;
+    | { finishOf(connection: DispatcherConnection, all: readonly Queued[], finish: Finish): Finish }
+    | undefined;
   /** The reply to a command that needs no key. */
   replyTo(client: C, command: Queued): Reply;
 }
 
 export class Queueing<C extends Client> {
   readonly #role: RoleCommands<C>;
-  readonly #options: DeskOptions;
-  readonly #desk: Desk<C>;
+  readonly #options: DispatcherOptions;
+  readonly #dispatcher: QueueingDeps<C>;
   #watches = 0;
 
-  constructor(role: RoleCommands<C>, options: DeskOptions, desk: Desk<C>) {
+  constructor(role: RoleCommands<C>, options: DispatcherOptions, dispatcher: QueueingDeps<C>) {
     this.#role = role;
     this.#options = options;
-    this.#desk = desk;
+    this.#dispatcher = dispatcher;
   }
 
   /** Adds the command to the client's transaction. Returns false if the transaction does not take it. */
@@ -63,8 +64,10 @@ export class Queueing<C extends Client> {
   }
 
   #finishOf(client: C, all: readonly Queued[]): Finish {
-    const { audience, others } = this.#desk;
-    const finish = audience.finishOf(client.connection, all, (each) => this.#desk.replyTo(client, each));
+    const { audience, others } = this.#dispatcher;
+    const finish = audience.finishOf(client.connection, all, (each) =>
+      this.#dispatcher.replyTo(client, each),
+    );
     return others?.finishOf(client.connection, all, finish) ?? finish;
   }
 
@@ -99,7 +102,7 @@ export class Queueing<C extends Client> {
 
   /** Notes how much is kept for the client between its commands. */
   weigh({ connection, transaction }: C): void {
-    connection.keptBytes = transaction.weight + this.#desk.audience.weightOf(connection);
+    connection.keptBytes = transaction.weight + this.#dispatcher.audience.weightOf(connection);
   }
 }
 

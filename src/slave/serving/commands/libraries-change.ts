@@ -3,7 +3,7 @@ import { Failure } from '../../../common/reply.ts';
 import { orderErrorOf } from '../../../common/message/order-errors.ts';
 import type { LibrariesChange } from '../../../redis/scripting/libraries.ts';
 import { clientNameOf } from '../../../redis/session/client/client-line.ts';
-import type { DeskConnection } from '../../../redis/session/front-desk.ts';
+import type { DispatcherConnection } from '../../../redis/session/dispatcher.ts';
 import { librariesOrderIn } from '../../../redis/session/functions.ts';
 
 /** `then` is called when it is done, with the reason if it is refused. */
@@ -15,7 +15,7 @@ export type ChangeLibraries = (
 
 /** The client's later commands wait until the change is in force at every server. */
 export function passOnLibrariesChange(
-  connection: DeskConnection,
+  connection: DispatcherConnection,
   args: readonly Buffer[],
   change: ChangeLibraries,
 ): void {

@@ -10,7 +10,7 @@ import type { Change } from '../../../../src/common/store/ordered-store.ts';
 const put = (name: string): Change => ({ kind: 'put', key: Buffer.from(name), value: Buffer.from('value') });
 
 /** A tree that notes what is asked of it; its keys are `a` to `c` until they are removed. */
-class Desk {
+class LmdbTablesDeps {
   readonly did: string[] = [];
   readonly keys = new Set(['a', 'b', 'c']);
   hasFailed = false;
@@ -69,16 +69,27 @@ class Desk {
 
 describe('the store of the tables', () => {
   it('writes what a turn hands in with one transaction, when the log is on disk', async () => {
-    const desk = new Desk();
-    await Promise.all([desk.commit(put('x')), desk.commit(put('y'))]);
-    expect(desk.did).to.deep.equal(['the log is on disk', 'transaction', 'put x', 'put y', 'done', 'done']);
+    const dispatcher = new LmdbTablesDeps();
+    await Promise.all([dispatcher.commit(put('x')), dispatcher.commit(put('y'))]);
+    expect(dispatcher.did).to.deep.equal([
+      'the log is on disk',
+      'transaction',
+      'put x',
+      'put y',
+      'done',
+      'done',
+    ]);
   });
 
   it('takes out a range in steps, with nobody else in the same transaction', async () => {
-    const desk = new Desk();
+    const dispatcher = new LmdbTablesDeps();
     const range: Change = { kind: 'delete-range', from: Buffer.from('a'), to: Buffer.from('z') };
-    await Promise.all([desk.commit(put('x')), desk.commit(range, put('b')), desk.commit(put('y'))]);
-    expect(desk.did.filter((line) => line !== 'the log is on disk')).to.deep.equal([
+    await Promise.all([
+      dispatcher.commit(put('x')),
+      dispatcher.commit(range, put('b')),
+      dispatcher.commit(put('y')),
+    ]);
+    expect(dispatcher.did.filter((line) => line !== 'the log is on disk')).to.deep.equal([
       'transaction',
       'put x',
       'done',
@@ -96,22 +107,22 @@ describe('the store of the tables', () => {
   });
 
   it('drops what waits, and all later commits, once it is damaged', async () => {
-    const desk = new Desk();
-    void desk.commit(put('x'));
-    desk.tables.noteDamage('a page');
-    desk.tables.noteDamage('another page');
-    void desk.commit(put('y'));
-    expect(desk.tables.isDroppingCommits).to.equal(false);
+    const dispatcher = new LmdbTablesDeps();
+    void dispatcher.commit(put('x'));
+    dispatcher.tables.noteDamage('a page');
+    dispatcher.tables.noteDamage('another page');
+    void dispatcher.commit(put('y'));
+    expect(dispatcher.tables.isDroppingCommits).to.equal(false);
     await new Promise(setImmediate);
-    expect([desk.did, desk.tables.isDroppingCommits]).to.deep.equal([['damaged: a page'], true]);
-    expect(desk.tables.isIdle).to.equal(true);
+    expect([dispatcher.did, dispatcher.tables.isDroppingCommits]).to.deep.equal([['damaged: a page'], true]);
+    expect(dispatcher.tables.isIdle).to.equal(true);
   });
 
   it('writes nothing any more once the store has failed', async () => {
-    const desk = new Desk();
-    desk.hasFailed = true;
-    desk.tables.commit([put('x')], () => desk.did.push('done'));
+    const dispatcher = new LmdbTablesDeps();
+    dispatcher.hasFailed = true;
+    dispatcher.tables.commit([put('x')], () => dispatcher.did.push('done'));
     await new Promise(setImmediate);
-    expect(desk.did).to.deep.equal([]);
+    expect(dispatcher.did).to.deep.equal([]);
   });
 });

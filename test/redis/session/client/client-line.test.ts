@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { describe as lineOf } from '../../../../src/redis/session/client/client-line.ts';
-import { GuardedDesk } from '../../../support/fakes/guarded-desk.ts';
+import { GuardedDispatcher } from '../../../support/fakes/guarded-dispatcher.ts';
 import { fakeSession, surroundingsOf } from '../../commands/fake-session.ts';
 
 const fieldsIn = (line: string): Readonly<Record<string, string>> =>
@@ -10,8 +10,8 @@ const fieldsIn = (line: string): Readonly<Record<string, string>> =>
 
 /** What another client is told of one that has said this. */
 function shownAfter(...lines: readonly string[]): Readonly<Record<string, string>> {
-  const desk = new GuardedDesk();
-  const [client, other] = [desk.connect(), desk.connect()];
+  const dispatcher = new GuardedDispatcher();
+  const [client, other] = [dispatcher.connect(), dispatcher.connect()];
   client.say(...lines);
   return fieldsIn(other.say('CLIENT LIST ID 1')[0] ?? '');
 }

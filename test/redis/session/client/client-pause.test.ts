@@ -5,7 +5,7 @@ import { ClientPause } from '../../../../src/redis/session/client/client-pause.t
 import { commandOf } from '../../../../src/redis/commands/registry.ts';
 import { invariant } from '../../../../src/common/invariant.ts';
 import { OK } from '../../../../src/common/reply.ts';
-import { interpreter } from '../../../support/fakes/desk-options.ts';
+import { interpreter } from '../../../support/fakes/dispatcher-options.ts';
 
 describe('CLIENT PAUSE', () => {
   let now: number;

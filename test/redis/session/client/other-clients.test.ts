@@ -1,15 +1,15 @@
-/** Three front desks that are one Redis, over a mesh that the test moves by hand. */
+/** Three dispatchers that are one Redis, over a mesh that the test moves by hand. */
 import { expect } from 'chai';
 
 import { key } from '../../../../src/common/ids.ts';
 import { NO_LIST, OK } from '../../../../src/common/reply.ts';
 import { itemOf } from '../../../../src/redis/pubsub/frames.ts';
 import { TICK_MS } from '../../../../src/redis/pubsub/mesh.ts';
-import { type Client, FrontDesk, type RoleCommands } from '../../../../src/redis/session/front-desk.ts';
+import { type Client, Dispatcher, type RoleCommands } from '../../../../src/redis/session/dispatcher.ts';
 import { Transaction } from '../../../../src/redis/session/transactions/transaction.ts';
 import { usersFrom } from '../../../../src/redis/users/users.ts';
-import { DeskClient } from '../../../support/fakes/desk-client.ts';
-import { deskOptionsOf } from '../../../support/fakes/desk-options.ts';
+import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
+import { dispatcherOptionsOf } from '../../../support/fakes/dispatcher-options.ts';
 import { HandClock } from '../../../support/fakes/hand-clock.ts';
 import { type Server, World } from '../../pubsub/mesh-world.ts';
 
@@ -30,7 +30,7 @@ const role: RoleCommands<Client> = {
 
 interface Machine {
   readonly server: Server;
-  readonly desk: FrontDesk<Client>;
+  readonly dispatcher: Dispatcher<Client>;
   readonly clock: HandClock;
 }
 
@@ -39,19 +39,27 @@ const SILENT = /^-UNCERTAIN unconfirmed .*no answer from s2\b/;
 describe('the clients of three machines', () => {
   let world: World;
   let a: Machine, b: Machine, c: Machine;
-  let admin: DeskClient;
+  let admin: DispatcherClient;
 
   function start(isOneOfSeveral = true): Machine {
     const [server, clock] = [world.start(), new HandClock()];
-    const desk = new FrontDesk(role, { ...deskOptionsOf(clock), pubsub: server.pubsub, isOneOfSeveral });
-    return { server, desk, clock };
+    const dispatcher = new Dispatcher(role, {
+      ...dispatcherOptionsOf(clock),
+      pubsub: server.pubsub,
+      isOneOfSeveral,
+    });
+    return { server, dispatcher, clock };
   }
 
-  const at = ({ desk }: Machine, id: number): DeskClient =>
-    new DeskClient(desk, { id, remoteAddress: `10.0.0.9:${id}` });
+  const at = ({ dispatcher }: Machine, id: number): DispatcherClient =>
+    new DispatcherClient(dispatcher, { id, remoteAddress: `10.0.0.9:${id}` });
 
   /** What the client hears until nothing moves any more. Those that are `busy` do nothing. */
-  function ask(client: DeskClient, lines: string | readonly string[], ...busy: readonly Machine[]): string {
+  function ask(
+    client: DispatcherClient,
+    lines: string | readonly string[],
+    ...busy: readonly Machine[]
+  ): string {
     const heard = [...client.say(...[lines].flat())];
     for (let round = 0; round < 3; round += 1) {
       world.settle(...busy.map(({ server }) => server));
@@ -109,8 +117,10 @@ describe('the clients of three machines', () => {
   });
 
   it('are killed by user, by id and by address', () => {
-    for (const { desk } of [a, b, c])
-      desk.accounts.replace(usersFrom(['user default on nopass ~* &* +@all', 'user app on nopass ~* +@all']));
+    for (const { dispatcher } of [a, b, c])
+      dispatcher.accounts.replace(
+        usersFrom(['user default on nopass ~* &* +@all', 'user app on nopass ~* +@all']),
+      );
     const clients = [at(a, 1), at(b, 2), at(c, 3), at(b, 4), at(c, 5)];
     for (const client of clients.slice(0, 3)) ask(client, 'AUTH app any');
     const closing = (): readonly boolean[] => clients.map(({ connection }) => connection.isClosing);
@@ -122,7 +132,7 @@ describe('the clients of three machines', () => {
   });
 
   it('are not killed by a user who may not', () => {
-    a.desk.accounts.replace(usersFrom(['user default on nopass ~* +@all -@admin']));
+    a.dispatcher.accounts.replace(usersFrom(['user default on nopass ~* +@all -@admin']));
     const other = at(b, 2);
     expect(ask(at(a, 1), 'CLIENT KILL ID 2')).to.match(/^-NOPERM/);
     expect(other.connection.isClosing).to.equal(false);
@@ -162,7 +172,7 @@ describe('the clients of three machines', () => {
     expect(ask(admin, 'CLIENT UNPAUSE')).to.equal('+OK');
     c.server.isAlive = true;
     world.connect();
-    expect([a, b, c].map(({ desk }) => desk.pause.isOn)).to.deep.equal([false, false, false]);
+    expect([a, b, c].map(({ dispatcher }) => dispatcher.pause.isOn)).to.deep.equal([false, false, false]);
   });
 
   describe('while one is silent', () => {
@@ -217,7 +227,7 @@ describe('the clients of three machines', () => {
     const heard = ask(admin, ['MULTI', ...lines, 'EXEC']);
     expect(idsIn(heard)).to.deep.equal([20, 30]);
     expect(heard).to.match(/connected_clients:2 .* :1 \+OK$/s);
-    expect([ask(blocked, []), c.desk.pause.isOn]).to.deep.equal(['*-1', true]);
+    expect([ask(blocked, []), c.dispatcher.pause.isOn]).to.deep.equal(['*-1', true]);
   });
 
   describe('with MONITOR', () => {
@@ -231,13 +241,13 @@ describe('the clients of three machines', () => {
 
     it('the fast path is open again when the monitor has left, or its machine', () => {
       const { connection } = at(b, 2);
-      for (const end of [(one: DeskClient) => one.leave(), () => bury(c)]) {
+      for (const end of [(one: DispatcherClient) => one.leave(), () => bury(c)]) {
         const monitor = at(c, 3);
         ask(monitor, 'MONITOR');
-        expect(b.desk.passing(connection)).to.equal(undefined);
+        expect(b.dispatcher.passing(connection)).to.equal(undefined);
         end(monitor);
         world.settle();
-        expect(b.desk.passing(connection)).not.to.equal(undefined);
+        expect(b.dispatcher.passing(connection)).not.to.equal(undefined);
       }
     });
 
@@ -251,7 +261,7 @@ describe('the clients of three machines', () => {
   });
 
   describe('with REDIRECT', () => {
-    let target: DeskClient;
+    let target: DispatcherClient;
 
     beforeEach(() => {
       target = at(b, 2);
@@ -263,7 +273,7 @@ describe('the clients of three machines', () => {
     });
 
     it('invalidations reach the other machine', () => {
-      a.desk.tracking.changed([key(Buffer.from('k'))]);
+      a.dispatcher.tracking.changed([key(Buffer.from('k'))]);
       expect(ask(target, [])).to.equal('*3 $7 message $20 __redis__:invalidate *1 $1 k');
     });
 

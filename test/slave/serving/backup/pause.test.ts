@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { PAUSE_MS } from '../../../../src/slave/serving/backup/pause.ts';
-import { DeskClient } from '../../../support/fakes/desk-client.ts';
+import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
 import { ServingScene } from '../../../support/fakes/serving-scene.ts';
 import { configuration, exchange, K1, K2 } from '../../../support/fakes/slave-bench.ts';
 
@@ -18,7 +18,7 @@ describe('a pause for an exact backup', () => {
 
   /** The words of a backup come on a link of their own, so that no answer waits behind that of a write. */
   const linkOf = () => {
-    const link = new DeskClient(scene.slave.desk, { id: 8 });
+    const link = new DispatcherClient(scene.slave.dispatcher, { id: 8 });
     return (line: string): string => {
       const heard = [...link.say(`PIAZZA SNAPSHOT ${line}`)];
       goOn();
@@ -63,7 +63,7 @@ describe('a pause for an exact backup', () => {
     const name = open();
     expect(say(`HOLD 0 ${name}`)).to.equal('+HELD');
     expect(write('after'), 'it waits').to.equal('');
-    const reader = new DeskClient(scene.slave.desk, { id: 9 });
+    const reader = new DispatcherClient(scene.slave.dispatcher, { id: 9 });
     expect(reader.say(`GET ${K1}`)).to.deep.equal(['$6 before']);
     expect(say(`TAKE 0 ${name}`)).to.equal('+TAKEN');
     expect(answered(), 'it goes on').to.equal('+OK');
@@ -148,7 +148,7 @@ describe('a pause for an exact backup', () => {
     say(`CLOSE 0 ${name}`);
     expect(answered()).to.equal('+OK');
 
-    const link = new DeskClient(scene.slave.desk, { id: 9 });
+    const link = new DispatcherClient(scene.slave.dispatcher, { id: 9 });
     const [its = ''] = link.say(`PIAZZA SNAPSHOT OPEN 0 ${OTHER}`);
     scene.say();
     link.say(`PIAZZA SNAPSHOT HOLD 0 ${its.replace(/^\$\d+ /, '')}`);

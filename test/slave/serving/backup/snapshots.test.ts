@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { configuration, exchange, K1, K2 } from '../../../support/fakes/slave-bench.ts';
-import { DeskClient } from '../../../support/fakes/desk-client.ts';
+import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
 import { ServingScene } from '../../../support/fakes/serving-scene.ts';
 
 const BACKUP = '0123456789abcdef';
@@ -154,7 +154,7 @@ describe('a snapshot of partitions', () => {
     expect(read(name)).to.equal('+GONE');
     expect(begin()).to.match(/^-ERR a slave has too little free disk space/);
     scene.bench.feed({ kind: 'space', isLow: false });
-    const link = new DeskClient(scene.slave.desk, { id: 8 });
+    const link = new DispatcherClient(scene.slave.dispatcher, { id: 8 });
     const [line = ''] = link.say(`PIAZZA SNAPSHOT OPEN 0 ${BACKUP}`);
     const its = line.replace(/^\$\d+ /, '');
     expect(read(its)).to.equal('*2 $-1 *0');

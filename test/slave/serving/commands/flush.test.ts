@@ -6,7 +6,7 @@ import { flush } from '../../../../src/redis/types/generic/flush-errand.ts';
 import { emptyingWrite, flushWrite } from '../../../../src/slave/serving/commands/flush.ts';
 import { dataSpan, tableIdsOf } from '../../../../src/slave/log/store-layout.ts';
 import { configuration, FILL_MS, P, SlaveBench } from '../../../support/fakes/slave-bench.ts';
-import { SlaveDesk } from '../../../support/fakes/slave-desk.ts';
+import { SlaveDispatcher } from '../../../support/fakes/slave-dispatcher.ts';
 
 const KEYS = 2_500;
 
@@ -18,47 +18,47 @@ const recordsOf = ({ tables }: SlaveBench): readonly number[] =>
     .map(dataSpan)
     .map(({ from, to }) => tables.range(from, to, { records: 1e6, bytes: 1e9 }).length);
 
-function checkpointed(level = FEATURE_VERSION): SlaveDesk {
-  const desk = new SlaveDesk({ level });
-  desk.say(MANY);
-  desk.bench.fill();
-  return desk;
+function checkpointed(level = FEATURE_VERSION): SlaveDispatcher {
+  const dispatcher = new SlaveDispatcher({ level });
+  dispatcher.say(MANY);
+  dispatcher.bench.fill();
+  return dispatcher;
 }
 
 describe('FLUSHALL of more than a page of keys', () => {
   it('answers before the records are deleted, which follows the next checkpoint', () => {
-    const desk = checkpointed();
-    desk.say('GET k1', 'FLUSHALL', 'SET k2 new');
-    expect(desk.say('DBSIZE', 'EXISTS k1 k2 k2400')).to.deep.equal([':1', ':1']);
-    expect(recordsOf(desk.bench)).to.deep.equal([KEYS, 0, 0]);
-    desk.bench.fill();
-    expect(recordsOf(desk.bench)).to.deep.equal([0, 1, 0]);
+    const dispatcher = checkpointed();
+    dispatcher.say('GET k1', 'FLUSHALL', 'SET k2 new');
+    expect(dispatcher.say('DBSIZE', 'EXISTS k1 k2 k2400')).to.deep.equal([':1', ':1']);
+    expect(recordsOf(dispatcher.bench)).to.deep.equal([KEYS, 0, 0]);
+    dispatcher.bench.fill();
+    expect(recordsOf(dispatcher.bench)).to.deep.equal([0, 1, 0]);
   });
 
   it('deletes key by key while there may be servers of the version before', () => {
-    const desk = checkpointed(FEATURE_VERSION - 1);
-    desk.say('FLUSHALL', 'SET k2 new');
-    desk.bench.fill();
-    expect(recordsOf(desk.bench)).to.deep.equal([1, 0, 0]);
+    const dispatcher = checkpointed(FEATURE_VERSION - 1);
+    dispatcher.say('FLUSHALL', 'SET k2 new');
+    dispatcher.bench.fill();
+    expect(recordsOf(dispatcher.bench)).to.deep.equal([1, 0, 0]);
   });
 
   it('keeps swapped databases swapped, so that it can say OK', () => {
-    const desk = checkpointed();
-    expect(desk.say('SWAPDB 0 1', 'FLUSHALL', 'SELECT 1', 'DBSIZE')).to.deep.equal([
+    const dispatcher = checkpointed();
+    expect(dispatcher.say('SWAPDB 0 1', 'FLUSHALL', 'SELECT 1', 'DBSIZE')).to.deep.equal([
       '+OK',
       '+OK',
       '+OK',
       ':0',
     ]);
-    expect(desk.bench.replica.table.id).not.to.equal(P);
+    expect(dispatcher.bench.replica.table.id).not.to.equal(P);
   });
 });
 
 describe('FLUSHDB of more than a page of keys', () => {
   it('leaves the other databases alone', () => {
-    const desk = checkpointed();
-    desk.say('SELECT 1', 'SET k1 other', 'SELECT 0', 'FLUSHDB');
-    expect(desk.say('DBSIZE', 'SELECT 1', 'DBSIZE')).to.deep.equal([':0', '+OK', ':1']);
+    const dispatcher = checkpointed();
+    dispatcher.say('SELECT 1', 'SET k1 other', 'SELECT 0', 'FLUSHDB');
+    expect(dispatcher.say('DBSIZE', 'SELECT 1', 'DBSIZE')).to.deep.equal([':0', '+OK', ':1']);
   });
 
   it('ends a scan with a flush of the rest, since keys may be renamed meanwhile', () => {
@@ -72,45 +72,55 @@ describe('FLUSHDB of more than a page of keys', () => {
   });
 
   it('is one log entry beside another database, up to a bound', () => {
-    const desk = checkpointed();
-    desk.say('SWAPDB 0 2', 'SET k1 other', 'SELECT 2');
-    const { seq } = desk.bench.replica.log.end;
-    expect(desk.say('FLUSHDB', 'DBSIZE', 'SELECT 0', 'DBSIZE')).to.deep.equal(['+OK', ':0', '+OK', ':1']);
-    expect(desk.bench.replica.log.end.seq).to.equal(seq + 1);
+    const dispatcher = checkpointed();
+    dispatcher.say('SWAPDB 0 2', 'SET k1 other', 'SELECT 2');
+    const { seq } = dispatcher.bench.replica.log.end;
+    expect(dispatcher.say('FLUSHDB', 'DBSIZE', 'SELECT 0', 'DBSIZE')).to.deep.equal([
+      '+OK',
+      ':0',
+      '+OK',
+      ':1',
+    ]);
+    expect(dispatcher.bench.replica.log.end.seq).to.equal(seq + 1);
   });
 
   it('takes no database that was swapped in behind its scan', () => {
-    const desk = checkpointed();
-    desk.say('SELECT 1', 'SET k1 other', 'SWAPDB 0 1');
-    const { bench } = desk;
+    const dispatcher = checkpointed();
+    dispatcher.say('SELECT 1', 'SET k1 other', 'SWAPDB 0 1');
+    const { bench } = dispatcher;
     const request = bench.request(
       'DEL k1',
       emptyingWrite(bench.state, { partition: P, database: 0, swaps: -1 }),
     );
     bench.feed({ kind: 'requests', requests: [{ ...request, ticket: 1_000 }] });
     bench.persist();
-    expect(desk.say('SELECT 0', 'DBSIZE')).to.deep.equal(['+OK', ':1']);
+    expect(dispatcher.say('SELECT 0', 'DBSIZE')).to.deep.equal(['+OK', ':1']);
   });
 
   it('goes by a scan above that bound, also where databases are swapped', () => {
-    const desk = checkpointed();
-    for (const set of 'abcd') desk.say(MANY.replaceAll(' k', ` ${set}`));
-    desk.say('SWAPDB 0 2', 'SET k1 other', 'SELECT 2');
-    expect(desk.say('FLUSHDB', 'DBSIZE', 'SELECT 0', 'DBSIZE')).to.deep.equal(['+OK', ':0', '+OK', ':1']);
+    const dispatcher = checkpointed();
+    for (const set of 'abcd') dispatcher.say(MANY.replaceAll(' k', ` ${set}`));
+    dispatcher.say('SWAPDB 0 2', 'SET k1 other', 'SELECT 2');
+    expect(dispatcher.say('FLUSHDB', 'DBSIZE', 'SELECT 0', 'DBSIZE')).to.deep.equal([
+      '+OK',
+      ':0',
+      '+OK',
+      ':1',
+    ]);
   });
 
   it('does not read a few large values, but takes a new table', () => {
-    const desk = new SlaveDesk({ level: FEATURE_VERSION });
-    desk.say(...['a', 'b', 'c'].map((name) => `SET ${name} ${'x'.repeat(500_000)}`));
-    desk.bench.fill();
-    desk.say('FLUSHDB');
-    expect(desk.bench.replica.table.id).not.to.equal(P);
+    const dispatcher = new SlaveDispatcher({ level: FEATURE_VERSION });
+    dispatcher.say(...['a', 'b', 'c'].map((name) => `SET ${name} ${'x'.repeat(500_000)}`));
+    dispatcher.bench.fill();
+    dispatcher.say('FLUSHDB');
+    expect(dispatcher.bench.replica.table.id).not.to.equal(P);
   });
 
   it('takes a new table if there are no others', () => {
-    const desk = checkpointed();
-    expect(desk.say('FLUSHDB', 'DBSIZE')).to.deep.equal(['+OK', ':0']);
-    expect(desk.bench.replica.table.id).not.to.equal(P);
+    const dispatcher = checkpointed();
+    expect(dispatcher.say('FLUSHDB', 'DBSIZE')).to.deep.equal(['+OK', ':0']);
+    expect(dispatcher.bench.replica.table.id).not.to.equal(P);
   });
 });
 

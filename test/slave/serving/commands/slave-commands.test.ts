@@ -8,8 +8,8 @@ import { instant, stamp } from '../../../../src/common/time.ts';
 import { OWN_CLIENT } from '../../../../src/redis/users/user.ts';
 import { linesOf, openUsers, usersFrom } from '../../../../src/redis/users/users.ts';
 import { SlaveCommands } from '../../../../src/slave/serving/commands/slave-commands.ts';
-import { DeskClient } from '../../../support/fakes/desk-client.ts';
-import { deskOptionsOf } from '../../../support/fakes/desk-options.ts';
+import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
+import { dispatcherOptionsOf } from '../../../support/fakes/dispatcher-options.ts';
 import { HandClock } from '../../../support/fakes/hand-clock.ts';
 import {
   cluster,
@@ -28,7 +28,7 @@ describe('commands at a slave', () => {
   let turns: (() => void)[];
   let isAlone: boolean;
   let slave: SlaveCommands;
-  let client: DeskClient;
+  let client: DispatcherClient;
 
   beforeEach(() => {
     const settings = { ...SETTINGS, scriptTimeLimitMs: 50 };
@@ -45,17 +45,17 @@ describe('commands at a slave', () => {
       atTurnEnd: (then: () => void) => turns.push(then),
     };
     slave = new SlaveCommands(host, {
-      ...deskOptionsOf(new HandClock()),
+      ...dispatcherOptionsOf(new HandClock()),
       allowFlush: true,
       isAlone: () => isAlone,
       printOf: (entry) => entry?.value.toString() ?? '',
     });
-    client = new DeskClient(slave.desk);
+    client = new DispatcherClient(slave.dispatcher);
   });
 
   const settle = (): void => settleAt(slave, bench, turns);
 
-  function say(who: DeskClient, ...lines: readonly string[]): readonly string[] {
+  function say(who: DispatcherClient, ...lines: readonly string[]): readonly string[] {
     const heard = [...who.say(...lines)];
     for (let more: readonly string[] = ['']; more.length > 0; heard.push(...more)) {
       settle();
@@ -76,7 +76,7 @@ describe('commands at a slave', () => {
   it('may name scripts whose texts came before them on their connection', () => {
     const slot = slotOf(key(K1));
     const call = `EVALSHA a 1 ${K1}`;
-    const other = new DeskClient(slave.desk, { id: 8 });
+    const other = new DispatcherClient(slave.dispatcher, { id: 8 });
     expect(say(client, `PIAZZA SCRIPT a return'ours'`, call, `PIAZZA THREE ${call}`)).to.deep.equal([
       '+OK',
       '$4 ours',
@@ -89,7 +89,7 @@ describe('commands at a slave', () => {
   });
 
   it('do nothing behind a WATCH if the key has changed', () => {
-    const other = new DeskClient(slave.desk, { id: 8 });
+    const other = new DispatcherClient(slave.dispatcher, { id: 8 });
     say(client, `WATCH ${K1}`);
     say(other, `SET ${K1} theirs`);
     expect(say(client, 'MULTI', `SET ${K1} ours`, 'PING', 'EXEC', `GET ${K1}`)).to.deep.equal([
@@ -107,7 +107,7 @@ describe('commands at a slave', () => {
   });
 
   it('that write are sent to the owner from the port for reads, also those of a transaction', () => {
-    const reader = new DeskClient(slave.desk, { id: 8, isForReads: true });
+    const reader = new DispatcherClient(slave.dispatcher, { id: 8, isForReads: true });
     const [moved, , queued, end] = say(reader, `SET ${K1} x`, 'MULTI', `SET ${K1} x`, 'EXEC');
     expect([moved, queued].map((line) => line?.split(' ')[0])).to.deep.equal(['-MOVED', '-MOVED']);
     expect(end).to.match(/^-EXECABORT/);
@@ -118,7 +118,7 @@ describe('commands at a slave', () => {
   });
 
   it('of servers are refused to everybody else', () => {
-    const stranger = new DeskClient(slave.desk, { id: 8, isFromServer: false });
+    const stranger = new DispatcherClient(slave.dispatcher, { id: 8, isFromServer: false });
     const theirs = [
       'GATEWAY 0123456789abcdef 1',
       'reader',
@@ -135,7 +135,7 @@ describe('commands at a slave', () => {
   });
 
   it('of servers are refused to a visitor, whose connection has shown the secret', () => {
-    const visitor = new DeskClient(slave.desk, { id: 8, isFromServer: true });
+    const visitor = new DispatcherClient(slave.dispatcher, { id: 8, isFromServer: true });
     expect(say(visitor, 'PIAZZA VISITOR', 'RESET')).to.deep.equal(['+OK', '+RESET']);
     for (const words of ['READER', 'IN 0 PIAZZA READER', 'RELAY MESH a b', 'AS default GET a'])
       expect(say(visitor, `PIAZZA ${words}`)[0], words).to.match(
@@ -151,7 +151,7 @@ describe('commands at a slave', () => {
   });
 
   it('tell the gateway which keys change, as long as it asks', () => {
-    const gateway = new DeskClient(slave.desk, { id: 8 });
+    const gateway = new DispatcherClient(slave.dispatcher, { id: 8 });
     expect(say(gateway, 'PIAZZA RELAY', 'PIAZZA CHANGES ON')).to.deep.equal(['+OK', '+ON']);
     say(client, `SET ${K1} x`);
     expect(gateway.heard().join()).to.include(` ${K1}`);
@@ -173,8 +173,8 @@ describe('commands at a slave', () => {
   });
 
   it('that took a value away are known until the gateway has heard the answer', () => {
-    const gateway = (id: number): DeskClient => {
-      const link = new DeskClient(slave.desk, { id });
+    const gateway = (id: number): DispatcherClient => {
+      const link = new DispatcherClient(slave.dispatcher, { id });
       say(link, 'PIAZZA GATEWAY 0123456789abcdef 1 HEARD', 'PIAZZA RESUME 0 7');
       return link;
     };
@@ -195,14 +195,19 @@ describe('commands at a slave', () => {
     say(client, `SET ${K1} ${value}`);
     const words = ['PIAZZA GATEWAY 0123456789abcdef 1 HEARD', 'PIAZZA RESUME 0 7'];
     const transact = `PIAZZA TRANSACT ${slotOf(key(Buffer.from(K1)))} 0 2 GET ${K1} 2 DEL ${K1}`;
-    const answer = say(new DeskClient(slave.desk, { id: 8 }), ...words, transact).at(-1);
+    const answer = say(new DispatcherClient(slave.dispatcher, { id: 8 }), ...words, transact).at(-1);
     expect(answer).to.include(value);
-    const again = say(new DeskClient(slave.desk, { id: 9 }), ...words, 'PIAZZA AGAIN 8', transact);
+    const again = say(
+      new DispatcherClient(slave.dispatcher, { id: 9 }),
+      ...words,
+      'PIAZZA AGAIN 8',
+      transact,
+    );
     expect(again.at(-1)).to.equal(answer);
   });
 
   it('are answered in RESP3 if the gateway asks for that', () => {
-    const gateway = new DeskClient(slave.desk, { id: 9, isFromServer: true });
+    const gateway = new DispatcherClient(slave.dispatcher, { id: 9, isFromServer: true });
     say(gateway, 'PIAZZA GATEWAY 00000000000000ab 1', `SET ${K1} ohmy`);
     const lcs = `LCS ${K1} ${K1} IDX`;
     const [plain, shaped, after] = say(gateway, lcs, `PIAZZA THREE ${lcs}`, lcs);
@@ -276,14 +281,14 @@ describe('commands at a slave', () => {
   });
 
   it('that wait take nothing once their client has gone', () => {
-    const [gone, staying] = [8, 9].map((id) => new DeskClient(slave.desk, { id })) as [
-      DeskClient,
-      DeskClient,
+    const [gone, staying] = [8, 9].map((id) => new DispatcherClient(slave.dispatcher, { id })) as [
+      DispatcherClient,
+      DispatcherClient,
     ];
     for (const waiter of [gone, staying]) expect(say(waiter, `BLPOP ${K1} 0`)).to.deep.equal([]);
-    slave.desk.closed(gone.connection);
+    slave.dispatcher.closed(gone.connection);
     say(client, `RPUSH ${K1} one two`);
-    slave.desk.audience.missed();
+    slave.dispatcher.audience.missed();
     expect(say(staying)).to.deep.equal([`*2 $1 ${K1} $3 one`]);
     expect(say(client, `LLEN ${K1}`)).to.deep.equal([':1']);
   });
@@ -323,7 +328,7 @@ describe('commands at a slave', () => {
   /** The user `ann` may use keys that begin with K1. */
   function admitAnn(): void {
     const users = usersFrom([...linesOf(openUsers), `user ann on nopass ~${K1}* &* +@all`]);
-    slave.desk.accounts.replace(users);
+    slave.dispatcher.accounts.replace(users);
   }
 
   it('let a script in a transaction do only what its user may, also for a gateway', () => {

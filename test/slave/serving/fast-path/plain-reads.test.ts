@@ -6,7 +6,7 @@ import { replicaAt } from '../../../../src/slave/state.ts';
 import { RequestParser } from '../../../../src/redis/protocol/request.ts';
 import { encodeCommand } from '../../../../src/redis/protocol/writer.ts';
 import { after, FOREVER, instant } from '../../../../src/common/time.ts';
-import { DeskClient } from '../../../support/fakes/desk-client.ts';
+import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
 import { ELSEWHERE, ServingScene } from '../../../support/fakes/serving-scene.ts';
 import { K1, K2, K3, P } from '../../../support/fakes/slave-bench.ts';
 
@@ -119,8 +119,8 @@ describe('plain reads', () => {
   });
 
   it('are none in a transaction, or while somebody watches or pauses commands', () => {
-    const other = new DeskClient(scene.slave.desk, { id: 8 });
-    const states: readonly (readonly [DeskClient, string, string])[] = [
+    const other = new DispatcherClient(scene.slave.dispatcher, { id: 8 });
+    const states: readonly (readonly [DispatcherClient, string, string])[] = [
       [scene.client, 'MULTI', 'DISCARD'],
       [scene.client, 'HELLO 3', 'HELLO 2'],
       [other, 'MONITOR', 'RESET'],

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { encodeCommand } from '../../../../src/redis/protocol/writer.ts';
-import { DeskClient } from '../../../support/fakes/desk-client.ts';
+import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
 import { ELSEWHERE, ServingScene } from '../../../support/fakes/serving-scene.ts';
 import { K1, K2, K3 } from '../../../support/fakes/slave-bench.ts';
 
@@ -66,8 +66,8 @@ describe('plain writes', () => {
   });
 
   it('are none in a transaction, or while somebody watches or pauses commands', () => {
-    const other = new DeskClient(scene.slave.desk, { id: 8 });
-    const states: readonly (readonly [DeskClient, string, string])[] = [
+    const other = new DispatcherClient(scene.slave.dispatcher, { id: 8 });
+    const states: readonly (readonly [DispatcherClient, string, string])[] = [
       [scene.client, 'MULTI', 'DISCARD'],
       [scene.client, 'SUBSCRIBE news', 'UNSUBSCRIBE news'],
       [other, 'MONITOR', 'RESET'],
@@ -82,7 +82,7 @@ describe('plain writes', () => {
   });
 
   it('are none at the port for reads, which says where the owner is', () => {
-    const reader = new DeskClient(scene.slave.desk, { id: 9, isForReads: true });
+    const reader = new DispatcherClient(scene.slave.dispatcher, { id: 9, isForReads: true });
     const bytes = plain('SET', K1, 'x');
     const input = { bytes, at: 0, end: bytes.length };
     expect(scene.slave.takeInPlace(reader.connection, input)).to.equal(false);

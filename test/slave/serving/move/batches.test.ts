@@ -2,34 +2,34 @@
 import { expect } from 'chai';
 
 import { wakeAt } from '../../../../src/slave/slave.ts';
-import { MovingDesk } from '../../../support/fakes/moving-desk.ts';
+import { MovingDispatcher } from '../../../support/fakes/moving-dispatcher.ts';
 
 const FUTURE = 4e12;
 
-const moving = (partitions = 1): MovingDesk => new MovingDesk({ partitions }).at('in');
+const moving = (partitions = 1): MovingDispatcher => new MovingDispatcher({ partitions }).at('in');
 
 describe('a batch of a move', () => {
   it('is done only at its mark, and is answered with the mark afterwards (T3)', () => {
-    const desk = moving();
+    const dispatcher = moving();
     const marks = ['0 7', '0 7', '9 12', '7 9', '0 0'].map((step) =>
-      desk.batch(`m a 0 ${step}`, ...(step === '0 0' ? [] : ['INCR n'])),
+      dispatcher.batch(`m a 0 ${step}`, ...(step === '0 0' ? [] : ['INCR n'])),
     );
-    expect([marks, desk.say('GET n')]).to.eql([[':7', ':7', ':7', ':9', ':9'], ['$1 2']]);
+    expect([marks, dispatcher.say('GET n')]).to.eql([[':7', ':7', ':7', ':9', ':9'], ['$1 2']]);
   });
 
   it('has a mark for each source, which a later move does not inherit', () => {
-    const desk = moving();
-    expect([desk.batch('m a 0 0 7'), desk.batch('m b 0 0 0')]).to.eql([':7', ':0']);
-    expect(desk.at('in', 'next').batch('next a 0 0 0')).to.equal(':0');
-    expect(desk.batch('m a 0 7 8')).to.include('another move is under way');
+    const dispatcher = moving();
+    expect([dispatcher.batch('m a 0 0 7'), dispatcher.batch('m b 0 0 0')]).to.eql([':7', ':0']);
+    expect(dispatcher.at('in', 'next').batch('next a 0 0 0')).to.equal(':0');
+    expect(dispatcher.batch('m a 0 7 8')).to.include('another move is under way');
   });
 
   it('is one log entry, in any databases, and shows no mark', () => {
-    const desk = moving();
-    const before = desk.bench.replica.log.end.seq;
-    desk.apply('3 SET a 1', '3 COPY a b DB 4', '3 MOVE a 5');
-    expect(desk.bench.replica.log.end.seq).to.equal(before + 1);
-    expect(desk.say('DBSIZE', 'RANDOMKEY', 'SELECT 4', 'EXISTS b', 'SELECT 5', 'DBSIZE')).to.eql([
+    const dispatcher = moving();
+    const before = dispatcher.bench.replica.log.end.seq;
+    dispatcher.apply('3 SET a 1', '3 COPY a b DB 4', '3 MOVE a 5');
+    expect(dispatcher.bench.replica.log.end.seq).to.equal(before + 1);
+    expect(dispatcher.say('DBSIZE', 'RANDOMKEY', 'SELECT 4', 'EXISTS b', 'SELECT 5', 'DBSIZE')).to.eql([
       ':0',
       '$-1',
       '+OK',
@@ -37,7 +37,7 @@ describe('a batch of a move', () => {
       '+OK',
       ':1',
     ]);
-    expect(desk.bench.replica.table.hasPages).to.equal(false);
+    expect(dispatcher.bench.replica.table.hasPages).to.equal(false);
   });
 
   for (const [line, error] of [
@@ -51,31 +51,33 @@ describe('a batch of a move', () => {
     ['RENAME b a', 'CROSSSLOT'],
   ] as const)
     it(`is undone by ${line}, and names it (T4)`, () => {
-      const desk = moving(4);
-      expect(desk.batch('m a 0 0 1', 'SET b 1', line)).to.include(`command 1 of the batch failed: ${error}`);
-      expect([desk.records, desk.batch('m a 0 0 0')]).to.eql([0, ':0']);
+      const dispatcher = moving(4);
+      expect(dispatcher.batch('m a 0 0 1', 'SET b 1', line)).to.include(
+        `command 1 of the batch failed: ${error}`,
+      );
+      expect([dispatcher.records, dispatcher.batch('m a 0 0 0')]).to.eql([0, ':0']);
     });
 
   it('flushes a database, expired keys too, and changes the mark when none is left (T4)', () => {
-    const desk = moving();
-    desk.batch('m a 0 0 1', '3 SET a 1 PXAT 5', '4 SET b 1');
-    const marks = [1, 2].map(() => desk.batch('m a 0 1 2', '3 FLUSHDB'));
-    desk.batch('m a 0 2 3', '3 INCR a');
-    expect([...marks, desk.batch('m a 0 1 2', '3 FLUSHDB')]).to.eql([':1', ':2', ':3']);
-    expect(desk.say('SELECT 3', 'GET a', 'SELECT 4', 'GET b')).to.eql(['+OK', '$1 1', '+OK', '$1 1']);
+    const dispatcher = moving();
+    dispatcher.batch('m a 0 0 1', '3 SET a 1 PXAT 5', '4 SET b 1');
+    const marks = [1, 2].map(() => dispatcher.batch('m a 0 1 2', '3 FLUSHDB'));
+    dispatcher.batch('m a 0 2 3', '3 INCR a');
+    expect([...marks, dispatcher.batch('m a 0 1 2', '3 FLUSHDB')]).to.eql([':1', ':2', ':3']);
+    expect(dispatcher.say('SELECT 3', 'GET a', 'SELECT 4', 'GET b')).to.eql(['+OK', '$1 1', '+OK', '$1 1']);
   });
 
   it('keeps what a script has written before its error, as its source did', () => {
-    const desk = moving();
-    expect(desk.batch('m a 0 0 1', "EVAL redis.call('incr','n');error('x') 0")).to.equal(':1');
-    expect(desk.say('GET n')).to.eql(['$1 1']);
+    const dispatcher = moving();
+    expect(dispatcher.batch('m a 0 0 1', "EVAL redis.call('incr','n');error('x') 0")).to.equal(':1');
+    expect(dispatcher.say('GET n')).to.eql(['$1 1']);
   });
 
   it('is undone when its time is over, unless it has only one command', () => {
-    const desk = moving();
-    desk.bench.state.config.scripts.timer = () => () => true;
-    expect(desk.batch('m a 0 0 2', 'INCR n', 'INCR n')).to.include('LIMIT');
-    expect(desk.batch('m a 0 0 1', 'INCR n')).to.equal(':1');
+    const dispatcher = moving();
+    dispatcher.bench.state.config.scripts.timer = () => () => true;
+    expect(dispatcher.batch('m a 0 0 2', 'INCR n', 'INCR n')).to.include('LIMIT');
+    expect(dispatcher.batch('m a 0 0 1', 'INCR n')).to.equal(':1');
   });
 
   it('is refused at other stages, and if its words make no sense', () => {
@@ -100,45 +102,53 @@ describe('during a move in', () => {
     ],
   ] as const)
     it(`what has expired is hidden from clients, and there for the source: ${write} (T2)`, () => {
-      const desk = moving().apply(...write.split('|'));
-      desk.rest().bench.fill();
-      expect(desk.rest().say('EXISTS old', 'DEL old')).to.eql([':0', ':0']);
-      expect(desk.say('EXISTS k')).to.eql([write.startsWith('HSET k') ? ':1' : ':0']);
-      desk.apply(...change.split('|'), 'PERSIST k');
-      expect(desk.at('ended').rest().say(read)).to.eql([found]);
+      const dispatcher = moving().apply(...write.split('|'));
+      dispatcher.rest().bench.fill();
+      expect(dispatcher.rest().say('EXISTS old', 'DEL old')).to.eql([':0', ':0']);
+      expect(dispatcher.say('EXISTS k')).to.eql([write.startsWith('HSET k') ? ':1' : ':0']);
+      dispatcher.apply(...change.split('|'), 'PERSIST k');
+      expect(dispatcher.at('ended').rest().say(read)).to.eql([found]);
     });
 
   it('the owner sleeps, and afterwards removes what has expired, and the marks', () => {
-    const desk = moving().apply('SET gone 1 PXAT 1', 'HSETEX h PXAT 1 FIELDS 1 f 1', 'SET stays 1');
-    expect(desk.rest().records).to.equal(5);
-    desk.at('ended').rest();
-    expect([desk.records, desk.bench.state.host.expiredKeys]).to.eql([1, 1]);
+    const dispatcher = moving().apply('SET gone 1 PXAT 1', 'HSETEX h PXAT 1 FIELDS 1 f 1', 'SET stays 1');
+    expect(dispatcher.rest().records).to.equal(5);
+    dispatcher.at('ended').rest();
+    expect([dispatcher.records, dispatcher.bench.state.host.expiredKeys]).to.eql([1, 1]);
     const idle = moving().apply('SET gone 1 PXAT 1000000');
     idle.bench.fill();
     expect(wakeAt(idle.rest().bench.state) - idle.bench.now).to.be.above(100);
   });
 
   it('the pages of a deleted collection are removed', () => {
-    const desk = moving().apply(`SADD s ${Array.from({ length: 3_000 }, (_, index) => index).join(' ')}`);
-    expect(desk.records).to.be.above(5);
-    expect(desk.apply('DEL s').rest().records).to.equal(1);
+    const dispatcher = moving().apply(
+      `SADD s ${Array.from({ length: 3_000 }, (_, index) => index).join(' ')}`,
+    );
+    expect(dispatcher.records).to.be.above(5);
+    expect(dispatcher.apply('DEL s').rest().records).to.equal(1);
   });
 
   it('maxmemory neither evicts nor refuses', () => {
-    const desk = new MovingDesk();
+    const dispatcher = new MovingDispatcher();
     const maxmemory = { bytes: 1, policy: 'allkeys-lru' } as const;
-    desk.bench.control({ kind: 'users', version: 1, lines: [], maxmemory, move: { id: 'm', stage: 'in' } });
-    expect(desk.apply('SET a 1').apply('SET b 1').rest().say('DBSIZE')).to.eql([':2']);
+    dispatcher.bench.control({
+      kind: 'users',
+      version: 1,
+      lines: [],
+      maxmemory,
+      move: { id: 'm', stage: 'in' },
+    });
+    expect(dispatcher.apply('SET a 1').apply('SET b 1').rest().say('DBSIZE')).to.eql([':2']);
   });
 });
 
 describe('the owner, while any move is under way', () => {
   for (const stage of ['checking', 'in', 'out'] as const)
     it(`refuses what would change a key, and nothing else: ${stage} (T1)`, () => {
-      const desk = new MovingDesk();
-      desk.say('SET a 1');
-      desk.at(stage);
-      const replies = desk.say(
+      const dispatcher = new MovingDispatcher();
+      dispatcher.say('SET a 1');
+      dispatcher.at(stage);
+      const replies = dispatcher.say(
         'SET a 2',
         "EVAL return\tredis.pcall('del','a') 1 a",
         'FLUSHALL',
@@ -147,6 +157,6 @@ describe('the owner, while any move is under way', () => {
         'EXEC',
       );
       expect(replies.filter((reply) => reply.includes('READONLY'))).to.have.length(4);
-      expect(desk.say("EVAL return\tredis.call('get','a') 1 a")).to.eql(['$1 1']);
+      expect(dispatcher.say("EVAL return\tredis.call('get','a') 1 a")).to.eql(['$1 1']);
     });
 });

@@ -9,16 +9,16 @@ import { readingCommandOf, readsReplaced } from '../../../../src/slave/serving/p
 import { prefetchPages } from '../../../../src/slave/serving/prefetch/cold-pages.ts';
 import { countKeys } from '../../../../src/slave/storage/tables.ts';
 import { configuration, wireView } from '../../../support/fakes/slave-bench.ts';
-import { SlaveDesk } from '../../../support/fakes/slave-desk.ts';
+import { SlaveDispatcher } from '../../../support/fakes/slave-dispatcher.ts';
 
 /** A record arrives with the next `deliver` after it was asked for. A read of any other counts as a page fault. */
-function coldDesk(...lines: readonly string[]) {
-  const desk = new SlaveDesk();
-  desk.say(...lines);
-  desk.bench.fill();
-  const { tables } = desk.bench;
+function coldDispatcher(...lines: readonly string[]) {
+  const dispatcher = new SlaveDispatcher();
+  dispatcher.say(...lines);
+  dispatcher.bench.fill();
+  const { tables } = dispatcher.bench;
   const [asked, arrived] = [new Set<string>(), new Set<string>()];
-  const disk = { desk, faults: 0, deliver: () => asked.forEach((name) => arrived.add(name)) };
+  const disk = { dispatcher, faults: 0, deliver: () => asked.forEach((name) => arrived.add(name)) };
   const get = tables.get.bind(tables);
   Object.assign(tables, {
     isCold: true,
@@ -39,8 +39,8 @@ const LIST = `RPUSH list ${Array.from({ length: 3_000 }, (_, at) => `${at}`.padE
 
 describe('a collection that is not in memory', () => {
   it('has the pages of a command fetched before it runs, which changes nothing', () => {
-    const disk = coldDesk(LIST);
-    const { bench } = disk.desk;
+    const disk = coldDispatcher(LIST);
+    const { bench } = disk.dispatcher;
     const { seq } = bench.replica.log.end;
     const command = readingCommandOf(
       'LSET list 1500 new'.split(' ').map((word) => Buffer.from(word)),
@@ -50,19 +50,19 @@ describe('a collection that is not in memory', () => {
     let rounds = 0;
     for (; !awaited.isDone() && rounds < 50; rounds += 1) disk.deliver();
     expect([rounds > 2 && rounds < 10, bench.replica.log.end.seq]).to.deep.equal([true, seq]);
-    expect(disk.desk.say('LSET list 1500 new')).to.deep.equal(['+OK']);
+    expect(disk.dispatcher.say('LSET list 1500 new')).to.deep.equal(['+OK']);
     expect(disk.faults).to.equal(0);
   });
 
   it('is read ahead when a command goes through it', () => {
-    const disk = coldDesk(LIST);
-    expect(disk.desk.bench.run('LPOS list missing')).to.equal('(absent)');
+    const disk = coldDispatcher(LIST);
+    expect(disk.dispatcher.bench.run('LPOS list missing')).to.equal('(absent)');
     expect(disk.faults).to.be.within(1, 60);
   });
 
   it('hides no key of another partition that a refused command names beside it', () => {
-    const desk = new SlaveDesk({ partitions: 2 });
-    const { bench } = desk;
+    const dispatcher = new SlaveDispatcher({ partitions: 2 });
+    const { bench } = dispatcher;
     const view = wireView(configuration(3, 'a'), bench.settings);
     const configurations = view.configurations.map(() => view.configurations[0]);
     bench.control({
@@ -71,17 +71,17 @@ describe('a collection that is not in memory', () => {
       view: { ...view, configurations, level: FEATURE_VERSION },
     });
     bench.persist();
-    desk.say(LIST.replace('list', 'big0'), 'SET n2 1000');
+    dispatcher.say(LIST.replace('list', 'big0'), 'SET n2 1000');
     bench.fill();
     Object.assign(bench.tables, { isCold: true, prefetch: () => undefined });
-    expect(desk.say('EXISTS big0 n2')[0]).to.include('CROSSSLOT');
-    expect(desk.say('INCR n2')).to.deep.equal([':1001']);
+    expect(dispatcher.say('EXISTS big0 n2')[0]).to.include('CROSSSLOT');
+    expect(dispatcher.say('INCR n2')).to.deep.equal([':1001']);
   });
 });
 
 describe('a plain SET', () => {
   it('waits for its key while the keys with pages are not known', () => {
-    const { state, replica } = coldDesk(LIST).desk.bench;
+    const { state, replica } = coldDispatcher(LIST).dispatcher.bench;
     expect(readsReplaced(state)).to.equal(false);
     replica.table.paged.isPartial = true;
     expect(readsReplaced(state)).to.equal(true);
@@ -92,15 +92,15 @@ describe('a plain SET', () => {
 
 describe('a count of keys without an index', () => {
   function afterWrites() {
-    const disk = coldDesk(...Array.from({ length: 100 }, (_, at) => `SET k${at} old`));
-    Object.assign(disk.desk.bench.tables, { isCold: false, lacksIndex: true });
-    disk.desk.say(...Array.from({ length: 200 }, (_, at) => `SET k${at} new`));
+    const disk = coldDispatcher(...Array.from({ length: 100 }, (_, at) => `SET k${at} old`));
+    Object.assign(disk.dispatcher.bench.tables, { isCold: false, lacksIndex: true });
+    disk.dispatcher.say(...Array.from({ length: 200 }, (_, at) => `SET k${at} new`));
     return Object.assign(disk, { faults: 0 });
   }
 
   it('is prepared a slice at a time, when its records have arrived', () => {
     const disk = afterWrites();
-    const { state, replica } = disk.desk.bench;
+    const { state, replica } = disk.dispatcher.bench;
     const awaited = prefetchCounts(state);
     const uncounted = [];
     for (; !awaited.isDone(); disk.deliver()) uncounted.push(replica.table.memtables.uncounted);
@@ -110,7 +110,7 @@ describe('a count of keys without an index', () => {
 
   it('asks for many records together if it cannot wait', () => {
     const disk = afterWrites();
-    const { tables, replica } = disk.desk.bench;
+    const { tables, replica } = disk.dispatcher.bench;
     Object.assign(tables, { isCold: true });
     expect([countKeys(tables, replica.table), disk.faults]).to.deep.equal([200, 0]);
   });
@@ -118,8 +118,8 @@ describe('a count of keys without an index', () => {
 
 describe('expired keys that are not in memory', () => {
   it('are swept when their records have arrived', () => {
-    const disk = coldDesk(...Array.from({ length: 200 }, (_, at) => `SET k${at} v PX 20000`));
-    const { bench } = disk.desk;
+    const disk = coldDispatcher(...Array.from({ length: 200 }, (_, at) => `SET k${at} v PX 20000`));
+    const { bench } = disk.dispatcher;
     const removed = [1, 2, 3].map(() => {
       bench.wait(20_000);
       bench.tick();

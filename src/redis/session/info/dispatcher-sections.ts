@@ -9,11 +9,11 @@ const DENIALS = [
   ['channel', 'acl_access_denied_channel'],
 ] as const;
 
-export function deskSections(
-  desk: Pick<Surroundings, 'settings' | 'scripts' | 'libraries' | 'accounts'>,
+export function dispatcherSections(
+  dispatcher: Pick<Surroundings, 'settings' | 'scripts' | 'libraries' | 'accounts'>,
   sessions: readonly Session[],
 ): readonly InfoSection[] {
-  const { settings, scripts, libraries, accounts } = desk;
+  const { settings, scripts, libraries, accounts } = dispatcher;
   const largest = (bytesOf: (one: Session) => number): number =>
     sessions.reduce((most, one) => Math.max(most, bytesOf(one)), 0);
   return [

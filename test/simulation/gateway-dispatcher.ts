@@ -37,7 +37,7 @@ import {
   wakeAt,
 } from '../../src/gateway/gateway.ts';
 import { type Instant, later, LONG_AGO } from '../../src/common/time.ts';
-import { deskOptionsOf } from '../support/fakes/desk-options.ts';
+import { dispatcherOptionsOf } from '../support/fakes/dispatcher-options.ts';
 import { Connection, type Hearing } from './connection.ts';
 import { takeInPlace } from './in-place.ts';
 import { clockOf, type Process } from './process.ts';
@@ -89,7 +89,7 @@ interface Options {
   readonly readFrom: 'owner' | 'any';
 }
 
-export class GatewayDesk {
+export class GatewayDispatcher {
   readonly process: Process;
   /** When a slave was last known to be busy. */
   busyAt = LONG_AGO;
@@ -146,16 +146,16 @@ export class GatewayDesk {
     this.#runner = this.#fresh();
     this.#relay = this.#freshRelay();
     this.#commands = this.#freshCommands();
-    this.#inPlace = this.#within && new InPlace(this.#commands.desk, this.#within.local());
+    this.#inPlace = this.#within && new InPlace(this.#commands.dispatcher, this.#within.local());
   }
 
   setUsers(users: Users): void {
-    this.#commands.desk.accounts.replace(users);
+    this.#commands.dispatcher.accounts.replace(users);
   }
 
   /** Keys have changed at the slave in its process. */
   changed(changes: readonly KeyChange[]): void {
-    this.#commands.desk.audience.changed(changes, this.#readFrom === 'any');
+    this.#commands.dispatcher.audience.changed(changes, this.#readFrom === 'any');
   }
 
   /** Its clients' connections end, behind the answers that are on their way. */
@@ -213,13 +213,14 @@ export class GatewayDesk {
     const connection = new Connection((this.#accepted += 1), this.process.world, heard);
     connection.goOn = () => this.process.in(0, () => this.#takeWaiting(connection));
     this.#connections.add(connection);
-    this.#commands.desk.opened(connection);
+    this.#commands.dispatcher.opened(connection);
     return connection;
   }
 
   hangUp(connection: Connection): void {
     connection.isOpen = false;
-    if (this.#connections.delete(connection)) this.process.to(() => this.#commands.desk.closed(connection));
+    if (this.#connections.delete(connection))
+      this.process.to(() => this.#commands.dispatcher.closed(connection));
   }
 
   /** A command comes in on one of its connections. */
@@ -243,7 +244,7 @@ export class GatewayDesk {
     const raw = encodeCommand(args);
     const handle = (): void => {
       if (this.#inPlace !== undefined && takeInPlace(this.#inPlace, connection, raw)) return;
-      this.#commands.desk.commands(connection, [{ args, raw }]);
+      this.#commands.dispatcher.commands(connection, [{ args, raw }]);
     };
     if (this.#within === undefined) handle();
     else this.#within.serve(connection, args, handle);
@@ -287,10 +288,10 @@ export class GatewayDesk {
         send: (slave, bytes) => this.#send(nameOf(slave, 'changes'), bytes),
       },
       {
-        wake: (keys) => this.#commands.desk.blocked.wake(keys),
-        blockedKeys: () => this.#commands.desk.blocked.keys(),
+        wake: (keys) => this.#commands.dispatcher.blocked.wake(keys),
+        blockedKeys: () => this.#commands.dispatcher.blocked.keys(),
         changed: (changes) => this.changed(changes),
-        missed: () => this.#commands.desk.audience.missed(),
+        missed: () => this.#commands.dispatcher.audience.missed(),
       },
     );
   }
@@ -308,7 +309,7 @@ export class GatewayDesk {
     };
     const { partitions } = this.#settings;
     return new GatewayCommands(host, {
-      ...deskOptionsOf(clockOf(this.process)),
+      ...dispatcherOptionsOf(clockOf(this.process)),
       partitions,
       allowFlush: this.isStandalone,
       isStandalone: this.isStandalone,

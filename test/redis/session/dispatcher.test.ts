@@ -8,14 +8,14 @@ import { Failure, NO_LIST, OK, type Reply } from '../../../src/common/reply.ts';
 import {
   type Client,
   type Finish,
-  FrontDesk,
+  Dispatcher,
   type RoleCommands,
-} from '../../../src/redis/session/front-desk.ts';
+} from '../../../src/redis/session/dispatcher.ts';
 import type { Ticket } from '../../../src/redis/protocol/answer-queue.ts';
 import { librariesFrom } from '../../../src/redis/scripting/libraries.ts';
 import { type OwnerStep, Transaction } from '../../../src/redis/session/transactions/transaction.ts';
-import { DeskClient } from '../../support/fakes/desk-client.ts';
-import { deskOptionsOf, interpreter } from '../../support/fakes/desk-options.ts';
+import { DispatcherClient } from '../../support/fakes/dispatcher-client.ts';
+import { dispatcherOptionsOf, interpreter } from '../../support/fakes/dispatcher-options.ts';
 import { HandClock } from '../../support/fakes/hand-clock.ts';
 
 const ABORTED = '-EXECABORT Transaction discarded because of previous errors.';
@@ -93,23 +93,23 @@ class FakeRole implements RoleCommands<Client> {
   onLibrariesChange = (): void => void this.noted.push('functions');
 }
 
-describe('the front desk', () => {
+describe('the dispatcher', () => {
   let clock: HandClock;
   let role: FakeRole;
-  let desk: FrontDesk<Client>;
-  let client: DeskClient;
+  let dispatcher: Dispatcher<Client>;
+  let client: DispatcherClient;
 
   beforeEach(() => {
     clock = new HandClock();
     role = new FakeRole();
-    desk = new FrontDesk(role, deskOptionsOf(clock));
-    client = new DeskClient(desk);
+    dispatcher = new Dispatcher(role, dispatcherOptionsOf(clock));
+    client = new DispatcherClient(dispatcher);
   });
 
   it('holds clients back after slow commands, and lets the first one go last', () => {
     const scripts = interpreter(() => clock.now());
-    desk = new FrontDesk(role, { ...deskOptionsOf(clock), scripts });
-    const clients = [1, 2].map((id) => new DeskClient(desk, { id }));
+    dispatcher = new Dispatcher(role, { ...dispatcherOptionsOf(clock), scripts });
+    const clients = [1, 2].map((id) => new DispatcherClient(dispatcher, { id }));
     const order: number[] = [];
     scripts.rest.end(-200);
     for (const one of clients) {
@@ -146,7 +146,7 @@ describe('the front desk', () => {
     }
     expect(client.say('OBJECT HELP')[0]).to.match(/^\*\d+ \+OBJECT <subcommand>/);
     expect(role.heard(), 'help needs no key').to.deep.equal(['batch']);
-    expect(desk.commandCount).to.equal(table.length + 1);
+    expect(dispatcher.commandCount).to.equal(table.length + 1);
   });
 
   it('answers PIAZZA HELP itself, with what clients can send', () => {
@@ -174,8 +174,11 @@ describe('the front desk', () => {
 
     beforeEach(() => {
       reasons = [];
-      desk = new FrontDesk(role, { ...deskOptionsOf(clock), shutDown: (why) => reasons.push(why) });
-      client = new DeskClient(desk);
+      dispatcher = new Dispatcher(role, {
+        ...dispatcherOptionsOf(clock),
+        shutDown: (why) => reasons.push(why),
+      });
+      client = new DispatcherClient(dispatcher);
     });
 
     it('stops when the earlier commands are answered, and answers nothing more', () => {
@@ -202,7 +205,7 @@ describe('the front desk', () => {
     });
 
     it('refuses it where clients cannot stop the process', () => {
-      const other = new DeskClient(new FrontDesk(role, deskOptionsOf(clock)));
+      const other = new DispatcherClient(new Dispatcher(role, dispatcherOptionsOf(clock)));
       expect(other.say('SHUTDOWN')[0]).to.match(/^-ERR unknown command 'shutdown': .* SIGTERM/);
     });
   });
@@ -218,7 +221,10 @@ describe('the front desk', () => {
     });
 
     it('holds back a transaction only if it may write, and counts its client as blocked', () => {
-      const [writer, reader] = [new DeskClient(desk, { id: 8 }), new DeskClient(desk, { id: 9 })];
+      const [writer, reader] = [
+        new DispatcherClient(dispatcher, { id: 8 }),
+        new DispatcherClient(dispatcher, { id: 9 }),
+      ];
       writer.say('MULTI', 'GET a', 'SET a 1');
       client.say('CLIENT PAUSE 100 WRITE');
       expect(reader.say('MULTI', 'GET a', 'EXEC')).to.deep.equal(['+OK', '+QUEUED', '+OK']);
@@ -235,16 +241,16 @@ describe('the front desk', () => {
         "#!lua name=l\nredis.register_function{function_name='r', callback=function() end, flags={'no-writes'}}\n" +
           "redis.register_function('w', function() end)",
       ]);
-      desk = new FrontDesk(role, { ...deskOptionsOf(clock), scripts });
-      new DeskClient(desk).say('CLIENT PAUSE 100 WRITE');
+      dispatcher = new Dispatcher(role, { ...dispatcherOptionsOf(clock), scripts });
+      new DispatcherClient(dispatcher).say('CLIENT PAUSE 100 WRITE');
       const runs = (call: string, id: number): boolean =>
-        new DeskClient(desk, { id }).say(`${call} 0`).length > 0;
+        new DispatcherClient(dispatcher, { id }).say(`${call} 0`).length > 0;
       expect([`EVAL ${reads}`, `EVALSHA ${sha}`, 'FCALL r'].map(runs)).to.not.include(false);
       expect(['EVAL #!lua\nreturn(1)', 'EVALSHA x', 'FCALL w'].map(runs)).to.not.include(true);
     });
 
     it('serves other servers, and does not count them among the clients', () => {
-      const server = new DeskClient(desk, { id: 100 });
+      const server = new DispatcherClient(dispatcher, { id: 100 });
       client.say('CLIENT PAUSE 100');
       expect(server.say('SET a 1')).to.deep.equal(['+OK']);
       expect(server.say('INFO clients')[0]).to.include('connected_clients:1 ');
@@ -253,7 +259,7 @@ describe('the front desk', () => {
   });
 
   it('shows a command to those who monitor when it is taken, and only once', () => {
-    const monitor = new DeskClient(desk, { id: 8 });
+    const monitor = new DispatcherClient(dispatcher, { id: 8 });
     monitor.say('MONITOR');
     role.waiting.add('set');
     expect(client.say('SET a 1', 'PING')).to.deep.equal([]);
@@ -281,7 +287,7 @@ describe('the front desk', () => {
     it('gives the owner what is on keys, and answers the rest when that is done', () => {
       const queued = ['+OK', '+QUEUED', '+QUEUED', '+QUEUED'];
       const lines = ['MULTI', 'SET a 1', 'PUBLISH news x', 'CLUSTER INFO'];
-      const listener = new DeskClient(desk, { id: 8 });
+      const listener = new DispatcherClient(dispatcher, { id: 8 });
       listener.say('SUBSCRIBE news');
       role.heard();
       expect(client.say(...lines, 'EXEC')).to.deep.equal(queued);
@@ -363,7 +369,7 @@ describe('the front desk', () => {
 
   it('asks for one who waits in the database that the command has named, each time', () => {
     client.say('PIAZZA IN 3 BLPOP q 0');
-    desk.audience.changed([{ key: keyIn(3, key(Buffer.from('q'))), events: ['rpush'] }]);
+    dispatcher.audience.changed([{ key: keyIn(3, key(Buffer.from('q'))), events: ['rpush'] }]);
     expect(role.heard()).to.deep.equal(['blpop in 3', 'batch', 'blpop in 3']);
   });
 
@@ -371,14 +377,14 @@ describe('the front desk', () => {
     client.say('SUBSCRIBE news');
     expect(client.say('GET a')[0]).to.match(/^-ERR Can't execute 'get'/);
     expect(client.say('RESET', 'GET a')).to.deep.equal(['+RESET', '+OK']);
-    expect(new DeskClient(desk, { id: 8 }).say('PUBLISH news x')).to.deep.equal([':0']);
+    expect(new DispatcherClient(dispatcher, { id: 8 }).say('PUBLISH news x')).to.deep.equal([':0']);
   });
 
   it('forgets a client that has left', () => {
     client.say('SUBSCRIBE news');
-    expect(desk.isConnected(7)).to.equal(true);
+    expect(dispatcher.isConnected(7)).to.equal(true);
     client.leave();
-    expect([desk.isConnected(7), role.heard().at(-1)]).to.deep.equal([false, 'closed']);
-    expect(new DeskClient(desk, { id: 8 }).say('PUBLISH news x')).to.deep.equal([':0']);
+    expect([dispatcher.isConnected(7), role.heard().at(-1)]).to.deep.equal([false, 'closed']);
+    expect(new DispatcherClient(dispatcher, { id: 8 }).say('PUBLISH news x')).to.deep.equal([':0']);
   });
 });

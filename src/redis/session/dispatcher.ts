@@ -1,5 +1,5 @@
 /**
- * The command dispatcher (front desk): receives every command of every client, in slaves and in the gateway.
+ * The command dispatcher: receives every command of every client, in slaves and in the gateway.
  *
  *   command ─► known? ─► allowed? ─► paused? ─► audience ─► transaction ─► by kind ─┬─► connection, server, channels: here
  *                └─► PIAZZA …: the role                                             └─► keys, the cluster: the role
@@ -42,7 +42,7 @@ import { OtherClients } from './client/other-clients.ts';
 import { type ClientCounts, NO_CLIENTS, together } from './client/own-clients.ts';
 import { isUsersChange } from './acl-command.ts';
 import { CommandFigures } from './info/command-figures.ts';
-import { deskSections } from './info/desk-sections.ts';
+import { dispatcherSections } from './info/dispatcher-sections.ts';
 import { passwordChangeIn } from './config/config-command.ts';
 import { passOnMaxmemoryChange } from './maxmemory-change.ts';
 import { Doorkeeper } from './doorkeeper.ts';
@@ -51,22 +51,22 @@ import { replyInScript } from './in-scripts.ts';
 import type { InfoSection } from './info/info.ts';
 import { realRequestOf } from './renamed-commands.ts';
 import { RestingClients } from './resting-clients.ts';
-import { type Client, type DeskOptions, isFromServer, type RoleCommands } from './role.ts';
+import { type Client, type DispatcherOptions, isFromServer, type RoleCommands } from './role.ts';
 import { keylessReply } from './server-commands.ts';
 import type { Session, Standing, Surroundings } from './session.ts';
 import { sessionCommandOf } from './session-commands.ts';
 import type { Settings } from './config/settings.ts';
 import { asksForDump, asQueued, awaitsAnswers, type Saving } from './saving.ts';
-import { isListed, isPlain, refuse, takeOverBy, visit } from './client/desk-clients.ts';
+import { isListed, isPlain, refuse, takeOverBy, visit } from './client/dispatcher-clients.ts';
 import { LatencyMonitor } from './info/latency-monitor.ts';
 import { SlowLog } from './info/slow-log.ts';
 import type { Standalone } from './standalone.ts';
 import { Queueing } from './transactions/queueing.ts';
 import type { Queued } from './transactions/transaction.ts';
 
-export type { Client, DeskConnection, DeskOptions, Finish, RoleCommands } from './role.ts';
+export type { Client, DispatcherConnection, DispatcherOptions, Finish, RoleCommands } from './role.ts';
 
-export class FrontDesk<C extends Client> implements Surroundings {
+export class Dispatcher<C extends Client> implements Surroundings {
   readonly version: string;
   readonly settings: Settings;
   readonly slowLog = new SlowLog();
@@ -78,7 +78,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
   readonly accounts: Accounts;
   readonly scripts: ScriptBook;
   readonly #role: RoleCommands<C>;
-  readonly #options: DeskOptions;
+  readonly #options: DispatcherOptions;
   readonly #book: ScanBook;
   readonly #doorkeeper: Doorkeeper;
   readonly #clients = new Map<number, C>();
@@ -93,7 +93,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
     visitor: (client, [, , address]) => visit(client, textOf(address)),
   };
 
-  constructor(role: RoleCommands<C>, options: DeskOptions) {
+  constructor(role: RoleCommands<C>, options: DispatcherOptions) {
     const { version, configuration, clock, random, accounts, scripts } = options;
     this.version = version;
     this.settings = configuration;
@@ -171,7 +171,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
       ['Persistence', [['loading', Number(this.accounts.isLoading)], ...(this.saving?.info ?? [])]],
       ...this.audience.info(),
       ...this.figures.info(),
-      ...deskSections(this, [...this.sessions()]),
+      ...dispatcherSections(this, [...this.sessions()]),
     ]);
     return this.figures.counts.shown(sections);
   }

@@ -2,12 +2,12 @@
 import { expect } from 'chai';
 
 import { OK, type Reply } from '../../../src/common/reply.ts';
-import { FAILOVER_WAIT_MS, SentinelDesk } from '../../../src/redis/sentinel/sentinel-desk.ts';
+import { FAILOVER_WAIT_MS, SentinelHandler } from '../../../src/redis/sentinel/sentinel-handler.ts';
 import type { Topology } from '../../../src/redis/sentinel/topology.ts';
 import { passwords } from '../../../src/redis/users/io/passwords.ts';
 import { openUsers, usersFrom } from '../../../src/redis/users/users.ts';
 import { accountsOf } from '../../support/accounts.ts';
-import { DeskClient } from '../../support/fakes/desk-client.ts';
+import { DispatcherClient } from '../../support/fakes/dispatcher-client.ts';
 import { HandClock } from '../../support/fakes/hand-clock.ts';
 import { topologyOf } from '../../support/topologies.ts';
 
@@ -16,15 +16,15 @@ const ADDRESS = 'SENTINEL GET-MASTER-ADDR-BY-NAME mymaster';
 describe('the Sentinel port', () => {
   let topology: Topology | undefined;
   let clock: HandClock;
-  let desk: SentinelDesk;
-  let client: DeskClient;
-  let listener: DeskClient;
+  let dispatcher: SentinelHandler;
+  let client: DispatcherClient;
+  let listener: DispatcherClient;
   let failovers: ((reply: Reply) => void)[];
 
   function open(users = openUsers, isTrusted = true): void {
     clock = new HandClock();
     failovers = [];
-    desk = new SentinelDesk({
+    dispatcher = new SentinelHandler({
       clock,
       accounts: accountsOf(users),
       names: ['mymaster'],
@@ -34,13 +34,13 @@ describe('the Sentinel port', () => {
       mayFailOver: () => isTrusted,
       failover: (_, then) => void failovers.push(then),
     });
-    [client, listener] = [new DeskClient(desk), new DeskClient(desk, { id: 8 })];
+    [client, listener] = [new DispatcherClient(dispatcher), new DispatcherClient(dispatcher, { id: 8 })];
     listener.say('SUBSCRIBE +switch-master');
   }
 
   function becomes(next: Topology | undefined): void {
     topology = next;
-    desk.refresh();
+    dispatcher.refresh();
   }
 
   beforeEach(() => {
@@ -102,7 +102,7 @@ describe('the Sentinel port', () => {
     client.say(ADDRESS);
     expect([client, listener].map(({ connection }) => connection.isClosing)).to.deep.equal([false, false]);
     clock.ring();
-    const late = new DeskClient(desk, { id: 9 });
+    const late = new DispatcherClient(dispatcher, { id: 9 });
     expect([...client.heard(), ...late.say('PSUBSCRIBE *')]).to.deep.equal([]);
     for (const { connection } of [client, listener, late]) expect(connection.isClosing).to.equal(true);
   });

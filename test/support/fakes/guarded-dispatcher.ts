@@ -1,27 +1,27 @@
-/** A front desk whose users can be changed at once, as if there were no other server. Whatever is allowed is answered. */
+/** A dispatcher whose users can be changed at once, as if there were no other server. Whatever is allowed is answered. */
 import type { Accounts } from '../../../src/redis/users/accounts.ts';
 import { changedUsers, usersRequestIn } from '../../../src/redis/users/change.ts';
 import { Mistake } from '../../../src/redis/users/rules.ts';
 import { openUsers, type Users } from '../../../src/redis/users/users.ts';
 import { invariant } from '../../../src/common/invariant.ts';
 import { Failure, OK, type Reply } from '../../../src/common/reply.ts';
-import { type Client, FrontDesk } from '../../../src/redis/session/front-desk.ts';
+import { type Client, Dispatcher } from '../../../src/redis/session/dispatcher.ts';
 import { Transaction } from '../../../src/redis/session/transactions/transaction.ts';
-import { DeskClient } from './desk-client.ts';
+import { DispatcherClient } from './dispatcher-client.ts';
 import { accountsOf } from '../accounts.ts';
-import { deskOptionsOf } from './desk-options.ts';
+import { dispatcherOptionsOf } from './dispatcher-options.ts';
 import { HandClock } from './hand-clock.ts';
 
 const answer = ({ connection }: Client): void => connection.reply(OK);
 
-export class GuardedDesk {
+export class GuardedDispatcher {
   readonly accounts: Accounts;
-  readonly desk: FrontDesk<Client>;
+  readonly dispatcher: Dispatcher<Client>;
   #clients = 0;
 
   constructor(users: Users = openUsers, accounts = accountsOf(users)) {
     this.accounts = accounts;
-    this.desk = new FrontDesk<Client>(
+    this.dispatcher = new Dispatcher<Client>(
       {
         clientOf: (connection) => ({ connection, transaction: new Transaction(), isServer: false }),
         databases: () => 16,
@@ -34,18 +34,18 @@ export class GuardedDesk {
         clusterReply: () => OK,
         onUsersChange: ({ connection }, args) => connection.reply(this.#change(args)),
       },
-      { ...deskOptionsOf(new HandClock()), accounts },
+      { ...dispatcherOptionsOf(new HandClock()), accounts },
     );
   }
 
-  connect(remoteAddress = '127.0.0.1:50000'): DeskClient {
+  connect(remoteAddress = '127.0.0.1:50000'): DispatcherClient {
     this.#clients += 1;
-    return new DeskClient(this.desk, { id: this.#clients, remoteAddress });
+    return new DispatcherClient(this.dispatcher, { id: this.#clients, remoteAddress });
   }
 
   replace(users: Users): void {
     this.accounts.replace(users);
-    this.desk.usersChanged();
+    this.dispatcher.usersChanged();
   }
 
   #change(args: readonly Buffer[]): Reply {

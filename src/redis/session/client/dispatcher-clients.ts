@@ -1,6 +1,6 @@
-/** What the dispatcher (`../front-desk.ts`) does to one client without looking at any other. */
+/** What the dispatcher (`../dispatcher.ts`) does to one client without looking at any other. */
 import { type Failure, OK } from '../../../common/reply.ts';
-import { type Client, type DeskConnection, type DeskOptions, isFromServer } from '../role.ts';
+import { type Client, type DispatcherConnection, type DispatcherOptions, isFromServer } from '../role.ts';
 import { save } from '../saving.ts';
 import { shutdown } from '../shutdown.ts';
 import { sync } from '../sync.ts';
@@ -22,14 +22,14 @@ export function refuse({ connection, transaction }: Client, failure: Failure): v
 }
 
 /** Whether nothing of its own keeps its reads from the fast path. */
-export const isPlain = ({ subscriptions, database, user, isNoTouch }: DeskConnection): boolean =>
+export const isPlain = ({ subscriptions, database, user, isNoTouch }: DispatcherConnection): boolean =>
   !isNoTouch && subscriptions === 0 && database === 0 && user?.mayDoAll === true;
 
 /** Takes the commands that have no ordinary answer. Returns false for any other. */
 export function takeOverBy(
-  connection: DeskConnection,
+  connection: DispatcherConnection,
   { spec, args }: Queued,
-  options: DeskOptions,
+  options: DispatcherOptions,
 ): boolean {
   if (spec.name === 'shutdown') shutdown(connection, args, options);
   else if (spec.name === 'save') save(connection, options.saving);

@@ -1,5 +1,5 @@
 /**
- * Leads each connection to the desk that serves it.
+ * Leads each connection to the dispatcher that serves it.
  *
  *     a server, whose first command is PIAZZA GATEWAY, READER or RELAY ─► the slave
  *     a client at the port for reads                                  ─► the slave, unless the gateway stands for one Redis
@@ -13,12 +13,12 @@ import { isGreeting } from '../serving/commands/greeting.ts';
 
 /** Who serves a connection. `isNew`: it has sent nothing yet. */
 interface Guest {
-  readonly desk: RespHandler;
+  readonly dispatcher: RespHandler;
   isNew: boolean;
   isServer: boolean;
 }
 
-export class Reception implements RespHandler {
+export class ConnectionRouter implements RespHandler {
   readonly #slave: RespHandler;
   #gateway: RespHandler | undefined;
   #takesReaders = false;
@@ -35,8 +35,8 @@ export class Reception implements RespHandler {
   open(gateway: RespHandler, takesReaders: boolean): void {
     this.#gateway = gateway;
     this.#takesReaders = takesReaders;
-    for (const [connection, { isServer, desk }] of this.#guests)
-      if (!isServer && desk !== this.#deskFor(connection)) connection.closeAfterReplies();
+    for (const [connection, { isServer, dispatcher }] of this.#guests)
+      if (!isServer && dispatcher !== this.#dispatcherFor(connection)) connection.closeAfterReplies();
   }
 
   /** Commands of clients wait from now on, until `admit`. */
@@ -49,7 +49,7 @@ export class Reception implements RespHandler {
     this.#early = undefined;
   }
 
-  #deskFor({ isForReads }: RespConnection): RespHandler {
+  #dispatcherFor({ isForReads }: RespConnection): RespHandler {
     return isForReads && !this.#takesReaders ? this.#slave : (this.#gateway ?? this.#slave);
   }
 
@@ -65,7 +65,7 @@ export class Reception implements RespHandler {
   }
 
   opened(connection: RespConnection): void {
-    this.#lead(connection, this.#deskFor(connection));
+    this.#lead(connection, this.#dispatcherFor(connection));
     if (this.#isDismissing) connection.closeAfterReplies();
   }
 
@@ -78,34 +78,35 @@ export class Reception implements RespHandler {
       this.#early.add(connection);
       return connection.holdBack();
     }
-    if (!guest.isServer || guest.desk === this.#slave) return guest.desk.commands(connection, requests);
-    guest.desk.closed(connection);
+    if (!guest.isServer || guest.dispatcher === this.#slave)
+      return guest.dispatcher.commands(connection, requests);
+    guest.dispatcher.closed(connection);
     this.#lead(connection, this.#slave, true);
     this.#slave.commands(connection, requests);
   }
 
   answerInPlace(connection: RespConnection, input: Input, output: Output): number {
     const guest = this.#guests.get(connection);
-    return guest?.desk.answerInPlace?.(connection, input, output) ?? 0;
+    return guest?.dispatcher.answerInPlace?.(connection, input, output) ?? 0;
   }
 
   takeInPlace(connection: RespConnection, input: Input): boolean {
-    return this.#guests.get(connection)?.desk.takeInPlace?.(connection, input) === true;
+    return this.#guests.get(connection)?.dispatcher.takeInPlace?.(connection, input) === true;
   }
 
   slow(connection: RespConnection, args: readonly Buffer[], tookMs: number): void {
-    this.#guests.get(connection)?.desk.slow?.(connection, args, tookMs);
+    this.#guests.get(connection)?.dispatcher.slow?.(connection, args, tookMs);
   }
 
   closed(connection: RespConnection): void {
     const guest = this.#guests.get(connection);
     this.#guests.delete(connection);
     this.#early?.delete(connection);
-    guest?.desk.closed(connection);
+    guest?.dispatcher.closed(connection);
   }
 
-  #lead(connection: RespConnection, desk: RespHandler, isServer = false): void {
-    this.#guests.set(connection, { desk, isNew: !isServer, isServer });
-    desk.opened(connection);
+  #lead(connection: RespConnection, dispatcher: RespHandler, isServer = false): void {
+    this.#guests.set(connection, { dispatcher, isNew: !isServer, isServer });
+    dispatcher.opened(connection);
   }
 }

@@ -1,21 +1,21 @@
-/** A slave's desk during a move. It hears of the move as its machine does, so only the owner's own checks are at work. */
+/** A slave's dispatcher during a move. It hears of the move as its machine does, so only the owner's own checks are at work. */
 import type { MoveStage } from '../../../src/common/move.ts';
 import { packedPieces } from '../../../src/redis/session/transactions/packed-commands.ts';
 import { wakeAt } from '../../../src/slave/slave.ts';
 import { countKeys } from '../../../src/slave/storage/tables.ts';
-import { SlaveDesk } from './slave-desk.ts';
+import { SlaveDispatcher } from './slave-dispatcher.ts';
 
-export class MovingDesk {
-  readonly bench: SlaveDesk['bench'];
-  readonly client: SlaveDesk['client'];
-  readonly say: SlaveDesk['say'];
+export class MovingDispatcher {
+  readonly bench: SlaveDispatcher['bench'];
+  readonly client: SlaveDispatcher['client'];
+  readonly say: SlaveDispatcher['say'];
   #mark = 0;
 
   constructor(options?: { readonly partitions: number }) {
-    const desk = new SlaveDesk(options);
-    this.bench = desk.bench;
-    this.client = desk.client;
-    this.say = (...lines) => desk.say(...lines);
+    const dispatcher = new SlaveDispatcher(options);
+    this.bench = dispatcher.bench;
+    this.client = dispatcher.client;
+    this.say = (...lines) => dispatcher.say(...lines);
   }
 
   /** Hidden ones, too. */

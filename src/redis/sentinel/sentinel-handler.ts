@@ -17,7 +17,7 @@ import { ownClient } from '../session/client/client-commands.ts';
 import { clientNameOf } from '../session/client/client-line.ts';
 import { listCommands } from '../session/command-listing.ts';
 import { Doorkeeper } from '../session/doorkeeper.ts';
-import type { DeskConnection as Connection } from '../session/front-desk.ts';
+import type { DispatcherConnection as Connection } from '../session/dispatcher.ts';
 import { type InfoSection, renderInfo } from '../session/info/info.ts';
 import { REDIS_VERSION } from '../../common/redis-version.ts';
 import { auth, handshake, ping } from '../session/session-commands.ts';
@@ -68,7 +68,7 @@ const failoverNeedsPassword = new Failure(
   "NOPERM the data is protected, and this Sentinel is not: send SENTINEL FAILOVER from the Sentinel's own machine, or set --sentinel-password",
 );
 
-export interface SentinelDeskOptions extends Omit<SentinelOptions, 'publish'> {
+export interface SentinelHandlerOptions extends Omit<SentinelOptions, 'publish'> {
   /** Of this port alone. */
   readonly accounts: Accounts;
   /** What INFO says of the process. `commands`: how many were taken here. */
@@ -80,9 +80,9 @@ export interface SentinelDeskOptions extends Omit<SentinelOptions, 'publish'> {
   readonly failover?: ((by: string, then: (reply: Reply) => void) => void) | undefined;
 }
 
-export class SentinelDesk {
+export class SentinelHandler {
   readonly accounts: Accounts;
-  readonly #options: SentinelDeskOptions;
+  readonly #options: SentinelHandlerOptions;
   readonly #sentinel: Sentinel;
   readonly #audience: Audience;
   readonly #doorkeeper: Doorkeeper;
@@ -95,7 +95,7 @@ export class SentinelDesk {
   #isWaitOver = false;
   #commands = 0;
 
-  constructor(options: SentinelDeskOptions) {
+  constructor(options: SentinelHandlerOptions) {
     const { clock, accounts } = options;
     this.accounts = accounts;
     this.#options = options;

@@ -1,8 +1,8 @@
 /** A slave that owns the first partition alone, with its commands and a client, for conversations that need real tables. */
 import { instant, stamp } from '../../../src/common/time.ts';
 import { SlaveCommands } from '../../../src/slave/serving/commands/slave-commands.ts';
-import { DeskClient } from './desk-client.ts';
-import { deskOptionsOf } from './desk-options.ts';
+import { DispatcherClient } from './dispatcher-client.ts';
+import { dispatcherOptionsOf } from './dispatcher-options.ts';
 import { HandClock } from './hand-clock.ts';
 import { configuration, SETTINGS, SlaveBench, type Take, WALL_AT_START, wireView } from './slave-bench.ts';
 import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
@@ -14,10 +14,10 @@ interface Options {
   readonly manyDatabases?: number;
 }
 
-export class SlaveDesk {
+export class SlaveDispatcher {
   readonly bench: SlaveBench;
   readonly commands: SlaveCommands;
-  readonly client: DeskClient;
+  readonly client: DispatcherClient;
   readonly #turns: (() => void)[] = [];
 
   constructor({ partitions = 1, allowFlush = true, level = FEATURE_VERSION, manyDatabases }: Options = {}) {
@@ -36,12 +36,12 @@ export class SlaveDesk {
     };
     this.bench = bench;
     this.commands = new SlaveCommands(host, {
-      ...deskOptionsOf(new HandClock()),
+      ...dispatcherOptionsOf(new HandClock()),
       allowFlush,
       isAlone: () => false,
       printOf: (entry) => entry?.value.toString() ?? '',
     });
-    this.client = new DeskClient(this.commands.desk);
+    this.client = new DispatcherClient(this.commands.dispatcher);
   }
 
   /** The answers, when nothing is left to do. */

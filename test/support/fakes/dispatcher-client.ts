@@ -1,5 +1,5 @@
 /**
- * A client at a front desk, without a socket.
+ * A client at a dispatcher, without a socket.
  *
  * As in `redis/protocol/io/connection.ts` each command is claimed by one answer, in order, and a command that is held back comes
  * again after `letGo`, with all behind it.
@@ -9,16 +9,16 @@ import type { Reply } from '../../../src/common/reply.ts';
 import type { Ticket } from '../../../src/redis/protocol/answer-queue.ts';
 import type { Request } from '../../../src/redis/protocol/request.ts';
 import { encodeCommand, encodeReply } from '../../../src/redis/protocol/writer.ts';
-import type { DeskConnection } from '../../../src/redis/session/front-desk.ts';
+import type { DispatcherConnection } from '../../../src/redis/session/dispatcher.ts';
 import { fakeSession } from '../../redis/commands/fake-session.ts';
 
-interface Connection extends DeskConnection {
+interface Connection extends DispatcherConnection {
   readonly isFromServer: boolean;
   defer(): Ticket;
   accept(args: readonly Buffer[], size: number): void;
 }
 
-interface Desk {
+interface DeskClientDeps {
   opened(connection: Connection): void;
   commands(connection: Connection, requests: readonly Request[]): void;
   closed(connection: Connection): void;
@@ -36,28 +36,28 @@ interface Answer {
   readonly number?: number;
 }
 
-export class DeskClient {
+export class DispatcherClient {
   readonly connection: Connection;
-  readonly #desk: Desk;
+  readonly #dispatcher: DeskClientDeps;
   /** Answers in their order; undefined: one that is owed. */
   readonly #answers: Answer[] = [];
   #batch: readonly Request[] = [];
   #claimed = 0;
   #nextAnswer = 0;
-  /** Commands that the desk has taken itself and not answered yet. */
+  /** Commands that the dispatcher has taken itself and not answered yet. */
   #accepted = 0;
   #isHeldBack = false;
   #isLast = false;
 
   constructor(
-    desk: Desk,
+    dispatcher: DeskClientDeps,
     { id = 7, isForReads = false, isFromServer = true, remoteAddress = '127.0.0.1:50000' } = {},
   ) {
     const push = (bytes: Buffer): void => void this.#answers.push({ text: shown(bytes) });
     const nextAnswer = (): number => this.#nextAnswer;
     const isOpen = (): boolean => !this.#isHeldBack && !(this.#isLast && this.#claimed > 0);
     const answers = this.#answers;
-    this.#desk = desk;
+    this.#dispatcher = dispatcher;
     this.connection = {
       ...fakeSession(id),
       isForReads,
@@ -90,7 +90,7 @@ export class DeskClient {
       letGo: () => void (this.#isHeldBack = false),
       closeAfterThis: () => void (this.#isLast = true),
     };
-    desk.opened(this.connection);
+    dispatcher.opened(this.connection);
   }
 
   /** Sends these in one batch; what it hears before the next turn. */
@@ -116,12 +116,12 @@ export class DeskClient {
   }
 
   leave(): void {
-    this.#desk.closed(this.connection);
+    this.#dispatcher.closed(this.connection);
   }
 
   #give(): void {
     this.#claimed = 0;
-    this.#desk.commands(this.connection, this.#batch);
+    this.#dispatcher.commands(this.connection, this.#batch);
     this.#batch = this.#isLast ? [] : this.#batch.slice(this.#claimed);
     invariant(
       this.#batch.length === 0 || this.#isHeldBack,

@@ -1,8 +1,8 @@
-/** What a front desk needs to know of its process, where no test asks for it. It also works in a browser. */
+/** What a dispatcher needs to know of its process, where no test asks for it. It also works in a browser. */
 import { Accounts } from '../../../src/redis/users/accounts.ts';
 import { openUsers } from '../../../src/redis/users/users.ts';
 import type { Clock } from '../../../src/common/runner.ts';
-import type { DeskOptions } from '../../../src/redis/session/front-desk.ts';
+import type { DispatcherOptions } from '../../../src/redis/session/dispatcher.ts';
 import { Interpreter } from '../../../src/redis/scripting/interpreter.ts';
 import { Settings } from '../../../src/redis/session/config/settings.ts';
 
@@ -20,7 +20,7 @@ export function openAccounts(): Accounts {
 export const interpreter = (clock = (): number => 0): Interpreter =>
   new Interpreter({ clock, log: () => undefined, steps: 1_000_000 });
 
-export const deskOptionsOf = (clock: Clock): DeskOptions => ({
+export const dispatcherOptionsOf = (clock: Clock): DispatcherOptions => ({
   version: '0.1.0',
   configuration: new Settings(),
   clock,
