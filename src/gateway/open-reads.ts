@@ -17,7 +17,7 @@ import type { CommandSpec } from '../redis/commands/registry.ts';
 import type { Ticket } from '../redis/protocol/answer-queue.ts';
 import { decodeReply } from '../redis/protocol/scanner.ts';
 import { weightOf } from '../redis/protocol/writer.ts';
-import type { Patient } from '../redis/session/client/client-pause.ts';
+import type { Pausable } from '../redis/session/client/client-pause.ts';
 import { after } from './commands/tickets.ts';
 import { refusalOf } from './refusal.ts';
 
@@ -34,7 +34,7 @@ const SHORT_ANSWERS_MIN = 1_000;
 
 /** What one client has forwarded. A read that goes as a transaction counts as a write. */
 export class OpenReads {
-  readonly #client: Patient;
+  readonly #client: Pausable;
   readonly #kept: KeptCount;
   /** How many short answers each command still needs. One that has had no answer yet needs one. */
   readonly #shortAnswersDue = new Map<CommandSpec, number>();
@@ -44,7 +44,7 @@ export class OpenReads {
   /** Its last write got NOREPLICAS, and so would a read that is numbered. */
   #lacksReplicas = false;
 
-  constructor(client: Patient, kept: KeptCount) {
+  constructor(client: Pausable, kept: KeptCount) {
     this.#client = client;
     this.#kept = kept;
   }

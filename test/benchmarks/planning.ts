@@ -36,16 +36,16 @@ function main(): void {
     progress(`${what}: first plan ${cost.firstPlanMs.toFixed(1)} ms, all ${cost.totalMs.toFixed(0)} ms`);
   };
   for (let round = 0; round < Number(values.rounds); round += 1) {
-    const [guest, victim, sleeper] = [
+    const [client, victim, sleeper] = [
       `guest-${round}`,
       names[round * 3 + 1] ?? '',
       names[round * 3 + 2] ?? '',
     ];
-    note('join', cluster.join(guest));
+    note('join', cluster.join(client));
     note('restart', cluster.restart(sleeper));
     note('death', cluster.kill(victim));
     note('return', cluster.restart(victim));
-    note('drain', cluster.drain(guest));
+    note('drain', cluster.drain(client));
   }
   publish({
     name: 'planning',

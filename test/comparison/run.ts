@@ -26,7 +26,7 @@ const { values } = parseArgs({
     'size-max': { type: 'string' },
     replication: { type: 'string' },
     story: { type: 'boolean', default: false },
-    patient: { type: 'boolean', default: false },
+    pausable: { type: 'boolean', default: false },
   },
 });
 
@@ -50,7 +50,7 @@ const setup: Setup = {
   killEvery: KILL_EVERY,
   coordination: [
     ...(values.replication === undefined ? [] : ['--replication', values.replication]),
-    ...(values.patient ? ['--window', '3000', '--promise', '2500', '--request-timeout', '10000'] : []),
+    ...(values.pausable ? ['--window', '3000', '--promise', '2500', '--request-timeout', '10000'] : []),
   ],
   ...(values.story ? { tell: (step) => console.log(`  ${step}`) } : {}),
 };

@@ -155,7 +155,7 @@ export class GatewayDispatcher {
 
   /** Keys have changed at the slave in its process. */
   changed(changes: readonly KeyChange[]): void {
-    this.#commands.dispatcher.audience.changed(changes, this.#readFrom === 'any');
+    this.#commands.dispatcher.subscribers.changed(changes, this.#readFrom === 'any');
   }
 
   /** Its clients' connections end, behind the answers that are on their way. */
@@ -291,7 +291,7 @@ export class GatewayDispatcher {
         wake: (keys) => this.#commands.dispatcher.blocked.wake(keys),
         blockedKeys: () => this.#commands.dispatcher.blocked.keys(),
         changed: (changes) => this.changed(changes),
-        missed: () => this.#commands.dispatcher.audience.missed(),
+        missed: () => this.#commands.dispatcher.subscribers.missed(),
       },
     );
   }

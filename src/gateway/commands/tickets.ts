@@ -1,5 +1,5 @@
 /** Tickets that do something at the gateway before the client gets its answer. */
-import type { Patient } from '../../redis/session/client/client-pause.ts';
+import type { Pausable } from '../../redis/session/client/client-pause.ts';
 import type { Finish } from '../../redis/session/dispatcher.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { Ticket } from '../../redis/protocol/answer-queue.ts';
@@ -21,7 +21,7 @@ export const after = (first: (reply?: Reply, raw?: Buffer) => void, ticket: Tick
 });
 
 /** The client's later commands wait for this answer. */
-export function holding(client: Patient, ticket: Ticket): Ticket {
+export function holding(client: Pausable, ticket: Ticket): Ticket {
   client.holdBack();
   return after(() => client.letGo(), ticket);
 }

@@ -14,11 +14,11 @@ import { commandOf, type CommandSpec } from '../commands/registry.ts';
 import type { Ticket } from '../protocol/answer-queue.ts';
 import { type Request, requestOf } from '../protocol/request.ts';
 import { decodeReply } from '../protocol/scanner.ts';
-import type { Patient } from '../session/client/client-pause.ts';
+import type { Pausable } from '../session/client/client-pause.ts';
 import type { BlockedClients, BlockedRequest, Ending, Finding } from './blocked-clients.ts';
 import type { BlockingRule, Query } from './rule.ts';
 
-export interface BlockingClient extends Patient {
+export interface BlockingClient extends Pausable {
   database: number;
   reply(reply: Reply): void;
   defer(): Ticket;

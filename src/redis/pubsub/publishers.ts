@@ -10,10 +10,10 @@ import { Deque } from '../../common/util/deque.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { Ticket } from '../protocol/answer-queue.ts';
 import type { Message } from './channels.ts';
-import type { Patient } from '../session/client/client-pause.ts';
+import type { Pausable } from '../session/client/client-pause.ts';
 import type { PubSub } from './pubsub.ts';
 
-export interface Publisher extends Patient {
+export interface Publisher extends Pausable {
   /** How many of its answers are still to come. */
   readonly pending: number;
   /** The number of the next answer, and of the first one that is not written yet. */

@@ -12,11 +12,11 @@ import { textOf, unknownCommand } from '../commands/errors.ts';
 import { commands, type CommandSpec, nameOf } from '../commands/registry.ts';
 import type { Request } from '../protocol/request.ts';
 import { pubsubAlone } from '../pubsub/alone.ts';
-import { Audience } from '../pubsub/audience.ts';
+import { Subscribers } from '../pubsub/subscribers.ts';
 import { ownClient } from '../session/client/client-commands.ts';
 import { clientNameOf } from '../session/client/client-line.ts';
 import { listCommands } from '../session/command-listing.ts';
-import { Doorkeeper } from '../session/doorkeeper.ts';
+import { AclGuard } from '../session/acl-guard.ts';
 import type { DispatcherConnection as Connection } from '../session/dispatcher.ts';
 import { type InfoSection, renderInfo } from '../session/info/info.ts';
 import { REDIS_VERSION } from '../../common/redis-version.ts';
@@ -84,8 +84,8 @@ export class SentinelHandler {
   readonly accounts: Accounts;
   readonly #options: SentinelHandlerOptions;
   readonly #sentinel: Sentinel;
-  readonly #audience: Audience;
-  readonly #doorkeeper: Doorkeeper;
+  readonly #subscribers: Subscribers;
+  readonly #aclGuard: AclGuard;
   readonly #connections = new Set<Connection>();
   /** Those whose question waits for the end of a failover. */
   readonly #waiting = new Set<Connection>();
@@ -99,8 +99,8 @@ export class SentinelHandler {
     const { clock, accounts } = options;
     this.accounts = accounts;
     this.#options = options;
-    this.#doorkeeper = new Doorkeeper(accounts, clock, (session) => this.standingOf(session));
-    this.#audience = new Audience({
+    this.#aclGuard = new AclGuard(accounts, clock, (session) => this.standingOf(session));
+    this.#subscribers = new Subscribers({
       nowMs: () => clock.wall(),
       after: (ms, then) => clock.after(ms, then),
       pubsub: pubsubAlone(clock),
@@ -108,7 +108,7 @@ export class SentinelHandler {
     });
     this.#sentinel = new Sentinel({
       ...options,
-      publish: (event) => this.#audience.deliver({ isShard: false, ...event }),
+      publish: (event) => this.#subscribers.deliver({ isShard: false, ...event }),
     });
   }
 
@@ -117,7 +117,7 @@ export class SentinelHandler {
   }
 
   standingOf(session: Session): Standing {
-    return { queued: undefined, queuedBytes: 0, keptBytes: 0, ...this.#audience.standingOf(session) };
+    return { queued: undefined, queuedBytes: 0, keptBytes: 0, ...this.#subscribers.standingOf(session) };
   }
 
   /** Called whenever the topology may be another. */
@@ -163,8 +163,8 @@ export class SentinelHandler {
   }
 
   closed(connection: Connection): void {
-    this.#audience.forget(connection);
-    this.#doorkeeper.forget(connection);
+    this.#subscribers.forget(connection);
+    this.#aclGuard.forget(connection);
     this.#waiting.delete(connection);
     this.#connections.delete(connection);
   }
@@ -175,12 +175,12 @@ export class SentinelHandler {
     const { spec } = checked;
     const refusal = this.#refusalOf(connection, spec, args);
     if (refusal !== undefined) return connection.reply(refusal);
-    if (this.#doorkeeper.brakes({ connection }, spec, args)) return;
+    if (this.#aclGuard.brakes({ connection }, spec, args)) return;
     connection.lastCommand = nameOf(spec, args);
     if (this.#isHeld(connection, spec) || this.#failsOver(connection, args)) return;
     if (spec.kind !== 'pubsub') return connection.reply(this.#replyTo(connection, spec, args));
-    this.#audience.take(connection, spec, args);
-    connection.keptBytes = this.#audience.weightOf(connection);
+    this.#subscribers.take(connection, spec, args);
+    connection.keptBytes = this.#subscribers.weightOf(connection);
   }
 
   #refusalOf(connection: Connection, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
@@ -188,7 +188,7 @@ export class SentinelHandler {
     const needsLogIn = spec.name === 'sentinel' || !spec.flags.includes('no_auth');
     if (connection.user === undefined && needsLogIn) return this.accounts.whyNobody();
     if (isSubscribe(spec) && connection.subscriptions + args.length - 1 > SUBSCRIPTIONS_MAX) return tooMany;
-    return this.#audience.notice(connection, spec, args);
+    return this.#subscribers.notice(connection, spec, args);
   }
 
   /** Whether the command gets no answer now, because the master is not known. */

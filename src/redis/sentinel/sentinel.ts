@@ -15,7 +15,7 @@ import { EMPTY } from '../../common/util/empty.ts';
 import { Failure, type Reply, Simple } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
 import { nodeIdOfGateway } from '../commands/cluster/node-id.ts';
-import type { Guest } from '../users/accounts.ts';
+import type { AclClient } from '../users/accounts.ts';
 import { bulk, describeMaster, describeReplica, describeSentinel } from './descriptions.ts';
 import { type Event, eventsBetween } from './events.ts';
 import type { Topology } from './topology.ts';
@@ -85,7 +85,7 @@ export class Sentinel {
   }
 
   /** `SENTINEL subcommand [name]`, which has passed `checkCommand`. */
-  answer([, word = EMPTY, given]: readonly Buffer[], client: Guest): Reply {
+  answer([, word = EMPTY, given]: readonly Buffer[], client: AclClient): Reply {
     const subcommand = word.toString('latin1').toLowerCase();
     const name = given?.toString('latin1');
     const dialled = dialledAddressOf(client);
@@ -101,7 +101,7 @@ export class Sentinel {
   }
 
   /** Whoever has not logged in hears of the master alone. */
-  topologyFor(client: Guest): Topology | undefined {
+  topologyFor(client: AclClient): Topology | undefined {
     const topology = this.refresh();
     if (topology === undefined) return undefined;
     const { master, isHostDialled = false } = topology;
@@ -142,7 +142,7 @@ function answerAbout(name: string, subcommand: string, topology: Topology): Repl
   }
 }
 
-const dialledAddressOf = ({ localAddress }: Guest): Address => ({
+const dialledAddressOf = ({ localAddress }: AclClient): Address => ({
   host: plainHost(hostIn(localAddress)),
   port: Number(localAddress.slice(localAddress.lastIndexOf(':') + 1)),
 });

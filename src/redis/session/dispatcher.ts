@@ -1,7 +1,7 @@
 /**
  * The command dispatcher: receives every command of every client, in slaves and in the gateway.
  *
- *   command ─► known? ─► allowed? ─► paused? ─► audience ─► transaction ─► by kind ─┬─► connection, server, channels: here
+ *   command ─► known? ─► allowed? ─► paused? ─► subscribers ─► transaction ─► by kind ─┬─► connection, server, channels: here
  *                └─► PIAZZA …: the role                                             └─► keys, the cluster: the role
  *
  * The "role" is the slave or the gateway. What they do differently is behind the interface `RoleCommands`. Sockets,
@@ -34,7 +34,7 @@ import { isShared, type PubSub } from '../pubsub/pubsub.ts';
 import type { Libraries } from '../scripting/libraries.ts';
 import type { ScriptBook } from '../scripting/script-book.ts';
 import type { Sentinel } from '../sentinel/sentinel.ts';
-import { Audience } from '../pubsub/audience.ts';
+import { Subscribers } from '../pubsub/subscribers.ts';
 import { block } from '../blocking/blocking-command.ts';
 import type { Message } from '../pubsub/channels.ts';
 import { ClientPause } from './client/client-pause.ts';
@@ -45,7 +45,7 @@ import { CommandFigures } from './info/command-figures.ts';
 import { dispatcherSections } from './info/dispatcher-sections.ts';
 import { passwordChangeIn } from './config/config-command.ts';
 import { passOnMaxmemoryChange } from './maxmemory-change.ts';
-import { Doorkeeper } from './doorkeeper.ts';
+import { AclGuard } from './acl-guard.ts';
 import { isLibrariesChange } from './functions.ts';
 import { replyInScript } from './in-scripts.ts';
 import type { InfoSection } from './info/info.ts';
@@ -74,13 +74,13 @@ export class Dispatcher<C extends Client> implements Surroundings {
   readonly figures = new CommandFigures();
   readonly pause: ClientPause;
   readonly pubsub: PubSub;
-  readonly audience: Audience;
+  readonly subscribers: Subscribers;
   readonly accounts: Accounts;
   readonly scripts: ScriptBook;
   readonly #role: RoleCommands<C>;
   readonly #options: DispatcherOptions;
   readonly #book: ScanBook;
-  readonly #doorkeeper: Doorkeeper;
+  readonly #aclGuard: AclGuard;
   readonly #clients = new Map<number, C>();
   readonly #resting: RestingClients;
   readonly #queueing: Queueing<C>;
@@ -103,13 +103,13 @@ export class Dispatcher<C extends Client> implements Surroundings {
     this.#role = role;
     this.#options = options;
     this.#book = new ScanBook(1 + Math.floor(random() * 2 ** 31));
-    this.#doorkeeper = new Doorkeeper(accounts, clock, (session) => this.standingOf(session));
+    this.#aclGuard = new AclGuard(accounts, clock, (session) => this.standingOf(session));
     this.pause = new ClientPause(clock, scripts);
     this.#resting = new RestingClients(scripts.rest, clock);
     this.pubsub = options.pubsub ?? pubsubAlone(clock);
     scripts.names = accounts.names;
     scripts.server = (spec, args) => replyInScript(spec, args, this);
-    this.audience = new Audience({
+    this.subscribers = new Subscribers({
       nowMs: () => clock.wall(),
       pubsub: this.pubsub,
       wantedEvents: () => configuration.wantedEvents,
@@ -119,7 +119,7 @@ export class Dispatcher<C extends Client> implements Surroundings {
     this.#others = options.isOneOfSeveral === true ? new OtherClients(this) : undefined;
     this.#queueing = new Queueing(role, options, {
       others: this.#others,
-      audience: this.audience,
+      subscribers: this.subscribers,
       replyTo: (client, command) => asQueued(command.spec.name, this.#replyTo(client, command)),
     });
   }
@@ -137,12 +137,12 @@ export class Dispatcher<C extends Client> implements Surroundings {
     return this.#options.scripts.libraries;
   }
 
-  get tracking(): Audience['tracking'] {
-    return this.audience.tracking;
+  get tracking(): Subscribers['tracking'] {
+    return this.subscribers.tracking;
   }
 
-  get blocked(): Audience['blocked'] {
-    return this.audience.blocked;
+  get blocked(): Subscribers['blocked'] {
+    return this.subscribers.blocked;
   }
 
   get databases(): number | undefined {
@@ -169,7 +169,7 @@ export class Dispatcher<C extends Client> implements Surroundings {
       ['Server', [['availability_zone', this.settings.zone]]],
       clients,
       ['Persistence', [['loading', Number(this.accounts.isLoading)], ...(this.saving?.info ?? [])]],
-      ...this.audience.info(),
+      ...this.subscribers.info(),
       ...this.figures.info(),
       ...dispatcherSections(this, [...this.sessions()]),
     ]);
@@ -200,7 +200,7 @@ export class Dispatcher<C extends Client> implements Surroundings {
       queued: transaction?.isOpen === true ? transaction.queued.length : undefined,
       queuedBytes: transaction?.weight ?? 0,
       keptBytes: client?.connection.keptBytes ?? 0,
-      ...this.audience.standingOf(session),
+      ...this.subscribers.standingOf(session),
       ...(this.pause.waiting.has(session) && { isWaiting: true }),
     };
   }
@@ -227,7 +227,7 @@ export class Dispatcher<C extends Client> implements Surroundings {
     if (messages.length === 0) return;
     const client = this.#clients.get(id);
     if (client === undefined) this.pubsub.publish(messages);
-    else this.audience.publishers.reserve(client.connection, messages)(true);
+    else this.subscribers.publishers.reserve(client.connection, messages)(true);
   }
 
   isConnected(id: number): boolean {
@@ -271,7 +271,7 @@ export class Dispatcher<C extends Client> implements Surroundings {
       this.pause.isOn ||
       this.accounts.isLoading ||
       (!this.accounts.names.arePlainOnesReal && user !== SERVER) ||
-      this.audience.noticesReads
+      this.subscribers.noticesReads
     )
       return undefined;
     const client = this.#clients.get(id);
@@ -303,27 +303,27 @@ export class Dispatcher<C extends Client> implements Surroundings {
   #review(client: C): void {
     const { connection, transaction } = client;
     const before = connection.user;
-    const user = this.#doorkeeper.userNow(connection);
-    if (before !== undefined && (user === undefined || !this.audience.isFit(connection, user))) {
-      this.audience.forget(connection);
+    const user = this.#aclGuard.userNow(connection);
+    if (before !== undefined && (user === undefined || !this.subscribers.isFit(connection, user))) {
+      this.subscribers.forget(connection);
       return connection.closeAfterReplies();
     }
     connection.user = user;
     const isRefused = ({ spec, args }: Queued): boolean =>
-      this.#doorkeeper.refusalOf(client, spec, args) !== undefined;
+      this.#aclGuard.refusalOf(client, spec, args) !== undefined;
     if (user?.line !== before?.line && transaction.queued.some(isRefused)) transaction.spoil();
   }
 
   closed(connection: C['connection']): void {
     const client = this.#clients.get(connection.id);
     client?.link?.closed();
-    this.audience.publishers.closed(connection);
-    this.audience.forget(connection);
+    this.subscribers.publishers.closed(connection);
+    this.subscribers.forget(connection);
     this.blocked.forget(connection);
     this.pause.forget(connection);
     this.#others?.own.redirects.closed(connection);
     this.#resting.forget(connection);
-    this.#doorkeeper.forget(connection);
+    this.#aclGuard.forget(connection);
     this.#clients.delete(connection.id);
     if (client !== undefined) this.#role.closed(client);
   }
@@ -337,7 +337,7 @@ export class Dispatcher<C extends Client> implements Surroundings {
     const other = this.#role.restated?.(client, spec, request);
     if (this.#role.mustWait?.(client, other?.spec ?? spec, args) === true) return;
     client.connection.lastCommand = nameOf(spec, args);
-    const refusal = this.audience.notice(client.connection, spec, args);
+    const refusal = this.subscribers.notice(client.connection, spec, args);
     if (refusal !== undefined) refuse(client, refusal);
     else if (other === undefined) this.#run(client, spec, request);
     else this.#run(client, other.spec, other.request);
@@ -353,13 +353,13 @@ export class Dispatcher<C extends Client> implements Surroundings {
 
   /** Whether the client may not run this command, or not now. */
   #stops(client: C, spec: CommandSpec, args: readonly Buffer[]): boolean {
-    const denial = this.#doorkeeper.refusalOf(client, spec, args);
+    const denial = this.#aclGuard.refusalOf(client, spec, args);
     if (denial !== undefined) refuse(client, denial);
-    if (denial !== undefined || this.#doorkeeper.brakes(client, spec, args)) return true;
+    if (denial !== undefined || this.#aclGuard.brakes(client, spec, args)) return true;
     const { connection, transaction } = client;
     if (asksForDump(spec.name) && awaitsAnswers(connection, this.#options.clock)) return true;
     if (this.pause.holds(connection, spec, args, transaction.queued)) return true;
-    return this.audience.holds(client, spec) || this.#others?.holds(client, { spec, args }) === true;
+    return this.subscribers.holds(client, spec) || this.#others?.holds(client, { spec, args }) === true;
   }
 
   /** PIAZZA is not in the registry, because Redis has no such command. */
@@ -367,13 +367,13 @@ export class Dispatcher<C extends Client> implements Surroundings {
     const { connection } = client;
     const [name, word] = args;
     if (name === undefined || !isWord(name, 'piazza'))
-      return refuse(client, this.#doorkeeper.refusalOfAbsent(client, args) ?? failure);
+      return refuse(client, this.#aclGuard.refusalOfAbsent(client, args) ?? failure);
     connection.lastCommand = 'piazza';
     if (word === undefined) return connection.reply(wrongArity('piazza'));
     const row = piazzaSubcommandOf(word);
     if (isHandledAt(row, 'session')) return this.#piazza[row.name](client, args);
     if (isMeshGreeting(args)) return this.#greet(client, args);
-    const denial = client.isServer ? undefined : this.#doorkeeper.refusalOfOurs(client, word, args);
+    const denial = client.isServer ? undefined : this.#aclGuard.refusalOfOurs(client, word, args);
     if (denial !== undefined) connection.reply(denial);
     else if (client.isServer || !this.pause.holdsCarried(connection, args))
       this.#role.onPiazza(client, word, args);
@@ -401,7 +401,7 @@ export class Dispatcher<C extends Client> implements Surroundings {
     if (transaction.isOpen) return refuse(client, notInside);
     // Whoever may not select the database may not use it in this way either.
     const { spec, args: select } = selectionOf(carried);
-    const denial = isServer ? undefined : this.#doorkeeper.refusalOf(client, spec, select);
+    const denial = isServer ? undefined : this.#aclGuard.refusalOf(client, spec, select);
     if (denial !== undefined) return connection.reply(denial);
     const { isNoTouch } = connection;
     connection.isNoTouch ||= carried.isNoTouch;
@@ -419,7 +419,7 @@ export class Dispatcher<C extends Client> implements Surroundings {
       case 'ring':
         return this.#role.onAllKeys(client, spec, args);
       case 'pubsub':
-        this.audience.take(connection, spec, args);
+        this.subscribers.take(connection, spec, args);
         return this.#queueing.weigh(client);
       case 'server':
       case 'cluster':
@@ -440,7 +440,7 @@ export class Dispatcher<C extends Client> implements Surroundings {
 
   #blocks(client: C, spec: CommandSpec, args: readonly Buffer[]): boolean {
     const denial = (kept: readonly Buffer[]): Failure | undefined =>
-      this.#doorkeeper.denialOf(client, spec, kept);
+      this.#aclGuard.denialOf(client, spec, kept);
     return block(client, { spec, args, denial }, this.blocked, this.#role);
   }
 
@@ -456,7 +456,7 @@ export class Dispatcher<C extends Client> implements Surroundings {
     const here = (): Reply => this.#replyTo(client, { spec, args });
     if (this.#others?.takes(client.connection, { spec, args }, here) === true) return;
     const reply = here();
-    if (isShared(spec, args)) this.audience.confirm(client.connection);
+    if (isShared(spec, args)) this.subscribers.confirm(client.connection);
     client.connection.reply(reply);
   }
 
@@ -464,7 +464,7 @@ export class Dispatcher<C extends Client> implements Surroundings {
   #replyTo(client: C, { spec, args }: Queued): Reply {
     const { connection } = client;
     if (spec.kind === 'cluster') return this.#role.clusterReply(client, spec, args);
-    if (spec.kind === 'pubsub') return this.audience.answer(connection, spec.name, args);
+    if (spec.kind === 'pubsub') return this.subscribers.answer(connection, spec.name, args);
     const answer = sessionCommandOf(spec);
     return answer === undefined ? keylessReply(spec, args, this) : answer(args, connection, this);
   }

@@ -13,7 +13,7 @@ import { commandOf } from '../commands/registry.ts';
 import type { Request } from '../protocol/request.ts';
 import { type Rest, takeInTurn } from '../scripting/rest.ts';
 import { isScript } from '../scripting/script-words.ts';
-import type { Patient } from './client/client-pause.ts';
+import type { Pausable } from './client/client-pause.ts';
 
 /** So many clients go on after a rest. The number doubles while they cause no other, so that quick scripts are soon through. */
 export const PORTION = 32;
@@ -21,10 +21,10 @@ export const PORTION = 32;
 export class RestingClients {
   readonly #rest: Rest;
   readonly #clock: Pick<Clock, 'after'>;
-  readonly #waiting = new Set<Patient>();
-  readonly #backlog = new Set<Patient>();
+  readonly #waiting = new Set<Pausable>();
+  readonly #backlog = new Set<Pausable>();
   /** Those that were let go last. They do not queue behind the backlog again. */
-  #due = new Set<Patient>();
+  #due = new Set<Pausable>();
   #portion = PORTION;
   #isTimerSet = false;
 
@@ -34,7 +34,7 @@ export class RestingClients {
   }
 
   /** Whether this command has to wait. If so, the client is held back. */
-  holds(client: Patient, request: Request): boolean {
+  holds(client: Pausable, request: Request): boolean {
     const isResting = this.#waiting.size > 0 || this.#rest.leftMs > 0;
     const isCrowded = this.#backlog.size > 0 || this.#waiting.size >= PORTION;
     if (isCrowded && !this.#due.has(client) && callsScript(request)) this.#backlog.add(client);
@@ -46,7 +46,7 @@ export class RestingClients {
   }
 
   /** For a client that has closed its connection. */
-  forget(client: Patient): void {
+  forget(client: Pausable): void {
     this.#waiting.delete(client);
     this.#backlog.delete(client);
     this.#due.delete(client);

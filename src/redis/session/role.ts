@@ -9,7 +9,7 @@ import type { PubSub } from '../pubsub/pubsub.ts';
 import type { Interpreter } from '../scripting/interpreter.ts';
 import type { Sentinel } from '../sentinel/sentinel.ts';
 import type { Accounts } from '../users/accounts.ts';
-import type { Spectator } from '../pubsub/audience.ts';
+import type { Spectator } from '../pubsub/subscribers.ts';
 import type { BlockingClient, Router } from '../blocking/blocking-command.ts';
 import type { CommandFigures } from './info/command-figures.ts';
 import type { InfoSection } from './info/info.ts';

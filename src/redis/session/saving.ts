@@ -8,7 +8,7 @@ import type { Clock } from '../../common/runner.ts';
 import { syntaxError } from '../commands/errors.ts';
 import { isWord } from '../commands/parse/word.ts';
 import type { Ticket } from '../protocol/answer-queue.ts';
-import type { Patient } from './client/client-pause.ts';
+import type { Pausable } from './client/client-pause.ts';
 import type { InfoField } from './info/info.ts';
 
 /** What SHUTDOWN says about a last dump. Undefined: the `save` lines decide. */
@@ -27,7 +27,7 @@ export interface Saving {
   beforeShutdown(options: LastDump, then: (isDone: boolean) => void): void;
 }
 
-type Asker = Patient & { readonly pending: number };
+type Asker = Pausable & { readonly pending: number };
 
 type DumpCommand = (
   args: readonly Buffer[],

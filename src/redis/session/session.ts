@@ -4,7 +4,7 @@
  * Both are interfaces, so that the gateway and the slaves can share the functions, and tests can pass plain objects.
  * Nothing here depends on sockets.
  */
-import type { Accounts, Guest } from '../users/accounts.ts';
+import type { Accounts, AclClient } from '../users/accounts.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { Libraries } from '../scripting/libraries.ts';
 import type { ScriptBook } from '../scripting/script-book.ts';
@@ -22,7 +22,7 @@ import type { Tracking } from './tracking/tracking.ts';
 import type { BlockedClients } from '../blocking/blocked-clients.ts';
 
 /** The connection of a client, as far as commands can see and change it. */
-export interface Session extends Listener, Guest {
+export interface Session extends Listener, AclClient {
   readonly id: number;
   /** The version of RESP for its replies. */
   protocol: 2 | 3;

@@ -7,11 +7,11 @@
 import { Failure, type Reply } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
 import { syntaxError, textOf } from '../commands/errors.ts';
-import type { Patient } from './client/client-pause.ts';
+import type { Pausable } from './client/client-pause.ts';
 import { awaitsAnswers, type Saving } from './saving.ts';
 import type { Session } from './session.ts';
 
-export interface StoppingClient extends Patient, Pick<Session, 'user' | 'remoteAddress'> {
+export interface StoppingClient extends Pausable, Pick<Session, 'user' | 'remoteAddress'> {
   /** How many of its commands have no answer yet. */
   readonly pending: number;
   reply(reply: Reply): void;

@@ -23,7 +23,7 @@ import { DEFAULT_USER, SERVER } from './user.ts';
 import { isOpen, openUsers, type Users, usersFrom } from './users.ts';
 
 /** A client's connection, as far as its user is concerned. */
-export interface Guest {
+export interface AclClient {
   readonly remoteAddress: string;
   readonly localAddress: string;
   /** As whom it is logged in. Undefined if it must log in first. */
@@ -87,7 +87,7 @@ export class Accounts {
   /** How often the cluster has told them. */
   #heard = 0;
   /** Of those who have logged in before that. */
-  readonly #earlyLogins = new WeakMap<Guest, Login>();
+  readonly #earlyLogins = new WeakMap<AclClient, Login>();
   /** What the cluster has said last. */
   dump: DumpLoad | undefined;
   /** Called when it has said that again. */
@@ -132,13 +132,13 @@ export class Accounts {
   }
 
   /** Who a client is after `replace`. Undefined if it must log in. */
-  userNow(guest: Guest): User | undefined {
-    if (guest.user === SERVER) return SERVER;
-    if (guest.user !== undefined && this.#heard > 1) return this.#users.get(guest.user.name);
-    const login = this.#heard > 1 ? undefined : this.#earlyLogins.get(guest);
-    if (login === undefined) return this.firstUserOf(guest);
+  userNow(client: AclClient): User | undefined {
+    if (client.user === SERVER) return SERVER;
+    if (client.user !== undefined && this.#heard > 1) return this.#users.get(client.user.name);
+    const login = this.#heard > 1 ? undefined : this.#earlyLogins.get(client);
+    if (login === undefined) return this.firstUserOf(client);
     const user = this.#userBy(login);
-    return user?.isOpen === true && this.#isKeptOut(guest) ? undefined : user;
+    return user?.isOpen === true && this.#isKeptOut(client) ? undefined : user;
   }
 
   /** Whether clients are let in who may need a password. */
@@ -179,27 +179,32 @@ export class Accounts {
   }
 
   /** As whom a client begins. */
-  firstUserOf(guest: Omit<Guest, 'user'>): User | undefined {
-    return this.isOpen && !this.#isKeptOut(guest) ? this.#users.get(DEFAULT_USER) : undefined;
+  firstUserOf(client: Omit<AclClient, 'user'>): User | undefined {
+    return this.isOpen && !this.#isKeptOut(client) ? this.#users.get(DEFAULT_USER) : undefined;
   }
 
   /** Protected mode: from another machine, only a password lets a client in. */
-  #isKeptOut({ remoteAddress, localAddress }: Omit<Guest, 'user'>): boolean {
+  #isKeptOut({ remoteAddress, localAddress }: Omit<AclClient, 'user'>): boolean {
     const isProtected = this.isProtected && this.#isKnown && this.isOpen;
     return isProtected && !isLocal(hostIn(remoteAddress), hostIn(localAddress));
   }
 
   /** `protected`: the user takes any password, which is not enough from where the client is. */
-  logIn(guest: Guest, name: string, password: string, nowMs: number): 'accepted' | 'wrong' | 'protected' {
+  logIn(
+    client: AclClient,
+    name: string,
+    password: string,
+    nowMs: number,
+  ): 'accepted' | 'wrong' | 'protected' {
     const hash = this.passwords.hash(password);
     const user = this.#userBy({ name, hash });
-    if (user?.isOpen === true && user !== SERVER && this.#isKeptOut(guest)) return 'protected';
+    if (user?.isOpen === true && user !== SERVER && this.#isKeptOut(client)) return 'protected';
     if (user !== undefined || !this.#isKnown) {
-      if (this.#heard === 0) this.#earlyLogins.set(guest, { name, hash });
-      guest.user = user ?? guest.user;
+      if (this.#heard === 0) this.#earlyLogins.set(client, { name, hash });
+      client.user = user ?? client.user;
       return 'accepted';
     }
-    const host = hostIn(guest.remoteAddress);
+    const host = hostIn(client.remoteAddress);
     this.brake.noteFailure(host, { name, hash, rules: this.#users.get(name) }, nowMs);
     this.#onRefused(`${quoted(Buffer.from(name.slice(0, NAME_SHOWN_MAX), 'latin1'))} from ${host}`);
     return 'wrong';
@@ -218,7 +223,7 @@ export class Accounts {
   }
 
   /** Undefined if this client may run the command. */
-  denialOf({ user }: Guest, spec: CommandSpec, args: readonly Buffer[]): Denial | Failure | undefined {
+  denialOf({ user }: AclClient, spec: CommandSpec, args: readonly Buffer[]): Denial | Failure | undefined {
     if (user !== undefined) return denialOf(user, spec, args) ?? refusalOfPatterns(user, spec, args);
     return spec.flags.includes('no_auth') ? undefined : this.whyNobody();
   }

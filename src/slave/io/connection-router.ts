@@ -12,7 +12,7 @@ import type { Request, RespConnection, RespHandler } from '../../redis/protocol/
 import { isGreeting } from '../serving/commands/greeting.ts';
 
 /** Who serves a connection. `isNew`: it has sent nothing yet. */
-interface Guest {
+interface RoutedClient {
   readonly dispatcher: RespHandler;
   isNew: boolean;
   isServer: boolean;
@@ -24,7 +24,7 @@ export class ConnectionRouter implements RespHandler {
   #takesReaders = false;
   /** Clients that wait until the cluster is known. Undefined: none has to. */
   #early: Set<RespConnection> | undefined;
-  readonly #guests = new Map<RespConnection, Guest>();
+  readonly #clients = new Map<RespConnection, RoutedClient>();
   #isDismissing = false;
 
   constructor(slave: RespHandler) {
@@ -35,7 +35,7 @@ export class ConnectionRouter implements RespHandler {
   open(gateway: RespHandler, takesReaders: boolean): void {
     this.#gateway = gateway;
     this.#takesReaders = takesReaders;
-    for (const [connection, { isServer, dispatcher }] of this.#guests)
+    for (const [connection, { isServer, dispatcher }] of this.#clients)
       if (!isServer && dispatcher !== this.#dispatcherFor(connection)) connection.closeAfterReplies();
   }
 
@@ -56,12 +56,12 @@ export class ConnectionRouter implements RespHandler {
   /** The process stops. Clients get the answers to the commands that were taken, and then only the end of the connection. */
   dismiss(): void {
     this.#isDismissing = true;
-    for (const [connection, { isServer }] of this.#guests) if (!isServer) connection.closeAfterReplies();
+    for (const [connection, { isServer }] of this.#clients) if (!isServer) connection.closeAfterReplies();
   }
 
   /** Whether a client waits for an answer. */
   get hasUnanswered(): boolean {
-    return [...this.#guests].some(([connection, { isServer }]) => !isServer && connection.pending > 0);
+    return [...this.#clients].some(([connection, { isServer }]) => !isServer && connection.pending > 0);
   }
 
   opened(connection: RespConnection): void {
@@ -70,43 +70,43 @@ export class ConnectionRouter implements RespHandler {
   }
 
   commands(connection: RespConnection, requests: readonly Request[]): void {
-    const guest = this.#guests.get(connection);
-    if (guest === undefined) return;
-    if (guest.isNew) guest.isServer = isGreeting(requests[0]?.args);
-    guest.isNew = false;
-    if (this.#early !== undefined && !guest.isServer) {
+    const client = this.#clients.get(connection);
+    if (client === undefined) return;
+    if (client.isNew) client.isServer = isGreeting(requests[0]?.args);
+    client.isNew = false;
+    if (this.#early !== undefined && !client.isServer) {
       this.#early.add(connection);
       return connection.holdBack();
     }
-    if (!guest.isServer || guest.dispatcher === this.#slave)
-      return guest.dispatcher.commands(connection, requests);
-    guest.dispatcher.closed(connection);
+    if (!client.isServer || client.dispatcher === this.#slave)
+      return client.dispatcher.commands(connection, requests);
+    client.dispatcher.closed(connection);
     this.#lead(connection, this.#slave, true);
     this.#slave.commands(connection, requests);
   }
 
   answerInPlace(connection: RespConnection, input: Input, output: Output): number {
-    const guest = this.#guests.get(connection);
-    return guest?.dispatcher.answerInPlace?.(connection, input, output) ?? 0;
+    const client = this.#clients.get(connection);
+    return client?.dispatcher.answerInPlace?.(connection, input, output) ?? 0;
   }
 
   takeInPlace(connection: RespConnection, input: Input): boolean {
-    return this.#guests.get(connection)?.dispatcher.takeInPlace?.(connection, input) === true;
+    return this.#clients.get(connection)?.dispatcher.takeInPlace?.(connection, input) === true;
   }
 
   slow(connection: RespConnection, args: readonly Buffer[], tookMs: number): void {
-    this.#guests.get(connection)?.dispatcher.slow?.(connection, args, tookMs);
+    this.#clients.get(connection)?.dispatcher.slow?.(connection, args, tookMs);
   }
 
   closed(connection: RespConnection): void {
-    const guest = this.#guests.get(connection);
-    this.#guests.delete(connection);
+    const client = this.#clients.get(connection);
+    this.#clients.delete(connection);
     this.#early?.delete(connection);
-    guest?.dispatcher.closed(connection);
+    client?.dispatcher.closed(connection);
   }
 
   #lead(connection: RespConnection, dispatcher: RespHandler, isServer = false): void {
-    this.#guests.set(connection, { dispatcher, isNew: !isServer, isServer });
+    this.#clients.set(connection, { dispatcher, isNew: !isServer, isServer });
     dispatcher.opened(connection);
   }
 }

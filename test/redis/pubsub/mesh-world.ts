@@ -1,4 +1,4 @@
-/** Servers with a mesh and an audience each, whose links, clocks and turns a test moves by hand. */
+/** Servers with a mesh and a subscribers each, whose links, clocks and turns a test moves by hand. */
 import { checkCommand } from '../../../src/redis/commands/check.ts';
 import { Failure, type Reply } from '../../../src/common/reply.ts';
 import { decodeReply } from '../../../src/redis/protocol/scanner.ts';
@@ -6,7 +6,7 @@ import { type Frame, frameIn, wordsOfFrame } from '../../../src/redis/pubsub/fra
 import { type Link, TICK_MS } from '../../../src/redis/pubsub/mesh.ts';
 import { PubSub } from '../../../src/redis/pubsub/pubsub.ts';
 import { ScriptBook } from '../../../src/redis/scripting/script-book.ts';
-import { Audience, type Spectator } from '../../../src/redis/pubsub/audience.ts';
+import { Subscribers, type Spectator } from '../../../src/redis/pubsub/subscribers.ts';
 import { Settings } from '../../../src/redis/session/config/settings.ts';
 import { fakeSession } from '../commands/fake-session.ts';
 
@@ -20,7 +20,7 @@ export class Server {
   readonly book = new ScriptBook();
   readonly settings = new Settings();
   readonly pubsub: PubSub;
-  readonly audience: Audience;
+  readonly subscribers: Subscribers;
   isAlive = true;
   /** The others, as far as the cluster says that they are busy. */
   readonly busy = new Set<string>();
@@ -36,7 +36,12 @@ export class Server {
     const { book, settings } = this;
     const isBusy = (peer: string): boolean => this.busy.has(peer);
     this.pubsub = new PubSub({ name, isBusy, book, settings, after, soon: (then) => this.#soon.push(then) });
-    this.audience = new Audience({ pubsub: this.pubsub, after, nowMs: () => 0, wantedEvents: () => '' });
+    this.subscribers = new Subscribers({
+      pubsub: this.pubsub,
+      after,
+      nowMs: () => 0,
+      wantedEvents: () => '',
+    });
   }
 
   /** Returns whether there was anything to do. */
@@ -138,7 +143,7 @@ export class Client {
     const args = words.map((word) => (typeof word === 'string' ? Buffer.from(word) : word));
     const checked = checkCommand(args);
     if (checked instanceof Failure) throw new Error(checked.text);
-    this.server.audience.take(this.#session, checked.spec, args);
+    this.server.subscribers.take(this.#session, checked.spec, args);
     return this;
   }
 }

@@ -28,10 +28,10 @@ describe('ACL', () => {
 
   it('shows who was refused what, but not the tries of DRYRUN', () => {
     const dispatcher = new GuardedDispatcher();
-    const [admin, guest] = [dispatcher.connect(), dispatcher.connect()];
+    const [admin, caller] = [dispatcher.connect(), dispatcher.connect()];
     admin.say('ACL SETUSER app on nopass +multi ~a*', 'ACL DRYRUN app GET b');
     expect(admin.say('ACL LOG')).to.deep.equal(['*0']);
-    guest.say('AUTH app x', 'GET a', 'auth nobody x', 'MULTI', 'GET a');
+    caller.say('AUTH app x', 'GET a', 'auth nobody x', 'MULTI', 'GET a');
     const [log = ''] = admin.say('ACL LOG');
     const found = [...log.matchAll(/reason \$\d+ (\S+) \$7 context \$\d+ (\S+) \$6 object \$\d+ (\S+)/g)];
     expect(found.map(([, ...parts]) => parts.join(' '))).to.deep.equal([

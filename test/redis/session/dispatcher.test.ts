@@ -369,7 +369,7 @@ describe('the dispatcher', () => {
 
   it('asks for one who waits in the database that the command has named, each time', () => {
     client.say('PIAZZA IN 3 BLPOP q 0');
-    dispatcher.audience.changed([{ key: keyIn(3, key(Buffer.from('q'))), events: ['rpush'] }]);
+    dispatcher.subscribers.changed([{ key: keyIn(3, key(Buffer.from('q'))), events: ['rpush'] }]);
     expect(role.heard()).to.deep.equal(['blpop in 3', 'batch', 'blpop in 3']);
   });
 

@@ -1,7 +1,7 @@
 /** Who is let in, and as whom. */
 import { expect } from 'chai';
 
-import { Accounts, type Guest } from '../../../src/redis/users/accounts.ts';
+import { Accounts, type AclClient } from '../../../src/redis/users/accounts.ts';
 import { openUsers, usersFrom } from '../../../src/redis/users/users.ts';
 import { passwords } from '../../../src/redis/users/io/passwords.ts';
 import { accountsOf } from '../../support/accounts.ts';
@@ -9,7 +9,7 @@ import { accountsOf } from '../../support/accounts.ts';
 const [NEAR, FAR] = ['127.0.0.1:5', '10.0.0.1:5'];
 const hashes = ['one', 'two'].map((password) => `#${passwords.hash(password)}`).join(' ');
 
-const guestFrom = (remoteAddress = NEAR): Guest => ({
+const clientFrom = (remoteAddress = NEAR): AclClient => ({
   remoteAddress,
   localAddress: '10.0.0.2:7000',
   user: undefined,
@@ -21,11 +21,11 @@ describe('accounts', () => {
       usersFrom([`user app on ${hashes}`, `user old off ${hashes}`, 'user any on nopass']),
     );
     const tried = (name: string, password: string): string | undefined => {
-      const guest = guestFrom();
-      expect(accounts.logIn(guest, name, password, 0)).to.equal(
-        guest.user === undefined ? 'wrong' : 'accepted',
+      const client = clientFrom();
+      expect(accounts.logIn(client, name, password, 0)).to.equal(
+        client.user === undefined ? 'wrong' : 'accepted',
       );
-      return guest.user?.name;
+      return client.user?.name;
     };
     expect(['one', 'two', 'three', ''].map((password) => tried('app', password))).to.deep.equal([
       'app',
@@ -42,15 +42,15 @@ describe('accounts', () => {
 
   it('keep a client that fails to log in as who it was', () => {
     const accounts = accountsOf(usersFrom(['user a on nopass', `user b on ${hashes}`]));
-    const guest = guestFrom();
-    accounts.logIn(guest, 'a', '', 0);
-    accounts.logIn(guest, 'b', 'wrong', 0);
-    expect(guest.user?.name).to.equal('a');
+    const client = clientFrom();
+    accounts.logIn(client, 'a', '', 0);
+    accounts.logIn(client, 'b', 'wrong', 0);
+    expect(client.user?.name).to.equal('a');
   });
 
   it('let clients begin as the default user if it is on and needs no password', () => {
     const first = (line: string): string | undefined =>
-      accountsOf(usersFrom([line])).firstUserOf(guestFrom())?.name;
+      accountsOf(usersFrom([line])).firstUserOf(clientFrom())?.name;
     expect(first('user default on nopass')).to.equal('default');
     expect(first('user default off nopass')).to.equal(undefined);
     expect(first(`user default on ${hashes}`)).to.equal(undefined);
@@ -58,7 +58,7 @@ describe('accounts', () => {
 
   it('that are protected let in nobody from elsewhere without a password, and say why', () => {
     const accounts = accountsOf(openUsers, true);
-    const first = (address: string): string | undefined => accounts.firstUserOf(guestFrom(address))?.name;
+    const first = (address: string): string | undefined => accounts.firstUserOf(clientFrom(address))?.name;
     expect([first(NEAR), first(FAR)]).to.deep.equal(['default', undefined]);
     expect(accounts.whyNobody().text).to.match(/^DENIED /);
     accounts.replace(usersFrom(['user default off nopass']));
@@ -67,11 +67,11 @@ describe('accounts', () => {
 
   it('let in everybody, with any password, until the users are known', () => {
     const accounts = new Accounts({ passwords, isProtected: true });
-    const guest = { ...guestFrom(FAR), user: accounts.firstUserOf(guestFrom(FAR)) };
-    expect(accounts.logIn(guest, 'app', 'anything', 0)).to.equal('accepted');
-    expect(guest.user?.name).to.equal('default');
+    const client = { ...clientFrom(FAR), user: accounts.firstUserOf(clientFrom(FAR)) };
+    expect(accounts.logIn(client, 'app', 'anything', 0)).to.equal('accepted');
+    expect(client.user?.name).to.equal('default');
     accounts.replace(openUsers);
-    expect(accounts.logIn(guest, 'app', 'anything', 0)).to.equal('wrong');
+    expect(accounts.logIn(client, 'app', 'anything', 0)).to.equal('wrong');
   });
 
   it("let early clients in again by the cluster's users", () => {
@@ -80,13 +80,13 @@ describe('accounts', () => {
     const namesAfter = (assumed: typeof openUsers): readonly (string | undefined)[] => {
       const accounts = new Accounts({ passwords, isProtected: false });
       accounts.assume(assumed);
-      const guests = [undefined, 'old', 'new'].map((password) => {
-        const guest = { ...guestFrom(FAR), user: accounts.firstUserOf(guestFrom(FAR)) };
-        if (password !== undefined) accounts.logIn(guest, 'default', password, 0);
-        return guest;
+      const clients = [undefined, 'old', 'new'].map((password) => {
+        const client = { ...clientFrom(FAR), user: accounts.firstUserOf(clientFrom(FAR)) };
+        if (password !== undefined) accounts.logIn(client, 'default', password, 0);
+        return client;
       });
       accounts.replace(withPassword('new'));
-      return guests.map((guest) => accounts.userNow(guest)?.name);
+      return clients.map((client) => accounts.userNow(client)?.name);
     };
     expect(namesAfter(openUsers)).to.deep.equal([undefined, undefined, 'default']);
     expect(namesAfter(withPassword('old'))).to.deep.equal([undefined, undefined, undefined]);
@@ -94,7 +94,7 @@ describe('accounts', () => {
 
   it('allow only what a library sends first, while a password is possible and not known', () => {
     const { allowed } =
-      new Accounts({ passwords, isProtected: true, mayHavePassword: true }).firstUserOf(guestFrom(FAR)) ??
+      new Accounts({ passwords, isProtected: true, mayHavePassword: true }).firstUserOf(clientFrom(FAR)) ??
       expect.fail('nobody');
     const names = [
       'ping',

@@ -9,7 +9,7 @@
 import type { IncomingMessage } from 'node:http';
 
 import type { Refused as LogEntry } from '../../../redis/users/access-log.ts';
-import type { Accounts, Guest } from '../../../redis/users/accounts.ts';
+import type { Accounts, AclClient } from '../../../redis/users/accounts.ts';
 import { DEFAULT_USER } from '../../../redis/users/user.ts';
 import { hostIn, formatAddress } from '../../../common/address.ts';
 import type { Login } from '../../../redis/protocol/io/client-connection.ts';
@@ -29,13 +29,13 @@ const LOG_IN: Refused = { status: 401, why: 'log in as a user of the cluster' };
 
 /** Undefined if the request may be answered. */
 export function refusalOf(accounts: Accounts, request: IncomingMessage): Refused | undefined {
-  const guest = guestOf(request);
-  const refused = logIn(accounts, guest, loginOf(request));
+  const client = clientOf(request);
+  const refused = logIn(accounts, client, loginOf(request));
   if (refused !== undefined) return refused;
-  if (guest.user === undefined) return LOG_IN;
-  if (mayRun(guest.user, NEEDED)) return undefined;
-  const user = guest.user.name;
-  const entry = entryOf(guest, { reason: 'command', object: NEEDED, user });
+  if (client.user === undefined) return LOG_IN;
+  if (mayRun(client.user, NEEDED)) return undefined;
+  const user = client.user.name;
+  const entry = entryOf(client, { reason: 'command', object: NEEDED, user });
   return { status: 403, why: `${user} may not run PIAZZA STATUS, and so may not see this page`, entry };
 }
 
@@ -45,32 +45,32 @@ export function mayReadEvents({ users }: Accounts, request: IncomingMessage): bo
   return user !== undefined && mayRun(user, 'piazza|events');
 }
 
-const entryOf = (guest: Guest, what: Pick<LogEntry, 'reason' | 'object' | 'user'>): LogEntry => ({
+const entryOf = (client: AclClient, what: Pick<LogEntry, 'reason' | 'object' | 'user'>): LogEntry => ({
   context: 'toplevel',
-  client: `addr=${guest.remoteAddress} laddr=${guest.localAddress} name=browser:${hostIn(guest.remoteAddress)}`,
+  client: `addr=${client.remoteAddress} laddr=${client.localAddress} name=browser:${hostIn(client.remoteAddress)}`,
   nowMs: Date.now(),
   ...what,
 });
 
-function logIn(accounts: Accounts, guest: Guest, login: Login | undefined): Refused | undefined {
+function logIn(accounts: Accounts, client: AclClient, login: Login | undefined): Refused | undefined {
   const isProtected = (): Refused => ({ status: 403, why: accounts.whyNobody().text.replace(/^\w+ /, '') });
   if (login === undefined) {
-    guest.user = accounts.firstUserOf(guest);
-    return guest.user === undefined && accounts.isOpen ? isProtected() : undefined;
+    client.user = accounts.firstUserOf(client);
+    return client.user === undefined && accounts.isOpen ? isProtected() : undefined;
   }
   const now = Date.now();
-  const waitMs = accounts.brake.waitMsOf(hostIn(guest.remoteAddress), now);
+  const waitMs = accounts.brake.waitMsOf(hostIn(client.remoteAddress), now);
   if (waitMs > 0)
     return {
       status: 429,
       why: `too many wrong passwords: try again in ${Math.ceil(waitMs / 1_000)} seconds`,
     };
-  const outcome = accounts.logIn(guest, login.user, login.password, now);
+  const outcome = accounts.logIn(client, login.user, login.password, now);
   if (outcome !== 'wrong') return outcome === 'protected' ? isProtected() : undefined;
-  return { ...LOG_IN, entry: entryOf(guest, { reason: 'auth', object: 'AUTH', user: login.user }) };
+  return { ...LOG_IN, entry: entryOf(client, { reason: 'auth', object: 'AUTH', user: login.user }) };
 }
 
-function guestOf({ socket }: IncomingMessage): Guest {
+function clientOf({ socket }: IncomingMessage): AclClient {
   const { remoteAddress = '', remotePort = 0, localAddress = '', localPort = 0 } = socket;
   return {
     remoteAddress: formatAddress({ host: remoteAddress, port: remotePort }),

@@ -16,7 +16,7 @@ import { hasNoWrites, type KnownScripts } from '../../scripting/read-only.ts';
 import { isScript } from '../../scripting/script-words.ts';
 
 /** A connection that can be held back. */
-export interface Patient {
+export interface Pausable {
   /**
    * The current command and all after it are handed over again after `letGo`. `dismiss` is given if the last command waits
    * for what others bring. It is called when the client hangs up or is closed meanwhile.
@@ -43,7 +43,7 @@ const PAUSE_MS_MAX = 24 * 3_600_000;
 export class ClientPause {
   readonly #around: Around;
   readonly #scripts: KnownScripts;
-  readonly #waiting = new Set<Patient>();
+  readonly #waiting = new Set<Pausable>();
   #until = 0;
   #isForAll = false;
 
@@ -73,7 +73,7 @@ export class ClientPause {
   }
 
   /** Whether this command has to wait. If so, its client is held back. `queued`: the client's transaction. */
-  holds(client: Patient, spec: CommandSpec, args: readonly Buffer[], queued: readonly Command[]): boolean {
+  holds(client: Pausable, spec: CommandSpec, args: readonly Buffer[], queued: readonly Command[]): boolean {
     if (this.#until === 0) return false;
     const commands = spec.name === 'exec' ? queued : [{ spec, args }];
     const mustWait = this.#isForAll
@@ -86,7 +86,7 @@ export class ClientPause {
   }
 
   /** The same for the command that `PIAZZA ONCE` or the like carries. */
-  holdsCarried(client: Patient, args: readonly Buffer[]): boolean {
+  holdsCarried(client: Pausable, args: readonly Buffer[]): boolean {
     if (this.#until === 0) return false;
     const carried = commandIn(args);
     const checked = checkCommand(carried);
@@ -134,7 +134,7 @@ export class ClientPause {
   }
 
   /** For a client that has closed its connection. */
-  forget(client: Patient): void {
+  forget(client: Pausable): void {
     this.#waiting.delete(client);
   }
 }

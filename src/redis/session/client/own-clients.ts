@@ -15,7 +15,7 @@
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, isList, type Reply } from '../../../common/reply.ts';
 import { isWord } from '../../commands/parse/word.ts';
-import type { Audience } from '../../pubsub/audience.ts';
+import type { Subscribers } from '../../pubsub/subscribers.ts';
 import { type Item, itemOf, numberIn } from '../../pubsub/frames.ts';
 import type { Participant } from '../../pubsub/machines.ts';
 import type { PubSub } from '../../pubsub/pubsub.ts';
@@ -32,7 +32,7 @@ export interface ClientCounts {
 /** What it uses of `dispatcher.ts`. */
 export interface OwnClientsDeps extends Surroundings {
   readonly pubsub: PubSub;
-  readonly audience: Audience;
+  readonly subscribers: Subscribers;
   readonly counts: ClientCounts;
 }
 
@@ -67,7 +67,7 @@ export class OwnClients implements Participant {
     this.#dispatcher = dispatcher;
     this.redirects = new Redirects(dispatcher.pubsub.machines, dispatcher.tracking);
     dispatcher.tracking.remoteTargetOf = (id) => this.redirects.targetOf(id);
-    dispatcher.audience.monitors.isShared = true;
+    dispatcher.subscribers.monitors.isShared = true;
     dispatcher.pubsub.machines.join(this);
   }
 
@@ -88,7 +88,7 @@ export class OwnClients implements Participant {
   allShared(): readonly Item[] {
     const { leftMs, isForAll } = this.#dispatcher.pause.state;
     const pause = itemOf('pause', `${this.#pauseVersion}`, `${leftMs} ${isForAll ? 'all' : 'write'}`);
-    return [pause, this.#dispatcher.audience.monitors.item];
+    return [pause, this.#dispatcher.subscribers.monitors.item];
   }
 
   answer([kind = EMPTY, ...words]: readonly Buffer[], machine: string): Reply {
@@ -107,13 +107,13 @@ export class OwnClients implements Participant {
 
   heard(item: Item, machine: string): void {
     if (item.kind === 'pause') return this.#onPause(item);
-    this.#dispatcher.audience.monitors.heard(item, machine);
+    this.#dispatcher.subscribers.monitors.heard(item, machine);
     this.redirects.heard(item);
   }
 
   lost(machine: string): void {
     this.#counts.delete(machine);
-    this.#dispatcher.audience.monitors.lost(machine);
+    this.#dispatcher.subscribers.monitors.lost(machine);
     this.redirects.lost(machine);
   }
 

@@ -6,13 +6,13 @@ import { WriteSet } from '../../keyspace/write-set.ts';
 import { nowhere } from '../../keyspace/nowhere.ts';
 import { withMessagesInOrder } from '../../pubsub/transactions.ts';
 import { isScript } from '../../scripting/script-words.ts';
-import type { Audience } from '../../pubsub/audience.ts';
+import type { Subscribers } from '../../pubsub/subscribers.ts';
 import type { Client, DispatcherConnection, DispatcherOptions, Finish, RoleCommands } from '../role.ts';
 import type { OwnerStep, Queued } from './transaction.ts';
 
 /** What it uses of `dispatcher.ts`. */
 interface QueueingDeps<C> {
-  readonly audience: Audience;
+  readonly subscribers: Subscribers;
   /** The clients of other machines. */
   readonly others:
     | { finishOf(connection: DispatcherConnection, all: readonly Queued[], finish: Finish): Finish }
@@ -64,8 +64,8 @@ export class Queueing<C extends Client> {
   }
 
   #finishOf(client: C, all: readonly Queued[]): Finish {
-    const { audience, others } = this.#dispatcher;
-    const finish = audience.finishOf(client.connection, all, (each) =>
+    const { subscribers, others } = this.#dispatcher;
+    const finish = subscribers.finishOf(client.connection, all, (each) =>
       this.#dispatcher.replyTo(client, each),
     );
     return others?.finishOf(client.connection, all, finish) ?? finish;
@@ -102,7 +102,7 @@ export class Queueing<C extends Client> {
 
   /** Notes how much is kept for the client between its commands. */
   weigh({ connection, transaction }: C): void {
-    connection.keptBytes = transaction.weight + this.#dispatcher.audience.weightOf(connection);
+    connection.keptBytes = transaction.weight + this.#dispatcher.subscribers.weightOf(connection);
   }
 }
 

@@ -288,7 +288,7 @@ describe('commands at a slave', () => {
     for (const waiter of [gone, staying]) expect(say(waiter, `BLPOP ${K1} 0`)).to.deep.equal([]);
     slave.dispatcher.closed(gone.connection);
     say(client, `RPUSH ${K1} one two`);
-    slave.dispatcher.audience.missed();
+    slave.dispatcher.subscribers.missed();
     expect(say(staying)).to.deep.equal([`*2 $1 ${K1} $3 one`]);
     expect(say(client, `LLEN ${K1}`)).to.deep.equal([':1']);
   });

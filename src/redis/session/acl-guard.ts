@@ -1,5 +1,5 @@
 /**
- * The ACL check (doorkeeper): decides in the dispatcher whether a client may do what it asks for, and makes it wait if its
+ * The ACL check: decides in the dispatcher whether a client may do what it asks for, and makes it wait if its
  * machine has tried too many wrong passwords. The rules are in `redis/users`.
  */
 import { piazzaSubcommandOf } from '../commands/piazza/subcommands.ts';
@@ -16,18 +16,18 @@ import { Failure } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
 import { readOnlyDuring } from '../../common/move.ts';
 import { describe } from './client/client-line.ts';
-import type { Patient } from './client/client-pause.ts';
+import type { Pausable } from './client/client-pause.ts';
 import type { Session, Standing } from './session.ts';
 import type { Transaction } from './transactions/transaction.ts';
 
-interface Guest {
-  readonly connection: Session & Patient;
+interface GuardedClient {
+  readonly connection: Session & Pausable;
   readonly transaction: Transaction;
 }
 
 const loading = new Failure('LOADING Redis is loading the dataset in memory');
 
-export class Doorkeeper {
+export class AclGuard {
   readonly #accounts: Accounts;
   readonly #clock: Clock;
   readonly #standingOf: (session: Session) => Standing;
@@ -41,7 +41,11 @@ export class Doorkeeper {
   }
 
   /** Whether the command is a log-in that has to wait. If so, it is held back. */
-  brakes({ connection }: Pick<Guest, 'connection'>, { name }: CommandSpec, args: readonly Buffer[]): boolean {
+  brakes(
+    { connection }: Pick<GuardedClient, 'connection'>,
+    { name }: CommandSpec,
+    args: readonly Buffer[],
+  ): boolean {
     if (name !== 'auth' && !(name === 'hello' && args.some((word) => isWord(word, 'auth')))) return false;
     if (this.#braked.delete(connection)) return false;
     const waitMs = this.#accounts.brake.waitMsOf(hostIn(connection.remoteAddress), this.#clock.wall());
@@ -62,16 +66,16 @@ export class Doorkeeper {
   }
 
   /** The error if the client's user may not run this command. */
-  denialOf(guest: Guest, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
-    const { connection } = guest;
+  denialOf(client: GuardedClient, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
+    const { connection } = client;
     if (connection.user?.mayDoAll === true) return undefined;
-    return this.#errorFor(guest, this.#accounts.denialOf(connection, spec, args));
+    return this.#errorFor(client, this.#accounts.denialOf(connection, spec, args));
   }
 
   /** The same, or the error if no client may run it now. */
-  refusalOf(guest: Guest, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
-    const { user } = guest.connection;
-    const denial = this.denialOf(guest, spec, args);
+  refusalOf(client: GuardedClient, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
+    const { user } = client.connection;
+    const denial = this.denialOf(client, spec, args);
     if (denial !== undefined) return denial;
     const { isLoading, move } = this.#accounts;
     if ((!isLoading && move === undefined) || user === SERVER) return undefined;
@@ -81,27 +85,30 @@ export class Doorkeeper {
   }
 
   /** The same for a command that Redis has and Piazza does not. */
-  refusalOfAbsent(guest: Guest, args: readonly Buffer[]): Failure | undefined {
-    const { user } = guest.connection;
-    return this.#errorFor(guest, user && denialOfAbsent(user, args));
+  refusalOfAbsent(client: GuardedClient, args: readonly Buffer[]): Failure | undefined {
+    const { user } = client.connection;
+    return this.#errorFor(client, user && denialOfAbsent(user, args));
   }
 
   /** The same for `PIAZZA word …`. */
-  refusalOfOurs(guest: Guest, word: Buffer, args: readonly Buffer[]): Failure | undefined {
-    const { user } = guest.connection;
+  refusalOfOurs(client: GuardedClient, word: Buffer, args: readonly Buffer[]): Failure | undefined {
+    const { user } = client.connection;
     const isFree = user?.mayDoAll === true && !this.#accounts.isLoading && this.#accounts.move === undefined;
     // Whether a greeting does come from a server is checked where it is handled.
     if (isFree || piazzaSubcommandOf(word)?.isGreeting === true) return undefined;
     if (user === undefined) return this.#accounts.whyNobody();
     const carried = carriedBy(word, args);
     if (carried === undefined)
-      return this.#errorFor(guest, denialOfOurs(user, `piazza|${word.toString('latin1').toLowerCase()}`));
+      return this.#errorFor(client, denialOfOurs(user, `piazza|${word.toString('latin1').toLowerCase()}`));
     const checked = checkCommand(carried);
     // What is wrong with it is said where it is run.
-    return checked instanceof Failure ? undefined : this.refusalOf(guest, checked.spec, carried);
+    return checked instanceof Failure ? undefined : this.refusalOf(client, checked.spec, carried);
   }
 
-  #errorFor({ connection, transaction }: Guest, denial: Denial | Failure | undefined): Failure | undefined {
+  #errorFor(
+    { connection, transaction }: GuardedClient,
+    denial: Denial | Failure | undefined,
+  ): Failure | undefined {
     if (denial === undefined || denial instanceof Failure) return denial;
     const nowMs = this.#clock.wall();
     return this.#accounts.refuse(denial, {

@@ -187,7 +187,7 @@ describe('a client that came before the users were known', () => {
     const client = dispatcher.connect();
     expect(client.say('PSUBSCRIBE *').join()).to.contain('psubscribe');
     const message = { isShard: false, channel: Buffer.from('news'), payload: Buffer.from('secret') };
-    expect([dispatcher.dispatcher.audience.deliver(message), isGone(client)]).to.deep.equal([0, true]);
+    expect([dispatcher.dispatcher.subscribers.deliver(message), isGone(client)]).to.deep.equal([0, true]);
   });
 
   it('becomes the user that it has logged in as, and is kept from commands until then', () => {

@@ -1,5 +1,5 @@
 /**
- * Subscribers (the audience), and everything that they receive without asking: messages of channels, changes of keys and,
+ * Subscribers (the subscribers), and everything that they receive without asking: messages of channels, changes of keys and,
  * after MONITOR, the commands of other clients.
  *
  *     every command ─► notice ─► clients that monitor               SUBSCRIBE, PUBLISH, PUBSUB, MONITOR … ─► take
@@ -79,7 +79,7 @@ interface Around {
   readonly after: Clock['after'];
 }
 
-export class Audience implements Subscribers {
+export class Subscribers implements Subscribers {
   readonly #channels = new Channels<Session>((kind, name, change) =>
     this.#around.pubsub.mesh.count(kind, name, change),
   );

@@ -1,7 +1,7 @@
 /** What clients are sent that they did not ask for, in the words of Redis. */
 import { expect } from 'chai';
 
-import { asksForChanges, Audience, type Spectator } from '../../../src/redis/pubsub/audience.ts';
+import { asksForChanges, Subscribers, type Spectator } from '../../../src/redis/pubsub/subscribers.ts';
 import { pubsubAlone } from '../../../src/redis/pubsub/alone.ts';
 import { checkCommand } from '../../../src/redis/commands/check.ts';
 import type { Key } from '../../../src/common/ids.ts';
@@ -36,7 +36,7 @@ class Connection {
 
 class World {
   wantedEvents: string | undefined = 'AKE';
-  readonly audience = new Audience({
+  readonly subscribers = new Subscribers({
     nowMs: () => 1_767_225_600_123,
     pubsub: pubsubAlone(new HandClock()),
     wantedEvents: () => this.wantedEvents,
@@ -46,13 +46,13 @@ class World {
     const args = words.map((word) => Buffer.from(word, 'latin1'));
     const checked = checkCommand(args);
     if (checked instanceof Failure) return session.reply(checked);
-    const refusal = this.audience.notice(session, checked.spec, args);
+    const refusal = this.subscribers.notice(session, checked.spec, args);
     if (refusal !== undefined) session.reply(refusal);
-    else if (checked.spec.kind === 'pubsub') this.audience.take(session, checked.spec, args);
+    else if (checked.spec.kind === 'pubsub') this.subscribers.take(session, checked.spec, args);
   }
 }
 
-describe('the audience', () => {
+describe('the subscribers', () => {
   let world: World;
   let anna: Connection;
   let berta: Connection;
@@ -157,7 +157,7 @@ describe('the audience', () => {
       '*1 $5 shard',
       '*2 $5 shard :1',
     ]);
-    world.audience.forget(berta.session);
+    world.subscribers.forget(berta.session);
     world.say(cora, 'PUBSUB', 'NUMSUB', 'news');
     expect(cora.heard()).to.deep.equal(['*2 $4 news :1']);
   });
@@ -166,11 +166,11 @@ describe('the audience', () => {
     const tell = (...patterns: readonly string[]): boolean => {
       const cora = new Connection(3);
       world.say(cora, 'PSUBSCRIBE', ...patterns);
-      const { wantsChanges } = world.audience;
+      const { wantsChanges } = world.subscribers;
       cora.heard();
-      world.audience.changed([{ key: 'colour' as Key, events: ['set'] }]); // Plain letters.
+      world.subscribers.changed([{ key: 'colour' as Key, events: ['set'] }]); // Plain letters.
       expect(cora.heard().length > 0, patterns.join(' ')).to.equal(wantsChanges);
-      world.audience.forget(cora.session);
+      world.subscribers.forget(cora.session);
       return wantsChanges;
     };
     for (const pattern of ['*', '_*', '*:colour', '__key*:set', '??key[es]*', '\\__keyspace@0__:c*'])
@@ -179,7 +179,7 @@ describe('the audience', () => {
       expect(tell(pattern), pattern).to.equal(false);
     world.say(anna, 'SSUBSCRIBE', '__keyevent@0__:set');
     world.say(anna, 'SUBSCRIBE', '*');
-    expect(world.audience.wantsChanges).to.equal(false);
+    expect(world.subscribers.wantsChanges).to.equal(false);
   });
 
   it('hears of keys only by names that begin with __key, until the events are set', () => {
@@ -188,7 +188,7 @@ describe('the audience', () => {
     world.say(berta, 'PSUBSCRIBE', '__key*');
     world.say(berta, 'SUBSCRIBE', '__keyevent@0__:set');
     for (const client of [anna, berta]) client.heard();
-    world.audience.changed([{ key: 'colour' as Key, events: ['set'] }]); // Plain letters.
+    world.subscribers.changed([{ key: 'colour' as Key, events: ['set'] }]); // Plain letters.
     expect([anna.heard().length, berta.heard().length]).to.deep.equal([0, 3]);
   });
 
@@ -196,7 +196,7 @@ describe('the audience', () => {
     const heardWith = (wantedEvents: string): readonly string[] => {
       world.wantedEvents = wantedEvents;
       const events = ['set', 'expire', 'expired', 'lpush', 'sadd', 'hset', 'zadd', 'xadd', 'rename_to'];
-      world.audience.changed([{ key: 'k' as Key, events }]); // A plain letter.
+      world.subscribers.changed([{ key: 'k' as Key, events }]); // A plain letter.
       return anna
         .heard()
         .map((message) => message.replace(/^.*__key(.*)@0__:(\S+) \$\d+ (\S+)$/, '$1 $2 $3'));
@@ -216,7 +216,7 @@ describe('the audience', () => {
     const cora = new Connection(3, 3);
     const everything = new Connection(4, 3);
     const follow = (client: Connection, ...options: readonly string[]): void =>
-      void world.audience.tracking.follow(
+      void world.subscribers.tracking.follow(
         ['CLIENT', 'TRACKING', 'ON', ...options].map((word) => Buffer.from(word)),
         client.session,
         () => undefined,
@@ -225,7 +225,7 @@ describe('the audience', () => {
     follow(everything, 'BCAST');
     const toldBy = (events: readonly string[], areFollowersRead: boolean): readonly number[] => {
       world.say(cora, 'GET', key);
-      world.audience.changed([{ key, events }], areFollowersRead);
+      world.subscribers.changed([{ key, events }], areFollowersRead);
       return [cora.heard().length, everything.heard().length];
     };
     expect(toldBy(['set'], false)).to.deep.equal([1, 1]);
