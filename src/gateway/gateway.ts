@@ -33,7 +33,7 @@ import type { Partition, SlaveId } from '../common/ids.ts';
 import { invariant, unreachable } from '../common/invariant.ts';
 import { after, instant, type Instant, LONG_AGO } from '../common/time.ts';
 import type { View } from '../common/view.ts';
-import { enterCensus, hasMoves, isCount, loseCounts, onCount } from './scatter-gather/census.ts';
+import { enterDbsize, hasMoves, isCount, loseCounts, onCount } from './scatter-gather/dbsize.ts';
 import {
   block,
   breakLink,
@@ -215,7 +215,7 @@ function admit(state: State, command: Routed, { client, deadline, now }: Arrival
     case 'split':
       return admitSplit(state, command, { client, deadline, now });
     case 'census':
-      return enterCensus(state, { ...command, client, deadline }, now);
+      return enterDbsize(state, { ...command, client, deadline }, now);
     case 'snapshot':
       return askOwner(state, command.partition, { request, client, deadline, bytes: command.bytes });
     case 'part':

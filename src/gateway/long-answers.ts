@@ -6,10 +6,10 @@ import { refusalIn } from '../common/fault.ts';
 import type { SlaveId } from '../common/ids.ts';
 import { Failure, type Reply } from '../common/reply.ts';
 import type { Ticket } from '../redis/protocol/answer-queue.ts';
-import { invalidReply } from '../redis/commands/errand.ts';
+import { invalidReply } from '../redis/commands/scatter-gather.ts';
 import { decodeReply } from '../redis/protocol/scanner.ts';
 import { type AskPart, Gathering, type ListPart } from '../redis/session/gathering.ts';
-import type { ErrandHost } from './commands/errand-runner.ts';
+import type { ScatterGatherHost } from './commands/scatter-gather-runner.ts';
 import type { Routed } from './route.ts';
 
 const PLUS = 0x2b;
@@ -34,10 +34,10 @@ interface Asking {
 }
 
 export class LongAnswers {
-  readonly #host: ErrandHost;
+  readonly #host: ScatterGatherHost;
   readonly #gathering = new Gathering();
 
-  constructor(host: ErrandHost) {
+  constructor(host: ScatterGatherHost) {
     this.#host = host;
   }
 

@@ -12,7 +12,7 @@ import { checkSources } from './migration/sender.ts';
 import { advanceScrub, unlessBroken } from './replication/damage.ts';
 import type { Host } from './replication/replica.ts';
 import type { State } from './state.ts';
-import type { AllCounted } from './storage/census.ts';
+import type { AllCounted } from './storage/audit.ts';
 import { confirmTable } from './storage/table-recovery.ts';
 import type { Table } from './storage/tables.ts';
 
@@ -45,7 +45,7 @@ export function scrubDueAt(state: State): Instant {
 /** To be called on each tick, and when a checkpoint is durable. So fills that follow each other closely leave room for a slice. */
 export function scrubSome(state: State): void {
   const { scrub, host, replicas } = state;
-  takeCensus(state);
+  takeAudit(state);
   checkSources(host);
   if (host.damage?.isSurveyed === false) {
     host.damage.isSurveyed = true;
@@ -66,11 +66,11 @@ export function scrubSome(state: State): void {
   end(state);
 }
 
-function takeCensus({ host, replicas }: State): void {
-  const census = host.tables.deferredCheck?.takeCensus() as AllCounted | undefined; // It is that of `StoreCensus`.
-  if (census === undefined) return;
+function takeAudit({ host, replicas }: State): void {
+  const audit = host.tables.deferredCheck?.takeAudit() as AllCounted | undefined; // It is that of `StoreAudit`.
+  if (audit === undefined) return;
   for (const replica of replicas)
-    if (replica !== undefined) unlessBroken(host, replica.table, () => confirmTable(replica.table, census));
+    if (replica !== undefined) unlessBroken(host, replica.table, () => confirmTable(replica.table, audit));
 }
 
 function begin({ scrub, host }: State): void {

@@ -2,7 +2,7 @@
  * What coordination servers tell each other. Each opens a link to the peer port of all others, and follows (attends) them
  * there:
  *
- *     one that stands by ── attend, hears, errand ──► the leader
+ *     one that stands by ── attend, hears, forwarded request ──► the leader
  *                        ◄── attended, leads, view, lost, users, done, and questions to its keeper ──
  *
  * So everything that only a leader knows goes one way, and a server that stands by serves clients with it.

@@ -35,7 +35,7 @@ import { type ListedServer, OtherServers } from './other-servers.ts';
 import { LOST, Standby, type StandbyEvents } from './standby.ts';
 import type { HeardDeclarations, Told } from './users/declarations.ts';
 import type { Declarations } from '../membership/declarers.ts';
-import { rereadErrandOf } from './errands.ts';
+import { rereadForwardedRequestOf } from './forwarded-requests.ts';
 import type { Reply } from '../../common/reply.ts';
 import { noteSlackElsewhere, ownSlackMs } from '../../common/clocks/io/thread-lateness.ts';
 
@@ -94,12 +94,24 @@ export class Colleagues {
     this.#options = options;
     const nonce = randomBytes(NONCE_BYTES).toString('hex');
     this.meshName = options.beside === undefined ? meshNameOfGateway(nonce) : undefined;
-    const { own, servers, place, secret, log, links, leadership, ports, errand, published, info, events } =
-      options;
+    const {
+      own,
+      servers,
+      place,
+      secret,
+      log,
+      links,
+      leadership,
+      ports,
+      errand: forwardedRequest,
+      published,
+      info,
+      events,
+    } = options;
     this.attendants = new Attendants({
       own: own.store,
       ports,
-      errand,
+      errand: forwardedRequest,
       published,
       info,
       send: (link, message) => links().send(link, message),
@@ -262,7 +274,7 @@ export class Colleagues {
   /** A link that falls silent is closed. Its server is left out, like one that is down. */
   async askToReread(step: 'DIGEST' | 'DECLARE'): Promise<ReadonlyMap<string, Reply | undefined>> {
     const ask = async (server: string) =>
-      [server, await this.standby.ask({ server }, rereadErrandOf(step), 'ACL LOAD')] as const;
+      [server, await this.standby.ask({ server }, rereadForwardedRequestOf(step), 'ACL LOAD')] as const;
     const replies = await Promise.all(this.#others.reached.map(ask));
     return new Map(replies.filter(([, reply]) => reply !== LOST));
   }

@@ -39,14 +39,14 @@ import type { Refusal, SharedOrder } from '../membership/order.ts';
 import { patienceMsOf } from '../state.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
 import {
-  crossSlotErrandOf,
-  errandOf,
+  crossSlotForwardedRequestOf,
+  forwardedRequestOf,
   forwardedReplyOf,
-  orderErrandIn,
+  orderForwardedRequestIn,
   refusalIn,
   REREAD,
-  rereadErrandOf,
-} from './errands.ts';
+  rereadForwardedRequestOf,
+} from './forwarded-requests.ts';
 import type { JournalDirectory } from './journal-store.ts';
 import type { Leader } from './leader.ts';
 import { Messages } from './messages.ts';
@@ -212,7 +212,7 @@ export class Front {
 
   /** `change`: as JSON. Cluster clients send the same one to every slave, and expect each to do it. */
   async changeForSlave({ kind, change, by }: SlaveOrder): Promise<Refusal> {
-    const order = orderErrandIn([Buffer.from(kind.toUpperCase()), Buffer.from(change)]);
+    const order = orderForwardedRequestIn([Buffer.from(kind.toUpperCase()), Buffer.from(change)]);
     if (order?.kind === 'maxmemory') return this.#order(order, by);
     if (order?.kind !== 'functions') return `the coordination server does not know this change of ${kind}`;
     return this.changeLibraries(repeatable(this.#options.runner.state.users.libraries, order.change), by);
@@ -229,7 +229,7 @@ export class Front {
     const { leader, observer } = this.#options;
     if (words[0]?.toString() === REREAD) return this.#reread(words[1]?.toString());
     if (!leader.isLeading) return new Failure('ERR this coordination server does not lead any more');
-    const order = orderErrandIn(words);
+    const order = orderForwardedRequestIn(words);
     if (order === undefined) return observer.admin(words, by);
     const refusal = await this.#order(order, by);
     return refusal === undefined ? OK : new Failure(`ERR ${refusal}`);
@@ -241,14 +241,14 @@ export class Front {
     const { leader } = this.#options;
     const { elsewhere } = leader;
     this.#files.reread();
-    if (elsewhere !== undefined) await leader.ask(elsewhere, rereadErrandOf('NOTHING'), 'ACL LOAD');
+    if (elsewhere !== undefined) await leader.ask(elsewhere, rereadForwardedRequestOf('NOTHING'), 'ACL LOAD');
     return OK;
   }
 
   async #order(order: SharedOrder, by: string): Promise<Refusal> {
     const { leader, runner } = this.#options;
     const { elsewhere } = leader;
-    if (elsewhere !== undefined) return refusalIn(await leader.ask(elsewhere, errandOf(order), by));
+    if (elsewhere !== undefined) return refusalIn(await leader.ask(elsewhere, forwardedRequestOf(order), by));
     return (await runner.order(order, by)) ?? (await leader.usersUnheard(order.kind));
   }
 
@@ -301,7 +301,7 @@ export class Front {
           info: () => observer.info(),
           slackMs: () => this.#slackMs,
           busyAt: () => leader.busyAt,
-          crossSlot: (news) => void this.admin(crossSlotErrandOf(news), 'the gateway'),
+          crossSlot: (news) => void this.admin(crossSlotForwardedRequestOf(news), 'the gateway'),
           uncertain: (what) => uncertain.note(what),
           linkChanged: (slave, isOpen, why) =>
             log.debug(isOpen ? `connected to ${slave}` : `no longer connected to ${slave}: ${why}`),

@@ -100,7 +100,17 @@ export class Leader {
 
   constructor(options: LeaderOptions) {
     this.#options = options;
-    const { config, directory, links, log, secret, ports, errand, published, info } = options;
+    const {
+      config,
+      directory,
+      links,
+      log,
+      secret,
+      ports,
+      errand: forwardedRequest,
+      published,
+      info,
+    } = options;
     this.#warning = new TroubleWarning(log);
     this.#lastContact = lastContactOf(config, directory.keeper, log);
     const { own, keeper } = directory;
@@ -141,7 +151,7 @@ export class Leader {
       log,
       links,
       ports,
-      errand,
+      errand: forwardedRequest,
       published,
       info,
       declarations: this.#journals.declarations,

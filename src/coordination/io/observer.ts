@@ -40,7 +40,7 @@ import { machinesOf, machineStatusOf, zonesAt } from '../reporting/machines.ts';
 import { whyNotSafe, whyNotZoneSafe } from '../reporting/probes.ts';
 import { ringPictureOf, statusOf, waitingOf, whereOf } from '../reporting/status.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
-import { CROSS_SLOT, TRANSFER } from './errands.ts';
+import { CROSS_SLOT, TRANSFER } from './forwarded-requests.ts';
 import type { Leader } from './leader.ts';
 import { PROBE, type Probe, Probes } from './probes.ts';
 
@@ -126,7 +126,7 @@ export class Observer {
     return why && wordingOf(this.status(), true)(why);
   }
 
-  /** Answers `PIAZZA …`, and what only servers say (`errands.ts`). `args` begin with that word. `by`: who asks. */
+  /** Answers `PIAZZA …`, and what only servers say (`forwarded-requests.ts`). `args` begin with that word. `by`: who asks. */
   admin(args: readonly Buffer[], by: string): Reply | Promise<Reply | undefined> | undefined {
     const first = textOf(args[0]);
     if (first === PROBE) return this.#probes.answer(args.slice(1).map((word) => textOf(word)));

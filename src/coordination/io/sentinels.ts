@@ -22,7 +22,7 @@ import {
   sentinelTopologyOf,
   type Situation,
 } from '../sentinel-topology.ts';
-import { refusalIn, TRANSFER } from './errands.ts';
+import { refusalIn, TRANSFER } from './forwarded-requests.ts';
 import type { Leader } from './leader.ts';
 import type { Accounts } from '../../redis/users/accounts.ts';
 import { isTrusted } from '../../redis/sentinel/trust.ts';

@@ -16,7 +16,7 @@ import type { InfoSection } from '../../redis/session/info/info.ts';
 import { decodeReply } from '../../redis/protocol/scanner.ts';
 
 /** Clients wait for their answers, so there are no more than these. */
-const ERRANDS_MAX = 1_000;
+const FORWARDED_REQUESTS_MAX = 1_000;
 
 export const LOST = new Failure(`ERR ${LEADER_GONE}: try again soon`);
 
@@ -39,7 +39,7 @@ export interface StandbyEvents {
   tell(server: string, message: FromServer): void;
 }
 
-interface Errand {
+interface ForwardedRequest {
   readonly server: string;
   readonly answer: (reply: Reply | undefined) => void;
 }
@@ -56,8 +56,8 @@ export class Standby {
   readonly #leaders = new Map<string, Leading>();
   /** As each server has told them. They come before the view. */
   readonly #users = new Map<string, UsersRecord>();
-  readonly #errands = new Map<number, Errand>();
-  #lastErrand = 0;
+  readonly #forwardedRequests = new Map<number, ForwardedRequest>();
+  #lastForwardedRequest = 0;
 
   constructor(events: StandbyEvents) {
     this.#events = events;
@@ -96,7 +96,7 @@ export class Standby {
 
   /** Whoever does not lead any more, or is gone, answers no questions. */
   #giveUp(isMeant: (server: string) => boolean): void {
-    for (const [number, { server }] of this.#errands)
+    for (const [number, { server }] of this.#forwardedRequests)
       if (isMeant(server)) this.#finish({ number, reply: undefined }, LOST);
   }
 
@@ -124,10 +124,12 @@ export class Standby {
     words: readonly Buffer[],
     by: string,
   ): Promise<Reply | undefined> {
-    if (this.#errands.size >= ERRANDS_MAX)
+    if (this.#forwardedRequests.size >= FORWARDED_REQUESTS_MAX)
       return new Failure('ERR too many requests are waiting for the leader: try again');
-    const number = (this.#lastErrand += 1);
-    const done = new Promise<Reply | undefined>((answer) => this.#errands.set(number, { server, answer }));
+    const number = (this.#lastForwardedRequest += 1);
+    const done = new Promise<Reply | undefined>((answer) =>
+      this.#forwardedRequests.set(number, { server, answer }),
+    );
     const texts = words.map((word) => word.toString('latin1'));
     this.#events.tell(server, { kind: 'errand', number, by, words: texts });
     return done;
@@ -137,9 +139,9 @@ export class Standby {
     { number, reply }: { readonly number: number; readonly reply?: string | undefined },
     otherwise?: Reply,
   ): void {
-    this.#errands
+    this.#forwardedRequests
       .get(number)
       ?.answer(reply === undefined ? otherwise : decodeReply(Buffer.from(reply, 'latin1')));
-    this.#errands.delete(number);
+    this.#forwardedRequests.delete(number);
   }
 }

@@ -1,5 +1,5 @@
 /** The handlers of `PIAZZA …` at the gateway (`redis/commands/piazza/subcommands.ts`). The leader gets all others. */
-import { databasesWithKeys, type Errand } from '../../redis/commands/errand.ts';
+import { databasesWithKeys, type ScatterGather } from '../../redis/commands/scatter-gather.ts';
 import { isHandledAt, type NameAt, piazzaSubcommandOf } from '../../redis/commands/piazza/subcommands.ts';
 import { type Batch, batchIn, clearingIn } from '../../redis/commands/piazza/batch.ts';
 import { noView, syntaxError, textOf, wrongArity } from '../../redis/commands/errors.ts';
@@ -32,7 +32,7 @@ interface Router extends Pick<GatewayHost, 'admin'> {
   view(): View | undefined;
   forward(connection: Connection, routed: Routed | Failure, done?: readonly Queued[], around?: Around): void;
   onScript(connection: Connection, head: readonly Buffer[], command: Queued, passing: PassingOn): void;
-  runErrand(connection: Connection, errand: Errand): void;
+  runScatterGather(connection: Connection, scatterGather: ScatterGather): void;
   shaped(connection: Connection, words: readonly Buffer[]): Buffer;
   changeLibraries(connection: Connection, args: readonly Buffer[]): void;
 }
@@ -73,7 +73,7 @@ export class PiazzaCommands {
     },
     keyspace: (connection, args) => {
       if (args.length !== 2) connection.reply(wrongArity('piazza|keyspace'));
-      else this.#router.runErrand(connection, databasesWithKeys(this.#options.partitions));
+      else this.#router.runScatterGather(connection, databasesWithKeys(this.#options.partitions));
     },
     scan: (connection, args) => {
       if (args.length !== 4) return connection.reply(wrongArity('piazza|scan'));

@@ -18,7 +18,7 @@ import { SERVER } from '../users/user.ts';
 import { checkCommandAt } from '../commands/check.ts';
 import { inDatabase } from '../commands/database.ts';
 import { carriedIn, notInside, selectionOf } from '../commands/piazza/elsewhere.ts';
-import { type Around, type Errand, errandOf } from '../commands/errand.ts';
+import { type Around, type ScatterGather, scatterGatherOf } from '../commands/scatter-gather.ts';
 import { textOf, wrongArity } from '../commands/errors.ts';
 import { piazzaHelp } from '../commands/help.ts';
 import { type CommandSpec, isKeyless, nameOf } from '../commands/registry.ts';
@@ -205,15 +205,15 @@ export class Dispatcher<C extends Client> implements Surroundings {
     };
   }
 
-  /** The errand for SCAN, KEYS or RANDOMKEY; undefined for other commands. */
-  errandOf(
+  /** The scatter-gather command for SCAN, KEYS or RANDOMKEY; undefined for other commands. */
+  scatterGatherOf(
     { connection: { user, database } }: C,
     { name }: CommandSpec,
     args: readonly Buffer[],
     ring: Pick<Around, 'partitions' | 'hasStringsOnly' | 'keysMax'>,
-  ): Errand | Failure | undefined {
+  ): ScatterGather | Failure | undefined {
     const isVisible = user === undefined || user.mayDoAll ? undefined : (key: string) => maySee(user, key);
-    return errandOf(name, args, {
+    return scatterGatherOf(name, args, {
       database,
       isVisible,
       book: this.#book,

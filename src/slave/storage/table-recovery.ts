@@ -8,7 +8,7 @@ import {
   type StoredRecord,
   type TableStore,
 } from '../../common/store/ordered-store.ts';
-import { type AllCounted, checkSum, TableCensus } from './census.ts';
+import { type AllCounted, checkSum, TableAudit } from './audit.ts';
 import { decodeRecord } from './record.ts';
 import { START } from '../log/position.ts';
 import {
@@ -118,17 +118,17 @@ function storedTotals(store: OrderedStore, id: TableId): Totals | undefined {
 }
 
 function countRecords(store: OrderedStore, table: Table): Totals {
-  const census = new TableCensus();
+  const audit = new TableAudit();
   const span = dataSpan(table.id);
   for (let from: Buffer | undefined = span.from; from !== undefined;) {
     const part: readonly StoredRecord[] = store.range(from, span.to, PART);
-    for (const record of part) census.take(record);
+    for (const record of part) audit.take(record);
     const last = part.at(-1);
     from = last && keyAbove(last.key);
   }
-  checkSum(table.partition, census, table);
-  table.paged.complete(census.paged.names);
-  return { bytes: census.bytes, expiring: census.expiring, elsewhere: census.elsewhere.list };
+  checkSum(table.partition, audit, table);
+  table.paged.complete(audit.paged.names);
+  return { bytes: audit.bytes, expiring: audit.expiring, elsewhere: audit.elsewhere.list };
 }
 
 /**
@@ -138,7 +138,7 @@ function countRecords(store: OrderedStore, table: Table): Totals {
 export function confirmTable(table: Table, all: AllCounted): void {
   const { partition, assumed } = table;
   if (assumed === undefined) return;
-  const found = all.get(table.id) ?? new TableCensus().result;
+  const found = all.get(table.id) ?? new TableAudit().result;
   table.assumed = undefined;
   checkSum(partition, found, assumed);
   // An earlier release may have weighed them differently.

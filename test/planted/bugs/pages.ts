@@ -29,7 +29,7 @@ export const pages: readonly Bug[] = [
     test: 'test/slave/storage/paged-keys.test.ts',
     edits: [
       {
-        file: 'src/slave/storage/census.ts',
+        file: 'src/slave/storage/audit.ts',
         find: '    if (stored.isCollection && hasHiddenKeys(stored.value)) this.paged.add(key);\n',
         replace: '',
       },

@@ -91,7 +91,7 @@ export const stores: readonly Bug[] = [
     edits: [
       {
         file: RECOVERY,
-        find: '  checkSum(table.partition, census, table);\n',
+        find: '  checkSum(table.partition, audit, table);\n',
         replace: '',
       },
       {

@@ -11,7 +11,7 @@ import type { DiskStore } from '../../../src/common/store/io/disk-store.ts';
 import type { Effect } from '../../../src/redis/keyspace/write-set.ts';
 import { dataKey } from '../../../src/slave/log/store-layout.ts';
 import { AnswerCache } from '../../../src/slave/storage/answer-cache.ts';
-import type { AllCounted } from '../../../src/slave/storage/census.ts';
+import type { AllCounted } from '../../../src/slave/storage/audit.ts';
 import { Checkpoint } from '../../../src/slave/storage/checkpoint.ts';
 import { isIntactRecord } from '../../../src/slave/storage/record.ts';
 import { confirmTable, recoverTable } from '../../../src/slave/storage/table-recovery.ts';
@@ -66,7 +66,7 @@ describe('the deferred check of a large store', () => {
 
   async function confirm(): Promise<void> {
     await until('over', () => told.length > 0);
-    confirmTable(table, store.tables.deferredCheck?.takeCensus() as AllCounted);
+    confirmTable(table, store.tables.deferredCheck?.takeAudit() as AllCounted);
   }
 
   function flip(text: string, offset: number): void {

@@ -1,6 +1,7 @@
 /**
  * KEYS, SCAN, DBSIZE and RANDOMKEY as parts of a transaction or a script, where one partition has all keys. They see what the parts
- * before them did. By themselves they are errands (`../../commands/errand.ts`), between whose questions others are served.
+ * before them did. By themselves they are scatter-gather commands (`../../commands/scatter-gather.ts`), between whose questions others
+ * are served.
  *
  * SCAN goes through whole slots, and its cursor is the next one. So nothing has to be remembered for it.
  */

@@ -1,6 +1,7 @@
 /**
  * FLUSHDB and FLUSHALL as parts of a transaction or a script, where one partition has all keys. They delete each key, so they take
- * effect together with the other parts. By themselves they are errands (`flush-errand.ts`), between whose questions others are served.
+ * effect together with the other parts. By themselves they are scatter-gather commands (`flush-command.ts`), between whose questions
+ * others are served.
  */
 import { databaseOf, isHidden, type Key } from '../../../common/ids.ts';
 import { noteProgress } from '../../../common/progress.ts';

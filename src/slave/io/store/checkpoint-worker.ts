@@ -1,6 +1,6 @@
 /** The program of the thread that merges checkpoints into the store and clears old tables, and of the one that checks a large store after its start. */
 import { runJobs } from '../../../common/store/jobs/io/job-worker.ts';
-import { StoreCensus } from '../../storage/census.ts';
+import { StoreAudit } from '../../storage/audit.ts';
 import { Clearing, type ClearingPlan } from '../../storage/clearing.ts';
 import { memoryOf, Merge, type Plan } from '../../storage/merge.ts';
 import { isIntactRecord } from '../../storage/record.ts';
@@ -12,5 +12,5 @@ runJobs({
   workOf: (plan) => (isClearing(plan) ? new Clearing(plan) : new Merge(plan as Plan)),
   memoryOf: (plan) => (isClearing(plan) ? [] : memoryOf(plan as Plan)),
   isIntact: isIntactRecord,
-  newCensus: () => new StoreCensus(),
+  newAudit: () => new StoreAudit(),
 });

@@ -9,7 +9,12 @@ import { Failure } from '../../../common/reply.ts';
 import { slotsOf } from '../../../common/slot.ts';
 import { databaseFrom } from '../../../redis/commands/database.ts';
 import { checksum } from '../../../common/util/checksum.ts';
-import { type FlushQuestion, NO_SWAPS, PAGE_KEYS, WAS_SWAPPED } from '../../../redis/commands/errand.ts';
+import {
+  type FlushQuestion,
+  NO_SWAPS,
+  PAGE_KEYS,
+  WAS_SWAPPED,
+} from '../../../redis/commands/scatter-gather.ts';
 import { deleteIfFew } from '../../../redis/types/generic/flush.ts';
 import { partitionIn } from '../../../redis/commands/parse/place-words.ts';
 import { DATABASE_MAP_KEY } from '../../../redis/keyspace/database-map.ts';

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { FEATURE_VERSION } from '../../../../src/common/feature-version.ts';
-import { flush } from '../../../../src/redis/types/generic/flush-errand.ts';
+import { flush } from '../../../../src/redis/types/generic/flush-command.ts';
 import { emptyingWrite, flushWrite } from '../../../../src/slave/serving/commands/flush.ts';
 import { dataSpan, tableIdsOf } from '../../../../src/slave/log/store-layout.ts';
 import { configuration, FILL_MS, P, SlaveBench } from '../../../support/fakes/slave-bench.ts';
@@ -62,10 +62,10 @@ describe('FLUSHDB of more than a page of keys', () => {
   });
 
   it('ends a scan with a flush of the rest, since keys may be renamed meanwhile', () => {
-    const errand = flush(1, 0, () => true);
-    const asked = [errand.next().value];
+    const scatterGather = flush(1, 0, () => true);
+    const asked = [scatterGather.next().value];
     const replyTo = ({ kind }) => ({ flush: 0, databases: [[0, 1]], delete: 1 })[kind] ?? [undefined, 0, []];
-    for (let next = errand.next([0]); !next.done; next = errand.next(next.value.map(replyTo)))
+    for (let next = scatterGather.next([0]); !next.done; next = scatterGather.next(next.value.map(replyTo)))
       asked.push(next.value);
     expect(asked.length).to.be.above(2);
     expect([asked[0], asked.at(-1)].flat().map(({ kind }) => kind)).to.deep.equal(['flush', 'flush']);

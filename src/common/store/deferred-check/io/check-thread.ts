@@ -36,7 +36,7 @@ export interface CheckOrder {
 }
 
 export type CheckAnswer =
-  { readonly damage: string } | { readonly shards: Shards | undefined; readonly census: unknown };
+  { readonly damage: string } | { readonly shards: Shards | undefined; readonly audit: unknown };
 
 export interface CheckOptions extends Pick<CheckOrder, 'dir' | 'random' | 'indexBytesMax'> {
   readonly program: URL;
@@ -56,7 +56,7 @@ export interface Checked {
 
 export class CheckThread implements DeferredCheck {
   isOver = false;
-  #census: unknown;
+  #audit: unknown;
   readonly #options: CheckOptions;
   readonly #tables: Checked;
   readonly #lastPageMax: number;
@@ -79,10 +79,10 @@ export class CheckThread implements DeferredCheck {
     this.#worker.unref();
   }
 
-  takeCensus(): unknown {
-    const census = this.#census;
-    this.#census = undefined;
-    return census;
+  takeAudit(): unknown {
+    const audit = this.#audit;
+    this.#audit = undefined;
+    return audit;
   }
 
   /** A transaction has ended. */
@@ -107,7 +107,7 @@ export class CheckThread implements DeferredCheck {
     if (this.isOver) return;
     if ('damage' in answer) return this.#tables.damaged(answer.damage);
     this.#release();
-    this.#census = answer.census;
+    this.#audit = answer.audit;
     const { random, indexBytesMax } = this.#options;
     if (answer.shards === undefined) this.#finish(undefined);
     else void this.#catchUp(new KeyIndex(Buffer.from(random), indexBytesMax, answer.shards));

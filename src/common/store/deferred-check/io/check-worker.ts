@@ -4,11 +4,11 @@ import { parentPort } from 'node:worker_threads';
 import { lowerThreadPriority } from '../../../io/priority.ts';
 import { LmdbFile } from '../../io/lmdb-file.ts';
 import { headOf, KeyIndex } from '../../key-index.ts';
-import type { Census } from '../../ordered-store.ts';
+import type { Audit } from '../../ordered-store.ts';
 import { BrokenStore } from '../../sealed.ts';
 import type { CheckAnswer, CheckOrder } from './check-thread.ts';
 
-export function runCheck({ dir, fd, meta, random, indexBytesMax }: CheckOrder, census: Census): void {
+export function runCheck({ dir, fd, meta, random, indexBytesMax }: CheckOrder, audit: Audit): void {
   lowerThreadPriority();
   const index = new KeyIndex(Buffer.from(random), indexBytesMax);
   try {
@@ -17,7 +17,7 @@ export function runCheck({ dir, fd, meta, random, indexBytesMax }: CheckOrder, c
       const record = { key: page.keyAt(at), value: file.valueAt({ page, index: at }) };
       index.set(record.key, headOf(record.value));
       // An index with a damaged key would vouch for the absence of the right one.
-      if (!census.take(record)) index.drop();
+      if (!audit.take(record)) index.drop();
     });
   } catch (error) {
     if (!(error instanceof BrokenStore)) throw error;
@@ -25,5 +25,5 @@ export function runCheck({ dir, fd, meta, random, indexBytesMax }: CheckOrder, c
   }
   const { shards } = index;
   const memory = shards?.flatMap((shard) => (shard?.slots.buffer as ArrayBuffer | undefined) ?? []);
-  parentPort?.postMessage({ shards, census: census.result } satisfies CheckAnswer, memory);
+  parentPort?.postMessage({ shards, audit: audit.result } satisfies CheckAnswer, memory);
 }

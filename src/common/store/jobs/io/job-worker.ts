@@ -8,7 +8,7 @@ import { messageOf } from '../../../util/thrown.ts';
 import { KeyHeads } from '../key-heads.ts';
 import type { CheckOrder } from '../../deferred-check/io/check-thread.ts';
 import { runCheck } from '../../deferred-check/io/check-worker.ts';
-import type { Census, StoredRecord, Work } from '../../ordered-store.ts';
+import type { Audit, StoredRecord, Work } from '../../ordered-store.ts';
 import { Prefetcher } from '../../prefetch/io/prefetcher.ts';
 import { readTogether } from '../../read-together.ts';
 import { BrokenStore } from '../../sealed.ts';
@@ -23,7 +23,7 @@ interface Program {
   /** The memory of a plan. */
   readonly memoryOf: (plan: unknown) => readonly ArrayBuffer[];
   readonly isIntact: (record: StoredRecord) => boolean;
-  readonly newCensus: () => Census;
+  readonly newAudit: () => Audit;
 }
 
 class Jobs {
@@ -124,7 +124,7 @@ export function runJobs(program: Program): void {
   const port = parentPort;
   invariant(port !== null, 'jobs run in a thread');
   const data = workerData as JobWorkerData | CheckOrder;
-  if (data.kind === 'check') return runCheck(data, program.newCensus());
+  if (data.kind === 'check') return runCheck(data, program.newAudit());
   let jobs: Jobs | undefined;
   port.on('message', (message: ToJobWorker) => {
     if (message.kind === 'close') return void Promise.resolve(jobs?.close()).then(() => port.close());

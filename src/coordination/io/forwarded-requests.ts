@@ -1,5 +1,5 @@
 /**
- * Requests (errands) that a standby forwards to the leader for its clients, as words:
+ * Requests that a standby forwards to the leader for its clients, as words:
  *
  *     PIAZZA …           as the client has sent it
  *     USERS change       a change of the users, as JSON
@@ -46,7 +46,7 @@ const sharedOrder = union<Exclude<SharedOrder, { readonly kind: 'move' }>>({
 });
 const ORDER_KINDS: readonly SharedOrder['kind'][] = ['users', 'functions', 'dump', 'maxmemory'];
 
-export const errandOf = ({ kind, change }: SharedOrder): readonly Buffer[] => [
+export const forwardedRequestOf = ({ kind, change }: SharedOrder): readonly Buffer[] => [
   Buffer.from(kind.toUpperCase()),
   Buffer.from(JSON.stringify(change)),
 ];
@@ -54,18 +54,18 @@ export const errandOf = ({ kind, change }: SharedOrder): readonly Buffer[] => [
 export const REREAD = 'REREAD';
 
 /** `NOTHING` only follows a declaration on its link. */
-export const rereadErrandOf = (step: 'DIGEST' | 'DECLARE' | 'NOTHING'): readonly Buffer[] =>
+export const rereadForwardedRequestOf = (step: 'DIGEST' | 'DECLARE' | 'NOTHING'): readonly Buffer[] =>
   [REREAD, step].map((word) => Buffer.from(word));
 
 export const TRANSFER = 'TRANSFER';
 
 export const CROSS_SLOT = 'CROSSSLOT';
 
-export const crossSlotErrandOf = ({ command, client }: CrossSlot): readonly Buffer[] =>
+export const crossSlotForwardedRequestOf = ({ command, client }: CrossSlot): readonly Buffer[] =>
   [CROSS_SLOT, command, client].map((text) => Buffer.from(text));
 
-/** Undefined: it is another errand, or invalid. */
-export function orderErrandIn([kind, json]: readonly Buffer[]): SharedOrder | undefined {
+/** Undefined: it is another forwarded request, or invalid. */
+export function orderForwardedRequestIn([kind, json]: readonly Buffer[]): SharedOrder | undefined {
   const name = ORDER_KINDS.find((one) => one.toUpperCase() === kind?.toString());
   if (json === undefined || name === undefined) return undefined;
   try {

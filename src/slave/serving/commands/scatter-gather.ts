@@ -1,10 +1,10 @@
 /**
- * Scatter-gather commands (errands) at a slave: those that look at many partitions (`redis/commands/errand.ts`). The slave
+ * Scatter-gather commands at a slave: those that look at many partitions (`redis/commands/scatter-gather.ts`). The slave
  * answers their questions itself, for the partitions that it owns. A look is answered at once. A deletion goes the way of
  * every write, and takes as long.
  */
-import { flush } from '../../../redis/types/generic/flush-errand.ts';
-import type { Errand, Question } from '../../../redis/commands/errand.ts';
+import { flush } from '../../../redis/types/generic/flush-command.ts';
+import type { ScatterGather, Question } from '../../../redis/commands/scatter-gather.ts';
 import { commandOf, runOf } from '../../../redis/commands/registry.ts';
 import { key, keyIn } from '../../../common/ids.ts';
 import { invariant } from '../../../common/invariant.ts';
@@ -26,9 +26,9 @@ import type { State } from '../../state.ts';
 export const KEYS_MAX = 100_000;
 
 /** `since`: when it was asked. */
-export function runAlone(state: State, errand: Errand, now: Instant, since = now): Reply {
+export function runAlone(state: State, scatterGather: ScatterGather, now: Instant, since = now): Reply {
   for (let replies: readonly Reply[] = []; ;) {
-    const { done, value } = errand.next(replies);
+    const { done, value } = scatterGather.next(replies);
     if (done === true) return value;
     replies = value.map((question) => answerOf(state, question, now, since));
   }
@@ -63,9 +63,9 @@ export function flushOwned(
   { partitions, database }: { readonly partitions: number; readonly database: number | undefined },
   then: (reply: Reply) => void,
 ): void {
-  const errand = flush(partitions, database, () => true);
+  const scatterGather = flush(partitions, database, () => true);
   const goOn = (replies: readonly Reply[]): void => {
-    const { done, value } = errand.next(replies);
+    const { done, value } = scatterGather.next(replies);
     if (done === true) {
       around.data.noteOutcome(value);
       return then(value);

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { CENSUS } from '../../../src/gateway/scatter-gather/census.ts';
+import { DBSIZE } from '../../../src/gateway/scatter-gather/dbsize.ts';
 import type { Routed } from '../../../src/gateway/route.ts';
 import { calmWorld, viewOf, type World } from '../../support/fakes/gateway-world.ts';
 
@@ -10,14 +10,14 @@ const OWNERS = ['s1', 's2', 's1', 's2'];
 const dbsize = (request: number, database = 0): Routed => ({
   kind: 'census',
   request,
-  bytes: CENSUS,
+  bytes: DBSIZE,
   database,
 });
 
 /** What a partition says: so many keys in database 0, and twice as many in database 1. */
 const counts = (keys: number): string => `*2\r\n*2\r\n:0\r\n:${keys}\r\n*2\r\n:1\r\n:${2 * keys}`;
 
-describe('the census (DBSIZE)', () => {
+describe('the DBSIZE (DBSIZE)', () => {
   let world: World;
 
   beforeEach(() => {

@@ -5,7 +5,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { CENSUS } from '../../../src/gateway/scatter-gather/census.ts';
+import { DBSIZE } from '../../../src/gateway/scatter-gather/dbsize.ts';
 import { viewOf, World } from '../../support/fakes/gateway-world.ts';
 
 const SLAVES = ['s1', 's2', 's3'];
@@ -55,7 +55,7 @@ class Ring {
 
   ask(): void {
     this.asked += 1;
-    this.world.commands(1, { kind: 'census', request: this.asked, bytes: CENSUS });
+    this.world.commands(1, { kind: 'census', request: this.asked, bytes: DBSIZE });
     this.#collect();
   }
 
@@ -184,7 +184,7 @@ function happen(ring: Ring, next: Event): void {
   }
 }
 
-describe('the census, by law', () => {
+describe('the DBSIZE, by law', () => {
   it('counts every key once, whatever is handed over meanwhile', () => {
     fc.assert(
       fc.property(fc.array(event, { maxLength: 80, size: 'max' }), (events) => {

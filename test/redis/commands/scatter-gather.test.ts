@@ -1,8 +1,12 @@
-/** Errands over a ring of a few partitions, whose keys lie in a list. */
+/** Scatter-gather commands over a ring of a few partitions, whose keys lie in a list. */
 import { expect } from 'chai';
 
-import { type Errand, errandOf, type Question } from '../../../src/redis/commands/errand.ts';
-import { flush } from '../../../src/redis/types/generic/flush-errand.ts';
+import {
+  type ScatterGather,
+  scatterGatherOf,
+  type Question,
+} from '../../../src/redis/commands/scatter-gather.ts';
+import { flush } from '../../../src/redis/types/generic/flush-command.ts';
 import { matchesExactly } from '../../../src/redis/commands/glob.ts';
 import { ScanBook } from '../../../src/redis/commands/scan-book.ts';
 import { fault, uncertain } from '../../../src/common/fault.ts';
@@ -27,10 +31,10 @@ class Ring {
     this.keys = names.map((name) => key(Buffer.from(name))).sort(inOrder);
   }
 
-  run(errand: Errand | Failure | undefined): Reply {
-    if (errand === undefined || errand instanceof Failure) return errand;
+  run(scatterGather: ScatterGather | Failure | undefined): Reply {
+    if (scatterGather === undefined || scatterGather instanceof Failure) return scatterGather;
     for (let replies: readonly Reply[] = []; ;) {
-      const { done, value } = errand.next(replies);
+      const { done, value } = scatterGather.next(replies);
       if (done === true) return value;
       this.questions += value.length;
       replies = value.map((question) => this.#answer(question));
@@ -42,7 +46,7 @@ class Ring {
     const { book, isVisible, hasStringsOnly } = this;
     const about = { partitions: PARTITIONS, database: 0, hasStringsOnly };
     const around = { ...about, book, keysMax: 500, random: 0.7, isVisible };
-    return this.run(errandOf((words[0] ?? '').toLowerCase(), args, around));
+    return this.run(scatterGatherOf((words[0] ?? '').toLowerCase(), args, around));
   }
 
   book = new ScanBook(1);
@@ -198,11 +202,11 @@ describe('FLUSHALL', () => {
       [undefined, 0, []],
     ];
     const endOf = (swapAt: number): unknown => {
-      const errand = flush(1, undefined, (feature) => feature === 'partition-flush');
-      let step = errand.next();
+      const scatterGather = flush(1, undefined, (feature) => feature === 'partition-flush');
+      let step = scatterGather.next();
       for (const [at, page] of pages.entries()) {
         const isSwapped = at >= swapAt && Array.isArray(page) && page.length === 3;
-        if (step.done !== true) step = errand.next([isSwapped ? [...page, 77] : page]);
+        if (step.done !== true) step = scatterGather.next([isSwapped ? [...page, 77] : page]);
       }
       return step.value;
     };
@@ -211,7 +215,7 @@ describe('FLUSHALL', () => {
   });
 
   it('deletes nothing more after a SWAPDB between two scans', () => {
-    const errand = flush(1, 0, () => true);
+    const scatterGather = flush(1, 0, () => true);
     const name = Buffer.from('k');
     let flushes = 0;
     const replyTo = ({ kind }): unknown => {
@@ -219,18 +223,18 @@ describe('FLUSHALL', () => {
       if (kind === 'keys') return flushes < 2 ? [undefined, 0, []] : [undefined, 1, [name], 77];
       return flushes < 2 ? [] : [[0, 1]];
     };
-    let step = errand.next();
-    while (step.done !== true) step = errand.next(step.value.map(replyTo));
+    let step = scatterGather.next();
+    while (step.done !== true) step = scatterGather.next(step.value.map(replyTo));
     expect([step.value, flushes]).to.deep.equal([uncertain('partial'), 2]);
   });
 
   it('scans again while too much is left for the last step, and in the end does not say OK', () => {
     const endAfter = (refusals: number): unknown => {
-      const errand = flush(1, 0, () => true);
+      const scatterGather = flush(1, 0, () => true);
       let left = refusals;
       const replyTo = ({ kind }): unknown =>
         kind === 'flush' ? Number((left -= 1) < 0) : kind === 'keys' ? [undefined, 0, []] : [];
-      for (let step = errand.next(); ; step = errand.next(step.value.map(replyTo)))
+      for (let step = scatterGather.next(); ; step = scatterGather.next(step.value.map(replyTo)))
         if (step.done === true) return [step.value, left < 0];
     };
     expect([endAfter(3), endAfter(100)]).to.deep.equal([

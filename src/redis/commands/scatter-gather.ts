@@ -1,12 +1,12 @@
 /**
- * Scatter-gather commands (errands): those that need several questions for a single reply. These are SCAN, KEYS, RANDOMKEY
- * and FLUSHALL (`../types/generic/flush-errand.ts`).
+ * Scatter-gather commands: those that need several questions for a single reply. These are SCAN, KEYS, RANDOMKEY
+ * and FLUSHALL (`../types/generic/flush-command.ts`).
  *
  *     SCAN 0 ─► keys of partition 0? ─► of partition 1? ─► … ─► [cursor, keys]
  *
- * An errand is a generator. It yields questions, receives the replies in the same order, and returns the client's
+ * A scatter-gather command is a generator. It yields questions, receives the replies in the same order, and returns the client's
  * reply. At the gateway, the slaves answer the questions; a slave answers them itself, for the partitions that it owns.
- * The errand does not know who answers, or how long it takes, and it may be abandoned at any point.
+ * The scatter-gather command does not know who answers, or how long it takes, and it may be abandoned at any point.
  *
  * A command that speaks for the whole ring fails as soon as one partition cannot answer (protocol W6).
  */
@@ -45,7 +45,7 @@ export type Question =
   | FlushQuestion
   | { readonly kind: 'databases'; readonly partition: Partition };
 
-export type Errand = Generator<readonly Question[], Reply, readonly Reply[]>;
+export type ScatterGather = Generator<readonly Question[], Reply, readonly Reply[]>;
 
 export interface Around {
   readonly partitions: number;
@@ -61,12 +61,12 @@ export interface Around {
   readonly isVisible?: ((key: string) => boolean) | undefined;
 }
 
-/** The errand for SCAN, KEYS or RANDOMKEY; undefined for any other command. */
-export function errandOf(
+/** The scatter-gather command for SCAN, KEYS or RANDOMKEY; undefined for any other command. */
+export function scatterGatherOf(
   name: string,
   args: readonly Buffer[],
   around: Around,
-): Errand | Failure | undefined {
+): ScatterGather | Failure | undefined {
   if (name === 'keys') return keysOfRing((args[1] ?? EMPTY).toString('latin1'), around);
   if (name === 'randomkey') return randomKey(around);
   if (name !== 'scan') return undefined;
@@ -81,7 +81,10 @@ const tooMany = new Failure('ERR too many keys for one reply: use SCAN');
 const PARTITIONS_A_SCAN = 64;
 
 /** Returns `[cursor, keys]`. It looks at about `count` keys, and returns those of them that match, as in Redis. */
-function* scan({ cursor, count, match, type: named }: ScanOptions, { book, ...around }: Around): Errand {
+function* scan(
+  { cursor, count, match, type: named }: ScanOptions,
+  { book, ...around }: Around,
+): ScatterGather {
   const found: Buffer[] = [];
   const isForeign = around.hasStringsOnly && named !== undefined && named !== 'string';
   const type = around.hasStringsOnly ? undefined : named;
@@ -109,7 +112,7 @@ export const PAGE_KEYS = 2_000;
 export const TOGETHER = 32;
 
 /** All keys that match, in no particular order. */
-function* keysOfRing(match: string, { keysMax, ...around }: Around): Errand {
+function* keysOfRing(match: string, { keysMax, ...around }: Around): ScatterGather {
   const found: Buffer[] = [];
   for (const places = startsOf(around.partitions); places.length > 0;) {
     const round = yield* look(places.splice(0, TOGETHER), { count: PAGE_KEYS, match, ...around });
@@ -122,7 +125,7 @@ function* keysOfRing(match: string, { keysMax, ...around }: Around): Errand {
 }
 
 /** One of the first keys after a random slot. Every key can be chosen, but not each with the same probability. */
-function* randomKey({ random, ...around }: Around): Errand {
+function* randomKey({ random, ...around }: Around): ScatterGather {
   const { partitions } = around;
   const drawn = Math.floor(random * SLOTS) as Slot; // It is below SLOTS, so it is a slot.
   const starts = startsOf(partitions);
@@ -146,7 +149,7 @@ interface Populated {
 }
 
 /** `PIAZZA KEYSPACE`: so clients need not ask for each of thousands of databases. */
-export function* databasesWithKeys(partitions: number): Errand {
+export function* databasesWithKeys(partitions: number): ScatterGather {
   const found = yield* populated(partitions);
   return found instanceof Failure ? found : found.map(({ database }) => database).sort((a, b) => a - b);
 }

@@ -7,7 +7,7 @@ import { Failure, type Reply } from '../../../../src/common/reply.ts';
 import { instant, stamp } from '../../../../src/common/time.ts';
 import { Client, nobody } from '../../../../src/slave/serving/client.ts';
 import { DataCommands } from '../../../../src/slave/serving/data-commands.ts';
-import { flushOwned } from '../../../../src/slave/serving/commands/errands.ts';
+import { flushOwned } from '../../../../src/slave/serving/commands/scatter-gather.ts';
 import {
   cluster,
   configuration,

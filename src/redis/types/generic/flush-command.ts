@@ -1,4 +1,4 @@
-/** FLUSHALL and FLUSHDB by themselves: errands that delete a few keys, and give a partition with more an empty table. */
+/** FLUSHALL and FLUSHDB by themselves: scatter-gather commands that delete a few keys, and give a partition with more an empty table. */
 import { isUncertain, uncertain } from '../../../common/fault.ts';
 import { key, type Partition, partition, SLOTS } from '../../../common/ids.ts';
 import { type Feature, supports } from '../../../common/feature-version.ts';
@@ -7,7 +7,7 @@ import { partitionOf, partitionOfKey, slotsOf } from '../../../common/slot.ts';
 import { addAll, addTo } from '../../../common/util/add-to.ts';
 import type { View } from '../../../common/view.ts';
 import {
-  type Errand,
+  type ScatterGather,
   look,
   NO_SWAPS,
   type Page,
@@ -18,7 +18,7 @@ import {
   TOGETHER,
   type KeysQuery,
   WAS_SWAPPED,
-} from '../../commands/errand.ts';
+} from '../../commands/scatter-gather.ts';
 import { noView } from '../../commands/errors.ts';
 import type { CommandSpec } from '../../commands/registry.ts';
 import type { Place } from '../../commands/scan-book.ts';
@@ -69,7 +69,7 @@ const TOO_MANY = 0;
  * A single partition is emptied at one instant. If that takes too many deletions, most keys go before, by a scan. What that has
  * missed, such as a key that was renamed meanwhile, goes with the rest.
  */
-export function* flush(partitions: number, database: number | undefined, has: Supports): Errand {
+export function* flush(partitions: number, database: number | undefined, has: Supports): ScatterGather {
   if (isAtOnce(partitions, has)) {
     const [reply] = yield [{ kind: 'flush', partition: partition(0), database }];
     if (reply !== TOO_MANY) return reply instanceof Failure ? reply : OK;
@@ -95,7 +95,7 @@ const flushOf = ({ database, swaps = NO_SWAPS }: Flushing, index: Partition): Qu
   swaps,
 });
 
-function* flushRest(flushing: Flushing): Errand {
+function* flushRest(flushing: Flushing): ScatterGather {
   const [reply] = yield [flushOf(flushing, partition(0))];
   if (reply === TOO_MANY) return reply;
   return reply instanceof Failure || reply === WAS_SWAPPED ? uncertain('partial') : OK;
@@ -105,7 +105,10 @@ function* flushRest(flushing: Flushing): Errand {
  * Deletes all keys of a database that exist when it begins, and perhaps some that are written while it runs. `database`
  * undefined: those of all databases. If SWAPDB comes in between, it cannot say which keys are gone.
  */
-function* flushByScan(wanted: Pick<Flushing, 'partitions' | 'database' | 'swaps'>, has: Supports): Errand {
+function* flushByScan(
+  wanted: Pick<Flushing, 'partitions' | 'database' | 'swaps'>,
+  has: Supports,
+): ScatterGather {
   const { partitions, database, swaps } = wanted;
   // There may be slaves that name no expired keys, and delete in one slot at a time.
   const isSlotBySlot = !has('partition-flush');

@@ -1,8 +1,8 @@
-/** Scatter-gather commands (errands) at the gateway: turns their questions into commands for slaves, and adds FLUSHALL. */
+/** Scatter-gather commands at the gateway: turns their questions into commands for slaves, and adds FLUSHALL. */
 import { carrying } from '../../redis/commands/piazza/elsewhere.ts';
 import { flushRefusal } from '../../redis/types/generic/flush.ts';
-import { flush, type Supports } from '../../redis/types/generic/flush-errand.ts';
-import type { Errand, Question } from '../../redis/commands/errand.ts';
+import { flush, type Supports } from '../../redis/types/generic/flush-command.ts';
+import type { ScatterGather, Question } from '../../redis/commands/scatter-gather.ts';
 import { keyBytes } from '../../common/ids.ts';
 import type { Failure } from '../../common/reply.ts';
 import { encodeCommand } from '../../redis/protocol/writer.ts';
@@ -20,7 +20,7 @@ interface Flushing {
 }
 
 /** For FLUSHALL and FLUSHDB on the whole ring. */
-export const flushOf = (args: readonly Buffer[], flushing: Flushing): Errand | Failure =>
+export const flushOf = (args: readonly Buffer[], flushing: Flushing): ScatterGather | Failure =>
   flushRefusal(args, flushing.isAllowed) ?? flush(flushing.partitions, flushing.database, flushing.supports);
 
 const aboutRing = { write: false, isForOwner: true };

@@ -1,5 +1,5 @@
 /**
- * The census: the number of keys on the whole ring (`DBSIZE`).
+ * The DBSIZE: the number of keys on the whole ring (`DBSIZE`).
  *
  *     each owner is asked once, and counts what it owns ──► the sum
  *       └── one refuses, is away, or has handed a partition over ──► each partition is counted for itself ──► the sum
@@ -18,13 +18,13 @@ import { uncertainCauses } from '../../common/fault.ts';
 import type { Instant } from '../../common/time.ts';
 import type { View } from '../../common/view.ts';
 import { encodeCommand } from '../../redis/protocol/writer.ts';
-import { commandOf } from './errands.ts';
+import { commandOf } from './questions.ts';
 import { answer, lostPartition, reenter, send } from '../lane.ts';
 import { newMerge } from './merge.ts';
 import { failure, isError, refusalOf, TOO_MANY } from '../refusal.ts';
 import { type Forward, type Link, newForward, type State } from '../state.ts';
 
-export const CENSUS = encodeCommand(['DBSIZE']);
+export const DBSIZE = encodeCommand(['DBSIZE']);
 
 interface Asker {
   readonly request: number;
@@ -35,7 +35,7 @@ interface Asker {
   readonly database?: number;
 }
 
-export function enterCensus(state: State, { database = 0, ...asker }: Asker, now: Instant): void {
+export function enterDbsize(state: State, { database = 0, ...asker }: Asker, now: Instant): void {
   const whole = newForward({ write: false, ...asker }, undefined, undefined);
   state.live += 1;
   const [lost] = state.unavailable;

@@ -1,7 +1,7 @@
 /** Checks and counts records, in any order: at a start, or for a large store in a thread after it (I5, I16). */
 import { DatabaseCounts } from '../../common/database-counts.ts';
 import type { Key, Partition } from '../../common/ids.ts';
-import type { Census, StoredRecord } from '../../common/store/ordered-store.ts';
+import type { Audit, StoredRecord } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { weightOf } from '../../redis/keyspace/weight.ts';
 import { databaseOfData, isDataKey, type TableId, tableOfKey } from '../log/store-layout.ts';
@@ -9,7 +9,7 @@ import { hasHiddenKeys, PagedKeys } from './paged-keys.ts';
 import { decodeRecord, digestOf, isIntactRecord, keyOfRecord } from './record.ts';
 
 /** The records of one table. */
-export class TableCensus {
+export class TableAudit {
   count = 0;
   digest = 0;
   expiring = 0;
@@ -48,8 +48,8 @@ export interface Counted {
 export type AllCounted = ReadonlyMap<TableId, Counted>;
 
 /** A damaged record is left out, so its table lacks one. */
-export class StoreCensus implements Census {
-  readonly #tables = new Map<TableId, TableCensus>();
+export class StoreAudit implements Audit {
+  readonly #tables = new Map<TableId, TableAudit>();
 
   take(record: StoredRecord): boolean {
     if (!isIntactRecord(record)) return false;
@@ -61,8 +61,8 @@ export class StoreCensus implements Census {
     return new Map([...this.#tables].map(([id, { result }]) => [id, result]));
   }
 
-  #of(id: TableId): TableCensus {
-    const table = this.#tables.get(id) ?? new TableCensus();
+  #of(id: TableId): TableAudit {
+    const table = this.#tables.get(id) ?? new TableAudit();
     this.#tables.set(id, table);
     return table;
   }
