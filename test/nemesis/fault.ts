@@ -4,7 +4,7 @@ import type { Disk } from './disk.ts';
 import type { Network } from './network.ts';
 import type { RunPlan } from './plan.ts';
 import type { Shape, Strike } from './schedule.ts';
-import type { Seat, Server } from './server.ts';
+import type { Vote, Server } from './server.ts';
 
 /** What this machine, and this run, has for making faults. */
 export interface Means {
@@ -26,7 +26,7 @@ export interface World {
   /** All of them. */
   readonly servers: readonly Server[];
   /** The ports that take any command. */
-  readonly gateways: readonly Seat[];
+  readonly gateways: readonly Vote[];
   /** Undefined: all servers are on the loopback. */
   readonly network: Network | undefined;
   readonly disks: ReadonlyMap<string, Disk>;

@@ -62,7 +62,7 @@ export const RESENDING: Choice = {
   ],
 };
 
-/** The journal's keepers and those who write to it crash. */
+/** The journal's voters and those who write to it crash. */
 export const KEEPING: Choice = {
   ...SMALL,
   kinds: ['crash-coordination-behind', 'slow-journal', 'lose-coordination', 'crash-behind', 'crash-all'],

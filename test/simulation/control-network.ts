@@ -10,10 +10,10 @@
  * is by the real server (I8).
  */
 import { invariant } from '../../src/common/invariant.ts';
-import type { Question } from '../../src/common/journal/keeper.ts';
+import type { Question } from '../../src/common/journal/voter.ts';
 import { encodeKeeping } from '../../src/common/journal/keeping-codec.ts';
 import { encodeControl } from '../../src/common/message/control-codec.ts';
-import { isKeeperProven, isRegistrationProven } from '../../src/common/message/claims.ts';
+import { isVoterProven, isRegistrationProven } from '../../src/common/message/claims.ts';
 import type { FromSlave, ToSlave } from '../../src/common/message/control.ts';
 import type { Heartbeat } from '../../src/common/wire/datagram.ts';
 import type { CoordinationProcess } from './coordination.ts';
@@ -186,7 +186,7 @@ export class ControlNetwork {
   #arrive(link: number, message: FromSlave): void {
     if (
       message.kind !== 'register' ||
-      (isRegistrationProven(message, isProven) && isKeeperProven(message, isProven))
+      (isRegistrationProven(message, isProven) && isVoterProven(message, isProven))
     )
       this.#serverOf.get(link)?.feed({ kind: 'message', link, message });
     else this.forged += 1;
@@ -240,7 +240,7 @@ export class ControlNetwork {
     );
   }
 
-  /** The server asks the keeper in a slave's directory. The answer takes the same link. */
+  /** The server asks the voter in a slave's directory. The answer takes the same link. */
   ask(number: number, question: Question): void {
     const link = this.#links.get(number);
     if (link === undefined) return;

@@ -1,6 +1,6 @@
 /** What a simulated coordination server needs of the cluster around it. */
 import type { Partition, SlaveId } from '../../src/common/ids.ts';
-import type { Question } from '../../src/common/journal/keeper.ts';
+import type { Question } from '../../src/common/journal/voter.ts';
 import type { ToSlave } from '../../src/common/message/control.ts';
 import type { Happening as Untimed } from '../../src/common/runner.ts';
 import type { View } from '../../src/common/view.ts';
@@ -20,7 +20,7 @@ export interface Word {
 }
 
 export interface Surroundings {
-  /** The keeper in the directory of a slave, or of another server. */
+  /** The voter in the directory of a slave, or of another server. */
   ask(link: number, question: Question): void;
   /** All other servers are told whether this one hears a leader, or leads. */
   hears(isLed: boolean): void;

@@ -93,7 +93,7 @@ export class LeaseTruths {
     if (partition === undefined) return;
     const replica = slave.state.replicas[partition];
     if (replica !== undefined && isAuthority(replica, slave.now())) return;
-    if (replica?.role.kind === 'owner' && (replica.role.isSeated || isOpen(replica)))
+    if (replica?.role.kind === 'owner' && (replica.role.isEstablished || isOpen(replica)))
       return this.#checkNewest(slave, replica, cameAt);
     invariant(readOnly, `${slave.id} answers for partition ${partition} without being its authority`);
     invariant(

@@ -2,12 +2,12 @@
  * What lies between coordination servers. Each opens a link to every other one, and attends it there:
  *
  *     C2 ── attends, hears a leader or none, answers ──► C
- *        ◄── questions to its keeper, what the leader says ──
+ *        ◄── questions to its voter, what the leader says ──
  *
  * A link keeps its order. When it breaks, the two ends may hear of it at different times, and whoever has opened it makes a
  * new one; a cut lets what is said vanish until both notice.
  */
-import type { Answer, Question } from '../../src/common/journal/keeper.ts';
+import type { Answer, Question } from '../../src/common/journal/voter.ts';
 import { encodeKeeping } from '../../src/common/journal/keeping-codec.ts';
 import { SILENCE_MS } from '../../src/common/message/servers.ts';
 import { wireOf } from '../../src/common/view.ts';
@@ -42,7 +42,7 @@ type Direction = 'there' | 'back';
 interface Options {
   /** For a link. */
   readonly newNumber: () => number;
-  /** The keeper of a server has answered. */
+  /** The voter of a server has answered. */
   readonly said: (server: CoordinationProcess, answer: Answer) => void;
 }
 

@@ -1,7 +1,7 @@
 /** What a simulated slave says when it registers, with the signatures of its store and of its copy of the journal. */
 import type { SlaveId } from '../../src/common/ids.ts';
-import type { Keeper } from '../../src/common/journal/keeper.ts';
-import { keeperClaim, registrationClaim } from '../../src/common/message/claims.ts';
+import type { Voter } from '../../src/common/journal/voter.ts';
+import { voterClaim, registrationClaim } from '../../src/common/message/claims.ts';
 import type { Registration } from '../../src/common/message/control.ts';
 import { registrationOf } from '../../src/slave/control/registration.ts';
 import type { State } from '../../src/slave/state.ts';
@@ -16,7 +16,7 @@ interface Registering {
   readonly nonce: string;
   readonly state: State;
   readonly directory: Directory;
-  readonly keeper: Keeper;
+  readonly keeper: Voter;
 }
 
 export function signedRegistrationOf(slave: Registering, zone: string | undefined): Registration {
@@ -35,8 +35,8 @@ export function signedRegistrationOf(slave: Registering, zone: string | undefine
     program: PROGRAM,
   });
   const { store, durable: mark } = slave.keeper;
-  const keeper = { store, mark, proof: signedBy(store, keeperClaim(store, unsigned)).toString('base64') };
-  const registration = { ...unsigned, keeper };
+  const voter = { store, mark, proof: signedBy(store, voterClaim(store, unsigned)).toString('base64') };
+  const registration = { ...unsigned, keeper: voter };
   const proof = signedBy(slave.directory.store, registrationClaim(registration)).toString('base64');
   return { ...registration, proof };
 }

@@ -38,7 +38,7 @@ describe('a stranger at the ports of a simulated cluster', () => {
     const store = cluster.stranger.newStore();
     // It has the address of a slave, so it can be reached.
     const itself = { ...slave.registration(), slave: slaveId('x'), store, host: slave.id };
-    const registration = cluster.stranger.withKeeper(itself);
+    const registration = cluster.stranger.withVoter(itself);
     const proof = signedBy(store, registrationClaim(registration)).toString('base64');
     cluster.control.tellAsStranger(cluster.control.openForStranger(), { ...registration, proof });
     expect(visited.end()).to.contain('a stranger that nobody can reach is in the cluster as x');

@@ -9,7 +9,7 @@
  * could be reached: whoever can be reached is a slave like any other, and may hold data.
  */
 import { epoch, type Epoch, type Partition, slaveId, type StoreId, storeId } from '../../src/common/ids.ts';
-import { helloClaim, keeperClaim, registrationClaim } from '../../src/common/message/claims.ts';
+import { helloClaim, voterClaim, registrationClaim } from '../../src/common/message/claims.ts';
 import type { FromSlave, Registration } from '../../src/common/message/control.ts';
 import type { Member } from '../../src/common/view.ts';
 import { U48_MAX } from '../../src/common/wire/fields.ts';
@@ -104,16 +104,16 @@ export class Stranger {
     // A server with an empty directory has to believe whoever claims a journal. Only the secret protects it.
     const mayHavePassword = coordination.keeper.mark.lists.length > 0;
     return this.#signed(
-      mayHavePassword ? this.withKeeper(registration) : { ...registration, keeper: undefined },
+      mayHavePassword ? this.withVoter(registration) : { ...registration, keeper: undefined },
       store,
     );
   }
 
   /** It says that it has the newest journal, and that nobody else has a vote. */
-  withKeeper(registration: Registration): Registration {
+  withVoter(registration: Registration): Registration {
     const store = this.newStore();
     const at = { term: LATEST, number: LATEST };
-    const proof = signedBy(store, keeperClaim(store, registration)).toString('base64');
+    const proof = signedBy(store, voterClaim(store, registration)).toString('base64');
     return {
       ...registration,
       keeper: { store, proof, mark: { term: LATEST, at, lists: [[store]], isWhole: true } },

@@ -8,7 +8,7 @@
  * knows the names of words, not what they mean.
  */
 import { invariant } from '../../src/common/invariant.ts';
-import type { Answer } from '../../src/common/journal/keeper.ts';
+import type { Answer } from '../../src/common/journal/voter.ts';
 import type { FromSlave, ToSlave } from '../../src/common/message/control.ts';
 import type { PeerMessage } from '../../src/slave/peers/messages.ts';
 import type { Effect } from '../../src/slave/state.ts';

@@ -19,7 +19,7 @@ describe('a cluster whose coordination server loses its directory', function () 
   this.timeout(120_000);
   const start = loadedCluster();
 
-  async function withKeepers() {
+  async function withVoters() {
     const started = await start();
     await started.cluster.reach('kept by everybody', isKept);
     return started;
@@ -28,7 +28,7 @@ describe('a cluster whose coordination server loses its directory', function () 
   const lose = (cluster) => rmSync(join(cluster.dir, 'coordination'), { recursive: true });
 
   it('under load is served all the time, and loses no write', async () => {
-    const { cluster, load } = await withKeepers();
+    const { cluster, load } = await withVoters();
     load.start();
     await pause(STEADY_MS);
     await cluster.killCoordination();
@@ -44,7 +44,7 @@ describe('a cluster whose coordination server loses its directory', function () 
   });
 
   it('together with all its processes has every key again', async () => {
-    const { cluster, load } = await withKeepers();
+    const { cluster, load } = await withVoters();
     load.start();
     await pause(STEADY_MS);
     await load.stop();
@@ -65,7 +65,7 @@ describe('a cluster whose slaves have all lost their directories', function () {
     cluster = await ClusterProcesses.start({ slaves: 3 });
     await cluster.reach('kept by everybody', isKept);
     await Promise.all(cluster.ids.map((id) => cluster.kill(id)));
-    for (const id of cluster.ids) rmSync(cluster.seat(id).dir, { recursive: true });
+    for (const id of cluster.ids) rmSync(cluster.vote(id).dir, { recursive: true });
     await cluster.reach('in trouble', ({ journal }) => journal.trouble?.includes('2 of 5 votes'));
     const gateway = new Redis({ port: cluster.ports.port });
     const refusal = await gateway.call('PIAZZA', 'RESCUE').catch(({ message }) => message);

@@ -76,9 +76,9 @@ describe('a cluster with a coordination server that stands by', function () {
     await cluster.kill('s1');
     await everyCounterMoves();
     const hasThreeSlaves = async () => {
-      const { keepers = [], away } = (await client.status()).journal ?? {};
+      const { keepers: voters = [], away } = (await client.status()).journal ?? {};
       // The server that stands still keeps its vote.
-      return away === 1 && keepers.length === 4 && !keepers.includes('s1');
+      return away === 1 && voters.length === 4 && !voters.includes('s1');
     };
     await until('without s1', hasThreeSlaves, {
       now: () => `${cluster.story}\n${other.tail}`,

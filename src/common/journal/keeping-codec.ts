@@ -1,18 +1,18 @@
 /**
- * Encodes what coordination servers and the voters (keepers) of their metadata log say to each other, as frames, and decodes
+ * Encodes what coordination servers and the voters of their metadata log say to each other, as frames, and decodes
  * them.
  *
  *     u8 type 34 │ u8 version 1 │ u32 length │ MessagePack: a map of the message's fields │ a commit, if it has changes
  *
  * The commit has the form of one in a store's own journal (`store/commit-record.ts`), with its checksum. A slave that
- * does not know these frames is never sent any: it would have named its keeper when it registered.
+ * does not know these frames is never sent any: it would have named its voter when it registered.
  */
 import { lists, mark, position } from '../message/control-codec.ts';
 import { decodeCommits, encodeCommit, GENERATION_BYTES } from '../store/commit-record.ts';
 import { U48_MAX } from '../wire/fields.ts';
 import { pack, unpack } from '../wire/plain-msgpack.ts';
 import { type Fields, flag, integer, REFUSED, text, union } from '../wire/shape.ts';
-import { type Answer, isOfJournal, type JournalPart, type Question } from './keeper.ts';
+import { type Answer, isOfJournal, type JournalPart, type Question } from './voter.ts';
 
 const TYPE = 34;
 const VERSION = 1;

@@ -1,10 +1,10 @@
 /**
- * The voters (keepers) of the metadata log (journal), and what a quorum of them is.
+ * The voters of the metadata log (journal), and what a quorum of them is.
  *
  *     lists  [P P a b c]              five votes, of which P has two: any three are a majority
- *     lists  [P a d] [P a b]          while the keepers change: a majority of each list is needed (J6)
+ *     lists  [P a d] [P a b]          while the voters change: a majority of each list is needed (J6)
  *
- * A keeper is a directory, known by the id of its store. So an empty directory under the same name is another one (J5).
+ * A voter is a directory, known by the id of its store. So an empty directory under the same name is another one (J5).
  */
 import type { StoreId } from '../ids.ts';
 
@@ -18,10 +18,10 @@ export const BEGINNING: Position = { term: 0, number: 0 };
 
 export const compare = (a: Position, b: Position): number => a.term - b.term || a.number - b.number;
 
-/** The keepers by their votes: one that has two of them is named twice. */
+/** The voters by their votes: one that has two of them is named twice. */
 export type List = readonly StoreId[];
 
-/** What a keeper says of itself. */
+/** What a voter says of itself. */
 export interface Mark {
   /** Nothing of a leader with a lower term is taken any more (J3). */
   readonly term: number;
@@ -33,10 +33,10 @@ export interface Mark {
   readonly isWhole: boolean;
 }
 
-export const keepersOf = (lists: readonly List[]): ReadonlySet<StoreId> => new Set(lists.flat());
+export const votersOf = (lists: readonly List[]): ReadonlySet<StoreId> => new Set(lists.flat());
 
-/** Whether the keepers of whom this is true are a majority of each list. */
-export const areMajority = (lists: readonly List[], has: (keeper: StoreId) => boolean): boolean =>
+/** Whether the voters of whom this is true are a majority of each list. */
+export const areMajority = (lists: readonly List[], has: (voter: StoreId) => boolean): boolean =>
   lists.length > 0 && lists.every((list) => list.filter(has).length * 2 > list.length);
 
 /**
@@ -45,9 +45,7 @@ export const areMajority = (lists: readonly List[], has: (keeper: StoreId) => bo
  */
 export function newestOf(marks: ReadonlyMap<StoreId, Mark>): Mark | undefined {
   const newest = newestWhere(marks, ({ lists }) => lists.length > 0);
-  return newest !== undefined && areMajority(newest.lists, (keeper) => marks.has(keeper))
-    ? newest
-    : undefined;
+  return newest !== undefined && areMajority(newest.lists, (voter) => marks.has(voter)) ? newest : undefined;
 }
 
 export function newestWhere(
@@ -68,6 +66,6 @@ export function knownOf(marks: ReadonlyMap<StoreId, Mark>, own: Mark): ReadonlyM
   if (own.lists.length === 0) return marks;
   const known = new Set(own.lists.flat());
   // A set that grows is gone through to its end.
-  for (const keeper of known) for (const other of keepersOf(marks.get(keeper)?.lists ?? [])) known.add(other);
-  return new Map([...marks].filter(([keeper, mark]) => known.has(keeper) || mark === own));
+  for (const voter of known) for (const other of votersOf(marks.get(voter)?.lists ?? [])) known.add(other);
+  return new Map([...marks].filter(([voter, mark]) => known.has(voter) || mark === own));
 }

@@ -23,19 +23,19 @@ export const helloClaim = (hello: Omit<Hello, 'proof'>, to: Member): Claim => {
   return ['hello', clusterId, slave, store, nonce, isUrgent, to.slave, to.store];
 };
 
-/** Of a keeper in this slave's directory, in this start of the slave. */
-export const keeperClaim = (keeper: string, { slave, store, boot }: Registration): Claim => [
+/** Of a voter in this slave's directory, in this start of the slave. */
+export const voterClaim = (voter: string, { slave, store, boot }: Registration): Claim => [
   'keeper',
-  keeper,
+  voter,
   slave,
   store,
   boot.nonce,
 ];
 
 /** Of the directory of a coordination server, in this start of it. */
-export const attendanceClaim = ({ start, port, peerPort, httpPort, keeper }: Attendance): Claim => [
+export const attendanceClaim = ({ start, port, peerPort, httpPort, keeper: voter }: Attendance): Claim => [
   'attend',
-  keeper.store,
+  voter.store,
   start,
   port,
   peerPort,
@@ -51,10 +51,10 @@ export function isRegistrationProven(registration: Registration, isProven: IsPro
   return isProven(registration.store, registrationClaim(registration), proof);
 }
 
-export const isKeeperProven = (registration: Registration, isProven: IsProven): boolean => {
-  const { keeper } = registration;
-  if (keeper === undefined) return true;
-  return isProven(keeper.store, keeperClaim(keeper.store, registration), Buffer.from(keeper.proof, 'base64'));
+export const isVoterProven = (registration: Registration, isProven: IsProven): boolean => {
+  const { keeper: voter } = registration;
+  if (voter === undefined) return true;
+  return isProven(voter.store, voterClaim(voter.store, registration), Buffer.from(voter.proof, 'base64'));
 };
 
 export const isAttendanceProven = (attendance: Attendance, isProven: IsProven): boolean => {

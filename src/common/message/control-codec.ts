@@ -46,7 +46,7 @@ import type {
   DamageReport,
   FenceAnswer,
   FromSlave,
-  KeeperClaim,
+  VoterClaim,
   LogEnd,
   Newcomer,
   PartitionDigests,
@@ -95,7 +95,7 @@ const store = named(
 );
 const zone = optional(such(phrase, isName));
 
-/** Votes in a list, and lists while the keepers change. */
+/** Votes in a list, and lists while the voters change. */
 const VOTES_MAX = 16;
 const LISTS_MAX = 2;
 
@@ -178,7 +178,7 @@ const membersRequest = record<MembersRequest>({
 });
 
 const program = record<Program>({ version: phrase, protocol: count, level });
-const keeper = record<KeeperClaim>({ store, mark, proof: phrase });
+const voter = record<VoterClaim>({ store, mark, proof: phrase });
 
 /** Of a partition, in one message. */
 const DIGESTS_MAX = 4;
@@ -202,7 +202,7 @@ const fromServer = union<FromServer>({
     clusterId: optional(name),
     start: name,
     program,
-    keeper,
+    keeper: voter,
     isLed: flag,
     beside: optional(slave),
     zone,
@@ -246,7 +246,7 @@ const fromSlave = union<FromSlave>({
     epoch,
     adopted: perPartition(adopted),
     damaged: optional(record<DamageReport>(damage)),
-    keeper: optional(keeper),
+    keeper: optional(voter),
     proof: optional(phrase),
   },
   fenced: { epoch, answers: perPartition(fenceAnswer) },

@@ -88,13 +88,13 @@ export interface Registration {
   /** Undefined if it knows of no damage. */
   readonly damaged?: DamageReport | undefined;
   /** Its copy of the coordination server's journal, or the place for one. Undefined if it has none. */
-  readonly keeper?: KeeperClaim | undefined;
+  readonly keeper?: VoterClaim | undefined;
   /** Shows that the store is its own (I8), in base64. It is added when the message is sent. */
   readonly proof?: string | undefined;
 }
 
-/** A directory that keeps the journal, or could (`common/journal/keeper.ts`). */
-export interface KeeperClaim {
+/** A directory that keeps the journal, or could (`common/journal/voter.ts`). */
+export interface VoterClaim {
   readonly store: StoreId;
   readonly mark: Mark;
   /** Shows that the store is its own, in base64. */

@@ -3,14 +3,14 @@
  * there:
  *
  *     one that stands by ── attend, hears, forwarded request ──► the leader
- *                        ◄── attended, leads, view, lost, users, done, and questions to its keeper ──
+ *                        ◄── attended, leads, view, lost, users, done, and questions to its voter ──
  *
  * So everything that only a leader knows goes one way, and a server that stands by serves clients with it.
  */
 import type { Address } from '../address.ts';
 import type { Partition, SlaveId, StoreId } from '../ids.ts';
 import type { WireView } from '../view.ts';
-import type { KeeperClaim, Program } from './control.ts';
+import type { VoterClaim, Program } from './control.ts';
 import type { UsageReport } from './usage.ts';
 
 /** How often each says that it is there, and how long it may be silent. A machine that is gone closes no connection. */
@@ -38,7 +38,7 @@ export interface Attendance extends ServerPorts {
   readonly start: string;
   readonly program: Program;
   /** Its own directory. */
-  readonly keeper: KeeperClaim;
+  readonly keeper: VoterClaim;
   /** Whether it hears a leader, leads (J9) or abstains (U6), or only knows from its slaves that there is a cluster (J12). */
   readonly isLed: boolean;
   /** The slave that runs in the same process, if there is one. */

@@ -5,9 +5,16 @@ import type { Keeping } from '../message/admin.ts';
 export const serverName = (address?: string): string =>
   address === undefined ? 'the coordination server' : `coordination server ${address}`;
 
-export function keepingText({ leader, keepers, away, critical, hasMachines, trouble }: Keeping): string {
+export function keepingText({
+  leader,
+  keepers: voters,
+  away,
+  critical,
+  hasMachines,
+  trouble,
+}: Keeping): string {
   const leads = leader === undefined ? '' : `${leader} leads; `;
-  const here = `the metadata log is kept by ${listed(keepers)}`;
+  const here = `the metadata log is kept by ${listed(voters)}`;
   const gone = away === 0 ? '' : ` and ${away} more that cannot be reached`;
   const what = hasMachines === true ? 'machine' : 'directory';
   const warning = critical.length === 0 ? '' : `; do not lose the ${what} of ${listed(critical, 'or')} now`;

@@ -118,14 +118,14 @@ export class Attendants {
   }
 
   #greet(link: LinkId, attendance: Attendance): void {
-    const { keeper, port, peerPort, sentinelPort, advertise } = attendance;
+    const { keeper: voter, port, peerPort, sentinelPort, advertise } = attendance;
     const host = this.#options.hostOf(link);
     // We have called ourselves, to find our place in the list.
-    if (keeper.store === this.#options.own) return;
-    const place = { store: keeper.store, host, port: peerPort };
+    if (voter.store === this.#options.own) return;
+    const place = { store: voter.store, host, port: peerPort };
     const front = { host: advertise ?? plainHost(host), port, sentinelPort };
     const { meshName } = attendance;
-    const gateway = attendance.beside === undefined ? { store: keeper.store, port, meshName } : undefined;
+    const gateway = attendance.beside === undefined ? { store: voter.store, port, meshName } : undefined;
     this.#known.set(link, { place, gateway, front, users: 0 });
     const own = this.#options.ownHostOf(link);
     this.reachedAt ??= own && plainHost(own);

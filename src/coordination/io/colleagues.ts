@@ -18,7 +18,7 @@ import { serverName } from '../../common/text/keeping-text.ts';
 import { proverOf } from '../../common/io/store-key.ts';
 import { packageVersion } from '../../common/io/version.ts';
 import type { OwnDirectory } from '../../common/journal/io/own-directory.ts';
-import type { Keeper } from '../../common/journal/keeper.ts';
+import type { Voter } from '../../common/journal/voter.ts';
 import { areMajority } from '../../common/journal/votes.ts';
 import { attendanceClaim } from '../../common/message/claims.ts';
 import type { Attendance, DeclaredUsers, FromServer, ServerPorts } from '../../common/message/servers.ts';
@@ -41,7 +41,7 @@ import { noteSlackElsewhere, ownSlackMs } from '../../common/clocks/io/thread-la
 
 export interface ColleaguesOptions {
   readonly own: OwnDirectory;
-  readonly keeper: Keeper;
+  readonly keeper: Voter;
   readonly servers: readonly Address[];
   readonly place: number;
   /** Where others find this server. */
@@ -59,7 +59,7 @@ export interface ColleaguesOptions {
   readonly declarations: HeardDeclarations;
   /** They have changed. */
   readonly declared: (all: Declarations) => void;
-  /** One of them has asked our keeper. */
+  /** One of them has asked our voter. */
   readonly asked: () => void;
   /** One of them is gone. */
   readonly lost: () => void;
@@ -170,7 +170,7 @@ export class Colleagues {
   /** Whether the others that are here have a majority of the votes. After a restart, one of the two links comes later. */
   get areMajority(): boolean {
     const here = new Set([...this.attendants.stores, ...this.#others.stores]);
-    return areMajority(this.#options.keeper.mark.lists, (keeper) => here.has(keeper));
+    return areMajority(this.#options.keeper.mark.lists, (voter) => here.has(voter));
   }
 
   get listed(): readonly ListedServer[] {
@@ -187,7 +187,7 @@ export class Colleagues {
     const { standby, listed } = this;
     const former = listed.find(({ address }) => formatAddress(address) === standby.leader?.server);
     const callers = this.#options.leadership().callers.all.map(([, caller]) => caller);
-    return former && callers.find(({ keeper }) => keeper?.store === former.store)?.beside;
+    return former && callers.find(({ keeper: voter }) => voter?.store === former.store)?.beside;
   }
 
   /** All ports are open. */
@@ -310,7 +310,7 @@ export class Colleagues {
   }
 
   #attendance(): Attendance {
-    const { own, keeper, clusterId, ports, beside, zone } = this.#options;
+    const { own, keeper: voter, clusterId, ports, beside, zone } = this.#options;
     const { store, start } = own;
     const attendance: Attendance = {
       kind: 'attend',
@@ -319,7 +319,7 @@ export class Colleagues {
       isLed: this.#isLed,
       ...ports(),
       program: { version: packageVersion(), protocol: PROTOCOL, level: FEATURE_VERSION },
-      keeper: { store, mark: keeper.durable, proof: '' },
+      keeper: { store, mark: voter.durable, proof: '' },
       beside,
       zone,
       meshName: this.meshName,

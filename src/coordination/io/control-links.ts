@@ -20,9 +20,9 @@ import type { Link, LinkHandler } from '../../common/io/link.ts';
 import type { Log } from '../../common/io/log.ts';
 import { SeldomLine } from '../../common/io/seldom-line.ts';
 import { isProven } from '../../common/io/store-key.ts';
-import type { Answer, Question } from '../../common/journal/keeper.ts';
+import type { Answer, Question } from '../../common/journal/voter.ts';
 import { decodeAnswer, encodeKeeping, isOfKeeping } from '../../common/journal/keeping-codec.ts';
-import { isAttendanceProven, isKeeperProven, isRegistrationProven } from '../../common/message/claims.ts';
+import { isAttendanceProven, isVoterProven, isRegistrationProven } from '../../common/message/claims.ts';
 import {
   decodeFromServer,
   decodeFromSlave,
@@ -52,7 +52,7 @@ export interface LinkEvents {
   message(link: LinkId, message: FromSlave): void;
   /** Of another coordination server, which has proved that its directory is its own. */
   attended(link: LinkId, message: FromServer): void;
-  /** Of a keeper of the journal. */
+  /** Of a voter of the journal. */
   answer(link: LinkId, answer: Answer): void;
   closed(link: LinkId): void;
 }
@@ -250,7 +250,7 @@ export class ControlLinks {
   #isCredible(known: Known, registration: Registration): boolean {
     const { slave, store, boot } = registration;
     known.start = { slave, store: store as StoreId, bootNonce: boot.nonce }; // The codec has checked its form.
-    if (isRegistrationProven(registration, isProven) && isKeeperProven(registration, isProven)) return true;
+    if (isRegistrationProven(registration, isProven) && isVoterProven(registration, isProven)) return true;
     this.#turnedAway += 1;
     this.#complaints.warn(`${known.link.remote} claimed to be ${slave}, but could not prove it`);
     const why = 'it has not proved that its store is its own';

@@ -16,7 +16,7 @@ import type { CoordinationConfig } from '../../common/config/schema.ts';
 import { wallNow } from '../../common/io/clock.ts';
 import { invariant } from '../../common/invariant.ts';
 import { JOURNAL_CHECK_MS, type OwnDirectory, takeDirectory } from '../../common/journal/io/own-directory.ts';
-import { Keeper, KEEPER_KEYS } from '../../common/journal/keeper.ts';
+import { Voter, VOTER_KEYS } from '../../common/journal/voter.ts';
 import type { DurableStore } from '../../common/store/io/durable-store.ts';
 import { openDiskStore } from '../../common/store/io/disk-store.ts';
 import {
@@ -74,7 +74,7 @@ export interface JournalOptions {
 export interface JournalDirectory {
   readonly store: DurableStore;
   readonly own: OwnDirectory;
-  readonly keeper: Keeper;
+  readonly keeper: Voter;
   /** Whether a damaged one was set aside here. So there has been a cluster. */
   readonly hasLostJournal: boolean;
 }
@@ -109,7 +109,7 @@ async function openAt(dir: string, options: JournalOptions): Promise<JournalDire
     const found = journalIn(store, dir);
     const own = await takeDirectory(store);
     const before = found && { at: FIRST, lists: [[own.store]], isWhole: true };
-    return { store, own, keeper: new Keeper(own.store, store, before), hasLostJournal: hasSetAside(dir) };
+    return { store, own, keeper: new Voter(own.store, store, before), hasLostJournal: hasSetAside(dir) };
   } catch (error) {
     if (options.hasOthers && isDamage(causeOf(error))) await store.close();
     throw error;
@@ -229,11 +229,11 @@ export function journalIn(store: OrderedStore, dir: string): Journal | undefined
   }
 }
 
-/** Apart from what a keeper has without a journal. */
+/** Apart from what a voter has without a journal. */
 const isEmpty = (store: OrderedStore): boolean =>
   store
-    .range(Buffer.from([0]), Buffer.from([0xff]), { records: KEEPER_KEYS.length + 1, bytes: Infinity })
-    .every(({ key }) => KEEPER_KEYS.some((own) => own.equals(key)));
+    .range(Buffer.from([0]), Buffer.from([0xff]), { records: VOTER_KEYS.length + 1, bytes: Infinity })
+    .every(({ key }) => VOTER_KEYS.some((own) => own.equals(key)));
 
 /** Turns an error of the store into one that says what to do. Other errors are returned as they are. */
 function readable(error: unknown, dir: string): unknown {

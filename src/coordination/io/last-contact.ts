@@ -11,7 +11,7 @@ import { resolve } from 'node:path';
 
 import type { CoordinationConfig } from '../../common/config/schema.ts';
 import type { Log } from '../../common/io/log.ts';
-import type { Keeper } from '../../common/journal/keeper.ts';
+import type { Voter } from '../../common/journal/voter.ts';
 import type { Keeping } from '../../common/message/admin.ts';
 import { after, type Instant } from '../../common/time.ts';
 import { codeOf, messageOf } from '../../common/util/thrown.ts';
@@ -100,10 +100,10 @@ export class LastContact {
 }
 
 /** A single server has no others that could go on without it, so it is spared the file. */
-export const lastContactOf = (config: CoordinationConfig, keeper: Keeper, log: Log): LastContact =>
+export const lastContactOf = (config: CoordinationConfig, voter: Voter, log: Log): LastContact =>
   new LastContact({
     file: config.coordination.length > 1 ? resolve(config.dir, FILE) : undefined,
     confirmMs: Math.max(CONFIRM_MS_MIN, 2 * config.windowMs),
-    isVoter: () => keeper.mark.isWhole,
+    isVoter: () => voter.mark.isWhole,
     log,
   });

@@ -13,7 +13,7 @@ import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { CoordinationConfig } from '../../common/config/schema.ts';
 import { now, wallNow } from '../../common/io/clock.ts';
 import type { Log } from '../../common/io/log.ts';
-import type { Answer } from '../../common/journal/keeper.ts';
+import type { Answer } from '../../common/journal/voter.ts';
 import type { Keeping } from '../../common/message/admin.ts';
 import type { FromSlave, ToSlave } from '../../common/message/control.ts';
 import {
@@ -55,7 +55,7 @@ const ANSWER_MS = 4_000;
 const RESIGN_MS = 20;
 
 /** With `--keepers all`. More would only cost time: five outlive any two. */
-const KEEPERS_MAX = 5;
+const VOTERS_MAX = 5;
 
 export interface LeaderOptions {
   readonly config: CoordinationConfig;
@@ -113,16 +113,16 @@ export class Leader {
     } = options;
     this.#warning = new TroubleWarning(log);
     this.#lastContact = lastContactOf(config, directory.keeper, log);
-    const { own, keeper } = directory;
+    const { own, keeper: voter } = directory;
     const { ownHosts, place, address } = ownPlaceOf(config);
     this.#journals = new StartJournals(options, options.beside ?? address);
     this.#journal = this.#journals.next();
     this.#keyOf = heartbeatKeys(this.#journal.heartbeatSecret);
     this.#leadership = new Leadership({
-      own: keeper,
+      own: voter,
       clusterId: clusterIn(directory.store),
       leader: `${own.store}.${own.start}`,
-      most: config.keepers === 'all' ? KEEPERS_MAX : config.keepers,
+      most: config.keepers === 'all' ? VOTERS_MAX : config.keepers,
       startedAt: now(),
       company: () => this.#colleagues.company,
       address,
@@ -141,7 +141,7 @@ export class Leader {
     });
     this.#colleagues = new Colleagues({
       own,
-      keeper,
+      keeper: voter,
       servers: config.coordination,
       place,
       address,

@@ -15,7 +15,7 @@ import { dialLink, type Link, type LinkHandler } from '../../common/io/link.ts';
 import type { Log } from '../../common/io/log.ts';
 import { Redial } from '../../common/io/redial.ts';
 import type { StoreId } from '../../common/ids.ts';
-import type { Answer, Question } from '../../common/journal/keeper.ts';
+import type { Answer, Question } from '../../common/journal/voter.ts';
 import { decodeQuestion, encodeKeeping, isOfKeeping } from '../../common/journal/keeping-codec.ts';
 import {
   decodeToServer,

@@ -8,7 +8,7 @@ import { type Address, formatAddress } from '../../common/address.ts';
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { machineClock, now } from '../../common/io/clock.ts';
 import { packageVersion } from '../../common/io/version.ts';
-import type { Answer, Question } from '../../common/journal/keeper.ts';
+import type { Answer, Question } from '../../common/journal/voter.ts';
 import type { Attendance } from '../../common/message/servers.ts';
 import type { Usage, UsageReport } from '../../common/message/usage.ts';
 import type { View } from '../../common/view.ts';
@@ -141,7 +141,7 @@ export class Roster {
     const missing = new Set(this.#options.listed());
     // A server may have called twice, by our name and by our address, and may close either link.
     const servers = this.#options.leadership.callers.all.filter(([, caller]) => isServer(caller));
-    const links = new Map(servers.map(([link, { keeper }]) => [keeper?.store, link]));
+    const links = new Map(servers.map(([link, { keeper: voter }]) => [voter?.store, link]));
     const attending = [...this.#seen].flatMap(
       ([store, { address, beside, zone, version }]): ServerContact[] => {
         const contact = this.#contactAt(links.get(store), question);
@@ -176,18 +176,18 @@ export class Roster {
     const caller = link === undefined ? undefined : this.#options.leadership.callers.get(link);
     if (link === undefined || caller === undefined) return undefined;
     const answer = this.#answers.get(link);
-    const keeper = caller.keeper?.store;
+    const voter = caller.keeper?.store;
     return {
       host: this.#hostAt(caller.machine),
-      keeper,
+      keeper: voter,
       usage: this.#usages.of(link, now()),
       isHeard: question === undefined || (answer?.term === question.term && answer.number >= question.number),
-      isUpToDate: keeper !== undefined && this.#isUpToDate(keeper, question),
+      isUpToDate: voter !== undefined && this.#isUpToDate(voter, question),
     };
   }
 
-  #isUpToDate(keeper: StoreId, question: Asked | undefined): boolean {
-    return question === undefined || this.#options.leadership.leading.isSure(keeper, question.number);
+  #isUpToDate(voter: StoreId, question: Asked | undefined): boolean {
+    return question === undefined || this.#options.leadership.leading.isSure(voter, question.number);
   }
 
   #hostAt(machine: string): string {

@@ -1,7 +1,7 @@
 /** The connected slaves and coordination servers that are voters of the metadata log (journal), or could be. */
 import type { SlaveId, StoreId } from '../../common/ids.ts';
-import { keepersOf, type List } from '../../common/journal/votes.ts';
-import type { KeeperClaim, Program, Registration } from '../../common/message/control.ts';
+import { votersOf, type List } from '../../common/journal/votes.ts';
+import type { VoterClaim, Program, Registration } from '../../common/message/control.ts';
 import type { Instant } from '../../common/time.ts';
 import type { LinkId } from '../state.ts';
 
@@ -10,7 +10,7 @@ export interface Caller {
   readonly name: string;
   readonly clusterId: string | undefined;
   /** Undefined: a slave without a disk, or of an earlier version. */
-  readonly keeper: KeeperClaim | undefined;
+  readonly keeper: VoterClaim | undefined;
   /** Where it runs. */
   readonly machine: string;
   readonly zone?: string | undefined;
@@ -61,12 +61,12 @@ export class Callers {
   /** Slaves that belong to a cluster whose journal others may keep. */
   get members(): readonly SlaveId[] {
     return this.registrations
-      .filter(([, { clusterId, keeper }]) => clusterId !== undefined && keeper !== undefined)
+      .filter(([, { clusterId, keeper: voter }]) => clusterId !== undefined && voter !== undefined)
       .map(([, { slave }]) => slave);
   }
 
-  isLed(keeper: StoreId): boolean {
-    return this.all.some(([, one]) => one.keeper?.store === keeper && one.isLed);
+  isLed(voter: StoreId): boolean {
+    return this.all.some(([, one]) => one.keeper?.store === voter && one.isLed);
   }
 
   /** The cluster to which most belong. */
@@ -79,17 +79,19 @@ export class Callers {
 
   /**
    * Those of this cluster. Whoever has lost his data says no more to which one he belongs, but may have kept his copy of the
-   * journal. `lists`: of keepers that we know.
+   * journal. `lists`: of voters that we know.
    */
   of(cluster: string | undefined, lists: readonly List[]): readonly Called[] {
-    const named = keepersOf([
+    const named = votersOf([
       ...lists,
-      ...this.all.flatMap(([, { clusterId, keeper }]) => (clusterId === cluster && keeper?.mark.lists) || []),
+      ...this.all.flatMap(
+        ([, { clusterId, keeper: voter }]) => (clusterId === cluster && voter?.mark.lists) || [],
+      ),
     ]);
-    const isBlank = ({ clusterId, keeper }: Caller): boolean =>
+    const isBlank = ({ clusterId, keeper: voter }: Caller): boolean =>
       clusterId === undefined &&
-      keeper !== undefined &&
-      (keeper.mark.lists.length === 0 || named.has(keeper.store));
+      voter !== undefined &&
+      (voter.mark.lists.length === 0 || named.has(voter.store));
     return this.all.filter(([, one]) => one.clusterId === cluster || isBlank(one));
   }
 }

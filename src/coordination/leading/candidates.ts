@@ -1,9 +1,9 @@
 /** Which directories could be voters of the metadata log: our own, those of other servers, and those of slaves that are alive. */
 import type { SlaveId, StoreId } from '../../common/ids.ts';
-import { keepersOf, type List } from '../../common/journal/votes.ts';
+import { votersOf, type List } from '../../common/journal/votes.ts';
 import type { View } from '../../common/view.ts';
 import type { Called } from './callers.ts';
-import type { Seat } from './seats.ts';
+import type { Vote } from './voter-choice.ts';
 
 /** The coordination server's own machine. */
 export const HERE = '';
@@ -18,31 +18,31 @@ interface Reign {
   readonly beside: ReadonlySet<SlaveId | undefined>;
 }
 
-export function candidatesOf(callers: readonly Called[], view: View, reign: Reign): readonly Seat[] {
-  const seats = new Map<StoreId, Seat>();
+export function candidatesOf(callers: readonly Called[], view: View, reign: Reign): readonly Vote[] {
+  const votes = new Map<StoreId, Vote>();
   for (const called of callers) {
-    const seat = seatOf(called, view, reign);
-    if (seat !== undefined) seats.set(seat.keeper, seat);
+    const vote = voteOf(called, view, reign);
+    if (vote !== undefined) votes.set(vote.keeper, vote);
   }
-  const { own: keeper, zone } = reign;
-  seats.set(keeper, { keeper, machine: HERE, zone, isServer: true, isLeaving: false });
-  return [...seats.values()];
+  const { own: voter, zone } = reign;
+  votes.set(voter, { keeper: voter, machine: HERE, zone, isServer: true, isLeaving: false });
+  return [...votes.values()];
 }
 
-function seatOf(
-  [, { registration, keeper, machine, zone, clusterId }]: Called,
+function voteOf(
+  [, { registration, keeper: voter, machine, zone, clusterId }]: Called,
   { slaves, clusterId: ours }: View,
   { term, lists, beside }: Reign,
-): Seat | undefined {
+): Vote | undefined {
   // One with a later term would refuse everything that we write.
-  if (keeper === undefined || keeper.mark.term > term) return undefined;
-  const seat = { keeper: keeper.store, machine, zone, isServer: false };
+  if (voter === undefined || voter.mark.term > term) return undefined;
+  const vote = { keeper: voter.store, machine, zone, isServer: false };
   if (registration === undefined)
-    return [undefined, ours].includes(clusterId) ? { ...seat, isServer: true, isLeaving: false } : undefined;
+    return [undefined, ours].includes(clusterId) ? { ...vote, isServer: true, isLeaving: false } : undefined;
   const record = slaves.get(registration.slave);
   // It has left the cluster already.
-  if (record === undefined && keepersOf(lists).has(keeper.store)) return { ...seat, isLeaving: true };
-  // Whoever was refused has no seat, even if he names a slave that is here.
+  if (record === undefined && votersOf(lists).has(voter.store)) return { ...vote, isLeaving: true };
+  // Whoever was refused has no vote, even if he names a slave that is here.
   if (record?.store !== registration.store || record.stage === 'dead') return undefined;
-  return { ...seat, isLeaving: record.stage === 'draining' || beside.has(record.id) };
+  return { ...vote, isLeaving: record.stage === 'draining' || beside.has(record.id) };
 }

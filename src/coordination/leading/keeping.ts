@@ -1,6 +1,6 @@
-/** The status of the metadata quorum: its voters (keepers), which must not be lost now, and what it waits for. */
+/** The status of the metadata quorum: its voters, which must not be lost now, and what it waits for. */
 import type { SlaveId, StoreId } from '../../common/ids.ts';
-import { areMajority, keepersOf, type List } from '../../common/journal/votes.ts';
+import { areMajority, votersOf, type List } from '../../common/journal/votes.ts';
 import type { Keeping } from '../../common/message/admin.ts';
 
 interface Place {
@@ -8,22 +8,22 @@ interface Place {
   readonly machine: string;
 }
 
-/** `placeOf`: undefined if the keeper cannot be reached. */
+/** `placeOf`: undefined if the voter cannot be reached. */
 export function keepingOf(
   lists: readonly List[],
-  placeOf: (keeper: StoreId) => Place | undefined,
+  placeOf: (voter: StoreId) => Place | undefined,
   trouble: string | undefined,
 ): Keeping {
-  const all = [...keepersOf(lists)];
-  const here = new Map(all.flatMap((keeper) => [[keeper, placeOf(keeper)] as const]));
+  const all = [...votersOf(lists)];
+  const here = new Map(all.flatMap((voter) => [[voter, placeOf(voter)] as const]));
   const places = [...here.values()].filter((place) => place !== undefined);
   const hasMachines = new Set(places.map(({ machine }) => machine)).size > 1;
   // With one machine, only its directories can be lost one by one.
   const isLost = (one: Place, other: Place): boolean =>
     hasMachines ? one.machine === other.machine : one === other;
   const isNeeded = (lost: Place): boolean =>
-    !areMajority(lists, (keeper) => {
-      const place = here.get(keeper);
+    !areMajority(lists, (voter) => {
+      const place = here.get(voter);
       return place !== undefined && !isLost(lost, place);
     });
   const isFirst = (place: Place): boolean => places.find((other) => isLost(place, other)) === place;
@@ -38,7 +38,7 @@ export function keepingOf(
 
 interface Company {
   readonly lists: readonly List[];
-  readonly isHere: (keeper: StoreId) => boolean;
+  readonly isHere: (voter: StoreId) => boolean;
   /** Slaves of a cluster that are here. */
   readonly members: readonly SlaveId[];
   /** How many coordination servers there are, and how many of them are here. */
@@ -53,7 +53,7 @@ export function troubleOf({ lists, isHere, members, servers }: Company): string 
     return servers.here * 2 > servers.all
       ? undefined
       : `there is no cluster yet: the first coordination server bootstraps one when a majority of the ${servers.all} is up`;
-  // While keepers change there are two lists, and each needs a majority of its own.
+  // While voters change there are two lists, and each needs a majority of its own.
   const short = lists.find((list) => !areMajority([list], isHere));
   if (short === undefined) return undefined;
   return (

@@ -1,7 +1,7 @@
 /**
- * A node in the leader election: connects `leading.ts` with the voters (keepers) of the metadata log (journal).
+ * A node in the leader election: connects `leading.ts` with the voters of the metadata log (journal).
  *
- *     slaves register, ─► their keepers ─► a majority is here, ─► the newest journal ─► `leads`
+ *     slaves register, ─► their voters ─► a majority is here, ─► the newest journal ─► `leads`
  *     servers attend       │                and hears no leader
  *                          └─ nobody knows a journal ─► a new cluster
  *
@@ -11,8 +11,8 @@
  * needs one, and never while a slave is here that belongs to another.
  */
 import type { SlaveId, StoreId } from '../../common/ids.ts';
-import type { Answer, Keeper, Question } from '../../common/journal/keeper.ts';
-import { keepersOf } from '../../common/journal/votes.ts';
+import type { Answer, Voter, Question } from '../../common/journal/voter.ts';
+import { votersOf } from '../../common/journal/votes.ts';
 import { FEATURE_VERSION, versionHas, featureVersionOf } from '../../common/feature-version.ts';
 import { serverName } from '../../common/text/keeping-text.ts';
 import type { Keeping } from '../../common/message/admin.ts';
@@ -22,7 +22,7 @@ import type { Change } from '../../common/store/ordered-store.ts';
 import { after, type Instant } from '../../common/time.ts';
 import type { View } from '../../common/view.ts';
 import type { LinkId } from '../state.ts';
-import { AbsentKeepers } from './absent-keepers.ts';
+import { AbsentVoters } from './absent-voters.ts';
 import { type Caller, Callers } from './callers.ts';
 import { candidatesOf, HERE } from './candidates.ts';
 import { Hearing } from './hearing.ts';
@@ -57,7 +57,7 @@ const UNHEARD_WINDOWS = 2;
 /** How often to look for the journal, and whether other directories should keep it. */
 const LOOK_EVERY_MS = 400;
 
-/** The same while keepers come, go or are silent: until the new ones are there, the journal stands fewer deaths. */
+/** The same while voters come, go or are silent: until the new ones are there, the journal stands fewer deaths. */
 const LOOK_SOON_MS = 200;
 
 /**
@@ -91,7 +91,7 @@ export const ALONE: Company = { place: 0, servers: 1 };
 export const isAlone = ({ place, servers }: Company): boolean => place === 0 && servers === 1;
 
 export interface LeadershipOptions {
-  readonly own: Keeper;
+  readonly own: Voter;
   /** The cluster of the journal in our own directory. */
   readonly clusterId: string | undefined;
   /** Names this start of the server. */
@@ -124,7 +124,7 @@ export class Leadership {
   readonly #options: LeadershipOptions;
   readonly #leading: Leading;
   readonly #callers = new Callers();
-  readonly #absent = new AbsentKeepers();
+  readonly #absent = new AbsentVoters();
   readonly #hearing: Hearing;
   readonly #resigning: Resigning;
   /** What the other servers were told. */
@@ -133,7 +133,7 @@ export class Leadership {
   #heard: { readonly term: number; readonly at: Instant };
   #isLooking = false;
   #view: View | undefined;
-  /** The keepers with which we are in contact, and over which link. */
+  /** The voters with which we are in contact, and over which link. */
   #greeted: ReadonlyMap<StoreId, LinkId> = new Map();
   /** When a new cluster begins if nobody knows a journal. */
   #foundsAt: Instant;
@@ -149,7 +149,7 @@ export class Leadership {
     this.#resigning = new Resigning(options.beside);
     this.#leading = new Leading(own, leader, {
       ...hands,
-      isLed: (keeper) => this.#callers.isLed(keeper),
+      isLed: (voter) => this.#callers.isLed(voter),
       slackMs: () => (options.slackMs?.() ?? 0) + this.#hearing.backoffMs,
     });
   }
@@ -174,19 +174,19 @@ export class Leadership {
     this.#awaitCluster(now);
     const isWanted = this.#callers.registrations.length > 0 || this.#options.isWanted();
     if (isWanted && this.#mayFound && !this.#leading.isKnown && now >= this.#foundsAt) this.#leading.found();
-    this.#seat();
+    this.#vote();
     if (this.mustResign(now)) this.#resign(now);
     if (this.#leading.isLeading) this.#askAround(now);
     this.#go(now);
     this.#partings = this.#partings.filter((parting) => !this.#part(parting));
-    if (this.#leading.isLeading) return this.#leading.isSeated ? LOOK_EVERY_MS : LOOK_SOON_MS;
+    if (this.#leading.isLeading) return this.#leading.isEstablished ? LOOK_EVERY_MS : LOOK_SOON_MS;
     const quietMs = this.#hearing.quietUntil - now;
     if (quietMs > 0) return quietMs;
     const due = this.#standsAt(now) - now;
     return due > 0 ? Math.min(LOOK_EVERY_MS, due) : LOOK_EVERY_MS;
   }
 
-  /** Stands if it may, or goes on with a change of keepers. */
+  /** Stands if it may, or goes on with a change of voters. */
   #go(now: Instant): void {
     const mayStand = (): boolean => now >= this.#standsAt(now) && !this.#defers(now);
     if (this.#isLooking && (this.#leading.isLeading || mayStand())) this.#leading.tick(now);
@@ -207,7 +207,7 @@ export class Leadership {
 
   /** Whether it leads on a sick machine, and will give way at its next look (U6). */
   mustResign(now: Instant): boolean {
-    const others = new Set(this.#callers.servers.map(([, { keeper }]) => keeper?.store));
+    const others = new Set(this.#callers.servers.map(([, { keeper: voter }]) => voter?.store));
     const isDispensable = 2 * others.size > this.#options.company().servers;
     return this.#resigning.isDue(this.#otherBesides, now) && this.#leading.isLeading && isDispensable;
   }
@@ -227,8 +227,8 @@ export class Leadership {
   }
 
   #defers(now: Instant): boolean {
-    const hasJustCome = ({ keeper, since }: Caller): boolean =>
-      keeper?.mark.isWhole === true && now < after(since, DEFERENCE_MS);
+    const hasJustCome = ({ keeper: voter, since }: Caller): boolean =>
+      voter?.mark.isWhole === true && now < after(since, DEFERENCE_MS);
     return !this.#options.own.mark.isWhole && this.#callers.servers.some(([, one]) => hasJustCome(one));
   }
 
@@ -279,9 +279,9 @@ export class Leadership {
     this.#leading.surely(() => {
       this.#heard = { term, at: now };
     });
-    const keepers = keepersOf(lists);
-    for (const [link, { keeper }] of this.#callers.servers)
-      if (keeper !== undefined && !keepers.has(keeper.store))
+    const voters = votersOf(lists);
+    for (const [link, { keeper: voter }] of this.#callers.servers)
+      if (voter !== undefined && !voters.has(voter.store))
         this.#options.ask(link, { kind: 'sure', term, number: 0 });
     if (now > this.#answersDue(this.#heard.at, UNHEARD_WINDOWS)) this.#leading.stepDown();
   }
@@ -308,9 +308,9 @@ export class Leadership {
     const { own } = this.#options;
     const ownName = this.name ?? serverName();
     const places = new Map([[own.store, { name: ownName, machine: HERE }]]);
-    for (const [, { keeper, name, machine }] of this.#callers.all)
-      if (keeper !== undefined) places.set(keeper.store, { name, machine });
-    const keeping = keepingOf(this.#leading.lists, (keeper) => places.get(keeper), this.trouble);
+    for (const [, { keeper: voter, name, machine }] of this.#callers.all)
+      if (voter !== undefined) places.set(voter.store, { name, machine });
+    const keeping = keepingOf(this.#leading.lists, (voter) => places.get(voter), this.trouble);
     return this.#leading.isLeading ? { leader: this.name, ...keeping } : keeping;
   }
 
@@ -325,7 +325,7 @@ export class Leadership {
     const { place, servers } = this.#options.company();
     return troubleOf({
       lists: this.#leading.lists,
-      isHere: (keeper) => keeper === this.#options.own.store || this.#greeted.has(keeper),
+      isHere: (voter) => voter === this.#options.own.store || this.#greeted.has(voter),
       members: this.#callers.members,
       servers: { all: servers, here: Number(place < servers) + this.#callers.servers.length },
     });
@@ -345,11 +345,11 @@ export class Leadership {
     { registration, machine }: { readonly registration: Registration; readonly machine: string },
     now: Instant,
   ): void {
-    const { slave: name, clusterId, keeper, program, zone } = registration;
+    const { slave: name, clusterId, keeper: voter, program, zone } = registration;
     const caller = {
       name,
       clusterId,
-      keeper,
+      keeper: voter,
       machine,
       zone,
       registration,
@@ -369,11 +369,11 @@ export class Leadership {
     }: { readonly attendance: Attendance; readonly machine: string; readonly name: string },
     now: Instant,
   ): void {
-    const { clusterId, keeper, isLed, program, beside, zone } = attendance;
+    const { clusterId, keeper: voter, isLed, program, beside, zone } = attendance;
     const caller = {
       ...where,
       clusterId,
-      keeper,
+      keeper: voter,
       isLed,
       program,
       beside,
@@ -405,7 +405,7 @@ export class Leadership {
     this.#go(now);
   }
 
-  /** Another server asks our own keeper, over the link that we have opened to it. `server`: the name of that link. */
+  /** Another server asks our own voter, over the link that we have opened to it. `server`: the name of that link. */
   asked(server: string, question: Question, answer: (answer: Answer) => void, now: Instant): void {
     const { own } = this.#options;
     const { kind, term } = question;
@@ -447,7 +447,7 @@ export class Leadership {
   /** So much sooner than where all are to meet a slave is sent on. */
   #soonerMs(link: LinkId): number {
     const { own, chance } = this.#options;
-    const isHere = this.#callers.servers.every(([, { keeper }]) => !keeper || own.store < keeper.store);
+    const isHere = this.#callers.servers.every(([, { keeper: voter }]) => !voter || own.store < voter.store);
     if (isHere) return 0;
     return own.mark.isWhole ? ((link * GOLDEN + chance) % 1) * SPREAD_MS : SHORTER_MS;
   }
@@ -466,26 +466,26 @@ export class Leadership {
   }
 
   /**
-   * Keeps in contact with the keepers of our cluster. One that has called twice is asked over the later link, and over the
+   * Keeps in contact with the voters of our cluster. One that has called twice is asked over the later link, and over the
    * earlier one again when that has ended. `anew`: it has just called.
    */
   #greet(anew?: StoreId): void {
     const here = new Map<StoreId, { readonly link: LinkId; readonly open: () => void }>();
-    for (const [link, { keeper }] of this.#callers.of(this.#cluster, this.#leading.lists)) {
-      if (keeper === undefined) continue;
+    for (const [link, { keeper: voter }] of this.#callers.of(this.#cluster, this.#leading.lists)) {
+      if (voter === undefined) continue;
       const ask = (question: Question): void => this.#options.ask(link, question);
-      const open = (): void => this.#leading.opened(keeper.store, keeper.mark, ask);
-      here.set(keeper.store, { link, open });
+      const open = (): void => this.#leading.opened(voter.store, voter.mark, ask);
+      here.set(voter.store, { link, open });
     }
-    for (const keeper of this.#greeted.keys()) if (!here.has(keeper)) this.#leading.closed(keeper);
-    for (const [keeper, { link, open }] of here)
-      if (keeper === anew || this.#greeted.get(keeper) !== link) open();
-    this.#greeted = new Map([...here].map(([keeper, { link }]) => [keeper, link]));
+    for (const voter of this.#greeted.keys()) if (!here.has(voter)) this.#leading.closed(voter);
+    for (const [voter, { link, open }] of here)
+      if (voter === anew || this.#greeted.get(voter) !== link) open();
+    this.#greeted = new Map([...here].map(([voter, { link }]) => [voter, link]));
   }
 
   answered(link: LinkId, answer: Answer, now: Instant): void {
-    const keeper = this.#callers.get(link)?.keeper;
-    if (keeper !== undefined) this.#leading.answered(keeper.store, answer, now);
+    const voter = this.#callers.get(link)?.keeper;
+    if (voter !== undefined) this.#leading.answered(voter.store, answer, now);
   }
 
   /** Writes to the journal. `then` is called when that is durable. Only for a server that leads. */
@@ -507,8 +507,8 @@ export class Leadership {
     const caller = this.#callers.get(link);
     // It is gone already.
     if (caller === undefined) return true;
-    const { keeper } = caller;
-    if (keeper !== undefined && keepersOf(this.#leading.lists).has(keeper.store)) return false;
+    const { keeper: voter } = caller;
+    if (voter !== undefined && votersOf(this.#leading.lists).has(voter.store)) return false;
     this.surely(then);
     return true;
   }
@@ -518,12 +518,12 @@ export class Leadership {
     this.#resigning.follow(view);
   }
 
-  #seat(): void {
+  #vote(): void {
     const { own, most, zone } = this.#options;
     const view = this.#view;
     if (view === undefined) return;
     const { term, lists } = this.#leading;
-    const seats = candidatesOf(this.#callers.all, view, {
+    const votes = candidatesOf(this.#callers.all, view, {
       own: own.store,
       zone,
       term,
@@ -531,10 +531,10 @@ export class Leadership {
       beside: this.#beside,
     });
     const servers = this.#callers.servers.map(([, caller]) => caller);
-    const kept = this.#absent.seatsOf({ lists, seats, servers, listed: this.#options.company().servers });
+    const kept = this.#absent.votesOf({ lists, votes, servers, listed: this.#options.company().servers });
     const { windowMs } = view.settings;
     const isReplicated = versionHas(featureVersionOf(view), 'replicated-journal');
-    this.#leading.seat({ seats: [...seats, ...kept], most: isReplicated ? most : 1, windowMs });
+    this.#leading.vote({ votes: [...votes, ...kept], most: isReplicated ? most : 1, windowMs });
   }
 
   get #beside(): ReadonlySet<SlaveId | undefined> {

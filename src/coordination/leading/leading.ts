@@ -1,7 +1,7 @@
 /**
- * Leader election: how a coordination server comes to lead, and who the voters (keepers) of the metadata log are meanwhile.
+ * Leader election: how a coordination server comes to lead, and who the voters of the metadata log are meanwhile.
  *
- *     looking ──(a majority of the keepers is here)──► asking ──(it supports us)──► fetching ──► leading
+ *     looking ──(a majority of the voters is here)──► asking ──(it supports us)──► fetching ──► leading
  *        │                                               └─(too late)─► looking      the newest journal
  *        └──(nobody knows a journal)──► leading a new cluster
  *
@@ -9,12 +9,12 @@
  * with the others. This is a part without timers and sockets: the server and the simulation move it.
  */
 import type { StoreId } from '../../common/ids.ts';
-import type { Answer, JournalPart, Keeper } from '../../common/journal/keeper.ts';
+import type { Answer, JournalPart, Voter } from '../../common/journal/voter.ts';
 import { compare, knownOf, type List, type Mark, newestOf, newestWhere } from '../../common/journal/votes.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
 import { after, type Instant } from '../../common/time.ts';
 import type { LastCandidacy } from './hearing.ts';
-import { Reseating, type Seating } from './reseating.ts';
+import { VoterChange, type Seating } from './voter-change.ts';
 import { type Ask, Writer } from './writer.ts';
 
 /** After this time without enough answers it is tried again. */
@@ -27,8 +27,8 @@ export interface Hands {
   leads(source: Source): void;
   /** Another server leads, or wants to. From now on this one looks for the journal again. */
   deposed(): void;
-  /** Whether this keeper hears another leader, and so would not support us (J9). */
-  isLed?(keeper: StoreId): boolean;
+  /** Whether this voter hears another leader, and so would not support us (J9). */
+  isLed?(voter: StoreId): boolean;
   /** How much longer than usual answers may take (U9). */
   readonly slackMs?: (() => number) | undefined;
 }
@@ -48,19 +48,19 @@ interface Candidacy {
   readonly marks: Map<StoreId, Mark>;
   /** The others are gone for good: whoever is here is enough (J13). */
   readonly isRescue: boolean;
-  /** The newest journal is on its way from this keeper to our directory. */
+  /** The newest journal is on its way from this voter to our directory. */
   from: StoreId | undefined;
 }
 
 /** A candidacy that cannot succeed any more, as after a split vote, ends at once (J9). */
-function noteRefusal(candidacy: Candidacy, keeper: StoreId, now: Instant): void {
-  candidacy.possible.delete(keeper);
+function noteRefusal(candidacy: Candidacy, voter: StoreId, now: Instant): void {
+  candidacy.possible.delete(voter);
   const isLost = !candidacy.isRescue && newestOf(candidacy.possible) === undefined;
   if (isLost && now < candidacy.until) candidacy.until = now;
 }
 
 export class Leading {
-  readonly #own: Keeper;
+  readonly #own: Voter;
   readonly #leader: string;
   readonly #hands: Hands;
   readonly #contacts = new Map<StoreId, Contact>();
@@ -71,14 +71,14 @@ export class Leading {
   #writer: Writer | undefined;
   /** Who has votes from our first change on, if that is not whoever had them before. */
   #firstLists: readonly List[] | undefined;
-  readonly #reseating: Reseating;
+  readonly #voterChange: VoterChange;
 
   /** `leader` names this start of the server. */
-  constructor(own: Keeper, leader: string, hands: Hands) {
+  constructor(own: Voter, leader: string, hands: Hands) {
     this.#own = own;
     this.#leader = leader;
     this.#hands = hands;
-    this.#reseating = new Reseating(own.store);
+    this.#voterChange = new VoterChange(own.store);
   }
 
   /** Under which term it leads. */
@@ -99,9 +99,9 @@ export class Leading {
     return this.#writer?.isSettled === true;
   }
 
-  /** Whether the journal has all the keepers that it should have, and hears them. */
-  get isSeated(): boolean {
-    return this.isSettled && this.#reseating.isDone;
+  /** Whether the journal has all the voters that it should have, and hears them. */
+  get isEstablished(): boolean {
+    return this.isSettled && this.#voterChange.isDone;
   }
 
   /** Who has votes. */
@@ -114,9 +114,9 @@ export class Leading {
     return this.#writer?.asked ?? 0;
   }
 
-  /** Whether this keeper has every change, and has answered since that question. */
-  isSure(keeper: StoreId, since: number): boolean {
-    return this.#writer?.isSure(keeper, since) === true;
+  /** Whether this voter has every change, and has answered since that question. */
+  isSure(voter: StoreId, since: number): boolean {
+    return this.#writer?.isSure(voter, since) === true;
   }
 
   /** Whether anybody knows of a journal. */
@@ -130,12 +130,12 @@ export class Leading {
     this.#lead(this.#nextTerm(this.#marks()), 'nobody');
   }
 
-  /** Looks whether the journal can be found, or goes on with a change of keepers. */
+  /** Looks whether the journal can be found, or goes on with a change of voters. */
   tick(now: Instant): void {
-    if (this.#writer !== undefined) return this.#reseating.go(this.#writer, now);
+    if (this.#writer !== undefined) return this.#voterChange.go(this.#writer, now);
     if (this.#candidacy !== undefined && now < this.#candidacy.until) return;
     this.#candidacy = undefined;
-    const free = new Map([...this.#marks()].filter(([keeper]) => this.#hands.isLed?.(keeper) !== true));
+    const free = new Map([...this.#marks()].filter(([voter]) => this.#hands.isLed?.(voter) !== true));
     if (newestOf(free) !== undefined) this.#stand(now, false);
   }
 
@@ -168,32 +168,32 @@ export class Leading {
       from: undefined,
     };
     this.#candidacy = candidacy;
-    // Our own disk first. So no other keeper ever knows of a term of ours that we have forgotten.
+    // Our own disk first. So no other voter ever knows of a term of ours that we have forgotten.
     const question = { kind: 'support', term, leader: this.#leader } as const;
     this.#own.hear(question, (answer) => {
       if (this.#candidacy !== candidacy) return;
-      for (const keeper of asked) this.#contacts.get(keeper)?.ask(question);
+      for (const voter of asked) this.#contacts.get(voter)?.ask(question);
       this.answered(this.#own.store, answer, now);
     });
   }
 
   /** A directory that keeps the journal, or could. */
-  opened(keeper: StoreId, mark: Mark, ask: Ask): void {
-    this.#contacts.set(keeper, { mark, ask });
-    this.#writer?.opened(keeper, mark, ask);
+  opened(voter: StoreId, mark: Mark, ask: Ask): void {
+    this.#contacts.set(voter, { mark, ask });
+    this.#writer?.opened(voter, mark, ask);
   }
 
-  closed(keeper: StoreId): void {
-    this.#contacts.delete(keeper);
-    this.#writer?.closed(keeper);
+  closed(voter: StoreId): void {
+    this.#contacts.delete(voter);
+    this.#writer?.closed(voter);
   }
 
-  answered(keeper: StoreId, answer: Answer, now: Instant): void {
+  answered(voter: StoreId, answer: Answer, now: Instant): void {
     if (this.#writer !== undefined) {
-      this.#writer.answered(keeper, answer);
-      if (answer.kind === 'is-sure') this.#reseating.go(this.#writer, now);
-    } else if (answer.kind === 'supported') this.#onSupported(keeper, answer, now);
-    else if (answer.kind === 'journal') this.#onFetched(keeper, answer);
+      this.#writer.answered(voter, answer);
+      if (answer.kind === 'is-sure') this.#voterChange.go(this.#writer, now);
+    } else if (answer.kind === 'supported') this.#onSupported(voter, answer, now);
+    else if (answer.kind === 'journal') this.#onFetched(voter, answer);
   }
 
   /** Only while it leads. */
@@ -208,13 +208,13 @@ export class Leading {
     this.#writer?.surely(then);
   }
 
-  seat(seating: Seating): void {
-    this.#reseating.seat(seating);
+  vote(seating: Seating): void {
+    this.#voterChange.vote(seating);
   }
 
   /** Of our own directory, and of those whom it knows. */
   #marks(): ReadonlyMap<StoreId, Mark> {
-    const marks = new Map([...this.#contacts].map(([keeper, { mark }]) => [keeper, mark]));
+    const marks = new Map([...this.#contacts].map(([voter, { mark }]) => [voter, mark]));
     const { store, mark } = this.#own;
     return knownOf(marks.set(store, mark), mark);
   }
@@ -223,15 +223,15 @@ export class Leading {
     return 1 + Math.max(this.#highest, ...[...marks.values()].map(({ term }) => term));
   }
 
-  #onSupported(keeper: StoreId, { term, isGiven, mark }: Answer & { kind: 'supported' }, now: Instant): void {
+  #onSupported(voter: StoreId, { term, isGiven, mark }: Answer & { kind: 'supported' }, now: Instant): void {
     const candidacy = this.#candidacy;
-    if (candidacy?.asked.has(keeper) !== true) return;
+    if (candidacy?.asked.has(voter) !== true) return;
     this.#highest = Math.max(this.#highest, mark.term);
-    const contact = this.#contacts.get(keeper);
-    if (contact !== undefined) this.#contacts.set(keeper, { ...contact, mark });
+    const contact = this.#contacts.get(voter);
+    if (contact !== undefined) this.#contacts.set(voter, { ...contact, mark });
     if (candidacy.term !== term || candidacy.from !== undefined) return;
-    if (!isGiven) return noteRefusal(candidacy, keeper, now);
-    candidacy.marks.set(keeper, mark);
+    if (!isGiven) return noteRefusal(candidacy, voter, now);
+    candidacy.marks.set(voter, mark);
     const isEnough = candidacy.isRescue && candidacy.marks.size === candidacy.asked.size;
     if (isEnough || newestOf(candidacy.marks) !== undefined) this.#takeNewest(candidacy);
   }
@@ -248,9 +248,9 @@ export class Leading {
   }
 
   /** The newest journal has come. It replaces whatever is in our directory. */
-  #onFetched(keeper: StoreId, part: JournalPart): void {
+  #onFetched(voter: StoreId, part: JournalPart): void {
     const candidacy = this.#candidacy;
-    if (candidacy?.from !== keeper || part.term !== candidacy.term) return;
+    if (candidacy?.from !== voter || part.term !== candidacy.term) return;
     this.#source = 'others';
     this.#own.hear({ ...part, leader: this.#leader }, (answer) => {
       const isThere = answer.kind === 'kept' && compare(answer.mark.at, part.at) === 0;
@@ -265,7 +265,7 @@ export class Leading {
     const deposed = (): void => this.#stepAside(writer);
     const writer = new Writer({ term, leader: this.#leader, own: this.#own, deposed });
     this.#writer = writer;
-    for (const [keeper, { mark, ask }] of this.#contacts) writer.opened(keeper, mark, ask);
+    for (const [voter, { mark, ask }] of this.#contacts) writer.opened(voter, mark, ask);
     // One of them may have supported somebody else meanwhile.
     if (this.#writer === writer) this.#hands.leads(source);
   }

@@ -1,12 +1,12 @@
 /**
- * Replicates the metadata log (journal): each change goes to the disks of all voters (keepers), and is committed when a
+ * Replicates the metadata log (journal): each change goes to the disks of all voters, and is committed when a
  * quorum has it (J1).
  *
  *     commit ─► change 8 ─┬─► own disk ─┐
- *                         ├─► keeper a ─┼─► majority: done, in order
- *                         └─► keeper b ─┘
+ *                         ├─► voter a ─┼─► majority: done, in order
+ *                         └─► voter b ─┘
  *
- * A keeper that does not stand where a change begins is sent the whole journal (J2). That comes from our own disk, so
+ * A voter that does not stand where a change begins is sent the whole journal (J2). That comes from our own disk, so
  * our own disk must have a change of this term first.
  *
  * Invariant: `then` of a commit is called when it is durable, after that of all earlier ones, and never if another server
@@ -14,11 +14,11 @@
  */
 import { Deque } from '../../common/util/deque.ts';
 import type { StoreId } from '../../common/ids.ts';
-import type { Answer, JournalPart, Keeper, Question } from '../../common/journal/keeper.ts';
+import type { Answer, JournalPart, Voter, Question } from '../../common/journal/voter.ts';
 import {
   areMajority,
   compare,
-  keepersOf,
+  votersOf,
   type List,
   type Mark,
   type Position,
@@ -27,7 +27,7 @@ import type { Change } from '../../common/store/ordered-store.ts';
 
 export type Ask = (question: Question) => void;
 
-/** A keeper with which we are in contact. */
+/** A voter with which we are in contact. */
 interface Contact {
   readonly ask: Ask;
   /** Where it stood when it last said so. */
@@ -52,8 +52,8 @@ export interface Reign {
   readonly term: number;
   /** This start of the server. */
   readonly leader: string;
-  readonly own: Keeper;
-  /** Called when a keeper supports a later term: somebody else leads, or wants to. */
+  readonly own: Voter;
+  /** Called when a voter supports a later term: somebody else leads, or wants to. */
   readonly deposed: () => void;
 }
 
@@ -70,7 +70,7 @@ export class Writer {
   readonly #words = new Deque<{ readonly number: number; readonly then: () => void }>();
   #isOver = false;
 
-  /** Our own keeper has the journal from which we go on. */
+  /** Our own voter has the journal from which we go on. */
   constructor(reign: Reign) {
     this.#reign = reign;
     const { own } = reign;
@@ -106,8 +106,8 @@ export class Writer {
     this.#at = at;
     this.#lists = lists;
     this.#entries.push({ part, then });
-    for (const keeper of keepersOf([...lists, [this.#reign.own.store]])) {
-      const contact = this.#contacts.get(keeper);
+    for (const voter of votersOf([...lists, [this.#reign.own.store]])) {
+      const contact = this.#contacts.get(voter);
       if (contact?.isFed === true) this.#tell(contact, part);
       else if (contact !== undefined) this.#catchUp(contact);
     }
@@ -119,17 +119,17 @@ export class Writer {
     this.#words.push({ number: this.#asked, then });
     if (this.#words.length > WORDS_MAX) this.#words.shift();
     const question = { kind: 'sure', term: this.#reign.term, number: this.#asked } as const;
-    for (const keeper of keepersOf(this.#lists)) this.#contacts.get(keeper)?.ask(question);
+    for (const voter of votersOf(this.#lists)) this.#contacts.get(voter)?.ask(question);
   }
 
-  /** We are in contact with a keeper, or with one that may become one. */
-  opened(keeper: StoreId, mark: Mark, ask: Ask): void {
+  /** We are in contact with a voter, or with one that may become one. */
+  opened(voter: StoreId, mark: Mark, ask: Ask): void {
     const contact = { ask, mark, unanswered: 0, isFed: false, sureOf: 0 };
-    this.#contacts.set(keeper, contact);
+    this.#contacts.set(voter, contact);
     if (this.#isOver) return;
-    if (!keepersOf(this.#lists).has(keeper)) {
+    if (!votersOf(this.#lists).has(voter)) {
       // It was away when it was replaced.
-      if (mark.isWhole && this.isSettled && this.#lists.length === 1) this.release(keeper);
+      if (mark.isWhole && this.isSettled && this.#lists.length === 1) this.release(voter);
       return;
     }
     if (mark.term > this.#reign.term) return this.#depose();
@@ -139,33 +139,33 @@ export class Writer {
     if (this.#words.length > 0) ask({ kind: 'sure', term: this.#reign.term, number: this.#asked });
   }
 
-  closed(keeper: StoreId): void {
-    this.#contacts.delete(keeper);
+  closed(voter: StoreId): void {
+    this.#contacts.delete(voter);
   }
 
   /** Whether it has everything, and has said so since this question. */
-  isSure(keeper: StoreId, since: number): boolean {
-    const contact = this.#contacts.get(keeper);
+  isSure(voter: StoreId, since: number): boolean {
+    const contact = this.#contacts.get(voter);
     return contact !== undefined && contact.sureOf >= since && holds(contact, this.#at);
   }
 
   /** Tells a directory that it has no vote any more (J7). */
-  release(keeper: StoreId): void {
-    const contact = this.#contacts.get(keeper);
+  release(voter: StoreId): void {
+    const contact = this.#contacts.get(voter);
     if (contact === undefined) return;
     contact.isFed = false;
     contact.ask({ kind: 'released', term: this.#reign.term, at: this.#at, lists: this.#lists });
   }
 
-  answered(keeper: StoreId, answer: Answer): void {
-    const contact = this.#contacts.get(keeper);
+  answered(voter: StoreId, answer: Answer): void {
+    const contact = this.#contacts.get(voter);
     if (contact === undefined || this.#isOver) return;
     if (answer.kind === 'kept') {
       contact.mark = answer.mark;
       contact.unanswered -= 1;
-      const isOwn = keeper === this.#reign.own.store;
+      const isOwn = voter === this.#reign.own.store;
       // Who has no vote may say what he likes.
-      if (isOwn || keepersOf(this.#lists).has(keeper)) this.#onKept(contact, isOwn);
+      if (isOwn || votersOf(this.#lists).has(voter)) this.#onKept(contact, isOwn);
     } else if (answer.kind === 'is-sure' && answer.term === this.#reign.term) {
       contact.sureOf = Math.max(contact.sureOf, answer.number);
       this.#giveWords();
@@ -185,8 +185,8 @@ export class Writer {
 
   /** From here on, the whole journal can be sent to those who lack it. */
   #onOwnDisk(): void {
-    for (const keeper of keepersOf(this.#lists)) {
-      const contact = this.#contacts.get(keeper);
+    for (const voter of votersOf(this.#lists)) {
+      const contact = this.#contacts.get(voter);
       if (contact?.isFed === false) this.#catchUp(contact);
     }
   }
@@ -223,8 +223,8 @@ export class Writer {
   #settle(): void {
     for (const { part, then } of [...this.#entries]) {
       if (part.at.number <= this.#told) continue;
-      const has = (keeper: StoreId): boolean => {
-        const contact = this.#contacts.get(keeper);
+      const has = (voter: StoreId): boolean => {
+        const contact = this.#contacts.get(voter);
         return contact !== undefined && holds(contact, part.at);
       };
       if (this.#isOver || !areMajority(part.lists, has)) break;
@@ -243,7 +243,7 @@ export class Writer {
 
   #giveWords(): void {
     const isSure = (number: number): boolean =>
-      areMajority(this.#lists, (keeper) => (this.#contacts.get(keeper)?.sureOf ?? 0) >= number);
+      areMajority(this.#lists, (voter) => (this.#contacts.get(voter)?.sureOf ?? 0) >= number);
     for (
       let first = this.#words.at(0);
       first !== undefined && isSure(first.number);

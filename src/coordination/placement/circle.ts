@@ -8,12 +8,12 @@ import type { SlaveId } from '../../common/ids.ts';
 import type { Ring } from './ring.ts';
 
 /**
- * The ring as flat arrays: seats in the order of their tokens, slaves as indices. It is walked half a million times for
+ * The ring as flat arrays: virtual nodes in the order of their tokens, slaves as indices. It is walked half a million times for
  * a placement, so a step must cost next to nothing.
  */
 export interface Circle {
   readonly tokens: Float64Array;
-  readonly seated: Int32Array;
+  readonly vnodeSlaves: Int32Array;
   readonly slaves: number;
 }
 
@@ -31,10 +31,10 @@ export interface Load {
 export function circleOf(ring: Ring, slaves: readonly SlaveId[]): Circle {
   const indexOf = new Map(slaves.map((slave, index) => [slave, index]));
   // The tree keeps them in the order of their tokens.
-  const seats = ring.seats.keys;
+  const vnodes = ring.vnodes.keys;
   return {
-    tokens: Float64Array.from(seats, ({ token }) => token),
-    seated: Int32Array.from(seats, ({ slave }) => indexOf.get(slave) ?? 0),
+    tokens: Float64Array.from(vnodes, ({ token }) => token),
+    vnodeSlaves: Int32Array.from(vnodes, ({ slave }) => indexOf.get(slave) ?? 0),
     slaves: slaves.length,
   };
 }

@@ -3,7 +3,7 @@
  *
  *        p                      Partition p lies at p/partitions of the circle. The first slave on
  *     ───┼──s2──s1──s2──s3──►   the way from there is its owner, and the next ones hold its replicas:
- *           own  copy           here s2 and s1 (the second seat of s2 is the same slave).
+ *           own  copy           here s2 and s1 (the second virtual node of s2 is the same slave).
  *
  * Partitions lie on the circle evenly and in order. So a slave owns runs of neighbouring partitions, which keeps
  * clients' tables short, and only the tokens are uneven. Limits on the load level that out: a slave that already owns
@@ -41,7 +41,7 @@ export interface PlacementSettings {
   readonly partitions: number;
   /** How many slaves hold each partition, including its owner. 0: all. */
   readonly replicas: number;
-  /** Seats of each slave on the ring. With one seat there is no limit on the load. */
+  /** Virtual nodes of each slave on the ring. With one virtual node there is no limit on the load. */
   readonly tokens: number;
 }
 
@@ -92,20 +92,20 @@ export function placementOf(
 }
 
 interface Want {
-  /** The seat at which to begin. */
+  /** The virtual node at which to begin. */
   readonly start: number;
   readonly wanted: number;
   /** Undefined if no two slaves share a zone. */
   readonly zones: Zones | undefined;
 }
 
-/** The index of the first seat at or after each partition's point. Both go upwards, so one pass is enough. */
+/** The index of the first virtual node at or after each partition's point. Both go upwards, so one pass is enough. */
 function startsOf({ tokens }: Circle, partitions: number): Int32Array {
-  let seat = 0;
+  let vnode = 0;
   return Int32Array.from({ length: partitions }, (_, partition) => {
     const from = pointOf(partition, partitions);
-    while (seat < tokens.length && (tokens[seat] ?? 0) < from) seat += 1;
-    return seat % tokens.length;
+    while (vnode < tokens.length && (tokens[vnode] ?? 0) < from) vnode += 1;
+    return vnode % tokens.length;
   });
 }
 
@@ -131,12 +131,12 @@ function shuffled(partitions: number): readonly number[] {
 }
 
 function place(circle: Circle, load: Load, want: Want): readonly number[] {
-  const { seated } = circle;
-  const seat = ownerSeat(circle, load, want.start);
-  const owner = seated[seat] ?? 0;
+  const { vnodeSlaves } = circle;
+  const vnode = ownerVnode(circle, load, want.start);
+  const owner = vnodeSlaves[vnode] ?? 0;
   load.own[owner] = (load.own[owner] ?? 0) + 1;
 
-  const from = { ...want, start: seat };
+  const from = { ...want, start: vnode };
   const replicas =
     want.zones === undefined
       ? replicasAfter(circle, load, from)
@@ -146,25 +146,29 @@ function place(circle: Circle, load: Load, want: Want): readonly number[] {
 }
 
 /**
- * The first seat whose slave may own one more partition. There always is one, since the limits add up to more than all
+ * The first virtual node whose slave may own one more partition. There always is one, since the limits add up to more than all
  * partitions.
  */
-function ownerSeat({ seated }: Circle, load: Load, start: number): number {
-  for (let step = 0; step < seated.length; step += 1) {
-    const seat = (start + step) % seated.length;
-    if ((load.own[seated[seat] ?? 0] ?? 0) < load.ownMax) return seat;
+function ownerVnode({ vnodeSlaves }: Circle, load: Load, start: number): number {
+  for (let step = 0; step < vnodeSlaves.length; step += 1) {
+    const vnode = (start + step) % vnodeSlaves.length;
+    if ((load.own[vnodeSlaves[vnode] ?? 0] ?? 0) < load.ownMax) return vnode;
   }
   invariant(false, 'somebody has room for one more partition');
 }
 
-/** The next different slaves after the owner's seat. Full ones are taken only if there are no others. */
-function replicasAfter({ seated, slaves }: Circle, load: Load, { start, wanted }: Want): readonly number[] {
+/** The next different slaves after the owner's virtual node. Full ones are taken only if there are no others. */
+function replicasAfter(
+  { vnodeSlaves, slaves }: Circle,
+  load: Load,
+  { start, wanted }: Want,
+): readonly number[] {
   const mark = (load.walks += 1);
-  load.met[seated[start] ?? 0] = mark;
+  load.met[vnodeSlaves[start] ?? 0] = mark;
   const roomy: number[] = [];
   const full: number[] = [];
   for (let step = 1; roomy.length < wanted - 1 && 1 + roomy.length + full.length < slaves; step += 1) {
-    const slave = seated[(start + step) % seated.length] ?? 0;
+    const slave = vnodeSlaves[(start + step) % vnodeSlaves.length] ?? 0;
     if (load.met[slave] === mark) continue;
     load.met[slave] = mark;
     ((load.copies[slave] ?? 0) < load.replicasMax ? roomy : full).push(slave);

@@ -3,7 +3,7 @@
  *
  *            0
  *       s3 ·   · s1        Each slave has several tokens. On the way round from a point
- *     s2 ·       · s2      its seats come in the order of their tokens, and the first
+ *     s2 ·       · s2      its virtual nodes come in the order of their tokens, and the first
  *       s1 ·   · s3        follows after the last.
  *
  * A ring is an immutable value. A join returns a new ring and leaves the old one as it was, so that a planner can
@@ -13,8 +13,8 @@
  *
  * Invariants
  *   1. The ring depends on which slaves sit on it, not on the order in which they joined.
- *   2. A slave has at most one seat at a token. (The tree would silently keep both.)
- *   3. If the tokens of two slaves collide, both keep their seats, the smaller id first. When that one leaves, the
+ *   2. A slave has at most one virtual node at a token. (The tree would silently keep both.)
+ *   3. If the tokens of two slaves collide, both keep their virtual nodes, the smaller id first. When that one leaves, the
  *      other is already there.
  */
 import createTree from 'functional-red-black-tree';
@@ -26,23 +26,23 @@ import { invariant } from '../../common/invariant.ts';
 /** A point on the circle: an integer with 0 ≤ point < POINTS. */
 export type Point = Brand<number, 'Point'>;
 
-export interface Seat {
+export interface Vnode {
   readonly token: Point;
   readonly slave: SlaveId;
 }
 
 export interface Ring {
-  /** Ordered by token, then by id. The key is the seat itself; the value is only its slave again. */
-  readonly seats: createTree.Tree<Seat, SlaveId>;
-  /** How many tokens each slave joined with. They are needed to remove its seats. */
+  /** Ordered by token, then by id. The key is the virtual node itself; the value is only its slave again. */
+  readonly vnodes: createTree.Tree<Vnode, SlaveId>;
+  /** How many tokens each slave joined with. They are needed to remove its virtual nodes. */
   readonly tokensOf: ReadonlyMap<SlaveId, number>;
 }
 
 /** The number of points on the circle. */
 export const POINTS = 2 ** 32;
 
-// An empty text sorts before every id, so this marks the place just before the first seat at a token. It is used only
-// in comparisons and never becomes a seat.
+// An empty text sorts before every id, so this marks the place just before the first virtual node at a token. It is used only
+// in comparisons and never becomes a virtual node.
 const BEFORE_ALL = '' as SlaveId;
 
 export function point(at: number): Point {
@@ -53,7 +53,7 @@ export function point(at: number): Point {
 /** A slave's token number `counter`. */
 export const tokenOf = (slave: SlaveId, counter: number): Point => point(hash32(`${slave}#${counter}`));
 
-export const emptyRing: Ring = { seats: createTree<Seat, SlaveId>(compareSeats), tokensOf: new Map() };
+export const emptyRing: Ring = { vnodes: createTree<Vnode, SlaveId>(compareVnodes), tokensOf: new Map() };
 
 /** The ring of these slaves. */
 export const ringOf = (slaves: Iterable<SlaveId>, tokens: number): Ring =>
@@ -62,7 +62,7 @@ export const ringOf = (slaves: Iterable<SlaveId>, tokens: number): Ring =>
 /**
  * The ring of exactly these slaves, made from one that has most of them. The same ring is returned if nothing changes.
  */
-export function reseated(ring: Ring, slaves: ReadonlySet<SlaveId>, tokens: number): Ring {
+export function changedVoters(ring: Ring, slaves: ReadonlySet<SlaveId>, tokens: number): Ring {
   let next = ring;
   for (const slave of ring.tokensOf.keys()) if (!slaves.has(slave)) next = leave(next, slave);
   for (const slave of slaves) if (!ring.tokensOf.has(slave)) next = join(next, slave, tokens);
@@ -72,43 +72,43 @@ export function reseated(ring: Ring, slaves: ReadonlySet<SlaveId>, tokens: numbe
 export function join(ring: Ring, slave: SlaveId, tokens: number): Ring {
   invariant(Number.isInteger(tokens) && tokens >= 1, () => `a slave sits at one token or more: ${tokens}`);
   invariant(!ring.tokensOf.has(slave), () => `${slave} sits on the ring already`);
-  let { seats } = ring;
-  for (const seat of seatsOf(slave, tokens)) seats = seats.insert(seat, slave);
-  return { seats, tokensOf: new Map(ring.tokensOf).set(slave, tokens) };
+  let { vnodes } = ring;
+  for (const vnode of vnodesOf(slave, tokens)) vnodes = vnodes.insert(vnode, slave);
+  return { vnodes, tokensOf: new Map(ring.tokensOf).set(slave, tokens) };
 }
 
 export function leave(ring: Ring, slave: SlaveId): Ring {
   const tokens = ring.tokensOf.get(slave);
   invariant(tokens !== undefined, () => `${slave} does not sit on the ring`);
-  let { seats } = ring;
-  for (const seat of seatsOf(slave, tokens)) seats = seats.remove(seat);
+  let { vnodes } = ring;
+  for (const vnode of vnodesOf(slave, tokens)) vnodes = vnodes.remove(vnode);
   const tokensOf = new Map(ring.tokensOf);
   tokensOf.delete(slave);
-  return { seats, tokensOf };
+  return { vnodes, tokensOf };
 }
 
 /** All slaves on the ring, ordered by id. */
 export const slavesOf = (ring: Ring): readonly SlaveId[] => [...ring.tokensOf.keys()].sort(compareIds);
 
-/** The first seat at or after this point, going round past zero if necessary; undefined on an empty ring. */
-export const successor = ({ seats }: Ring, at: Point): Seat | undefined =>
-  seats.ge({ token: at, slave: BEFORE_ALL }).key ?? seats.begin.key;
+/** The first virtual node at or after this point, going round past zero if necessary; undefined on an empty ring. */
+export const successor = ({ vnodes }: Ring, at: Point): Vnode | undefined =>
+  vnodes.ge({ token: at, slave: BEFORE_ALL }).key ?? vnodes.begin.key;
 
-/** Every seat once, beginning with the successor of this point. It is lazy: stopping early saves the rest. */
-export function* walk({ seats }: Ring, from: Point): Generator<Seat, void, undefined> {
+/** Every virtual node once, beginning with the successor of this point. It is lazy: stopping early saves the rest. */
+export function* walk({ vnodes }: Ring, from: Point): Generator<Vnode, void, undefined> {
   const here = { token: from, slave: BEFORE_ALL };
-  for (const at = seats.ge(here); at.key !== undefined; at.next()) yield at.key;
-  for (const at = seats.begin; at.key !== undefined && compareSeats(at.key, here) < 0; at.next())
+  for (const at = vnodes.ge(here); at.key !== undefined; at.next()) yield at.key;
+  for (const at = vnodes.begin; at.key !== undefined && compareVnodes(at.key, here) < 0; at.next())
     yield at.key;
 }
 
-/** A slave's seats. If two of its tokens collide, they count once. */
-function seatsOf(slave: SlaveId, tokens: number): readonly Seat[] {
+/** A slave's virtual nodes. If two of its tokens collide, they count once. */
+function vnodesOf(slave: SlaveId, tokens: number): readonly Vnode[] {
   const drawn = Array.from({ length: tokens }, (_, counter) => tokenOf(slave, counter));
   return [...new Set(drawn)].map((token) => ({ token, slave }));
 }
 
-function compareSeats(a: Seat, b: Seat): number {
+function compareVnodes(a: Vnode, b: Vnode): number {
   return a.token - b.token || compareIds(a.slave, b.slave);
 }
 

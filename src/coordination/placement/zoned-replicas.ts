@@ -55,7 +55,7 @@ export function replicasAcross(
   { start, wanted, zones }: { readonly start: number; readonly wanted: number; readonly zones: Zones },
 ): readonly number[] {
   const choice: Choice = { members: [], byZone: new Int32Array(zones.sizes.length), wanted };
-  choose(choice, zones, circle.seated[start] ?? 0);
+  choose(choice, zones, circle.vnodeSlaves[start] ?? 0);
   for (let round = 0; choice.members.length < wanted; round += 1) {
     const at = { choice, zones, start, round };
     chooseCrowded(load, at, walkRound(circle, load, at));
@@ -100,11 +100,11 @@ function walkRound(circle: Circle, load: Load, at: Round): readonly number[] {
   return crowded;
 }
 
-/** Every slave once, in the order of the walk from this seat. */
-function* slavesAfter({ seated, slaves }: Circle, load: Load, start: number): Generator<number> {
+/** Every slave once, in the order of the walk from this virtual node. */
+function* slavesAfter({ vnodeSlaves, slaves }: Circle, load: Load, start: number): Generator<number> {
   const mark = (load.walks += 1);
   for (let step = 0, met = 0; met < slaves; step += 1) {
-    const slave = seated[(start + step) % seated.length] ?? 0;
+    const slave = vnodeSlaves[(start + step) % vnodeSlaves.length] ?? 0;
     if (load.met[slave] === mark) continue;
     load.met[slave] = mark;
     met += 1;

@@ -14,7 +14,7 @@ import { isOnTrial } from '../membership/newcomers.ts';
 import { withoutStopping } from '../membership/stepping-down.ts';
 import { withTransfer } from '../membership/transfer.ts';
 import { type Placement, placementOf } from '../placement/placement.ts';
-import { reseated } from '../placement/ring.ts';
+import { changedVoters } from '../placement/ring.ts';
 import { singlePlacementOf } from '../placement/single-partition.ts';
 import { zoneNames } from '../placement/zoned-replicas.ts';
 import { configurationAt, isAlive, type Seating, settingsOf, type State } from '../state.ts';
@@ -31,7 +31,7 @@ export function retarget(state: State): void {
   const isChanged = state.changedSlaves.size > 0 || (followsMembers && state.changedPartitions.size > 0);
   if (!isChanged && !isGraceOver && state.target.length > 0) return;
   giveUpDead(state);
-  const slaves = seatedSlaves(state);
+  const slaves = vnodeSlaves(state);
   aimAt(state, slaves);
   const wanted = isSingle
     ? withTransfer(state, placeSingle(state, slaves))
@@ -52,7 +52,7 @@ function giveUpDead(state: State): void {
     endGraces(state.grace);
 }
 
-function seatedSlaves(state: State): readonly SlaveId[] {
+function vnodeSlaves(state: State): readonly SlaveId[] {
   const { view, newcomers, grace, now } = state;
   const avoided = avoidedIn(state);
   const alive = [...view.slaves.values()].filter(
@@ -66,7 +66,7 @@ function seatedSlaves(state: State): readonly SlaveId[] {
 function aimAt(state: State, slaves: readonly SlaveId[]): void {
   const settings = settingsOf(state);
   const { seating } = state;
-  const ring = reseated(seating.ring, new Set(slaves), settings.tokens);
+  const ring = changedVoters(seating.ring, new Set(slaves), settings.tokens);
   const zones = zoneNames(state.view.slaves.values());
   const isSame = ring === seating.ring && areSame(zones, seating.zones);
   if (isSame && state.placement.length > 0) return;

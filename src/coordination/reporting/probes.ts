@@ -37,12 +37,12 @@ const NO_QUORUM = 'the metadata log would have no quorum';
 
 /** `asker`: the directory of the coordination server that was probed. */
 export function whyNotReady(state: State, contacts: Contacts, asker: StoreId): string | undefined {
-  const beside = contacts.servers.find(({ keeper }) => keeper === asker)?.beside;
-  const voters = keepersAmong(everybodyIn(contacts).filter(({ isHeard }) => isHeard));
+  const beside = contacts.servers.find(({ keeper: voter }) => voter === asker)?.beside;
+  const voters = votersAmong(everybodyIn(contacts).filter(({ isHeard }) => isHeard));
   return (
     whyUnavailable(state) ??
     (beside === undefined ? undefined : (whyAbsent(state, contacts, beside) ?? whyCutOff(state, beside))) ??
-    (areMajority(contacts.lists, (keeper) => voters.has(keeper))
+    (areMajority(contacts.lists, (voter) => voters.has(voter))
       ? undefined
       : 'unavailable: the leading coordination server has no quorum of the metadata log')
   );
@@ -63,7 +63,7 @@ function whyCutOff({ view }: State, slave: SlaveId): string | undefined {
 /** Without an `asker`, this is about the cluster alone. */
 export function whyNotSafe(state: State, contacts: Contacts, asker?: StoreId): string | undefined {
   const machines = machinesOf(state.view, contacts);
-  const own = machines.find(({ servers }) => asker && servers.some(({ keeper }) => keeper === asker));
+  const own = machines.find(({ servers }) => asker && servers.some(({ keeper: voter }) => voter === asker));
   const why =
     whyUnavailable(state) ??
     whyDamaged(state) ??
@@ -229,10 +229,8 @@ function lackOfLeader({ servers, slaves, lists }: Contacts, lost: FailureDomain)
   const others = servers.filter((server) => server.isHeard && !lost.servers.includes(server));
   if (others.length === 0) return 'no coordination server would be left';
   const left = [...slaves].flatMap(([slave, contact]) => (lost.slaves.includes(slave) ? [] : [contact]));
-  const voters = keepersAmong(
-    [...others, ...left].filter(({ isHeard, isUpToDate }) => isHeard && isUpToDate),
-  );
-  return areMajority(lists, (keeper) => voters.has(keeper)) ? undefined : NO_QUORUM;
+  const voters = votersAmong([...others, ...left].filter(({ isHeard, isUpToDate }) => isHeard && isUpToDate));
+  return areMajority(lists, (voter) => voters.has(voter)) ? undefined : NO_QUORUM;
 }
 
 /** The likely cause of whatever is the matter. */
@@ -263,8 +261,8 @@ function isOpen(state: State, { members: [owner], ownerNonce }: Configuration, i
 
 const everybodyIn = ({ servers, slaves }: Contacts): readonly Contact[] => [...servers, ...slaves.values()];
 
-const keepersAmong = (contacts: readonly Contact[]): ReadonlySet<StoreId> =>
-  new Set(contacts.flatMap(({ keeper }) => keeper ?? []));
+const votersAmong = (contacts: readonly Contact[]): ReadonlySet<StoreId> =>
+  new Set(contacts.flatMap(({ keeper: voter }) => voter ?? []));
 
 function firstOf<Item>(items: Iterable<Item>, whyOf: (item: Item) => string | undefined): string | undefined {
   for (const item of items) {

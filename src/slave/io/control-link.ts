@@ -17,7 +17,7 @@ import { type ClusterSecret, HANDSHAKE_MS_MAX } from '../../common/io/cluster-se
 import { dialLink, type Link, type LinkHandler } from '../../common/io/link.ts';
 import type { Log } from '../../common/io/log.ts';
 import { Redial } from '../../common/io/redial.ts';
-import type { Answer, Question } from '../../common/journal/keeper.ts';
+import type { Answer, Question } from '../../common/journal/voter.ts';
 import { decodeQuestion, encodeKeeping, isOfKeeping } from '../../common/journal/keeping-codec.ts';
 import { decodeToSlave, encodeControl, isOfLaterKind } from '../../common/message/control-codec.ts';
 import type { FromSlave, Registration, ToSlave } from '../../common/message/control.ts';
@@ -33,7 +33,7 @@ export interface ControlEvents {
   registration(): Registration;
   /** `server`: the address that the link has reached. A name may have several, and the others may lead elsewhere. */
   message(message: ToSlave, server: Address): void;
-  /** The server asks the keeper of its journal, whether this slave is registered or not. */
+  /** The server asks the voter of its journal, whether this slave is registered or not. */
   question(question: Question, answer: (answer: Answer) => void): void;
   closed(): void;
   /** `isLeaderInReach` has become false, or still is. */

@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import type { Log } from '../../common/io/log.ts';
 import { proverOf, type Prove } from '../../common/io/store-key.ts';
 import { JOURNAL_CHECK_MS, type OwnDirectory, takeDirectory } from '../../common/journal/io/own-directory.ts';
-import { type Answer, Keeper, type Question } from '../../common/journal/keeper.ts';
-import { keeperClaim } from '../../common/message/claims.ts';
+import { type Answer, Voter, type Question } from '../../common/journal/voter.ts';
+import { voterClaim } from '../../common/message/claims.ts';
 import type { Registration } from '../../common/message/control.ts';
 import { type DiskStore, openDiskStore } from '../../common/store/io/disk-store.ts';
 import { deleteSetAside, finishSettingAside, isDamage, setAside } from '../../common/store/io/set-aside.ts';
@@ -24,12 +24,12 @@ interface Events {
 
 export class JournalCopy {
   readonly #store: DiskStore;
-  readonly #keeper: Keeper;
+  readonly #voter: Voter;
   readonly #prove: Prove;
 
   private constructor(store: DiskStore, { store: id, secret }: OwnDirectory) {
     this.#store = store;
-    this.#keeper = new Keeper(id, store);
+    this.#voter = new Voter(id, store);
     this.#prove = proverOf(secret);
   }
 
@@ -68,12 +68,12 @@ export class JournalCopy {
 
   /** What the slave says of it when it registers. */
   claimFor(registration: Registration): Registration['keeper'] {
-    const { store, durable: mark } = this.#keeper;
-    return { store, mark, proof: this.#prove(keeperClaim(store, registration)).toString('base64') };
+    const { store, durable: mark } = this.#voter;
+    return { store, mark, proof: this.#prove(voterClaim(store, registration)).toString('base64') };
   }
 
   hear(question: Question, answer: (answer: Answer) => void): void {
-    this.#keeper.hear(question, answer);
+    this.#voter.hear(question, answer);
   }
 
   close(): Promise<void> {

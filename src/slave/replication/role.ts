@@ -59,7 +59,7 @@ export interface Owner {
    */
   phase: 'closed' | 'levelling' | 'open';
   /** Everything that clients were told is committed here, and no configuration with another owner is known (P7). */
-  isSeated: boolean;
+  isEstablished: boolean;
   /** When the last question was sent that the coordination server answered with "you are still the owner" (P7). */
   vouchedAt: Instant;
   /** The member whose log is better, while it is fetched. */
@@ -154,12 +154,12 @@ export const newFollower = (): Follower => ({
   levelledTo: 0,
 });
 
-/** `seat`: the role before, if this start of the slave was the owner already. */
-export const newOwner = (seat?: Pick<Owner, 'isSeated' | 'vouchedAt' | 'uses'>): Owner => ({
+/** `before`: the role before, if this start of the slave was the owner already. */
+export const newOwner = (before?: Pick<Owner, 'isEstablished' | 'vouchedAt' | 'uses'>): Owner => ({
   kind: 'owner',
   phase: 'closed',
-  isSeated: seat?.isSeated ?? false,
-  vouchedAt: seat?.vouchedAt ?? NEVER,
+  isEstablished: before?.isEstablished ?? false,
+  vouchedAt: before?.vouchedAt ?? NEVER,
   fetchingFrom: undefined,
   grow: undefined,
   calm: undefined,
@@ -167,7 +167,7 @@ export const newOwner = (seat?: Pick<Owner, 'isSeated' | 'vouchedAt' | 'uses'>):
   isCongested: false,
   dedupTable: new DedupTable(),
   ballot: undefined,
-  uses: seat?.uses,
+  uses: before?.uses,
 });
 
 /** The same role, with everything stopped that was under way in it. */

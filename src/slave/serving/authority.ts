@@ -60,7 +60,7 @@ export const isOwnerNow = (replica: Replica, now: Instant, since: Instant): bool
 
 /** Whether the coordination server has said, since the request came, that nobody else owns the partition (P7). */
 export const isVouchedFor = ({ role }: Replica, since: Instant): boolean =>
-  role.kind === 'owner' && role.isSeated && role.vouchedAt >= since;
+  role.kind === 'owner' && role.isEstablished && role.vouchedAt >= since;
 
 /** Whether this slave, as a follower, may answer a READONLY client's request that came at `since`. */
 export function mayReadHere(state: State, index: Partition, now: Instant, since = now): boolean {
@@ -74,7 +74,7 @@ export function isWorthAsking(state: State, index: Partition, options: Access, n
   if (replica === undefined) return false;
   const { role } = replica;
   if (role.kind !== 'owner') return options.isRead && options.isReadOnly && isCaughtUp(replica);
-  return hasLapsed(replica, now) || (options.isRead && role.isSeated && state.isRegistered);
+  return hasLapsed(replica, now) || (options.isRead && role.isEstablished && state.isRegistered);
 }
 
 /** Whether it owns a partition that stays fenced until a member is back, or another slave can take its place (F9). */

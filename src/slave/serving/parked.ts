@@ -95,7 +95,7 @@ const isForCoordination = ({ host, parked }: State, replica: Replica): boolean =
   const [first] = parked.get(replica) ?? [];
   const isWaitingLong = first !== undefined && host.now - first.request.at >= ASK_EVERY_MS;
   const { role } = replica;
-  return role.kind === 'owner' && role.isSeated && (role.phase !== 'open' || isWaitingLong);
+  return role.kind === 'owner' && role.isEstablished && (role.phase !== 'open' || isWaitingLong);
 };
 
 /** Asks again. Answers are lost when a link breaks, and a member that is gone gives none. */

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import type { Answer, JournalPart, Question } from '../../../src/common/journal/keeper.ts';
+import type { Answer, JournalPart, Question } from '../../../src/common/journal/voter.ts';
 import {
   decodeAnswer,
   decodeQuestion,
@@ -69,7 +69,7 @@ const shapes = fc.jsonValue().map((value) => {
   return Buffer.concat([lead, packed]);
 });
 
-describe('the codec between a server and the keepers of its journal', () => {
+describe('the codec between a server and the voters of its journal', () => {
   it('brings every question back as it went', () => {
     fc.assert(
       fc.property(questions, (question) => {

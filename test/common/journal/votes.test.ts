@@ -17,8 +17,8 @@ const list = (names: string): List => [...names].map(store);
 
 const isIn =
   (names: string) =>
-  (keeper: StoreId): boolean =>
-    list(names).includes(keeper);
+  (voter: StoreId): boolean =>
+    list(names).includes(voter);
 
 const mark = (number: number, lists: readonly string[], isWhole = true): Mark => ({
   term: 1,
@@ -32,8 +32,8 @@ const NEVER_KEPT: Mark = { term: 0, at: BEGINNING, lists: [], isWhole: false };
 const marks = (each: Readonly<Record<string, Mark>>): ReadonlyMap<StoreId, Mark> =>
   new Map(Object.entries(each).map(([name, one]) => [store(name), one]));
 
-describe('the votes of the keepers', () => {
-  it('are a majority when they are more than half, and two of one keeper count twice', () => {
+describe('the votes of the voters', () => {
+  it('are a majority when they are more than half, and two of one voter count twice', () => {
     const majorities = ['P', 'Pa', 'ab', 'abc'].filter((names) => areMajority([list('PPabc')], isIn(names)));
     expect(majorities).to.deep.equal(['Pa', 'abc']);
   });
@@ -50,7 +50,7 @@ describe('the votes of the keepers', () => {
 });
 
 describe('the newest journal', () => {
-  it('is found when a majority of its keepers is here', () => {
+  it('is found when a majority of its voters is here', () => {
     const [older, newer] = [mark(3, ['Pab']), mark(4, ['Pab'])];
     expect(newestOf(marks({ a: older, b: newer }))).to.equal(newer);
     expect(newestOf(marks({ b: newer, x: NEVER_KEPT }))).to.equal(undefined);
@@ -67,7 +67,7 @@ describe('the newest journal', () => {
     expect(newestOf(marks({ b: old, c: mark(5, ['ade'], false) }))).to.equal(undefined);
   });
 
-  it('needs a majority of both lists while the keepers change', () => {
+  it('needs a majority of both lists while the voters change', () => {
     const [old, joint] = [mark(3, ['abc']), mark(4, ['ade', 'abc'])];
     expect(newestOf(marks({ a: joint, d: joint }))).to.equal(undefined);
     expect(newestOf(marks({ a: joint, d: joint, b: old }))).to.equal(joint);
@@ -78,7 +78,7 @@ describe('the newest journal', () => {
   });
 });
 
-describe('the keepers that we know', () => {
+describe('the voters that we know', () => {
   const stranger = mark(99, ['x']);
 
   it('are those of our lists, and not whoever claims to be one', () => {

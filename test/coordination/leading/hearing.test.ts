@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { slaveId, storeId, type StoreId } from '../../../src/common/ids.ts';
-import { type Answer, Keeper, type Question } from '../../../src/common/journal/keeper.ts';
+import { type Answer, Voter, type Question } from '../../../src/common/journal/voter.ts';
 import { BEGINNING } from '../../../src/common/journal/votes.ts';
 import type { Registration } from '../../../src/common/message/control.ts';
 import type { Attendance } from '../../../src/common/message/servers.ts';
@@ -39,7 +39,7 @@ interface Company {
 class Bench {
   readonly #names: readonly string[];
   readonly #servers = new Map<string, Leadership>();
-  readonly #keepers = new Map<string, Keeper>();
+  readonly #voters = new Map<string, Voter>();
   readonly #events: Event[] = [];
   /** What the first says does not reach the second. */
   readonly cuts = new Set<string>();
@@ -86,8 +86,8 @@ class Bench {
     const disk = timed(createMemoryStore(), (then) => this.#later(then, this.flushMs));
     const clusterId = this.#clusterId;
     const before = { term: 1, at: { term: 1, number: 1 }, lists, isWhole: true };
-    const own = new Keeper(store(name), disk, clusterId === undefined ? {} : before);
-    this.#keepers.set(name, own);
+    const own = new Voter(store(name), disk, clusterId === undefined ? {} : before);
+    this.#voters.set(name, own);
     const leadership: Leadership = new Leadership({
       own,
       clusterId,
@@ -116,13 +116,13 @@ class Bench {
   }
 
   #attend(name: string, other: string): void {
-    const keeper = this.#keepers.get(name);
-    if (keeper === undefined) return;
+    const voter = this.#voters.get(name);
+    if (voter === undefined) return;
     const attendance = {
       kind: 'attend',
       clusterId: this.#clusterId,
       isLed: false,
-      keeper: { store: keeper.store, mark: keeper.durable, proof: '' },
+      keeper: { store: voter.store, mark: voter.durable, proof: '' },
     } as unknown as Attendance; // The rest of it is for others.
     this.#at(other).attended(this.#linkOf(name), { attendance, machine: name, name }, this.#instant);
   }
@@ -140,7 +140,7 @@ class Bench {
   }
 
   termOf(name: string): number | undefined {
-    return this.#keepers.get(name)?.mark.term;
+    return this.#voters.get(name)?.mark.term;
   }
 
   /** Only `witness` sees its link end. */
@@ -157,9 +157,14 @@ class Bench {
     const link = this.#names.length + this.#slaves.size;
     this.#slaves.set(link, { name, since: this.#now });
     const mark = { term: 0, at: BEGINNING, lists: [], isWhole: false };
-    const keeper = { store: store(name), mark, proof: '' };
+    const voter = { store: store(name), mark, proof: '' };
     // The rest of a registration is for others.
-    const registration = { kind: 'register', slave: name, clusterId, keeper } as unknown as Registration;
+    const registration = {
+      kind: 'register',
+      slave: name,
+      clusterId,
+      keeper: voter,
+    } as unknown as Registration;
     this.#at(server).registered(link, { registration, machine: name }, this.#instant);
   }
 

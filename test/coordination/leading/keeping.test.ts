@@ -5,14 +5,14 @@ import { keepingText } from '../../../src/common/text/keeping-text.ts';
 import { keepingOf } from '../../../src/coordination/leading/keeping.ts';
 
 const store = (name: string): StoreId => storeId(Buffer.from(name).toString('hex').padStart(32, '0'));
-const nameOf = (keeper: StoreId): string => Buffer.from(keeper, 'hex').toString().replaceAll('\0', '');
+const nameOf = (voter: StoreId): string => Buffer.from(voter, 'hex').toString().replaceAll('\0', '');
 
 /** `votes`: 'PPab'. `machines`: what each of those that can be reached is on. */
 const keeping = (votes: string, machines: Readonly<Record<string, string>>) =>
   keepingOf(
     [[...votes].map(store)],
-    (keeper) => {
-      const [name, machine] = [nameOf(keeper), machines[nameOf(keeper)]];
+    (voter) => {
+      const [name, machine] = [nameOf(voter), machines[nameOf(voter)]];
       return machine === undefined ? undefined : { name, machine };
     },
     undefined,

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { slaveId, storeId, type StoreId } from '../../../src/common/ids.ts';
-import { type Answer, Keeper, type Question } from '../../../src/common/journal/keeper.ts';
+import { type Answer, Voter, type Question } from '../../../src/common/journal/voter.ts';
 import { BEGINNING, type Mark } from '../../../src/common/journal/votes.ts';
 import type { Registration } from '../../../src/common/message/control.ts';
 import { createMemoryStore, type MemoryStore } from '../../../src/common/store/memory-store.ts';
@@ -14,7 +14,7 @@ import type { Source } from '../../../src/coordination/leading/leading.ts';
 const OURS = 'our cluster';
 
 const store = (name: string): StoreId => storeId(Buffer.from(name).toString('hex').padStart(32, '0'));
-const nameOf = (keeper: StoreId): string => Buffer.from(keeper, 'hex').toString().replaceAll('\0', '');
+const nameOf = (voter: StoreId): string => Buffer.from(voter, 'hex').toString().replaceAll('\0', '');
 
 /** Of a directory that keeps the journal for these, each with a vote. */
 const markOf = (term: number, names: string): Mark => ({
@@ -31,14 +31,14 @@ interface Slave {
   readonly mark?: Mark;
 }
 
-/** A server whose disks are fast, and the keepers of its slaves. */
+/** A server whose disks are fast, and the voters of its slaves. */
 class Bench {
   readonly leadership: Leadership;
   readonly sources: Source[] = [];
   /** Who was asked what. */
   readonly asked: string[] = [];
   readonly #disks: MemoryStore[] = [];
-  readonly #keepers: (Keeper | undefined)[] = [];
+  readonly #voters: (Voter | undefined)[] = [];
   readonly #slaves = new Map<string, SlaveRecord>();
   /** Questions on their way. */
   readonly #net: (() => void)[] = [];
@@ -46,7 +46,7 @@ class Bench {
 
   constructor(mark?: Mark, more: Partial<LeadershipOptions> = {}) {
     this.leadership = new Leadership({
-      own: this.#keeper('P', mark),
+      own: this.#voter('P', mark),
       clusterId: mark && OURS,
       leader: 'P.1',
       most: 5,
@@ -67,28 +67,32 @@ class Bench {
     });
   }
 
-  #keeper(name: string, mark?: Mark): Keeper {
+  #voter(name: string, mark?: Mark): Voter {
     const disk = createMemoryStore();
     this.#disks.push(disk);
-    return new Keeper(store(name), disk, mark);
+    return new Voter(store(name), disk, mark);
   }
 
   #ask(link: number, question: Question): void {
-    const keeper = this.#keepers[link];
-    if (keeper === undefined) return;
-    this.asked.push(`${nameOf(keeper.store)}: ${question.kind}`);
-    this.#net.push(() =>
-      keeper.hear(question, (answer) => this.leadership.answered(link, answer, this.#now)),
-    );
+    const voter = this.#voters[link];
+    if (voter === undefined) return;
+    this.asked.push(`${nameOf(voter.store)}: ${question.kind}`);
+    this.#net.push(() => voter.hear(question, (answer) => this.leadership.answered(link, answer, this.#now)));
   }
 
-  /** A slave registers; its keeper has its name. */
+  /** A slave registers; its voter has its name. */
   register(name: string, { clusterId, mark = NEVER_KEPT }: Slave, now = 0): number {
-    const link = this.#keepers.push(this.#keeper(name, mark)) - 1;
+    const link = this.#voters.push(this.#voter(name, mark)) - 1;
     const slave = slaveId(name);
-    const keeper = { store: store(name), mark, proof: '' };
+    const voter = { store: store(name), mark, proof: '' };
     // The rest of a registration is for others.
-    const registration = { kind: 'register', slave, store: store(name), clusterId, keeper } as Registration;
+    const registration = {
+      kind: 'register',
+      slave,
+      store: store(name),
+      clusterId,
+      keeper: voter,
+    } as Registration;
     this.#now = instant(now);
     this.leadership.registered(link, { registration, machine: '' }, this.#now);
     this.flush();
@@ -97,7 +101,7 @@ class Bench {
 
   /** The link has ended: whatever is asked over it is lost. */
   hangUp(link: number, now = 0): void {
-    this.#keepers[link] = undefined;
+    this.#voters[link] = undefined;
     this.leadership.closed(link, instant(now));
   }
 
@@ -189,7 +193,7 @@ describe('a coordination server without a journal', () => {
     expect(bench.leadership.trouble).to.include('a majority of the 3 is up');
   });
 
-  it('goes on with the journal of its slaves when a majority of the keepers is here', () => {
+  it('goes on with the journal of its slaves when a majority of the voters is here', () => {
     const bench = new Bench();
     const slave = { clusterId: OURS, mark: markOf(3, 'Oab') };
     bench.register('a', slave);
@@ -207,7 +211,7 @@ describe('a coordination server with a journal', () => {
     expect(bench.sources).to.deep.equal(['own']);
   });
 
-  it('asks a keeper that has called twice over the link that is left', () => {
+  it('asks a voter that has called twice over the link that is left', () => {
     const bench = new Bench(markOf(3, 'Pab'));
     const slave = { clusterId: OURS, mark: markOf(3, 'Pab') };
     bench.register('a', slave);
@@ -216,7 +220,7 @@ describe('a coordination server with a journal', () => {
     expect(bench.sources).to.deep.equal(['own']);
   });
 
-  it('says how many votes are missing, also while its keepers change', () => {
+  it('says how many votes are missing, also while its voters change', () => {
     const lists = [[...'PPabc'].map(store), [...'Pab'].map(store)];
     const mark = { ...markOf(3, 'P'), lists };
     const bench = new Bench(mark);
@@ -226,7 +230,7 @@ describe('a coordination server with a journal', () => {
     expect(bench.leadership.keeping.trouble).to.include('1 of 3 votes');
   });
 
-  it('never asks keepers of another cluster anything', () => {
+  it('never asks voters of another cluster anything', () => {
     const bench = new Bench(markOf(3, 'Pab'));
     bench.register('a', { clusterId: 'another', mark: markOf(3, 'Pab') });
     bench.register('x', { clusterId: 'another', mark: markOf(9, 'x') });
@@ -236,7 +240,7 @@ describe('a coordination server with a journal', () => {
     bench.follow('a', 'b', 'x');
     bench.look(10_200, 20_000);
     expect(bench.sources).to.deep.equal(['own']);
-    expect(new Set(bench.asked.map(([keeper]) => keeper))).to.deep.equal(new Set('b'));
+    expect(new Set(bench.asked.map(([voter]) => voter))).to.deep.equal(new Set('b'));
   });
 
   it('does not believe a stranger that claims to have a newer one', () => {
@@ -266,7 +270,7 @@ it('supports no other server while it hears a leader (J9)', () => {
   expect(answers.at(-1)).to.include({ kind: 'supported', isGiven: true });
 });
 
-it('gives its journal more keepers', () => {
+it('gives its journal more voters', () => {
   const bench = new Bench(markOf(0, 'P'));
   bench.register('a', { clusterId: OURS });
   bench.look(0, 0);
@@ -275,7 +279,7 @@ it('gives its journal more keepers', () => {
   expect(bench.keepers).to.equal('PPa');
 });
 
-it('keeps a journal alone as long as one may go back to a version that knows no other keepers', () => {
+it('keeps a journal alone as long as one may go back to a version that knows no other voters', () => {
   const bench = new Bench(markOf(0, 'P'));
   bench.level = 0;
   bench.register('a', { clusterId: OURS });

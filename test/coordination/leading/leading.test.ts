@@ -1,8 +1,8 @@
-/** A server that looks for its journal, and changes its keepers, while others are slow, gone, or not what they say. */
+/** A server that looks for its journal, and changes its voters, while others are slow, gone, or not what they say. */
 import { expect } from 'chai';
 
 import { storeId, type StoreId } from '../../../src/common/ids.ts';
-import { type JournalPart, Keeper, type Question } from '../../../src/common/journal/keeper.ts';
+import { type JournalPart, Voter, type Question } from '../../../src/common/journal/voter.ts';
 import { decodeAnswer, encodeKeeping } from '../../../src/common/journal/keeping-codec.ts';
 import { BEGINNING } from '../../../src/common/journal/votes.ts';
 import { createMemoryStore } from '../../../src/common/store/memory-store.ts';
@@ -26,7 +26,7 @@ const journalOf = (names: string, term = 1): JournalPart => ({
   changes: [put('m', names)],
 });
 
-const seat = (name: string, more = {}) => ({
+const vote = (name: string, more = {}) => ({
   keeper: store(name),
   machine: name,
   zone: undefined,
@@ -35,12 +35,12 @@ const seat = (name: string, more = {}) => ({
   ...more,
 });
 
-/** A server P, and keepers that answer one turn later. */
+/** A server P, and voters that answer one turn later. */
 class Bench {
   now = instant(0);
   readonly sources: Source[] = [];
   readonly disks = new Map<string, ReturnType<typeof createMemoryStore>>();
-  readonly own: Keeper;
+  readonly own: Voter;
   readonly leading: Leading;
   net: (() => void)[] = [];
 
@@ -55,21 +55,21 @@ class Bench {
     });
   }
 
-  keeper(name: string, part?: JournalPart): Keeper {
+  keeper(name: string, part?: JournalPart): Voter {
     const disk = createMemoryStore();
     this.disks.set(name, disk);
-    const keeper = new Keeper(store(name), disk);
-    if (part !== undefined) keeper.hear(part, () => undefined);
+    const voter = new Voter(store(name), disk);
+    if (part !== undefined) voter.hear(part, () => undefined);
     this.flush(name);
-    return keeper;
+    return voter;
   }
 
-  open(keeper: Keeper, hears: (question: Question) => boolean = () => true): void {
-    this.leading.opened(keeper.store, keeper.mark, (question) =>
+  open(voter: Voter, hears: (question: Question) => boolean = () => true): void {
+    this.leading.opened(voter.store, voter.mark, (question) =>
       this.net.push(() => {
         if (!hears(question)) return;
-        keeper.hear(question, (answer) =>
-          this.net.push(() => this.leading.answered(keeper.store, answer, this.now)),
+        voter.hear(question, (answer) =>
+          this.net.push(() => this.leading.answered(voter.store, answer, this.now)),
         );
       }),
     );
@@ -92,7 +92,7 @@ class Bench {
 }
 
 describe('a server that looks for its journal', () => {
-  it('counts what a keeper has, although its answer was lost with the link', () => {
+  it('counts what a voter has, although its answer was lost with the link', () => {
     const bench = new Bench(journalOf('Pab'));
     const a = bench.keeper('a', journalOf('Pab'));
     bench.leading.opened(a.store, a.mark, (question) =>
@@ -124,9 +124,9 @@ describe('a server that looks for its journal', () => {
     expect(bench.sources).to.deep.equal(['others']);
   });
 
-  it('counts a keeper whose slave has lost its data, but not its copy of the journal', () => {
+  it('counts a voter whose slave has lost its data, but not its copy of the journal', () => {
     const disk = createMemoryStore();
-    const own = new Keeper(store('P'), disk);
+    const own = new Voter(store('P'), disk);
     own.hear(journalOf('Pab'), () => undefined);
     const asked: string[] = [];
     const leadership = new Leadership({
@@ -146,8 +146,8 @@ describe('a server that looks for its journal', () => {
       },
     });
     const { term, at, lists } = journalOf('Pab');
-    const keeper = { store: store('a'), proof: '', mark: { term, at, lists, isWhole: true } };
-    const registration = { slave: 'a', store: store('new'), clusterId: undefined, keeper };
+    const voter = { store: store('a'), proof: '', mark: { term, at, lists, isWhole: true } };
+    const registration = { slave: 'a', store: store('new'), clusterId: undefined, keeper: voter };
     leadership.look(instant(0));
     leadership.registered(1, { registration: registration as never, machine: '' }, instant(0));
     while (disk.pending > 0) disk.completeNext();
@@ -156,7 +156,7 @@ describe('a server that looks for its journal', () => {
 
   it('does not give it to somebody who only has the name of a slave', () => {
     const disk = createMemoryStore();
-    const own = new Keeper(store('P'), disk);
+    const own = new Voter(store('P'), disk);
     own.hear(journalOf('P'), () => undefined);
     const asked: string[] = [];
     const leadership: Leadership = new Leadership({
@@ -178,8 +178,8 @@ describe('a server that looks for its journal', () => {
     const slaves = new Map([['a', { id: 'a', store: store('a'), stage: 'alive' }]]);
     leadership.follow({ clusterId: 'ours', slaves, settings: { windowMs: 500 } } as never);
     const mark = { term: 0, at: BEGINNING, lists: [], isWhole: false };
-    const keeper = { store: store('y'), proof: '', mark };
-    const registration = { slave: 'a', store: store('x'), clusterId: 'ours', keeper };
+    const voter = { store: store('y'), proof: '', mark };
+    const registration = { slave: 'a', store: store('x'), clusterId: 'ours', keeper: voter };
     leadership.registered(1, { registration: registration as never, machine: '' }, instant(0));
     for (let now = 0; now < 2_000; now += 200) {
       leadership.look(instant(now));
@@ -188,7 +188,7 @@ describe('a server that looks for its journal', () => {
     expect(asked).to.deep.equal([]);
   });
 
-  it('takes it only from the keeper that it has asked', () => {
+  it('takes it only from the voter that it has asked', () => {
     const bench = new Bench();
     for (const name of 'ab') bench.open(bench.keeper(name, journalOf('Oab')), ({ kind }) => kind !== 'fetch');
     bench.leading.tick(instant(0));
@@ -198,14 +198,14 @@ describe('a server that looks for its journal', () => {
     expect(bench.disks.get('P')?.get(Buffer.from('m'))?.toString()).to.equal(undefined);
   });
 
-  it('replaces a dead keeper before one that is leaving', () => {
+  it('replaces a dead voter before one that is leaving', () => {
     const bench = new Bench(journalOf('Pab'));
     bench.open(bench.keeper('a', journalOf('Pab')));
     bench.open(bench.keeper('c'));
-    const seats = [seat('P'), seat('a', { isLeaving: true }), seat('c')];
+    const votes = [vote('P'), vote('a', { isLeaving: true }), vote('c')];
     for (let ms = 0; ms < 10_000; ms += 100) {
       bench.now = instant(ms);
-      bench.leading.seat({ seats, most: 3, windowMs: 500 });
+      bench.leading.vote({ votes, most: 3, windowMs: 500 });
       bench.leading.tick(bench.now);
       bench.arrive('Pac');
     }

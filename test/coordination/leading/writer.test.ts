@@ -2,12 +2,12 @@
  * Random histories of servers that lead and directories that keep the journal: crashes, lost disks, lost links, late disks.
  *
  * What a leader was told is durable must be in the journal of every later leader, at its place. With several servers, each has
- * links to all slaves and to the others, and leads whenever it can: nothing but the keepers stands between them.
+ * links to all slaves and to the others, and leads whenever it can: nothing but the voters stands between them.
  */
 import { expect } from 'chai';
 
 import { storeId } from '../../../src/common/ids.ts';
-import { Keeper } from '../../../src/common/journal/keeper.ts';
+import { Voter } from '../../../src/common/journal/voter.ts';
 import { areMajority } from '../../../src/common/journal/votes.ts';
 import { below, prng } from '../../../src/common/util/prng.ts';
 import { createMemoryStore } from '../../../src/common/store/memory-store.ts';
@@ -66,7 +66,7 @@ class History {
     server.isUp = true;
     server.life += 1;
     server.known = undefined;
-    server.keeper = new Keeper(server.store, server.disk);
+    server.keeper = new Voter(server.store, server.disk);
     const leading = new Leading(server.keeper, `${server.store}.${server.life}`, {
       leads: () => this.#leads(server, leading),
       // Not in the middle of what it is doing.
@@ -129,7 +129,7 @@ class History {
   /** A slave has a link to each server: so two of them can ask it at a time. */
   #connect(slave, server) {
     if (!slave.isUp || !server.isUp || server.links.has(slave)) return;
-    slave.keeper ??= new Keeper(slave.store, slave.disk);
+    slave.keeper ??= new Voter(slave.store, slave.disk);
     const [life, serverLife] = [slave.life, server.life];
     const link = Symbol('link');
     server.links.set(slave, link);
@@ -148,14 +148,14 @@ class History {
     );
   }
 
-  /** Whether a majority of the keepers is left without this directory. What they have is the leader's business. */
+  /** Whether a majority of the voters is left without this directory. What they have is the leader's business. */
   #canLose(machine) {
     const [leader] = this.servers
       .filter(({ isUp, leading }) => isUp && leading.isLeading)
       .sort((a, b) => b.leading.term - a.leading.term);
     if (leader?.leading.isSettled !== true || leader.leading.lists.length > 1) return false;
     const left = [...this.slaves, ...this.servers].filter((one) => one !== machine);
-    return areMajority(leader.leading.lists, (keeper) => left.some(({ store }) => store === keeper));
+    return areMajority(leader.leading.lists, (voter) => left.some(({ store }) => store === voter));
   }
 
   #lose(machine) {
@@ -214,20 +214,20 @@ class History {
   #restart(machine) {
     if (machine.leading === undefined) {
       machine.isUp = true;
-      machine.keeper = new Keeper(machine.store, machine.disk);
+      machine.keeper = new Voter(machine.store, machine.disk);
     } else this.#start(machine);
   }
 
   #tick(server) {
     const { leading } = server;
-    const seats = [server, ...server.links.keys()].map(({ store }) => ({
+    const votes = [server, ...server.links.keys()].map(({ store }) => ({
       keeper: store,
       machine: store,
       zone: undefined,
       isServer: this.servers.some((one) => one.store === store),
       isLeaving: false,
     }));
-    leading.seat({ seats, most: 5, windowMs: 2 * WINDOW_MS });
+    leading.vote({ votes, most: 5, windowMs: 2 * WINDOW_MS });
     if (this.told.length === 0 && server === this.servers[0]) leading.found();
     leading.tick(this.now);
   }

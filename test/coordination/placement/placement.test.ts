@@ -253,7 +253,7 @@ function movesOf(options: { partitions: number; slaves: readonly number[]; rings
 
 /** The same rules once more, as plainly and slowly as possible; shares only the hash with the real one. */
 function twinOf(slaves: readonly SlaveId[], { partitions, replicas, tokens }: PlacementSettings): Placement {
-  const seats = slaves
+  const vnodes = slaves
     .flatMap((slave) =>
       Array.from({ length: tokens }, (_, counter) => ({ at: hash32(`${slave}#${counter}`), slave })),
     )
@@ -271,12 +271,12 @@ function twinOf(slaves: readonly SlaveId[], { partitions, replicas, tokens }: Pl
 
   for (const partition of slaves.length === 0 ? [] : order) {
     const from = Math.floor((partition * 4_294_967_296) / partitions);
-    const walked = [...seats.filter(({ at }) => at >= from), ...seats.filter(({ at }) => at < from)];
+    const walked = [...vnodes.filter(({ at }) => at >= from), ...vnodes.filter(({ at }) => at < from)];
     const room = (slave: SlaveId): boolean =>
       times(owned, slave) + 1 <= Math.ceil((1.25 * partitions) / slaves.length);
-    const seat = walked.findIndex(({ slave }) => !isBounded || room(slave));
-    const owner = walked[seat]?.slave ?? slaveId('nobody');
-    const next = [...walked.slice(seat), ...walked.slice(0, seat)].map(({ slave }) => slave);
+    const vnode = walked.findIndex(({ slave }) => !isBounded || room(slave));
+    const owner = walked[vnode]?.slave ?? slaveId('nobody');
+    const next = [...walked.slice(vnode), ...walked.slice(0, vnode)].map(({ slave }) => slave);
     const others = [...new Set(next)].filter((slave) => slave !== owner);
     const replicasMax = Math.ceil((1.25 * partitions * replicasWanted) / slaves.length);
     const isFull = (slave: SlaveId): boolean =>

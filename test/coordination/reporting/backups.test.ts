@@ -1,7 +1,7 @@
 /** The time of the last backup is in the journal. */
 import { expect } from 'chai';
 
-import { isOfJournal } from '../../../src/common/journal/keeper.ts';
+import { isOfJournal } from '../../../src/common/journal/voter.ts';
 import { backupChange } from '../../../src/coordination/journal.ts';
 import { statusOf } from '../../../src/coordination/reporting/status.ts';
 import { founded, WALL_AT_ZERO } from '../../support/fakes/coordinator-bench.ts';
@@ -16,7 +16,7 @@ describe('the time of the last backup', () => {
     expect(statusOf(bench.restart().state).lastBackupAt).to.equal(WALL_AT_ZERO + bench.now);
   });
 
-  it('is among the records that every keeper copies', () => {
+  it('is among the records that every voter copies', () => {
     expect(isOfJournal(backupChange(1))).to.equal(true);
   });
 });

@@ -7,7 +7,7 @@ import type { Machines } from './machines.ts';
 
 export const TABLES = 'piazza-server/slave/data.mdb';
 
-export const bytesOf = ({ seat }: Server, file: string): Buffer => readFileSync(join(seat.dir, file));
+export const bytesOf = ({ vote }: Server, file: string): Buffer => readFileSync(join(vote.dir, file));
 
 /** Until every machine has these texts in its tables, and not only in its WAL. */
 export function untilCheckpointed(machines: Machines, texts: readonly string[]): Promise<void> {

@@ -2,10 +2,10 @@
 import type { Bug } from '../bug.ts';
 import { KEEPING, RIVALS } from '../worlds.ts';
 
-const KEEPER = 'src/common/journal/keeper.ts';
+const VOTER = 'src/common/journal/voter.ts';
 const LEADERSHIP = 'src/coordination/leading/leadership.ts';
 const LEADING = 'src/coordination/leading/leading.ts';
-const RESEATING = 'src/coordination/leading/reseating.ts';
+const VOTER_CHANGE = 'src/coordination/leading/voter-change.ts';
 const WRITER = 'src/coordination/leading/writer.ts';
 
 export const journal: readonly Bug[] = [
@@ -43,7 +43,7 @@ export const journal: readonly Bug[] = [
     worlds: KEEPING,
     edits: [
       {
-        file: KEEPER,
+        file: VOTER,
         find: "this.#whenDurable(() => answer({ kind: 'kept', mark: this.#durable }));",
         replace: "answer({ kind: 'kept', mark: this.#record });",
       },
@@ -56,7 +56,7 @@ export const journal: readonly Bug[] = [
     worlds: KEEPING,
     edits: [
       {
-        file: KEEPER,
+        file: VOTER,
         find: 'const fits = isWhole || (hasJournal && compare(known, after) === 0);',
         replace: 'const fits = isWhole || hasJournal;',
       },
@@ -74,7 +74,7 @@ export const journal: readonly Bug[] = [
     worlds: RIVALS,
     edits: [
       {
-        file: KEEPER,
+        file: VOTER,
         find: 'const isGiven = term > known || (term === known && leader === supported);',
         replace: 'const isGiven = term >= known;',
       },
@@ -87,7 +87,7 @@ export const journal: readonly Bug[] = [
     test: 'test/coordination/leading/writer.test.ts',
     edits: [
       {
-        file: KEEPER,
+        file: VOTER,
         find: 'if (term >= promised && isNews && fits) {',
         replace: 'if (isNews && fits) {',
       },
@@ -124,11 +124,11 @@ export const journal: readonly Bug[] = [
     rule: 'J6',
     leavesOut:
       'The keepers change although nobody knows whether those who stay are there, and have everything.',
-    test: 'test/coordination/leading/reseating.test.ts',
+    test: 'test/coordination/leading/voter-change.test.ts',
     guardedBy: 'the rest of J6: a change that a majority does not have is never told.',
     edits: [
       {
-        file: RESEATING,
+        file: VOTER_CHANGE,
         find: 'if (next === undefined || !this.#areThere(writer, [list, next], now)) return;',
         replace: 'if (next === undefined) return;',
       },
@@ -138,11 +138,11 @@ export const journal: readonly Bug[] = [
     name: 'released-keeper-forgets-everything',
     rule: 'J7',
     leavesOut: 'A directory that is no longer a keeper does not remember who has replaced it.',
-    test: 'test/common/journal/keeper.test.ts',
+    test: 'test/common/journal/voter.test.ts',
     guardedBy: 'J6: whoever is left of the old keepers is rarely a majority.',
     edits: [
       {
-        file: KEEPER,
+        file: VOTER,
         find: 'this.#write(WITHOUT_JOURNAL, { term, at, lists, isWhole: false });',
         replace: 'this.#write(WITHOUT_JOURNAL, NOTHING);',
       },
@@ -162,7 +162,7 @@ export const journal: readonly Bug[] = [
       },
       {
         file: LEADING,
-        find: '.filter(([keeper]) => this.#hands.isLed?.(keeper) !== true)',
+        find: '.filter(([voter]) => this.#hands.isLed?.(voter) !== true)',
         replace: '',
       },
     ],
@@ -214,7 +214,7 @@ export const journal: readonly Bug[] = [
     leavesOut:
       'The vote of a server that is away goes to slaves: when it returns, two of three may be no majority.',
     worlds: { servers: 3, slaves: 3, kinds: ['crash-in-turn'], troubledMs: 3_000 },
-    edits: [{ file: LEADERSHIP, find: 'seats: [...seats, ...kept]', replace: 'seats' }],
+    edits: [{ file: LEADERSHIP, find: 'votes: [...votes, ...kept]', replace: 'votes' }],
   },
   {
     name: 'leaders-word-without-a-question',

@@ -99,8 +99,8 @@ export const leases: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/replication/role.ts',
-        find: 'isSeated: seat?.isSeated ?? false',
-        replace: 'isSeated: true',
+        find: 'isEstablished: before?.isEstablished ?? false',
+        replace: 'isEstablished: true',
       },
     ],
   },

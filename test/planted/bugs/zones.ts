@@ -1,10 +1,10 @@
 /** Zones without one of their rules. Simulated worlds have too few servers to show that. */
 import type { Bug } from '../bug.ts';
 
-const SEATS = 'src/coordination/leading/seats.ts';
+const VOTES = 'src/coordination/leading/voter-choice.ts';
 const PROBES = 'src/coordination/reporting/probes.ts';
 
-const OF_VOTES = 'test/coordination/leading/seats-laws.test.ts';
+const OF_VOTES = 'test/coordination/leading/voter-choice-laws.test.ts';
 const OF_PROBES = 'test/coordination/reporting/probes.test.ts';
 
 export const zones: readonly Bug[] = [
@@ -15,8 +15,8 @@ export const zones: readonly Bug[] = [
     test: OF_VOTES,
     edits: [
       {
-        file: 'src/coordination/leading/absent-keepers.ts',
-        find: 'zone: this.#left.get(keeper)?.zone,',
+        file: 'src/coordination/leading/absent-voters.ts',
+        find: 'zone: this.#left.get(voter)?.zone,',
         replace: 'zone: undefined,',
       },
     ],
@@ -27,14 +27,14 @@ export const zones: readonly Bug[] = [
     leavesOut:
       'A large zone gets the votes for which the others have no machines, and the quorum is lost with it.',
     test: OF_VOTES,
-    edits: [{ file: SEATS, find: 'const ZONE_VOTERS_MAX = 2;', replace: 'const ZONE_VOTERS_MAX = 5;' }],
+    edits: [{ file: VOTES, find: 'const ZONE_VOTERS_MAX = 2;', replace: 'const ZONE_VOTERS_MAX = 5;' }],
   },
   {
     name: 'second-vote-goes-to-any-zone',
     rule: 'Z3',
     leavesOut: 'Two voters of four that share a zone get three votes of five.',
     test: OF_VOTES,
-    edits: [{ file: SEATS, find: '        inZoneOf(a, voters) - inZoneOf(b, voters) ||\n', replace: '' }],
+    edits: [{ file: VOTES, find: '        inZoneOf(a, voters) - inZoneOf(b, voters) ||\n', replace: '' }],
   },
   {
     name: 'zone-safety-counts-machines',

@@ -81,7 +81,7 @@ export class LinkSlave {
       port: peerPort,
       timeoutMs: 1_000,
       handler: () => ({
-        // It keeps no journal, so it need not answer what keepers are asked.
+        // It keeps no journal, so it need not answer what voters are asked.
         frames: (_link, frames) => {
           for (const frame of frames) if (!isOfKeeping(frame)) this.#hear(decodeToSlave(frame));
         },

@@ -1,6 +1,6 @@
-/** Coordination servers and the keepers of their slaves, with links made of timers: machines come and go, and votes follow. */
+/** Coordination servers and the voters of their slaves, with links made of timers: machines come and go, and votes follow. */
 import { slaveId, storeId, type StoreId } from '../../../src/common/ids.ts';
-import { type Answer, Keeper, type Question } from '../../../src/common/journal/keeper.ts';
+import { type Answer, Voter, type Question } from '../../../src/common/journal/voter.ts';
 import type { Registration } from '../../../src/common/message/control.ts';
 import type { Attendance } from '../../../src/common/message/servers.ts';
 import { createMemoryStore } from '../../../src/common/store/memory-store.ts';
@@ -12,11 +12,11 @@ import { World } from '../../simulation/world.ts';
 
 const CLUSTER = 'our cluster';
 
-/** Long enough for every change of leader and keepers. */
+/** Long enough for every change of leader and voters. */
 const REST_MS = 10_000;
 
 const store = (name: string): StoreId => storeId(Buffer.from(name).toString('hex').padStart(32, '0'));
-const nameOf = (keeper: StoreId): string => Buffer.from(keeper, 'hex').toString().replaceAll('\0', '');
+const nameOf = (voter: StoreId): string => Buffer.from(voter, 'hex').toString().replaceAll('\0', '');
 
 /** Directories have letters: capitals are of servers. Slave a is on the machine of P, b on that of Q, and so on. */
 const SERVERS = 'PQRSTUV';
@@ -49,7 +49,7 @@ export class ServerGroup {
   readonly reigns: string[] = [];
   readonly #options: Options;
   readonly #world = new World(1);
-  readonly #keepers = new Map<string, Keeper>();
+  readonly #voters = new Map<string, Voter>();
   readonly #servers = new Map<string, Leadership>();
   readonly #slaves = new Set<string>();
   readonly #links = new Map<number, Link>();
@@ -103,13 +103,13 @@ export class ServerGroup {
     return this;
   }
 
-  #keeperOf(name: string): Keeper {
+  #voterOf(name: string): Voter {
     const { votes } = this.#options;
     const disk = timed(createMemoryStore(), (then) => this.#world.in(1, then));
     const mark = { term: 1, at: { term: 1, number: 1 }, lists: [[...votes].map(store)], isWhole: true };
-    const keeper = this.#keepers.get(name) ?? new Keeper(store(name), disk, votes.includes(name) ? mark : {});
-    this.#keepers.set(name, keeper);
-    return keeper;
+    const voter = this.#voters.get(name) ?? new Voter(store(name), disk, votes.includes(name) ? mark : {});
+    this.#voters.set(name, voter);
+    return voter;
   }
 
   #addressOf(name: string): string {
@@ -135,7 +135,7 @@ export class ServerGroup {
   }
 
   #startServer(name: string): void {
-    const own = this.#keeperOf(name);
+    const own = this.#voterOf(name);
     const place = (this.list + this.#addressOf(name)).indexOf(this.#addressOf(name));
     const company = { place, servers: this.list.length };
     const server: Leadership = new Leadership({
@@ -187,11 +187,11 @@ export class ServerGroup {
     if ([...this.#links.values()].some((link) => link.from === from && link.to === to)) return;
     const link = (this.#lastLink += 1);
     this.#links.set(link, { from, to });
-    const own = this.#keeperOf(from);
-    const keeper = { store: own.store, mark: own.durable, proof: '' };
+    const own = this.#voterOf(from);
+    const voter = { store: own.store, mark: own.durable, proof: '' };
     const claim = {
       clusterId: clusterOf(own),
-      keeper,
+      keeper: voter,
       zone: this.#zoneOf(from),
       isLed: this.#isLed.get(from) === true,
     };
@@ -218,7 +218,7 @@ export class ServerGroup {
     const answer = (given: Answer): void =>
       this.#carry(link, () => this.#servers.get(to)?.answered(link, given, this.#now));
     this.#carry(link, () => {
-      if (this.#slaves.has(from)) this.#keeperOf(from).hear(question, answer);
+      if (this.#slaves.has(from)) this.#voterOf(from).hear(question, answer);
       else this.#servers.get(from)?.asked(to, question, answer, this.#now);
     });
   }
@@ -230,7 +230,7 @@ export class ServerGroup {
   }
 }
 
-const clusterOf = ({ mark }: Keeper): string | undefined => (mark.lists.length > 0 ? CLUSTER : undefined);
+const clusterOf = ({ mark }: Voter): string | undefined => (mark.lists.length > 0 ? CLUSTER : undefined);
 
 /** The rest of a view is for others. */
 const VIEW = {

@@ -32,7 +32,7 @@ export interface ClusterOptions {
   /** Further variables in the environment of each slave. */
   readonly slaveEnv?: NodeJS.ProcessEnv;
   /** Further options of this slave alone. */
-  readonly slaveOf?: (id: string, seat: SlaveSeat) => readonly string[];
+  readonly slaveOf?: (id: string, vote: SlaveVote) => readonly string[];
   /** What it is when all have started; `degraded` where there are fewer slaves than copies. */
   readonly startsAs?: ClusterState;
   /** Of the user `default`. */
@@ -41,7 +41,7 @@ export interface ClusterOptions {
   readonly dir?: string;
 }
 
-export interface SlaveSeat {
+export interface SlaveVote {
   readonly id: string;
   readonly port: number;
   readonly peerPort: number;
@@ -64,25 +64,25 @@ export class ClusterProcesses {
   readonly ports: Ports;
   readonly dir: string;
   readonly #options: ClusterOptions;
-  readonly #seats: Map<string, SlaveSeat>;
+  readonly #votes: Map<string, SlaveVote>;
   readonly #slaves = new Map<string, Program>();
   #coordination: Program | undefined;
   #lastStatus = 'no status came';
 
-  private constructor(options: ClusterOptions, dir: string, ports: Ports, seats: readonly SlaveSeat[]) {
+  private constructor(options: ClusterOptions, dir: string, ports: Ports, votes: readonly SlaveVote[]) {
     this.#options = options;
     this.dir = dir;
     this.ports = ports;
-    this.#seats = new Map(seats.map((seat) => [seat.id, seat]));
+    this.#votes = new Map(votes.map((vote) => [vote.id, vote]));
   }
 
   /** All processes run, and the cluster is healthy, when this resolves. */
   static async start(options: ClusterOptions): Promise<ClusterProcesses> {
     const dir = options.dir ?? mkdtempSync(join(tmpdir(), 'piazza-cluster-'));
     const ports = { port: await freePort(), peerPort: await freePort(), httpPort: await freePort() };
-    const seats: SlaveSeat[] = [];
-    for (let number = 1; number <= options.slaves; number += 1) seats.push(await seatOf(`s${number}`, dir));
-    const cluster = new ClusterProcesses(options, dir, ports, seats);
+    const votes: SlaveVote[] = [];
+    for (let number = 1; number <= options.slaves; number += 1) votes.push(await voteOf(`s${number}`, dir));
+    const cluster = new ClusterProcesses(options, dir, ports, votes);
     try {
       await cluster.startAll();
       return cluster;
@@ -93,7 +93,7 @@ export class ClusterProcesses {
   }
 
   get ids(): readonly string[] {
-    return [...this.#seats.keys()];
+    return [...this.#votes.keys()];
   }
 
   get coordination(): Program {
@@ -101,10 +101,10 @@ export class ClusterProcesses {
     return this.#coordination;
   }
 
-  seat(id: string): SlaveSeat {
-    const seat = this.#seats.get(id);
-    if (seat === undefined) throw new Error(`there is no slave ${id}`);
-    return seat;
+  vote(id: string): SlaveVote {
+    const vote = this.#votes.get(id);
+    if (vote === undefined) throw new Error(`there is no slave ${id}`);
+    return vote;
   }
 
   slave(id: string): Program {
@@ -140,14 +140,14 @@ export class ClusterProcesses {
 
   /** One slave more than there were; it has registered when this resolves. */
   async addSlave(): Promise<string> {
-    const id = `s${this.#seats.size + 1}`;
-    this.#seats.set(id, await seatOf(id, this.dir));
+    const id = `s${this.#votes.size + 1}`;
+    this.#votes.set(id, await voteOf(id, this.dir));
     await this.startSlave(id);
     return id;
   }
 
   async startSlave(id: string): Promise<void> {
-    const { port, peerPort, readPort, dir } = this.seat(id);
+    const { port, peerPort, readPort, dir } = this.vote(id);
     const ports = ['--port', `${port}`, '--peer-port', `${peerPort}`, '--read-port', `${readPort}`];
     const options = [
       '--id',
@@ -158,7 +158,7 @@ export class ClusterProcesses {
       '--coordination',
       `${HOST}:${this.ports.peerPort}`,
       ...(this.#options.slave ?? []),
-      ...(this.#options.slaveOf?.(id, this.seat(id)) ?? []),
+      ...(this.#options.slaveOf?.(id, this.vote(id)) ?? []),
     ];
     const slave = new Program('slave-server', options, { ...process.env, ...this.#options.slaveEnv });
     this.#slaves.set(id, slave);
@@ -213,12 +213,12 @@ export class ClusterProcesses {
   }
 
   /** Who owns the key, and who holds its copies, as the gateway knows it. */
-  async where(key: string): Promise<{ readonly owner: SlaveSeat; readonly copies: readonly SlaveSeat[] }> {
+  async where(key: string): Promise<{ readonly owner: SlaveVote; readonly copies: readonly SlaveVote[] }> {
     const gateway = new Redis({ host: HOST, port: this.ports.port });
     try {
       const where = decodeWhere(String(await gateway.call('PIAZZA', 'WHERE', key)));
       if (where?.owner === undefined) throw new Error(`nobody owns ${key}; ${this.story}`);
-      return { owner: this.seat(where.owner), copies: where.copies.map((id) => this.seat(id)) };
+      return { owner: this.vote(where.owner), copies: where.copies.map((id) => this.vote(id)) };
     } finally {
       gateway.disconnect();
     }
@@ -226,7 +226,7 @@ export class ClusterProcesses {
 
   /** How many reads a slave has answered as a copy since it started. */
   async readsAsFollower(id: string): Promise<number> {
-    const slave = new Redis({ host: HOST, port: this.seat(id).port });
+    const slave = new Redis({ host: HOST, port: this.vote(id).port });
     try {
       return Number(/reads_as_copy:(\d+)/.exec(await slave.info('piazza'))?.[1]);
     } finally {
@@ -245,7 +245,7 @@ export class ClusterProcesses {
   }
 }
 
-const seatOf = async (id: string, dir: string): Promise<SlaveSeat> => ({
+const voteOf = async (id: string, dir: string): Promise<SlaveVote> => ({
   id,
   port: await freePort(),
   peerPort: await freePort(),

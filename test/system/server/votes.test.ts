@@ -6,7 +6,7 @@ import { type PiazzaServer, piazzaServers, removeAll } from '../../support/proce
 import { pause, until } from '../../support/processes/program.ts';
 
 /** A slave that is silent for so long loses its vote. */
-const RESEATING_MS = 1_600;
+const VOTER_CHANGE_MS = 1_600;
 
 async function ask({ host, port }: PiazzaServer, name: string, ...words: string[]): Promise<unknown> {
   const client = new Redis({ host, port, enableReadyCheck: false, retryStrategy: () => undefined });
@@ -57,7 +57,7 @@ describe('a machine of piazza-server that is the last in its list', function () 
       now,
     });
     expect(await ask(second, 'INCR', 'n')).to.equal(3);
-    await pause(RESEATING_MS);
+    await pause(VOTER_CHANGE_MS);
     await old.kill();
     await first.start();
     await reach(

@@ -1,5 +1,5 @@
 /**
- * Whose directory of the metadata log (journal) this is: a voter (keeper) is known by the id of its store (J5), and proves
+ * Whose directory of the metadata log (journal) this is: a voter is known by the id of its store (J5), and proves
  * it with its key.
  *
  *     d │ sealed { store id, its key, start }
@@ -10,7 +10,7 @@ import { newStoreKey } from '../../io/store-key.ts';
 import type { OrderedStore } from '../../store/ordered-store.ts';
 import { seal, unseal } from '../../store/sealed.ts';
 import { wallNow } from '../../io/clock.ts';
-import { DIRECTORY_KEY } from '../keeper.ts';
+import { DIRECTORY_KEY } from '../voter.ts';
 
 /** How often the files of a metadata log are checked (I14). They are small. */
 export const JOURNAL_CHECK_MS = 30_000;

@@ -1,5 +1,5 @@
 /**
- * Membership change of the metadata log (reseating): one voter (keeper) at a time, by joint consensus (J6).
+ * Membership change of the metadata log (voter change): one voter at a time, by joint consensus (J6).
  *
  *     [P a b] ─► [P a c] [P a b] ─► [P a c] ─► b is released
  *                 both majorities
@@ -7,26 +7,26 @@
 import type { StoreId } from '../../common/ids.ts';
 import { areMajority, type List } from '../../common/journal/votes.ts';
 import { after, type Instant } from '../../common/time.ts';
-import { nextList, type Seat, wantedKeepers } from './seats.ts';
+import { nextList, type Vote, wantedVoters } from './voter-choice.ts';
 import type { Writer } from './writer.ts';
 
-/** A keeper that is silent for so many windows is replaced, or removed if nobody can replace it, unless its seat is kept (J15). */
+/** A voter that is silent for so many windows is replaced, or removed if nobody can replace it, unless its vote is kept (J15). */
 const SILENT_WINDOWS = 2;
 
 export interface Seating {
   /** Which directories could keep the journal, our own among them. */
-  readonly seats: readonly Seat[];
+  readonly votes: readonly Vote[];
   /** How many should. */
   readonly most: number;
   readonly windowMs: number;
 }
 
-export class Reseating {
+export class VoterChange {
   readonly #own: StoreId;
   #seating: Seating | undefined;
-  /** Keepers that are not there, and since when. */
+  /** Voters that are not there, and since when. */
   #silent: ReadonlyMap<StoreId, Instant> = new Map();
-  /** The zones of all candidates, and those that keepers had when they were last there. */
+  /** The zones of all candidates, and those that voters had when they were last there. */
   #zones: ReadonlyMap<StoreId, string> = new Map();
   /** The question on whose answers a change waits, and when it was asked. */
   #poll: { readonly number: number; readonly at: Instant } | undefined;
@@ -38,7 +38,7 @@ export class Reseating {
     this.#own = own;
   }
 
-  seat(seating: Seating): void {
+  vote(seating: Seating): void {
     this.#seating = seating;
   }
 
@@ -49,12 +49,14 @@ export class Reseating {
     if (list === undefined || !writer.isSettled) return;
     if (before !== undefined) return this.#finish(writer, list, before);
     if (this.#seating === undefined) return;
-    this.#noteZones(list, this.#seating.seats);
+    this.#noteZones(list, this.#seating.votes);
     const wanted = this.#wanted(list, this.#seating, now);
     // Whoever is gone is replaced first: those who are here may be needed for it.
     const goneFirst = [...list].sort((a, b) => Number(this.#silent.has(b)) - Number(this.#silent.has(a)));
-    const servers = this.#seating.seats.filter(({ isServer, keeper }) => isServer && wanted.includes(keeper));
-    const away = servers.filter(({ isAway }) => isAway === true).map(({ keeper }) => keeper);
+    const servers = this.#seating.votes.filter(
+      ({ isServer, keeper: voter }) => isServer && wanted.includes(voter),
+    );
+    const away = servers.filter(({ isAway }) => isAway === true).map(({ keeper: voter }) => voter);
     const only = servers.length > 1 ? undefined : this.#own;
     const next = nextList(goneFirst, wanted, { only, away, zones: this.#zones });
     this.isDone = next === undefined && this.#silent.size === away.length;
@@ -62,18 +64,18 @@ export class Reseating {
     writer.commit([], () => this.go(writer, now), [next, list]);
   }
 
-  #noteZones(list: List, seats: readonly Seat[]): void {
-    const zones = new Map([...this.#zones].filter(([keeper]) => list.includes(keeper)));
-    for (const { keeper, zone } of seats)
-      if (zone === undefined) zones.delete(keeper);
-      else zones.set(keeper, zone);
+  #noteZones(list: List, votes: readonly Vote[]): void {
+    const zones = new Map([...this.#zones].filter(([voter]) => list.includes(voter)));
+    for (const { keeper: voter, zone } of votes)
+      if (zone === undefined) zones.delete(voter);
+      else zones.set(voter, zone);
     this.#zones = zones;
   }
 
   /** The new list is in force, and now alone. */
   #finish(writer: Writer, list: List, before: List): void {
-    const leaving = before.filter((keeper) => !list.includes(keeper));
-    writer.commit([], () => leaving.forEach((keeper) => writer.release(keeper)), [list]);
+    const leaving = before.filter((voter) => !list.includes(voter));
+    writer.commit([], () => leaving.forEach((voter) => writer.release(voter)), [list]);
   }
 
   /**
@@ -89,22 +91,22 @@ export class Reseating {
     const { number } = this.#poll;
     const areThere = areMajority(
       [list, next],
-      (keeper) => list.includes(keeper) && writer.isSure(keeper, number),
+      (voter) => list.includes(voter) && writer.isSure(voter, number),
     );
     if (areThere) this.#poll = undefined;
     return areThere;
   }
 
-  /** A keeper that is silent is awaited for a while. */
-  #wanted(list: List, { seats, most, windowMs }: Seating, now: Instant): readonly StoreId[] {
-    const hasSeat = (keeper: StoreId): boolean => seats.some((seat) => seat.keeper === keeper);
-    const isHere = (keeper: StoreId): boolean =>
-      seats.some((seat) => seat.keeper === keeper && seat.isAway !== true);
-    const away = [...new Set(list)].filter((keeper) => !isHere(keeper));
-    this.#silent = new Map(away.map((keeper) => [keeper, this.#silent.get(keeper) ?? now]));
-    const isAwaited = (keeper: StoreId): boolean =>
-      !hasSeat(keeper) && now < after(this.#silent.get(keeper) ?? now, SILENT_WINDOWS * windowMs);
-    const awaited = away.filter(isAwaited).map((keeper) => ({ keeper, zone: this.#zones.get(keeper) }));
-    return wantedKeepers({ own: this.#own, seats, now: new Set(list), most, awaited });
+  /** A voter that is silent is awaited for a while. */
+  #wanted(list: List, { votes, most, windowMs }: Seating, now: Instant): readonly StoreId[] {
+    const hasVote = (voter: StoreId): boolean => votes.some((vote) => vote.keeper === voter);
+    const isHere = (voter: StoreId): boolean =>
+      votes.some((vote) => vote.keeper === voter && vote.isAway !== true);
+    const away = [...new Set(list)].filter((voter) => !isHere(voter));
+    this.#silent = new Map(away.map((voter) => [voter, this.#silent.get(voter) ?? now]));
+    const isAwaited = (voter: StoreId): boolean =>
+      !hasVote(voter) && now < after(this.#silent.get(voter) ?? now, SILENT_WINDOWS * windowMs);
+    const awaited = away.filter(isAwaited).map((voter) => ({ keeper: voter, zone: this.#zones.get(voter) }));
+    return wantedVoters({ own: this.#own, votes, now: new Set(list), most, awaited });
   }
 }

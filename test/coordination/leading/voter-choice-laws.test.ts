@@ -4,7 +4,7 @@ import fc from 'fast-check';
 
 import { storeId, type StoreId } from '../../../src/common/ids.ts';
 import type { List } from '../../../src/common/journal/votes.ts';
-import { nextList, type Seat, wantedKeepers } from '../../../src/coordination/leading/seats.ts';
+import { nextList, type Vote, wantedVoters } from '../../../src/coordination/leading/voter-choice.ts';
 import { ServerGroup } from '../../support/fakes/server-group.ts';
 
 /** More changes than any way from one set of five voters to another takes. */
@@ -12,7 +12,7 @@ const CHANGES_MAX = 12;
 
 const store = (number: number): StoreId => storeId(number.toString(16).padStart(32, '0'));
 
-const seatIn = (zone: string, number: number, isServer = true): Seat => ({
+const voteIn = (zone: string, number: number, isServer = true): Vote => ({
   keeper: store(number),
   machine: `${number}`,
   zone,
@@ -22,25 +22,31 @@ const seatIn = (zone: string, number: number, isServer = true): Seat => ({
 
 interface Reign {
   readonly own: StoreId;
-  readonly all: readonly Seat[];
+  readonly all: readonly Vote[];
   readonly most: number;
   /** The zone that has failed. */
   readonly down: string | undefined;
 }
 
-/** The votes when a leader has made all its changes. Absent servers with a vote keep their seats, and slaves do not. */
+/** The votes when a leader has made all its changes. Absent servers with a vote keep their votes, and slaves do not. */
 function settled(first: List, { own, all, most, down }: Reign): List {
-  const zones = new Map(all.map(({ keeper, zone = '' }) => [keeper, zone]));
+  const zones = new Map(all.map(({ keeper: voter, zone = '' }) => [voter, zone]));
   let list = first;
   for (let change = 0; change < CHANGES_MAX; change += 1) {
     const now = new Set(list);
-    const away = all.filter(({ zone, isServer, keeper }) => zone === down && isServer && now.has(keeper));
-    const seats = [
+    const away = all.filter(
+      ({ zone, isServer, keeper: voter }) => zone === down && isServer && now.has(voter),
+    );
+    const votes = [
       ...all.filter(({ zone }) => zone !== down),
       ...away.map((one) => ({ ...one, isAway: true })),
     ];
-    const wanted = wantedKeepers({ own, seats, now, most });
-    const next = nextList(list, wanted, { only: undefined, away: away.map(({ keeper }) => keeper), zones });
+    const wanted = wantedVoters({ own, votes, now, most });
+    const next = nextList(list, wanted, {
+      only: undefined,
+      away: away.map(({ keeper: voter }) => voter),
+      zones,
+    });
     if (next === undefined) return list;
     list = next;
   }
@@ -55,7 +61,7 @@ const clusters = fc
   })
   .map((zones) => zones.flatMap((machines, zone) => machines.map((isServer) => ({ zone, isServer }))))
   .chain((machines) => fc.shuffledSubarray(machines, { minLength: machines.length }))
-  .map((machines) => machines.map(({ zone, isServer }, place) => seatIn(`z${zone}`, place, isServer)));
+  .map((machines) => machines.map(({ zone, isServer }, place) => voteIn(`z${zone}`, place, isServer)));
 
 /** Who leads next, and which zone is down meanwhile. */
 const reigns = fc.array(fc.tuple(fc.nat(), fc.constantFrom(undefined, undefined, 'z0', 'z1', 'z2')), {
@@ -73,7 +79,7 @@ describe('the votes in three zones or more', () => {
           if (own === undefined) continue;
           list = settled(list ?? [own], { own, all, most, down });
           if (down !== undefined) continue;
-          const zones = list.map((keeper) => all.find((seat) => seat.keeper === keeper)?.zone);
+          const zones = list.map((voter) => all.find((vote) => vote.keeper === voter)?.zone);
           for (const zone of zones)
             expect(2 * zones.filter((one) => one === zone).length, zones.join()).to.be.below(zones.length);
         }
@@ -82,9 +88,9 @@ describe('the votes in three zones or more', () => {
   });
 
   it('count a voter that is awaited for its zone', () => {
-    const seats = [...'xxyz'].map((zone, place) => seatIn(zone, place));
+    const votes = [...'xxyz'].map((zone, place) => voteIn(zone, place));
     const awaited = [{ keeper: store(9), zone: 'x' }];
-    const wanted = wantedKeepers({ own: store(0), seats, now: new Set(), most: 5, awaited });
+    const wanted = wantedVoters({ own: store(0), votes, now: new Set(), most: 5, awaited });
     expect(wanted).to.have.members([0, 2, 3, 9].map(store));
   });
 });

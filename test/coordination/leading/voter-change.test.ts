@@ -1,49 +1,49 @@
 import { expect } from 'chai';
 
 import { storeId, type StoreId } from '../../../src/common/ids.ts';
-import { Keeper, type Question } from '../../../src/common/journal/keeper.ts';
+import { Voter, type Question } from '../../../src/common/journal/voter.ts';
 import { createMemoryStore } from '../../../src/common/store/memory-store.ts';
 import { type Instant, instant } from '../../../src/common/time.ts';
-import { Reseating } from '../../../src/coordination/leading/reseating.ts';
+import { VoterChange } from '../../../src/coordination/leading/voter-change.ts';
 import { Writer } from '../../../src/coordination/leading/writer.ts';
 
 const WINDOW_MS = 500;
 
 const store = (name: string): StoreId => storeId(Buffer.from(name).toString('hex').padStart(32, '0'));
-const nameOf = (keeper: StoreId): string => Buffer.from(keeper, 'hex').toString().replaceAll('\0', '');
+const nameOf = (voter: StoreId): string => Buffer.from(voter, 'hex').toString().replaceAll('\0', '');
 
 /** A leader whose journal P, a and b keep. c could, too. */
 class Bench {
   readonly writer: Writer;
-  readonly #reseating = new Reseating(store('P'));
+  readonly #voterChange = new VoterChange(store('P'));
   readonly #disks = [...'Pabc'].map(() => createMemoryStore());
-  readonly #keepers = [...'Pabc'].map((name, place) => {
+  readonly #voters = [...'Pabc'].map((name, place) => {
     const disk = this.#disks[place] ?? createMemoryStore();
     const mark = { term: 1, at: { term: 1, number: 1 }, lists: [[...'Pab'].map(store)], isWhole: true };
-    return new Keeper(store(name), disk, name === 'c' ? {} : mark);
+    return new Voter(store(name), disk, name === 'c' ? {} : mark);
   });
   #questions: (() => void)[] = [];
 
   constructor() {
-    const [own] = this.#keepers;
+    const [own] = this.#voters;
     if (own === undefined) throw new Error('P is there');
     this.writer = new Writer({ term: 2, leader: 'P.1', own, deposed: () => undefined });
-    for (const keeper of this.#keepers.slice(1))
-      this.writer.opened(keeper.store, keeper.mark, (question) => this.#ask(keeper, question));
+    for (const voter of this.#voters.slice(1))
+      this.writer.opened(voter.store, voter.mark, (question) => this.#ask(voter, question));
     this.writer.commit([], () => undefined);
     this.#arrive('Pabc');
   }
 
-  #ask(keeper: Keeper, question: Question): void {
+  #ask(voter: Voter, question: Question): void {
     this.#questions.push(() => {
-      if (this.#answering.includes(nameOf(keeper.store)))
-        keeper.hear(question, (answer) => this.writer.answered(keeper.store, answer));
+      if (this.#answering.includes(nameOf(voter.store)))
+        voter.hear(question, (answer) => this.writer.answered(voter.store, answer));
     });
   }
 
   #answering = '';
 
-  /** All that is on its way; only these keepers answer. */
+  /** All that is on its way; only these voters answer. */
   #arrive(answering: string): void {
     this.#answering = answering;
     for (let turn = 0; turn < 9; turn += 1) {
@@ -54,7 +54,7 @@ class Bench {
 
   /** The lists of votes after ten seconds in which these are connected, and those answer. */
   listsWith(connected: string, answering: string): string {
-    const seats = [...connected].map((name) => ({
+    const votes = [...connected].map((name) => ({
       keeper: store(name),
       machine: name,
       zone: undefined,
@@ -62,15 +62,15 @@ class Bench {
       isLeaving: false,
     }));
     for (let now: Instant = instant(0); now < 10_000; now = instant(now + 100)) {
-      this.#reseating.seat({ seats, most: 3, windowMs: WINDOW_MS });
-      this.#reseating.go(this.writer, now);
+      this.#voterChange.vote({ votes, most: 3, windowMs: WINDOW_MS });
+      this.#voterChange.go(this.writer, now);
       this.#arrive(answering);
     }
     return this.writer.lists.map((list) => list.map(nameOf).join('')).join(' ');
   }
 }
 
-describe('a change of the keepers', () => {
+describe('a change of the voters', () => {
   it('replaces one that is silent', () => {
     expect(new Bench().listsWith('Pac', 'Pac')).to.equal('Pac');
   });

@@ -1,8 +1,8 @@
 /**
- * A voter (keeper): a directory with a replica of the metadata log (journal), and a vote on who may change it.
+ * A voter: a directory with a replica of the metadata log (journal), and a vote on who may change it.
  *
- *     leader   change 8, made on top of 7 ──►   keeper at 7: takes it, and says so when its disk has it
- *              change 9, made on top of 8 ──►   keeper at 7: lacks something, and is sent the whole journal (J2)
+ *     leader   change 8, made on top of 7 ──►   voter at 7: takes it, and says so when its disk has it
+ *              change 9, made on top of 8 ──►   voter at 7: lacks something, and is sent the whole journal (J2)
  *
  * The journal's records have keys of their own (`coordination/journal.ts`); those of this file are never sent:
  *
@@ -39,7 +39,7 @@ export interface JournalPart {
   readonly changes: readonly Change[];
 }
 
-/** What a server wants to know from a keeper, or wants it to do. */
+/** What a server wants to know from a voter, or wants it to do. */
 export type Question =
   | JournalPart
   /** May this start of a server lead under this term? */
@@ -70,8 +70,8 @@ interface Record extends Mark {
 export const DIRECTORY_KEY = Buffer.from('d');
 const MARK_KEY = Buffer.from('k');
 
-/** What a keeper has without a journal. */
-export const KEEPER_KEYS = [DIRECTORY_KEY, MARK_KEY];
+/** What a voter has without a journal. */
+export const VOTER_KEYS = [DIRECTORY_KEY, MARK_KEY];
 
 const NOTHING: Record = { term: 0, leader: '', at: BEGINNING, lists: [], isWhole: false };
 
@@ -97,7 +97,7 @@ const WITHOUT_JOURNAL: readonly Change[] = JOURNAL_RANGES.map(([from, to]) => ({
 /** Far more than a journal has. */
 const EVERYTHING = { records: 1 << 20, bytes: 1 << 30 };
 
-export class Keeper {
+export class Voter {
   readonly store: StoreId;
   readonly #disk: OrderedStore;
   #record: Record;
@@ -150,7 +150,7 @@ export class Keeper {
     }
   }
 
-  /** The journal as it is on disk, for somebody who lacks it. `term`: of who sends it. This keeper may support a later one. */
+  /** The journal as it is on disk, for somebody who lacks it. `term`: of who sends it. This voter may support a later one. */
   whole(term: number, leader: string): JournalPart {
     const { at, lists } = this.#durable;
     const changes = this.#records().map(({ key, value }) => ({ kind: 'put', key, value }) as const);

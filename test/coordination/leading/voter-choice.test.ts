@@ -2,66 +2,65 @@ import { expect } from 'chai';
 
 import { storeId, type StoreId } from '../../../src/common/ids.ts';
 import type { List } from '../../../src/common/journal/votes.ts';
-import { nextList, type Seat, wantedKeepers } from '../../../src/coordination/leading/seats.ts';
+import { nextList, type Vote, wantedVoters } from '../../../src/coordination/leading/voter-choice.ts';
 
 const store = (name: string): StoreId => storeId(Buffer.from(name).toString('hex').padStart(32, '0'));
-const nameOf = (keeper: StoreId): string => Buffer.from(keeper, 'hex').toString().replaceAll('\0', '');
+const nameOf = (voter: StoreId): string => Buffer.from(voter, 'hex').toString().replaceAll('\0', '');
 
 /** 'PPab': four votes, two of them P's. */
 const list = (names: string): List => [...names].map(store);
-const namesOf = (keepers: readonly StoreId[] | undefined): string | undefined =>
-  keepers?.map(nameOf).join('');
+const namesOf = (voters: readonly StoreId[] | undefined): string | undefined => voters?.map(nameOf).join('');
 
 /** P is the coordination server's own directory. */
 const OWN = store('P');
 
 /** 'a1' is the directory of a slave on machine 1. */
-const seat = (text: string, more: Partial<Seat> = {}): Seat => {
+const vote = (text: string, more: Partial<Vote> = {}): Vote => {
   const [name = '', machine = ''] = text;
   return { keeper: store(name), machine, zone: undefined, isServer: false, isLeaving: false, ...more };
 };
 
-const wanted = (seats: readonly Seat[], now = '', most = 5): string | undefined =>
-  namesOf(wantedKeepers({ own: OWN, seats, now: new Set(list(now)), most }));
+const wanted = (votes: readonly Vote[], now = '', most = 5): string | undefined =>
+  namesOf(wantedVoters({ own: OWN, votes, now: new Set(list(now)), most }));
 
-const seatsOf = (text: string): readonly Seat[] => text.split(' ').map((each) => seat(each));
+const votesOf = (text: string): readonly Vote[] => text.split(' ').map((each) => vote(each));
 
-describe('the keepers that are wanted', () => {
+describe('the voters that are wanted', () => {
   it('are all directories on one machine, at most five', () => {
-    expect(wanted(seatsOf('P1 a1 b1'))).to.equal('Pab');
-    expect(wanted(seatsOf('P1 a1 b1 c1 d1 e1 f1'))).to.equal('Pabcd');
+    expect(wanted(votesOf('P1 a1 b1'))).to.equal('Pab');
+    expect(wanted(votesOf('P1 a1 b1 c1 d1 e1 f1'))).to.equal('Pabcd');
   });
 
   it('are on different machines if there are three', () => {
-    expect(wanted(seatsOf('P1 a1 b2 c2'))).to.equal('Pabc');
-    expect(wanted(seatsOf('P1 a1 b2 c2 d3'))).to.equal('Pbd');
+    expect(wanted(votesOf('P1 a1 b2 c2'))).to.equal('Pabc');
+    expect(wanted(votesOf('P1 a1 b2 c2 d3'))).to.equal('Pbd');
   });
 
   it('are in different zones if possible', () => {
     const zoned = [
-      seat('P1', { zone: 'x' }),
-      seat('a2', { zone: 'x' }),
-      seat('b3', { zone: 'x' }),
-      seat('c4', { zone: 'y' }),
-      seat('d5', { zone: 'z' }),
+      vote('P1', { zone: 'x' }),
+      vote('a2', { zone: 'x' }),
+      vote('b3', { zone: 'x' }),
+      vote('c4', { zone: 'y' }),
+      vote('d5', { zone: 'z' }),
     ];
     expect(wanted(zoned, '', 3)).to.equal('Pcd');
   });
 
   it('stay the same where others are no better', () => {
-    expect(wanted(seatsOf('P1 a2 b3 c4 d5'), 'Pcd', 3)).to.equal('Pcd');
+    expect(wanted(votesOf('P1 a2 b3 c4 d5'), 'Pcd', 3)).to.equal('Pcd');
   });
 
   it('are none that leave', () => {
-    expect(wanted([...seatsOf('P1 b3 c4'), seat('a2', { isLeaving: true })], 'Pab', 3)).to.equal('Pbc');
+    expect(wanted([...votesOf('P1 b3 c4'), vote('a2', { isLeaving: true })], 'Pab', 3)).to.equal('Pbc');
   });
 
   it('are the own directory alone if one is enough', () => {
-    expect(wanted(seatsOf('P1 a2 b3'), 'Pab', 1)).to.equal('P');
+    expect(wanted(votesOf('P1 a2 b3'), 'Pab', 1)).to.equal('P');
   });
 });
 
-describe('the lists of votes on the way to the wanted keepers', () => {
+describe('the lists of votes on the way to the wanted voters', () => {
   function way(from: string, to: string): readonly (string | undefined)[] {
     const lists = [from];
     for (;;) {
@@ -71,7 +70,7 @@ describe('the lists of votes on the way to the wanted keepers', () => {
     }
   }
 
-  it('let one keeper come at a time, and P be a majority with any one of them', () => {
+  it('let one voter come at a time, and P be a majority with any one of them', () => {
     expect(way('P', 'Pabcd')).to.deep.equal(['P', 'PPa', 'Pab', 'PPabc', 'PPPabcd']);
   });
 

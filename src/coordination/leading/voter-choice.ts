@@ -1,5 +1,5 @@
 /**
- * Which directories are the voters (seats) of the metadata log: at most five, on different machines and in different zones
+ * Which directories are the voters of the metadata log: at most five, on different machines and in different zones
  * if possible, and those of coordination servers before those of slaves.
  *
  *     one machine      a, b and c are all directories that there are, beside that of the coordination server, P
@@ -11,7 +11,7 @@
  *     P P a     P a b     P P a b c     P P P a b c d
  *
  * So the cluster goes on as long as P and one other are there, and P can be lost while all others are. With several servers
- * each has one vote, so that any minority may be lost, and keeps it while it is away (J15). One keeper at a time comes or goes (J6).
+ * each has one vote, so that any minority may be lost, and keeps it while it is away (J15). One voter at a time comes or goes (J6).
  *
  * Invariant (Z2, Z3): with several servers, and candidates in three zones or more, no zone has a majority of the wanted votes.
  */
@@ -19,7 +19,7 @@ import type { StoreId } from '../../common/ids.ts';
 import type { List } from '../../common/journal/votes.ts';
 
 /** A directory that can keep the journal. */
-export interface Seat {
+export interface Vote {
   readonly keeper: StoreId;
   readonly machine: string;
   readonly zone: string | undefined;
@@ -31,7 +31,7 @@ export interface Seat {
   readonly isAway?: boolean;
 }
 
-export type Voter = Pick<Seat, 'keeper' | 'zone'>;
+export type Voter = Pick<Vote, 'keeper' | 'zone'>;
 
 /** With fewer zones, one of them has a majority however the votes are given. */
 const ZONES_MIN = 3;
@@ -39,64 +39,58 @@ const ZONES_MIN = 3;
 /** A third voter would make a majority of five. */
 const ZONE_VOTERS_MAX = 2;
 
-/** With so many machines, no two keepers share one. */
+/** With so many machines, no two voters share one. */
 const MACHINES_MIN = 3;
 
-interface SeatsOptions {
+interface VotesOptions {
   readonly own: StoreId;
   /** Who could keep it, ourselves among them. */
-  readonly seats: readonly Seat[];
+  readonly votes: readonly Vote[];
   /** Who keeps it now, and stays if it may. */
   readonly now: ReadonlySet<StoreId>;
   readonly most: number;
-  /** Keepers without a seat that stay for now, since they may be back in a moment. */
+  /** Voters without a vote that stay for now, since they may be back in a moment. */
   readonly awaited?: readonly Voter[];
 }
 
-export function wantedKeepers({
-  own,
-  seats: all,
-  now,
-  most,
-  awaited = [],
-}: SeatsOptions): readonly StoreId[] {
-  const seats = all.filter(({ isLeaving }) => !isLeaving);
-  const here = seats.filter(({ isAway }) => isAway !== true);
+export function wantedVoters({ own, votes: all, now, most, awaited = [] }: VotesOptions): readonly StoreId[] {
+  const votes = all.filter(({ isLeaving }) => !isLeaving);
+  const here = votes.filter(({ isAway }) => isAway !== true);
   // Where an absent server runs may be a guess. That must cost no server its vote.
-  const [areSlavesApart, areServersApart] = [isSpread(seats), isSpread(here)];
-  const needsMachine = ({ isServer, isAway }: Seat): boolean =>
+  const [areSlavesApart, areServersApart] = [isSpread(votes), isSpread(here)];
+  const needsMachine = ({ isServer, isAway }: Vote): boolean =>
     isServer ? areServersApart && isAway !== true : areSlavesApart;
   // Nor does an absent one make a third zone, unless its zone is known.
-  const known = [...here, ...[...seats, ...awaited].filter(({ zone }) => zone !== undefined)];
+  const known = [...here, ...[...votes, ...awaited].filter(({ zone }) => zone !== undefined)];
   const hasZones = most >= ZONES_MIN && zoneCountOf(known) >= ZONES_MIN;
-  const chosen: Seat[] = seats.filter(({ keeper }) => keeper === own);
+  const chosen: Vote[] = votes.filter(({ keeper: voter }) => voter === own);
   while (chosen.length + awaited.length < most) {
     const machines = new Set(chosen.map(({ machine }) => machine));
     const voters = [...chosen, ...awaited];
-    const able = seats.filter(
-      (seat) =>
-        !chosen.includes(seat) &&
-        !(needsMachine(seat) && machines.has(seat.machine)) &&
-        !(hasZones && inZoneOf(seat, voters) >= ZONE_VOTERS_MAX),
+    const able = votes.filter(
+      (vote) =>
+        !chosen.includes(vote) &&
+        !(needsMachine(vote) && machines.has(vote.machine)) &&
+        !(hasZones && inZoneOf(vote, voters) >= ZONE_VOTERS_MAX),
     );
     const needsZone = hasZones && most - voters.length <= ZONES_MIN - zoneCountOf(voters);
     const best = bestOf(able, { voters, now, needsZone });
     if (best === undefined) break;
     chosen.push(best);
   }
-  return [...chosen, ...awaited].map(({ keeper }) => keeper);
+  return [...chosen, ...awaited].map(({ keeper: voter }) => voter);
 }
 
 interface Choice {
   /** Those that are chosen so far. */
   readonly voters: readonly Voter[];
   readonly now: ReadonlySet<StoreId>;
-  /** The seats that are left are just enough to reach a third zone. */
+  /** The votes that are left are just enough to reach a third zone. */
   readonly needsZone: boolean;
 }
 
-function bestOf(able: readonly Seat[], { voters, now, needsZone }: Choice): Seat | undefined {
-  const byZone = (a: Seat, b: Seat): number => inZoneOf(a, voters) - inZoneOf(b, voters);
+function bestOf(able: readonly Vote[], { voters, now, needsZone }: Choice): Vote | undefined {
+  const byZone = (a: Vote, b: Vote): number => inZoneOf(a, voters) - inZoneOf(b, voters);
   const [best] = able.toSorted(
     (a, b) =>
       (needsZone ? byZone(a, b) : 0) ||
@@ -109,69 +103,69 @@ function bestOf(able: readonly Seat[], { voters, now, needsZone }: Choice): Seat
 }
 
 /** No zone's name begins with a blank, so a directory without one is alone in its zone. */
-const zoneOf = ({ keeper, zone }: Voter): string => zone ?? ` ${keeper}`;
+const zoneOf = ({ keeper: voter, zone }: Voter): string => zone ?? ` ${voter}`;
 
 const zoneCountOf = (voters: readonly Voter[]): number => new Set(voters.map(zoneOf)).size;
 
 const inZoneOf = (one: Voter, voters: readonly Voter[]): number =>
   voters.filter((other) => zoneOf(other) === zoneOf(one)).length;
 
-const isSpread = (seats: readonly Seat[]): boolean =>
-  new Set(seats.map(({ machine }) => machine)).size >= MACHINES_MIN;
+const isSpread = (votes: readonly Vote[]): boolean =>
+  new Set(votes.map(({ machine }) => machine)).size >= MACHINES_MIN;
 
-const rankOf = ({ isServer, isAway }: Seat): number => (isServer ? (isAway === true ? 1 : 2) : 0);
+const rankOf = ({ isServer, isAway }: Vote): number => (isServer ? (isAway === true ? 1 : 2) : 0);
 
 interface Servers {
   /** The only coordination server, if there is one. */
   readonly only: StoreId | undefined;
   /** Those that keep their vote while they are away. */
   readonly away: readonly StoreId[];
-  /** The zones of the keepers that have one. */
+  /** The zones of the voters that have one. */
   readonly zones?: ReadonlyMap<StoreId, string>;
 }
 
-/** The next list on the way to the wanted keepers; undefined: they are there. */
+/** The next list on the way to the wanted voters; undefined: they are there. */
 export function nextList(list: List, wanted: readonly StoreId[], servers: Servers): List | undefined {
   const { only } = servers;
   const now = [...new Set(list)];
-  const comes = wanted.find((keeper) => !now.includes(keeper));
-  const goes = now.find((keeper) => !wanted.includes(keeper));
-  const stay = now.filter((keeper) => keeper !== goes);
-  const keepers = comes === undefined ? stay : [...stay, comes];
+  const comes = wanted.find((voter) => !now.includes(voter));
+  const goes = now.find((voter) => !wanted.includes(voter));
+  const stay = now.filter((voter) => voter !== goes);
+  const directories = comes === undefined ? stay : [...stay, comes];
   // Never more votes for the newcomer: until it has the journal, they would be missing.
   const next =
     only !== undefined && stay.includes(only)
-      ? withVotes(keepers, only)
-      : withOddVotes(keepers, list, servers);
+      ? withVotes(directories, only)
+      : withOddVotes(directories, list, servers);
   return haveSameVotes(list, next) ? undefined : next;
 }
 
-const votesOf = (list: List, keeper: StoreId): number => list.filter((one) => one === keeper).length;
+const votesOf = (list: List, voter: StoreId): number => list.filter((one) => one === voter).length;
 
 const haveSameVotes = (a: List, b: List): boolean =>
-  a.length === b.length && a.every((keeper) => votesOf(a, keeper) === votesOf(b, keeper));
+  a.length === b.length && a.every((voter) => votesOf(a, voter) === votesOf(b, voter));
 
-function withVotes(keepers: readonly StoreId[], own: StoreId): List {
-  const others = keepers.filter((keeper) => keeper !== own);
+function withVotes(directories: readonly StoreId[], own: StoreId): List {
+  const others = directories.filter((voter) => voter !== own);
   const votes = others.length === 1 ? 2 : Math.max(1, others.length - 1);
   return [...Array.from({ length: votes }, () => own), ...others];
 }
 
 /**
- * An even number of votes has no more use than one less, so one keeper has two. It is here, and in a zone with the fewest
- * keepers (Z3). Among those, the one that had two keeps them.
+ * An even number of votes has no more use than one less, so one voter has two. It is here, and in a zone with the fewest
+ * voters (Z3). Among those, the one that had two keeps them.
  */
-function withOddVotes(keepers: readonly StoreId[], before: List, { away, zones }: Servers): List {
-  if (keepers.length % 2 === 1) return keepers;
-  const voters = keepers.map((keeper) => ({ keeper, zone: zones?.get(keeper) }));
-  const isNew = ({ keeper }: Voter): number => Number(!before.includes(keeper));
+function withOddVotes(directories: readonly StoreId[], before: List, { away, zones }: Servers): List {
+  if (directories.length % 2 === 1) return directories;
+  const voters = directories.map((voter) => ({ keeper: voter, zone: zones?.get(voter) }));
+  const isNew = ({ keeper: voter }: Voter): number => Number(!before.includes(voter));
   const [second] = voters
-    .filter(({ keeper }) => !away.includes(keeper))
+    .filter(({ keeper: voter }) => !away.includes(voter))
     .sort(
       (a, b) =>
         isNew(a) - isNew(b) ||
         inZoneOf(a, voters) - inZoneOf(b, voters) ||
         votesOf(before, b.keeper) - votesOf(before, a.keeper),
     );
-  return second === undefined ? keepers : [second.keeper, ...keepers];
+  return second === undefined ? directories : [second.keeper, ...directories];
 }

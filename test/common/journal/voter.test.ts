@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { storeId } from '../../../src/common/ids.ts';
-import { type Answer, type JournalPart, Keeper } from '../../../src/common/journal/keeper.ts';
+import { type Answer, type JournalPart, Voter } from '../../../src/common/journal/voter.ts';
 import { BEGINNING, type Position } from '../../../src/common/journal/votes.ts';
 import { createMemoryStore, type MemoryStore } from '../../../src/common/store/memory-store.ts';
 import type { Change } from '../../../src/common/store/ordered-store.ts';
@@ -36,15 +36,15 @@ const whole = (next: Position, ...changes: readonly Change[]): JournalPart => ({
 
 class Bench {
   disk: MemoryStore;
-  keeper: Keeper;
+  keeper: Voter;
 
   constructor(disk = createMemoryStore()) {
     this.disk = disk;
-    this.keeper = new Keeper(STORE, disk);
+    this.keeper = new Voter(STORE, disk);
   }
 
   /** What has been answered so far. */
-  ask(question: Parameters<Keeper['hear']>[0]): readonly Answer[] {
+  ask(question: Parameters<Voter['hear']>[0]): readonly Answer[] {
     const answers: Answer[] = [];
     this.keeper.hear(question, (answer) => answers.push(answer));
     return answers;
@@ -55,7 +55,7 @@ class Bench {
   }
 
   /** The answer when its disk is done. */
-  hear(question: Parameters<Keeper['hear']>[0]): Answer | undefined {
+  hear(question: Parameters<Voter['hear']>[0]): Answer | undefined {
     const answers = this.ask(question);
     this.flush();
     expect(answers.length).to.be.at.most(1);
@@ -82,7 +82,7 @@ class Bench {
   }
 }
 
-describe('a keeper of the journal', () => {
+describe('a voter of the journal', () => {
   it('supports one leader for each term, also after a restart', () => {
     const bench = new Bench();
     expect(bench.supports(2, 'P')).to.equal(true);
@@ -149,8 +149,8 @@ describe('a keeper of the journal', () => {
     const bench = new Bench();
     bench.take(whole(at(1, 1), put('m', 'one')));
     bench.ask(change(at(1, 1), at(1, 2), put('m', 'two')));
-    const { keeper, disk } = bench.restart();
-    expect([keeper.mark.at, disk.get(Buffer.from('m'))?.toString()]).to.deep.equal([at(1, 1), 'one']);
+    const { keeper: voter, disk } = bench.restart();
+    expect([voter.mark.at, disk.get(Buffer.from('m'))?.toString()]).to.deep.equal([at(1, 1), 'one']);
   });
 
   it('is sent the whole journal, which replaces whatever it had', () => {
@@ -183,7 +183,7 @@ describe('a keeper of the journal', () => {
   });
 });
 
-describe('a keeper that was released', () => {
+describe('a voter that was released', () => {
   const others = [[storeId('b'.repeat(32))]];
 
   function released(): Bench {
@@ -194,8 +194,8 @@ describe('a keeper that was released', () => {
   }
 
   it('deletes the journal, and remembers who has replaced it', () => {
-    const { disk, keeper } = released().restart();
-    expect(keeper.mark).to.deep.include({ term: 2, at: at(2, 3), lists: others, isWhole: false });
+    const { disk, keeper: voter } = released().restart();
+    expect(voter.mark).to.deep.include({ term: 2, at: at(2, 3), lists: others, isWhole: false });
     expect([disk.get(Buffer.from('m')), disk.get(Buffer.from('sa'))]).to.deep.equal([undefined, undefined]);
   });
 
@@ -217,7 +217,7 @@ describe('a keeper that was released', () => {
   });
 });
 
-describe('the records of a keeper', () => {
+describe('the records of a voter', () => {
   it('stay its own: whose directory it is, and what it has promised', () => {
     const [from, to] = [new Bench(), new Bench()];
     from.disk.commit([put('d', 'from')], () => undefined);

@@ -1,0 +1,63 @@
+/**
+ * Which unreachable voters keep their vote: those of coordination servers, while fewer are here than the list
+ * names (J15).
+ *
+ * The journal names directories, and not what runs in them. So a server remembers who has left it. Of a voter that was
+ * away when it started it knows nothing, and takes it for a coordination server unless all missing ones are accounted for.
+ */
+import type { StoreId } from '../../common/ids.ts';
+import { votersOf, type List } from '../../common/journal/votes.ts';
+import { type Caller, isServer } from './callers.ts';
+import type { Vote } from './voter-choice.ts';
+
+export interface Presence {
+  /** Who has votes. */
+  readonly lists: readonly List[];
+  /** The directories that could keep the journal now, our own among them. */
+  readonly votes: readonly Vote[];
+  /** The other coordination servers that attend. */
+  readonly servers: readonly Caller[];
+  /** How many coordination servers the list names. */
+  readonly listed: number;
+}
+
+export class AbsentVoters {
+  /** As each last called. Only those with a vote, so there are few. */
+  readonly #left = new Map<StoreId, Caller>();
+
+  /** The link of a caller has ended. */
+  left(caller: Caller, lists: readonly List[]): void {
+    if (caller.keeper !== undefined) this.#left.set(caller.keeper.store, caller);
+    const voters = votersOf(lists);
+    for (const voter of this.#left.keys()) if (!voters.has(voter)) this.#left.delete(voter);
+  }
+
+  get callers(): readonly Caller[] {
+    return [...this.#left.values()];
+  }
+
+  /** The votes that are kept for coordination servers. */
+  votesOf({ lists, votes, servers, listed }: Presence): readonly Vote[] {
+    const missing = listed - votes.filter((vote) => vote.isServer).length;
+    if (missing <= 0) return [];
+    const away = [...votersOf(lists)].filter((voter) => !votes.some((vote) => vote.keeper === voter));
+    const isReplaced = (voter: StoreId): boolean =>
+      servers.some(({ name }) => name === this.#left.get(voter)?.name);
+    const sure = away.filter((voter) => this.#wasServer(voter) && !isReplaced(voter));
+    // A name proves little: behind NAT several servers may have the same.
+    const possible = away.filter((voter) => !this.#left.has(voter) || this.#wasServer(voter));
+    return (sure.length >= missing ? sure : possible).map((voter) => ({
+      keeper: voter,
+      machine: this.#left.get(voter)?.machine ?? voter,
+      zone: this.#left.get(voter)?.zone,
+      isServer: true,
+      isLeaving: false,
+      isAway: true,
+    }));
+  }
+
+  #wasServer(voter: StoreId): boolean {
+    const caller = this.#left.get(voter);
+    return caller !== undefined && isServer(caller);
+  }
+}
