@@ -1,9 +1,9 @@
 /**
- * What coordination servers tell each other. Each opens a link to the peer port of all others, and follows (attends) them
+ * What coordination servers tell each other. Each opens a link to the peer port of all others, and follows (follows) them
  * there:
  *
- *     one that stands by ── attend, hears, forwarded request ──► the leader
- *                        ◄── attended, leads, view, lost, users, done, and questions to its voter ──
+ *     one that stands by ── follow, hears, forwarded request ──► the leader
+ *                        ◄── followed, leads, view, lost, users, done, and questions to its voter ──
  *
  * So everything that only a leader knows goes one way, and a server that stands by serves clients with it.
  */
@@ -95,7 +95,7 @@ export interface InfoPart {
 
 export type ToServer =
   /**
-   * The answer to `attend` and `hears`. `store`: the server's own directory. `others`: who else attends it. `info`: what it says
+   * The answer to `attend` and `hears`. `store`: the server's own directory. `others`: who else follows it. `info`: what it says
    * of the cluster in INFO, if it leads.
    */
   | {

@@ -5,7 +5,7 @@
  *     accepted ─► unregistered ──(registered)──► a slave's
  *                   │  │  ▲                         │
  *          5 s, closed │  └─────────(buried)────────┘
- *                      └──(attend)──► a server's ──(silent)──► closed
+ *                      └──(follow)──► a server's ──(silent)──► closed
  *
  * Before `begin`, links are accepted but not read, so slaves that connect early wait for their answer.
  *
@@ -73,7 +73,7 @@ interface Known {
   cancelDeadline: (() => void) | undefined;
   /** What it has last registered as, whether it was accepted or not. */
   start: Identity | undefined;
-  /** When a server that attends has last said something. */
+  /** When a server that follows has last said something. */
   attendedAt: Instant | undefined;
 }
 

@@ -2,7 +2,7 @@
  * Drives the leader election: finds the metadata log (journal), and moves the coordinator with it.
  *
  *     slaves register ─► `leading/leadership.ts` ─► the journal of this start is durable ─► the coordinator begins
- *     servers attend
+ *     servers follow
  *
  * Until then the coordinator shows what our own directory knows, and registrations wait, or are sent to the server that leads.
  */
@@ -34,7 +34,7 @@ import { isAlone, needsQuorumCheck, Leadership } from '../leading/leadership.ts'
 import type { Source } from '../leading/leading.ts';
 import type { SharedOrder } from '../membership/order.ts';
 import type { LinkId } from '../state.ts';
-import { Colleagues } from './colleagues.ts';
+import { Peers } from './peers.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
 import { heartbeatKeys, type KeyOf } from './heartbeat-keys.ts';
 import { changesOfStart, type JournalDirectory, type StartJournal } from './journal-store.ts';
@@ -87,7 +87,7 @@ export class Leader {
   readonly roster: Roster;
   readonly #options: LeaderOptions;
   readonly #leadership: Leadership;
-  readonly #colleagues: Colleagues;
+  readonly #peers: Peers;
   /** The journal of this start. It changes if others have a newer one than our own directory. */
   #journal: StartJournal;
   #keyOf: KeyOf;
@@ -124,7 +124,7 @@ export class Leader {
       leader: `${own.store}.${own.start}`,
       most: config.keepers === 'all' ? VOTERS_MAX : config.keepers,
       startedAt: now(),
-      company: () => this.#colleagues.company,
+      company: () => this.#peers.company,
       address,
       beside: options.beside,
       zone: config.zone,
@@ -136,10 +136,10 @@ export class Leader {
       hands: {
         leads: (source) => this.#lead(source),
         deposed: () => this.#stepAside(),
-        hears: (isLed) => this.#colleagues.hears(isLed),
+        hears: (isLed) => this.#peers.hears(isLed),
       },
     });
-    this.#colleagues = new Colleagues({
+    this.#peers = new Peers({
       own,
       keeper: voter,
       servers: config.coordination,
@@ -183,15 +183,15 @@ export class Leader {
       zone: config.zone,
       leadership: this.#leadership,
       links,
-      address: () => addressOf({ ...config, ...ports() }, this.#colleagues.company.place),
+      address: () => addressOf({ ...config, ...ports() }, this.#peers.company.place),
       isOwnHost: (host) => ownHosts.has(host) || isLoopback(host),
-      listed: () => this.#colleagues.listed,
+      listed: () => this.#peers.listed,
       usage,
     });
   }
 
   /** What another server that leads tells this one. */
-  #leaderEvents(): ConstructorParameters<typeof Colleagues>[0]['events'] {
+  #leaderEvents(): ConstructorParameters<typeof Peers>[0]['events'] {
     return {
       follows: (leader) => {
         if (this.isLeading) return;
@@ -217,7 +217,7 @@ export class Leader {
 
   /** The server that leads, if it is another one that can be reached. */
   get elsewhere(): Leading | undefined {
-    return this.isLeading ? undefined : this.#colleagues.standby.leader;
+    return this.isLeading ? undefined : this.#peers.standby.leader;
   }
 
   /** Whether it leads, and is not cut off from the others. */
@@ -234,34 +234,34 @@ export class Leader {
 
   /** No other server is listed, or has ever been here. */
   get isAlone(): boolean {
-    return isAlone(this.#colleagues.company) && this.reachedAt === undefined;
+    return isAlone(this.#peers.company) && this.reachedAt === undefined;
   }
 
   get otherServers(): readonly ServerFront[] {
-    return this.#colleagues.attendants.fronts;
+    return this.#peers.standbys.fronts;
   }
 
   /** The address at which another server has reached this one, if any ever has. */
   get reachedAt(): string | undefined {
-    return this.#colleagues.attendants.reachedAt;
+    return this.#peers.standbys.reachedAt;
   }
 
   get meshName(): string | undefined {
-    return this.#colleagues.meshName;
+    return this.#peers.meshName;
   }
 
-  get otherGateways(): Colleagues['gateways'] {
-    return this.#colleagues.gateways;
+  get otherGateways(): Peers['gateways'] {
+    return this.#peers.gateways;
   }
 
   /** Clients of all other servers hear it. */
   publish(words: readonly Buffer[]): void {
-    this.#colleagues.publish(words);
+    this.#peers.publish(words);
   }
 
   /** Lets the server that leads do what a client wants. */
   ask(leader: Leading, words: readonly Buffer[], by: string): Promise<Reply | undefined> {
-    return this.#colleagues.standby.ask(leader, words, by);
+    return this.#peers.standby.ask(leader, words, by);
   }
 
   get keeping(): Keeping {
@@ -284,7 +284,7 @@ export class Leader {
 
   /** Takes what this server's configuration says about users. */
   get declarer(): Declarer {
-    return this.#colleagues;
+    return this.#peers;
   }
 
   /** For heartbeats. */
@@ -295,16 +295,16 @@ export class Leader {
   /** Looks for the journal from now on. */
   begin(runner: CoordinatorRunner): void {
     this.#runner = runner;
-    this.#colleagues.begin();
+    this.#peers.begin();
     this.#look();
   }
 
   stop(): void {
     clearTimeout(this.#timer);
     this.#runner = undefined;
-    this.#colleagues.close();
+    this.#peers.close();
     // Another one takes over at once, while the clients of this one are still being answered.
-    if (!isAlone(this.#colleagues.company)) this.#options.links().end();
+    if (!isAlone(this.#peers.company)) this.#options.links().end();
   }
 
   /** Something may have to happen sooner than was planned. */
@@ -328,7 +328,7 @@ export class Leader {
     const soonMs = this.#leadership.look(now());
     this.#timer = setTimeout(() => this.#look(), soonMs);
     this.#noteContact();
-    this.#colleagues.giveSigns();
+    this.#peers.giveSigns();
     this.#options.links().dropSilent();
     this.#sendElsewhere();
     this.#warning.note(this.trouble);
@@ -348,7 +348,7 @@ export class Leader {
 
   /** Whether the other servers could lead the cluster without this one. */
   get isDispensable(): boolean {
-    return this.#colleagues.areMajority;
+    return this.#peers.areMajority;
   }
 
   /** What changes of the cluster wait for. */
@@ -372,7 +372,7 @@ export class Leader {
   }
 
   attended(link: LinkId, message: FromServer): void {
-    this.#colleagues.attended(link, message);
+    this.#peers.attended(link, message);
     if (message.kind === 'hears' && message.report !== undefined) this.roster.reported(link, message.report);
     if (message.kind !== 'attend') return;
     this.roster.attended(link, message);
@@ -385,12 +385,12 @@ export class Leader {
   }
 
   #noteAbsent(): void {
-    this.#runner?.feed({ kind: 'absent-servers', ...this.#colleagues.absent });
+    this.#runner?.feed({ kind: 'absent-servers', ...this.#peers.absent });
   }
 
   closed(link: LinkId): void {
     this.#leadership.closed(link, now());
-    this.#colleagues.closed(link);
+    this.#peers.closed(link);
     this.roster.closed(link);
     this.#noteServers();
     this.#runner?.feed({ kind: 'link-closed', link });
@@ -415,7 +415,7 @@ export class Leader {
 
   follow(view: View, lost: ReadonlySet<Partition>): void {
     this.#leadership.follow(view);
-    this.#colleagues.attendants.follow(view, lost);
+    this.#peers.standbys.follow(view, lost);
     if (this.#leadership.mustResign(now())) this.#lookSoon();
   }
 
@@ -432,22 +432,22 @@ export class Leader {
 
   /** Tells the other servers, whose gateways wait for these slaves, too. */
   tellBusy(notice: ToSlave & { readonly kind: 'busy' }): void {
-    this.#colleagues.attendants.tellAll(notice);
+    this.#peers.standbys.tellAll(notice);
   }
 
   /** When a slave was last heard to be busy, here or by the server that leads, or that server has changed. */
   get busyAt(): Instant {
-    const heardAt = later(this.#runner?.state.busy.at ?? LONG_AGO, this.#colleagues.standby.busyAt);
+    const heardAt = later(this.#runner?.state.busy.at ?? LONG_AGO, this.#peers.standby.busyAt);
     return later(heardAt, this.#leadership.changedAt);
   }
 
   usersChanged(users: UsersRecord): void {
-    this.#colleagues.attendants.setUsers(users);
+    this.#peers.standbys.setUsers(users);
   }
 
   /** Who has not confirmed that the users or the functions have changed, after some time (S1, L9). */
   usersUnheard(kind: SharedOrder['kind']): Promise<string | undefined> {
-    return this.#colleagues.attendants.usersUnheard(kind);
+    return this.#peers.standbys.usersUnheard(kind);
   }
 
   /** Slaves register again, here or elsewhere. */
@@ -456,13 +456,13 @@ export class Leader {
     this.#rest();
     this.#options.links().closeAll();
     // Whoever has taken our place has told us already, and was not believed.
-    this.#colleagues.standby.showAll();
+    this.#peers.standby.showAll();
     this.#showOwnJournal();
   }
 
   #rest(): void {
     this.#runner?.rest();
-    this.#colleagues.attendants.rest();
+    this.#peers.standbys.rest();
   }
 
   /** Returns why not. */
@@ -493,13 +493,10 @@ export class Leader {
     if (isOther) log.warn(`${dir} had no metadata log, or not all of it: it was recovered from other voters`);
     this.#keyOf = heartbeatKeys(heartbeatSecret);
     const server = this.#leadership.name;
-    runner.begin(
-      { ...this.#journal, silent: this.#colleagues.silentSlave, ...(server && { server }) },
-      isOther,
-    );
+    runner.begin({ ...this.#journal, silent: this.#peers.silentSlave, ...(server && { server }) }, isOther);
     const { view, lost, users } = runner.state;
     this.#leadership.follow(view);
-    this.#colleagues.attendants.lead({
+    this.#peers.standbys.lead({
       term: this.#leadership.leading.term,
       view,
       lost: new Set(lost.keys()),

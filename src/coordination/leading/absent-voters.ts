@@ -15,7 +15,7 @@ export interface Presence {
   readonly lists: readonly List[];
   /** The directories that could keep the journal now, our own among them. */
   readonly votes: readonly Vote[];
-  /** The other coordination servers that attend. */
+  /** The other coordination servers that follow. */
   readonly servers: readonly Caller[];
   /** How many coordination servers the list names. */
   readonly listed: number;

@@ -2,7 +2,7 @@
  * A node in the leader election: connects `leading.ts` with the voters of the metadata log (journal).
  *
  *     slaves register, ─► their voters ─► a majority is here, ─► the newest journal ─► `leads`
- *     servers attend       │                and hears no leader
+ *     servers follow       │                and hears no leader
  *                          └─ nobody knows a journal ─► a new cluster
  *
  * Several servers show each other whether they hear a leader (J9). One that leads, and hears no majority, steps aside (J10).

@@ -174,7 +174,7 @@ describe('a coordination server without a journal', () => {
     expect(bench.sources).to.deep.equal(['nobody']);
   });
 
-  it('founds none while it hears a leader that does not attend it yet', () => {
+  it('founds none while it hears a leader that does not follow it yet', () => {
     const bench = new Bench(undefined, { isWanted: () => true });
     for (let now = 0; now < 5_000; now += 400) {
       bench.leadership.asked('R', { kind: 'sure', term: 1, number: 0 }, () => undefined, instant(now));

@@ -1,5 +1,5 @@
 /**
- * The standbys: other coordination servers that follow (attend) this one. While it leads, they are told all that their
+ * The standbys: other coordination servers that follow this one. While it leads, they are told all that their
  * gateways need, and bring what their clients want from the leader.
  */
 import { formatAddress, plainHost } from '../../common/address.ts';
@@ -33,7 +33,7 @@ export interface Court {
   readonly users: UsersRecord;
 }
 
-export interface AttendantsOptions {
+export interface StandbysOptions {
   readonly own: StoreId;
   readonly ports: () => ServerPorts;
   readonly send: (link: LinkId, message: ToServer | ToSlave) => void;
@@ -52,7 +52,7 @@ export interface AttendantsOptions {
 /** The gateway of another server, and the directory of that. */
 export type OtherGateway = Pick<Attendance, 'port' | 'meshName'> & { readonly store: StoreId };
 
-interface Attendant {
+interface AttachedStandby {
   /** Undefined if it has no clients. */
   readonly gateway: OtherGateway | undefined;
   readonly place: ServerPlace;
@@ -69,17 +69,17 @@ const partOf = ([title, fields]: InfoSection): InfoPart => ({
 const bytesOf = (words: readonly string[]): readonly Buffer[] =>
   words.map((word) => Buffer.from(word, 'latin1'));
 
-export class Attendants {
+export class Standbys {
   /** The address at which the first of them has reached this server. */
   reachedAt: string | undefined;
-  readonly #options: AttendantsOptions;
-  readonly #known = new Map<LinkId, Attendant>();
+  readonly #options: StandbysOptions;
+  readonly #known = new Map<LinkId, AttachedStandby>();
   /** Called whenever one has confirmed a version. */
   readonly #heard: (() => void)[] = [];
   /** Undefined while it does not lead. */
   #court: Court | undefined;
 
-  constructor(options: AttendantsOptions) {
+  constructor(options: StandbysOptions) {
     this.#options = options;
   }
 

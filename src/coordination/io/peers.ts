@@ -1,7 +1,7 @@
 /**
- * The other coordination servers (colleagues), leader or standbys, as this one meets them:
+ * The other coordination servers, leader or standbys, as this one meets them:
  *
- *     their link to us ─► Attendants    what we tell them while we lead
+ *     their link to us ─► Standbys    what we tell them while we lead
  *     our link to them ─► Standby       what they tell us while they do
  *
  * Both links carry what decides who leads (`leading/leadership.ts`).
@@ -29,7 +29,7 @@ import { meshNameOfGateway } from '../../gateway/io/mesh-links.ts';
 import type { Company, Leadership } from '../leading/leadership.ts';
 import { TOO_OLD } from '../membership/versions.ts';
 import type { LinkId } from '../state.ts';
-import { Attendants, type AttendantsOptions, type OtherGateway } from './attendants.ts';
+import { Standbys, type StandbysOptions, type OtherGateway } from './standbys.ts';
 import type { ControlLinks } from './control-links.ts';
 import { type ListedServer, OtherServers } from './other-servers.ts';
 import { LOST, Standby, type StandbyEvents } from './standby.ts';
@@ -39,7 +39,7 @@ import { rereadForwardedRequestOf } from './forwarded-requests.ts';
 import type { Reply } from '../../common/reply.ts';
 import { noteSlackElsewhere, ownSlackMs } from '../../common/clocks/io/thread-lateness.ts';
 
-export interface ColleaguesOptions {
+export interface PeersOptions {
   readonly own: OwnDirectory;
   readonly keeper: Voter;
   readonly servers: readonly Address[];
@@ -67,19 +67,19 @@ export interface ColleaguesOptions {
   readonly reached: () => void;
   /** `absent` has changed. */
   readonly absences: () => void;
-  readonly errand: AttendantsOptions['errand'];
-  readonly published: AttendantsOptions['published'];
-  readonly info: AttendantsOptions['info'];
+  readonly errand: StandbysOptions['errand'];
+  readonly published: StandbysOptions['published'];
+  readonly info: StandbysOptions['info'];
   readonly events: Omit<StandbyEvents, 'tell'>;
 }
 
 const NONCE_BYTES = 12;
 
-export class Colleagues {
+export class Peers {
   /** Only other servers hear it, so it proves that a link to the gateway is theirs. */
   readonly meshName: string | undefined;
-  readonly #options: ColleaguesOptions;
-  readonly attendants: Attendants;
+  readonly #options: PeersOptions;
+  readonly standbys: Standbys;
   readonly standby: Standby;
   readonly #others: OtherServers;
   /** Why servers that have come here were refused. */
@@ -90,7 +90,7 @@ export class Colleagues {
   /** The version of the users by which this server goes. */
   #users = 0;
 
-  constructor(options: ColleaguesOptions) {
+  constructor(options: PeersOptions) {
     this.#options = options;
     const nonce = randomBytes(NONCE_BYTES).toString('hex');
     this.meshName = options.beside === undefined ? meshNameOfGateway(nonce) : undefined;
@@ -108,7 +108,7 @@ export class Colleagues {
       info,
       events,
     } = options;
-    this.attendants = new Attendants({
+    this.standbys = new Standbys({
       own: own.store,
       ports,
       errand: forwardedRequest,
@@ -169,7 +169,7 @@ export class Colleagues {
 
   /** Whether the others that are here have a majority of the votes. After a restart, one of the two links comes later. */
   get areMajority(): boolean {
-    const here = new Set([...this.attendants.stores, ...this.#others.stores]);
+    const here = new Set([...this.standbys.stores, ...this.#others.stores]);
     return areMajority(this.#options.keeper.mark.lists, (voter) => here.has(voter));
   }
 
@@ -179,7 +179,7 @@ export class Colleagues {
 
   /** Those of the others that have clients. The host is undefined until we have reached the server. */
   get gateways(): readonly (OtherGateway & { readonly host: string | undefined })[] {
-    return this.attendants.gateways.map((one) => ({ ...one, host: this.#others.hostOf(one.store) }));
+    return this.standbys.gateways.map((one) => ({ ...one, host: this.#others.hostOf(one.store) }));
   }
 
   /** The slave in the process of a leader that was replaced although its link is open (J11). */
@@ -233,13 +233,13 @@ export class Colleagues {
       this.#options.declarations.heard(link, message);
       return this.#noteDeclarations();
     }
-    this.attendants.heard(link, message);
+    this.standbys.heard(link, message);
     if (message.kind === 'hears') {
       noteSlackElsewhere(message.slackMs ?? 0);
       leadership.heard(link, message.isLed, now());
     }
     if (message.kind !== 'attend') return;
-    const place = this.attendants.placeOf(link);
+    const place = this.standbys.placeOf(link);
     // It is us.
     if (place === undefined) return;
     const name = message.beside ?? formatAddress(place);
@@ -256,7 +256,7 @@ export class Colleagues {
   }
 
   closed(link: LinkId): void {
-    this.attendants.closed(link);
+    this.standbys.closed(link);
     this.#options.declarations.closed(link);
     this.#noteDeclarations();
   }
