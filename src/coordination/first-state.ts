@@ -10,7 +10,7 @@ import { MEMBERS_MAX } from '../common/wire/sound.ts';
 import { isFounded, type Configuration, type SlaveRecord, type Stage } from '../common/view.ts';
 import { add, chronicleOf } from './reporting/event-log.ts';
 import { newSum } from './reporting/reported-sum.ts';
-import { CALM_POLICY, newGrace, noteStop, type Policy } from './membership/grace.ts';
+import { QUIET_POLICY, newGrace, noteStop, type Policy } from './membership/grace.ts';
 import { init as initTally, step as stepTally } from './liveness/heartbeat-tally.ts';
 import { holdersOf } from './reconfiguration/holders.ts';
 import { type Journal, slaveGone } from './journal.ts';
@@ -23,7 +23,7 @@ import { noSicknesses } from './sickness/signs.ts';
 /** Stages from the journal that stay as they are until the slave registers again. */
 const KEPT_STAGES: ReadonlySet<Stage> = new Set(['dead', 'draining']);
 
-export function init(journal: Journal, { now, wall }: Timed, policy: Policy = CALM_POLICY): State {
+export function init(journal: Journal, { now, wall }: Timed, policy: Policy = QUIET_POLICY): State {
   const { clusterId, settings, configurations, level, lastNumber } = journal;
   invariant(configurations.length === settings.partitions, 'each partition has a configuration');
   // Slaves in the journal may be alive. They have one full window to send a heartbeat.

@@ -41,7 +41,7 @@ const hearing: Hearing = {
   registered: onRegistered,
   view: onView,
   fence: (state, { epoch, partitions }) => onFence(state, epoch, partitions),
-  calm: (state, { epoch, partitions }) => onCalm(state, epoch, partitions),
+  calm: (state, { epoch, partitions }) => onQuiesce(state, epoch, partitions),
   grow(state, order) {
     if (isPartition(state, order.partition)) onGrow(replicaAt(state, order.partition), order, state.host);
   },
@@ -217,11 +217,11 @@ function onFence(state: State, number: Epoch, partitions: readonly Partition[]):
  * How long an owner may take to finish what is under way before it is handed over (F7). If a member is gone, the
  * coordination server fences it sooner.
  */
-const CALM_MS = 1_000;
+const QUIESCE_MS = 1_000;
 
-function onCalm(state: State, number: Epoch, partitions: readonly Partition[]): void {
+function onQuiesce(state: State, number: Epoch, partitions: readonly Partition[]): void {
   const { host } = state;
-  const until = after(host.now, CALM_MS);
+  const until = after(host.now, QUIESCE_MS);
   const ready: Partition[] = [];
   for (const index of partitions) {
     const replica = isPartition(state, index) ? replicaAt(state, index) : undefined;
@@ -229,7 +229,7 @@ function onCalm(state: State, number: Epoch, partitions: readonly Partition[]): 
     const role = replica?.role;
     if (mayWait && role?.kind === 'owner' && role.phase === 'open' && !isAtRest(replica)) {
       role.calm = { number, until };
-      state.calming.add(replica);
+      state.quiescing.add(replica);
     } else ready.push(index);
   }
   if (ready.length > 0) onFence(state, number, ready);
@@ -242,16 +242,16 @@ const isAtRest = (replica: Replica): boolean =>
   growOf(replica)?.stage !== 'adopting';
 
 /** Fences the owners that have finished what was under way, or whose time for it is over. */
-export function endCalm(state: State): void {
-  if (state.calming.size === 0) return;
+export function endQuiesce(state: State): void {
+  if (state.quiescing.size === 0) return;
   const ready = new Map<Epoch, Partition[]>();
-  for (const replica of state.calming) {
+  for (const replica of state.quiescing) {
     const { role, partition } = replica;
-    const calm = role.kind === 'owner' ? role.calm : undefined;
-    if (calm !== undefined && !isAtRest(replica) && state.host.now < calm.until) continue;
-    state.calming.delete(replica);
+    const quiesce = role.kind === 'owner' ? role.calm : undefined;
+    if (quiesce !== undefined && !isAtRest(replica) && state.host.now < quiesce.until) continue;
+    state.quiescing.delete(replica);
     // Otherwise it was fenced for another reason in the meantime, and has answered already.
-    if (calm !== undefined) addTo(ready, calm.number, partition);
+    if (quiesce !== undefined) addTo(ready, quiesce.number, partition);
   }
   for (const [number, partitions] of ready) onFence(state, number, partitions);
 }

@@ -13,7 +13,7 @@ import { type Replication, traits } from '../../src/common/replication.ts';
 import type { FaultKind } from '../simulation/fault-kinds.ts';
 import { ALL_FAULTS, planOf } from '../simulation/plan.ts';
 import { attempt, complaintOf, type Outcome } from '../simulation/trial.ts';
-import { CALM, type Weather } from '../simulation/weather.ts';
+import { QUIET, type Weather } from '../simulation/weather.ts';
 
 const WILD: Weather = { lostPercent: 2, twicePercent: 3, latePercent: 5 };
 
@@ -24,26 +24,30 @@ interface Chapter {
 }
 
 const CHAPTERS: readonly Chapter[] = [
-  { title: 'slaves that die and come back', kinds: ['crash', 'crash-two'], weather: CALM },
-  { title: 'slaves that sleep longer than their promises', kinds: ['pause', 'sleep', 'hang'], weather: CALM },
-  { title: 'slaves that cannot reach each other', kinds: ['cut', 'cut-one-way', 'cut-off'], weather: CALM },
+  { title: 'slaves that die and come back', kinds: ['crash', 'crash-two'], weather: QUIET },
+  {
+    title: 'slaves that sleep longer than their promises',
+    kinds: ['pause', 'sleep', 'hang'],
+    weather: QUIET,
+  },
+  { title: 'slaves that cannot reach each other', kinds: ['cut', 'cut-one-way', 'cut-off'], weather: QUIET },
   {
     title: 'a coordination server that dies in the middle of things',
     kinds: ['crash-coordination', 'pause-coordination', 'crash'],
-    weather: CALM,
+    weather: QUIET,
   },
-  { title: 'processes that starve', kinds: ['starve', 'crash'], weather: CALM },
+  { title: 'processes that starve', kinds: ['starve', 'crash'], weather: QUIET },
   {
     title: 'strangers at all ports, and words that come a second time',
     kinds: ['stranger', 'repeat', 'crash', 'break-control', 'crash-coordination'],
-    weather: CALM,
+    weather: QUIET,
   },
-  { title: 'everything going down at once', kinds: ['crash-all', 'crash-coordination'], weather: CALM },
-  { title: 'slaves that join while others die', kinds: ['join', 'crash', 'pause'], weather: CALM },
+  { title: 'everything going down at once', kinds: ['crash-all', 'crash-coordination'], weather: QUIET },
+  { title: 'slaves that join while others die', kinds: ['join', 'crash', 'pause'], weather: QUIET },
   {
     title: 'disks that are slow, full, wiped, or lie',
     kinds: ['slow-disk', 'full-disk', 'veto', 'failing-disk', 'wipe', 'old-copy', 'flipped-byte'],
-    weather: CALM,
+    weather: QUIET,
   },
   {
     title: 'frames that are lost, repeated and reordered',

@@ -47,7 +47,7 @@ async function hosted(program: string): Promise<OldRedis> {
 
 try {
   const [old, next] = [await hosted(values.source), await hosted(values.target)];
-  const load = { perSecond: Number(values.rate), faults: Number(values.faults), calmMs: 2_000 };
+  const load = { perSecond: Number(values.rate), faults: Number(values.faults), quietMs: 2_000 };
   await inAndOutByScan({ old, cluster, tell, ...load }, next);
   tell('each counter is exact');
 } catch (error) {

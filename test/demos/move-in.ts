@@ -29,7 +29,7 @@ let old: OldRedis | undefined;
 try {
   const secretsDir = values.secure ? cluster.dir : undefined;
   old = await OldRedis.start({ program: values.source, masters: Number(values.masters), secretsDir });
-  const load = { perSecond: Number(values.rate), faults: Number(values.faults), calmMs: 2_000 };
+  const load = { perSecond: Number(values.rate), faults: Number(values.faults), quietMs: 2_000 };
   await moveInUnderLoad({ old, cluster, tell, options: ['--by', values.by], ...load });
   tell('each counter is exact');
 } catch (error) {

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { DEADLINE_GRAIN_MS } from '../../src/gateway/gateway.ts';
-import { calmWorld, get, set, viewOf, World } from '../support/fakes/gateway-world.ts';
+import { quietWorld, get, set, viewOf, World } from '../support/fakes/gateway-world.ts';
 
 const LATCHED = '-TRYAGAIN behind a refusal';
 
@@ -10,7 +10,7 @@ const SILENCE_MS = 3_000 + 2 * DEADLINE_GRAIN_MS;
 
 describe('gateway', () => {
   it('forwards to the owner and hands the reply on as it came', () => {
-    const world = calmWorld();
+    const world = quietWorld();
     world.commands(7, set(10, 0), get(11, 1), get(12, 0));
     expect(world.sentTo('s1')).to.deep.equal(['set10', 'get12']);
     expect(world.sentTo('s2')).to.deep.equal(['get11']);
@@ -24,7 +24,7 @@ describe('gateway', () => {
   });
 
   it('writes once to each slave in a step, however many commands there are', () => {
-    const world = calmWorld();
+    const world = quietWorld();
     const effects = world.feed({
       kind: 'commands',
       client: 1,
@@ -50,7 +50,7 @@ describe('gateway', () => {
     const LARGE = 'large'.padEnd(2_000, '.');
 
     function worldWithLinks(): World {
-      const world = calmWorld();
+      const world = quietWorld();
       world.open('s1 large', 's2 large');
       return world;
     }
@@ -95,7 +95,7 @@ describe('gateway', () => {
 
   describe('after a refusal', () => {
     it('sends again what was in flight behind it, then what came later, in order', () => {
-      const world = calmWorld();
+      const world = quietWorld();
       world.commands(1, set(10, 0), set(11, 0));
       world.replies('s1', '-TRYAGAIN moving');
       world.commands(1, set(12, 0));
@@ -111,7 +111,7 @@ describe('gateway', () => {
     });
 
     it('leaves other partitions of the same slave alone', () => {
-      const world = calmWorld();
+      const world = quietWorld();
       world.commands(1, set(10, 0), set(11, 2));
       world.replies('s1', '-CLUSTERDOWN no promise', '+OK');
       world.commands(1, set(12, 2));
@@ -120,7 +120,7 @@ describe('gateway', () => {
     });
 
     it('waits 10 ms, doubling to 100, as long as nothing changes', () => {
-      const world = calmWorld();
+      const world = quietWorld();
       world.commands(1, get(10, 0));
       world.replies('s1', '-TRYAGAIN moving');
       const pauses: number[] = [];
@@ -136,7 +136,7 @@ describe('gateway', () => {
     });
 
     it('is answered with the refusal, and not sent again, when its client withdraws it', () => {
-      const world = calmWorld();
+      const world = quietWorld();
       world.commands(1, set(10, 0));
       world.replies('s1', '-TRYAGAIN moving');
       world.sentTo('s1');
@@ -146,7 +146,7 @@ describe('gateway', () => {
     });
 
     it('keeps the pause in mind for a command that comes later', () => {
-      const world = calmWorld();
+      const world = quietWorld();
       const refuse = (): void => {
         world.replies('s1', '+OK', '-TRYAGAIN moving');
       };
@@ -171,7 +171,7 @@ describe('gateway', () => {
     });
 
     it('goes to the new owner as soon as the view names it', () => {
-      const world = calmWorld();
+      const world = quietWorld();
       world.commands(1, set(10, 0));
       world.replies('s1', '-MOVED 7 elsewhere:1');
       expect(world.sentTo('s2')).to.deep.equal([]);
@@ -180,7 +180,7 @@ describe('gateway', () => {
     });
 
     it('tries at once when the view was already newer than what was refused', () => {
-      const world = calmWorld();
+      const world = quietWorld();
       world.commands(1, set(10, 0));
       world.view(viewOf(['s1', 's2', 's1', 's2'], [2, 1, 1, 1]));
       world.sentTo('s1');
@@ -189,7 +189,7 @@ describe('gateway', () => {
     });
 
     it('takes NOREPLICAS for a reason to wait only from a write', () => {
-      const world = calmWorld();
+      const world = quietWorld();
       world.commands(1, get(10, 0), set(11, 0));
       world.replies('s1', '-NOREPLICAS why a read', '-NOREPLICAS too few');
       expect(world.answers.get(10)).to.equal('-NOREPLICAS why a read');
@@ -201,7 +201,7 @@ describe('gateway', () => {
     });
 
     it('lets no read wait behind writes once NOREPLICAS has lasted', () => {
-      const world = calmWorld();
+      const world = quietWorld();
       world.commands(1, set(10, 0));
       world.replies('s1', '-NOREPLICAS too few');
       world.sentTo('s1');
@@ -222,7 +222,7 @@ describe('gateway', () => {
 
   describe('when a partition changes hands', () => {
     it('sends nothing to the new owner before the old one has answered', () => {
-      const world = calmWorld();
+      const world = quietWorld();
       world.commands(1, set(10, 0));
       world.view(viewOf(['s2', 's2', 's1', 's2'], [2, 1, 1, 1]));
       world.commands(1, set(11, 0));
@@ -232,7 +232,7 @@ describe('gateway', () => {
     });
 
     it('says RESUME when it comes back to a slave that had refused', () => {
-      const world = calmWorld();
+      const world = quietWorld();
       world.commands(1, set(10, 0));
       world.replies('s1', '-MOVED 7 elsewhere:1');
       world.view(viewOf(['s2', 's2', 's1', 's2'], [2, 1, 1, 1]));
@@ -244,7 +244,7 @@ describe('gateway', () => {
     });
 
     it('does not mind a new view in which nothing changed for it', () => {
-      const world = calmWorld();
+      const world = quietWorld();
       world.commands(1, set(10, 0));
       world.view(viewOf(['s1', 's1', 's1', 's2'], [1, 2, 1, 1]));
       world.commands(1, set(11, 0));
@@ -254,7 +254,7 @@ describe('gateway', () => {
 
   describe('when time runs out', () => {
     it('answers what waits with its last refusal, or CLUSTERDOWN', () => {
-      const world = calmWorld();
+      const world = quietWorld();
       world.commands(1, set(10, 0));
       world.replies('s1', '-NOREPLICAS too few');
       world.commands(1, set(11, 0));
@@ -267,7 +267,7 @@ describe('gateway', () => {
     });
 
     it('answers in time behind a command that is refused slowly, again and again', () => {
-      const world = calmWorld();
+      const world = quietWorld();
       const large = set(11, 0, 'x'.repeat(2_000));
       world.open('s1 large');
       world.commands(1, set(10, 0), large);
@@ -280,7 +280,7 @@ describe('gateway', () => {
     });
 
     it('does not send a client away: MOVED becomes TRYAGAIN', () => {
-      const world = calmWorld();
+      const world = quietWorld();
       world.commands(1, get(10, 0));
       world.replies('s1', '-MOVED 7 elsewhere:1');
       world.close('s1');
@@ -289,7 +289,7 @@ describe('gateway', () => {
     });
 
     it('answers what is in flight at a slave that has long been silent, and swallows the late reply', () => {
-      const world = calmWorld();
+      const world = quietWorld();
       world.commands(1, set(10, 0), get(11, 0));
       world.pass(SILENCE_MS);
       expect(world.answers.get(10)).to.match(/^-UNCERTAIN/);
@@ -301,7 +301,7 @@ describe('gateway', () => {
     });
 
     it('answers in time what comes back from a slave that was busy, and has died', () => {
-      const world = calmWorld();
+      const world = quietWorld();
       world.commands(1, get(10, 0));
       world.pass(1_000);
       world.commands(2, get(11, 2));
@@ -316,7 +316,7 @@ describe('gateway', () => {
     });
 
     it('minds a late refusal too', () => {
-      const world = calmWorld();
+      const world = quietWorld();
       world.commands(1, set(10, 0));
       world.pass(SILENCE_MS);
       world.commands(1, set(11, 0));
@@ -327,7 +327,7 @@ describe('gateway', () => {
     });
 
     it('answers what is in flight when the gateway stops, and says that it did', () => {
-      const world = calmWorld();
+      const world = quietWorld();
       world.commands(1, set(10, 0), get(11, 0));
       world.feed({ kind: 'stop', now: world.now });
       expect(world.answers.get(10)).to.match(/^-UNCERTAIN .* the gateway stopped/);
@@ -335,7 +335,7 @@ describe('gateway', () => {
     });
 
     it('gives slaves longer where the machines are busy', () => {
-      const world = calmWorld();
+      const world = quietWorld();
       world.commands(1, set(10, 0));
       world.slackMs = 2_000;
       world.pass(SILENCE_MS + 1_900);
@@ -345,7 +345,7 @@ describe('gateway', () => {
     });
 
     it('drops the link of a slave that stays silent for the same time again', () => {
-      const world = calmWorld();
+      const world = quietWorld();
       world.commands(1, set(10, 0));
       world.pass(SILENCE_MS);
       expect(world.dropped).to.deep.equal([]);
@@ -354,7 +354,7 @@ describe('gateway', () => {
     });
 
     it('waits for a slave that goes on answering, however busy it is', () => {
-      const world = calmWorld();
+      const world = quietWorld();
       world.commands(1, set(10, 0), set(11, 0), set(12, 0));
       for (const reply of ['+first', '+second']) {
         world.pass(SILENCE_MS - 1_000);
@@ -365,7 +365,7 @@ describe('gateway', () => {
     });
 
     it('has nothing to wake for once all is answered', () => {
-      const world = calmWorld();
+      const world = quietWorld();
       world.pass(4000);
       expect(world.state.deadlineAt).to.equal(undefined);
       expect(world.state.retryAt).to.equal(undefined);
@@ -374,7 +374,7 @@ describe('gateway', () => {
 
   describe('when a partition is lost', () => {
     it('answers at once, and names it', () => {
-      const world = calmWorld();
+      const world = quietWorld();
       world.close('s1');
       world.commands(1, get(10, 2));
       world.view(viewOf(['s1', 's2', 's1', 's2']), 0, 2);
@@ -385,7 +385,7 @@ describe('gateway', () => {
     });
 
     it('answers a read whose link breaks with it', () => {
-      const world = calmWorld();
+      const world = quietWorld();
       world.commands(1, get(10, 0));
       world.view(viewOf(['s1', 's2', 's1', 's2']), 0);
       world.close('s1');
@@ -393,7 +393,7 @@ describe('gateway', () => {
     });
 
     it('serves again when it is back', () => {
-      const world = calmWorld();
+      const world = quietWorld();
       world.view(viewOf(['s1', 's2', 's1', 's2']), 0);
       world.view(viewOf(['s1', 's2', 's1', 's2'], [2, 1, 1, 1]));
       world.commands(1, get(10, 0));
@@ -402,7 +402,7 @@ describe('gateway', () => {
   });
 
   it('forgets what a client that left was still waiting for', () => {
-    const world = calmWorld();
+    const world = quietWorld();
     world.close('s1');
     world.commands(1, set(10, 0), set(11, 0));
     world.commands(2, set(12, 0));
@@ -413,7 +413,7 @@ describe('gateway', () => {
   });
 
   it('refuses what would be too much, with nothing done', () => {
-    const world = calmWorld({ commandsMax: 2 });
+    const world = quietWorld({ commandsMax: 2 });
     world.commands(1, get(10, 0), get(11, 0), get(12, 0));
     expect(world.answers.get(12)).to.match(/^-TRYAGAIN/);
     world.replies('s1', '+a', '+b');
@@ -422,7 +422,7 @@ describe('gateway', () => {
   });
 
   it('drops a slave that answers what nobody asked', () => {
-    const world = calmWorld();
+    const world = quietWorld();
     world.replies('s1', '+what');
     expect(world.dropped).to.deep.equal(['s1']);
   });

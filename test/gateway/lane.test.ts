@@ -4,13 +4,13 @@ import { expect } from 'chai';
 import { uncertain } from '../../src/common/fault.ts';
 import { DEADLINE_GRAIN_MS } from '../../src/gateway/gateway.ts';
 import type { Routed } from '../../src/gateway/route.ts';
-import { calmWorld, get, set, viewOf, type World } from '../support/fakes/gateway-world.ts';
+import { quietWorld, get, set, viewOf, type World } from '../support/fakes/gateway-world.ts';
 
 describe('gateway, with answers that a partition keeps', () => {
   let world: World;
 
   beforeEach(() => {
-    world = calmWorld();
+    world = quietWorld();
   });
 
   const heardBy = (slave: string): readonly string[] =>
@@ -68,7 +68,7 @@ describe('gateway, after a read that a write has overtaken', () => {
   const overtaken = `-${uncertain('overtaken').text}`;
 
   it('sends it again, unless its client has sent something behind it', () => {
-    const world = calmWorld();
+    const world = quietWorld();
     world.commands(1, get(10, 0));
     world.commands(2, get(11, 0), get(12, 0));
     world.commands(3, set(13, 0));
@@ -90,7 +90,7 @@ describe('gateway, after UNCERTAIN', () => {
   let world: World;
 
   beforeEach(() => {
-    world = calmWorld();
+    world = quietWorld();
     world.commands(1, set(10, 0));
     world.sentTo('s1');
     world.replies('s1', '-UNCERTAIN a copy fell silent');
@@ -139,7 +139,7 @@ describe('gateway, after UNCERTAIN', () => {
 
 describe('gateway, when a link breaks', () => {
   it('repeats what had left, writes under the numbers that they had', () => {
-    const world = calmWorld();
+    const world = quietWorld();
     world.commands(1, set(10, 0));
     world.commands(2, get(11, 0));
     world.close('s1');
@@ -149,7 +149,7 @@ describe('gateway, when a link breaks', () => {
   });
 
   it('does not bring to a third slave what was in flight when two were lost (B4)', () => {
-    const world = calmWorld();
+    const world = quietWorld();
     world.commands(1, set(10, 0));
     world.view(viewOf(['s2', 's2', 's2', 's2'], [2, 1, 2, 1]));
     world.close('s1');
@@ -159,7 +159,7 @@ describe('gateway, when a link breaks', () => {
   });
 
   it('knows at the end which writes had left', () => {
-    const world = calmWorld();
+    const world = quietWorld();
     world.commands(1, set(10, 0), set(11, 0));
     world.close('s1', 1);
     world.pass(3000 + DEADLINE_GRAIN_MS);
@@ -168,7 +168,7 @@ describe('gateway, when a link breaks', () => {
   });
 
   it('does not repeat a read that came before a write of its own client', () => {
-    const world = calmWorld();
+    const world = quietWorld();
     world.commands(1, get(10, 0), set(11, 0), get(12, 0));
     world.commands(2, get(13, 0));
     world.close('s1');
@@ -179,7 +179,7 @@ describe('gateway, when a link breaks', () => {
   });
 
   it('goes on at the new owner if the view names one', () => {
-    const world = calmWorld();
+    const world = quietWorld();
     world.commands(1, get(10, 0));
     world.view(viewOf(['s2', 's2', 's1', 's2'], [2, 1, 1, 1]));
     world.close('s1');
@@ -187,7 +187,7 @@ describe('gateway, when a link breaks', () => {
   });
 
   it('keeps what was refused before in front of what breaks now', () => {
-    const world = calmWorld();
+    const world = quietWorld();
     world.commands(1, set(10, 0));
     world.commands(2, get(11, 0));
     world.replies('s1', '-TRYAGAIN moving');

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import type { Routed } from '../../src/gateway/route.ts';
-import { calmWorld, set, viewOf, type World } from '../support/fakes/gateway-world.ts';
+import { quietWorld, set, viewOf, type World } from '../support/fakes/gateway-world.ts';
 
 const LARGE_BYTES = 256 * 1_024;
 
@@ -15,7 +15,7 @@ describe('a script', () => {
   });
 
   beforeEach(() => {
-    world = calmWorld({ largeBytes: LARGE_BYTES });
+    world = quietWorld({ largeBytes: LARGE_BYTES });
   });
 
   it('goes to each slave once, in front of the first command that names it', () => {

@@ -1,7 +1,14 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { CALM_AFTER_MS, CALM_BEFORE_MS, OVERLAP_MAX, scheduleOf, type Plan, type Shape } from './schedule.ts';
+import {
+  QUIET_AFTER_MS,
+  QUIET_BEFORE_MS,
+  OVERLAP_MAX,
+  scheduleOf,
+  type Plan,
+  type Shape,
+} from './schedule.ts';
 
 const shape = (name: string, weight: Shape['weight'], more: Partial<Shape> = {}): Shape => ({
   name,
@@ -78,11 +85,11 @@ describe('the schedule of faults', () => {
   it('has times that ascend, end in time, and stay within each bound', () => {
     fc.assert(
       fc.property(plans, (plan) => {
-        let last = CALM_BEFORE_MS;
+        let last = QUIET_BEFORE_MS;
         for (const { atMs, lastsMs, name, victims } of scheduleOf(plan)) {
           const its = plan.shapes.find((one) => one.name === name);
           expect(atMs).to.be.at.least(last);
-          expect(atMs + lastsMs).to.be.at.most(plan.lengthMs - CALM_AFTER_MS);
+          expect(atMs + lastsMs).to.be.at.most(plan.lengthMs - QUIET_AFTER_MS);
           expect(lastsMs).to.be.within(its?.lastsMs[0] ?? NaN, its?.lastsMs[1] ?? NaN);
           expect(new Set(victims).size).to.equal(its?.victims);
           expect(its?.among ?? [...plan.slaves, ...plan.coordination]).to.include.members([...victims]);

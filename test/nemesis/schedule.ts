@@ -53,10 +53,10 @@ export interface Plan {
 export const OVERLAP_MAX = 2;
 
 /** The load has met every slave by then. */
-export const CALM_BEFORE_MS = 2_000;
+export const QUIET_BEFORE_MS = 2_000;
 
 /** What is broken last is under repair before everything is asked to be whole. */
-export const CALM_AFTER_MS = 2_000;
+export const QUIET_AFTER_MS = 2_000;
 
 const GAP_MIN_MS = 300;
 const GAP_MAX_MS = 2_000;
@@ -70,11 +70,11 @@ export function scheduleOf(plan: Plan): readonly Strike[] {
   const deck: Shape[] = [];
   let misfits = 0;
   // What is too long for what is left may be followed by something shorter.
-  for (let atMs = CALM_BEFORE_MS; misfits < shapes.length;) {
+  for (let atMs = QUIET_BEFORE_MS; misfits < shapes.length;) {
     if (deck.length === 0) deck.push(...shuffled(shapes, random));
     const shape = deck.pop() as Shape; // It was filled if it was empty.
     const strike = placed(shape, atMs + between(random, GAP_MIN_MS, GAP_MAX_MS), { plan, strikes, random });
-    if (endOf(strike) > lengthMs - CALM_AFTER_MS) {
+    if (endOf(strike) > lengthMs - QUIET_AFTER_MS) {
       misfits += 1;
       continue;
     }

@@ -19,7 +19,7 @@ export type Server = SlaveProcess | GatewayDispatcher;
 
 /** Longer than the gateway and a slave may take with a request, together with a little; in trouble, and in peace. */
 const PATIENCE_MS = 13_500;
-export const CALM_PATIENCE_MS = 4_500;
+export const QUIET_PATIENCE_MS = 4_500;
 
 /** How often a client looks whether its connection is still there. */
 const LOOK_MS = 50;

@@ -21,7 +21,7 @@ import { bytesIn } from './packet-loss.ts';
 import { isProven } from './signatures.ts';
 import type { SlaveProcess } from './slave.ts';
 import type { Onlooker } from './onlooker.ts';
-import { arrivalsOf, CALM, type Cuts, type Place, type Weather } from './weather.ts';
+import { arrivalsOf, QUIET, type Cuts, type Place, type Weather } from './weather.ts';
 import type { World } from './world.ts';
 
 interface ControlLink {
@@ -63,7 +63,7 @@ const FORMER_LEADER_MS = 500;
 
 export class ControlNetwork {
   /** Of the datagrams. */
-  weather: Weather = CALM;
+  weather: Weather = QUIET;
   /** A slave keeps a silent server while the others say that it leads, as in production. Otherwise links break more often. */
   asksFirst = false;
   /** The server in a slave's own process, which it asks first when it has lost the leader. */

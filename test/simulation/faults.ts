@@ -13,7 +13,7 @@ import { isOfServers, type ServerFaultKind, strikeServers } from './server-fault
 import type { SlaveProcess } from './slave.ts';
 import { canSpare } from './spares.ts';
 import { COORDINATION_WORDS, SLAVE_WORDS, wordOf } from './traps.ts';
-import { CALM, type Weather } from './weather.ts';
+import { QUIET, type Weather } from './weather.ts';
 import { type FaultKind, type Fault, STARVING, CHOICES, textOf } from './fault-kinds.ts';
 
 /** They cost a slave its store. */
@@ -349,15 +349,15 @@ function storm(cluster: Cluster, ms: number): void {
   cluster.world.in(ms, () => {
     // It may be over already: peace was made, or another storm has ended with this one.
     if (cluster.peers.weather === STORM) cluster.peers.weather = usual;
-    cluster.control.weather = CALM;
+    cluster.control.weather = QUIET;
   });
 }
 
 /** Everything is mended at once, however it was left. */
 export function makePeace(cluster: Cluster): void {
   cluster.isAtPeace = true;
-  cluster.peers.weather = CALM;
-  cluster.control.weather = CALM;
+  cluster.peers.weather = QUIET;
+  cluster.control.weather = QUIET;
   cluster.cuts.mendAll();
   cluster.traps.disarm();
   cluster.control.lags.clear();

@@ -17,7 +17,7 @@ import type { SlaveProcess } from './slave.ts';
 import type { Onlooker } from './onlooker.ts';
 import { bytesIn } from './packet-loss.ts';
 import { isProven } from './signatures.ts';
-import { arrivalsOf, CALM, type Cuts, type Weather } from './weather.ts';
+import { arrivalsOf, QUIET, type Cuts, type Weather } from './weather.ts';
 import type { World } from './world.ts';
 
 /** One link between two slaves; a new one after every break. */
@@ -53,7 +53,7 @@ interface Lag {
 }
 
 export class PeerNetwork {
-  weather: Weather = CALM;
+  weather: Weather = QUIET;
   readonly #world: World;
   readonly #slaves: ReadonlyMap<SlaveId, SlaveProcess>;
   readonly #cuts: Cuts;

@@ -6,12 +6,12 @@ import { invariant } from '../../src/common/invariant.ts';
 import { below, prng } from '../../src/common/util/prng.ts';
 import { type Replication, REPLICATIONS, traits } from '../../src/common/replication.ts';
 import type { ClusterSettings } from '../../src/common/view.ts';
-import { CALM_POLICY, type Policy } from '../../src/coordination/membership/grace.ts';
+import { QUIET_POLICY, type Policy } from '../../src/coordination/membership/grace.ts';
 import type { Fault, FaultKind } from './fault-kinds.ts';
 import { hasMachines } from './machines.ts';
 import { isOfServers, SERVER_FAULTS } from './server-faults.ts';
 import type { Sickness } from './sick/kinds.ts';
-import { CALM, type Weather } from './weather.ts';
+import { QUIET, type Weather } from './weather.ts';
 import { type Manner, MANNERS } from './workload.ts';
 
 /** How fast a cluster beats, and for how long its slaves promise. */
@@ -161,8 +161,8 @@ const CACHE_BYTES = 180_000;
 const ZONES = [0, 0, 2, 3];
 
 const GRACES: readonly Policy[] = [
-  CALM_POLICY,
-  CALM_POLICY,
+  QUIET_POLICY,
+  QUIET_POLICY,
   { rejoinGraceMs: 0, handBackGraceMs: 0 },
   { rejoinGraceMs: 1_500, handBackGraceMs: 0 },
   { rejoinGraceMs: 4_000, handBackGraceMs: 2_000 },
@@ -269,7 +269,7 @@ type Between = (least: number, most: number) => number;
 
 function weatherOf(between: Between): Weather {
   const rough = { lostPercent: between(0, 3), twicePercent: between(0, 4), latePercent: between(0, 6) };
-  return between(0, 1) === 0 ? CALM : rough;
+  return between(0, 1) === 0 ? QUIET : rough;
 }
 
 function oneOf<Item>(items: readonly Item[], between: Between): Item {

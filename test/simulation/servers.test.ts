@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { Failure, OK, type Reply } from '../../src/common/reply.ts';
-import { CALM_POLICY } from '../../src/coordination/membership/grace.ts';
+import { QUIET_POLICY } from '../../src/coordination/membership/grace.ts';
 import { Cluster } from './cluster.ts';
 import { strike } from './faults.ts';
 import { planOf, USUAL_PACE } from './plan.ts';
@@ -18,7 +18,7 @@ const SETTINGS = {
   ...USUAL_PACE,
 };
 
-const ARRANGEMENT = { servers: 3, readFrom: 'owner', zones: 0, graces: CALM_POLICY } as const;
+const ARRANGEMENT = { servers: 3, readFrom: 'owner', zones: 0, graces: QUIET_POLICY } as const;
 
 function founded(): Cluster {
   const cluster = new Cluster(new World(1), SETTINGS, ARRANGEMENT);

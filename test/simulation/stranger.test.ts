@@ -7,7 +7,7 @@ import type { Fault } from './fault-kinds.ts';
 import { planOf } from './plan.ts';
 import { signedBy } from './signatures.ts';
 import { complaintOf, Trial } from './trial.ts';
-import { CALM } from './weather.ts';
+import { QUIET } from './weather.ts';
 
 const VISITED_MS = 4_500;
 
@@ -18,7 +18,7 @@ const faults: readonly Fault[] = [
 ];
 
 const trial = (): Trial => {
-  const choice = { replication: 'successor', slaves: 3, replicas: 2, weather: CALM } as const;
+  const choice = { replication: 'successor', slaves: 3, replicas: 2, weather: QUIET } as const;
   return new Trial({ ...planOf(1, { ...choice, troubledMs: 3_000 }), faults });
 };
 

@@ -15,7 +15,7 @@ export interface Weather {
   readonly latePercent: number;
 }
 
-export const CALM: Weather = { lostPercent: 0, twicePercent: 0, latePercent: 0 };
+export const QUIET: Weather = { lostPercent: 0, twicePercent: 0, latePercent: 0 };
 
 /** Whose names these are: slaves, and coordination servers as `C`, `C2` and `C3`. */
 export type Place = string;

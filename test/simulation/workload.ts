@@ -16,7 +16,7 @@ import { Failure, type Reply } from '../../src/common/reply.ts';
 import { isRead } from '../judge/command-facts.ts';
 import { asOnKeys } from '../judge/fields.ts';
 import type { Answer, Operation } from '../judge/history.ts';
-import { CALM_PATIENCE_MS } from './client-side.ts';
+import { QUIET_PATIENCE_MS } from './client-side.ts';
 import type { Cluster } from './cluster.ts';
 import { Customer, RETRIES_MS } from './customer.ts';
 import { SenderAhead } from './sender-ahead.ts';
@@ -154,7 +154,7 @@ export class Workload {
         if (typeof outcome === 'object') waiting.delete(name);
       });
     }
-    this.#cluster.world.in(CALM_PATIENCE_MS + RETRIES_MS, () => {
+    this.#cluster.world.in(QUIET_PATIENCE_MS + RETRIES_MS, () => {
       done([...waiting]);
     });
   }

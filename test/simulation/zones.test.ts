@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { Failure, type Reply } from '../../src/common/reply.ts';
-import { CALM_POLICY } from '../../src/coordination/membership/grace.ts';
+import { QUIET_POLICY } from '../../src/coordination/membership/grace.ts';
 import { Cluster } from './cluster.ts';
 import { crashMachine, slaveAt, startMachine } from './machines.ts';
 import { USUAL_PACE } from './plan.ts';
@@ -51,7 +51,7 @@ describe('nine machines in three zones', () => {
         slaves: 9,
         readFrom: 'owner',
         zones: ZONES,
-        graces: CALM_POLICY,
+        graces: QUIET_POLICY,
       } as const;
       const cluster = new Cluster(world, { ...SETTINGS, partitions }, arrangement);
       for (const place of PLACES) cluster.addSlave(slaveAt(place));

@@ -181,20 +181,20 @@ describe('a fence of many partitions', () => {
 });
 
 /** As in `coordination.ts`: the time that an owner has to finish what is under way. */
-const CALM_MS = 1_000;
+const QUIESCE_MS = 1_000;
 
-function calm(bench: SlaveBench, number: number): void {
+function quiesce(bench: SlaveBench, number: number): void {
   bench.control({ kind: 'calm', epoch: epoch(number), partitions: [P] });
 }
 
 const fencedAs = (bench: SlaveBench): readonly number[] => bench.toldOf('fenced').map((told) => told.epoch);
 
-/** An owner with a write under way that its follower has not acknowledged, and which is to be calm. */
-function calming(): { readonly a: SlaveBench; readonly b: SlaveBench; readonly underWay: number } {
+/** An owner with a write under way that its follower has not acknowledged, and which is to be quiesced. */
+function quiescing(): { readonly a: SlaveBench; readonly b: SlaveBench; readonly underWay: number } {
   const [a, b] = cluster(configuration(3, 'ab'), {}, 'ab') as [SlaveBench, SlaveBench];
   const [underWay = 0] = a.ask(`SET ${K1} one`);
   a.persist();
-  calm(a, 4);
+  quiesce(a, 4);
   a.persist();
   return { a, b, underWay };
 }
@@ -204,7 +204,7 @@ const mayRead = (bench: SlaveBench): boolean =>
 
 describe('an owner that is to be handed over', () => {
   it('finishes what is under way, and is fenced then', () => {
-    const { a, b, underWay } = calming();
+    const { a, b, underWay } = quiescing();
     expect(fencedAs(a)).to.deep.equal([]);
     exchange([a, b]);
     expect(a.answers.get(underWay)).to.equal('OK');
@@ -215,7 +215,7 @@ describe('an owner that is to be handed over', () => {
 
   it('is fenced at once where nothing is under way', () => {
     const [a] = cluster(configuration(3, 'ab'), {}, 'ab') as [SlaveBench];
-    calm(a, 4);
+    quiesce(a, 4);
     expect(a.replica.fence).to.equal(4);
     expect(fencedAs(a), 'it is not durable yet').to.deep.equal([]);
     a.persist();
@@ -223,7 +223,7 @@ describe('an owner that is to be handed over', () => {
   });
 
   it('takes no new write, and refuses those that came definitely when it is fenced', () => {
-    const { a, b } = calming();
+    const { a, b } = quiescing();
     const tickets = a.ask(`SET ${K2} two`, `GETDEL ${K3}`);
     a.persist();
     expect(tickets.map((ticket) => a.answers.get(ticket))).to.deep.equal([undefined, undefined]);
@@ -234,16 +234,16 @@ describe('an owner that is to be handed over', () => {
   });
 
   it('goes on answering reads until it is fenced', () => {
-    const { a, b } = calming();
+    const { a, b } = quiescing();
     expect(mayRead(a)).to.equal(true);
     exchange([a, b]);
     expect(mayRead(a)).to.equal(false);
   });
 
   it('has a bounded time for it; then those behind are refused, and what is under way may yet become history', () => {
-    const { a, underWay } = calming();
+    const { a, underWay } = quiescing();
     const [behind = 0] = a.ask(`SET ${K2} two`);
-    a.wait(CALM_MS - 1);
+    a.wait(QUIESCE_MS - 1);
     a.tick();
     a.persist();
     expect(fencedAs(a)).to.deep.equal([]);
@@ -255,18 +255,18 @@ describe('an owner that is to be handed over', () => {
   });
 
   it('is fenced at once by a fence that comes meanwhile, and answers that alone', () => {
-    const { a, b } = calming();
+    const { a, b } = quiescing();
     const [behind = 0] = a.ask(`SET ${K2} two`);
     a.fence(5);
     expect(a.answers.get(behind)).to.equal('TRYAGAIN');
     expect(a.replica.fence).to.equal(5);
     exchange([a, b]);
-    a.wait(CALM_MS);
+    a.wait(QUIESCE_MS);
     a.tick();
     a.persist();
     expect(fencedAs(a)).to.deep.equal([5]);
     expect(a.toldOf('outdated')).to.deep.equal([]);
-    expect(a.state.calming.size).to.equal(0);
+    expect(a.state.quiescing.size).to.equal(0);
   });
 
   it('waits for a larger list that is on its way to the disk, and tells of it', () => {
@@ -280,7 +280,7 @@ describe('an owner that is to be handed over', () => {
       for (const { message } of c.sent.splice(0)) a.from('c', message);
     }
     expect(a.picture.grow?.stage).to.equal('adopting');
-    calm(a, 5);
+    quiesce(a, 5);
     a.persist();
     expect(a.toldOf('fenced')[0]?.answers[0]?.adopted).to.deep.equal(configuration(4, 'ac'));
   });
@@ -291,14 +291,14 @@ describe('an owner that is to be handed over', () => {
     a.control({ kind: 'grow', epoch: epoch(4), partition: P, base: epoch(3), members, ownerNonce: 'a.1' });
     exchange([a, c], (_from, { message }) => message.kind === 'copy-part');
     expect(a.picture.grow?.stage).to.equal('copying');
-    calm(a, 5);
+    quiesce(a, 5);
     a.persist();
     expect(fencedAs(a)).to.deep.equal([5]);
   });
 
   it('that is none is fenced like anybody', () => {
-    const { b } = calming();
-    calm(b, 4);
+    const { b } = quiescing();
+    quiesce(b, 4);
     b.persist();
     expect(fencedAs(b)).to.deep.equal([4]);
   });
@@ -306,7 +306,7 @@ describe('an owner that is to be handed over', () => {
   it('but has sworn to a later epoch says so, and holds nobody back', () => {
     const [a] = cluster(configuration(7, 'ab'), {}, 'ab') as [SlaveBench];
     a.ask(`SET ${K1} one`);
-    calm(a, 4);
+    quiesce(a, 4);
     expect(a.toldOf('outdated')).to.deep.equal([{ kind: 'outdated', partition: P, epoch: 7 }]);
     a.ask(`SET ${K2} two`);
     expect(a.replica.log.end.seq).to.equal(2);

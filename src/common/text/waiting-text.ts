@@ -12,7 +12,7 @@ export interface Waiting {
 }
 
 /**
- * An orderly hand-over closes a partition for less than this. Clients only wait a little longer and need not be told.
+ * An orderly leadership transfer closes a partition for less than this. Clients only wait a little longer and need not be told.
  */
 const NOTICED_MS = 100;
 

@@ -44,7 +44,7 @@ function extendFences(state: State, busy: SlaveId): void {
   for (const round of state.fences.values()) {
     if (round.answers.has(busy) || !round.intention.ask.some(({ slave }) => slave === busy)) continue;
     round.until = later(round.until, until);
-    round.calmUntil = later(round.calmUntil, until);
+    round.quiescedUntil = later(round.quiescedUntil, until);
   }
 }
 

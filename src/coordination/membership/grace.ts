@@ -21,7 +21,7 @@ export interface Policy {
   readonly hasOneSlave?: boolean;
 }
 
-export const CALM_POLICY: Policy = { rejoinGraceMs: 0, handBackGraceMs: 10_000 };
+export const QUIET_POLICY: Policy = { rejoinGraceMs: 0, handBackGraceMs: 10_000 };
 
 const DOUBLED_MAX = 5;
 const FORGIVEN_MS = 600_000;

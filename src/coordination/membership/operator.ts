@@ -138,7 +138,7 @@ function carryOut(state: State, order: Exclude<Order, SharedOrder | { kind: 'vet
 }
 
 /** A slave asks to leave, and is told if it must stay. */
-export function handOver(state: State, slave: SlaveId): void {
+export function transferLeadership(state: State, slave: SlaveId): void {
   const why = drain(state, slave);
   if (why !== undefined) sendTo(state, slave, { kind: 'drain-refused', why });
 }

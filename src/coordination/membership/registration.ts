@@ -28,7 +28,7 @@ import { next } from './stages.ts';
 import { endGraces, noteReturn } from './grace.ts';
 import { lookForMissing } from './missing.ts';
 import { expectBeat, isMute, isNews, isUnreached } from './newcomers.ts';
-import { handOver } from './operator.ts';
+import { transferLeadership } from './operator.ts';
 import { tellUsers } from './users.ts';
 import { strangenessOf } from './versions.ts';
 import { headChangeOf } from '../reconfiguration/results.ts';
@@ -423,7 +423,7 @@ function goOnDraining(state: State, { slave, isLeaving }: Registration): void {
     if (state.view.slaves.get(slave)?.stage === 'draining') sendTo(state, slave, { kind: 'drain' });
     return;
   }
-  handOver(state, slave);
+  transferLeadership(state, slave);
 }
 
 /** A slave reports that its disk failed. From now on its store is a stranger's (I3). */

@@ -1,7 +1,7 @@
 /**
  * Stepping down: a slave stops for a while, and keeps its data and its place (protocol F8).
  *
- *     it asks ─► the target leaves it out ─► hand-overs ─► journaled as dead ─► durable ─► it is told, and stops
+ *     it asks ─► the target leaves it out ─► leadership transfers ─► journaled as dead ─► durable ─► it is told, and stops
  *
  * Nothing is copied in its place. The journal says that it is dead, so that the next leader neither waits for it nor
  * reports a death: the server that leads now may be on the same machine. Nothing here survives that change of leaders
@@ -94,7 +94,7 @@ export function tendStopping(state: State): void {
   }
 }
 
-/** A replica may take minutes, and there is no hand-over before it is done. */
+/** A replica may take minutes, and there is no leadership transfer before it is done. */
 function dropNeedlessGrows(state: State): void {
   for (const [partition, intention] of state.intentions) {
     if (intention.kind !== 'grow' || state.target[partition]?.includes(intention.learner.slave)) continue;

@@ -1,7 +1,7 @@
 /**
  * `SENTINEL FAILOVER`: the only partition gets another owner, and keeps its members.
  *
- *     order ─► the target names a follower first ─► the planned hand-over ─► the follower stays the owner
+ *     order ─► the target names a follower first ─► the planned leadership transfer ─► the follower stays the owner
  *
  * The order is not journaled. If the leader changes first, the owner stays, as after a failover that Redis' Sentinels abort.
  */

@@ -2,9 +2,9 @@
  * Fences, from the intention to the new configuration.
  *
  *     intention ─► durable ─► fence to all members ─► answers, leases run out ─► result            (a slave is gone)
- *     intention ─► durable ─► the owner finishes its writes ─► fence to the others ─► …            (a hand-over)
+ *     intention ─► durable ─► the owner finishes its writes ─► fence to the others ─► …            (a leadership transfer)
  *
- * Before a hand-over only the owner is asked at first (F7). It takes no new writes and finishes those under way, so
+ * Before a leadership transfer only the owner is asked at first (F7). It takes no new writes and finishes those under way, so
  * that no client is left without an outcome. It has a limited time for that. Then all members are asked, as after a
  * death.
  */
@@ -33,10 +33,10 @@ import { isBlocking } from '../../common/message/health.ts';
 import { avoidedIn } from '../sickness/avoidance.ts';
 import { isTooFew, mustStayFenced } from './fence-holds.ts';
 
-/** How long an owner may finish its writes before a hand-over. */
-const CALM_FIRST_MS = 250;
+/** How long an owner may finish its writes before a leadership transfer. */
+const QUIESCE_FIRST_MS = 250;
 /** How much longer it may take while all members are heard. If they are slow, new writes would be slow as well. */
-const CALM_MORE_MS = 1_000;
+const QUIESCE_MORE_MS = 1_000;
 
 /** How much longer to wait for a member that is slow but alive. */
 const SLOW_MS = 1_500;
@@ -53,9 +53,16 @@ export function startFences(state: State, steps: readonly (Step & { kind: 'fence
     // The partition is closed from here on, until the owner of the new configuration reports that it is open.
     close(state, partition);
     state.serving.delete(partition);
-    const isCalm = urgency === 'balance';
-    const calmUntil = after(state.now, CALM_FIRST_MS);
-    state.fences.set(partition, { epoch: number, intention, answers: new Map(), isCalm, calmUntil, until });
+    const isQuiesced = urgency === 'balance';
+    const quiescedUntil = after(state.now, QUIESCE_FIRST_MS);
+    state.fences.set(partition, {
+      epoch: number,
+      intention,
+      answers: new Map(),
+      isQuiesced,
+      quiescedUntil,
+      until,
+    });
   }
   const partitions = steps.map(({ partition }) => partition);
   const healing = steps.filter(({ urgency }) => urgency === 'heal').length;
@@ -70,10 +77,10 @@ export function startFences(state: State, steps: readonly (Step & { kind: 'fence
 export function askFence(state: State, slave: SlaveId, only?: Epoch): void {
   const asked = { fence: new Map<Epoch, Partition[]>(), calm: new Map<Epoch, Partition[]>() };
   for (const [partition, round] of state.fences) {
-    const { epoch, isCalm } = round;
+    const { epoch, isQuiesced } = round;
     if (epoch > state.durableNumber || (only !== undefined && epoch !== only)) continue;
-    if (!isAsked(state, round, slave) || (isCalm && ownerOf(state, partition) !== slave)) continue;
-    const byNumber = asked[isCalm ? 'calm' : 'fence'];
+    if (!isAsked(state, round, slave) || (isQuiesced && ownerOf(state, partition) !== slave)) continue;
+    const byNumber = asked[isQuiesced ? 'calm' : 'fence'];
     addTo(byNumber, epoch, partition);
   }
   for (const kind of ['fence', 'calm'] as const) {
@@ -91,10 +98,10 @@ const ownerOf = (state: State, partition: Partition): SlaveId | undefined =>
   configurationAt(state, partition).members[0]?.slave;
 
 /** The owner has finished its writes, or its time is over. The other members are asked now. */
-function endCalm(state: State, rounds: readonly FenceRound[]): void {
+function endQuiesce(state: State, rounds: readonly FenceRound[]): void {
   const slaves = new Set<SlaveId>();
   for (const round of rounds) {
-    round.isCalm = false;
+    round.isQuiesced = false;
     // The others hear of the fence only now, so their window begins here.
     round.until = after(state.now, patienceMsOf(state));
     for (const { slave } of round.intention.ask) slaves.add(slave);
@@ -106,21 +113,21 @@ export function onFenced(state: State, slave: SlaveId, epoch: Epoch, answers: re
   const session = state.sessions.get(slave);
   if (session === undefined) return;
   const { store, nonce } = session;
-  const calm: FenceRound[] = [];
+  const quiesce: FenceRound[] = [];
   for (const answer of answers) {
     const round = state.fences.get(answer.partition);
     if (round?.epoch !== epoch || round.answers.has(slave)) continue;
     round.answers.set(slave, { answer, at: state.now, store, nonce });
-    if (round.isCalm) calm.push(round);
+    if (round.isQuiesced) quiesce.push(round);
   }
-  if (calm.length > 0) endCalm(state, calm);
+  if (quiesce.length > 0) endQuiesce(state, quiesce);
   concludeFences(state);
 }
 
 /** Ends every fence that has all the answers it can get, and for which no lease can still be relied on (F3). */
 export function concludeFences(state: State): void {
-  const late = [...state.fences.values()].filter((round) => round.isCalm && isCalmOver(state, round));
-  if (late.length > 0) endCalm(state, late);
+  const late = [...state.fences.values()].filter((round) => round.isQuiesced && isQuiesceOver(state, round));
+  if (late.length > 0) endQuiesce(state, late);
   const results = new Map<Partition, Configuration>();
   for (const [partition, round] of state.fences) {
     if (state.intentions.get(partition)?.epoch !== round.epoch || state.concluding.has(partition)) continue;
@@ -133,9 +140,11 @@ export function concludeFences(state: State): void {
   conclude(state, results);
 }
 
-function isCalmOver({ now, tally }: State, { calmUntil, intention }: FenceRound): boolean {
-  if (now < calmUntil) return false;
-  return now >= after(calmUntil, CALM_MORE_MS) || !intention.ask.every(({ slave }) => isHeard(tally, slave));
+function isQuiesceOver({ now, tally }: State, { quiescedUntil, intention }: FenceRound): boolean {
+  if (now < quiescedUntil) return false;
+  return (
+    now >= after(quiescedUntil, QUIESCE_MORE_MS) || !intention.ask.every(({ slave }) => isHeard(tally, slave))
+  );
 }
 
 /**

@@ -15,7 +15,7 @@ export interface Drawing {
   readonly chosen: string | undefined;
   /** The partition that has a frame. */
   readonly framed: number | undefined;
-  readonly isCalm: boolean;
+  readonly isStill: boolean;
 }
 
 /** Where the bands lie. */

@@ -54,7 +54,7 @@ export class Painter {
     const isWalking = !isCrowded && this.#columns(pen, { drawing, bands, elapsed, now });
     const isStreaming = paintStreams(pen, drawing, now);
     this.#frame(pen, drawing, bands);
-    return !drawing.isCalm && (isWalking || isStreaming);
+    return !drawing.isStill && (isWalking || isStreaming);
   }
 
   #columns(
@@ -62,7 +62,7 @@ export class Painter {
     { drawing, bands, elapsed, now }: { drawing: Drawing; bands: Bands; elapsed: number; now: number },
   ): boolean {
     const isFine = (drawing.layout.columns[0]?.width ?? 0) * bands.outer >= FINE_PX;
-    const ease = drawing.isCalm ? 1 : 1 - Math.exp(-elapsed / WALK_MS);
+    const ease = drawing.isStill ? 1 : 1 - Math.exp(-elapsed / WALK_MS);
     const runs: Run[] = [];
     for (const column of drawing.layout.columns) {
       const { angle, width, lift } = this.#walked(column, ease);
@@ -70,7 +70,7 @@ export class Painter {
       const run = { column, lift, from: angle - width / 2 + pad, to: angle + width / 2 - pad };
       if (isFine || !hasJoined(runs.at(-1), run)) runs.push({ ...run, look: lookOf(column) });
     }
-    const pulse = drawing.isCalm ? 0.5 : 0.5 + 0.5 * Math.sin(now / 190);
+    const pulse = drawing.isStill ? 0.5 : 0.5 + 0.5 * Math.sin(now / 190);
     for (const run of runs) paintRun(pen, run, { drawing, bands, isFine, pulse });
     return runs.some(({ lift, look }) => lift > 0 || look.includes('copying'));
   }

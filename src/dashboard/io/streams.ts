@@ -12,7 +12,7 @@ const POINTS = 32;
 
 /** Returns whether there are any. */
 export function paintStreams(pen: Pen, drawing: Drawing, now: number): boolean {
-  const { layout, chosen, isCalm, size } = drawing;
+  const { layout, chosen, isStill, size } = drawing;
   const { streams } = layout;
   const shown =
     streams.length <= STREAMS_MAX
@@ -29,7 +29,7 @@ export function paintStreams(pen: Pen, drawing: Drawing, now: number): boolean {
     pen.line(points, width, tintOf(drawing, stream.from));
     context.globalAlpha = 1;
     context.setLineDash([0.5, 11]);
-    context.lineDashOffset = isCalm ? 0 : -now / 16;
+    context.lineDashOffset = isStill ? 0 : -now / 16;
     pen.line(points, Math.max(2, width * 0.55), tintOf(drawing, stream.from));
   }
   context.setLineDash([]);

@@ -32,7 +32,7 @@ function withStorage<Value>(use: (storage: Storage) => Value): Value | undefined
 /** Call this before anything is shown. */
 export function prepare(): void {
   // Preact asks for a frame after each change. Where nothing moves, none is needed.
-  if (isCalm()) options.requestAnimationFrame = (then) => void setTimeout(then);
+  if (isStill()) options.requestAnimationFrame = (then) => void setTimeout(then);
   const kept = withStorage((storage) => storage.getItem(KEY));
   if (kept === 'light' || kept === 'dark') root.style.colorScheme = kept;
 }
@@ -63,4 +63,4 @@ export function useTheme(): readonly [theme: Theme, changed: () => void] {
   return [useMemo(themeNow, [changes]), () => turn((before) => before + 1)];
 }
 
-export const isCalm = (): boolean => matchMedia('(prefers-reduced-motion: reduce)').matches;
+export const isStill = (): boolean => matchMedia('(prefers-reduced-motion: reduce)').matches;

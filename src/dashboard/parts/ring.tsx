@@ -8,7 +8,7 @@ import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { Headline } from '../../common/diagnosis/headline.ts';
 import { Painter, FINE_PX } from '../io/painter.ts';
 import { bandsOf, innerRadius } from '../io/drawing.ts';
-import { isCalm } from '../io/theme.ts';
+import { isStill } from '../io/theme.ts';
 import { hasHues, type Theme } from '../hues.ts';
 import { type Layout, layoutOf, type Sector, TURN } from '../layout.ts';
 import type { Scene } from '../scene.ts';
@@ -169,7 +169,7 @@ function usePainting(painted: Painted): { readonly current: HTMLCanvasElement | 
       const scale = devicePixelRatio;
       const pixels = Math.round(size * scale);
       if (canvas.current.width !== pixels) canvas.current.width = canvas.current.height = pixels;
-      const isMoving = painter.paint(context, { ...painted, scale, isCalm: isCalm() }, now);
+      const isMoving = painter.paint(context, { ...painted, scale, isStill: isStill() }, now);
       if (isMoving) frame = requestAnimationFrame(paint);
     };
     paint(performance.now());

@@ -6,7 +6,7 @@
  *
  * While partitions change hands, what the owners count is no whole: one may be counted twice, or not at all. Members refuse to
  * count while they are fenced (`countOwned` in `slave/serving/scan.ts`), and the view tells of the rest. Then each partition is
- * asked in its lane, and waits as long as any other command would. This costs more, but not every hand-over has to be over at
+ * asked in its lane, and waits as long as any other command would. This costs more, but not every leadership transfer has to be over at
  * the same moment. If a partition is lost, there is no sum, and the answer is an error (W6).
  *
  * A gateway beside the leader hears of a new owner before any slave does. One elsewhere may hear of it later. If partitions change

@@ -1,5 +1,5 @@
 /**
- * Graceful shutdown (hand-over): a slave that is to stop asks to be drained, and waits for that for a limited time.
+ * Graceful shutdown (leadership transfer): a slave that is to stop asks to be drained, and waits for that for a limited time.
  *
  *     stop ─► ask ─► drained ─► end         nothing is left to heal
  *                └─► refused, out of time, or nobody there to ask ─► end, and the ring heals as after a death
@@ -8,7 +8,7 @@
  */
 import type { Log } from '../../common/io/log.ts';
 
-export interface HandOverOptions {
+export interface LeadershipTransferOptions {
   /** The longest time to wait, in ms; 0: do not ask at all. */
   readonly boundMs: number;
   readonly ask: () => void;
@@ -17,12 +17,12 @@ export interface HandOverOptions {
   readonly log: Log;
 }
 
-export class HandOver {
-  readonly #options: HandOverOptions;
+export class LeadershipTransfer {
+  readonly #options: LeadershipTransferOptions;
   #isDrained = false;
   #settle: (() => void) | undefined;
 
-  constructor(options: HandOverOptions) {
+  constructor(options: LeadershipTransferOptions) {
     this.#options = options;
   }
 

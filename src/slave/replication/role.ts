@@ -61,7 +61,7 @@ export interface Owner {
   /** Everything that clients were told is committed here, and no configuration with another owner is known (P7). */
   isEstablished: boolean;
   /** When the last question was sent that the coordination server answered with "you are still the owner" (P7). */
-  vouchedAt: Instant;
+  confirmedAt: Instant;
   /** The member whose log is better, while it is fetched. */
   fetchingFrom: SlaveId | undefined;
   grow: Grow | undefined;
@@ -155,11 +155,11 @@ export const newFollower = (): Follower => ({
 });
 
 /** `before`: the role before, if this start of the slave was the owner already. */
-export const newOwner = (before?: Pick<Owner, 'isEstablished' | 'vouchedAt' | 'uses'>): Owner => ({
+export const newOwner = (before?: Pick<Owner, 'isEstablished' | 'confirmedAt' | 'uses'>): Owner => ({
   kind: 'owner',
   phase: 'closed',
   isEstablished: before?.isEstablished ?? false,
-  vouchedAt: before?.vouchedAt ?? NEVER,
+  confirmedAt: before?.confirmedAt ?? NEVER,
   fetchingFrom: undefined,
   grow: undefined,
   calm: undefined,

@@ -49,7 +49,7 @@ export function refusalOf(
 /** The same for a read. This slave may answer it as long as nobody else owns the partition (P7). */
 export function readRefusalOf(state: State, place: Place, now: Instant, since: Instant): Failure | undefined {
   const replica = state.replicas[place.partition];
-  return replica !== undefined && isVouchedFor(replica, since)
+  return replica !== undefined && isConfirmed(replica, since)
     ? undefined
     : refusalOf(state, place, now, since);
 }
@@ -59,8 +59,8 @@ export const isOwnerNow = (replica: Replica, now: Instant, since: Instant): bool
   isAuthority(replica, now) || (isOpen(replica) && isConfirmed(replica, since));
 
 /** Whether the coordination server has said, since the request came, that nobody else owns the partition (P7). */
-export const isVouchedFor = ({ role }: Replica, since: Instant): boolean =>
-  role.kind === 'owner' && role.isEstablished && role.vouchedAt >= since;
+export const isConfirmed = ({ role }: Replica, since: Instant): boolean =>
+  role.kind === 'owner' && role.isEstablished && role.confirmedAt >= since;
 
 /** Whether this slave, as a follower, may answer a READONLY client's request that came at `since`. */
 export function mayReadHere(state: State, index: Partition, now: Instant, since = now): boolean {
@@ -107,7 +107,7 @@ export function onConfirmed(state: State, askedAt: Instant, partitions: readonly
     const replica = state.replicas[index];
     if (replica === undefined) continue;
     const { role } = replica;
-    if (role.kind === 'owner' && askedAt > role.vouchedAt) role.vouchedAt = askedAt;
+    if (role.kind === 'owner' && askedAt > role.confirmedAt) role.confirmedAt = askedAt;
     state.host.released.add(replica);
   }
 }

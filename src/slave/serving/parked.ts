@@ -1,7 +1,7 @@
 /**
  * Requests that wait before they are evaluated, those of each partition in order.
  *
- *     held back      while a learner catches up, a hand-over begins, or too much is on its way to the followers
+ *     held back      while a learner catches up, a leadership transfer begins, or too much is on its way to the followers
  *     resting        after a slice of slow commands (`redis/scripting/rest.ts`)
  *     no room        until more is evicted (`eviction/eviction.ts`)
  *     not yet sure   while others are asked whether this slave may still answer (`authority.ts`)

@@ -240,8 +240,8 @@ function run(seed, servers) {
     history.trouble();
   }
   const before = history.told.length;
-  let calm = 0;
-  for (; calm < 5_000 && history.told.length < before + 5; calm += 1) history.step();
+  let quiet = 0;
+  for (; quiet < 5_000 && history.told.length < before + 5; quiet += 1) history.step();
   // Two servers would have to hear each other, too.
   if (servers === 1) expect(history.told.length, 'it goes on').to.be.at.least(before + 5);
   return history;

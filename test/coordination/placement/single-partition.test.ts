@@ -3,14 +3,14 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { slaveId } from '../../../src/common/ids.ts';
-import { CALM_POLICY } from '../../../src/coordination/membership/grace.ts';
+import { QUIET_POLICY } from '../../../src/coordination/membership/grace.ts';
 import { singlePlacementOf } from '../../../src/coordination/placement/single-partition.ts';
 import { type CoordinatorBench, obey, running, start } from '../../support/fakes/coordinator-bench.ts';
 import { SETTINGS } from '../../support/fakes/slave-bench.ts';
 
 const settings = { ...SETTINGS, partitions: 1, replicas: 3 };
 const NAMES = 'abcdefgh'.split('').map(slaveId);
-const LONG_MS = 2 * CALM_POLICY.handBackGraceMs;
+const LONG_MS = 2 * QUIET_POLICY.handBackGraceMs;
 
 const learnersOf = (bench: CoordinatorBench): readonly string[] =>
   bench
@@ -93,7 +93,7 @@ describe('in a cluster with one partition', () => {
   });
 
   it('the place of a dead member is kept for it during the rejoin grace, whoever else is away', () => {
-    const bench = running('abcde', { settings, policy: { ...CALM_POLICY, rejoinGraceMs: LONG_MS } });
+    const bench = running('abcde', { settings, policy: { ...QUIET_POLICY, rejoinGraceMs: LONG_MS } });
     const [owner = ''] = bench.members;
     const [spare = ''] = NAMES.filter((name) => bench.beating.has(name) && !bench.members.includes(name));
     for (const name of [spare, owner]) bench.kill(name);

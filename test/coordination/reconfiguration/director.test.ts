@@ -116,7 +116,7 @@ describe('a grow', () => {
   });
 });
 
-describe('a hand-over to a newcomer', () => {
+describe('a leadership transfer to a newcomer', () => {
   it('waits until the newcomer would know whom it promised what, and is then the only one of sixty-four', () => {
     const { bench, owner } = joined(1);
     for (let count = 0; count < 2; count += 1) {

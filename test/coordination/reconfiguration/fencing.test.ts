@@ -220,11 +220,11 @@ describe('a fence', () => {
   });
 });
 
-/** As in `fencing.ts`: a hand-over's bound for finishing what is under way, and with all members heard. */
-const CALM_FIRST_MS = 250;
-const CALM_MS_MAX = 1_250;
+/** As in `fencing.ts`: a leadership transfer's bound for finishing what is under way, and with all members heard. */
+const QUIESCE_FIRST_MS = 250;
+const QUIESCE_MS_MAX = 1_250;
 
-describe('a fence of a hand-over', () => {
+describe('a fence of a leadership transfer', () => {
   it('asks the owner alone, calmly', () => {
     const { bench, owner, copy } = handingOver();
     expect(bench.sent(owner, 'calm')).to.deep.equal([{ kind: 'calm', epoch: 2, partitions: [P] }]);
@@ -235,7 +235,7 @@ describe('a fence of a hand-over', () => {
   it('asks nobody before its number is journaled (N1), however long that takes', () => {
     const { bench, owner, copy } = cast('ab');
     bench.order({ kind: 'drain', slave: slaveId(owner) });
-    bench.now += CALM_FIRST_MS + 50;
+    bench.now += QUIESCE_FIRST_MS + 50;
     bench.tick();
     expect(bench.sent(owner, 'calm')).to.deep.equal([]);
     expect([owner, copy].flatMap((name) => bench.sent(name, 'fence'))).to.deep.equal([]);
@@ -257,7 +257,7 @@ describe('a fence of a hand-over', () => {
 
   it('asks everybody when the owner has had its time', () => {
     const { bench, owner, copy } = handingOver();
-    bench.wait(CALM_MS_MAX - 50);
+    bench.wait(QUIESCE_MS_MAX - 50);
     expect([owner, copy].flatMap((name) => bench.sent(name, 'fence'))).to.deep.equal([]);
     bench.wait(50);
     expect([owner, copy].map((name) => bench.sent(name, 'fence').length)).to.deep.equal([1, 1]);
@@ -269,13 +269,13 @@ describe('a fence of a hand-over', () => {
   it('asks everybody sooner when a member is gone', () => {
     const { bench, owner, copy } = handingOver();
     bench.kill(copy);
-    bench.wait(CALM_FIRST_MS);
+    bench.wait(QUIESCE_FIRST_MS);
     expect(bench.sent(owner, 'fence')).to.have.length(1);
   });
 
   it('leaves nobody out before they had a whole window to answer, also when the owner took its time', () => {
     const { bench, owner, copy } = handingOver();
-    bench.wait(CALM_FIRST_MS);
+    bench.wait(QUIESCE_FIRST_MS);
     bench.answers(owner);
     bench.wait(SETTINGS.windowMs - 50);
     expect(bench.configuration.epoch, 'the copy may still answer').to.equal(1);
@@ -295,7 +295,7 @@ describe('a fence of a hand-over', () => {
   it('goes on without an owner that dies of it', () => {
     const { bench, owner, copy } = handingOver();
     bench.kill(owner);
-    bench.wait(CALM_FIRST_MS);
+    bench.wait(QUIESCE_FIRST_MS);
     bench.answers(copy);
     bench.wait(100);
     expect(bench.members).to.equal(copy);

@@ -1,4 +1,4 @@
-/** Hand-overs in batches: one number and one frame for all of a batch, and the next when all of it is open again. */
+/** Leadership transfers in batches: one number and one frame for all of a batch, and the next when all of it is open again. */
 import { expect } from 'chai';
 
 import { epoch, type Partition, slaveId } from '../../../src/common/ids.ts';
@@ -8,7 +8,7 @@ import { type Kind, SETTINGS } from '../../support/fakes/slave-bench.ts';
 
 const PARTITIONS = 64;
 
-type Calm = Kind<ToSlave, 'calm'>;
+type Quiesce = Kind<ToSlave, 'calm'>;
 
 /** `a` and `b` share 64 partitions without replicas, and `b` is to leave. */
 function leaving(): CoordinatorBench {
@@ -40,7 +40,7 @@ function growAll(bench: CoordinatorBench): void {
   bench.persist();
 }
 
-function answer(bench: CoordinatorBench, name: string, { epoch: number, partitions }: Calm): void {
+function answer(bench: CoordinatorBench, name: string, { epoch: number, partitions }: Quiesce): void {
   const answers = partitions.map((partition) => ({
     partition,
     end: { epoch: epoch(0), seq: 0 },
@@ -52,12 +52,12 @@ function answer(bench: CoordinatorBench, name: string, { epoch: number, partitio
   bench.persist();
 }
 
-function answerAll(bench: CoordinatorBench, calm: Calm): void {
-  answer(bench, 'b', calm);
-  answer(bench, 'a', calm);
+function answerAll(bench: CoordinatorBench, quiesce: Quiesce): void {
+  answer(bench, 'b', quiesce);
+  answer(bench, 'a', quiesce);
 }
 
-describe('the hand-overs of a slave that is to leave', () => {
+describe('the leadership transfers of a slave that is to leave', () => {
   it('begin with sixteen copies at a time, ordered under one number', () => {
     const grows = leaving().sent('b', 'grow');
     expect(grows).to.have.length(16);

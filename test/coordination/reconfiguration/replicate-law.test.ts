@@ -22,8 +22,8 @@ import type { Intention, Situation, Step } from '../../../src/coordination/recon
 import { P, SETTINGS } from '../../support/fakes/slave-bench.ts';
 
 const NAMES = ['a', 'b', 'c', 'd', 'e'];
-/** More rounds than any sequence of these lengths needs once it is calm. */
-const CALM_ROUNDS = 40;
+/** More rounds than any sequence of these lengths needs once it is quiesced. */
+const QUIESCE_ROUNDS = 40;
 
 interface Store {
   readonly member: Member;
@@ -159,12 +159,12 @@ class Model {
   }
 
   /** Takes the next step, as far as it comes. */
-  plan(isCalm: boolean): void {
+  plan(isQuiesced: boolean): void {
     const [step] = this.steps();
     if (step?.kind === 'found') return this.#conclude(step.members, this.#next());
     if (step?.kind === 'drop-grow') return this.#drop(step.epoch);
     if (step?.kind === 'fence' || step?.kind === 'grow') this.#begin(step);
-    if (isCalm || this.#chance(60)) this.#carryOut(isCalm);
+    if (isQuiesced || this.#chance(60)) this.#carryOut(isQuiesced);
   }
 
   #begin(step: Step & { kind: 'fence' | 'grow' }): void {
@@ -188,15 +188,15 @@ class Model {
     return epoch(this.#number);
   }
 
-  #carryOut(isCalm: boolean): void {
+  #carryOut(isQuiesced: boolean): void {
     if (this.#intention === undefined || !this.#isUnderWay) return;
-    if (this.#intention.kind === 'fence') this.#fence(this.#intention, isCalm);
-    else this.#grow(this.#intention, isCalm);
+    if (this.#intention.kind === 'fence') this.#fence(this.#intention, isQuiesced);
+    else this.#grow(this.#intention, isQuiesced);
   }
 
-  #fence({ ask, want, without, epoch: number }: Intention & { kind: 'fence' }, isCalm: boolean): void {
+  #fence({ ask, want, without, epoch: number }: Intention & { kind: 'fence' }, isQuiesced: boolean): void {
     const answered = ask.filter(
-      (member) => this.#slaveOf(member)?.isAlive === true && (isCalm || this.#chance(80)),
+      (member) => this.#slaveOf(member)?.isAlive === true && (isQuiesced || this.#chance(80)),
     );
     let effective = this.configuration;
     for (const member of answered) {
@@ -208,7 +208,7 @@ class Model {
     else this.#conclude(chooseMembers(full, { want, without }), number);
   }
 
-  #grow({ members, learner, epoch: number }: Intention & { kind: 'grow' }, isCalm: boolean): void {
+  #grow({ members, learner, epoch: number }: Intention & { kind: 'grow' }, isQuiesced: boolean): void {
     const owner = members[0] && this.#slaveOf(members[0]);
     const newcomer = this.#slaveOf(learner);
     if (owner?.isAlive !== true || `${owner.id}.${owner.boot}` !== this.configuration.ownerNonce) return;
@@ -218,7 +218,7 @@ class Model {
       owner.store.adopted = { epoch: number, members, ownerNonce: this.configuration.ownerNonce };
     }
     // Word of it may be lost; it is told again.
-    if (isCalm || this.#chance(60)) this.#conclude(members, number);
+    if (isQuiesced || this.#chance(60)) this.#conclude(members, number);
   }
 
   /** The owner says whether it has adopted it. */
@@ -294,7 +294,7 @@ describe('replicate(), carried out', () => {
           for (let count = 0; count < 3; count += 1) model.join();
           for (const one of moves) take(model, one);
           for (const slave of model.slaves) model.comeBack(slave);
-          for (let round = 0; round < CALM_ROUNDS; round += 1) model.plan(true);
+          for (let round = 0; round < QUIESCE_ROUNDS; round += 1) model.plan(true);
           expect(model.steps()).to.deep.equal([]);
           const { members } = model.configuration;
           expect(members[0]?.slave).to.equal(model.target[0]);

@@ -21,7 +21,7 @@ interface Known {
   isFenced: boolean;
 }
 
-/** A partition, from one hand-over to the next. */
+/** A partition, from one leadership transfer to the next. */
 interface Place {
   owner: string;
   epoch: number;

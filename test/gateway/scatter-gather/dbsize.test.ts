@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { DBSIZE } from '../../../src/gateway/scatter-gather/dbsize.ts';
 import type { Routed } from '../../../src/gateway/route.ts';
-import { calmWorld, viewOf, type World } from '../../support/fakes/gateway-world.ts';
+import { quietWorld, viewOf, type World } from '../../support/fakes/gateway-world.ts';
 
 const REFUSAL = '-CLUSTERDOWN changing hands';
 const OWNERS = ['s1', 's2', 's1', 's2'];
@@ -21,7 +21,7 @@ describe('the DBSIZE (DBSIZE)', () => {
   let world: World;
 
   beforeEach(() => {
-    world = calmWorld();
+    world = quietWorld();
   });
 
   const sent = (): readonly (readonly string[])[] => [world.sentTo('s1'), world.sentTo('s2')];

@@ -1,11 +1,11 @@
 import { expect } from 'chai';
 
 import { slaveId } from '../../../src/common/ids.ts';
-import { calmWorld, get, k0, k1, k2, k3, set, viewOf, wanted } from '../../support/fakes/gateway-world.ts';
+import { quietWorld, get, k0, k1, k2, k3, set, viewOf, wanted } from '../../support/fakes/gateway-world.ts';
 
 describe('a command in parts', () => {
   it('puts values back in the order of their keys', () => {
-    const world = calmWorld();
+    const world = quietWorld();
     world.commands(1, wanted('MGET', k0, k1, k2, k0));
     world.replies('s2', '*1\r\n$-1');
     world.replies('s1', '*2\r\n$1\r\na\r\n$0\r\n', '*1\r\n$2\r\ncc');
@@ -13,7 +13,7 @@ describe('a command in parts', () => {
   });
 
   it('is refused as soon as its values are too large together, and answered once', () => {
-    const world = calmWorld();
+    const world = quietWorld();
     world.commands(1, wanted('MGET', k0, k1, k2));
     const half = Buffer.alloc(300 << 20);
     half.write(`*1\r\n$${half.length - 18}\r\n`);
@@ -25,7 +25,7 @@ describe('a command in parts', () => {
   });
 
   it('adds numbers up', () => {
-    const world = calmWorld();
+    const world = quietWorld();
     world.commands(1, wanted('DEL', k0, k1, k3));
     world.replies('s1', ':1');
     world.replies('s2', ':0', ':1');
@@ -33,13 +33,13 @@ describe('a command in parts', () => {
   });
 
   it("keeps its place among its own client's commands", () => {
-    const world = calmWorld();
+    const world = quietWorld();
     world.commands(1, set(11, 0), wanted('DEL', k0, k1), get(12, 0));
     expect(world.sentTo('s1')).to.deep.equal(['set11', `DEL ${k0}`, 'get12']);
   });
 
   it('fails with the error of a part if nothing else was done', () => {
-    const world = calmWorld();
+    const world = quietWorld();
     world.commands(1, wanted('DEL', k0, k1));
     world.replies('s1', ':0');
     world.replies('s2', '-NOSPACE no room');
@@ -47,7 +47,7 @@ describe('a command in parts', () => {
   });
 
   it('is UNCERTAIN if a part failed and another was done', () => {
-    const world = calmWorld();
+    const world = quietWorld();
     world.commands(1, wanted('UNLINK', k0, k1));
     world.replies('s1', ':1');
     world.replies('s2', '-NOSPACE no room');
@@ -55,7 +55,7 @@ describe('a command in parts', () => {
   });
 
   it('is UNCERTAIN if a part may have been done, and names the cause of that', () => {
-    const world = calmWorld();
+    const world = quietWorld();
     world.commands(1, wanted('DEL', k0, k1));
     world.replies('s2', '-NOSPACE no room');
     world.close('s1');
@@ -64,7 +64,7 @@ describe('a command in parts', () => {
   });
 
   it('keeps a definite error for reads', () => {
-    const world = calmWorld();
+    const world = quietWorld();
     world.commands(1, wanted('EXISTS', k0, k1));
     world.replies('s1', ':1');
     world.replies('s2', '-NOSPACE why ever');
@@ -72,7 +72,7 @@ describe('a command in parts', () => {
   });
 
   it('takes no part of a write to heart when one of its partitions is lost', () => {
-    const world = calmWorld();
+    const world = quietWorld();
     world.view(viewOf(['s1', 's2', 's1', 's2']), 1);
     world.commands(1, wanted('DEL', k0, k1));
     expect(world.answers.get(10)).to.match(/^-CLUSTERDOWN .*partition 1 is lost/);
@@ -80,7 +80,7 @@ describe('a command in parts', () => {
   });
 
   it('sends a refused part again, and only that', () => {
-    const world = calmWorld();
+    const world = quietWorld();
     world.commands(1, wanted('DEL', k0, k1));
     world.replies('s1', ':1');
     world.replies('s2', '-TRYAGAIN moving');
@@ -93,7 +93,7 @@ describe('a command in parts', () => {
   });
 
   it('does not trust a reply of another form', () => {
-    const world = calmWorld();
+    const world = quietWorld();
     world.commands(1, wanted('MGET', k0, k1), { ...wanted('DEL', k0, k1), request: 11 });
     world.replies('s1', '*2\r\n$1\r\na\r\n$1\r\nb', '+what');
     world.replies('s2', '*1\r\n$1\r\nb', ':0');

@@ -5,7 +5,7 @@ import { partition } from '../../../src/common/ids.ts';
 import { Failure } from '../../../src/common/reply.ts';
 import { routeScan, routeSnapshot, type Routed } from '../../../src/gateway/route.ts';
 import { decodeCursor, encodeCursor } from '../../../src/gateway/scatter-gather/scan.ts';
-import { calmWorld, settings, viewOf } from '../../support/fakes/gateway-world.ts';
+import { quietWorld, settings, viewOf } from '../../support/fakes/gateway-world.ts';
 
 const PARTITIONS = settings.partitions;
 
@@ -18,7 +18,7 @@ describe('a part of a backup (PIAZZA SNAPSHOT)', () => {
   };
 
   it('goes to the owner as it came, beside the commands of clients, and so does its answer', () => {
-    const world = calmWorld();
+    const world = quietWorld();
     world.open('s1 large');
     world.commands(1, read('PIAZZA SNAPSHOT READ 2 name 9000'));
     expect([world.sentTo('s1'), world.sentTo('s1 large')]).to.deep.equal([
@@ -30,7 +30,7 @@ describe('a part of a backup (PIAZZA SNAPSHOT)', () => {
   });
 
   it('fails if its partition is lost, or its owner cannot be reached', () => {
-    const world = calmWorld();
+    const world = quietWorld();
     world.commands(1, read('PIAZZA SNAPSHOT READ 2 name 9000'));
     expect(world.answers.get(10)).to.match(/^-CLUSTERDOWN the owner of partition 2 cannot be reached/);
     world.answers.clear();
@@ -58,7 +58,7 @@ describe('a walk over the ring (PIAZZA SCAN)', () => {
   const items = '*3\r\n$1\r\nk\r\n$1\r\nv\r\n:0';
 
   it('begins with the first partition, and goes on behind the last key', () => {
-    const world = calmWorld();
+    const world = quietWorld();
     world.commands(1, page('0'));
     expect(world.sentTo('s1')).to.deep.equal(['PIAZZA SCANPART 0  5']);
     world.replies('s1', `*2\r\n$4\r\nazA=\r\n${items}`);
@@ -66,7 +66,7 @@ describe('a walk over the ring (PIAZZA SCAN)', () => {
   });
 
   it('goes from partition to partition, and ends with 0', () => {
-    const world = calmWorld();
+    const world = quietWorld();
     world.commands(1, page('2:azA='));
     expect(world.sentTo('s1')).to.deep.equal(['PIAZZA SCANPART 2 azA= 5']);
     world.replies('s1', '*2\r\n$0\r\n\r\n*0');
@@ -77,7 +77,7 @@ describe('a walk over the ring (PIAZZA SCAN)', () => {
   });
 
   it('minds any lost partition, also one that it has passed', () => {
-    const world = calmWorld();
+    const world = quietWorld();
     world.view(viewOf(['s1', 's2', 's1', 's2']), 0);
     world.commands(1, page('2:'));
     expect(world.answers.get(10)).to.match(/^-CLUSTERDOWN .*partition 0 is lost/);

@@ -73,7 +73,7 @@ export const leases: readonly Bug[] = [
     rule: 'P7',
     leavesOut: 'A closed owner reads on an older word of the coordination server.',
     worlds: CUTS,
-    edits: [{ file: AUTHORITY, find: 'role.vouchedAt >= since', replace: 'role.vouchedAt >= 0' }],
+    edits: [{ file: AUTHORITY, find: 'role.confirmedAt >= since', replace: 'role.confirmedAt >= 0' }],
   },
   {
     name: 'vouched-for-whoever-asks',

@@ -2,7 +2,7 @@
  * The simulated cluster of the laboratory: runs a trial step by step, does to it what the user wants, and tells what the
  * dashboard of such a cluster would be told.
  */
-import { CALM_POLICY } from '../../../src/coordination/membership/grace.ts';
+import { QUIET_POLICY } from '../../../src/coordination/membership/grace.ts';
 import { slaveId } from '../../../src/common/ids.ts';
 import type { ClusterEvent } from '../../../src/common/message/admin.ts';
 import type { Moment, PictureChange } from '../../../src/common/message/picture.ts';
@@ -21,7 +21,7 @@ import type { Cluster } from '../cluster.ts';
 import { strike } from '../faults.ts';
 import { ALL_FAULTS, faultsNamed, type Plan, planOf, USUAL_PACE } from '../plan.ts';
 import { complaintOf, Trial } from '../trial.ts';
-import { CALM, COORDINATION as SERVER } from '../weather.ts';
+import { QUIET, COORDINATION as SERVER } from '../weather.ts';
 import { Follower } from './trail.ts';
 
 /** How often the cluster is looked at. */
@@ -29,7 +29,7 @@ const LOOK_MS = 10;
 /** So many look good on the ring. */
 const PARTITIONS = 128;
 /** Longer than anybody plays. */
-const CALM_MS = 3_600_000;
+const QUIET_MS = 3_600_000;
 /** A killed slave stays down until somebody starts it. */
 const FOR_EVER_MS = 1e9;
 /** What the user does lasts so long. The rest lasts a second. */
@@ -186,7 +186,7 @@ export function planFor({ seed, hasFaults, servers, slaves, partitions, ...chose
   const choice = { replication, slaves, replicas: chosen.copies };
   if (hasFaults) return planOf(seed, { ...choice, servers, partitions, kinds: faultsNamed(chosen.kinds) });
   const few = { servers: 1, partitions: partitions ?? PARTITIONS };
-  const plan = planOf(seed, { ...choice, ...few, weather: CALM });
-  const calm = { faults: [], clients: [], zones: 0, readFrom: 'owner', troubledMs: CALM_MS } as const;
-  return { ...plan, ...calm, pace: USUAL_PACE, graces: CALM_POLICY };
+  const plan = planOf(seed, { ...choice, ...few, weather: QUIET });
+  const quiet = { faults: [], clients: [], zones: 0, readFrom: 'owner', troubledMs: QUIET_MS } as const;
+  return { ...plan, ...quiet, pace: USUAL_PACE, graces: QUIET_POLICY };
 }

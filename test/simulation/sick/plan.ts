@@ -5,9 +5,9 @@
 import { invariant } from '../../../src/common/invariant.ts';
 import { REPLICATIONS, traits } from '../../../src/common/replication.ts';
 import { below, prng } from '../../../src/common/util/prng.ts';
-import { CALM_POLICY } from '../../../src/coordination/membership/grace.ts';
+import { QUIET_POLICY } from '../../../src/coordination/membership/grace.ts';
 import { type Choice, type Plan, planOf, USUAL_PACE } from '../plan.ts';
-import { CALM } from '../weather.ts';
+import { QUIET } from '../weather.ts';
 import { ROLES, type Sickness, SICKNESS_MS, SICKNESSES, type SicknessKind } from './kinds.ts';
 
 /** Far from every seed that anybody begins with. */
@@ -49,7 +49,7 @@ export function sickPlanOf(seed: number, choice: SickChoice = {}): Plan {
     return { kind, role: oneOf(ROLES), ms: least + below(random, most - least + 1), sequel: choice.sequel };
   };
   const usual = planOf(seed, {
-    weather: CALM,
+    weather: QUIET,
     pace: USUAL_PACE,
     ...choice,
     servers: choice.servers ?? shape.servers,
@@ -64,7 +64,7 @@ export function sickPlanOf(seed: number, choice: SickChoice = {}): Plan {
     ...usual,
     replicas: choice.replicas ?? 3,
     zones: 0,
-    graces: CALM_POLICY,
+    graces: QUIET_POLICY,
     faults: [],
     sicknesses: kinds.length === 0 ? [] : Array.from({ length: count }, sicknessOf),
   };

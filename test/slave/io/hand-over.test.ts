@@ -2,24 +2,24 @@
 import { expect } from 'chai';
 
 import type { Log } from '../../../src/common/io/log.ts';
-import { HandOver, type HandOverOptions } from '../../../src/slave/io/hand-over.ts';
+import { LeadershipTransfer, type LeadershipTransferOptions } from '../../../src/slave/io/hand-over.ts';
 
 /** No test takes so long. */
 const LONG_MS = 60_000;
 
 interface Scene {
-  readonly handOver: HandOver;
+  readonly transferLeadership: LeadershipTransfer;
   readonly lines: readonly string[];
   /** How often it was asked for. */
   readonly asked: () => number;
 }
 
-function scene(options: Partial<HandOverOptions> = {}): Scene {
+function scene(options: Partial<LeadershipTransferOptions> = {}): Scene {
   const lines: string[] = [];
   const note = (text: string): void => void lines.push(text);
   const log: Log = { debug: note, info: note, warn: note, error: note, child: () => log };
   let asked = 0;
-  const handOver = new HandOver({
+  const transferLeadership = new LeadershipTransfer({
     boundMs: LONG_MS,
     ask: () => {
       asked += 1;
@@ -28,26 +28,26 @@ function scene(options: Partial<HandOverOptions> = {}): Scene {
     log,
     ...options,
   });
-  return { handOver, lines, asked: () => asked };
+  return { transferLeadership, lines, asked: () => asked };
 }
 
 const givenUp = (lines: readonly string[]): readonly string[] =>
   lines.filter((line) => line.startsWith('stopping before the drain is complete'));
 
-describe('a hand-over before the end', () => {
+describe('a leadership transfer before the end', () => {
   it('is asked for, and over when everything is handed over', async () => {
-    const { handOver, lines, asked } = scene();
-    const end = handOver.finish();
+    const { transferLeadership, lines, asked } = scene();
+    const end = transferLeadership.finish();
     expect(asked()).to.equal(1);
-    handOver.drained();
+    transferLeadership.drained();
     expect(await end).to.equal(true);
     expect(givenUp(lines)).to.deep.equal([]);
   });
 
   it('is over when it is refused, and says why', async () => {
-    const { handOver, lines } = scene();
-    const end = handOver.finish();
-    handOver.stays('it is the last slave');
+    const { transferLeadership, lines } = scene();
+    const end = transferLeadership.finish();
+    transferLeadership.stays('it is the last slave');
     expect(await end).to.equal(false);
     expect(givenUp(lines)).to.deep.equal([
       "stopping before the drain is complete; the data stays in this slave's directory: it is the last slave",
@@ -55,46 +55,46 @@ describe('a hand-over before the end', () => {
   });
 
   it('is over when the coordination server goes away', async () => {
-    const { handOver, lines } = scene();
-    const end = handOver.finish();
-    handOver.alone();
+    const { transferLeadership, lines } = scene();
+    const end = transferLeadership.finish();
+    transferLeadership.alone();
     expect(await end).to.equal(false);
     expect(givenUp(lines)[0]).to.contain('the coordination server cannot be reached');
   });
 
   it('is over when it takes too long', async () => {
-    const { handOver, lines } = scene({ boundMs: 1 });
-    expect(await handOver.finish()).to.equal(false);
+    const { transferLeadership, lines } = scene({ boundMs: 1 });
+    expect(await transferLeadership.finish()).to.equal(false);
     expect(givenUp(lines)[0]).to.contain('longer than 1 ms');
   });
 
   it('is not asked for where it is switched off, or nobody is there to hear it', async () => {
     for (const options of [{ boundMs: 0 }, { mayAsk: () => false }]) {
-      const { handOver, lines, asked } = scene(options);
-      expect(await handOver.finish()).to.equal(false);
+      const { transferLeadership, lines, asked } = scene(options);
+      expect(await transferLeadership.finish()).to.equal(false);
       expect([asked(), lines]).to.deep.equal([0, []]);
     }
   });
 
   it('is not asked for where all is handed over already, because an operator wanted it', async () => {
-    const { handOver, asked } = scene();
-    handOver.drained();
-    expect(await handOver.finish()).to.equal(true);
+    const { transferLeadership, asked } = scene();
+    transferLeadership.drained();
+    expect(await transferLeadership.finish()).to.equal(true);
     expect(asked()).to.equal(0);
   });
 
   it('that nobody has asked for is not given up when the coordination server goes away', () => {
-    const { handOver, lines } = scene();
-    handOver.alone();
+    const { transferLeadership, lines } = scene();
+    transferLeadership.alone();
     expect(lines).to.deep.equal([]);
   });
 
   it('that is over says nothing more: the link that closes behind it is part of the end', async () => {
-    const { handOver, lines } = scene();
-    const end = handOver.finish();
-    handOver.drained();
+    const { transferLeadership, lines } = scene();
+    const end = transferLeadership.finish();
+    transferLeadership.drained();
     await end;
-    handOver.alone();
+    transferLeadership.alone();
     expect(givenUp(lines)).to.deep.equal([]);
   });
 });

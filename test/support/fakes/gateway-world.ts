@@ -213,7 +213,7 @@ export class World {
 }
 
 /** A world with two slaves, of which s1 owns the partitions 0 and 2, and s2 the others; all lanes already open. */
-export function calmWorld(config: Partial<Config> = {}): World {
+export function quietWorld(config: Partial<Config> = {}): World {
   const world = new World(config);
   world.view(viewOf(['s1', 's2', 's1', 's2']));
   world.open('s1', 's2');

@@ -13,7 +13,7 @@ export interface Journey extends Pace {
   readonly source: string;
   readonly target: string;
   /** How long the application works before each move, and while each follows. */
-  readonly calmMs: number;
+  readonly quietMs: number;
   /** For how long a cut-over may hold it. */
   readonly pauseSeconds: number;
   /** Of the ring. */
@@ -55,7 +55,7 @@ export async function travel(journey: Journey): Promise<void> {
     await application.start();
     for (const [index, leg] of legs.entries())
       await move(leg, join(cluster.dir, `move-${index}`), application, journey);
-    await pause(journey.calmMs);
+    await pause(journey.quietMs);
     await application.expectAllWell();
     journey.tell(
       `${application.figures}: each job was done once, each counter is exact, no session was lost`,
@@ -69,7 +69,7 @@ export async function travel(journey: Journey): Promise<void> {
 
 async function move(leg: Leg, dir: string, application: Application, journey: Journey): Promise<void> {
   const { title, command, piazza, other } = leg;
-  const { calmMs, pauseSeconds, tell } = journey;
+  const { quietMs, pauseSeconds, tell } = journey;
   const programs: Program[] = [];
   const client = (...args: readonly string[]): Program => {
     programs.unshift(new Program('piazza-client', ['--connect', formatAddress(piazza), ...args]));
@@ -77,10 +77,10 @@ async function move(leg: Leg, dir: string, application: Application, journey: Jo
   };
   const url = `redis://${formatAddress(other)}`;
   try {
-    await pause(calmMs);
+    await pause(quietMs);
     await client(command, command === 'move-in' ? '--from' : '--to', url, '--dir', dir).line('caught up');
     tell(`${title}: caught up`);
-    await pause(calmMs);
+    await pause(quietMs);
     const comparison = client('compare', '--with', url);
     if ((await comparison.ended).status !== 0) throw new Error('compare has found differences');
     tell(`${title}: ${comparison.errors.at(-1)}`);

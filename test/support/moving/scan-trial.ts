@@ -56,7 +56,7 @@ async function moveUnderLoad(trial: Trial, { command, source, target, counters }
   try {
     await writers.start(trial.perSecond);
     const beganMs = performance.now();
-    await pause(trial.calmMs);
+    await pause(trial.quietMs);
     await start(...old.optionsAs(isIn ? 'from' : 'to')).line('caught up');
     tell(`${command} has caught up`);
     for (let count = 0; count < trial.faults; count += 1) await disturb(trial, starts, start);

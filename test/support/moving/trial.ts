@@ -19,7 +19,7 @@ export interface Trial {
   readonly perSecond: number;
   /** How often each of the three faults happens, and the time after each. */
   readonly faults: number;
-  readonly calmMs: number;
+  readonly quietMs: number;
   /** For how long the cut-over may hold writers; by default what the manual promises. */
   readonly standstillMsMax?: number;
   /** Further options of move-in. */
@@ -51,7 +51,7 @@ export async function moveInUnderLoad(trial: Trial): Promise<void> {
   try {
     await writers.start(trial.perSecond);
     const beganMs = performance.now();
-    await pause(trial.calmMs);
+    await pause(trial.quietMs);
     await start(...old.optionsAs('from'), ...options).line('caught up');
     tell('caught up');
     for (let count = 0; count < trial.faults; count += 1) await disturb(trial, starts, start);
@@ -85,18 +85,18 @@ export async function moveInUnderLoad(trial: Trial): Promise<void> {
 }
 
 export async function disturb(
-  { old, cluster, calmMs, tell, links = ['TYPE', 'replica'] }: Trial,
+  { old, cluster, quietMs, tell, links = ['TYPE', 'replica'] }: Trial,
   starts: readonly Program[],
   start: () => Program,
 ): Promise<void> {
   const cut = await Promise.all(old.nodes.map((node) => node.call('CLIENT', 'KILL', ...links)));
   tell(`links that were cut: ${cut.join(', ')}`);
-  await pause(calmMs);
+  await pause(quietMs);
   const { owner } = await cluster.where('{group 0}counter');
   await cluster.kill(owner.id);
   tell(`the owner ${owner.id} is killed`);
   // The client dies while its batches wait for the failover.
-  await pause(calmMs / 10);
+  await pause(quietMs / 10);
   await starts[0]?.kill();
   tell('the client is killed');
   await start().line('caught up');
@@ -104,7 +104,7 @@ export async function disturb(
   await cluster.reach('healed', ({ state }) => state === 'healthy');
   // Partitions move back to it during all that follows.
   await cluster.startSlave(owner.id);
-  await pause(calmMs);
+  await pause(quietMs);
 }
 
 export async function expectEqual({ old, cluster, tell }: Trial, when: string): Promise<void> {

@@ -185,7 +185,7 @@ describeWith(
 
     it('moves into piazza-server, a ring and Valkey, and loses no job, increment or session', async () => {
       const told: string[] = [];
-      const pace = { tickMs: 100, sessionMs: 30_000, calmMs: 200, pauseSeconds: 20, partitions: 4 };
+      const pace = { tickMs: 100, sessionMs: 30_000, quietMs: 200, pauseSeconds: 20, partitions: 4 };
       await travel({ source, target: VALKEY.program ?? '', tell: (line) => told.push(line), ...pace }).catch(
         (error: unknown) => {
           throw new Error(told.join('\n'), { cause: error });

@@ -69,7 +69,7 @@ describeWith(redis7(), 'a move in', function (program) {
       cluster,
       perSecond: 1_000,
       faults: 1,
-      calmMs: 200,
+      quietMs: 200,
       // Another suite shares the processors. The demo measures the standstill.
       standstillMsMax: 20_000,
       tell: (line) => told.push(line),

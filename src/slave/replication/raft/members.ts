@@ -28,8 +28,8 @@ import { epochAfter, nextEpoch, noop, ownerFirst, renew, stand } from './electio
  */
 const EPOCHS_TO_WAIT = 16;
 
-/** How long new writes may be held back for a hand-over. */
-const HAND_OVER_MS = 1_000;
+/** How long new writes may be held back for a leadership transfer. */
+const LEADERSHIP_TRANSFER_MS = 1_000;
 
 export function onMembersRequest(replica: Replica, membersRequest: MembersRequest, host: Host): void {
   const { role, configuration, partition } = replica;
@@ -46,7 +46,7 @@ function fulfil(replica: Replica, role: Owner, { comes, goes, leads }: MembersRe
   else if (goes !== undefined && goes.slave !== host.self.slave)
     change(replica, without(replica, goes), host);
   else if (leads !== undefined && replica.peers.has(leads))
-    role.heir = { slave: leads, until: after(host.now, HAND_OVER_MS) };
+    role.heir = { slave: leads, until: after(host.now, LEADERSHIP_TRANSFER_MS) };
 }
 
 const isFor = ({ learner, start }: Grow, comes: Newcomer | undefined): boolean =>
@@ -99,7 +99,7 @@ function canGoOn({ peers }: Replica, members: readonly Member[], { self, now }: 
 }
 
 /** Hands the partition over as soon as the heir has everything, or goes on if that takes too long. */
-export function handOver(replica: Replica, host: Host): void {
+export function transferLeadership(replica: Replica, host: Host): void {
   const { role, peers, log, committed, waiting, partition, configuration } = replica;
   if (role.kind !== 'owner' || role.heir === undefined || role.phase !== 'open') return;
   const { slave, until } = role.heir;

@@ -58,7 +58,7 @@ function commitHeld(replica: Replica, host: Host): void {
     });
   if (role.phase === 'levelling') open(replica, role, host);
   else advance(replica, held, host);
-  members.handOver(replica, host);
+  members.transferLeadership(replica, host);
 }
 
 const elections: Elections<Replica, Host> = {
@@ -70,7 +70,7 @@ const elections: Elections<Replica, Host> = {
   },
   look(replica, host) {
     voters.look(replica, host);
-    members.handOver(replica, host);
+    members.transferLeadership(replica, host);
   },
   onElected,
   onCandidacy: voters.onCandidacy,
