@@ -73,7 +73,7 @@ import {
 export type { Config, Effect, State } from './state.ts';
 export { DEADLINE_GRAIN_MS } from './overdue.ts';
 export { COMMANDS_MAX, READERS_MAX } from './state.ts';
-export { checkInvariants } from './truths.ts';
+export { checkInvariants } from './invariants.ts';
 
 export type Input =
   /** Commands of one client connection, in order. `client` must stay unique as long as the connection lives. */

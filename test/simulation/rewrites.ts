@@ -4,7 +4,7 @@
  *     a flush that keeps every record    the partition goes on in a new table, and the old one is cleared
  *     an edit of a long hidden record    it is logged as a patch
  *
- * What they break shows in the histories, and in the digests of the replicas (`content-truths.ts`).
+ * What they break shows in the histories, and in the digests of the replicas (`content-invariants.ts`).
  */
 import { key, keyElsewhere, MARKS } from '../../src/common/ids.ts';
 import { OK } from '../../src/common/reply.ts';

@@ -7,7 +7,7 @@ import type { View } from '../../src/common/view.ts';
 import type { PeerMessage } from '../../src/slave/peers/messages.ts';
 import { checkInvariants, step } from '../../src/slave/slave.ts';
 import type { Effect, Input, State } from '../../src/slave/state.ts';
-import type { Given } from './lease-truths.ts';
+import type { Given } from './lease-invariants.ts';
 
 export type Happening = Untimed<Input>;
 

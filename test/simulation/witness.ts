@@ -10,7 +10,7 @@ import type { PeerMessage } from '../../src/slave/peers/messages.ts';
 import { growOf } from '../../src/slave/replication/replica.ts';
 import type { Effect } from '../../src/slave/state.ts';
 import type { Coverage } from './coverage.ts';
-import type { Given } from './lease-truths.ts';
+import type { Given } from './lease-invariants.ts';
 import type { Happening } from './slave-steps.ts';
 import type { SlaveProcess } from './slave.ts';
 

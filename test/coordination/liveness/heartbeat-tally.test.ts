@@ -339,7 +339,7 @@ describe('the heartbeat tally', () => {
     );
   });
 
-  it('never breaks its truths, and never calls back whom it did not suspect, whatever comes', () => {
+  it('never breaks its invariants, and never calls back whom it did not suspect, whatever comes', () => {
     const slave = fc.constantFrom(s1, s2);
     const passed = fc.constantFrom(0, 1, 100, 200, 201, 300, 600, 5_000);
     const input = fc.oneof(

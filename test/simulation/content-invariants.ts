@@ -1,5 +1,5 @@
 /**
- * Invariants (truths) about what stores hold, whoever has to read it one day.
+ * Invariants (invariants) about what stores hold, whoever has to read it one day.
  *
  *     one content        tables of one partition that are filled up to the same entry hold the same
  *     members are whole  who is in a list that an owner grew holds, durably, everything that is committed there
@@ -14,12 +14,12 @@ import { type LoggedEffect, patched } from '../../src/slave/log/patch.ts';
 import type { Replica } from '../../src/slave/replication/replica.ts';
 import { dataKey, dataSpan, type TableId } from '../../src/slave/log/store-layout.ts';
 import { lookup } from '../../src/slave/storage/tables.ts';
-import { checkFieldNotes, checkPages } from './page-truths.ts';
+import { checkFieldNotes, checkPages } from './page-invariants.ts';
 import type { SlaveProcess } from './slave.ts';
 
 const EVERYTHING = { records: 1_000_000, bytes: 1 << 30 };
 
-export class ContentTruths {
+export class ContentInvariants {
   readonly #slaves: ReadonlyMap<SlaveId, SlaveProcess>;
   /** By partition: what tables that are filled up to an entry hold. */
   readonly #contents: Map<string, string>[] = [];

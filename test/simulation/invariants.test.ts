@@ -1,5 +1,5 @@
 /**
- * The truths, each held against a cluster that was tampered with: a truth that nothing can break says nothing.
+ * The invariants, each held against a cluster that was tampered with: a truth that nothing can break says nothing.
  */
 import { expect } from 'chai';
 
@@ -70,7 +70,7 @@ function founded(): Founded {
   };
 }
 
-describe('the truths of the simulated world', () => {
+describe('the invariants of the simulated world', () => {
   it('hold in a cluster that is left in peace', () => {
     const { owner, copy, ask, run } = founded();
     const written = ask(owner.slave, 'SET k v');
@@ -108,7 +108,7 @@ describe('the truths of the simulated world', () => {
       readOnly: true,
       cameAt: 0,
     };
-    expect(() => cluster.truths.checkAnswer(copy.slave, given)).to.throw('as learner');
+    expect(() => cluster.invariants.checkAnswer(copy.slave, given)).to.throw('as learner');
   });
 
   it('notice tables that are not alike', () => {
@@ -129,7 +129,7 @@ describe('the truths of the simulated world', () => {
       ...view,
       slaves: new Map([...view.slaves, [record.id, { ...record, stage }]]),
     });
-    const check = (stage: 'dead' | 'alive') => cluster.truths.checkView('C', 1, withStage(stage));
+    const check = (stage: 'dead' | 'alive') => cluster.invariants.checkView('C', 1, withStage(stage));
     check('dead');
     expect(() => check('alive')).to.throw('has not registered since');
   });
@@ -143,13 +143,13 @@ describe('the truths of the simulated world', () => {
       slaves: new Map([...view.slaves].map(([id, record], index) => [id, { ...record, zone: names[index] }])),
     });
     const check = (...names: readonly (string | undefined)[]) => {
-      cluster.truths.checkZones(placement, inZones(names));
+      cluster.invariants.checkZones(placement, inZones(names));
     };
     expect(() => check('east', 'west')).to.not.throw();
     expect(() => check('east', 'east')).to.not.throw();
     const three = slaveId('s3');
     expect(() => {
-      cluster.truths.checkZones([...placement, [three]], inZones(['east', 'east']));
+      cluster.invariants.checkZones([...placement, [three]], inZones(['east', 'east']));
     }).to.throw('share zones');
   });
 

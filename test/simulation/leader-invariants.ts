@@ -1,12 +1,12 @@
 /**
- * Invariants (truths) about the coordination servers that lead, one after the other, and sometimes two at a time: one that
+ * Invariants (invariants) about the coordination servers that lead, one after the other, and sometimes two at a time: one that
  * was replaced may not know it yet.
  *
  *     one for each term     no term has two leaders
  *     nothing is forgotten  who begins to lead knows all that was ever announced, whoever announces it, and when
  *     no step back          under one leader, no partition goes back to an older epoch
  *
- * That a number means one configuration for ever, whoever gives it out, `truths.ts` checks.
+ * That a number means one configuration for ever, whoever gives it out, `invariants.ts` checks.
  */
 import { invariant } from '../../src/common/invariant.ts';
 import { featureVersionOf } from '../../src/common/feature-version.ts';
@@ -21,7 +21,7 @@ interface Reign {
   last: readonly number[];
 }
 
-export class LeaderTruths {
+export class LeaderInvariants {
   readonly #reigns: Reign[] = [];
 
   /** A server leads: this is what it knows. */

@@ -11,7 +11,7 @@ import { effectsOf } from '../../src/slave/log/entry.ts';
 import type { PeerMessage } from '../../src/slave/peers/messages.ts';
 import { isOpen, type Replica } from '../../src/slave/replication/replica.ts';
 
-export class VoteTruths {
+export class VoteInvariants {
   /** By partition, epoch and number: who has agreed. */
   readonly #agreed = new Map<string, Set<SlaveId>>();
 

@@ -1,17 +1,17 @@
 /**
- * Invariants (truths) about the whole that must hold after every event, whatever clients happen to see.
+ * Invariants (invariants) about the whole that must hold after every event, whatever clients happen to see.
  *
  *     one authority        no two slaves may answer for a partition at the same time
  *     one history          what one replica calls committed, all others that commit there commit too
  *     first on disk        nobody takes for history, or supports in an election, what its own disk does not have yet
  *     one meaning          an epoch of a partition names one configuration, for ever
  *     no step back         what was announced for a partition is never followed by an older epoch, also not by a coordination
- *                          server that was started again, or by another one (`leader-truths.ts`)
+ *                          server that was started again, or by another one (`leader-invariants.ts`)
  *     members are whole    who is in a list that an owner grew holds all that was acknowledged
  *     promises are kept    nobody goes on without him who reads on his promise (`leases-kept.ts`)
- *     one content          at one entry all tables hold the same, and who becomes a member holds all (`content-truths.ts`)
- *     promises are kept    what is counted on was promised, and still is (`lease-truths.ts`)
- *     all have agreed      where members vote, to each value that is logged (`vote-truths.ts`)
+ *     one content          at one entry all tables hold the same, and who becomes a member holds all (`content-invariants.ts`)
+ *     promises are kept    what is counted on was promised, and still is (`lease-invariants.ts`)
+ *     all have agreed      where members vote, to each value that is logged (`vote-invariants.ts`)
  *     the dead come back   by the door: who was declared dead is alive again only when it has registered
  *     who left had leave   no slave leaves that is to hold anything
  *     strangers stay out   nobody is in the cluster whom nobody can reach
@@ -27,13 +27,13 @@ import type { PeerMessage } from '../../src/slave/peers/messages.ts';
 import { isAuthority, isMember, isOpen, type Replica } from '../../src/slave/replication/replica.ts';
 import { checkLeasesKept } from './leases-kept.ts';
 import type { Happening } from './coordination-surroundings.ts';
-import { ContentTruths } from './content-truths.ts';
-import { type Given, LeaseTruths } from './lease-truths.ts';
+import { ContentInvariants } from './content-invariants.ts';
+import { type Given, LeaseInvariants } from './lease-invariants.ts';
 import type { Placement } from '../../src/coordination/placement/placement.ts';
 import type { SlaveProcess } from './slave.ts';
 import { isStrangers } from './stranger.ts';
-import { LeaderTruths } from './leader-truths.ts';
-import { VoteTruths } from './vote-truths.ts';
+import { LeaderInvariants } from './leader-invariants.ts';
+import { VoteInvariants } from './vote-invariants.ts';
 import type { Place } from './weather.ts';
 
 /** What was last seen of a replica. */
@@ -58,7 +58,7 @@ const seenOf = (replica: Replica): Seen => ({
   checkpointed: undefined,
 });
 
-export class Truths {
+export class Invariants {
   readonly #slaves: ReadonlyMap<SlaveId, SlaveProcess>;
   /** By partition and by what was forfeited of it: the epoch of each committed entry. */
   readonly #committed = new Map<string, number[]>();
@@ -68,21 +68,21 @@ export class Truths {
   readonly #meanings: Map<number, string>[] = [];
   /** By slave and partition. */
   readonly #seen = new Map<SlaveProcess, (Seen | undefined)[]>();
-  readonly leaders = new LeaderTruths();
+  readonly leaders = new LeaderInvariants();
   /** By coordination server: declared dead, and not registered since. */
   readonly #dead = new Map<Place, Set<SlaveId>>();
   /** How often a slave was declared dead. */
   deaths = 0;
   /** Who registered last over each link. */
   readonly #registering = new Map<number, SlaveId>();
-  readonly #promises: LeaseTruths;
-  readonly contents: ContentTruths;
-  readonly votes = new VoteTruths();
+  readonly #promises: LeaseInvariants;
+  readonly contents: ContentInvariants;
+  readonly votes = new VoteInvariants();
 
   constructor(slaves: ReadonlyMap<SlaveId, SlaveProcess>) {
     this.#slaves = slaves;
-    this.#promises = new LeaseTruths(slaves);
-    this.contents = new ContentTruths(slaves);
+    this.#promises = new LeaseInvariants(slaves);
+    this.contents = new ContentInvariants(slaves);
   }
 
   /** A slave answers one of its clients. */

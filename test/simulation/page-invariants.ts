@@ -1,5 +1,5 @@
 /**
- * Invariants (truths) about large collections, in what a table holds once it is filled:
+ * Invariants (invariants) about large collections, in what a table holds once it is filled:
  *
  *     no page is missing    every way from a key, or from an abandoned page, leads to pages that are there
  *     none is left behind   every page has exactly one way that leads to it

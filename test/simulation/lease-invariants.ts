@@ -1,5 +1,5 @@
 /**
- * Invariants (truths) about leases, held against those who gave them: what a slave counts on, somebody has sworn, and in the
+ * Invariants (invariants) about leases, held against those who gave them: what a slave counts on, somebody has sworn, and in the
  * giver's own time it still runs.
  *
  *     an authority counts on nothing      that a member did not promise, nor for longer than it did
@@ -43,7 +43,7 @@ interface Opening {
 /** For rounding, in ms. */
 const TOLERANCE = 1e-3;
 
-export class LeaseTruths {
+export class LeaseInvariants {
   readonly #slaves: ReadonlyMap<SlaveId, SlaveProcess>;
   /** By partition, the newest last. */
   readonly #openings: Opening[][] = [];
