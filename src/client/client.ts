@@ -311,8 +311,8 @@ export class PiazzaClient implements AsyncDisposable {
     if (this.#closed) return { kind: 'aborted', definite: true };
     const timeoutMs = Math.max(0, deadline - performance.now());
     const words = database === 0 ? command : [admin.word, 'IN', `${database}`, ...command];
-    const means = { contacts: this.#contacts, pool: this.#pool, random: this.#random };
-    const operation = new Operation({ words, manner, timeoutMs }, means);
+    const deps = { contacts: this.#contacts, pool: this.#pool, random: this.#random };
+    const operation = new Operation({ words, manner, timeoutMs }, deps);
     const number = this.#underWay.add(operation);
     const forget = signal === undefined ? undefined : this.#signals.add(signal, operation);
     const outcome = await operation.outcome;

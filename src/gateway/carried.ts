@@ -6,13 +6,13 @@ import { crossSlot } from '../redis/commands/errors.ts';
 import { notNumbered, numberedWriteIn } from '../redis/commands/piazza/once.ts';
 import { tracedSpecOf } from '../redis/commands/piazza/traced.ts';
 import type { Queued } from '../redis/session/transactions/transaction.ts';
-import { type Around, completed, numbered } from './commands/tickets.ts';
+import { type TicketWrapper, completed, numbered } from './commands/tickets.ts';
 
 export interface PassingOn {
   /** The answer if several slaves would have to do it. */
   readonly split: Failure;
   /** Changes the slave's answer. */
-  readonly around: Around;
+  readonly deps: TicketWrapper;
 }
 
 export interface Carried extends PassingOn {
@@ -25,14 +25,14 @@ export function tracedCommandIn(args: readonly Buffer[], clock: Clock): Carried 
   if (spec instanceof Failure) return spec;
   const since = clock.now();
   const finish = (reply: Reply): Reply => withOurs(reply, rounded(clock.now() - since));
-  return { command: { spec, args }, split: crossSlot, around: (ticket) => completed(finish, ticket) };
+  return { command: { spec, args }, split: crossSlot, deps: (ticket) => completed(finish, ticket) };
 }
 
 /** `PIAZZA ONCE writer number until command …`, without the first two words. */
 export function numberedCommandIn(args: readonly Buffer[]): Carried | Failure {
   const write = numberedWriteIn(args);
   if (write instanceof Failure) return write;
-  return { command: { spec: write.spec, args: write.args }, split: notNumbered, around: numbered };
+  return { command: { spec: write.spec, args: write.args }, split: notNumbered, deps: numbered };
 }
 
 /** Puts the gateway's own time around what the slave has told. */

@@ -12,7 +12,7 @@ import type { SlaveId } from '../common/ids.ts';
 /** Slaves send nothing unasked on a connection for reads, until they are asked for changes. */
 export const CHANGES_GREETING: readonly string[] = ['PIAZZA', 'READER'];
 
-interface Around {
+interface ListeningDeps {
   /** Asks a slave to begin or to stop. */
   readonly ask: (slave: SlaveId, isWanted: boolean) => void;
   /** Changes may have been missed. */
@@ -20,14 +20,14 @@ interface Around {
 }
 
 export class Listening {
-  readonly #around: Around;
+  readonly #deps: ListeningDeps;
   /** The connected slaves, and whether they have agreed. */
   readonly #slaves = new Map<SlaveId, boolean>();
   #stage: 'off' | 'asking' | 'on' = 'off';
   #waiting: (() => void)[] = [];
 
-  constructor(around: Around) {
-    this.#around = around;
+  constructor(deps: ListeningDeps) {
+    this.#deps = deps;
   }
 
   get isOn(): boolean {
@@ -38,7 +38,7 @@ export class Listening {
     this.#waiting.push(then);
     if (this.#stage === 'off') {
       this.#stage = 'asking';
-      for (const slave of this.#slaves.keys()) this.#around.ask(slave, true);
+      for (const slave of this.#slaves.keys()) this.#deps.ask(slave, true);
     }
     this.#look();
   }
@@ -57,13 +57,13 @@ export class Listening {
     this.#stage = 'off';
     for (const slave of this.#slaves.keys()) {
       this.#slaves.set(slave, false);
-      this.#around.ask(slave, false);
+      this.#deps.ask(slave, false);
     }
   }
 
   opened(slave: SlaveId): void {
     this.#slaves.set(slave, false);
-    if (this.#stage !== 'off') this.#around.ask(slave, true);
+    if (this.#stage !== 'off') this.#deps.ask(slave, true);
   }
 
   agreed(slave: SlaveId): void {
@@ -77,7 +77,7 @@ export class Listening {
   }
 
   #notice(): void {
-    if (this.#stage === 'on') this.#around.missed();
+    if (this.#stage === 'on') this.#deps.missed();
     this.#look();
   }
 

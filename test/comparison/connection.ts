@@ -101,11 +101,11 @@ export class Connection {
   }
 
   #add(answer: Answer): void {
-    const around = this.#open.at(-1);
-    (around?.items ?? this.#answers).push(answer);
-    if (around === undefined || around.items.length < around.count) return;
+    const deps = this.#open.at(-1);
+    (deps?.items ?? this.#answers).push(answer);
+    if (deps === undefined || deps.items.length < deps.count) return;
     this.#open.pop();
-    this.#add({ sign: around.sign, items: around.items });
+    this.#add({ sign: deps.sign, items: deps.items });
   }
 }
 

@@ -7,7 +7,7 @@ import type { Shape, Strike } from './schedule.ts';
 import type { Vote, Server } from './server.ts';
 
 /** What this machine, and this run, has for making faults. */
-export interface Means {
+export interface FaultDeps {
   readonly replicas: number;
   readonly durability: Durability;
   /** The coordination servers. None with `piazza-server`, whose machines count as slaves. */
@@ -49,9 +49,9 @@ export interface Fault {
   /** What must be prepared before the servers start. `flushes`: they can be delayed. `small-disk`: one for each slave. */
   readonly takes?: 'flushes' | 'small-disk' | 'network';
   /** Which servers can be struck; left out: each. */
-  among?(means: Means): readonly string[];
+  among?(deps: FaultDeps): readonly string[];
   /** Why it cannot be had here; undefined: it can. */
-  needs(means: Means): string | undefined;
+  needs(deps: FaultDeps): string | undefined;
   /** It has struck when this resolves. */
   strike(world: World, strike: Strike): Promise<Heal>;
 }
@@ -80,14 +80,14 @@ export async function startAgain(servers: readonly Server[]): Promise<void> {
   await Promise.all(servers.map((server) => server.served(SERVE_MS)));
 }
 
-export const theCoordination = ({ coordination }: Means): readonly string[] => coordination;
+export const theCoordination = ({ coordination }: FaultDeps): readonly string[] => coordination;
 
-export const theSlaves = ({ slaves }: Means): readonly string[] => slaves;
+export const theSlaves = ({ slaves }: FaultDeps): readonly string[] => slaves;
 
 export const nothing = (): undefined => undefined;
 
 /** The first of these programs that is missing, as a reason. */
-export function missing(means: Means, ...tools: readonly string[]): string | undefined {
-  const lacking = tools.filter((tool) => !means.hasTool(tool));
+export function missing(deps: FaultDeps, ...tools: readonly string[]): string | undefined {
+  const lacking = tools.filter((tool) => !deps.hasTool(tool));
   return lacking.length === 0 ? undefined : `${lacking.join(', ')} not installed`;
 }

@@ -1,5 +1,5 @@
 /** Every fault there is, and which of them a run is to make. */
-import { type Fault, type Means } from './fault.ts';
+import { type Fault, type FaultDeps } from './fault.ts';
 import { clockFaults } from './faults/clock.ts';
 import { damageFaults } from './faults/damage.ts';
 import { diskCallFaults } from './faults/disk-calls.ts';
@@ -50,8 +50,8 @@ export interface Choice {
   readonly skipped: readonly Skipped[];
 }
 
-export function choiceOf(faults: readonly Fault[], means: Means): Choice {
-  const reasons = faults.map((fault) => ({ fault, why: fault.needs(means) }));
+export function choiceOf(faults: readonly Fault[], deps: FaultDeps): Choice {
+  const reasons = faults.map((fault) => ({ fault, why: fault.needs(deps) }));
   return {
     had: reasons.filter(({ why }) => why === undefined).map(({ fault }) => fault),
     skipped: reasons.flatMap(({ fault, why }) => (why === undefined ? [] : [{ name: nameOf(fault), why }])),

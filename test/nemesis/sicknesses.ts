@@ -3,11 +3,11 @@ import type { Fault, Heal, World } from './fault.ts';
 import { delayFlushes, HANGS_MS } from './flushes.ts';
 import type { Rule } from './network.ts';
 
-type Surroundings = Pick<World, 'dir' | 'disks' | 'network' | 'servers'>;
+type SicknessesDeps = Pick<World, 'dir' | 'disks' | 'network' | 'servers'>;
 
 export interface Sickness {
   readonly takes: NonNullable<Fault['takes']>;
-  strike(world: Surroundings, id: string): Heal | Promise<Heal>;
+  strike(world: SicknessesDeps, id: string): Heal | Promise<Heal>;
 }
 
 const NEARLY_FULL_BYTES = 50_000_000;

@@ -11,7 +11,7 @@ import { hasTool } from '../support/processes/tools.ts';
 import { attack, type Outcome } from './attack.ts';
 import { Clients } from './clients.ts';
 import { Cluster } from './cluster.ts';
-import { type Fault, type Means } from './fault.ts';
+import { type Fault, type FaultDeps } from './fault.ts';
 import { choiceOf, faultsNamed, nameOf, type Skipped, usualFaults } from './faults.ts';
 import { prepareClocks } from './faults/clock.ts';
 import { smallDisksOf } from './faults/disk-full.ts';
@@ -46,7 +46,7 @@ export async function perform({ plan, dir, noRoom }: Trial): Promise<boolean> {
   const story = new Story();
   const slaves = Array.from({ length: plan.slaves }, (_, at) => `s${at + 1}`);
   const coordination = Array.from({ length: plan.servers }, (_, at) => `c${at + 1}`);
-  const means: Means = {
+  const deps: FaultDeps = {
     replicas: plan.replicas,
     durability: plan.durability,
     coordination,
@@ -58,7 +58,7 @@ export async function perform({ plan, dir, noRoom }: Trial): Promise<boolean> {
   const named = plan.faults.length === 0 ? usualFaults : faultsNamed(plan.faults);
   const { had, skipped } = choiceOf(
     named.filter(({ only = plan.program }) => only === plan.program),
-    means,
+    deps,
   );
   const servers =
     plan.program === 'piazza-server'
@@ -68,7 +68,7 @@ export async function perform({ plan, dir, noRoom }: Trial): Promise<boolean> {
     `seed ${plan.seed}, ${servers}, ${plan.replicas} copies, ${plan.replication}; ${had.map(nameOf).join(', ')}`,
   );
   tellSkipped(story, skipped);
-  const cluster = await clusterOf({ plan, dir, noRoom }, { faults: had, means, story });
+  const cluster = await clusterOf({ plan, dir, noRoom }, { faults: had, deps, story });
   const history = new History();
   const workload = new Workload(prng(plan.seed));
   try {
@@ -84,7 +84,7 @@ export async function perform({ plan, dir, noRoom }: Trial): Promise<boolean> {
       isCache: plan.maxmemory !== undefined,
     });
     clients.start();
-    const outcome = await attacked({ plan, story, cluster, had, means });
+    const outcome = await attacked({ plan, story, cluster, had, deps });
     await recovers(cluster, story);
     await pause(AFTERMATH_MS);
     await clients.stop();
@@ -118,29 +118,29 @@ async function clusterOf(
   { plan, dir, noRoom }: Trial,
   {
     faults,
-    means,
+    deps,
     story,
-  }: { readonly faults: readonly Fault[]; readonly means: Means; readonly story: Story },
+  }: { readonly faults: readonly Fault[]; readonly deps: FaultDeps; readonly story: Story },
 ): Promise<Cluster> {
   const names = faults.map(nameOf);
   const hasPower = names.some((name) => name.startsWith('power'));
   const cluster = await Cluster.prepare({
     ...plan,
     dir,
-    coordination: means.coordination,
-    slaves: means.slaves,
+    coordination: deps.coordination,
+    slaves: deps.slaves,
     hasNetwork: noRoom === undefined,
     hasSlowFlushes: faults.some(({ takes }) => takes === 'flushes'),
     isScrubbedOften: names.some((name) => name.startsWith('sick-damage')),
     disks: new Map([
-      ...(faults.some(({ takes }) => takes === 'small-disk') ? diskForEachSlave(means) : []),
-      ...(hasPower ? disksOf(means) : []),
-      ...(names.includes('disk-full') ? smallDisksOf(means) : []),
+      ...(faults.some(({ takes }) => takes === 'small-disk') ? diskForEachSlave(deps) : []),
+      ...(hasPower ? disksOf(deps) : []),
+      ...(names.includes('disk-full') ? smallDisksOf(deps) : []),
     ]),
     finding: (text) => story.finding(text),
     tell: (text) => story.tell(text),
   });
-  if (names.includes('clock-jump')) prepareClocks(cluster, means);
+  if (names.includes('clock-jump')) prepareClocks(cluster, deps);
   return cluster;
 }
 
@@ -149,19 +149,19 @@ async function attacked(one: {
   readonly story: Story;
   readonly cluster: Cluster;
   readonly had: readonly Fault[];
-  readonly means: Means;
+  readonly deps: FaultDeps;
 }): Promise<Outcome> {
-  const { plan, cluster, had, means, story } = one;
+  const { plan, cluster, had, deps, story } = one;
   const shapes = had.map((fault) => ({
     ...fault.shape,
-    ...(fault.among === undefined ? {} : { among: fault.among(means) }),
+    ...(fault.among === undefined ? {} : { among: fault.among(deps) }),
   }));
   const lengthMs = plan.seconds * 1_000;
   const schedule: readonly Strike[] = scheduleOf({
     seed: plan.seed,
     lengthMs,
-    coordination: means.coordination,
-    slaves: means.slaves,
+    coordination: deps.coordination,
+    slaves: deps.slaves,
     replicas: plan.replicas,
     shapes,
   });

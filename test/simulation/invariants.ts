@@ -26,7 +26,7 @@ import type { Position } from '../../src/slave/log/position.ts';
 import type { PeerMessage } from '../../src/slave/peers/messages.ts';
 import { isAuthority, isMember, isOpen, type Replica } from '../../src/slave/replication/replica.ts';
 import { checkLeasesKept } from './leases-kept.ts';
-import type { Happening } from './coordination-surroundings.ts';
+import type { Happening } from './coordination-deps.ts';
 import { ContentInvariants } from './content-invariants.ts';
 import { type Given, LeaseInvariants } from './lease-invariants.ts';
 import type { Placement } from '../../src/coordination/placement/placement.ts';

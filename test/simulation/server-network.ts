@@ -12,7 +12,7 @@ import { encodeKeeping } from '../../src/common/journal/keeping-codec.ts';
 import { SILENCE_MS } from '../../src/common/message/servers.ts';
 import { wireOf } from '../../src/common/view.ts';
 import type { CoordinationProcess } from './coordination.ts';
-import type { Word } from './coordination-surroundings.ts';
+import type { Word } from './coordination-deps.ts';
 import { bytesIn } from './packet-loss.ts';
 import type { Cuts } from './weather.ts';
 import type { World } from './world.ts';

@@ -6,7 +6,7 @@ import { CommitWatch, costOf } from '../../src/slave/storage/commit-watch.ts';
 import { damagedTables } from './damaged-tables.ts';
 import type { Directory } from './disk.ts';
 import type { Process } from './process.ts';
-import type { Happening, Surroundings } from './slave-steps.ts';
+import type { Happening, SlaveStepsDeps } from './slave-steps.ts';
 
 export interface Committing {
   readonly process: Process;
@@ -19,13 +19,13 @@ export class SlaveCommits {
   /** The disk calls the next record of the log durable, does not keep it, and does nothing more. Then this is called. */
   onFalseFlush: (() => void) | undefined;
   readonly #slave: Committing;
-  readonly #around: Surroundings;
+  readonly #deps: SlaveStepsDeps;
   /** The store has found damage in its tables, and drops their commits. */
   #hasFoundDamage = false;
 
-  constructor(slave: Committing, around: Surroundings) {
+  constructor(slave: Committing, deps: SlaveStepsDeps) {
     this.#slave = slave;
-    this.#around = around;
+    this.#deps = deps;
   }
 
   commit(store: StoreName, changes: readonly Change[]): void {
@@ -34,7 +34,7 @@ export class SlaveCommits {
     const bytes = costOf(changes);
     const isFirst = disk.pending === 0;
     const done = (): void => {
-      this.#around.stored(changes);
+      this.#deps.stored(changes);
       this.watch.done(store, bytes, process.clock.monotonic());
       this.#slave.feed({ kind: 'durable', store });
     };

@@ -15,7 +15,7 @@ import { GatewayDispatcher, type Within } from './gateway-dispatcher.ts';
 import type { SlaveProcess } from './slave.ts';
 import type { Cuts } from './weather.ts';
 
-interface Around {
+interface SlaveGatewayDeps {
   readonly slaves: ReadonlyMap<SlaveId, SlaveProcess>;
   readonly cuts: Cuts;
   readonly settings: ClusterSettings;
@@ -24,7 +24,7 @@ interface Around {
 
 export function gatewayIn(
   slave: SlaveProcess,
-  { slaves, cuts, settings, coverage }: Around,
+  { slaves, cuts, settings, coverage }: SlaveGatewayDeps,
 ): GatewayDispatcher {
   const within = new WithinSlave(slave, coverage);
   const options = { name: slave.id, id: () => slave.directory.store, cuts, settings, within };

@@ -36,7 +36,7 @@ export function observedStep(state: State, input: Input): readonly (Effect | Ste
 }
 
 /** What a slave's shell does with what the machine wants. */
-export interface Surroundings {
+export interface SlaveStepsDeps {
   send(to: SlaveId, message: PeerMessage): void;
   tell(message: FromSlave): void;
   viewChanged(view: View): void;

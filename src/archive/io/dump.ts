@@ -106,8 +106,8 @@ async function write(
   const users = settings.users === undefined ? {} : { [USERS_FIELD]: Buffer.from(settings.users, 'latin1') };
   const about = { ...aboutOf(replayed.at, tables.length), ...users };
   const libraries = settings.libraries?.map((text) => Buffer.from(text, 'latin1')) ?? [];
-  const means = { onWritten: () => Promise.resolve(), complain };
-  const output = new BackupOutput(sink, (writer) => writer.begin(about, libraries), means, family);
+  const deps = { onWritten: () => Promise.resolve(), complain };
+  const output = new BackupOutput(sink, (writer) => writer.begin(about, libraries), deps, family);
   const meter = new Meter(reader, 'dump');
   const records = tables.reduce((sum, { count }) => sum + count, 0);
   try {

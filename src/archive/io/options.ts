@@ -43,17 +43,17 @@ export const SCRATCH = {
 
 export type BucketWords = { readonly [Name in keyof typeof BUCKET_OPTIONS]?: string | undefined };
 
-interface Surroundings extends Pick<World, 'sleep' | 'complain'> {
+interface BucketDeps extends Pick<World, 'sleep' | 'complain'> {
   readonly env: Env;
   readonly signal: AbortSignal;
 }
 
-export function archiveAt(place: string, words: BucketWords, world: Surroundings): Archive {
+export function archiveAt(place: string, words: BucketWords, world: BucketDeps): Archive {
   const file = words['key-file'] ?? variableIn(world.env, 'PIAZZA_KEY_FILE');
   return new Archive(bucketAt(place, words, world), file === undefined ? undefined : keyIn(file));
 }
 
-function bucketAt(place: string, words: BucketWords, { env, signal, sleep, complain }: Surroundings): Bucket {
+function bucketAt(place: string, words: BucketWords, { env, signal, sleep, complain }: BucketDeps): Bucket {
   if (place === '') throw new UsageError('the place of the archive is empty');
   if (!/^(\w+:\/|s3:)/i.test(place)) {
     if (words.endpoint !== undefined)

@@ -52,11 +52,11 @@ export interface Global {
 
 export async function settingsOf(words: Global, world: World): Promise<Settings> {
   const exists = (path: string): boolean => world.exists?.(path) === true;
-  const around = { env: world.env, exists };
+  const deps = { env: world.env, exists };
   const { config } = words;
   const named = configFileIn({
     commandLine: config === undefined ? {} : { [CONFIG_OPTION]: textOf(config) },
-    ...around,
+    ...deps,
   });
   if ('complaint' in named) throw new UsageError(named.complaint);
   const { name } = named;
@@ -69,7 +69,7 @@ export async function settingsOf(words: Global, world: World): Promise<Settings>
   // Otherwise the password of a URL would win over this file.
   const { password: __, ...withoutPassword } = options;
   const commandLine = { ...(words['password-file'] === undefined ? options : withoutPassword), ...others };
-  const found = resolve('piazza-client', { commandLine, ...around, ...(file && { file }) });
+  const found = resolve('piazza-client', { commandLine, ...deps, ...(file && { file }) });
   if (found.kind === 'complaints') throw new UsageError(found.complaints.join('; '));
   const { connect, database, timeoutMs, json, user } = found.config;
   return {

@@ -123,7 +123,7 @@ export type StartJournal = Journal & { readonly heartbeatSecret: string };
 export function journalOfStart(
   known: Journal | undefined,
   config: CoordinationConfig,
-  { areOptionsNew, isForced, warn }: Around,
+  { areOptionsNew, isForced, warn }: JournalStoreDeps,
 ): StartJournal {
   const wanted = clusterSettingsOf(config);
   const isNew = known === undefined || areOptionsNew;
@@ -171,7 +171,7 @@ const maxmemoryOf = ({ maxmemoryBytes: bytes, maxmemoryPolicy: policy }: Coordin
 const boundOf = (config: CoordinationConfig): readonly Maxmemory[] =>
   [maxmemoryOf(config)].filter((options) => !isSameMaxmemory(options, NO_MAXMEMORY));
 
-interface Around {
+interface JournalStoreDeps {
   /** A takeover changes no setting (J14). Only a server does that was started with other options than before. */
   readonly areOptionsNew: boolean;
   /** An operator has forced the quorum (J13). */
@@ -277,7 +277,7 @@ const clusterSettingsOf = (config: CoordinationConfig): ClusterSettings => ({
 });
 
 /** Two settings are fixed when the cluster is created. All others are taken from this start. */
-function withSettings(journal: Journal, wanted: ClusterSettings, warn: Around['warn']): Journal {
+function withSettings(journal: Journal, wanted: ClusterSettings, warn: JournalStoreDeps['warn']): Journal {
   const { partitions, replication } = journal.settings;
   for (const [option, fixed, given] of [
     ['--partitions', partitions, wanted.partitions],

@@ -119,7 +119,7 @@ function hasJoined(last: Run | undefined, next: Omit<Run, 'look'>): boolean {
 const lookOf = ({ owner, phase, copies }: Column): string =>
   `${owner} ${phase} ${copies.map(({ slave = '', state }) => slave + state).join(' ')}`;
 
-interface Around {
+interface PainterDeps {
   readonly drawing: Drawing;
   readonly bands: Bands;
   readonly isFine: boolean;
@@ -127,13 +127,13 @@ interface Around {
   readonly pulse: number;
 }
 
-function paintRun(pen: Pen, { column, from, to, lift }: Run, around: Around): void {
-  const { bands, drawing } = around;
+function paintRun(pen: Pen, { column, from, to, lift }: Run, deps: PainterDeps): void {
+  const { bands, drawing } = deps;
   const radius = bands.outer + lift * drawing.size * 0.045;
   paintOwner(pen, column, { drawing, arc: { radius, height: bands.thick, from, to } });
   let at = radius - bands.thick - bands.gap;
   for (const copy of column.copies) {
-    paintReplica(pen, copy, { ...around, arc: { radius: at, height: bands.copy, from, to } });
+    paintReplica(pen, copy, { ...deps, arc: { radius: at, height: bands.copy, from, to } });
     at -= bands.copy + bands.gap;
   }
 }
@@ -158,7 +158,7 @@ function paintOwner(
 function paintReplica(
   pen: Pen,
   { slave, state }: DrawnReplica,
-  { drawing, arc, isFine, pulse }: Around & { arc: Arc },
+  { drawing, arc, isFine, pulse }: PainterDeps & { arc: Arc },
 ): void {
   const { theme, scene } = drawing;
   const isHollow = isFine && hasHues(scene, theme);

@@ -23,14 +23,19 @@ import { isLibrariesChange } from '../../redis/session/functions.ts';
 import { type Carried, numberedCommandIn, type PassingOn, tracedCommandIn } from '../carried.ts';
 import type { GatewayHost } from './gateway-host.ts';
 import { route, type Routed, routeScan, routeSnapshot } from '../route.ts';
-import type { Around } from './tickets.ts';
+import type { TicketWrapper } from './tickets.ts';
 
 /** What the handlers use of `gateway-commands.ts`. */
 interface Router extends Pick<GatewayHost, 'admin'> {
   /** The number that the next forwarded command gets. */
   nextRequest(): number;
   view(): View | undefined;
-  forward(connection: Connection, routed: Routed | Failure, done?: readonly Queued[], around?: Around): void;
+  forward(
+    connection: Connection,
+    routed: Routed | Failure,
+    done?: readonly Queued[],
+    deps?: TicketWrapper,
+  ): void;
   onScript(connection: Connection, head: readonly Buffer[], command: Queued, passing: PassingOn): void;
   runScatterGather(connection: Connection, scatterGather: ScatterGather): void;
   shaped(connection: Connection, words: readonly Buffer[]): Buffer;
@@ -144,7 +149,7 @@ export class PiazzaCommands {
   /** The slave gets the words as they came, in their place among the other commands. */
   #passOn(connection: Connection, words: readonly Buffer[], carried: Carried | Failure): void {
     if (carried instanceof Failure) return connection.reply(carried);
-    const { command, split, around } = carried;
+    const { command, split, deps } = carried;
     const { spec, args } = command;
     if (connection.isForReads && spec.kind === 'write') return connection.reply(readOnlyReplica);
     if (isScript(spec)) {
@@ -154,6 +159,6 @@ export class PiazzaCommands {
     const raw = spec.shaped ? this.#router.shaped(connection, words) : encodeCommand(words);
     const routed = route(this.#router.nextRequest(), spec, { args, raw }, this.#options.partitions);
     const isSplit = !(routed instanceof Failure) && routed.kind === 'split';
-    this.#router.forward(connection, isSplit ? split : routed, [command], around);
+    this.#router.forward(connection, isSplit ? split : routed, [command], deps);
   }
 }

@@ -6,7 +6,7 @@ import type { Ticket } from '../../redis/protocol/answer-queue.ts';
 import { decodeReply } from '../../redis/protocol/scanner.ts';
 import { forNumbering } from '../refusal.ts';
 
-export type Around = (ticket: Ticket) => Ticket;
+export type TicketWrapper = (ticket: Ticket) => Ticket;
 
 /** Runs `first` before the answer is given, with the reply or with its bytes. */
 export const after = (first: (reply?: Reply, raw?: Buffer) => void, ticket: Ticket): Ticket => ({

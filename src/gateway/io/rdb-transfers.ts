@@ -29,7 +29,7 @@ const STALL_MS_MAX = 60_000;
 
 const busy = new Failure('ERR another backup is being sent: try again when it is done');
 
-interface Around {
+interface RdbTransfersDeps {
   readonly accounts: Accounts;
   readonly secretFile: string | undefined;
   readonly address: () => Address;
@@ -37,11 +37,11 @@ interface Around {
 }
 
 export class RdbTransfers {
-  readonly #around: Around;
+  readonly #deps: RdbTransfersDeps;
   #isBusy = false;
 
-  constructor(around: Around) {
-    this.#around = around;
+  constructor(deps: RdbTransfersDeps) {
+    this.#deps = deps;
   }
 
   /** Answers SYNC. The connection takes no further commands. */
@@ -57,7 +57,7 @@ export class RdbTransfers {
   }
 
   async #transfer(connection: DispatcherConnection): Promise<void> {
-    const { accounts, secretFile, address, warn } = this.#around;
+    const { accounts, secretFile, address, warn } = this.#deps;
     const mark = randomBytes(20).toString('hex');
     let hasBegun = false;
     try {

@@ -47,7 +47,7 @@ export type Question =
 
 export type ScatterGather = Generator<readonly Question[], Reply, readonly Reply[]>;
 
-export interface Around {
+export interface ScatterGatherDeps {
   readonly partitions: number;
   readonly database: number;
   readonly book: ScanBook;
@@ -65,13 +65,13 @@ export interface Around {
 export function scatterGatherOf(
   name: string,
   args: readonly Buffer[],
-  around: Around,
+  deps: ScatterGatherDeps,
 ): ScatterGather | Failure | undefined {
-  if (name === 'keys') return keysOfRing((args[1] ?? EMPTY).toString('latin1'), around);
-  if (name === 'randomkey') return randomKey(around);
+  if (name === 'keys') return keysOfRing((args[1] ?? EMPTY).toString('latin1'), deps);
+  if (name === 'randomkey') return randomKey(deps);
   if (name !== 'scan') return undefined;
   const options = scanOptionsOf(args);
-  return options instanceof Failure ? options : scan(options, around);
+  return options instanceof Failure ? options : scan(options, deps);
 }
 
 export const invalidReply = new Failure('ERR a slave sent an invalid reply');
@@ -83,19 +83,19 @@ const PARTITIONS_A_SCAN = 64;
 /** Returns `[cursor, keys]`. It looks at about `count` keys, and returns those of them that match, as in Redis. */
 function* scan(
   { cursor, count, match, type: named }: ScanOptions,
-  { book, ...around }: Around,
+  { book, ...deps }: ScatterGatherDeps,
 ): ScatterGather {
   const found: Buffer[] = [];
-  const isForeign = around.hasStringsOnly && named !== undefined && named !== 'string';
-  const type = around.hasStringsOnly ? undefined : named;
+  const isForeign = deps.hasStringsOnly && named !== undefined && named !== 'string';
+  const type = deps.hasStringsOnly ? undefined : named;
   let place = isForeign ? undefined : book.recall(cursor);
   let seen = 0;
   for (let visited = 0; place !== undefined && seen < count && visited < PARTITIONS_A_SCAN; visited += 1) {
-    const round = yield* look([place], { count: count - seen, match, type, ...around });
+    const round = yield* look([place], { count: count - seen, match, type, ...deps });
     if (round instanceof Failure) return round;
     addAll(found, round.keys);
     seen += round.seen;
-    place = round.left[0] ?? nextPartition(place.slot, around.partitions);
+    place = round.left[0] ?? nextPartition(place.slot, deps.partitions);
   }
   return [Buffer.from(book.note(place)), found];
 }
@@ -112,10 +112,10 @@ export const PAGE_KEYS = 2_000;
 export const TOGETHER = 32;
 
 /** All keys that match, in no particular order. */
-function* keysOfRing(match: string, { keysMax, ...around }: Around): ScatterGather {
+function* keysOfRing(match: string, { keysMax, ...deps }: ScatterGatherDeps): ScatterGather {
   const found: Buffer[] = [];
-  for (const places = startsOf(around.partitions); places.length > 0;) {
-    const round = yield* look(places.splice(0, TOGETHER), { count: PAGE_KEYS, match, ...around });
+  for (const places = startsOf(deps.partitions); places.length > 0;) {
+    const round = yield* look(places.splice(0, TOGETHER), { count: PAGE_KEYS, match, ...deps });
     if (round instanceof Failure) return round;
     addAll(found, round.keys);
     addAll(places, round.left);
@@ -125,15 +125,15 @@ function* keysOfRing(match: string, { keysMax, ...around }: Around): ScatterGath
 }
 
 /** One of the first keys after a random slot. Every key can be chosen, but not each with the same probability. */
-function* randomKey({ random, ...around }: Around): ScatterGather {
-  const { partitions } = around;
+function* randomKey({ random, ...deps }: ScatterGatherDeps): ScatterGather {
+  const { partitions } = deps;
   const drawn = Math.floor(random * SLOTS) as Slot; // It is below SLOTS, so it is a slot.
   const starts = startsOf(partitions);
   const behind = starts.splice(partitionOf(drawn, partitions));
   const places = [{ slot: drawn, after: undefined }, ...behind.slice(1), ...starts, ...behind.slice(0, 1)];
   for (let [width, count] = [1, 16]; places.length > 0; width *= 2) {
     const asked = places.splice(0, Math.min(width, Math.floor((TOGETHER * PAGE_KEYS) / count)));
-    const round = yield* look(asked, { count, match: '*', ...around });
+    const round = yield* look(asked, { count, match: '*', ...deps });
     if (round instanceof Failure) return round;
     // There may be more that have not expired, or that this client may see.
     addAll(places, round.left);
@@ -194,7 +194,7 @@ export interface KeysQuery {
   readonly match: string;
   readonly type?: string | undefined;
   readonly hasExpired?: boolean;
-  readonly isVisible?: Around['isVisible'];
+  readonly isVisible?: ScatterGatherDeps['isVisible'];
 }
 
 interface Round {

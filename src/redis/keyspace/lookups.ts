@@ -33,7 +33,7 @@ export interface Manner {
 /** Of a transaction or a script itself, and of what clients do not send. */
 export const UNNOTICED: Manner = { counted: 0, touches: 'never', creates: false, repeats: false };
 
-interface Around {
+interface LookupsDeps {
   /** Undefined: they are not known here. */
   readonly uses: Uses | undefined;
   readonly now: Instant;
@@ -46,20 +46,20 @@ interface Around {
 export class Lookups {
   hits = 0;
   misses = 0;
-  readonly #around: Around;
+  readonly #deps: LookupsDeps;
   #manner = UNNOTICED;
   #countsLeft = 0;
   /** The keys that the present command has looked up last, and the one before. */
   #last: Key | undefined;
   #beforeLast: Key | undefined;
 
-  constructor(around: Around) {
-    this.#around = around;
+  constructor(deps: LookupsDeps) {
+    this.#deps = deps;
   }
 
   /** Whether frequencies are kept. Otherwise idle times are. */
   get isLfu(): boolean {
-    return this.#around.isLfu;
+    return this.#deps.isLfu;
   }
 
   /** The next command begins. */
@@ -85,23 +85,23 @@ export class Lookups {
 
   /** The key was made and deleted again, so that nothing is written. */
   vanished(key: Key): void {
-    this.#around.uses?.forget(key);
+    this.#deps.uses?.forget(key);
   }
 
   /** The key begins anew. `RESTORE` may say how it was used, of which the policy keeps one. */
   restored(key: Key, idleSeconds = 0, frequency = FIRST_FREQUENCY): void {
-    const { uses, now, isLfu } = this.#around;
+    const { uses, now, isLfu } = this.#deps;
     uses?.restore(key, now, isLfu ? 0 : idleSeconds * 1_000, isLfu ? frequency : FIRST_FREQUENCY);
   }
 
   /** Never more than the truth, since scripts delete keys by it. */
   idleSecondsOf(key: Key): number {
-    const { uses, now, areFollowersRead } = this.#around;
+    const { uses, now, areFollowersRead } = this.#deps;
     return uses === undefined || areFollowersRead ? 0 : Math.floor(uses.idleMsOf(key, now) / 1_000);
   }
 
   frequencyOf(key: Key): number {
-    const { uses, now } = this.#around;
+    const { uses, now } = this.#deps;
     return uses?.frequencyOf(key, now) ?? FIRST_FREQUENCY;
   }
 
@@ -113,7 +113,7 @@ export class Lookups {
   }
 
   #touch(key: Key): void {
-    const { uses, now, isNoTouch } = this.#around;
+    const { uses, now, isNoTouch } = this.#deps;
     const { touches } = this.#manner;
     if (touches === 'always' || (touches === 'usually' && !isNoTouch)) uses?.touch(key, now);
   }

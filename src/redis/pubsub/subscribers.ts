@@ -68,7 +68,7 @@ const SUBSCRIPTIONS_MAX = 65_536;
 /** Until `notify-keyspace-events` is set, all events are sent, but only to subscriptions that ask for them by this beginning. */
 const UNSET = { wanted: 'AKE', beginning: '__key' };
 
-interface Around {
+interface SubscribersDeps {
   /** Milliseconds since 1970. */
   readonly nowMs: () => number;
   readonly pubsub: PubSub;
@@ -81,7 +81,7 @@ interface Around {
 
 export class Subscribers implements Subscribers {
   readonly #channels = new Channels<Session>((kind, name, change) =>
-    this.#around.pubsub.mesh.count(kind, name, change),
+    this.#deps.pubsub.mesh.count(kind, name, change),
   );
   readonly tracking = new Tracking((client, channel) =>
     this.#channels.namesOf(client, 'channel').has(channel),
@@ -89,14 +89,14 @@ export class Subscribers implements Subscribers {
   readonly publishers: Publishers;
   readonly blocked: BlockedClients;
   readonly monitors: Monitors;
-  readonly #around: Around;
+  readonly #deps: SubscribersDeps;
 
-  constructor(around: Around) {
-    this.#around = around;
-    this.blocked = new BlockedClients(around);
-    this.monitors = new Monitors(around.pubsub);
-    this.publishers = new Publishers(around.pubsub);
-    around.pubsub.dispatchers.add(this);
+  constructor(deps: SubscribersDeps) {
+    this.#deps = deps;
+    this.blocked = new BlockedClients(deps);
+    this.monitors = new Monitors(deps.pubsub);
+    this.publishers = new Publishers(deps.pubsub);
+    deps.pubsub.dispatchers.add(this);
   }
 
   /** Whether any client of this process wants to know about changes of keys. */
@@ -118,7 +118,7 @@ export class Subscribers implements Subscribers {
   notice(client: Spectator, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
     // A client that resets itself is not shown its own RESET any more.
     if (spec.name === 'reset') this.forget(client);
-    if (this.monitors.areAny) this.monitors.show({ spec, args, client, nowMs: this.#around.nowMs() });
+    if (this.monitors.areAny) this.monitors.show({ spec, args, client, nowMs: this.#deps.nowMs() });
     if (client.subscriptions > 0 && client.protocol === 2 && !SAID_BY_LISTENERS.has(spec.name))
       return echoing(
         `ERR Can't execute '${spec.name}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context`,
@@ -167,7 +167,7 @@ export class Subscribers implements Subscribers {
     const own = all.filter(({ spec }) => isPublish(spec)).map(({ spec, args }) => messageIn(spec, args));
     if (own.length === 0) return (theirs) => answerOfAll(all, theirs, answer);
     const publish = this.publishers.reserve(client, own);
-    const { pubsub } = this.#around;
+    const { pubsub } = this.#deps;
     return (theirs) => {
       const reply = answerOfAll(all, theirs, (one) =>
         isPublish(one.spec) ? pubsub.receiversOf(messageIn(one.spec, one.args)) : answer(one),
@@ -179,7 +179,7 @@ export class Subscribers implements Subscribers {
 
   /** The client's next answer waits until all servers that can be reached have what they were told so far. */
   confirm(client: Spectator): void {
-    const receipt = this.#around.pubsub.mesh.confirm();
+    const receipt = this.#deps.pubsub.mesh.confirm();
     if (!receipt.isDone) receipt.whenDone(client.withhold(0));
   }
 
@@ -196,7 +196,7 @@ export class Subscribers implements Subscribers {
 
   /** Sends a message to the clients of this dispatcher, and returns to how many. */
   deliver(message: Message, literalMin = 0): number {
-    if (this.#around.isWithheld?.() !== true) return this.#channels.deliver(message, literalMin);
+    if (this.#deps.isWithheld?.() !== true) return this.#channels.deliver(message, literalMin);
     this.cutOff({ kind: message.isShard ? 'shard' : 'channel', name: message.channel.toString('latin1') });
     return 0;
   }
@@ -222,7 +222,7 @@ export class Subscribers implements Subscribers {
   }
 
   #notify(changes: readonly KeyChange[]): void {
-    const set = this.#around.wantedEvents();
+    const set = this.#deps.wantedEvents();
     const [wanted, literalMin] = set === undefined ? [UNSET.wanted, UNSET.beginning.length] : [set, 0];
     for (const { key, events } of changes) {
       const name = keyBytes(key);
@@ -342,7 +342,7 @@ export class Subscribers implements Subscribers {
 
   /** Runs PUBSUB or MONITOR. */
   answer(client: Spectator, name: string, args: readonly Buffer[]): Reply {
-    if (name === 'pubsub') return pubsubReply(args, this.#around.pubsub);
+    if (name === 'pubsub') return pubsubReply(args, this.#deps.pubsub);
     this.monitors.add(client);
     if (this.monitors.isShared) this.confirm(client);
     return OK;

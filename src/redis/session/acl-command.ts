@@ -40,10 +40,10 @@ const subcommands: Readonly<Record<string, SessionCommand>> = {
 /** These take one argument at most. */
 const WITH_OPTION: ReadonlySet<string> = new Set(['cat', 'genpass', 'log']);
 
-export const acl: SessionCommand = (args, session, surroundings) => {
+export const acl: SessionCommand = (args, session, deps) => {
   const word = nameIn(args[1]).toLowerCase();
   if (WITH_OPTION.has(word) && args.length > 3) return tooMany(args[1]);
-  return subcommands[word]?.(args, session, surroundings);
+  return subcommands[word]?.(args, session, deps);
 };
 
 const tooMany = (word: Buffer | undefined): Failure =>

@@ -18,7 +18,7 @@ import { SERVER } from '../users/user.ts';
 import { checkCommandAt } from '../commands/check.ts';
 import { inDatabase } from '../commands/database.ts';
 import { carriedIn, notInside, selectionOf } from '../commands/piazza/elsewhere.ts';
-import { type Around, type ScatterGather, scatterGatherOf } from '../commands/scatter-gather.ts';
+import { type ScatterGatherDeps, type ScatterGather, scatterGatherOf } from '../commands/scatter-gather.ts';
 import { textOf, wrongArity } from '../commands/errors.ts';
 import { piazzaHelp } from '../commands/help.ts';
 import { type CommandSpec, isKeyless, nameOf } from '../commands/registry.ts';
@@ -53,7 +53,7 @@ import { realRequestOf } from './renamed-commands.ts';
 import { RestingClients } from './resting-clients.ts';
 import { type Client, type DispatcherOptions, isFromServer, type RoleCommands } from './role.ts';
 import { keylessReply } from './server-commands.ts';
-import type { Session, Standing, Surroundings } from './session.ts';
+import type { Session, Standing, SessionDeps } from './session.ts';
 import { sessionCommandOf } from './session-commands.ts';
 import type { Settings } from './config/settings.ts';
 import { asksForDump, asQueued, awaitsAnswers, type Saving } from './saving.ts';
@@ -66,7 +66,7 @@ import type { Queued } from './transactions/transaction.ts';
 
 export type { Client, DispatcherConnection, DispatcherOptions, Finish, RoleCommands } from './role.ts';
 
-export class Dispatcher<C extends Client> implements Surroundings {
+export class Dispatcher<C extends Client> implements SessionDeps {
   readonly version: string;
   readonly settings: Settings;
   readonly slowLog = new SlowLog();
@@ -210,7 +210,7 @@ export class Dispatcher<C extends Client> implements Surroundings {
     { connection: { user, database } }: C,
     { name }: CommandSpec,
     args: readonly Buffer[],
-    ring: Pick<Around, 'partitions' | 'hasStringsOnly' | 'keysMax'>,
+    ring: Pick<ScatterGatherDeps, 'partitions' | 'hasStringsOnly' | 'keysMax'>,
   ): ScatterGather | Failure | undefined {
     const isVisible = user === undefined || user.mayDoAll ? undefined : (key: string) => maySee(user, key);
     return scatterGatherOf(name, args, {

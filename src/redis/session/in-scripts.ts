@@ -6,26 +6,26 @@ import { isPublish, messageIn } from '../pubsub/transactions.ts';
 import { listCommands } from './command-listing.ts';
 import { pubsubReply } from '../pubsub/pubsub-command.ts';
 import { keylessReply } from './server-commands.ts';
-import type { Surroundings } from './session.ts';
+import type { SessionDeps } from './session.ts';
 import { info } from './session-commands.ts';
 
 /** Undefined if a script cannot call this command. PUBLISH is only counted. */
 export function replyInScript(
   spec: CommandSpec,
   args: readonly Buffer[],
-  around: Surroundings & { readonly pubsub: PubSub },
+  deps: SessionDeps & { readonly pubsub: PubSub },
 ): Reply | undefined {
-  if (isPublish(spec)) return around.pubsub.receiversOf(messageIn(spec, args));
+  if (isPublish(spec)) return deps.pubsub.receiversOf(messageIn(spec, args));
   switch (spec.name) {
     case 'pubsub':
-      return pubsubReply(args, around.pubsub);
+      return pubsubReply(args, deps.pubsub);
     case 'info':
-      return info(args, { isForReads: false }, around);
+      return info(args, { isForReads: false }, deps);
     case 'command':
-      return listCommands(args, commands, around.accounts.names);
+      return listCommands(args, commands, deps.accounts.names);
     case 'slowlog':
-      return around.slowLog.answer(args);
+      return deps.slowLog.answer(args);
     default:
-      return keylessReply(spec, args, around);
+      return keylessReply(spec, args, deps);
   }
 }

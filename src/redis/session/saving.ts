@@ -32,7 +32,7 @@ type Asker = Pausable & { readonly pending: number };
 type DumpCommand = (
   args: readonly Buffer[],
   _: unknown,
-  around: { readonly saving?: Saving | undefined },
+  deps: { readonly saving?: Saving | undefined },
 ) => Reply;
 
 /** How often a client's earlier commands are looked at. They are answered within `--request-timeout`. */

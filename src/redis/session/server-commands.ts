@@ -7,7 +7,7 @@ import { type CommandSpec, nameOf } from '../commands/registry.ts';
 import { REDIS_VERSION } from '../../common/redis-version.ts';
 import { histogramsReply } from './info/latency-monitor.ts';
 import { helpOf } from './scripting.ts';
-import type { SessionCommand, Surroundings } from './session.ts';
+import type { SessionCommand, SessionDeps } from './session.ts';
 import { roleOf } from './standalone.ts';
 
 /** Seconds and microseconds. The clock has whole milliseconds, so the last three digits are 0. */
@@ -66,10 +66,10 @@ const commandlogHelp = helpOf('COMMANDLOG', [
 ]);
 
 /** The reply to a subcommand without keys of a command on keys (`isKeyless`); undefined for other commands. */
-export function keylessReply(spec: CommandSpec, args: readonly Buffer[], around: Surroundings): Reply {
+export function keylessReply(spec: CommandSpec, args: readonly Buffer[], deps: SessionDeps): Reply {
   switch (nameOf(spec, args)) {
     case 'memory|stats':
-      return memoryStats(around);
+      return memoryStats(deps);
     case 'memory|doctor':
       return Buffer.from(
         'The data is on disk, and memory is not examined: see INFO memory and piazza-client doctor.\n',
@@ -81,8 +81,8 @@ export function keylessReply(spec: CommandSpec, args: readonly Buffer[], around:
   }
 }
 
-function memoryStats(around: Surroundings): Reply {
-  const sections = around.info();
+function memoryStats(deps: SessionDeps): Reply {
+  const sections = deps.info();
   const fieldsOf = (wanted: string) => sections.find(([title]) => title === wanted)?.[1] ?? [];
   const memory = new Map(fieldsOf('Memory'));
   const figure = (name: string): number => Number(memory.get(name) ?? 0);

@@ -25,12 +25,12 @@ import { functions } from './functions.ts';
 import { bgrewriteaof, bgsave, lastsave } from './saving.ts';
 import { script } from './scripting.ts';
 import { commandlog, latency, lolwut, modules, role, time } from './server-commands.ts';
-import type { Entrance, Session, SessionCommand, Surroundings } from './session.ts';
+import type { Entrance, Session, SessionCommand, SessionDeps } from './session.ts';
 import { standaloneInfo } from './standalone.ts';
 import { replconf } from './sync.ts';
 import { ArgumentParser } from '../commands/parse/argument-parser.ts';
 
-export type { Session, SessionCommand, Surroundings } from './session.ts';
+export type { Session, SessionCommand, SessionDeps } from './session.ts';
 
 const PONG = new Simple('PONG');
 const RESET = new Simple('RESET');
@@ -85,24 +85,24 @@ const select: SessionCommand = ([, argument = EMPTY], session, { databases }) =>
 };
 
 /** `AUTH [user] password` */
-export function auth(args: readonly Buffer[], session: Session, surroundings: Entrance): Reply {
+export function auth(args: readonly Buffer[], session: Session, deps: Entrance): Reply {
   if (args.length > 3) return syntaxError;
   const [name, password = EMPTY] = args.length === 2 ? [DEFAULT, args[1]] : args.slice(1);
-  if (args.length === 2 && surroundings.accounts.takesNoPassword) return noPassword;
-  return logIn([args[0], name, password], session, surroundings) ?? OK;
+  if (args.length === 2 && deps.accounts.takesNoPassword) return noPassword;
+  return logIn([args[0], name, password], session, deps) ?? OK;
 }
 
 /** Returns an error if the name or the password is wrong. They follow the name of the command. */
 function logIn(
   [word, name = EMPTY, password = EMPTY]: readonly (Buffer | undefined)[],
   session: Session,
-  around: Entrance,
+  deps: Entrance,
 ): Failure | undefined {
-  const { accounts, nowMs } = around;
+  const { accounts, nowMs } = deps;
   const user = name.toString('latin1');
   const outcome = accounts.logIn(session, user, password.toString('latin1'), nowMs);
   if (outcome !== 'wrong') return outcome === 'protected' ? accounts.whyNobody() : undefined;
-  const [client, context] = [describe(session, around.standingOf(session), nowMs), 'toplevel'] as const;
+  const [client, context] = [describe(session, deps.standingOf(session), nowMs), 'toplevel'] as const;
   accounts.log.note({ reason: 'auth', context, object: textOf(word), user, client, nowMs });
   return wrongPassword;
 }
@@ -120,23 +120,18 @@ const readwrite: SessionCommand = (_, session) => {
 /** We never redirect a client with ASK, so ASKING has no effect. */
 const asking: SessionCommand = () => OK;
 
-const hello: SessionCommand = (args, session, surroundings) =>
-  handshake(args, session, surroundings) ?? greeting(session, surroundings);
+const hello: SessionCommand = (args, session, deps) =>
+  handshake(args, session, deps) ?? greeting(session, deps);
 
 /** Does all that HELLO asks for, or nothing and returns an error. */
-export function handshake(
-  args: readonly Buffer[],
-  session: Session,
-  surroundings: Entrance,
-): Failure | undefined {
+export function handshake(args: readonly Buffer[], session: Session, deps: Entrance): Failure | undefined {
   const version = versionOf(args[1], session);
   if (version instanceof Failure) return version;
   const options = helloOptionsOf(args);
   if (options instanceof Failure) return options;
-  const failure = options.login && logIn([args[0], ...options.login], session, surroundings);
+  const failure = options.login && logIn([args[0], ...options.login], session, deps);
   if (failure !== undefined) return failure;
-  if (session.user === undefined)
-    return surroundings.accounts.isOpen ? surroundings.accounts.whyNobody() : mustLogIn;
+  if (session.user === undefined) return deps.accounts.isOpen ? deps.accounts.whyNobody() : mustLogIn;
   // Everything has been checked, so the command takes effect as a whole.
   if (options.name !== undefined) nameSession(session, options.name);
   session.protocol = version;
@@ -172,37 +167,37 @@ function helloOptionsOf(args: readonly Buffer[]): HelloOptions | Failure {
 }
 
 /** Valkey leaves it out if there is none. */
-const zoneField = ({ zone }: Surroundings['settings']): readonly (readonly [string, Buffer])[] =>
+const zoneField = ({ zone }: SessionDeps['settings']): readonly (readonly [string, Buffer])[] =>
   zone === '' ? [] : [['availability_zone', Buffer.from(zone)]];
 
-const greeting = (session: Session, surroundings: Surroundings): Reply =>
+const greeting = (session: Session, deps: SessionDeps): Reply =>
   new Pairs([
     ['server', Buffer.from('redis')],
     ['version', Buffer.from(REDIS_VERSION)],
     ['proto', session.protocol],
     ['id', session.id],
-    ['mode', Buffer.from(surroundings.standalone === undefined ? 'cluster' : 'standalone')],
-    ['role', Buffer.from(surroundings.standalone !== undefined && session.isForReads ? 'replica' : 'master')],
+    ['mode', Buffer.from(deps.standalone === undefined ? 'cluster' : 'standalone')],
+    ['role', Buffer.from(deps.standalone !== undefined && session.isForReads ? 'replica' : 'master')],
     ['modules', []],
-    ...zoneField(surroundings.settings),
-    ['piazza_version', Buffer.from(surroundings.version)],
+    ...zoneField(deps.settings),
+    ['piazza_version', Buffer.from(deps.version)],
   ]);
 
 export const info = (
   args: readonly Buffer[],
   { isForReads }: Pick<Session, 'isForReads'>,
-  surroundings: Surroundings,
+  deps: SessionDeps,
 ): Reply => {
-  const { standalone } = surroundings;
-  const sections = surroundings.info();
+  const { standalone } = deps;
+  const sections = deps.info();
   const told = standalone === undefined ? sections : standaloneInfo(sections, standalone, isForReads);
   return Buffer.from(renderInfo(told, args.slice(1).map(textOf)));
 };
 
 const slowlog: SessionCommand = (args, _, { slowLog }) => slowLog.answer(args);
 
-const sentinel: SessionCommand = (args, session, around) =>
-  isWord(args[1] ?? EMPTY, 'help') ? sentinelHelp : (around.sentinel?.answer(args, session) ?? noSentinel);
+const sentinel: SessionCommand = (args, session, deps) =>
+  isWord(args[1] ?? EMPTY, 'help') ? sentinelHelp : (deps.sentinel?.answer(args, session) ?? noSentinel);
 
 /** The functions, by the names of their commands. */
 export const sessionCommands: ReadonlyMap<string, SessionCommand> = new Map(

@@ -85,7 +85,7 @@ export interface Standing {
 }
 
 /** The process that the client is connected to. */
-export interface Surroundings {
+export interface SessionDeps {
   /** The version of Piazza. */
   readonly version: string;
   readonly nowMs: number;
@@ -117,7 +117,7 @@ export interface Surroundings {
 }
 
 /** What a log-in needs of it. */
-export type Entrance = Pick<Surroundings, 'accounts' | 'nowMs' | 'standingOf'>;
+export type Entrance = Pick<SessionDeps, 'accounts' | 'nowMs' | 'standingOf'>;
 
 /** `args` begins with the command's name and has passed `checkCommand`. */
-export type SessionCommand = (args: readonly Buffer[], session: Session, surroundings: Surroundings) => Reply;
+export type SessionCommand = (args: readonly Buffer[], session: Session, deps: SessionDeps) => Reply;

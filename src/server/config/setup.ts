@@ -45,7 +45,7 @@ export interface Setup {
   readonly warnings: readonly string[];
 }
 
-export interface Surroundings extends Pick<Sources, 'env' | 'exists' | 'file'> {
+export interface SetupDeps extends Pick<Sources, 'env' | 'exists' | 'file'> {
   readonly hash: Hash;
   /** Makes an absolute path, each part from the one before. */
   readonly pathOf: (...parts: readonly string[]) => string;
@@ -53,25 +53,25 @@ export interface Surroundings extends Pick<Sources, 'env' | 'exists' | 'file'> {
 
 export function setupOf(
   directives: readonly (Directive | Complaint)[],
-  around: Surroundings,
+  deps: SetupDeps,
 ): Setup | { readonly complaints: readonly Complaint[] } {
   const sorted = sort(withEquivalents(directives));
   const resolveWith = (more: Sources['commandLine']) =>
-    resolve('piazza-server', { ...around, commandLine: { ...sorted.flags, ...more }, lines: sorted.lines });
+    resolve('piazza-server', { ...deps, commandLine: { ...sorted.flags, ...more }, lines: sorted.lines });
   const given = resolveWith({});
   if (given.kind === 'complaints') return { complaints: [...sorted.complaints, ...given.complaints] };
 
   const { dir, port } = given.config;
-  const workDir = around.pathOf(dir === serverSettings.dir.preset ? '.' : dir);
-  const redis = redisSettingsOf(sorted, (path) => around.pathOf(workDir, path));
+  const workDir = deps.pathOf(dir === serverSettings.dir.preset ? '.' : dir);
+  const redis = redisSettingsOf(sorted, (path) => deps.pathOf(workDir, path));
   const hasTls = redis['tls-port'] !== '0';
   const isPlainOff = port === 0 && (hasTls || redis.unixsocket !== '');
   const moved = isPlainOff ? resolveWith({ port: redis['tls-port'] }) : given;
   if (moved.kind === 'complaints') return moved;
 
   const hasAllChannels = redis['acl-pubsub-default'] === 'allchannels';
-  const users = usersOf(sorted, given.config, { hash: around.hash, hasAllChannels });
-  const ofTls = { sorted, redis, config: given.config, env: around.env };
+  const users = usersOf(sorted, given.config, { hash: deps.hash, hasAllChannels });
+  const ofTls = { sorted, redis, config: given.config, env: deps.env };
   const complaints = [...sorted.complaints, ...tlsComplaints(ofTls)];
   if (typeof users === 'string') return { complaints: [...complaints, users] };
   const renames = renamesOf(sorted.renames);

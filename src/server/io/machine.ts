@@ -36,13 +36,13 @@ import { Service } from './service.ts';
 import { applySettings } from './shown-settings.ts';
 import { stopMachine } from './stopping.ts';
 
-interface Around {
+interface MachineDeps {
   readonly log: Log;
   readonly ending: Ending;
 }
 
 /** Rejects with a message for the user if it cannot start. */
-export async function startMachine(setup: Setup, { log, ending }: Around): Promise<Running> {
+export async function startMachine(setup: Setup, { log, ending }: MachineDeps): Promise<Running> {
   refuseNodeOfSeveral(setup);
   const service = new Service(setup.redis, log);
   const [bind, ...otherHosts] = await hostsOf(setup);

@@ -7,7 +7,7 @@ import { idle } from '../../redis/session/config/settings-table.ts';
 import { redisNames, secretNames } from '../config/redis-settings.ts';
 import type { Setup } from '../config/setup.ts';
 
-interface Around {
+interface ShownSettingsDeps {
   readonly server: RespServer;
   readonly settings: Settings;
   readonly limitStrings: (bytesMax: number) => void;
@@ -21,7 +21,7 @@ interface Around {
 
 export function applySettings(
   setup: Setup,
-  { server, settings, limitStrings, log, host, dir, live }: Around,
+  { server, settings, limitStrings, log, host, dir, live }: ShownSettingsDeps,
 ): void {
   const { config, redis, isPlainOff, passedOver } = setup;
   const { maxclients, timeout } = redis;

@@ -22,7 +22,7 @@ export interface Targets {
   readonly appendOnly: boolean;
 }
 
-export interface SaverMeans {
+export interface SaverDeps {
   readonly clock: Clock;
   readonly machines: number;
   /** A count that grows with every change of the cluster's data. */
@@ -83,7 +83,7 @@ const noName = new Failure('ERR no dump is written, since dbfilename is empty');
 
 export class Saver implements Saving {
   readonly settings: SaverSettings;
-  readonly #means: SaverMeans;
+  readonly #deps: SaverDeps;
   readonly #dumps: Outcomes = { count: 0, isOk: true, tookMs: undefined };
   readonly #rewrites: Outcomes = { count: 0, isOk: true, tookMs: undefined };
   /** Of `dbfilename`: when it was written, by the wall clock, and the count of changes that it has. */
@@ -98,14 +98,14 @@ export class Saver implements Saving {
   #isNosave = false;
   #isRewriteDue = false;
 
-  constructor(settings: SaverSettings, means: SaverMeans) {
+  constructor(settings: SaverSettings, deps: SaverDeps) {
     this.settings = settings;
-    this.#means = means;
-    this.#saved = { at: means.clock.wall(), changes: 0 };
+    this.#deps = deps;
+    this.#saved = { at: deps.clock.wall(), changes: 0 };
   }
 
   begin({ savedAt, changes, files }: Beginning): void {
-    const { clock } = this.#means;
+    const { clock } = this.#deps;
     const isCurrent = files === 'current';
     const ageMs = files === 'foreign' ? Infinity : Math.max(0, clock.wall() - (savedAt ?? Infinity));
     if (this.#dumps.count === 0)
@@ -121,11 +121,11 @@ export class Saver implements Saving {
   get info(): readonly InfoField[] {
     const running = this.#running;
     const secondsOf = (ms: number | undefined): number => (ms === undefined ? -1 : Math.round(ms / 1_000));
-    const runningMs = running === undefined ? 0 : this.#means.clock.now() - running.since;
+    const runningMs = running === undefined ? 0 : this.#deps.clock.now() - running.since;
     const isSaving = running?.targets.dump === true || this.#isAsked('bgsave') || this.#isAsked('save');
     const isRewriting = running?.targets.appendOnly === true || this.#isAsked('rewrite');
     return [
-      ['rdb_changes_since_last_save', Math.max(0, this.#means.changes() - this.#saved.changes)],
+      ['rdb_changes_since_last_save', Math.max(0, this.#deps.changes() - this.#saved.changes)],
       ['rdb_bgsave_in_progress', Number(isSaving)],
       ['rdb_last_save_time', this.lastSave],
       ['rdb_last_bgsave_status', this.#dumps.isOk ? 'ok' : 'err'],
@@ -178,7 +178,7 @@ export class Saver implements Saving {
   }
 
   #rewriteIfDue(): void {
-    if (!this.#isRewriteDue || this.#written === undefined || this.#means.isFilling()) return;
+    if (!this.#isRewriteDue || this.#written === undefined || this.#deps.isFilling()) return;
     this.#isRewriteDue = false;
     this.rewrite();
   }
@@ -186,15 +186,15 @@ export class Saver implements Saving {
   /** Of several machines, one without a majority could not stop if it waited for a dump. So there only SAVE does. */
   beforeShutdown(options: LastDump, then: (isDone: boolean) => void): void {
     this.#isNosave = options === 'nosave';
-    if (options === 'save' && !this.#means.isFilling()) this.#saveLast(['stop', 'save'], then);
-    else if (this.#means.machines === 1 && this.needsLast && !this.#isNosave) this.#saveLast(['stop'], then);
+    if (options === 'save' && !this.#deps.isFilling()) this.#saveLast(['stop', 'save'], then);
+    else if (this.#deps.machines === 1 && this.needsLast && !this.#isNosave) this.#saveLast(['stop'], then);
     else then(true);
   }
 
   /** Whether the files would be behind if the server stopped now, although the settings ask for them. */
   get needsLast(): boolean {
-    const isBehind = this.#written !== undefined && this.#means.changes() > this.#written.changes;
-    return isBehind && this.#points.length > 0 && !this.#means.isFilling();
+    const isBehind = this.#written !== undefined && this.#deps.changes() > this.#written.changes;
+    return isBehind && this.#points.length > 0 && !this.#deps.isFilling();
   }
 
   /** The server is stopping: the schedule ends, and so does a dump that runs or waits in the background. */
@@ -210,15 +210,15 @@ export class Saver implements Saving {
 
   /** The only machine takes no more writes, so that the dump has all. Those that were under way may need a second one. */
   #saveLast(reasons: readonly Reason[], then: (isDone: boolean) => void): void {
-    const isAlone = this.#means.machines === 1;
-    const resume = isAlone ? this.#means.pauseWrites() : undefined;
+    const isAlone = this.#deps.machines === 1;
+    const resume = isAlone ? this.#deps.pauseWrites() : undefined;
     const end = (failure: string | undefined): void => {
       if (failure !== undefined && !this.#isStopping) resume?.();
       then(failure === undefined);
     };
-    const changes = this.#means.changes();
+    const changes = this.#deps.changes();
     this.#ask(reasons, (failure) =>
-      failure === undefined && isAlone && this.#means.changes() > changes
+      failure === undefined && isAlone && this.#deps.changes() > changes
         ? this.#ask(reasons, end)
         : end(failure),
     );
@@ -243,14 +243,14 @@ export class Saver implements Saving {
   }
 
   #tick(): void {
-    const { clock } = this.#means;
+    const { clock } = this.#deps;
     if (this.#isStopping || this.#written === undefined) return;
     clock.after(TICK_MS, () => this.#tick());
     this.#rewriteIfDue();
     const isIdle = this.#running === undefined && this.#next === undefined && clock.now() >= this.#restUntil;
-    if (!isIdle || this.#means.isFilling()) return;
+    if (!isIdle || this.#deps.isFilling()) return;
     const { at, changes } = this.#written;
-    if (isDue(this.#points, clock.now() - at, this.#means.changes() - changes)) this.#ask('schedule');
+    if (isDue(this.#points, clock.now() - at, this.#deps.changes() - changes)) this.#ask('schedule');
   }
 
   #ask(reasons: Reason | readonly Reason[], then?: (failure: string | undefined) => void): void {
@@ -275,17 +275,17 @@ export class Saver implements Saving {
   }
 
   #startNext(): void {
-    const { clock } = this.#means;
+    const { clock } = this.#deps;
     const job = this.#next;
     if (job === undefined || this.#running !== undefined) return;
     // A script that waits for LASTSAVE to change would wait for ever if the dump ended within the same second.
     const earlyMs = (this.lastSave + 1) * 1_000 - clock.wall();
     if (job.reasons.has('bgsave') && earlyMs > 0 && earlyMs <= 1_000)
       return void clock.after(earlyMs, () => this.#startNext());
-    const [targets, since, changes] = [this.#targetsOf(job), clock.now(), this.#means.changes()];
+    const [targets, since, changes] = [this.#targetsOf(job), clock.now(), this.#deps.changes()];
     const running: Running = { targets, since, changes, cancel: () => undefined, isCancelled: false, ...job };
     [this.#running, this.#next] = [running, undefined];
-    running.cancel = this.#means.write(targets, job.reasons.has('stop'), (failure) =>
+    running.cancel = this.#deps.write(targets, job.reasons.has('stop'), (failure) =>
       this.#onEnd(running, failure),
     );
   }
@@ -300,7 +300,7 @@ export class Saver implements Saving {
   }
 
   #onEnd(running: Running, failure: string | undefined): void {
-    const { clock, machines } = this.#means;
+    const { clock, machines } = this.#deps;
     const [tookMs, isDone] = [clock.now() - running.since, failure === undefined && !running.isCancelled];
     this.#running = undefined;
     if (running.reasons.has('schedule'))
@@ -311,7 +311,7 @@ export class Saver implements Saving {
   }
 
   #note({ targets, changes }: Running, tookMs: number, isOk: boolean): void {
-    const { clock } = this.#means;
+    const { clock } = this.#deps;
     for (const outcomes of [targets.dump && this.#dumps, targets.appendOnly && this.#rewrites])
       if (outcomes !== false) Object.assign(outcomes, { count: outcomes.count + Number(isOk), isOk, tookMs });
     if (!isOk) return;

@@ -23,9 +23,9 @@ import { offsetAt, positionInStream, type ResumePoint } from './positions.ts';
 import type { ApplyEnd, ApplyProgress } from './progress.ts';
 import { sweepBytesFor } from './slot-order.ts';
 import { StaleKeys } from './stale-keys.ts';
-import { type Pause, type StreamMeans, StreamReader } from './stream-reader.ts';
+import { type Pause, type StreamDeps, StreamReader } from './stream-reader.ts';
 import { BatchSender } from './batch-sender.ts';
-import { type DumpMeans, DumpPass } from './dump-passes.ts';
+import { type DumpDeps, DumpPass } from './dump-passes.ts';
 import { numberSetting } from '../cluster/number-setting.ts';
 import type { SpoolReader } from './spool-reader.ts';
 import { type KeyCopier, StaleRounds } from './stale-rounds.ts';
@@ -38,7 +38,7 @@ export interface ApplyOptions {
   /** Patterns of keys to leave out, as in KEYS. */
   readonly skip: readonly string[];
   readonly copier: KeyCopier;
-  readonly onRefusal: StreamMeans['onRefusal'];
+  readonly onRefusal: StreamDeps['onRefusal'];
   /** Called when `progress.offset` has grown, or stale keys were copied. */
   readonly onCommit?: () => void;
   /** By default they follow from the numbers of partitions and sources. */
@@ -158,11 +158,11 @@ export class Applier {
     const databases = await numberSetting(this.#context, 'databases');
     const { sources, sweepBytes = sweepBytesFor(target.partitions, sources) } = this.#options;
     const { signal } = this.#halt;
-    const means = { spool: this.#spool, signal, isSkipped: this.#isSkipped, databases, sweepBytes };
+    const deps = { spool: this.#spool, signal, isSkipped: this.#isSkipped, databases, sweepBytes };
     // An earlier start has checked it before it wrote anything.
-    if (sender.queues.markMax === 0) await this.#checkDump(means);
+    if (sender.queues.markMax === 0) await this.#checkDump(deps);
     this.#isChecked = true;
-    this.#dump = new DumpPass(means, newReader());
+    this.#dump = new DumpPass(deps, newReader());
     const database = await this.#dump.copy(sender, (text) =>
       this.#changeFunctions(target, ['LOAD', 'REPLACE', text]),
     );
@@ -170,10 +170,10 @@ export class Applier {
   }
 
   /** A skim takes a long string of packed items for one item that is too long. So only a full reading may refuse a dump. */
-  async #checkDump(means: DumpMeans): Promise<void> {
-    this.#dump = new DumpPass(means, newSkimmingReader());
+  async #checkDump(deps: DumpDeps): Promise<void> {
+    this.#dump = new DumpPass(deps, newSkimmingReader());
     if ((await this.#dump.check()) === undefined) return;
-    this.#dump = new DumpPass(means, newReader());
+    this.#dump = new DumpPass(deps, newReader());
     const refusal = await this.#dump.check();
     if (refusal !== undefined) throw refusal;
   }

@@ -18,7 +18,7 @@ import type { BatchSender } from './batch-sender.ts';
 import { commandsOf } from './record-commands.ts';
 import type { SpoolReader } from './spool-reader.ts';
 
-export interface DumpMeans {
+export interface DumpDeps {
   readonly spool: SpoolReader;
   readonly signal: AbortSignal;
   readonly isSkipped: IsSkipped;
@@ -31,14 +31,14 @@ const isLibrary = ({ type }: DumpRecord): boolean => type === 'function library'
 
 export class DumpPass {
   readonly counts = { dumpBytes: 0, keys: 0, skipped: 0 };
-  readonly #means: DumpMeans;
+  readonly #deps: DumpDeps;
   readonly #reader: DumpReader;
   readonly #libraries = new DumpedLibraries();
   readonly #misfits = new Misfits();
 
-  constructor(means: DumpMeans, reader: DumpReader) {
+  constructor(deps: DumpDeps, reader: DumpReader) {
     this.#reader = reader;
-    this.#means = means;
+    this.#deps = deps;
   }
 
   /**
@@ -58,7 +58,7 @@ export class DumpPass {
     const { queues } = sender;
     // The stream may have replaced them since.
     const hasLibraries = offsetAt(queues.markMax) !== undefined;
-    const order = new SlotOrder(queues.partitions, this.#means.sweepBytes);
+    const order = new SlotOrder(queues.partitions, this.#deps.sweepBytes);
     let position = 0;
     /** False: the queues are full, and more may be due. */
     const queueDue = (): boolean => {
@@ -91,7 +91,7 @@ export class DumpPass {
 
   /** `take` gets the records of each chunk. A promise for each record would cost as much as to read it. */
   async #read(take: (records: Iterable<DumpRecord>) => Promise<void> | void): Promise<void> {
-    const { spool, signal } = this.#means;
+    const { spool, signal } = this.#deps;
     try {
       for await (const chunk of spool.readDump(signal)) {
         signal.throwIfAborted();
@@ -110,7 +110,7 @@ export class DumpPass {
   /** It also counts the key. */
   #isWanted(record: DumpRecord): boolean {
     if (isLibrary(record)) return true;
-    const isSkipped = this.#means.isSkipped(key(record.key));
+    const isSkipped = this.#deps.isSkipped(key(record.key));
     if (record.goesOn !== true) this.counts[isSkipped ? 'skipped' : 'keys'] += 1;
     return !isSkipped;
   }
@@ -124,7 +124,7 @@ export class DumpPass {
   }
 
   #misfitOf(record: DumpRecord): Kind | undefined {
-    return record.database >= this.#means.databases ? MISSING : misfitOf(record);
+    return record.database >= this.#deps.databases ? MISSING : misfitOf(record);
   }
 
   #unfit(): ApplyError {

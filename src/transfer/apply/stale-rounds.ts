@@ -24,7 +24,7 @@ export interface KeyCopier {
   copy(keys: readonly Key[], signal: AbortSignal): Promise<number>;
 }
 
-export interface RoundMeans {
+export interface RoundDeps {
   readonly stale: StaleKeys;
   readonly spool: SpoolReader;
   readonly copier: KeyCopier;
@@ -33,19 +33,19 @@ export interface RoundMeans {
 }
 
 export class StaleRounds {
-  readonly #means: RoundMeans;
+  readonly #deps: RoundDeps;
   readonly #changes = new Changes();
   /** Of the stale keys that are durable. */
   #version = 0;
   #hasFewer = false;
 
-  constructor(means: RoundMeans) {
-    this.#means = means;
+  constructor(deps: RoundDeps) {
+    this.#deps = deps;
   }
 
   /** While this is false, no batch may be sent, and no part of the spool deleted. */
   get isDurable(): boolean {
-    return this.#version === this.#means.stale.version;
+    return this.#version === this.#deps.stale.version;
   }
 
   /** To be called when the stream was read further, or a key may have become stale. */
@@ -56,12 +56,12 @@ export class StaleRounds {
   /** Resolves when batches may be sent, or the signal aborts. */
   async untilDurable(): Promise<void> {
     this.notify();
-    await this.#changes.until(() => this.isDurable, this.#means.signal);
+    await this.#changes.until(() => this.isDurable, this.#deps.signal);
   }
 
   /** Runs until the signal aborts. */
   async keep(sender: BatchSender): Promise<void> {
-    const { stale, spool, signal } = this.#means;
+    const { stale, spool, signal } = this.#deps;
     while (await this.#changes.until(() => !this.isDurable || this.#hasFewer, signal)) {
       const { version } = stale;
       this.#hasFewer = false;
@@ -74,7 +74,7 @@ export class StaleRounds {
 
   /** Runs until the signal aborts. */
   async copy(sender: BatchSender, stream: StreamReader, onCopied: () => void): Promise<void> {
-    const { stale, world, signal } = this.#means;
+    const { stale, world, signal } = this.#deps;
     while (await this.#changes.until(() => stale.size > 0, signal)) {
       await this.#round(sender, stream);
       onCopied();
@@ -83,7 +83,7 @@ export class StaleRounds {
   }
 
   async #round(sender: BatchSender, stream: StreamReader): Promise<void> {
-    const { stale, spool, copier, signal } = this.#means;
+    const { stale, spool, copier, signal } = this.#deps;
     const { queues } = sender;
     const { offset } = stream.point;
     const { replicationId } = spool;

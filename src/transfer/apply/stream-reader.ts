@@ -37,7 +37,7 @@ export type Pause =
   | { readonly kind: 'unknown'; readonly args: readonly Buffer[]; onKeys(keys: readonly Key[]): void }
   | { readonly kind: 'flushed'; readonly command: string };
 
-export interface StreamMeans {
+export interface StreamDeps {
   readonly queues: PartitionQueues;
   readonly stale: StaleKeys;
   readonly isSkipped: IsSkipped;
@@ -68,7 +68,7 @@ export class StreamReader {
   readonly #routing: Routing;
   readonly #canSwap: boolean;
   readonly #stale: StaleKeys;
-  readonly #onRefusal: StreamMeans['onRefusal'];
+  readonly #onRefusal: StreamDeps['onRefusal'];
   readonly #parser = new RequestParser(LIMITS);
   /** Behind the last byte that was pushed. */
   #pushed: number;
@@ -82,7 +82,7 @@ export class StreamReader {
   /** Whether it is read to its end, and only waits for its functions or its keys. */
   #isWaiting = false;
 
-  constructor(from: ResumePoint, { queues, stale, isSkipped, canSwap, onRefusal }: StreamMeans) {
+  constructor(from: ResumePoint, { queues, stale, isSkipped, canSwap, onRefusal }: StreamDeps) {
     this.#canSwap = canSwap;
     this.#queues = queues;
     this.#stale = stale;

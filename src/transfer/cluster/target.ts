@@ -52,7 +52,7 @@ export type Applied =
   | { readonly kind: 'other-mark'; readonly mark: number }
   | Undone;
 
-type Means = Pick<Context, 'cluster' | 'call'> & {
+type MoveApiDeps = Pick<Context, 'cluster' | 'call'> & {
   readonly world: Pick<Context['world'], 'monotonicMs' | 'sleep'>;
 };
 
@@ -73,26 +73,26 @@ export class Target {
   readonly partitions: number;
   /** Whether a batch may have SWAPDB. */
   readonly canSwap: boolean;
-  readonly #means: Means;
+  readonly #deps: MoveApiDeps;
   /** For `write`: the last mark that was heard of each partition. */
   readonly #marks = new Map<number, number>();
 
-  private constructor(means: Means, partitions: number, canSwap: boolean) {
-    this.#means = means;
+  private constructor(deps: MoveApiDeps, partitions: number, canSwap: boolean) {
+    this.#deps = deps;
     this.canSwap = canSwap;
     this.partitions = partitions;
   }
 
   /** @throws RefusedError if the cluster is no Piazza, or its upgrade is not finished. */
-  static async open(means: Means): Promise<Target> {
-    const status = await means.cluster.status(means.call);
+  static async open(deps: MoveApiDeps): Promise<Target> {
+    const status = await deps.cluster.status(deps.call);
     if (!versionHas(featureVersionOf(status), 'moves'))
       throw new RefusedError(
         'ERR',
         'a move needs a finished upgrade: upgrade all servers of the cluster first',
       );
     const canSwap = status.partitions === 1 && versionHas(featureVersionOf(status), 'swapped-databases');
-    return new Target(means, status.partitions, canSwap);
+    return new Target(deps, status.partitions, canSwap);
   }
 
   /** The move that is under way (`isUnderWay`), or else the last one. Undefined: there never was one. */
@@ -189,11 +189,11 @@ export class Target {
   }
 
   hasKeys(): Promise<boolean> {
-    return hasKeys(this.#means, (question) => this.#patiently(question));
+    return hasKeys(this.#deps, (question) => this.#patiently(question));
   }
 
   async hasFunctions(): Promise<boolean> {
-    const { cluster, call } = this.#means;
+    const { cluster, call } = this.#deps;
     const libraries = await this.#patiently(() =>
       cluster.command(['FUNCTION', 'LIST'], { ...call, purpose: 'read' }),
     );
@@ -253,7 +253,7 @@ export class Target {
   }
 
   #send(words: Words): Promise<Reply> {
-    const { cluster, call } = this.#means;
+    const { cluster, call } = this.#deps;
     // What is idempotent may be sent again like a read.
     return cluster.command(['PIAZZA', ...words], { ...call, database: 0, purpose: 'read' });
   }
@@ -262,7 +262,7 @@ export class Target {
     attempt: () => Promise<T>,
     mayPass: (error: PiazzaError) => boolean | Promise<boolean> = isPassing,
   ): Promise<T> {
-    const { world, call } = this.#means;
+    const { world, call } = this.#deps;
     for (const until = world.monotonicMs() + PATIENCE_MS; ; await world.sleep(PAUSE_MS, call.signal)) {
       try {
         return await attempt();

@@ -6,7 +6,7 @@ import type { Key } from '../../common/ids.ts';
 import { addAll } from '../../common/util/add-to.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
-import { type Difference, type Means, Sides } from './sides.ts';
+import { type Difference, type SidesDeps, Sides } from './sides.ts';
 
 /** More suspects are judged before the scan goes on. Each judgement waits for the move. */
 const [SUSPECTS_MAX, SUSPECT_BYTES_MAX] = [10_000, 16 << 20];
@@ -26,7 +26,7 @@ export interface Outcome {
   readonly libraries: readonly string[] | undefined;
 }
 
-export interface ComparisonOptions extends Means {
+export interface ComparisonOptions extends SidesDeps {
   readonly isSkipped: IsSkipped;
   readonly onProgress: (keys: number, share: number) => void;
 }

@@ -31,7 +31,7 @@ export interface Verdict {
   readonly changing: readonly Key[];
 }
 
-export interface Means {
+export interface SidesDeps {
   readonly here: Store;
   readonly there: Store;
   readonly wallMs: () => number;
@@ -45,10 +45,10 @@ interface Suspect extends Pair {
 }
 
 export class Sides {
-  readonly #means: Means;
+  readonly #deps: SidesDeps;
 
-  constructor(means: Means) {
-    this.#means = means;
+  constructor(deps: SidesDeps) {
+    this.#deps = deps;
   }
 
   /** The keys that are not equal at one reading. */
@@ -72,7 +72,7 @@ export class Sides {
 
   /** One line for each function library that differs. Undefined: a side does not show its libraries. */
   async libraries(): Promise<readonly string[] | undefined> {
-    const { here, there, catchUp } = this.#means;
+    const { here, there, catchUp } = this.#deps;
     const read = async (): Promise<readonly string[] | undefined> => {
       const [ours, theirs] = await Promise.all([here.libraries(), there.libraries()]);
       return ours && theirs && libraryDifferences(ours, theirs);
@@ -84,11 +84,11 @@ export class Sides {
   }
 
   #differenceOf(pair: Pair): string | undefined {
-    return differenceOf(pair, sendsDurations(this.#means.there.version));
+    return differenceOf(pair, sendsDurations(this.#deps.there.version));
   }
 
   async #readTwice(database: number, keys: readonly Key[]) {
-    const { here, there, catchUp, signal } = this.#means;
+    const { here, there, catchUp, signal } = this.#deps;
     const watched = KeyMap.of(keys);
     const touched = new KeyMap<true>();
     const changed = (key: Key): void => {
@@ -110,10 +110,10 @@ export class Sides {
   async #unequal(database: number, keys: readonly Key[]): Promise<readonly Suspect[]> {
     const suspects: Suspect[] = [];
     for (const batch of batchesOf(keys)) {
-      const nowMs = this.#means.wallMs();
+      const nowMs = this.#deps.wallMs();
       const [ours, theirs] = await Promise.all([
-        this.#digests(this.#means.here, database, batch, nowMs),
-        this.#digests(this.#means.there, database, batch, nowMs),
+        this.#digests(this.#deps.here, database, batch, nowMs),
+        this.#digests(this.#deps.there, database, batch, nowMs),
       ]);
       for (const key of batch) {
         const suspect = { key, here: ours.get(key), there: theirs.get(key) };
@@ -128,7 +128,7 @@ export class Sides {
     const digests = new KeyMap<Digest>();
     const database = await store.database(number);
     if (database === undefined) return digests;
-    for await (const group of valuesOf(database, keys, this.#means.wallMs))
+    for await (const group of valuesOf(database, keys, this.#deps.wallMs))
       for (const { key, value } of group) {
         const digest = value && (await digestOf(value, nowMs));
         if (digest?.isThere === true) digests.set(key, digest);

@@ -25,7 +25,7 @@ export interface Made {
   readonly bytes: number;
 }
 
-export interface OutputMeans {
+export interface OutputDeps {
   readonly onWritten: () => Promise<void>;
   readonly complain: (line: string) => void;
 }
@@ -37,7 +37,7 @@ interface Mark extends Made {
 
 export class BackupOutput implements RecordSink {
   readonly #sink: Sink;
-  readonly #means: OutputMeans;
+  readonly #deps: OutputDeps;
   /** The value whose parts are coming. */
   #large: { readonly writer: PartsWriter; readonly parts: KeptParts } | undefined;
   #writer: DumpWriter;
@@ -52,11 +52,11 @@ export class BackupOutput implements RecordSink {
    * `begin` makes what comes before the keys. It is held with the first of them, so a backup that fails at once writes nothing.
    * `family`: who is to load it. A pipe cannot name a later format afterwards, so it then gets the latest from the start.
    */
-  constructor(sink: Sink, begin: (writer: DumpWriter) => Buffer, means: OutputMeans, family?: Family) {
+  constructor(sink: Sink, begin: (writer: DumpWriter) => Buffer, deps: OutputDeps, family?: Family) {
     const isFinal = family !== undefined && sink.overwrite === undefined;
     this.#writer = new DumpWriter(family, isFinal ? LATEST[family] : undefined);
     this.#sink = sink;
-    this.#means = means;
+    this.#deps = deps;
     this.#hold(begin(this.#writer));
     this.#mark = this.#here();
   }
@@ -119,7 +119,7 @@ export class BackupOutput implements RecordSink {
 
   async #addPart(record: KeyRecord): Promise<void> {
     const dump = this.#writer;
-    this.#large ??= { writer: dump.partsWriterOf(record), parts: new KeptParts(this.#means.complain) };
+    this.#large ??= { writer: dump.partsWriterOf(record), parts: new KeptParts(this.#deps.complain) };
     const { writer, parts } = this.#large;
     writer.measure(record.value);
     await parts.add(record.value);
@@ -151,7 +151,7 @@ export class BackupOutput implements RecordSink {
     for (const part of this.#held.splice(0)) {
       for (let at = 0; at < part.length; at += SLICE_BYTES) {
         await this.#sink.write(part.subarray(at, at + SLICE_BYTES));
-        await this.#means.onWritten();
+        await this.#deps.onWritten();
       }
     }
     this.#written = this.#bytes;

@@ -5,7 +5,7 @@ import { sampleDifferences, type SampleOptions } from '../compare/sample.ts';
 import { moveError } from '../move-error.ts';
 import { endMove } from '../move/commit.ts';
 import type { Mover, Plan } from '../move/plan.ts';
-import { type Outcome, supervise, type Surroundings } from '../move/supervisor.ts';
+import { type Outcome, supervise, type SupervisorDeps } from '../move/supervisor.ts';
 import { firstOf, unlessAborted, withSignal } from '../tasks.ts';
 import { scanMoverIn } from '../scan/movers.ts';
 import type { Endpoint, Server } from '../remote/server.ts';
@@ -21,7 +21,7 @@ import { CountWitness, StreamWitness, type Witness } from './witnesses.ts';
 const COMMIT_MS_MAX = 10_000;
 const LISTEN_STEP_MS = 1_000;
 
-export interface AttemptMeans extends Surroundings {
+export interface AttemptDeps extends SupervisorDeps {
   readonly spool: Spool;
   readonly endpoint: Endpoint;
   readonly sources: Sources;
@@ -40,17 +40,17 @@ interface Way {
 export class Attempt {
   /** Whether it came as far as to follow the source. */
   hasFollowed = false;
-  readonly #means: AttemptMeans;
+  readonly #deps: AttemptDeps;
   #isCutOver = false;
   #lateWrites = 0;
 
-  constructor(means: AttemptMeans) {
-    this.#means = means;
+  constructor(deps: AttemptDeps) {
+    this.#deps = deps;
   }
 
   /** `isNew`: nothing was copied under this id. @throws RestartError, or a PiazzaError if it cannot go on. */
   async run(isNew: boolean): Promise<Outcome> {
-    const { spool, reporter } = this.#means;
+    const { spool, reporter } = this.#deps;
     let outcome: Outcome = 'cut-over';
     try {
       outcome = await (spool.record.by === 'scan' ? this.#byScan() : this.#byPsync(isNew));
@@ -67,7 +67,7 @@ export class Attempt {
   }
 
   async #byPsync(isNew: boolean): Promise<Outcome> {
-    const { context, sources, spool, reporter } = this.#means;
+    const { context, sources, spool, reporter } = this.#deps;
     const { signal } = context.call;
     sources.expectSlots(spool.record.slots);
     const replica = await unlessAborted(
@@ -92,11 +92,11 @@ export class Attempt {
   }
 
   async #byScan(): Promise<Outcome> {
-    const { context, endpoint, spool, reporter } = this.#means;
+    const { context, endpoint, spool, reporter } = this.#deps;
     const { id: moveId, skip } = spool.record;
     const mover = scanMoverIn(context, { from: endpoint, moveId, skip, say: reporter.say });
     // Slots may move during a scan, so the masters are looked for anew.
-    let { sources } = this.#means;
+    let { sources } = this.#deps;
     const masters = async (): Promise<readonly Server[]> => {
       const now = await Sources.open(endpoint, context.call);
       if (namesOf(now) !== namesOf(sources)) {
@@ -111,18 +111,18 @@ export class Attempt {
         context.call.signal,
       );
     } finally {
-      if (sources !== this.#means.sources) sources.close();
+      if (sources !== this.#deps.sources) sources.close();
     }
   }
 
   async #supervise(way: Way, signal: AbortSignal): Promise<Outcome> {
-    const { context, endpoint, spool, reporter, orders } = this.#means;
+    const { context, endpoint, spool, reporter, orders } = this.#deps;
     const fence = new SourceFence(
       { endpoint, spool, world: context.world, say: reporter.say },
       () => way.masters(),
       way.witness,
     );
-    const outcome = await supervise(this.#planOf(way, fence), this.#means, signal).finally(() => {
+    const outcome = await supervise(this.#planOf(way, fence), this.#deps, signal).finally(() => {
       this.hasFollowed = way.mover.progress.phase === 'following';
     });
     if (outcome !== 'cut-over') return outcome;
@@ -134,7 +134,7 @@ export class Attempt {
   }
 
   #planOf({ mover }: Way, fence: SourceFence): Plan {
-    const { context, endpoint, spool } = this.#means;
+    const { context, endpoint, spool } = this.#deps;
     const { id, skip } = spool.record;
     return {
       mover,
@@ -158,7 +158,7 @@ export class Attempt {
   }
 
   async #listen(fence: SourceFence, signal: AbortSignal): Promise<void> {
-    const { context, reporter, listenMs } = this.#means;
+    const { context, reporter, listenMs } = this.#deps;
     const { world } = context;
     const doubts = new Set<string>();
     if (listenMs > 0)

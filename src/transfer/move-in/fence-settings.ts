@@ -17,7 +17,7 @@ export const FENCED = { minReplicas: 1_000, maxLag: 10 };
 const LIFT_TRIES_MAX = 4;
 const LIFT_PAUSE_MS = 500;
 
-export interface FenceMeans {
+export interface FenceDeps {
   /** For the log-in. */
   readonly endpoint: Endpoint;
   readonly spool: Pick<Spool, 'record' | 'update'>;
@@ -26,12 +26,12 @@ export interface FenceMeans {
 }
 
 /** Puts back all settings that are kept, over these connections if they are open. What it cannot put back stays kept, and is said. */
-export async function liftFences(means: FenceMeans, open: readonly Server[] = []): Promise<void> {
-  const { spool, say } = means;
+export async function liftFences(deps: FenceDeps, open: readonly Server[] = []): Promise<void> {
+  const { spool, say } = deps;
   const lift = async (own: FenceRecord): Promise<readonly FenceRecord[]> => {
     const known = open.find(({ name }) => name === formatAddress(own));
     try {
-      await putBack(own, known, means);
+      await putBack(own, known, deps);
       return [];
     } catch (error) {
       if (!(error instanceof PiazzaError)) throw error;
@@ -53,7 +53,7 @@ export async function liftFences(means: FenceMeans, open: readonly Server[] = []
 async function putBack(
   own: FenceRecord,
   known: Server | undefined,
-  { endpoint, world }: FenceMeans,
+  { endpoint, world }: FenceDeps,
 ): Promise<void> {
   // No interrupt ends this.
   const { signal } = new AbortController();

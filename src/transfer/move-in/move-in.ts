@@ -10,7 +10,7 @@ import { findingText, hasObstacle } from '../check/finding.ts';
 import { newMoveId, Target } from '../cluster/target.ts';
 import { moveError } from '../move-error.ts';
 import type { OrderOptions } from '../move/orders.ts';
-import type { Outcome, Surroundings } from '../move/supervisor.ts';
+import type { Outcome, SupervisorDeps } from '../move/supervisor.ts';
 import { withSignal } from '../tasks.ts';
 import type { Endpoint } from '../remote/server.ts';
 import { Sources, withoutAnswer } from '../remote/sources.ts';
@@ -54,19 +54,19 @@ export function reportDone(
 }
 
 export class MoveIn {
-  readonly #around: Surroundings;
+  readonly #deps: SupervisorDeps;
   readonly #spool: Spool;
   readonly #options: MoveInOptions;
 
-  constructor(around: Surroundings, spool: Spool, options: MoveInOptions) {
-    this.#around = around;
+  constructor(deps: SupervisorDeps, spool: Spool, options: MoveInOptions) {
+    this.#deps = deps;
     this.#spool = spool;
     this.#options = options;
   }
 
   /** Returns false if it was interrupted. */
   async run(): Promise<boolean> {
-    const [{ context, reporter }, spool, { order }] = [this.#around, this.#spool, this.#options];
+    const [{ context, reporter }, spool, { order }] = [this.#deps, this.#spool, this.#options];
     if (spool.hasMove && (await this.#recover())) {
       await deleteSources(spool);
       await spool.update({ stage: 'done' });
@@ -80,7 +80,7 @@ export class MoveIn {
 
   /** After a process that died in a cut-over: returns whether that was committed, and otherwise lifts its fence. */
   async #recover(): Promise<boolean> {
-    const [{ context, reporter }, spool] = [this.#around, this.#spool];
+    const [{ context, reporter }, spool] = [this.#deps, this.#spool];
     const { id, fences, from } = spool.record;
     const stateAt = async (signal: AbortSignal): Promise<Move | undefined> =>
       (await Target.open(withSignal(context, signal))).state();
@@ -100,7 +100,7 @@ export class MoveIn {
   }
 
   async #move(): Promise<Outcome> {
-    const [{ context }, spool] = [this.#around, this.#spool];
+    const [{ context }, spool] = [this.#deps, this.#spool];
     const { endpoint, access } = await this.#options.source(spool.hasMove ? spool.record.from : undefined);
     const sources = await Sources.open(endpoint, context.call);
     try {
@@ -113,7 +113,7 @@ export class MoveIn {
   }
 
   async #start(target: Target, sources: Sources, from: Access): Promise<void> {
-    const [{ context, reporter }, spool, { by, skip = [] }] = [this.#around, this.#spool, this.#options];
+    const [{ context, reporter }, spool, { by, skip = [] }] = [this.#deps, this.#spool, this.#options];
     const findings = await findingsAbout(
       sources,
       { skip, dir: by === 'scan' ? undefined : spool.dir },
@@ -146,7 +146,7 @@ export class MoveIn {
     for (let restarts = 0; ; restarts += 1) {
       const isNew = spool.record.stage === 'beginning';
       await this.#enter(target);
-      const attempt = new Attempt({ ...this.#around, spool, endpoint, sources, listenMs });
+      const attempt = new Attempt({ ...this.#deps, spool, endpoint, sources, listenMs });
       try {
         this.#expectSameOptions();
         return await attempt.run(isNew);
@@ -178,7 +178,7 @@ export class MoveIn {
   }
 
   async #restart({ message, needsScan }: RestartError, restarts: number, { slots }: Sources): Promise<void> {
-    const [{ say }, spool] = [this.#around.reporter, this.#spool];
+    const [{ say }, spool] = [this.#deps.reporter, this.#spool];
     const { record } = spool;
     const { by = record.by, skip = record.skip } = this.#options;
     if (needsScan && by === 'psync') throw moveError(`${message}; --by scan does without it`);

@@ -33,7 +33,7 @@ const REFUSALS_MAX = 32;
 
 const PHASES = ['receiving', 'checking', 'copying', 'following'] as const;
 
-export interface ReplicaMeans {
+export interface ReplicaDeps {
   readonly context: Context;
   readonly sources: Sources;
   readonly spool: Spool;
@@ -53,7 +53,7 @@ export interface Feed {
 
 export class Replica implements Mover {
   readonly feeds: readonly Feed[];
-  readonly #means: ReplicaMeans;
+  readonly #deps: ReplicaDeps;
   readonly #record: MoveRecord;
   readonly #commits = new Changes();
   /** Why Piazza has refused a command, by its name. */
@@ -62,8 +62,8 @@ export class Replica implements Mover {
   #hasBadDump = false;
 
   /** `isNew`: no earlier start has asked for a dump in this move. */
-  static async open(means: ReplicaMeans, record: MoveRecord, isNew: boolean): Promise<Replica> {
-    const { context, sources, spool, say } = means;
+  static async open(deps: ReplicaDeps, record: MoveRecord, isNew: boolean): Promise<Replica> {
+    const { context, sources, spool, say } = deps;
     const [{ world }, target] = [context, await Target.open(context)];
     const feedOf = async (source: Source, index: number): Promise<Feed> => {
       const server = await source.server();
@@ -83,18 +83,18 @@ export class Replica implements Mover {
         keysInAll: keysInAll(await keyspaceOf(server)),
       };
     };
-    return new Replica(means, record, await Promise.all(sources.all.map(feedOf)));
+    return new Replica(deps, record, await Promise.all(sources.all.map(feedOf)));
   }
 
-  private constructor(means: ReplicaMeans, record: MoveRecord, feeds: readonly Feed[]) {
-    this.#means = means;
+  private constructor(deps: ReplicaDeps, record: MoveRecord, feeds: readonly Feed[]) {
+    this.#deps = deps;
     this.#record = record;
     this.feeds = feeds;
   }
 
   /** That of the slowest source. One that has left a phase behind counts with all its keys. */
   get progress(): MoveProgress {
-    const nowMs = this.#means.context.world.monotonicMs();
+    const nowMs = this.#deps.context.world.monotonicMs();
     const phase = PHASES.find((one) => this.feeds.some((feed) => phaseOf(feed) === one)) ?? 'following';
     const sum = (count: (feed: Feed) => number): number =>
       this.feeds.reduce((all, feed) => all + count(feed), 0);
@@ -161,7 +161,7 @@ export class Replica implements Mover {
     const { link } = feed;
     const spool = await link.untilSpool(signal);
     if (spool === undefined) return;
-    const { context, say } = this.#means;
+    const { context, say } = this.#deps;
     const moveId = this.#record.id;
     const index = this.feeds.indexOf(feed);
     const replicationId = (): string => spool.replicationId;
@@ -188,11 +188,11 @@ export class Replica implements Mover {
   #onRefusal(name: string, why: string): void {
     if (this.#refusals.has(name) || this.#refusals.size >= REFUSALS_MAX) return;
     this.#refusals.set(name, why);
-    this.#means.say(`copying keys from the source, since ${why}`);
+    this.#deps.say(`copying keys from the source, since ${why}`);
   }
 
   async #watch(feed: Feed, signal: AbortSignal): Promise<void> {
-    const { context, sources } = this.#means;
+    const { context, sources } = this.#deps;
     for (let round = 1; !signal.aborted; round += 1) {
       const askedMs = context.world.monotonicMs();
       const offset = await unlessAborted(offsetOf(feed), signal).catch(withoutAnswer);

@@ -17,7 +17,7 @@ import { valuesOf } from '../remote/values.ts';
 
 const PAUSE_MS = 200;
 
-export interface CopierMeans {
+export interface CopierDeps {
   readonly context: Context;
   readonly source: Source;
   readonly moveId: string;
@@ -34,18 +34,18 @@ interface Connections {
 }
 
 export class SourceCopier implements KeyCopier {
-  readonly #means: CopierMeans;
+  readonly #deps: CopierDeps;
   /** Opened for the first copy, and again after an error. */
   #connections: Connections | undefined;
   #closing: AbortController | undefined;
 
-  constructor(means: CopierMeans) {
-    this.#means = means;
+  constructor(deps: CopierDeps) {
+    this.#deps = deps;
   }
 
   keysOf(args: readonly Buffer[], signal: AbortSignal): Promise<readonly Key[]> {
     return this.#repeat(signal, async () => {
-      const server = await this.#means.source.server();
+      const server = await this.#deps.source.server();
       const reply = await server.ask(['COMMAND', 'GETKEYS', ...args]);
       if (reply instanceof Failure && !/^(ERR|NOPERM)/.test(reply.text))
         throw refusalOf(server.endpoint, 'COMMAND GETKEYS', reply.text);
@@ -67,7 +67,7 @@ export class SourceCopier implements KeyCopier {
 
   /** A replica hides a key by its own clock, although its master may just have prolonged it. So the master is read. */
   async #open(outer: AbortSignal): Promise<Connections> {
-    const { context, source, moveId, index } = this.#means;
+    const { context, source, moveId, index } = this.#deps;
     const { signal } = (this.#closing = controllerWithin(outer));
     const from = await Store.open([(await source.master()).endpoint], signal);
     const target = await Target.open(withSignal(context, signal));
@@ -82,12 +82,12 @@ export class SourceCopier implements KeyCopier {
         number,
         keys.map((name) => ({ key: name, value: undefined })),
       );
-    for await (const group of valuesOf(database, keys, () => this.#means.context.world.wallMs()))
+    for await (const group of valuesOf(database, keys, () => this.#deps.context.world.wallMs()))
       await to.write(number, group);
   }
 
   async #offsetAt({ from }: Connections): Promise<number> {
-    const { source, replicationId } = this.#means;
+    const { source, replicationId } = this.#deps;
     const server = from.main.servers.find(({ name }) => name === source.name) ?? from.main.first;
     const { id, offset } = replicationIn(await server.info('replication'), server.name);
     if (id !== replicationId())
@@ -97,7 +97,7 @@ export class SourceCopier implements KeyCopier {
 
   /** A server closes connections that were idle, so the first failure is not said. */
   async #repeat<Result>(signal: AbortSignal, attempt: () => Promise<Result>): Promise<Result> {
-    const { context, say } = this.#means;
+    const { context, say } = this.#deps;
     for (let failures = 0; !signal.aborted; failures += 1) {
       try {
         return await unlessAborted(attempt(), signal);

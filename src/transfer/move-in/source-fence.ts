@@ -18,7 +18,7 @@ import type { FenceRecord } from '../spool/records.ts';
 import {
   change,
   FENCED,
-  type FenceMeans,
+  type FenceDeps,
   liftFences,
   MIN_REPLICAS,
   refusesWrites,
@@ -34,7 +34,7 @@ const STILL_MS = 1_000;
 type Raising = 'fenced' | 'unchanged' | 'unknown';
 
 export class SourceFence implements Fence {
-  readonly #means: FenceMeans;
+  readonly #deps: FenceDeps;
   readonly #find: () => Promise<readonly Server[]>;
   readonly #witness: Witness;
   #masters: readonly Server[] = [];
@@ -47,8 +47,8 @@ export class SourceFence implements Fence {
   #watched = Promise.resolve();
 
   /** `find` gives the masters, and rejects if the move does not fit them any more. */
-  constructor(means: FenceMeans, find: () => Promise<readonly Server[]>, witness: Witness) {
-    this.#means = means;
+  constructor(deps: FenceDeps, find: () => Promise<readonly Server[]>, witness: Witness) {
+    this.#deps = deps;
     this.#find = find;
     this.#witness = witness;
   }
@@ -59,7 +59,7 @@ export class SourceFence implements Fence {
   }
 
   async prepare(options: CutOverOptions, signal: AbortSignal): Promise<void> {
-    const { spool, say } = this.#means;
+    const { spool, say } = this.#deps;
     this.#options = options;
     this.#masters = await unlessAborted(this.#find(), signal);
     const unknown = this.#masters.filter((server) => this.#recordOf(server) === undefined);
@@ -89,7 +89,7 @@ export class SourceFence implements Fence {
     if (open !== undefined && this.#options?.areWritersStopped !== true) throw cannotFence(open);
     if (signal.aborted) return;
     await this.#witness.begin(this.#masters);
-    if (!this.#isFenced) this.#watched = this.#means.world.sleep(STILL_MS, signal);
+    if (!this.#isFenced) this.#watched = this.#deps.world.sleep(STILL_MS, signal);
   }
 
   async verify(signal: AbortSignal): Promise<void> {
@@ -103,7 +103,7 @@ export class SourceFence implements Fence {
 
   /** To be called between `verify` and the commit. */
   async recordOutcome(): Promise<void> {
-    const { spool } = this.#means;
+    const { spool } = this.#deps;
     const fences = spool.record.fences.filter(
       (own) => this.#raisings.get(formatAddress(own)) !== 'unchanged',
     );
@@ -119,10 +119,7 @@ export class SourceFence implements Fence {
 
   async lift(): Promise<void> {
     this.#witness.end();
-    await liftFences(this.#means, [
-      ...this.#masters,
-      ...this.#replicas.flatMap(({ server }) => server ?? []),
-    ]);
+    await liftFences(this.#deps, [...this.#masters, ...this.#replicas.flatMap(({ server }) => server ?? [])]);
   }
 
   /** It sends before it waits, so that a `lift` on the same connection comes later. */
@@ -152,11 +149,11 @@ export class SourceFence implements Fence {
       throw moveError(
         `${unwatched}; if you are sure that they stand still, say --writers-stopped --unverified`,
       );
-    this.#means.say(unwatched);
+    this.#deps.say(unwatched);
   }
 
   #recordOf({ name }: { readonly name: string }): FenceRecord | undefined {
-    return this.#means.spool.record.fences.find((record) => formatAddress(record) === name);
+    return this.#deps.spool.record.fences.find((record) => formatAddress(record) === name);
   }
 }
 

@@ -15,7 +15,7 @@ import { newMoveId, Target } from '../cluster/target.ts';
 import { moveError } from '../move-error.ts';
 import { endMove } from '../move/commit.ts';
 import type { OrderOptions } from '../move/orders.ts';
-import { type Outcome, supervise, type Surroundings } from '../move/supervisor.ts';
+import { type Outcome, supervise, type SupervisorDeps } from '../move/supervisor.ts';
 import { withSignal } from '../tasks.ts';
 import { scanMoverOut } from '../scan/movers.ts';
 import { type Endpoint, Server, tlsOf } from '../remote/server.ts';
@@ -55,19 +55,19 @@ export async function liftAnyFence(context: Context, say: (line: string) => void
 }
 
 export class MoveOut {
-  readonly #around: Surroundings;
+  readonly #deps: SupervisorDeps;
   readonly #directory: OutDirectory;
   readonly #options: MoveOutOptions;
 
-  constructor(around: Surroundings, directory: OutDirectory, options: MoveOutOptions) {
-    this.#around = around;
+  constructor(deps: SupervisorDeps, directory: OutDirectory, options: MoveOutOptions) {
+    this.#deps = deps;
     this.#directory = directory;
     this.#options = options;
   }
 
   /** Returns false if it was interrupted. */
   async run(): Promise<boolean> {
-    const [{ context, reporter }, directory] = [this.#around, this.#directory];
+    const [{ context, reporter }, directory] = [this.#deps, this.#directory];
     const { endpoint, access } = await this.#options.target(
       directory.hasMove ? directory.record.to : undefined,
     );
@@ -91,7 +91,7 @@ export class MoveOut {
   }
 
   async #start(endpoint: Endpoint, to: Access): Promise<void> {
-    const [{ context, reporter }, { skip = [] }] = [this.#around, this.#options];
+    const [{ context, reporter }, { skip = [] }] = [this.#deps, this.#options];
     const findings = await checkMoveOut(context, endpoint, skip);
     for (const finding of findings) reporter.say(findingText(finding));
     if (hasObstacle(findings)) throw moveError('the move has not begun: remove each obstacle first');
@@ -108,7 +108,7 @@ export class MoveOut {
 
   /** Only the first start checks that the target is empty, and each deletes there what the source lacks. */
   async #resume(to: Access): Promise<void> {
-    const [directory, { addresses }] = [this.#directory, this.#around.context.target];
+    const [directory, { addresses }] = [this.#directory, this.#deps.context.target];
     const { record, dir } = directory;
     const { skip = record.skip } = this.#options;
     const addressOf = ({ url }: Access): string => url.replace(/^.*[/@]/, '');
@@ -133,12 +133,12 @@ export class MoveOut {
       return true;
     }
     await fence.liftKept();
-    this.#around.reporter.say('a cut-over was not finished: the source takes writes again');
+    this.#deps.reporter.say('a cut-over was not finished: the source takes writes again');
     return false;
   }
 
   async #move(to: Endpoint, fence: ClusterFence, piazza: Context | undefined): Promise<Outcome> {
-    const [{ context, reporter }, directory] = [this.#around, this.#directory];
+    const [{ context, reporter }, directory] = [this.#deps, this.#directory];
     const { id, skip } = directory.record;
     if (piazza !== undefined) await (await Target.open(piazza)).begin(id);
     const fenceId = (): string | undefined => fence.raisedId;
@@ -154,7 +154,7 @@ export class MoveOut {
       });
     const commit = (): Promise<void> =>
       piazza === undefined ? directory.update({ isCutOver: true }) : endMove(piazza, id, COMMIT_MS_MAX);
-    const outcome = await supervise({ mover, fence, differences, commit }, this.#around, context.call.signal);
+    const outcome = await supervise({ mover, fence, differences, commit }, this.#deps, context.call.signal);
     if (outcome === 'cut-over' && piazza !== undefined) await directory.update({ isCutOver: true });
     return outcome;
   }
@@ -169,7 +169,7 @@ export class MoveOut {
     if (state?.id === id) await target?.giveUp(id);
     await this.#directory.deleteRecord();
     const copy = target === undefined ? `stays at ${formatAddress(endpoint)}` : 'is deleted';
-    this.#around.reporter.say(`given up: what was copied ${copy}, and the source is as it was`);
+    this.#deps.reporter.say(`given up: what was copied ${copy}, and the source is as it was`);
   }
 }
 

@@ -19,16 +19,16 @@ const LOOK_MS = 50;
 /** Of the pause, so much is left for the commit, or for lifting the fence. */
 const COMMIT_SHARE = 0.15;
 
-export interface CutOverMeans {
+export interface CutOverDeps {
   readonly world: Pick<World, 'monotonicMs' | 'sleep'>;
   readonly say: Reporter['say'];
   readonly signal: AbortSignal;
 }
 
 /** Returns how long writers were held. */
-export async function cutOver(plan: Plan, options: CutOverOptions, means: CutOverMeans): Promise<number> {
-  const { world, signal } = means;
-  await untilCaughtUp(plan.mover, options, means);
+export async function cutOver(plan: Plan, options: CutOverOptions, deps: CutOverDeps): Promise<number> {
+  const { world, signal } = deps;
+  await untilCaughtUp(plan.mover, options, deps);
   const pause = controllerWithin(signal);
   try {
     await plan.fence.prepare(options, signal);
@@ -67,7 +67,7 @@ async function copyRest(plan: Plan, signal: AbortSignal): Promise<void> {
 async function untilCaughtUp(
   mover: Mover,
   options: CutOverOptions,
-  { world, say, signal }: CutOverMeans,
+  { world, say, signal }: CutOverDeps,
 ): Promise<void> {
   const line = (): string => progressLine(mover.progress, undefined, percentText);
   let best = { phase: '', left: Infinity, atMs: 0 };

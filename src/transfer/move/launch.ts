@@ -7,7 +7,7 @@ import { moveError } from '../move-error.ts';
 import { MoveDirectory, type RecordFile } from '../spool/move-directory.ts';
 import { Orders, sendOrder, type OrderOptions } from './orders.ts';
 import { Reporter } from './reporter.ts';
-import type { Surroundings } from './supervisor.ts';
+import type { SupervisorDeps } from './supervisor.ts';
 
 export interface Launch<Record> {
   readonly dir: string;
@@ -16,7 +16,7 @@ export interface Launch<Record> {
   /** The complaint if another process has the directory, and there is no order for it. */
   readonly running: string;
   /** Returns false if it was interrupted. */
-  run(around: Surroundings, directory: MoveDirectory<Record>): Promise<boolean>;
+  run(deps: SupervisorDeps, directory: MoveDirectory<Record>): Promise<boolean>;
 }
 
 /** Runs the move, or sends the order to the process that runs it. */

@@ -10,7 +10,7 @@ import type { Plan } from './plan.ts';
 import type { Reporter } from './reporter.ts';
 import { controllerWithin, firstOf } from '../tasks.ts';
 
-export interface Surroundings {
+export interface SupervisorDeps {
   readonly context: Context;
   readonly reporter: Reporter;
   readonly orders: Orders;
@@ -23,15 +23,15 @@ export type Outcome = 'cut-over' | 'give-up' | 'interrupted';
  * Rejects if the mover cannot go on, the outcome of a cut-over is unknown, or one fails that this process was started for. The mover
  * has stopped by then.
  */
-export async function supervise(plan: Plan, around: Surroundings, signal: AbortSignal): Promise<Outcome> {
+export async function supervise(plan: Plan, deps: SupervisorDeps, signal: AbortSignal): Promise<Outcome> {
   const { mover } = plan;
   const end: { outcome: Outcome | UnknownCommitError } = { outcome: 'interrupted' };
   try {
     await firstOf(signal, [
       (stop) => mover.run(stop),
-      (stop) => around.reporter.follow(mover, stop),
-      (stop) => serveBarriers(around.context, () => mover.catchUp(), stop),
-      async (stop) => void (end.outcome = await serveOrders(plan, around, stop)),
+      (stop) => deps.reporter.follow(mover, stop),
+      (stop) => serveBarriers(deps.context, () => mover.catchUp(), stop),
+      async (stop) => void (end.outcome = await serveOrders(plan, deps, stop)),
     ]);
   } catch (error) {
     // What the mover sends after the commit is refused.
@@ -45,7 +45,7 @@ export async function supervise(plan: Plan, around: Surroundings, signal: AbortS
 /** An order that the signal interrupts stays, so that a move which begins anew goes on with it. */
 async function serveOrders(
   plan: Plan,
-  { context, reporter, orders }: Surroundings,
+  { context, reporter, orders }: SupervisorDeps,
   signal: AbortSignal,
 ): Promise<Outcome | UnknownCommitError> {
   const { say } = reporter;

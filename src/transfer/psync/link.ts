@@ -34,7 +34,7 @@ const VERSION = ['REPLCONF', 'version', '9.1.0'];
 const PASSING =
   /^(?:LOADING|BUSY|NOMASTERLINK|MASTERDOWN|TRYAGAIN)\b|^ERR (?:max number of clients|Can't SYNC|BGSAVE|Unable to perform|Replication not)/;
 
-export interface LinkMeans {
+export interface LinkDeps {
   /** Its endpoint changes with a failover in a Redis Cluster. */
   readonly source: { readonly endpoint: Endpoint };
   /** For the spool. */
@@ -46,7 +46,7 @@ export interface LinkMeans {
 }
 
 export class Link {
-  readonly #means: LinkMeans;
+  readonly #deps: LinkDeps;
   #spool: SourceSpool | undefined;
   /** From when the source takes acknowledgements. */
   #online: ReplicaSocket | undefined;
@@ -55,8 +55,8 @@ export class Link {
   readonly #changes = new Changes();
 
   /** `spool`: what an earlier start has left. */
-  constructor(means: LinkMeans, spool: SourceSpool | undefined) {
-    this.#means = means;
+  constructor(deps: LinkDeps, spool: SourceSpool | undefined) {
+    this.#deps = deps;
     this.#spool = spool;
   }
 
@@ -78,7 +78,7 @@ export class Link {
   /** Resolves when the signal aborts. @throws RestartError, or a PiazzaError if it cannot go on. */
   async run(signal: AbortSignal): Promise<void> {
     try {
-      for (; !signal.aborted; await this.#means.world.sleep(REDIAL_MS, signal))
+      for (; !signal.aborted; await this.#deps.world.sleep(REDIAL_MS, signal))
         await this.#connect(signal).catch((error: unknown) => this.#onEnd(error, signal));
     } finally {
       await this.#spool?.close();
@@ -89,13 +89,13 @@ export class Link {
     if (signal.aborted && error instanceof PiazzaError) return;
     if (!(error instanceof ConnectionError)) throw error;
     if (this.#spool?.hasWholeDump === false) throw new RestartError(`the dump broke off (${error.message})`);
-    if (!this.#isBroken) this.#means.say(`no link to ${error.message}; trying again`);
+    if (!this.#isBroken) this.#deps.say(`no link to ${error.message}; trying again`);
     this.#isBroken = true;
   }
 
   /** Ends only with an error. */
   async #connect(signal: AbortSignal): Promise<void> {
-    const { source } = this.#means;
+    const { source } = this.#deps;
     const socket = new ReplicaSocket(source.endpoint, signal);
     const timer = setInterval(() => {
       if (source.endpoint === socket.endpoint) this.acknowledge(this.#committed);
@@ -103,7 +103,7 @@ export class Link {
     }, ACK_MS);
     try {
       const spool = await this.#handshake(socket);
-      if (this.#isBroken) this.#means.say(`linked to ${formatAddress(socket.endpoint)} again`);
+      if (this.#isBroken) this.#deps.say(`linked to ${formatAddress(socket.endpoint)} again`);
       this.#isBroken = false;
       for (;;) await this.#store(await socket.next(), { socket, spool }, signal);
     } finally {
@@ -137,7 +137,7 @@ export class Link {
         `${name} cannot go on where the link broke: it was restarted, or its repl-backlog-size is too small`,
       );
     const start = { replicationId: answer.replicationId, dumpOffset: answer.offset };
-    this.#spool = await SourceSpool.create(this.#means.folder, name, start);
+    this.#spool = await SourceSpool.create(this.#deps.folder, name, start);
     this.#changes.notify();
     return this.#spool;
   }
@@ -145,7 +145,7 @@ export class Link {
   /** A spool that has lost its end gets the same bytes again, unless a failover has changed the history behind that end. */
   async #adopt(spool: SourceSpool, replicationId: string): Promise<void> {
     if (replicationId === spool.replicationId) return;
-    if (spool.end < this.#means.appliedOffset)
+    if (spool.end < this.#deps.appliedOffset)
       throw new RestartError(`the spool has lost its end, and ${spool.name} has had a failover`);
     await spool.changeReplicationId(replicationId);
   }
@@ -165,7 +165,7 @@ export class Link {
   }
 
   async #append(spool: SourceSpool, bytes: Buffer, signal: AbortSignal): Promise<void> {
-    const { world, say } = this.#means;
+    const { world, say } = this.#deps;
     for (let waitedMs = 0; ; waitedMs += ACK_MS) {
       try {
         await spool.appendStream(bytes);

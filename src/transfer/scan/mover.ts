@@ -24,7 +24,7 @@ const [PAUSE_MS_MIN, PAUSE_MS_MAX] = [100, 2_000];
 /** What a Redis answers during a failover, a restart, a long script, or while slots move. */
 const PASSING = ['MOVED', 'ASK', 'TRYAGAIN', 'CLUSTERDOWN', 'LOADING', 'BUSY', 'MASTERDOWN', 'READONLY'];
 
-export interface Means {
+export interface MoverDeps {
   readonly open: OpenEnds;
   readonly world: Pick<World, 'monotonicMs' | 'sleep'>;
   readonly isSkipped: IsSkipped;
@@ -40,7 +40,7 @@ interface Waiter {
 }
 
 export class ScanMover implements Mover {
-  readonly #means: Means;
+  readonly #deps: MoverDeps;
   readonly #backlog: Backlog;
   readonly #tally: Tally = { keys: 0, keysInAll: 0, hasRescanned: false };
   readonly #waiters: Waiter[] = [];
@@ -55,15 +55,15 @@ export class ScanMover implements Mover {
   #failures = 0;
   #end: { readonly error: unknown } | undefined;
 
-  constructor(means: Means) {
-    this.#means = means;
-    this.#backlog = means.backlog ?? new Backlog();
+  constructor(deps: MoverDeps) {
+    this.#deps = deps;
+    this.#backlog = deps.backlog ?? new Backlog();
   }
 
   get progress(): MoveProgress {
     const { keys, keysInAll } = this.#tally;
     const lagMs =
-      this.#phase === 'following' ? this.#means.world.monotonicMs() - this.#copiedUntilMs : undefined;
+      this.#phase === 'following' ? this.#deps.world.monotonicMs() - this.#copiedUntilMs : undefined;
     return { phase: this.#phase, keys, keysInAll, lagMs };
   }
 
@@ -107,14 +107,14 @@ export class ScanMover implements Mover {
     if (signal.aborted && error instanceof PiazzaError) return;
     if (!this.#hasOpened || !isPassing(error)) throw error;
     const why = error instanceof RefusedError ? `${error.code} ${error.message}` : error.message;
-    if (this.#failures === 0) this.#means.say(`${why}; both sides will be scanned again`);
+    if (this.#failures === 0) this.#deps.say(`${why}; both sides will be scanned again`);
     this.#phase = 'copying';
-    await this.#means.world.sleep(Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** this.#failures), signal);
+    await this.#deps.world.sleep(Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** this.#failures), signal);
     this.#failures += 1;
   }
 
   async #follow(signal: AbortSignal): Promise<void> {
-    const { open, world, isSkipped } = this.#means;
+    const { open, world, isSkipped } = this.#deps;
     const backlog = this.#backlog;
     backlog.miss();
     const changed = (key: Key): void => {
@@ -149,7 +149,7 @@ export class ScanMover implements Mover {
   }
 
   #sayOnce(line: string): void {
-    if (!this.#said.has(line)) this.#means.say(line);
+    if (!this.#said.has(line)) this.#deps.say(line);
     this.#said.add(line);
   }
 
@@ -160,7 +160,7 @@ export class ScanMover implements Mover {
     await source.flush(waiters.some(({ isLast }) => isLast));
     if (isScanDue()) {
       if (this.#phase === 'following')
-        this.#means.say('changes may have been missed; both sides will be scanned again');
+        this.#deps.say('changes may have been missed; both sides will be scanned again');
       this.#phase = 'copying';
       await rounds.scan();
       return false;
@@ -182,7 +182,7 @@ export class ScanMover implements Mover {
   async #restAfter(tookMs: number, signal: AbortSignal): Promise<void> {
     if (this.#waiters.length > 0 || signal.aborted) return;
     this.#rest = new AbortController();
-    await this.#means.world.sleep(Math.min(REST_MS_MAX, Math.max(REST_MS_MIN, tookMs)), this.#rest.signal);
+    await this.#deps.world.sleep(Math.min(REST_MS_MAX, Math.max(REST_MS_MIN, tookMs)), this.#rest.signal);
   }
 }
 

@@ -7,7 +7,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { type Fault, type Means, startAgain, victimOf, type World } from '../fault.ts';
+import { type Fault, type FaultDeps, startAgain, victimOf, type World } from '../fault.ts';
 import type { Server } from '../server.ts';
 
 const LIBRARY = '/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1';
@@ -17,7 +17,7 @@ const JUMPS_S = [0.3, -0.3, 5, -5, 3_600, -3_600];
 /** Two of them may drift apart by one percent. */
 const RATES = [1.004, 0.996];
 
-export const needs = ({ hasFile }: Pick<Means, 'hasFile'>): string | undefined =>
+export const needs = ({ hasFile }: Pick<FaultDeps, 'hasFile'>): string | undefined =>
   hasFile(LIBRARY) ? undefined : 'libfaketime not installed';
 
 const fileOf = ({ dir }: Pick<World, 'dir'>, id: string): string => join(dir, `clock-of-${id}`);
@@ -26,7 +26,7 @@ const fileOf = ({ dir }: Pick<World, 'dir'>, id: string): string => join(dir, `c
 export const says = (seconds: number): string => `${seconds < 0 ? '' : '+'}${seconds}\n`;
 
 /** Only the last slave and the last coordination server: the others show what happens without. */
-const jumpers = ({ slaves, coordination }: Means): readonly string[] => [
+const jumpers = ({ slaves, coordination }: FaultDeps): readonly string[] => [
   ...slaves.slice(-1),
   ...coordination.slice(-1),
 ];
@@ -67,8 +67,8 @@ export async function restarted(server: Server, environment: NodeJS.ProcessEnv):
 }
 
 /** Before they start: servers whose wall clocks are to jump while they run. */
-export function prepareClocks(world: Pick<World, 'dir' | 'servers'>, means: Means): void {
-  const ids = jumpers(means);
+export function prepareClocks(world: Pick<World, 'dir' | 'servers'>, deps: FaultDeps): void {
+  const ids = jumpers(deps);
   for (const server of world.servers.filter(({ id }) => ids.includes(id))) {
     const file = fileOf(world, server.id);
     writeFileSync(file, says(0));

@@ -38,7 +38,7 @@ const ATTACH_MS = 300;
 
 const slow: Fault = {
   shape: { name: 'disk-slow', weight: 'light', victims: 1, lastsMs: [500, 5_000] },
-  needs: (means) => missing(means, 'strace'),
+  needs: (deps) => missing(deps, 'strace'),
   strike: async (world, strike) => {
     const server = victimOf(world, strike);
     const delayMs = Math.round(DELAY_MIN_MS + strike.chance * (DELAY_MAX_MS - DELAY_MIN_MS));
@@ -50,7 +50,7 @@ const slow: Fault = {
 
 const failing: Fault = {
   shape: { name: 'disk-failing', weight: 'store', victims: 1, lastsMs: [1_000, 4_000] },
-  needs: (means) => missing(means, 'strace'),
+  needs: (deps) => missing(deps, 'strace'),
   strike: async (world, strike) => {
     const server = victimOf(world, strike);
     server.mayEnd();

@@ -1,6 +1,6 @@
 /** Servers that do not hear each other, hear in one direction only, or hear only some of what is said. */
 import { below, prng } from '../../../src/common/util/prng.ts';
-import { type Fault, type Means, missing, theSlaves, victimOf, type World } from '../fault.ts';
+import { type Fault, type FaultDeps, missing, theSlaves, victimOf, type World } from '../fault.ts';
 import { DRIVER, type Network, type Rule } from '../network.ts';
 import { type Shape, shuffled, type Strike } from '../schedule.ts';
 
@@ -9,8 +9,8 @@ const CUT_MS: Shape['lastsMs'] = [300, 6_000];
 const LOSS_MIN = 0.1;
 const LOSS_MAX = 0.3;
 
-const needs = (means: Means): string | undefined =>
-  means.noRoom ?? missing(means, 'ip', 'iptables', 'nsenter');
+const needs = (deps: FaultDeps): string | undefined =>
+  deps.noRoom ?? missing(deps, 'ip', 'iptables', 'nsenter');
 
 const networkOf = ({ network }: World): Network => {
   if (network === undefined) throw new Error('the servers have no network of their own');

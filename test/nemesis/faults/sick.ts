@@ -5,7 +5,7 @@
 import { prng } from '../../../src/common/util/prng.ts';
 import { oneOf } from '../damage.ts';
 import type { DiskKind } from '../disk.ts';
-import { type Fault, type Means, missing, startAgain, theSlaves, victimOf } from '../fault.ts';
+import { type Fault, type FaultDeps, missing, startAgain, theSlaves, victimOf } from '../fault.ts';
 import { delayFlushes } from '../flushes.ts';
 import { shuffled } from '../schedule.ts';
 import { type Sickness, SICKNESS_NAMES, sicknesses } from '../sicknesses.ts';
@@ -20,9 +20,9 @@ const START_FLUSH_STEP_MS = 200;
 const READY_MS = 30_000;
 
 const NEEDS: Readonly<Record<Sickness['takes'], Fault['needs']>> = {
-  flushes: (means) => missing(means, 'cc'),
-  'small-disk': (means) => means.noRoom ?? missing(means, 'mount', 'fallocate'),
-  network: (means) => means.noRoom ?? missing(means, 'ip', 'iptables', 'nsenter'),
+  flushes: (deps) => missing(deps, 'cc'),
+  'small-disk': (deps) => deps.noRoom ?? missing(deps, 'mount', 'fallocate'),
+  network: (deps) => deps.noRoom ?? missing(deps, 'ip', 'iptables', 'nsenter'),
 };
 
 const sick = SICKNESS_NAMES.map((name): Fault => {
@@ -37,15 +37,15 @@ const sick = SICKNESS_NAMES.map((name): Fault => {
 });
 
 /** For the faults that take a `small-disk`. */
-export const diskForEachSlave = ({ slaves }: Means): ReadonlyMap<string, DiskKind> =>
+export const diskForEachSlave = ({ slaves }: FaultDeps): ReadonlyMap<string, DiskKind> =>
   new Map(slaves.map((id) => [id, 'tmpfs']));
 
 const clock = (name: string, seconds: number): Fault => ({
   shape: { name, weight: 'store', victims: 1, lastsMs: SICK_MS },
   // The last one has a clock that can jump.
   among: ({ slaves }) => slaves.slice(0, -1),
-  needs: (means) =>
-    needsClocks(means) ?? (means.slaves.length < 3 ? 'it takes two clocks to contradict one' : undefined),
+  needs: (deps) =>
+    needsClocks(deps) ?? (deps.slaves.length < 3 ? 'it takes two clocks to contradict one' : undefined),
   strike: async (world, strike) => {
     const server = victimOf(world, strike);
     await restarted(server, wrongClock(seconds));

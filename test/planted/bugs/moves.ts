@@ -164,7 +164,7 @@ export const moves: readonly Bug[] = [
     test: STALE_KEYS,
     edits: inTransfer(
       'apply/stale-rounds',
-      'return this.#version === this.#means.stale.version;',
+      'return this.#version === this.#deps.stale.version;',
       'return true;',
     ),
   },

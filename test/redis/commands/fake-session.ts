@@ -71,7 +71,7 @@ const NOTHING_SPECIAL: Standing = {
   redirect: -1,
 };
 
-export const surroundingsOf = (...sessions: readonly Session[]): Surroundings => ({
+export const depsOf = (...sessions: readonly Session[]): Surroundings => ({
   version: '0.1.0',
   nowMs: 4_500,
   settings: new Settings(),
@@ -92,19 +92,15 @@ export const surroundingsOf = (...sessions: readonly Session[]): Surroundings =>
   libraries: noLibraries,
 });
 
-export function answerOf(line: string, session: Session, surroundings = surroundingsOf(session)): Reply {
+export function answerOf(line: string, session: Session, deps = depsOf(session)): Reply {
   const args = line.split(' ').map((word) => Buffer.from(word === "''" ? '' : word));
   const checked = checkCommand(args);
-  return checked instanceof Failure ? checked : sessionCommandOf(checked.spec)?.(args, session, surroundings);
+  return checked instanceof Failure ? checked : sessionCommandOf(checked.spec)?.(args, session, deps);
 }
 
 /** The answer as it goes over the wire, line ends as blanks. */
-export const wireOf = (
-  line: string,
-  session: Session = fakeSession(),
-  surroundings = surroundingsOf(session),
-): string =>
-  encodeReply(answerOf(line, session, surroundings), session.protocol)
+export const wireOf = (line: string, session: Session = fakeSession(), deps = depsOf(session)): string =>
+  encodeReply(answerOf(line, session, deps), session.protocol)
     .toString()
     .trimEnd()
     .replaceAll('\r\n', ' ');

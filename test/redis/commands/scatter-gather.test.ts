@@ -45,8 +45,8 @@ class Ring {
     const args = words.map((word) => Buffer.from(word));
     const { book, isVisible, hasStringsOnly } = this;
     const about = { partitions: PARTITIONS, database: 0, hasStringsOnly };
-    const around = { ...about, book, keysMax: 500, random: 0.7, isVisible };
-    return this.run(scatterGatherOf((words[0] ?? '').toLowerCase(), args, around));
+    const deps = { ...about, book, keysMax: 500, random: 0.7, isVisible };
+    return this.run(scatterGatherOf((words[0] ?? '').toLowerCase(), args, deps));
   }
 
   book = new ScanBook(1);

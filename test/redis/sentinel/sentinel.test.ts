@@ -5,7 +5,7 @@ import { Sentinel } from '../../../src/redis/sentinel/sentinel.ts';
 import type { Topology } from '../../../src/redis/sentinel/topology.ts';
 import { HandClock } from '../../support/fakes/hand-clock.ts';
 import { topologyOf } from '../../support/topologies.ts';
-import { type FakeSession, fakeSession, surroundingsOf, wireOf } from '../commands/fake-session.ts';
+import { type FakeSession, fakeSession, depsOf, wireOf } from '../commands/fake-session.ts';
 
 const ADDRESS = 'SENTINEL GET-MASTER-ADDR-BY-NAME shop';
 
@@ -17,7 +17,7 @@ describe('SENTINEL', () => {
   /** What was published on `+switch-master`. */
   let switches: string[];
 
-  const ask = (line: string, who = client): string => wireOf(line, who, { ...surroundingsOf(who), sentinel });
+  const ask = (line: string, who = client): string => wireOf(line, who, { ...depsOf(who), sentinel });
 
   const fieldsOf = (line: string): Readonly<Record<string, string>> => {
     const words = ask(line).replace(/^\*1 /, '').split(' ');

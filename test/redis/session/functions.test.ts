@@ -5,7 +5,7 @@ import { Failure } from '../../../src/common/reply.ts';
 import { librariesFrom } from '../../../src/redis/scripting/libraries.ts';
 import { dumpOf } from '../../../src/redis/scripting/library-dump.ts';
 import { answerElsewhere, librariesOrderIn } from '../../../src/redis/session/functions.ts';
-import { fakeSession, surroundingsOf, wireOf } from '../commands/fake-session.ts';
+import { fakeSession, depsOf, wireOf } from '../commands/fake-session.ts';
 
 const TEXT = `#!lua name=mylib
 redis.register_function{function_name='get', callback=function() end, flags={'no-writes'}, description='Gets'}`;
@@ -17,7 +17,7 @@ const wordsOf = (line: string): readonly Buffer[] => line.split(' ').map((word) 
 describe('FUNCTION', () => {
   const ask = (line: string): string => {
     const session = { ...fakeSession(), protocol: 3 as const };
-    return wireOf(line, session, { ...surroundingsOf(session), libraries });
+    return wireOf(line, session, { ...depsOf(session), libraries });
   };
 
   it('lists the libraries, and those alone whose names match', () => {

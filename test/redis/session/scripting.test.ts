@@ -1,7 +1,7 @@
 /** SCRIPT. Its errors are compared with those of a real Redis. */
 import { expect } from 'chai';
 
-import { fakeSession, surroundingsOf, wireOf } from '../commands/fake-session.ts';
+import { fakeSession, depsOf, wireOf } from '../commands/fake-session.ts';
 
 describe('SCRIPT', () => {
   it('answers as if all had been removed', () => {
@@ -15,7 +15,7 @@ describe('SCRIPT', () => {
 
   it('makes scripts known until all are forgotten', () => {
     const session = fakeSession();
-    const around = surroundingsOf(session);
+    const deps = depsOf(session);
     const name = 'e0e1f9fabfc9d4800c877a703b823ac0578ff8db';
     const talk: readonly (readonly [string, string])[] = [
       [`SCRIPT EXISTS ${name}`, '*1 :0'],
@@ -29,6 +29,6 @@ describe('SCRIPT', () => {
       ['SCRIPT FLUSH', '+OK'],
       ['SCRIPT EXISTS 63143b6f8007b98c53ca2149822777b3566f9241', '*1 :0'],
     ];
-    for (const [line, reply] of talk) expect(wireOf(line, session, around), line).to.equal(reply);
+    for (const [line, reply] of talk) expect(wireOf(line, session, deps), line).to.equal(reply);
   });
 });

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { fakeSession, surroundingsOf, wireOf } from '../commands/fake-session.ts';
+import { fakeSession, depsOf, wireOf } from '../commands/fake-session.ts';
 
 describe('the small commands about a server', () => {
   it('answer as Valkey does where nothing is monitored or loaded', () => {
@@ -22,9 +22,9 @@ describe('the small commands about a server', () => {
 
   it('show the slow log as a log of commands', () => {
     const session = fakeSession();
-    const around = surroundingsOf(session);
-    around.slowLog.note({ args: [Buffer.from('PING')], tookMs: 200, client: session, nowMs: 0 }, 1);
-    const say = (line: string): string => wireOf(line, session, around);
+    const deps = depsOf(session);
+    deps.slowLog.note({ args: [Buffer.from('PING')], tookMs: 200, client: session, nowMs: 0 }, 1);
+    const say = (line: string): string => wireOf(line, session, deps);
     expect(say('COMMANDLOG GET 1 slow')).to.equal(say('SLOWLOG GET')).and.to.include('PING');
     const lines = ['COMMANDLOG LEN slow', 'COMMANDLOG RESET SLOW', 'SLOWLOG LEN'];
     expect(lines.map(say)).to.deep.equal([':1', '+OK', ':0']);
@@ -32,7 +32,7 @@ describe('the small commands about a server', () => {
 
   it('close the connections that are old enough', () => {
     const [own, other] = [fakeSession(1), fakeSession(2)];
-    const say = (line: string): string => wireOf(line, own, surroundingsOf(own, other));
+    const say = (line: string): string => wireOf(line, own, depsOf(own, other));
     expect(['CLIENT KILL MAXAGE 4', 'CLIENT KILL MAXAGE 3'].map(say)).to.deep.equal([':0', ':1']);
   });
 });

@@ -5,7 +5,7 @@ import { commands } from '../../../src/redis/commands/registry.ts';
 import { sessionCommandOf } from '../../../src/redis/session/session-commands.ts';
 import { CommandFigures } from '../../../src/redis/session/info/command-figures.ts';
 import { Failure } from '../../../src/common/reply.ts';
-import { fakeSession, surroundingsOf, wireOf } from '../commands/fake-session.ts';
+import { fakeSession, depsOf, wireOf } from '../commands/fake-session.ts';
 
 describe('PING, ECHO, SELECT, AUTH, ASKING', () => {
   it('answer as Redis does', () => {
@@ -95,19 +95,19 @@ describe('INFO and CONFIG', () => {
   });
 
   it('show to every client what one has set', () => {
-    const surroundings = surroundingsOf();
-    expect(wireOf('CONFIG SET hz 20', fakeSession(1), surroundings)).to.equal('+OK');
-    expect(wireOf('CONFIG GET hz', fakeSession(2), surroundings)).to.equal('*2 $2 hz $2 20');
+    const deps = depsOf();
+    expect(wireOf('CONFIG SET hz 20', fakeSession(1), deps)).to.equal('+OK');
+    expect(wireOf('CONFIG GET hz', fakeSession(2), deps)).to.equal('*2 $2 hz $2 20');
     expect(wireOf('CONFIG REWRITE')).to.match(/^-ERR The server is running without a config file/);
   });
 
   it('count again from 0 after CONFIG RESETSTAT', () => {
-    const surroundings = surroundingsOf();
-    const { figures } = surroundings;
+    const deps = depsOf();
+    const { figures } = deps;
     figures.note([Buffer.from('GET'), Buffer.from('a')], 1, Buffer.from('x'), undefined);
     figures.note([Buffer.from('NONESUCH')], 1, new Failure('ERR unknown'), undefined);
     expect(figures.info()).not.to.deep.equal(new CommandFigures().info());
-    expect(wireOf('CONFIG RESETSTAT', fakeSession(), surroundings)).to.equal('+OK');
+    expect(wireOf('CONFIG RESETSTAT', fakeSession(), deps)).to.equal('+OK');
     expect(figures.info()).to.deep.equal(new CommandFigures().info());
   });
 

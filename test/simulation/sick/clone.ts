@@ -4,7 +4,7 @@
  */
 import { invariant } from '../../../src/common/invariant.ts';
 import type { Cluster } from '../cluster.ts';
-import type { Surroundings } from '../slave-steps.ts';
+import type { SlaveStepsDeps } from '../slave-steps.ts';
 import { SlaveProcess } from '../slave.ts';
 
 const RESTART_MS = { least: 100, most: 1_000 };
@@ -18,7 +18,7 @@ export class Clone {
   constructor(cluster: Cluster, original: SlaveProcess) {
     this.#cluster = cluster;
     const name = { id: original.id, zone: undefined, host: `clone-of-${original.id}` };
-    this.#slave = new SlaveProcess(name, cluster.world, { given: 0 }, this.#surroundings());
+    this.#slave = new SlaveProcess(name, cluster.world, { given: 0 }, this.#deps());
     this.#slave.directory = original.directory.clone();
     cluster.elsewhere.set(name.host, this.#slave);
     this.#start();
@@ -51,7 +51,7 @@ export class Clone {
     world.in(world.between(RESTART_MS.least, RESTART_MS.most), () => this.#start());
   }
 
-  #surroundings(): Surroundings {
+  #deps(): SlaveStepsDeps {
     const nothing = (): void => undefined;
     const admitted = (): void => invariant(false, `a clone of ${this.#slave.id} is admitted, which lives`);
     return {

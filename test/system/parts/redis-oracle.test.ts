@@ -19,7 +19,7 @@ import { type Prng, prng } from '../../../src/common/util/prng.ts';
 import { Failure, type Reply } from '../../../src/common/reply.ts';
 import { stamp } from '../../../src/common/time.ts';
 import { encodeReply, type Protocol } from '../../../src/redis/protocol/writer.ts';
-import { fakeSession, surroundingsOf } from '../../redis/commands/fake-session.ts';
+import { fakeSession, depsOf } from '../../redis/commands/fake-session.ts';
 import { withoutAnswer } from '../../redis/commands/without-answer.ts';
 import { Model } from '../../redis/types/model.ts';
 import {
@@ -414,11 +414,11 @@ describeWith(valkey9(), 'the commands beside a real Valkey', function (program) 
     });
 
   const session = fakeSession(1);
-  const surroundings = surroundingsOf(session);
+  const deps = depsOf(session);
 
   function answerAlone(args: readonly Buffer[]): string {
     const checked = checkCommand(args);
     if (checked instanceof Failure) return wireOf(checked);
-    return wireOf(sessionCommandOf(checked.spec)?.(args, session, surroundings));
+    return wireOf(sessionCommandOf(checked.spec)?.(args, session, deps));
   }
 });

@@ -35,8 +35,8 @@ describe('a bucket of S3', () => {
   before(async () => {
     await once(server.listen(0, '127.0.0.1'), 'listening');
     const endpoint = new URL(`http://127.0.0.1:${server.address().port}`);
-    const around = { env: CREDENTIALS, signal: new AbortController().signal, sleep: () => Promise.resolve() };
-    bucket = new S3Bucket({ bucket: 'b', prefix: 'a&b/', endpoint, region: 'us-east-1', ...around });
+    const deps = { env: CREDENTIALS, signal: new AbortController().signal, sleep: () => Promise.resolve() };
+    bucket = new S3Bucket({ bucket: 'b', prefix: 'a&b/', endpoint, region: 'us-east-1', ...deps });
   });
 
   after(() => server.close().closeAllConnections());

@@ -48,8 +48,8 @@ async function stepsOf({
   };
   const sleep = (ms: number): Promise<void> =>
     new Promise((wake) => setImmediate(() => wake(void (nowMs += ms))));
-  const means = { world: { monotonicMs: () => nowMs, sleep }, say: () => undefined, signal: stop.signal };
-  await cutOver(plan, { kind: 'cut-over', areWritersStopped, pauseMs: 3_000 }, means).catch(
+  const deps = { world: { monotonicMs: () => nowMs, sleep }, say: () => undefined, signal: stop.signal };
+  await cutOver(plan, { kind: 'cut-over', areWritersStopped, pauseMs: 3_000 }, deps).catch(
     ({ message }: Error) => taken.push(message),
   );
   return taken;

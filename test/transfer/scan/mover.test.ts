@@ -3,11 +3,11 @@ import fc from 'fast-check';
 
 import { RefusedError, UnreachableError } from '../../../src/client/errors.ts';
 import { Backlog } from '../../../src/transfer/scan/backlog.ts';
-import { type Means, ScanMover } from '../../../src/transfer/scan/mover.ts';
+import { type MoverDeps, ScanMover } from '../../../src/transfer/scan/mover.ts';
 import { below } from '../../../src/common/util/prng.ts';
 import { ScanScene } from '../../support/fakes/scan-ends.ts';
 
-function started(scene: ScanScene, more: Partial<Means> = {}) {
+function started(scene: ScanScene, more: Partial<MoverDeps> = {}) {
   const lines: string[] = [];
   const { open, world } = scene;
   const mover = new ScanMover({

@@ -57,7 +57,7 @@ export class TreeReader {
   }
 
   /** The record of a key, or if it has none, those of its page on both sides of it. `bytesMax`: of each value. */
-  around(
+  deps(
     key: Buffer,
     bytesMax = Infinity,
   ): { readonly value?: Buffer; readonly neighbours: readonly StoredRecord[] } {

@@ -47,7 +47,7 @@ export interface Declarer {
   askToReread(step: 'DIGEST' | 'DECLARE'): Promise<ReadonlyMap<string, Reply | undefined>>;
 }
 
-interface Around {
+interface UsersFilesDeps {
   readonly declarer: Declarer;
   readonly log: Log;
   /** Resolves when the change is in force everywhere, or with the reason why it is not. */
@@ -111,12 +111,12 @@ const isInForce = (declared: DeclaredUsers, users: Users): boolean =>
 
 export class UsersFiles {
   readonly #files: Files;
-  readonly #around: Around;
+  readonly #deps: UsersFilesDeps;
   #parsed: { readonly bytes: Buffer; readonly users: DeclaredUsers } | undefined;
 
-  constructor(files: Files, around: Around) {
+  constructor(files: Files, deps: UsersFilesDeps) {
     this.#files = files;
-    this.#around = around;
+    this.#deps = deps;
     const { passwordFile, usersFile } = files;
     this.#checkText(passwordFile ?? usersFile);
     const watching = { interval: LOOK_EVERY_MS, persistent: false };
@@ -128,12 +128,12 @@ export class UsersFiles {
   /** Carries out what a client has asked for. Resolves with the reason if that fails. */
   async change(request: UsersRequest, by: string): Promise<Refusal> {
     if (request.kind === 'set' && this.#wouldProtectNothing(request)) return noSecret;
-    if (request.kind === 'set' || request.kind === 'delete') return this.#around.order(request, by);
+    if (request.kind === 'set' || request.kind === 'delete') return this.#deps.order(request, by);
     const { usersFile } = this.#files;
     if (usersFile === undefined) return noFile;
     try {
       if (request.kind === 'load') return await this.#load(changeOf(usersFile, this.#files), by);
-      save(usersFile, this.#around.users());
+      save(usersFile, this.#deps.users());
       this.adoptIfInForce();
       return undefined;
     } catch (error) {
@@ -142,7 +142,7 @@ export class UsersFiles {
   }
 
   async #load(users: DeclaredUsers, by: string): Promise<Refusal> {
-    const { declarer, order } = this.#around;
+    const { declarer, order } = this.#deps;
     const alike = ['', digestOf(users)];
     const digests = await declarer.askToReread('DIGEST');
     const others = [...digests].filter(
@@ -160,7 +160,7 @@ export class UsersFiles {
   /** Of what the configuration says now. Empty if it says nothing about users. */
   get digest(): string {
     const hasFile = this.#files.usersFile !== undefined;
-    const users = hasFile ? this.#usersFileNow() : this.#around.declarer.declared;
+    const users = hasFile ? this.#usersFileNow() : this.#deps.declarer.declared;
     if (users !== undefined) return digestOf(users);
     return hasFile ? 'invalid' : '';
   }
@@ -168,12 +168,12 @@ export class UsersFiles {
   /** For ACL LOAD at another server. A file that cannot be used counts as it was. */
   reread(): void {
     const users = this.#usersFileNow();
-    if (users !== undefined) this.#around.declarer.declare({ users, isAdopted: true });
+    if (users !== undefined) this.#deps.declarer.declare({ users, isAdopted: true });
   }
 
   /** After ACL SAVE at one server, the others may get the same file without reading it. */
   adoptIfInForce(): void {
-    const { declarer, users } = this.#around;
+    const { declarer, users } = this.#deps;
     const found = this.#usersFileNow();
     if (found === undefined || digestOf(found) === (declarer.declared && digestOf(declarer.declared))) return;
     if (digestOf(found) === digestOf({ kind: 'replace', lines: linesOf(users()) }))
@@ -190,14 +190,14 @@ export class UsersFiles {
         this.#parsed = { bytes, users: changeOf(usersFile, this.#files) };
       return this.#parsed.users;
     } catch (error) {
-      this.#around.log.debug(`the users file cannot be used now: ${messageOf(error)}`);
+      this.#deps.log.debug(`the users file cannot be used now: ${messageOf(error)}`);
       return undefined;
     }
   }
 
   /** Whether the change makes clients log in, while anybody can pass for a server instead. */
   #wouldProtectNothing(change: UsersChange): boolean {
-    const before = this.#around.users();
+    const before = this.#deps.users();
     const after = changedUsers(before, change);
     return (
       this.#files.secretFile === undefined && isOpen(before) && !(after instanceof Mistake) && !isOpen(after)
@@ -207,11 +207,11 @@ export class UsersFiles {
   /** Names and passwords may consist of any bytes, but nobody can type those of another encoding. */
   #checkText(file: string | undefined): void {
     if (file === undefined || !existsSync(file) || isUtf8(plainBytes(readFileSync(file)))) return;
-    this.#around.log.warn(`${file} ${NOT_UTF8}, or only those can log in whose program sends the same bytes`);
+    this.#deps.log.warn(`${file} ${NOT_UTF8}, or only those can log in whose program sends the same bytes`);
   }
 
   async #renew(file: string): Promise<void> {
-    const { log, order, declarer, users } = this.#around;
+    const { log, order, declarer, users } = this.#deps;
     try {
       this.#checkText(file);
       const declared = passwordOf(file);

@@ -26,7 +26,7 @@ const BATCH_OUTPUT_BYTES = 32 * 1024 * 1024;
  */
 const LONG_MS = 1_000;
 
-interface Around {
+interface BackpressureDeps {
   readonly limits: ConnectionLimits;
   readonly holdings: { readonly isRoomy: boolean };
   readonly throttle: Throttle;
@@ -45,7 +45,7 @@ export class Backpressure {
   readonly #answers: AnswerQueue<WireRequest>;
   readonly #inbox: Inbox;
   readonly #open: Open;
-  readonly #around: Around;
+  readonly #deps: BackpressureDeps;
   readonly #intake: Intake;
   /** How much was sent unasked and may not have been read yet. */
   #pushed = 0;
@@ -55,12 +55,12 @@ export class Backpressure {
   /** Undefined: it has never had one. */
   #large: LargeCommand | undefined;
 
-  constructor(answers: AnswerQueue<WireRequest>, inbox: Inbox, open: Open, around: Around) {
+  constructor(answers: AnswerQueue<WireRequest>, inbox: Inbox, open: Open, deps: BackpressureDeps) {
     this.#answers = answers;
     this.#inbox = inbox;
     this.#open = open;
-    this.#around = around;
-    this.#intake = new Intake(around.limits.commandsMax, LONG_MS);
+    this.#deps = deps;
+    this.#intake = new Intake(deps.limits.commandsMax, LONG_MS);
   }
 
   /** A deferred command was answered after so long. */
@@ -71,17 +71,17 @@ export class Backpressure {
   /** Whether it is this connection's turn. If not, `resume` is called when it is. */
   hasTurn(isStranger: boolean, resume: Work): boolean {
     if (!this.#isThrottled(isStranger)) return true;
-    this.#pace ??= new Pace(this.#around.throttle, resume);
+    this.#pace ??= new Pace(this.#deps.throttle, resume);
     return this.#pace.admits();
   }
 
   /** Whether it leaves more replies unread than one who is throttled may. Any less never stalls it. */
   isHoarding(isStranger: boolean, outputBytes: number): boolean {
-    return this.#isThrottled(isStranger) && outputBytes >= this.#around.limits.outputPauseBytes / 2;
+    return this.#isThrottled(isStranger) && outputBytes >= this.#deps.limits.outputPauseBytes / 2;
   }
 
   #isThrottled(isStranger: boolean): boolean {
-    return isStranger || this.#around.limits.isPublic === true;
+    return isStranger || this.#deps.limits.isPublic === true;
   }
 
   /** The most that the next batch may have. What a stranger sends after AUTH is not read before that has been answered. */
@@ -99,7 +99,7 @@ export class Backpressure {
     const answers = this.#answers;
     const bytes = (isBlocked ? 0 : this.#inbox.expectedBytes + keptBytes) + answers.requestBytes;
     if (bytes <= LARGE_COMMAND_BYTES && this.#open.largeBytes === 0) return;
-    const large = (this.#large ??= new LargeCommand(this.#around.large, resume));
+    const large = (this.#large ??= new LargeCommand(this.#deps.large, resume));
     if (bytes > LARGE_COMMAND_BYTES) large.weigh(bytes, this.#inbox.announced > 0 && !isServer);
     else large.endBehind({ next: answers.next - Number(isBlocked), written: answers.written });
     if (answers.requestBytes > LARGE_COMMAND_BYTES) large.take();
@@ -128,7 +128,7 @@ export class Backpressure {
 
   /** Whether the client has read enough for another answer, or cannot be expected to. */
   hasReader(outputBytes: number, isStalled: boolean): boolean {
-    const { limits, holdings } = this.#around;
+    const { limits, holdings } = this.#deps;
     if (outputBytes < limits.outputPauseBytes * (isStalled ? 0.5 : 1)) return true;
     if (this.#open.isForMany) return false;
     return this.#inbox.bytes >= limits.requestBytesMax || !holdings.isRoomy;
@@ -136,7 +136,7 @@ export class Backpressure {
 
   /** Counts bytes that the client has not asked for. False: too many of them are waiting. */
   admitsPush(more: number, outputBytes: number, isSubscriber: boolean): boolean {
-    const { guard, limits } = this.#around;
+    const { guard, limits } = this.#deps;
     this.#pushed = Math.min(this.#pushed, outputBytes) + more;
     const large = more > LARGE_COMMAND_BYTES ? more : 0;
     this.#largestPushed = Math.max(large, Math.min(this.#largestPushed, outputBytes));

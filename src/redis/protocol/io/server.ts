@@ -38,7 +38,7 @@ import { encodeReply, SegmentPool } from '../writer.ts';
 import { RespConnection, type RespHandler } from './connection.ts';
 import { LargeCommands } from './large-commands.ts';
 import { Budget, type ConnectionLimits, type Traffic, TickEnd } from './shared.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { ConnectionDeps } from './connection-deps.ts';
 import { HANDSHAKE_MS_MAX } from '../../../common/io/cluster-secret.ts';
 
 export type { Ticket } from '../answer-queue.ts';
@@ -253,7 +253,7 @@ class Clients {
   #idleLook: NodeJS.Timeout | undefined;
   /** Whether servers have to prove that they are. */
   readonly #hasSecret: boolean;
-  readonly #around: Surroundings<RespConnection>;
+  readonly #deps: ConnectionDeps<RespConnection>;
   readonly #cuts: SeldomLine | undefined;
   readonly #refusals: SeldomLine | undefined;
   /** The last clients that were turned away. */
@@ -276,7 +276,7 @@ class Clients {
     this.#connectionsMax = limits.connectionsMax;
     const all = { [Symbol.iterator]: () => this.connections.values() };
     this.guard = new ClientGuard(limits, all, cut);
-    this.#around = {
+    this.#deps = {
       limits,
       guard: this.guard,
       handler,
@@ -306,7 +306,7 @@ class Clients {
   }
 
   limitBulks(bulkBytesMax: number): void {
-    const { limits } = this.#around;
+    const { limits } = this.#deps;
     limits.request = { ...limits.request, bulkBytesMax };
   }
 
@@ -334,17 +334,17 @@ class Clients {
     this.#take(host, 1);
     if (this.#isFull) this.#expelStranger((one) => this.#isLingering(one));
     const surplus = this.#isFull ? this.#newSurplus() : undefined;
-    const around = surplus === undefined ? this.#around : { ...this.#around, handler: surplus };
+    const deps = surplus === undefined ? this.#deps : { ...this.#deps, handler: surplus };
     const connection = new RespConnection(
       { id: this.#nextId(), isForReads: entrance.isForReads },
       socket,
-      around,
+      deps,
     );
     this.connections.set(connection.id, connection);
     this.#openedAt.set(connection, performance.now());
     if (surplus !== undefined) this.#surplus.set(connection, surplus);
     connection.start();
-    around.handler.opened(connection);
+    deps.handler.opened(connection);
   }
 
   /** Whether there are `maxclients` clients. */
@@ -366,7 +366,7 @@ class Clients {
   #newSurplus(): Surplus {
     const isGreeting = (first: Request | undefined): boolean => isWord(first?.args[0] ?? EMPTY, 'piazza');
     return new Surplus({
-      handler: this.#around.handler,
+      handler: this.#deps.handler,
       isServer: (connection, first) => (this.#hasSecret ? connection.isFromServer : isGreeting(first)),
       onRefused: () => (this.rejected += 1),
     });
@@ -415,7 +415,7 @@ class Clients {
     // Whoever was expelled has been removed already when its socket closes.
     if (!this.connections.delete(connection.id)) return;
     this.#take(hostIn(connection.remoteAddress), -1);
-    (this.#surplus.get(connection) ?? this.#around.handler).closed(connection);
+    (this.#surplus.get(connection) ?? this.#deps.handler).closed(connection);
     this.#surplus.delete(connection);
     if (this.connections.size === 0) this.#emptied();
   }

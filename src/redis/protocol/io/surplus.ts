@@ -10,7 +10,7 @@ import type { RespConnection, RespHandler } from './connection.ts';
 
 export const tooManyClients = new Failure('ERR max number of clients reached');
 
-interface Around {
+interface SurplusDeps {
   readonly handler: RespHandler;
   readonly isServer: (connection: RespConnection, first: Request | undefined) => boolean;
   readonly onRefused: () => void;
@@ -18,24 +18,24 @@ interface Around {
 
 /** The handler of one such connection. */
 export class Surplus implements RespHandler {
-  readonly #around: Around;
+  readonly #deps: SurplusDeps;
   #isAdmitted = false;
   #patience: NodeJS.Timeout | undefined;
 
-  constructor(around: Around) {
-    this.#around = around;
+  constructor(deps: SurplusDeps) {
+    this.#deps = deps;
   }
 
   opened(connection: RespConnection): void {
     // A server would have spoken by then.
     this.#patience = setTimeout(() => {
-      this.#around.onRefused();
+      this.#deps.onRefused();
       connection.destroy();
     }, HANDSHAKE_MS_MAX);
   }
 
   commands(connection: RespConnection, commands: readonly Request[]): void {
-    const { handler, isServer, onRefused } = this.#around;
+    const { handler, isServer, onRefused } = this.#deps;
     if (this.#isAdmitted) return handler.commands(connection, commands);
     clearTimeout(this.#patience);
     if (isServer(connection, commands[0])) {
@@ -49,15 +49,15 @@ export class Surplus implements RespHandler {
   }
 
   takeInPlace(connection: RespConnection, input: Input): boolean {
-    return this.#isAdmitted && this.#around.handler.takeInPlace?.(connection, input) === true;
+    return this.#isAdmitted && this.#deps.handler.takeInPlace?.(connection, input) === true;
   }
 
   answerInPlace(connection: RespConnection, input: Input, output: Output): number {
-    return this.#isAdmitted ? (this.#around.handler.answerInPlace?.(connection, input, output) ?? 0) : 0;
+    return this.#isAdmitted ? (this.#deps.handler.answerInPlace?.(connection, input, output) ?? 0) : 0;
   }
 
   closed(connection: RespConnection): void {
     clearTimeout(this.#patience);
-    if (this.#isAdmitted) this.#around.handler.closed(connection);
+    if (this.#isAdmitted) this.#deps.handler.closed(connection);
   }
 }

@@ -9,7 +9,7 @@ import { filterOf } from './client-filter.ts';
 import { echoing, notAnInteger, syntaxError, textOf } from '../../commands/errors.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import { isWord } from '../../commands/parse/word.ts';
-import type { Session, SessionCommand, Surroundings } from '../session.ts';
+import type { Session, SessionCommand, SessionDeps } from '../session.ts';
 
 const badName = new Failure('ERR Client names cannot contain spaces, newlines or special characters.');
 
@@ -47,7 +47,7 @@ const onOrOff =
     return OK;
   };
 
-type AboutOthers = (args: readonly Buffer[], self: Session | undefined, around: Surroundings) => Reply;
+type AboutOthers = (args: readonly Buffer[], self: Session | undefined, deps: SessionDeps) => Reply;
 
 /** The subcommands that a client of another machine can send, too. */
 const others: Readonly<Record<string, AboutOthers>> = {
@@ -59,9 +59,9 @@ const others: Readonly<Record<string, AboutOthers>> = {
 };
 
 /** Runs one of them for such a client. Undefined if it is none. */
-export function aboutOthers(args: readonly Buffer[], around: Surroundings): Reply {
+export function aboutOthers(args: readonly Buffer[], deps: SessionDeps): Reply {
   const name = textOf(args[1]).toLowerCase();
-  return Object.hasOwn(others, name) ? others[name]?.(args, undefined, around) : undefined;
+  return Object.hasOwn(others, name) ? others[name]?.(args, undefined, deps) : undefined;
 }
 
 const subcommands: Readonly<Record<string, SessionCommand>> = {
@@ -75,16 +75,16 @@ const subcommands: Readonly<Record<string, SessionCommand>> = {
     return OK;
   },
   reply: setReplies,
-  tracking: (args, session, around) => around.tracking.follow(args, session, (id) => around.sessionOf(id)),
+  tracking: (args, session, deps) => deps.tracking.follow(args, session, (id) => deps.sessionOf(id)),
   trackinginfo: (_, session, { tracking }) => tracking.describe(session),
   getredir: (_, session, { tracking }) => tracking.redirectionOf(session),
   caching: (args, session, { tracking }) => tracking.choose(args, session),
-  info: (_, session, around) => Buffer.from(lineOf(session, around)),
+  info: (_, session, deps) => Buffer.from(lineOf(session, deps)),
   help: () => help,
 };
 
-export const client: SessionCommand = (args, session, surroundings) =>
-  subcommands[(args[1] ?? EMPTY).toString('latin1').toLowerCase()]?.(args, session, surroundings);
+export const client: SessionCommand = (args, session, deps) =>
+  subcommands[(args[1] ?? EMPTY).toString('latin1').toLowerCase()]?.(args, session, deps);
 
 function setInfo(args: readonly Buffer[], session: Session): Reply {
   const [, , option = EMPTY, value = EMPTY] = args;
@@ -108,26 +108,26 @@ function setReplies([, , word = EMPTY]: readonly Buffer[], session: Session): Re
 }
 
 /** `CLIENT UNBLOCK id [TIMEOUT | ERROR]` */
-function unblock(args: readonly Buffer[], _: unknown, around: Surroundings): Reply {
+function unblock(args: readonly Buffer[], _: unknown, deps: SessionDeps): Reply {
   const [, , number = EMPTY, how, more] = args;
   if (more !== undefined) return tooManyWords(args);
   const isError = how !== undefined && isWord(how, 'error');
   if (how !== undefined && !isError && !isWord(how, 'timeout')) return badReason;
   const id = integerOf(number);
   if (id === undefined) return notAnInteger;
-  const session = around.sessionOf(Number(id));
-  return session !== undefined && around.blocked.unblock(session, isError) ? 1 : 0;
+  const session = deps.sessionOf(Number(id));
+  return session !== undefined && deps.blocked.unblock(session, isError) ? 1 : 0;
 }
 
-const lineOf = (session: Session, around: Surroundings): string =>
-  `${describe(session, around.standingOf(session), around.nowMs)}\n`;
+const lineOf = (session: Session, deps: SessionDeps): string =>
+  `${describe(session, deps.standingOf(session), deps.nowMs)}\n`;
 
-function list(args: readonly Buffer[], self: Session | undefined, surroundings: Surroundings): Reply {
-  const wanted = filterOf(args.slice(2), { self, around: surroundings });
+function list(args: readonly Buffer[], self: Session | undefined, deps: SessionDeps): Reply {
+  const wanted = filterOf(args.slice(2), { self, deps: deps });
   if (wanted instanceof Failure) return wanted;
   const lines: string[] = [];
-  for (const session of surroundings.sessions()) {
-    if (wanted(session)) lines.push(lineOf(session, surroundings));
+  for (const session of deps.sessions()) {
+    if (wanted(session)) lines.push(lineOf(session, deps));
   }
   return Buffer.from(lines.join(''));
 }

@@ -4,7 +4,7 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure } from '../../../common/reply.ts';
 import { echoing, syntaxError, textOf } from '../../commands/errors.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
-import type { Session, Surroundings } from '../session.ts';
+import type { Session, SessionDeps } from '../session.ts';
 import { flagsOf } from './client-line.ts';
 import { clientTypeOf } from './client-type.ts';
 
@@ -13,7 +13,7 @@ export type Test = (session: Session) => boolean;
 export interface Asking {
   /** Undefined: the client that asks is connected to another machine. */
   readonly self: Session | undefined;
-  readonly around: Surroundings;
+  readonly deps: SessionDeps;
 }
 
 /** `isNot`: the filter has `NOT-` before its name, which errors repeat. */
@@ -33,32 +33,32 @@ const equal =
 
 const since =
   (name: string, timeOf: (session: Session) => number): Filter =>
-  (value, { around: { nowMs } }) => {
+  (value, { deps: { nowMs } }) => {
     const seconds = integerOf(value);
     if (seconds === undefined) return new Failure(`ERR ${name} is not an integer or out of range`);
     if (seconds <= 0) return new Failure(`ERR ${name} should be greater than 0`);
     return (session) => nowMs - timeOf(session) >= Number(seconds) * 1_000;
   };
 
-const user: Filter = (value, { around }) => {
+const user: Filter = (value, { deps }) => {
   const name = value.toString('latin1');
-  if (!around.accounts.users.has(name)) return echoing(`ERR No such user '${textOf(value)}'`);
+  if (!deps.accounts.users.has(name)) return echoing(`ERR No such user '${textOf(value)}'`);
   return (session) => session.user?.name === name;
 };
 
-const db: Filter = (value, { around: { databases = Infinity } }, isNot) => {
+const db: Filter = (value, { deps: { databases = Infinity } }, isNot) => {
   const [number, name] = [integerOf(value), isNot ? 'NOT-DB' : 'DB'];
   if (number === undefined) return new Failure(`ERR ${name} is not an integer or out of range`);
   if (number >= 0 && number < databases) return ({ database }) => database === number;
   return new Failure(`ERR ${name} number should be between 0 and ${databases - 1}`);
 };
 
-const flags: Filter = (value, { around }, isNot) => {
+const flags: Filter = (value, { deps }, isNot) => {
   const text = textOf(value);
   if (!FLAGS.test(text))
     return echoing(`ERR Unknown flags found in the ${isNot ? 'NOT-FLAGS' : 'provided'} filter: ${text}`);
   const wanted = [...new Set(text)];
-  return (session) => wanted.every((flag) => flagsOf(session, around.standingOf(session)).includes(flag));
+  return (session) => wanted.every((flag) => flagsOf(session, deps.standingOf(session)).includes(flag));
 };
 
 const capa: Filter = (value, _, isNot) =>

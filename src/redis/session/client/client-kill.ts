@@ -1,7 +1,7 @@
 /** CLIENT KILL: closes connections of this process, after all their answers so far have been sent. */
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { textOf } from '../../commands/errors.ts';
-import type { Session, Surroundings } from '../session.ts';
+import type { Session, SessionDeps } from '../session.ts';
 import { type Asking, filterOf, type Test } from './client-filter.ts';
 
 export const noSuchClient = new Failure('ERR No such client');
@@ -15,17 +15,17 @@ const SKIP_ME = ['skipme', 'yes'].map((word) => Buffer.from(word));
 export function killClients(
   [, , ...words]: readonly Buffer[],
   self: Session | undefined,
-  around: Surroundings,
+  deps: SessionDeps,
 ): Reply {
-  const asking = { self, around };
+  const asking = { self, deps };
   if (words.length === 1)
     return killed(asking, (session) => session.remoteAddress === textOf(words[0])) > 0 ? OK : noSuchClient;
   const isMeant = filterOf([...SKIP_ME, ...words], asking);
   return isMeant instanceof Failure ? isMeant : killed(asking, isMeant);
 }
 
-function killed({ self, around }: Asking, isMeant: Test): number {
-  const found = [...around.sessions()].filter(isMeant);
+function killed({ self, deps }: Asking, isMeant: Test): number {
+  const found = [...deps.sessions()].filter(isMeant);
   for (const session of found) {
     // A client that kills its own connection gets its answer first.
     if (session.id === self?.id) session.closeAfterThis();

@@ -25,7 +25,7 @@ export interface Pausable {
   letGo(): void;
 }
 
-interface Around {
+interface ClientPauseDeps {
   /** In ms. Never goes back. */
   readonly now: () => number;
   /** Calls `then` once, after this many ms. */
@@ -41,14 +41,14 @@ interface Command {
 const PAUSE_MS_MAX = 24 * 3_600_000;
 
 export class ClientPause {
-  readonly #around: Around;
+  readonly #deps: ClientPauseDeps;
   readonly #scripts: KnownScripts;
   readonly #waiting = new Set<Pausable>();
   #until = 0;
   #isForAll = false;
 
-  constructor(around: Around, scripts: KnownScripts) {
-    this.#around = around;
+  constructor(deps: ClientPauseDeps, scripts: KnownScripts) {
+    this.#deps = deps;
     this.#scripts = scripts;
   }
 
@@ -57,7 +57,7 @@ export class ClientPause {
   }
 
   get state(): PauseState {
-    const leftMs = this.isOn ? Math.max(0, Math.ceil(this.#until - this.#around.now())) : 0;
+    const leftMs = this.isOn ? Math.max(0, Math.ceil(this.#until - this.#deps.now())) : 0;
     return { leftMs, isForAll: this.#isForAll };
   }
 
@@ -113,14 +113,14 @@ export class ClientPause {
 
   #extend(ms: number, isForAll: boolean): void {
     this.#isForAll ||= isForAll;
-    this.#until = Math.max(this.#until, this.#around.now() + Math.min(ms, PAUSE_MS_MAX));
+    this.#until = Math.max(this.#until, this.#deps.now() + Math.min(ms, PAUSE_MS_MAX));
     this.#endInTime();
   }
 
   /** Checks the time again when the timer fires: it may fire slightly early, and the pause may have been extended. */
   #endInTime(): void {
-    const leftMs = this.#until - this.#around.now();
-    if (leftMs > 0) this.#around.after(Math.ceil(leftMs), () => this.#endInTime());
+    const leftMs = this.#until - this.#deps.now();
+    if (leftMs > 0) this.#deps.after(Math.ceil(leftMs), () => this.#endInTime());
     else if (this.#until > 0) this.unpause();
   }
 

@@ -19,7 +19,7 @@ import type { Subscribers } from '../../pubsub/subscribers.ts';
 import { type Item, itemOf, numberIn } from '../../pubsub/frames.ts';
 import type { Participant } from '../../pubsub/machines.ts';
 import type { PubSub } from '../../pubsub/pubsub.ts';
-import type { Surroundings } from '../session.ts';
+import type { SessionDeps } from '../session.ts';
 import { Redirects } from '../tracking/redirects.ts';
 import { aboutOthers } from './client-commands.ts';
 
@@ -30,7 +30,7 @@ export interface ClientCounts {
 }
 
 /** What it uses of `dispatcher.ts`. */
-export interface OwnClientsDeps extends Surroundings {
+export interface OwnClientsDeps extends SessionDeps {
   readonly pubsub: PubSub;
   readonly subscribers: Subscribers;
   readonly counts: ClientCounts;

@@ -7,8 +7,8 @@ import { isWord } from '../../commands/parse/word.ts';
 import { DEFAULT_USER } from '../../users/user.ts';
 import type { SessionCommand } from '../session.ts';
 
-export const config: SessionCommand = ([, word = EMPTY, ...more], _, around) => {
-  const { settings, figures, databases } = around;
+export const config: SessionCommand = ([, word = EMPTY, ...more], _, deps) => {
+  const { settings, figures, databases } = deps;
   if (isWord(word, 'get')) {
     const found = settings.matching(more.map((pattern) => pattern.toString('latin1')));
     const valueOf = ([name, value]: (typeof found)[number]): string =>
@@ -18,7 +18,7 @@ export const config: SessionCommand = ([, word = EMPTY, ...more], _, around) => 
   if (isWord(word, 'set')) return settings.set(more);
   if (isWord(word, 'rewrite')) return noFile;
   if (!isWord(word, 'resetstat')) return help;
-  figures.counts.reset(around.info());
+  figures.counts.reset(deps.info());
   figures.reset();
   return OK;
 };

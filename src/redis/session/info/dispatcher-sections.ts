@@ -1,5 +1,5 @@
 /** What INFO says about the clients, scripts and settings of a dispatcher. */
-import type { Session, Surroundings } from '../session.ts';
+import type { Session, SessionDeps } from '../session.ts';
 import type { InfoSection } from './info.ts';
 
 const DENIALS = [
@@ -10,7 +10,7 @@ const DENIALS = [
 ] as const;
 
 export function dispatcherSections(
-  dispatcher: Pick<Surroundings, 'settings' | 'scripts' | 'libraries' | 'accounts'>,
+  dispatcher: Pick<SessionDeps, 'settings' | 'scripts' | 'libraries' | 'accounts'>,
   sessions: readonly Session[],
 ): readonly InfoSection[] {
   const { settings, scripts, libraries, accounts } = dispatcher;

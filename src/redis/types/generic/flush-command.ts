@@ -172,11 +172,11 @@ function* deletePages(
   places: readonly Place[],
 ): Asking<readonly Place[]> {
   const { partitions, isSlotBySlot } = flushing;
-  const around = { partitions, hasExpired: !isSlotBySlot, match: '*', ...page };
-  const round = yield* look(places, around);
+  const deps = { partitions, hasExpired: !isSlotBySlot, match: '*', ...page };
+  const round = yield* look(places, deps);
   if (round instanceof Failure) return round;
   if (round.swaps !== flushing.swaps) return uncertain('partial');
-  const replies = yield deletionsOf(round.keys, around, isSlotBySlot ? SLOTS : partitions);
+  const replies = yield deletionsOf(round.keys, deps, isSlotBySlot ? SLOTS : partitions);
   return failureAmong(replies, flushing) ?? round.left;
 }
 

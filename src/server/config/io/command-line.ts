@@ -48,8 +48,8 @@ export function readServerCommandLine(argv: readonly string[], env: Env): Outcom
   if (file !== undefined) files.addFile(file);
   const input = readsInput ? addInput(files) : undefined;
   files.add(flags.filter((flag) => typeof flag === 'string' || flag.name !== CONFIG_OPTION));
-  const around = { env, exists: existsSync, hash: passwords.hash, pathOf: resolve, ...found };
-  const setup = setupOf(files.directives, around);
+  const deps = { env, exists: existsSync, hash: passwords.hash, pathOf: resolve, ...found };
+  const setup = setupOf(files.directives, deps);
   return 'complaints' in setup ? { kind: 'complaints', ...setup } : { kind: 'setup', setup, input };
 }
 

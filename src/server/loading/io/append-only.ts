@@ -72,8 +72,8 @@ export async function checkAppendOnly(path: string, options: CheckOptions): Prom
   for (const part of paths) {
     const size = sizeOf(part);
     if (size === undefined) throw refusal(part, 'is in the manifest, but does not exist');
-    const around = { replay, databases: options.databases, history: isBase(part) ? undefined : history };
-    const bytes = await checkPart({ path: part, bytes: size }, around);
+    const deps = { replay, databases: options.databases, history: isBase(part) ? undefined : history };
+    const bytes = await checkPart({ path: part, bytes: size }, deps);
     parts.push({ path: part, bytes });
     if (bytes === size) continue;
     const cut = `is cut off at offset ${bytes}, within a command or transaction`;

@@ -49,7 +49,7 @@ function answerOf(state: State, question: Question, now: Instant, since: Instant
   );
 }
 
-interface Around {
+interface ScatterGatherDeps {
   readonly state: State;
   readonly data: DataCommands;
   now(): Instant;
@@ -59,7 +59,7 @@ interface Around {
 
 /** FLUSHALL or FLUSHDB at a slave: deletes the keys that it owns, and then says how that went. */
 export function flushOwned(
-  around: Around,
+  deps: ScatterGatherDeps,
   { partitions, database }: { readonly partitions: number; readonly database: number | undefined },
   then: (reply: Reply) => void,
 ): void {
@@ -67,14 +67,14 @@ export function flushOwned(
   const goOn = (replies: readonly Reply[]): void => {
     const { done, value } = scatterGather.next(replies);
     if (done === true) {
-      around.data.noteOutcome(value);
+      deps.data.noteOutcome(value);
       return then(value);
     }
     const heard: Reply[] = [];
     let left = value.length;
     if (left === 0) return goOn(heard);
     for (const [place, question] of value.entries())
-      ask(around, question, (reply) => {
+      ask(deps, question, (reply) => {
         heard[place] = reply;
         left -= 1;
         if (left === 0) goOn(heard);
@@ -83,10 +83,10 @@ export function flushOwned(
   goOn([]);
 }
 
-function ask(around: Around, question: Question, hear: (reply: Reply) => void): void {
-  const { state, data } = around;
+function ask(deps: ScatterGatherDeps, question: Question, hear: (reply: Reply) => void): void {
+  const { state, data } = deps;
   if (question.kind !== 'delete' && question.kind !== 'flush')
-    return hear(answerOf(state, question, around.now(), around.since));
+    return hear(answerOf(state, question, deps.now(), deps.since));
   // If another slave owns the partition by now, there is nothing left to delete here.
   const answer = (reply: Reply): void => hear(isMoved(reply) ? Number(question.kind === 'flush') : reply);
   const client = new Client({ ...nobody, reply: answer, defer: () => ({ ...nobody.defer(), answer }) });

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { key } from '../../../../src/common/ids.ts';
-import { answerOf, bulkText, fakeSession, surroundingsOf, wireOf } from '../../commands/fake-session.ts';
+import { answerOf, bulkText, fakeSession, depsOf, wireOf } from '../../commands/fake-session.ts';
 
 describe('CLIENT', () => {
   it('names a connection, and forgets the name', () => {
@@ -37,21 +37,21 @@ describe('CLIENT', () => {
       fakeSession(1),
       { ...fakeSession(2), name: 'me', readOnly: true, lastCommand: 'get' },
     ];
-    const around = surroundingsOf(first, second);
-    const info = answerOf('CLIENT INFO', second, around);
+    const deps = depsOf(first, second);
+    const info = answerOf('CLIENT INFO', second, deps);
     expect(bulkText(info)).to.equal(
       'id=2 addr=127.0.0.1:50000 laddr=127.0.0.1:7001 fd=-1 name=me age=3 idle=1 flags=r db=0 sub=0 psub=0 ssub=0 ' +
         'multi=-1 qbuf=0 qbuf-free=0 argv-mem=0 multi-mem=0 rbs=0 rbp=0 obl=0 oll=0 omem=0 tot-mem=0 events=r ' +
         'cmd=get user=default redir=-1 resp=2 lib-name= lib-ver= tot-cmds=0\n',
     );
-    const list = bulkText(answerOf('CLIENT LIST', first, around));
+    const list = bulkText(answerOf('CLIENT LIST', first, deps));
     expect(list.split('\n').map((line) => line.split(' ')[0])).to.deep.equal(['id=1', 'id=2', '']);
   });
 
   it('lists those that were asked for', () => {
-    const around = surroundingsOf(fakeSession(1), fakeSession(2), fakeSession(3));
+    const deps = depsOf(fakeSession(1), fakeSession(2), fakeSession(3));
     const idsOf = (line: string): string =>
-      [...bulkText(answerOf(line, fakeSession(1), around)).matchAll(/^id=(\d)/gm)]
+      [...bulkText(answerOf(line, fakeSession(1), deps)).matchAll(/^id=(\d)/gm)]
         .map(([, id]) => id)
         .join(' ');
     expect(idsOf('CLIENT LIST ID 3 1 9')).to.equal('1 3');
@@ -64,7 +64,7 @@ describe('CLIENT', () => {
 
   it('spares the client that asks, unless it is to kill itself, too', () => {
     const sessions = [fakeSession(1), fakeSession(2), { ...fakeSession(3), subscriptions: 1 }];
-    const say = (line: string): string => wireOf(line, sessions[0], surroundingsOf(...sessions));
+    const say = (line: string): string => wireOf(line, sessions[0], depsOf(...sessions));
     const killed = (): readonly number[] =>
       sessions
         .filter((session) => session.isClosing)
@@ -81,7 +81,7 @@ describe('CLIENT', () => {
 
   it('kills whom all options mean, or the one at an address', () => {
     const sessions = [1, 2, 3].map((id) => fakeSession(id));
-    const say = (line: string): string => wireOf(line, sessions[0], surroundingsOf(...sessions));
+    const say = (line: string): string => wireOf(line, sessions[0], depsOf(...sessions));
     expect(say('CLIENT KILL ID 2')).to.equal(':1');
     expect(sessions.map(({ isClosing }) => isClosing)).to.deep.equal([false, true, false]);
     expect(say('CLIENT KILL ADDR 127.0.0.1:50000 ID 9')).to.equal(':0');
@@ -93,10 +93,10 @@ describe('CLIENT', () => {
 
   it('lets a client go that waits, and tells it nothing, or why', () => {
     const [self, other] = [fakeSession(1), fakeSession(2)];
-    const around = surroundingsOf(self, other);
+    const deps = depsOf(self, other);
     const told: string[] = [];
     const wait = (): void =>
-      around.blocked.begin({
+      deps.blocked.begin({
         client: other,
         keys: [key('jobs')],
         group: 'list',
@@ -106,7 +106,7 @@ describe('CLIENT', () => {
         probe: (hear) => hear(true),
         end: (ending) => void told.push(ending),
       });
-    const say = (words: string): string => wireOf(`CLIENT UNBLOCK ${words}`, self, around);
+    const say = (words: string): string => wireOf(`CLIENT UNBLOCK ${words}`, self, deps);
     expect(say('2')).to.equal(':0');
     for (const words of ['2', '2 TIMEOUT', '2 error']) {
       wait();

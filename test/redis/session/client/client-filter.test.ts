@@ -1,14 +1,14 @@
 /** The filters of CLIENT LIST and CLIENT KILL, with the results of Valkey 9.1. */
 import { expect } from 'chai';
 
-import { fakeSession, surroundingsOf, wireOf } from '../../commands/fake-session.ts';
+import { fakeSession, depsOf, wireOf } from '../../commands/fake-session.ts';
 
 function say(...lines: readonly string[]): string {
   const self = fakeSession(1);
   const worker = { ...fakeSession(2), name: 'worker', database: 3, libName: 'rq', libVersion: '1.13' };
   const listener = { ...fakeSession(3), subscriptions: 1, remoteAddress: '10.0.0.9:1', lastActiveAtMs: 0 };
-  const around = surroundingsOf(self, worker, listener);
-  return lines.map((line) => wireOf(line, self, around)).join();
+  const deps = depsOf(self, worker, listener);
+  return lines.map((line) => wireOf(line, self, deps)).join();
 }
 
 const idsIn = (list: string): string => Array.from(list.matchAll(/\bid=(\d+)/g), ([, id]) => id).join(' ');

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { describe as lineOf } from '../../../../src/redis/session/client/client-line.ts';
 import { GuardedDispatcher } from '../../../support/fakes/guarded-dispatcher.ts';
-import { fakeSession, surroundingsOf } from '../../commands/fake-session.ts';
+import { fakeSession, depsOf } from '../../commands/fake-session.ts';
 
 const fieldsIn = (line: string): Readonly<Record<string, string>> =>
   Object.fromEntries([...line.matchAll(/(\S+)=(\S*)/g)].map(([, name = '', value = '']) => [name, value]));
@@ -32,7 +32,7 @@ describe('the line of a client', () => {
 
   it('has what waits for the server and for the client, and for how long it has said nothing', () => {
     const session = { ...fakeSession(), inputBytes: 70, outputBytes: 500 };
-    const standing = { ...surroundingsOf().standingOf(session), queued: 1, queuedBytes: 20, keptBytes: 30 };
+    const standing = { ...depsOf().standingOf(session), queued: 1, queuedBytes: 20, keptBytes: 30 };
     expect(fieldsIn(lineOf(session, standing, 4_500))).to.include({
       age: '3',
       idle: '1',

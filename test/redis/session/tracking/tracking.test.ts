@@ -6,7 +6,7 @@ import { Tracking } from '../../../../src/redis/session/tracking/tracking.ts';
 import type { Key } from '../../../../src/common/ids.ts';
 import { Failure } from '../../../../src/common/reply.ts';
 import { encodeReply } from '../../../../src/redis/protocol/writer.ts';
-import { answerOf, type FakeSession, fakeSession, surroundingsOf } from '../../commands/fake-session.ts';
+import { answerOf, type FakeSession, fakeSession, depsOf } from '../../commands/fake-session.ts';
 
 const HERE = '__redis__:invalidate';
 
@@ -50,14 +50,14 @@ describe('CLIENT TRACKING', () => {
 
   /** Commands as the server takes them: noticed, and, of CLIENT, answered. */
   const say = ({ session }: Client, ...lines: readonly string[]): string => {
-    const around = { ...surroundingsOf(anna.session, berta.session), tracking };
+    const deps = { ...depsOf(anna.session, berta.session), tracking };
     return lines
       .map((line) => {
         const args = line.split(' ').map((word) => Buffer.from(word));
         const checked = checkCommand(args);
         if (!(checked instanceof Failure)) tracking.notice(session, checked.spec, args);
         return line.startsWith('CLIENT')
-          ? encodeReply(answerOf(line, session, around), 2)
+          ? encodeReply(answerOf(line, session, deps), 2)
               .toString()
               .trimEnd()
           : '';

@@ -67,9 +67,9 @@ describe('FLUSHALL at a slave', () => {
 
   const flush = (): string => {
     let answer: Reply;
-    const around = { state: bench.state, data, now: () => instant(bench.now), since: instant(bench.now) };
+    const deps = { state: bench.state, data, now: () => instant(bench.now), since: instant(bench.now) };
     flushOwned(
-      around,
+      deps,
       { partitions: bench.settings.partitions, database: undefined },
       (reply) => void (answer = reply),
     );

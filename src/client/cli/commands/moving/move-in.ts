@@ -97,7 +97,7 @@ async function move(context: Context, dir: string, options: MoveInOptions): Prom
       running: `another move-in is running with ${dir}`,
       dir,
       file: SPOOL_RECORD,
-      run: (around, spool) => new MoveIn(around, spool, options).run(),
+      run: (deps, spool) => new MoveIn(deps, spool, options).run(),
     });
   return exit.done;
 }

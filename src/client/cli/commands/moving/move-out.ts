@@ -74,7 +74,7 @@ async function move(context: Context, dir: string, options: MoveOutOptions): Pro
       running: `another move-out is running with ${dir}`,
       dir,
       file: OUT_RECORD,
-      run: (around, directory) => new MoveOut(around, directory, options).run(),
+      run: (deps, directory) => new MoveOut(deps, directory, options).run(),
     });
   return exit.done;
 }

@@ -9,7 +9,7 @@ import type { Handler } from './handler.ts';
 import type { LargeCommands } from './large-commands.ts';
 import type { Budget, ConnectionLimits, Traffic, TickEnd } from './shared.ts';
 
-export interface Surroundings<Connection extends Holder & Limited> {
+export interface ConnectionDeps<Connection extends Holder & Limited> {
   readonly limits: ConnectionLimits;
   readonly handler: Handler<Connection>;
   readonly pool: SegmentPool;
