@@ -34,7 +34,7 @@ export function ask(
 
 export class Mover {
   /** The highest that it has heard. */
-  mark = 0;
+  appliedOffset = 0;
   /** What cannot be. */
   readonly complaints: string[] = [];
   readonly tag: string;
@@ -48,18 +48,18 @@ export class Mover {
   }
 
   get isDone(): boolean {
-    return this.mark === this.#last;
+    return this.appliedOffset === this.#last;
   }
 
   /** One more batch is the last one. */
   finish(): void {
-    this.#last = this.mark + 1;
+    this.#last = this.appliedOffset + 1;
   }
 
   #go(): void {
     if (this.isDone) return;
     const { world } = this.#cluster;
-    const from = this.mark;
+    const from = this.appliedOffset;
     this.#send(from);
     if (world.chance(30)) world.in(world.between(1, 3_000), () => this.#send(from));
     if (world.chance(30)) this.#disturb(from);
@@ -77,11 +77,11 @@ export class Mover {
     ].map((line) => ({ database: 0, words: line.split(' ') }));
     const partition = partitionOf(slotOf(tag), this.#cluster.settings.partitions);
     const head = `PIAZZA APPLY ${MOVE_ID} ${tag} ${partition} ${from} ${from + 1}`.split(' ');
-    const known = this.mark;
+    const known = this.appliedOffset;
     ask(this.#cluster, [...head, ...packedPieces(commands)], (reply) => {
       if (typeof reply !== 'number') return;
       if (reply < known) this.complaints.push(`the mark of ${tag} fell from ${known} to ${reply}`);
-      this.mark = Math.max(this.mark, reply);
+      this.appliedOffset = Math.max(this.appliedOffset, reply);
     });
   }
 

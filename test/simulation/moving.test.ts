@@ -84,14 +84,14 @@ function moveIn(cluster: Cluster): void {
   until(cluster, () => movers.every(({ isDone }) => isDone));
   order(cluster, 'end', undefined);
   cluster.world.runUntil(cluster.world.now + 2_000);
-  for (const { tag, mark, complaints } of movers) {
+  for (const { tag, appliedOffset, complaints } of movers) {
     expect(complaints).to.deep.equal([]);
-    expect(mark).to.be.above(2 * LAG);
-    expect(answerTo(cluster, 'INCR', `${tag}count`), 'each INCR counts once').to.equal(mark + 1);
-    expect(answerTo(cluster, 'HLEN', `${tag}hash`), 'prolonged fields').to.equal(mark - LAG);
+    expect(appliedOffset).to.be.above(2 * LAG);
+    expect(answerTo(cluster, 'INCR', `${tag}count`), 'each INCR counts once').to.equal(appliedOffset + 1);
+    expect(answerTo(cluster, 'HLEN', `${tag}hash`), 'prolonged fields').to.equal(appliedOffset - LAG);
   }
   // No expired key is left, though nobody has read one.
-  const keys = movers.reduce((sum, { mark }) => sum + 2 + mark - LAG, 0);
+  const keys = movers.reduce((sum, { appliedOffset }) => sum + 2 + appliedOffset - LAG, 0);
   expect(answerTo(cluster, 'DBSIZE'), 'prolonged keys').to.equal(keys);
 }
 

@@ -3,9 +3,10 @@
  *
  *     spool ─► `dump-passes.ts`, `stream-reader.ts` ─► `partition-queues.ts` ─► `batch-sender.ts` ─► PIAZZA APPLY
  *
- * It keeps nothing itself. A start reads the marks, reads the spool from its resume point, and passes over what the marks cover.
+ * It keeps nothing itself. A start reads the applied offsets, reads the spool from its resume point, and passes over what the applied
+ * offsets cover.
  *
- * Invariant: the resume point is at or below all marks. So a mark below it shows that a partition has lost its data.
+ * Invariant: the resume point is at or below all applied offsets. So an applied offset below it shows that a partition has lost its data.
  */
 import { setMaxListeners } from 'node:events';
 
@@ -15,7 +16,7 @@ import { newReader, newSkimmingReader } from '../files/dump-file.ts';
 import type { Context } from '../context.ts';
 import { PiazzaError, RefusedError } from '../../client/errors.ts';
 import type { Words } from '../../client/words.ts';
-import { Target } from '../cluster/target.ts';
+import { MoveApi } from '../cluster/move-api.ts';
 import { type IsSkipped, skipping } from '../skipped-keys.ts';
 import { ApplyError } from './apply-error.ts';
 import { limitsFor, PartitionQueues, type QueueLimits } from './partition-queues.ts';
@@ -47,7 +48,7 @@ export interface ApplyOptions {
   readonly sweepBytes?: number;
 }
 
-/** How often it looks for idle partitions whose marks are due, and how often it lets the spool delete. */
+/** How often it looks for idle partitions whose applied offsets are due, and how often it lets the spool delete. */
 const TICK_MS = 50;
 const RELEASE_MS = 1_000;
 
@@ -112,7 +113,7 @@ export class Applier {
 
   /** It ends only when it is halted, or throws. */
   async #apply(): Promise<void> {
-    const target = await Target.open(this.#context);
+    const target = await MoveApi.open(this.#context);
     const { resumePoint } = this.#spool;
     const sender = await this.#senderTo(target, resumePoint);
     const from = resumePoint ?? (await this.#copyDump(target, sender));
@@ -136,11 +137,11 @@ export class Applier {
     await Promise.all(tasks.map((task) => task.catch((error: unknown) => this.#halt.abort(error))));
   }
 
-  async #senderTo(target: Target, resumePoint: ResumePoint | undefined): Promise<BatchSender> {
+  async #senderTo(target: MoveApi, resumePoint: ResumePoint | undefined): Promise<BatchSender> {
     const { moveId: id, sources, limits = limitsFor(target.partitions, sources) } = this.#options;
     const source = `${this.#options.source}`;
     const position = resumePoint === undefined ? 0 : positionInStream(resumePoint.offset);
-    const queues = new PartitionQueues(await target.marks(id, source), position, limits);
+    const queues = new PartitionQueues(await target.appliedOffsets(id, source), position, limits);
     return new BatchSender(queues, {
       target,
       id,
@@ -154,13 +155,13 @@ export class Applier {
     });
   }
 
-  async #copyDump(target: Target, sender: BatchSender): Promise<ResumePoint> {
+  async #copyDump(target: MoveApi, sender: BatchSender): Promise<ResumePoint> {
     const databases = await numberSetting(this.#context, 'databases');
     const { sources, sweepBytes = sweepBytesFor(target.partitions, sources) } = this.#options;
     const { signal } = this.#halt;
     const deps = { spool: this.#spool, signal, isSkipped: this.#isSkipped, databases, sweepBytes };
     // An earlier start has checked it before it wrote anything.
-    if (sender.queues.markMax === 0) await this.#checkDump(deps);
+    if (sender.queues.appliedOffsetMax === 0) await this.#checkDump(deps);
     this.#isChecked = true;
     this.#dump = new DumpPass(deps, newReader());
     const database = await this.#dump.copy(sender, (text) =>
@@ -178,7 +179,7 @@ export class Applier {
     if (refusal !== undefined) throw refusal;
   }
 
-  async #follow(target: Target, sender: BatchSender, stream: StreamReader): Promise<void> {
+  async #follow(target: MoveApi, sender: BatchSender, stream: StreamReader): Promise<void> {
     const { signal } = this.#halt;
     this.#noteCommitted(sender.queues);
     for await (const chunk of this.#spool.readStream(stream.point.offset, signal)) {
@@ -193,7 +194,7 @@ export class Applier {
     this.#halt.abort(new ApplyError('its spool has ended'));
   }
 
-  async #onPause(pause: Pause, target: Target, sender: BatchSender): Promise<void> {
+  async #onPause(pause: Pause, target: MoveApi, sender: BatchSender): Promise<void> {
     if (pause.kind === 'flushed') throw new Ended(pause);
     if (pause.kind === 'unknown')
       return pause.onKeys(await this.#options.copier.keysOf(pause.args, this.#halt.signal));
@@ -203,7 +204,7 @@ export class Applier {
       : sender.untilRoom());
   }
 
-  /** Advances the marks of idle partitions, and lets the spool delete what lies below all marks. */
+  /** Advances the applied offsets of idle partitions, and lets the spool delete what lies below all applied offsets. */
   async #keepHouse(sender: BatchSender, stream: StreamReader): Promise<void> {
     const { world, call } = this.#context;
     let [released, next, releasedAtMs] = [this.#spool.resumePoint, stream.point, -Infinity];
@@ -211,16 +212,16 @@ export class Applier {
       sender.sendDue();
       if (next.offset === released?.offset) next = stream.point;
       const isDue = next.offset !== released?.offset && world.monotonicMs() >= releasedAtMs + RELEASE_MS;
-      if (!isDue || !this.#rounds.isDurable || sender.queues.markMin < positionInStream(next.offset))
+      if (!isDue || !this.#rounds.isDurable || sender.queues.appliedOffsetMin < positionInStream(next.offset))
         continue;
       await this.#spool.release(next);
       [released, releasedAtMs] = [next, world.monotonicMs()];
     }
   }
 
-  /** All marks come first, so that a later start repeats at most these commands, and no earlier ones. */
+  /** All applied offsets come first, so that a later start repeats at most these commands, and no earlier ones. */
   async #onFunctions(
-    target: Target,
+    target: MoveApi,
     sender: BatchSender,
     commands: readonly (readonly Buffer[])[],
   ): Promise<void> {
@@ -228,7 +229,7 @@ export class Applier {
     for (const args of commands) await this.#changeFunctions(target, repeatable(args));
   }
 
-  async #changeFunctions(target: Target, words: Words): Promise<void> {
+  async #changeFunctions(target: MoveApi, words: Words): Promise<void> {
     try {
       await target.changeFunctions(this.#options.moveId, words);
     } catch (error) {

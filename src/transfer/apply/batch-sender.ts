@@ -1,12 +1,12 @@
 /** Sends the batches that are due, and lets the reader of the spool wait for their answers. It knows neither dump nor stream. */
 import { invariant, unreachable } from '../../common/invariant.ts';
-import type { Target } from '../cluster/target.ts';
+import type { MoveApi } from '../cluster/move-api.ts';
 import { Changes } from '../changes.ts';
 import { ApplyError, commandText } from './apply-error.ts';
 import type { Batch, PartitionQueues } from './partition-queues.ts';
 
 export interface Sending {
-  readonly target: Pick<Target, 'apply'>;
+  readonly target: Pick<MoveApi, 'apply'>;
   readonly id: string;
   readonly source: string;
   readonly signal: AbortSignal;
@@ -44,7 +44,7 @@ export class BatchSender {
     return this.until(() => !this.queues.isFull);
   }
 
-  /** Resolves when all marks have reached what was read. */
+  /** Resolves when all applied offsets have reached what was read. */
   untilSettled(): Promise<void> {
     return this.until(() => this.queues.isSettled);
   }
@@ -63,10 +63,10 @@ export class BatchSender {
     const answer = await target.apply({ id, source, ...batch });
     switch (answer.kind) {
       case 'done':
-        this.queues.onMark(partition, to);
+        this.queues.onAppliedOffset(partition, to);
         break;
       case 'other-mark':
-        this.queues.onMark(partition, answer.mark);
+        this.queues.onAppliedOffset(partition, answer.appliedOffset);
         break;
       case 'too-large':
         if (!this.queues.onTooLarge(batch)) this.#leaveOut(batch, 0, answer.error);

@@ -57,7 +57,7 @@ export class DumpPass {
   async copy(sender: BatchSender, load: (library: Buffer) => Promise<void>): Promise<number> {
     const { queues } = sender;
     // The stream may have replaced them since.
-    const hasLibraries = offsetAt(queues.markMax) !== undefined;
+    const hasLibraries = offsetAt(queues.appliedOffsetMax) !== undefined;
     const order = new SlotOrder(queues.partitions, this.#deps.sweepBytes);
     let position = 0;
     /** False: the queues are full, and more may be due. */

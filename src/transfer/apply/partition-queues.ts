@@ -3,11 +3,11 @@
  *
  *     add, add, endAt(position) ─► a queue for each partition ─► take ─► a batch ─► onMark
  *
- * A command stays in its queue until its partition's mark has reached it. So it does not matter whether the mark was moved by this
- * batch, by an earlier attempt whose answer was lost, or by a late batch of an earlier start.
+ * A command stays in its queue until its partition's applied offset has reached it. So it does not matter whether the applied offset
+ * was moved by this batch, by an earlier attempt whose answer was lost, or by a late batch of an earlier start.
  *
  * Invariants (protocol T5)
- *   1. A queue has the commands of its partition that end behind its mark, up to the position that was read, unless they are withdrawn.
+ *   1. A queue has the commands of its partition that end behind its applied offset, up to the position that was read, unless they are withdrawn.
  *   2. A batch has all commands of its partition between `from` and `to`. So those of one MULTI, which end together, stay together.
  *   3. A partition has at most one batch on its way.
  */
@@ -38,7 +38,9 @@ export interface QueueLimits {
 /** What a command takes in memory besides its bytes. */
 const COMMAND_BYTES = 160;
 
-/** Empty batches are writes, too. A partition that only needs its mark advanced waits so long for each partition that there is. */
+/**
+ * Empty batches are writes, too. A partition that only needs its applied offset advanced waits so long for each partition that there is.
+ */
 const IDLE_MS_PER_PARTITION = 4;
 
 /** Twice what a slave takes in one write. */
@@ -67,7 +69,7 @@ interface Queued {
 interface Queue {
   readonly partition: number;
   readonly commands: Deque<Queued>;
-  mark: number;
+  appliedOffset: number;
   isBusy: boolean;
   sentAtMs: number;
   /** It is halved when a batch was too large, and grows again slowly. */
@@ -86,14 +88,21 @@ export class PartitionQueues {
   #taken = 0;
   #busy = 0;
 
-  /** `position`: where reading begins. No mark is below it. */
-  constructor(marks: readonly number[], position: number, limits: QueueLimits) {
+  /** `position`: where reading begins. No applied offset is below it. */
+  constructor(appliedOffsets: readonly number[], position: number, limits: QueueLimits) {
     this.#limits = limits;
     this.#position = position;
-    this.#queues = marks.map((mark, partition) => {
-      if (mark < position) throw lost(partition);
+    this.#queues = appliedOffsets.map((appliedOffset, partition) => {
+      if (appliedOffset < position) throw lost(partition);
       const { commandsMax } = limits;
-      return { partition, commands: new Deque(), mark, isBusy: false, sentAtMs: -Infinity, commandsMax };
+      return {
+        partition,
+        commands: new Deque(),
+        appliedOffset,
+        isBusy: false,
+        sentAtMs: -Infinity,
+        commandsMax,
+      };
     });
   }
 
@@ -106,12 +115,12 @@ export class PartitionQueues {
     return this.#oldest?.start ?? this.#position;
   }
 
-  get markMin(): number {
-    return this.#queues.reduce((least, { mark }) => Math.min(least, mark), Infinity);
+  get appliedOffsetMin(): number {
+    return this.#queues.reduce((least, { appliedOffset }) => Math.min(least, appliedOffset), Infinity);
   }
 
-  get markMax(): number {
-    return this.#queues.reduce((most, { mark }) => Math.max(most, mark), 0);
+  get appliedOffsetMax(): number {
+    return this.#queues.reduce((most, { appliedOffset }) => Math.max(most, appliedOffset), 0);
   }
 
   /** Whether nothing more should be read for now. */
@@ -119,9 +128,9 @@ export class PartitionQueues {
     return this.#oldest !== undefined && this.#taken - this.#oldest.takenBefore >= this.#limits.windowBytes;
   }
 
-  /** Whether all marks have reached what was read. */
+  /** Whether all applied offsets have reached what was read. */
   get isSettled(): boolean {
-    return this.markMin >= this.#position;
+    return this.appliedOffsetMin >= this.#position;
   }
 
   /** The command's words are copied, unless it is packed. */
@@ -140,7 +149,7 @@ export class PartitionQueues {
     this.#position = position;
     for (const queued of this.#open) {
       const queue = this.#queueOf(queued.partition);
-      if (queue.mark >= position) continue;
+      if (queue.appliedOffset >= position) continue;
       queued.end = position;
       queue.commands.push(queued);
       this.#oldest ??= queued;
@@ -158,15 +167,15 @@ export class PartitionQueues {
     return this.#batchOf(queue);
   }
 
-  /** The answer to a batch: the mark that the partition has now. */
-  onMark(partition: number, mark: number): void {
+  /** The answer to a batch: the applied offset that the partition has now. */
+  onAppliedOffset(partition: number, appliedOffset: number): void {
     const queue = this.#queueOf(partition);
     invariant(queue.isBusy, 'only a batch is answered');
-    if (mark <= queue.mark) throw lost(partition);
-    [queue.isBusy, queue.mark] = [false, mark];
+    if (appliedOffset <= queue.appliedOffset) throw lost(partition);
+    [queue.isBusy, queue.appliedOffset] = [false, appliedOffset];
     queue.commandsMax = Math.min(this.#limits.commandsMax, queue.commandsMax + 1 + (queue.commandsMax >> 3));
     this.#busy -= 1;
-    while ((queue.commands.at(0)?.end ?? Infinity) <= mark) queue.commands.shift();
+    while ((queue.commands.at(0)?.end ?? Infinity) <= appliedOffset) queue.commands.shift();
     if (this.#oldest?.partition === partition) this.#oldest = this.#longestWaiting(true)?.commands.at(0);
   }
 
@@ -196,11 +205,11 @@ export class PartitionQueues {
     this.#oldest = this.#longestWaiting(true)?.commands.at(0);
   }
 
-  /** Whether the partition's mark has reached a position that was read. If not, it does not wait until it has more to write. */
+  /** Whether the partition's applied offset has reached a position that was read. If not, it does not wait until it has more to write. */
   advanceTo(partition: number, position: number): boolean {
     const queue = this.#queueOf(partition);
-    if (queue.mark < position) queue.sentAtMs = -Infinity;
-    return queue.mark >= position;
+    if (queue.appliedOffset < position) queue.sentAtMs = -Infinity;
+    return queue.appliedOffset >= position;
   }
 
   #longestWaiting(mayBeBusy: boolean): Queue | undefined {
@@ -213,14 +222,16 @@ export class PartitionQueues {
     return found;
   }
 
-  /** One without commands whose mark is behind. Within the dump that does no harm, since it is only deleted as a whole. */
+  /** One without commands whose applied offset is behind. Within the dump that does no harm, since it is only deleted as a whole. */
   #idleAndDue(nowMs: number): Queue | undefined {
     if (offsetAt(this.#position) === undefined) return undefined;
     const latestMs = nowMs - IDLE_MS_PER_PARTITION * this.#queues.length;
-    return this.#queues.find((one) => !one.isBusy && one.mark < this.#position && one.sentAtMs <= latestMs);
+    return this.#queues.find(
+      (one) => !one.isBusy && one.appliedOffset < this.#position && one.sentAtMs <= latestMs,
+    );
   }
 
-  #batchOf({ partition, mark: from, commands: queued, commandsMax }: Queue): Batch {
+  #batchOf({ partition, appliedOffset: from, commands: queued, commandsMax }: Queue): Batch {
     const { bytesMax } = this.#limits;
     const commands: Packed[] = [];
     let bytes = 0;

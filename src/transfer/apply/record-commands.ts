@@ -1,6 +1,6 @@
 /**
  * The commands that store a record of a dump. A large value goes straight to its key, part by part: nobody reads it before the move
- * ends, and marks see to it that each part is added once.
+ * ends, and applied offsets see to it that each part is added once.
  *
  * Invariant: a record gives the same commands in the same order at each start, since their positions are their numbers.
  */

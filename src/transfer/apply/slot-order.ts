@@ -15,8 +15,8 @@ import type { Part } from '../../redis/commands/part.ts';
 import { type Packed, Packer } from '../../redis/session/transactions/packed-commands.ts';
 
 /**
- * With many partitions a checkpoint takes about as many keys as a long sweep has, so that would gain nothing. Marks count commands in
- * this order: other sizes are another format of the spool.
+ * With many partitions a checkpoint takes about as many keys as a long sweep has, so that would gain nothing. Applied offsets count
+ * commands in this order: other sizes are another format of the spool.
  */
 export const sweepBytesFor = (partitions: number, sources: number): number =>
   (partitions < 16 ? 64 << 20 : 1 << 20) / sources;

@@ -16,7 +16,10 @@ export interface SpoolReader {
   staleKeys(): Promise<readonly Key[]>;
   /** Resolves when they are durable. One call at a time. */
   keepStaleKeys(keys: readonly Key[]): Promise<void>;
-  /** The dump from its start, without `$…` or an end mark. It waits for what is missing, and ends when that is whole, or at the signal. */
+  /**
+   * The dump from its start, without `$…` or an end applied offset. It waits for what is missing, and ends when that is whole, or at
+   * the signal.
+   */
   readDump(signal: AbortSignal): AsyncIterable<Buffer>;
   /** The stream behind this offset. It waits for more, and ends only at the signal. */
   readStream(offset: number, signal: AbortSignal): AsyncIterable<Buffer>;

@@ -4,12 +4,12 @@
  * While a key is *stale*, no command that names it is applied, and the keys which such a command writes become stale, too. Like the
  * reports of a move by scan, a name stands for its key in every database.
  *
- *     the stream is read up to R ─► the marks have passed R ─► copy ─► the source is at Q ─► the stream is read up to Q
+ *     the stream is read up to R ─► the applied offsets have passed R ─► copy ─► the source is at Q ─► the stream is read up to Q
  *
  * The copy may have any value between R and Q, or parts of several. But if no command in between has written the key, it has the one
  * value of that time, and later commands apply to it again. Otherwise it stays stale, and is copied once more.
  *
- * Invariant (protocol T11): a key that is not stale has at the target what the source had at its partition's mark.
+ * Invariant (protocol T11): a key that is not stale has at the target what the source had at its partition's applied offset.
  */
 import type { Key } from '../../common/ids.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
@@ -49,7 +49,9 @@ export class StaleKeys {
     return this.#since;
   }
 
-  /** Those that may be copied once the marks have passed this offset. Within a transaction, an earlier command may still read one. */
+  /**
+   * Those that may be copied once the applied offsets have passed this offset. Within a transaction, an earlier command may still read one.
+   */
   dueAt(offset: number): readonly Key[] {
     return [...this.#keys].filter(([, { staleAt }]) => staleAt <= offset).map(([key]) => key);
   }

@@ -1,7 +1,8 @@
 /**
  * Keeps the stale keys in the spool, and has them copied, round after round (`stale-keys.ts`).
  *
- * Invariant: a key is in the spool from before a mark passes a command on it that was left out, until a copy has made up for that.
+ * Invariant: a key is in the spool from before an applied offset passes a command on it that was left out, until a copy has made up for
+ * that.
  */
 import type { Key } from '../../common/ids.ts';
 import { partitionOfKey } from '../../common/slot.ts';

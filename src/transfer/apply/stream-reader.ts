@@ -230,9 +230,10 @@ export class StreamReader {
     return { kind: 'unknown', args, onKeys };
   }
 
-  /** No mark passes functions before they are carried out. So if one has, an earlier start has done that. */
+  /** No applied offset passes functions before they are carried out. So if one has, an earlier start has done that. */
   #endOrWait(): Pause | undefined {
-    this.#isWaiting = this.#functions.length > 0 && this.#queues.markMax < positionInStream(this.#offset);
+    this.#isWaiting =
+      this.#functions.length > 0 && this.#queues.appliedOffsetMax < positionInStream(this.#offset);
     if (this.#isWaiting) return { kind: 'functions', commands: this.#functions };
     this.#end();
     return undefined;

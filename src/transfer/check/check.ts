@@ -9,7 +9,7 @@ import { Misfits } from '../misfits.ts';
 import type { Context } from '../context.ts';
 import { RefusedError } from '../../client/errors.ts';
 import { numberSetting } from '../cluster/number-setting.ts';
-import { NOT_EMPTY, Target } from '../cluster/target.ts';
+import { NOT_EMPTY, MoveApi } from '../cluster/move-api.ts';
 import { skipping } from '../skipped-keys.ts';
 import type { Server } from '../remote/server.ts';
 import { keyspaceOf } from '../remote/keyspace.ts';
@@ -35,7 +35,7 @@ const SEVERITIES: readonly CheckFinding['severity'][] = ['obstacle', 'warning', 
 
 /** The worst come first. */
 export async function checkMove(context: Context, options: CheckOptions): Promise<readonly CheckFinding[]> {
-  const target = await Target.open(context);
+  const target = await MoveApi.open(context);
   const isInUse = !isUnderWay(await target.state()) && (await target.hasKeys());
   const cluster = await clusterFacts(context);
   const sampling = {

@@ -15,7 +15,7 @@ import { deleteSources, type Spool } from '../spool/spool.ts';
 import { wayBackOf } from './endings.ts';
 import { Replica } from './replica.ts';
 import { SourceFence } from './source-fence.ts';
-import { CountWitness, StreamWitness, type Witness } from './witnesses.ts';
+import { CountWriteDetector, StreamWriteDetector, type WriteDetector } from './write-detectors.ts';
 
 /** It may meet a failover of the cluster. If it gives up too early, the cluster may end the move although the fence is lifted. */
 const COMMIT_MS_MAX = 10_000;
@@ -31,7 +31,7 @@ export interface AttemptDeps extends SupervisorDeps {
 
 interface Way {
   readonly mover: Mover & Pick<SampleOptions, 'mayKeepExpired'>;
-  readonly witness: Witness;
+  readonly writeDetector: WriteDetector;
   masters(): Promise<readonly Server[]>;
   /** Lines for after the cut-over. */
   notes(): readonly string[];
@@ -76,7 +76,7 @@ export class Attempt {
     );
     const way: Way = {
       mover: replica,
-      witness: new StreamWitness(replica.feeds),
+      writeDetector: new StreamWriteDetector(replica.feeds),
       masters: () =>
         Promise.all(sources.all.map((source) => sources.locate(source).then(() => source.master()))),
       notes: () => notesAbout(replica),
@@ -107,7 +107,7 @@ export class Attempt {
     };
     try {
       return await this.#supervise(
-        { mover, witness: new CountWitness(), masters, notes: () => [] },
+        { mover, writeDetector: new CountWriteDetector(), masters, notes: () => [] },
         context.call.signal,
       );
     } finally {
@@ -120,7 +120,7 @@ export class Attempt {
     const fence = new SourceFence(
       { endpoint, spool, world: context.world, say: reporter.say },
       () => way.masters(),
-      way.witness,
+      way.writeDetector,
     );
     const outcome = await supervise(this.#planOf(way, fence), this.#deps, signal).finally(() => {
       this.hasFollowed = way.mover.progress.phase === 'following';

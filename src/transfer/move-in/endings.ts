@@ -2,7 +2,7 @@
 import { formatAddress } from '../../common/address.ts';
 import { isUnderWay, moveText } from '../../common/move.ts';
 import type { Context } from '../context.ts';
-import { Target } from '../cluster/target.ts';
+import { MoveApi } from '../cluster/move-api.ts';
 import { moveError } from '../move-error.ts';
 import { deleteSources, type Spool } from '../spool/spool.ts';
 import type { MoveRecord } from '../spool/records.ts';
@@ -30,7 +30,7 @@ export const notInMove = ({ dir }: Spool): Error =>
 /** Fences must have been lifted as far as possible. */
 export async function giveUp(spool: Spool, context: Context, say: Say): Promise<void> {
   const { id, previousId, stage, fences, hadFunctions } = spool.record;
-  const target = await Target.open(context);
+  const target = await MoveApi.open(context);
   const state = await target.state();
   if (state !== undefined && [id, previousId].includes(state.id)) {
     if (!hadFunctions) await target.deleteFunctions(state.id);
@@ -45,7 +45,7 @@ export async function giveUp(spool: Spool, context: Context, say: Say): Promise<
 
 /** For a move whose spool is lost. */
 export async function giveUpWithoutSpool(context: Context, say: Say): Promise<void> {
-  const target = await Target.open(context);
+  const target = await MoveApi.open(context);
   const state = await target.state();
   if (!isUnderWay(state)) throw moveError('no move is under way');
   if (state.stage === 'out') throw moveError(`${moveText(state)}: move-out --give-up ends that`);

@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 
 import type { Move } from '../../common/move.ts';
 import { findingText, hasObstacle } from '../check/finding.ts';
-import { newMoveId, Target } from '../cluster/target.ts';
+import { newMoveId, MoveApi } from '../cluster/move-api.ts';
 import { moveError } from '../move-error.ts';
 import type { OrderOptions } from '../move/orders.ts';
 import type { Outcome, SupervisorDeps } from '../move/supervisor.ts';
@@ -83,7 +83,7 @@ export class MoveIn {
     const [{ context, reporter }, spool] = [this.#deps, this.#spool];
     const { id, fences, from } = spool.record;
     const stateAt = async (signal: AbortSignal): Promise<Move | undefined> =>
-      (await Target.open(withSignal(context, signal))).state();
+      (await MoveApi.open(withSignal(context, signal))).state();
     const state = await (fences.length === 0
       ? stateAt(context.call.signal)
       : stateAt(AbortSignal.timeout(STATE_MS_MAX)).catch(withoutAnswer));
@@ -104,7 +104,7 @@ export class MoveIn {
     const { endpoint, access } = await this.#options.source(spool.hasMove ? spool.record.from : undefined);
     const sources = await Sources.open(endpoint, context.call);
     try {
-      const target = await Target.open(context);
+      const target = await MoveApi.open(context);
       await (spool.hasMove ? this.#resume(target, access) : this.#start(target, sources, access));
       return await this.#attempts(target, sources, endpoint);
     } finally {
@@ -112,7 +112,7 @@ export class MoveIn {
     }
   }
 
-  async #start(target: Target, sources: Sources, from: Access): Promise<void> {
+  async #start(target: MoveApi, sources: Sources, from: Access): Promise<void> {
     const [{ context, reporter }, spool, { by, skip = [] }] = [this.#deps, this.#spool, this.#options];
     const findings = await findingsAbout(
       sources,
@@ -134,14 +134,14 @@ export class MoveIn {
     });
   }
 
-  async #resume(target: Target, from: Access): Promise<void> {
+  async #resume(target: MoveApi, from: Access): Promise<void> {
     const spool = this.#spool;
     const { record } = spool;
     if (record.stage !== 'beginning' && (await target.state())?.id !== record.id) throw notInMove(spool);
     if (!isDeepStrictEqual(from, record.from)) await spool.update({ from });
   }
 
-  async #attempts(target: Target, sources: Sources, endpoint: Endpoint): Promise<Outcome> {
+  async #attempts(target: MoveApi, sources: Sources, endpoint: Endpoint): Promise<Outcome> {
     const [spool, { listenMs }] = [this.#spool, this.#options];
     for (let restarts = 0; ; restarts += 1) {
       const isNew = spool.record.stage === 'beginning';
@@ -159,7 +159,7 @@ export class MoveIn {
   }
 
   /** Puts the cluster into the move of the spool, unless it is in it. */
-  async #enter(target: Target): Promise<void> {
+  async #enter(target: MoveApi): Promise<void> {
     const spool = this.#spool;
     const { id, previousId, stage, hadFunctions } = spool.record;
     await deleteSources(spool, id);

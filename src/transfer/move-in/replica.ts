@@ -7,7 +7,7 @@ import type { Context } from '../context.ts';
 import { AbortedError } from '../../client/errors.ts';
 import { Applier } from '../apply/applier.ts';
 import { offsetAt } from '../apply/positions.ts';
-import { Target } from '../cluster/target.ts';
+import { MoveApi } from '../cluster/move-api.ts';
 import { moveError } from '../move-error.ts';
 import { Changes } from '../changes.ts';
 import type { Mover } from '../move/plan.ts';
@@ -64,7 +64,7 @@ export class Replica implements Mover {
   /** `isNew`: no earlier start has asked for a dump in this move. */
   static async open(deps: ReplicaDeps, record: MoveRecord, isNew: boolean): Promise<Replica> {
     const { context, sources, spool, say } = deps;
-    const [{ world }, target] = [context, await Target.open(context)];
+    const [{ world }, target] = [context, await MoveApi.open(context)];
     const feedOf = async (source: Source, index: number): Promise<Feed> => {
       const server = await source.server();
       await expectOffset(server);
@@ -72,14 +72,14 @@ export class Replica implements Mover {
       const kept = await SourceSpool.open(folder, source.name);
       if (kept === undefined && !isNew)
         throw new RestartError(`the last start has left no usable dump of ${source.name}`);
-      const marks = isNew ? [] : await target.marks(record.id, `${index}`);
-      const appliedOffset = offsetAt(Math.max(0, ...marks)) ?? 0;
+      const appliedOffsets = isNew ? [] : await target.appliedOffsets(record.id, `${index}`);
+      const appliedOffset = offsetAt(Math.max(0, ...appliedOffsets)) ?? 0;
       const link = new Link({ source, folder, appliedOffset, world, say }, kept);
       return {
         source,
         link,
         lag: new Lag(world.monotonicMs()),
-        isBegun: marks.some((mark) => mark > 0),
+        isBegun: appliedOffsets.some((appliedOffset) => appliedOffset > 0),
         keysInAll: keysInAll(await keyspaceOf(server)),
       };
     };

@@ -4,7 +4,7 @@ import { Failure, isList } from '../../common/reply.ts';
 import type { Context } from '../context.ts';
 import { AbortedError, RefusedError } from '../../client/errors.ts';
 import type { KeyCopier } from '../apply/stale-rounds.ts';
-import { Target } from '../cluster/target.ts';
+import { MoveApi } from '../cluster/move-api.ts';
 import { controllerWithin, unlessAborted, withSignal } from '../tasks.ts';
 import { isPassing } from '../scan/mover.ts';
 import { PiazzaWriter } from '../scan/piazza-writer.ts';
@@ -70,7 +70,7 @@ export class SourceCopier implements KeyCopier {
     const { context, source, moveId, index } = this.#deps;
     const { signal } = (this.#closing = controllerWithin(outer));
     const from = await Store.open([(await source.master()).endpoint], signal);
-    const target = await Target.open(withSignal(context, signal));
+    const target = await MoveApi.open(withSignal(context, signal));
     const writer = await PiazzaWriter.open(target, moveId, `copies of ${index}`);
     return { from, to: new StoreDestination(await Store.open(ownEndpoints(context), signal), writer) };
   }

@@ -25,7 +25,7 @@ import {
   settingsOf,
 } from './fence-settings.ts';
 import { replicasOf, type SourceReplica } from './source-replicas.ts';
-import type { Observation, Witness } from './witnesses.ts';
+import type { Observation, WriteDetector } from './write-detectors.ts';
 
 /** Without a fence, the source must have taken no write for so long. */
 const STILL_MS = 1_000;
@@ -36,7 +36,7 @@ type Raising = 'fenced' | 'unchanged' | 'unknown';
 export class SourceFence implements Fence {
   readonly #deps: FenceDeps;
   readonly #find: () => Promise<readonly Server[]>;
-  readonly #witness: Witness;
+  readonly #writeDetector: WriteDetector;
   #masters: readonly Server[] = [];
   #replicas: readonly SourceReplica[] = [];
   #options: CutOverOptions | undefined;
@@ -47,10 +47,10 @@ export class SourceFence implements Fence {
   #watched = Promise.resolve();
 
   /** `find` gives the masters, and rejects if the move does not fit them any more. */
-  constructor(deps: FenceDeps, find: () => Promise<readonly Server[]>, witness: Witness) {
+  constructor(deps: FenceDeps, find: () => Promise<readonly Server[]>, writeDetector: WriteDetector) {
     this.#deps = deps;
     this.#find = find;
-    this.#witness = witness;
+    this.#writeDetector = writeDetector;
   }
 
   /** Those that the last cut-over has found. */
@@ -88,7 +88,7 @@ export class SourceFence implements Fence {
     this.#isFenced = open === undefined;
     if (open !== undefined && this.#options?.areWritersStopped !== true) throw cannotFence(open);
     if (signal.aborted) return;
-    await this.#witness.begin(this.#masters);
+    await this.#writeDetector.begin(this.#masters);
     if (!this.#isFenced) this.#watched = this.#deps.world.sleep(STILL_MS, signal);
   }
 
@@ -98,7 +98,7 @@ export class SourceFence implements Fence {
     const isSame = now.map(({ name }) => name).join() === this.#masters.map(({ name }) => name).join();
     if (!isSame || (this.#isFenced && !(await refuseWrites(now))))
       throw moveError('the source has had a failover meanwhile, or its fence was lifted');
-    this.#expectNoWrites(await this.#witness.observe(this.#isFenced, signal));
+    this.#expectNoWrites(await this.#writeDetector.observe(this.#isFenced, signal));
   }
 
   /** To be called between `verify` and the commit. */
@@ -114,11 +114,11 @@ export class SourceFence implements Fence {
   /** After the cut-over: what the source has taken since the last call. */
   async lateWrites(signal: AbortSignal): Promise<readonly Observation[]> {
     this.#isFenced &&= await refuseWrites(await this.#find());
-    return this.#witness.observe(this.#isFenced, signal);
+    return this.#writeDetector.observe(this.#isFenced, signal);
   }
 
   async lift(): Promise<void> {
-    this.#witness.end();
+    this.#writeDetector.end();
     await liftFences(this.#deps, [...this.#masters, ...this.#replicas.flatMap(({ server }) => server ?? [])]);
   }
 

@@ -3,7 +3,7 @@ import { isList } from '../../common/reply.ts';
 import type { Context } from '../context.ts';
 import type { CheckFinding } from '../check/finding.ts';
 import { type Calls, callsAt } from '../check/used-commands.ts';
-import { Target } from '../cluster/target.ts';
+import { MoveApi } from '../cluster/move-api.ts';
 import type { Endpoint, Server } from '../remote/server.ts';
 import { inScope } from '../tasks.ts';
 import { keysInAll } from '../remote/keyspace.ts';
@@ -16,7 +16,7 @@ export function checkMoveOut(
   skip: readonly string[],
 ): Promise<readonly CheckFinding[]> {
   return inScope(context.call.signal, async (signal) => {
-    const { partitions } = await Target.open(context);
+    const { partitions } = await MoveApi.open(context);
     const [own, other] = [await Store.open(ownEndpoints(context), signal), await Store.open([to], signal)];
     const { first, abilities } = other.main;
     const memory = await first.info('memory');

@@ -4,7 +4,7 @@
  * Invariant: the id of a fence is in the directory before it is raised, so the next start lifts it after a crash.
  */
 import { PiazzaError } from '../../client/errors.ts';
-import { newMoveId, type Target } from '../cluster/target.ts';
+import { newMoveId, type MoveApi } from '../cluster/move-api.ts';
 import { moveError } from '../move-error.ts';
 import type { Fence } from '../move/plan.ts';
 import type { OutDirectory } from './record.ts';
@@ -14,13 +14,13 @@ export const LIFTING = 'piazza-client move-out --give-up';
 export class ClusterFence implements Fence {
   /** From when it stands until it is being lifted. */
   raisedId: string | undefined;
-  readonly #cluster: Target;
+  readonly #cluster: MoveApi;
   readonly #directory: OutDirectory;
   readonly #say: (line: string) => void;
   #raising: Promise<void> = Promise.resolve();
 
   /** No signal may end the calls of `cluster`, since an interrupted cut-over must still lift the fence. */
-  constructor(cluster: Target, directory: OutDirectory, say: (line: string) => void) {
+  constructor(cluster: MoveApi, directory: OutDirectory, say: (line: string) => void) {
     this.#cluster = cluster;
     this.#directory = directory;
     this.#say = say;

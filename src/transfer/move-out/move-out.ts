@@ -11,7 +11,7 @@ import type { Context } from '../context.ts';
 import { PiazzaError, UsageError } from '../../client/errors.ts';
 import { findingText, hasObstacle } from '../check/finding.ts';
 import { sampleDifferences } from '../compare/sample.ts';
-import { newMoveId, Target } from '../cluster/target.ts';
+import { newMoveId, MoveApi } from '../cluster/move-api.ts';
 import { moveError } from '../move-error.ts';
 import { endMove } from '../move/commit.ts';
 import type { OrderOptions } from '../move/orders.ts';
@@ -47,7 +47,7 @@ export function reportDone(order: OrderOptions | undefined, say: (line: string) 
 
 /** For a fence whose directory is lost, or whose move is cut over. */
 export async function liftAnyFence(context: Context, say: (line: string) => void): Promise<void> {
-  const cluster = await Target.open(context);
+  const cluster = await MoveApi.open(context);
   const state = await cluster.state();
   if (state?.stage !== 'out') throw moveError('no move out has fenced this cluster');
   await cluster.end(state.id);
@@ -72,7 +72,7 @@ export class MoveOut {
       directory.hasMove ? directory.record.to : undefined,
     );
     await (directory.hasMove ? this.#resume(access) : this.#start(endpoint, access));
-    const cluster = await Target.open(withSignal(context, new AbortController().signal));
+    const cluster = await MoveApi.open(withSignal(context, new AbortController().signal));
     const fence = new ClusterFence(cluster, directory, reporter.say);
     const piazza = directory.record.isToPiazza ? await contextAt(endpoint, context) : undefined;
     try {
@@ -140,7 +140,7 @@ export class MoveOut {
   async #move(to: Endpoint, fence: ClusterFence, piazza: Context | undefined): Promise<Outcome> {
     const [{ context, reporter }, directory] = [this.#deps, this.#directory];
     const { id, skip } = directory.record;
-    if (piazza !== undefined) await (await Target.open(piazza)).begin(id);
+    if (piazza !== undefined) await (await MoveApi.open(piazza)).begin(id);
     const fenceId = (): string | undefined => fence.raisedId;
     const mover = scanMoverOut(context, { to, piazza, skip, fenceId, moveId: id, say: reporter.say });
     const differences = (signal: AbortSignal): Promise<readonly string[]> =>
@@ -162,7 +162,7 @@ export class MoveOut {
   /** A Redis is left as it is: nothing has kept others from writing to it. */
   async #giveUp(endpoint: Endpoint, piazza: Context | undefined): Promise<void> {
     const { id } = this.#directory.record;
-    const target = piazza && (await Target.open(piazza));
+    const target = piazza && (await MoveApi.open(piazza));
     const state = await target?.state();
     // It had none before.
     await target?.deleteFunctions(id);
@@ -175,7 +175,7 @@ export class MoveOut {
 
 async function hasEnded(piazza: Context, id: string): Promise<boolean> {
   try {
-    const state = await (await Target.open(withSignal(piazza, AbortSignal.timeout(COMMIT_MS_MAX)))).state();
+    const state = await (await MoveApi.open(withSignal(piazza, AbortSignal.timeout(COMMIT_MS_MAX)))).state();
     return state?.id === id && state.stage === 'ended';
   } catch (error) {
     if (!(error instanceof PiazzaError)) throw error;

@@ -1,7 +1,7 @@
 /** The step of a cut-over that lets a Piazza take writes. If it fails once it was begun, nobody knows whether it has happened. */
 import type { Context } from '../context.ts';
 import { AbortedError, PiazzaError } from '../../client/errors.ts';
-import { Target } from '../cluster/target.ts';
+import { MoveApi } from '../cluster/move-api.ts';
 import { moveError } from '../move-error.ts';
 import { withSignal } from '../tasks.ts';
 
@@ -25,7 +25,7 @@ const reasonOf = (error: PiazzaError): string =>
 export async function endMove(piazza: Context, id: string, withinMs: number): Promise<void> {
   const order = { isSent: false };
   try {
-    const target = await Target.open(withSignal(piazza, AbortSignal.timeout(withinMs)));
+    const target = await MoveApi.open(withSignal(piazza, AbortSignal.timeout(withinMs)));
     await target.end(id, () => (order.isSent = true));
   } catch (error) {
     if (!(error instanceof PiazzaError)) throw error;

@@ -7,7 +7,7 @@ import { randomUUID } from 'node:crypto';
 import { type Key, key as keyOf } from '../../common/ids.ts';
 import { partitionOfKey } from '../../common/slot.ts';
 import { AnswerError, RefusedError, TimeoutError } from '../../client/errors.ts';
-import type { Target } from '../cluster/target.ts';
+import type { MoveApi } from '../cluster/move-api.ts';
 import { Changes } from '../changes.ts';
 import type { Listener } from '../remote/tracking.ts';
 
@@ -17,13 +17,13 @@ const REPORTS_MS_MAX = 10_000;
 /** It stands between the store and the listener, which hears of no marker. */
 export class Markers implements Listener {
   readonly #listener: Listener;
-  readonly #cluster: Target;
+  readonly #cluster: MoveApi;
   readonly #prefix = `piazza:move:marker:${randomUUID()}:`;
   readonly #awaited = new Set<Key>();
   readonly #changes = new Changes();
   #serial = 0;
 
-  constructor(listener: Listener, cluster: Target) {
+  constructor(listener: Listener, cluster: MoveApi) {
     this.#cluster = cluster;
     this.#listener = listener;
   }

@@ -1,6 +1,6 @@
 /** The scan mover with its ends, for a move in and for a move out. */
 import type { Context } from '../context.ts';
-import { Target } from '../cluster/target.ts';
+import { MoveApi } from '../cluster/move-api.ts';
 import { withSignal } from '../tasks.ts';
 import { skipping } from '../skipped-keys.ts';
 import type { Endpoint } from '../remote/server.ts';
@@ -71,8 +71,8 @@ const moverOf = ({ world }: Context, { skip, say }: MoversOptions, open: OpenEnd
   new ScanMover({ open, world, say, isSkipped: skipping(skip) });
 
 /** It repeats no write after the signal, so none can overtake those of the next ends. */
-const targetOf = (context: Context, signal: AbortSignal): Promise<Target> =>
-  Target.open(withSignal(context, signal));
+const targetOf = (context: Context, signal: AbortSignal): Promise<MoveApi> =>
+  MoveApi.open(withSignal(context, signal));
 
 /** The node that was named may be the one that has failed, so the nodes that were seen last are tried after it. */
 function reopening(named: Endpoint): (signal: AbortSignal) => Promise<Store> {

@@ -3,25 +3,28 @@ import { invariant } from '../../common/invariant.ts';
 import { partitionOfKey } from '../../common/slot.ts';
 import { addTo } from '../../common/util/add-to.ts';
 import { runsOf } from '../../redis/types/restore-commands.ts';
-import type { Target } from '../cluster/target.ts';
+import type { MoveApi } from '../cluster/move-api.ts';
 import { type KeyCommand, notStored, type Writer } from './store-destination.ts';
 
 export class PiazzaWriter implements Writer {
   readonly dialect = 'piazza';
-  readonly #target: Target;
+  readonly #target: MoveApi;
   readonly #id: string;
   readonly #source: string;
   /** The last batch of each partition. The mover bounds how many wait. */
   readonly #last = new Map<number, Promise<void>>();
 
-  /** Afterwards no batch of an earlier writer can be done, since each partition has a new mark. Writers beside it need another `source`. */
-  static async open(target: Target, id: string, source = ''): Promise<PiazzaWriter> {
+  /**
+   * Afterwards no batch of an earlier writer can be done, since each partition has a new applied offset. Writers beside it need another
+   * `source`.
+   */
+  static async open(target: MoveApi, id: string, source = ''): Promise<PiazzaWriter> {
     const partitions = Array.from({ length: target.partitions }, (_, partition) => partition);
     await Promise.all(partitions.map((partition) => target.write({ id, source, partition, commands: [] })));
     return new PiazzaWriter(target, id, source);
   }
 
-  private constructor(target: Target, id: string, source: string) {
+  private constructor(target: MoveApi, id: string, source: string) {
     this.#target = target;
     this.#id = id;
     this.#source = source;

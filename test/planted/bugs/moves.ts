@@ -81,14 +81,20 @@ export const moves: readonly Bug[] = [
     rule: 'T3',
     leavesOut: 'A batch that comes again is done again.',
     test: SIMULATION,
-    edits: [{ file: BATCHES, find: 'mark !== from || from === to', replace: 'from === to' }],
+    edits: [{ file: BATCHES, find: 'appliedOffset !== from || from === to', replace: 'from === to' }],
   },
   {
     name: 'late-batch-is-done',
     rule: 'T3',
     leavesOut: 'Only the last batch is recognised, so an older one is done again.',
     test: SIMULATION,
-    edits: [{ file: BATCHES, find: 'mark !== from || from === to', replace: 'mark === to || from === to' }],
+    edits: [
+      {
+        file: BATCHES,
+        find: 'appliedOffset !== from || from === to',
+        replace: 'appliedOffset === to || from === to',
+      },
+    ],
   },
   {
     name: 'batch-goes-on-after-an-error',
@@ -108,7 +114,7 @@ export const moves: readonly Bug[] = [
     rule: 'T5',
     leavesOut: 'A start queues commands below the mark, and they are done twice.',
     test: APPLIER,
-    edits: inTransfer('apply/partition-queues', 'if (queue.mark >= position) continue;', ''),
+    edits: inTransfer('apply/partition-queues', 'if (queue.appliedOffset >= position) continue;', ''),
   },
   {
     name: 'command-is-not-divided',

@@ -9,7 +9,7 @@ export class MovingDispatcher {
   readonly bench: SlaveDispatcher['bench'];
   readonly client: SlaveDispatcher['client'];
   readonly say: SlaveDispatcher['say'];
-  #mark = 0;
+  #appliedOffset = 0;
 
   constructor(options?: { readonly partitions: number }) {
     const dispatcher = new SlaveDispatcher(options);
@@ -43,8 +43,8 @@ export class MovingDispatcher {
 
   /** The next batch of the move `m`. It must be done. */
   apply(...lines: readonly string[]): this {
-    const reply = this.batch(`m source 0 ${this.#mark} ${(this.#mark += 1)}`, ...lines);
-    if (reply !== `:${this.#mark}`) throw new Error(`the batch was answered with ${reply}`);
+    const reply = this.batch(`m source 0 ${this.#appliedOffset} ${(this.#appliedOffset += 1)}`, ...lines);
+    if (reply !== `:${this.#appliedOffset}`) throw new Error(`the batch was answered with ${reply}`);
     return this;
   }
 

@@ -5,7 +5,7 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import { PiazzaClient } from '../../../src/client/client.ts';
-import { Target } from '../../../src/transfer/cluster/target.ts';
+import { MoveApi } from '../../../src/transfer/cluster/move-api.ts';
 import { partitionOfKey } from '../../../src/common/slot.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
@@ -62,7 +62,7 @@ for (const [name, start] of Object.entries({ 'a ring': ring, 'three machines of 
     let shape: Shape;
     let cluster: PiazzaClient;
     let redis: Redis;
-    let target: Target;
+    let target: MoveApi;
     let batch: { readonly source: string; readonly partition: number };
 
     before(async () => {
@@ -71,7 +71,7 @@ for (const [name, start] of Object.entries({ 'a ring': ring, 'three machines of 
       redis = new Redis({ host: shape.host, port: shape.port });
       const world = { monotonicMs: () => performance.now(), sleep: (ms: number) => sleep(ms) };
       const call = { timeoutMs: 5_000, signal: new AbortController().signal };
-      target = await Target.open({ cluster, call, world });
+      target = await MoveApi.open({ cluster, call, world });
       batch = { source: 'old:6379', partition: partitionOfKey('{t}', target.partitions) };
     });
 
@@ -134,7 +134,7 @@ for (const [name, start] of Object.entries({ 'a ring': ring, 'three machines of 
       expect(await redis.fcall('one', 0)).to.equal(1);
     });
 
-    it('begins anew without keys and marks, and refuses a late batch', async () => {
+    it('begins anew without keys and applied offsets, and refuses a late batch', async () => {
       const many = Array.from({ length: 9_000 }, (_, index) => ({
         database: index % 3,
         words: ['SET', `{t}${index}`, 'v', 'PXAT', '1000'],
@@ -144,7 +144,7 @@ for (const [name, start] of Object.entries({ 'a ring': ring, 'three machines of 
       await target.beginAnew('first', 'second');
       await target.beginAnew('first', 'second');
       expect(await cluster.command(['DBSIZE'], { database: 2, purpose: 'read' })).to.equal(0);
-      expect(new Set(await target.marks('second', batch.source))).to.deep.equal(new Set([0]));
+      expect(new Set(await target.appliedOffsets('second', batch.source))).to.deep.equal(new Set([0]));
       const late = target.apply({ ...batch, id: 'first', from: 0, to: 1, commands: commands('INCR {t}n') });
       expect(await errorOf(late)).to.include('another move');
     });
@@ -161,7 +161,7 @@ for (const [name, start] of Object.entries({ 'a ring': ring, 'three machines of 
       expect(await errorOf(target.begin('second'))).to.equal('the move second was given up');
     });
 
-    it('keeps marks and expired keys through a failover, until it ends', async () => {
+    it('keeps applied offsets and expired keys through a failover, until it ends', async () => {
       await target.begin('third');
       const first = commands('INCR {t}n', 'SET {t}session s PXAT 1000', 'SET {t}old s PXAT 1000');
       const once = { ...batch, id: 'third', from: 0, to: 5, commands: first };
@@ -171,7 +171,7 @@ for (const [name, start] of Object.entries({ 'a ring': ring, 'three machines of 
       expect(await target.apply(once)).to.deep.equal({ kind: 'done' });
       const prolonging = commands(`PEXPIREAT {t}session ${Date.now() + 60_000}`);
       await target.apply({ ...once, from: 5, to: 6, commands: prolonging });
-      expect(await target.apply(once)).to.deep.equal({ kind: 'other-mark', mark: 6 });
+      expect(await target.apply(once)).to.deep.equal({ kind: 'other-mark', appliedOffset: 6 });
       expect(await redis.dbsize()).to.equal(3);
       await target.end('third');
       await until('the expired key is removed', async () => (await redis.dbsize()) === 2);

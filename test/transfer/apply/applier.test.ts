@@ -118,10 +118,10 @@ describe('the applier', () => {
     await fc.assert(law);
   });
 
-  it('advances the marks of idle partitions, and only then lets the spool go', async () => {
+  it('advances the applied offsets of idle partitions, and only then lets the spool go', async () => {
     const scene = ring('SELECT 5', 'INCR a', 'PING');
     await scene.run();
-    expect(scene.marks).to.deep.equal(new Array(4).fill(positionInStream(scene.endOffset)));
+    expect(scene.appliedOffsets).to.deep.equal(new Array(4).fill(positionInStream(scene.endOffset)));
     expect(scene.resumePoint).to.deep.equal({ offset: scene.endOffset, database: 5 });
   });
 
@@ -133,10 +133,10 @@ describe('the applier', () => {
     expect(scene.applier?.progress.offset).to.equal(DUMP_OFFSET);
   });
 
-  it('stops if a partition has lost its mark', async () => {
+  it('stops if a partition has lost its applied offset', async () => {
     const scene = ring('INCR a', 'INCR a');
     scene.resumePoint = { offset: DUMP_OFFSET, database: 0 };
-    scene.marks.fill(positionInStream(DUMP_OFFSET), 0, 3);
+    scene.appliedOffsets.fill(positionInStream(DUMP_OFFSET), 0, 3);
     expect(await whyOf(scene)).to.match(/^partition 3 has lost what was copied to it/);
   });
 

@@ -54,7 +54,7 @@ export class Scene implements SpoolReader {
   readonly name = 'old:6379';
   readonly dumpOffset = DUMP_OFFSET;
   resumePoint: ResumePoint | undefined;
-  readonly marks: number[];
+  readonly appliedOffsets: number[];
   /** Each batch that was done, as lines like `0 SET a 1`, which begin with the database. */
   readonly batches: { readonly partition: number; readonly lines: readonly string[] }[] = [];
   readonly functions: string[] = [];
@@ -88,7 +88,7 @@ export class Scene implements SpoolReader {
       ...setting,
     };
     this.#random = prng(this.#setting.seed);
-    this.marks = new Array<number>(this.#setting.partitions).fill(0);
+    this.appliedOffsets = new Array<number>(this.#setting.partitions).fill(0);
   }
 
   get lines(): readonly string[] {
@@ -182,7 +182,7 @@ export class Scene implements SpoolReader {
   }
 
   #context(): Context {
-    const status = { partitions: this.marks.length, level: FEATURE_VERSION };
+    const status = { partitions: this.appliedOffsets.length, level: FEATURE_VERSION };
     const command = (words: Words, { signal }: Context['call']): Promise<Reply> =>
       this.#command(words, signal);
     return {
@@ -225,8 +225,8 @@ export class Scene implements SpoolReader {
 
   #apply(words: Words): number | RefusedError {
     const [partition = 0, from, to = 0] = words.slice(4, 7).map(Number);
-    const mark = this.marks[partition] ?? 0;
-    if (mark !== from) return mark;
+    const appliedOffset = this.appliedOffsets[partition] ?? 0;
+    if (appliedOffset !== from) return appliedOffset;
     const commands = commandsIn(words.slice(7) as Buffer[]);
     if (commands === undefined) throw new Error('a batch has an invalid command');
     const lines = commands.map(
@@ -238,6 +238,6 @@ export class Scene implements SpoolReader {
         return new RefusedError('ERR', failedInBatch(index, error).text.slice('ERR '.length));
     for (const line of lines) this.#setting.onDone(line);
     if (lines.length > 0) this.batches.push({ partition, lines });
-    return (this.marks[partition] = to);
+    return (this.appliedOffsets[partition] = to);
   }
 }

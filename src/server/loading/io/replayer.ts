@@ -14,7 +14,7 @@ import { repeatable } from '../../../transfer/apply/applier.ts';
 import { partOf } from '../../../transfer/apply/dump-passes.ts';
 import { numberSetting } from '../../../transfer/cluster/number-setting.ts';
 import { commandsOf } from '../../../transfer/apply/record-commands.ts';
-import { newMoveId, Target } from '../../../transfer/cluster/target.ts';
+import { newMoveId, MoveApi } from '../../../transfer/cluster/move-api.ts';
 import { key } from '../../../common/ids.ts';
 import { invariant } from '../../../common/invariant.ts';
 import type { Log } from '../../../common/io/log.ts';
@@ -48,7 +48,7 @@ export async function tidyReplay(context: Context): Promise<boolean> {
   const { cluster, call } = context;
   const [id] = [await cluster.command(['PIAZZA', 'MOVE'], { ...call, purpose: 'read' })].flat().map(String);
   if (id?.startsWith(ID_PREFIX) !== true) return false;
-  const target = await Target.open(context);
+  const target = await MoveApi.open(context);
   const last = await target.state();
   if (last?.stage === 'ended') return true;
   if (!isUnderWay(last)) return false;
@@ -63,7 +63,7 @@ export async function replayAppendOnly(
   { parts, realNameOf }: CheckedAof,
   log: Log,
 ): Promise<number> {
-  const target = await Target.open(context);
+  const target = await MoveApi.open(context);
   const databases = await numberSetting(context, 'databases');
   const replay = new Replay({ partitions: target.partitions, databases, realNameOf, sha1 });
   const id = `${ID_PREFIX}${newMoveId()}`;
@@ -77,7 +77,7 @@ export async function replayAppendOnly(
 
 class Replayer {
   commands = 0;
-  readonly #target: Target;
+  readonly #target: MoveApi;
   readonly #id: string;
   readonly #skipped: SeldomLine;
   #window = new Map<number, Queued[]>();
@@ -85,7 +85,7 @@ class Replayer {
   #load = 0;
   #sent: Promise<unknown> = Promise.resolve();
 
-  constructor(target: Target, id: string, skipped: SeldomLine) {
+  constructor(target: MoveApi, id: string, skipped: SeldomLine) {
     [this.#target, this.#id, this.#skipped] = [target, id, skipped];
   }
 

@@ -1,14 +1,15 @@
 /**
- * `PIAZZA APPLY`: commands that the source of a move has done, as one write together with the partition's mark for that source.
+ * `PIAZZA APPLY`: commands that the source of a move has done, as one write together with the partition's applied offset for that source.
  *
- * A mark is a hidden record that has expired from the start. So it lasts while nothing expires, and the sweep removes it afterwards.
+ * An applied offset is a hidden record that has expired from the start. So it lasts while nothing expires, and the sweep removes it
+ * afterwards.
  *
  * Invariants (protocol T3, T4)
- *   1. The commands are done if and only if the mark changes from `from` to `to`, in the same log entry.
- *   2. The reply is the mark afterwards, or an error, and then nothing was done.
- *   3. A batch of one FLUSHDB or FLUSHALL is the exception: it deletes some keys each time, and changes the mark when none is left.
+ *   1. The commands are done if and only if the applied offset changes from `from` to `to`, in the same log entry.
+ *   2. The reply is the applied offset afterwards, or an error, and then nothing was done.
+ *   3. A batch of one FLUSHDB or FLUSHALL is the exception: it deletes some keys each time, and changes the applied offset when none is left.
  */
-import { key, type Key, keyElsewhere, MARKS } from '../../../common/ids.ts';
+import { key, type Key, keyElsewhere, APPLIED_OFFSETS } from '../../../common/ids.ts';
 import { failedInBatch, mismatchText, type MoveStage } from '../../../common/move.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { slotsOf } from '../../../common/slot.ts';
@@ -27,7 +28,7 @@ import { clearSome } from './clearing.ts';
 
 const APPLY = Buffer.from('APPLY');
 
-/** A move out writes markers, whose reports tell it that it has heard of all changes. Its marks expire at once. */
+/** A move out writes markers, whose reports tell it that it has heard of all changes. Its applied offsets expire at once. */
 const TAKES_BATCHES: readonly MoveStage[] = ['in', 'out'];
 
 const malformed = new Failure('ERR the commands of this batch are not packed correctly');
@@ -54,17 +55,17 @@ export function batchWrite(state: State, words: readonly Buffer[]): ClientComman
 function apply(state: State, batch: Batch, writeSet: WriteSet): Reply {
   const { move } = state;
   const { id, from, to, pieces } = batch;
-  // One that changes nothing reads the mark, and waits for the writes before it. That is needed at every stage.
+  // One that changes nothing reads the applied offset, and waits for the writes before it. That is needed at every stage.
   if (move?.id !== id || (from !== to && !TAKES_BATCHES.includes(move.stage)))
     return new Failure(`ERR ${mismatchText(move, id)}`);
   writeSet.isFromSource = true;
-  const mark = markOf(writeSet, batch);
-  if (mark !== from || from === to) return mark;
+  const appliedOffset = appliedOffsetOf(writeSet, batch);
+  if (appliedOffset !== from || from === to) return appliedOffset;
   const commands = uncheckedIn(pieces);
   if (commands === undefined) return malformed;
   const rest = carryOut(state, batch, writeSet, commands);
-  if (rest !== 0) return rest instanceof Failure ? rest : mark;
-  writeSet.set(markKey(batch), Buffer.from(`${id} ${to}`), Math.floor(writeSet.now));
+  if (rest !== 0) return rest instanceof Failure ? rest : appliedOffset;
+  writeSet.set(appliedOffsetKey(batch), Buffer.from(`${id} ${to}`), Math.floor(writeSet.now));
   return to;
 }
 
@@ -88,12 +89,13 @@ function flushIn([first, second]: readonly Unchecked[]): { readonly database?: n
   return isWord(name, 'flushall') ? {} : undefined;
 }
 
-const markKey = ({ source }: Batch): Key => keyElsewhere(MARKS, key(source));
+const appliedOffsetKey = ({ source }: Batch): Key => keyElsewhere(APPLIED_OFFSETS, key(source));
 
 /** That of an earlier move does not count. */
-function markOf(writeSet: WriteSet, batch: Batch): number {
-  const [id, mark] = writeSet.get(markKey(batch))?.value.toString('latin1').split(' ') ?? [];
-  return id === batch.id ? Number(mark) : 0;
+function appliedOffsetOf(writeSet: WriteSet, batch: Batch): number {
+  const [id, appliedOffset] =
+    writeSet.get(appliedOffsetKey(batch))?.value.toString('latin1').split(' ') ?? [];
+  return id === batch.id ? Number(appliedOffset) : 0;
 }
 
 /** @throws Refusal if the batch must be undone. */

@@ -9,22 +9,22 @@ const FUTURE = 4e12;
 const moving = (partitions = 1): MovingDispatcher => new MovingDispatcher({ partitions }).at('in');
 
 describe('a batch of a move', () => {
-  it('is done only at its mark, and is answered with the mark afterwards (T3)', () => {
+  it('is done only at its applied offset, and is answered with the applied offset afterwards (T3)', () => {
     const dispatcher = moving();
-    const marks = ['0 7', '0 7', '9 12', '7 9', '0 0'].map((step) =>
+    const appliedOffsets = ['0 7', '0 7', '9 12', '7 9', '0 0'].map((step) =>
       dispatcher.batch(`m a 0 ${step}`, ...(step === '0 0' ? [] : ['INCR n'])),
     );
-    expect([marks, dispatcher.say('GET n')]).to.eql([[':7', ':7', ':7', ':9', ':9'], ['$1 2']]);
+    expect([appliedOffsets, dispatcher.say('GET n')]).to.eql([[':7', ':7', ':7', ':9', ':9'], ['$1 2']]);
   });
 
-  it('has a mark for each source, which a later move does not inherit', () => {
+  it('has an applied offset for each source, which a later move does not inherit', () => {
     const dispatcher = moving();
     expect([dispatcher.batch('m a 0 0 7'), dispatcher.batch('m b 0 0 0')]).to.eql([':7', ':0']);
     expect(dispatcher.at('in', 'next').batch('next a 0 0 0')).to.equal(':0');
     expect(dispatcher.batch('m a 0 7 8')).to.include('another move is under way');
   });
 
-  it('is one log entry, in any databases, and shows no mark', () => {
+  it('is one log entry, in any databases, and shows no applied offset', () => {
     const dispatcher = moving();
     const before = dispatcher.bench.replica.log.end.seq;
     dispatcher.apply('3 SET a 1', '3 COPY a b DB 4', '3 MOVE a 5');
@@ -58,12 +58,12 @@ describe('a batch of a move', () => {
       expect([dispatcher.records, dispatcher.batch('m a 0 0 0')]).to.eql([0, ':0']);
     });
 
-  it('flushes a database, expired keys too, and changes the mark when none is left (T4)', () => {
+  it('flushes a database, expired keys too, and changes the applied offset when none is left (T4)', () => {
     const dispatcher = moving();
     dispatcher.batch('m a 0 0 1', '3 SET a 1 PXAT 5', '4 SET b 1');
-    const marks = [1, 2].map(() => dispatcher.batch('m a 0 1 2', '3 FLUSHDB'));
+    const appliedOffsets = [1, 2].map(() => dispatcher.batch('m a 0 1 2', '3 FLUSHDB'));
     dispatcher.batch('m a 0 2 3', '3 INCR a');
-    expect([...marks, dispatcher.batch('m a 0 1 2', '3 FLUSHDB')]).to.eql([':1', ':2', ':3']);
+    expect([...appliedOffsets, dispatcher.batch('m a 0 1 2', '3 FLUSHDB')]).to.eql([':1', ':2', ':3']);
     expect(dispatcher.say('SELECT 3', 'GET a', 'SELECT 4', 'GET b')).to.eql(['+OK', '$1 1', '+OK', '$1 1']);
   });
 
@@ -110,7 +110,7 @@ describe('during a move in', () => {
       expect(dispatcher.at('ended').rest().say(read)).to.eql([found]);
     });
 
-  it('the owner sleeps, and afterwards removes what has expired, and the marks', () => {
+  it('the owner sleeps, and afterwards removes what has expired, and the applied offsets', () => {
     const dispatcher = moving().apply('SET gone 1 PXAT 1', 'HSETEX h PXAT 1 FIELDS 1 f 1', 'SET stays 1');
     expect(dispatcher.rest().records).to.equal(5);
     dispatcher.at('ended').rest();

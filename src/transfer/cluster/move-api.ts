@@ -28,10 +28,10 @@ export type { Move };
 export interface Batch {
   /** Of the move. */
   readonly id: string;
-  /** Any text of at most 256 bytes. Each source has its own marks. */
+  /** Any text of at most 256 bytes. Each source has its own applied offsets. */
   readonly source: string;
   readonly partition: number;
-  /** Marks are safe integers, 0 or more. At first each is 0. */
+  /** Applied offsets are safe integers, 0 or more. At first each is 0. */
   readonly from: number;
   readonly to: number;
   /** On keys that are all in the partition. No MULTI, SELECT or FUNCTION. A flush stands alone, and needs `write`. */
@@ -46,10 +46,10 @@ export type Undone =
   | { readonly kind: 'too-large'; readonly error: string };
 
 export type Applied =
-  /** The mark is `to`, by this call or an earlier one. */
+  /** The applied offset is `to`, by this call or an earlier one. */
   | { readonly kind: 'done' }
   /** The mark is neither `from` nor `to`, so nothing was done. */
-  | { readonly kind: 'other-mark'; readonly mark: number }
+  | { readonly kind: 'other-mark'; readonly appliedOffset: number }
   | Undone;
 
 type MoveApiDeps = Pick<Context, 'cluster' | 'call'> & {
@@ -63,19 +63,19 @@ const PAUSE_MS = 200;
 /** How many partitions are asked at once. */
 const TOGETHER = 32;
 
-const RANDOM_MARKS = 2 ** 48;
+const RANDOM_APPLIED_OFFSETS = 2 ** 48;
 
 export const NOT_EMPTY = 'a move needs an empty cluster, and this one has keys';
 
 export const newMoveId = (): string => randomBytes(8).toString('hex');
 
-export class Target {
+export class MoveApi {
   readonly partitions: number;
   /** Whether a batch may have SWAPDB. */
   readonly canSwap: boolean;
   readonly #deps: MoveApiDeps;
-  /** For `write`: the last mark that was heard of each partition. */
-  readonly #marks = new Map<number, number>();
+  /** For `write`: the last applied offset that was heard of each partition. */
+  readonly #appliedOffsets = new Map<number, number>();
 
   private constructor(deps: MoveApiDeps, partitions: number, canSwap: boolean) {
     this.#deps = deps;
@@ -84,7 +84,7 @@ export class Target {
   }
 
   /** @throws RefusedError if the cluster is no Piazza, or its upgrade is not finished. */
-  static async open(deps: MoveApiDeps): Promise<Target> {
+  static async open(deps: MoveApiDeps): Promise<MoveApi> {
     const status = await deps.cluster.status(deps.call);
     if (!versionHas(featureVersionOf(status), 'moves'))
       throw new RefusedError(
@@ -92,7 +92,7 @@ export class Target {
         'a move needs a finished upgrade: upgrade all servers of the cluster first',
       );
     const canSwap = status.partitions === 1 && versionHas(featureVersionOf(status), 'swapped-databases');
-    return new Target(deps, status.partitions, canSwap);
+    return new MoveApi(deps, status.partitions, canSwap);
   }
 
   /** The move that is under way (`isUnderWay`), or else the last one. Undefined: there never was one. */
@@ -118,7 +118,7 @@ export class Target {
     await this.#order({ step: 'open', id });
   }
 
-  /** Refuses the batches of `previous`, deletes all keys, and begins `id` with all marks at 0. Libraries of functions stay. */
+  /** Refuses the batches of `previous`, deletes all keys, and begins `id` with all applied offsets at 0. Libraries of functions stay. */
   async beginAnew(previous: string, id: string): Promise<void> {
     await this.#order({ step: 'anew', id, previous });
     await this.begin(id);
@@ -146,18 +146,18 @@ export class Target {
     await this.#awaitWrites(id);
   }
 
-  /** The marks of a source, by partition. */
-  async marks(id: string, source: string): Promise<readonly number[]> {
+  /** The applied offsets of a source, by partition. */
+  async appliedOffsets(id: string, source: string): Promise<readonly number[]> {
     return this.#inEachPartition((partition) =>
-      this.#markAfter({ id, source, partition, from: 0, to: 0, commands: [] }),
+      this.#appliedOffsetAfter({ id, source, partition, from: 0, to: 0, commands: [] }),
     );
   }
 
-  /** Does all commands and sets the mark, or nothing. A partition may have one batch of a source on its way. */
+  /** Does all commands and sets the applied offset, or nothing. A partition may have one batch of a source on its way. */
   async apply(batch: Batch): Promise<Applied> {
     try {
-      const mark = await this.#markAfter(batch);
-      return mark === batch.to ? { kind: 'done' } : { kind: 'other-mark', mark };
+      const appliedOffset = await this.#appliedOffsetAfter(batch);
+      return appliedOffset === batch.to ? { kind: 'done' } : { kind: 'other-mark', appliedOffset };
     } catch (error) {
       if (!(error instanceof RefusedError)) throw error;
       if (error.code === 'LIMIT') return { kind: 'too-large', error: error.message };
@@ -168,18 +168,21 @@ export class Target {
   }
 
   /**
-   * The same for idempotent commands, whose sender needs no marks. They are used all the same, so that a late attempt cannot write
-   * over what came after it. A partition may have one such call under way.
+   * The same for idempotent commands, whose sender needs no applied offsets. They are used all the same, so that a late attempt cannot
+   * write over what came after it. A partition may have one such call under way.
    */
   async write(
     batch: Pick<Batch, 'id' | 'partition' | 'commands'> & Partial<Pick<Batch, 'source'>>,
   ): Promise<{ readonly kind: 'done' } | Undone> {
     for (;;) {
-      const [from, to] = [this.#marks.get(batch.partition) ?? 0, randomInt(1, RANDOM_MARKS)];
+      const [from, to] = [
+        this.#appliedOffsets.get(batch.partition) ?? 0,
+        randomInt(1, RANDOM_APPLIED_OFFSETS),
+      ];
       const applied = await this.apply({ source: '', from, to, ...batch });
-      if (applied.kind === 'done') this.#marks.set(batch.partition, to);
+      if (applied.kind === 'done') this.#appliedOffsets.set(batch.partition, to);
       if (applied.kind !== 'other-mark') return applied;
-      this.#marks.set(batch.partition, applied.mark);
+      this.#appliedOffsets.set(batch.partition, applied.appliedOffset);
     }
   }
 
@@ -206,16 +209,16 @@ export class Target {
     if (last?.id === id && last.stage === 'in') await this.changeFunctions(id, ['FLUSH']);
   }
 
-  async #markAfter({ id, source, partition, from, to, commands }: Batch): Promise<number> {
+  async #appliedOffsetAfter({ id, source, partition, from, to, commands }: Batch): Promise<number> {
     const head = ['APPLY', id, source, `${partition}`, `${from}`, `${to}`];
-    const mark = await this.#ask([...head, ...packedPieces(commands)]);
-    if (typeof mark !== 'number') throw strange('APPLY');
-    return mark;
+    const appliedOffset = await this.#ask([...head, ...packedPieces(commands)]);
+    if (typeof appliedOffset !== 'number') throw strange('APPLY');
+    return appliedOffset;
   }
 
   /** An empty batch is answered when all writes before it are committed. */
   async #awaitWrites(id: string): Promise<void> {
-    await this.marks(id, '');
+    await this.appliedOffsets(id, '');
   }
 
   async #checkEmpty(id: string): Promise<void> {

@@ -11,7 +11,7 @@ export interface Observation {
   readonly isWrite: boolean;
 }
 
-export interface Witness {
+export interface WriteDetector {
   /** Begins to look, from this moment on. */
   begin(masters: readonly Server[]): Promise<void>;
   /** The first writes since the last call. `isFenced`: the masters have refused writes all that time. */
@@ -20,7 +20,7 @@ export interface Witness {
 }
 
 /** Reads the stream. */
-export class StreamWitness implements Witness {
+export class StreamWriteDetector implements WriteDetector {
   readonly #feeds: readonly Feed[];
   /** Up to where each stream was read. */
   readonly #removed = new Map<Feed, Removed | undefined>();
@@ -101,7 +101,7 @@ interface ChangeCount {
 }
 
 /** Without a stream there is only a count of changes. Expiry does not raise it, but some reads do, so a fence is trusted more. */
-export class CountWitness implements Witness {
+export class CountWriteDetector implements WriteDetector {
   #counts = new Map<Counted, ChangeCount>();
 
   async begin(masters: readonly Counted[]): Promise<void> {

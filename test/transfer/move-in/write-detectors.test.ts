@@ -1,15 +1,15 @@
 import { expect } from 'chai';
 
-import { CountWitness } from '../../../src/transfer/move-in/witnesses.ts';
+import { CountWriteDetector } from '../../../src/transfer/move-in/write-detectors.ts';
 
 type Info = Readonly<Record<string, string>>;
 
 /** Whether each observation is a write. */
 async function observed(before: Info, after: Info, isFenced = false): Promise<readonly boolean[]> {
   const infos = [before, after].map((info) => new Map(Object.entries(info)));
-  const witness = new CountWitness();
-  await witness.begin([{ name: 'old', info: () => Promise.resolve(infos.shift() ?? new Map()) }]);
-  return (await witness.observe(isFenced)).map(({ isWrite }) => isWrite);
+  const writeDetector = new CountWriteDetector();
+  await writeDetector.begin([{ name: 'old', info: () => Promise.resolve(infos.shift() ?? new Map()) }]);
+  return (await writeDetector.observe(isFenced)).map(({ isWrite }) => isWrite);
 }
 
 const after = (changes: number, more: Info = {}): Info => ({

@@ -2,30 +2,30 @@
 import { expect } from 'chai';
 
 import { RefusedError, TimeoutError } from '../../../src/client/errors.ts';
-import { Target } from '../../../src/transfer/cluster/target.ts';
+import { MoveApi } from '../../../src/transfer/cluster/move-api.ts';
 import type { Words } from '../../../src/client/words.ts';
 import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import { type Move, moveAfter, type MoveChange, moveChangeIn } from '../../../src/common/move.ts';
 import type { Reply } from '../../../src/common/reply.ts';
 
-type Means = Parameters<typeof Target.open>[0];
+type Means = Parameters<typeof MoveApi.open>[0];
 
 /** One partition and one database. */
 class FakeCluster {
   move: Move | undefined;
   keys = 0;
-  mark = 0;
+  appliedOffset = 0;
   nowMs = 0;
   /** Is shown each command when it is done. What it throws is the reply. */
   after: (line: string) => void = () => undefined;
 
-  target(): Promise<Target> {
+  target(): Promise<MoveApi> {
     const cluster = {
       status: () => Promise.resolve({ level: FEATURE_VERSION, partitions: 1 }),
       command: (words: Words, { database = 0 }) => Promise.resolve().then(() => this.#take(words, database)),
     };
     const sleep = (ms: number): Promise<void> => Promise.resolve(void (this.nowMs += ms));
-    return Target.open({
+    return MoveApi.open({
       cluster,
       call: {},
       world: { monotonicMs: () => this.nowMs, sleep },
@@ -41,7 +41,9 @@ class FakeCluster {
 
   #do([name, word, ...rest]: readonly string[]): Reply {
     if (name === 'DBSIZE') return this.keys;
-    if (word === 'APPLY') return (this.mark = Number(rest[3]) === this.mark ? Number(rest[4]) : this.mark);
+    if (word === 'APPLY')
+      return (this.appliedOffset =
+        Number(rest[3]) === this.appliedOffset ? Number(rest[4]) : this.appliedOffset);
     if (rest[0] === 'CLEAR') return (this.keys = 0);
     const next = rest.length === 0 ? this.move : moveAfter(this.move, moveChangeIn(rest) as MoveChange);
     if (typeof next === 'string') throw new RefusedError('ERR', next);
@@ -78,15 +80,15 @@ describe('the target of a move', () => {
     expect([cluster.keys, cluster.move?.stage]).to.eql([0, 'in']);
   });
 
-  it('writes without marks of its own behind an earlier start, though a reply is lost', async () => {
+  it('writes without applied offsets of its own behind an earlier start, though a reply is lost', async () => {
     const cluster = new FakeCluster();
-    const marks = new Set<number>();
-    cluster.mark = 7;
+    const appliedOffsets = new Set<number>();
+    cluster.appliedOffset = 7;
     cluster.after = () => {
-      marks.add(cluster.mark);
-      if (cluster.mark !== 7 && cluster.nowMs === 0) throw new TimeoutError('no answer');
+      appliedOffsets.add(cluster.appliedOffset);
+      if (cluster.appliedOffset !== 7 && cluster.nowMs === 0) throw new TimeoutError('no answer');
     };
     const outcome = await (await cluster.target()).write({ id: 'a', partition: 0, commands: [] });
-    expect([outcome, marks.size]).to.eql([{ kind: 'done' }, 2]);
+    expect([outcome, appliedOffsets.size]).to.eql([{ kind: 'done' }, 2]);
   });
 });
