@@ -8,18 +8,18 @@
 import type { SlaveId } from '../common/ids.ts';
 import type { View } from '../common/view.ts';
 
-export interface Place {
+export interface DialAddress {
   readonly host: string;
   readonly port: number;
   /** The nonce of the process that listens there. */
   readonly nonce: string;
 }
 
-export const samePlace = (a: Place, b: Place): boolean =>
+export const samePlace = (a: DialAddress, b: DialAddress): boolean =>
   a.host === b.host && a.port === b.port && a.nonce === b.nonce;
 
-export function dialListOf(view: View): ReadonlyMap<SlaveId, Place> {
-  const found = new Map<SlaveId, Place>();
+export function dialListOf(view: View): ReadonlyMap<SlaveId, DialAddress> {
+  const found = new Map<SlaveId, DialAddress>();
   for (const { id, stage, host, port, boot } of view.slaves.values()) {
     if (stage !== 'dead') found.set(id, { host, port, nonce: boot.nonce });
   }
@@ -30,7 +30,7 @@ export function dialListOf(view: View): ReadonlyMap<SlaveId, Place> {
  * The same for commands. A former owner whose network loses packets may never answer those in flight, which must go to the next
  * owner (U4).
  */
-export function commandListOf(view: View): ReadonlyMap<SlaveId, Place> {
+export function commandListOf(view: View): ReadonlyMap<SlaveId, DialAddress> {
   const isNeeded = (slave: SlaveId): boolean =>
     view.slaves.get(slave)?.sick !== 'network' ||
     view.configurations.some(({ members }) => members[0]?.slave === slave);

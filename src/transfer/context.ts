@@ -1,6 +1,6 @@
 /** All that a transfer can touch, as interfaces. The command line and `piazza-server` each provide it, and tests replace it. */
 import type { CallOptions, ConnectOptions, PiazzaClient } from '../client/client.ts';
-import type { Connector, Target } from '../client/io/own-connection.ts';
+import type { Connector, ConnectionTarget } from '../client/io/own-connection.ts';
 
 export type Cluster = Pick<PiazzaClient, 'status' | 'keyRanges' | 'ring' | 'scan' | 'command' | 'close'>;
 
@@ -59,7 +59,7 @@ export interface Context {
   /** Print JSON. */
   readonly json: boolean;
   /** For a command that needs a connection of its own. */
-  readonly target: Target;
+  readonly target: ConnectionTarget;
   /** Pass this to every call: the program's signal and the command's timeout. */
   readonly call: CallOptions & { readonly timeoutMs: number; readonly signal: AbortSignal };
 }

@@ -9,7 +9,7 @@ import { errorOf } from '../outcome-error.ts';
 import type { Words } from '../words.ts';
 import type { Dial } from './replies.ts';
 
-export interface Target {
+export interface ConnectionTarget {
   readonly addresses: readonly string[];
   readonly user: string;
   readonly password: string | Buffer | undefined;
@@ -30,7 +30,7 @@ export interface Connector {
  */
 export async function* repliesOf(
   words: Words,
-  target: Target,
+  target: ConnectionTarget,
   world: Connector,
 ): AsyncGenerator<Reply, void> {
   const { addresses, user, password, tls } = target;
@@ -58,7 +58,7 @@ function unlessRefused(reply: Reply): Reply {
 }
 
 /** The same for a command with one reply. */
-export async function replyOf(words: Words, target: Target, world: Connector): Promise<Reply> {
+export async function replyOf(words: Words, target: ConnectionTarget, world: Connector): Promise<Reply> {
   for await (const reply of repliesOf(words, target, world)) return reply;
   throw new AbortedError(true);
 }

@@ -44,7 +44,7 @@ export interface Sources {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly file?: { readonly name: string; readonly text: string };
   /** From the option to its value in a `redis.conf`. */
-  readonly lines?: ReadonlyMap<string, Found>;
+  readonly lines?: ReadonlyMap<string, FoundValue>;
   /** Whether there is a file or a directory of exactly this name. Without it, there is none with blanks at the edge of its name. */
   readonly exists?: Exists;
 }
@@ -101,14 +101,14 @@ function contentOf({ name, text }: Sources['file'] & object): Content | string {
     : { name, entries: new Map(Object.entries(content)) };
 }
 
-export interface Found {
+export interface FoundValue {
   readonly raw: unknown;
   /** The setting as the user wrote it: `--port abc`, `PIAZZA_PORT=abc`, `piazza.json: "port": "abc"`. */
   readonly place: string;
 }
 
 /** What the first source that has the setting says, under each of its names. */
-function lookUp(setting: Setting, sources: Sources, file: Content | undefined): readonly Found[] {
+function lookUp(setting: Setting, sources: Sources, file: Content | undefined): readonly FoundValue[] {
   const readers = [
     (option: string) => onCommandLine(setting, option, sources),
     (option: string) => inEnvironment(setting, option, sources),
@@ -125,7 +125,7 @@ function onCommandLine(
   setting: Setting,
   option: string,
   { commandLine, exists = isNever }: Sources,
-): Found | undefined {
+): FoundValue | undefined {
   const typed = Object.hasOwn(commandLine, option) ? commandLine[option] : undefined;
   if (typed === undefined) return undefined;
   const texts = (typeof typed === 'string' ? [typed] : typed).map((text) => meant(setting, text, exists));
@@ -142,7 +142,7 @@ function inEnvironment(
   setting: Setting,
   option: string,
   { env, exists = isNever }: Sources,
-): Found | undefined {
+): FoundValue | undefined {
   const variable = variableOf({ option });
   const value = env[variable];
   if (value === undefined || isFromPlatform(variable, value)) return undefined;
@@ -155,7 +155,7 @@ function inFile(
   option: string,
   file: Content,
   { exists = isNever }: Sources,
-): Found | undefined {
+): FoundValue | undefined {
   if (!file.entries.has(option)) return undefined;
   const written = file.entries.get(option);
   const plain = (one: unknown): unknown => (typeof one === 'string' ? meant(setting, one, exists) : one);
@@ -166,7 +166,7 @@ function inFile(
 /** The value, if there is one, or a complaint. An option and its alias must agree. */
 function valueIn(
   setting: Setting,
-  found: readonly Found[],
+  found: readonly FoundValue[],
 ): { readonly value: Value | undefined } | { readonly complaint: string } {
   const values: Value[] = [];
   for (const { raw, place } of found) {

@@ -17,12 +17,12 @@ export interface Koffi {
   address(bytes: Uint8Array): bigint;
 }
 
-interface Found {
+interface NativeModules {
   readonly koffi?: Koffi;
   readonly exit?: Call;
 }
 
-let found: Found | undefined;
+let found: NativeModules | undefined;
 
 /** Undefined where the package is not installed, or does not work. All that we call through it is of Linux. */
 export function native(): Koffi | undefined {
@@ -38,7 +38,7 @@ export function skipExitHandlers(status: number): void {
   found?.exit?.(status);
 }
 
-function load(): Found {
+function load(): NativeModules {
   try {
     const koffi = createRequire(import.meta.url)('koffi') as Koffi;
     return { koffi, exit: koffi.load('').func('void _exit(int)') as Call }; // As it is declared there.

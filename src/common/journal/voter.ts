@@ -22,7 +22,7 @@ import {
   type StoredRecord,
 } from '../store/ordered-store.ts';
 import { seal, unseal } from '../store/sealed.ts';
-import { BEGINNING, compare, type List, type Mark, type Position } from './votes.ts';
+import { BEGINNING, compare, type List, type VoterState, type Position } from './votes.ts';
 
 /** A change of the journal, or all of it. */
 export interface JournalPart {
@@ -56,13 +56,18 @@ export type Question =
     };
 
 export type Answer =
-  | { readonly kind: 'supported'; readonly term: number; readonly isGiven: boolean; readonly mark: Mark }
+  | {
+      readonly kind: 'supported';
+      readonly term: number;
+      readonly isGiven: boolean;
+      readonly mark: VoterState;
+    }
   /** Where it stands now. Its term may be above that of the question: then somebody else leads. */
-  | { readonly kind: 'kept'; readonly mark: Mark }
+  | { readonly kind: 'kept'; readonly mark: VoterState }
   | { readonly kind: 'is-sure'; readonly term: number; readonly number: number }
   | JournalPart;
 
-interface Record extends Mark {
+interface Record extends VoterState {
   /** Whom it supports. */
   readonly leader: string;
 }
@@ -107,7 +112,7 @@ export class Voter {
   #waiting: (() => void)[] = [];
 
   /** `before`: what it counts as if it has no mark: the journal was kept in one place only, or there is none. */
-  constructor(store: StoreId, disk: OrderedStore, before: Partial<Mark> = {}) {
+  constructor(store: StoreId, disk: OrderedStore, before: Partial<VoterState> = {}) {
     this.store = store;
     this.#disk = disk;
     const bytes = disk.get(MARK_KEY);
@@ -118,12 +123,12 @@ export class Voter {
     this.#durable = this.#record;
   }
 
-  get mark(): Mark {
+  get mark(): VoterState {
     return this.#record;
   }
 
   /** The same, as far as it is on disk. */
-  get durable(): Mark {
+  get durable(): VoterState {
     return this.#durable;
   }
 

@@ -22,7 +22,7 @@ export const compare = (a: Position, b: Position): number => a.term - b.term || 
 export type List = readonly StoreId[];
 
 /** What a voter says of itself. */
-export interface Mark {
+export interface VoterState {
   /** Nothing of a leader with a lower term is taken any more (J3). */
   readonly term: number;
   /** Its last change. */
@@ -43,16 +43,16 @@ export const areMajority = (lists: readonly List[], has: (voter: StoreId) => boo
  * The newest of these marks, if with it a majority of all who have votes is here (J6). Then no change that was announced is
  * missing from all of them.
  */
-export function newestOf(marks: ReadonlyMap<StoreId, Mark>): Mark | undefined {
+export function newestOf(marks: ReadonlyMap<StoreId, VoterState>): VoterState | undefined {
   const newest = newestWhere(marks, ({ lists }) => lists.length > 0);
   return newest !== undefined && areMajority(newest.lists, (voter) => marks.has(voter)) ? newest : undefined;
 }
 
 export function newestWhere(
-  marks: ReadonlyMap<StoreId, Mark>,
-  isMeant: (mark: Mark) => boolean,
-): Mark | undefined {
-  let newest: Mark | undefined;
+  marks: ReadonlyMap<StoreId, VoterState>,
+  isMeant: (mark: VoterState) => boolean,
+): VoterState | undefined {
+  let newest: VoterState | undefined;
   for (const mark of marks.values())
     if (isMeant(mark) && (newest === undefined || compare(mark.at, newest.at) > 0)) newest = mark;
   return newest;
@@ -62,7 +62,10 @@ export function newestWhere(
  * The marks of those whom we know: they are in our lists, or in those of others whom we know. Anybody can claim to have a
  * newer journal. Who knows no journal has to believe them all.
  */
-export function knownOf(marks: ReadonlyMap<StoreId, Mark>, own: Mark): ReadonlyMap<StoreId, Mark> {
+export function knownOf(
+  marks: ReadonlyMap<StoreId, VoterState>,
+  own: VoterState,
+): ReadonlyMap<StoreId, VoterState> {
   if (own.lists.length === 0) return marks;
   const known = new Set(own.lists.flat());
   // A set that grows is gone through to its end.

@@ -14,7 +14,7 @@ import { USERS_BYTES_MAX } from './control.ts';
 import { PORT_MAX } from '../address.ts';
 import { type Epoch, isName, type Partition, SLOTS, slaveId, storeId } from '../ids.ts';
 import { REPLICATIONS } from '../replication.ts';
-import type { Mark, Position } from '../journal/votes.ts';
+import type { VoterState, Position } from '../journal/votes.ts';
 import { instant } from '../time.ts';
 import { isDatagramText } from '../wire/datagram.ts';
 import { isText, U48_MAX } from '../wire/fields.ts';
@@ -101,7 +101,7 @@ const LISTS_MAX = 2;
 
 export const position = record<Position>({ term: epoch, number: epoch });
 export const lists = list(list(store, VOTES_MAX), LISTS_MAX);
-export const mark = record<Mark>({ term: epoch, at: position, lists, isWhole: flag });
+export const mark = record<VoterState>({ term: epoch, at: position, lists, isWhole: flag });
 
 const perPartition = <T>(shape: Shape<T>): Shape<readonly T[]> => list(shape, SLOTS);
 const perSlave = <T>(shape: Shape<T>): Shape<readonly T[]> => list(shape, MEMBERS_MAX);

@@ -9,7 +9,7 @@
  */
 import type { DumpLoad } from '../dump-load.ts';
 import type { Epoch, Partition, SlaveId, StoreId } from '../ids.ts';
-import type { Mark } from '../journal/votes.ts';
+import type { VoterState } from '../journal/votes.ts';
 import type { Maxmemory } from '../maxmemory.ts';
 import type { Instant } from '../time.ts';
 import type { Boot, Configuration, Member, ViewChange, WireView } from '../view.ts';
@@ -96,7 +96,7 @@ export interface Registration {
 /** A directory that keeps the journal, or could (`common/journal/voter.ts`). */
 export interface VoterClaim {
   readonly store: StoreId;
-  readonly mark: Mark;
+  readonly mark: VoterState;
   /** Shows that the store is its own, in base64. */
   readonly proof: string;
 }

@@ -62,7 +62,7 @@ export function decodeSegment(bytes: Buffer): Segment | undefined {
 export const endOf = ({ commits, sequence }: Segment): number => commits.at(-1)?.sequence ?? sequence;
 
 /** What a store had when its last commit was written. */
-export interface Found {
+export interface RecoveredStore {
   readonly records: Records;
   /** The segments that are needed, oldest first. */
   readonly chain: readonly Linked[];
@@ -75,7 +75,10 @@ export interface Linked extends Segment {
 }
 
 /** Undefined: there is none. Throws a `StoreFailure` if a part is missing that was on disk. */
-export function findLog(segments: readonly Segment[], letter: string | undefined): Found | undefined {
+export function findLog(
+  segments: readonly Segment[],
+  letter: string | undefined,
+): RecoveredStore | undefined {
   const byNumber = new Map(segments.map((segment) => [segment.number, segment]));
   for (const last of [...segments].sort((a, b) => b.number - a.number)) {
     const { chain, isWhole } = chainTo(last, byNumber, letter);
@@ -89,7 +92,10 @@ export function findLog(segments: readonly Segment[], letter: string | undefined
 }
 
 /** The last segment, and those before it as far back as there is no gap. */
-export function salvageLog(segments: readonly Segment[], letter: string | undefined): Found | undefined {
+export function salvageLog(
+  segments: readonly Segment[],
+  letter: string | undefined,
+): RecoveredStore | undefined {
   const byNumber = new Map(segments.map((segment) => [segment.number, segment]));
   const last = byNumber.get(Math.max(...byNumber.keys()));
   return last && read(chainTo(last, byNumber, letter).chain, letter);
@@ -112,7 +118,7 @@ function chainTo(
   return { chain, isWhole: true };
 }
 
-function read(chain: readonly Segment[], letter: string | undefined): Found {
+function read(chain: readonly Segment[], letter: string | undefined): RecoveredStore {
   const records = new Records(letter, chain[0]?.log);
   const linked = chain.map((segment, index): Linked => {
     const next = chain[index + 1];

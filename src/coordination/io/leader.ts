@@ -133,7 +133,7 @@ export class Leader {
       hasLostJournal: directory.hasLostJournal,
       isWanted: () => this.#runner?.hasOrders === true,
       ask: (link, question) => links().ask(link, question),
-      hands: {
+      io: {
         leads: (source) => this.#lead(source),
         deposed: () => this.#stepAside(),
         hears: (isLed) => this.#peers.hears(isLed),

@@ -3,7 +3,7 @@ import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { areMajority, votersOf, type List } from '../../common/journal/votes.ts';
 import type { Keeping } from '../../common/message/admin.ts';
 
-interface Place {
+interface VoterPlace {
   readonly name: string;
   readonly machine: string;
 }
@@ -11,7 +11,7 @@ interface Place {
 /** `placeOf`: undefined if the voter cannot be reached. */
 export function keepingOf(
   lists: readonly List[],
-  placeOf: (voter: StoreId) => Place | undefined,
+  placeOf: (voter: StoreId) => VoterPlace | undefined,
   trouble: string | undefined,
 ): Keeping {
   const all = [...votersOf(lists)];
@@ -19,14 +19,14 @@ export function keepingOf(
   const places = [...here.values()].filter((place) => place !== undefined);
   const hasMachines = new Set(places.map(({ machine }) => machine)).size > 1;
   // With one machine, only its directories can be lost one by one.
-  const isLost = (one: Place, other: Place): boolean =>
+  const isLost = (one: VoterPlace, other: VoterPlace): boolean =>
     hasMachines ? one.machine === other.machine : one === other;
-  const isNeeded = (lost: Place): boolean =>
+  const isNeeded = (lost: VoterPlace): boolean =>
     !areMajority(lists, (voter) => {
       const place = here.get(voter);
       return place !== undefined && !isLost(lost, place);
     });
-  const isFirst = (place: Place): boolean => places.find((other) => isLost(place, other)) === place;
+  const isFirst = (place: VoterPlace): boolean => places.find((other) => isLost(place, other)) === place;
   return {
     keepers: places.map(({ name }) => name),
     away: all.length - places.length,

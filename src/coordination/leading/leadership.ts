@@ -27,7 +27,7 @@ import { type Caller, Callers } from './callers.ts';
 import { candidatesOf, HERE } from './candidates.ts';
 import { Hearing } from './hearing.ts';
 import { keepingOf, troubleOf } from './keeping.ts';
-import { type Hands, Leading } from './leading.ts';
+import { type LeadingCallbacks, Leading } from './leading.ts';
 import { Resigning } from './resigning.ts';
 
 /** A slave that is running finds a server within that time (`slave/io/control-link.ts`). */
@@ -114,7 +114,7 @@ export interface LeadershipOptions {
   /** Whether somebody needs a cluster although there are no slaves yet. */
   readonly isWanted: () => boolean;
   readonly ask: (link: LinkId, question: Question) => void;
-  readonly hands: Omit<Hands, 'isLed' | 'slackMs'> & {
+  readonly io: Omit<LeadingCallbacks, 'isLed' | 'slackMs'> & {
     /** Tells all other servers whether this one hears a leader, or leads. */
     hears(isLed: boolean): void;
   };
@@ -142,13 +142,13 @@ export class Leadership {
 
   constructor(options: LeadershipOptions) {
     this.#options = options;
-    const { own, leader, hands } = options;
+    const { own, leader, io } = options;
     this.#foundsAt = after(options.startedAt, FOUNDING_MS);
     this.#heard = { term: 0, at: options.startedAt };
     this.#hearing = new Hearing(options.startedAt, options.chance, options.slackMs);
     this.#resigning = new Resigning(options.beside);
     this.#leading = new Leading(own, leader, {
-      ...hands,
+      ...io,
       isLed: (voter) => this.#callers.isLed(voter),
       slackMs: () => (options.slackMs?.() ?? 0) + this.#hearing.backoffMs,
     });
@@ -195,7 +195,7 @@ export class Leadership {
     const isLed = this.#hearsAny(now) || this.#hidesCluster || this.#resigning.isAbstaining(now);
     if (isLed === this.#isLed) return;
     this.#isLed = isLed;
-    this.#options.hands.hears(isLed);
+    this.#options.io.hears(isLed);
   }
 
   /** There are no others: nobody else can lead, so there is nobody to wait for. */

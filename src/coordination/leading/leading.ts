@@ -10,7 +10,14 @@
  */
 import type { StoreId } from '../../common/ids.ts';
 import type { Answer, JournalPart, Voter } from '../../common/journal/voter.ts';
-import { compare, knownOf, type List, type Mark, newestOf, newestWhere } from '../../common/journal/votes.ts';
+import {
+  compare,
+  knownOf,
+  type List,
+  type VoterState,
+  newestOf,
+  newestWhere,
+} from '../../common/journal/votes.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
 import { after, type Instant } from '../../common/time.ts';
 import type { LastCandidacy } from './hearing.ts';
@@ -22,7 +29,7 @@ const PATIENCE_MS = 1_000;
 
 export type Source = 'own' | 'others' | 'nobody';
 
-export interface Hands {
+export interface LeadingCallbacks {
   /** A majority supports this server, and its own directory has the newest journal. `source`: who had that. */
   leads(source: Source): void;
   /** Another server leads, or wants to. From now on this one looks for the journal again. */
@@ -34,7 +41,7 @@ export interface Hands {
 }
 
 interface Contact {
-  readonly mark: Mark;
+  readonly mark: VoterState;
   readonly ask: Ask;
 }
 
@@ -44,8 +51,8 @@ interface Candidacy {
   until: Instant;
   readonly asked: ReadonlySet<StoreId>;
   /** Those of them that have not refused. */
-  readonly possible: Map<StoreId, Mark>;
-  readonly marks: Map<StoreId, Mark>;
+  readonly possible: Map<StoreId, VoterState>;
+  readonly marks: Map<StoreId, VoterState>;
   /** The others are gone for good: whoever is here is enough (J13). */
   readonly isRescue: boolean;
   /** The newest journal is on its way from this voter to our directory. */
@@ -62,7 +69,7 @@ function noteRefusal(candidacy: Candidacy, voter: StoreId, now: Instant): void {
 export class Leading {
   readonly #own: Voter;
   readonly #leader: string;
-  readonly #hands: Hands;
+  readonly #io: LeadingCallbacks;
   readonly #contacts = new Map<StoreId, Contact>();
   #highest = 0;
   /** Who had the journal that is in our directory now. */
@@ -74,10 +81,10 @@ export class Leading {
   readonly #voterChange: VoterChange;
 
   /** `leader` names this start of the server. */
-  constructor(own: Voter, leader: string, hands: Hands) {
+  constructor(own: Voter, leader: string, io: LeadingCallbacks) {
     this.#own = own;
     this.#leader = leader;
-    this.#hands = hands;
+    this.#io = io;
     this.#voterChange = new VoterChange(own.store);
   }
 
@@ -135,7 +142,7 @@ export class Leading {
     if (this.#writer !== undefined) return this.#voterChange.go(this.#writer, now);
     if (this.#candidacy !== undefined && now < this.#candidacy.until) return;
     this.#candidacy = undefined;
-    const free = new Map([...this.#marks()].filter(([voter]) => this.#hands.isLed?.(voter) !== true));
+    const free = new Map([...this.#marks()].filter(([voter]) => this.#io.isLed?.(voter) !== true));
     if (newestOf(free) !== undefined) this.#stand(now, false);
   }
 
@@ -160,7 +167,7 @@ export class Leading {
     const asked = new Set(marks.keys());
     const candidacy: Candidacy = {
       term,
-      until: after(now, PATIENCE_MS + (this.#hands.slackMs?.() ?? 0)),
+      until: after(now, PATIENCE_MS + (this.#io.slackMs?.() ?? 0)),
       asked,
       possible: new Map(marks),
       marks: new Map(),
@@ -178,7 +185,7 @@ export class Leading {
   }
 
   /** A directory that keeps the journal, or could. */
-  opened(voter: StoreId, mark: Mark, ask: Ask): void {
+  opened(voter: StoreId, mark: VoterState, ask: Ask): void {
     this.#contacts.set(voter, { mark, ask });
     this.#writer?.opened(voter, mark, ask);
   }
@@ -213,13 +220,13 @@ export class Leading {
   }
 
   /** Of our own directory, and of those whom it knows. */
-  #marks(): ReadonlyMap<StoreId, Mark> {
+  #marks(): ReadonlyMap<StoreId, VoterState> {
     const marks = new Map([...this.#contacts].map(([voter, { mark }]) => [voter, mark]));
     const { store, mark } = this.#own;
     return knownOf(marks.set(store, mark), mark);
   }
 
-  #nextTerm(marks: ReadonlyMap<StoreId, Mark>): number {
+  #nextTerm(marks: ReadonlyMap<StoreId, VoterState>): number {
     return 1 + Math.max(this.#highest, ...[...marks.values()].map(({ term }) => term));
   }
 
@@ -267,12 +274,12 @@ export class Leading {
     this.#writer = writer;
     for (const [voter, { mark, ask }] of this.#contacts) writer.opened(voter, mark, ask);
     // One of them may have supported somebody else meanwhile.
-    if (this.#writer === writer) this.#hands.leads(source);
+    if (this.#writer === writer) this.#io.leads(source);
   }
 
   #stepAside(writer: Writer): void {
     if (this.#writer !== writer) return;
     this.#writer = undefined;
-    this.#hands.deposed();
+    this.#io.deposed();
   }
 }

@@ -20,7 +20,7 @@ import {
   compare,
   votersOf,
   type List,
-  type Mark,
+  type VoterState,
   type Position,
 } from '../../common/journal/votes.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
@@ -31,7 +31,7 @@ export type Ask = (question: Question) => void;
 interface Contact {
   readonly ask: Ask;
   /** Where it stood when it last said so. */
-  mark: Mark;
+  mark: VoterState;
   /** Parts of the journal that it has not answered yet. */
   unanswered: number;
   /** It is sent each change: it has everything before. */
@@ -123,7 +123,7 @@ export class Writer {
   }
 
   /** We are in contact with a voter, or with one that may become one. */
-  opened(voter: StoreId, mark: Mark, ask: Ask): void {
+  opened(voter: StoreId, mark: VoterState, ask: Ask): void {
     const contact = { ask, mark, unanswered: 0, isFed: false, sureOf: 0 };
     this.#contacts.set(voter, contact);
     if (this.#isOver) return;

@@ -8,7 +8,7 @@ import { idleClock } from '../../common/io/clock.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import { decodeReply } from '../../redis/protocol/scanner.ts';
 import { type ChangeEvents, ChangeFeed } from '../change-feed.ts';
-import type { Place } from '../dial-list.ts';
+import type { DialAddress } from '../dial-list.ts';
 import { CHANGES_GREETING } from '../listening.ts';
 import { SlaveConnections } from './slave-connections.ts';
 
@@ -35,7 +35,7 @@ export class ChangeLinks {
     });
   }
 
-  follow(list: ReadonlyMap<SlaveId, Place>): void {
+  follow(list: ReadonlyMap<SlaveId, DialAddress>): void {
     this.#slaves.follow(list);
   }
 

@@ -4,7 +4,7 @@
  * This only combines two sets of connections. Each connection is dialled and closed independently.
  */
 import type { SlaveId } from '../../common/ids.ts';
-import type { Place } from '../dial-list.ts';
+import type { DialAddress } from '../dial-list.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import { isLargeLink, largeLinkOf, type LinkName, slaveOf } from '../state.ts';
 import { SlaveConnections } from './slave-connections.ts';
@@ -36,7 +36,7 @@ export class CommandLinks {
     });
   }
 
-  follow(list: ReadonlyMap<SlaveId, Place>): void {
+  follow(list: ReadonlyMap<SlaveId, DialAddress>): void {
     this.#usual.follow(list);
     this.#large.follow(list);
   }

@@ -24,7 +24,7 @@ import { meshGreetingOf, notThatServer, WELCOME } from '../../redis/pubsub/accep
 import { frameIn, wordsOfFrame } from '../../redis/pubsub/frames.ts';
 import { GATEWAY_PATIENCE_MS, type Link } from '../../redis/pubsub/mesh.ts';
 import { PubSub, type PubSubOptions } from '../../redis/pubsub/pubsub.ts';
-import { dialListOf, type Place } from '../dial-list.ts';
+import { dialListOf, type DialAddress } from '../dial-list.ts';
 import { SlaveConnections } from './slave-connections.ts';
 
 /**
@@ -135,7 +135,7 @@ export class MeshLinks {
 
   #dial(): void {
     if (this.#isClosed) return;
-    const places = new Map<string, Place>();
+    const places = new Map<string, DialAddress>();
     for (const [id, place] of this.#view === undefined ? [] : dialListOf(this.#view))
       places.set(meshNameOfSlave(id, place.nonce), place);
     for (const [name, address] of this.#gateways) places.set(name, { ...address, nonce: name });

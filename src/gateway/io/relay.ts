@@ -15,7 +15,7 @@ import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { Reply } from '../../common/reply.ts';
 import { decodeReply } from '../../redis/protocol/scanner.ts';
 import { encodeCommand } from '../../redis/protocol/writer.ts';
-import type { Place } from '../dial-list.ts';
+import type { DialAddress } from '../dial-list.ts';
 import { SlaveConnections } from './slave-connections.ts';
 
 /** The most bytes of messages that a slave has not taken yet. Beyond that it misses further messages. */
@@ -58,7 +58,7 @@ export class Relay {
     return this.#missed;
   }
 
-  follow(list: ReadonlyMap<SlaveId, Place>): void {
+  follow(list: ReadonlyMap<SlaveId, DialAddress>): void {
     this.#slaves.follow(list);
   }
 

@@ -12,7 +12,7 @@
 import { type Key, type Slot, SLOTS } from '../../common/ids.ts';
 
 /** Where to go on: in this slot, after this key, or from the start of the slot if `after` is undefined. */
-export interface Place {
+export interface ScanPosition {
   readonly slot: Slot;
   readonly after: Key | undefined;
 }
@@ -26,7 +26,7 @@ const BYTES_MAX = 16 << 20;
 export const BEGIN_OR_END = '0';
 
 export class ScanBook {
-  readonly #places = new Map<number, Place>();
+  readonly #places = new Map<number, ScanPosition>();
   #serial: number;
   #bytes = 0;
 
@@ -35,13 +35,13 @@ export class ScanBook {
     this.#serial = start;
   }
 
-  recall(cursor: bigint): Place {
+  recall(cursor: bigint): ScanPosition {
     const slot = Number(cursor % BigInt(SLOTS)) as Slot; // The remainder is a slot.
     return this.#places.get(Number(cursor)) ?? { slot, after: undefined };
   }
 
   /** The cursor for this place; undefined means that the scan is complete. */
-  note(place: Place | undefined): string {
+  note(place: ScanPosition | undefined): string {
     if (place === undefined) return BEGIN_OR_END;
     if (place.after === undefined) return `${place.slot}`;
     this.#serial += 1;

@@ -15,7 +15,7 @@ import { EMPTY } from '../../common/util/empty.ts';
 import { type Key, key, type Partition, type Slot, SLOTS } from '../../common/ids.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { partitionOf, slotOf, slotsOf } from '../../common/slot.ts';
-import type { Place, ScanBook } from './scan-book.ts';
+import type { ScanPosition, ScanBook } from './scan-book.ts';
 import { type ScanOptions, scanOptionsOf } from './parse/scan-options.ts';
 
 /**
@@ -28,7 +28,7 @@ export type Question =
       readonly kind: 'keys';
       readonly partition: Partition;
       readonly database: number;
-      readonly place: Place;
+      readonly place: ScanPosition;
       readonly count: number;
       readonly match: string;
       /** Only keys of this type, in the words of TYPE. */
@@ -101,7 +101,7 @@ function* scan(
 }
 
 /** Undefined after the last partition. */
-function nextPartition(slot: Slot, partitions: number): Place | undefined {
+function nextPartition(slot: Slot, partitions: number): ScanPosition | undefined {
   const next = slotsOf(partitionOf(slot, partitions), partitions).last + 1;
   return next < SLOTS ? { slot: next as Slot, after: undefined } : undefined; // It is below SLOTS, so it is a slot.
 }
@@ -145,7 +145,7 @@ function* randomKey({ random, ...deps }: ScatterGatherDeps): ScatterGather {
 
 interface Populated {
   readonly database: number;
-  readonly places: Place[];
+  readonly places: ScanPosition[];
 }
 
 /** `PIAZZA KEYSPACE`: so clients need not ask for each of thousands of databases. */
@@ -160,7 +160,7 @@ export function* populated(
   only?: number,
 ): Generator<readonly Question[], readonly Populated[] | Failure, readonly Reply[]> {
   if (only !== undefined) return [{ database: only, places: startsOf(partitions) }];
-  const found = new Map<number, Place[]>();
+  const found = new Map<number, ScanPosition[]>();
   for (const starts = startsOf(partitions); starts.length > 0;) {
     const places = starts.splice(0, TOGETHER);
     const replies = yield places.map(({ slot }) => ({
@@ -181,7 +181,7 @@ export function* populated(
 const databaseOf = (one: Reply): number => Number(Array.isArray(one) ? one[0] : one);
 
 /** The beginning of each partition. */
-export const startsOf = (partitions: number): Place[] =>
+export const startsOf = (partitions: number): ScanPosition[] =>
   Array.from({ length: partitions }, (_, index) => ({
     slot: slotsOf(index as Partition, partitions).first, // An index below the number of partitions is one.
     after: undefined,
@@ -202,13 +202,13 @@ interface Round {
   /** The number of keys that were looked at, whether they match or not. */
   readonly seen: number;
   /** Where to go on in the partitions that are not finished. */
-  readonly left: readonly Place[];
+  readonly left: readonly ScanPosition[];
   readonly swaps: Page['swaps'];
 }
 
 /** Asks each of these partitions for one page. */
 export function* look(
-  places: readonly Place[],
+  places: readonly ScanPosition[],
   { partitions, database, count, match, type, hasExpired, isVisible = () => true }: KeysQuery,
 ): Generator<readonly Question[], Round | Failure, readonly Reply[]> {
   const questions = places.map((place) => ({
@@ -221,7 +221,7 @@ export function* look(
     hasExpired,
   }));
   const keys: Buffer[] = [];
-  const left: Place[] = [];
+  const left: ScanPosition[] = [];
   let seen = 0;
   let swaps: number | undefined;
   for (const reply of yield questions) {

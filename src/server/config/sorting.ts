@@ -9,7 +9,7 @@
  * Invariant: no complaint has the value of a password, or a word that could be one.
  */
 import { nearest } from '../../common/config/nearest.ts';
-import type { Found } from '../../common/config/resolve.ts';
+import type { FoundValue } from '../../common/config/resolve.ts';
 import { CONFIG_OPTION } from '../../common/config/schema.ts';
 import { serverSettings } from '../../common/config/server-settings.ts';
 import { namesOf, type Setting } from '../../common/config/setting.ts';
@@ -25,7 +25,7 @@ import { isRedisName, readerOf, type RedisName, redisNames } from './redis-setti
 export interface Sorted {
   /** Piazza's options, from the command line and from files. The environment ranks between them. */
   readonly flags: Record<string, string | readonly string[]>;
-  readonly lines: Map<string, Found>;
+  readonly lines: Map<string, FoundValue>;
   readonly redis: Map<RedisName, { readonly value: string; readonly from: Directive }>;
   readonly users: Directive[];
   /** In the order in which they came, since a value may add to an earlier one. */

@@ -16,7 +16,7 @@ import type { SlaveOptions } from './running-slave.ts';
 import type { Taken } from './store-identity.ts';
 
 /** What a starting slave finds in its directory. */
-export interface Found {
+export interface OpenedDirectory {
   readonly store: DurableStore;
   readonly taken: Taken;
   readonly state: State;
@@ -35,7 +35,7 @@ interface Wiring extends Pick<
 
 export function clientServerOf(
   { config, version, log, ending, coordination, home, saving }: SlaveOptions & { readonly config: Directed },
-  { taken, state, secret }: Found,
+  { taken, state, secret }: OpenedDirectory,
   { tell, ...rest }: Wiring,
 ): ClientServer {
   const refusals = new SeldomLine({

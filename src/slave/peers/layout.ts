@@ -83,12 +83,12 @@ export const epochItem: Layout<EpochItem> = {
 };
 
 /** What an append says about an entry besides the entry itself. */
-export interface Place {
+export interface EntryPosition {
   readonly epoch: Epoch;
   readonly committed: number;
 }
 
-export const place: Layout<Place> = {
+export const place: Layout<EntryPosition> = {
   bytes: () => EPOCH_BYTES + 6,
   write(writer, { epoch, committed }) {
     writer.u48(epoch);

@@ -21,7 +21,7 @@ import {
   isOpen,
   type Replica,
 } from '../replication/replica.ts';
-import type { Place } from './request.ts';
+import type { KeyLocation } from './request.ts';
 import type { State } from '../state.ts';
 
 /** What decides who may answer a client's request. */
@@ -36,7 +36,7 @@ export const WRITE: Access = { isRead: false, isReadOnly: false };
 /** Why this slave may not answer for the slot as its owner; undefined: it may. `since`: when the request came. */
 export function refusalOf(
   state: State,
-  { partition, slot }: Place,
+  { partition, slot }: KeyLocation,
   now: Instant,
   since = now,
 ): Failure | undefined {
@@ -47,7 +47,12 @@ export function refusalOf(
 }
 
 /** The same for a read. This slave may answer it as long as nobody else owns the partition (P7). */
-export function readRefusalOf(state: State, place: Place, now: Instant, since: Instant): Failure | undefined {
+export function readRefusalOf(
+  state: State,
+  place: KeyLocation,
+  now: Instant,
+  since: Instant,
+): Failure | undefined {
   const replica = state.replicas[place.partition];
   return replica !== undefined && isConfirmed(replica, since)
     ? undefined

@@ -12,7 +12,7 @@ import type { Instant, Stamp } from '../../common/time.ts';
 /** Looks at a partition as a whole, at this time. */
 export type Look = (time: Time) => Reply;
 
-export interface Place {
+export interface KeyLocation {
   readonly partition: Partition;
   readonly slot: Slot;
 }
@@ -25,7 +25,7 @@ export interface Own {
 }
 
 /** What a client asks for. */
-export interface ClientCommand extends Place {
+export interface ClientCommand extends KeyLocation {
   readonly keys: readonly Key[];
   readonly args: readonly Buffer[];
   /** In which it runs; 0 if it is left out. */

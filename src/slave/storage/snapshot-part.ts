@@ -47,7 +47,7 @@ export function snapshotPart(
 }
 
 /** Deleted keys count, too: they take as long to pass. `end`: the store has more behind this place. */
-function partOf(found: Iterable<Found>, limit: RangeLimit, end: Buffer | undefined): SnapshotPart {
+function partOf(found: Iterable<KeyedValue>, limit: RangeLimit, end: Buffer | undefined): SnapshotPart {
   const records: SnapshotPart['records'][number][] = [];
   let [count, bytes] = [0, 0];
   for (const { key, stored: value, place } of found) {
@@ -61,7 +61,7 @@ function partOf(found: Iterable<Found>, limit: RangeLimit, end: Buffer | undefin
   return { records, next: undefined, last: undefined };
 }
 
-interface Found {
+interface KeyedValue {
   readonly key: Key;
   /** Undefined: deleted. */
   readonly stored: StoredValue | undefined;
@@ -73,7 +73,7 @@ interface Found {
 function* merged(
   records: readonly StoredRecord[],
   inMemtables: ReturnType<Memtables['within']>,
-): Iterable<Found> {
+): Iterable<KeyedValue> {
   let at = 0;
   for (const [text, { key, stored }] of inMemtables) {
     const place = Buffer.from(text, 'latin1');
@@ -84,7 +84,7 @@ function* merged(
   for (const record of records.slice(at)) yield foundIn(record);
 }
 
-function foundIn(record: StoredRecord): Found {
+function foundIn(record: StoredRecord): KeyedValue {
   const stored = decodeRecord(record.key, record.value);
   return { key: keyOfRecord(record), stored, place: record.key };
 }

@@ -12,7 +12,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { listen } from '../../common/io/listen.ts';
 import { codeOf, messageOf } from '../../common/util/thrown.ts';
 import { HOST } from '../plan.ts';
-import { PATIENCE_MS, type Place, type Server, type Servers } from './servers.ts';
+import { PATIENCE_MS, type ServerLocation, type Server, type Servers } from './servers.ts';
 
 /** All ports stay below 32,768, where those begin that systems give to outgoing connections. */
 const FIRST_PORT = 20_000;
@@ -27,11 +27,11 @@ const ANSWER_MS_MAX = 5_000;
 export class Cluster {
   readonly port: number;
   readonly #servers: Servers;
-  readonly #places: readonly Place[];
-  readonly #alive = new Map<Place, Server>();
+  readonly #places: readonly ServerLocation[];
+  readonly #alive = new Map<ServerLocation, Server>();
   readonly #proxy = createServer({ allowHalfOpen: true, noDelay: true }, (client) => this.#forward(client));
   /** Undefined while there is none. Then new connections wait. */
-  #master: Place | undefined;
+  #master: ServerLocation | undefined;
   readonly #waiting = new Set<Socket>();
 
   /** Tries the next block if another program has a port of this one. */
@@ -73,7 +73,7 @@ export class Cluster {
   }
 
   /** Starts the machines that do not run. Resolves with the master when any one may be lost. */
-  async #complete(): Promise<Place> {
+  async #complete(): Promise<ServerLocation> {
     for (const place of this.#places)
       if (!this.#alive.has(place)) this.#alive.set(place, this.#servers.start(place, this.#places));
     await Promise.all([...this.#alive.values()].map(({ ready }) => ready));
@@ -81,7 +81,7 @@ export class Cluster {
   }
 
   /** Waits until all living machines pass this probe, and name the same one of them. */
-  async #masterWhen(probe: string): Promise<Place> {
+  async #masterWhen(probe: string): Promise<ServerLocation> {
     const living = [...this.#alive.keys()];
     for (const end = performance.now() + PATIENCE_MS; ; await pause(LOOK_MS)) {
       try {
@@ -105,7 +105,7 @@ export class Cluster {
     return codeOf(error) === 'EADDRINUSE' || (offset >= 0 && offset < BLOCK_PORTS);
   }
 
-  #lead(master: Place): void {
+  #lead(master: ServerLocation): void {
     this.#master = master;
     for (const client of this.#waiting) this.#join(client, master);
     this.#waiting.clear();
@@ -117,7 +117,7 @@ export class Cluster {
     else this.#join(client, this.#master);
   }
 
-  #join(client: Socket, { port }: Place): void {
+  #join(client: Socket, { port }: ServerLocation): void {
     const server = connect({ host: HOST, port, noDelay: true });
     server.on('error', () => client.destroy());
     client.once('close', () => server.destroy());
@@ -126,12 +126,12 @@ export class Cluster {
 }
 
 /** Rejects with the reason if the machine does not pass. */
-async function pass({ httpPort }: Place, probe: string): Promise<void> {
+async function pass({ httpPort }: ServerLocation, probe: string): Promise<void> {
   const answer = await ask(httpPort, `GET ${probe} HTTP/1.0\r\nHost: ${HOST}\r\n\r\n`);
   if (!/^\S+ 200 /.test(answer)) throw new Error(`${probe} says: ${answer.split('\r\n\r\n').at(-1) ?? ''}`);
 }
 
-async function masterPortAt({ sentinelPort }: Place): Promise<number> {
+async function masterPortAt({ sentinelPort }: ServerLocation): Promise<number> {
   const answer = await ask(sentinelPort, 'SENTINEL MASTERS\r\nQUIT\r\n');
   const port = /\r\nport\r\n\$\d+\r\n(\d+)\r\n/.exec(answer)?.[1];
   if (port === undefined) throw new Error(`Sentinel names no master: ${answer.trim()}`);

@@ -19,7 +19,7 @@ const DEFAULTS = ['--request-timeout', `${PATIENCE_MS}`, '--save', ''];
 /** So much of the end of a log is kept, to explain a failure. */
 const LOG_CHARACTERS_MAX = 2_000;
 
-export interface Place {
+export interface ServerLocation {
   /** Of its directory. */
   readonly name: string;
   /** For each port, 0 lets the system choose. */
@@ -48,7 +48,7 @@ export class Servers {
   }
 
   /** `all`: the machines of its cluster, if there are several. */
-  start(place: Place, all?: readonly Place[]): Server {
+  start(place: ServerLocation, all?: readonly ServerLocation[]): Server {
     if (this.#isClosed) throw new Error('Piazza was stopped');
     const child = spawn(process.execPath, [PROGRAM, ...this.#argsOf(place, all)], {
       stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
@@ -61,7 +61,7 @@ export class Servers {
   }
 
   /** Kills all servers, and forgets their data. */
-  async reset(places: readonly Place[]): Promise<void> {
+  async reset(places: readonly ServerLocation[]): Promise<void> {
     await Promise.all([...this.#running].map((server) => server.kill()));
     for (const { name } of places) rmSync(join(this.#plan.dir, name), { recursive: true, force: true });
   }
@@ -73,7 +73,10 @@ export class Servers {
   }
 
   /** Of an option that is given twice, the last one counts. */
-  #argsOf({ name, port, sentinelPort, httpPort }: Place, all: readonly Place[] | undefined): string[] {
+  #argsOf(
+    { name, port, sentinelPort, httpPort }: ServerLocation,
+    all: readonly ServerLocation[] | undefined,
+  ): string[] {
     const { dir, args } = this.#plan;
     const fixed: Record<string, string | number> = {
       bind: HOST,

@@ -31,7 +31,7 @@ export interface OutputDeps {
 }
 
 /** Where the last whole partition ends. */
-interface Mark extends Made {
+interface KeptEnd extends Made {
   readonly writer: DumpWriter;
 }
 
@@ -41,7 +41,7 @@ export class BackupOutput implements RecordSink {
   /** The value whose parts are coming. */
   #large: { readonly writer: PartsWriter; readonly parts: KeptParts } | undefined;
   #writer: DumpWriter;
-  #mark: Mark;
+  #mark: KeptEnd;
   #keys = 0;
   #bytes = 0;
   /** How many of these bytes the sink has, and the others. */
@@ -138,7 +138,7 @@ export class BackupOutput implements RecordSink {
     if (this.#sink.truncate !== undefined || isTooLarge) await this.#write();
   }
 
-  #here(): Mark {
+  #here(): KeptEnd {
     return { keys: this.#keys, bytes: this.#bytes, writer: this.#writer.copy() };
   }
 

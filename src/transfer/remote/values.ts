@@ -35,7 +35,7 @@ export type Value = {
   | { readonly chunks: AsyncIterable<Buffer> }
 );
 
-export interface Found {
+export interface RemoteKey {
   readonly key: Key;
   /** Undefined: there is no such key. */
   readonly value: Value | undefined;
@@ -71,9 +71,9 @@ export async function* valuesOf(
   database: Database,
   keys: readonly Key[],
   wallMs: () => number,
-): AsyncGenerator<readonly Found[]> {
+): AsyncGenerator<readonly RemoteKey[]> {
   const sizes = await sizesOf(database, keys);
-  const read = (key: Key, bytes: number | undefined): Promise<Found> => {
+  const read = (key: Key, bytes: number | undefined): Promise<RemoteKey> => {
     if (bytes === undefined) return Promise.resolve({ key, value: undefined });
     if (bytes > GROUP_BYTES_MAX) return large(database, key, bytes, wallMs);
     return dumped(database, key, wallMs).catch((error: unknown) => {
@@ -82,7 +82,7 @@ export async function* valuesOf(
       return large(database, key, PART_BYTES_MAX, wallMs);
     });
   };
-  let group: Promise<Found>[] = [];
+  let group: Promise<RemoteKey>[] = [];
   let groupBytes = 0;
   for (const [index, key] of keys.entries()) {
     const bytes = sizes[index];
@@ -96,14 +96,14 @@ export async function* valuesOf(
   yield await Promise.all(group);
 }
 
-async function dumped(database: Database, key: Key, wallMs: () => number): Promise<Found> {
+async function dumped(database: Database, key: Key, wallMs: () => number): Promise<RemoteKey> {
   const [payload, time] = await Promise.all([database.demand('DUMP', key), timeOf(database, key)]);
   if (payload === undefined || time === ABSENT) return { key, value: undefined };
   if (!(payload instanceof Buffer && isIntact(payload))) throw strange(database.serverOf(key));
   return { key, value: { payload, expiresAtMs: expiryOf(time, database, wallMs) } };
 }
 
-async function large(database: Database, key: Key, bytes: number, wallMs: () => number): Promise<Found> {
+async function large(database: Database, key: Key, bytes: number, wallMs: () => number): Promise<RemoteKey> {
   const [type, time] = await Promise.all([typeOf(database, key), timeOf(database, key)]);
   if (time === ABSENT) return { key, value: undefined };
   const expiresAtMs = expiryOf(time, database, wallMs);

@@ -2,7 +2,7 @@
 import type { Key } from '../../common/ids.ts';
 import type { Keyspace } from '../remote/keyspace.ts';
 import type { Listener } from '../remote/tracking.ts';
-import type { Found } from '../remote/values.ts';
+import type { RemoteKey } from '../remote/values.ts';
 
 export type Pages = AsyncIterable<readonly Key[]>;
 
@@ -19,14 +19,14 @@ export interface Source extends End {
   /** Resolves when all changes before the call have been reported. `isLast`: writers stand still, and it must be certain. */
   flush(isLast: boolean): Promise<void>;
   missing(database: number, keys: readonly Key[]): Promise<readonly Key[]>;
-  read(database: number, keys: readonly Key[]): AsyncIterable<readonly Found[]>;
+  read(database: number, keys: readonly Key[]): AsyncIterable<readonly RemoteKey[]>;
   /** Undefined: it does not show them. */
   libraries(): Promise<readonly string[] | undefined>;
 }
 
 export interface Destination extends End {
   /** Replaces or deletes each key. No two calls under way may have a key in common. */
-  write(database: number, found: readonly Found[]): Promise<void>;
+  write(database: number, found: readonly RemoteKey[]): Promise<void>;
   setLibraries(texts: readonly string[]): Promise<void>;
   /** Rejects if a link has broken, or if it has lost keys. */
   check(): Promise<void>;

@@ -12,7 +12,7 @@ import { formatOfPayload } from '../../redis/rdb/payload.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { Words } from '../../client/words.ts';
 import { commandsOfContents } from '../apply/record-commands.ts';
-import type { Found, Value } from '../remote/values.ts';
+import type { RemoteKey, Value } from '../remote/values.ts';
 import { keyText } from '../key-text.ts';
 import { isStream, type Part, unpacked } from '../parts.ts';
 import { addingStream } from './stream-commands.ts';
@@ -26,7 +26,7 @@ export type Dialect = 'piazza' | 'redis';
 /** One command, or the steps of a longer way. Each step is read when the one before is written. */
 export type Replacement = { readonly words: Words } | { readonly steps: AsyncIterable<readonly Words[]> };
 
-export function replacementOf(database: number, { key, value }: Found, dialect: Dialect): Replacement {
+export function replacementOf(database: number, { key, value }: RemoteKey, dialect: Dialect): Replacement {
   const name = keyBytes(key);
   if (value === undefined) return { words: ['UNLINK', name] };
   const inSteps = (additions: AsyncIterable<Iterable<Words>>): Replacement => ({

@@ -9,7 +9,7 @@ import { WriteWindow } from '../window.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
 import { batchesOf } from '../remote/database.ts';
 import { keysInAll } from '../remote/keyspace.ts';
-import type { Found } from '../remote/values.ts';
+import type { RemoteKey } from '../remote/values.ts';
 import { isStream } from '../parts.ts';
 import { type Backlog, weightOf } from './backlog.ts';
 import { KnownStreams } from './known-streams.ts';
@@ -170,7 +170,7 @@ const bySlot = (keys: readonly Key[]): readonly Key[] =>
     .sort((one, other) => one.slot - other.slot)
     .map(({ key }) => key);
 
-function streamChecksumOf({ value }: Found): number | undefined {
+function streamChecksumOf({ value }: RemoteKey): number | undefined {
   if (value === undefined || 'chunks' in value) return undefined;
   if ('pages' in value) return value.groupsChecksum;
   return isStream(value.payload) ? checksum(contentOf(value.payload)) : undefined;

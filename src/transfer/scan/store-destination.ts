@@ -6,7 +6,7 @@ import { codeOf, detailOf } from '../../client/retry.ts';
 import type { Words } from '../../client/words.ts';
 import type { Keyspace } from '../remote/keyspace.ts';
 import type { Store } from '../remote/store.ts';
-import type { Found } from '../remote/values.ts';
+import type { RemoteKey } from '../remote/values.ts';
 import { keyText } from '../key-text.ts';
 import type { Destination, Pages } from './ends.ts';
 import { type Dialect, replacementOf } from './replacing.ts';
@@ -43,7 +43,7 @@ export class StoreDestination implements Destination {
     return this.#store.scan(database);
   }
 
-  async write(database: number, found: readonly Found[]): Promise<void> {
+  async write(database: number, found: readonly RemoteKey[]): Promise<void> {
     const writer = this.#writer;
     const all = found.map((one) => ({ key: one.key, ...replacementOf(database, one, writer.dialect) }));
     const inSteps = async (key: Key, steps: AsyncIterable<readonly Words[]>): Promise<void> => {

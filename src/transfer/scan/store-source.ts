@@ -3,7 +3,7 @@ import type { Key } from '../../common/ids.ts';
 import type { Keyspace } from '../remote/keyspace.ts';
 import type { Store } from '../remote/store.ts';
 import { type Listener, Tracking } from '../remote/tracking.ts';
-import { type Found, valuesOf } from '../remote/values.ts';
+import { type RemoteKey, valuesOf } from '../remote/values.ts';
 import type { Pages, Source } from './ends.ts';
 
 export interface SourceOptions {
@@ -54,7 +54,7 @@ export class StoreSource implements Source {
     return this.#options.store.missing(database, keys);
   }
 
-  async *read(number: number, keys: readonly Key[]): AsyncGenerator<readonly Found[]> {
+  async *read(number: number, keys: readonly Key[]): AsyncGenerator<readonly RemoteKey[]> {
     const { store, wallMs } = this.#options;
     const database = await store.database(number);
     if (database === undefined) yield keys.map((key) => ({ key, value: undefined }));

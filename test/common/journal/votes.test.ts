@@ -6,7 +6,7 @@ import {
   BEGINNING,
   knownOf,
   type List,
-  type Mark,
+  type VoterState,
   newestOf,
 } from '../../../src/common/journal/votes.ts';
 
@@ -20,16 +20,16 @@ const isIn =
   (voter: StoreId): boolean =>
     list(names).includes(voter);
 
-const mark = (number: number, lists: readonly string[], isWhole = true): Mark => ({
+const mark = (number: number, lists: readonly string[], isWhole = true): VoterState => ({
   term: 1,
   at: { term: 1, number },
   lists: lists.map(list),
   isWhole,
 });
 
-const NEVER_KEPT: Mark = { term: 0, at: BEGINNING, lists: [], isWhole: false };
+const NEVER_KEPT: VoterState = { term: 0, at: BEGINNING, lists: [], isWhole: false };
 
-const marks = (each: Readonly<Record<string, Mark>>): ReadonlyMap<StoreId, Mark> =>
+const marks = (each: Readonly<Record<string, VoterState>>): ReadonlyMap<StoreId, VoterState> =>
   new Map(Object.entries(each).map(([name, one]) => [store(name), one]));
 
 describe('the votes of the voters', () => {

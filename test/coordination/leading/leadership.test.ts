@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { slaveId, storeId, type StoreId } from '../../../src/common/ids.ts';
 import { type Answer, Voter, type Question } from '../../../src/common/journal/voter.ts';
-import { BEGINNING, type Mark } from '../../../src/common/journal/votes.ts';
+import { BEGINNING, type VoterState } from '../../../src/common/journal/votes.ts';
 import type { Registration } from '../../../src/common/message/control.ts';
 import { createMemoryStore, type MemoryStore } from '../../../src/common/store/memory-store.ts';
 import { instant } from '../../../src/common/time.ts';
@@ -17,18 +17,18 @@ const store = (name: string): StoreId => storeId(Buffer.from(name).toString('hex
 const nameOf = (voter: StoreId): string => Buffer.from(voter, 'hex').toString().replaceAll('\0', '');
 
 /** Of a directory that keeps the journal for these, each with a vote. */
-const markOf = (term: number, names: string): Mark => ({
+const markOf = (term: number, names: string): VoterState => ({
   term,
   at: { term, number: 1 },
   lists: [[...names].map(store)],
   isWhole: true,
 });
 
-const NEVER_KEPT: Mark = { term: 0, at: BEGINNING, lists: [], isWhole: false };
+const NEVER_KEPT: VoterState = { term: 0, at: BEGINNING, lists: [], isWhole: false };
 
 interface Slave {
   readonly clusterId?: string;
-  readonly mark?: Mark;
+  readonly mark?: VoterState;
 }
 
 /** A server whose disks are fast, and the voters of its slaves. */
@@ -44,7 +44,7 @@ class Bench {
   readonly #net: (() => void)[] = [];
   #now = instant(0);
 
-  constructor(mark?: Mark, more: Partial<LeadershipOptions> = {}) {
+  constructor(mark?: VoterState, more: Partial<LeadershipOptions> = {}) {
     this.leadership = new Leadership({
       own: this.#voter('P', mark),
       clusterId: mark && OURS,
@@ -55,7 +55,7 @@ class Bench {
       chance: 0,
       isWanted: () => false,
       ask: (link, question) => this.#ask(link, question),
-      hands: {
+      io: {
         leads: (source) => {
           this.sources.push(source);
           this.leadership.commit([], () => undefined);
@@ -67,7 +67,7 @@ class Bench {
     });
   }
 
-  #voter(name: string, mark?: Mark): Voter {
+  #voter(name: string, mark?: VoterState): Voter {
     const disk = createMemoryStore();
     this.#disks.push(disk);
     return new Voter(store(name), disk, mark);

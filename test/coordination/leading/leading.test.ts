@@ -139,7 +139,7 @@ describe('a server that looks for its journal', () => {
       chance: 0,
       isWanted: () => false,
       ask: (_link, { kind }) => asked.push(kind),
-      hands: {
+      io: {
         leads: () => undefined,
         deposed: () => undefined,
         hears: () => undefined,
@@ -169,7 +169,7 @@ describe('a server that looks for its journal', () => {
       chance: 0,
       isWanted: () => false,
       ask: (_link, { kind }) => asked.push(kind),
-      hands: {
+      io: {
         leads: () => leadership.commit([], () => undefined),
         deposed: () => undefined,
         hears: () => undefined,

@@ -162,7 +162,7 @@ export const journal: readonly Bug[] = [
       },
       {
         file: LEADING,
-        find: '.filter(([voter]) => this.#hands.isLed?.(voter) !== true)',
+        find: '.filter(([voter]) => this.#io.isLed?.(voter) !== true)',
         replace: '',
       },
     ],

@@ -4,7 +4,7 @@
  */
 import type { Ends, OpenEnds, Source } from '../../../src/transfer/scan/ends.ts';
 import type { Listener } from '../../../src/transfer/remote/tracking.ts';
-import type { Found } from '../../../src/transfer/remote/values.ts';
+import type { RemoteKey } from '../../../src/transfer/remote/values.ts';
 import { AbortedError, UnreachableError } from '../../../src/client/errors.ts';
 import type { Key } from '../../../src/common/ids.ts';
 import { addTo } from '../../../src/common/util/add-to.ts';
@@ -96,7 +96,7 @@ export class ScanScene {
 
   #source(step: () => Promise<void>): Ends['source'] {
     const { source } = this;
-    const found = (database: number, key: Key): Found => {
+    const found = (database: number, key: Key): RemoteKey => {
       const write = source.get(`${database} ${key}`);
       return {
         key,

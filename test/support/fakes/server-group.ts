@@ -151,7 +151,7 @@ export class ServerGroup {
       company: () => company,
       isWanted: () => true,
       ask: (link, question) => this.#ask(link, question),
-      hands: {
+      io: {
         leads: (source) => {
           this.reigns.push(`${name}: ${source}`);
           server.commit([], () => server.follow(VIEW));

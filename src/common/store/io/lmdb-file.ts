@@ -13,7 +13,7 @@ import { SLICE_BYTES } from '../../util/slices.ts';
 import { codeOf } from '../../util/thrown.ts';
 import { FileCheck, type OnRecord } from '../lmdb/file-check.ts';
 import { damage, EMPTY_TREE, type Meta, META_PAGES, pagesOf, readMeta, type Tree } from '../lmdb/meta.ts';
-import { type Found, TreeReader, valueOf, type Version } from '../lmdb/tree-reader.ts';
+import { type UnreadRecord, TreeReader, valueOf, type Version } from '../lmdb/tree-reader.ts';
 
 export const TREE_NAMES = ['tables', 'data', 'meta'] as const;
 
@@ -112,7 +112,7 @@ export class LmdbFile {
     this.#freeList = { transaction: meta.transaction, checksum };
   }
 
-  valueAt(found: Found): Buffer {
+  valueAt(found: UnreadRecord): Buffer {
     return valueOf(this.#current, found);
   }
 

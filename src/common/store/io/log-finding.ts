@@ -2,7 +2,7 @@
 import { codeOf } from '../../util/thrown.ts';
 import { endsBefore, type FlushMark, flushMarksBehind } from '../flush-mark.ts';
 import { StoreFailure } from '../ordered-store.ts';
-import { decodeSegment, endOf, findLog, type Found, salvageLog, type Segment } from '../segments.ts';
+import { decodeSegment, endOf, findLog, type RecoveredStore, salvageLog, type Segment } from '../segments.ts';
 import { bytesOf, type SegmentFile } from './segment-files.ts';
 
 export class LogFinding {
@@ -38,7 +38,7 @@ export class LogFinding {
   }
 
   /** Throws a `StoreFailure` if a part is missing that was on disk. */
-  whole(): Found {
+  whole(): RecoveredStore {
     const found = findLog(this.#segments, this.#letter);
     const last = found?.chain.at(-1);
     if (found === undefined || last === undefined)
@@ -53,7 +53,7 @@ export class LogFinding {
   }
 
   /** Its end, as far back as it can be read. */
-  salvaged(): Found | undefined {
+  salvaged(): RecoveredStore | undefined {
     return salvageLog(this.#segments, this.#letter);
   }
 }

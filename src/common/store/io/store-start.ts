@@ -7,7 +7,7 @@
  */
 import { StoreFailure } from '../ordered-store.ts';
 import type { Records } from '../records.ts';
-import type { Found } from '../segments.ts';
+import type { RecoveredStore } from '../segments.ts';
 import type { EarlierLayout } from './earlier-layout.ts';
 import type { LmdbEnvironment } from './lmdb-environment.ts';
 import type { LogFinding } from './log-finding.ts';
@@ -45,7 +45,7 @@ const markedTransactionOf = ({ marks: { found } }: SegmentLog, { lastNumber }: L
   found?.log.number === lastNumber ? found.transaction : 0;
 
 /** What was written back is in the segments, too. Only there do its keys have checksums. */
-function wholeIn(finding: LogFinding): Found | undefined {
+function wholeIn(finding: LogFinding): RecoveredStore | undefined {
   try {
     return finding.whole();
   } catch (error) {
@@ -54,7 +54,7 @@ function wholeIn(finding: LogFinding): Found | undefined {
   }
 }
 
-function bringOver({ earlier, log }: Parts, finding: LogFinding, source: Found | Records): void {
+function bringOver({ earlier, log }: Parts, finding: LogFinding, source: RecoveredStore | Records): void {
   if ('chain' in source) log.resume(finding, source);
   else if (source.all().next().done === true && finding.hasRecords)
     throw new StoreFailure('data.mdb is empty, but the write-ahead log is not');

@@ -26,7 +26,7 @@ export interface Version {
 }
 
 /** A record whose value has not been read yet. */
-export interface Found {
+export interface UnreadRecord {
   readonly page: Page;
   readonly index: number;
 }
@@ -142,18 +142,18 @@ export class TreeReader {
     return page;
   }
 
-  #found(search: Search): Iterable<Found> {
+  #found(search: Search): Iterable<UnreadRecord> {
     return this.#tree.depth === 0 || search.from.compare(search.to) >= 0
       ? []
       : this.#below(this.#root, search);
   }
 
-  *#below(ref: PageRef, search: Search): IterableIterator<Found> {
+  *#below(ref: PageRef, search: Search): IterableIterator<UnreadRecord> {
     const page = attempt(() => this.#page(ref), search);
     yield* page === undefined ? this.#remains(ref, search) : this.#within(page, search);
   }
 
-  *#within(page: Page, search: Search): IterableIterator<Found> {
+  *#within(page: Page, search: Search): IterableIterator<UnreadRecord> {
     const first = page.indexFor(search.from);
     for (let index = first; index < page.count; index += 1) {
       if ((page.isLeaf || index > first) && page.compare(index, search.to) >= 0) return;
@@ -163,7 +163,7 @@ export class TreeReader {
   }
 
   /** What can be made out in a damaged page. Its keys are no guide any more. */
-  *#remains(ref: PageRef, search: Search): IterableIterator<Found> {
+  *#remains(ref: PageRef, search: Search): IterableIterator<UnreadRecord> {
     const page = attempt(() => this.#unchecked(ref), search);
     if (page === undefined) return;
     const indexes = Array.from({ length: page.count }, (_, index) => index).filter((at) => page.isInside(at));
@@ -200,7 +200,7 @@ export class TreeReader {
 }
 
 /** `bytesMax`: only the beginning is wanted. */
-export function valueOf({ read, meta }: Version, { page, index }: Found, bytesMax = Infinity): Buffer {
+export function valueOf({ read, meta }: Version, { page, index }: UnreadRecord, bytesMax = Infinity): Buffer {
   const valueBytes = page.valueBytesAt(index);
   const wanted = Math.min(valueBytes, bytesMax);
   const overflow = page.overflowAt(index);

@@ -27,13 +27,13 @@ export async function askFitting(
   return askFitting(commandFor, Math.ceil(count / 8), options);
 }
 
-export interface Found {
+export interface FoundKeys {
   readonly keys: readonly string[];
   /** Where to go on; undefined: these are all. */
   readonly cursor: string | undefined;
 }
 
-export async function findKeys(database: number, pattern: string, from = '0'): Promise<Found> {
+export async function findKeys(database: number, pattern: string, from = '0'): Promise<FoundKeys> {
   const keys = new Set<string>();
   let cursor = from;
   for (let looked = 0; looked < LOOKED_AT; looked += PER_SCAN) {

@@ -24,20 +24,20 @@ interface ElementsProps {
 }
 
 /** `trail`: the positions of the pages that the user has gone to since the first one. */
-interface Place {
+interface PagePosition {
   readonly search: string;
   readonly trail: readonly string[];
 }
 
 interface Shown extends Page<ReadRow>, Pick<Reader, 'manner'> {
   readonly from: string;
-  readonly place: Place;
+  readonly place: PagePosition;
 }
 
 export function Elements({ located, kind, facts, onChanged }: ElementsProps) {
   const { database, key } = located;
   const [typed, type] = useState('');
-  const [place, go] = useState<Place>({ search: '', trail: [] });
+  const [place, go] = useState<PagePosition>({ search: '', trail: [] });
   const [opened, open] = useState<{ readonly chosen?: Chosen }>();
   const opening = useAction();
   const {
@@ -173,7 +173,7 @@ const Pairs = ({ cells }: Pick<ReadRow, 'cells'>) => (
 interface PagerProps {
   readonly page: Shown;
   readonly size: number;
-  readonly go: (place: Place) => void;
+  readonly go: (place: PagePosition) => void;
 }
 
 function Pager({ page, size, go }: PagerProps) {

@@ -17,7 +17,7 @@ import {
 } from '../../keys.ts';
 import { Headings, Refusal } from '../../parts/widgets.tsx';
 import { amount, grouped } from '../../words.ts';
-import { type Facts, factsOf, findKeys, type Found } from '../io/keyspace.ts';
+import { type Facts, factsOf, findKeys, type FoundKeys } from '../io/keyspace.ts';
 import { KINDS } from '../kinds.ts';
 import { Type } from './fields.tsx';
 
@@ -92,11 +92,11 @@ export function KeyList(props: KeyListProps) {
   );
 }
 
-const completeness = ({ keys, cursor }: Found): string =>
+const completeness = ({ keys, cursor }: FoundKeys): string =>
   `${amount(keys.length, 'key', 'keys')} found${cursor === undefined ? '.' : ' so far. This list is not complete.'}`;
 
 interface Keyspace {
-  readonly found?: Found | undefined;
+  readonly found?: FoundKeys | undefined;
   readonly error?: string;
 }
 
@@ -108,7 +108,7 @@ function useKeys(
 ): Keyspace & { readonly more: () => void } {
   const question = `${database} ${pattern}`;
   const [state, set] = useState<Keyspace & { readonly question?: string }>({});
-  const [further, goOn] = useState<Found>();
+  const [further, goOn] = useState<FoundKeys>();
   const known = state.question === question ? state : {};
   useEffect(() => {
     let isWanted = true;

@@ -5,15 +5,15 @@ import type { Lab } from '../io/lab.ts';
 import { Tour } from '../io/tour.ts';
 import { type GuidedScene, scenes } from '../scenes.ts';
 
-interface Place {
+interface TourPosition {
   readonly scene: number;
   readonly step: number;
 }
 
 export function Guide({ lab }: { readonly lab: Lab }) {
-  const [place, setPlace] = useState<Place>();
+  const [place, setPlace] = useState<TourPosition>();
   const tour = useMemo(() => new Tour(lab), [lab]);
-  const go = (next: Place | undefined): void => {
+  const go = (next: TourPosition | undefined): void => {
     setPlace(next);
     const step = next && scenes[next.scene]?.steps[next.step];
     if (step !== undefined) tour.begin(step);
@@ -46,8 +46,8 @@ export function Guide({ lab }: { readonly lab: Lab }) {
 
 interface CaptionProps {
   readonly scene: GuidedScene;
-  readonly place: Place;
-  readonly go: (next: Place | undefined) => void;
+  readonly place: TourPosition;
+  readonly go: (next: TourPosition | undefined) => void;
 }
 
 function Caption({ scene: { steps }, place, go }: CaptionProps) {

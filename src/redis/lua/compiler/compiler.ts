@@ -13,7 +13,7 @@ import {
   isCall,
   isLoop,
   type Loop,
-  type Place,
+  type AssignmentTarget,
   type Statement,
   type Variable,
 } from '../syntax/tree.ts';
@@ -166,7 +166,7 @@ export class Compiler {
   }
 
   /** Computes where a value goes, and gives what puts it there. */
-  #target(node: Place, line: number): (frame: Frame) => Put {
+  #target(node: AssignmentTarget, line: number): (frame: Frame) => Put {
     const site = this.expressions.site(line);
     if (node.kind !== 'index') {
       const put = this.#setting(node, site);
@@ -186,7 +186,7 @@ export class Compiler {
     };
   }
 
-  #setting(node: Exclude<Place, { kind: 'index' }>, site: Site): Put {
+  #setting(node: Exclude<AssignmentTarget, { kind: 'index' }>, site: Site): Put {
     if (node.kind === 'global') {
       return ({ run }) => {
         run.site = site;

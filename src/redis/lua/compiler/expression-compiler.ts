@@ -29,7 +29,7 @@ import {
   isCall,
   isPlace,
   type MethodCall,
-  type Place,
+  type AssignmentTarget,
   type Statement,
   type TableNode,
 } from '../syntax/tree.ts';
@@ -225,7 +225,7 @@ export class ExpressionCompiler {
     }
   }
 
-  #place(node: Place): Code {
+  #place(node: AssignmentTarget): Code {
     switch (node.kind) {
       case 'local': {
         const { slot, isShared } = node.variable;

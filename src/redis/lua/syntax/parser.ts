@@ -1,7 +1,13 @@
 /** The text of a script to its syntax tree, in one pass. */
 import { ExpressionParser } from './expression-parser.ts';
 import { Tokens } from './tokens.ts';
-import { type Expression, type FunctionNode, isPlace, type Place, type Statement } from './tree.ts';
+import {
+  type Expression,
+  type FunctionNode,
+  isPlace,
+  type AssignmentTarget,
+  type Statement,
+} from './tree.ts';
 
 const ENDS: ReadonlySet<string> = new Set(['end', 'else', 'elseif', 'until', '<eof>']);
 
@@ -204,7 +210,7 @@ class Parser {
     return { kind: 'assign', places, values, line: tokens.lastLine };
   }
 
-  #place(node: Expression): Place {
+  #place(node: Expression): AssignmentTarget {
     return isPlace(node) ? node : this.#tokens.fail('syntax error');
   }
 }

@@ -1,5 +1,5 @@
 /** Which variable a name means, while the text is read. */
-import type { Capture, Place, Variable } from './tree.ts';
+import type { Capture, AssignmentTarget, Variable } from './tree.ts';
 
 export class FunctionScope {
   readonly outer: FunctionScope | undefined;
@@ -36,7 +36,7 @@ export class FunctionScope {
     this.#active.length = count;
   }
 
-  placeOf(name: string, line: number): Place {
+  placeOf(name: string, line: number): AssignmentTarget {
     const variable = this.#local(name);
     if (variable) return { kind: 'local', variable, line };
     const slot = this.#captured(name);

@@ -70,14 +70,14 @@ export interface TableNode {
 }
 
 /** What can stand on the left of `=`. */
-export type Place =
+export type AssignmentTarget =
   | { readonly kind: 'local'; readonly variable: Variable; readonly line: number }
   | { readonly kind: 'outer'; readonly slot: number; readonly name: string; readonly line: number }
   | { readonly kind: 'global'; readonly name: string; readonly line: number }
   | { readonly kind: 'index'; readonly object: Expression; readonly key: Expression; readonly line: number };
 
 export type Expression =
-  | Place
+  | AssignmentTarget
   | FunctionNode
   | Call
   | MethodCall
@@ -110,7 +110,7 @@ export interface Iterating {
 
 export interface Assignment {
   readonly kind: 'assign';
-  readonly places: readonly Place[];
+  readonly places: readonly AssignmentTarget[];
   readonly values: readonly Expression[];
   readonly line: number;
 }
@@ -147,5 +147,5 @@ export const isLoop = (node: Statement): node is Loop =>
 export const isCall = (node: Expression): node is Call | MethodCall =>
   node.kind === 'call' || node.kind === 'method';
 
-export const isPlace = (node: Expression): node is Place =>
+export const isPlace = (node: Expression): node is AssignmentTarget =>
   ['local', 'outer', 'global', 'index'].includes(node.kind);

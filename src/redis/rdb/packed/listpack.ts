@@ -9,7 +9,7 @@
  *     110nnnnn nnnnnnnn    the integer n         11110001 and up    an integer of 2, 3, 4 or 8 bytes follows
  */
 import { putBytes, roomFor } from '../../../common/util/short-copy.ts';
-import { COUNT_UNKNOWN, digitsOf, END, packed, type Place, takeInteger, takeText } from './unpack.ts';
+import { COUNT_UNKNOWN, digitsOf, END, packed, type ReadPosition, takeInteger, takeText } from './unpack.ts';
 
 const HEAD_BYTES = 6;
 
@@ -37,7 +37,7 @@ export const listpack = packed(HEAD_BYTES, (bytes, place) => {
   return text;
 });
 
-function withoutLength(bytes: Buffer, place: Place): Buffer | undefined {
+function withoutLength(bytes: Buffer, place: ReadPosition): Buffer | undefined {
   const { at } = place;
   const [head = 0, next = 0] = [bytes[at], bytes[at + 1]];
   if (head < 0x80) {

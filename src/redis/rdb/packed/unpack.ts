@@ -7,9 +7,9 @@ export type Unpack = (bytes: Buffer, add: Add) => boolean;
 type Add = (item: Buffer) => void;
 
 /** Moves `place` behind the item, which may seem to end outside. Undefined if there is none. */
-export type TakeItem = (bytes: Buffer, place: Place) => Buffer | undefined;
+export type TakeItem = (bytes: Buffer, place: ReadPosition) => Buffer | undefined;
 
-export interface Place {
+export interface ReadPosition {
   at: number;
 }
 
@@ -51,12 +51,17 @@ export const integerAt = (bytes: Buffer, at: number, size: number): Buffer =>
 export const digitsOf = (integer: number | bigint): Buffer => bytesOfText(String(integer));
 
 /** So many bytes from there on. */
-export function takeText(bytes: Buffer, place: Place, from: number, length: number): Buffer {
+export function takeText(bytes: Buffer, place: ReadPosition, from: number, length: number): Buffer {
   place.at = from + length;
   return bytes.subarray(from, place.at);
 }
 
-export function takeInteger(bytes: Buffer, place: Place, from: number, size: number): Buffer | undefined {
+export function takeInteger(
+  bytes: Buffer,
+  place: ReadPosition,
+  from: number,
+  size: number,
+): Buffer | undefined {
   place.at = from + size;
   return place.at > bytes.length ? undefined : integerAt(bytes, from, size);
 }

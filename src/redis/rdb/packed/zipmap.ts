@@ -6,21 +6,21 @@
  *
  * A length is a byte below 254, or 254 and four bytes, the lowest first.
  */
-import { type Place, takeText, type Unpack, unpackFrom } from './unpack.ts';
+import { type ReadPosition, takeText, type Unpack, unpackFrom } from './unpack.ts';
 
 const HEAD_BYTES = 1;
 const LONG = 254;
 
 export const zipmap: Unpack = (bytes, add) => {
   let taken = 0;
-  const take = (_: Buffer, place: Place): Buffer | undefined => {
+  const take = (_: Buffer, place: ReadPosition): Buffer | undefined => {
     taken += 1;
     return textIn(bytes, place, taken % 2 === 0);
   };
   return unpackFrom(bytes, HEAD_BYTES, take, add);
 };
 
-function textIn(bytes: Buffer, place: Place, isValue: boolean): Buffer | undefined {
+function textIn(bytes: Buffer, place: ReadPosition, isValue: boolean): Buffer | undefined {
   const [head = 0] = [bytes[place.at]];
   const from = place.at + (head === LONG ? 5 : 1);
   if (head > LONG || from >= bytes.length) return undefined;

@@ -6,12 +6,12 @@ import { memoryValueOf } from '../../../common/maxmemory.ts';
 import { type Integer, INTEGER_MAX, integerOf } from '../../commands/parse/integer.ts';
 import { isWord } from '../../commands/parse/word.ts';
 
-export type Found = { readonly value: string } | { readonly why: string };
-export type Reader = (bytes: Buffer) => Found;
+export type ParsedValue = { readonly value: string } | { readonly why: string };
+export type Reader = (bytes: Buffer) => ParsedValue;
 
 export const INT_MAX = 2 ** 31 - 1;
 
-const within = (value: Integer, min: Integer, max: Integer): Found =>
+const within = (value: Integer, min: Integer, max: Integer): ParsedValue =>
   value < min || value > max
     ? { why: `argument must be between ${min} and ${max} inclusive` }
     : { value: `${value}` };
@@ -33,7 +33,7 @@ export const size =
     return found === undefined ? { why: 'argument must be a memory value' } : within(found, min, max);
   };
 
-const wordIn = (words: readonly string[], bytes: Buffer, why: string): Found => {
+const wordIn = (words: readonly string[], bytes: Buffer, why: string): ParsedValue => {
   const value = words.find((word) => isWord(bytes, word));
   return value === undefined ? { why } : { value };
 };

@@ -12,7 +12,7 @@ import { matchesExactly } from '../../commands/glob.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { type Maxmemory, type MaxmemoryChange, NO_MAXMEMORY, POLICIES } from '../../../common/maxmemory.ts';
-import type { Found, Reader } from './setting-values.ts';
+import type { ParsedValue, Reader } from './setting-values.ts';
 import { elsewhere, fixed, idle, immutable, otherNames, ZONE } from './settings-table.ts';
 import { EVENTS, OUTPUT_LIMITS, tuned, type Tuning, tuningOf } from './tuning.ts';
 import { mergedOutputLimits } from './tuning-values.ts';
@@ -214,7 +214,7 @@ export class Settings {
   }
 
   /** The value in its normal form, or why it is not taken. */
-  #read(name: string, bytes: Buffer, isFree: boolean): Found {
+  #read(name: string, bytes: Buffer, isFree: boolean): ParsedValue {
     const { read, refusal, less = [] } = settable.get(name) as Settable; // #refusalOf has looked.
     const found = read(bytes);
     if ('why' in found || refusal === undefined || isFree) return found;

@@ -25,19 +25,19 @@ const ROOM_BYTES_MIN = 256;
 const ROOM_BYTES_MAX = 1 << 20;
 
 /** Where something is in a buffer. */
-interface Place {
+interface ByteRange {
   readonly bytes: Buffer;
   readonly from: number;
   readonly to: number;
 }
 
-export class Packed implements Part, Place {
+export class Packed implements Part, ByteRange {
   readonly spec: CommandSpec;
   readonly bytes: Buffer;
   readonly from: number;
   readonly to: number;
 
-  constructor(spec: CommandSpec, { bytes, from, to }: Place) {
+  constructor(spec: CommandSpec, { bytes, from, to }: ByteRange) {
     this.spec = spec;
     this.bytes = bytes;
     this.from = from;
@@ -184,7 +184,7 @@ function endOf(bytes: Buffer, from: number): number {
   return at;
 }
 
-function wordsAt({ bytes, from, to }: Place): readonly Buffer[] {
+function wordsAt({ bytes, from, to }: ByteRange): readonly Buffer[] {
   const words: Buffer[] = [];
   for (let at = from + HEAD_BYTES; at < to;) {
     noteProgress();

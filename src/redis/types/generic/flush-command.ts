@@ -21,7 +21,7 @@ import {
 } from '../../commands/scatter-gather.ts';
 import { noView } from '../../commands/errors.ts';
 import type { CommandSpec } from '../../commands/registry.ts';
-import type { Place } from '../../commands/scan-book.ts';
+import type { ScanPosition } from '../../commands/scan-book.ts';
 import { flushNotAllowed } from './flush.ts';
 
 /**
@@ -137,10 +137,10 @@ interface Flushing {
 type Asking<Result> = Generator<readonly Question[], Result | Failure, readonly Reply[]>;
 
 /** Returns where keys are left. */
-function* flushAtOnce(flushing: Flushing, database: number, places: Place[]): Asking<Place[]> {
+function* flushAtOnce(flushing: Flushing, database: number, places: ScanPosition[]): Asking<ScanPosition[]> {
   const { partitions } = flushing;
   const count = Math.max(FEW_KEYS, Math.floor(PAGE_KEYS / partitions));
-  const left: Place[] = [];
+  const left: ScanPosition[] = [];
   while (places.length > 0) {
     const large = yield* deletePages(flushing, { database, count }, places.splice(0, TOGETHER));
     if (large instanceof Failure) return large;
@@ -156,7 +156,7 @@ function* flushAtOnce(flushing: Flushing, database: number, places: Place[]): As
   return left;
 }
 
-function* flushKeyByKey(flushing: Flushing, database: number, places: Place[]): Asking<undefined> {
+function* flushKeyByKey(flushing: Flushing, database: number, places: ScanPosition[]): Asking<undefined> {
   while (places.length > 0) {
     const left = yield* deletePages(flushing, { database, count: PAGE_KEYS }, places.splice(0, TOGETHER));
     if (left instanceof Failure) return left;
@@ -169,8 +169,8 @@ function* flushKeyByKey(flushing: Flushing, database: number, places: Place[]): 
 function* deletePages(
   flushing: Flushing,
   page: Pick<KeysQuery, 'database' | 'count'>,
-  places: readonly Place[],
-): Asking<readonly Place[]> {
+  places: readonly ScanPosition[],
+): Asking<readonly ScanPosition[]> {
   const { partitions, isSlotBySlot } = flushing;
   const deps = { partitions, hasExpired: !isSlotBySlot, match: '*', ...page };
   const round = yield* look(places, deps);

@@ -32,9 +32,9 @@ const notInGroups = (sign: Buffer): Failure =>
       `The ${sign.toString()} ID would just return an empty result set.`,
   );
 
-type Found = readonly [key: Buffer, entries: readonly Reply[]];
+type StreamEntries = readonly [key: Buffer, entries: readonly Reply[]];
 
-const replyOf = (found: readonly Found[]): Reply =>
+const replyOf = (found: readonly StreamEntries[]): Reply =>
   found.length === 0 ? NO_LIST : new Pairs(found, 'nested');
 
 function entriesBehind(stream: Stream, id: Id, count: number, gathering: Gathering): readonly StreamRow[] {
@@ -55,7 +55,7 @@ const xread: Read = (args, data) => {
   const options = readOptionsOf(args);
   if (options instanceof Failure) return options;
   const gathering = new Gathering();
-  const found: Found[] = [];
+  const found: StreamEntries[] = [];
   for (const [index, name] of options.keys.entries()) {
     const stream = data.open(key(name), Stream);
     const start = startOf(stream, argument(options.ids, index));
@@ -168,7 +168,7 @@ const xreadgroup: Write = (args, writeSet) => {
   );
 };
 
-function readFrom(source: Source, reader: Reader, writeSet: WriteSet): readonly Found[] {
+function readFrom(source: Source, reader: Reader, writeSet: WriteSet): readonly StreamEntries[] {
   const { name, group, historyFrom } = source;
   const { consumer, isNoAck, count } = reader.options;
   if (historyFrom !== undefined) {

@@ -41,7 +41,7 @@ interface Queued extends Omit<Part, 'database'>, Unpacked {
   readonly offset: number | undefined;
 }
 
-type Place = Pick<Queued, 'path' | 'offset'>;
+type FilePosition = Pick<Queued, 'path' | 'offset'>;
 
 /** Undoes a replay that was interrupted. Returns true if there is one that had come to its end. */
 export async function tidyReplay(context: Context): Promise<boolean> {
@@ -128,7 +128,7 @@ class Replayer {
   }
 
   /** Returns a promise only if it must wait: one for each command would cost as much as to read it. */
-  #takeOne(step: Step, place: Place): Promise<void> | undefined {
+  #takeOne(step: Step, place: FilePosition): Promise<void> | undefined {
     if (step.kind === 'function') return this.#changeFunctions(step.args, place);
     const { spec, args, database = 0 } = step.command;
     const command = { spec, args, words: args, database, path: place.path, offset: place.offset };
@@ -179,7 +179,7 @@ class Replayer {
   }
 
   /** They do not depend on the data, nor the data on them. */
-  async #changeFunctions(args: readonly Buffer[], { path, offset = 0 }: Place): Promise<void> {
+  async #changeFunctions(args: readonly Buffer[], { path, offset = 0 }: FilePosition): Promise<void> {
     try {
       await this.#target.changeFunctions(this.#id, repeatable(args));
     } catch (error) {

@@ -39,11 +39,11 @@ const elsewhere = new Failure('ERR this is another slave, or another cluster');
 
 type ArchiveHost = Omit<SnapshotHost, 'wish' | 'whenSure'>;
 
-interface Found extends Omit<Answer, 'wall'> {
+interface ArchiveRead extends Omit<Answer, 'wall'> {
   readonly entries: readonly Entry[];
 }
 
-const NOTHING: Found = { entries: [] };
+const NOTHING: ArchiveRead = { entries: [] };
 
 export class ArchiveReads {
   readonly #host: ArchiveHost;
@@ -81,13 +81,13 @@ export class ArchiveReads {
     this.#pieces.forgetUnread(this.#host.now());
   }
 
-  #find({ log, part, keep }: Question, at: Timed): Found {
+  #find({ log, part, keep }: Question, at: Timed): ArchiveRead {
     if (keep !== undefined) noteArchived(this.#host.state, keep, at.now);
     if (log !== undefined) return this.#log(log.after, Math.min(log.bytes, LOG_BYTES_MAX), at);
     return part === undefined ? NOTHING : this.#part(part, at);
   }
 
-  #log(positions: readonly LogPosition[], bytesMax: number, at: Timed): Found {
+  #log(positions: readonly LogPosition[], bytesMax: number, at: Timed): ArchiveRead {
     const { replicas, host } = this.#host.state;
     // Without this, the leases of an idle partition would run out.
     this.#host.tellUse(at.now);
@@ -117,7 +117,7 @@ export class ArchiveReads {
   }
 
   /** Only an open owner is sure to hold no record of a later position than its own (A4). */
-  #part({ from, after }: NonNullable<Question['part']>, at: Timed): Found {
+  #part({ from, after }: NonNullable<Question['part']>, at: Timed): ArchiveRead {
     const { replicas, host } = this.#host.state;
     const replica = replicas[from.partition];
     const place = after === undefined ? undefined : Buffer.from(after, 'base64');

@@ -8,7 +8,7 @@ import { key, type Partition } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { slotsOf } from '../../../common/slot.ts';
 import type { State } from '../../state.ts';
-import type { Look, Place } from '../request.ts';
+import type { Look, KeyLocation } from '../request.ts';
 import { badPlace, databasesIn, type KeysPage, keysPageOf, pageOf } from '../scan.ts';
 
 export interface Asked {
@@ -19,7 +19,7 @@ export interface Asked {
 }
 
 /** Where to look, and at what. */
-export function lookOf(state: State, asked: Asked): (Place & { readonly look: Look }) | Failure {
+export function lookOf(state: State, asked: Asked): (KeyLocation & { readonly look: Look }) | Failure {
   const partitions = state.view?.settings.partitions;
   const partition = partitionIn(asked.args[0], partitions);
   if (partition instanceof Failure) return partition;

@@ -29,7 +29,7 @@ const PASSING: readonly unknown[] = ['EMFILE', 'ENFILE', 'ENOMEM'];
 
 const roundedUp = (bytes: number, unit: number): number => Math.ceil(bytes / unit) * unit;
 
-interface Target {
+interface WriteTarget {
   readonly file: SegmentFile;
   readonly fd: number;
   /** At least. */
@@ -40,7 +40,7 @@ export class DirectLog implements LogWriter {
   readonly #memory: Buffer;
   /** Those with writes that wait for `fdatasync`. */
   readonly #buffered = new Set<SegmentFile>();
-  #target: Target | undefined;
+  #target: WriteTarget | undefined;
   #start = 0;
   #end = 0;
   #isStaged = false;
@@ -104,11 +104,11 @@ export class DirectLog implements LogWriter {
     if (target !== undefined) closeSync(target.fd);
   }
 
-  #stagedFor(file: SegmentFile): Target | undefined {
+  #stagedFor(file: SegmentFile): WriteTarget | undefined {
     return this.#isStaged && this.#target?.file === file ? this.#target : undefined;
   }
 
-  #writeNow(target: Target): number | Error {
+  #writeNow(target: WriteTarget): number | Error {
     try {
       return writeSync(target.fd, this.#memory, 0, this.#pad(target), this.#start);
     } catch (error) {
@@ -118,14 +118,14 @@ export class DirectLog implements LogWriter {
   }
 
   /** Returns how much is to be written. */
-  #pad({ size }: Target): number {
+  #pad({ size }: WriteTarget): number {
     const length = roundedUp(this.#end, this.#end > size ? GROWTH_BYTES : BLOCK_BYTES) - this.#start;
     this.#memory.fill(0, this.#end - this.#start, length);
     return length;
   }
 
   /** False: it has gone the usual way, which also tells why a write was short. @throws the system's error. */
-  #isWritten(target: Target, written: number | Error): boolean {
+  #isWritten(target: WriteTarget, written: number | Error): boolean {
     if (typeof written === 'number' && this.#start + written >= this.#end) {
       const start = this.#end - (this.#end % BLOCK_BYTES);
       target.size = Math.max(target.size, this.#start + written);
