@@ -12,7 +12,7 @@ export interface PassingOn {
   /** The answer if several slaves would have to do it. */
   readonly split: Failure;
   /** Changes the slave's answer. */
-  readonly deps: TicketWrapper;
+  readonly wrap: TicketWrapper;
 }
 
 export interface Carried extends PassingOn {
@@ -25,14 +25,14 @@ export function tracedCommandIn(args: readonly Buffer[], clock: Clock): Carried 
   if (spec instanceof Failure) return spec;
   const since = clock.now();
   const finish = (reply: Reply): Reply => withOurs(reply, rounded(clock.now() - since));
-  return { command: { spec, args }, split: crossSlot, deps: (ticket) => completed(finish, ticket) };
+  return { command: { spec, args }, split: crossSlot, wrap: (ticket) => completed(finish, ticket) };
 }
 
 /** `PIAZZA ONCE writer number until command …`, without the first two words. */
 export function numberedCommandIn(args: readonly Buffer[]): Carried | Failure {
   const write = numberedWriteIn(args);
   if (write instanceof Failure) return write;
-  return { command: { spec: write.spec, args: write.args }, split: notNumbered, deps: numbered };
+  return { command: { spec: write.spec, args: write.args }, split: notNumbered, wrap: numbered };
 }
 
 /** Puts the gateway's own time around what the slave has told. */

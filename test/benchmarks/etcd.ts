@@ -26,15 +26,15 @@ export interface Etcd {
 
 export async function startEtcd(place: Place = {}): Promise<Etcd> {
   const dir = mkdtempSync(join(tmpdir(), 'piazza-bench-etcd-'));
-  const seats = await Promise.all(
+  const locations = await Promise.all(
     Array.from({ length: MEMBERS }, async (_, index) => ({
       name: `e${index}`,
       port: await freePort(),
       peer: `http://${HOST}:${await freePort()}`,
     })),
   );
-  const all = seats.map(({ name, peer }) => `${name}=${peer}`).join(',');
-  const members = seats.map(({ name, port, peer }): Background => {
+  const all = locations.map(({ name, peer }) => `${name}=${peer}`).join(',');
+  const members = locations.map(({ name, port, peer }): Background => {
     const client = `http://${HOST}:${port}`;
     const args = [
       '--name',
@@ -60,7 +60,7 @@ export async function startEtcd(place: Place = {}): Promise<Etcd> {
   };
   let leader = -1;
   await until('etcd has a leader', async () => {
-    const found = await Promise.all(seats.map(({ port }) => isLeader(port).catch(() => false)));
+    const found = await Promise.all(locations.map(({ port }) => isLeader(port).catch(() => false)));
     leader = found.indexOf(true);
     return leader !== -1;
   }).catch(async (error: unknown) => {
@@ -68,7 +68,11 @@ export async function startEtcd(place: Place = {}): Promise<Etcd> {
     throw error;
   });
   const pids = members.map(({ pid }) => pid);
-  return { port: seats[leader]?.port ?? 0, pids: [...pids.slice(leader), ...pids.slice(0, leader)], stop };
+  return {
+    port: locations[leader]?.port ?? 0,
+    pids: [...pids.slice(leader), ...pids.slice(0, leader)],
+    stop,
+  };
 }
 
 const PUT = '/etcdserverpb.KV/Put';

@@ -18,7 +18,7 @@ import { parseArgs } from 'node:util';
 import { Cluster, Redis } from 'ioredis';
 
 import { slotOf } from '../../src/common/slot.ts';
-import { ClusterProcesses, HOST, type SlaveSeat } from '../support/processes/cluster-processes.ts';
+import { ClusterProcesses, HOST, type SlaveLocation } from '../support/processes/cluster-processes.ts';
 import { pause } from '../support/processes/program.ts';
 import { goFirst } from '../support/processes/session.ts';
 import { type Cost, costsOf, costTable, needlesslyRefused } from './probes.ts';
@@ -115,7 +115,7 @@ async function strike(cluster: ClusterProcesses, blow: Blow, victim: string): Pr
   // A client without a patience of its own waits for a paused slave as long as that is paused.
   const traffic = blow === 'kill' ? new Traffic(cluster.ports.port) : undefined;
   try {
-    const keys = await keysOf(gateway, cluster.seat(victim));
+    const keys = await keysOf(gateway, cluster.location(victim));
     for (const key of keys) await gateway.set(key, 'before');
     await pause(STEADY_MS);
     const struckAt = performance.now();
@@ -173,7 +173,7 @@ class Traffic {
 }
 
 /** A key in each of its ranges of slots, or in as many as are watched. */
-async function keysOf(gateway: Redis, { port }: SlaveSeat): Promise<readonly string[]> {
+async function keysOf(gateway: Redis, { port }: SlaveLocation): Promise<readonly string[]> {
   const slots = await gateway.cluster('SLOTS');
   const own = slots.filter(([, , owner]) => Number(owner?.[1]) === port);
   const keys = new Map<number, string>();

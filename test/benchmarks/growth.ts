@@ -115,7 +115,7 @@ const cluster = await ClusterProcesses.start({
   coordination: ['--partitions', '1', '--replicas', '1'],
   slave: ['--durability', 'os'],
 });
-const ours = await measure('Piazza', cluster.seat('s1').port, cluster.slave('s1').pid).finally(() =>
+const ours = await measure('Piazza', cluster.location('s1').port, cluster.slave('s1').pid).finally(() =>
   cluster.end(),
 );
 

@@ -52,7 +52,7 @@ interface Server {
 async function piazza(): Promise<Server> {
   const coordination = ['--replicas', '1', '--partitions', '64'];
   const cluster = await ClusterProcesses.start({ slaves: 1, coordination, slave: ['--durability', 'os'] });
-  const { port, dir } = cluster.seat('s1');
+  const { port, dir } = cluster.location('s1');
   return {
     port,
     dir,

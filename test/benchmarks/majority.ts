@@ -58,12 +58,12 @@ async function killBoth(cluster: ClusterProcesses, turn: number): Promise<number
   const key = `key:${turn}`;
   const { owner } = await cluster.where(key);
   const other = cluster.ids.find((id) => id !== owner.id) ?? '';
-  await firstWrite(cluster.seat(other).port, key, performance.now());
+  await firstWrite(cluster.location(other).port, key, performance.now());
   await cluster.killCoordination();
   await pause(STEADY_MS);
   const struckAt = performance.now();
   cluster.slave(owner.id).signal('SIGKILL');
-  const tookMs = await firstWrite(cluster.seat(other).port, key, struckAt);
+  const tookMs = await firstWrite(cluster.location(other).port, key, struckAt);
   progress(`${owner.id} is killed: ${tookMs.toFixed(0)} ms`);
   await cluster.slave(owner.id).ended;
   await cluster.startAll();

@@ -125,7 +125,7 @@ const fill = (port: number): Promise<unknown> =>
 /** One slave beside one other server. */
 async function besideOne(other: Server, aims: readonly [one: number, many: number]): Promise<Stand> {
   const cluster = await started(1, 1, 'os');
-  const slave = { port: cluster.seat('s1').port, pid: cluster.slave('s1').pid };
+  const slave = { port: cluster.location('s1').port, pid: cluster.slave('s1').pid };
   for (const { port } of [other, slave]) await fill(port);
   const works = [1, 16].map((pipeline, index) => ({
     name: `GET, one slave, 50 connections, -P ${pipeline}`,

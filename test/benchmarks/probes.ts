@@ -148,7 +148,7 @@ async function watchedOf(cluster: ClusterProcesses, victim: string): Promise<rea
       const range = ranges.find(({ firstSlot, lastSlot }) => firstSlot <= slot && slot <= lastSlot);
       const role = range === undefined ? undefined : roleOf(range, victim);
       if (role === undefined || found.filter((one) => one.role === role).length === KEYS_EACH) continue;
-      const port = role === 'owner' ? cluster.ports.port : cluster.seat(range?.owner ?? '').port;
+      const port = role === 'owner' ? cluster.ports.port : cluster.location(range?.owner ?? '').port;
       found.push({ key, role, port });
     }
     for (const { key } of found) await gateway.set(key, 'before');
@@ -188,7 +188,7 @@ function silenceOf(answers: readonly Answer[], struckAt: number): number {
 /** Reads that no death need disturb: their owner lives. */
 export const needlesslyRefused = (costs: readonly Cost[]): number =>
   costs
-    .filter(({ role, what }) => role === 'follower' && what === 'read')
+    .filter(({ role, what }) => role === 'copy' && what === 'read')
     .reduce((sum, { refused }) => sum + refused, 0);
 
 export function costTable(costs: readonly Cost[]): string {

@@ -99,7 +99,7 @@ async function measureLoneWriter({ cluster, replication }: Candidate, figures: F
   ] as const;
   for (const [place, slave] of traits[replication].isServedAnywhere ? places : places.slice(0, 1)) {
     if (slave === undefined) continue;
-    const client = new Redis({ host: HOST, port: cluster.seat(slave.id).port });
+    const client = new Redis({ host: HOST, port: cluster.location(slave.id).port });
     const latencies: number[] = [];
     for (let number = 0; number < scaled(LONE_WRITES); number += 1) {
       const began = performance.now();
@@ -116,7 +116,7 @@ const processorOf = (cluster: ClusterProcesses, id: string): number =>
   1_000 * processorMsOf(cluster.slave(id).pid);
 
 async function commandsOf(cluster: ClusterProcesses, id: string): Promise<number> {
-  const slave = new Redis({ host: HOST, port: cluster.seat(id).port });
+  const slave = new Redis({ host: HOST, port: cluster.location(id).port });
   try {
     return Number(/total_commands_processed:(\d+)/.exec(await slave.info('stats'))?.[1]);
   } finally {

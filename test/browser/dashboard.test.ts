@@ -83,7 +83,7 @@ describe('the dashboard', function () {
       slider.valueAsNumber = step * Math.floor((span - (Date.now() - at)) / step);
       slider.dispatchEvent(new Event('input'));
     }, aliveAt);
-    expect(await stateOf('s3'), 'before the kill').to.equal(`${HOST}:${cluster.seat('s3').port}`);
+    expect(await stateOf('s3'), 'before the kill').to.equal(`${HOST}:${cluster.location('s3').port}`);
     await time.press('End');
     expect(await stateOf('s3')).to.equal('dead');
   });

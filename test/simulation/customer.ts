@@ -87,7 +87,7 @@ export class Customer {
 
   #streamInTurn(): StreamClient | undefined {
     if (!WITH_STREAMS.includes(this.#manner) || !this.#cluster.world.chance(STREAM_PERCENT)) return undefined;
-    return (this.#stream ??= this.#workload.membersRequests.streamClient());
+    return (this.#stream ??= this.#workload.choice.streamClient());
   }
 
   operate(command: readonly string[], then: (outcome: Outcome) => void): void {
@@ -119,9 +119,9 @@ export class Customer {
   }
 
   #options(): readonly string[] {
-    const { membersRequests } = this.#workload;
-    if (this.#manner === 'copy' || this.#manner === 'reader') return membersRequests.atFollower();
-    return this.#manner.endsWith('-mortal') ? membersRequests.mortal() : membersRequests.next();
+    const { choice } = this.#workload;
+    if (this.#manner === 'copy' || this.#manner === 'reader') return choice.atFollower();
+    return this.#manner.endsWith('-mortal') ? choice.mortal() : choice.next();
   }
 
   #attempt(options: CustomerOptions): void {

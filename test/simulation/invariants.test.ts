@@ -55,7 +55,7 @@ function founded(): Founded {
   return {
     cluster,
     owner: placeOf('owner'),
-    copy: placeOf('copy'),
+    copy: placeOf('follower'),
     run: (ms) => world.runUntil(world.now + ms),
     ask: (slave, command, readOnly = false) => {
       const heard: Reply[] = [];

@@ -13,7 +13,7 @@ import { isRead, keysOf } from '../judge/command-facts.ts';
 import type { Operation } from '../judge/history.ts';
 import { slotOfName } from './databases.ts';
 import type { SlaveProcess } from './slave.ts';
-import { ALL_KEYS } from './members-requests.ts';
+import { ALL_KEYS } from './command-choice.ts';
 import { isOpen } from '../../src/slave/replication/replica.ts';
 
 interface Loss {

@@ -9,7 +9,7 @@ import {
   fieldNoteOf,
   isFieldNote,
   isHidden,
-  isMark,
+  isAppliedOffset,
   type Key,
   nameOf,
   type Partition,
@@ -28,7 +28,7 @@ export function checkPages(partition: Partition, records: ReadonlyMap<Key, Store
   for (const [key, stored] of records)
     if (!isHidden(key)) ways.push(...rootsAt(stored));
     else if (pageKey(nameOf(key)) === key) left.set(key, stored);
-    else if (!isFieldNote(key) && !isMark(key)) ways.push(nameOf(key));
+    else if (!isFieldNote(key) && !isAppliedOffset(key)) ways.push(nameOf(key));
   for (let id = ways.pop(); id !== undefined; id = ways.pop()) {
     const page = left.get(pageKey(id));
     invariant(page !== undefined, `partition ${partition} lacks a page, or two ways lead to it`);

@@ -6,7 +6,7 @@
  *
  * What they break shows in the histories, and in the digests of the replicas (`content-invariants.ts`).
  */
-import { key, keyElsewhere, MARKS } from '../../src/common/ids.ts';
+import { key, keyElsewhere, APPLIED_OFFSETS } from '../../src/common/ids.ts';
 import { OK } from '../../src/common/reply.ts';
 import { slotsOf } from '../../src/common/slot.ts';
 import type { WriteSet, Effect } from '../../src/redis/keyspace/write-set.ts';
@@ -20,7 +20,7 @@ import type { World } from './world.ts';
 
 const EVERYTHING = { records: 1_000_000, bytes: 1 << 30 };
 
-const EDITED = keyElsewhere(MARKS, key(Buffer.from('edited')));
+const EDITED = keyElsewhere(APPLIED_OFFSETS, key(Buffer.from('edited')));
 
 /** Few partitions, so that each is rewritten again before its last table is stored or cleared. */
 const PARTITIONS = 2;

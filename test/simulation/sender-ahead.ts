@@ -60,7 +60,7 @@ export class SenderAhead {
     if (this.#workload.isOver) return;
     const { world } = this.#cluster;
     const count = world.between(1, BURST_MAX);
-    const commands = this.#workload.membersRequests.ahead(count);
+    const commands = this.#workload.choice.ahead(count);
     const gapMs = world.pick(GAPS_MS);
     const [first = []] = commands;
     this.#line ??= this.#connect(first);
@@ -76,7 +76,7 @@ export class SenderAhead {
   #send(command: readonly string[]): void {
     const line = this.#line;
     if (line === undefined || line.isLeft || line.flights.length >= AHEAD_MAX)
-      return this.#workload.membersRequests.work.ended(command);
+      return this.#workload.choice.work.ended(command);
     const { server, connection, flights } = line;
     const asked = this.#workload.asked(command);
     flights.push({ asked, sent: send(this.#cluster, server, connection, { command }) });

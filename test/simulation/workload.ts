@@ -20,7 +20,7 @@ import { QUIET_PATIENCE_MS } from './client-side.ts';
 import type { Cluster } from './cluster.ts';
 import { Customer, RETRIES_MS } from './customer.ts';
 import { SenderAhead } from './sender-ahead.ts';
-import { ALL_KEYS, COLD, DATED, lookAt, MembersRequests } from './members-requests.ts';
+import { ALL_KEYS, COLD, DATED, lookAt, CommandChoice } from './command-choice.ts';
 
 export const MANNERS = [
   'gateway',
@@ -58,7 +58,7 @@ export class Workload {
   readonly history: Operation[] = [];
   /** What should have been answered and was not. */
   readonly unanswered: string[] = [];
-  readonly membersRequests: MembersRequests;
+  readonly choice: CommandChoice;
   acknowledged = 0;
   readonly #cluster: Cluster;
   #clients = CLIENTS;
@@ -68,7 +68,7 @@ export class Workload {
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
-    this.membersRequests = new MembersRequests(cluster.world);
+    this.choice = new CommandChoice(cluster.world);
   }
 
   start(manners: readonly Manner[]): void {
@@ -119,7 +119,7 @@ export class Workload {
   /** One outcome, as its client saw it. */
   note(client: string, { id, command, began }: Asked, outcome: Outcome): void {
     const { world, coverage } = this.#cluster;
-    this.membersRequests.work.ended(command);
+    this.choice.work.ended(command);
     if (outcome === 'refused') {
       coverage.refusals += 1;
       return;
@@ -128,7 +128,7 @@ export class Workload {
     else this.acknowledged += 1;
     if (outcome === 'unknown') {
       if (isRead(command)) return;
-      this.membersRequests.work.leftOpen(command);
+      this.choice.work.leftOpen(command);
       this.history.push(...asOnKeys({ id, client, command, began, ended: Infinity, reply: undefined }));
       return;
     }
@@ -138,7 +138,7 @@ export class Workload {
   /** Gives keys an hour, by the clock on the wall. Whatever the clocks have been through, they must be there. */
   writeDated(): void {
     const instant = Math.round(this.#cluster.coordination.process.clock.wall()) + 3_600_000;
-    for (const name of DATED) this.ask(['SET', name, this.membersRequests.value(), 'PXAT', `${instant}`]);
+    for (const name of DATED) this.ask(['SET', name, this.choice.value(), 'PXAT', `${instant}`]);
   }
 
   /** Some client asks this, once. */
@@ -167,7 +167,7 @@ export class Workload {
   #sow(from: number): void {
     const name = COLD[from];
     if (name === undefined) return;
-    this.#anybody().operate(['SET', name, this.membersRequests.value()], () => {
+    this.#anybody().operate(['SET', name, this.choice.value()], () => {
       this.#cluster.world.in(this.#cluster.world.between(20, 200), () => {
         this.#sow(from + SOWERS);
       });

@@ -144,7 +144,7 @@ describe('an announced configuration', () => {
     exchange([a, b]);
     for (const bench of [a, b]) bench.announce(configuration(4, 'ba'));
     exchange([a, b]);
-    expect([a.picture.role, b.picture.role, b.picture.phase]).to.deep.equal(['copy', 'owner', 'open']);
+    expect([a.picture.role, b.picture.role, b.picture.phase]).to.deep.equal(['follower', 'owner', 'open']);
   });
 });
 

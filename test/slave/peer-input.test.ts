@@ -40,7 +40,7 @@ const MESSAGES: readonly PeerMessage[] = [
       number: 0,
       committed: 0,
       records: [],
-      accounts: Buffer.alloc(0),
+      dedupEntries: Buffer.alloc(0),
       stamp: stamp(0),
       isLast: true,
     },

@@ -26,7 +26,7 @@ function tick(bench: SlaveBench): void {
   bench.wait(Math.max(0, wakeAt(bench.state) - bench.now));
   bench.tick();
   while (bench.disk.pending > 0) bench.disk.completeNext();
-  while (bench.state.host.fills.length > 0) bench.tick();
+  while (bench.state.host.checkpoints.length > 0) bench.tick();
 }
 
 describe('the sweep', () => {

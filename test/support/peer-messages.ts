@@ -37,7 +37,7 @@ const accounts: fc.Arbitrary<DedupTable> = fc
     return made;
   });
 
-const proposals: fc.Arbitrary<WriteSet> = fc.record({
+const proposals: fc.Arbitrary<Proposal> = fc.record({
   partition: partitions,
   epoch: epochs,
   seq: counts,
@@ -48,7 +48,7 @@ const proposals: fc.Arbitrary<WriteSet> = fc.record({
 });
 
 /** In one buffer, as a turn leaves them, or each in its own, as they come together in a log. */
-const entriesOf = (list: fc.Arbitrary<readonly WriteSet[]>): fc.Arbitrary<readonly Entry[]> =>
+const entriesOf = (list: fc.Arbitrary<readonly Proposal[]>): fc.Arbitrary<readonly Entry[]> =>
   fc
     .tuple(list, fc.boolean())
     .map(([all, isTogether]) =>

@@ -35,7 +35,7 @@ describe('without its coordination server a cluster', function () {
 
   it('tells each of sixty clients that count the next number, once it has died, if they number their writes', async () => {
     const { cluster } = await start();
-    const addresses = [cluster.ports.port, ...cluster.ids.map((id) => cluster.vote(id).port)];
+    const addresses = [cluster.ports.port, ...cluster.ids.map((id) => cluster.location(id).port)];
     const client = await PiazzaClient.connect({
       addresses: addresses.map((port) => `127.0.0.1:${port}`),
       timeoutMs: 20_000,

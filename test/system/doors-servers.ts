@@ -41,7 +41,7 @@ export const usersAt = (machine: MachineName): readonly string[] => [
 const LOGINS: Readonly<Record<Identity, Caller['login']>> = {
   nobody: undefined,
   wrong: ['default', 'open-barley'],
-  client: ['guest', PASSWORD],
+  guest: ['guest', PASSWORD],
   monitor: ['monitor', PASSWORD],
   right: ['default', PASSWORD],
   plain: ['default', PASSWORD],

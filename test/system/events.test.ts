@@ -74,7 +74,7 @@ describe('a cluster of three slaves, and its operator', function () {
   });
 
   it('says at a slave where to ask', async () => {
-    const slave = new Redis({ host: HOST, port: cluster.vote('s1').port });
+    const slave = new Redis({ host: HOST, port: cluster.location('s1').port });
     const gateway = new Redis({ host: HOST, port: cluster.ports.port });
     const errorOf = (asked: Promise<unknown>): Promise<string> => asked.then(String, String);
     try {

@@ -65,7 +65,7 @@ describe('a cluster whose slaves have all lost their directories', function () {
     cluster = await ClusterProcesses.start({ slaves: 3 });
     await cluster.reach('kept by everybody', isKept);
     await Promise.all(cluster.ids.map((id) => cluster.kill(id)));
-    for (const id of cluster.ids) rmSync(cluster.vote(id).dir, { recursive: true });
+    for (const id of cluster.ids) rmSync(cluster.location(id).dir, { recursive: true });
     await cluster.reach('in trouble', ({ journal }) => journal.trouble?.includes('2 of 5 votes'));
     const gateway = new Redis({ port: cluster.ports.port });
     const refusal = await gateway.call('PIAZZA', 'RESCUE').catch(({ message }) => message);

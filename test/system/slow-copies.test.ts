@@ -5,7 +5,7 @@ import { connect } from 'node:net';
 import { expect } from 'chai';
 
 import { encodeCommand } from '../../src/redis/protocol/writer.ts';
-import { ClusterProcesses, HOST, type SlaveVote } from '../support/processes/cluster-processes.ts';
+import { ClusterProcesses, HOST, type SlaveLocation } from '../support/processes/cluster-processes.ts';
 import { memoryOf } from '../support/processes/memory.ts';
 import { pause, until } from '../support/processes/program.ts';
 import { changingFlushes, canTrace } from '../support/processes/tools.ts';
@@ -40,7 +40,7 @@ describe('writes that wait', function () {
   const ownBytes = (id: string): number => memoryOf(cluster.slave(id).pid).own;
 
   /** Clients that send all they have at once; how many answers of theirs were OK, and how many something else. */
-  function write({ port }: SlaveVote): { readonly ok: number; readonly others: string } {
+  function write({ port }: SlaveLocation): { readonly ok: number; readonly others: string } {
     const answers = { ok: 0, others: '' };
     const bytes = encodeCommand(['SET', 'key', Buffer.alloc(VALUE_BYTES, 'v')]);
     for (let client = 0; client < CLIENTS; client += 1) {
@@ -84,7 +84,7 @@ describe('writes that wait', function () {
   (canTrace() ? it : it.skip)('for a slow disk, too', async () => {
     const { owner } = await cluster.where('key');
     const before = ownBytes(owner.id);
-    const slowly = changingFlushes([cluster.vote(owner.id).dir], 'delay_enter=300000');
+    const slowly = changingFlushes([cluster.location(owner.id).dir], 'delay_enter=300000');
     const strace: ChildProcess = spawn('strace', [...slowly, '-p', `${cluster.slave(owner.id).pid}`], {
       stdio: 'ignore',
     });

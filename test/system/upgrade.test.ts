@@ -113,7 +113,12 @@ describe('a cluster of several versions', function () {
       .and.not.to.have.property('upgrading');
     use(earlier);
     await cluster.kill('s2');
-    const place = ['--dir', cluster.vote('s2').dir, '--coordination', `${HOST}:${cluster.ports.peerPort}`];
+    const place = [
+      '--dir',
+      cluster.location('s2').dir,
+      '--coordination',
+      `${HOST}:${cluster.ports.peerPort}`,
+    ];
     const slave = new Program('slave-server', ['--id', 's2', ...place]);
     const later = 'was written by a later version of Piazza';
     expect((await slave.ended).status).to.equal(1);

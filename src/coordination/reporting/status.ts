@@ -250,13 +250,13 @@ export function ringPictureOf(view: View): RingPicture {
   const slaves = inOrder(view);
   const alive = slaves.filter(({ stage }) => stage !== 'dead').map(({ id }) => id);
   const places = new Map(slaves.map(({ id }, place) => [id, place]));
-  const votes = ringOf(alive, tokens).votes.keys.map(({ token, slave }) => ({ token, slave }));
+  const vnodes = ringOf(alive, tokens).vnodes.keys.map(({ token, slave }) => ({ token, slave }));
   return {
     epoch: view.epoch,
     partitions,
     replicas: replicas === 0 ? 'all' : replicas,
     slaves: slaves.map(({ id, host, port, stage }) => ({ id, address: `${host}:${port}`, state: stage })),
-    tokens: votes,
+    tokens: vnodes,
     owners: view.configurations.map(({ members }) =>
       members[0] === undefined ? -1 : (places.get(members[0].slave) ?? -1),
     ),

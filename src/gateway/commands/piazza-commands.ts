@@ -34,7 +34,7 @@ interface Router extends Pick<GatewayHost, 'admin'> {
     connection: Connection,
     routed: Routed | Failure,
     done?: readonly Queued[],
-    deps?: TicketWrapper,
+    wrap?: TicketWrapper,
   ): void;
   onScript(connection: Connection, head: readonly Buffer[], command: Queued, passing: PassingOn): void;
   runScatterGather(connection: Connection, scatterGather: ScatterGather): void;
@@ -149,7 +149,7 @@ export class PiazzaCommands {
   /** The slave gets the words as they came, in their place among the other commands. */
   #passOn(connection: Connection, words: readonly Buffer[], carried: Carried | Failure): void {
     if (carried instanceof Failure) return connection.reply(carried);
-    const { command, split, deps } = carried;
+    const { command, split, wrap } = carried;
     const { spec, args } = command;
     if (connection.isForReads && spec.kind === 'write') return connection.reply(readOnlyReplica);
     if (isScript(spec)) {
@@ -159,6 +159,6 @@ export class PiazzaCommands {
     const raw = spec.shaped ? this.#router.shaped(connection, words) : encodeCommand(words);
     const routed = route(this.#router.nextRequest(), spec, { args, raw }, this.#options.partitions);
     const isSplit = !(routed instanceof Failure) && routed.kind === 'split';
-    this.#router.forward(connection, isSplit ? split : routed, [command], deps);
+    this.#router.forward(connection, isSplit ? split : routed, [command], wrap);
   }
 }

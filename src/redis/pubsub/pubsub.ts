@@ -37,7 +37,7 @@ export const isShared = ({ name }: CommandSpec, [, word = EMPTY]: readonly Buffe
     : name === 'config' && isWord(word, 'set');
 
 /** The subscribers of one dispatcher. */
-export interface Subscribers {
+export interface SubscriberSet {
   /** Returns how many times the message was sent. */
   deliver(message: Message): number;
   /** Closes their connections, and returns how many they are. */
@@ -69,7 +69,7 @@ export class PubSub {
   readonly users: SharedUsers;
   readonly mesh: Mesh;
   readonly machines: Machines;
-  readonly dispatchers = new Set<Subscribers>();
+  readonly dispatchers = new Set<SubscriberSet>();
   relaying: Relaying | undefined;
   readonly #options: PubSubOptions;
   /** Defined while this process starts, with what waits for that. */

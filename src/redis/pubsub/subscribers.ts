@@ -1,5 +1,5 @@
 /**
- * Subscribers (the subscribers), and everything that they receive without asking: messages of channels, changes of keys and,
+ * Subscribers, and everything that they receive without asking: messages of channels, changes of keys and,
  * after MONITOR, the commands of other clients.
  *
  *     every command ─► notice ─► clients that monitor               SUBSCRIBE, PUBLISH, PUBSUB, MONITOR … ─► take
@@ -25,7 +25,7 @@ import type { CommandSpec } from '../commands/registry.ts';
 import { isWord } from '../commands/parse/word.ts';
 import type { Gap } from './mesh.ts';
 import { type Publisher, Publishers } from './publishers.ts';
-import type { PubSub, Subscribers } from './pubsub.ts';
+import type { PubSub, SubscriberSet } from './pubsub.ts';
 import { isPublish, messageIn } from './transactions.ts';
 import type { Clock } from '../../common/runner.ts';
 import { isScript } from '../scripting/script-words.ts';
@@ -79,7 +79,7 @@ interface SubscribersDeps {
   readonly after: Clock['after'];
 }
 
-export class Subscribers implements Subscribers {
+export class Subscribers implements SubscriberSet {
   readonly #channels = new Channels<Session>((kind, name, change) =>
     this.#deps.pubsub.mesh.count(kind, name, change),
   );

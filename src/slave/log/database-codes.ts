@@ -11,7 +11,7 @@ import {
   DATABASES_MAX,
   EARLIER_DATABASES_MAX as FEW,
   FIELD_NOTES,
-  MARKS,
+  APPLIED_OFFSETS,
   PAGES,
 } from '../../common/ids.ts';
 
@@ -19,9 +19,9 @@ import {
 const RUNS = [
   { from: 0, to: FEW },
   { from: PAGES, to: FIELD_NOTES + FEW },
-  { from: MARKS, to: ALL_DATABASES },
+  { from: APPLIED_OFFSETS, to: ALL_DATABASES },
   { from: FEW, to: DATABASES_MAX },
-  { from: FIELD_NOTES + FEW, to: MARKS },
+  { from: FIELD_NOTES + FEW, to: APPLIED_OFFSETS },
 ] as const;
 
 export function codeOf(database: number): number {

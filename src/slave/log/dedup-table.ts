@@ -377,8 +377,8 @@ export class DedupTable {
   #count(dedupEntry: DedupEntry, bytes: number, longBytes: number): void {
     dedupEntry.bytes += bytes;
     dedupEntry.longBytes += longBytes;
-    this.#kept[isReplyCache(dedupEntry) ? 'shelves' : 'clients'] += bytes;
-    this.#kept[isReplyCache(dedupEntry) ? 'longShelves' : 'longClients'] += longBytes;
+    this.#kept[isReplyCache(dedupEntry) ? 'replyCaches' : 'clients'] += bytes;
+    this.#kept[isReplyCache(dedupEntry) ? 'longReplyCaches' : 'longClients'] += longBytes;
   }
 
   /** Begins the gateway's reply cache anew, with the answers behind this number. Returns whether anything is forgotten. */

@@ -54,7 +54,7 @@ export function readRefusalOf(
   since: Instant,
 ): Failure | undefined {
   const replica = state.replicas[place.partition];
-  return replica !== undefined && isConfirmed(replica, since)
+  return replica !== undefined && isConfirmedOwner(replica, since)
     ? undefined
     : refusalOf(state, place, now, since);
 }
@@ -64,7 +64,7 @@ export const isOwnerNow = (replica: Replica, now: Instant, since: Instant): bool
   isAuthority(replica, now) || (isOpen(replica) && isConfirmed(replica, since));
 
 /** Whether the coordination server has said, since the request came, that nobody else owns the partition (P7). */
-export const isConfirmed = ({ role }: Replica, since: Instant): boolean =>
+export const isConfirmedOwner = ({ role }: Replica, since: Instant): boolean =>
   role.kind === 'owner' && role.isEstablished && role.confirmedAt >= since;
 
 /** Whether this slave, as a follower, may answer a READONLY client's request that came at `since`. */

@@ -33,7 +33,7 @@ const KEPT_MAX: Readonly<Kept> = {
 
 type Kinds = readonly [short: keyof Kept, long: keyof Kept];
 
-const OF_GATEWAYS: Kinds = ['shelves', 'longShelves'];
+const OF_GATEWAYS: Kinds = ['replyCaches', 'longReplyCaches'];
 const OF_CLIENTS: Kinds = ['clients', 'longClients'];
 const KINDS = [...OF_GATEWAYS, ...OF_CLIENTS];
 

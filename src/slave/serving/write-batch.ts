@@ -120,7 +120,7 @@ export class WriteBatch {
     table.hasPages ||= writeSet.planted.length > 0 || own.some(putsTimes);
     const effects = table.hasPages ? withHiddenEffects(seen, writeSet.planted, pendingEntry) : seen;
     const seq = this.seqOf(pendingEntry);
-    host.news?.writeSet(partition, { epoch: configuration.epoch, seq }, [
+    host.news?.proposal(partition, { epoch: configuration.epoch, seq }, [
       ...pendingEntry.readView.databaseMap.selectedChanges(
         flat(removals.map((one) => changesOfRemoval(pendingEntry, one))),
       ),
@@ -141,7 +141,7 @@ export class WriteBatch {
     this.#state.share?.noteFlush(replica);
     if (role.kind === 'owner') role.uses = undefined;
     const changes = [{ key: FLUSH_KEY, events: ['flush'] }];
-    this.#state.host.news?.writeSet(partition, { epoch: configuration.epoch, seq }, changes);
+    this.#state.host.news?.proposal(partition, { epoch: configuration.epoch, seq }, changes);
     for (const kept of effects) this.#put(pendingEntry, kept, seq);
     return true;
   }

@@ -79,7 +79,7 @@ export class Replica implements Mover {
         source,
         link,
         lag: new Lag(world.monotonicMs()),
-        isBegun: appliedOffsets.some((appliedOffset) => appliedOffset > 0),
+        isBegun: appliedOffsets.some((offset) => offset > 0),
         keysInAll: keysInAll(await keyspaceOf(server)),
       };
     };

@@ -138,18 +138,18 @@ describe('piazza-client', () => {
 
   describe('settings', () => {
     const asked = async (env: Record<string, string>, file: string, ...argv: readonly string[]) => {
-      let options: unknown;
+      let given: unknown;
       const cluster = mapCluster();
       const world = stringWorld(cluster, {
         env,
         connect: (options) => {
-          options = { addresses: options.addresses, timeoutMs: options.timeoutMs };
+          given = { addresses: options.addresses, timeoutMs: options.timeoutMs };
           return Promise.resolve(cluster);
         },
       });
       world.files.set('piazza.json', file);
       expect(await told(world, ...argv, 'get', 'k')).to.include({ status: 1 });
-      return options;
+      return given;
     };
     const file = '{"connect":["file:1"],"timeout":10}';
 

@@ -7,7 +7,7 @@ import { ClientPause } from '../../../src/redis/session/client/client-pause.ts';
 import {
   type Session,
   sessionCommandOf,
-  type Surroundings,
+  type SessionDeps,
 } from '../../../src/redis/session/session-commands.ts';
 import { CommandFigures } from '../../../src/redis/session/info/command-figures.ts';
 import { Settings } from '../../../src/redis/session/config/settings.ts';
@@ -71,7 +71,7 @@ const NOTHING_SPECIAL: Standing = {
   redirect: -1,
 };
 
-export const depsOf = (...sessions: readonly Session[]): Surroundings => ({
+export const depsOf = (...sessions: readonly Session[]): SessionDeps => ({
   version: '0.1.0',
   nowMs: 4_500,
   settings: new Settings(),

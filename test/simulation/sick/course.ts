@@ -22,7 +22,7 @@ import type { Cluster } from '../cluster.ts';
 import type { CoordinationProcess } from '../coordination.ts';
 import type { Leg } from '../leg.ts';
 import type { SlaveProcess } from '../slave.ts';
-import { DATED } from '../members-requests.ts';
+import { DATED } from '../command-choice.ts';
 import type { Workload } from '../workload.ts';
 import type { Sickness, Situation } from './kinds.ts';
 import { type Machine, machinesOf } from './machine.ts';

@@ -1,11 +1,11 @@
 import { expect } from 'chai';
 
-import { ABANDONED, ALL_DATABASES, FIELD_NOTES, MARKS, PAGES } from '../../../src/common/ids.ts';
+import { ABANDONED, ALL_DATABASES, FIELD_NOTES, APPLIED_OFFSETS, PAGES } from '../../../src/common/ids.ts';
 import { codeOf, databaseOfCode } from '../../../src/slave/log/database-codes.ts';
 
 describe('the codes of databases', () => {
   it('are those that earlier releases have written', () => {
-    const databases = [0, 255, PAGES, ABANDONED, FIELD_NOTES, FIELD_NOTES + 255, MARKS];
+    const databases = [0, 255, PAGES, ABANDONED, FIELD_NOTES, FIELD_NOTES + 255, APPLIED_OFFSETS];
     expect(databases.map(codeOf)).to.deep.equal([0, 255, 256, 257, 258, 513, 514]);
   });
 

@@ -170,7 +170,7 @@ describe('a learner', () => {
     const learner = new Learner().begin().persist().append(41, 'x', 40).persist().append(42, 'y', 41);
     learner.persist().bench.wait(FILL_MS);
     learner.bench.tick();
-    expect(learner.bench.replica.table.filling, 'a fill is under way').to.not.equal(undefined);
+    expect(learner.bench.replica.table.checkpointing, 'a fill is under way').to.not.equal(undefined);
     learner.part(0, 'z', { committed: 42, records: [put(K2, 'z')] }).part(0, 'z', { committed: 42 });
     while (learner.said.at(-1) === 0) learner.bench.tables.completeNext();
     expect(learner.bench.tables.get(dataKey(P, K2)), 'it is in the store').to.not.equal(undefined);

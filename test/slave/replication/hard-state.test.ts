@@ -142,7 +142,7 @@ describe('a fence', () => {
 describe('a configuration', () => {
   it('makes its first member the owner and the others copies', () => {
     const [a, b] = pair();
-    expect([a.picture.role, b.picture.role]).to.deep.equal(['owner', 'copy']);
+    expect([a.picture.role, b.picture.role]).to.deep.equal(['owner', 'follower']);
     expect([...b.replica.peers.keys()]).to.deep.equal(['a']);
   });
 

@@ -92,7 +92,7 @@ class Twin {
   }
 
   #advance(keys: number): void {
-    if (this.table.filling === undefined) this.#begun = new Checkpoint(this.store, this.table);
+    if (this.table.checkpointing === undefined) this.#begun = new Checkpoint(this.store, this.table);
     const begun = this.#begun;
     begun?.advance(keys);
     if (begun?.isComplete !== true) return;
@@ -208,7 +208,8 @@ describe('a table', () => {
         let begun = {};
         let durable = {};
         for (const one of moves) {
-          if (one.kind === 'fill' && twin.table.filling === undefined) begun = Object.fromEntries(twin.map);
+          if (one.kind === 'fill' && twin.table.checkpointing === undefined)
+            begun = Object.fromEntries(twin.map);
           if (one.kind === 'durable' && twin.store.pending > 0) durable = begun;
           twin.take(one);
         }

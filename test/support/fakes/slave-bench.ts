@@ -234,8 +234,8 @@ export class SlaveBench {
 
   /** Lets the disk finish everything, also what follows from that. */
   persist(): void {
-    while (this.disk.pending + this.tables.pending + this.state.host.fills.length > 0) {
-      if (this.state.host.fills.length > 0) this.tick();
+    while (this.disk.pending + this.tables.pending + this.state.host.checkpoints.length > 0) {
+      if (this.state.host.checkpoints.length > 0) this.tick();
       while (this.disk.pending > 0) this.disk.completeNext();
       if (this.tables.pending > 0) this.tables.completeNext();
     }

@@ -32,7 +32,7 @@ export interface ClusterOptions {
   /** Further variables in the environment of each slave. */
   readonly slaveEnv?: NodeJS.ProcessEnv;
   /** Further options of this slave alone. */
-  readonly slaveOf?: (id: string, vote: SlaveVote) => readonly string[];
+  readonly slaveOf?: (id: string, location: SlaveLocation) => readonly string[];
   /** What it is when all have started; `degraded` where there are fewer slaves than copies. */
   readonly startsAs?: ClusterState;
   /** Of the user `default`. */
@@ -41,7 +41,7 @@ export interface ClusterOptions {
   readonly dir?: string;
 }
 
-export interface SlaveVote {
+export interface SlaveLocation {
   readonly id: string;
   readonly port: number;
   readonly peerPort: number;
@@ -64,25 +64,31 @@ export class ClusterProcesses {
   readonly ports: Ports;
   readonly dir: string;
   readonly #options: ClusterOptions;
-  readonly #votes: Map<string, SlaveVote>;
+  readonly #locations: Map<string, SlaveLocation>;
   readonly #slaves = new Map<string, Program>();
   #coordination: Program | undefined;
   #lastStatus = 'no status came';
 
-  private constructor(options: ClusterOptions, dir: string, ports: Ports, votes: readonly SlaveVote[]) {
+  private constructor(
+    options: ClusterOptions,
+    dir: string,
+    ports: Ports,
+    locations: readonly SlaveLocation[],
+  ) {
     this.#options = options;
     this.dir = dir;
     this.ports = ports;
-    this.#votes = new Map(votes.map((vote) => [vote.id, vote]));
+    this.#locations = new Map(locations.map((location) => [location.id, location]));
   }
 
   /** All processes run, and the cluster is healthy, when this resolves. */
   static async start(options: ClusterOptions): Promise<ClusterProcesses> {
     const dir = options.dir ?? mkdtempSync(join(tmpdir(), 'piazza-cluster-'));
     const ports = { port: await freePort(), peerPort: await freePort(), httpPort: await freePort() };
-    const votes: SlaveVote[] = [];
-    for (let number = 1; number <= options.slaves; number += 1) votes.push(await voteOf(`s${number}`, dir));
-    const cluster = new ClusterProcesses(options, dir, ports, votes);
+    const locations: SlaveLocation[] = [];
+    for (let number = 1; number <= options.slaves; number += 1)
+      locations.push(await locationOf(`s${number}`, dir));
+    const cluster = new ClusterProcesses(options, dir, ports, locations);
     try {
       await cluster.startAll();
       return cluster;
@@ -93,7 +99,7 @@ export class ClusterProcesses {
   }
 
   get ids(): readonly string[] {
-    return [...this.#votes.keys()];
+    return [...this.#locations.keys()];
   }
 
   get coordination(): Program {
@@ -101,10 +107,10 @@ export class ClusterProcesses {
     return this.#coordination;
   }
 
-  vote(id: string): SlaveVote {
-    const vote = this.#votes.get(id);
-    if (vote === undefined) throw new Error(`there is no slave ${id}`);
-    return vote;
+  location(id: string): SlaveLocation {
+    const location = this.#locations.get(id);
+    if (location === undefined) throw new Error(`there is no slave ${id}`);
+    return location;
   }
 
   slave(id: string): Program {
@@ -140,14 +146,14 @@ export class ClusterProcesses {
 
   /** One slave more than there were; it has registered when this resolves. */
   async addSlave(): Promise<string> {
-    const id = `s${this.#votes.size + 1}`;
-    this.#votes.set(id, await voteOf(id, this.dir));
+    const id = `s${this.#locations.size + 1}`;
+    this.#locations.set(id, await locationOf(id, this.dir));
     await this.startSlave(id);
     return id;
   }
 
   async startSlave(id: string): Promise<void> {
-    const { port, peerPort, readPort, dir } = this.vote(id);
+    const { port, peerPort, readPort, dir } = this.location(id);
     const ports = ['--port', `${port}`, '--peer-port', `${peerPort}`, '--read-port', `${readPort}`];
     const options = [
       '--id',
@@ -158,7 +164,7 @@ export class ClusterProcesses {
       '--coordination',
       `${HOST}:${this.ports.peerPort}`,
       ...(this.#options.slave ?? []),
-      ...(this.#options.slaveOf?.(id, this.vote(id)) ?? []),
+      ...(this.#options.slaveOf?.(id, this.location(id)) ?? []),
     ];
     const slave = new Program('slave-server', options, { ...process.env, ...this.#options.slaveEnv });
     this.#slaves.set(id, slave);
@@ -213,12 +219,14 @@ export class ClusterProcesses {
   }
 
   /** Who owns the key, and who holds its copies, as the gateway knows it. */
-  async where(key: string): Promise<{ readonly owner: SlaveVote; readonly copies: readonly SlaveVote[] }> {
+  async where(
+    key: string,
+  ): Promise<{ readonly owner: SlaveLocation; readonly copies: readonly SlaveLocation[] }> {
     const gateway = new Redis({ host: HOST, port: this.ports.port });
     try {
       const where = decodeWhere(String(await gateway.call('PIAZZA', 'WHERE', key)));
       if (where?.owner === undefined) throw new Error(`nobody owns ${key}; ${this.story}`);
-      return { owner: this.vote(where.owner), copies: where.copies.map((id) => this.vote(id)) };
+      return { owner: this.location(where.owner), copies: where.copies.map((id) => this.location(id)) };
     } finally {
       gateway.disconnect();
     }
@@ -226,7 +234,7 @@ export class ClusterProcesses {
 
   /** How many reads a slave has answered as a copy since it started. */
   async readsAsFollower(id: string): Promise<number> {
-    const slave = new Redis({ host: HOST, port: this.vote(id).port });
+    const slave = new Redis({ host: HOST, port: this.location(id).port });
     try {
       return Number(/reads_as_copy:(\d+)/.exec(await slave.info('piazza'))?.[1]);
     } finally {
@@ -245,7 +253,7 @@ export class ClusterProcesses {
   }
 }
 
-const voteOf = async (id: string, dir: string): Promise<SlaveVote> => ({
+const locationOf = async (id: string, dir: string): Promise<SlaveLocation> => ({
   id,
   port: await freePort(),
   peerPort: await freePort(),

@@ -139,7 +139,7 @@ describe('bad input', function () {
     }
 
     it("a port that is in use is named, at a slave's start", async () => {
-      const { port } = cluster.vote('s1');
+      const { port } = cluster.location('s1');
       await expectRefusal(
         slave('--id', 's9', '--dir', join(dir, 's9'), '--port', `${port}`),
         new RegExp(`port ${port} is already in use on 127.0.0.1: .*--port`),
@@ -193,7 +193,7 @@ describe('bad input', function () {
 
     it('a second server in one directory is refused', async () => {
       await expectRefusal(
-        slave('--id', 's1', '--dir', cluster.vote('s1').dir),
+        slave('--id', 's1', '--dir', cluster.location('s1').dir),
         /is in use by process \d+.*--dir/,
       );
       await expectRefusal(

@@ -38,8 +38,8 @@ describe('channels', function () {
 
   const doors = (): readonly (readonly [string, number])[] => [
     ['the gateway', cluster.ports.port],
-    ['s1', cluster.vote('s1').port],
-    ['s2', cluster.vote('s2').port],
+    ['s1', cluster.location('s1').port],
+    ['s2', cluster.location('s2').port],
   ];
 
   it('reach from each server to all, in their order, and once', async () => {
@@ -63,7 +63,7 @@ describe('channels', function () {
   });
 
   it('are for ioredis.Cluster and node-redis, too', async () => {
-    const clustered = new Cluster([{ host: HOST, port: cluster.vote('s1').port }]);
+    const clustered = new Cluster([{ host: HOST, port: cluster.location('s1').port }]);
     ends.push(() => clustered.disconnect());
     const heard: string[] = [];
     clustered.on('message', (channel: string, message: string) => heard.push(`${channel}: ${message}`));

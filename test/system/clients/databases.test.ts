@@ -70,7 +70,7 @@ describe('databases', function () {
 
   it('have keys that patterns find, at the gateway and at slaves', async () => {
     await fill();
-    const ports = cluster.ids.map((id) => cluster.vote(id).port);
+    const ports = cluster.ids.map((id) => cluster.location(id).port);
     const wanted = NAMES.filter((name) => /^name1.$/.test(name));
     for (const db of DATABASES) {
       const atSlaves = await Promise.all(ports.map((port) => connect(db, port).keys('name1?')));

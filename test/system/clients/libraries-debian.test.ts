@@ -200,7 +200,7 @@ print(*[(o['flags'], o['sub'], o['redir']) for o in c.client_list() if o['name']
 try: c.execute_command('AUTH', 'nobody', 'x')
 except redis.ResponseError: print(c.acl_log()[0]['client-info']['cmd'])
 `;
-    for (const { port } of [cluster.ports, cluster.vote('s1')]) {
+    for (const { port } of [cluster.ports, cluster.location('s1')]) {
       const text = script.replace('HOST', HOST).replace('PORT', `${port}`);
       expect(await toolOutput(PYTHON, ['-c', text])).to.equal(
         "me 0 -1 0 0 0 client|info\n('P', '2', '-1')\nauth\n",

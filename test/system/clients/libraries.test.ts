@@ -48,7 +48,7 @@ describe('with default options', function () {
   for (const [title, make] of [
     ['ioredis at the gateway', (): Redis | Cluster => single()],
     ['ioredis.Cluster by way of the gateway', (): Redis | Cluster => clustered()],
-    ['ioredis.Cluster by way of a slave', (): Redis | Cluster => clustered({}, cluster.vote('s2').port)],
+    ['ioredis.Cluster by way of a slave', (): Redis | Cluster => clustered({}, cluster.location('s2').port)],
   ] as const) {
     describe(title, () => {
       it('writes, reads, counts and deletes', async () => {
@@ -185,7 +185,7 @@ describe('with default options', function () {
   describe('CLUSTER', () => {
     const doors = (): readonly number[] => [
       port,
-      ...cluster.ids.flatMap((id) => [cluster.vote(id).port, cluster.vote(id).readPort]),
+      ...cluster.ids.flatMap((id) => [cluster.location(id).port, cluster.location(id).readPort]),
     ];
 
     it('SLOTS names owner and copies of every slot, alike at every door and as the status says', async () => {
@@ -198,15 +198,15 @@ describe('with default options', function () {
       expect(ranges.reduce((sum, [first = 0, last = 0]) => sum + last - first + 1, 0)).to.equal(16_384);
       const { slaves, partitions } = await cluster.status();
       for (const { id, own, previous } of slaves) {
-        const vote = cluster.vote(id);
+        const location = cluster.location(id);
         const slotsOf = (place: number, nodePort: number): number =>
           ranges
             .filter((range) => range[place] === nodePort)
             .reduce((sum, [first = 0, last = 0]) => sum + last - first + 1, 0);
         const [owned, copied] = [own, previous].map((held) => (held.partitions * 16_384) / partitions);
-        expect(slotsOf(2, vote.port), `${id} owns`).to.equal(owned);
-        expect(slotsOf(3, vote.readPort), `${id} copies`).to.equal(copied);
-        expect(slotsOf(4, vote.readPort), `${id} is read for what it owns`).to.equal(owned);
+        expect(slotsOf(2, location.port), `${id} owns`).to.equal(owned);
+        expect(slotsOf(3, location.readPort), `${id} copies`).to.equal(copied);
+        expect(slotsOf(4, location.readPort), `${id} is read for what it owns`).to.equal(owned);
       }
       const { owner } = await cluster.where('hello');
       const slot = slotOf('hello');
@@ -237,12 +237,12 @@ describe('with default options', function () {
     it('NODES has a master and a replica line for each slave, and myself right at each door', async () => {
       const { slaves, partitions } = await cluster.status();
       for (const { id, address, own } of slaves) {
-        const lines = String(await single(cluster.vote(id).port).cluster('NODES'))
+        const lines = String(await single(cluster.location(id).port).cluster('NODES'))
           .trim()
           .split('\n');
         expect(lines).to.have.length(2 * slaves.length);
-        const atReads = String(await single(cluster.vote(id).readPort).cluster('NODES'));
-        expect(atReads).to.match(new RegExp(`:${cluster.vote(id).readPort}@\\d+ myself,slave `));
+        const atReads = String(await single(cluster.location(id).readPort).cluster('NODES'));
+        expect(atReads).to.match(new RegExp(`:${cluster.location(id).readPort}@\\d+ myself,slave `));
         const mine = lines.find((line) => line.includes('myself')) ?? '';
         expect(mine).to.match(new RegExp(`^[0-9a-f]{40} ${address}@\\d+ myself,master - `));
         const slots = mine

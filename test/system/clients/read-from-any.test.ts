@@ -38,14 +38,14 @@ describe('a gateway that reads from any', function () {
   const commandsOf = (): Promise<readonly number[]> =>
     Promise.all(
       cluster.ids.map(async (id) => {
-        const info = await client(cluster.vote(id).port).info('stats');
+        const info = await client(cluster.location(id).port).info('stats');
         return Number(/total_commands_processed:(\d+)/.exec(info)?.[1]);
       }),
     );
 
   it('tells at every door who owns and who may be read for each part of the ring', async () => {
-    const doors = [cluster.ports.port, ...cluster.ids.map((id) => cluster.vote(id).port)];
-    const places = cluster.ids.map((id) => `${HOST}:${cluster.vote(id).port} ${id}`);
+    const doors = [cluster.ports.port, ...cluster.ids.map((id) => cluster.location(id).port)];
+    const places = cluster.ids.map((id) => `${HOST}:${cluster.location(id).port} ${id}`);
     for (const port of doors) {
       const owners = (await client(port).call('KEYRANGE')) as readonly Range[];
       const members = (await client(port).call('KEYRANGE_READ')) as readonly Range[];

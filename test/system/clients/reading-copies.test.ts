@@ -84,14 +84,14 @@ describe('reads from copies', function () {
     const { owner, copies } = await cluster.where(name);
     const moved = new RegExp(`MOVED \\d+ ${HOST}:${owner.port}$`);
     const stranger = cluster.ids.find((id) => id !== owner.id && id !== copies[0]?.id) ?? '';
-    for (const vote of [owner, ...copies, cluster.vote(stranger)]) {
-      const client = single(vote.readPort);
+    for (const location of [owner, ...copies, cluster.location(stranger)]) {
+      const client = single(location.readPort);
       const read = await client.get(name).catch(String);
-      if (vote.id === stranger) expect(read).to.match(moved);
+      if (location.id === stranger) expect(read).to.match(moved);
       else expect(read).to.equal(name);
-      expect(await client.set(name, 'other').catch(String), vote.id).to.match(moved);
+      expect(await client.set(name, 'other').catch(String), location.id).to.match(moved);
       const transaction = client.multi().set(name, 'other').exec();
-      expect(await transaction.catch(String), vote.id).to.match(/EXECABORT/);
+      expect(await transaction.catch(String), location.id).to.match(/EXECABORT/);
     }
     const copy = single(copies[0]?.readPort ?? 0);
     await copy.readwrite();

@@ -165,7 +165,7 @@ describe('habits of Redis', function () {
   // Last, since the new slave takes over some of the keys.
   describe('at a new slave', () => {
     it('are refused where they would cost everything, unless that is allowed', async () => {
-      const stranger = dial(cluster.vote(await cluster.addSlave()).port);
+      const stranger = dial(cluster.location(await cluster.addSlave()).port);
       expect(await stranger.say('FLUSHALL', '\r\n')).to.match(/^-ERR this would delete .* --allow-flush yes/);
     });
   });

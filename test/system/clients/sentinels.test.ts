@@ -143,7 +143,7 @@ describe('a coordination server as a Sentinel', function () {
   });
 
   it('is asked in vain at a slave that is no gateway', async () => {
-    const slave = new Redis({ host: HOST, port: cluster.vote('s1').port, password: 'first' });
+    const slave = new Redis({ host: HOST, port: cluster.location('s1').port, password: 'first' });
     try {
       const refusal = await slave.call('SENTINEL', 'MASTERS').catch(String);
       expect(refusal).to.match(/ask the coordination server, at its --port/);
@@ -196,7 +196,7 @@ describe('two coordination servers as Sentinels', function () {
 describe('slaves as Sentinels', function () {
   this.timeout(120_000);
   let cluster: ClusterProcesses;
-  const ports = (): readonly number[] => cluster.ids.map((id) => cluster.vote(id).port);
+  const ports = (): readonly number[] => cluster.ids.map((id) => cluster.location(id).port);
 
   before(async () => {
     cluster = await ClusterProcesses.start({ slaves: 3, coordination: ['--replication', 'raft'] });
@@ -217,7 +217,7 @@ describe('slaves as Sentinels', function () {
     };
     for (let times = 0; times < 50; times += 1) await next();
     const port = Number(/tcp_port:(\d+)/.exec(await info())?.[1]);
-    await cluster.kill(cluster.ids.find((id) => cluster.vote(id).port === port) ?? 'none');
+    await cluster.kill(cluster.ids.find((id) => cluster.location(id).port === port) ?? 'none');
     for (let times = 0; times < 50; times += 1) await until('counted', next);
     expect(last).to.be.within(100, 101);
   }
@@ -228,7 +228,7 @@ describe('slaves as Sentinels', function () {
     expect(more).to.deep.equal([]);
     const others = ports().filter((port) => port !== master);
     const listeners = await Promise.all(others.map(listenerAt));
-    await cluster.kill(cluster.ids.find((id) => cluster.vote(id).port === master) ?? 'none');
+    await cluster.kill(cluster.ids.find((id) => cluster.location(id).port === master) ?? 'none');
     for (const listener of listeners) await listener.hears(`shop ${HOST} ${master} ${HOST} `);
     for (const listener of listeners) listener.close();
     const next = await mastersAt(others);

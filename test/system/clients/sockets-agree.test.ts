@@ -29,7 +29,7 @@ describe('slaves with different sockets', () => {
 
 /** HELLO tells the number of the connection. */
 async function answersTo(cluster: ClusterProcesses, pieces: readonly Buffer[]): Promise<string> {
-  const client = await RawClient.connect(cluster.vote('s1').port);
+  const client = await RawClient.connect(cluster.location('s1').port);
   for (const piece of pieces) {
     client.socket.write(piece);
     await new Promise(setImmediate);

@@ -47,7 +47,7 @@ describe('memory that is given to the system', () => {
     this.timeout((SECONDS + 60) * 1_000);
     const seed = Date.now() % 1_000_000;
     const until = Date.now() + SECONDS * 1_000;
-    const ports = [cluster.vote('s1').port, cluster.ports.port];
+    const ports = [cluster.location('s1').port, cluster.ports.port];
     const rude = Array.from({ length: CLIENTS }, async (_, index) => {
       const random = prng(seed + index);
       while (Date.now() < until) await misbehave(random, ports[index % 2] ?? 0);

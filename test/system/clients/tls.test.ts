@@ -178,8 +178,8 @@ describe('a cluster with a certificate', function () {
       slave: files,
       password: PASSWORD,
       coordination: [...files, '--users-file', users, '--replicas', '1'],
-      slaveOf: (_, vote) => {
-        for (const at of [vote.port, vote.peerPort, vote.readPort]) wire.pass(at);
+      slaveOf: (_, location) => {
+        for (const at of [location.port, location.peerPort, location.readPort]) wire.pass(at);
         return ['--host', BEHIND, '--advertise', KNOWN];
       },
     });
@@ -276,7 +276,7 @@ describe('a cluster with a certificate', function () {
   it('does not take a stranger for its gateway', async () => {
     const stranger = new Redis({
       host: KNOWN,
-      port: cluster.vote('s1').port,
+      port: cluster.location('s1').port,
       tls,
       password: PASSWORD,
     });

@@ -4,7 +4,11 @@ import { spawn } from 'node:child_process';
 import { expect } from 'chai';
 
 import { slotOf } from '../../../src/common/slot.ts';
-import { type ClusterProcesses, HOST, type SlaveVote } from '../../support/processes/cluster-processes.ts';
+import {
+  type ClusterProcesses,
+  HOST,
+  type SlaveLocation,
+} from '../../support/processes/cluster-processes.ts';
 import { freePort } from '../../support/processes/free-port.ts';
 import { until } from '../../support/processes/program.ts';
 import { sharedCluster } from '../../support/processes/shared-cluster.ts';
@@ -20,9 +24,9 @@ describe('against a real cluster', function () {
     gateway = `${cluster.ports.port}`;
   });
 
-  const strangerTo = (owner: SlaveVote): SlaveVote => {
+  const strangerTo = (owner: SlaveLocation): SlaveLocation => {
     const other = cluster.ids.find((id) => id !== owner.id);
-    return cluster.vote(other ?? owner.id);
+    return cluster.location(other ?? owner.id);
   };
 
   describe('redis-cli', () => {
@@ -100,13 +104,13 @@ describe('against a real cluster', function () {
       const check = await toolOutput('redis-cli', [
         '--cluster',
         'check',
-        `127.0.0.1:${cluster.vote('s1').port}`,
+        `127.0.0.1:${cluster.location('s1').port}`,
       ]);
       expect(check).to.include('[OK] All 16384 slots covered.');
       const info = await toolOutput('redis-cli', [
         '--cluster',
         'info',
-        `127.0.0.1:${cluster.vote('s1').port}`,
+        `127.0.0.1:${cluster.location('s1').port}`,
       ]);
       expect(info).to.include(`${before + 100} keys in 3 masters.`);
     });

@@ -10,7 +10,7 @@ describe('a cluster with two-phase replication', function () {
   this.timeout(120_000);
   let cluster: ClusterProcesses;
   let slaves: readonly Redis[] = [];
-  const ports = (): readonly number[] => ['s1', 's2', 's3'].map((id) => cluster.vote(id).port);
+  const ports = (): readonly number[] => ['s1', 's2', 's3'].map((id) => cluster.location(id).port);
 
   before(async () => {
     cluster = await ClusterProcesses.start({ slaves: 3, coordination: ['--replication', 'two-phase'] });
@@ -49,7 +49,7 @@ describe('a cluster with two-phase replication', function () {
   });
 
   it('passes published messages on to the clients of every server, once', async () => {
-    const doors = [cluster.ports.port, ...ports(), cluster.vote('s1').readPort];
+    const doors = [cluster.ports.port, ...ports(), cluster.location('s1').readPort];
     const listeners = doors.map((port) => new Redis({ host: HOST, port }));
     const heard = listeners.map((listener) => {
       const messages: string[] = [];

@@ -52,7 +52,7 @@ describe('a cluster with passwords', function () {
   });
 
   it('answers nobody who has not logged in, at any port', async () => {
-    const { port, readPort } = cluster.vote('s1');
+    const { port, readPort } = cluster.location('s1');
     for (const at of [cluster.ports.port, port, readPort]) {
       const stranger = connected(new Redis({ host: HOST, port: at, retryStrategy: () => undefined }));
       expect(await errorOf(stranger.get('k'))).to.match(NEEDED);
@@ -70,7 +70,7 @@ describe('a cluster with passwords', function () {
 
   it('serves those who have: the libraries, piazza-client, and a browser', async () => {
     const whole = connected(
-      new Cluster([{ host: HOST, port: cluster.vote('s1').port }], {
+      new Cluster([{ host: HOST, port: cluster.location('s1').port }], {
         redisOptions: { password: 'first' },
         slotsRefreshTimeout: 5_000,
       }),
@@ -106,7 +106,7 @@ describe('a cluster with passwords', function () {
   it('changes what a user may do at every server before the change is answered', async () => {
     const admin = clientAt(cluster.ports.port);
     await admin.call('ACL', 'SETUSER', 'app', 'on', '>pw', '~app:*', '+@read', '+@write');
-    const ports = [cluster.ports.port, cluster.vote('s1').port, cluster.vote('s2').port];
+    const ports = [cluster.ports.port, cluster.location('s1').port, cluster.location('s2').port];
     const apps = ports.map((port) => clientAt(port, 'pw', 'app'));
     for (const app of apps) {
       expect(await errorOf(app.get('a'))).to.contain(
@@ -125,7 +125,7 @@ describe('a cluster with passwords', function () {
   it('replaces the password without an error at any client', async () => {
     const steady = clientAt(cluster.ports.port);
     const accepts = async (password: string): Promise<boolean> =>
-      (await errorOf(clientAt(cluster.vote('s2').port, password).ping())) === '';
+      (await errorOf(clientAt(cluster.location('s2').port, password).ping())) === '';
     await steady.call('MULTI');
     await steady.set('a', '2');
     fileOf('password', 'first', 'second');

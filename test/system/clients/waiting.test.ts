@@ -50,7 +50,7 @@ describe('clients that wait for an element', function () {
   });
 
   it('get what another client brings, also a client of a slave', async () => {
-    const direct = new Cluster([{ host: HOST, port: cluster.vote('s1').port }]);
+    const direct = new Cluster([{ host: HOST, port: cluster.location('s1').port }]);
     others.push(direct);
     const popping = [connect().blpop('mail', 10), direct.brpop('letters', 10)];
     const lowest = connect().bzpopmin('ranks', 10);

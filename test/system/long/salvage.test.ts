@@ -30,7 +30,7 @@ describe('a sole slave-server with an unreadable WAL', function () {
   }
 
   it('is salvaged when its files are moved back', async () => {
-    const { dir } = cluster.vote('s1');
+    const { dir } = cluster.location('s1');
     for (const name of ['early', 'late']) expect(await ask('SET', name, `written-${name}`)).to.equal('OK');
     await cluster.kill('s1');
     flipAt(...placeOf(dir, 'log.0', 'written-late'));

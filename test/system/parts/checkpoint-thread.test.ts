@@ -66,7 +66,7 @@ describe('a checkpoint in the thread of the store', () => {
     store.tables.commit(checkpoint.changes, () => checkpoint.finish());
   }
 
-  const stored = (): Promise<unknown> => until('stored', () => table.filling === undefined);
+  const stored = (): Promise<unknown> => until('stored', () => table.checkpointing === undefined);
 
   async function fill(value: string): Promise<void> {
     write(NAMES.map((name, index) => put(name, `${value}-${index}`, index % 3)));
@@ -149,7 +149,7 @@ describe('a checkpoint in the thread of the store', () => {
         const { records } = snapshotPart(store.tables, table, undefined, { records: 100, bytes: Infinity });
         for (const one of records) expect(one.stored).to.deep.equal(lookup(store.tables, table, one.key));
         await nextTurn();
-      } while (table.filling !== undefined);
+      } while (table.checkpointing !== undefined);
 
       expect(countKeys(store.tables, table)).to.equal(6_001);
       scrub.advance(store.tables, table, 1_000_000);

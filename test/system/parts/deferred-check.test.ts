@@ -61,7 +61,7 @@ describe('the deferred check of a large store', () => {
     const checkpoint = new Checkpoint(store.tables, table);
     while (!checkpoint.advance());
     store.tables.commit(checkpoint.changes, () => checkpoint.finish());
-    await until('stored', () => table.filling === undefined);
+    await until('stored', () => table.checkpointing === undefined);
   }
 
   async function confirm(): Promise<void> {
@@ -156,7 +156,7 @@ describe('the deferred check of a large store', () => {
     await restart();
     const stored = write([put(nameAt(1), 'second')]);
     let wasMarked = false;
-    while (table.filling !== undefined) {
+    while (table.checkpointing !== undefined) {
       wasMarked ||= existsSync(join(dir, 'unchecked'));
       await new Promise(setImmediate);
     }

@@ -32,8 +32,8 @@ class Writers {
   #running: readonly Promise<void>[] = [];
   written = 0;
 
-  constructor({ ports, ids, vote }: Pick<ClusterProcesses, 'ports' | 'ids' | 'vote'>) {
-    const slaves = ids.map((id) => ({ host: HOST, port: vote(id).port }));
+  constructor({ ports, ids, location }: Pick<ClusterProcesses, 'ports' | 'ids' | 'location'>) {
+    const slaves = ids.map((id) => ({ host: HOST, port: location(id).port }));
     this.#clients = [new Redis({ host: HOST, port: ports.port }), new Cluster(slaves)];
   }
 
@@ -69,7 +69,7 @@ describe('an exact backup', function () {
     dir = mkdtempSync(join(tmpdir(), 'piazza-exact-'));
     cluster = await ClusterProcesses.start({ slaves: 3, coordination: ['--partitions', '32'] });
     pairs = await pairsOf(cluster);
-    writers = new Writers({ ports: cluster.ports, ids: cluster.ids, vote: (id) => cluster.vote(id) });
+    writers = new Writers({ ports: cluster.ports, ids: cluster.ids, location: (id) => cluster.location(id) });
     writers.start(pairs);
   });
 

@@ -36,9 +36,9 @@ const wordsOf = (line: string): Words => line.split(' ').map((word) => Buffer.fr
     beforeEach(async () => {
       redis = await startRedis();
       const dispatcher = new GuardedDispatcher();
-      ours = { admin: dispatcher.connect(), client: dispatcher.connect() };
+      ours = { admin: dispatcher.connect(), guest: dispatcher.connect() };
       const connect = async (): Promise<RedisConnection> => new RedisConnection(await connected(redis.port));
-      theirs = { admin: await connect(), client: await connect() };
+      theirs = { admin: await connect(), guest: await connect() };
     });
 
     afterEach(() => redis.stop());

@@ -396,7 +396,7 @@ describeWith(valkey9(), 'the commands beside a real Valkey', function (program) 
         await connection.ask([command('HELLO', protocol)]);
         return connection;
       };
-      const ours = [await open(cluster.ports.port), await open(cluster.vote('s1').port)];
+      const ours = [await open(cluster.ports.port), await open(cluster.location('s1').port)];
       try {
         await redis.connection.ask([command('HELLO', protocol)]);
         const random = randomForValkey(prng(SEED));

@@ -59,7 +59,7 @@ export const lookAt = (name: string): Command =>
 const LONG_EVERY = 3;
 const LONG_BYTES = 1_100;
 
-export class MembersRequests {
+export class CommandChoice {
   readonly work: Work;
   readonly #world: World;
   #values = 0;
