@@ -214,7 +214,7 @@ function admit(state: State, command: Routed, { client, deadline, now }: Arrival
     }
     case 'split':
       return admitSplit(state, command, { client, deadline, now });
-    case 'census':
+    case 'dbsize':
       return enterDbsize(state, { ...command, client, deadline }, now);
     case 'snapshot':
       return askOwner(state, command.partition, { request, client, deadline, bytes: command.bytes });

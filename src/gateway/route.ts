@@ -53,7 +53,7 @@ export type Routed =
     }
   /** The number of keys on the whole ring, in a database; 0 if it is left out. */
   | {
-      readonly kind: 'census';
+      readonly kind: 'dbsize';
       readonly request: number;
       readonly bytes: Buffer;
       readonly database?: number;
@@ -84,7 +84,7 @@ export const atOwner = (routed: Routed): Routed =>
 /** The same for keys of this database. */
 export function routedIn(database: number, routed: Routed, isNoTouch = false): Routed {
   if (database === 0 && !isNoTouch) return routed;
-  if (routed.kind === 'census') return { ...routed, database, bytes: carrying(database, routed.bytes) };
+  if (routed.kind === 'dbsize') return { ...routed, database, bytes: carrying(database, routed.bytes) };
   if (routed.kind !== 'split') return { ...routed, bytes: carrying(database, routed.bytes, isNoTouch) };
   const parts = routed.parts.map((part) => ({ ...part, bytes: carrying(database, part.bytes, isNoTouch) }));
   return { ...routed, parts };

@@ -11,7 +11,7 @@
  * of one partition where followers may answer them; these reads use links of their own. A `Forward` also serves as the
  * effect that answers it, so that answering a command creates no further object.
  *
- * This file only defines the state. It is changed by `lane.ts`, `readers.ts`, `merge.ts`, `census.ts` and `gateway.ts`.
+ * This file only defines the state. It is changed by `lane.ts`, `readers.ts`, `merge.ts`, `dbsize.ts` and `gateway.ts`.
  */
 import { Deque } from '../common/util/deque.ts';
 import { type Brand, type Partition, partition, type SlaveId } from '../common/ids.ts';
@@ -118,7 +118,7 @@ export type Form =
   | { readonly kind: 'values'; readonly count: number }
   | { readonly kind: 'sum' }
   /** What all owners have counted. `moves`: how often partitions had got another owner when they were asked. */
-  | { readonly kind: 'census'; readonly database: number; readonly moves: number }
+  | { readonly kind: 'dbsize'; readonly database: number; readonly moves: number }
   /** The keys of all partitions in this database. */
   | { readonly kind: 'counts'; readonly database: number }
   | { readonly kind: 'page'; readonly partition: number; readonly partitions: number };

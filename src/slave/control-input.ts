@@ -228,7 +228,7 @@ function onQuiesce(state: State, number: Epoch, partitions: readonly Partition[]
     const mayWait = replica !== undefined && !isFenced(replica) && number > replica.fence;
     const role = replica?.role;
     if (mayWait && role?.kind === 'owner' && role.phase === 'open' && !isAtRest(replica)) {
-      role.calm = { number, until };
+      role.quiesce = { number, until };
       state.quiescing.add(replica);
     } else ready.push(index);
   }
@@ -247,7 +247,7 @@ export function endQuiesce(state: State): void {
   const ready = new Map<Epoch, Partition[]>();
   for (const replica of state.quiescing) {
     const { role, partition } = replica;
-    const quiesce = role.kind === 'owner' ? role.calm : undefined;
+    const quiesce = role.kind === 'owner' ? role.quiesce : undefined;
     if (quiesce !== undefined && !isAtRest(replica) && state.host.now < quiesce.until) continue;
     state.quiescing.delete(replica);
     // Otherwise it was fenced for another reason in the meantime, and has answered already.

@@ -34,7 +34,7 @@ export function timeSlice({ scrub, host: { now } }: State): void {
   scrub.dueAt = after(now, Math.min(REST_MS_MAX, Math.max(REST_MS_MIN, REST_FACTOR * tookMs)));
 }
 
-/** When a tick has something to do. While the table is filled, the end of the checkpoint wakes the scrub instead. */
+/** When a tick has something to do. During a checkpoint of the table, the end of the checkpoint wakes the scrub instead. */
 export function scrubDueAt(state: State): Instant {
   const { scrub, host } = state;
   if (scrub.slicedAt !== undefined || host.damage?.isSurveyed === false || isAnyChecked(host))
@@ -42,7 +42,7 @@ export function scrubDueAt(state: State): Instant {
   return scrub.dueAt > host.now ? scrub.dueAt : after(host.now, REST_MS_MAX);
 }
 
-/** To be called on each tick, and when a checkpoint is durable. So fills that follow each other closely leave room for a slice. */
+/** To be called on each tick, and when a checkpoint is durable. So checkpoints that follow each other closely leave room for a slice. */
 export function scrubSome(state: State): void {
   const { scrub, host, replicas } = state;
   takeAudit(state);

@@ -1,4 +1,4 @@
-/** The real surroundings of a transfer: the clocks, sockets, files and standard streams of this process. It draws no progress. */
+/** The real environment of a transfer: the clocks, sockets, files and standard streams of this process. It draws no progress. */
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { PiazzaClient } from '../client/client.ts';

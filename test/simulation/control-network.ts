@@ -250,7 +250,7 @@ export class ControlNetwork {
       () => bytesIn(encodeKeeping(question)),
       () => {
         const { life } = link.slave.process;
-        link.slave.keeper.hear(question, (answer) => {
+        link.slave.voter.hear(question, (answer) => {
           if (link.slave.process.life !== life) return;
           this.#carry(
             link,

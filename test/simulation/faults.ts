@@ -200,7 +200,7 @@ function starve(cluster: Cluster, { target, ms, number }: Struck): void {
 /** The last one that is up and knows the journal stays: without it, nobody could tell new ones that there is a cluster. */
 function strikeDown(cluster: Cluster, target: SlaveProcess): void {
   const others = [...cluster.slaves.values(), ...cluster.servers].filter((one) => one !== target);
-  if (others.some(({ isUp, keeper: voter }) => isUp && voter.mark.isWhole)) cluster.crashSlave(target);
+  if (others.some(({ isUp, voter }) => isUp && voter.mark.isWhole)) cluster.crashSlave(target);
 }
 
 function crash(cluster: Cluster, targets: readonly SlaveProcess[], ms: number): void {

@@ -87,12 +87,12 @@ export class ServerNetwork {
       lastArrival: { there: 0, back: 0 },
     };
     this.#links.set(link.number, link);
-    const { attendance } = from;
+    const { serverHello } = from;
     this.#carry(link, 'there', () => {
       // What a leader says comes before its first question.
       const { word } = to;
       if (word !== undefined) this.#tell(link, word);
-      to.attended(link.number, attendance, from.name);
+      to.onServer(link.number, serverHello, from.name);
     });
   }
 

@@ -16,7 +16,7 @@ interface Registering {
   readonly nonce: string;
   readonly state: State;
   readonly directory: Directory;
-  readonly keeper: Voter;
+  readonly voter: Voter;
 }
 
 export function signedRegistrationOf(slave: Registering, zone: string | undefined): Registration {
@@ -34,9 +34,9 @@ export function signedRegistrationOf(slave: Registering, zone: string | undefine
     zone,
     program: PROGRAM,
   });
-  const { store, durable: mark } = slave.keeper;
+  const { store, durable: mark } = slave.voter;
   const voter = { store, mark, proof: signedBy(store, voterClaim(store, unsigned)).toString('base64') };
-  const registration = { ...unsigned, keeper: voter };
+  const registration = { ...unsigned, voter };
   const proof = signedBy(slave.directory.store, registrationClaim(registration)).toString('base64');
   return { ...registration, proof };
 }

@@ -102,7 +102,7 @@ export class Stranger {
     const itself = { slave, store, boot, host: 'nowhere', epoch: number, adopted };
     const registration = { ...claimed.registration(), ...itself };
     // A server with an empty directory has to believe whoever claims a journal. Only the secret protects it.
-    const mayHavePassword = coordination.keeper.mark.lists.length > 0;
+    const mayHavePassword = coordination.voter.mark.lists.length > 0;
     return this.#signed(
       mayHavePassword ? this.withVoter(registration) : { ...registration, keeper: undefined },
       store,

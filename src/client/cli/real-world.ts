@@ -1,5 +1,5 @@
 /**
- * The command line's real surroundings: the process, its terminal, its clock and its files.
+ * The command line's real environment: the process, its terminal, its clock and its files.
  *
  * The first SIGINT or SIGTERM ends the running command. The second ends the process at once.
  */

@@ -8,8 +8,8 @@
  *      wall       ├──────────────┤         elapsed 61.2 s      differ by more than the allowance: slept
  *      uptime     ├──────────────┤
  *
- * The pause of a virtual machine does not show if its host stops all three, as QEMU does for clients with the clock source
- * kvm-clock (`kvmclock_vm_state_change`). Nothing in the client can tell, so the contract names this exception.
+ * The pause of a virtual machine does not show if its host stops all three, as QEMU does for guests with the clock source
+ * kvm-clock (`kvmclock_vm_state_change`). Nothing in the guest can tell, so the contract names this exception.
  *
  * Setting the wall clock looks the same, and has the same effect: all leases are dropped. That costs a round trip, but
  * keeping a lease for too long could return old values.

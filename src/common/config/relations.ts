@@ -195,7 +195,7 @@ const portsOfSlave = ({ port, peerPort, readPort }: SlaveConfig): readonly PortO
 /** The ports of this server, and of the slaves that it starts. */
 function portsOfCoordination(config: CoordinationConfig): readonly PortOption[] {
   const { port, peerPort, httpPort, sentinelPort = 0 } = config;
-  const wishes: PortOption[] = [
+  const ports: PortOption[] = [
     ['--port', port],
     ['--peer-port', peerPort],
     ['--http-port', httpPort],
@@ -203,11 +203,11 @@ function portsOfCoordination(config: CoordinationConfig): readonly PortOption[] 
   ];
   for (const [index, at] of slavePortsOf(config).entries()) {
     if (at === 0) continue;
-    wishes.push([`the port of slave s${index + 1}`, at]);
+    ports.push([`the port of slave s${index + 1}`, at]);
     if (at + PEER_DISTANCE <= PORT_MAX)
-      wishes.push([`the peer port of slave s${index + 1}`, at + PEER_DISTANCE]);
+      ports.push([`the peer port of slave s${index + 1}`, at + PEER_DISTANCE]);
   }
-  return wishes;
+  return ports;
 }
 
 /** The ports of the slaves that this server starts. 0: chosen by the system, as this server's own. */
@@ -220,9 +220,9 @@ export function slavePortsOf({ port, withSlaves, slavePorts }: CoordinationConfi
 }
 
 /** A complaint if two listeners on one machine have the same port. */
-function sharedPortOf(wishes: readonly PortOption[]): string | undefined {
+function sharedPortOf(ports: readonly PortOption[]): string | undefined {
   const holders = new Map<number, string>();
-  for (const [name, number] of wishes) {
+  for (const [name, number] of ports) {
     const holder = number === 0 ? undefined : holders.get(number);
     if (holder !== undefined) return `${holder} and ${name} must differ: both are ${number}`;
     holders.set(number, name);

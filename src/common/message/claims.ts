@@ -8,7 +8,7 @@
 import type { Hello } from '../wire/hello.ts';
 import type { Member } from '../view.ts';
 import type { Registration } from './control.ts';
-import type { Attendance } from './servers.ts';
+import type { ServerHello } from './servers.ts';
 
 /** First its purpose, so that no claim can be taken for one of another kind. */
 export type Claim = readonly (string | number | boolean)[];
@@ -33,7 +33,7 @@ export const voterClaim = (voter: string, { slave, store, boot }: Registration):
 ];
 
 /** Of the directory of a coordination server, in this start of it. */
-export const attendanceClaim = ({ start, port, peerPort, httpPort, keeper: voter }: Attendance): Claim => [
+export const serverHelloClaim = ({ start, port, peerPort, httpPort, keeper: voter }: ServerHello): Claim => [
   'attend',
   voter.store,
   start,
@@ -57,9 +57,9 @@ export const isVoterProven = (registration: Registration, isProven: IsProven): b
   return isProven(voter.store, voterClaim(voter.store, registration), Buffer.from(voter.proof, 'base64'));
 };
 
-export const isAttendanceProven = (attendance: Attendance, isProven: IsProven): boolean => {
-  const { store, proof } = attendance.keeper;
-  return isProven(store, attendanceClaim(attendance), Buffer.from(proof, 'base64'));
+export const isServerHelloProven = (serverHello: ServerHello, isProven: IsProven): boolean => {
+  const { store, proof } = serverHello.keeper;
+  return isProven(store, serverHelloClaim(serverHello), Buffer.from(proof, 'base64'));
 };
 
 /** Whether the slave that greets `to` has the key of the store that it names. */

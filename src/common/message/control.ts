@@ -124,7 +124,7 @@ export interface Newcomer extends Member {
 }
 
 /**
- * What the coordination server wishes for a partition whose members elect their owner. All fields left out: nothing, and
+ * What the coordination server requests a partition whose members elect their owner. All fields left out: nothing, and
  * a replica that was begun is given up.
  */
 export interface MembersRequest {
@@ -259,7 +259,7 @@ export type ToSlave =
   | ({ readonly kind: 'view' } & ViewChange)
   | { readonly kind: 'fence'; readonly epoch: Epoch; readonly partitions: readonly Partition[] }
   /**
-   * To owners, before a hand-over: finish the writes that are in progress, hold new ones back, and then take the fence
+   * To owners, before a leadership transfer: finish the writes that are in progress, hold new ones back, and then take the fence
    * (F7).
    */
   | { readonly kind: 'calm'; readonly epoch: Epoch; readonly partitions: readonly Partition[] }

@@ -1,9 +1,9 @@
 /**
- * What coordination servers tell each other. Each opens a link to the peer port of all others, and follows (follows) them
+ * What coordination servers tell each other. Each opens a link to the peer port of all others, and follows them
  * there:
  *
- *     one that stands by ── follow, hears, forwarded request ──► the leader
- *                        ◄── followed, leads, view, lost, users, done, and questions to its voter ──
+ *     one that stands by ── attend, hears, errand ──► the leader
+ *                        ◄── attended, leads, view, lost, users, done, and questions to its voter ──
  *
  * So everything that only a leader knows goes one way, and a server that stands by serves clients with it.
  */
@@ -30,7 +30,7 @@ export interface ServerPorts {
 /** Where clients find a server: `port` is that of its gateway. */
 export type ServerFront = Address & Pick<ServerPorts, 'sentinelPort'>;
 
-export interface Attendance extends ServerPorts {
+export interface ServerHello extends ServerPorts {
   readonly kind: 'attend';
   /** Undefined: its directory knows no cluster. */
   readonly clusterId: string | undefined;
@@ -55,7 +55,7 @@ export type DeclaredUsers =
   | { readonly kind: 'set'; readonly name: string; readonly words: readonly string[] };
 
 export type FromServer =
-  | Attendance
+  | ServerHello
   /** Follows `attend`, and each change (S4). `users` is left out if its configuration says nothing about them. */
   | {
       readonly kind: 'declares';

@@ -5,7 +5,7 @@
  *     accepted ─► unregistered ──(registered)──► a slave's
  *                   │  │  ▲                         │
  *          5 s, closed │  └─────────(buried)────────┘
- *                      └──(follow)──► a server's ──(silent)──► closed
+ *                      └──(attend)──► a server's ──(silent)──► closed
  *
  * Before `begin`, links are accepted but not read, so slaves that connect early wait for their answer.
  *
@@ -22,7 +22,7 @@ import { SeldomLine } from '../../common/io/seldom-line.ts';
 import { isProven } from '../../common/io/store-key.ts';
 import type { Answer, Question } from '../../common/journal/voter.ts';
 import { decodeAnswer, encodeKeeping, isOfKeeping } from '../../common/journal/keeping-codec.ts';
-import { isAttendanceProven, isVoterProven, isRegistrationProven } from '../../common/message/claims.ts';
+import { isServerHelloProven, isVoterProven, isRegistrationProven } from '../../common/message/claims.ts';
 import {
   decodeFromServer,
   decodeFromSlave,
@@ -51,7 +51,7 @@ const UNREGISTERED_MAX = 1_024;
 export interface LinkEvents {
   message(link: LinkId, message: FromSlave): void;
   /** Of another coordination server, which has proved that its directory is its own. */
-  attended(link: LinkId, message: FromServer): void;
+  onServer(link: LinkId, message: FromServer): void;
   /** Of a voter of the journal. */
   answer(link: LinkId, answer: Answer): void;
   closed(link: LinkId): void;
@@ -74,7 +74,7 @@ interface Known {
   /** What it has last registered as, whether it was accepted or not. */
   start: Identity | undefined;
   /** When a server that follows has last said something. */
-  attendedAt: Instant | undefined;
+  greetedAt: Instant | undefined;
 }
 
 function turnAway(link: Link, why: string): LinkHandler {
@@ -131,7 +131,7 @@ export class ControlLinks {
       link,
       cancelDeadline: undefined,
       start: undefined,
-      attendedAt: undefined,
+      greetedAt: undefined,
     };
     this.#known.set(known.id, known);
     this.#awaitRegistration(known);
@@ -194,8 +194,8 @@ export class ControlLinks {
 
   /** Closes the links of servers that are gone: their machines may not have done that. */
   dropSilent(): void {
-    for (const { link, attendedAt } of this.#known.values())
-      if (attendedAt !== undefined && now() > after(attendedAt, SILENCE_MS + slackMs()))
+    for (const { link, greetedAt } of this.#known.values())
+      if (greetedAt !== undefined && now() > after(greetedAt, SILENCE_MS + slackMs()))
         link.destroy('it is silent');
   }
 
@@ -238,11 +238,11 @@ export class ControlLinks {
   #tookFromServer(known: Known, frame: Buffer): boolean {
     const message = decodeFromServer(frame);
     if (message === undefined) return false;
-    const isProvenNow = message.kind === 'attend' && isAttendanceProven(message, isProven);
-    if (!isProvenNow && (message.kind === 'attend' || known.attendedAt === undefined)) return false;
-    known.attendedAt = now();
+    const isProvenNow = message.kind === 'attend' && isServerHelloProven(message, isProven);
+    if (!isProvenNow && (message.kind === 'attend' || known.greetedAt === undefined)) return false;
+    known.greetedAt = now();
     this.#forgetDeadline(known);
-    this.#events.attended(known.id, message);
+    this.#events.onServer(known.id, message);
     return true;
   }
 

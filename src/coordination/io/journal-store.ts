@@ -74,7 +74,7 @@ export interface JournalOptions {
 export interface JournalDirectory {
   readonly store: DurableStore;
   readonly own: OwnDirectory;
-  readonly keeper: Voter;
+  readonly voter: Voter;
   /** Whether a damaged one was set aside here. So there has been a cluster. */
   readonly hasLostJournal: boolean;
 }
@@ -109,7 +109,7 @@ async function openAt(dir: string, options: JournalOptions): Promise<JournalDire
     const found = journalIn(store, dir);
     const own = await takeDirectory(store);
     const before = found && { at: FIRST, lists: [[own.store]], isWhole: true };
-    return { store, own, keeper: new Voter(own.store, store, before), hasLostJournal: hasSetAside(dir) };
+    return { store, own, voter: new Voter(own.store, store, before), hasLostJournal: hasSetAside(dir) };
   } catch (error) {
     if (options.hasOthers && isDamage(causeOf(error))) await store.close();
     throw error;

@@ -76,7 +76,7 @@ export interface LeaderOptions {
   readonly changed: () => void;
   readonly users: (users: UsersRecord) => void;
   /** Does what a client of another server wants from the leader. */
-  readonly errand: (words: readonly Buffer[], by: string) => Promise<Reply | undefined>;
+  readonly forwardedRequest: (words: readonly Buffer[], by: string) => Promise<Reply | undefined>;
   /** A client of another server has published this. */
   readonly published: (words: readonly Buffer[]) => void;
   /** What INFO says of the cluster. */
@@ -100,20 +100,10 @@ export class Leader {
 
   constructor(options: LeaderOptions) {
     this.#options = options;
-    const {
-      config,
-      directory,
-      links,
-      log,
-      secret,
-      ports,
-      errand: forwardedRequest,
-      published,
-      info,
-    } = options;
+    const { config, directory, links, log, secret, ports, forwardedRequest, published, info } = options;
     this.#warning = new TroubleWarning(log);
-    this.#lastContact = lastContactOf(config, directory.keeper, log);
-    const { own, keeper: voter } = directory;
+    this.#lastContact = lastContactOf(config, directory.voter, log);
+    const { own, voter } = directory;
     const { ownHosts, place, address } = ownPlaceOf(config);
     this.#journals = new StartJournals(options, options.beside ?? address);
     this.#journal = this.#journals.next();
@@ -141,7 +131,7 @@ export class Leader {
     });
     this.#peers = new Peers({
       own,
-      keeper: voter,
+      voter,
       servers: config.coordination,
       place,
       address,
@@ -151,7 +141,7 @@ export class Leader {
       log,
       links,
       ports,
-      errand: forwardedRequest,
+      forwardedRequest,
       published,
       info,
       declarations: this.#journals.declarations,
@@ -371,11 +361,11 @@ export class Leader {
     this.#leadership.answered(link, answer, now());
   }
 
-  attended(link: LinkId, message: FromServer): void {
-    this.#peers.attended(link, message);
+  onServer(link: LinkId, message: FromServer): void {
+    this.#peers.onServer(link, message);
     if (message.kind === 'hears' && message.report !== undefined) this.roster.reported(link, message.report);
     if (message.kind !== 'attend') return;
-    this.roster.attended(link, message);
+    this.roster.onServer(link, message);
     this.#noteServers();
   }
 

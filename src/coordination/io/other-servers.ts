@@ -1,7 +1,7 @@
 /**
  * The links that this coordination server opens to all others, to follow them (`message/servers.ts`).
  *
- *     dialling ─► follow ─► followed, with the name of its directory ─┬─ ours: this is our own address
+ *     dialling ─► attend ─► attended, with the name of its directory ─┬─ ours: this is our own address
  *        ▲                                                            └─ another: it stays, and each says now and then
  *        └────────────── closed, or silent ◄──────────────────────────── that it is there
  *
@@ -240,7 +240,7 @@ export class OtherServers {
       return;
     }
     if (message.kind === 'refused') return this.#onRefused(name, message.why);
-    if (message.kind === 'attended') this.#onAttended(other, message);
+    if (message.kind === 'attended') this.#onWelcome(other, message);
     if (other.link === link)
       this.#options.events.told(name, message, link.remoteAddress ?? other.address.host);
   }
@@ -252,7 +252,7 @@ export class OtherServers {
     this.#refusal = why;
   }
 
-  #onAttended(other: Other, { store, others }: ToServer & { kind: 'attended' }): void {
+  #onWelcome(other: Other, { store, others }: ToServer & { kind: 'attended' }): void {
     other.redial.reset();
     other.store = store;
     this.#missNoMore(formatAddress(other.address), store);

@@ -20,8 +20,8 @@ import { packageVersion } from '../../common/io/version.ts';
 import type { OwnDirectory } from '../../common/journal/io/own-directory.ts';
 import type { Voter } from '../../common/journal/voter.ts';
 import { areMajority } from '../../common/journal/votes.ts';
-import { attendanceClaim } from '../../common/message/claims.ts';
-import type { Attendance, DeclaredUsers, FromServer, ServerPorts } from '../../common/message/servers.ts';
+import { serverHelloClaim } from '../../common/message/claims.ts';
+import type { ServerHello, DeclaredUsers, FromServer, ServerPorts } from '../../common/message/servers.ts';
 import type { Usage } from '../../common/message/usage.ts';
 import { PROTOCOL } from '../../common/wire/protocol.ts';
 import { MEMBERS_MAX } from '../../common/wire/sound.ts';
@@ -41,7 +41,7 @@ import { noteSlackElsewhere, ownSlackMs } from '../../common/clocks/io/thread-la
 
 export interface PeersOptions {
   readonly own: OwnDirectory;
-  readonly keeper: Voter;
+  readonly voter: Voter;
   readonly servers: readonly Address[];
   readonly place: number;
   /** Where others find this server. */
@@ -67,7 +67,7 @@ export interface PeersOptions {
   readonly reached: () => void;
   /** `absent` has changed. */
   readonly absences: () => void;
-  readonly errand: StandbysOptions['errand'];
+  readonly forwardedRequest: StandbysOptions['forwardedRequest'];
   readonly published: StandbysOptions['published'];
   readonly info: StandbysOptions['info'];
   readonly events: Omit<StandbyEvents, 'tell'>;
@@ -103,7 +103,7 @@ export class Peers {
       links,
       leadership,
       ports,
-      errand: forwardedRequest,
+      forwardedRequest,
       published,
       info,
       events,
@@ -111,7 +111,7 @@ export class Peers {
     this.standbys = new Standbys({
       own: own.store,
       ports,
-      errand: forwardedRequest,
+      forwardedRequest,
       published,
       info,
       send: (link, message) => links().send(link, message),
@@ -134,7 +134,7 @@ export class Peers {
       secret,
       log,
       events: {
-        greeting: () => [this.#attendance(), { kind: 'declares', ...options.declarations.own }],
+        greeting: () => [this.#serverHello(), { kind: 'declares', ...options.declarations.own }],
         absences: options.absences,
         sign: () => this.#sign(),
         asked: (server, question, answer) => {
@@ -170,7 +170,7 @@ export class Peers {
   /** Whether the others that are here have a majority of the votes. After a restart, one of the two links comes later. */
   get areMajority(): boolean {
     const here = new Set([...this.standbys.stores, ...this.#others.stores]);
-    return areMajority(this.#options.keeper.mark.lists, (voter) => here.has(voter));
+    return areMajority(this.#options.voter.mark.lists, (voter) => here.has(voter));
   }
 
   get listed(): readonly ListedServer[] {
@@ -187,7 +187,7 @@ export class Peers {
     const { standby, listed } = this;
     const former = listed.find(({ address }) => formatAddress(address) === standby.leader?.server);
     const callers = this.#options.leadership().callers.all.map(([, caller]) => caller);
-    return former && callers.find(({ keeper: voter }) => voter?.store === former.store)?.beside;
+    return former && callers.find(({ voter }) => voter?.store === former.store)?.beside;
   }
 
   /** All ports are open. */
@@ -226,7 +226,7 @@ export class Peers {
   }
 
   /** Over a link that another server has opened to us. */
-  attended(link: LinkId, message: FromServer): void {
+  onServer(link: LinkId, message: FromServer): void {
     const leadership = this.#options.leadership();
     if (message.kind === 'attend' && this.#isRefused(link, message)) return;
     if (message.kind === 'declares') {
@@ -243,11 +243,11 @@ export class Peers {
     // It is us.
     if (place === undefined) return;
     const name = message.beside ?? formatAddress(place);
-    this.#options.declarations.attended(link, { store: place.store, name, start: message.start });
+    this.#options.declarations.onServer(link, { store: place.store, name, start: message.start });
     const machine = this.#options.links().machineOf(link);
-    leadership.attended(
+    leadership.onServer(
       link,
-      { attendance: message, machine, name: serverName(formatAddress(place)) },
+      { serverHello: message, machine, name: serverName(formatAddress(place)) },
       now(),
     );
     if (message.beside !== undefined && this.#besides.size < MEMBERS_MAX)
@@ -283,8 +283,8 @@ export class Peers {
     this.#options.declared(this.#options.declarations.all);
   }
 
-  #isRefused(link: LinkId, attendance: Attendance): boolean {
-    const why = this.#strangenessOf(attendance);
+  #isRefused(link: LinkId, serverHello: ServerHello): boolean {
+    const why = this.#strangenessOf(serverHello);
     if (why === undefined) return false;
     const { links: linksNow, log } = this.#options;
     const links = linksNow();
@@ -297,7 +297,7 @@ export class Peers {
   }
 
   /** A server of another cluster is in the list, or has us in its own. Neither must follow the other. */
-  #strangenessOf({ clusterId, program }: Attendance): string | undefined {
+  #strangenessOf({ clusterId, program }: ServerHello): string | undefined {
     const { clusterId: clusterIdNow, level, address } = this.#options;
     const ours = clusterIdNow();
     if (ours === undefined) return undefined;
@@ -309,10 +309,10 @@ export class Peers {
     return featureVersionOf(program) < level() ? TOO_OLD : undefined;
   }
 
-  #attendance(): Attendance {
-    const { own, keeper: voter, clusterId, ports, beside, zone } = this.#options;
+  #serverHello(): ServerHello {
+    const { own, voter, clusterId, ports, beside, zone } = this.#options;
     const { store, start } = own;
-    const attendance: Attendance = {
+    const serverHello: ServerHello = {
       kind: 'attend',
       clusterId: clusterId(),
       start: `${start}`,
@@ -324,7 +324,7 @@ export class Peers {
       zone,
       meshName: this.meshName,
     };
-    const proof = proverOf(own.secret)(attendanceClaim(attendance)).toString('base64');
-    return { ...attendance, keeper: { ...attendance.keeper, proof } };
+    const proof = proverOf(own.secret)(serverHelloClaim(serverHello)).toString('base64');
+    return { ...serverHello, keeper: { ...serverHello.keeper, proof } };
   }
 }

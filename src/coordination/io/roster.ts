@@ -9,7 +9,7 @@ import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { machineClock, now } from '../../common/io/clock.ts';
 import { packageVersion } from '../../common/io/version.ts';
 import type { Answer, Question } from '../../common/journal/voter.ts';
-import type { Attendance } from '../../common/message/servers.ts';
+import type { ServerHello } from '../../common/message/servers.ts';
 import type { Usage, UsageReport } from '../../common/message/usage.ts';
 import type { View } from '../../common/view.ts';
 import { isServer } from '../leading/callers.ts';
@@ -50,7 +50,7 @@ interface Seen {
   readonly zone: string | undefined;
 }
 
-const ABSENT = { keeper: undefined, isHeard: false, isUpToDate: false } as const;
+const ABSENT = { voter: undefined, isHeard: false, isUpToDate: false } as const;
 
 export class Roster {
   readonly #options: RosterOptions;
@@ -68,7 +68,7 @@ export class Roster {
     return this.#options.own;
   }
 
-  attended(link: LinkId, { keeper: { store }, peerPort, beside, zone, program }: Attendance): void {
+  onServer(link: LinkId, { keeper: { store }, peerPort, beside, zone, program }: ServerHello): void {
     if (store === this.own) return;
     const links = this.#options.links();
     const address = formatAddress({ host: links.addressOf(link) ?? '', port: peerPort });
@@ -130,7 +130,7 @@ export class Roster {
       zone,
       host: address.host,
       version: this.#version,
-      keeper: own,
+      voter: own,
       isHeard: true,
       isUpToDate: this.#isUpToDate(own, question),
     };
@@ -141,7 +141,7 @@ export class Roster {
     const missing = new Set(this.#options.listed());
     // A server may have called twice, by our name and by our address, and may close either link.
     const servers = this.#options.leadership.callers.all.filter(([, caller]) => isServer(caller));
-    const links = new Map(servers.map(([link, { keeper: voter }]) => [voter?.store, link]));
+    const links = new Map(servers.map(([link, { voter }]) => [voter?.store, link]));
     const following = [...this.#seen].flatMap(
       ([store, { address, beside, zone, version }]): ServerContact[] => {
         const contact = this.#contactAt(links.get(store), question);
@@ -176,10 +176,10 @@ export class Roster {
     const caller = link === undefined ? undefined : this.#options.leadership.callers.get(link);
     if (link === undefined || caller === undefined) return undefined;
     const answer = this.#answers.get(link);
-    const voter = caller.keeper?.store;
+    const voter = caller.voter?.store;
     return {
       host: this.#hostAt(caller.machine),
-      keeper: voter,
+      voter,
       usage: this.#usages.of(link, now()),
       isHeard: question === undefined || (answer?.term === question.term && answer.number >= question.number),
       isUpToDate: voter !== undefined && this.#isUpToDate(voter, question),

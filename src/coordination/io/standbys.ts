@@ -9,7 +9,7 @@ import type { Partition, StoreId } from '../../common/ids.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { ToSlave } from '../../common/message/control.ts';
 import {
-  type Attendance,
+  type ServerHello,
   type FromServer,
   type InfoPart,
   type ServerFront,
@@ -46,11 +46,11 @@ export interface StandbysOptions {
   /** A client of another server has published this. */
   readonly published: (words: readonly Buffer[]) => void;
   /** Does what a client of another server wants. Undefined: there is no such command. Does not reject. */
-  readonly errand: (words: readonly Buffer[], by: string) => Promise<Reply | undefined>;
+  readonly forwardedRequest: (words: readonly Buffer[], by: string) => Promise<Reply | undefined>;
 }
 
 /** The gateway of another server, and the directory of that. */
-export type OtherGateway = Pick<Attendance, 'port' | 'meshName'> & { readonly store: StoreId };
+export type OtherGateway = Pick<ServerHello, 'port' | 'meshName'> & { readonly store: StoreId };
 
 interface AttachedStandby {
   /** Undefined if it has no clients. */
@@ -117,15 +117,15 @@ export class Standbys {
     this.#options.send(link, { kind: 'attended', store: this.#options.own, others, info });
   }
 
-  #greet(link: LinkId, attendance: Attendance): void {
-    const { keeper: voter, port, peerPort, sentinelPort, advertise } = attendance;
+  #greet(link: LinkId, serverHello: ServerHello): void {
+    const { keeper: voter, port, peerPort, sentinelPort, advertise } = serverHello;
     const host = this.#options.hostOf(link);
     // We have called ourselves, to find our place in the list.
     if (voter.store === this.#options.own) return;
     const place = { store: voter.store, host, port: peerPort };
     const front = { host: advertise ?? plainHost(host), port, sentinelPort };
-    const { meshName } = attendance;
-    const gateway = attendance.beside === undefined ? { store: voter.store, port, meshName } : undefined;
+    const { meshName } = serverHello;
+    const gateway = serverHello.beside === undefined ? { store: voter.store, port, meshName } : undefined;
     this.#known.set(link, { place, gateway, front, users: 0 });
     const own = this.#options.ownHostOf(link);
     this.reachedAt ??= own && plainHost(own);
@@ -194,7 +194,7 @@ export class Standbys {
   }
 
   #run(link: LinkId, { number, by, words }: FromServer & { readonly kind: 'errand' }): void {
-    void this.#options.errand(bytesOf(words), by).then((reply) => {
+    void this.#options.forwardedRequest(bytesOf(words), by).then((reply) => {
       const answer = reply === undefined ? undefined : encodeReply(reply, 2).toString('latin1');
       this.#options.send(link, { kind: 'done', number, reply: answer });
     });

@@ -27,7 +27,7 @@ export class AbsentVoters {
 
   /** The link of a caller has ended. */
   left(caller: Caller, lists: readonly List[]): void {
-    if (caller.keeper !== undefined) this.#left.set(caller.keeper.store, caller);
+    if (caller.voter !== undefined) this.#left.set(caller.voter.store, caller);
     const voters = votersOf(lists);
     for (const voter of this.#left.keys()) if (!voters.has(voter)) this.#left.delete(voter);
   }
@@ -40,14 +40,14 @@ export class AbsentVoters {
   votesOf({ lists, votes, servers, listed }: Presence): readonly Vote[] {
     const missing = listed - votes.filter((vote) => vote.isServer).length;
     if (missing <= 0) return [];
-    const away = [...votersOf(lists)].filter((voter) => !votes.some((vote) => vote.keeper === voter));
+    const away = [...votersOf(lists)].filter((voter) => !votes.some((vote) => vote.voter === voter));
     const isReplaced = (voter: StoreId): boolean =>
       servers.some(({ name }) => name === this.#left.get(voter)?.name);
     const sure = away.filter((voter) => this.#wasServer(voter) && !isReplaced(voter));
     // A name proves little: behind NAT several servers may have the same.
     const possible = away.filter((voter) => !this.#left.has(voter) || this.#wasServer(voter));
     return (sure.length >= missing ? sure : possible).map((voter) => ({
-      keeper: voter,
+      voter,
       machine: this.#left.get(voter)?.machine ?? voter,
       zone: this.#left.get(voter)?.zone,
       isServer: true,

@@ -10,7 +10,7 @@ export interface Caller {
   readonly name: string;
   readonly clusterId: string | undefined;
   /** Undefined: a slave without a disk, or of an earlier version. */
-  readonly keeper: VoterClaim | undefined;
+  readonly voter: VoterClaim | undefined;
   /** Where it runs. */
   readonly machine: string;
   readonly zone?: string | undefined;
@@ -66,7 +66,7 @@ export class Callers {
   }
 
   isLed(voter: StoreId): boolean {
-    return this.all.some(([, one]) => one.keeper?.store === voter && one.isLed);
+    return this.all.some(([, one]) => one.voter?.store === voter && one.isLed);
   }
 
   /** The cluster to which most belong. */
@@ -84,11 +84,9 @@ export class Callers {
   of(cluster: string | undefined, lists: readonly List[]): readonly Called[] {
     const named = votersOf([
       ...lists,
-      ...this.all.flatMap(
-        ([, { clusterId, keeper: voter }]) => (clusterId === cluster && voter?.mark.lists) || [],
-      ),
+      ...this.all.flatMap(([, { clusterId, voter }]) => (clusterId === cluster && voter?.mark.lists) || []),
     ]);
-    const isBlank = ({ clusterId, keeper: voter }: Caller): boolean =>
+    const isBlank = ({ clusterId, voter }: Caller): boolean =>
       clusterId === undefined &&
       voter !== undefined &&
       (voter.mark.lists.length === 0 || named.has(voter.store));

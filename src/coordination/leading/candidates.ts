@@ -22,21 +22,21 @@ export function candidatesOf(callers: readonly Called[], view: View, reign: Reig
   const votes = new Map<StoreId, Vote>();
   for (const called of callers) {
     const vote = voteOf(called, view, reign);
-    if (vote !== undefined) votes.set(vote.keeper, vote);
+    if (vote !== undefined) votes.set(vote.voter, vote);
   }
   const { own: voter, zone } = reign;
-  votes.set(voter, { keeper: voter, machine: HERE, zone, isServer: true, isLeaving: false });
+  votes.set(voter, { voter, machine: HERE, zone, isServer: true, isLeaving: false });
   return [...votes.values()];
 }
 
 function voteOf(
-  [, { registration, keeper: voter, machine, zone, clusterId }]: Called,
+  [, { registration, voter, machine, zone, clusterId }]: Called,
   { slaves, clusterId: ours }: View,
   { term, lists, beside }: Reign,
 ): Vote | undefined {
   // One with a later term would refuse everything that we write.
   if (voter === undefined || voter.mark.term > term) return undefined;
-  const vote = { keeper: voter.store, machine, zone, isServer: false };
+  const vote = { voter: voter.store, machine, zone, isServer: false };
   if (registration === undefined)
     return [undefined, ours].includes(clusterId) ? { ...vote, isServer: true, isLeaving: false } : undefined;
   const record = slaves.get(registration.slave);

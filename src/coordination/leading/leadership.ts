@@ -17,7 +17,7 @@ import { FEATURE_VERSION, versionHas, featureVersionOf } from '../../common/feat
 import { serverName } from '../../common/text/keeping-text.ts';
 import type { Keeping } from '../../common/message/admin.ts';
 import type { Registration, ToSlave } from '../../common/message/control.ts';
-import type { Attendance } from '../../common/message/servers.ts';
+import type { ServerHello } from '../../common/message/servers.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
 import { after, type Instant } from '../../common/time.ts';
 import type { View } from '../../common/view.ts';
@@ -207,7 +207,7 @@ export class Leadership {
 
   /** Whether it leads on a sick machine, and will give way at its next look (U6). */
   mustResign(now: Instant): boolean {
-    const others = new Set(this.#callers.servers.map(([, { keeper: voter }]) => voter?.store));
+    const others = new Set(this.#callers.servers.map(([, { voter }]) => voter?.store));
     const isDispensable = 2 * others.size > this.#options.company().servers;
     return this.#resigning.isDue(this.#otherBesides, now) && this.#leading.isLeading && isDispensable;
   }
@@ -227,7 +227,7 @@ export class Leadership {
   }
 
   #defers(now: Instant): boolean {
-    const hasJustCome = ({ keeper: voter, since }: Caller): boolean =>
+    const hasJustCome = ({ voter, since }: Caller): boolean =>
       voter?.mark.isWhole === true && now < after(since, DEFERENCE_MS);
     return !this.#options.own.mark.isWhole && this.#callers.servers.some(([, one]) => hasJustCome(one));
   }
@@ -280,7 +280,7 @@ export class Leadership {
       this.#heard = { term, at: now };
     });
     const voters = votersOf(lists);
-    for (const [link, { keeper: voter }] of this.#callers.servers)
+    for (const [link, { voter }] of this.#callers.servers)
       if (voter !== undefined && !voters.has(voter.store))
         this.#options.ask(link, { kind: 'sure', term, number: 0 });
     if (now > this.#answersDue(this.#heard.at, UNHEARD_WINDOWS)) this.#leading.stepDown();
@@ -308,7 +308,7 @@ export class Leadership {
     const { own } = this.#options;
     const ownName = this.name ?? serverName();
     const places = new Map([[own.store, { name: ownName, machine: HERE }]]);
-    for (const [, { keeper: voter, name, machine }] of this.#callers.all)
+    for (const [, { voter, name, machine }] of this.#callers.all)
       if (voter !== undefined) places.set(voter.store, { name, machine });
     const keeping = keepingOf(this.#leading.lists, (voter) => places.get(voter), this.trouble);
     return this.#leading.isLeading ? { leader: this.name, ...keeping } : keeping;
@@ -349,7 +349,7 @@ export class Leadership {
     const caller = {
       name,
       clusterId,
-      keeper: voter,
+      voter,
       machine,
       zone,
       registration,
@@ -361,19 +361,19 @@ export class Leadership {
   }
 
   /** Another coordination server has opened a link to this one. `name`: for people. */
-  attended(
+  onServer(
     link: LinkId,
     {
-      attendance,
+      serverHello,
       ...where
-    }: { readonly attendance: Attendance; readonly machine: string; readonly name: string },
+    }: { readonly serverHello: ServerHello; readonly machine: string; readonly name: string },
     now: Instant,
   ): void {
-    const { clusterId, keeper: voter, isLed, program, beside, zone } = attendance;
+    const { clusterId, keeper: voter, isLed, program, beside, zone } = serverHello;
     const caller = {
       ...where,
       clusterId,
-      keeper: voter,
+      voter,
       isLed,
       program,
       beside,
@@ -394,7 +394,7 @@ export class Leadership {
   #called(link: LinkId, caller: Caller, now: Instant): void {
     this.#callers.set(link, caller);
     this.#awaitCluster(now);
-    this.#greet(caller.keeper?.store);
+    this.#greet(caller.voter?.store);
     if (!this.#leading.isLeading) this.#go(now);
   }
 
@@ -447,7 +447,7 @@ export class Leadership {
   /** So much sooner than where all are to meet a slave is sent on. */
   #soonerMs(link: LinkId): number {
     const { own, chance } = this.#options;
-    const isHere = this.#callers.servers.every(([, { keeper: voter }]) => !voter || own.store < voter.store);
+    const isHere = this.#callers.servers.every(([, { voter }]) => !voter || own.store < voter.store);
     if (isHere) return 0;
     return own.mark.isWhole ? ((link * GOLDEN + chance) % 1) * SPREAD_MS : SHORTER_MS;
   }
@@ -471,7 +471,7 @@ export class Leadership {
    */
   #greet(anew?: StoreId): void {
     const here = new Map<StoreId, { readonly link: LinkId; readonly open: () => void }>();
-    for (const [link, { keeper: voter }] of this.#callers.of(this.#cluster, this.#leading.lists)) {
+    for (const [link, { voter }] of this.#callers.of(this.#cluster, this.#leading.lists)) {
       if (voter === undefined) continue;
       const ask = (question: Question): void => this.#options.ask(link, question);
       const open = (): void => this.#leading.opened(voter.store, voter.mark, ask);
@@ -484,7 +484,7 @@ export class Leadership {
   }
 
   answered(link: LinkId, answer: Answer, now: Instant): void {
-    const voter = this.#callers.get(link)?.keeper;
+    const voter = this.#callers.get(link)?.voter;
     if (voter !== undefined) this.#leading.answered(voter.store, answer, now);
   }
 
@@ -507,7 +507,7 @@ export class Leadership {
     const caller = this.#callers.get(link);
     // It is gone already.
     if (caller === undefined) return true;
-    const { keeper: voter } = caller;
+    const { voter } = caller;
     if (voter !== undefined && votersOf(this.#leading.lists).has(voter.store)) return false;
     this.surely(then);
     return true;

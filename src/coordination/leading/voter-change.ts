@@ -1,5 +1,5 @@
 /**
- * Membership change of the metadata log (voter change): one voter at a time, by joint consensus (J6).
+ * Membership change of the metadata log: one voter at a time, by joint consensus (J6).
  *
  *     [P a b] ─► [P a c] [P a b] ─► [P a c] ─► b is released
  *                 both majorities
@@ -53,10 +53,8 @@ export class VoterChange {
     const wanted = this.#wanted(list, this.#seating, now);
     // Whoever is gone is replaced first: those who are here may be needed for it.
     const goneFirst = [...list].sort((a, b) => Number(this.#silent.has(b)) - Number(this.#silent.has(a)));
-    const servers = this.#seating.votes.filter(
-      ({ isServer, keeper: voter }) => isServer && wanted.includes(voter),
-    );
-    const away = servers.filter(({ isAway }) => isAway === true).map(({ keeper: voter }) => voter);
+    const servers = this.#seating.votes.filter(({ isServer, voter }) => isServer && wanted.includes(voter));
+    const away = servers.filter(({ isAway }) => isAway === true).map(({ voter }) => voter);
     const only = servers.length > 1 ? undefined : this.#own;
     const next = nextList(goneFirst, wanted, { only, away, zones: this.#zones });
     this.isDone = next === undefined && this.#silent.size === away.length;
@@ -66,7 +64,7 @@ export class VoterChange {
 
   #noteZones(list: List, votes: readonly Vote[]): void {
     const zones = new Map([...this.#zones].filter(([voter]) => list.includes(voter)));
-    for (const { keeper: voter, zone } of votes)
+    for (const { voter, zone } of votes)
       if (zone === undefined) zones.delete(voter);
       else zones.set(voter, zone);
     this.#zones = zones;
@@ -99,14 +97,14 @@ export class VoterChange {
 
   /** A voter that is silent is awaited for a while. */
   #wanted(list: List, { votes, most, windowMs }: Seating, now: Instant): readonly StoreId[] {
-    const hasVote = (voter: StoreId): boolean => votes.some((vote) => vote.keeper === voter);
+    const hasVote = (voter: StoreId): boolean => votes.some((vote) => vote.voter === voter);
     const isHere = (voter: StoreId): boolean =>
-      votes.some((vote) => vote.keeper === voter && vote.isAway !== true);
+      votes.some((vote) => vote.voter === voter && vote.isAway !== true);
     const away = [...new Set(list)].filter((voter) => !isHere(voter));
     this.#silent = new Map(away.map((voter) => [voter, this.#silent.get(voter) ?? now]));
     const isAwaited = (voter: StoreId): boolean =>
       !hasVote(voter) && now < after(this.#silent.get(voter) ?? now, SILENT_WINDOWS * windowMs);
-    const awaited = away.filter(isAwaited).map((voter) => ({ keeper: voter, zone: this.#zones.get(voter) }));
+    const awaited = away.filter(isAwaited).map((voter) => ({ voter, zone: this.#zones.get(voter) }));
     return wantedVoters({ own: this.#own, votes, now: new Set(list), most, awaited });
   }
 }

@@ -20,7 +20,7 @@ import type { List } from '../../common/journal/votes.ts';
 
 /** A directory that can keep the journal. */
 export interface Vote {
-  readonly keeper: StoreId;
+  readonly voter: StoreId;
   readonly machine: string;
   readonly zone: string | undefined;
   /** Of a coordination server. */
@@ -31,7 +31,7 @@ export interface Vote {
   readonly isAway?: boolean;
 }
 
-export type Voter = Pick<Vote, 'keeper' | 'zone'>;
+export type Voter = Pick<Vote, 'voter' | 'zone'>;
 
 /** With fewer zones, one of them has a majority however the votes are given. */
 const ZONES_MIN = 3;
@@ -63,7 +63,7 @@ export function wantedVoters({ own, votes: all, now, most, awaited = [] }: Votes
   // Nor does an absent one make a third zone, unless its zone is known.
   const known = [...here, ...[...votes, ...awaited].filter(({ zone }) => zone !== undefined)];
   const hasZones = most >= ZONES_MIN && zoneCountOf(known) >= ZONES_MIN;
-  const chosen: Vote[] = votes.filter(({ keeper: voter }) => voter === own);
+  const chosen: Vote[] = votes.filter(({ voter }) => voter === own);
   while (chosen.length + awaited.length < most) {
     const machines = new Set(chosen.map(({ machine }) => machine));
     const voters = [...chosen, ...awaited];
@@ -78,7 +78,7 @@ export function wantedVoters({ own, votes: all, now, most, awaited = [] }: Votes
     if (best === undefined) break;
     chosen.push(best);
   }
-  return [...chosen, ...awaited].map(({ keeper: voter }) => voter);
+  return [...chosen, ...awaited].map(({ voter }) => voter);
 }
 
 interface Choice {
@@ -96,14 +96,14 @@ function bestOf(able: readonly Vote[], { voters, now, needsZone }: Choice): Vote
       (needsZone ? byZone(a, b) : 0) ||
       rankOf(b) - rankOf(a) ||
       byZone(a, b) ||
-      Number(now.has(b.keeper)) - Number(now.has(a.keeper)) ||
-      (a.keeper < b.keeper ? -1 : 1),
+      Number(now.has(b.voter)) - Number(now.has(a.voter)) ||
+      (a.voter < b.voter ? -1 : 1),
   );
   return best;
 }
 
 /** No zone's name begins with a blank, so a directory without one is alone in its zone. */
-const zoneOf = ({ keeper: voter, zone }: Voter): string => zone ?? ` ${voter}`;
+const zoneOf = ({ voter, zone }: Voter): string => zone ?? ` ${voter}`;
 
 const zoneCountOf = (voters: readonly Voter[]): number => new Set(voters.map(zoneOf)).size;
 
@@ -157,15 +157,15 @@ function withVotes(directories: readonly StoreId[], own: StoreId): List {
  */
 function withOddVotes(directories: readonly StoreId[], before: List, { away, zones }: Servers): List {
   if (directories.length % 2 === 1) return directories;
-  const voters = directories.map((voter) => ({ keeper: voter, zone: zones?.get(voter) }));
-  const isNew = ({ keeper: voter }: Voter): number => Number(!before.includes(voter));
+  const voters = directories.map((voter) => ({ voter, zone: zones?.get(voter) }));
+  const isNew = ({ voter }: Voter): number => Number(!before.includes(voter));
   const [second] = voters
-    .filter(({ keeper: voter }) => !away.includes(voter))
+    .filter(({ voter }) => !away.includes(voter))
     .sort(
       (a, b) =>
         isNew(a) - isNew(b) ||
         inZoneOf(a, voters) - inZoneOf(b, voters) ||
-        votesOf(before, b.keeper) - votesOf(before, a.keeper),
+        votesOf(before, b.voter) - votesOf(before, a.voter),
     );
-  return second === undefined ? directories : [second.keeper, ...directories];
+  return second === undefined ? directories : [second.voter, ...directories];
 }

@@ -263,7 +263,7 @@ function refusalOfBoot(known: SlaveRecord, { boot }: Registration): Refusal | un
   };
 }
 
-/** A later start at another address has moved, or is a replica. It is a replica if the earlier start outlives its first attempt. */
+/** A later start at another address has moved, or is a clone. It is a clone if the earlier start outlives its first attempt. */
 function refusalOfClone(
   state: State,
   known: SlaveRecord,

@@ -94,7 +94,7 @@ export function tendStopping(state: State): void {
   }
 }
 
-/** A replica may take minutes, and there is no leadership transfer before it is done. */
+/** A full sync may take minutes, and there is no leadership transfer before it is done. */
 function dropNeedlessGrows(state: State): void {
   for (const [partition, intention] of state.intentions) {
     if (intention.kind !== 'grow' || state.target[partition]?.includes(intention.learner.slave)) continue;

@@ -1,7 +1,7 @@
 /**
  * The data on which a placement is computed: the ring as flat arrays, and the load of each slave.
  *
- * Nothing is decided here. `placement.ts` chooses owners and limits loads, and `zoned-replicas.ts` chooses copies where
+ * Nothing is decided here. `placement.ts` chooses owners and limits loads, and `zoned-replicas.ts` chooses replicas where
  * there are zones.
  */
 import type { SlaveId } from '../../common/ids.ts';

@@ -3,7 +3,7 @@
  *
  *        p                      Partition p lies at p/partitions of the circle. The first slave on
  *     ───┼──s2──s1──s2──s3──►   the way from there is its owner, and the next ones hold its replicas:
- *           own  copy           here s2 and s1 (the second virtual node of s2 is the same slave).
+ *           own  follow         here s2 and s1 (the second virtual node of s2 is the same slave).
  *
  * Partitions lie on the circle evenly and in order. So a slave owns runs of neighbouring partitions, which keeps
  * clients' tables short, and only the tokens are uneven. Limits on the load level that out: a slave that already owns
@@ -25,7 +25,7 @@
  * Invariants
  *   1. Every partition has min(replicas, slaves) members, all different; with replicas 0, all slaves.
  *   2. With two tokens or more no slave owns more than `ownMax`.
- *   3. Copies are limited in the same way, but a replica on a full slave is better than none.
+ *   3. Followers are limited in the same way, but a replica on a full slave is better than none.
  *   4. The members of a partition lie in as many zones as possible: min(members, zones).
  *   5. If no two slaves share a zone, the placement is the same as without zones.
  */

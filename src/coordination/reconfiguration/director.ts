@@ -13,7 +13,7 @@ import { after } from '../../common/time.ts';
 import { type Configuration, historyOf, type Member } from '../../common/view.ts';
 import { close } from '../reporting/outages.ts';
 import { isAwaited, startFences } from './fencing.ts';
-import { isAnyLeaving, nextBatch } from './hand-overs.ts';
+import { isAnyLeaving, nextBatch } from './leadership-transfers.ts';
 import { complaints } from '../liveness/heartbeat-tally.ts';
 import { replicate } from './replicate.ts';
 import type { Situation, Step } from './situation.ts';
@@ -304,9 +304,9 @@ export function onGrown(
 }
 
 export function onGrowDropped(state: State, partition: Partition, epoch: Epoch, why: string): void {
-  const wished = state.membersRequests.get(partition)?.wish.comes;
-  if (wished !== undefined) {
-    sumNotCopied(state, wished.slave, why);
+  const requested = state.membersRequests.get(partition)?.membersRequest.comes;
+  if (requested !== undefined) {
+    sumNotCopied(state, requested.slave, why);
     state.membersRequests.delete(partition);
   }
   const intention = state.intentions.get(partition);

@@ -1,7 +1,7 @@
 /**
  * Tells owners which members are wanted for their partitions, and hears what became of it (`--replication raft`).
  *
- *     wish ─► the owner ─► its members agree ─► elected ─► journaled ─► announced
+ *     request ─► the owner ─► its members agree ─► elected ─► journaled ─► announced
  *
  * The members decide, and the journal only follows them. So nothing is journaled beforehand. A request may get lost, and is
  * sent again until the view shows its result.
@@ -13,7 +13,7 @@ import type { Configuration } from '../../common/view.ts';
 import { sumCopying } from '../reporting/summary.ts';
 import { configurationAt, isAlive, sendTo, settingsOf, type State } from '../state.ts';
 import { mostReplicas, reserve, urgentFirst } from './copying-limits.ts';
-import { isAnyLeaving, ONE_IN } from './hand-overs.ts';
+import { isAnyLeaving, ONE_IN } from './leadership-transfers.ts';
 import type { Step } from './situation.ts';
 import { conclude } from './results.ts';
 import { severityIn } from '../sickness/severity.ts';
@@ -22,18 +22,18 @@ const REPEAT_MS = 1_000;
 
 type MembersRequestStep = Step & { readonly kind: 'wish' };
 
-/** Sends which members are wanted now, a limited number of changes at a time, and takes back copies that are not wanted any more. */
+/** Sends the requests that are due, a limited number of changes at a time, and takes back copies that are not wanted any more. */
 export function sendMembersRequests(state: State, steps: readonly MembersRequestStep[]): void {
   const { membersRequests, now } = state;
   const letters = new Map<SlaveId, MembersRequest[]>();
-  for (const { owner, wish: membersRequest } of takeBack(state, steps)) addTo(letters, owner, membersRequest);
+  for (const { owner, membersRequest } of takeBack(state, steps)) addTo(letters, owner, membersRequest);
   const mayBegin = limitsOf(state);
   for (const step of urgentFirst(steps)) {
-    const { partition, owner, wish: membersRequest } = step;
+    const { partition, owner, membersRequest } = step;
     const sent = membersRequests.get(partition);
     if (sent === undefined ? !mayBegin(step) : now - sent.at < REPEAT_MS) continue;
     if (sent === undefined && membersRequest.comes !== undefined) sumCopying(state, [membersRequest.comes]);
-    membersRequests.set(partition, { wish: membersRequest, owner, since: sent?.since ?? now, at: now });
+    membersRequests.set(partition, { membersRequest, owner, since: sent?.since ?? now, at: now });
     addTo(letters, owner, membersRequest);
   }
   for (const [owner, partitions] of letters) sendTo(state, owner, { kind: 'wish', partitions });
@@ -43,15 +43,16 @@ export function sendMembersRequests(state: State, steps: readonly MembersRequest
 function takeBack(
   state: State,
   steps: readonly MembersRequestStep[],
-): readonly Pick<MembersRequestStep, 'owner' | 'wish'>[] {
-  const wanted = new Map(steps.map(({ partition, wish: membersRequest }) => [partition, membersRequest]));
-  const ends: Pick<MembersRequestStep, 'owner' | 'wish'>[] = [];
-  for (const [partition, { wish: membersRequest, owner }] of state.membersRequests) {
+): readonly Pick<MembersRequestStep, 'owner' | 'membersRequest'>[] {
+  const wanted = new Map(steps.map(({ partition, membersRequest }) => [partition, membersRequest]));
+  const ends: Pick<MembersRequestStep, 'owner' | 'membersRequest'>[] = [];
+  for (const [partition, { membersRequest, owner }] of state.membersRequests) {
     const next = wanted.get(partition);
     if (next !== undefined && isSame(next, membersRequest)) continue;
     state.membersRequests.delete(partition);
     const { epoch: planned, comes } = membersRequest;
-    if (next === undefined && comes !== undefined) ends.push({ owner, wish: { partition, epoch: planned } });
+    if (next === undefined && comes !== undefined)
+      ends.push({ owner, membersRequest: { partition, epoch: planned } });
   }
   return ends;
 }
@@ -70,11 +71,11 @@ const isSame = (a: MembersRequest, b: MembersRequest): boolean =>
 function limitsOf(state: State): (step: MembersRequestStep) => boolean {
   const busy = new Map<SlaveId, number>();
   let closing = 0;
-  for (const { wish: membersRequest, owner, since } of state.membersRequests.values()) {
+  for (const { membersRequest, owner, since } of state.membersRequests.values()) {
     if (membersRequest.comes !== undefined) reserve(busy, [owner, membersRequest.comes.slave], Infinity);
     else if (state.now - since < REPEAT_MS) closing += 1;
   }
-  return ({ partition, wish: membersRequest, owner, urgency }) => {
+  return ({ partition, membersRequest, owner, urgency }) => {
     const isLeaving = isAnyLeaving(state, configurationAt(state, partition).members);
     if (membersRequest.comes !== undefined) {
       return reserve(

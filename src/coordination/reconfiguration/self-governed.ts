@@ -1,9 +1,9 @@
 /**
  * The planner for partitions whose members elect their owner and change their list themselves (`--replication raft`).
  *
- *     is: {A B x}   x died, C should come       wish: C comes, x goes
- *     is: {A B C}   D should hold it, not C     wish: D comes   ─► {A B C D}   wish: C goes ─► {A B D}
- *     is: {B A C}   A should own it             wish: A leads
+ *     is: {A B x}   x died, C should come       request: C comes, x goes
+ *     is: {A B C}   D should hold it, not C     request: D comes   ─► {A B C D}   request: C goes ─► {A B D}
+ *     is: {B A C}   A should own it             request: A leads
  *     is: {A x x}   no majority is alive        lost, until one of them returns
  *
  * A request changes one thing, and the next plan finds out what is still missing. A dead member stays in the list until
@@ -38,7 +38,7 @@ export function selfGovernedStep(
       kind: 'wish',
       partition,
       owner: owner.slave,
-      wish: { ...membersRequest, partition, epoch },
+      membersRequest: { ...membersRequest, partition, epoch },
       urgency,
     }
   );

@@ -51,7 +51,7 @@ export type Step =
       readonly kind: 'wish';
       readonly partition: Partition;
       readonly owner: SlaveId;
-      readonly wish: MembersRequest;
+      readonly membersRequest: MembersRequest;
       readonly urgency: 'heal' | 'balance';
     }
   /** No member with all data is alive. These slaves could bring the data back. */

@@ -15,7 +15,7 @@ export interface Contact {
   /** The same text for all programs at one address. */
   readonly host: string;
   /** Its directory that keeps the journal, or could. */
-  readonly keeper: StoreId | undefined;
+  readonly voter: StoreId | undefined;
   /** It is connected, and has answered if it was asked. */
   readonly isHeard: boolean;
   /** Its directory has every change of the journal. */

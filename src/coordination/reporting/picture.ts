@@ -106,7 +106,7 @@ function learnerOf({ intentions, membersRequests }: State, partition: Partition)
   const intention = intentions.get(partition);
   return intention?.kind === 'grow'
     ? intention.learner.slave
-    : membersRequests.get(partition)?.wish.comes?.slave;
+    : membersRequests.get(partition)?.membersRequest.comes?.slave;
 }
 
 /** What a row was made from. */

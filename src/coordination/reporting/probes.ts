@@ -37,7 +37,7 @@ const NO_QUORUM = 'the metadata log would have no quorum';
 
 /** `asker`: the directory of the coordination server that was probed. */
 export function whyNotReady(state: State, contacts: Contacts, asker: StoreId): string | undefined {
-  const beside = contacts.servers.find(({ keeper: voter }) => voter === asker)?.beside;
+  const beside = contacts.servers.find(({ voter }) => voter === asker)?.beside;
   const voters = votersAmong(everybodyIn(contacts).filter(({ isHeard }) => isHeard));
   return (
     whyUnavailable(state) ??
@@ -63,7 +63,7 @@ function whyCutOff({ view }: State, slave: SlaveId): string | undefined {
 /** Without an `asker`, this is about the cluster alone. */
 export function whyNotSafe(state: State, contacts: Contacts, asker?: StoreId): string | undefined {
   const machines = machinesOf(state.view, contacts);
-  const own = machines.find(({ servers }) => asker && servers.some(({ keeper: voter }) => voter === asker));
+  const own = machines.find(({ servers }) => asker && servers.some(({ voter }) => voter === asker));
   const why =
     whyUnavailable(state) ??
     whyDamaged(state) ??
@@ -262,7 +262,7 @@ function isOpen(state: State, { members: [owner], ownerNonce }: Configuration, i
 const everybodyIn = ({ servers, slaves }: Contacts): readonly Contact[] => [...servers, ...slaves.values()];
 
 const votersAmong = (contacts: readonly Contact[]): ReadonlySet<StoreId> =>
-  new Set(contacts.flatMap(({ keeper: voter }) => voter ?? []));
+  new Set(contacts.flatMap(({ voter }) => voter ?? []));
 
 function firstOf<Item>(items: Iterable<Item>, whyOf: (item: Item) => string | undefined): string | undefined {
   for (const item of items) {

@@ -135,7 +135,7 @@ const wallAt = ({ wall, now }: State, at: Instant): number => Math.round(wall - 
 
 function learnersOf({ intentions, membersRequests }: State): ReadonlySet<SlaveId> {
   const learners = new Set<SlaveId>();
-  for (const { wish: membersRequest } of membersRequests.values())
+  for (const { membersRequest } of membersRequests.values())
     if (membersRequest.comes !== undefined) learners.add(membersRequest.comes.slave);
   for (const intention of intentions.values())
     if (intention.kind === 'grow') learners.add(intention.learner.slave);

@@ -38,7 +38,7 @@ export function runOf(hash: string): Run {
   return { setup, deeds, at: number('at'), isSearch: words.has('find'), build: text('build') };
 }
 
-/** A calm cluster, for everybody who does not ask for another one. */
+/** A quiet cluster, for everybody who does not ask for another one. */
 export const USUAL = { hasFaults: false, replication: 'successor', slaves: 5, copies: 3 };
 
 /** What the simulation can show, and the user can look at. */

@@ -42,7 +42,7 @@ export function Slaves(props: SlavesProps) {
   const held = useMemo(() => heldOf(scene), [scene]);
   const [order, give] = useState<Order>();
   const isLong = slaves.length > TALL_MAX;
-  const shown = isLong ? slaves.toSorted((a, b) => calmness(a) - calmness(b)) : slaves;
+  const shown = isLong ? slaves.toSorted((a, b) => rankOf(a) - rankOf(b)) : slaves;
   const most = Math.max(1, ...[...held.values()].map(({ own, copies }) => own + copies));
   const windows = isKnown ? film.windowsUntil(at, WINDOWS) : [];
   const alive = slaves.filter(({ state }) => state !== 'dead').length;
@@ -73,7 +73,7 @@ export function Slaves(props: SlavesProps) {
   );
 }
 
-const calmness = ({ state }: PictureSlave): number => (state === 'alive' ? 1 : 0);
+const rankOf = ({ state }: PictureSlave): number => (state === 'alive' ? 1 : 0);
 
 interface SlaveProps extends SlavesProps {
   readonly slave: PictureSlave;

@@ -1,5 +1,5 @@
 /**
- * Runs scatter-gather commands (scatter-gather commands, `redis/commands/scatter-gather.ts`) at the gateway. Their questions go through
+ * Runs scatter-gather commands (`redis/commands/scatter-gather.ts`) at the gateway. Their questions go through
  * the machine like clients' commands.
  */
 import type { ScatterGather } from '../../redis/commands/scatter-gather.ts';
@@ -18,7 +18,7 @@ export interface ScatterGatherHost {
 }
 
 export interface Running {
-  readonly errand: ScatterGather;
+  readonly scatterGather: ScatterGather;
   readonly client: number;
   readonly ticket: Ticket;
 }
@@ -29,7 +29,7 @@ export function runScatterGather(
   running: Running,
   replies: readonly Reply[] = [],
 ): void {
-  const { errand: scatterGather, client, ticket } = running;
+  const { scatterGather, client, ticket } = running;
   const { done, value } = scatterGather.next(replies);
   if (done === true) return ticket.answer(value);
   if (value.length === 0) return goOn(host, running, []);

@@ -1,5 +1,5 @@
 /**
- * The DBSIZE: the number of keys on the whole ring (`DBSIZE`).
+ * `DBSIZE`: the number of keys on the whole ring.
  *
  *     each owner is asked once, and counts what it owns ──► the sum
  *       └── one refuses, is away, or has handed a partition over ──► each partition is counted for itself ──► the sum
@@ -48,7 +48,7 @@ export function enterDbsize(state: State, { database = 0, ...asker }: Asker, now
 
 function askOwners(state: State, whole: Forward, database: number, links: readonly Link[]): void {
   if (!hasRoom(state, whole, links.length)) return;
-  const merge = newMerge(whole, { kind: 'census', database, moves: state.moves }, links.length);
+  const merge = newMerge(whole, { kind: 'dbsize', database, moves: state.moves }, links.length);
   const { request, client, deadline, bytes } = whole;
   for (const link of links)
     send(state, link, newForward({ request, client, write: false, deadline, bytes }, undefined, merge));
@@ -78,12 +78,12 @@ function hasRoom(state: State, whole: Forward, questions: number): boolean {
 }
 
 /** Whether it is a question to one of the owners. */
-export const isCount = ({ merge }: Forward): boolean => merge?.form.kind === 'census';
+export const isCount = ({ merge }: Forward): boolean => merge?.form.kind === 'dbsize';
 
 /** Takes an owner's answer. When all have answered, the sum is known, or each partition is asked for. */
 export function onCount(state: State, part: Forward, raw: Buffer, now: Instant): void {
   const { merge, answered } = part;
-  if (merge?.form.kind !== 'census' || answered) return;
+  if (merge?.form.kind !== 'dbsize' || answered) return;
   const { whole, form, failed } = merge;
   const error = failed ?? (isError(raw) ? raw : undefined);
   const isAnswer = error === undefined ? form.moves === state.moves : refusalOf(error, false) === undefined;

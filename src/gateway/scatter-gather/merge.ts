@@ -64,7 +64,7 @@ function addPart(merge: Merge, part: Forward, raw: Buffer): boolean {
     case 'values':
       return takeValues(merge, merge.places.get(part) ?? [], raw);
     case 'sum':
-    case 'census':
+    case 'dbsize':
     case 'counts': {
       const count = merge.form.kind === 'counts' ? keysIn(raw, merge.form.database) : countOf(raw);
       if (count === undefined) return false;

@@ -1,7 +1,7 @@
 /**
  * A collection as a command sees it: an object of its type, such as `Hash`, which hides how it is stored (`held.ts`).
  *
- * `draft.open` makes such an object, and writes it when the command, or its transaction or script, ends.
+ * `writeSet.open` makes such an object, and writes it when the command, or its transaction or script, ends.
  */
 import { type Entry, isOfType } from './entry.ts';
 import type { Held } from './held.ts';

@@ -7,9 +7,9 @@
  * returns its answer. Nobody else sees the changes until whoever runs it takes the effects. Only these are logged and sent to
  * copies. So copies never evaluate a command, and relative times have already been turned into instants.
  *
- *     write set.get(name)          a string                              write set.set(name, value, expiresAt)
- *     write set.open(name, Hash)   a hash, or an empty one               is changed itself, and written when the command ends
- *     write set.entry(name)        whatever is there, to look at it      write set.put(name, entry), write set.delete(name)
+ *     writeSet.get(name)          a string                              writeSet.set(name, value, expiresAt)
+ *     writeSet.open(name, Hash)   a hash, or an empty one               is changed itself, and written when the command ends
+ *     writeSet.entry(name)        whatever is there, to look at it      writeSet.put(name, entry), writeSet.delete(name)
  *
  * The commands of a transaction or a script change its open collections themselves (`opened.ts`), not copies of them.
  *

@@ -202,7 +202,7 @@ export class Subscribers implements SubscriberSet {
   }
 
   /**
-   * Reports changes of keys. `areFollowersRead`: clients of this process may read at copies. Otherwise what a copy reports does not
+   * Reports changes of keys. `areFollowersRead`: clients of this process may read at followers. Otherwise what a follower reports does not
    * concern those who have read the key here: the owner has told of it already, and they may have read it again.
    */
   changed(all: readonly KeyChange[], areFollowersRead = true): void {

@@ -57,7 +57,7 @@ export interface LocalReads {
 
 /** The cluster has one partition. */
 export interface LocalSlave {
-  /** Whether it owns the partition and holds its leases. `isFollowerEnough`: or may read it as a copy. */
+  /** Whether it owns the partition and holds its leases. `isFollowerEnough`: or may read it as a follower. */
   serves(isFollowerEnough: boolean): boolean;
   /** As in `RoleCommands`. */
   awaitsDisk?(connection: ColdClient, requests: readonly Request[]): boolean;

@@ -32,7 +32,7 @@ export interface Session extends Listener, AclClient {
   name: string;
   libName: string;
   libVersion: string;
-  /** By the same clock as `Surroundings.nowMs`. */
+  /** By the same clock as `SessionDeps.nowMs`. */
   readonly openedAtMs: number;
   /** When its last command was handled, or when it connected if there was none. */
   readonly lastActiveAtMs: number;

@@ -2,7 +2,7 @@
  * Entries of the dedup table as bytes, in a log entry, in a table's sum and in a snapshot. What they mean is in
  * `dedup-table.ts`.
  *
- *     dedup entry   8 bytes: the writer │ u48 start │ u48 done │ u16 answers │ answer …
+ *     entry     8 bytes: the writer │ u48 start │ u48 done │ u16 answers │ answer …
  *     answer    u48 number │ u16 length │ RESP2      length 65,535: it was too long to keep
  *                                                           65,534: it is forgotten, with all before it
  *                                                           65,533: it is long, and a u32 length follows (from feature version 4 on)

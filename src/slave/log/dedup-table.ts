@@ -3,7 +3,7 @@
  * a dedup entry for each writer.
  *
  *     gateway   write 7 ──►            the link breaks            write 7 again ──►
- *     dedup entry             7 is done: OK                                             OK, and nothing is done (E2)
+ *     dedup entry         7 is done: OK                                             OK, and nothing is done (E2)
  *
  * So a writer sends a write again until it knows the outcome, and the write still takes effect once. A dedup entry is a
  * part of the partition's state. Each log entry says how the dedup entries change with it (E3), and they are stored and
@@ -12,7 +12,7 @@
  * A client may number its writes, too (`PIAZZA ONCE`). Each of them counts as a new start of the client, so its dedup entry
  * holds the last one only. Their starts are above all those of gateways.
  *
- * The answer to `GETDEL` is the only thing that is left of the value. Such answers also stand on the gateway's *reply cache*
+ * The answer to `GETDEL` is the only thing that is left of the value. Such answers also stand in the gateway's *reply cache*
  * until it says that it has them (`PIAZZA HEARD`, E10). The reply cache is one more dedup entry, which begins anew, with the answers
  * that are left, each time that some are forgotten. So every copy forgets them with the same log entry, and slaves of
  * the version before do, too.
@@ -85,7 +85,7 @@ interface DedupEntry extends Lines {
  */
 const KEPT_BYTES_MAX = 16 << 20;
 
-/** What the answers cost that must be kept, roughly: those above 1 KiB for clients, and all on the reply caches of gateways. */
+/** What the answers cost that must be kept, roughly: those above 1 KiB for clients, and all in the reply caches of gateways. */
 export interface Kept {
   clients: number;
   replyCaches: number;
@@ -96,7 +96,7 @@ export interface Kept {
 
 export const nothingKept = (): Kept => ({ clients: 0, replyCaches: 0, longClients: 0, longReplyCaches: 0 });
 
-/** What an answer costs besides its bytes. With it, the number of answers on a reply cache also fits its 16 bits. */
+/** What an answer costs besides its bytes. With it, the number of answers in a reply cache also fits its 16 bits. */
 const ANSWER_COST = 300;
 
 /** There is one dedup entry for each gateway: the coordination server's and, in some clusters, each slave's. */
@@ -187,7 +187,7 @@ export class DedupTable {
 
   #markDone({ writer, start, number }: Once, at: Stamp): DedupEntry {
     const dedupEntry = this.#dedupEntryOf(writer, start, at);
-    // What is on the reply cache was for the start before.
+    // What is in the reply cache was for the start before.
     if (dedupEntry.done === 0 && !isOfClient(dedupEntry)) this.#clearReplyCache(writer, Infinity, at);
     this.#setDone(dedupEntry, number);
     return dedupEntry;
@@ -412,7 +412,7 @@ export class DedupTable {
 }
 
 /**
- * A reply cache that was idle is forgotten, at each copy at another time. By the partition's clock, which never goes back, the
+ * A reply cache that was idle is forgotten, at each replica at another time. By the partition's clock, which never goes back, the
  * next one begins above it everywhere.
  */
 const replyCacheStartAt = (at: Stamp): number => REPLY_CACHES_FROM + Math.floor(at);

@@ -302,7 +302,7 @@ function tryToAdopt(replica: Replica, host: Host): void {
 /** Whether new writes of this partition must wait for a moment. */
 export const isHeldBack = ({ role }: Replica): boolean =>
   role.kind === 'owner' &&
-  (role.grow?.heldBackUntil !== undefined || role.calm !== undefined || role.heir !== undefined);
+  (role.grow?.heldBackUntil !== undefined || role.quiesce !== undefined || role.heir !== undefined);
 
 function startAdoption(replica: Replica, grow: Grow, host: Host): void {
   const { elections } = host.protocol;

@@ -122,7 +122,7 @@ export function checkpointForComparison(replica: Replica, before: Stamp, host: H
   });
 }
 
-/** Fills a table as soon as that is allowed. `then` runs when the checkpoint is durable. */
+/** Checkpoints a table as soon as that is allowed. `then` runs when the checkpoint is durable. */
 export function checkpointNow(replica: Replica, host: Host, then: Continuation): void {
   if (host.damage !== undefined) return;
   if (mayCheckpoint(replica)) {

@@ -45,7 +45,7 @@ import { atRest, type Learning, NEVER_MEMBER, newFollower, newOwner, type Role }
 export interface HardState {
   readonly fence: Epoch;
   readonly configuration: Configuration;
-  /** The grow for which the partition is copied here; 0: none. Only the owner knows whether the follower is complete. */
+  /** The grow for which the partition is copied here; 0: none. Only the owner knows whether the copy is complete. */
   readonly learns: Epoch;
   /** How often the partition was wiped here. What the tables' store holds of an earlier incarnation is void. */
   readonly incarnation: number;

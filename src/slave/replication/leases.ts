@@ -47,7 +47,7 @@ export const giveAgain = (replica: Replica, to: SlaveId, host: Host): boolean =>
   !isToBeReplaced(replica, to, host) && give(replica, to, host);
 
 /**
- * Where members elect their owner, one with a sick network or a hanging disk may never hear, or do, which members are wanted. To one that
+ * Where members elect their owner, one with a sick network or a hanging disk may never hear, or do, what is requested. To one that
  * was declared dead, no gateway sends commands. So a sound majority lets its leases run out (U4).
  */
 function isToBeReplaced({ configuration: { members } }: Replica, slave: SlaveId, host: Host): boolean {

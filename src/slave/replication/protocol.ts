@@ -87,7 +87,7 @@ export interface Elections<Replica, Host> {
   ): void;
   /** Tells a slave that speaks under an older epoch which one is known here (R12). */
   refuse(replica: Replica, to: SlaveId, epoch: Epoch, host: Host): void;
-  /** The coordination server wishes for other members, or another owner. */
+  /** The coordination server requests other members, or another owner. */
   onMembersRequest(replica: Replica, membersRequest: MembersRequest, host: Host): void;
   /** A learner has everything, and may become a member. */
   admit(replica: Replica, grow: Grow, host: Host): void;

@@ -68,7 +68,7 @@ export interface Owner {
   /**
    * It will be handed over under this number (F7). It takes no new writes, and is fenced when the open ones are done.
    */
-  calm: { readonly number: Epoch; readonly until: Instant } | undefined;
+  quiesce: { readonly number: Epoch; readonly until: Instant } | undefined;
   /** The member to which it hands the partition over as soon as nothing is under way (`raft/members.ts`). */
   heir: { readonly slave: SlaveId; readonly until: Instant } | undefined;
   /** Requests wait until less of the log is on its way to the followers. */
@@ -162,7 +162,7 @@ export const newOwner = (before?: Pick<Owner, 'isEstablished' | 'confirmedAt' | 
   confirmedAt: before?.confirmedAt ?? NEVER,
   fetchingFrom: undefined,
   grow: undefined,
-  calm: undefined,
+  quiesce: undefined,
   heir: undefined,
   isCongested: false,
   dedupTable: new DedupTable(),

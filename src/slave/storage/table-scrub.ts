@@ -38,7 +38,7 @@ export interface Expected {
 const BYTES_A_RECORD = 1_024;
 const SEEK_COST = 16;
 
-/** A pass that reads so many times what fills write comes to an end, however the table grows. */
+/** A pass that reads so many times what checkpoints write comes to an end, however the table grows. */
 const READ_FACTOR = 2;
 
 interface Stage extends Span {

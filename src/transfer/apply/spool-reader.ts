@@ -17,7 +17,7 @@ export interface SpoolReader {
   /** Resolves when they are durable. One call at a time. */
   keepStaleKeys(keys: readonly Key[]): Promise<void>;
   /**
-   * The dump from its start, without `$…` or an end applied offset. It waits for what is missing, and ends when that is whole, or at
+   * The dump from its start, without `$…` or an end mark. It waits for what is missing, and ends when that is whole, or at
    * the signal.
    */
   readDump(signal: AbortSignal): AsyncIterable<Buffer>;

@@ -16,7 +16,7 @@ export interface CutOverOptions {
   readonly kind: 'cut-over';
   /** The operator has stopped the writers, so it needs no fence, and may take any time. */
   readonly areWritersStopped: boolean;
-  /** The operator vouches for that, where the source does not show it. */
+  /** The operator attests that, where the source does not show it. */
   readonly isUnverified?: boolean | undefined;
   /** How long writers may be held. */
   readonly pauseMs: number;
@@ -25,7 +25,7 @@ export interface CutOverOptions {
 export type OrderOptions = CutOverOptions | { readonly kind: 'give-up' };
 
 export interface Order {
-  readonly wish: OrderOptions;
+  readonly options: OrderOptions;
   /** It is on the command line of this process, which ends with it. */
   readonly isOwn: boolean;
   /** Aborts when it is withdrawn. */
@@ -58,7 +58,7 @@ export class Orders {
 
   constructor(reporter: Reporter, own: OrderOptions | undefined) {
     this.#reporter = reporter;
-    this.#current = own && { wish: own, isOwn: true, signal: new AbortController().signal };
+    this.#current = own && { options: own, isOwn: true, signal: new AbortController().signal };
   }
 
   /** Takes a connection to the lock. */
@@ -70,8 +70,8 @@ export class Orders {
       if (options === undefined)
         return answer(socket, moveError('the running move does not know this order'));
       if (this.#current !== undefined)
-        return answer(socket, moveError(`another --${this.#current.wish.kind} is under way`));
-      this.#current = { wish: options, isOwn: false, signal: gone.signal, socket };
+        return answer(socket, moveError(`another --${this.#current.options.kind} is under way`));
+      this.#current = { options, isOwn: false, signal: gone.signal, socket };
       this.#reporter.echo = (said) => void socket.write(jsonLine({ line: said }));
       this.#changes.notify();
     });

@@ -50,10 +50,14 @@ async function serveOrders(
 ): Promise<Outcome | UnknownCommitError> {
   const { say } = reporter;
   for (let order = await orders.next(signal); order !== undefined; order = await orders.next(signal)) {
-    if (order.wish.kind === 'give-up') return 'give-up';
+    if (order.options.kind === 'give-up') return 'give-up';
     const attempt = controllerWithin(signal, order.signal);
     try {
-      const heldMs = await cutOver(plan, order.wish, { world: context.world, say, signal: attempt.signal });
+      const heldMs = await cutOver(plan, order.options, {
+        world: context.world,
+        say,
+        signal: attempt.signal,
+      });
       say(`cut over in ${secondsText(heldMs)}: switch the applications now`);
       return 'cut-over';
     } catch (error) {

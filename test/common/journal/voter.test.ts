@@ -36,17 +36,17 @@ const whole = (next: Position, ...changes: readonly Change[]): JournalPart => ({
 
 class Bench {
   disk: MemoryStore;
-  keeper: Voter;
+  voter: Voter;
 
   constructor(disk = createMemoryStore()) {
     this.disk = disk;
-    this.keeper = new Voter(STORE, disk);
+    this.voter = new Voter(STORE, disk);
   }
 
   /** What has been answered so far. */
   ask(question: Parameters<Voter['hear']>[0]): readonly Answer[] {
     const answers: Answer[] = [];
-    this.keeper.hear(question, (answer) => answers.push(answer));
+    this.voter.hear(question, (answer) => answers.push(answer));
     return answers;
   }
 
@@ -149,7 +149,7 @@ describe('a voter of the journal', () => {
     const bench = new Bench();
     bench.take(whole(at(1, 1), put('m', 'one')));
     bench.ask(change(at(1, 1), at(1, 2), put('m', 'two')));
-    const { keeper: voter, disk } = bench.restart();
+    const { voter, disk } = bench.restart();
     expect([voter.mark.at, disk.get(Buffer.from('m'))?.toString()]).to.deep.equal([at(1, 1), 'one']);
   });
 
@@ -194,7 +194,7 @@ describe('a voter that was released', () => {
   }
 
   it('deletes the journal, and remembers who has replaced it', () => {
-    const { disk, keeper: voter } = released().restart();
+    const { disk, voter } = released().restart();
     expect(voter.mark).to.deep.include({ term: 2, at: at(2, 3), lists: others, isWhole: false });
     expect([disk.get(Buffer.from('m')), disk.get(Buffer.from('sa'))]).to.deep.equal([undefined, undefined]);
   });
@@ -202,10 +202,10 @@ describe('a voter that was released', () => {
   it('may be named again, and is then sent the whole journal', () => {
     const bench = released();
     expect(bench.take(change(at(2, 3), at(2, 4), put('m', 'four')))).to.deep.equal(at(2, 3));
-    expect(bench.keeper.mark.isWhole).to.equal(false);
+    expect(bench.voter.mark.isWhole).to.equal(false);
     // Nothing may have changed since it was released.
     expect(bench.take(whole(at(2, 3), put('m', 'three')))).to.deep.equal(at(2, 3));
-    expect([bench.keeper.mark.isWhole, bench.read('m')]).to.deep.equal([true, 'three']);
+    expect([bench.voter.mark.isWhole, bench.read('m')]).to.deep.equal([true, 'three']);
   });
 
   it('is not released by what is said late', () => {
@@ -213,7 +213,7 @@ describe('a voter that was released', () => {
     bench.take(whole(at(2, 5), put('m', 'five')));
     bench.hear({ kind: 'released', term: 2, at: at(2, 3), lists: others });
     bench.hear({ kind: 'released', term: 1, at: at(2, 9), lists: others });
-    expect([bench.keeper.mark.isWhole, bench.read('m')]).to.deep.equal([true, 'five']);
+    expect([bench.voter.mark.isWhole, bench.read('m')]).to.deep.equal([true, 'five']);
   });
 });
 
@@ -223,7 +223,7 @@ describe('the records of a voter', () => {
     from.disk.commit([put('d', 'from')], () => undefined);
     to.disk.commit([put('d', 'to')], () => undefined);
     from.take(whole(at(1, 1), put('c', 'before d'), put('j', 'between'), put('l', 'behind k')));
-    const part = from.keeper.whole(from.keeper.mark.term, 'P');
+    const part = from.voter.whole(from.voter.mark.term, 'P');
     expect(part.changes.map((one) => 'key' in one && one.key.toString())).to.deep.equal(['c', 'j', 'l']);
     to.supports(1, 'P');
     to.take(part);

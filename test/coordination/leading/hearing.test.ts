@@ -5,7 +5,7 @@ import { slaveId, storeId, type StoreId } from '../../../src/common/ids.ts';
 import { type Answer, Voter, type Question } from '../../../src/common/journal/voter.ts';
 import { BEGINNING } from '../../../src/common/journal/votes.ts';
 import type { Registration } from '../../../src/common/message/control.ts';
-import type { Attendance } from '../../../src/common/message/servers.ts';
+import type { ServerHello } from '../../../src/common/message/servers.ts';
 import { createMemoryStore } from '../../../src/common/store/memory-store.ts';
 import { instant, type Instant } from '../../../src/common/time.ts';
 import type { View } from '../../../src/common/view.ts';
@@ -118,13 +118,13 @@ class Bench {
   #attend(name: string, other: string): void {
     const voter = this.#voters.get(name);
     if (voter === undefined) return;
-    const attendance = {
+    const serverHello = {
       kind: 'attend',
       clusterId: this.#clusterId,
       isLed: false,
       keeper: { store: voter.store, mark: voter.durable, proof: '' },
-    } as unknown as Attendance; // The rest of it is for others.
-    this.#at(other).attended(this.#linkOf(name), { attendance, machine: name, name }, this.#instant);
+    } as unknown as ServerHello; // The rest of it is for others.
+    this.#at(other).onServer(this.#linkOf(name), { serverHello, machine: name, name }, this.#instant);
   }
 
   #ask(name: string, other: string, question: Question): void {
@@ -163,7 +163,7 @@ class Bench {
       kind: 'register',
       slave: name,
       clusterId,
-      keeper: voter,
+      voter,
     } as unknown as Registration;
     this.#at(server).registered(link, { registration, machine: name }, this.#instant);
   }

@@ -27,7 +27,7 @@ const journalOf = (names: string, term = 1): JournalPart => ({
 });
 
 const vote = (name: string, more = {}) => ({
-  keeper: store(name),
+  voter: store(name),
   machine: name,
   zone: undefined,
   isServer: false,
@@ -45,7 +45,7 @@ class Bench {
   net: (() => void)[] = [];
 
   constructor(part?: JournalPart) {
-    this.own = this.keeper('P', part);
+    this.own = this.voter('P', part);
     this.leading = new Leading(this.own, 'P.1', {
       leads: (source) => {
         this.sources.push(source);
@@ -55,7 +55,7 @@ class Bench {
     });
   }
 
-  keeper(name: string, part?: JournalPart): Voter {
+  voter(name: string, part?: JournalPart): Voter {
     const disk = createMemoryStore();
     this.disks.set(name, disk);
     const voter = new Voter(store(name), disk);
@@ -94,7 +94,7 @@ class Bench {
 describe('a server that looks for its journal', () => {
   it('counts what a voter has, although its answer was lost with the link', () => {
     const bench = new Bench(journalOf('Pab'));
-    const a = bench.keeper('a', journalOf('Pab'));
+    const a = bench.voter('a', journalOf('Pab'));
     bench.leading.opened(a.store, a.mark, (question) =>
       a.hear(question, (answer) => {
         if (answer.kind !== 'kept') bench.net.push(() => bench.leading.answered(a.store, answer, bench.now));
@@ -113,7 +113,7 @@ describe('a server that looks for its journal', () => {
 
   it('knows that others had it, also if its disk was slow to take it', () => {
     const bench = new Bench();
-    for (const name of 'ab') bench.open(bench.keeper(name, journalOf('Oab')));
+    for (const name of 'ab') bench.open(bench.voter(name, journalOf('Oab')));
     bench.leading.tick(instant(0));
     bench.flush('P');
     bench.arrive('ab');
@@ -147,7 +147,7 @@ describe('a server that looks for its journal', () => {
     });
     const { term, at, lists } = journalOf('Pab');
     const voter = { store: store('a'), proof: '', mark: { term, at, lists, isWhole: true } };
-    const registration = { slave: 'a', store: store('new'), clusterId: undefined, keeper: voter };
+    const registration = { slave: 'a', store: store('new'), clusterId: undefined, voter };
     leadership.look(instant(0));
     leadership.registered(1, { registration: registration as never, machine: '' }, instant(0));
     while (disk.pending > 0) disk.completeNext();
@@ -179,7 +179,7 @@ describe('a server that looks for its journal', () => {
     leadership.follow({ clusterId: 'ours', slaves, settings: { windowMs: 500 } } as never);
     const mark = { term: 0, at: BEGINNING, lists: [], isWhole: false };
     const voter = { store: store('y'), proof: '', mark };
-    const registration = { slave: 'a', store: store('x'), clusterId: 'ours', keeper: voter };
+    const registration = { slave: 'a', store: store('x'), clusterId: 'ours', voter };
     leadership.registered(1, { registration: registration as never, machine: '' }, instant(0));
     for (let now = 0; now < 2_000; now += 200) {
       leadership.look(instant(now));
@@ -190,7 +190,7 @@ describe('a server that looks for its journal', () => {
 
   it('takes it only from the voter that it has asked', () => {
     const bench = new Bench();
-    for (const name of 'ab') bench.open(bench.keeper(name, journalOf('Oab')), ({ kind }) => kind !== 'fetch');
+    for (const name of 'ab') bench.open(bench.voter(name, journalOf('Oab')), ({ kind }) => kind !== 'fetch');
     bench.leading.tick(instant(0));
     bench.arrive('Pab');
     bench.leading.answered(store('x'), journalOf('x', 2), instant(0));
@@ -200,8 +200,8 @@ describe('a server that looks for its journal', () => {
 
   it('replaces a dead voter before one that is leaving', () => {
     const bench = new Bench(journalOf('Pab'));
-    bench.open(bench.keeper('a', journalOf('Pab')));
-    bench.open(bench.keeper('c'));
+    bench.open(bench.voter('a', journalOf('Pab')));
+    bench.open(bench.voter('c'));
     const votes = [vote('P'), vote('a', { isLeaving: true }), vote('c')];
     for (let ms = 0; ms < 10_000; ms += 100) {
       bench.now = instant(ms);

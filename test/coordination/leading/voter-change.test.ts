@@ -55,7 +55,7 @@ class Bench {
   /** The lists of votes after ten seconds in which these are connected, and those answer. */
   listsWith(connected: string, answering: string): string {
     const votes = [...connected].map((name) => ({
-      keeper: store(name),
+      voter: store(name),
       machine: name,
       zone: undefined,
       isServer: false,

@@ -13,7 +13,7 @@ const CHANGES_MAX = 12;
 const store = (number: number): StoreId => storeId(number.toString(16).padStart(32, '0'));
 
 const voteIn = (zone: string, number: number, isServer = true): Vote => ({
-  keeper: store(number),
+  voter: store(number),
   machine: `${number}`,
   zone,
   isServer,
@@ -30,13 +30,11 @@ interface Reign {
 
 /** The votes when a leader has made all its changes. Absent servers with a vote keep their votes, and slaves do not. */
 function settled(first: List, { own, all, most, down }: Reign): List {
-  const zones = new Map(all.map(({ keeper: voter, zone = '' }) => [voter, zone]));
+  const zones = new Map(all.map(({ voter, zone = '' }) => [voter, zone]));
   let list = first;
   for (let change = 0; change < CHANGES_MAX; change += 1) {
     const now = new Set(list);
-    const away = all.filter(
-      ({ zone, isServer, keeper: voter }) => zone === down && isServer && now.has(voter),
-    );
+    const away = all.filter(({ zone, isServer, voter }) => zone === down && isServer && now.has(voter));
     const votes = [
       ...all.filter(({ zone }) => zone !== down),
       ...away.map((one) => ({ ...one, isAway: true })),
@@ -44,7 +42,7 @@ function settled(first: List, { own, all, most, down }: Reign): List {
     const wanted = wantedVoters({ own, votes, now, most });
     const next = nextList(list, wanted, {
       only: undefined,
-      away: away.map(({ keeper: voter }) => voter),
+      away: away.map(({ voter }) => voter),
       zones,
     });
     if (next === undefined) return list;
@@ -75,11 +73,11 @@ describe('the votes in three zones or more', () => {
         let list: List | undefined;
         for (const [choice, down] of steps) {
           const servers = all.filter(({ isServer, zone }) => isServer && zone !== down);
-          const own = servers[choice % servers.length]?.keeper;
+          const own = servers[choice % servers.length]?.voter;
           if (own === undefined) continue;
           list = settled(list ?? [own], { own, all, most, down });
           if (down !== undefined) continue;
-          const zones = list.map((voter) => all.find((vote) => vote.keeper === voter)?.zone);
+          const zones = list.map((voter) => all.find((vote) => vote.voter === voter)?.zone);
           for (const zone of zones)
             expect(2 * zones.filter((one) => one === zone).length, zones.join()).to.be.below(zones.length);
         }
@@ -89,7 +87,7 @@ describe('the votes in three zones or more', () => {
 
   it('count a voter that is awaited for its zone', () => {
     const votes = [...'xxyz'].map((zone, place) => voteIn(zone, place));
-    const awaited = [{ keeper: store(9), zone: 'x' }];
+    const awaited = [{ voter: store(9), zone: 'x' }];
     const wanted = wantedVoters({ own: store(0), votes, now: new Set(), most: 5, awaited });
     expect(wanted).to.have.members([0, 2, 3, 9].map(store));
   });

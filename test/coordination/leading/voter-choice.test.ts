@@ -17,7 +17,7 @@ const OWN = store('P');
 /** 'a1' is the directory of a slave on machine 1. */
 const vote = (text: string, more: Partial<Vote> = {}): Vote => {
   const [name = '', machine = ''] = text;
-  return { keeper: store(name), machine, zone: undefined, isServer: false, isLeaving: false, ...more };
+  return { voter: store(name), machine, zone: undefined, isServer: false, isLeaving: false, ...more };
 };
 
 const wanted = (votes: readonly Vote[], now = '', most = 5): string | undefined =>

@@ -66,8 +66,8 @@ class History {
     server.isUp = true;
     server.life += 1;
     server.known = undefined;
-    server.keeper = new Voter(server.store, server.disk);
-    const leading = new Leading(server.keeper, `${server.store}.${server.life}`, {
+    server.voter = new Voter(server.store, server.disk);
+    const leading = new Leading(server.voter, `${server.store}.${server.life}`, {
       leads: () => this.#leads(server, leading),
       // Not in the middle of what it is doing.
       deposed: () => this.net.push({ link: Symbol('end'), happen: () => this.#end(server, leading) }),
@@ -129,16 +129,16 @@ class History {
   /** A slave has a link to each server: so two of them can ask it at a time. */
   #connect(slave, server) {
     if (!slave.isUp || !server.isUp || server.links.has(slave)) return;
-    slave.keeper ??= new Voter(slave.store, slave.disk);
+    slave.voter ??= new Voter(slave.store, slave.disk);
     const [life, serverLife] = [slave.life, server.life];
     const link = Symbol('link');
     server.links.set(slave, link);
     const carry = (happen) => this.net.push({ link, happen });
     const isOpen = () => server.links.get(slave) === link;
-    server.leading.opened(slave.store, slave.keeper.mark, (question) =>
+    server.leading.opened(slave.store, slave.voter.mark, (question) =>
       carry(() => {
         if (slave.life !== life || !isOpen()) return;
-        slave.keeper.hear(question, (answer) =>
+        slave.voter.hear(question, (answer) =>
           carry(() => {
             if (server.life === serverLife && isOpen())
               server.leading.answered(slave.store, answer, this.now);
@@ -163,7 +163,7 @@ class History {
     this.#crash(machine);
     machine.disk = createMemoryStore();
     machine.store = this.#name();
-    machine.keeper = undefined;
+    machine.voter = undefined;
     return true;
   }
 
@@ -214,14 +214,14 @@ class History {
   #restart(machine) {
     if (machine.leading === undefined) {
       machine.isUp = true;
-      machine.keeper = new Voter(machine.store, machine.disk);
+      machine.voter = new Voter(machine.store, machine.disk);
     } else this.#start(machine);
   }
 
   #tick(server) {
     const { leading } = server;
     const votes = [server, ...server.links.keys()].map(({ store }) => ({
-      keeper: store,
+      voter: store,
       machine: store,
       zone: undefined,
       isServer: this.servers.some((one) => one.store === store),

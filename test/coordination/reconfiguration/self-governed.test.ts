@@ -67,9 +67,9 @@ const textOf = ({ comes, goes, leads }: MembersRequest): string =>
     .filter((part) => part !== undefined)
     .join(', ');
 
-function wished(one: Case): string {
+function requested(one: Case): string {
   const step = stepOf(one);
-  return step?.kind === 'wish' ? textOf(step.wish) : (step?.kind ?? 'nothing');
+  return step?.kind === 'wish' ? textOf(step.membersRequest) : (step?.kind ?? 'nothing');
 }
 
 describe('which members are wanted for members that govern themselves', () => {
@@ -109,7 +109,7 @@ describe('which members are wanted for members that govern themselves', () => {
     ['nothing while there is no owner', { members: 'abc', wanted: 'abd', isClosed: true }, 'nothing'],
     ['nothing of a dead owner', { members: 'abc', wanted: 'bcd', alive: 'bcd' }, 'nothing'],
   ];
-  for (const [what, one, expected] of cases) it(what, () => expect(wished(one)).to.equal(expected));
+  for (const [what, one, expected] of cases) it(what, () => expect(requested(one)).to.equal(expected));
 
   for (const [what, one, urgency] of [
     ['a copy that was never made', { members: 'a', wanted: 'abc' }, 'heal'],

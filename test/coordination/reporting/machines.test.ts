@@ -8,7 +8,7 @@ import {
 } from '../../../src/coordination/reporting/machines.ts';
 import { founded } from '../../support/fakes/coordinator-bench.ts';
 
-const HEARD = { keeper: undefined, isHeard: true, isUpToDate: true };
+const HEARD = { voter: undefined, isHeard: true, isUpToDate: true };
 
 const server = (host: string, state: ServerContact['state'], beside?: string): ServerContact => ({
   host,

@@ -58,7 +58,7 @@ function contactsOf({ state }: CoordinatorBench, circumstances: Circumstances): 
   } = circumstances;
   const contactOf = (name: string) => ({
     host: hostOf?.(name.toLowerCase()) ?? 'host',
-    keeper: storeOf(name),
+    voter: storeOf(name),
     isHeard: !(silent + down).includes(name),
     isUpToDate: !behind.includes(name),
   });

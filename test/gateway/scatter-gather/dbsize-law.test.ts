@@ -55,7 +55,7 @@ class Ring {
 
   ask(): void {
     this.asked += 1;
-    this.world.commands(1, { kind: 'census', request: this.asked, bytes: DBSIZE });
+    this.world.commands(1, { kind: 'dbsize', request: this.asked, bytes: DBSIZE });
     this.#collect();
   }
 

@@ -8,7 +8,7 @@ const REFUSAL = '-CLUSTERDOWN changing hands';
 const OWNERS = ['s1', 's2', 's1', 's2'];
 
 const dbsize = (request: number, database = 0): Routed => ({
-  kind: 'census',
+  kind: 'dbsize',
   request,
   bytes: DBSIZE,
   database,

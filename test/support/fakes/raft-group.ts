@@ -92,7 +92,7 @@ export class RaftGroup {
     return bench.answers.get(ticket);
   }
 
-  wish(
+  submit(
     options: Omit<MembersRequest, 'partition' | 'epoch'>,
     number: number = this.owner.replica.configuration.epoch,
   ): void {

@@ -2,7 +2,7 @@
 import { slaveId, storeId, type StoreId } from '../../../src/common/ids.ts';
 import { type Answer, Voter, type Question } from '../../../src/common/journal/voter.ts';
 import type { Registration } from '../../../src/common/message/control.ts';
-import type { Attendance } from '../../../src/common/message/servers.ts';
+import type { ServerHello } from '../../../src/common/message/servers.ts';
 import { createMemoryStore } from '../../../src/common/store/memory-store.ts';
 import { instant, type Instant } from '../../../src/common/time.ts';
 import type { View } from '../../../src/common/view.ts';
@@ -126,7 +126,7 @@ export class ServerGroup {
     return isHere ? '' : `${this.#numberOf(name)}`;
   }
 
-  #besideOf(name: string): Attendance['beside'] {
+  #besideOf(name: string): ServerHello['beside'] {
     return this.#options.isBeside === true ? slaveId(SLAVES.charAt(this.#numberOf(name))) : undefined;
   }
 
@@ -191,7 +191,7 @@ export class ServerGroup {
     const voter = { store: own.store, mark: own.durable, proof: '' };
     const claim = {
       clusterId: clusterOf(own),
-      keeper: voter,
+      voter,
       zone: this.#zoneOf(from),
       isLed: this.#isLed.get(from) === true,
     };
@@ -201,8 +201,8 @@ export class ServerGroup {
       const registration = { ...claim, slave: from, store: own.store } as unknown as Registration;
       server?.registered(link, { registration, machine }, this.#now);
     } else {
-      const attendance = { ...claim, beside: this.#besideOf(from) } as Attendance;
-      server?.attended(link, { attendance, machine, name: this.#addressOf(from) }, this.#now);
+      const serverHello = { ...claim, beside: this.#besideOf(from) } as ServerHello;
+      server?.onServer(link, { serverHello, machine, name: this.#addressOf(from) }, this.#now);
     }
   }
 

@@ -18,11 +18,11 @@ describe('the links to other coordination servers, once they are closed,', () =>
     await once(server, 'listening');
     ({ port } = server.address() as AddressInfo);
     attendances = 0;
-    const attendance = () => {
+    const serverHello = () => {
       attendances += 1;
       return { kind: 'published', words: [] };
     };
-    const events = { attendance, lost: () => undefined };
+    const events = { serverHello, lost: () => undefined };
     others = new OtherServers({ own: 'ours', servers: [{ host, port }], place: -1, events });
   });
 

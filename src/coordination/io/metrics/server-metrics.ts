@@ -114,7 +114,7 @@ export const serverTable: Table<Sources> = {
   },
   fences_total: {
     kind: 'counter',
-    help: 'Fences that this server ordered as the leader, one for each failover or handover of a partition',
+    help: 'Fences that this server ordered as the leader, one for each failover or leadership transfer of a partition',
     read: ({ happenings }) => happenings.fences,
   },
   grows_total: {

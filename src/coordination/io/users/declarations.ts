@@ -49,7 +49,7 @@ export class HeardDeclarations {
     this.#own = declarationOf(this.#own, told);
   }
 
-  attended(link: LinkId, server: Server): void {
+  onServer(link: LinkId, server: Server): void {
     this.#following.set(link, server);
   }
 

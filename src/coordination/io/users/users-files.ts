@@ -43,7 +43,7 @@ const differing = (servers: readonly string[]): string =>
 export interface Declarer {
   readonly declared: DeclaredUsers | undefined;
   declare(told: Told): void;
-  /** Asks the other servers (`errands.ts`). The replies are by their addresses. */
+  /** Asks the other servers (`forwarded-requests.ts`). The replies are by their addresses. */
   askToReread(step: 'DIGEST' | 'DECLARE'): Promise<ReadonlyMap<string, Reply | undefined>>;
 }
 

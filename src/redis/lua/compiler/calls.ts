@@ -85,9 +85,9 @@ export function methodCode(object: Code, name: string, args: ListCode, { site, w
 }
 
 /** A function of ours is called at once. For one of the script it returns `CALL`, so that the caller leaves the stack first. */
-function handOver(run: Run, callee: Value, given: readonly Value[], calling: Calling): ReturnType<Step> {
+function tailCall(run: Run, callee: Value, given: readonly Value[], calling: Calling): ReturnType<Step> {
   const handler = metaOf(callee, '__call');
-  if (typeof handler === 'function') return handOver(run, handler, [callee, ...given], calling);
+  if (typeof handler === 'function') return tailCall(run, handler, [callee, ...given], calling);
   const called: Callee = begun(run, callee, calling);
   run.site = calling.site;
   if (called.closure === undefined) return applied(run, called, given) ?? NIL;
@@ -96,20 +96,20 @@ function handOver(run: Run, callee: Value, given: readonly Value[], calling: Cal
   return CALL;
 }
 
-export const handOverCode =
+export const tailCallCode =
   (callee: Code, args: ListCode, calling: Calling): Step =>
   (frame) =>
-    handOver(frame.run, callee(frame), args(frame), calling);
+    tailCall(frame.run, callee(frame), args(frame), calling);
 
 /** The same for `object:name(…)`. `found`: the function, if it has been looked up. */
-export function handOverMethodCode(object: Code, found: Code | undefined, args: ListCode, of: Calling): Step {
+export function tailCallMethodCode(object: Code, found: Code | undefined, args: ListCode, of: Calling): Step {
   const { site, what } = of;
   const calling = { site, what: `method '${site.name}'` };
   return (frame) => {
     const self = object(frame);
     frame.run.site = site;
     const callee = found === undefined ? index(frame.run, self, site.name, what) : found(frame);
-    return handOver(frame.run, callee, [self, ...args(frame)], calling);
+    return tailCall(frame.run, callee, [self, ...args(frame)], calling);
   };
 }
 

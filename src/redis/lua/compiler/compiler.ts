@@ -99,7 +99,7 @@ export class Compiler {
   #return(values: readonly Expression[]): Step {
     const [only] = values;
     if (only === undefined || values.length > 1) return this.expressions.list(values);
-    return isCall(only) ? this.expressions.handOver(only) : ending(this.expressions.many(only));
+    return isCall(only) ? this.expressions.tailCall(only) : ending(this.expressions.many(only));
   }
 
   #branches({ arms, otherwise }: Branches): Step {

@@ -10,8 +10,8 @@ import {
   callCode,
   type Calling,
   functionCode,
-  handOverCode,
-  handOverMethodCode,
+  tailCallCode,
+  tailCallMethodCode,
   longCallCode,
   methodCode,
 } from './calls.ts';
@@ -304,13 +304,13 @@ export class ExpressionCompiler {
   }
 
   /** A call that is made when its caller has left the stack: a tail call, or an instruction. */
-  handOver(node: Call | MethodCall): Step {
+  tailCall(node: Call | MethodCall): Step {
     return this.deeper(node.line, 2, () => {
       const calling = this.#callingOf(node);
       if (node.kind === 'call')
-        return handOverCode(this.expression(node.callee), this.list(node.args), calling);
+        return tailCallCode(this.expression(node.callee), this.list(node.args), calling);
       const found = node.callee && this.expression(node.callee);
-      return handOverMethodCode(this.expression(node.object), found, this.list(node.args), calling);
+      return tailCallMethodCode(this.expression(node.object), found, this.list(node.args), calling);
     });
   }
 

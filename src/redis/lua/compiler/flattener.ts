@@ -171,7 +171,7 @@ class Flattener {
   #value(node: Expression): Expression {
     if (!this.#hasCall(node)) return node;
     if (isCall(node)) {
-      const code = this.#expressions.handOver(this.#prepared(node));
+      const code = this.#expressions.tailCall(this.#prepared(node));
       const slot = this.#slot();
       this.#add(code, undefined, slot);
       return { kind: 'saved', slot, of: node };

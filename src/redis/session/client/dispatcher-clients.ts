@@ -6,7 +6,7 @@ import { shutdown } from '../shutdown.ts';
 import { sync } from '../sync.ts';
 import type { Queued } from '../transactions/transaction.ts';
 
-/** `PIAZZA VISITOR address`. Anybody may give up authority, but only a server can vouch for an address. */
+/** `PIAZZA VISITOR address`. Anybody may give up authority, but only a server can attest an address. */
 export function visit(client: Client, address: string): void {
   if (isFromServer(client) && /^[\w.:%-]{1,64}$/.test(address)) client.connection.name = `browser:${address}`;
   client.isVisitor = true;

@@ -5,7 +5,7 @@
  *     remove    elected anew, with the shorter list
  *     hand over hold writes back ─► the heir has everything ─► close for good ─► "take over" ─► the heir is elected
  *
- * The coordination server wishes for these changes, one at a time, and the owner carries them out (`MembersRequest`). Two lists
+ * The coordination server requests these changes, one at a time, and the owner carries them out (`MembersRequest`). Two lists
  * that follow each other differ in one member, so any majority of one has a member in common with any majority of the
  * other. That holds only from list to list. Therefore an owner changes nothing before it is open: then a majority holds
  * an entry of its epoch, and with that no older list can elect anybody any more (R13).

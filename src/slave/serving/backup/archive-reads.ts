@@ -37,7 +37,7 @@ const LOG_BYTES_MAX = 1 << 20;
 
 const elsewhere = new Failure('ERR this is another slave, or another cluster');
 
-type ArchiveHost = Omit<SnapshotHost, 'wish' | 'whenSure'>;
+type ArchiveHost = Omit<SnapshotHost, 'submit' | 'whenSure'>;
 
 interface ArchiveRead extends Omit<Answer, 'wall'> {
   readonly entries: readonly Entry[];

@@ -19,7 +19,7 @@ import type { Partition } from '../../../common/ids.ts';
 import { after, FOREVER, type Instant, sooner } from '../../../common/time.ts';
 import { checkpointSome } from '../../replication/checkpointer.ts';
 import { isAuthority } from '../../replication/replica.ts';
-import { type Pause, type PausedPart, replicasAmong, type SnapshotOptions, type State } from '../../state.ts';
+import { type Pause, type PausedPart, replicasAmong, type SnapshotRequest, type State } from '../../state.ts';
 
 /** How long writes may wait. A client notices a second, and hardly this. */
 export const PAUSE_MS = 200;
@@ -27,7 +27,7 @@ export const PAUSE_MS = 200;
 /** Whether new writes must wait, whatever their partition. */
 export const isPaused = ({ pauses }: State): boolean => pauses.size > 0;
 
-export function onSnapshotOptions(state: State, options: SnapshotOptions): void {
+export function onSnapshotRequest(state: State, options: SnapshotRequest): void {
   if (options.kind === 'fill') checkpointSome(replicasAmong(state, options.partitions), state.host);
   else if (options.kind === 'pause') begin(state, options.name, options.partitions);
   else end(state, options.name);

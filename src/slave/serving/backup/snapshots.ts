@@ -39,7 +39,7 @@ import { key, type Partition } from '../../../common/ids.ts';
 import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
 import { after, type Instant, type Stamp } from '../../../common/time.ts';
 import { isAuthority, isOpen, type Replica } from '../../replication/replica.ts';
-import type { SnapshotOptions, State } from '../../state.ts';
+import type { SnapshotRequest, State } from '../../state.ts';
 import type { Table } from '../../storage/tables.ts';
 import { isOwnerNow } from '../authority.ts';
 import { ownersTime } from '../committed-reads.ts';
@@ -81,8 +81,8 @@ export interface SnapshotHost {
   now(): Instant;
   wall(): Stamp;
   isAwake(): boolean;
-  /** Hands a wish to the machine. */
-  wish(options: SnapshotOptions): void;
+  /** Hands a request to the machine. */
+  submit(options: SnapshotRequest): void;
   /** Makes the machine renew its leases. */
   tellUse(now: Instant): void;
   /** Runs `then` when others have confirmed the partitions of which this slave is not sure. `since`: when it was asked. */
@@ -227,7 +227,7 @@ export class Snapshots {
     const snapshot = this.#open.get(name);
     if (snapshot?.parts === undefined || snapshot.held !== undefined || snapshot.isExact) return GONE;
     snapshot.held = link.defer();
-    this.#host.wish({ kind: 'pause', name, partitions: [...snapshot.parts.keys()] });
+    this.#host.submit({ kind: 'pause', name, partitions: [...snapshot.parts.keys()] });
     return 'later';
   }
 
@@ -244,7 +244,7 @@ export class Snapshots {
       snapshot.isExact = true;
       snapshot.usedAt = now;
     }
-    this.#host.wish({ kind: 'resume', name });
+    this.#host.submit({ kind: 'resume', name });
     return isHeld ? TAKEN : this.#no(snapshot.why ?? TOO_SHORT);
   }
 
@@ -367,7 +367,7 @@ export class Snapshots {
       if (isVoid(part)) parts.delete(partition);
       else if (!isCheckpointed(part)) lacking.push(partition);
     }
-    if (lacking.length > 0) this.#host.wish({ kind: 'fill', partitions: lacking });
+    if (lacking.length > 0) this.#host.submit({ kind: 'fill', partitions: lacking });
     return lacking.length === 0;
   }
 
@@ -378,7 +378,7 @@ export class Snapshots {
     snapshot.stored?.store.close();
     snapshot.held?.answer(GONE);
     const isPaused = snapshot.held !== undefined || this.#host.state.pauses.has(name);
-    if (isPaused) this.#host.wish({ kind: 'resume', name });
+    if (isPaused) this.#host.submit({ kind: 'resume', name });
   }
 }
 

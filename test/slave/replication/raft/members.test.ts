@@ -18,7 +18,7 @@ describe('members that govern themselves', () => {
   it('§3.10: leadership is transferred when the target has the whole log', () => {
     const group = new RaftGroup();
     expect(group.run('a', 'SET f 1')).to.equal('OK');
-    group.wish({ leads: slaveId('c') });
+    group.submit({ leads: slaveId('c') });
     group.pass(100);
     expect([group.owners, group.members]).to.deep.equal(['c', 'cab']);
     expect(group.run('c', 'GET f')).to.equal('1');
@@ -28,7 +28,7 @@ describe('members that govern themselves', () => {
     const group = new RaftGroup();
     group.cutOff('c');
     group.run('a', 'SET f 1');
-    group.wish({ leads: slaveId('c') });
+    group.submit({ leads: slaveId('c') });
     expect(group.run('a', 'SET f 2')).to.equal(undefined);
   });
 
@@ -36,7 +36,7 @@ describe('members that govern themselves', () => {
     const group = new RaftGroup();
     group.cutOff('c');
     group.run('a', 'SET f 1');
-    group.wish({ leads: slaveId('c') });
+    group.submit({ leads: slaveId('c') });
     const [ticket = 0] = group.at('a').ask('SET f 2');
     group.pass(1_500);
     expect([group.owners, group.at('a').answers.get(ticket)]).to.deep.equal(['a', 'OK']);
@@ -45,7 +45,7 @@ describe('members that govern themselves', () => {
   it('§4.1: one server is added at a time, and only when it has caught up (§4.2.1)', () => {
     const group = new RaftGroup('abc', 'abcd');
     for (let value = 0; value < 20; value += 1) group.run('a', `SET f ${value}`);
-    group.wish({ comes: newcomer('d') });
+    group.submit({ comes: newcomer('d') });
     group.pass(2 * LEASE_MS);
     expect([group.owners, group.members]).to.deep.equal(['a', 'abcd']);
     expect(group.at('d').replica.log.end).to.deep.include({ seq: group.owner.replica.log.end.seq });
@@ -54,7 +54,7 @@ describe('members that govern themselves', () => {
   it('§4.2.1: a server that has not caught up is not counted', () => {
     const group = new RaftGroup('abc', 'abcd');
     group.cutOff('d');
-    group.wish({ comes: newcomer('d') });
+    group.submit({ comes: newcomer('d') });
     group.pass(LEASE_MS);
     expect([group.members, group.run('a', 'SET f 1')]).to.deep.equal(['abc', 'OK']);
   });
@@ -62,11 +62,11 @@ describe('members that govern themselves', () => {
   it('begins to copy anew when the newcomer has restarted, even if it was not told to stop', () => {
     const group = new RaftGroup('abc', 'abcd');
     group.cutOff('d');
-    group.wish({ comes: newcomer('d') });
+    group.submit({ comes: newcomer('d') });
     const first = growOf(group.owner.replica)?.epoch;
-    group.wish({ comes: newcomer('d') });
+    group.submit({ comes: newcomer('d') });
     expect(growOf(group.owner.replica)?.epoch).to.equal(first);
-    group.wish({ comes: newcomer('d', 'd.2') });
+    group.submit({ comes: newcomer('d', 'd.2') });
     expect(growOf(group.owner.replica)).to.deep.include({ start: 'd.2', part: -1 });
   });
 
@@ -94,7 +94,7 @@ describe('members that govern themselves', () => {
 
   it('§4.1: a server is removed, and keeps nobody from going on', () => {
     const group = new RaftGroup();
-    group.wish({ goes: member('c') });
+    group.submit({ goes: member('c') });
     expect([group.owners, group.members]).to.deep.equal(['a', 'ab']);
     group.pass(10 * LEASE_MS);
     expect([group.owners, group.at('c').picture.role]).to.deep.equal(['a', 'absent']);
@@ -105,7 +105,7 @@ describe('members that govern themselves', () => {
     group.cutOff('c');
     group.run('a', 'SET f 1');
     const lists: string[] = [];
-    group.wish({ comes: newcomer('d'), goes: member('c') });
+    group.submit({ comes: newcomer('d'), goes: member('c') });
     for (let turns = 0; turns < 100; turns += 1) {
       if (group.owners !== '' && lists.at(-1) !== group.members) lists.push(group.members);
       group.pass(20);
@@ -117,15 +117,15 @@ describe('members that govern themselves', () => {
 
   it('§4.2.2: a leader does not remove itself (R15)', () => {
     const group = new RaftGroup();
-    group.wish({ goes: member('a') });
+    group.submit({ goes: member('a') });
     expect([group.owners, group.members]).to.deep.equal(['a', 'abc']);
   });
 
   it('ignores what was wished for other members, and says who they are now (R15)', () => {
     const group = new RaftGroup();
-    group.wish({ goes: member('c') });
+    group.submit({ goes: member('c') });
     group.at('a').told = [];
-    group.wish({ goes: member('b') }, 3);
+    group.submit({ goes: member('b') }, 3);
     expect(group.members).to.equal('ab');
     expect(group.at('a').toldOf('elected')).to.have.length(1);
   });
@@ -161,7 +161,7 @@ describe('members that govern themselves', () => {
   it('goes back to the list before if a member dies just when another one is removed', () => {
     const group = new RaftGroup();
     const a = group.at('a');
-    group.wish({ leads: slaveId('a') });
+    group.submit({ leads: slaveId('a') });
     // The vote of c still comes through. Then b is gone.
     a.control({
       kind: 'wish',
@@ -175,7 +175,7 @@ describe('members that govern themselves', () => {
 
   it('does not go back once it has opened with the new list, not even after a restart', () => {
     const group = new RaftGroup();
-    group.wish({ goes: member('c') });
+    group.submit({ goes: member('c') });
     expect(group.members).to.equal('ab');
     expect(group.at('a').restart().replica.standing.replaced).to.equal(undefined);
   });

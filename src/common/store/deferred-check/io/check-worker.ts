@@ -16,7 +16,7 @@ export function runCheck({ dir, fd, meta, random, indexBytesMax }: CheckOrder, a
     file.checkTables(file.checkRoots(), (page, at) => {
       const record = { key: page.keyAt(at), value: file.valueAt({ page, index: at }) };
       index.set(record.key, headOf(record.value));
-      // An index with a damaged key would confirm the absence of the right one.
+      // An index with a damaged key would attest the absence of the right one.
       if (!audit.take(record)) index.drop();
     });
   } catch (error) {

@@ -2,7 +2,10 @@
 import { expect } from 'chai';
 
 import type { Log } from '../../../src/common/io/log.ts';
-import { LeadershipTransfer, type LeadershipTransferOptions } from '../../../src/slave/io/hand-over.ts';
+import {
+  LeadershipTransfer,
+  type LeadershipTransferOptions,
+} from '../../../src/slave/io/leadership-transfer.ts';
 
 /** No test takes so long. */
 const LONG_MS = 60_000;

@@ -1,5 +1,5 @@
 /**
- * Graceful shutdown (leadership transfer): a slave that is to stop asks to be drained, and waits for that for a limited time.
+ * Graceful shutdown: a slave that is to stop asks to be drained, and waits for that for a limited time.
  *
  *     stop ─► ask ─► drained ─► end         nothing is left to heal
  *                └─► refused, out of time, or nobody there to ask ─► end, and the ring heals as after a death

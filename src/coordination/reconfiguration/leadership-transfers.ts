@@ -1,5 +1,5 @@
 /**
- * Leadership transfers (leadership transfers) in batches: fences that can wait, because a slave joins, returns or leaves but none has
+ * Leadership transfers in batches: fences that can wait, because a slave joins, returns or leaves but none has
  * died.
  *
  *     due ─► batch: one number, one commit, one frame for each slave ─► all partitions are open again ─► next batch
