@@ -44,7 +44,8 @@ export class BaseReader {
   next(): { readonly slave: string; readonly question: Question } | undefined {
     const { partition } = this;
     const { cluster, tracks, routes } = this.#follower;
-    const [slave, track] = [routes.slaveOf(partition), tracks[partition]];
+    const slave = routes.slaveOf(partition);
+    const track = tracks[partition];
     if (slave === undefined || track === undefined) return undefined;
     const from = { partition, epoch: track.epoch, seq: track.seq };
     return { slave, question: { cluster, part: { from, after: this.#after } } };

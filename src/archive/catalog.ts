@@ -45,7 +45,8 @@ export class Catalog {
   /** Oldest first. */
   usable(): readonly Usable[] {
     const found = this.bases.flatMap((base) => {
-      const [parts, first] = [this.parts.get(base.id), this.segments.indexOf(base.first)];
+      const parts = this.parts.get(base.id);
+      const first = this.segments.indexOf(base.first);
       if (parts === undefined || first === undefined || this.lackedPartOf(base) !== undefined) return [];
       const to = this.segments.reachOf(first);
       return to < base.usableAt ? [] : [{ base, parts, first, from: base.usableAt, to }];

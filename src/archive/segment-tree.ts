@@ -49,7 +49,8 @@ export class SegmentTree {
   add({ cutAt, complete, id, parent }: Segment): void {
     if (cutAt < (this.#cutAts.at(-1) ?? 0))
       throw new ArchiveError('the bucket lists its objects out of order');
-    const [index, above] = [this.size, this.indexOf(parent) ?? NONE];
+    const index = this.size;
+    const above = this.indexOf(parent) ?? NONE;
     this.#cutAts.push(cutAt);
     this.#completes.push(complete);
     this.#ids.push(id);
@@ -68,7 +69,9 @@ export class SegmentTree {
 
   at(index: number): Segment {
     const parent = this.roots.get(index) ?? this.#ids[this.#parents[index] ?? NONE] ?? NO_PARENT;
-    const [cutAt = 0, complete = 0, id = 0] = [this.#cutAts[index], this.#completes[index], this.#ids[index]];
+    const cutAt = this.#cutAts[index] ?? 0;
+    const complete = this.#completes[index] ?? 0;
+    const id = this.#ids[index] ?? 0;
     return { cutAt, complete, id, parent };
   }
 
@@ -114,7 +117,8 @@ export class SegmentTree {
     const heirs = new Int32Array(this.size).fill(NONE);
     const reaches = Float64Array.from(this.#completes);
     for (let index = this.size - 1; index >= 0; index -= 1) {
-      const [parent = NONE, reach = 0] = [this.#parents[index], reaches[index]];
+      const parent = this.#parents[index] ?? NONE;
+      const reach = reaches[index] ?? 0;
       if (parent === NONE || (heirs[parent] !== NONE && reach <= (reaches[parent] ?? 0))) continue;
       heirs[parent] = index;
       reaches[parent] = reach;

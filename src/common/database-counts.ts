@@ -45,7 +45,8 @@ export class DatabaseCounts {
 
   /** How many records there are that clients never see (`PAGES`). */
   get hidden(): KeyCount {
-    let [keys, expiring] = [0, 0];
+    let keys = 0;
+    let expiring = 0;
     for (const [database, count] of this.#counts) {
       if (database < DATABASES_MAX) continue;
       keys += count.keys;

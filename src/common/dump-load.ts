@@ -123,7 +123,8 @@ export const isBlank = ({ bytes, history }: Age): boolean => bytes === 0 && hist
 function timeDecides(later: Age, earlier: Age): boolean {
   if (later.isRewritten === true || earlier.isRewritten === true) return false;
   const isAsLarge = isHalfAsLarge(later, earlier);
-  const [own, theirs] = [later.commands, earlier.commands];
+  const own = later.commands;
+  const theirs = earlier.commands;
   if (own === undefined || theirs === undefined) return own === theirs && isAsLarge;
   const shared = sharedTailOf(later, earlier);
   if (theirs.isRepeated || !isTelling(shared)) return isAsLarge && own.print === theirs.print;
@@ -134,7 +135,8 @@ const isHalfAsLarge = (a: Age, b: Age): boolean => (a.bytes ?? Infinity) >= (b.b
 
 /** The last commands of the earlier files, as far as the later ones are known to have them. */
 function sharedTailOf(later: Age, earlier: Age): readonly number[] {
-  const [own, theirs] = [tailOf(later), tailOf(earlier)];
+  const own = tailOf(later);
+  const theirs = tailOf(earlier);
   const isCovered = later.covers?.includes(earlier.print) === true;
   // Commands may recur, in the files of a deposed master that only its expiries have made later.
   if (isCovered && !own.slice(-1).some(isDeletion)) return theirs;

@@ -19,7 +19,9 @@ const UNTOLD_BYTES_MAX = 4 << 20;
 /** What an answer costs there besides its bytes. */
 const ANSWER_COST = 300;
 
-const [PLUS, O, K] = [0x2b, 0x4f, 0x4b];
+const PLUS = 0x2b;
+const O = 0x4f;
+const K = 0x4b;
 
 /** Any other answer may be kept, also a number or null: a script can answer anything for what it has taken. */
 const isOk = (raw: Buffer): boolean => raw.length === 5 && raw[0] === PLUS && raw[1] === O && raw[2] === K;

@@ -91,7 +91,8 @@ export function routedIn(database: number, routed: Routed, isNoTouch = false): R
 }
 
 /** What slaves below feature version 4 take. */
-const [EARLIER_WORDS_MAX, EARLIER_BYTES_MAX] = [65_536, 64 << 20];
+const EARLIER_WORDS_MAX = 65_536;
+const EARLIER_BYTES_MAX = 64 << 20;
 
 const tooLargeYet = fault(
   'LIMIT',

@@ -26,7 +26,8 @@ import type { Message } from '../redis/pubsub/channels.ts';
 import type { User } from '../redis/users/rights.ts';
 import { OWN_CLIENT, SERVER } from '../redis/users/user.ts';
 
-const [EVALSHA, EVALSHA_RO] = [Buffer.from('EVALSHA'), Buffer.from('EVALSHA_RO')];
+const EVALSHA = Buffer.from('EVALSHA');
+const EVALSHA_RO = Buffer.from('EVALSHA_RO');
 
 /** What is known of scripts. */
 export interface Known {

@@ -184,7 +184,8 @@ export class Restore {
   /** Reads the whole file, and says why it cannot be restored. */
   async #check(options: RestoreOptions): Promise<string | undefined> {
     const { call } = this.#context;
-    const [stopping, leftOut] = [new Misfits(), new Misfits()];
+    const stopping = new Misfits();
+    const leftOut = new Misfits();
     try {
       for await (const record of this.#records('check', options, isLastPart)) {
         if (call.signal.aborted) return 'interrupted';
@@ -272,7 +273,8 @@ export class Restore {
 
   async #report({ stored: restored, kept, refused, failure }: Loader, report: Report): Promise<boolean> {
     const { world, call } = this.#context;
-    const [expired, leftOut] = [this.#expired, this.#leftOut];
+    const expired = this.#expired;
+    const leftOut = this.#leftOut;
     const libraries = this.#libraries.loaded;
     const line = [
       `restored ${counted(restored, 'key', 'keys')}`,

@@ -26,7 +26,8 @@ const REPORT_MS = 1_000;
 const SETTINGS_MS = 5_000;
 
 /** Unchanged settings are repeated, since a replay may come from another archiver's branch, which has seen other ones. */
-const [REPEAT_MS_MIN, REPEAT_MS_PER_BYTE] = [30_000, 1];
+const REPEAT_MS_MIN = 30_000;
+const REPEAT_MS_PER_BYTE = 1;
 
 /** Without a spool, the segments of this time are listed first, since all may be many. */
 const RECENT_MS = 3_600_000;
@@ -183,7 +184,8 @@ export class Archiver {
     if (segment === undefined) return UPLOAD_LOOK_MS;
     if (!this.#isClaimed) await archive.claim(cluster, false);
     this.#isClaimed = true;
-    const [name, bytes] = [segmentName(segment), await spool.read(segment)];
+    const name = segmentName(segment);
+    const bytes = await spool.read(segment);
     if (bytes !== undefined && isIntact(name, bytes)) {
       await archive.bucket.put(name, bytes);
       this.#uploaded = segment;

@@ -36,7 +36,8 @@ export async function catalogOf({ archive, world }: Reader): Promise<Catalog> {
 /** A line for each object that is needed and not there. */
 export function missingIn(catalog: Catalog): readonly string[] {
   const parts = catalog.bases.flatMap((base) => {
-    const [number, folder] = [catalog.lackedPartOf(base), catalog.parts.get(base.id)];
+    const number = catalog.lackedPartOf(base);
+    const folder = catalog.parts.get(base.id);
     if (number === undefined) return [];
     return folder === undefined
       ? `the parts of ${baseName(base)} are missing`

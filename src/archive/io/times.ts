@@ -29,7 +29,8 @@ export const timeText = (time: number): string => new Date(time).toISOString().r
 
 /** In whole seconds, if both ends can be restored as they are printed. */
 export function intervalText({ from, to }: Interval): string {
-  const [first, last] = [Math.ceil(from / 1_000) * 1_000, Math.floor(to / 1_000) * 1_000];
+  const first = Math.ceil(from / 1_000) * 1_000;
+  const last = Math.floor(to / 1_000) * 1_000;
   return first <= last
     ? `from ${timeText(first)} to ${timeText(last)}`
     : `from ${timeText(from)} to ${timeText(to)}`;

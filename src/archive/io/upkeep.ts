@@ -17,7 +17,9 @@ import { baseName, partName, segmentName } from './names.ts';
 const WAIT_MS = 100;
 
 /** Lists cost money, so a large archive is looked at less often. */
-const [LOOK_MS_MIN, LOOK_MS_EACH, LOOK_MS_MAX] = [30_000, 5, 3_600_000];
+const LOOK_MS_MIN = 30_000;
+const LOOK_MS_EACH = 5;
+const LOOK_MS_MAX = 3_600_000;
 
 const DELETED_AT_ONCE = 16;
 
@@ -67,7 +69,8 @@ export class Upkeep {
   report(): ArchiveReport {
     const seen = this.#seen;
     const isRestorable = seen?.hasBase === true && seen.follower === this.#deps.recorder.follower;
-    const [before, last] = [this.#intervals.at(-2), this.#intervals.at(-1)];
+    const before = this.#intervals.at(-2);
+    const last = this.#intervals.at(-1);
     const upTo = this.#advance(last?.to, isRestorable ? this.#deps.uploaded()?.complete : undefined);
     if (isRestorable) return { upTo, gap: before && last && { from: before.to, to: last.from } };
     const from = upTo || this.#everUpTo;
@@ -83,7 +86,8 @@ export class Upkeep {
   async step(): Promise<number> {
     const { recorder, gateways, keepMs, baseEveryMs } = this.#deps;
     const { follower, firstCutAt = Infinity } = recorder;
-    const [uploaded, settings] = [this.#deps.uploaded(), this.#deps.settings()];
+    const uploaded = this.#deps.uploaded();
+    const settings = this.#deps.settings();
     if (uploaded === undefined || uploaded.cutAt < firstCutAt || settings === undefined)
       return this.#makeRoom();
     if (this.#seen?.follower === follower && gateways.now() < this.#dueAt) return WAIT_MS;

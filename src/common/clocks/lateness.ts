@@ -49,7 +49,8 @@ export function noteSlack(lateness: Lateness, slackMs: number, now: Instant): vo
 
 /** How much longer than a window this slave may be silent. Without a slave: how much longer any answer may take. */
 export function slackOf(lateness: Lateness, now: Instant, slave?: SlaveId): number {
-  let [worst, second] = [0, 0];
+  let worst = 0;
+  let second = 0;
   for (const [party, spells] of lateness) {
     // If this server itself is late again and again, everything that it hears from slaves is late, too.
     for (const spell of party === slave || party === OURSELVES ? spells : spells.slice(0, 1)) {

@@ -41,7 +41,8 @@ function distance(a: string, b: string): number {
       const swap = isSwapped ? (before[j - 2] ?? Infinity) + 1 : Infinity;
       next.push(Math.min(change, swap, (row[j] ?? 0) + 1, (next[j - 1] ?? 0) + 1));
     }
-    [before, row] = [row, next];
+    before = row;
+    row = next;
   }
   return row[b.length] ?? 0;
 }

@@ -26,7 +26,8 @@ function passwords(living: readonly ProcessReport[]): readonly Finding[] {
         .filter(({ usage }) => usage?.guards?.isProtected === isProtected)
         .map(nameOf),
     );
-  const [open, protectedOnly] = [namesOf(false), namesOf(true)];
+  const open = namesOf(false);
+  const protectedOnly = namesOf(true);
   if (open !== '') {
     const text = `no password is set and protected mode is off: whoever reaches ${open} can read and change all data`;
     const advice = `${SET_PASSWORD}, or listen only on 127.0.0.1`;

@@ -53,7 +53,8 @@ function leadsSession(): boolean {
 }
 
 /** The policies of sched(7). */
-const [USUAL, BATCH] = [0, 3];
+const USUAL = 0;
+const BATCH = 3;
 
 let isPatient = false;
 

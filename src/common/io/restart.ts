@@ -15,7 +15,8 @@ const VARIABLE = 'PIAZZA_RESTARTS';
 const RESTARTS_MAX = 3;
 const PERIOD_MS = 600_000;
 
-const [F_SETFD, FD_CLOEXEC] = [2, 1];
+const F_SETFD = 2;
+const FD_CLOEXEC = 1;
 
 /** What the first start was given, and has used up. */
 export interface Inheritance {

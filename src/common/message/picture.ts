@@ -129,7 +129,8 @@ export interface Row {
 const NOBODY = '-';
 
 export function rowText({ phase, members, wanted, learner }: Row): string {
-  const [held, due] = [namesText(members), namesText(wanted)];
+  const held = namesText(members);
+  const due = namesText(wanted);
   const isMore = learner !== undefined || held !== due;
   return [
     PHASES.indexOf(phase),

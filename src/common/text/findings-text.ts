@@ -53,7 +53,8 @@ export function briefLines({ headline, findings }: Diagnosis, paint: Paint): rea
 export function findingsText({ headline, findings }: Diagnosis, paint: Paint): string {
   const paragraphs = findings.map((finding) => `${causeLine(finding, paint)}\n${adviceLine(finding)}\n\n`);
   const countOf = (level: Level): number => findings.filter((one) => one.level === level).length;
-  const [errors, warnings] = [countOf('error'), countOf('warning')];
+  const errors = countOf('error');
+  const warnings = countOf('warning');
   const sum =
     errors + warnings === 0
       ? paint('no problems found', 'green')

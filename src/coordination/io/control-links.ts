@@ -104,7 +104,8 @@ export class ControlLinks {
   }
 
   get counters(): LinkCounters {
-    const [malformed, turnedAway] = [this.#malformed, this.#turnedAway];
+    const malformed = this.#malformed;
+    const turnedAway = this.#turnedAway;
     return { open: this.#known.size, unregistered: this.#unregistered, malformed, turnedAway };
   }
 

@@ -57,7 +57,8 @@ export function wantedVoters({ own, votes: all, now, most, awaited = [] }: Votes
   const votes = all.filter(({ isLeaving }) => !isLeaving);
   const here = votes.filter(({ isAway }) => isAway !== true);
   // Where an absent server runs may be a guess. That must cost no server its vote.
-  const [areSlavesApart, areServersApart] = [isSpread(votes), isSpread(here)];
+  const areSlavesApart = isSpread(votes);
+  const areServersApart = isSpread(here);
   const needsMachine = ({ isServer, isAway }: Vote): boolean =>
     isServer ? areServersApart && isAway !== true : areSlavesApart;
   // Nor does an absent one make a third zone, unless its zone is known.

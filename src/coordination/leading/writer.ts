@@ -101,7 +101,8 @@ export class Writer {
   commit(changes: readonly Change[], then: () => void, lists = this.#lists, isWhole = false): void {
     this.#number += 1;
     const { term, leader } = this.#reign;
-    const [after, at] = [this.#at, { term, number: this.#number }];
+    const after = this.#at;
+    const at = { term, number: this.#number };
     const part: JournalPart = { kind: 'journal', term, leader, after, at, lists, isWhole, changes };
     this.#at = at;
     this.#lists = lists;

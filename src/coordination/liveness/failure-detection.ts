@@ -171,7 +171,10 @@ function noteCause(state: State, record: SlaveRecord): void {
   const signs = signsOf(state.sicknesses, record);
   if (signs.isHung) declareSick(state, record.id, 'disk-hung');
   else if (isHeardByTcpOnly(state, record.id)) declareSick(state, record.id, 'udp');
-  else [signs.missedAt, signs.isMissing] = [state.now, true];
+  else {
+    signs.missedAt = state.now;
+    signs.isMissing = true;
+  }
 }
 
 /**

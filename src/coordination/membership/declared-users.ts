@@ -120,7 +120,8 @@ function isChanged({ servers }: Declarers, { store, digest }: Declaration): bool
 function closed(inForce: Users, declarers: Declarers): Users {
   if (!isOpen(inForce)) return inForce;
   const wanted = byConfigurations(inForce, declarers);
-  const [user, other] = [inForce.get(DEFAULT_USER), wanted.get(DEFAULT_USER)];
+  const user = inForce.get(DEFAULT_USER);
+  const other = wanted.get(DEFAULT_USER);
   if (user === undefined || other === undefined || isOpen(wanted)) return inForce;
   const login = { isOn: other.isOn, isOpen: other.isOpen, passwords: other.passwords };
   return new Map(inForce).set(DEFAULT_USER, userWith(DEFAULT_USER, { ...user, ...login }));

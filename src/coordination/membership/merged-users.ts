@@ -65,7 +65,9 @@ interface Edit {
 /** The users in force, less what the changed configurations lack. They gain and lose the passwords that the merged ones do. */
 export function restricted(inForce: Users, { before, after, changed }: Edit): Users {
   return shared([inForce, ...changed], (name) => {
-    const [old, was, is] = [inForce.get(name), loginBy(before, name), loginBy(after, name)];
+    const old = inForce.get(name);
+    const was = loginBy(before, name);
+    const is = loginBy(after, name);
     if (old === undefined || old.isOpen) return is;
     if (is.isOpen || (was.isOpen === is.isOpen && was.passwords.join() === is.passwords.join())) return old;
     const kept = old.passwords.filter((hash) => is.passwords.includes(hash) || !was.passwords.includes(hash));

@@ -40,7 +40,8 @@ export function orderTransfer(state: State): Refusal {
 
 /** The target, with the owner that was ordered. */
 export function withTransfer(state: State, target: Placement): Placement {
-  const [to, wanted = []] = [successorOf(state), target[ONLY]];
+  const to = successorOf(state);
+  const wanted = target[ONLY] ?? [];
   if (to !== undefined && wanted.includes(to)) return [[to, ...wanted.filter((slave) => slave !== to)]];
   if (state.transfer !== undefined) state.transfer.isOver = true;
   return target;

@@ -139,7 +139,8 @@ export function statusOf(state: State): Status {
 
 /** How many partitions are closed to clients, and for how long the first of them has been. */
 export function waitingOf(state: State): Waiting {
-  let [readOnly, longestMs] = [0, 0];
+  let readOnly = 0;
+  let longestMs = 0;
   for (const [partition, closing] of state.closed) {
     if (isRead(state, partition, closing)) readOnly += 1;
     longestMs = Math.max(longestMs, state.now - closing.since);
@@ -184,7 +185,8 @@ function heldOf({ slaves, configurations }: View): ReadonlyMap<SlaveId, Held> {
 
 /** Undefined unless the reports fit the view. Otherwise a partition would be left out, or counted at two owners. */
 function keysOf({ view, sessions }: State, held: ReadonlyMap<SlaveId, Held>): number | undefined {
-  let [keys, partitions] = [0, 0];
+  let keys = 0;
+  let partitions = 0;
   for (const [id, { own }] of held) {
     const report = sessions.get(id)?.report;
     if (report?.ownPartitions !== own) continue;

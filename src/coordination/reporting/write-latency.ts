@@ -12,9 +12,11 @@ export class WriteLatency {
   /** Undefined if no write was measured. A slave that is new, or has started again, counts from the next look on. */
   meanMs(sessions: ReadonlyMap<SlaveId, Reporting>): number | undefined {
     const now = new Map<SlaveId, WriteTimes>();
-    let [writes, micros] = [0, 0];
+    let writes = 0;
+    let micros = 0;
     for (const [id, { report }] of sessions) {
-      const [before, times] = [this.#before.get(id), report?.writeTimes];
+      const before = this.#before.get(id);
+      const times = report?.writeTimes;
       if (times === undefined) continue;
       now.set(id, times);
       if (before === undefined || times.writes < before.writes || times.committedUs < before.committedUs)

@@ -127,7 +127,10 @@ export function noteBeat(signs: Signs, beat: Heartbeat, heartbeatMs: number, now
   const isStill = stillMs > STILL_BEATS * heartbeatMs;
   const ms = Math.max(beat.loopLagMs, isStill ? stillMs : 0, beat.isBusy === true ? LAG_HALF_LIFE_MS : 0);
   noteLag(signs, ms, now);
-  if (beat.sequence > (signs.sequence ?? Infinity) + 1) [signs.gapBeforeAt, signs.gapAt] = [signs.gapAt, now];
+  if (beat.sequence > (signs.sequence ?? Infinity) + 1) {
+    signs.gapBeforeAt = signs.gapAt;
+    signs.gapAt = now;
+  }
   signs.sequence = beat.sequence;
   signs.beatAt = now;
   signs.isHung = beat.commitHung;

@@ -38,8 +38,10 @@ const hash: Kind = {
   }),
   change(key, chosen, cells) {
     const [field = '', value = ''] = cells;
-    const [name, { expiresAt }] = [nameOf(chosen.row), chosen.row];
-    const [adding, removal] = [this.add(key, cells, undefined), this.remove(key, chosen)];
+    const name = nameOf(chosen.row);
+    const { expiresAt } = chosen.row;
+    const adding = this.add(key, cells, undefined);
+    const removal = this.remove(key, chosen);
     const isTimed = expiresAt !== undefined && expiresAt !== NO_EXPIRY;
     // HSET would make the field live for ever.
     const expiry = field === name ? ['KEEPTTL'] : ['PXAT', `${expiresAt}`];

@@ -45,7 +45,8 @@ export const valuesOf = (drafts: readonly Draft[]): readonly string[] =>
 const DEPTH_MAX = 32;
 
 function depthOf(json: string): number {
-  let [depth, most] = [0, 0];
+  let depth = 0;
+  let most = 0;
   for (const sign of json.replace(STRINGS_AND_BLANKS, '')) {
     if (sign === '[' || sign === '{') most = Math.max(most, (depth += 1));
     else if (sign === ']' || sign === '}') depth -= 1;

@@ -63,7 +63,8 @@ function paintCell(
   const { slave, from, to, own } = sector;
   const { theme, layout } = drawing;
   const { outer, thick, copy, gap } = bands;
-  const [tint, shade] = [tintOf(drawing, slave.id), shadeOf(drawing, slave.id)];
+  const tint = tintOf(drawing, slave.id);
+  const shade = shadeOf(drawing, slave.id);
   const part = (radius: number, height: number, count: number, colour: string): void => {
     if (count === 0) return;
     const width = Math.max(SEEN_PX / outer, ((to - from) * count) / Math.max(1, own));

@@ -45,7 +45,8 @@ function pathOf(
     const sector = layout.sectors.find(({ slave }) => slave.id === id);
     return sector && (sector.from + sector.to) / 2;
   };
-  const [start, end] = [angleOf(from), angleOf(to)];
+  const start = angleOf(from);
+  const end = angleOf(to);
   if (start === undefined || end === undefined) return [];
   // The shorter way round.
   const way = ((end - start + 1.5 * TURN) % TURN) - TURN / 2;

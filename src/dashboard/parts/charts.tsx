@@ -98,7 +98,8 @@ export function Chart({ samples, from, to, label, least, series, children }: Cha
   const pathOf = ({ valueOf }: Series, draw: (step: Step) => string): string =>
     samples
       .map((sample, index) => {
-        const [value, before] = [valueOf(sample), samples[index - 1]];
+        const value = valueOf(sample);
+        const before = samples[index - 1];
         if (value === undefined) return '';
         return draw({
           from: x(sample.at),

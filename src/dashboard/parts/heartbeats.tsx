@@ -7,9 +7,12 @@
 import type { Film } from '../film.ts';
 
 export const WINDOWS = 34;
-const [STEP, WIDTH, HEIGHT] = [4, 2.4, 16];
+const STEP = 4;
+const WIDTH = 2.4;
+const HEIGHT = 16;
 /** One heartbeat is at least so high, and none is a thin line. */
-const [LEAST, NONE] = [3, 1.5];
+const LEAST = 3;
+const NONE = 1.5;
 
 export interface HeartbeatsProps {
   readonly slave: string;
@@ -20,7 +23,9 @@ export interface HeartbeatsProps {
 
 export function Heartbeats({ slave, windows, usual }: HeartbeatsProps) {
   const free = WINDOWS - windows.length;
-  const [heard, missed, none]: [string[], string[], string[]] = [[], [], []];
+  const heard: string[] = [];
+  const missed: string[] = [];
+  const none: string[] = [];
   windows.forEach((window, index) => {
     const count = window.heard.get(slave);
     const bars = count === undefined ? none : count === 0 ? missed : heard;

@@ -112,7 +112,8 @@ interface NameProps {
 
 function Name({ sector: { slave, from, to, own }, isSmall, isChosen, onChoose, onOpen }: NameProps) {
   const angle = (from + to) / 2 - TURN / 4;
-  const [x, y] = [Math.cos(angle), Math.sin(angle)];
+  const x = Math.cos(angle);
+  const y = Math.sin(angle);
   const side = x > 0.3 ? 'right' : x < -0.3 ? 'left' : y > 0 ? 'below' : 'above';
   const pick = (): void => onChoose(slave.id);
   const drop = (): void => onChoose(undefined);

@@ -28,7 +28,8 @@ export function Statistics({ live }: { readonly live: Live }) {
       (server.slave !== undefined) === isSlave ? [answer] : [],
     );
   // Behind a separate gateway, a slave counts its commands again.
-  const [gateways, slaves] = [infosOf(false), infosOf(true)];
+  const gateways = infosOf(false);
+  const slaves = infosOf(true);
   return (
     <ReportPage title="Statistics" found="commands and errors" answers={answers}>
       <Trends live={live} />

@@ -10,7 +10,9 @@ import { publicCodeOf } from '../../common/text/error-codes.ts';
 
 export type Answer = Pick<Forward, 'request' | 'raw' | 'reply'> & Partial<Pick<Forward, 'lane'>>;
 
-const [BULK, LIST, NULL] = [0x24, 0x2a, 0x5f];
+const BULK = 0x24;
+const LIST = 0x2a;
+const NULL = 0x5f;
 const NULL_BYTES = '$-1\r\n'.length;
 
 export class PendingReplies {

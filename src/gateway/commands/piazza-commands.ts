@@ -125,7 +125,8 @@ export class PiazzaCommands {
   ): void {
     if (place instanceof Failure) return connection.reply(place);
     if (connection.isForReads) return connection.reply(readOnlyReplica);
-    const [request, { partition }] = [this.#router.nextRequest(), place];
+    const request = this.#router.nextRequest();
+    const { partition } = place;
     this.#router.forward(connection, {
       kind: 'single',
       request,
@@ -137,7 +138,9 @@ export class PiazzaCommands {
 
   /** `FUNCTION id LOAD …` and the like, which clients may not send during a move. */
   #changeLibraries(connection: Connection, [name = EMPTY, word, ...rest]: readonly Buffer[]): void {
-    const [id, args, { move }] = [textOf(word), [name, ...rest], this.#options.accounts];
+    const id = textOf(word);
+    const args = [name, ...rest];
+    const { move } = this.#options.accounts;
     const checked = checkCommand(args);
     if (checked instanceof Failure) return connection.reply(checked);
     if (!isLibrariesChange(checked.spec, args)) return connection.reply(syntaxError);

@@ -47,7 +47,9 @@ export const numbered = (ticket: Ticket): Ticket => ({
 });
 
 const NULL3 = Buffer.from('_\r\n');
-const [BULK, ARRAY, LF] = [0x24, 0x2a, 0x0a];
+const BULK = 0x24;
+const ARRAY = 0x2a;
+const LF = 0x0a;
 
 /** For a list in RESP2 that may have nulls in it: they look different in RESP3. */
 export const withNulls = (ticket: Ticket): Ticket => ({

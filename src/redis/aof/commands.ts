@@ -17,7 +17,11 @@ export interface LoggedCommand {
   readonly offset: number;
 }
 
-const [HASH, STAR, DOLLAR, CR, LF] = [0x23, 0x2a, 0x24, 0x0d, 0x0a];
+const HASH = 0x23;
+const STAR = 0x2a;
+const DOLLAR = 0x24;
+const CR = 0x0d;
+const LF = 0x0a;
 
 /** Of an annotation, as in Redis. */
 const LINE_BYTES_MAX = 1_024;
@@ -43,7 +47,8 @@ export class CommandSplitter {
 
   /** `offset`: where the commands begin. */
   constructor(offset: number) {
-    [this.#base, this.#start] = [offset, offset];
+    this.#base = offset;
+    this.#start = offset;
   }
 
   /** The offset behind the last whole command or annotation. */
@@ -57,11 +62,15 @@ export class CommandSplitter {
     this.#lacking -= chunk.length;
     if (this.#lacking > 0) return;
     this.#bytes = Buffer.concat([this.#bytes.subarray(this.#at), ...this.#held]);
-    [this.#base, this.#at, this.#held, this.#lacking] = [this.#base + this.#at, 0, [], 0];
+    this.#base = this.#base + this.#at;
+    this.#at = 0;
+    this.#held = [];
+    this.#lacking = 0;
     while (this.#missing === 0 ? this.#head() : this.#argument()) {
       if (this.#missing > 0) continue;
       const command = { args: this.#args, offset: this.#start };
-      [this.#args, this.#start] = [[], this.#base + this.#at];
+      this.#args = [];
+      this.#start = this.#base + this.#at;
       if (command.args.length > 0) yield command;
     }
   }

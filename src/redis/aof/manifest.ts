@@ -21,7 +21,8 @@ interface Line {
  */
 export function partsIn(text: string): readonly string[] {
   if (text === '') throw new DumpError('is empty');
-  const [bases, increments]: [Line[], Line[]] = [[], []];
+  const bases: Line[] = [];
+  const increments: Line[] = [];
   for (const [index, whole] of text.split(/(?<=\n)/).entries()) {
     if (whole.startsWith('#')) continue;
     const line = lineIn(whole);

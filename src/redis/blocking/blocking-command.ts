@@ -136,7 +136,8 @@ class BlockingCommand implements BlockedRequest {
         this.#tell = () => this.#ticket.answer(resolved);
         return hear(findingOf(resolved));
       }
-      [this.#args, this.#resolve] = [resolved, undefined];
+      this.#args = resolved;
+      this.#resolve = undefined;
       this.#attempt(hear, ready);
     });
   }

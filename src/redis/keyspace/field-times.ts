@@ -32,7 +32,8 @@ export function lifetimeOf(entry: Entry | undefined): Lifetime {
 }
 
 function lifetimeOfRecord(record: Buffer): Lifetime {
-  let [first, last] = [Infinity, 0];
+  let first = Infinity;
+  let last = 0;
   forEachTime(record, (at) => {
     const time = record.readDoubleBE(at) || Infinity;
     first = Math.min(first, time);

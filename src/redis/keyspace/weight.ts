@@ -21,7 +21,10 @@ const LISTPACK_BYTES = 16;
 const PAGE_BYTES = 8;
 
 /** The first byte of a record (`types/descriptor.ts`). */
-const [HASH, SET, ZSET, STREAM] = [1, 3, 4, 5];
+const HASH = 1;
+const SET = 3;
+const ZSET = 4;
+const STREAM = 5;
 
 /** What an element takes in a hash table or a skip list, beyond its bytes in a listpack. */
 const TABLE_BYTES: Readonly<Record<number, number>> = { [HASH]: 18, [SET]: 15, [ZSET]: 64 };
@@ -110,7 +113,8 @@ function entryWeight(bytes: Buffer, from: number, to: number, hasNames: boolean)
   return weight;
 }
 
-const [ZERO, NINE] = [0x30, 0x39];
+const ZERO = 0x30;
+const NINE = 0x39;
 
 /** What a whole number with so many digits usually takes in a listpack. */
 const NUMBER_BYTES = [2, 2, 2, 3, 3, 4, 5, 5, 6, 6, 6, 10, 10, 10, 10, 10, 10, 10, 10, 10];

@@ -25,8 +25,12 @@ export const grownSizeOf = (count: number): number => (count === 0 ? 0 : 1 << bi
 
 /** The size for which a constructor with so many entries asks: Lua keeps four bits of it, and rounds up. */
 export function announcedSizeOf(count: number): number {
-  let [rest, shift] = [count, 0];
-  while (rest >= 16) [rest, shift] = [(rest + 1) >> 1, shift + 1];
+  let rest = count;
+  let shift = 0;
+  while (rest >= 16) {
+    rest = (rest + 1) >> 1;
+    shift = shift + 1;
+  }
   return rest << shift;
 }
 
@@ -38,10 +42,12 @@ export const isIndex = (key: unknown, max: number): key is Index =>
 
 /** The length of a table with gaps. `has`: whether there is a value at this key. */
 export function borderOf(arraySize: number, has: (key: number) => boolean): number {
-  let [there, gone] = [0, arraySize];
+  let there = 0;
+  let gone = arraySize;
   if (arraySize === 0 || has(arraySize)) {
     for ([there, gone] = [arraySize, arraySize + 1]; has(gone);) {
-      [there, gone] = [gone, gone * 2];
+      there = gone;
+      gone = gone * 2;
       if (gone >= 2 ** 31) return firstBorderOf(has);
     }
   }
@@ -204,10 +210,15 @@ export class Layout {
 }
 
 function arrayPartOf(counts: readonly number[]): { readonly size: number; readonly used: number } {
-  let [size, used, below] = [0, 0, 0];
+  let size = 0;
+  let used = 0;
+  let below = 0;
   for (const [bits, count] of counts.entries()) {
     below += count;
-    if (count > 0 && below > (1 << bits) >> 1) [size, used] = [1 << bits, below];
+    if (count > 0 && below > (1 << bits) >> 1) {
+      size = 1 << bits;
+      used = below;
+    }
   }
   return { size, used };
 }

@@ -144,7 +144,8 @@ export interface Pair {
 
 /** For operands that are not both numbers. */
 export function arithmetic(run: Run, operator: Arithmetic, { left, right, whats }: Pair): Value {
-  const [a, b] = [numberOf(left), numberOf(right)];
+  const a = numberOf(left);
+  const b = numberOf(right);
   if (a !== undefined && b !== undefined) return computing[operator](a, b);
   const handler = metaOf(left, EVENTS[operator]) ?? metaOf(right, EVENTS[operator]);
   if (handler !== undefined) return first(invoke(run, handler, left, right));
@@ -161,7 +162,8 @@ export function negated(run: Run, value: Value, what?: string): Value {
 }
 
 export function concat(run: Run, { left, right, whats }: Pair): Value {
-  const [a, b] = [textOf(left), textOf(right)];
+  const a = textOf(left);
+  const b = textOf(right);
   if (a !== undefined && b !== undefined) {
     // V8 joins strings without copying the longer one at first. It does so as soon as somebody looks into the result.
     run.budget.joinString(Math.min(a.length, b.length), a.length + b.length);
@@ -212,7 +214,8 @@ function ordered(run: Run, event: string, left: Value, right: Value): boolean | 
 }
 
 function refuseOrder(run: Run, left: Value, right: Value): never {
-  const [a, b] = [typeOf(left), typeOf(right)];
+  const a = typeOf(left);
+  const b = typeOf(right);
   return fail(run, a === b ? `attempt to compare two ${a} values` : `attempt to compare ${a} with ${b}`);
 }
 

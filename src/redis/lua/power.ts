@@ -25,7 +25,8 @@ const LOG_MAX = 750;
 const FACTORS_MAX = 64;
 
 /** So many factors in this range are far from the ends of the numbers. */
-const [FACTOR_MIN, FACTOR_MAX] = [1 / 4_096, 4_096];
+const FACTOR_MIN = 1 / 4_096;
+const FACTOR_MAX = 4_096;
 
 const EXPONENT_MIN = -1_022;
 

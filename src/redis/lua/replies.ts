@@ -123,15 +123,19 @@ function integerOf(value: number): Reply {
 }
 
 function replyOfTable(run: Run, table: Table, depth: number): Reply {
-  const [error, status, double] = [table.get('err'), table.get('ok'), table.get('double')];
+  const error = table.get('err');
+  const status = table.get('ok');
+  const double = table.get('double');
   if (typeof error === 'string') return failureOf(error);
   if (typeof status === 'string') return new Simple(line(status));
   if (typeof double === 'number') return new Double(double);
-  const [map, set] = [table.get('map'), table.get('set')];
+  const map = table.get('map');
+  const set = table.get('set');
   if (map instanceof Table) return replyOfMap(run, map, depth);
   if (set instanceof Table)
     return new Members([...set.entries(run)].map(([member]) => replyOf(run, member, depth)));
-  const [large, verbatim] = [table.get('big_number'), table.get('verbatim_string')];
+  const large = table.get('big_number');
+  const verbatim = table.get('verbatim_string');
   if (typeof large === 'string') return Buffer.from(large, 'latin1');
   const text = verbatim instanceof Table ? verbatim.get('string') : undefined;
   return typeof text === 'string' ? Buffer.from(text, 'latin1') : replyOfList(run, table, depth);

@@ -281,7 +281,8 @@ export class Table {
   }
 
   #compact(): void {
-    const [names, fields] = [this.#names, this.#fields];
+    const names = this.#names;
+    const fields = this.#fields;
     this.#names = [];
     this.#fields = [];
     this.#places = undefined;

@@ -73,7 +73,10 @@ export class Holdings<One extends Holder> {
     let weightMax = -1;
     for (const holder of this.#holders) {
       const weight = weightOf(holder, holder.inputBytes);
-      if (weight > weightMax) [heaviest, weightMax] = [holder, weight];
+      if (weight > weightMax) {
+        heaviest = holder;
+        weightMax = weight;
+      }
     }
     if (heaviest !== undefined)
       this.#cut(

@@ -133,7 +133,8 @@ export class Machines {
 
   /** Machines may have come or gone. */
   review(): void {
-    const [present, candidates] = [this.#mesh.peers, this.#candidates];
+    const present = this.#mesh.peers;
+    const candidates = this.#candidates;
     for (const name of this.#known) if (!present.includes(name)) this.#forget(name);
     for (const name of this.#late) if (!candidates.includes(name)) this.#late.delete(name);
     for (const [number, { awaited }] of this.#open) {

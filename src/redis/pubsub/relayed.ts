@@ -48,7 +48,8 @@ export function changesFrom(words: readonly Reply[]): readonly KeyChange[] | und
   if (!Buffer.isBuffer(first) || !first.equals(CHANGES) || rest.length % 2 !== 0) return undefined;
   const changes: KeyChange[] = [];
   for (let index = 0; index < rest.length; index += 2) {
-    const [name, events] = [rest[index], rest[index + 1]];
+    const name = rest[index];
+    const events = rest[index + 1];
     if (!Buffer.isBuffer(name) || !Buffer.isBuffer(events)) return undefined;
     changes.push(changeFrom(key(name), events.toString('latin1')));
   }

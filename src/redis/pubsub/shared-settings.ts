@@ -30,14 +30,16 @@ export class SharedSettings {
     const blank = text.indexOf(' ');
     const [name, value] =
       item.kind === 'events' ? [EVENTS, text] : [text.slice(0, blank), text.slice(blank + 1)];
-    const [version, known] = [numberIn(item.name) ?? 0, this.#versions.get(name) ?? 0];
+    const version = numberIn(item.name) ?? 0;
+    const known = this.#versions.get(name) ?? 0;
     const isNewer = version > known || (version === known && value > this.#settings.shownOf(name));
     if (isNewer && this.#settings.learn(name, value)) this.#versions.set(name, version);
   }
 
   /** The events have a kind of their own, which earlier versions know. */
   #itemOf(name: string): Item {
-    const [version, value] = [`${this.#versions.get(name) ?? 0}`, this.#settings.shownOf(name)];
+    const version = `${this.#versions.get(name) ?? 0}`;
+    const value = this.#settings.shownOf(name);
     return name === EVENTS
       ? itemOf('events', version, value)
       : itemOf('setting', version, `${name} ${value}`);

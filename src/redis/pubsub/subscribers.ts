@@ -129,7 +129,8 @@ export class Subscribers implements SubscriberSet {
 
   /** Runs and answers a command of the kind `pubsub`. */
   take(client: Spectator, spec: CommandSpec, args: readonly Buffer[]): void {
-    const [joining, leaving] = [JOINING[spec.name], LEAVING[spec.name]];
+    const joining = JOINING[spec.name];
+    const leaving = LEAVING[spec.name];
     if (joining !== undefined) this.#join(client, joining, args);
     else if (leaving !== undefined) this.#leave(client, leaving, args);
     else if (isPublish(spec)) this.publishers.publish(client, messageIn(spec, args));
@@ -226,7 +227,8 @@ export class Subscribers implements SubscriberSet {
     const [wanted, literalMin] = set === undefined ? [UNSET.wanted, UNSET.beginning.length] : [set, 0];
     for (const { key, events } of changes) {
       const name = keyBytes(key);
-      const [toKeyspace, toKeyevent] = [keyspaceOf(databaseOf(key)), keyeventOf(databaseOf(key))];
+      const toKeyspace = keyspaceOf(databaseOf(key));
+      const toKeyevent = keyeventOf(databaseOf(key));
       for (const event of events.filter((each) => isWanted(wanted, each)).map((word) => Buffer.from(word))) {
         if (wanted.includes('K'))
           this.deliver(

@@ -26,7 +26,9 @@ export class Arrivals {
   push(chunk: Buffer): void {
     this.#sum();
     this.#before += this.#chunk.length;
-    [this.#chunk, this.#taken, this.#summed] = [chunk, 0, 0];
+    this.#chunk = chunk;
+    this.#taken = 0;
+    this.#summed = 0;
   }
 
   /** The number of bytes that were taken. */

@@ -13,17 +13,23 @@ const high = new Uint32Array(256 * TABLES);
 const low = new Uint32Array(256 * TABLES);
 
 for (let byte = 0; byte < 256; byte += 1) {
-  let [h, l] = [0, byte];
+  let h = 0;
+  let l = byte;
   for (let bit = 0; bit < 8; bit += 1) {
     const isOdd = (l & 1) === 1;
     l = (l >>> 1) | ((h & 1) << 31);
     h >>>= 1;
-    if (isOdd) [h, l] = [h ^ POLYNOMIAL.high, l ^ POLYNOMIAL.low];
+    if (isOdd) {
+      h = h ^ POLYNOMIAL.high;
+      l = l ^ POLYNOMIAL.low;
+    }
   }
-  [high[byte], low[byte]] = [h, l];
+  high[byte] = h;
+  low[byte] = l;
 }
 for (let entry = 256; entry < 256 * TABLES; entry += 1) {
-  const [h, l] = [at(high, entry - 256), at(low, entry - 256)];
+  const h = at(high, entry - 256);
+  const l = at(low, entry - 256);
   high[entry] = at(high, l & 0xff) ^ (h >>> 8);
   low[entry] = at(low, l & 0xff) ^ ((l >>> 8) | (h << 24));
 }
@@ -47,7 +53,8 @@ export class Crc64 {
   }
 
   update(bytes: Buffer): this {
-    let [h, l] = [this.#high, this.#low];
+    let h = this.#high;
+    let l = this.#low;
     const { length } = bytes;
     const whole = length - (length % TABLES);
     let place = 0;
@@ -55,13 +62,14 @@ export class Crc64 {
       noteProgress();
       const a = l ^ bytes.readUInt32LE(place);
       const b = h ^ bytes.readUInt32LE(place + 4);
-      const [p, q, r, s] = [
-        1792 + (a & 0xff),
-        1536 + ((a >>> 8) & 0xff),
-        1280 + ((a >>> 16) & 0xff),
-        1024 + (a >>> 24),
-      ];
-      const [t, u, v, w] = [768 + (b & 0xff), 512 + ((b >>> 8) & 0xff), 256 + ((b >>> 16) & 0xff), b >>> 24];
+      const p = 1792 + (a & 0xff);
+      const q = 1536 + ((a >>> 8) & 0xff);
+      const r = 1280 + ((a >>> 16) & 0xff);
+      const s = 1024 + (a >>> 24);
+      const t = 768 + (b & 0xff);
+      const u = 512 + ((b >>> 8) & 0xff);
+      const v = 256 + ((b >>> 16) & 0xff);
+      const w = b >>> 24;
       h =
         at(high, p) ^
         at(high, q) ^
@@ -78,13 +86,15 @@ export class Crc64 {
       const entry = (l ^ (bytes[place] as number)) & 0xff;
       [h, l] = [at(high, entry) ^ (h >>> 8), at(low, entry) ^ ((l >>> 8) | (h << 24))];
     }
-    [this.#high, this.#low] = [h, l];
+    this.#high = h;
+    this.#low = l;
     return this;
   }
 
   copy(): Crc64 {
     const copy = new Crc64();
-    [copy.#high, copy.#low] = [this.#high, this.#low];
+    copy.#high = this.#high;
+    copy.#low = this.#low;
     return copy;
   }
 

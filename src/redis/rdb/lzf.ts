@@ -16,7 +16,8 @@ const PLAIN_MAX = 0x1f;
 const LONG = 7;
 
 /** What the long step repeats. */
-const [RUN_MIN, RUN_MAX] = [9, 264];
+const RUN_MIN = 9;
+const RUN_MAX = 264;
 
 /** For so few bytes, a loop is faster than a call. */
 const LOOP_BYTES_MAX = 32;

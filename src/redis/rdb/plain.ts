@@ -46,8 +46,11 @@ export interface ValueHead {
   readonly bytes: Buffer;
 }
 
-const [SHORT, MIDDLE] = [0x40, 0x4000];
-const [IN_TWO_BYTES, IN_FIVE_BYTES, IN_NINE_BYTES] = [0x40, 0x80, 0x81];
+const SHORT = 0x40;
+const MIDDLE = 0x4000;
+const IN_TWO_BYTES = 0x40;
+const IN_FIVE_BYTES = 0x80;
+const IN_NINE_BYTES = 0x81;
 
 const LONG_BYTES = 5;
 const lengthBytes = (length: number): number => (length < SHORT ? 1 : length < MIDDLE ? 2 : LONG_BYTES);
@@ -127,7 +130,8 @@ export interface Put {
 
 function putTexts(bytes: Buffer, from: number, record: Buffer): Put {
   const place = { at: HEAD_BYTES };
-  let [at, count] = [from, 0];
+  let at = from;
+  let count = 0;
   while (place.at < record.length) {
     // Short texts are the same in a record, so they are copied together.
     const first = place.at;

@@ -234,7 +234,8 @@ export class DumpReader {
     const value = yield* readValue(number, this.#bytes, this.#valueLimits);
     const record = value && this.#recordOf(value);
     const isRest = this.#hasParts;
-    [this.#expiresAtMs, this.#hasParts] = [undefined, false];
+    this.#expiresAtMs = undefined;
+    this.#hasParts = false;
     return record === undefined || !isRest ? record : { ...record, isRest };
   }
 

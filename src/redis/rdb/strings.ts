@@ -69,7 +69,8 @@ export function shortStrings(
   most: number,
 ): { readonly run: Buffer; readonly count: number } {
   const { rest } = bytes;
-  let [end, count] = [0, 0];
+  let end = 0;
+  let count = 0;
   while (count < most) {
     const length = rest[end] ?? BITS_64;
     if (length >= SHORT || end + length >= rest.length) break;

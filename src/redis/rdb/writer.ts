@@ -94,15 +94,18 @@ export class DumpWriter {
   /** A writer that goes on from here, whatever this one is given later. */
   copy(): DumpWriter {
     const copy = new DumpWriter(this.#family, this.#named);
-    [copy.#sum, copy.#database] = [this.#sum.copy(), this.#database];
-    [copy.#length, copy.#needed] = [this.#length, this.#needed];
+    copy.#sum = this.#sum.copy();
+    copy.#database = this.#database;
+    copy.#length = this.#length;
+    copy.#needed = this.#needed;
     return copy;
   }
 
   /** The bytes that the caller must write over the first ones; undefined if these are right. To be called before `end`. */
   reopen(): Buffer | undefined {
     if (this.#needed <= this.#named) return undefined;
-    const [before, opening] = [openingOf(this.#named), openingOf(this.#needed)];
+    const before = openingOf(this.#named);
+    const opening = openingOf(this.#needed);
     this.#sum.replace(before, opening, this.#length - OPENING_BYTES);
     this.#named = this.#needed;
     return opening;

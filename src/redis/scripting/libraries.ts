@@ -166,7 +166,8 @@ export function librariesFrom(texts: readonly string[] = [], known = noLibraries
 }
 
 function heardOf(text: string): Library {
-  const [name, functions] = [libraryNameIn(text), functionsIn(codeOf(text))];
+  const name = libraryNameIn(text);
+  const functions = functionsIn(codeOf(text));
   return {
     name: name instanceof Failure ? text : name,
     text,

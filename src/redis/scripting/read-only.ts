@@ -9,7 +9,9 @@ export type KnownScripts = Pick<Interpreter, 'book' | 'libraries'>;
 
 /** Whether what `EVAL`, `EVALSHA` or `FCALL` calls has the flag `no-writes`. A text is not remembered for this. */
 export function hasNoWrites(args: readonly Buffer[], { book, libraries }: KnownScripts): boolean {
-  const [name, sha, text = EMPTY] = [functionIn(args), shaIn(args), args[1]];
+  const name = functionIn(args);
+  const sha = shaIn(args);
+  const text = args[1] ?? EMPTY;
   if (name !== undefined) return isFlagged(libraries.functionNamed(name));
   if (sha !== undefined) return isFlagged(book.scriptNamed(sha));
   // Flags stand in a first line that begins like this, so other texts need not be compiled.

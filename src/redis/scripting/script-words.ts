@@ -45,7 +45,8 @@ export const isReadOnly = ([name = EMPTY]: readonly Buffer[]): boolean =>
 export const shaIn = ([name = EMPTY, sha]: readonly Buffer[]): string | undefined =>
   isWord(name, 'evalsha') || isWord(name, 'evalsha_ro') ? textOf(sha).toLowerCase() : undefined;
 
-const [EVAL, EVAL_RO] = [Buffer.from('EVAL'), Buffer.from('EVAL_RO')];
+const EVAL = Buffer.from('EVAL');
+const EVAL_RO = Buffer.from('EVAL_RO');
 
 /** `EVALSHA name …` with the script's text in the place of its name. */
 export const withText = (args: readonly Buffer[], text: Buffer): readonly Buffer[] => [

@@ -56,7 +56,8 @@ function newReplicaEvents(before: Topology, after: Topology): readonly Event[] {
 }
 
 function replicaEvents(before: readonly Instance[], after: readonly Instance[]): readonly Event[] {
-  const [wereUp, areUp] = [before.filter(isUp), after.filter(isUp)];
+  const wereUp = before.filter(isUp);
+  const areUp = after.filter(isUp);
   return [
     ...without(wereUp, areUp).map((one): Event => ['+sdown', replicaWordsOf(one)]),
     ...without(areUp, wereUp).map((one): Event => {

@@ -69,7 +69,8 @@ export class Sentinel {
 
   /** Publishes what has changed, and returns the topology. Called whenever that may be another, and before every answer. */
   refresh(): Topology | undefined {
-    const [before, after] = [this.#known, this.#options.topology()];
+    const before = this.#known;
+    const after = this.#options.topology();
     this.#known = after ?? before;
     if (before === undefined || after === undefined) return after;
     if (eventsBetween(before, after, '').length === 0) return after;

@@ -91,7 +91,8 @@ export const description = (spec: Listed): Reply => [
 /** The first key, the last one and the step between them, for older clients: only keys with a fixed place. */
 function rangeOf(keys: readonly KeySearch[]): readonly number[] {
   const fixed = keys.filter(({ word, from, isCounted }) => word === undefined && from > 0 && !isCounted);
-  const [first, end] = [fixed[0], fixed.at(-1)];
+  const first = fixed[0];
+  const end = fixed.at(-1);
   if (first === undefined || end === undefined) return [0, 0, 0];
   return [first.from, end.last < 0 ? end.last : end.from + end.last, first.step];
 }

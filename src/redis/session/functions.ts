@@ -33,7 +33,8 @@ export const functions: SessionCommand = (args, _, { libraries }) => {
 
 /** `[LIBRARYNAME pattern] [WITHCODE]`, each once and in any order */
 export function listOf({ all }: Libraries, options: readonly Buffer[]): Reply {
-  let [pattern, hasCode]: [string | undefined, boolean] = [undefined, false];
+  let pattern: string | undefined = undefined;
+  let hasCode: boolean = false;
   const parser = new ArgumentParser(options);
   while (parser.hasMore) {
     if (!hasCode && parser.take('withcode')) hasCode = true;

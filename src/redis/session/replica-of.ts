@@ -19,7 +19,8 @@ const noReplication = new Failure(
 );
 
 export const replicaof: SessionCommand = (args, { isForReads }, { standalone }) => {
-  const [host, word] = [argument(args, 1), argument(args, 2)];
+  const host = argument(args, 1);
+  const word = argument(args, 2);
   if (isWord(host, 'no') && isWord(word, 'one')) return isForReads ? staysReplica : OK;
   const port = integerOf(word);
   if (port === undefined || port < 0 || port > PORT_MAX) return badPort;

@@ -11,7 +11,8 @@ export interface RestoreCommand {
 type Element = readonly (Buffer | string)[];
 
 /** Other clients wait while a slave adds so much. */
-const [ELEMENTS_MAX, BYTES_MAX] = [4_096, 1 << 20];
+const ELEMENTS_MAX = 4_096;
+const BYTES_MAX = 1 << 20;
 
 /** `name key element …`, as often as it takes. */
 export function* batchesOf(
@@ -40,7 +41,8 @@ export function* runsOf<One extends Element>(elements: readonly One[]): Generato
     const size = element.reduce((sum, { length }) => sum + length, 0);
     if (run.length > 0 && (run.length >= ELEMENTS_MAX || bytes + size > BYTES_MAX)) {
       yield run;
-      [run, bytes] = [[], 0];
+      run = [];
+      bytes = 0;
     }
     run.push(element);
     bytes += size;

@@ -18,7 +18,8 @@ const COMPARED_MAX = 8;
 /** Those that both have, and what each of the others shares with each that differs. The root selectors make the new root. */
 function sharedSelectors(a: User, b: User): readonly Selector[] {
   if (a.selectors.length + b.selectors.length === 0) return [];
-  const [ofA, ofB] = [byText(a.grants), byText(b.grants)];
+  const ofA = byText(a.grants);
+  const ofB = byText(b.grants);
   const own = (mine: typeof ofA, theirs: typeof ofA): readonly Grant[] =>
     [...mine].flatMap(([text, grant]) => (theirs.has(text) ? [] : [grant])).slice(0, COMPARED_MAX);
   const onlyOfB = own(ofB, ofA);
@@ -55,7 +56,8 @@ function sharedKeys(a: readonly KeyPattern[], b: readonly KeyPattern[]): readonl
   for (const one of a)
     for (const other of b) {
       const glob = narrower(one.glob, other.glob);
-      const [mayRead, mayWrite] = [one.mayRead && other.mayRead, one.mayWrite && other.mayWrite];
+      const mayRead = one.mayRead && other.mayRead;
+      const mayWrite = one.mayWrite && other.mayWrite;
       if (glob === undefined || !(mayRead || mayWrite)) continue;
       if (!shared.has(glob) || (mayRead && mayWrite)) shared.set(glob, { glob, mayRead, mayWrite });
     }

@@ -11,7 +11,9 @@ export function withEquivalents(directives: Directives): Directives {
     directives.filter((one) => typeof one !== 'string').findLast(({ name }) => names.includes(name));
   const isSo = (one: Directive | undefined, value: string): one is Directive =>
     one?.args.join(' ').toLowerCase() === value;
-  const [cluster, bind, socket] = [last('cluster-enabled'), last('bind'), last('unixsocket')];
+  const cluster = last('cluster-enabled');
+  const bind = last('bind');
+  const socket = last('unixsocket');
   // Without an address, there is only the socket.
   const isUnbound = isSo(bind, '') && bind.args.length === 1 && socket !== undefined && !isSo(socket, '');
   const dropped = [

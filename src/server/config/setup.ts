@@ -88,7 +88,8 @@ export function setupOf(
     logFile: redis.logfile || undefined,
   };
   const warnings = [...given.warnings, ...warningsOf(redis, config), ...tlsWarnings(ofTls)];
-  const [{ passedOver, tuned }, hasSaveLine] = [sorted, sorted.redis.has('save')];
+  const { passedOver, tuned } = sorted;
+  const hasSaveLine = sorted.redis.has('save');
   return { config, redis, workDir, isPlainOff, hasSaveLine, passedOver, tuned, warnings };
 }
 

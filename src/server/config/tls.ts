@@ -55,7 +55,8 @@ export const tlsComplaints = (given: Given): readonly Complaint[] => [
 ];
 
 function authorityComplaints(given: Given): readonly Complaint[] {
-  const [own, from] = [given.config.tlsClientCa, given.sorted.redis.get('tls-ca-cert-file')?.from];
+  const own = given.config.tlsClientCa;
+  const from = given.sorted.redis.get('tls-ca-cert-file')?.from;
   const isReplaced = own !== undefined && from !== undefined && clientCaOf(given) !== own;
   return isReplaced
     ? [complaintAbout(from, 'names another file than --tls-client-ca: remove one of the two')]

@@ -59,7 +59,8 @@ export async function startMachine(setup: Setup, { log, ending }: MachineDeps): 
 
   const files = redisFilesOf(found, home);
   const inForce = withSavePoints(setup, found.path !== undefined);
-  const [{ redis }, machines] = [inForce, Math.max(1, config.servers.length)];
+  const { redis } = inForce;
+  const machines = Math.max(1, config.servers.length);
   const saves = new Saves({ places: { ...redis, home, dir: files.dir }, redis, machines, log });
   const beside = slaveId(machine.id);
   const coordination = await CoordinationThread.start({ config: parts.coordination, beside }, ending);

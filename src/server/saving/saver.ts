@@ -282,9 +282,12 @@ export class Saver implements Saving {
     const earlyMs = (this.lastSave + 1) * 1_000 - clock.wall();
     if (job.reasons.has('bgsave') && earlyMs > 0 && earlyMs <= 1_000)
       return void clock.after(earlyMs, () => this.#startNext());
-    const [targets, since, changes] = [this.#targetsOf(job), clock.now(), this.#deps.changes()];
+    const targets = this.#targetsOf(job);
+    const since = clock.now();
+    const changes = this.#deps.changes();
     const running: Running = { targets, since, changes, cancel: () => undefined, isCancelled: false, ...job };
-    [this.#running, this.#next] = [running, undefined];
+    this.#running = running;
+    this.#next = undefined;
     running.cancel = this.#deps.write(targets, job.reasons.has('stop'), (failure) =>
       this.#onEnd(running, failure),
     );
@@ -301,7 +304,8 @@ export class Saver implements Saving {
 
   #onEnd(running: Running, failure: string | undefined): void {
     const { clock, machines } = this.#deps;
-    const [tookMs, isDone] = [clock.now() - running.since, failure === undefined && !running.isCancelled];
+    const tookMs = clock.now() - running.since;
+    const isDone = failure === undefined && !running.isCancelled;
     this.#running = undefined;
     if (running.reasons.has('schedule'))
       this.#restUntil = clock.now() + restMsAfter(tookMs, machines, isDone);

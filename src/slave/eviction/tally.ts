@@ -46,7 +46,8 @@ export class Tally {
   }
 
   #countCommitted(): void {
-    const [store, { table }] = [this.#store, this.replica];
+    const store = this.#store;
+    const { table } = this.replica;
     const { count, expiring, bytes, elsewhere } = sumsOf(table);
     const { hidden } = elsewhere;
     this.bytes = bytes;

@@ -179,7 +179,8 @@ export class Backlog {
     const kept = this.#keptOf(logged);
     if (kept === undefined || seq >= kept.end.seq) return;
     const { chunks } = kept;
-    let [found, beyond] = [-1, chunks.length];
+    let found = -1;
+    let beyond = chunks.length;
     while (beyond - found > 1) {
       const middle = Math.floor((found + beyond) / 2);
       if ((chunks.at(middle)?.after ?? Infinity) <= seq) found = middle;

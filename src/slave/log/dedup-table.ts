@@ -250,7 +250,8 @@ export class DedupTable {
   takeWhole(buffer: Buffer, at: Stamp): void {
     for (let next = 0; next < buffer.length; next = this.#takeOne(buffer, next, at)) {
       const known = this.#find(idAt(buffer, next, undefined));
-      const [start, done] = [readU48(buffer, next + ID_BYTES), readU48(buffer, next + ID_BYTES + 6)];
+      const start = readU48(buffer, next + ID_BYTES);
+      const done = readU48(buffer, next + ID_BYTES + 6);
       if (known?.start === start && known.done <= done) this.#delete(known);
     }
   }

@@ -60,7 +60,8 @@ export class PartitionLog {
    * owner has written under that epoch.
    */
   lastShared({ epoch, seq }: Position): number | undefined {
-    let [found, beyond] = [this.#base.seq, Math.min(seq, this.#end.seq) + 1];
+    let found = this.#base.seq;
+    let beyond = Math.min(seq, this.#end.seq) + 1;
     while (beyond - found > 1) {
       const middle = Math.floor((found + beyond) / 2);
       if ((this.epochAt(middle) ?? 0) <= epoch) found = middle;
@@ -84,7 +85,8 @@ export class PartitionLog {
 
   /** The first entry of an epoch, of which `last` is one. Epochs never go down along the log. */
   #firstOf(epoch: Epoch, last: number): number {
-    let [before, first] = [this.#base.seq, last];
+    let before = this.#base.seq;
+    let first = last;
     while (first - before > 1) {
       const middle = Math.floor((before + first) / 2);
       if (this.epochAt(middle) === epoch) first = middle;
@@ -129,7 +131,10 @@ export class PartitionLog {
     if (count <= 0) return;
     this.#base = this.#positionAt(this.#base.seq + count);
     // The end may be an entry, which keeps its slab.
-    if (this.#base.seq === this.#end.seq) [this.#end, this.#last] = [this.#base, undefined];
+    if (this.#base.seq === this.#end.seq) {
+      this.#end = this.#base;
+      this.#last = undefined;
+    }
     for (let dropped = 0; dropped < count; dropped += 1) {
       this.#buffers.shift();
       this.#offsets.shift();

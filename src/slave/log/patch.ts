@@ -65,7 +65,8 @@ class Runs {
 /** Undefined if too much has changed. */
 export function patchOf(before: Buffer, after: Buffer): Buffer | undefined {
   if (after.length > VALUE_BYTES.max) return undefined;
-  const [runs, bytesMax] = [new Runs(), SHARE_MAX * after.length];
+  const runs = new Runs();
+  const bytesMax = SHARE_MAX * after.length;
   const compare = (from: number, to: number): void => {
     if (runs.bytes > bytesMax || before.compare(after, from, to, from, to) === 0) return;
     if (to - from <= BLOCK_BYTES) return runs.add(from, to);

@@ -284,7 +284,8 @@ const copyPart: Codec<Of<'copy-part'>> = {
     const carrier = carriers?.length === 1 ? carriers[0] : undefined;
     if (carrier === undefined) return undefined;
     const { stamp } = carrier;
-    const [records, dedupEntries] = [effectsOf(carrier), dedupEntriesIn(carrier)];
+    const records = effectsOf(carrier);
+    const dedupEntries = dedupEntriesIn(carrier);
     if (!records.every((effect) => effect.kind !== 'patch')) return undefined;
     return {
       kind: 'copy-part',

@@ -189,7 +189,8 @@ export class AnswerCache {
 
   /** How many bytes were written since. */
   #ageOf(place: number): number {
-    const [lap = 0, entry = 0] = [this.#index[place + 1], this.#index[place + 2]];
+    const lap = this.#index[place + 1] ?? 0;
+    const entry = this.#index[place + 2] ?? 0;
     return (this.#lap - lap) * this.#ring.length + this.#end - entry;
   }
 

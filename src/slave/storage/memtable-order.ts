@@ -44,7 +44,8 @@ export class MemtableOrder {
   /** Each row with its key in the store as a text. Nothing may be added meanwhile. */
   *within({ from, to }: Span): Generator<readonly [place: string, row: number], undefined> {
     this.#groupNewRows();
-    const [low, high] = [from.toString('latin1'), to.toString('latin1')];
+    const low = from.toString('latin1');
+    const high = to.toString('latin1');
     const last = this.#groupAt(to);
     for (const number of this.#numbers.subarray(this.#firstFrom(this.#groupAt(from)))) {
       if (number > last) return;
@@ -88,7 +89,8 @@ export class MemtableOrder {
 
   /** Where the numbers begin that are not below this one. */
   #firstFrom(number: number): number {
-    let [low, high] = [0, this.#numbers.length];
+    let low = 0;
+    let high = this.#numbers.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if ((this.#numbers[middle] as number) < number) low = middle + 1;

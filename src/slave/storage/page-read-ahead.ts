@@ -21,7 +21,10 @@ export class PageReadAhead {
   /** To be told of each record that is read. */
   note(table: Table, key: Key, stored: StoredValue | undefined): void {
     if (stored === undefined || databaseOf(key) !== PAGES || this.#store.isCold !== true) return;
-    if (heightOf(stored.value) === 1) [this.#siblings, this.#last] = [idsBelow(stored.value), NOWHERE];
+    if (heightOf(stored.value) === 1) {
+      this.#siblings = idsBelow(stored.value);
+      this.#last = NOWHERE;
+    }
     const at = this.#siblings.indexOf(nameOf(key));
     if (at < 0) return;
     const step = at - this.#last;

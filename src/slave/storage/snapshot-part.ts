@@ -49,7 +49,8 @@ export function snapshotPart(
 /** Deleted keys count, too: they take as long to pass. `end`: the store has more behind this place. */
 function partOf(found: Iterable<KeyedValue>, limit: RangeLimit, end: Buffer | undefined): SnapshotPart {
   const records: SnapshotPart['records'][number][] = [];
-  let [count, bytes] = [0, 0];
+  let count = 0;
+  let bytes = 0;
   for (const { key, stored: value, place } of found) {
     noteProgress();
     if (value !== undefined) records.push({ key, stored: value });

@@ -207,7 +207,9 @@ export class Applier {
   /** Advances the applied offsets of idle partitions, and lets the spool delete what lies below all applied offsets. */
   async #keepHouse(sender: BatchSender, stream: StreamReader): Promise<void> {
     const { world, call } = this.#context;
-    let [released, next, releasedAtMs] = [this.#spool.resumePoint, stream.point, -Infinity];
+    let released = this.#spool.resumePoint;
+    let next = stream.point;
+    let releasedAtMs = -Infinity;
     for (; !call.signal.aborted; await world.sleep(TICK_MS, call.signal)) {
       sender.sendDue();
       if (next.offset === released?.offset) next = stream.point;
@@ -215,7 +217,8 @@ export class Applier {
       if (!isDue || !this.#rounds.isDurable || sender.queues.appliedOffsetMin < positionInStream(next.offset))
         continue;
       await this.#spool.release(next);
-      [released, releasedAtMs] = [next, world.monotonicMs()];
+      released = next;
+      releasedAtMs = world.monotonicMs();
     }
   }
 

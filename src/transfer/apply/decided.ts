@@ -74,7 +74,8 @@ function* optionsIn(
 }
 
 function hasSign(args: Args, at: number, sign: string): boolean {
-  const [word = EMPTY, next = EMPTY] = [args[at], args[at + 1]];
+  const word = args[at] ?? EMPTY;
+  const next = args[at + 1] ?? EMPTY;
   return next.length === 1 && next.toString() === sign && (isWord(word, 'maxlen') || isWord(word, 'minid'));
 }
 

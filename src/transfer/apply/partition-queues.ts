@@ -46,7 +46,8 @@ const IDLE_MS_PER_PARTITION = 4;
 /** Twice what a slave takes in one write. */
 const TRANSACTION_BYTES_MAX = 512 << 20;
 
-const [MIB, WINDOW_BYTES_MAX] = [1 << 20, 32 << 20];
+const MIB = 1 << 20;
+const WINDOW_BYTES_MAX = 32 << 20;
 
 /** Few partitions need few commands in reserve, and what is held for a short time costs the garbage collector less. */
 export const limitsFor = (partitions: number, sources: number): QueueLimits => ({
@@ -162,7 +163,8 @@ export class PartitionQueues {
     if (this.#busy >= this.#limits.batchesMax) return undefined;
     const queue = this.#longestWaiting(false) ?? this.#idleAndDue(nowMs);
     if (queue === undefined) return undefined;
-    [queue.isBusy, queue.sentAtMs] = [true, nowMs];
+    queue.isBusy = true;
+    queue.sentAtMs = nowMs;
     this.#busy += 1;
     return this.#batchOf(queue);
   }
@@ -172,7 +174,8 @@ export class PartitionQueues {
     const queue = this.#queueOf(partition);
     invariant(queue.isBusy, 'only a batch is answered');
     if (appliedOffset <= queue.appliedOffset) throw lost(partition);
-    [queue.isBusy, queue.appliedOffset] = [false, appliedOffset];
+    queue.isBusy = false;
+    queue.appliedOffset = appliedOffset;
     queue.commandsMax = Math.min(this.#limits.commandsMax, queue.commandsMax + 1 + (queue.commandsMax >> 3));
     this.#busy -= 1;
     while ((queue.commands.at(0)?.end ?? Infinity) <= appliedOffset) queue.commands.shift();
@@ -183,7 +186,8 @@ export class PartitionQueues {
   onTooLarge({ partition, commands }: Batch): boolean {
     const queue = this.#queueOf(partition);
     if (queue.commands.at(0)?.end === queue.commands.at(Math.max(0, commands.length - 1))?.end) return false;
-    [queue.isBusy, queue.commandsMax] = [false, commands.length >> 1];
+    queue.isBusy = false;
+    queue.commandsMax = commands.length >> 1;
     this.#busy -= 1;
     return true;
   }
@@ -217,7 +221,10 @@ export class PartitionQueues {
     let least = Infinity;
     for (const queue of this.#queues) {
       const age = queue.isBusy && !mayBeBusy ? Infinity : (queue.commands.at(0)?.takenBefore ?? Infinity);
-      if (age < least) [found, least] = [queue, age];
+      if (age < least) {
+        found = queue;
+        least = age;
+      }
     }
     return found;
   }
@@ -236,13 +243,17 @@ export class PartitionQueues {
     const commands: Packed[] = [];
     let bytes = 0;
     // So many commands end at or before `to`.
-    let [whole, to] = [0, from];
+    let whole = 0;
+    let to = from;
     for (let next = queued.at(0); next !== undefined; next = queued.at(commands.length)) {
       commands.push(next.command);
       bytes += next.bytes;
       if (whole > 0 && (commands.length > commandsMax || bytes > bytesMax))
         return { partition, from, to, commands: commands.slice(0, whole) };
-      if (queued.at(commands.length)?.end !== next.end) [whole, to] = [commands.length, next.end];
+      if (queued.at(commands.length)?.end !== next.end) {
+        whole = commands.length;
+        to = next.end;
+      }
     }
     return { partition, from, to: this.#position, commands };
   }

@@ -88,7 +88,9 @@ export class StreamReader {
     this.#stale = stale;
     this.#onRefusal = onRefusal;
     this.#routing = { partitions: queues.partitions, isSkipped };
-    [this.#point, this.#pushed, this.#database] = [from, from.offset, from.database];
+    this.#point = from;
+    this.#pushed = from.offset;
+    this.#database = from.database;
     queues.endAt(positionInStream(from.offset));
   }
 

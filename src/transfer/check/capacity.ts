@@ -60,7 +60,8 @@ function shortDisk(who: string, freeBytes: number | undefined, bytes: number): r
 }
 
 function maxmemoryFindings(sources: readonly SourceFacts[], maxmemory: number): readonly CheckFinding[] {
-  const [bytes, bound] = [sumOf(sources, 'used_memory_dataset'), sumOf(sources, 'maxmemory')];
+  const bytes = sumOf(sources, 'used_memory_dataset');
+  const bound = sumOf(sources, 'maxmemory');
   if (maxmemory > 0 && maxmemory < bytes) {
     const what = `maxmemory is ${bytesText(maxmemory)} here, and the data takes ${bytesText(bytes)} at the source`;
     return [

@@ -175,10 +175,8 @@ export class MoveApi {
     batch: Pick<Batch, 'id' | 'partition' | 'commands'> & Partial<Pick<Batch, 'source'>>,
   ): Promise<{ readonly kind: 'done' } | Undone> {
     for (;;) {
-      const [from, to] = [
-        this.#appliedOffsets.get(batch.partition) ?? 0,
-        randomInt(1, RANDOM_APPLIED_OFFSETS),
-      ];
+      const from = this.#appliedOffsets.get(batch.partition) ?? 0;
+      const to = randomInt(1, RANDOM_APPLIED_OFFSETS);
       const applied = await this.apply({ source: '', from, to, ...batch });
       if (applied.kind === 'done') this.#appliedOffsets.set(batch.partition, to);
       if (applied.kind !== 'other-mark') return applied;

@@ -13,7 +13,8 @@ import { repliesOf } from '../../client/io/own-connection.ts';
 import { AbortedError, PiazzaError } from '../../client/errors.ts';
 import { inScope } from '../tasks.ts';
 
-const [QUESTIONS, ANSWERS] = ['piazza:move:catch-up', 'piazza:move:caught-up'];
+const QUESTIONS = 'piazza:move:catch-up';
+const ANSWERS = 'piazza:move:caught-up';
 
 /** Before a question is repeated, or a broken subscription. */
 const PAUSE_MS = 1_000;

@@ -9,7 +9,8 @@ import type { IsSkipped } from '../skipped-keys.ts';
 import { type Difference, type SidesDeps, Sides } from './sides.ts';
 
 /** More suspects are judged before the scan goes on. Each judgement waits for the move. */
-const [SUSPECTS_MAX, SUSPECT_BYTES_MAX] = [10_000, 16 << 20];
+const SUSPECTS_MAX = 10_000;
+const SUSPECT_BYTES_MAX = 16 << 20;
 
 /** Further differences are only counted. */
 const NAMED_MAX = 100;
@@ -90,7 +91,8 @@ export class Comparison {
   async #judge(database: number): Promise<void> {
     const found = this.#found;
     const { differences, changing } = await this.#sides.verdict(database, [...this.#suspects.keys()]);
-    [this.#suspects, this.#suspectBytes] = [new KeyMap(), 0];
+    this.#suspects = new KeyMap();
+    this.#suspectBytes = 0;
     found.different += differences.length;
     found.changing += changing.length;
     addAll(found.differences, differences.slice(0, NAMED_MAX - found.differences.length));

@@ -49,7 +49,8 @@ function timeDifference(here: Digest, there: Digest, mayLiveLonger: boolean): st
   const livesLonger = (here.expiresAtMs ?? -Infinity) > (there.expiresAtMs ?? Infinity);
   if (!areNear(here.expiresAtMs, there.expiresAtMs) && !(mayLiveLonger && livesLonger))
     return `expires ${timeText(here.expiresAtMs)} here, ${timeText(there.expiresAtMs)} there`;
-  const [ours, theirs] = [here.keptTimes, there.keptTimes];
+  const ours = here.keptTimes;
+  const theirs = there.keptTimes;
   const areAllNear =
     ours !== undefined &&
     ours.size === theirs?.size &&
@@ -67,7 +68,8 @@ const timeText = (ms: number | undefined): string => (ms === undefined ? 'never'
 export function libraryDifferences(here: readonly string[], there: readonly string[]): readonly string[] {
   const byName = (texts: readonly string[]): ReadonlyMap<string, string> =>
     new Map(texts.map((text) => [nameOf(text), text]));
-  const [ours, theirs] = [byName(here), byName(there)];
+  const ours = byName(here);
+  const theirs = byName(there);
   return [...new Set([...ours.keys(), ...theirs.keys()])]
     .filter((name) => ours.get(name) !== theirs.get(name))
     .map((name) => {

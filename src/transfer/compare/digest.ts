@@ -69,7 +69,8 @@ export class Digest {
     if (type.name === 'stream') return this.#addRows(part);
     const { width } = type.layout;
     for (let at = 0; at < texts.length; at += width) {
-      const [name = EMPTY, score] = [texts[at], scores[at / width]];
+      const name = texts[at] ?? EMPTY;
+      const score = scores[at / width];
       if (type.hasTimes === true && !this.#addTime(name, score ?? NEVER)) continue;
       const seed = type.name === 'list' ? this.size : type.name === 'zset' ? hash32(`${score}`) : 0;
       const hash = folded(seed, name);

@@ -167,7 +167,8 @@ function* joinedSlices(pieces: Iterable<Buffer>): Generator<Buffer> {
     bytes += piece.length;
     if (bytes < SLICE_BYTES) continue;
     yield Buffer.concat(slice);
-    [slice, bytes] = [[], 0];
+    slice = [];
+    bytes = 0;
   }
   yield Buffer.concat(slice);
 }

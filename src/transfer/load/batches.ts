@@ -55,7 +55,8 @@ export class Batches {
     let batch = due === undefined ? before : undefined;
     if (batch === undefined) this.#batches.set(place, (batch = new Map<Key, Item>()));
     // Copies, because the bytes are a part of what was read of the file. That would stay in memory with them.
-    const [ownKey, value] = [copyOf(item.key), copyOf(item.value)];
+    const ownKey = copyOf(item.key);
+    const value = copyOf(item.value);
     batch.set(name, { key: ownKey, value, isCollection, expiresAtMs, database, line });
     this.#count += 1;
     return batch.size < BATCH_MAX ? due : this.#take(place, batch);

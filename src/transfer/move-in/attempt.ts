@@ -141,7 +141,8 @@ export class Attempt {
       fence,
       differences: (signal) => {
         const other = fence.masters[0]?.endpoint ?? endpoint;
-        const [catchUp, mayKeepExpired] = [() => mover.catchUp(), mover.mayKeepExpired === true];
+        const catchUp = () => mover.catchUp();
+        const mayKeepExpired = mover.mayKeepExpired === true;
         return sampleDifferences(withSignal(context, signal), {
           other,
           direction: 'in',

@@ -66,7 +66,9 @@ export class MoveIn {
 
   /** Returns false if it was interrupted. */
   async run(): Promise<boolean> {
-    const [{ context, reporter }, spool, { order }] = [this.#deps, this.#spool, this.#options];
+    const { context, reporter } = this.#deps;
+    const spool = this.#spool;
+    const { order } = this.#options;
     if (spool.hasMove && (await this.#recover())) {
       await deleteSources(spool);
       await spool.update({ stage: 'done' });
@@ -80,7 +82,8 @@ export class MoveIn {
 
   /** After a process that died in a cut-over: returns whether that was committed, and otherwise lifts its fence. */
   async #recover(): Promise<boolean> {
-    const [{ context, reporter }, spool] = [this.#deps, this.#spool];
+    const { context, reporter } = this.#deps;
+    const spool = this.#spool;
     const { id, fences, from } = spool.record;
     const stateAt = async (signal: AbortSignal): Promise<Move | undefined> =>
       (await MoveApi.open(withSignal(context, signal))).state();
@@ -100,7 +103,8 @@ export class MoveIn {
   }
 
   async #move(): Promise<Outcome> {
-    const [{ context }, spool] = [this.#deps, this.#spool];
+    const { context } = this.#deps;
+    const spool = this.#spool;
     const { endpoint, access } = await this.#options.source(spool.hasMove ? spool.record.from : undefined);
     const sources = await Sources.open(endpoint, context.call);
     try {
@@ -113,7 +117,9 @@ export class MoveIn {
   }
 
   async #start(target: MoveApi, sources: Sources, from: Access): Promise<void> {
-    const [{ context, reporter }, spool, { by, skip = [] }] = [this.#deps, this.#spool, this.#options];
+    const { context, reporter } = this.#deps;
+    const spool = this.#spool;
+    const { by, skip = [] } = this.#options;
     const findings = await findingsAbout(
       sources,
       { skip, dir: by === 'scan' ? undefined : spool.dir },
@@ -142,7 +148,8 @@ export class MoveIn {
   }
 
   async #attempts(target: MoveApi, sources: Sources, endpoint: Endpoint): Promise<Outcome> {
-    const [spool, { listenMs }] = [this.#spool, this.#options];
+    const spool = this.#spool;
+    const { listenMs } = this.#options;
     for (let restarts = 0; ; restarts += 1) {
       const isNew = spool.record.stage === 'beginning';
       await this.#enter(target);
@@ -178,7 +185,8 @@ export class MoveIn {
   }
 
   async #restart({ message, needsScan }: RestartError, restarts: number, { slots }: Sources): Promise<void> {
-    const [{ say }, spool] = [this.#deps.reporter, this.#spool];
+    const { say } = this.#deps.reporter;
+    const spool = this.#spool;
     const { record } = spool;
     const { by = record.by, skip = record.skip } = this.#options;
     if (needsScan && by === 'psync') throw moveError(`${message}; --by scan does without it`);

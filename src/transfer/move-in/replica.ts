@@ -64,7 +64,8 @@ export class Replica implements Mover {
   /** `isNew`: no earlier start has asked for a dump in this move. */
   static async open(deps: ReplicaDeps, record: MoveRecord, isNew: boolean): Promise<Replica> {
     const { context, sources, spool, say } = deps;
-    const [{ world }, target] = [context, await MoveApi.open(context)];
+    const { world } = context;
+    const target = await MoveApi.open(context);
     const feedOf = async (source: Source, index: number): Promise<Feed> => {
       const server = await source.server();
       await expectOffset(server);

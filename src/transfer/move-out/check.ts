@@ -17,7 +17,8 @@ export function checkMoveOut(
 ): Promise<readonly CheckFinding[]> {
   return inScope(context.call.signal, async (signal) => {
     const { partitions } = await MoveApi.open(context);
-    const [own, other] = [await Store.open(ownEndpoints(context), signal), await Store.open([to], signal)];
+    const own = await Store.open(ownEndpoints(context), signal);
+    const other = await Store.open([to], signal);
     const { first, abilities } = other.main;
     const memory = await first.info('memory');
     const policy = memory.get('maxmemory_policy');

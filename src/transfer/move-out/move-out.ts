@@ -67,7 +67,8 @@ export class MoveOut {
 
   /** Returns false if it was interrupted. */
   async run(): Promise<boolean> {
-    const [{ context, reporter }, directory] = [this.#deps, this.#directory];
+    const { context, reporter } = this.#deps;
+    const directory = this.#directory;
     const { endpoint, access } = await this.#options.target(
       directory.hasMove ? directory.record.to : undefined,
     );
@@ -91,7 +92,8 @@ export class MoveOut {
   }
 
   async #start(endpoint: Endpoint, to: Access): Promise<void> {
-    const [{ context, reporter }, { skip = [] }] = [this.#deps, this.#options];
+    const { context, reporter } = this.#deps;
+    const { skip = [] } = this.#options;
     const findings = await checkMoveOut(context, endpoint, skip);
     for (const finding of findings) reporter.say(findingText(finding));
     if (hasObstacle(findings)) throw moveError('the move has not begun: remove each obstacle first');
@@ -108,7 +110,8 @@ export class MoveOut {
 
   /** Only the first start checks that the target is empty, and each deletes there what the source lacks. */
   async #resume(to: Access): Promise<void> {
-    const [directory, { addresses }] = [this.#directory, this.#deps.context.target];
+    const directory = this.#directory;
+    const { addresses } = this.#deps.context.target;
     const { record, dir } = directory;
     const { skip = record.skip } = this.#options;
     const addressOf = ({ url }: Access): string => url.replace(/^.*[/@]/, '');
@@ -138,7 +141,8 @@ export class MoveOut {
   }
 
   async #move(to: Endpoint, fence: ClusterFence, piazza: Context | undefined): Promise<Outcome> {
-    const [{ context, reporter }, directory] = [this.#deps, this.#directory];
+    const { context, reporter } = this.#deps;
+    const directory = this.#directory;
     const { id, skip } = directory.record;
     if (piazza !== undefined) await (await MoveApi.open(piazza)).begin(id);
     const fenceId = (): string | undefined => fence.raisedId;

@@ -21,7 +21,8 @@ export interface Launch<Record> {
 
 /** Runs the move, or sends the order to the process that runs it. */
 export async function holdOrOrder<Record>(context: Context, launch: Launch<Record>): Promise<void> {
-  const [reporter, { order }] = [new Reporter(context), launch];
+  const reporter = new Reporter(context);
+  const { order } = launch;
   const orders = new Orders(reporter, order);
   const directory = await MoveDirectory.open(launch.dir, launch.file, orders.accept);
   if (directory instanceof Socket) {

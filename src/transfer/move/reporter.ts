@@ -32,7 +32,8 @@ export class Reporter {
     const { world, json } = this.#context;
     const shown = { phase: '', pace: new Pace(), pacedMs: 0, printedMs: 0, isCaughtUp: false };
     for (; !signal.aborted; await world.sleep(LOOK_MS, signal)) {
-      const [{ progress }, nowMs] = [mover, world.monotonicMs()];
+      const { progress } = mover;
+      const nowMs = world.monotonicMs();
       if (progress.phase !== shown.phase)
         Object.assign(shown, {
           phase: progress.phase,

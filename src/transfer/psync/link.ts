@@ -115,7 +115,9 @@ export class Link {
 
   async #handshake(socket: ReplicaSocket): Promise<SourceSpool> {
     const { endpoint } = socket;
-    const [name, spool, greeting] = [formatAddress(endpoint), this.#spool, greetingOf(endpoint)];
+    const name = formatAddress(endpoint);
+    const spool = this.#spool;
+    const greeting = greetingOf(endpoint);
     for (const words of [greeting, ['REPLCONF', 'capa', 'eof', 'capa', 'psync2'], VERSION])
       socket.send(words);
     this.#expectOk(await socket.next(), String(greeting[0]), endpoint);

@@ -25,7 +25,8 @@ export class ReplicaSocket {
   #unread: Received[] = [];
 
   constructor(endpoint: Endpoint, signal: AbortSignal) {
-    const [{ host, port }, tls] = [endpoint, tlsOf(endpoint)];
+    const { host, port } = endpoint;
+    const tls = tlsOf(endpoint);
     const options = { host, port, highWaterMark: READ_AHEAD_BYTES };
     this.endpoint = endpoint;
     this.#signal = signal;

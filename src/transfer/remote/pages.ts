@@ -8,7 +8,8 @@ import { RefusedError } from '../../client/errors.ts';
 import type { Part } from '../parts.ts';
 import { type Database, FIRST_CURSOR, pageIn, strange, textsOf } from './database.ts';
 
-const [PAGE_BYTES, PAGE_ELEMENTS_MAX] = [1 << 20, 4_096];
+const PAGE_BYTES = 1 << 20;
+const PAGE_ELEMENTS_MAX = 4_096;
 
 const READERS = { hash: hashPages, set: setPages, zset: sortedSetPages, list: listPages } as const;
 

@@ -146,7 +146,8 @@ export class Server {
   /** If this process was held up, the reply may be there already: timers run before sockets are read. */
   #onSilence(): void {
     const { receivedBytes } = this.#wire;
-    const [isDue, { timeoutMs }] = [this.#waiting.length > 0, this.endpoint];
+    const isDue = this.#waiting.length > 0;
+    const { timeoutMs } = this.endpoint;
     // A Redis without TLS waits for the rest of what it takes for a command.
     const hint = receivedBytes === 0 && this.endpoint.tls !== undefined ? '; does it use TLS?' : '';
     setImmediate(() => {

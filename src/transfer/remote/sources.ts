@@ -24,7 +24,8 @@ const replicationOf = async (server: Server): Promise<Replication> =>
   replicationIn(await server.info('replication'), server.name);
 
 export function replicationIn(info: ReadonlyMap<string, string>, name: string): Replication {
-  const [id, offset] = [info.get('master_replid'), Number(info.get('master_repl_offset'))];
+  const id = info.get('master_replid');
+  const offset = Number(info.get('master_repl_offset'));
   if (id === undefined || !Number.isSafeInteger(offset))
     throw moveError(`${name} does not tell its replication offset`);
   const host = info.get('master_host');

@@ -88,7 +88,8 @@ export async function* valuesOf(
     const bytes = sizes[index];
     if (group.length > 0 && groupBytes + (bytes ?? 0) > GROUP_BYTES_MAX) {
       yield await Promise.all(group);
-      [group, groupBytes] = [[], 0];
+      group = [];
+      groupBytes = 0;
     }
     group.push(read(key, bytes));
     groupBytes += bytes ?? 0;

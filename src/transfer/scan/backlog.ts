@@ -69,7 +69,8 @@ export class Backlog {
   /** Whoever fails to copy them must call `miss`. */
   take(): readonly Key[] {
     const keys = [...this.#reported.keys()];
-    [this.#reported, this.#bytes] = [new KeyMap(), 0];
+    this.#reported = new KeyMap();
+    this.#bytes = 0;
     return keys;
   }
 }

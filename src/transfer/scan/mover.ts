@@ -16,10 +16,12 @@ import type { Ends, OpenEnds } from './ends.ts';
 import { Rounds, type Tally } from './rounds.ts';
 
 /** Between rounds it rests as long as the last one took, within these bounds. Meanwhile the reports of a busy key become one. */
-const [REST_MS_MIN, REST_MS_MAX] = [100, 300];
+const REST_MS_MIN = 100;
+const REST_MS_MAX = 300;
 
 /** Before it connects again. The pause doubles while that fails. */
-const [PAUSE_MS_MIN, PAUSE_MS_MAX] = [100, 2_000];
+const PAUSE_MS_MIN = 100;
+const PAUSE_MS_MAX = 2_000;
 
 /** What a Redis answers during a failover, a restart, a long script, or while slots move. */
 const PASSING = ['MOVED', 'ASK', 'TRYAGAIN', 'CLUSTERDOWN', 'LOADING', 'BUSY', 'MASTERDOWN', 'READONLY'];
@@ -131,7 +133,8 @@ export class ScanMover implements Mover {
         ? this.#copyOnce(ends, rounds, waiters)
         : this.#round(ends, rounds, waiters));
       if (!isWhole) continue;
-      [this.#copiedUntilMs, this.#failures] = [startMs, 0];
+      this.#copiedUntilMs = startMs;
+      this.#failures = 0;
       this.#phase = this.#isUntracked ? 'waiting' : 'following';
       for (const waiter of this.#waiters.splice(0, waiters.length)) waiter.resolve();
       await this.#restAfter(world.monotonicMs() - startMs, signal);
@@ -139,7 +142,8 @@ export class ScanMover implements Mover {
   }
 
   async #onOpened({ source }: Ends): Promise<void> {
-    [this.#hasOpened, this.#isUntracked] = [true, source.reports === 'none'];
+    this.#hasOpened = true;
+    this.#isUntracked = source.reports === 'none';
     if (this.#isUntracked)
       this.#sayOnce(
         'the source forbids CLIENT TRACKING, so all is copied at the cut-over, while writers stand still',

@@ -41,7 +41,8 @@ export function scanMoverIn(context: Context, options: MoveInOptions): ScanMover
   return moverOf(context, options, async (listener, signal) => {
     const own = await Store.open(ownEndpoints(context), signal);
     const writer = await PiazzaWriter.open(await targetOf(context, signal), options.moveId);
-    const [store, wallMs] = [await openSource(signal), () => context.world.wallMs()];
+    const store = await openSource(signal);
+    const wallMs = () => context.world.wallMs();
     const source = await StoreSource.open({ store, listener, wallMs, signal });
     return { source, target: new StoreDestination(own, writer) };
   });

@@ -54,7 +54,8 @@ export class Rounds {
     const { backlog, tally } = this.#setting;
     backlog.beginScan();
     this.#streams = new KnownStreams();
-    const [ours, theirs] = [await source.counts(), await target.counts()];
+    const ours = await source.counts();
+    const theirs = await target.counts();
     for (const database of [...ours.keys(), ...theirs.keys()]) this.#databases.add(database);
     tally.keys = 0;
     tally.keysInAll = keysInAll(ours);
@@ -92,15 +93,18 @@ export class Rounds {
   }
 
   async #scanOne(pages: AsyncIterable<readonly Key[]>, work: Work): Promise<void> {
-    const [{ source, target }, { backlog }] = [this.#ends, this.#setting];
-    let [keys, bytes]: [Key[], number] = [[], 0];
+    const { source, target } = this.#ends;
+    const { backlog } = this.#setting;
+    let keys: Key[] = [];
+    let bytes: number = 0;
     for await (const page of pages) {
       if (backlog.isScanDue) break;
       addAll(keys, page);
       bytes += page.reduce((sum, key) => sum + weightOf(key), 0);
       if (bytes >= backlog.scannedBytesMax) {
         await this.#add(keys, work);
-        [keys, bytes] = [[], 0];
+        keys = [];
+        bytes = 0;
         // A broken link makes this scan useless, and servers close links that are idle.
         await Promise.all([source.flush(false), target.check()]);
       }

@@ -30,7 +30,8 @@ export function framed(bytes: Buffer, offset: number): Buffer {
 /** The stream in the frames at the start of a block, up to the first that is not whole; and the size of those frames. */
 export function unframed(block: Buffer, offset: number): { readonly bytes: Buffer; readonly size: number } {
   const payloads: Buffer[] = [];
-  let [size, reached] = [0, offset];
+  let size = 0;
+  let reached = offset;
   while (size + HEAD_BYTES <= block.length) {
     const length = block.readUInt32BE(size + 4);
     const payload = block.subarray(size + HEAD_BYTES, size + HEAD_BYTES + length);

@@ -130,7 +130,8 @@ export class StreamFiles {
   /** Ends when all of a closed segment is read. */
   async *#blocksOf(segment: Segment, signal: AbortSignal): AsyncGenerator<{ bytes: Buffer; end: number }> {
     const file = await open(segment.path, 'r');
-    let [at, end] = [0, segment.start];
+    let at = 0;
+    let end = segment.start;
     const isReady = (): boolean => at < segment.size || segment !== this.#open?.segment;
     try {
       while ((await this.#changes.until(isReady, signal)) && at < segment.size && end < segment.end) {

@@ -36,7 +36,9 @@ const EVENTS_MAX = 256;
 
 const CLOSE_ON_EXEC = 0o2_000_000;
 const NONBLOCK = 0o4_000;
-const [ADD, REMOVE, CHANGE] = [1, 2, 3];
+const ADD = 1;
+const REMOVE = 2;
+const CHANGE = 3;
 const DUPLICATE = 1_030;
 const NO_SIGNAL = 0x4000;
 const MORE_FOLLOWS = 0x8000;

@@ -14,7 +14,8 @@ import { StoreFailure } from '../ordered-store.ts';
 /** See fcntl(2): `i16 type │ i16 whence │ i64 start @8 │ i64 length @16 │ i32 pid @24`. */
 const FLOCK_BYTES = 32;
 const F_GETLK = 5;
-const [F_WRLCK, F_UNLCK] = [1, 2];
+const F_WRLCK = 1;
+const F_UNLCK = 2;
 
 export const inUse = (dir: string, by = 'another process'): StoreFailure =>
   new StoreFailure(`the data directory ${dir} is in use by ${by}`, { reason: 'in-use' });

@@ -31,7 +31,8 @@ const JOURNALS = ['journal.0', 'journal.1'];
 const SIGNPOSTS = ['i', 'm'].map((name) => Buffer.from(name));
 
 /** Every key is between these. */
-const [LOWEST, HIGHEST] = [Buffer.from([0]), Buffer.alloc(9, 0xff)];
+const LOWEST = Buffer.from([0]);
+const HIGHEST = Buffer.alloc(9, 0xff);
 
 export class EarlierLayout {
   readonly #dir: string;

@@ -149,7 +149,8 @@ export class FileCheck {
       refs.sort((one, other) => one.number - other.number),
       READ_BYTES_MAX / pageSize,
     )) {
-      const [first = 0, last = 0] = [run.at(0)?.number, run.at(-1)?.number];
+      const first = run.at(0)?.number ?? 0;
+      const last = run.at(-1)?.number ?? 0;
       const bytes = read(first * pageSize, (last - first + 1) * pageSize);
       for (const ref of run) {
         noteProgress();
@@ -180,7 +181,8 @@ export class FileCheck {
 function* runsOf(refs: readonly PageRef[], pagesMax: number): IterableIterator<readonly PageRef[]> {
   let run: PageRef[] = [];
   for (const ref of refs) {
-    const [first = ref.number, last = ref.number] = [run.at(0)?.number, run.at(-1)?.number];
+    const first = run.at(0)?.number ?? ref.number;
+    const last = run.at(-1)?.number ?? ref.number;
     if (ref.number - last > GAP_PAGES_MAX || ref.number - first >= pagesMax) {
       yield run;
       run = [];

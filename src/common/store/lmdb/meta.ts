@@ -77,7 +77,8 @@ export function readMeta(read: ReadAt): Meta {
   if (!isMeta(odd) || odd.readUInt32LE(PAGE_SIZE_AT) !== pageSize) throw damage('page 1 is no meta page');
   for (const bytes of [even, odd])
     if ((bytes.readUInt16LE(52) & FREE_FLAGS.mask) !== FREE_FLAGS.wanted) throw damage('its flags are wrong');
-  const [evenId, oddId] = [u64At(even, 152), u64At(odd, 152)];
+  const evenId = u64At(even, 152);
+  const oddId = u64At(odd, 152);
   const isNew = evenId === 0 && oddId === 0;
   if (!isNew && (evenId % 2 !== 0 || Math.abs(evenId - oddId) !== 1))
     throw damage(`its last transactions are ${evenId} and ${oddId}`);

@@ -168,9 +168,12 @@ export class Page {
 
   /** So a wrong number of records shows, and so does a wrong size. */
   #isPacked(): boolean {
-    const [lower, upper] = [this.#u16(20), this.#u16(22)];
+    const lower = this.#u16(20);
+    const upper = this.#u16(22);
     if (lower !== 2 * this.count || lower === 0 || lower > upper) return false;
-    let [used, starts, ends] = [0, this.bytes.length, HEADER_BYTES + upper];
+    let used = 0;
+    let starts = this.bytes.length;
+    let ends = HEADER_BYTES + upper;
     for (let index = 0; index < this.count; index += 1) {
       const node = this.#nodeAt(index);
       const length = this.#lengthAt(index);
@@ -185,7 +188,8 @@ export class Page {
 
   #isInOrder(): boolean {
     const { low, high } = this.ref;
-    const [first, last] = [this.isLeaf ? 0 : 1, this.count - 1];
+    const first = this.isLeaf ? 0 : 1;
+    const last = this.count - 1;
     if (first > last) return true;
     if (low !== undefined && this.compare(first, low) < 0) return false;
     if (high !== undefined && this.compare(last, high) >= 0) return false;

@@ -34,7 +34,8 @@ export class ReadAhead {
   visit(ref: PageRef): void {
     const page = this.#tree.page(ref);
     if (page.isLeaf) return this.#takeLeaf(page);
-    const [first, last] = [page.indexFor(this.#from), page.indexFor(this.#to)];
+    const first = page.indexFor(this.#from);
+    const last = page.indexFor(this.#to);
     for (let [index, requested] = [first, first]; index <= last && !this.#isOver; index += 1) {
       const end = ref.height === 2 ? Math.min(last + 1, index + this.#leaves) : 0;
       for (; requested < end; requested += 1)

@@ -31,7 +31,8 @@ const BYTES_A_KEY = 1_024;
 /** The most records that are read at once to get past added keys. */
 const STEP_RECORDS_MAX = 1_024;
 
-const [ABSENT, PRESENT] = [Buffer.of(0), Buffer.of(1)];
+const ABSENT = Buffer.of(0);
+const PRESENT = Buffer.of(1);
 
 export const imageOf = (value: Buffer | undefined): Buffer =>
   value === undefined ? ABSENT : Buffer.concat([PRESENT, value]);

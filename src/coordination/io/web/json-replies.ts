@@ -42,7 +42,8 @@ class Tokens {
   }
 
   *value(): Generator<string> {
-    const [from, sign] = [this.#at, this.#raw[this.#at]];
+    const from = this.#at;
+    const sign = this.#raw[this.#at];
     const count = this.#line();
     if (count >= 0 && sign === SIGN.bulk) yield* stringOf(this.#bytes(count));
     else if (count >= 0 && sign === SIGN.verbatim)
@@ -79,7 +80,8 @@ class Tokens {
 
   /** Skips a line, and returns the number in it. */
   #line(): number {
-    const [from, stop] = [this.#at + 1, this.#raw.indexOf(CR, this.#at)];
+    const from = this.#at + 1;
+    const stop = this.#raw.indexOf(CR, this.#at);
     this.#at = stop + 2;
     return Number(this.#raw.toString('latin1', from, stop));
   }

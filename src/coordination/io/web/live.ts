@@ -117,7 +117,10 @@ export class Live {
   #look(): void {
     const state = this.#watched.state();
     const at = Date.now();
-    if (state !== this.#state) [this.#changes, this.#seen] = [new PictureChanges(), undefined];
+    if (state !== this.#state) {
+      this.#changes = new PictureChanges();
+      this.#seen = undefined;
+    }
     this.#state = state;
     this.#looks += 1;
     const isSecond = this.#looks % LOOKS_PER_TRAFFIC === 0;

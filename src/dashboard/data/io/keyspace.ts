@@ -74,7 +74,8 @@ export async function factsOf(
     database,
   );
   return types.map((type, at) => {
-    const [size, ttlMs] = [answers[2 * at], answers[2 * at + 1]];
+    const size = answers[2 * at];
+    const ttlMs = answers[2 * at + 1];
     const error = errorIn(type) ?? errorIn(size) ?? errorIn(ttlMs);
     if (error !== undefined) return error;
     if (ttlMs === GONE || wordOf(type) === 'none') return undefined;

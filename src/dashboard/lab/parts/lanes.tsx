@@ -6,7 +6,10 @@ import { hueOf, type Theme } from '../../hues.ts';
 import type { Scene } from '../../scene.ts';
 import { CLIENT, type Step, type Trail } from '../messages.ts';
 
-const [WIDTH, ROW, TOP, LEFT] = [900, 36, 14, 76];
+const WIDTH = 900;
+const ROW = 36;
+const TOP = 14;
+const LEFT = 76;
 /** An arrow that did not arrive ends after this time. */
 const LOST_MS = 1;
 
@@ -85,7 +88,10 @@ interface ArrowProps {
 
 /** Whatever goes back to the client is dashed. */
 function Arrow({ step: { at, arrived, from, to, kind }, colour, x, y }: ArrowProps) {
-  const [x1, y1, x2, y2] = [x(at), y(from), x(arrived ?? at + LOST_MS), y(to)];
+  const x1 = x(at);
+  const y1 = y(from);
+  const x2 = x(arrived ?? at + LOST_MS);
+  const y2 = y(to);
   const isAtEdge = x2 > WIDTH - 60;
   return (
     <g class={arrived === undefined ? 'lost' : ''}>

@@ -25,7 +25,8 @@ function replicasIn(view: View): number {
 }
 
 export function wait([, wanted = EMPTY, patience = EMPTY]: readonly Buffer[], view: View): Reply {
-  const [copies, timeout] = [integerOf(wanted), integerOf(patience)];
+  const copies = integerOf(wanted);
+  const timeout = integerOf(patience);
   if (copies === undefined || timeout === undefined) return notAnInteger;
   return timeout < 0 ? badTimeout : replicasIn(view);
 }

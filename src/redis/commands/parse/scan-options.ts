@@ -48,7 +48,9 @@ function optionsOf(words: readonly Buffer[], command: string): ScanOptions | Fai
   const parser = new ArgumentParser(words);
   const cursor = parser.text();
   if (!/^\d{1,20}$/.test(cursor)) return invalidCursor;
-  let [count, match, type]: [number, string, string | undefined] = [COUNT, '*', undefined];
+  let count: number = COUNT;
+  let match: string = '*';
+  let type: string | undefined = undefined;
   let isNamesOnly = false;
   while (parser.hasMore) {
     if (parser.take('match', 1)) match = parser.text();

@@ -27,7 +27,8 @@ export function batchIn(words: readonly Buffer[], partitions: number | undefined
   if (Math.max(id.length, source.length) > NAME_BYTES_MAX) return tooLong;
   const partition = partitionIn(index, partitions);
   if (partition instanceof Failure) return partition;
-  const [from, to] = [markIn(before), markIn(after)];
+  const from = markIn(before);
+  const to = markIn(after);
   if (from === undefined || to === undefined) return badMark;
   // Nothing would tell that such a batch was done.
   if (from === to && pieces.length > 0) return new Failure('ERR a batch with commands must change the mark');

@@ -46,7 +46,8 @@ export function putBeside(
 }
 
 function lowFor({ items: left }: Page, { items: right }: Page): Buffer {
-  const [last, first] = [left.textAt(left.size - 1), right.textAt(0)];
+  const last = left.textAt(left.size - 1);
+  const first = right.textAt(0);
   const close = isHuge(left.length) ? last : first;
   if (close.length > CLOSE_BYTES_MAX) return lowBetween(last, first);
   return close === first ? first : Buffer.concat([last, Buffer.of(0)]);

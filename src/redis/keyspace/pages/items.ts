@@ -95,7 +95,8 @@ const SAMPLE_BYTES = 1 << 20;
 
 /** Whether these elements have more bytes. It keeps none of them, and says no if a sample is far from that. */
 export function isHeavier(elements: Visited, span: Span, bytesMax: number): boolean {
-  let [bytes, count] = [0, 0];
+  let bytes = 0;
+  let count = 0;
   elements.visit(span, (page, from, to) => {
     bytes += page.startOf(to) - page.startOf(from);
     count += to - from;

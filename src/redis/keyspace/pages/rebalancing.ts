@@ -94,7 +94,8 @@ function merge(pages: OpenPages, above: Page, small: number): void {
   const branches = above.items;
   if (branches.size < 2 || !isSparse(pages.below(above, small))) return;
   const place = Math.max(1, small);
-  const [left, right] = [pages.below(above, place - 1), pages.below(above, place)];
+  const left = pages.below(above, place - 1);
+  const right = pages.below(above, place);
   const { height, items } = left;
   const { size } = items;
   const low = height > 0 ? branches.textAt(place) : EMPTY;

@@ -13,7 +13,8 @@ import { NEVER, TIME_BYTES, timeInRecord } from '../time.ts';
 import { byName } from './names.ts';
 import type { Tree } from './tree.ts';
 
-const [BY_NAME, BY_TIME] = [0, 1];
+const BY_NAME = 0;
+const BY_TIME = 1;
 
 /** When the fields of a hash expire. */
 export interface Lifetime {

@@ -88,7 +88,8 @@ function wholePartOf(
   const large = largeIn(entry.value, pages);
   const { size } = large.elements;
   let to = from;
-  let [left, longLeft] = [bytes, valueBytes];
+  let left = bytes;
+  let longLeft = valueBytes;
   listedTreeOf(large).visit({ from, to: size }, (page, first, last) => {
     for (let place = first; place < last && (left > 0 || to === from); place += 1, to += 1) {
       const length = page.startOf(place + 1) - page.startOf(place);

@@ -132,7 +132,8 @@ export class Compiler {
 
   /** The function can call itself, so its variable is there before it. */
   #localFunction(variable: Variable, node: FunctionNode): Step {
-    const [declare, code] = [putting(variable), this.expressions.function(node)];
+    const declare = putting(variable);
+    const code = this.expressions.function(node);
     const { slot, isShared } = variable;
     return (frame) => {
       declare(frame, undefined);
@@ -148,7 +149,8 @@ export class Compiler {
     const [place] = places;
     const [value] = values;
     if (place !== undefined && value !== undefined && places.length === 1 && values.length === 1) {
-      const [prepare, code] = [this.#target(place, line), this.expressions.expression(value)];
+      const prepare = this.#target(place, line);
+      const code = this.expressions.expression(value);
       return (frame) => {
         const put = prepare(frame);
         put(frame, code(frame));
@@ -156,7 +158,8 @@ export class Compiler {
       };
     }
     // As in Lua, tables and keys are computed before the values, and all values before the last one is stored first.
-    const [targets, all] = [places.map((each) => this.#target(each, line)), this.expressions.list(values)];
+    const targets = places.map((each) => this.#target(each, line));
+    const all = this.expressions.list(values);
     return (frame) => {
       const puts = targets.map((prepare) => prepare(frame));
       const given = all(frame);
@@ -172,13 +175,12 @@ export class Compiler {
       const put = this.#setting(node, site);
       return () => put;
     }
-    const [object, key, what] = [
-      this.expressions.expression(node.object),
-      this.expressions.expression(node.key),
-      whatOf(node.object),
-    ];
+    const object = this.expressions.expression(node.object);
+    const key = this.expressions.expression(node.key);
+    const what = whatOf(node.object);
     return (frame) => {
-      const [table, name] = [object(frame), key(frame)];
+      const table = object(frame);
+      const name = key(frame);
       return ({ run }, value) => {
         run.site = site;
         setIndex(run, { object: table, key: name, what }, value);

@@ -155,7 +155,8 @@ export class ExpressionCompiler {
   }
 
   function(node: FunctionNode): Code {
-    const [level, deepest] = [this.#level, this.deepest];
+    const level = this.#level;
+    const deepest = this.deepest;
     this.deepest = level;
     const { run, steps } = this.turn(node.body);
     const { parameters, isVararg, index: number, captures } = node;

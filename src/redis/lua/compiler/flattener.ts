@@ -209,7 +209,8 @@ class Flattener {
 
   /** `and` and `or` */
   #choice(node: Binary): Expression {
-    const [slot, end] = [this.#slot(), { at: 0 }];
+    const slot = this.#slot();
+    const end = { at: 0 };
     const result: Expression = { kind: 'saved', slot, of: node };
     this.#save(this.#value(node.left), slot);
     const { line } = node;

@@ -101,7 +101,8 @@ const xpcall: LuaFunction = (run, ...args) => {
 };
 
 const error: LuaFunction = (run, ...args) => {
-  const [value, level] = [args[0], wholeOr(run, args, 2, 1)];
+  const value = args[0];
+  const level = wholeOr(run, args, 2, 1);
   const text = textOf(value);
   if (text === undefined || level < 1) throw new LuaError(value);
   // Only the two nearest places are kept.
@@ -192,12 +193,14 @@ export const basics: Readonly<Record<string, Value>> = {
   pairs,
   pcall,
   rawequal: (run, ...args) => {
-    const [a, b] = [anyAt(run, args, 1), anyAt(run, args, 2)];
+    const a = anyAt(run, args, 1);
+    const b = anyAt(run, args, 2);
     if (typeof a === 'string') run.budget.read(a.length);
     return a === b;
   },
   rawget: (run, ...args) => {
-    const [table, key] = [tableAt(run, args, 1), anyAt(run, args, 2)];
+    const table = tableAt(run, args, 1);
+    const key = anyAt(run, args, 2);
     chargeSearch(run, table, key);
     return table.get(key);
   },

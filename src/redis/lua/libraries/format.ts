@@ -16,7 +16,8 @@ const PIECE = /%([-+ #0]*)(\d{0,2})(?:\.(\d{0,2}))?([^])?/g;
 export function format(run: Run, ...args: readonly Value[]): string {
   const form = textAt(run, args, 1);
   const parts: string[] = [];
-  let [at, place] = [0, 1];
+  let at = 0;
+  let place = 1;
   for (const found of form.matchAll(PIECE)) {
     const [piece, flags = '', width = '', precision, letter = ''] = found;
     parts.push(form.slice(at, found.index));

@@ -83,7 +83,8 @@ export class JsonWriter {
 
   /** The length if the keys are whole numbers from 1, perhaps with a few gaps; -1 for other tables. */
   #arrayLength(table: Table): number {
-    let [most, count] = [0, 0];
+    let most = 0;
+    let count = 0;
     for (const [key] of table.entries(this.#run)) {
       if (typeof key !== 'number' || key < 1 || !Number.isInteger(key)) return -1;
       most = Math.max(most, key);

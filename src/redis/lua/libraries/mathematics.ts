@@ -33,8 +33,14 @@ const frexp: LuaFunction = (run, ...args) => {
   // Beyond 2^-1022 numbers lose digits, so the exponent is found for a larger one.
   const isSmall = Math.abs(value) < 2 ** -1000;
   let [part, exponent] = isSmall ? [value * 2 ** 200, -200] : [value, 0];
-  while (Math.abs(part) >= 1) [part, exponent] = [part / 2, exponent + 1];
-  while (Math.abs(part) < 0.5) [part, exponent] = [part * 2, exponent - 1];
+  while (Math.abs(part) >= 1) {
+    part = part / 2;
+    exponent = exponent + 1;
+  }
+  while (Math.abs(part) < 0.5) {
+    part = part * 2;
+    exponent = exponent - 1;
+  }
   return [part, exponent];
 };
 

@@ -85,7 +85,8 @@ class Packer {
   }
 
   #table(table: Table, depth: number): void {
-    let [count, most] = [0, 0];
+    let count = 0;
+    let most = 0;
     for (const [key] of table.entries(this.#run)) {
       count += 1;
       most = typeof key === 'number' && key >= 1 && Number.isInteger(key) ? Math.max(most, key) : Infinity;

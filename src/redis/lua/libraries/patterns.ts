@@ -102,7 +102,8 @@ export class Matcher {
 
   #matchParts(from: number, first: number): number {
     const pattern = this.#pattern;
-    let [at, part] = [from, first];
+    let at = from;
+    let part = first;
     while (part < pattern.length) {
       noteProgress();
       const char = pattern[part];
@@ -117,7 +118,8 @@ export class Matcher {
       const end = this.#itemEnd(part);
       if ('?*+-'.includes(pattern[end] ?? ' ')) return this.#repeated(at, part, end);
       if (!this.#fits(at, part, end)) return -1;
-      [at, part] = [at + 1, end];
+      at = at + 1;
+      part = end;
     }
     return at;
   }
@@ -159,7 +161,8 @@ export class Matcher {
   }
 
   #balanced(at: number, part: number): number {
-    const [open, close] = [this.#pattern[part], this.#pattern[part + 1]];
+    const open = this.#pattern[part];
+    const close = this.#pattern[part + 1];
     if (open === undefined || close === undefined) fail(this.#run, 'unbalanced pattern');
     if (this.#text[at] !== open) return -1;
     let level = 1;

@@ -58,7 +58,8 @@ const SPECIAL = /[\^$*+?.([%-]/;
 
 /** `find` and `match` begin at the place that their third argument names. */
 function begun(run: Run, args: readonly Value[]): { text: string; pattern: string; from: number } {
-  const [text, pattern] = [textAt(run, args, 1), textAt(run, args, 2)];
+  const text = textAt(run, args, 1);
+  const pattern = textAt(run, args, 2);
   const from = Math.max(placeOf(wholeOr(run, args, 3, 1), text.length) - 1, 0);
   return { text, pattern, from: Math.min(from, text.length) };
 }
@@ -93,7 +94,8 @@ const match: LuaFunction = (run, ...args) => {
 };
 
 const gmatch: LuaFunction = (run, ...args) => {
-  const [text, pattern] = [textAt(run, args, 1), textAt(run, args, 2)];
+  const text = textAt(run, args, 1);
+  const pattern = textAt(run, args, 2);
   let at = 0;
   return (again) => {
     if (at > text.length) return undefined;
@@ -145,11 +147,14 @@ function replacerAt(run: Run, args: readonly Value[]): Value {
 }
 
 const gsub: LuaFunction = (run, ...args) => {
-  const [text, pattern, most] = [textAt(run, args, 1), textAt(run, args, 2), wholeOr(run, args, 4, Infinity)];
+  const text = textAt(run, args, 1);
+  const pattern = textAt(run, args, 2);
+  const most = wholeOr(run, args, 4, Infinity);
   const by = replacerAt(run, args);
   const matcher = new Matcher(run, text, pattern);
   const parts: string[] = [];
-  let [at, count] = [0, 0];
+  let at = 0;
+  let count = 0;
   while (count < most && at <= text.length) {
     const found = matcher.find(at);
     if (found === undefined) break;

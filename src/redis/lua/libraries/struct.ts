@@ -33,10 +33,12 @@ const isOverlooked = (letter: string): boolean =>
 
 /** The items of a format, up to a zero byte. */
 function* itemsOf(run: Run, form: string, isSize = false): Generator<Item> {
-  let [isLittle, align] = [true, 1];
+  let isLittle = true;
+  let align = 1;
   for (const [piece] of form.replace(/\0[^]*/, '').matchAll(/[icI!]\d*|[^]/g)) {
     run.budget.spend(4);
-    const [letter, digits] = [piece.charAt(0), piece.slice(1)];
+    const letter = piece.charAt(0);
+    const digits = piece.slice(1);
     if (letter === '<' || letter === '>') isLittle = letter === '<';
     else if (letter === '!') align = alignment(run, digits === '' ? ALIGN : Number(digits));
     else if (letter !== ' ' && !(isSize && isOverlooked(letter))) {
@@ -70,7 +72,8 @@ const pack: LuaFunction = (run, ...given) => {
   // The nil is what Redis has behind the arguments, and names in errors.
   const args = [...given, undefined];
   const parts: Buffer[] = [];
-  let [at, place] = [0, 1];
+  let at = 0;
+  let place = 1;
   for (const item of itemsOf(run, textAt(run, given, 1))) {
     const blank = Buffer.alloc(gap(at, item));
     if (item.letter !== 'x') place += 1;

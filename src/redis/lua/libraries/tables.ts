@@ -22,10 +22,8 @@ const MOVED_A_STEP = 8;
 const concat: LuaFunction = (run, ...args) => {
   const separator = args[1] === undefined ? '' : textAt(run, args, 2);
   const values = tableAt(run, args, 1);
-  const [from, to] = [
-    wholeOr(run, args, 3, 1),
-    args[3] === undefined ? values.length : wholeAt(run, args, 4),
-  ];
+  const from = wholeOr(run, args, 3, 1);
+  const to = args[3] === undefined ? values.length : wholeAt(run, args, 4);
   const parts: string[] = [];
   for (let at = from; at <= to; at += 1) {
     const part = textOf(values.get(at));
@@ -110,7 +108,8 @@ const sort: LuaFunction = (run, ...args) => {
 };
 
 const foreach: LuaFunction = (run, ...args) => {
-  const [values, each] = [tableAt(run, args, 1), functionAt(run, args, 2)];
+  const values = tableAt(run, args, 1);
+  const each = functionAt(run, args, 2);
   for (const [key, value] of values.entries(run)) {
     const end = first(invoke(run, each, key, value));
     if (end !== undefined) return end;
@@ -119,7 +118,8 @@ const foreach: LuaFunction = (run, ...args) => {
 };
 
 const foreachi: LuaFunction = (run, ...args) => {
-  const [values, each] = [tableAt(run, args, 1), functionAt(run, args, 2)];
+  const values = tableAt(run, args, 1);
+  const each = functionAt(run, args, 2);
   const { length } = values;
   for (let at = 1; at <= length; at += 1) {
     const end = first(invoke(run, each, at, values.get(at)));

@@ -92,11 +92,13 @@ export class Tokens {
   /** The kind of the token after this one. */
   peek(): string {
     const { line, lastLine, kind, text, number } = this;
-    const [at, start] = [this.#at, this.#start];
+    const at = this.#at;
+    const start = this.#start;
     this.next();
     const next = this.kind;
     Object.assign(this, { line, lastLine, kind, text, number });
-    [this.#at, this.#start] = [at, start];
+    this.#at = at;
+    this.#start = start;
     return next;
   }
 

@@ -71,7 +71,9 @@ export class LargeCommand {
   }
 
   end(): void {
-    [this.bytes, this.isWaiting, this.#endsAt] = [0, false, undefined];
+    this.bytes = 0;
+    this.isWaiting = false;
+    this.#endsAt = undefined;
     this.#all.admission.leave(this.#applicant, performance.now());
   }
 }

@@ -39,7 +39,8 @@ export const listpack = packed(HEAD_BYTES, (bytes, place) => {
 
 function withoutLength(bytes: Buffer, place: ReadPosition): Buffer | undefined {
   const { at } = place;
-  const [head = 0, next = 0] = [bytes[at], bytes[at + 1]];
+  const head = bytes[at] ?? 0;
+  const next = bytes[at + 1] ?? 0;
   if (head < 0x80) {
     place.at += 1;
     return digitsOf(head);

@@ -27,7 +27,8 @@ const INTEGER_BYTES: ReadonlyMap<number, number> = new Map([
 
 export const ziplist = packed(HEAD_BYTES, (bytes, place) => {
   const at = place.at + (bytes[place.at] === LONG_BEFORE ? 5 : 1);
-  const [head = 0, next = 0] = [bytes[at], bytes[at + 1]];
+  const head = bytes[at] ?? 0;
+  const next = bytes[at + 1] ?? 0;
   if (head < 0x40) return takeText(bytes, place, at + 1, head);
   if (head < LONG) return takeText(bytes, place, at + 2, ((head & 0x3f) << 8) | next);
   if (head === LONG)

@@ -21,7 +21,7 @@ export const zipmap: Unpack = (bytes, add) => {
 };
 
 function textIn(bytes: Buffer, place: ReadPosition, isValue: boolean): Buffer | undefined {
-  const [head = 0] = [bytes[place.at]];
+  const head = bytes[place.at] ?? 0;
   const from = place.at + (head === LONG ? 5 : 1);
   if (head > LONG || from >= bytes.length) return undefined;
   const length = head === LONG ? bytes.readUInt32LE(place.at + 1) : head;

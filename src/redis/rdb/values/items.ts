@@ -123,7 +123,8 @@ export class Items {
 
   /** The record, or what no Redis has in such a collection. Only if there are not too many. */
   toRecord(): Buffer | string {
-    const [type, count] = [this.#type, this.#count];
+    const type = this.#type;
+    const count = this.#count;
     const { layout } = type;
     if (count % layout.width > 0) return 'a field without a value';
     if (layout.fixedBytes > 0 && this.#scored < count / layout.width) return 'a member without a score';
@@ -149,7 +150,9 @@ export class Items {
     parts.take(this.toRecord());
     this.#bytes = roomFor(FIRST_BYTES + rest.length);
     this.#end = HEAD_BYTES + rest.copy(this.#bytes, HEAD_BYTES);
-    [this.#count, this.#scored, this.#last] = [kept, 0, HEAD_BYTES];
+    this.#count = kept;
+    this.#scored = 0;
+    this.#last = HEAD_BYTES;
   }
 
   /** Where the field begins that has no value yet. */

@@ -109,7 +109,8 @@ function* readCollection(
   };
   const parts = take && { textsMax, take: (record: Buffer | string) => take(valueOf(record)) };
   const items = new Items(descriptor, bytesMax, parts);
-  [items.textBytesMax, items.countMax] = [textBytesMax, textsMax];
+  items.textBytesMax = textBytesMax;
+  items.countMax = textsMax;
   yield* read(bytes, items);
   if (items.isOver) return { type, value: undefined, isCollection: true };
   return items.count === 0 && !descriptor.keepsEmpty ? undefined : valueOf(items.toRecord());

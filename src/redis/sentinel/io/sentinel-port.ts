@@ -18,7 +18,8 @@ import { DEFAULT_USER } from '../../users/user.ts';
 import { openUsers, type Users, usersFrom } from '../../users/users.ts';
 import { SentinelHandler, type SentinelHandlerOptions } from '../sentinel-handler.ts';
 
-const [KiB, MiB] = [1024, 1024 * 1024];
+const KiB = 1024;
+const MiB = 1024 * 1024;
 
 /** Anybody may connect, and all that is said here is short. */
 const LIMITS: Partial<RespLimits> = {
@@ -45,7 +46,8 @@ export interface SentinelPort extends Bound {
 /** Rejects if it cannot listen, for instance because the port is taken. */
 export async function serveSentinel(options: SentinelPortOptions): Promise<SentinelPort> {
   const { host, port, sockets, encryption, names, topology, failover, mayFailOver, password, log } = options;
-  const [refusals, hangUps] = [new SeldomLine(log), new SeldomLine(log)];
+  const refusals = new SeldomLine(log);
+  const hangUps = new SeldomLine(log);
   // As in Redis, a Sentinel without a password is open to other machines, too: it has nothing but addresses.
   const accounts = new Accounts({
     passwords,

@@ -47,7 +47,8 @@ const user: Filter = (value, { deps }) => {
 };
 
 const db: Filter = (value, { deps: { databases = Infinity } }, isNot) => {
-  const [number, name] = [integerOf(value), isNot ? 'NOT-DB' : 'DB'];
+  const number = integerOf(value);
+  const name = isNot ? 'NOT-DB' : 'DB';
   if (number === undefined) return new Failure(`ERR ${name} is not an integer or out of range`);
   if (number >= 0 && number < databases) return ({ database }) => database === number;
   return new Failure(`ERR ${name} number should be between 0 and ${databases - 1}`);

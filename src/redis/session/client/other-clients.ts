@@ -105,7 +105,8 @@ export class OtherClients {
     if (!all.some(isSpread)) return finish;
     const release = connection.withhold(0);
     return (theirs) => {
-      const [reply, receipt] = [finish(theirs), new Receipt()];
+      const reply = finish(theirs);
+      const receipt = new Receipt();
       const whole = isList(reply) ? all.map((one, at) => this.#complete(one, reply[at], receipt)) : reply;
       receipt.whenDone(() => (receipt.count > 0 ? connection.destroy() : release()));
       return whole;
@@ -134,7 +135,8 @@ export class OtherClients {
 
   #foresee({ connection, transaction }: Client): boolean {
     const { queued } = transaction;
-    const [spread, hasInfo] = [queued.filter(isSpread), queued.some(showsClients)];
+    const spread = queued.filter(isSpread);
+    const hasInfo = queued.some(showsClients);
     if (spread.length > IN_TRANSACTION_MAX) transaction.spoil();
     if (spread.length > IN_TRANSACTION_MAX || (spread.length === 0 && !hasInfo)) return false;
     const receipt = new Receipt();

@@ -172,12 +172,10 @@ export class CommandFigures {
   }
 
   #fieldOf(name: string, place: number): readonly InfoField[] {
-    const [calls = 0, tookMs = 0, rejected = 0, failed = 0] = [
-      this.#calls[place],
-      this.#tookMs[place],
-      this.#rejected[place],
-      this.#failed[place],
-    ];
+    const calls = this.#calls[place] ?? 0;
+    const tookMs = this.#tookMs[place] ?? 0;
+    const rejected = this.#rejected[place] ?? 0;
+    const failed = this.#failed[place] ?? 0;
     if (calls + rejected === 0) return [];
     const usec = Math.round(tookMs * 1_000);
     const each = (usec / Math.max(1, calls)).toFixed(2);

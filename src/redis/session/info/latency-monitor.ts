@@ -29,7 +29,8 @@ export class LatencyMonitor {
   note([name = EMPTY]: readonly Buffer[], tookMs: number, nowMs: number): void {
     const event = commandOf(name)?.flags.includes('fast') === true ? 'fast-command' : 'command';
     const series = this.#events.get(event) ?? { samples: [], msMax: 0, msSum: 0, count: 0 };
-    const [second, ms] = [Math.floor(nowMs / 1_000), Math.floor(tookMs)];
+    const second = Math.floor(nowMs / 1_000);
+    const ms = Math.floor(tookMs);
     const last = series.samples.at(-1);
     if (last?.[0] === second) last[1] = Math.max(last[1], ms);
     else if (series.samples.push([second, ms]) > SAMPLES_MAX) series.samples.shift();
@@ -62,7 +63,8 @@ export class LatencyMonitor {
     const series = this.#events.get(name);
     if (series === undefined) return echoing(`ERR No samples available for event '${name}'`);
     const times = series.samples.map(([, ms]) => ms);
-    const [low, high] = [Math.min(...times), Math.max(...times)];
+    const low = Math.min(...times);
+    const high = Math.max(...times);
     const line = times.map((ms) => '_o#'.charAt(Math.round((2 * (ms - low)) / (high - low || 1)))).join('');
     return Buffer.from(
       `${name} - high ${high} ms, low ${low} ms (all time high ${series.msMax} ms)\n${line}\n`,

@@ -54,7 +54,8 @@ export function redirectIn(words: readonly Buffer[]): number | undefined {
 }
 
 function modeOf(switches: ReadonlySet<Switch>, prefixes: readonly string[]): TrackingMode | Failure {
-  const [isIn, isOut] = [switches.has('optin'), switches.has('optout')];
+  const isIn = switches.has('optin');
+  const isOut = switches.has('optout');
   if (switches.has('bcast')) return isIn || isOut ? noChoice : (overlapOf(prefixes) ?? 'bcast');
   if (prefixes.length > 0) return needsBroadcast;
   if (isIn && isOut) return bothWays;

@@ -66,7 +66,8 @@ export class Packer {
     if (command instanceof Packed) return command;
     const { spec, args, database = 0 } = command;
     this.#reserve(packedBytesOf(args));
-    const [bytes, from] = [this.#room, this.#at];
+    const bytes = this.#room;
+    const from = this.#at;
     let to = bytes.writeUInt32BE(args.length, bytes.writeUInt16BE(database, from));
     for (const word of args) {
       noteProgress();

@@ -324,12 +324,10 @@ export class Transaction {
   }
 
   #execute(): Step {
-    const [commands, slot, isBroken, isLost] = [
-      this.#commands,
-      this.#slot,
-      this.#isBroken,
-      this.#isWatchLost,
-    ];
+    const commands = this.#commands;
+    const slot = this.#slot;
+    const isBroken = this.#isBroken;
+    const isLost = this.#isWatchLost;
     const watches = [...new Set(this.#watched.values())].map(({ number }) => number);
     this.#clear();
     if (commands === undefined) return reply(execAlone);

@@ -115,7 +115,8 @@ interface Options {
 /** `[REPLACE] [ABSTTL] [IDLETIME seconds | FREQ frequency]`, in any order. */
 function optionsOf(words: readonly Buffer[]): Options | Failure {
   const parser = new ArgumentParser(words);
-  let [replaces, isAbsolute] = [false, false];
+  let replaces = false;
+  let isAbsolute = false;
   let idleSeconds: number | undefined;
   let frequency: number | undefined;
   while (parser.hasMore) {

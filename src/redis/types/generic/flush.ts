@@ -45,7 +45,8 @@ function flush(args: readonly Buffer[], writeSet: WriteSet, which: 'selected' | 
   const refusal = flushRefusal(args, writeSet.user?.mayFlush === true);
   if (refusal !== undefined) return refusal;
   const all = writeSet.allKeys();
-  let [count, bytes] = [0, 0];
+  let count = 0;
+  let bytes = 0;
   for (const [key] of entriesIn(all, which === 'all')) {
     noteProgress();
     if (count % KEYS_BETWEEN_LOOKS === 0 && all.isLate()) throw TOO_MANY_KEYS;

@@ -22,7 +22,8 @@ function renamed(
   writeSet: WriteSet,
   { isNew, done }: { readonly isNew: boolean; readonly done: Reply },
 ): Reply {
-  const [from, to] = [key(argument(args, 1)), key(argument(args, 2))];
+  const from = key(argument(args, 1));
+  const to = key(argument(args, 2));
   const existing = writeSet.entry(from);
   if (existing === undefined) return noSuchKey;
   if (from === to) return isNew ? 0 : done;

@@ -29,11 +29,13 @@ function swap(writeSet: WriteSet, one: number, other: number): void {
 
 export const swapdb: Write = (args, writeSet) => {
   if (writeSet.holdsAll !== true) return spread;
-  const [first, second] = [argument(args, 1), argument(args, 2)];
+  const first = argument(args, 1);
+  const second = argument(args, 2);
   if (!isIndex(first)) return badFirst;
   if (!isIndex(second)) return badSecond;
   const count = writeSet.databases ?? DATABASES_PRESET;
-  const [one, other] = [databaseFrom(first, count), databaseFrom(second, count)];
+  const one = databaseFrom(first, count);
+  const other = databaseFrom(second, count);
   if (one instanceof Failure) return one;
   if (other instanceof Failure) return other;
   if (one === other) return OK;

@@ -89,7 +89,8 @@ const within = (degrees: number, max: number): number => Math.max(-max, Math.min
 
 /** The centre of its cell. A score that is no geohash gives some point, too. */
 export function pointOf(score: number): Point {
-  const [high, low] = [Math.floor(Math.trunc(score) / WORD), score >>> 0];
+  const high = Math.floor(Math.trunc(score) / WORD);
+  const low = score >>> 0;
   const { west, east, south, north } = boundsOf({
     column: evenBitsOf(high >>> 1) * 2 ** 16 + evenBitsOf(low >>> 1),
     row: evenBitsOf(high) * 2 ** 16 + evenBitsOf(low),

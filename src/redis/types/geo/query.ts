@@ -72,7 +72,10 @@ export function radiusQueryOf(args: readonly Buffer[], set: SortedSet, form: Rad
   while (parser.hasMore) {
     const store = form.mayStore ? parser.takeOneOf(STORES, 1) : undefined;
     if (store === undefined) nextOption(parser, options);
-    else [options.destination, options.storesDistances] = [parser.bytes(), store === 'storedist'];
+    else {
+      options.destination = parser.bytes();
+      options.storesDistances = store === 'storedist';
+    }
   }
   checkDetails(parser, options, 'STORE option in GEORADIUS');
   return finish(parser, { shape: around(centre), unit, ...options });
@@ -143,7 +146,8 @@ function nextRadius(parser: ArgumentParser): Extent {
 }
 
 function nextBox(parser: ArgumentParser): Extent {
-  const [width, height] = [nextDouble(parser, badWidth), nextDouble(parser, badHeight)];
+  const width = nextDouble(parser, badWidth);
+  const height = nextDouble(parser, badHeight);
   if (width < 0 || height < 0) parser.fail(negativeSide);
   const unit = nextUnit(parser);
   return { kind: 'box', unit, around: (centre) => box(centre, width * unit, height * unit) };

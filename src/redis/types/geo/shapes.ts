@@ -22,7 +22,8 @@ const northSouthDistance = (a: Point, b: Point): number =>
 export function distanceOf(a: Point, b: Point): number {
   const across = Math.sin((b.longitude * DEGREE - a.longitude * DEGREE) / 2);
   if (Math.abs(across) <= 1e-15) return northSouthDistance(a, b);
-  const [from, to] = [a.latitude * DEGREE, b.latitude * DEGREE];
+  const from = a.latitude * DEGREE;
+  const to = b.latitude * DEGREE;
   const up = Math.sin((to - from) / 2);
   const haversine = up * up + Math.cos(from) * Math.cos(to) * across * across;
   return 2 * EARTH_RADIUS * Math.asin(Math.min(1, Math.sqrt(haversine)));
@@ -74,7 +75,9 @@ const extremesOf = (numbers: readonly number[]): readonly [least: number, most: 
 
 /** The direction of the sum of their unit vectors. */
 function centroidOf(vertices: readonly Point[]): Point {
-  let [x, y, z] = [0, 0, 0];
+  let x = 0;
+  let y = 0;
+  let z = 0;
   for (const { longitude, latitude } of vertices) {
     x += Math.cos(latitude * DEGREE) * Math.cos(longitude * DEGREE);
     y += Math.cos(latitude * DEGREE) * Math.sin(longitude * DEGREE);

@@ -25,7 +25,8 @@ export const nextUnit = (parser: ArgumentParser): number =>
 const shown = (degrees: number): string => (Number.isFinite(degrees) ? fixed(degrees, 6) : infinite(degrees));
 
 export function nextPoint(parser: ArgumentParser): Point {
-  const [longitude, latitude] = [nextDouble(parser), nextDouble(parser)];
+  const longitude = nextDouble(parser);
+  const latitude = nextDouble(parser);
   const point = { longitude, latitude };
   if (!isOnMap(point))
     parser.fail(new Failure(`ERR invalid longitude,latitude pair ${shown(longitude)},${shown(latitude)}`));

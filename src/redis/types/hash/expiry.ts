@@ -27,7 +27,9 @@ import {
 import { Hash } from './hash.ts';
 import { TimedHash } from './timed-hash.ts';
 
-const [NOT_MET, CHANGED, DELETED] = [0, 1, 2];
+const NOT_MET = 0;
+const CHANGED = 1;
+const DELETED = 2;
 
 const nameIn = (args: readonly Buffer[]): Key => key(argument(args, 1));
 

@@ -39,7 +39,8 @@ export class ItemsWithout<Item extends Listable> implements Items<Item> {
   }
 
   every(goesOn: (item: Item) => boolean): boolean {
-    let [place, skipped] = [-1, 0];
+    let place = -1;
+    let skipped = 0;
     return this.#all.every((item) => {
       place += 1;
       if (place !== this.#skipped[skipped]) return goesOn(item);

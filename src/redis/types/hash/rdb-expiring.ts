@@ -174,7 +174,8 @@ const bytesMax = (record: Buffer): number =>
 
 /** A part of a hash has times only if one of its own fields expires. So its encoding is known only at the end. */
 function partsWriterOf(form: TimedForm): PartsWriter {
-  const [timed, plain] = [new TimedFields(form), plainHashWriter.inParts()];
+  const timed = new TimedFields(form);
+  const plain = plainHashWriter.inParts();
   return {
     measure(record) {
       timed.measure(record);

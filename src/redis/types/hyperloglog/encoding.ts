@@ -15,8 +15,11 @@ const INVALID = new Refusal(new Failure('WRONGTYPE Key is not a valid HyperLogLo
 const CORRUPTED = new Refusal(new Failure('INVALIDOBJ Corrupted HLL object detected'));
 
 const MAGIC = 'HYLL';
-const [ENCODING_AT, COUNT_AT, HEAD_BYTES] = [4, 8, 16];
-const [DENSE, SPARSE] = [0, 1];
+const ENCODING_AT = 4;
+const COUNT_AT = 8;
+const HEAD_BYTES = 16;
+const DENSE = 0;
+const SPARSE = 1;
 const STALE = 0x80;
 
 const REGISTER_BITS = 6;
@@ -25,8 +28,10 @@ const DENSE_BYTES = HEAD_BYTES + (REGISTERS * REGISTER_BITS) / 8;
 /** The default of `hll-sparse-max-bytes` in Redis. */
 const SPARSE_BYTES_MAX = 3_000;
 const SPARSE_RANK_MAX = 32;
-const [MANY_ZEROS, RANKS] = [0x40, 0x80];
-const [FEW_ZEROS_MAX, RANKS_MAX] = [64, 4];
+const MANY_ZEROS = 0x40;
+const RANKS = 0x80;
+const FEW_ZEROS_MAX = 64;
+const RANKS_MAX = 4;
 
 export const EMPTY_HYPERLOGLOG = Buffer.from(`${MAGIC}\x01`.padEnd(HEAD_BYTES, '\0') + '\x7f\xff', 'latin1');
 
@@ -92,7 +97,8 @@ export function raise(registers: Uint8Array, index: number, rank: number): boole
 }
 
 function mergeSparse(registers: Uint8Array, value: Buffer): Uint8Array {
-  let [index, at] = [0, HEAD_BYTES];
+  let index = 0;
+  let at = HEAD_BYTES;
   while (at < value.length && index <= REGISTERS) {
     const byte = value[at] ?? 0;
     at += 1;

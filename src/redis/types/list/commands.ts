@@ -37,7 +37,8 @@ const lindex: Read = (args, data) => {
 
 /** What LRANGE answers and LTRIM keeps, as the ends of a slice: `name key first last`. */
 function endsOf(args: readonly Buffer[]): readonly [from: number, to: number | undefined] | Failure {
-  const [first, last] = [integerOf(argument(args, 2)), integerOf(argument(args, 3))];
+  const first = integerOf(argument(args, 2));
+  const last = integerOf(argument(args, 3));
   if (first === undefined || last === undefined) return notAnInteger;
   // The last one is included. Behind -1 is the end, which has no number.
   return [Number(first), Number(last) + 1 || undefined];
@@ -64,7 +65,9 @@ const lpos: Read = (args, data) => {
 type PositionOptions = Omit<Search, 'count'> & { readonly count: number | undefined };
 
 function searchOf(words: readonly Buffer[]): PositionOptions | Failure {
-  let [rank, count, lengthMax]: [number, number | undefined, number] = [1, undefined, 0];
+  let rank: number = 1;
+  let count: number | undefined = undefined;
+  let lengthMax: number = 0;
   const parser = new ArgumentParser(words);
   while (parser.hasMore) {
     if (parser.take('rank', 1)) rank = parser.integer();

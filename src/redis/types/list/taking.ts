@@ -72,7 +72,8 @@ const endsOf = ([, , , ...words]: readonly Buffer[]): readonly (End | undefined)
 /** Both if an element goes from one end of a list to the other. */
 export const lmoveEvent: EventNamer = (args, name) => {
   const [from = 'right', to = 'left'] = endsOf(args);
-  const [source, destination] = [key(argument(args, 1)), key(argument(args, 2))];
+  const source = key(argument(args, 1));
+  const destination = key(argument(args, 2));
   return [...(name === destination ? [pushed[to]] : []), ...(name === source ? [popped[from]] : [])];
 };
 

@@ -51,7 +51,9 @@ function deletionOf(args: readonly Buffer[], from: number): Deletion | Failure {
 }
 
 /** What is answered for each id. */
-const [MISSING, DELETED, KEPT] = [-1, 1, 2];
+const MISSING = -1;
+const DELETED = 1;
+const KEPT = 2;
 
 const needs = (group: Group, id: Id): boolean =>
   isBelow(group.position.lastId, id) || group.deliveryOf(id) !== undefined;

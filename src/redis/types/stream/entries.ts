@@ -171,7 +171,8 @@ const rangeOf =
     if (!stream.exists) return [];
     if (count <= 0) return NO_LIST;
     const { items } = stream.rows;
-    const [low, high] = [stream.placeOf(start), stream.placeBehind(end)];
+    const low = stream.placeOf(start);
+    const high = stream.placeBehind(end);
     const from = isReversed ? items.length - high : low;
     const to = from + Math.min(count, high - low);
     return listed(items, data.answerPart, { from, to, isReversed }).map(rowReply);

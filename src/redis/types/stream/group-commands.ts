@@ -30,7 +30,8 @@ interface Options {
 /** What follows `XGROUP CREATE|SETID key group id`. */
 function optionsOf(args: Args, isCreate: boolean): Options | Failure {
   const parser = new ArgumentParser(args, 5);
-  let [mayCreate, entriesRead] = [false, UNKNOWN];
+  let mayCreate = false;
+  let entriesRead = UNKNOWN;
   while (parser.hasMore) {
     if (isCreate && parser.take('mkstream')) mayCreate = true;
     else if (parser.take('entriesread', 1)) {
@@ -42,7 +43,8 @@ function optionsOf(args: Args, isCreate: boolean): Options | Failure {
 }
 
 /** With each option once. */
-const [CREATE_ARGS_MAX, SETID_ARGS_MAX] = [8, 7];
+const CREATE_ARGS_MAX = 8;
+const SETID_ARGS_MAX = 7;
 
 const createGroup: Write = (args, writeSet) => {
   const options = optionsOf(args, true);
@@ -50,7 +52,8 @@ const createGroup: Write = (args, writeSet) => {
   const stream = streamAt(args, writeSet, 2);
   if (!stream.exists && !options.mayCreate) return noStream;
   if (args.length > CREATE_ARGS_MAX) return badSubcommand(args);
-  const [name, word] = [argument(args, 3), argument(args, 4)];
+  const name = argument(args, 3);
+  const word = argument(args, 4);
   const lastId = isSign(word, '$') ? stream.lastId : parseId(word);
   if (lastId instanceof Failure) return lastId;
   const failure = stream.group(name) === undefined ? checkName(name) : busyGroup;

@@ -78,7 +78,8 @@ export function parseId(word: Buffer, missingSequence = 0n): Id | Failure {
   const found =
     word.length > SPELLING_BYTES_MAX ? undefined : (SPELLING.exec(word.toString('latin1')) ?? undefined);
   if (found === undefined) return invalidId;
-  const [ms, sequence] = [BigInt(found[1] ?? 0), BigInt(found[2] ?? missingSequence)];
+  const ms = BigInt(found[1] ?? 0);
+  const sequence = BigInt(found[2] ?? missingSequence);
   return ms > PART_MAX || sequence > PART_MAX ? invalidId : idOf(ms, sequence);
 }
 

@@ -35,7 +35,8 @@ function factsOfStream({ length, firstId, lastId, maxDeletedId, entriesAdded }: 
 /** Only of a stream that has had producers: clients that know no such fields may fail on them. */
 function factsOfProducers({ producers }: Stream, time: Time): Facts {
   if (!producers.areKnown) return [];
-  const [settings, counts] = [producers.settings, producers.counts(time)];
+  const settings = producers.settings;
+  const counts = producers.counts(time);
   return [
     ['idmp-duration', settings.seconds],
     ['idmp-maxsize', settings.messagesMax],

@@ -45,7 +45,8 @@ export function advanced(summary: Summary, from: Position, ids: readonly Id[]): 
     const canCount =
       entriesRead !== UNKNOWN && !isBelow(lastId, summary.firstId) && !hasGapFrom(summary, lastId);
     if (canCount) return { lastId: ids.at(-1) ?? id, entriesRead: entriesRead + BigInt(ids.length - index) };
-    [lastId, entriesRead] = [id, addedUpTo(summary, id)];
+    lastId = id;
+    entriesRead = addedUpTo(summary, id);
   }
   return { lastId, entriesRead };
 }

@@ -48,7 +48,8 @@ function idleRows(stream: Stream, group: Group, query: Query, latest: number): r
   const found: StreamRow[] = [];
   const gathering = new Gathering();
   const { consumer } = query;
-  const [own, all] = [group.pendingRange(query), group.pendingRange({ ...query, consumer: undefined })];
+  const own = group.pendingRange(query);
+  const all = group.pendingRange({ ...query, consumer: undefined });
   const passesAll = isDense(own, all);
   stream.rows.pages.visit(passesAll ? all : own, (page, from, to) => {
     for (let place = from; place < to && found.length < query.count; place += 1) {

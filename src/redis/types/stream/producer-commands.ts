@@ -37,7 +37,8 @@ export function takeIdempotence(
 ): Idempotence | undefined {
   const isNamed = parser.take('idmp', 2);
   if (!isNamed && !parser.take('idmpauto', 1)) return undefined;
-  const [producer, name] = [parser.bytes(), isNamed ? parser.bytes() : undefined];
+  const producer = parser.bytes();
+  const name = isNamed ? parser.bytes() : undefined;
   const lacks = (what: string): Failure =>
     new Failure(`ERR syntax error, ${isNamed ? 'IDMP' : 'IDMPAUTO'} requires a non-empty ${what} ID`);
   if (earlier !== undefined) parser.fail(twice);
@@ -58,7 +59,9 @@ const rotated = (word: bigint): bigint => low(word << 1n) | (word >> 63n);
 
 /** The order of the fields makes no difference. These are the bytes that Redis has in its dumps. */
 function fingerprintOf(fields: readonly Buffer[]): Buffer {
-  let [lowSum, highSum, xor] = [0n, 0n, 0n];
+  let lowSum = 0n;
+  let highSum = 0n;
+  let xor = 0n;
   const length = Buffer.alloc(8);
   for (let at = 0; at < fields.length; at += 2) {
     noteProgress();
@@ -124,7 +127,9 @@ function flawOf({ producer, name }: MessageName): Failure | undefined {
 
 /** `XIDMPRECORD key producer message id`: with it Redis rewrites its append-only file. */
 const xidmprecord: Write = (args, writeSet) => {
-  const [producer, name, id] = [argument(args, 2), argument(args, 3), parseId(argument(args, 4))];
+  const producer = argument(args, 2);
+  const name = argument(args, 3);
+  const id = parseId(argument(args, 4));
   if (id instanceof Failure) return id;
   const flaw = flawOf({ producer, name });
   if (flaw !== undefined) return flaw;

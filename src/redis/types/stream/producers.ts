@@ -89,8 +89,10 @@ export class Producers {
 
   /** What is remembered now. */
   counts(time: Time): { readonly producers: number; readonly messages: number } {
-    const [first, all] = [this.#firstLiveId(time), this.#rows.rangeOf(ORDER)];
-    let [producers, messages] = [0, 0];
+    const first = this.#firstLiveId(time);
+    const all = this.#rows.rangeOf(ORDER);
+    let producers = 0;
+    let messages = 0;
     for (let { from } = all; from < all.to;) {
       noteProgress();
       const prefix = producerKey(PRODUCER_ROW.order, rememberedAt(this.#rows.keyAt(from)).producer);

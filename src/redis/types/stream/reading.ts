@@ -119,7 +119,8 @@ const claimReply = (id: Id, fields: Buffer, idleMs: number, count: bigint): Repl
 function claimIdle({ stream, group }: Source, { options, now, gathering }: Reader): readonly Reply[] {
   const { consumer, claimMs } = options;
   if (claimMs === undefined) return [];
-  const [most, bytesMax] = [Math.min(options.count, READ_MAX.elements), gathering.bytes + READ_MAX.bytes];
+  const most = Math.min(options.count, READ_MAX.elements);
+  const bytesMax = gathering.bytes + READ_MAX.bytes;
   const entries: Reply[] = [];
   for (const { id, deliveredAt, count } of group.deliveredBy(claimMs === 0 ? Infinity : now - claimMs)) {
     if (entries.length >= most || gathering.bytes >= bytesMax) break;

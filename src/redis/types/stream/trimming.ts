@@ -100,7 +100,8 @@ const limitOf = ({ isApproximate, limit = DEFAULT_LIMIT }: Trimming): number =>
   isApproximate && limit > 0 ? limit : Infinity;
 
 function acknowledgeEverywhere(stream: Stream, { from, to }: Range): void {
-  const [start, end] = [stream.idAt(from), stream.idAt(to - 1)];
+  const start = stream.idAt(from);
+  const end = stream.idAt(to - 1);
   for (const group of stream.groups) {
     const ids = stream.rows.slice(group.pendingRange({ start, end })).map(([key]) => idIn(key));
     for (const id of ids) if (stream.has(id)) group.acknowledge(id);

@@ -65,7 +65,8 @@ function nextOperation(parser: ArgumentParser, overflow: Operation['overflow'], 
 
 function nextField(parser: ArgumentParser, data: Data): Field {
   const [, sign, digits] = /^([iu])([1-9]\d?)$/.exec(parser.text()) ?? [];
-  const [isSigned, width] = [sign === 'i', Number(digits)];
+  const isSigned = sign === 'i';
+  const width = Number(digits);
   if (sign === undefined || width > (isSigned ? 64 : 63)) parser.fail(badType);
   const word = parser.bytes();
   const offset = word[0] === NUMBER_SIGN ? offsetOf(word.subarray(1), data, width) : offsetOf(word, data);

@@ -132,7 +132,8 @@ const ONES = Uint8Array.from({ length: 256 }, (_, byte) => byte.toString(2).repl
 
 function countIn(value: Buffer, { first, last }: Span): number {
   if (first > last) return 0;
-  const [from, to] = [Math.floor(first / BITS), Math.floor(last / BITS)];
+  const from = Math.floor(first / BITS);
+  const to = Math.floor(last / BITS);
   let count = 0;
   for (let place = from; place <= to; place += 1) count += ONES[value[place] ?? 0] ?? 0;
   // Subtract the bits of the first and the last byte that are outside the span.

@@ -57,7 +57,10 @@ const lcs: Read = (args, data) => {
 };
 
 function optionsOf(words: readonly Buffer[]): Options | Failure {
-  let [length, places, withLengths, leastLength] = [false, false, false, 0];
+  let length = false;
+  let places = false;
+  let withLengths = false;
+  let leastLength = 0;
   const parser = new ArgumentParser(words);
   while (parser.hasMore) {
     if (parser.take('idx')) places = true;
@@ -105,7 +108,8 @@ interface Piece {
 function piecesOf(a: Buffer, b: Buffer, table: Uint32Array): readonly Piece[] {
   const width = b.length + 1;
   const pieces: Piece[] = [];
-  let [i, j] = [a.length, b.length];
+  let i = a.length;
+  let j = b.length;
   let current: Piece | undefined;
   while (i > 0 && j > 0) {
     if (a[i - 1] === b[j - 1]) {

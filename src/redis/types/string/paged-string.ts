@@ -65,7 +65,8 @@ export class PagedString implements WritableString {
   /** Within one piece. Zeros make no new piece, unless the string is to end with them. */
   #patch(offset: number, part: Buffer, isLast: boolean): void {
     const { elements } = this.large;
-    const [pieceKey, at] = [pieceKeyOf(offset), offset % PIECE_BYTES];
+    const pieceKey = pieceKeyOf(offset);
+    const at = offset % PIECE_BYTES;
     const before = elements.get(pieceKey);
     if (before === undefined && isZeros(part) && !(isLast && offset + part.length > this.length)) return;
     if (at === 0 && part.length >= (before?.length ?? 0)) return void elements.swap(pieceKey, part);

@@ -77,7 +77,8 @@ const writer: RdbWriter = {
     return start + length;
   },
   inParts() {
-    let [length, written] = [0, 0];
+    let length = 0;
+    let written = 0;
     return {
       measure: (record) => void (length = Math.max(length, lengthOfPieces(record))),
       head: () => ({ number: 0, bytes: lengthOf(length) }),
@@ -96,12 +97,14 @@ const writer: RdbWriter = {
 /** One SETRANGE for each run of adjacent pieces. The part must have its first piece, or the zeros before it are not counted. */
 function* restoreCommands(key: Buffer, part: Contents): Iterable<RestoreCommand> {
   const pieces = piecesOf(part);
-  let [first, length] = [0, pieces[0]?.[0] ?? 0];
+  let first = 0;
+  let length = pieces[0]?.[0] ?? 0;
   for (const [index, piece] of pieces.entries()) {
     if (pieces[index + 1]?.[0] === endOf(piece)) continue;
     const run = Buffer.concat(pieces.slice(first, index + 1).map(([, bytes]) => bytes));
     yield { words: ['SETRANGE', key, `${endOf(piece) - run.length}`, run], added: endOf(piece) - length };
-    [first, length] = [index + 1, endOf(piece)];
+    first = index + 1;
+    length = endOf(piece);
   }
 }
 
@@ -135,7 +138,8 @@ const PART_BYTES = 256 * PIECE_BYTES;
 /** The records in which a client restores a long string. Each has its first and its last piece, and else no zeros. */
 export const partsOfString = (value: Buffer): readonly Buffer[] =>
   Array.from({ length: Math.ceil(value.length / PART_BYTES) }, (_, index) => {
-    const [from, to] = [index * PART_BYTES, Math.min(value.length, (index + 1) * PART_BYTES)];
+    const from = index * PART_BYTES;
+    const to = Math.min(value.length, (index + 1) * PART_BYTES);
     const texts: Buffer[] = [];
     for (let offset = from; offset < to; offset += PIECE_BYTES) {
       noteProgress();

@@ -43,7 +43,8 @@ export const union: Combine = (sources, aggregate) => {
   for (const { set, weight } of bySize(sources))
     set.members.every(({ member, score }) => {
       const place = distinct.add(member);
-      const [known, weighted] = [scores[place], numberOf(weight * score)];
+      const known = scores[place];
+      const weighted = numberOf(weight * score);
       scores[place] = known === undefined ? weighted : aggregate(known, weighted);
       return true;
     });

@@ -30,7 +30,10 @@ type Places = (set: SortedSet) => readonly [from: number, to: number];
 const notAFloat = new Failure('ERR min or max is not a float');
 const notAMember = new Failure('ERR min or max not valid string range item');
 
-const [OPEN, CLOSED, MINUS, PLUS] = [0x28, 0x5b, 0x2d, 0x2b];
+const OPEN = 0x28;
+const CLOSED = 0x5b;
+const MINUS = 0x2d;
+const PLUS = 0x2b;
 
 /** `isReversed`: the higher end comes first, and ranks count from it. */
 export function rangeOf(by: By, first: Buffer, last: Buffer, isReversed = false): Range | Failure {
@@ -44,7 +47,8 @@ export function rangeOf(by: By, first: Buffer, last: Buffer, isReversed = false)
 
 /** Below 0 they count from the other end. */
 function ranksOf(first: Buffer, last: Buffer): Places | Failure {
-  const [from, to] = [integerOf(first), integerOf(last)];
+  const from = integerOf(first);
+  const to = integerOf(last);
   if (from === undefined || to === undefined) return notAnInteger;
   // The last one is included. Behind -1 is the end, which has no number.
   return ({ size }) => boundsOf(size, Number(from), Number(to) + 1 || undefined);
@@ -53,10 +57,12 @@ function ranksOf(first: Buffer, last: Buffer): Places | Failure {
 function endsOf(by: 'score' | 'member', first: Buffer, last: Buffer, isReversed: boolean): Places | Failure {
   const [low, high] = isReversed ? [last, first] : [first, last];
   const endIn = by === 'score' ? scoreEnd : memberEnd;
-  const [lower, upper] = [endIn(low, true), endIn(high, false)];
+  const lower = endIn(low, true);
+  const upper = endIn(high, false);
   if (lower === undefined || upper === undefined) return by === 'score' ? notAFloat : notAMember;
   return (set) => {
-    const [from, to] = [lower(set), upper(set)];
+    const from = lower(set);
+    const to = upper(set);
     return isReversed ? [set.size - to, set.size - from] : [from, to];
   };
 }

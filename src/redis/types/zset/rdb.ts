@@ -37,7 +37,8 @@ function* members(bytes: Arrivals, items: Items): Reading<void> {
 /** Adds the next ones if they are short and have come already, at most so many. Returns their number. */
 function addShort(bytes: Arrivals, items: Items, most: number): number {
   const { rest } = bytes;
-  let [at, count] = [0, 0];
+  let at = 0;
+  let count = 0;
   while (count < most) {
     const length = rest[at] ?? SHORT;
     const end = at + 1 + length;
@@ -70,7 +71,8 @@ function scoreOf(digits: Buffer): number {
 /** Scores have their lowest byte first. */
 function putMembers(bytes: Buffer, from: number, record: Buffer): Put {
   const place = { at: HEAD_BYTES };
-  let [at, count] = [from, 0];
+  let at = from;
+  let count = 0;
   while (place.at < record.length) {
     const score = record.readDoubleBE(place.at);
     place.at += SCORE_BYTES;

@@ -10,7 +10,8 @@ export function inOrder(record: Buffer): Buffer {
   for (let at = HEAD_BYTES; at < record.length; at = endOf(record, at)) places.push(at);
   places.sort((a, b) => {
     noteProgress();
-    const [one, other] = [record.readDoubleBE(a), record.readDoubleBE(b)];
+    const one = record.readDoubleBE(a);
+    const other = record.readDoubleBE(b);
     // Infinities have no difference.
     return one === other ? Buffer.compare(memberAt(record, a), memberAt(record, b)) : one < other ? -1 : 1;
   });

@@ -85,7 +85,8 @@ const zrangestore: Write = (args, writeSet) => {
   return store(key(argument(args, 1)), found.isReversed ? members.toReversed() : members, writeSet);
 };
 
-const [forwards, backwards] = [{ isReversed: false }, { isReversed: true }];
+const forwards = { isReversed: false };
+const backwards = { isReversed: true };
 const lists = { lists: true };
 const shaped = { shaped: true, ...lists };
 

@@ -46,7 +46,8 @@ export async function ageOf(paths: readonly string[], isAppendOnly: boolean): Pr
 const numberIn = (text = ''): number | undefined => (/^\d{1,15}$/.test(text) ? Number(text) : undefined);
 
 function ofDump(about: ReadonlyMap<string, string>, hasKeys: boolean): Partial<Age> {
-  const [id, offset] = [about.get('repl-id'), numberIn(about.get('repl-offset'))];
+  const id = about.get('repl-id');
+  const offset = numberIn(about.get('repl-offset'));
   return {
     ...(!hasKeys && { bytes: 0 }),
     ...(id !== undefined && offset !== undefined && { history: { id, offset } }),

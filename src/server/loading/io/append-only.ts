@@ -51,7 +51,8 @@ export function appendOnlyIn(
   dir: string,
   { appenddirname, appendfilename }: RedisSettings,
 ): string | undefined {
-  const [folder, single] = [join(dir, appenddirname), join(dir, appendfilename)];
+  const folder = join(dir, appenddirname);
+  const single = join(dir, appendfilename);
   const manifest = join(folder, `${appendfilename}.manifest`);
   if (existsSync(manifest)) return manifest;
   if ((sizeOf(single) ?? 0) > 0) return single;
@@ -97,7 +98,8 @@ function pathsOf(path: string): readonly string[] {
   if (size > MANIFEST_BYTES_MAX) throw refusal(path, 'is too large for a manifest');
   try {
     const names = partsIn(readFileSync(path, 'latin1'));
-    const [first = '', folder] = [names[0], dirname(path)];
+    const first = names[0] ?? '';
+    const folder = dirname(path);
     // Redis 7 writes the manifest before it moves a single file into the folder, and may have stopped in between.
     const isOutside =
       names.length === 1 && `${first}.manifest` === basename(path) && !existsSync(join(folder, first));
@@ -115,7 +117,9 @@ interface PartCheck {
 
 /** Returns how many of its bytes count. */
 async function checkPart(part: AofPart, { replay, databases, history }: PartCheck): Promise<number> {
-  const [reader, libraries, misfits] = [new AofReader(LIMITS), new DumpedLibraries(), new Misfits()];
+  const reader = new AofReader(LIMITS);
+  const libraries = new DumpedLibraries();
+  const misfits = new Misfits();
   const check = (record: AofItem): void => {
     if ('args' in record) {
       history?.add(record.args, reader.transactionAt);

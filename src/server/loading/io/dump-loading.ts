@@ -175,7 +175,8 @@ class Load {
 
   /** Looks for the last commands of new offers among its own. Resolves with whether it has offered again for that. */
   async #compare({ stage, offers = [] }: DumpLoad): Promise<boolean> {
-    const [age, history] = [this.#age, this.#loading.files.appendOnly?.history];
+    const age = this.#age;
+    const history = this.#loading.files.appendOnly?.history;
     if (age === undefined || history === undefined || stage !== 'claimed') return false;
     const others = offers
       .flatMap((offer) => offer.age ?? [])

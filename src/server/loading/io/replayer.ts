@@ -33,7 +33,9 @@ import { type AofPart, type CheckedAof, chunksOf, refusal, refusalAt, sha1, step
 const ID_PREFIX = 'aof-';
 
 /** Of a window, for each partition up to so many. */
-const [COMMANDS_MAX, BYTES_MAX, PARTITIONS_MAX] = [1_000, 1 << 20, 16];
+const COMMANDS_MAX = 1_000;
+const BYTES_MAX = 1 << 20;
+const PARTITIONS_MAX = 16;
 
 interface Queued extends Omit<Part, 'database'>, Unpacked {
   readonly path: string;
@@ -86,7 +88,9 @@ class Replayer {
   #sent: Promise<unknown> = Promise.resolve();
 
   constructor(target: MoveApi, id: string, skipped: SeldomLine) {
-    [this.#target, this.#id, this.#skipped] = [target, id, skipped];
+    this.#target = target;
+    this.#id = id;
+    this.#skipped = skipped;
   }
 
   async store(part: AofPart, replay: Replay): Promise<void> {
@@ -143,7 +147,8 @@ class Replayer {
   /** Resolves when the window before is stored, and this one is on its way. */
   async #send(): Promise<void> {
     const window = [...this.#window];
-    [this.#window, this.#load] = [new Map<number, Queued[]>(), 0];
+    this.#window = new Map<number, Queued[]>();
+    this.#load = 0;
     await this.#sent;
     this.#sent = Promise.all(window.map(([partition, commands]) => this.#write(partition, commands)));
     // The next window hears of a failure.

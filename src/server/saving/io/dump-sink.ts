@@ -25,7 +25,9 @@ export async function checkRoom(dir: string, bytes: number, spareBytes: number):
 /** Whoever has named the file removes it after a failure. */
 export async function openDumpSink(wanted: DumpFile): Promise<Sink> {
   const file = await open(wanted.path, 'wx');
-  let [length, checked, flushed] = [0, 0, 0];
+  let length = 0;
+  let checked = 0;
+  let flushed = 0;
   const writeAt = async (bytes: Buffer, place: number): Promise<void> => {
     for (let at = 0; at < bytes.length;)
       at += (await file.write(bytes, at, bytes.length - at, place + at)).bytesWritten;
@@ -44,7 +46,9 @@ export async function openDumpSink(wanted: DumpFile): Promise<Sink> {
     },
     truncate: async (bytes) => {
       await file.truncate(bytes);
-      [length, checked, flushed] = [bytes, bytes, bytes];
+      length = bytes;
+      checked = bytes;
+      flushed = bytes;
     },
     overwrite: (bytes) => writeAt(bytes, 0),
     finish: async () => {

@@ -72,7 +72,10 @@ export class SavedFiles {
 
   constructor(places: Places, store: string, { onKept, checkRoom }: Callbacks) {
     const { dir, dbfilename, appendfilename, appenddirname } = places;
-    [this.#places, this.#store, this.#onKept, this.#checkRoom] = [places, store, onKept, checkRoom];
+    this.#places = places;
+    this.#store = store;
+    this.#onKept = onKept;
+    this.#checkRoom = checkRoom;
     this.temporary = join(dir, `${dbfilename}${TEMPORARY}`);
     this.#dump = join(dir, dbfilename);
     this.#single = join(dir, appendfilename);

@@ -297,7 +297,8 @@ export class Snapshots {
   }
 
   #ownedAmong(partitions: readonly Partition[], since: Instant): Map<Partition, Part> {
-    const [now, wall] = [this.#host.now(), this.#host.wall()];
+    const now = this.#host.now();
+    const wall = this.#host.wall();
     const parts = new Map<Partition, Part>();
     for (const partition of partitions) {
       const replica = this.#host.state.replicas[partition];

@@ -48,7 +48,8 @@ export function clearSome(
   const replica = state.replicas[partition];
   if (replica === undefined) return CLUSTERDOWN;
   writeSet.isFromSource = true;
-  let [deleted, cost] = [0, 0];
+  let deleted = 0;
+  let cost = 0;
   for (const key of keysOf(
     state,
     replica,

@@ -36,7 +36,8 @@ export function readingCommandOf(
 ): ReadingCommand | undefined {
   const carried = isCarried(words) ? carriedIn(words, DATABASES_MAX) : { database: selected, args: words };
   if (carried instanceof Failure) return undefined;
-  const [{ database }, args] = [carried, commandIn(carried.args)];
+  const { database } = carried;
+  const args = commandIn(carried.args);
   const checked = checkCommand(args);
   if (checked instanceof Failure) return undefined;
   const { spec } = checked;

@@ -36,7 +36,8 @@ const NO_CHANCE: Prng = {
 /** Undefined if it has no pages to wait for, or is a script. */
 export function prefetchPages(state: State, command: ReadingCommand): Prefetch | undefined {
   const { spec, args, keys } = command;
-  const [run, first] = [runOf(spec), keys[0]];
+  const run = runOf(spec);
+  const first = keys[0];
   if (run === undefined || first === undefined || spec.group === 'scripting' || args.length > WORDS_MAX)
     return undefined;
   const replica = state.view && state.replicas[partitionOf(slotOf(first), state.view.settings.partitions)];

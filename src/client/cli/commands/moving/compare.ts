@@ -55,10 +55,8 @@ function outcomeOf(context: Context, other: Endpoint, skip: readonly string[]): 
     await world.sleep(SETTLE_MS, call.signal);
   };
   return inScope(call.signal, async (signal) => {
-    const [here, there] = [
-      await Store.open(ownEndpoints(context), signal),
-      await Store.open([other], signal),
-    ];
+    const here = await Store.open(ownEndpoints(context), signal);
+    const there = await Store.open([other], signal);
     return new Comparison({
       here,
       there,

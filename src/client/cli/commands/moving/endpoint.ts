@@ -77,7 +77,9 @@ function urlOf({ user, tls, ...address }: Omit<Endpoint, 'password' | 'timeoutMs
 }
 
 async function tlsIn(name: string, read: Read, host: string, isWanted: boolean): Promise<Endpoint['tls']> {
-  const [ca, cert, key] = [await read('tls-ca'), await read('tls-cert'), await read('tls-key')];
+  const ca = await read('tls-ca');
+  const cert = await read('tls-cert');
+  const key = await read('tls-key');
   if ((cert === undefined) !== (key === undefined))
     throw new UsageError(`--${name}-tls-cert and --${name}-tls-key are needed together`);
   try {

@@ -159,8 +159,11 @@ export class DirectLog implements LogWriter {
     if (this.#isRefused || readSync(file.fd, this.#memory, 0, kept, position - kept) < kept) return false;
     const { size } = fstatSync(file.fd);
     const fd = this.#opened(file);
-    if (fd !== undefined)
-      [this.#target, this.#start, this.#end] = [{ file, fd, size }, position - kept, position];
+    if (fd !== undefined) {
+      this.#target = { file, fd, size };
+      this.#start = position - kept;
+      this.#end = position;
+    }
     return fd !== undefined;
   }
 

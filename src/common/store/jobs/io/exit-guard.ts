@@ -4,7 +4,8 @@
  *
  * Each side sets its own cell before it reads the other's, so at least one of them sees the other.
  */
-const [WRITING, EXITING] = [0, 1];
+const WRITING = 0;
+const EXITING = 1;
 
 /** Only a disk that hangs needs longer. */
 const PATIENCE_MS = 3_000;

@@ -95,7 +95,8 @@ class Jobs {
     const writeAll = (): void => this.#works.forEach((work) => work.write({ put: change, remove: change }));
     this.#guard.during(() => this.#root.transactionSync(writeAll));
     const garbage = this.#plans.flatMap(this.#program.memoryOf);
-    [this.#plans, this.#works] = [[], []];
+    this.#plans = [];
+    this.#works = [];
     return { heads: heads.packed, garbage };
   }
 

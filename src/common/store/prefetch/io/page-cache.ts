@@ -6,7 +6,9 @@
  */
 import { type Call, type Koffi, native } from '../../../io/native.ts';
 
-const [PROT_NONE, MAP_SHARED, MADV_WILLNEED] = [0, 1, 3];
+const PROT_NONE = 0;
+const MAP_SHARED = 1;
+const MADV_WILLNEED = 3;
 
 const MAPPED_BYTES_MIN = 2 ** 30;
 

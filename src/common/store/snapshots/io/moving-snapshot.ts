@@ -111,7 +111,10 @@ export class MovingSnapshot implements LongSnapshot {
     let unused = next.view;
     try {
       for (const heads of next.changed) await this.#saveImages(new KeyHeadReader(heads));
-      if (!this.#isOver) [unused, this.#view] = [this.#view, next.view];
+      if (!this.#isOver) {
+        unused = this.#view;
+        this.#view = next.view;
+      }
     } catch (error) {
       if (error instanceof Bug) throw error;
       this.failure = messageOf(error);

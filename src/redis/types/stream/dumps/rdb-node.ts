@@ -12,7 +12,8 @@ import { listpack, listpackOf, type ListpackItem } from '../../../rdb/packed/lis
 import { type Id, idOf, partsOf } from '../id.ts';
 import { decodeFields, idIn, type StreamRow } from '../layout.ts';
 
-const [IS_DELETED, HAS_SAME_FIELDS] = [1, 2];
+const IS_DELETED = 1;
+const HAS_SAME_FIELDS = 2;
 
 /** The flags and the id. */
 const FIXED_ITEMS = 3;
@@ -41,7 +42,9 @@ function* takeTexts(count: number): Taking<readonly Buffer[]> {
 }
 
 function* takeNode(base: Id, add: Add): Taking<boolean> {
-  const [live, deleted, width] = [countIn(yield), countIn(yield), countIn(yield)];
+  const live = countIn(yield);
+  const deleted = countIn(yield);
+  const width = countIn(yield);
   const names = yield* takeTexts(width);
   if (Math.min(live, deleted, width) < 0 || countIn(yield) !== 0) return false;
   let found = 0;
@@ -65,7 +68,8 @@ function* takeFields(names: readonly Buffer[] | undefined): Taking<readonly Buff
 }
 
 function sumOf(base: Id, msItem: Buffer = EMPTY, sequenceItem: Buffer = EMPTY): Id | undefined {
-  const [ms, sequence] = [integerOf(msItem), integerOf(sequenceItem)];
+  const ms = integerOf(msItem);
+  const sequence = integerOf(sequenceItem);
   if (ms === undefined || sequence === undefined) return undefined;
   const [baseMs, baseSequence] = partsOf(base);
   return idOf(BigInt.asUintN(64, baseMs + BigInt(ms)), BigInt.asUintN(64, baseSequence + BigInt(sequence)));

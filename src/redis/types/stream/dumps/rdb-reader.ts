@@ -60,7 +60,8 @@ class StreamReader {
 
   *#producers(): Reading<void> {
     const bytes = this.#bytes;
-    const [seconds, messagesMax] = [yield* readLength(bytes), yield* readLength(bytes)];
+    const seconds = yield* readLength(bytes);
+    const messagesMax = yield* readLength(bytes);
     const messages: Remembered[] = [];
     for (let producers = yield* readLength(bytes); producers > 0; producers -= 1) {
       const producer = yield* this.#name();
@@ -69,7 +70,8 @@ class StreamReader {
         if (!this.#items.isOver) messages.push(message);
       }
     }
-    const [added, duplicates] = [yield* readExactLength(bytes), yield* readExactLength(bytes)];
+    const added = yield* readExactLength(bytes);
+    const duplicates = yield* readExactLength(bytes);
     // Redis writes this part for every stream.
     const isPreset = seconds === FIRST_SETTINGS.seconds && messagesMax === FIRST_SETTINGS.messagesMax;
     if (isPreset && added === 0n && messages.length === 0) return;
@@ -130,7 +132,8 @@ class StreamReader {
     const open = new Map<string, Open>();
     for (let left = yield* readLength(this.#bytes); left > 0; left -= 1) {
       const id = Buffer.from(yield* this.#bytes.take(ID_BYTES));
-      const [deliveredAt, count] = [yield* this.#time(), yield* readExactLength(this.#bytes)];
+      const deliveredAt = yield* this.#time();
+      const count = yield* readExactLength(this.#bytes);
       const known = id.toString('latin1');
       if (open.has(known)) this.#check('the same pending id twice');
       if (!this.#items.isOver) open.set(known, { id, deliveredAt, count, consumer: undefined });

@@ -25,7 +25,8 @@ const PLAIN = { type: 19, format: 10 };
 const WITH_PRODUCERS = { type: 26, format: 13 };
 
 /** As in Redis, a node ends with so many entries or bytes. */
-const [NODE_ENTRIES_MAX, NODE_BYTES_MAX] = [100, 4_096];
+const NODE_ENTRIES_MAX = 100;
+const NODE_BYTES_MAX = 4_096;
 
 const idBytes = (id: Id): Buffer => Buffer.concat(partsOf(id).map(exactLengthOf));
 
