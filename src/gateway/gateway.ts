@@ -207,8 +207,8 @@ function admit(state: State, command: Routed, { client, deadline, now }: Arrival
   const { request } = command;
   switch (command.kind) {
     case 'single': {
-      const { write, isWatch, isForOwner, bytes, scripts } = command;
-      const order = { request, client, write, isWatch, isForOwner, deadline, bytes, scripts };
+      const { write, isWatch, isTransaction, isForOwner, bytes, scripts } = command;
+      const order = { request, client, write, isWatch, isTransaction, isForOwner, deadline, bytes, scripts };
       const lane = laneOf(state, command.partition);
       return enterOrAsk(state, lane, newForward(order, lane, undefined), now);
     }

@@ -61,11 +61,6 @@ import {
   type State,
 } from './state.ts';
 
-/** Also behind `PIAZZA IN database`, `PIAZZA THREE` and `PIAZZA AS user`. */
-const TRANSACTION =
-  /^\*\d+\r\n(?:\$6\r\nPIAZZA\r\n\$2\r\nIN\r\n\$\d\r\n\d+\r\n)?\$6\r\nPIAZZA\r\n(?:\$5\r\nTHREE\r\n\$6\r\nPIAZZA\r\n)?(?:\$2\r\nAS\r\n\$\d+\r\n.*?\r\n\$6\r\nPIAZZA\r\n)?\$\d\r\n(?:TRANSACT|WATCH)\r/;
-const TRANSACTION_WITHIN = 1_024;
-
 /** For commands that the gateway sends on its own account. */
 const OWN = { request: -1, client: -1, write: false };
 
@@ -151,9 +146,8 @@ function sendOrQueue(state: State, lane: Lane, forward: Forward, now: Instant): 
  * A slave remembers watched keys for the link on which they were watched. So transactions stay on the usual link,
  * however large they are.
  */
-const isLarge = ({ config }: State, { bytes, scripts }: Forward): boolean =>
-  scripts.reduce((sum, { text }) => sum + text.length, bytes.length) > config.largeBytes &&
-  !TRANSACTION.test(bytes.toString('latin1', 0, TRANSACTION_WITHIN));
+const isLarge = ({ config }: State, { bytes, scripts, isTransaction }: Forward): boolean =>
+  scripts.reduce((sum, { text }) => sum + text.length, bytes.length) > config.largeBytes && !isTransaction;
 
 /**
  * Commands are queued in the order of arrival, which is also that of their deadlines. So only the first can be overdue.

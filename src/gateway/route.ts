@@ -37,6 +37,8 @@ export type Routed =
       readonly write: boolean;
       /** It is a WATCH, which goes the same way as writes. */
       readonly isWatch?: boolean;
+      /** It is a WATCH or an EXEC. */
+      readonly isTransaction?: boolean;
       /** No replica may answer it. */
       readonly isForOwner?: boolean;
       readonly partition: Partition;
@@ -165,7 +167,15 @@ export function routeStep(
       : transactWords(step, isPacked);
   const partition = partitionOf(step.slot, partitions);
   const isWatch = step.kind === 'watch';
-  return { kind: 'single', request, write: true, isWatch, partition, bytes: encode(words) };
+  return {
+    kind: 'single',
+    request,
+    write: true,
+    isWatch,
+    isTransaction: true,
+    partition,
+    bytes: encode(words),
+  };
 }
 
 /** Larger pages would make other clients wait. */

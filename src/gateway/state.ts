@@ -81,6 +81,8 @@ export interface Forward {
   readonly request: number;
   readonly client: number;
   readonly write: boolean;
+  /** A WATCH or an EXEC. */
+  readonly isTransaction: boolean;
   /** No follower may answer it. */
   readonly isForOwner: boolean;
   /**
@@ -371,6 +373,7 @@ interface Order {
   readonly client: number;
   readonly write: boolean;
   readonly isWatch?: boolean | undefined;
+  readonly isTransaction?: boolean | undefined;
   /** It must not be older than what its client knows: a part of a picture of the whole ring, or a blocked client's read. */
   readonly isForOwner?: boolean | undefined;
   readonly deadline: Instant;
@@ -387,6 +390,7 @@ export function newForward(order: Order, lane: Lane | undefined, merge: Merge | 
     request: order.request,
     client: order.client,
     write: order.write,
+    isTransaction: order.isTransaction === true,
     isForOwner: order.write || order.isForOwner === true,
     number: order.write && order.isWatch !== true ? 0 : NOT_NUMBERED,
     lane,

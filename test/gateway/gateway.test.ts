@@ -74,8 +74,7 @@ describe('gateway', () => {
 
     it('leaves transactions where what they watch is remembered', () => {
       const world = worldWithLinks();
-      const transaction = `*3\r\n$6\r\nPIAZZA\r\n$8\r\nTRANSACT\r\n$2000\r\n${LARGE}\r\n`;
-      world.commands(1, set(10, 0, transaction));
+      world.commands(1, { ...set(10, 0, LARGE), isTransaction: true });
       expect(world.sentTo('s1 large')).to.deep.equal([]);
       expect(world.sentTo('s1')).to.have.length(1);
     });
