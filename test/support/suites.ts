@@ -7,7 +7,7 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { LineCutter } from '../../src/coordination/children/io/output.ts';
@@ -16,7 +16,7 @@ import { notQuick, releaseTitles, slowFiles } from './slow-files.ts';
 
 interface Suite {
   readonly command: readonly string[];
-  /** After this the suite is stuck: it is ended, and has failed. */
+  /** After this the suite is stuck: it is ended, and has failed. On a busy machine the time counts by our share of it. */
   readonly boundMs: number;
   /** Beyond this it is too slow to be run before every commit, and says so. */
   readonly comfortMs: number;
@@ -109,6 +109,8 @@ const NAME_CHARACTERS = Math.max(...suiteNames.map((name) => name.length)) + 2;
 /** What a suite has printed is read to its end, unless something that it has left behind holds the pipe open. */
 const LAST_WORDS_MS = 1_000;
 
+const LOOK_MS = 1_000;
+
 /** The suites that run, so that who stops this program stops them too. */
 const running = new Set<ChildProcess>();
 
@@ -161,15 +163,17 @@ async function run(
   running.add(child);
   const closed = Promise.all([child.stdout, child.stderr].map((stream) => read(stream, say)));
   let isStuck = false;
-  const bound = setTimeout(() => {
-    isStuck = true;
-    signalGroup(child, 'SIGKILL');
-  }, boundMs);
+  let leftMs = boundMs;
+  const bound = setInterval(() => {
+    leftMs -= LOOK_MS * Math.min(1, availableParallelism() / (loadavg()[0] ?? 0));
+    isStuck = leftMs <= 0;
+    if (isStuck) signalGroup(child, 'SIGKILL');
+  }, LOOK_MS);
   const status = await new Promise<number | undefined>((resolve, reject) => {
     child.once('error', reject);
     child.once('exit', (code) => resolve(code ?? undefined));
   });
-  clearTimeout(bound);
+  clearInterval(bound);
   running.delete(child);
   signalGroup(child, 'SIGKILL'); // Whatever a broken test has left behind.
   await Promise.race([closed, new Promise((resolve) => setTimeout(resolve, LAST_WORDS_MS).unref())]);

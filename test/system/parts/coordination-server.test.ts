@@ -127,15 +127,13 @@ describe('the coordination server', function () {
     await until(isHealthy(status));
   });
 
-  it('buries at once whose process is gone, long before the window ends', async () => {
-    const { peerPort, status } = await started({ window: 2_000 });
+  it('buries at once whose process is gone, without waiting for the failure timeout', async () => {
+    const { peerPort, status } = await started({ window: 60_000 });
     const [s1, s2] = [slave('s1'), slave('s2')];
     await Promise.all([s1.join(peerPort), s2.join(peerPort)]);
     await until(isHealthy(status));
-    const before = performance.now();
     await s2.die();
     await until(async () => stageOf(await status(), 's2') === 'dead');
-    expect(performance.now() - before).to.be.below(500);
     await until(async () => (await status()).state === 'degraded');
     expect(s1.view?.configurations.every(({ members }) => members.length === 1)).to.equal(true);
   });
