@@ -130,6 +130,16 @@ const refusedInSource = [
     selector: "CallExpression[callee.property.name='push'] > SpreadElement",
     message: 'Some hundred thousand arguments exhaust the stack. Use `addAll`.',
   },
+  {
+    selector:
+      'VariableDeclarator[id.type="ArrayPattern"]:not(:has(> ArrayPattern > RestElement)) > ArrayExpression.init:not(:has(> SpreadElement))',
+    message: 'Give each name a declaration of its own.',
+  },
+  {
+    selector:
+      ':matches(Identifier, PrivateIdentifier)[name=/([Oo]ath|[Dd]oorkeeper|[Aa]udience|[Cc]ensus|[Cc]olleague|[Aa]ttendant|[Ss]urroundings|[Ss]helf|[Ss]helves|Desk|^desk|Wish|Ground)/]',
+    message: 'Use the word of the glossary in docs/protocol.md.',
+  },
 ];
 
 const refusedInPureRooms = [
