@@ -155,3 +155,8 @@ export const lostPartitionCause = (partition: number): string =>
   `partition ${partition} is lost: no live slave has all of its data`;
 
 export const isLostPartition = (error: string): boolean => /^CLUSTERDOWN partition \d+ is lost\b/.test(error);
+
+/** Clients tell a slave from a gateway by this, so its text must not change. */
+export const askTheGateway = new Failure(
+  'ERR slaves do not support this command: send it to the gateway, on the coordination server',
+);

@@ -15,7 +15,7 @@ import { ExportOutput } from './files/export-output.ts';
 import { type Finding, pour } from './pipeline.ts';
 import { Progress } from './progress.ts';
 import { LostPartitions } from './snapshot/lost-partitions.ts';
-import { ServerTooOld, SnapshotWords } from './snapshot/snapshot-words.ts';
+import { ServerTooOldError, SnapshotWords } from './snapshot/snapshot-words.ts';
 import { Snapshots } from './snapshot/snapshots.ts';
 
 /** Keys per request. The server returns fewer if the values are large. */
@@ -55,7 +55,7 @@ async function* recordsOf(context: Context, words: SnapshotWords): AsyncGenerato
     }
   } catch (error) {
     if (hasBegun || !(error instanceof RefusedError)) throw error;
-    if (error instanceof ServerTooOld || error.code === 'NOPERM') yield* scanned(context);
+    if (error instanceof ServerTooOldError || error.code === 'NOPERM') yield* scanned(context);
     else throw error;
   }
 }

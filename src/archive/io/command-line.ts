@@ -1,4 +1,6 @@
 /** The command line of `piazza-archive`: parses the words, runs one command, and returns its exit status. */
+import { resolve } from 'node:path';
+
 import yargs, { type Argv } from 'yargs';
 
 import { valued } from '../../client/cli/options.ts';
@@ -156,6 +158,8 @@ function withCommands(parser: Argv, world: World, verdict: Verdict): Argv {
           dir: words.dir,
           family: words.for,
         };
+        if (resolve(options.path) === resolve(words['key-file'] ?? ''))
+          throw new UsageError(`${options.path} is the key file: choose another name for the dump`);
         verdict(await dumpAndReport(readerOf(words), options));
       },
     )

@@ -73,7 +73,7 @@ const stranger = (report: ProcessReport): Finding => ({
 
 /** Otherwise it may only be cut off. */
 const hasEnded = (last: ClusterEvent | undefined): boolean =>
-  last?.kind === 'stepped-down' || last?.why?.includes('exited') === true;
+  last?.kind === 'stepped-down' || last?.cause === 'exited' || last?.cause === 'disk';
 
 function endText(last: ClusterEvent | undefined, seen: Observations): string {
   if (last?.kind === 'stepped-down') return `was stopped ${whenText(last.at, seen)}`;
@@ -98,7 +98,7 @@ function goneAdvice({ server, slave }: ProcessReport, { status }: Observations):
 
 function excluded(report: ProcessReport, last: ClusterEvent | undefined): Finding {
   const why = last?.level === 'warn' ? ` (${last.text})` : '';
-  const isUdp = /heartbeats? (do not|has) arrive/.test(why);
+  const isUdp = last?.cause === 'udp';
   return {
     level: 'error',
     check: isUdp ? 'udp' : 'machines',
@@ -114,15 +114,15 @@ function excluded(report: ProcessReport, last: ClusterEvent | undefined): Findin
 function refused(seen: Observations): readonly Finding[] {
   const known = new Set(seen.status.slaves.map(({ id }) => id));
   return [...latestOf(recentEvents(seen))]
-    .filter(([id, { kind }]) => kind === 'refused' && !known.has(id))
-    .map(([, { text }]) => refusal(text, seen));
+    .filter(([id, { kind, cause }]) => kind === 'refused' && (cause === 'clone' || !known.has(id)))
+    .map(([, event]) => refusal(event, seen));
 }
 
 /** If a listed machine has never joined, and one has other data, emptied machines may have founded this cluster without it. */
-function refusal(text: string, { status }: Observations): Finding {
+function refusal({ text, cause }: ClusterEvent, { status }: Observations): Finding {
   const isNeverSeen = ({ server, slave }: ProcessReport): boolean =>
     server?.state === 'down' && slave === undefined;
-  if (processReportsOf(status).some(isNeverSeen) && text.includes('belongs to another cluster'))
+  if (processReportsOf(status).some(isNeverSeen) && cause === 'other-cluster')
     return {
       level: 'error',
       check: 'machines',
@@ -131,7 +131,7 @@ function refusal(text: string, { status }: Observations): Finding {
     };
   return {
     level: 'warning',
-    check: text.includes('UDP') ? 'udp' : 'machines',
+    check: cause === 'udp' ? 'udp' : 'machines',
     text: `within the last hour, ${text}`,
     advice: 'mend that, and start it again',
   };

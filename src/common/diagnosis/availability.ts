@@ -34,7 +34,7 @@ function stalled({ status, events }: Observations): readonly Finding[] {
   const last = events.findLast(({ kind }) => ['not-copied', 'copied', 'healthy'].includes(kind));
   if (status.state !== 'healing' || last?.kind !== 'not-copied') return [];
   const ports = status.slaves.flatMap(({ state, peerAddress }) => (state === 'dead' ? [] : peerAddress));
-  const advice = `see that the servers have free space, and reach each other by TCP at ${listed(ports)}`;
+  const advice = `see that the servers have free space, and reach each other by TCP at ${listed(ports)}. After force-quorum, the others need empty directories`;
   return [{ level: 'error', check: 'replicas', text: last.text, advice }];
 }
 

@@ -22,7 +22,7 @@ export function quorumFindings(seen: Observations): readonly Finding[] {
       level: 'error',
       check: 'quorum',
       text: isNew ? 'the cluster is starting' : 'no leader is elected yet',
-      advice: 'wait a few seconds. If it lasts, read the logs of the servers',
+      advice: `wait a few seconds. If it lasts, ${isNew ? 'see that the first listed server runs, and ' : ''}read the logs of the servers`,
       impact: isNew ? STARTING : NOT_KNOWN,
     },
   ];
@@ -40,7 +40,7 @@ function noQuorum(trouble: string, seen: Observations): Finding {
     check: 'quorum',
     text: silent.length === 0 ? trouble : `${why} (no answer from ${names})`,
     advice:
-      `start ${names || 'the machines that are down'}, or mend the network. ` +
+      `start ${names || 'the machines that are down'}, or mend the network. If they run, this server's log says why they refuse it. ` +
       `Only if they are gone for good${silent.length === 0 ? ', or most have lost their directories' : ''}: piazza-client force-quorum --help`,
     impact: status.slaves.length === 0 ? STARTING : impactWithout(silent),
   };

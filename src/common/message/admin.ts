@@ -302,6 +302,8 @@ export interface ClusterEvent {
   readonly slave?: string;
   /** The reason, for a slave that was declared dead. */
   readonly why?: string;
+  /** An `EventCause`, for a death or a refusal that has one of these. Left out by earlier versions. */
+  readonly cause?: string;
   /** If it took some time: when it began and when it ended, in milliseconds since 1970. */
   readonly since?: number;
   readonly until?: number;
@@ -310,6 +312,9 @@ export interface ClusterEvent {
   /** If a single partition has a new owner: the one before. Left out by earlier versions. */
   readonly previousOwner?: string;
 }
+
+/** Programs rely on these words, too. */
+export type EventCause = 'exited' | 'udp' | 'disk' | 'other-cluster' | 'clone';
 
 export type Shares = Readonly<Record<string, number>>;
 
@@ -473,6 +478,7 @@ const event = record<ClusterEvent>({
   text: phrase,
   slave: optional(phrase),
   why: optional(phrase),
+  cause: optional(phrase),
   since: optional(count),
   until: optional(count),
   shares: optional(shares),

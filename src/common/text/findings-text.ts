@@ -50,7 +50,7 @@ export function briefLines({ headline, findings }: Diagnosis, paint: Paint): rea
 }
 
 /** For `doctor`. */
-export function findingsText({ headline, findings }: Diagnosis, paint: Paint): string {
+export function findingsText({ headline, findings }: Diagnosis, paint: Paint, version?: string): string {
   const paragraphs = findings.map((finding) => `${causeLine(finding, paint)}\n${adviceLine(finding)}\n\n`);
   const countOf = (level: Level): number => findings.filter((one) => one.level === level).length;
   const errors = countOf('error');
@@ -59,5 +59,5 @@ export function findingsText({ headline, findings }: Diagnosis, paint: Paint): s
     errors + warnings === 0
       ? paint('no problems found', 'green')
       : `${counted(errors, 'error', 'errors')}, ${counted(warnings, 'warning', 'warnings')}`;
-  return `${headLine(headline, paint)}\n${paragraphs.join('')}${sum}\n`;
+  return `${headLine(headline, paint)}\n${paragraphs.join('')}${version === undefined ? '' : `${version}\n`}${sum}\n`;
 }

@@ -38,7 +38,7 @@ export function wordingOf(status: Status | undefined, isAlone = false): Wording 
       .replace(DOWN_LIST, (_, all: string) =>
         isAlone ? ` (down: ${[...new Set(all.split(', '))].join(', ')})` : '',
       )
-      .replaceAll(/\b1 partition\b/g, 'the data');
+      .replaceAll(/\b(?:(all )data of )?1 partition\b/g, '$1the data');
 }
 
 const namesIn = (status: Status): ReadonlyMap<string, string> =>

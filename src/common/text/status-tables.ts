@@ -51,8 +51,17 @@ export function statusTables(status: Status, paint: Paint): string {
 }
 
 /** Whether several versions of Piazza are at work, as during an upgrade. */
-export const isMixed = ({ slaves, coordination }: Status): boolean =>
-  new Set([coordination, ...slaves].flatMap((server) => server?.version ?? [])).size > 1;
+export const isMixed = (status: Status): boolean => versionsIn(status).length > 1;
+
+const versionsIn = ({ slaves, coordination }: Status): readonly string[] => [
+  ...new Set([coordination, ...slaves].flatMap((server) => server?.version ?? [])),
+];
+
+/** Undefined if there are several. Then tables and findings name that of each machine. */
+export function versionText(status: Status): string | undefined {
+  const [only, other] = versionsIn(status);
+  return only === undefined || other !== undefined ? undefined : `all servers run Piazza ${only}`;
+}
 
 const hasSick = ({ slaves }: Status): boolean => slaves.some(({ sick }) => sick !== undefined);
 

@@ -9,7 +9,7 @@ import { keepingText } from './keeping-text.ts';
 import { wordingOf } from './machine-words.ts';
 import { safetyText, zoneSafetyText } from './machines-text.ts';
 import type { Color, Paint } from './paint.ts';
-import { isMixed, statusTables } from './status-tables.ts';
+import { isMixed, statusTables, versionText } from './status-tables.ts';
 import { upgradeText } from './upgrade-text.ts';
 import { waitingText } from './waiting-text.ts';
 
@@ -41,6 +41,7 @@ function detailsOf(status: Status, { archived }: Diagnosis): readonly Detail[] {
     ...(isRing ? lostDetails(status) : []),
     [isRing ? journal && keepingText(journal) : undefined, 'dim'],
     [archived, 'dim'],
+    [versionText(status), 'dim'],
     [upgrading && upgradeText(upgrading), 'yellow'],
   ];
 }

@@ -1,4 +1,5 @@
 /** Failure detection: feeds heartbeats and closed links to the tally (`heartbeat-tally.ts`), and acts on its verdicts. */
+import type { EventCause } from '../../common/message/admin.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import { unreachable } from '../../common/invariant.ts';
 import { ANSWERED_ONE_IN } from '../../common/wire/datagram.ts';
@@ -148,14 +149,14 @@ function buryUnheard(state: State, slave: SlaveId, why: 'window' | 'stuck' | 're
   }
   const silentMs = why === 'refused' ? 0 : settingsOf(state).windowMs;
   closeAllOf(state, slave, after(state.now, -silentMs));
-  const reasons = {
+  const deaths: Readonly<Record<typeof why, Death>> = {
     window: state.newcomers.unheard.has(slave)
-      ? 'no heartbeat has arrived since it registered'
-      : 'no heartbeat within the failure timeout',
-    stuck: 'it sends heartbeats, but its main loop or its disk is stuck',
-    refused: 'its process has exited',
+      ? { why: 'no heartbeat has arrived since it registered', cause: 'udp' }
+      : { why: 'no heartbeat within the failure timeout' },
+    stuck: { why: 'it sends heartbeats, but its main loop or its disk is stuck' },
+    refused: { why: 'its process has exited', cause: 'exited' },
   };
-  bury(state, slave, reasons[why], silentMs);
+  bury(state, slave, { silentMs, ...deaths[why] });
   if (state.now < state.planFrom && areAllAccountedFor(state)) state.planFrom = state.now;
 }
 
@@ -177,11 +178,15 @@ function noteCause(state: State, record: SlaveRecord): void {
   }
 }
 
-/**
- * Declares a slave dead. Its partitions fail over, and if it is heard again, it must register again. `silentMs`: for how
- * long it has not been heard.
- */
-export function bury(state: State, slave: SlaveId, why: string, silentMs = 0): void {
+interface Death {
+  readonly why: string;
+  readonly cause?: EventCause;
+  /** For how long it has not been heard. */
+  readonly silentMs?: number;
+}
+
+/** Declares a slave dead. Its partitions fail over, and if it is heard again, it must register again. */
+export function bury(state: State, slave: SlaveId, { why, cause, silentMs = 0 }: Death): void {
   if (!isAlive(state, slave)) return;
   changeStage(state, slave, 'died');
   stepTally(state.tally, { kind: 'withdrawn', slave });
@@ -197,6 +202,7 @@ export function bury(state: State, slave: SlaveId, why: string, silentMs = 0): v
     level: stopping === undefined ? 'warn' : 'info',
     slave,
     why,
+    ...(cause && { cause }),
     since: state.wall - silentMs,
   });
   quarantineSuspect(state, slave);

@@ -14,6 +14,7 @@
  *
  * A slave that is not known to be reachable at its address is dialled first (`newcomers.ts`).
  */
+import type { EventCause } from '../../common/message/admin.ts';
 import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
 import type { FromSlave, Registration } from '../../common/message/control.ts';
 import { isFounded, type SlaveRecord, wireOf } from '../../common/view.ts';
@@ -63,6 +64,7 @@ interface Refusal {
   readonly needsHelp?: true;
   /** The directory must never be used. */
   readonly isStale?: true;
+  readonly cause?: EventCause;
 }
 
 export function onRegister(state: State, link: LinkId, message: Registration): void {
@@ -165,12 +167,15 @@ function refuse(state: State, link: LinkId, message: Registration, refusal: Refu
   // It has not heard the order. The codec has checked the store's form.
   if (damaged !== undefined && !isSalvaged && state.failedStores.has(store as StoreId))
     return orderRebuild(state, link);
-  const { needsHelp, ...told } = refusal;
+  const { needsHelp, cause, ...told } = refusal;
   const { why, isFinal } = told;
   state.effects.push({ kind: 'send', link, message: { kind: 'refused', ...told } });
-  if (isFinal) noteSeldom(state, 'refused', `${slave} refused: ${why}`, { level: 'warn', slave });
+  const about = { level: 'warn', slave, ...(cause && { cause }) } as const;
+  // A clone has the id of a slave that is well.
+  const who = cause === 'clone' ? `${message.host}:${message.port}` : slave;
+  if (isFinal) noteSeldom(state, 'refused', `${who} refused: ${why}`, about);
   else if (needsHelp && isNews(state.newcomers, slave, why))
-    note(state, 'refused', `${slave} refused for now: ${why}`, { level: 'warn', slave });
+    note(state, 'refused', `${slave} refused for now: ${why}`, about);
 }
 
 function noteRegistered(state: State, { slave, host, port, pid }: Registration, isReturn: boolean): void {
@@ -204,6 +209,7 @@ function refusalOf(state: State, message: Registration): Refusal | undefined {
     return {
       why: `its data belongs to another cluster (${message.clusterId}): check --coordination. If the coordination server has lost its directory, do not empty this one: see docs/troubleshooting.md. For a new slave, choose another directory with --dir`,
       isFinal: true,
+      cause: 'other-cluster',
     };
   }
   const distrust = refusalOfStore(state, message, store);
@@ -220,6 +226,7 @@ function refusalOf(state: State, message: Registration): Refusal | undefined {
       why: 'its heartbeats do not arrive: allow UDP to the peer port of the coordination server',
       isFinal: false,
       needsHelp: true,
+      cause: 'udp',
     };
   }
   if (known === undefined) return refusalOfAnother(state);
@@ -277,7 +284,7 @@ function refusalOfClone(
   if (signsOf(state.sicknesses, known).beatAt < after(session.rival.since, settingsOf(state).windowMs))
     return { why: `its store may still be in use at ${where}`, isFinal: false };
   const why = `its directory is a copy of the one in use at ${where}: choose an empty directory with --dir`;
-  return { why, isFinal: true, isStale: true };
+  return { why, isFinal: true, isStale: true, cause: 'clone' };
 }
 
 function refusalOfStranger(

@@ -36,6 +36,10 @@ const tooLong = new Failure(`ERR all libraries together can have at most ${LIBRA
 const tooMany = new Failure(`ERR all libraries together can have at most ${FUNCTIONS_MAX} functions`);
 const notFound = new Failure('ERR Library not found');
 
+/** Redis has no code for it. */
+export const isLibraryNotFound = ({ code, message }: { code: string; message: string }): boolean =>
+  `${code} ${message}` === notFound.text;
+
 export class Libraries {
   readonly all: ReadonlyMap<string, Library>;
   /** Their names in lower case: clients may write them in any. */

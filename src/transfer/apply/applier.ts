@@ -10,6 +10,7 @@
  */
 import { setMaxListeners } from 'node:events';
 
+import { isLibraryNotFound } from '../../redis/scripting/libraries.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { isWord } from '../../redis/commands/parse/word.ts';
 import { newReader, newSkimmingReader } from '../files/dump-file.ts';
@@ -238,7 +239,7 @@ export class Applier {
     } catch (error) {
       if (!(error instanceof RefusedError)) throw error;
       // An earlier attempt has deleted it.
-      if (error.message === 'Library not found') return;
+      if (isLibraryNotFound(error)) return;
       throw new ApplyError(`Piazza refuses FUNCTION ${String(words[0]).toUpperCase()}: ${error.message}`);
     }
   }

@@ -178,9 +178,23 @@ export const tlsOf = ({ host, tls }: Endpoint): ConnectionOptions | undefined =>
   tls === undefined || isIP(host) !== 0 ? tls : { servername: host, ...tls };
 
 /** An error about an unknown command quotes its arguments, so what may have a password in it is cut off. */
-export function refusalOf(address: Address, command: string, text: string): RefusedError {
+export function refusalOf(address: Address, command: string, text: string): CommandRefusedError {
   const detail = detailOf(text).replace(/,? with args beginning with.*/s, '');
-  return new RefusedError(codeOf(text), `${formatAddress(address)} refuses ${command}: ${detail}`);
+  return new CommandRefusedError(
+    codeOf(text),
+    `${formatAddress(address)} refuses ${command}: ${detail}`,
+    command,
+  );
+}
+
+export class CommandRefusedError extends RefusedError {
+  /** With its subcommand, if it has one. */
+  readonly command: string;
+
+  constructor(code: string, message: string, command: string) {
+    super(code, message);
+    this.command = command;
+  }
 }
 
 /** The section `server` of its INFO. @throws if it is a Sentinel, which would pass for a server without keys. */

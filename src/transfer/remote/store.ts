@@ -3,6 +3,7 @@
  *
  * Its connections are never opened again. Whoever goes on after an error opens another store.
  */
+import { askTheGateway } from '../../common/fault.ts';
 import { parseRedisAddress } from '../../common/address.ts';
 import { EARLIER_DATABASES_MAX, type Key } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
@@ -211,7 +212,7 @@ const connectionsTo = (masters: readonly Master[], signal: AbortSignal): Promise
 /** A slave of a ring would show only its own keys. */
 async function checkGateway(server: Server): Promise<void> {
   const reply = await server.ask(['PIAZZA', 'WHERE', NO_KEY]);
-  if (reply instanceof Failure && reply.text.includes('send it to the gateway'))
+  if (reply instanceof Failure && reply.text === askTheGateway.text)
     throw new RefusedError('ERR', `${server.name} is a slave, which has only some keys: name the gateway`);
 }
 

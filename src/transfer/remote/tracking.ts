@@ -1,8 +1,7 @@
 /** Hears of every key that changes in a store, with `CLIENT TRACKING ON BCAST`. Reports name no database. */
 import { type Key, key } from '../../common/ids.ts';
 import { isList, type Reply } from '../../common/reply.ts';
-import { RefusedError } from '../../client/errors.ts';
-import { Server } from './server.ts';
+import { CommandRefusedError, Server } from './server.ts';
 import type { Store } from './store.ts';
 
 export interface Listener {
@@ -58,6 +57,6 @@ export class Tracking {
 
 /** A server that has too many clients says `ERR`, too, but may take one later. */
 const isForbidden = (error: unknown): boolean =>
-  error instanceof RefusedError &&
+  error instanceof CommandRefusedError &&
   ['ERR', 'NOPERM', 'NOPROTO'].includes(error.code) &&
-  /refuses (HELLO|CLIENT)/.test(error.message);
+  /^(HELLO|CLIENT)/.test(error.command);

@@ -26,7 +26,7 @@ const RENEW_MS = 10_000;
 /** How servers refuse a word that they do not know. */
 const UNKNOWN = /^(unknown subcommand|slaves do not support|wrong number of arguments)/;
 
-export class ServerTooOld extends RefusedError {}
+export class ServerTooOldError extends RefusedError {}
 
 export interface Page {
   /** The words that ask for the next page. Undefined: the database ends here. */
@@ -123,7 +123,7 @@ export class SnapshotWords {
       return await cluster.command(words, { ...call, database, purpose: 'read' });
     } catch (error) {
       if (!(error instanceof RefusedError) || !UNKNOWN.test(error.message)) throw error;
-      throw new ServerTooOld('ERR', 'a server is too old for this backup: upgrade all servers first');
+      throw new ServerTooOldError('ERR', 'a server is too old for this backup: upgrade all servers first');
     }
   }
 }

@@ -17,7 +17,7 @@ const disk = (totalGib: number, freeGib: number) => ({
 const errors = (name: string, count: number) => ({ usage: { errors: [{ name, count }] } });
 const guarded = (guards: Partial<Guards>) => ({ usage: { guards: { ...GUARDS, ...guards } } });
 const expiringIn = (days: number) => guarded({ certificateExpiresAt: NOW + days * 24 * HOUR_MS });
-const death = { kind: 'declared-dead', slave: 'b-6379', why: 'its process has exited' };
+const death = { kind: 'declared-dead', slave: 'b-6379', why: 'its process has exited', cause: 'exited' };
 const promotion = (previousOwner: string) => ({ kind: 'promoted', shares: { 'a-6379': 1 }, previousOwner });
 const B_IS_GONE = { b: DOWN, reaches: { 'tcp b:6379': 'refused' } } as const;
 const everyPort = (protocol: string, port: number) =>
@@ -113,7 +113,9 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
   'heartbeats that do not arrive': [
     {
       b: { slave: { state: 'dead' } },
-      events: [{ ...death, text: 'b declared dead: no heartbeat has arrived since it registered' }],
+      events: [
+        { ...death, cause: 'udp', text: 'b declared dead: no heartbeat has arrived since it registered' },
+      ],
     },
     /^error udp: machine b:6379 runs, but .*no heartbeat.* → allow UDP/,
   ],
@@ -267,7 +269,12 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
       c: DOWN,
       status: { slaves: observationsOf({}).status.slaves.slice(0, 2) },
       events: [
-        { kind: 'refused', slave: 'd', text: 'd is refused: its data belongs to another cluster (1): so' },
+        {
+          kind: 'refused',
+          slave: 'd',
+          cause: 'other-cluster',
+          text: 'd is refused: its data belongs to another cluster (1): so',
+        },
       ],
     },
     /^error machines: this may be a new, empty cluster: d is refused: .* \(1\) → keep its directory/,

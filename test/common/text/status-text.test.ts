@@ -82,7 +82,7 @@ describe('the status page', () => {
       }));
       return pageOf({ ...status, slaves, coordination: { pid: 1, uptimeMs: 0, version } });
     };
-    expect(page('0.1.0', '0.1.0')).not.to.match(/VERSION|0\.1\.0/);
+    expect(page('0.1.0', '0.1.0')).to.contain('all servers run Piazza 0.1.0').and.not.contain('VERSION');
     expect(page('0.2.0', '0.1.0'))
       .to.contain('coordination server (pid 1, 0.2.0) up')
       .and.match(/^SLAVE +VERSION +STATE/m)

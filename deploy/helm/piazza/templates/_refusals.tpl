@@ -9,7 +9,7 @@
   {{- if not (regexMatch "^[a-z][a-z0-9-]*$" $name) -}}
     {{- fail (printf "options.%s cannot be checked: write it in lower case, with hyphens" $name) -}}
   {{- end -}}
-  {{- if has $name (list "partitions" "password" "password-file" "requirepass" "secret" "secret-file") -}}
+  {{- if has $name (list "partitions" "password" "password-file" "requirepass" "secret" "secret-file" "user" "users-file" "aclfile") -}}
     {{- fail (printf "options.%s would contradict the chart: use its values partitions and auth.existingSecret" $name) -}}
   {{- end -}}
 {{- end -}}

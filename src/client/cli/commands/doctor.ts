@@ -5,6 +5,7 @@ import { isStarting } from '../../../common/diagnosis/diagnosis.ts';
 import { isProblem } from '../../../common/diagnosis/finding.ts';
 import { type Observations, probeName, probesOf } from '../../../common/diagnosis/observations.ts';
 import { findingsText } from '../../../common/text/findings-text.ts';
+import { versionText } from '../../../common/text/status-tables.ts';
 import { Diagnostician } from '../diagnostician.ts';
 import { painter } from '../format/paint.ts';
 import { exit } from '../world.ts';
@@ -27,7 +28,10 @@ export const doctor: Command = (parser, run) =>
         const diagnosis = await new Diagnostician(context).diagnose(status, { reaches });
         const ok = !diagnosis.findings.some(isProblem);
         if (context.json) await printJson(context, { ok, ...diagnosis });
-        else await world.out(findingsText(diagnosis, painter(world.terminal.color && world.terminal.out)));
+        else
+          await world.out(
+            findingsText(diagnosis, painter(world.terminal.color && world.terminal.out), versionText(status)),
+          );
         return ok ? exit.done : exit.refused;
       }),
   );

@@ -6,6 +6,7 @@
  *
  * Invariant: a partition gets its commands in the order of the files, and at most two windows are in memory.
  */
+import { isLibraryNotFound } from '../../../redis/scripting/libraries.ts';
 import { LIMITS } from '../../../transfer/files/dump-file.ts';
 import type { Context } from '../../../transfer/context.ts';
 import { RefusedError } from '../../../client/errors.ts';
@@ -190,7 +191,7 @@ class Replayer {
     } catch (error) {
       if (!(error instanceof RefusedError)) throw error;
       // An earlier attempt has deleted it.
-      if (error.message !== 'Library not found') throw refusalAt(path, offset, `FUNCTION: ${error.message}`);
+      if (!isLibraryNotFound(error)) throw refusalAt(path, offset, `FUNCTION: ${error.message}`);
     }
   }
 }

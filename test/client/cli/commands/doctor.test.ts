@@ -25,7 +25,7 @@ describe('doctor', () => {
   it('ends with 0 if there are only notes', async () => {
     const { status, out } = await doctor([statusOf({ status: { lastBackupAt: 0 } })]);
     expect(out).to.match(
-      /^healthy {2}every key.*\nnote {5}backups: no backup.*\n {9}→ .*\n\nno problems found\n$/,
+      /^healthy {2}every key.*\nnote {5}backups: no backup.*\n {9}→ .*\n\nall servers run Piazza 1.0.0\nno problems found\n$/,
     );
     expect(status).to.equal(0);
   });
@@ -33,7 +33,7 @@ describe('doctor', () => {
   it('ends with 1 if it finds something', async () => {
     const { status, out } = await doctor([statusOf(SLOW)]);
     expect(out).to.match(
-      /^healthy {2}reads and writes go on\nwarning {2}fsync: .*\n\n0 errors, 1 warning\n$/s,
+      /^healthy {2}reads and writes go on\nwarning {2}fsync: .*\n\nall servers .*\n0 errors, 1 warning\n$/s,
     );
     expect(status).to.equal(1);
   });
