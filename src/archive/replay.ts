@@ -15,6 +15,7 @@ import { digestOf, encodeRecord, type StoredValue, valueIn } from '../slave/stor
 import { checkNext, entriesIn, framesIn } from './entries.ts';
 import { ArchiveError } from './error.ts';
 import {
+  CLOCK_ERROR_MS_MAX,
   type Frame,
   type Manifest,
   type SegmentHead,
@@ -36,6 +37,9 @@ class Table {
   aheadMs: number;
   /** Of the latest entry, by the partition's clock. */
   stamp = 0;
+  /** That of the entry at its position, if that was replayed; and a time at which that entry existed. */
+  lastStamp: number | undefined;
+  time: number;
   /** An entry after the time has come. */
   isOver = false;
   count = 0;
@@ -47,6 +51,7 @@ class Table {
     this.id = firstIdOf(partitionAt(partition));
     this.position = track;
     this.aheadMs = track.aheadMs;
+    this.time = Math.max(track.time, track.complete);
   }
 
   note(record: Buffer, more: 1 | -1): void {
@@ -114,12 +119,14 @@ export class Replay {
     const { partition } = frame;
     const table = this.#tableOf(partition);
     for (const entry of entriesIn(bytes)) {
-      if (entry.seq <= table.position.seq) continue;
+      if (isRepeated(entry, table)) continue;
       table.isOver ||= timeOfEntry(entry, frame) > this.#at;
       if (table.isOver) return;
       checkNext(entry, partition, table.position);
       this.#apply(table, entry);
       table.position = { epoch: entry.epoch, seq: entry.seq };
+      table.lastStamp = entry.stamp;
+      table.time = timeOfEntry(entry, frame);
       this.#remember(partition, table);
     }
   }
@@ -171,6 +178,7 @@ export class Replay {
       throw new ArchiveError(`partition ${partition} was forfeited after the base backup`);
     if (!table.isOver && table.position.seq < seq)
       throw new ArchiveError(`the log of partition ${partition} lacks entries before ${seq}`);
+    if (seq < table.position.seq && complete > table.time + CLOCK_ERROR_MS_MAX) throw diverged(partition);
     if (complete <= this.#at) table.aheadMs = aheadMs;
     if (checksum !== undefined) this.#compare(partition, table, checksum);
   }
@@ -182,4 +190,17 @@ export class Replay {
     this.compared.add(partition);
     if (ours.count !== checksum.count || ours.digest !== checksum.digest) this.differing.add(partition);
   }
+}
+
+/** As after a forced quorum, which takes a log back. */
+const diverged = (partition: number): ArchiveError =>
+  new ArchiveError(`two archivers have different logs of partition ${partition}`);
+
+/** @throws ArchiveError if it is another entry than the one that was replayed there. */
+function isRepeated(entry: Entry, { position, lastStamp = entry.stamp }: Table): boolean {
+  if (entry.seq > position.seq) return false;
+  const isSame = entry.epoch === position.epoch && entry.stamp === lastStamp;
+  if (entry.epoch > position.epoch || (entry.seq === position.seq && !isSame))
+    throw diverged(entry.partition);
+  return true;
 }

@@ -230,7 +230,8 @@ export class Archiver {
     const { time, ...before } = this.#settings ?? { time: undefined };
     const text = JSON.stringify(found);
     const repeatAt = (time ?? 0) + Math.max(REPEAT_MS_MIN, REPEAT_MS_PER_BYTE * text.length);
-    if (JSON.stringify(before) === text && gateways.now() < repeatAt) return SETTINGS_MS;
+    if (JSON.stringify(before) === text && (gateways.now() < repeatAt || recorder.hasNote))
+      return SETTINGS_MS;
     this.#settings = { time: gateways.now(), ...found };
     recorder.note(this.#settings);
     return SETTINGS_MS;

@@ -116,6 +116,11 @@ export class Recorder {
     loops.start('writing the spool', () => this.#write());
   }
 
+  /** Whether settings wait for a segment. */
+  get hasNote(): boolean {
+    return this.#settings !== undefined;
+  }
+
   /** They go into the next segment. */
   note(settings: Settings): void {
     this.#settings = settings;
