@@ -15,7 +15,7 @@ import { ExportOutput } from './files/export-output.ts';
 import { type Finding, pour } from './pipeline.ts';
 import { Progress } from './progress.ts';
 import { LostPartitions } from './snapshot/lost-partitions.ts';
-import { ServerTooOldError, SnapshotWords } from './snapshot/snapshot-words.ts';
+import { SnapshotWords } from './snapshot/snapshot-words.ts';
 import { Snapshots } from './snapshot/snapshots.ts';
 
 /** Keys per request. The server returns fewer if the values are large. */
@@ -42,7 +42,7 @@ export async function exportKeys(context: Context, path: string): Promise<number
   }
 }
 
-/** Only snapshots give large values in parts. Where they are refused, it scans. */
+/** Only snapshots give large values in parts. Where they are refused, as on a full disk, it scans. */
 async function* recordsOf(context: Context, words: SnapshotWords): AsyncGenerator<Finding> {
   let hasBegun = false;
   try {
@@ -54,9 +54,10 @@ async function* recordsOf(context: Context, words: SnapshotWords): AsyncGenerato
       yield found;
     }
   } catch (error) {
-    if (hasBegun || !(error instanceof RefusedError)) throw error;
-    if (error instanceof ServerTooOldError || error.code === 'NOPERM') yield* scanned(context);
-    else throw error;
+    if (!(error instanceof RefusedError) || error.code === 'CLUSTERDOWN') throw error;
+    if (hasBegun) context.world.complain(`${error.message}; the export goes on by scan, and repeats keys`);
+    yield 'torn';
+    yield* scanned(context);
   }
 }
 

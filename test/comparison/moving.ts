@@ -2,7 +2,7 @@
  * Sends the commands of both generators to Redis 7, Redis 8 and Valkey 9 while a move follows, and compares all keys after each seed.
  * Now and then the client or an owner is killed. It ends with status 1 at the first difference, or if the move stops.
  *
- *   node --import tsx test/comparison/moving.ts [SECONDS FOR EACH SERVER] [FIRST SEED] [PARTITIONS]
+ *   node --import tsx test/comparison/moving.ts [SECONDS FOR EACH SERVER] [FIRST SEED] [PARTITIONS] [ONLY SERVER 0, 1 OR 2]
  */
 import { join } from 'node:path';
 
@@ -17,7 +17,7 @@ import { times } from './dice.ts';
 import { commandsOf, LATER_FORMS, write } from './random-writes.ts';
 import { type Command, Scene } from './scene.ts';
 
-const [seconds = 600, firstSeed = 1, partitions = 1] = process.argv.slice(2).map(Number);
+const [seconds = 600, firstSeed = 1, partitions = 1, only] = process.argv.slice(2).map(Number);
 
 const KILL_EVERY = 4;
 
@@ -70,7 +70,7 @@ async function follow(old: OldRedis, cluster: ClusterProcesses): Promise<string>
   }
 }
 
-for (const { name, program } of [redis7(), redis8(), valkey9()]) {
+for (const { name, program } of [redis7(), redis8(), valkey9()].filter((_, at) => at === (only ?? at))) {
   if (program === undefined) throw new Error(`${name} is not installed`);
   const cluster = await ClusterProcesses.start({
     slaves: 3,

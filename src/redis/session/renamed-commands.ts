@@ -9,6 +9,9 @@ import { type Request, requestOf } from '../protocol/request.ts';
 import { SERVER } from '../users/user.ts';
 import type { Client } from './role.ts';
 
+/** Clients look for this in a refusal, so it must not change. */
+export const HIDDEN_BY = 'is disabled, because rename-command hides';
+
 /** Subcommands of PIAZZA that do the work of commands of Redis. They are refused if all of those have lost their names. */
 const EQUIVALENTS: Readonly<Record<string, readonly string[]>> = {
   in: ['select'],
@@ -42,9 +45,7 @@ function refusalOfEquivalent(args: readonly Buffer[], names: CommandNames): Fail
     const commands = row && EQUIVALENTS[row.name];
     // Without a step, PIAZZA MOVE only shows the stage.
     if (row && commands?.every((name) => names.isHidden(name)) === true && args.length > at + 2)
-      return new Failure(
-        `ERR 'piazza|${row.name}' is disabled, because rename-command hides ${commands.join(' and ').toUpperCase()}`,
-      );
+      return new Failure(`ERR 'piazza|${row.name}' ${HIDDEN_BY} ${commands.join(' and ').toUpperCase()}`);
     if (row?.wrapsFrom === undefined) break;
     at += row.wrapsFrom;
   }

@@ -1,6 +1,7 @@
 /** Which databases of a cluster have keys, for commands that take all of them. */
 import { DATABASES_MAX, EARLIER_DATABASES_MAX } from '../../common/ids.ts';
 import { RefusedError } from '../../client/errors.ts';
+import { HIDDEN_BY } from '../../redis/session/renamed-commands.ts';
 import type { Context } from '../context.ts';
 
 const FIRST = '0';
@@ -62,6 +63,9 @@ async function listDatabases({ cluster, call }: Asking): Promise<readonly number
   return Array.from({ length: DATABASES_MAX }, (_, database) => database);
 }
 
+/** By `rename-command`. */
+export const isDisabled = (error: string): boolean => error.includes(HIDDEN_BY);
+
 /** Undefined: there is no such database. */
 export async function keysIn({ cluster, call }: Asking, database: number): Promise<number | undefined> {
   try {
@@ -69,8 +73,8 @@ export async function keysIn({ cluster, call }: Asking, database: number): Promi
     return typeof keys === 'number' ? keys : undefined;
   } catch (error) {
     if (!(error instanceof RefusedError)) throw error;
-    if (error.code === 'ERR' && database > 0) return undefined;
-    if (error.code !== 'NOPERM') throw error;
+    if (error.code === 'ERR' && database > 0 && !isDisabled(error.message)) return undefined;
+    if (error.code !== 'NOPERM' && !isDisabled(error.message)) throw error;
     // The user may not count keys. Then the last reports of the slaves must do.
     const { slaves } = await cluster.status(call);
     const counts = slaves.flatMap(({ ownElsewhere = [] }) => ownElsewhere);

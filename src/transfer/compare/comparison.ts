@@ -2,7 +2,9 @@
  * Compares all keys of two stores. The other side is scanned, and each key is read at both; then this one is scanned for keys that the
  * other lacks. Keys that seem to differ are collected, and judged together (`sides.ts`).
  */
-import type { Key } from '../../common/ids.ts';
+import { randomBytes } from 'node:crypto';
+
+import { type Key, key as keyOf } from '../../common/ids.ts';
 import { addAll } from '../../common/util/add-to.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
@@ -49,6 +51,9 @@ export class Comparison {
 
   async run(): Promise<Outcome> {
     const { here, there } = this.#options;
+    // The SCAN of a Piazza hides what its user may not read. Only one who has all keys may ask for a random one.
+    for (const { isPiazza, main } of [here, there])
+      if (isPiazza) await main.demand('EXISTS', keyOf(randomBytes(16)));
     const counts = (await Promise.all([here.counts(), there.counts()])).flatMap((side) => [...side]);
     this.#inAll = counts.reduce((sum, [, { keys }]) => sum + keys, 0);
     // Whatever the counts say, database 0 is looked at.

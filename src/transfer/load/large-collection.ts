@@ -74,7 +74,9 @@ export class LargeCollection {
     invariant(type !== undefined && part !== undefined, 'a record is whole');
     const { restore, hasTimes } = type;
     if (hasTimes === true) this.#expiring += part.scores.filter((time) => time !== NEVER).length;
-    for (const { words, added } of restore.commands(this.#beside, part)) {
+    // All fields of a part may have expired before an export.
+    const commands = part.texts.length === 0 ? [] : restore.commands(this.#beside, part);
+    for (const { words, added } of commands) {
       const reply = await send(words);
       if (this.#count <= this.#expiring) await send(['PEXPIRE', this.#beside, `${DAY_MS}`]);
       // Between two parts of a string may be zeros, which neither has.

@@ -14,6 +14,7 @@ import type { Reply } from '../../common/reply.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { Words } from '../../client/words.ts';
 import { type Batch, Batches, isShort, type Item, nameOf } from './batches.ts';
+import { isPagedString } from '../../redis/types/string/paged-type.ts';
 import type { Context } from '../context.ts';
 import { isPart, LargeCollection } from './large-collection.ts';
 import { isThere, restoring, restoringAll } from './restoring.ts';
@@ -78,7 +79,8 @@ export class Loader {
   async put(item: Item): Promise<boolean> {
     const batches = (this.#batches ??= new Batches(await partitionsOf(this.#context)));
     const name = nameOf(item);
-    if (item.isRest !== true) this.#large = isPart(item) ? this.#largeOf(item) : undefined;
+    if (item.isRest !== true)
+      this.#large = isPart(item) || isPagedString(item) ? this.#largeOf(item) : undefined;
     if (this.#isGathering && this.#large === undefined && isShort(item)) {
       const due = batches.add(name, item);
       if (due !== undefined) return this.#send(due);

@@ -7,8 +7,9 @@ import { askTheGateway } from '../../common/fault.ts';
 import { parseRedisAddress } from '../../common/address.ts';
 import { EARLIER_DATABASES_MAX, type Key } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
-import { Failure, isList } from '../../common/reply.ts';
+import { Failure, isList, type Reply } from '../../common/reply.ts';
 import { textsIn } from '../../redis/scripting/library-dump.ts';
+import { isDisabled } from '../cluster/databases.ts';
 import type { Context } from '../context.ts';
 import { AnswerError, RefusedError, UnreachableError } from '../../client/errors.ts';
 import { aboutDataServer, type Endpoint, type Master, mastersOf, refusalOf, Server } from './server.ts';
@@ -187,13 +188,21 @@ export class Store {
       );
       for (const [index, keys] of replies.entries()) {
         const number = numbers[index] ?? 0;
-        if (keys instanceof Failure && number > 0 && keys.text.startsWith('ERR')) return counts;
+        if (number > 0 && (await endsDatabases(first, keys))) return counts;
         if (keys instanceof Failure) throw refusalOf(first.endpoint, 'DBSIZE', keys.text);
         if (keys !== 0) counts.set(number, { keys: Number(keys), expiring: undefined });
       }
     }
     return counts;
   }
+}
+
+/** Whether this refusal of a database means that no further one has keys. */
+async function endsDatabases(gateway: Server, reply: Reply): Promise<boolean> {
+  if (!(reply instanceof Failure) || !reply.text.startsWith('ERR')) return false;
+  return (
+    !isDisabled(reply.text) || [...(await gateway.info('keyspace')).keys()].every((name) => name === 'db0')
+  );
 }
 
 /** Some at a time, until one does not exist. Only a Piazza with more than 256 can list those that have keys. */

@@ -26,8 +26,6 @@ const RENEW_MS = 10_000;
 /** How servers refuse a word that they do not know. */
 const UNKNOWN = /^(unknown subcommand|slaves do not support|wrong number of arguments)/;
 
-export class ServerTooOldError extends RefusedError {}
-
 export interface Page {
   /** The words that ask for the next page. Undefined: the database ends here. */
   readonly rest: readonly (string | Buffer)[] | undefined;
@@ -123,7 +121,7 @@ export class SnapshotWords {
       return await cluster.command(words, { ...call, database, purpose: 'read' });
     } catch (error) {
       if (!(error instanceof RefusedError) || !UNKNOWN.test(error.message)) throw error;
-      throw new ServerTooOldError('ERR', 'a server is too old for this backup: upgrade all servers first');
+      throw new RefusedError('ERR', 'a server is too old for this backup: upgrade all servers first');
     }
   }
 }

@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 
+import { RefusedError } from '../../../../src/client/errors.ts';
 import { FEATURE_VERSION } from '../../../../src/common/feature-version.ts';
 import { encodeCollection } from '../../../../src/redis/types/collection.ts';
 import { ExportOutput } from '../../../../src/transfer/files/export-output.ts';
@@ -38,6 +39,22 @@ describe('export, from snapshots', () => {
     expect(await told(world, 'export', 'pipe')).to.include({ status: 0 });
     expect(piped.map((line) => JSON.parse(line.toString()).key)).to.deep.equal(names);
     expect(slaves.goneOnceAfter).to.equal(undefined);
+  });
+
+  it('goes on by scan if a slave refuses a page', async () => {
+    const slaves = new Slaves();
+    slaves.put('a', 'v');
+    await slaves.cluster.put('a', 'v');
+    slaves.onOpen = () => {
+      throw new RefusedError('ERR', 'a slave has too little free disk space for a backup');
+    };
+    const { command } = slaves.cluster;
+    slaves.cluster.command = (words) =>
+      words[2] === 'OPEN' || words[0] === 'FUNCTION' ? command(words) : Promise.resolve(undefined);
+    expect(await told(worldOf(slaves).world, 'export', 'f')).to.deep.include({
+      status: 0,
+      err: ['1 exported'],
+    });
   });
 
   it('joins the parts of a value, of which only some have fields that expire', async () => {
