@@ -34,7 +34,7 @@ function stalled({ status, events }: Observations): readonly Finding[] {
   const last = events.findLast(({ kind }) => ['not-copied', 'copied', 'healthy'].includes(kind));
   if (status.state !== 'healing' || last?.kind !== 'not-copied') return [];
   const ports = status.slaves.flatMap(({ state, peerAddress }) => (state === 'dead' ? [] : peerAddress));
-  const advice = `see that the servers have free space, and reach each other by TCP at ${listed(ports)}. After force-quorum, the others need empty directories`;
+  const advice = `see that the servers have free space, and reach each other by TCP at ${listed(ports)}. A voter that force-quorum has given up needs its directory moved aside`;
   return [{ level: 'error', check: 'replicas', text: last.text, advice }];
 }
 

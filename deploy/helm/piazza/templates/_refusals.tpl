@@ -22,7 +22,7 @@
 {{- if not (hasPrefix "/data/" (print (clean (ternary $dir (print "/data/" $dir) (isAbs $dir))) "/")) -}}
   {{- fail "options.dir is outside the volume, so a restart would lose the data: remove it" -}}
 {{- end -}}
-{{- $byDefault := ternary $machines 3 (eq (toString $options.replication) "two-phase") -}}
+{{- $byDefault := ternary $machines 3 (or (eq (toString $options.replication) "two-phase") (eq (toString $options.replicas) "all")) -}}
 {{- $replicas := min $machines (int $options.replicas | default $byDefault) -}}
 {{- range list "min-replicas" "min-copies" "min-replicas-to-write" "min-slaves-to-write" -}}
   {{- if gt (add (get $options . | default 0) (ternary 1 0 (hasSuffix "-to-write" .))) (max 1 (sub $replicas 1)) -}}

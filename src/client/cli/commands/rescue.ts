@@ -27,7 +27,9 @@ async function force(context: Context): Promise<ExitStatus> {
   // Afterwards the server leads, and so is in contact again.
   const { text, since } = await lossOf(context);
   await context.cluster.rescue({ ...context.call, othersAreGone: true });
-  context.world.complain(`piazza-client: ${text}. Start the other machines only with empty directories`);
+  context.world.complain(
+    `piazza-client: ${text}. Before a missing voter starts again, move its directory aside`,
+  );
   if (context.json) await printJson(context, { rescued: true, writesMayBeMissingSince: since ?? 'unknown' });
   else await context.world.out('rescued\n');
   return exit.done;
