@@ -75,14 +75,14 @@ export class Model {
   happen(event: Event): void {
     this.world.pass(1);
     this.collect();
-    if ('atCopy' in event) this.happenAtCopy(event);
+    if ('atFollower' in event) this.happenAtFollower(event);
     else this.happenElsewhere(event);
     this.collect();
     for (const name of this.world.hungUp.splice(0)) this.readSockets.delete(name);
     for (const name of this.world.dropped.splice(0)) this.breakLink(name, { readFirst: 2, unsent: 0 });
   }
 
-  happenAtCopy(event: AtFollower): void {
+  happenAtFollower(event: AtFollower): void {
     const name = slaveName(event.slave);
     switch (event.kind) {
       case 'read':

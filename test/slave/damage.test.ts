@@ -222,7 +222,7 @@ describe('a damaged slave with another member', () => {
     expect([b.tables.pending, b.replica.table.isDamaged]).to.deep.equal([1, false]);
     Object.assign(b.tables, { isDroppingCommits: true });
     b.tick();
-    expect(b.replica.table).to.include({ filling: undefined, isDamaged: true });
+    expect(b.replica.table).to.include({ checkpointing: undefined, isDamaged: true });
   });
 
   it('sets its data aside only when it is told to', () => {

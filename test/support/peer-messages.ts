@@ -27,7 +27,7 @@ const effects: fc.Arbitrary<Effect> = fc.oneof(
 );
 
 /** Of one gateway, with a few answers. */
-const accounts: fc.Arbitrary<DedupTable> = fc
+const dedupEntries: fc.Arbitrary<DedupTable> = fc
   .array(fc.constantFrom<Reply>(OK, 7, undefined, Buffer.from('x')), { maxLength: 3 })
   .map((replies) => {
     const made = new DedupTable();
@@ -44,7 +44,7 @@ const proposals: fc.Arbitrary<Proposal> = fc.record({
   previousEpoch: epochs,
   stamp: stamps,
   effects: fc.array(effects, { maxLength: 3 }),
-  accounts: accounts.map((made) => made.takeUnlogged()),
+  dedupEntries: dedupEntries.map((made) => made.takeUnlogged()),
 });
 
 /** In one buffer, as a turn leaves them, or each in its own, as they come together in a log. */
@@ -105,7 +105,7 @@ const copyPart = fc.record({
     number: counts,
     committed: counts,
     records: lists(effects),
-    accounts: accounts.map((made) => made.encode()),
+    dedupEntries: dedupEntries.map((made) => made.encode()),
     stamp: stamps,
     isLast: fc.boolean(),
   }),

@@ -163,7 +163,7 @@ class Bench {
       kind: 'register',
       slave: name,
       clusterId,
-      voter,
+      keeper: voter,
     } as unknown as Registration;
     this.#at(server).registered(link, { registration, machine: name }, this.#instant);
   }

@@ -91,7 +91,7 @@ class Bench {
       slave,
       store: store(name),
       clusterId,
-      voter,
+      keeper: voter,
     } as Registration;
     this.#now = instant(now);
     this.leadership.registered(link, { registration, machine: '' }, this.#now);

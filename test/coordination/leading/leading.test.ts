@@ -147,7 +147,7 @@ describe('a server that looks for its journal', () => {
     });
     const { term, at, lists } = journalOf('Pab');
     const voter = { store: store('a'), proof: '', mark: { term, at, lists, isWhole: true } };
-    const registration = { slave: 'a', store: store('new'), clusterId: undefined, voter };
+    const registration = { slave: 'a', store: store('new'), clusterId: undefined, keeper: voter };
     leadership.look(instant(0));
     leadership.registered(1, { registration: registration as never, machine: '' }, instant(0));
     while (disk.pending > 0) disk.completeNext();
@@ -179,7 +179,7 @@ describe('a server that looks for its journal', () => {
     leadership.follow({ clusterId: 'ours', slaves, settings: { windowMs: 500 } } as never);
     const mark = { term: 0, at: BEGINNING, lists: [], isWhole: false };
     const voter = { store: store('y'), proof: '', mark };
-    const registration = { slave: 'a', store: store('x'), clusterId: 'ours', voter };
+    const registration = { slave: 'a', store: store('x'), clusterId: 'ours', keeper: voter };
     leadership.registered(1, { registration: registration as never, machine: '' }, instant(0));
     for (let now = 0; now < 2_000; now += 200) {
       leadership.look(instant(now));

@@ -11,7 +11,13 @@ import { USAGE } from '../../../support/fakes/usage.ts';
 
 describe('what clients of a process do', () => {
   let figures: CommandFigures;
-  const usage = () => clientUsageOf({ commandCount: 0, figures, sessions: () => [] });
+  const usage = () =>
+    clientUsageOf({
+      commandCount: 0,
+      figures,
+      sessions: () => [],
+      pause: { state: { leftMs: 0, isForAll: false } },
+    });
   function refuse(name: string, failure?: Failure): void {
     const args = [Buffer.from(name)];
     figures.note(args, 0, failure ?? unknownCommand(args), undefined);
