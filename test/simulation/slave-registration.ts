@@ -36,7 +36,7 @@ export function signedRegistrationOf(slave: Registering, zone: string | undefine
   });
   const { store, durable: mark } = slave.voter;
   const voter = { store, mark, proof: signedBy(store, voterClaim(store, unsigned)).toString('base64') };
-  const registration = { ...unsigned, voter };
+  const registration = { ...unsigned, keeper: voter };
   const proof = signedBy(slave.directory.store, registrationClaim(registration)).toString('base64');
   return { ...registration, proof };
 }

@@ -191,7 +191,7 @@ export class ServerGroup {
     const voter = { store: own.store, mark: own.durable, proof: '' };
     const claim = {
       clusterId: clusterOf(own),
-      voter,
+      keeper: voter,
       zone: this.#zoneOf(from),
       isLed: this.#isLed.get(from) === true,
     };
