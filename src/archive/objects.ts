@@ -67,6 +67,8 @@ export interface SegmentHead extends Head {
   readonly tracks: readonly Track[];
   /** After a change, and now and then. */
   readonly settings?: Settings | undefined;
+  /** Changes before that one which no segment could take yet, oldest first. */
+  readonly earlierSettings?: readonly Settings[] | undefined;
   /** A clock has jumped, so entries of this period may have wrong times. */
   readonly misdated?: Interval | undefined;
 }
@@ -119,6 +121,7 @@ export const segmentShape = record<SegmentHead>({
   frames: list(frame, Infinity),
   tracks,
   settings: optional(settings),
+  earlierSettings: optional(list(settings, Infinity)),
   misdated: optional(record<Interval>({ from: whole, to: whole })),
 });
 

@@ -90,12 +90,15 @@ export class Replay {
    * What an earlier segment has had is passed over.
    * @throws ArchiveError if the rest does not continue that.
    */
-  takeSegment({ frames, tracks, settings, misdated }: SegmentHead, payload: Buffer): void {
+  takeSegment(
+    { frames, tracks, settings, earlierSettings = [], misdated }: SegmentHead,
+    payload: Buffer,
+  ): void {
     for (const [partition, table] of this.#tables.entries()) this.#remember(partition, table);
     for (const [frame, bytes] of framesIn(frames, payload)) this.#takeFrame(frame, bytes);
     for (const [partition, track] of tracks.entries()) this.#check(partition, track);
-    if (settings !== undefined && this.settings.time <= settings.time && settings.time <= this.#at)
-      this.settings = settings;
+    for (const one of settings === undefined ? [] : [...earlierSettings, settings])
+      if (this.settings.time <= one.time && one.time <= this.#at) this.settings = one;
     this.isMisdated ||= misdated !== undefined && misdated.from < this.#at && this.#at <= misdated.to;
   }
 

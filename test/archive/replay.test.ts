@@ -23,6 +23,17 @@ describe("a replay that goes on in another archiver's branch", () => {
     expect(() => replayOf({ seq: 3, complete: 20_000 })).to.throw('different logs');
   });
 
+  it('takes the users of its time from several changes in one segment', () => {
+    const manifest = { ...HEAD, tracks: [TRACK], highest: [4], settings: { time: 0 } };
+    const replay = new Replay(new MemoryScratch(), manifest, 20_000);
+    const [first, second, settings] = [11_000, 12_000, 30_000].map((time) => ({ time, users: `${time}` }));
+    replay.takeSegment(
+      { ...HEAD, frames: [], tracks: [TRACK], settings, earlierSettings: [first, second] },
+      EMPTY,
+    );
+    expect(replay.settings).to.equal(second);
+  });
+
   it('refuses a partition that was forfeited', () => {
     expect(() => replayOf({ since: 9 })).to.throw('forfeited');
   });

@@ -44,6 +44,9 @@ const UNWRITTEN_MAX = 2;
 /** A small volume has hardly more inodes, and a start needs one for its lock. */
 const SPOOLED_MAX = 100_000;
 
+/** Of changes of users and functions that wait for a segment. Beyond that, the latest is replaced. */
+const NOTES_MAX = 100;
+
 const VIEW = 'asking for the view';
 
 export interface RecorderDeps {
@@ -86,7 +89,8 @@ export class Recorder {
   /** The archive's time minus the monotonic one, at the last cut. */
   #offsetMs: number | undefined;
   #parent: number;
-  #settings: Settings | undefined;
+  /** Oldest first. Each is in all segments up to the one that ends after it, where a replay from another branch looks for it. */
+  #notes: readonly Settings[] = [];
   #stored: readonly Track[];
   readonly #unwritten: Unwritten[] = [];
   readonly #polled = new Set<string>();
@@ -118,12 +122,12 @@ export class Recorder {
 
   /** Whether settings wait for a segment. */
   get hasNote(): boolean {
-    return this.#settings !== undefined;
+    return this.#notes.length > 0;
   }
 
   /** They go into the next segment. */
   note(settings: Settings): void {
-    this.#settings = settings;
+    this.#notes = [...this.#notes.slice(0, NOTES_MAX - 1), settings];
     this.wantedUpTo = Math.max(this.wantedUpTo, settings.time);
   }
 
@@ -136,17 +140,19 @@ export class Recorder {
     const segment = { cutAt, complete, id: this.nextId, parent: this.#parent };
     const covered = { from: this.#last?.complete ?? complete, to: cutAt };
     const misdated = this.#isClockUnsteady() ? spanning(found, covered) : found;
+    const settings = this.#notes.at(-1);
+    const earlierSettings = this.#notes.length > 1 ? this.#notes.slice(0, -1) : undefined;
     this.#unwritten.push({
       segment,
       payload,
-      head: { ...this.head, frames, tracks, settings: this.#settings, misdated },
+      head: { ...this.head, frames, tracks, settings, earlierSettings, misdated },
     });
     this.wantedUpTo = Math.max(this.wantedUpTo, latest);
     this.firstCutAt ??= cutAt;
     this.#last = segment;
     this.#lastCutMs = this.#deps.gateways.monotonicMs();
     this.#parent = segment.id;
-    this.#settings = undefined;
+    this.#notes = this.#notes.filter(({ time }) => time > cutAt);
     this.nextId = newId();
   }
 
