@@ -8,7 +8,7 @@ import { randomBytes } from 'node:crypto';
 
 import { RefusedError } from '../client/errors.ts';
 import { encodeCollection } from '../redis/types/collection.ts';
-import { databasesWithKeys, totalOf } from './cluster/databases.ts';
+import { databasesWithKeys, isDisabled, totalOf } from './cluster/databases.ts';
 import { librariesFor } from './cluster/dumped-libraries.ts';
 import type { Context } from './context.ts';
 import { ExportOutput } from './files/export-output.ts';
@@ -55,6 +55,8 @@ async function* recordsOf(context: Context, words: SnapshotWords): AsyncGenerato
     }
   } catch (error) {
     if (!(error instanceof RefusedError) || error.code === 'CLUSTERDOWN') throw error;
+    // It has named a database that cannot be read.
+    if (hasBegun && isDisabled(error.message)) throw error;
     if (hasBegun) context.world.complain(`${error.message}; the export goes on by scan, and repeats keys`);
     yield 'torn';
     yield* scanned(context);

@@ -18,7 +18,7 @@ import { nameOf } from './load/batches.ts';
 import { dumpComplaint, dumpRecords, newReader, usersIn } from './files/dump-file.ts';
 import { DumpedLibraries, librariesText } from './cluster/dumped-libraries.ts';
 import { addUsers } from './cluster/dumped-users.ts';
-import { findsKeys, hasKeys, keysIn } from './cluster/databases.ts';
+import { findsKeys, hasKeys, isWritable } from './cluster/databases.ts';
 import { isPart, takesLarge } from './load/large-collection.ts';
 import { clusterSupports } from './cluster/features.ts';
 import { Loader } from './load/loader.ts';
@@ -171,7 +171,7 @@ export class Restore {
     if (isLong && !(this.#takesLongKeys ??= await clusterSupports(this.#context, 'long-keys')))
       return KEY_TOO_EARLY;
     if (database === 0) return undefined;
-    const isThere = this.#databases.get(database) ?? (await keysIn(this.#context, database)) !== undefined;
+    const isThere = this.#databases.get(database) ?? (await isWritable(this.#context, database));
     this.#databases.set(database, isThere);
     return isThere ? undefined : MISSING;
   }

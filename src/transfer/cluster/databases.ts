@@ -66,6 +66,16 @@ async function listDatabases({ cluster, call }: Asking): Promise<readonly number
 /** By `rename-command`. */
 export const isDisabled = (error: string): boolean => error.includes(HIDDEN_BY);
 
+export async function isWritable({ cluster, call }: Asking, database: number): Promise<boolean> {
+  try {
+    await cluster.command(['DBSIZE'], { ...call, database, purpose: 'read' });
+    return true;
+  } catch (error) {
+    if (!(error instanceof RefusedError) || !['ERR', 'NOPERM'].includes(error.code)) throw error;
+    return error.code === 'NOPERM';
+  }
+}
+
 /** Undefined: there is no such database. */
 export async function keysIn({ cluster, call }: Asking, database: number): Promise<number | undefined> {
   try {

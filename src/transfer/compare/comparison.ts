@@ -7,6 +7,7 @@ import { randomBytes } from 'node:crypto';
 import { type Key, key as keyOf } from '../../common/ids.ts';
 import { addAll } from '../../common/util/add-to.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
+import type { Store } from '../remote/store.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
 import { type Difference, type SidesDeps, Sides } from './sides.ts';
 
@@ -51,9 +52,7 @@ export class Comparison {
 
   async run(): Promise<Outcome> {
     const { here, there } = this.#options;
-    // The SCAN of a Piazza hides what its user may not read. Only one who has all keys may ask for a random one.
-    for (const { isPiazza, main } of [here, there])
-      if (isPiazza) await main.demand('EXISTS', keyOf(randomBytes(16)));
+    for (const store of [here, there]) if (store.isPiazza) await expectAllKeys(store);
     const counts = (await Promise.all([here.counts(), there.counts()])).flatMap((side) => [...side]);
     this.#inAll = counts.reduce((sum, [, { keys }]) => sum + keys, 0);
     // Whatever the counts say, database 0 is looked at.
@@ -102,4 +101,11 @@ export class Comparison {
     found.changing += changing.length;
     addAll(found.differences, differences.slice(0, NAMED_MAX - found.differences.length));
   }
+}
+
+/** The SCAN of a Piazza hides what its user may not read. Only one who has all keys may read all of these. */
+async function expectAllKeys({ main }: Store): Promise<void> {
+  const middle = randomBytes(16).toString('hex');
+  const ends = Array.from({ length: 256 }, (_, byte) => String.fromCharCode(byte));
+  await Promise.all(ends.map((end) => main.demand('DUMP', keyOf(Buffer.from(end + middle + end, 'latin1')))));
 }
