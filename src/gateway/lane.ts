@@ -267,7 +267,6 @@ export function onReply(state: State, forward: Forward, raw: Buffer, now: Instan
     refusalOf(raw, forward.write) !== undefined || isOpenFor(forward, raw) || isReadAgain(forward, raw);
   if (!comesAgain) {
     lane.pauseMs = PAUSE_MIN_MS;
-    if (forward.number > 0 && !isError(raw)) lane.shortage = undefined;
     if (!forward.answered) answer(state, forward, raw);
     noteHeard(state, forward, raw, now);
   } else {
@@ -275,10 +274,16 @@ export function onReply(state: State, forward: Forward, raw: Buffer, now: Instan
     block(state, lane);
     if (!isDoubtful(forward)) forward.refusal = raw;
     if (!forward.answered) comeBack(state, lane, forward, now);
-    if (refusalOf(raw, forward.write) === 'NOREPLICAS' && lane.shortage?.epoch !== lane.epoch)
-      lane.shortage = { since: now, epoch: lane.epoch };
   }
+  noteShortage(lane, forward, raw, now);
   if (!lane.open && lane.sent === 0) onDrained(state, lane, now);
+}
+
+function noteShortage(lane: Lane, { number }: Forward, raw: Buffer, now: Instant): void {
+  if (number <= 0) return;
+  if (!isError(raw)) lane.shortage = undefined;
+  else if (refusalOf(raw, true) === 'NOREPLICAS' && lane.shortage?.epoch !== lane.epoch)
+    lane.shortage = { since: now, epoch: lane.epoch };
 }
 
 /** Whether the slave did not know the outcome of a write, and can be asked again. */

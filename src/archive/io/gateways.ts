@@ -165,7 +165,7 @@ async function gathered(
   more: (from: number) => Promise<Reply>,
 ): Promise<Buffer> {
   const pieces: Buffer[] = [];
-  for (let [piece, from] = [first, 0]; ; piece = await more(from)) {
+  for (let piece = first, from = 0; ; piece = await more(from)) {
     if (!Buffer.isBuffer(piece) || (piece.length === 0 && bytes > 0)) throw strange();
     pieces.push(piece);
     from += piece.length;

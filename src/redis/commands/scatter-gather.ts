@@ -131,7 +131,7 @@ function* randomKey({ random, ...deps }: ScatterGatherDeps): ScatterGather {
   const starts = startsOf(partitions);
   const behind = starts.splice(partitionOf(drawn, partitions));
   const places = [{ slot: drawn, after: undefined }, ...behind.slice(1), ...starts, ...behind.slice(0, 1)];
-  for (let [width, count] = [1, 16]; places.length > 0; width *= 2) {
+  for (let width = 1, count = 16; places.length > 0; width *= 2) {
     const asked = places.splice(0, Math.min(width, Math.floor((TOGETHER * PAGE_KEYS) / count)));
     const round = yield* look(asked, { count, match: '*', ...deps });
     if (round instanceof Failure) return round;

@@ -91,11 +91,7 @@ export async function startMachine(setup: Setup, { log, ending }: MachineDeps): 
   await openEntrances(slave.clients.server, [host, ...otherHosts], setup);
   service.started();
   writeProbeFile(parts.coordination.host, httpPort, config.tlsCert !== undefined, log);
-  const loaded = untilLoaded(started).catch((error: unknown) => {
-    if (signal.aborted) return;
-    if (error instanceof Bug) throw error;
-    ending.fail(messageOf(error));
-  });
+  const loaded = untilLoaded(started).catch((error: unknown) => onLoadFailure(error, signal, ending));
   const mayLoad = files.arePending || isLoadingAt(coordination.dump, machine.id);
   // With several machines, commands wait for the others.
   const served = config.servers.length > 1 && !mayLoad ? Promise.resolve() : loaded;
@@ -115,6 +111,12 @@ export async function startMachine(setup: Setup, { log, ending }: MachineDeps): 
       await noteStop(home, log);
     },
   };
+}
+
+function onLoadFailure(error: unknown, stopping: AbortSignal, ending: MachineDeps['ending']): void {
+  if (stopping.aborted) return;
+  if (error instanceof Bug) throw error;
+  ending.fail(messageOf(error));
 }
 
 function heed({ complaints, warnings }: Findings, log: Log): void {

@@ -22,7 +22,7 @@ export const packedBytesOf = (row: Row): number => HEAD_BYTES + row.keyTo - row.
 /** `bytes`: the sum of their `packedBytesOf`. */
 export function pack(memtable: Memtable, first: number, end: number, bytes: number): Buffer {
   const packed = allocate(bytes);
-  for (let [index, at] = [first, 0]; index < end; index += 1) {
+  for (let index = first, at = 0; index < end; index += 1) {
     noteProgress();
     const row = memtable.at(index);
     packed.writeUInt32BE(row.keyTo - row.keyFrom, at);

@@ -9,7 +9,8 @@
  */
 import { randomBytes } from 'node:crypto';
 
-import { decodeContents } from '../../redis/keyspace/record.ts';
+import type { TypeDescriptor } from '../../redis/types/descriptor.ts';
+import { type Contents, decodeContents } from '../../redis/keyspace/record.ts';
 import type { DumpRecord } from '../../redis/rdb/reader.ts';
 import { NEVER } from '../../redis/keyspace/time.ts';
 import { EMPTY } from '../../common/util/empty.ts';
@@ -72,17 +73,20 @@ export class LargeCollection {
     const type = typeOfRecord(record.value);
     const part = type && decodeContents(type.layout, record.value);
     invariant(type !== undefined && part !== undefined, 'a record is whole');
-    const { restore, hasTimes } = type;
-    if (hasTimes === true) this.#expiring += part.scores.filter((time) => time !== NEVER).length;
     // All fields of a part may have expired before an export.
-    const commands = part.texts.length === 0 ? [] : restore.commands(this.#beside, part);
-    for (const { words, added } of commands) {
+    if (part.texts.length > 0) await this.#store(type, part);
+    return record.goesOn === true ? OK : this.#finish(type.restore.count, record.expiresAtMs);
+  }
+
+  async #store({ name, restore, hasTimes }: TypeDescriptor, part: Contents): Promise<void> {
+    const { send } = this.#to;
+    if (hasTimes === true) this.#expiring += part.scores.filter((time) => time !== NEVER).length;
+    for (const { words, added } of restore.commands(this.#beside, part)) {
       const reply = await send(words);
       if (this.#count <= this.#expiring) await send(['PEXPIRE', this.#beside, `${DAY_MS}`]);
       // Between two parts of a string may be zeros, which neither has.
-      this.#count = type.name === 'string' ? Number(reply) : this.#count + added;
+      this.#count = name === 'string' ? Number(reply) : this.#count + added;
     }
-    return record.goesOn === true ? OK : this.#finish(restore.count, record.expiresAtMs);
   }
 
   async #finish(countCommand: string, expiresAtMs: number | undefined): Promise<Reply> {

@@ -36,7 +36,7 @@ export class ReadAhead {
     if (page.isLeaf) return this.#takeLeaf(page);
     const first = page.indexFor(this.#from);
     const last = page.indexFor(this.#to);
-    for (let [index, requested] = [first, first]; index <= last && !this.#isOver; index += 1) {
+    for (let index = first, requested = first; index <= last && !this.#isOver; index += 1) {
       const end = ref.height === 2 ? Math.min(last + 1, index + this.#leaves) : 0;
       for (; requested < end; requested += 1)
         this.#tree.request({ number: page.childNumberAt(requested), pages: 1 });

@@ -51,7 +51,8 @@ const folded =
 const againstFirst =
   (combine: Combine): Operation =>
   (sources) => {
-    let [first, union]: (Words | undefined)[] = [];
+    let first: Words | undefined;
+    let union: Words | undefined;
     for (const source of sources)
       if (first === undefined) first = source;
       else union = union === undefined ? source : merge(union, source, or);
@@ -61,7 +62,8 @@ const againstFirst =
 const inverted: Operation = ([only = NO_WORDS]) => merge(only, only, (a) => ~a);
 
 const inExactlyOne: Operation = (sources) => {
-  let [seen, repeated]: (Words | undefined)[] = [];
+  let seen: Words | undefined;
+  let repeated: Words | undefined;
   for (const source of sources) {
     seen ??= new Int32Array(source.length);
     repeated ??= new Int32Array(source.length);

@@ -7,7 +7,7 @@ import { KeyHeadReader } from '../key-heads.ts';
 const SLICE_KEYS = 8_192;
 
 export async function inSlices(heads: Uint8Array, take: (one: KeyHeadReader) => void): Promise<void> {
-  for (let [reader, count] = [new KeyHeadReader(heads), 1]; reader.next(); count += 1) {
+  for (let reader = new KeyHeadReader(heads), count = 1; reader.next(); count += 1) {
     take(reader);
     if (count % SLICE_KEYS === 0) await nextTurn();
   }

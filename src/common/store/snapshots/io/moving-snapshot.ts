@@ -134,7 +134,7 @@ export class MovingSnapshot implements LongSnapshot {
 
   #nextImages(keys: KeyHeadReader): readonly StoredRecord[] {
     const images: StoredRecord[] = [];
-    for (let [count, bytes] = [0, 0]; count < SLICE.keys && bytes < SLICE.bytes && keys.next(); count += 1) {
+    for (let count = 0, bytes = 0; count < SLICE.keys && bytes < SLICE.bytes && keys.next(); count += 1) {
       const key = keys.bytes.subarray(keys.from, keys.to);
       if (!this.#source.isNeeded(key) || this.#images?.has(key) === true) continue;
       const value = imageOf(this.#view.get(key));
