@@ -8,7 +8,7 @@
  *
  * The journal always waits for the disk, whatever the slaves' `--durability`. The format of the records is in `journal.ts`.
  */
-import { EARLIER_DATABASES_MAX } from '../../common/ids.ts';
+import { epoch, EARLIER_DATABASES_MAX } from '../../common/ids.ts';
 import { createHash, randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
 
@@ -116,6 +116,9 @@ async function openAt(dir: string, options: JournalOptions): Promise<JournalDire
   }
 }
 
+/** A forced quorum passes over so many, since the voters that are gone may have given them out (J13). */
+const LOST_EPOCHS_MAX = 1_000_000;
+
 /** Heartbeats can be signed. */
 export type StartJournal = Journal & { readonly heartbeatSecret: string };
 
@@ -142,7 +145,8 @@ export function journalOfStart(
   const hasGrown = current.settings.replicas === 1 && config.membersMin !== undefined;
   const replicas = hasGrown ? wanted.replicas : current.settings.replicas;
   const settings = withMembersMin({ ...current.settings, replicas }, { wanted: config.membersMin, isMet });
-  return { ...startedAt(current, wallNow()), settings, heartbeatSecret, ...(users && { users }) };
+  const lastNumber = epoch(current.lastNumber + (isForced ? LOST_EPOCHS_MAX : 0));
+  return { ...startedAt(current, wallNow()), lastNumber, settings, heartbeatSecret, ...(users && { users }) };
 }
 
 /** Servers pass on the users of the highest version (S2), and some may know one that a forced quorum has lost. */

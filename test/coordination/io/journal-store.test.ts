@@ -18,6 +18,14 @@ describe('a server that takes over', () => {
     expect(settingsAfter(1, { replicas: 3, membersMin: 2 })).to.include({ replicas: 3, membersMinDue: 2 });
   });
 
+  it('gives out no epoch that lost voters may have used, if its quorum was forced', () => {
+    const known = journalOfStart(undefined, config, TAKEOVER);
+    const numbers = [false, true].map(
+      (isForced) => journalOfStart(known, config, { ...TAKEOVER, isForced }).lastNumber,
+    );
+    expect(numbers).to.deep.equal([0, 1_000_000]);
+  });
+
   it('changes no other number of replicas', () => {
     expect(settingsAfter(2, { replicas: 3, membersMin: 2 }).replicas).to.equal(2);
     expect(settingsAfter(1, { replicas: 3 }).replicas).to.equal(1);
