@@ -35,6 +35,7 @@ export function init(journal: Journal, { now, wall }: Timed, policy: Policy = QU
     view,
     announced: view,
     lastNumber,
+    lostEpochs: journal.lostEpochs,
     durableNumber: lastNumber,
     intentions: new Map(journal.intentions),
     start: journal.start,

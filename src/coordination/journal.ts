@@ -28,10 +28,17 @@ import type { Intention } from './reconfiguration/situation.ts';
 import type { Declarers } from './membership/declarers.ts';
 import type { ToSlave } from '../common/message/control.ts';
 
+export interface LostEpochs {
+  readonly after: number;
+  readonly before: number;
+}
+
 export interface Journal {
   readonly clusterId: string;
   readonly settings: ClusterSettings;
   readonly lastNumber: Epoch;
+  /** What forced quorums have passed over (J13). */
+  readonly lostEpochs?: readonly LostEpochs[] | undefined;
   readonly failedStores: readonly StoreId[];
   /** The time of this start of the coordination server, for earlier versions. */
   readonly start: number;
@@ -77,7 +84,10 @@ export const usersMessageOf = ({ declarers: _, ...record }: UsersRecord): ToSlav
   ...record,
 });
 
-type Head = Pick<Journal, 'clusterId' | 'settings' | 'lastNumber' | 'failedStores' | 'start' | 'level'>;
+type Head = Pick<
+  Journal,
+  'clusterId' | 'settings' | 'lastNumber' | 'lostEpochs' | 'failedStores' | 'start' | 'level'
+>;
 
 interface PartitionRecord {
   readonly configuration: Configuration;
@@ -201,6 +211,7 @@ export const headChange = (head: Head): Change => ({
     clusterId: head.clusterId,
     settings: head.settings,
     lastNumber: head.lastNumber,
+    lostEpochs: head.lostEpochs,
     failedStores: head.failedStores,
     start: head.start,
   }),

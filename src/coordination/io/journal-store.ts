@@ -28,7 +28,7 @@ import {
 } from '../../common/store/io/set-aside.ts';
 import { LaterFormat } from '../../common/store/format.ts';
 import { type Change, type OrderedStore, StoreFailure } from '../../common/store/ordered-store.ts';
-import { type Replication, REPLICATIONS } from '../../common/replication.ts';
+import { type Replication, REPLICATIONS, traits } from '../../common/replication.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import type { ClusterSettings } from '../../common/view.ts';
 import { FEATURE_VERSION } from '../../common/feature-version.ts';
@@ -116,8 +116,8 @@ async function openAt(dir: string, options: JournalOptions): Promise<JournalDire
   }
 }
 
-/** A forced quorum passes over so many, since the voters that are gone may have given them out (J13). */
-const LOST_EPOCHS_MAX = 1_000_000;
+/** Whatever the clock says. */
+const LOST_EPOCHS_MIN = 1_000_000;
 
 /** Heartbeats can be signed. */
 export type StartJournal = Journal & { readonly heartbeatSecret: string };
@@ -145,8 +145,8 @@ export function journalOfStart(
   const hasGrown = current.settings.replicas === 1 && config.membersMin !== undefined;
   const replicas = hasGrown ? wanted.replicas : current.settings.replicas;
   const settings = withMembersMin({ ...current.settings, replicas }, { wanted: config.membersMin, isMet });
-  const lastNumber = epoch(current.lastNumber + (isForced ? LOST_EPOCHS_MAX : 0));
-  return { ...startedAt(current, wallNow()), lastNumber, settings, heartbeatSecret, ...(users && { users }) };
+  const started = startedAt(beyondLostEpochs(current, isForced), wallNow());
+  return { ...started, settings, heartbeatSecret, ...(users && { users }) };
 }
 
 /** Servers pass on the users of the highest version (S2), and some may know one that a forced quorum has lost. */
@@ -154,6 +154,17 @@ const beyondAllVersions = (users: UsersRecord = { version: 0, lines: linesOf(ope
   ...users,
   version: Math.max(users.version + 1, Math.floor(wallNow())),
 });
+
+/**
+ * The voters that are gone may have given out further epochs, and so may another forced quorum. The clock is beyond both (J13).
+ * Members that elect their owner need no such help.
+ */
+function beyondLostEpochs(journal: Journal, isForced: boolean): Journal {
+  if (!isForced || traits[journal.settings.replication].isSelfGoverned) return journal;
+  const after = journal.lastNumber;
+  const before = epoch(Math.max(after + LOST_EPOCHS_MIN, Math.floor(wallNow())));
+  return { ...journal, lastNumber: before, lostEpochs: [...(journal.lostEpochs ?? []), { after, before }] };
+}
 
 const keepsMembersMin = (known: Journal | undefined, isForced: boolean): boolean =>
   known === undefined || (known.settings.membersMin !== undefined && !isForced);

@@ -79,7 +79,7 @@ export function onRegister(state: State, link: LinkId, message: Registration): v
     return;
   }
   if (isAhead) state.lastNumber = message.epoch;
-  const refusal = refusalOf(state, message);
+  const refusal = refusalOfAny(state, message);
   if (refusal !== undefined) return refuse(state, link, message, refusal);
   // It had handed everything over and was removed, but has not been told yet.
   if (message.isLeaving && !state.view.slaves.has(message.slave) && !isNeeded(state, message))
@@ -96,6 +96,16 @@ const isNeeded = (state: State, { adopted, slave }: Registration): boolean =>
     ({ partition, configuration: { epoch, members } }) =>
       epoch > configurationAt(state, partition).epoch && members.some((member) => member.slave === slave),
   );
+
+const refusalOfAny = (state: State, message: Registration): Refusal | undefined =>
+  refusalOfLostEpoch(state, message) ?? refusalOf(state, message);
+
+/** It may have data that this journal does not know of, and would have overwritten (N4). */
+function refusalOfLostEpoch({ lostEpochs = [] }: State, { epoch }: Registration): Refusal | undefined {
+  if (!lostEpochs.some((lost) => lost.after < epoch && epoch < lost.before)) return undefined;
+  const why = `it knows epoch ${epoch}, which a forced quorum has lost, and may have newer data: move its directory aside, keep that, and start it again`;
+  return { why, isFinal: false, needsHelp: true };
+}
 
 const tooFarAhead = ({ lastNumber }: State, { epoch }: Registration): Refusal => ({
   why: `it knows epoch ${epoch}, but this cluster has only come to ${lastNumber}, and does not know its data`,

@@ -31,6 +31,7 @@ export const headChangeOf = (state: State): ReturnType<typeof headChange> =>
     clusterId: state.view.clusterId,
     settings: state.view.settings,
     lastNumber: state.lastNumber,
+    lostEpochs: state.lostEpochs,
     failedStores: [...state.failedStores],
     start: state.start,
     level: state.level,

@@ -20,10 +20,10 @@ describe('a server that takes over', () => {
 
   it('gives out no epoch that lost voters may have used, if its quorum was forced', () => {
     const known = journalOfStart(undefined, config, TAKEOVER);
-    const numbers = [false, true].map(
-      (isForced) => journalOfStart(known, config, { ...TAKEOVER, isForced }).lastNumber,
-    );
-    expect(numbers).to.deep.equal([0, 1_000_000]);
+    const { lastNumber, lostEpochs } = journalOfStart(known, config, { ...TAKEOVER, isForced: true });
+    expect(lastNumber).to.be.at.least(1_000_000);
+    expect(lostEpochs).to.deep.equal([{ after: 0, before: lastNumber }]);
+    expect(journalOfStart(known, config, TAKEOVER).lastNumber).to.equal(0);
   });
 
   it('changes no other number of replicas', () => {

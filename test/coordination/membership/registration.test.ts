@@ -269,6 +269,18 @@ describe('a slave that has sworn to more than the journal knows (N4)', () => {
     });
   }
 
+  it('is refused if a forced quorum has passed over its epoch', () => {
+    const bench = known();
+    Object.assign(bench.state, {
+      lastNumber: 100,
+      durableNumber: 100,
+      lostEpochs: [{ after: 5, before: 100 }],
+    });
+    bench.register('a', { epoch: epoch(7) });
+    expect(JSON.stringify(bench.of('send').at(-1))).to.include('a forced quorum has lost');
+    expect(stops(bench)).to.equal(0);
+  });
+
   it('stops it also when it says so later', () => {
     const bench = known();
     bench.says('a', { kind: 'outdated', partition: P, epoch: epoch(0) });
