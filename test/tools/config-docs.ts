@@ -98,7 +98,8 @@ const written = (text: string): string =>
 
 function row(setting: Setting): string {
   const preset = presetText(setting) === NO_DEFAULT ? '' : `\`${presetText(setting)}\``;
-  const what = `${written(described(setting))}.${limitsOf(setting)}<br>${written(setting.why)}`;
+  const advice = setting.why.startsWith('Default: ') ? '' : `<br>${written(setting.why)}`;
+  const what = `${written(described(setting))}.${limitsOf(setting)}${advice}`;
   return `| \`${optionOf(setting)}\` | ${preset} | ${what} |`;
 }
 

@@ -30,7 +30,7 @@ export const clientSettings = {
     option: 'user',
     group: 'Network',
     what: 'the ACL user to log in as',
-    why: 'As in Redis.',
+    why: 'Default: As in Redis.',
   },
   password: {
     kind: 'text',
@@ -59,7 +59,7 @@ export const clientSettings = {
     max: 86_400_000,
     unit: 'ms',
     what: 'ms that a command may take',
-    why: 'Longer than the gateway waits for a failover.',
+    why: 'Default: Longer than the gateway waits for a failover.',
   },
   tls: {
     kind: 'flag',

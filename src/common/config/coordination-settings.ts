@@ -36,7 +36,7 @@ export const coordinationSettings = {
     min: 0,
     max: PORT_MAX,
     what: 'TCP port of the gateway, for any Redis client; 0: chosen by the system',
-    why: 'The first port in the tutorials of Redis Cluster.',
+    why: 'Default: The first port in the tutorials of Redis Cluster.',
   },
   peerPort: {
     kind: 'integer',
@@ -46,7 +46,7 @@ export const coordinationSettings = {
     min: 0,
     max: PORT_MAX,
     what: 'TCP port for other servers, and UDP port for heartbeats',
-    why: "The offset of Redis' cluster bus.",
+    why: "Default: The offset of Redis' cluster bus.",
   },
   httpPort: {
     kind: 'integer',
@@ -56,7 +56,7 @@ export const coordinationSettings = {
     min: 0,
     max: PORT_MAX,
     what: 'TCP port of the dashboard and of /status, /metrics, /healthz, /readyz and /safez',
-    why: 'Above the ports of the slaves that --with-slaves can start.',
+    why: 'Default: Above the ports of the slaves that --with-slaves can start.',
   },
   zone: zoneSetting,
   ...sentinelSettings,
@@ -119,7 +119,7 @@ export const coordinationSettings = {
     choices: ['no', 'yes'],
     preset: 'no',
     what: 'whether FLUSHALL and FLUSHDB are allowed',
-    why: 'One mistyped command would empty the cluster, replicas included.',
+    why: 'Default: One mistyped command would empty the cluster, replicas included.',
   },
   ...divisionSettings,
   heartbeatMs: {
@@ -131,7 +131,7 @@ export const coordinationSettings = {
     max: 60_000,
     unit: 'ms',
     what: "ms between a slave's heartbeats",
-    why: 'Short enough to detect a failure while clients still wait.',
+    why: 'Default: Short enough to detect a failure while clients still wait.',
   },
   windowMs: {
     kind: 'integer',
@@ -143,7 +143,7 @@ export const coordinationSettings = {
     max: 600_000,
     unit: 'ms',
     what: 'ms without a heartbeat after which a slave is declared dead and failover begins',
-    why: 'Three heartbeats, so two may be lost.',
+    why: 'Default: Three heartbeats, so two may be lost.',
   },
   promiseMs: {
     kind: 'integer',
@@ -189,7 +189,7 @@ export const coordinationSettings = {
     max: 600_000,
     unit: 'ms',
     what: 'ms that the gateway or a slave waits for a failover before it answers with an error',
-    why: 'Longer than a failover (--failure-timeout plus --lease), and shorter than most client timeouts.',
+    why: 'Default: Longer than a failover (--failure-timeout plus --lease), and shorter than most client timeouts.',
   },
   scriptTimeLimitMs: {
     kind: 'integer',

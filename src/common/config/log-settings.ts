@@ -16,6 +16,6 @@ export const logSettings = {
     choices: ['debug', 'info', 'warn', 'error'],
     preset: 'info',
     what: 'lowest log level that is written',
-    why: 'info logs every change in the cluster, but no commands.',
+    why: 'Default: info logs every change in the cluster, but no commands.',
   },
 } as const;

@@ -22,6 +22,6 @@ export const maxmemorySettings = {
     choices: POLICIES,
     preset: NO_MAXMEMORY.policy,
     what: 'which keys are evicted at --maxmemory',
-    why: 'As in Redis: queues must not lose keys.',
+    why: 'Default: As in Redis: queues must not lose keys.',
   },
 } as const satisfies Settings;

@@ -46,7 +46,7 @@ export const slaveSettings = {
     min: 0,
     max: PORT_MAX,
     what: 'TCP port for clients; 0: chosen by the system',
-    why: 'Clients learn it from the cluster, so it need not be known in advance.',
+    why: 'Default: Clients learn it from the cluster, so it need not be known in advance.',
   },
   peerPort: {
     kind: 'integer',
@@ -56,7 +56,7 @@ export const slaveSettings = {
     min: 0,
     max: PORT_MAX,
     what: 'TCP port for other slaves',
-    why: "The offset of Redis' cluster bus.",
+    why: "Default: The offset of Redis' cluster bus.",
   },
   readPort: {
     kind: 'integer',

@@ -15,7 +15,7 @@ interface Refusal {
 const replica: Refusal = {
   harmless: 'no one',
   instead:
-    'Piazza cannot be a replica of a Redis. For replication, start all machines with the same --servers; to bring data over, put a dump.rdb into dir before the first start',
+    'Piazza cannot be a replica of a Redis. For replication, start all machines with the same --servers; to bring data over, use piazza-client move-in, or put a dump.rdb into dir before the first start',
 };
 
 export const refused: ReadonlyMap<string, Refusal> = new Map<string, Refusal>([

@@ -242,7 +242,7 @@ describe('piazza-client', () => {
 
   it('tells where a key lives', async () => {
     expect((await run('where', 'k')).out).to.match(
-      /^key +k\nslot +7\npartition +0\nepoch +3\nowner +s1\nreplicas +s2\n$/,
+      /^key +k\nslot +7\npartition +0\nepoch +3\nowner +s1\nfollowers +s2\n$/,
     );
     expect(JSON.parse((await run('where', 'k', '--json')).out)).to.have.all.keys(
       'key', 'slot', 'partition', 'epoch', 'owner', 'copies',

@@ -28,7 +28,7 @@ export const keyrangeRead: Command = (parser, run) =>
   );
 
 function rangeText(ranges: readonly KeyRange[], copies: boolean): string {
-  const head = ['slots', 'partitions', 'owner', 'address', ...(copies ? ['replicas'] : [])];
+  const head = ['slots', 'partitions', 'owner', 'address', ...(copies ? ['followers'] : [])];
   const rows = ranges.map((range) => [
     `${range.firstSlot}-${range.lastSlot}`,
     String(range.partitions),

@@ -22,7 +22,7 @@ export const where: Command = (parser, run) =>
           ['partition', String(place.partition)],
           ['epoch', String(place.epoch)],
           ['owner', place.owner ?? 'no slave can answer for it right now'],
-          ['replicas', place.copies.join(', ') || 'none'],
+          ['followers', place.copies.join(', ') || 'none'],
         ];
         await context.world.out(columns(rows));
         return exit.done;
