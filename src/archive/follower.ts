@@ -146,7 +146,7 @@ export class Follower {
   #take(exchange: Exchange, item: LogAnswer, { track, bytes }: { track: Track; bytes: Buffer }): void {
     const { partition, head, isFound, hasMore } = item;
     if (head !== undefined && head.since !== track.since) {
-      this.gap = `partition ${partition} was forfeited`;
+      this.gap = `partition ${partition} was forfeited, or the quorum forced`;
       return;
     }
     const frame = frameOf(exchange, item, track);

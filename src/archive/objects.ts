@@ -17,7 +17,7 @@ import type { Interval } from './catalog.ts';
 export interface Track {
   readonly epoch: number;
   readonly seq: number;
-  /** The epoch of its last forfeit, or 0. */
+  /** The epoch of its last forfeit or forced quorum, or 0. */
   readonly since: number;
   /** Every entry of this time or earlier is archived (A2). */
   readonly complete: number;

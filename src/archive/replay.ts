@@ -178,7 +178,9 @@ export class Replay {
   #check(partition: number, { seq, since, complete, aheadMs, checksum }: Track): void {
     const table = this.#tableOf(partition);
     if (since !== this.#manifest.tracks[partition]?.since)
-      throw new ArchiveError(`partition ${partition} was forfeited after the base backup`);
+      throw new ArchiveError(
+        `partition ${partition} was forfeited, or the quorum forced, after the base backup`,
+      );
     if (!table.isOver && table.position.seq < seq)
       throw new ArchiveError(`the log of partition ${partition} lacks entries before ${seq}`);
     if (seq < table.position.seq && complete > table.time + CLOCK_ERROR_MS_MAX) throw diverged(partition);

@@ -40,6 +40,20 @@ export interface Configuration {
   readonly since?: Epoch;
 }
 
+/** A forced quorum goes on from a multiple of the step, and at least from the first. No other cluster comes so far (J13). */
+const FORCED = { first: 2 ** 44, step: 2 ** 16, stepsMin: 16, secondsMax: 2 ** 32 - 2 ** 20 };
+
+/** Beyond what lost voters have given out. By the clock it is also beyond what another forced quorum has. */
+export function forcedEpochAfter(last: number, wallMs: number): number {
+  const { first, step, stepsMin, secondsMax } = FORCED;
+  const seconds = Math.min(secondsMax, Math.floor(wallMs / 1_000));
+  return Math.max(first, step * seconds, step * (Math.floor(last / step) + stepsMin));
+}
+
+/** It changes when committed entries may have been lost: by a forfeit, or by a forced quorum. */
+export const lossEpochOf = ({ epoch, since }: Configuration): number =>
+  Math.max(since ?? 0, epoch < FORCED.first ? 0 : epoch - (epoch % FORCED.step));
+
 /** The part of a configuration that every later one must repeat. */
 export const historyOf = ({ since }: Configuration): Pick<Configuration, 'since'> =>
   since === undefined ? {} : { since };

@@ -100,7 +100,10 @@ describe('following a log', () => {
     for (let minute = 1; minute < 9; minute += 1) hear(follower, 60_000 * minute, { isFound: false });
     expect(follower.gap).to.equal(undefined);
     hear(follower, HOUR, { head: { ...HEAD, since: 7 } });
-    expect([follower.gap, follower.tracks[0].complete]).to.deep.equal(['partition 0 was forfeited', 1_000]);
+    expect([follower.gap, follower.tracks[0].complete]).to.deep.equal([
+      'partition 0 was forfeited, or the quorum forced',
+      1_000,
+    ]);
   });
 
   it('makes a base backup usable only when it has reached its last part', () => {

@@ -30,7 +30,7 @@ import { LaterFormat } from '../../common/store/format.ts';
 import { type Change, type OrderedStore, StoreFailure } from '../../common/store/ordered-store.ts';
 import { type Replication, REPLICATIONS, traits } from '../../common/replication.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
-import type { ClusterSettings } from '../../common/view.ts';
+import { forcedEpochAfter, type ClusterSettings } from '../../common/view.ts';
 import { FEATURE_VERSION } from '../../common/feature-version.ts';
 import { isSameMaxmemory, type Maxmemory, NO_MAXMEMORY } from '../../common/maxmemory.ts';
 import { optionsAt, withMaxmemoryOptions } from '../membership/maxmemory.ts';
@@ -116,9 +116,6 @@ async function openAt(dir: string, options: JournalOptions): Promise<JournalDire
   }
 }
 
-/** Whatever the clock says. */
-const LOST_EPOCHS_MIN = 1_000_000;
-
 /** Heartbeats can be signed. */
 export type StartJournal = Journal & { readonly heartbeatSecret: string };
 
@@ -155,14 +152,11 @@ const beyondAllVersions = (users: UsersRecord = { version: 0, lines: linesOf(ope
   version: Math.max(users.version + 1, Math.floor(wallNow())),
 });
 
-/**
- * The voters that are gone may have given out further epochs, and so may another forced quorum. The clock is beyond both (J13).
- * Members that elect their owner need no such help.
- */
+/** The voters that are gone may have given out further epochs (J13). Members that elect their owner count by themselves. */
 function beyondLostEpochs(journal: Journal, isForced: boolean): Journal {
   if (!isForced || traits[journal.settings.replication].isSelfGoverned) return journal;
   const after = journal.lastNumber;
-  const before = epoch(Math.max(after + LOST_EPOCHS_MIN, Math.floor(wallNow())));
+  const before = epoch(forcedEpochAfter(after, wallNow()));
   return { ...journal, lastNumber: before, lostEpochs: [...(journal.lostEpochs ?? []), { after, before }] };
 }
 

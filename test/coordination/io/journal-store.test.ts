@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 
+import { lossEpochOf } from '../../../src/common/view.ts';
 import { resolve } from '../../../src/common/config/resolve.ts';
 import { journalOfStart } from '../../../src/coordination/io/journal-store.ts';
 
@@ -22,6 +23,7 @@ describe('a server that takes over', () => {
     const known = journalOfStart(undefined, config, TAKEOVER);
     const { lastNumber, lostEpochs } = journalOfStart(known, config, { ...TAKEOVER, isForced: true });
     expect(lastNumber).to.be.at.least(1_000_000);
+    expect([lastNumber + 9, 9].map((epoch) => lossEpochOf({ epoch }))).to.deep.equal([lastNumber, 0]);
     expect(lostEpochs).to.deep.equal([{ after: 0, before: lastNumber }]);
     expect(journalOfStart(known, config, TAKEOVER).lastNumber).to.equal(0);
   });

@@ -3,6 +3,7 @@
  *
  * No answer waits for anything, and the archiver holds nothing back. It is no member, and may be gone at any time (A6).
  */
+import { lossEpochOf } from '../../../common/view.ts';
 import { epoch } from '../../../common/ids.ts';
 import {
   type Answer,
@@ -166,5 +167,5 @@ function headOf(replica: Replica, at: Timed): LogHead | undefined {
   const { epoch: last, seq } = replica.table.applied;
   const { aheadMs } = timeOf(ownersTime(replica, at), at.wall);
   const checksum = digestsOf(replica)[0]?.digests.at(-1);
-  return { epoch: last, seq, since: replica.configuration.since ?? 0, aheadMs, checksum };
+  return { epoch: last, seq, since: lossEpochOf(replica.configuration), aheadMs, checksum };
 }
