@@ -50,7 +50,7 @@ export interface LogHead {
   /** Of the last committed entry. */
   readonly epoch: number;
   readonly seq: number;
-  /** The epoch of the partition's last forfeit, or 0. */
+  /** The epoch of the partition's last forfeit or forced quorum, or 0. */
   readonly since: number;
   /** How far the partition's clock is ahead of the wall clock. */
   readonly aheadMs: number;
