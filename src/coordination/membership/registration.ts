@@ -100,11 +100,15 @@ const isNeeded = (state: State, { adopted, slave }: Registration): boolean =>
 const refusalOfAny = (state: State, message: Registration): Refusal | undefined =>
   refusalOfLostEpoch(state, message) ?? refusalOf(state, message);
 
-/** It may have data that this journal does not know of, and would have overwritten (N4). */
-function refusalOfLostEpoch({ lostEpochs = [] }: State, { epoch }: Registration): Refusal | undefined {
-  if (!lostEpochs.some((lost) => lost.after < epoch && epoch < lost.before)) return undefined;
+/** It may have data that this journal does not know of (N4). It must stop, since it may still serve with its old members. */
+function refusalOfLostEpoch(
+  { lostEpochs = [], view }: State,
+  { epoch, clusterId }: Registration,
+): Refusal | undefined {
+  const isLost = lostEpochs.some((lost) => lost.after < epoch && epoch < lost.before);
+  if (!isLost || clusterId !== view.clusterId) return undefined;
   const why = `it knows epoch ${epoch}, which a forced quorum has lost, and may have newer data: move its directory aside, keep that, and start it again`;
-  return { why, isFinal: false, needsHelp: true };
+  return { why, isFinal: true };
 }
 
 const tooFarAhead = ({ lastNumber }: State, { epoch }: Registration): Refusal => ({

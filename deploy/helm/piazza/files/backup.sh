@@ -26,11 +26,7 @@ if [ -f "$newest" ]; then
 fi
 until said=$(piazza-client backup new.rdb 2>&1); do
   echo "$said"
-  case $said in *ENOSPC* | *'no space left'*) ;; *) exit 1 ;; esac
-  # The data may have outgrown the volume.
-  set -- 20*.rdb
-  [ $# -gt $((keep / 2)) ] || { echo "no room for the next backup: enlarge the volume"; exit 1; }
-  remove_oldest || exit 1
+  case $said in *ENOSPC* | *'no space left'*) remove_oldest || exit 1 ;; *) exit 1 ;; esac
 done
 echo "$said"
 piazza-client restore --check new.rdb
