@@ -40,6 +40,9 @@ export interface Configuration {
   readonly since?: Epoch;
 }
 
+/** More elections than a partition will ever have. Where members elect their owner, a forfeit goes on from a multiple. */
+export const ELECTIONS_MAX = 2 ** 32;
+
 /** A forced quorum goes on from a multiple of the step, and at least from the first. No other cluster comes so far (J13). */
 const FORCED = { first: 2 ** 44, step: 2 ** 16, stepsMin: 16, secondsMax: 2 ** 32 - 2 ** 20 };
 
@@ -52,7 +55,7 @@ export function forcedEpochAfter(last: number, wallMs: number): number {
 
 /** It changes when committed entries may have been lost: by a forfeit, or by a forced quorum. */
 export const lossEpochOf = ({ epoch, since }: Configuration): number =>
-  Math.max(since ?? 0, epoch < FORCED.first ? 0 : epoch - (epoch % FORCED.step));
+  Math.max(since ?? 0, epoch - (epoch % (epoch < FORCED.first ? ELECTIONS_MAX : FORCED.step)));
 
 /** The part of a configuration that every later one must repeat. */
 export const historyOf = ({ since }: Configuration): Pick<Configuration, 'since'> =>

@@ -6,6 +6,7 @@
  *     no needless gap           none is declared while a slave that answers has the next entry (A3)
  *     one content               a replay holds what the slaves hold at the same entry (A1, A4, A9)
  */
+import { lossEpochOf } from '../../src/common/view.ts';
 import { BaseReader } from '../../src/archive/base-reader.ts';
 import { type Cut, type Exchange, Follower } from '../../src/archive/follower.ts';
 import type { Manifest } from '../../src/archive/objects.ts';
@@ -108,7 +109,7 @@ export class Archiver {
     const committed = this.#owners().map(({ replica: { partition, committed, configuration } }) => [
       partition,
       committed,
-      configuration.since ?? 0,
+      lossEpochOf(configuration),
     ]);
     const hadNext = this.#withNextEntry(follower);
     this.#ask(slave, question, (exchange) => {

@@ -24,6 +24,7 @@ describe('a server that takes over', () => {
     const { lastNumber, lostEpochs } = journalOfStart(known, config, { ...TAKEOVER, isForced: true });
     expect(lastNumber).to.be.at.least(1_000_000);
     expect([lastNumber + 9, 9].map((epoch) => lossEpochOf({ epoch }))).to.deep.equal([lastNumber, 0]);
+    expect(lossEpochOf({ epoch: 2 ** 32 + 9 }), 'after a forfeit with raft').to.equal(2 ** 32);
     expect(lostEpochs).to.deep.equal([{ after: 0, before: lastNumber }]);
     expect(journalOfStart(known, config, TAKEOVER).lastNumber).to.equal(0);
   });
