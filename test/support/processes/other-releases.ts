@@ -55,8 +55,8 @@ export const earlierRelease = (dir: string): Promise<string> =>
   release(dir, 'earlier', [
     {
       file: 'src/common/feature-version.ts',
-      find: `LEVEL = ${FEATURE_VERSION};`,
-      replace: `LEVEL = ${FEATURE_VERSION - 1};`,
+      find: `FEATURE_VERSION = ${FEATURE_VERSION};`,
+      replace: `FEATURE_VERSION = ${FEATURE_VERSION - 1};`,
     },
   ]);
 

@@ -154,8 +154,14 @@ describe('a checkpoint in the thread of the store', () => {
       expect(countKeys(store.tables, table)).to.equal(6_001);
       scrub.advance(store.tables, table, 1_000_000);
       expect([scrub.isDone, told]).to.deep.equal([true, []]);
-      const { count, digest, expiring, bytes, filled } = table;
-      expect(recoverTable(store.tables, P, 0)).to.deep.include({ count, digest, expiring, bytes, filled });
+      const { count, digest, expiring, bytes, checkpointed } = table;
+      expect(recoverTable(store.tables, P, 0)).to.deep.include({
+        count,
+        digest,
+        expiring,
+        bytes,
+        checkpointed,
+      });
     });
 
     it(`changes no page of a backup that is under way, even if that is asked for again: ${how}`, async () => {

@@ -395,6 +395,7 @@ describe('the client', function () {
     const server = await fakeServer(([, word, cursor]) => {
       if (word === 'STATUS') return { reply: Buffer.from(JSON.stringify(healthy)) };
       if (word === 'DUMP') return { reply: new Failure("ERR unknown command 'FUNCTION'") };
+      if (word === 'RING') return { reply: new Failure('NOPERM this user may only scan') };
       const next = cursor === '0' ? 'x1' : '0';
       return { reply: [Buffer.from(next), [Buffer.from(`key${cursor ?? ''}`), Buffer.from([0xff]), 0]] };
     });

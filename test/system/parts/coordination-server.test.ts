@@ -128,13 +128,14 @@ describe('the coordination server', function () {
   });
 
   it('buries at once whose process is gone, without waiting for the failure timeout', async () => {
-    const { peerPort, status } = await started({ window: 60_000 });
+    const { server, peerPort, status } = await started({ window: 2_000 });
     const [s1, s2] = [slave('s1'), slave('s2')];
     await Promise.all([s1.join(peerPort), s2.join(peerPort)]);
     await until(isHealthy(status));
     await s2.die();
     await until(async () => stageOf(await status(), 's2') === 'dead');
     await until(async () => (await status()).state === 'degraded');
+    expect(server.errors.join()).to.include('s2 declared dead: its process has exited');
     expect(s1.view?.configurations.every(({ members }) => members.length === 1)).to.equal(true);
   });
 
