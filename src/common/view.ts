@@ -53,6 +53,10 @@ export function forcedEpochAfter(last: number, wallMs: number): number {
   return Math.max(first, step * seconds, step * (Math.floor(last / step) + stepsMin));
 }
 
+/** When the quorum was last forced, in milliseconds since 1970; undefined if it never was. */
+export const forcedAtOf = (epoch: number): number | undefined =>
+  epoch < FORCED.first ? undefined : 1_000 * Math.floor(epoch / FORCED.step);
+
 /** It changes when committed entries may have been lost: by a forfeit, or by a forced quorum. */
 export const lossEpochOf = ({ epoch, since }: Configuration): number =>
   Math.max(since ?? 0, epoch - (epoch % (epoch < FORCED.first ? ELECTIONS_MAX : FORCED.step)));

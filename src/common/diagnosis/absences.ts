@@ -1,6 +1,7 @@
 /** Findings about servers that are down, refused, or keep dying. */
 import type { ClusterEvent } from '../message/admin.ts';
 import { type ProcessReport, processReportsOf } from '../message/process-reports.ts';
+import { forcedAtOf } from '../view.ts';
 import type { Finding } from './finding.ts';
 import { isOneRedis } from './machines.ts';
 import { nameOf, type Observations, reachOf, recentEvents, whenText } from './observations.ts';
@@ -10,6 +11,9 @@ const FLAPPING_DEATHS = 3;
 
 const NEW_CLUSTER =
   'If your keys are missing here, stop the clients, and see "a new cluster" in docs/troubleshooting.md';
+
+/** Whoever is missing when a quorum is forced is declared dead within this time. */
+const MISSED_MS_MAX = 300_000;
 
 /** The events that say whether a slave is in the cluster. */
 const MEMBERSHIP = [
@@ -53,9 +57,16 @@ function missing(report: ProcessReport, latest: ClusterEvent | undefined, seen: 
     level: 'error',
     check: 'machines',
     text: `${who} ${endText(last, seen)}${successor === undefined ? '' : `, and ${successor} took over`}`,
-    advice: `start ${nameOf(report)} again${hasEnded(last) ? '' : ', or mend its network'}${goneAdvice(report, seen)}`,
+    advice: `${forcedAdvice(last, seen)}start ${nameOf(report)} again${hasEnded(last) ? '' : ', or mend its network'}${goneAdvice(report, seen)}`,
     machine: report.machine,
   };
+}
+
+/** A start would overwrite its metadata log, without which its data cannot be read. */
+function forcedAdvice(last: ClusterEvent | undefined, { status }: Observations): string {
+  const forcedAt = forcedAtOf(status.epoch);
+  if (forcedAt === undefined || (last?.at ?? 0) > forcedAt + MISSED_MS_MAX) return '';
+  return 'if it was down when the quorum was forced, first keep a copy of its directory, which may have newer data. Then ';
 }
 
 /** Otherwise a slave may belong to a server that is listed under another address. */

@@ -201,6 +201,10 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
     { reaches: everyPort('tcp', 6_379) },
     /^note ports: none of the addresses/,
   ],
+  'a machine that was down when the quorum was forced': [
+    { b: DOWN, status: { epoch: 2 ** 44 }, reaches: { 'tcp b:6379': 'refused' } },
+    /^error machines: machine b:6379 is down → if it was down .* keep a copy of its directory/,
+  ],
   'UDP that does not reach a standby': [
     { reaches: { 'udp c:16379': 'silent' } },
     /^warning udp: machine c:6379 answers at c:16379 by TCP, but not by UDP/,
