@@ -12,9 +12,6 @@ const FLAPPING_DEATHS = 3;
 const NEW_CLUSTER =
   'If your keys are missing here, stop the clients, and see "a new cluster" in docs/troubleshooting.md';
 
-/** Whoever is missing when a quorum is forced is declared dead within this time. */
-const MISSED_MS_MAX = 300_000;
-
 /** The events that say whether a slave is in the cluster. */
 const MEMBERSHIP = [
   'registered',
@@ -50,23 +47,26 @@ function missing(report: ProcessReport, latest: ClusterEvent | undefined, seen: 
   const { server, slave } = report;
   const last = slave?.state === 'dead' ? latest : undefined;
   if (reachOf(report, seen) === 'open' || (server && server.state !== 'down')) return excluded(report, last);
-  if (slave === undefined && hasOnlyWholeMachines(seen)) return stranger(report);
+  if (slave === undefined && hasOnlyWholeMachines(seen)) return stranger(report, seen);
   const successor = last && successorAfter(last, seen);
   const who = successor === undefined ? nameOf(report) : `the master ${report.machine}`;
   return {
     level: 'error',
     check: 'machines',
     text: `${who} ${endText(last, seen)}${successor === undefined ? '' : `, and ${successor} took over`}`,
-    advice: `${forcedAdvice(last, seen)}start ${nameOf(report)} again${hasEnded(last) ? '' : ', or mend its network'}${goneAdvice(report, seen)}`,
+    advice: `${forcedAdvice(seen)}start ${nameOf(report)} again${hasEnded(last) ? '' : ', or mend its network'}${goneAdvice(report, seen)}`,
     machine: report.machine,
   };
 }
 
-/** A start would overwrite its metadata log, without which its data cannot be read. */
-function forcedAdvice(last: ClusterEvent | undefined, { status }: Observations): string {
-  const forcedAt = forcedAtOf(status.epoch);
-  if (forcedAt === undefined || (last?.at ?? 0) > forcedAt + MISSED_MS_MAX) return '';
-  return 'if it was down when the quorum was forced, first keep a copy of its directory, which may have newer data. Then ';
+/**
+ * What precedes the advice to start a machine. Voters that a forced quorum has given up may elect a leader by their old
+ * metadata log. Events cannot tell who they are: each new leader declares the dead anew.
+ */
+export function forcedAdvice(seen: Observations): string {
+  const forcedAt = forcedAtOf(seen.status.epoch);
+  if (forcedAt === undefined) return '';
+  return `if a machine has been down since the quorum was forced (${whenText(forcedAt, seen)}), first move its directory aside, and keep that. Then `;
 }
 
 /** Otherwise a slave may belong to a server that is listed under another address. */
@@ -74,11 +74,11 @@ const hasOnlyWholeMachines = ({ status }: Observations): boolean =>
   isOneRedis(status) && processReportsOf(status).every(({ server }) => server !== undefined);
 
 /** It was forgotten, or was down when the others founded the cluster, perhaps with emptied directories. */
-const stranger = (report: ProcessReport): Finding => ({
+const stranger = (report: ProcessReport, seen: Observations): Finding => ({
   level: 'error',
   check: 'machines',
   text: `machine ${report.machine} is in --servers, but has not joined this cluster`,
-  advice: `start it, or take it out of --servers. ${NEW_CLUSTER}`,
+  advice: `${forcedAdvice(seen)}start it, or take it out of --servers. ${NEW_CLUSTER}`,
   machine: report.machine,
 });
 

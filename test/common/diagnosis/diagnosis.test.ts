@@ -203,7 +203,7 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
   ],
   'a machine that was down when the quorum was forced': [
     { b: DOWN, status: { epoch: 2 ** 44 }, reaches: { 'tcp b:6379': 'refused' } },
-    /^error machines: machine b:6379 is down → if it was down .* keep a copy of its directory/,
+    /^error machines: machine b:6379 is down → if a machine has been down since .* move its directory aside/,
   ],
   'UDP that does not reach a standby': [
     { reaches: { 'udp c:16379': 'silent' } },
