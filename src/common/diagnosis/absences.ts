@@ -54,19 +54,23 @@ function missing(report: ProcessReport, latest: ClusterEvent | undefined, seen: 
     level: 'error',
     check: 'machines',
     text: `${who} ${endText(last, seen)}${successor === undefined ? '' : `, and ${successor} took over`}`,
-    advice: `${forcedAdvice(seen)}start ${nameOf(report)} again${hasEnded(last) ? '' : ', or mend its network'}${goneAdvice(report, seen)}`,
+    advice: `${forcedAdvice(report, seen)}start ${nameOf(report)} again${hasEnded(last) ? '' : ', or mend its network'}${goneAdvice(report, seen)}`,
     machine: report.machine,
   };
 }
 
 /**
  * What precedes the advice to start a machine. Voters that a forced quorum has given up may elect a leader by their old
- * metadata log. Events cannot tell who they are: each new leader declares the dead anew.
+ * metadata log. Events cannot tell who they are: each new leader declares the dead anew. A directory that may hold the
+ * last replica of a partition stays.
  */
-export function forcedAdvice(seen: Observations): string {
-  const forcedAt = forcedAtOf(seen.status.epoch);
-  if (forcedAt === undefined) return '';
-  return `if a machine has been down since the quorum was forced (${whenText(forcedAt, seen)}), first move its directory aside, and keep that. Then `;
+function forcedAdvice({ slave }: ProcessReport, seen: Observations): string {
+  const { epoch, lost = [] } = seen.status;
+  const forcedAt = forcedAtOf(epoch);
+  const isNeeded = slave !== undefined && lost.some(({ slaves }) => slaves.includes(slave.id));
+  if (forcedAt === undefined || isNeeded) return '';
+  const isGivenUp = `it was already missing when the quorum was forced (${whenText(forcedAt, seen)}) and has not been back since`;
+  return `if ${isGivenUp}, first stop it, move its directory aside, and keep that. Then `;
 }
 
 /** Otherwise a slave may belong to a server that is listed under another address. */
@@ -78,7 +82,7 @@ const stranger = (report: ProcessReport, seen: Observations): Finding => ({
   level: 'error',
   check: 'machines',
   text: `machine ${report.machine} is in --servers, but has not joined this cluster`,
-  advice: `${forcedAdvice(seen)}start it, or take it out of --servers. ${NEW_CLUSTER}`,
+  advice: `${forcedAdvice(report, seen)}start it, or take it out of --servers. ${NEW_CLUSTER}`,
   machine: report.machine,
 });
 

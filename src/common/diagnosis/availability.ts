@@ -3,7 +3,7 @@ import type { Status } from '../message/admin.ts';
 import { isSlowing } from '../message/health.ts';
 import { processReportsOf } from '../message/process-reports.ts';
 import { counted } from '../text/amounts.ts';
-import { absenceFindings, flappingFindings, forcedAdvice } from './absences.ts';
+import { absenceFindings, flappingFindings } from './absences.ts';
 import { type Finding, listed } from './finding.ts';
 import { isOneRedis } from './machines.ts';
 import { nameOf, type Observations } from './observations.ts';
@@ -17,7 +17,7 @@ export function availabilityFindings(seen: Observations): readonly Finding[] {
   const found = [
     ...absenceFindings(seen),
     ...stalled(seen),
-    ...(unavailable(seen) ?? withoutWrites(status) ?? replicas(status)),
+    ...(unavailable(status) ?? withoutWrites(status) ?? replicas(status)),
   ];
   // Whatever was found so far is the reason why no machine may be lost.
   return [...found, ...(found.length === 0 ? safety(status) : []), ...flappingFindings(seen)];
@@ -38,8 +38,7 @@ function stalled({ status, events }: Observations): readonly Finding[] {
   return [{ level: 'error', check: 'replicas', text: last.text, advice }];
 }
 
-function unavailable(seen: Observations): readonly Finding[] | undefined {
-  const { status } = seen;
+function unavailable(status: Status): readonly Finding[] | undefined {
   const { state, lost = [], partitions } = status;
   if (state !== 'unavailable') return undefined;
   const error = { level: 'error', check: 'replicas' } as const;
@@ -56,7 +55,7 @@ function unavailable(seen: Observations): readonly Finding[] | undefined {
       text: isOneRedis(status)
         ? 'no live machine has all the data'
         : `no live slave has the keys of ${counted(lost.length, 'partition', 'partitions')}`,
-      advice: `${forcedAdvice(seen)}start one of those that had them: ${holders}. If they are gone for good: piazza-client forfeit, and restore a backup`,
+      advice: `start one of those that had them: ${holders}. If they are gone for good: piazza-client forfeit, and restore a backup`,
       impact: { condition: 'unavailable', effect: `reads and writes fail with CLUSTERDOWN${where}` },
     },
   ];

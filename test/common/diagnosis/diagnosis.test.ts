@@ -203,7 +203,16 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
   ],
   'a machine that was down when the quorum was forced': [
     { b: DOWN, status: { epoch: 2 ** 44 }, reaches: { 'tcp b:6379': 'refused' } },
-    /^error machines: machine b:6379 is down → if a machine has been down since .* move its directory aside/,
+    /^error machines: machine b:6379 is down → if it was already missing .* move its directory aside/,
+  ],
+  'the last replica, down since a forced quorum': [
+    {
+      b: DOWN,
+      status: { epoch: 2 ** 44, state: 'unavailable', lost: [{ partition: 0, slaves: ['b-6379'] }] },
+      reaches: { 'tcp b:6379': 'refused' },
+    },
+    /^error replicas: .* → start one of those that had them/,
+    /^error machines: machine b:6379 is down → start machine b:6379 again/,
   ],
   'UDP that does not reach a standby': [
     { reaches: { 'udp c:16379': 'silent' } },
