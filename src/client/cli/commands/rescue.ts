@@ -18,9 +18,13 @@ export const rescue: Command = (parser, run) =>
 
 const SPLIT_BRAIN = 'if one of the missing voters comes back, there are two clusters (split brain)';
 
+/** Without a quorum nobody can say which replicas are complete. */
+const LAST_REPLICA =
+  "keep the missing machines' disks: if no survivor has a complete replica, they have the only one, and status names them afterwards";
+
 async function explain(context: Context): Promise<ExitStatus> {
   const { text } = await lossOf(context);
-  return unconfirmed(context, SPLIT_BRAIN, 'force-quorum --yes-the-others-are-gone', [text]);
+  return unconfirmed(context, SPLIT_BRAIN, 'force-quorum --yes-the-others-are-gone', [text, LAST_REPLICA]);
 }
 
 async function force(context: Context): Promise<ExitStatus> {
@@ -28,8 +32,9 @@ async function force(context: Context): Promise<ExitStatus> {
   const { text, since } = await lossOf(context);
   await context.cluster.rescue({ ...context.call, othersAreGone: true });
   context.world.complain(
-    `piazza-client: ${text}. Before a missing voter starts again, move its directory aside`,
+    `piazza-client: ${text}. Before a missing voter starts again, move its directory aside, unless status names it for a lost partition`,
   );
+  context.world.complain(`piazza-client: ${LAST_REPLICA}`);
   if (context.json) await printJson(context, { rescued: true, writesMayBeMissingSince: since ?? 'unknown' });
   else await context.world.out('rescued\n');
   return exit.done;

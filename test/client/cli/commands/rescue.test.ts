@@ -19,9 +19,10 @@ describe('force-quorum', () => {
     const rescue = () => Promise.reject(new Error('it was forced'));
     const world = stringWorld(mapCluster({ status: without(CONTACT_AT), rescue }));
     const { status: ended, err } = await told(world, 'force-quorum');
-    expect([ended, err.length]).to.deep.equal([2, 3]);
+    expect([ended, err.length]).to.deep.equal([2, 4]);
     expect(err[0]).to.contain('split brain');
     expect(err[1]).to.contain(`writes acknowledged after ${localTime(CONTACT_AT)} may be missing`);
+    expect(err[2]).to.contain("keep the missing machines' disks");
   });
 
   it('says so again when it is done, beside its usual output', async () => {
