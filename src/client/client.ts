@@ -57,6 +57,8 @@ export interface CallOptions {
   readonly timeoutMs?: number | undefined;
   /** In which database the call works; by default in 0. Only Piazza knows this. */
   readonly database?: number | undefined;
+  /** True: ends with an `UnreachableError` once each contact point has failed, not at the timeout. */
+  readonly failFast?: boolean | undefined;
 }
 
 export interface ConnectOptions extends CallOptions {
@@ -102,6 +104,7 @@ interface Call {
   /** By `performance.now()`. */
   readonly deadline: number;
   readonly database: number;
+  readonly failFast: boolean | undefined;
 }
 
 type Trouble = Exclude<Outcome, { readonly kind: 'answer' | 'refused' }>;
@@ -303,16 +306,21 @@ export class PiazzaClient implements AsyncDisposable {
     throw errorOf(outcome);
   }
 
-  #callOf({ signal, timeoutMs, database = 0 }: CallOptions): Call {
-    return { signal, deadline: performance.now() + timeoutOf(timeoutMs ?? this.#timeoutMs), database };
+  #callOf({ signal, timeoutMs, database = 0, failFast }: CallOptions): Call {
+    const deadline = performance.now() + timeoutOf(timeoutMs ?? this.#timeoutMs);
+    return { signal, deadline, database, failFast };
   }
 
-  async #run(command: Words, manner: Manner, { signal, deadline, database }: Call): Promise<Outcome> {
+  async #run(
+    command: Words,
+    manner: Manner,
+    { signal, deadline, database, failFast }: Call,
+  ): Promise<Outcome> {
     if (this.#closed) return { kind: 'aborted', definite: true };
     const timeoutMs = Math.max(0, deadline - performance.now());
     const words = database === 0 ? command : [admin.word, 'IN', `${database}`, ...command];
     const deps = { contacts: this.#contacts, pool: this.#pool, random: this.#random };
-    const operation = new Operation({ words, manner, timeoutMs }, deps);
+    const operation = new Operation({ words, manner, timeoutMs, failFast }, deps);
     const number = this.#underWay.add(operation);
     const forget = signal === undefined ? undefined : this.#signals.add(signal, operation);
     const outcome = await operation.outcome;
@@ -365,6 +373,7 @@ export class PiazzaClient implements AsyncDisposable {
     const reply = await this.command([admin.word, ...words], {
       signal: options.signal,
       timeoutMs: options.timeoutMs,
+      failFast: options.failFast,
     });
     const isTaken = reply instanceof Simple && reply.text === 'OK';
     if (!isTaken) throw strange(`${admin.word} ${String(words[0])}`, reply);

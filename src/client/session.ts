@@ -34,6 +34,8 @@ export interface Config {
   readonly contacts: readonly Address[];
   readonly manner: Manner;
   readonly deadline: Instant;
+  /** Whether to end when no contact point can be reached, rather than wait for the next round. */
+  readonly failFast?: boolean | undefined;
   readonly random: Prng;
 }
 
@@ -194,6 +196,7 @@ function onTrouble(state: State, trouble: Trouble, told: string, now: Instant): 
   // all would give it, and only waiting can help.
   const another = state.turned < state.config.contacts.length;
   if (trouble.kind !== 'refused' && another) return turnToContact(state, now);
+  if (trouble.kind === 'not-sent' && state.config.failFast === true) return finish(state, state.last);
   return waitFor(state, undefined, now);
 }
 

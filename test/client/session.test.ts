@@ -21,8 +21,12 @@ const a = { host: 'a', port: 1 };
 const b = { host: 'b', port: 2 };
 
 /** A session that has begun at 0 and ends at 1000, in a few words. */
-function begun(manner: Manner, contacts = [a]): { state: State; say(input: Input): string } {
-  const state = init({ contacts, manner, deadline: instant(1_000), random: { next: () => 0 } });
+function begun(
+  manner: Manner,
+  contacts = [a],
+  failFast = false,
+): { state: State; say(input: Input): string } {
+  const state = init({ contacts, manner, failFast, deadline: instant(1_000), random: { next: () => 0 } });
   const say = (input: Input): string => step(state, input).map(told).join(', ');
   say({ kind: 'begin', now: instant(0) });
   return { state, say };
@@ -72,6 +76,19 @@ describe('a session', () => {
     expect(say(broken(3, 20))).to.equal('try b:2');
     expect(say(broken(4, 20))).to.equal('');
     expect(wakeAt(state)).to.equal(60);
+  });
+
+  it('fails fast after one round, if it is told to', () => {
+    const { say } = begun('read', [a, b], true);
+    expect(say(broken(1))).to.equal('try b:2');
+    expect(say(broken(2))).to.equal('unreachable');
+  });
+
+  it('does not call a numbered write undone when it fails fast after sending it', () => {
+    const { say } = begun('numbered', [a, b], true);
+    say(sent(1));
+    say(broken(1));
+    expect(say(broken(2))).to.equal('uncertain');
   });
 
   it('calls a write uncertain when its link breaks after it was sent', () => {

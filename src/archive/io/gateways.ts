@@ -2,7 +2,7 @@
  * The archiver's connections to the cluster. Replies on a connection come in order, so each task has its own, and moves on to the
  * next address when a call fails.
  */
-import { AnswerError, PiazzaError, RefusedError } from '../../client/errors.ts';
+import { AnswerError, PiazzaError, RefusedError, UnreachableError } from '../../client/errors.ts';
 import type { Words } from '../../client/words.ts';
 import { FEATURE_VERSION } from '../../common/feature-version.ts';
 import { admin } from '../../common/message/admin.ts';
@@ -65,8 +65,24 @@ export class Gateways {
     return this.#reach.world.monotonicMs();
   }
 
-  /** Only one call of a task may be under way. */
+  /**
+   * Only one call of a task may be under way. The work is begun again at the next address if one cannot be reached, at once:
+   * meanwhile nothing is archived.
+   */
   async use<Result>(task: string, work: (context: Context) => Promise<Result>): Promise<Result> {
+    const others = task === ONCE ? 0 : this.#reach.addresses.length - 1;
+    for (let left = others; ; left -= 1) {
+      const context = await this.#contextOf(task, others > 0);
+      try {
+        return await work(context);
+      } catch (error) {
+        if (error instanceof PiazzaError) await this.turn(task);
+        if (left === 0 || !(error instanceof UnreachableError)) throw error;
+      }
+    }
+  }
+
+  async #contextOf(task: string, failFast: boolean): Promise<Context> {
     const { addresses, world, target, call } = this.#reach;
     const line = this.#lines.get(task) ?? { turn: 0, cluster: undefined };
     this.#lines.set(task, line);
@@ -74,12 +90,7 @@ export class Gateways {
       addresses[line.turn % addresses.length] ?? '',
       line.turn > 0,
     ));
-    try {
-      return await work({ world, target, call, cluster, json: false });
-    } catch (error) {
-      if (error instanceof PiazzaError) await this.turn(task);
-      throw error;
-    }
+    return { world, target, cluster, json: false, call: { failFast, ...call } };
   }
 
   /** For a call that is made once: tries each address. */
