@@ -12,7 +12,7 @@ import { databasesWithKeys, isDisabled, totalOf } from './cluster/databases.ts';
 import { librariesFor } from './cluster/dumped-libraries.ts';
 import type { Context } from './context.ts';
 import { ExportOutput } from './files/export-output.ts';
-import { type Finding, pour } from './pipeline.ts';
+import { type RecordBatch, pour } from './pipeline.ts';
 import { Progress } from './progress.ts';
 import { LostPartitions } from './snapshot/lost-partitions.ts';
 import { SnapshotWords } from './snapshot/snapshot-words.ts';
@@ -43,7 +43,7 @@ export async function exportKeys(context: Context, path: string): Promise<number
 }
 
 /** Only snapshots give large values in parts. Where they are refused, as on a full disk, it scans. */
-async function* recordsOf(context: Context, words: SnapshotWords): AsyncGenerator<Finding> {
+async function* recordsOf(context: Context, words: SnapshotWords): AsyncGenerator<RecordBatch> {
   let hasBegun = false;
   try {
     const { partitions } = await context.cluster.ring(context.call);
@@ -63,7 +63,7 @@ async function* recordsOf(context: Context, words: SnapshotWords): AsyncGenerato
   }
 }
 
-async function* scanned(context: Context): AsyncGenerator<Finding> {
+async function* scanned(context: Context): AsyncGenerator<RecordBatch> {
   const { cluster, call } = context;
   for (const database of await databasesWithKeys(context)) {
     let cursor = FIRST;

@@ -20,8 +20,8 @@ export type Unpacked =
   /** Piazza cannot hold it. `what` is a noun. */
   | { readonly kind: 'unknown'; readonly what: string };
 
-/** Each text of a decoded part is an object. */
-const TEXTS_MAX = 16_384;
+/** Each text of a decoded part is an object, and the owner takes some microseconds to store it. */
+export const TEXTS_MAX = 8_192;
 
 /** The first byte of its payload. */
 const STRING = 0;

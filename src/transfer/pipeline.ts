@@ -5,7 +5,7 @@ import { isKnown } from '../redis/types/collection.ts';
 import type { Progress } from './progress.ts';
 
 /** Records; or that those since the last such word are a `whole` partition, or that its snapshot is `torn`. */
-export type Finding = readonly KeyRecord[] | 'whole' | 'torn';
+export type RecordBatch = readonly KeyRecord[] | 'whole' | 'torn';
 
 export interface RecordSink {
   readonly keys: number;
@@ -19,7 +19,7 @@ export interface RecordSink {
 
 /** `total`: about how many keys will come. */
 export async function pour(
-  source: AsyncIterable<Finding>,
+  source: AsyncIterable<RecordBatch>,
   sink: RecordSink,
   { progress, total }: { readonly progress: Progress; readonly total: number | undefined },
 ): Promise<void> {

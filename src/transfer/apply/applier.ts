@@ -28,6 +28,7 @@ import { StaleKeys } from './stale-keys.ts';
 import { type Pause, type StreamDeps, StreamReader } from './stream-reader.ts';
 import { BatchSender } from './batch-sender.ts';
 import { type DumpDeps, DumpPass } from './dump-passes.ts';
+import { FIRST_FORMAT, type SpoolFormat } from '../spool/records.ts';
 import { numberSetting } from '../cluster/number-setting.ts';
 import type { SpoolReader } from './spool-reader.ts';
 import { type KeyCopier, StaleRounds } from './stale-rounds.ts';
@@ -47,6 +48,8 @@ export interface ApplyOptions {
   readonly limits?: QueueLimits;
   /** The same at each start. */
   readonly sweepBytes?: number;
+  /** Of the spool. It decides which commands store a record, and so their positions. */
+  readonly format?: SpoolFormat;
 }
 
 /** How often it looks for idle partitions whose applied offsets are due, and how often it lets the spool delete. */
@@ -160,7 +163,15 @@ export class Applier {
     const databases = await numberSetting(this.#context, 'databases');
     const { sources, sweepBytes = sweepBytesFor(target.partitions, sources) } = this.#options;
     const { signal } = this.#halt;
-    const deps = { spool: this.#spool, signal, isSkipped: this.#isSkipped, databases, sweepBytes };
+    const splitsHeavy = this.#options.format !== FIRST_FORMAT;
+    const deps = {
+      spool: this.#spool,
+      signal,
+      isSkipped: this.#isSkipped,
+      databases,
+      sweepBytes,
+      splitsHeavy,
+    };
     // An earlier start has checked it before it wrote anything.
     if (sender.queues.appliedOffsetMax === 0) await this.#checkDump(deps);
     this.#isChecked = true;

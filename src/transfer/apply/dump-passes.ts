@@ -25,6 +25,7 @@ export interface DumpDeps {
   /** How many the cluster has. */
   readonly databases: number;
   readonly sweepBytes: number;
+  readonly splitsHeavy: boolean;
 }
 
 const isLibrary = ({ type }: DumpRecord): boolean => type === 'function library';
@@ -77,7 +78,7 @@ export class DumpPass {
       for (const record of records) {
         if (!this.#isWanted(record)) continue;
         if (!this.#fits(record)) throw this.#unfit();
-        if (!isLibrary(record)) addCommands(order, record);
+        if (!isLibrary(record)) addCommands(order, record, this.#deps);
         else if (!hasLibraries) await load(record.value ?? EMPTY);
         while (!queueDue()) await sender.untilRoom();
       }
@@ -132,9 +133,9 @@ export class DumpPass {
   }
 }
 
-function addCommands(order: SlotOrder, record: DumpRecord): void {
+function addCommands(order: SlotOrder, record: DumpRecord, { splitsHeavy }: DumpDeps): void {
   const slot = slotOf(key(record.key));
-  for (const words of commandsOf(record)) order.add(slot, partOf(words, record.database));
+  for (const words of commandsOf(record, splitsHeavy)) order.add(slot, partOf(words, record.database));
 }
 
 export function partOf(words: Words, database: number): Part {

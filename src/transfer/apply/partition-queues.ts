@@ -28,6 +28,7 @@ export interface Batch {
 export interface QueueLimits {
   /** Of a batch, unless a single command or transaction has more. A slave runs a batch in one go, and others wait meanwhile. */
   readonly commandsMax: number;
+  /** As `weightOf` counts them. */
   readonly bytesMax: number;
   /** On their way at once. The other partitions gather larger ones meanwhile. */
   readonly batchesMax: number;
@@ -57,10 +58,13 @@ export const limitsFor = (partitions: number, sources: number): QueueLimits => (
   windowBytes: Math.max(3 * MIB, Math.min(partitions * MIB, WINDOW_BYTES_MAX / sources)),
 });
 
+/** A slave takes far longer for a megabyte of elements than for one of strings. */
+const weightOf = ({ spec }: Part, bytes: number): number => (spec.name === 'set' ? bytes : 8 * bytes);
+
 interface Queued {
   readonly partition: number;
   readonly command: Packed;
-  readonly bytes: number;
+  readonly weight: number;
   /** The position that was read, and the memory that was taken, before it came. */
   readonly start: number;
   readonly takenBefore: number;
@@ -138,7 +142,8 @@ export class PartitionQueues {
   add(partition: number, part: Part): void {
     const command = this.#packer.pack(part);
     const bytes = command.to - command.from;
-    this.#open.push({ partition, command, bytes, start: this.#position, takenBefore: this.#taken, end: 0 });
+    const weight = weightOf(part, bytes);
+    this.#open.push({ partition, command, weight, start: this.#position, takenBefore: this.#taken, end: 0 });
     this.#taken += bytes + COMMAND_BYTES;
     if (this.#taken - (this.#open[0]?.takenBefore ?? 0) > TRANSACTION_BYTES_MAX)
       throw new ApplyError(`a transaction has more than ${TRANSACTION_BYTES_MAX / MIB} MiB`);
@@ -247,7 +252,7 @@ export class PartitionQueues {
     let to = from;
     for (let next = queued.at(0); next !== undefined; next = queued.at(commands.length)) {
       commands.push(next.command);
-      bytes += next.bytes;
+      bytes += next.weight;
       if (whole > 0 && (commands.length > commandsMax || bytes > bytesMax))
         return { partition, from, to, commands: commands.slice(0, whole) };
       if (queued.at(commands.length)?.end !== next.end) {

@@ -12,15 +12,17 @@ import type { DumpRecord } from '../../redis/rdb/reader.ts';
 import type { TypeDescriptor } from '../../redis/types/descriptor.ts';
 import { hashType } from '../../redis/types/hash/type.ts';
 import { typeOfRecord } from '../../redis/types/table.ts';
-import { isPart } from '../load/large-collection.ts';
+import { isHeavy, isPart } from '../load/large-collection.ts';
 import { restoring } from '../load/restoring.ts';
 import type { Words } from '../../client/words.ts';
 
-export function commandsOf(record: DumpRecord): Iterable<Words> {
+/** `splitsHeavy`: also a collection that one RESTORE could store goes in steps, if that would take long. */
+export function commandsOf(record: DumpRecord, splitsHeavy = false): Iterable<Words> {
   const { key, value = EMPTY, isCollection } = record;
   // Commands take no instant before 1970.
   const expiresAtMs = record.expiresAtMs === undefined ? undefined : Math.max(1, record.expiresAtMs);
-  if (!isPart(record)) return [restoring({ key, value, isCollection, expiresAtMs })];
+  const isWhole = !isPart(record) && !(splitsHeavy && isHeavy({ value, isCollection }));
+  if (isWhole) return [restoring({ key, value, isCollection, expiresAtMs })];
   return commandsOfPart(key, value, record.goesOn === true ? undefined : expiresAtMs);
 }
 

@@ -22,6 +22,7 @@ import { PART_BYTES_MAX } from '../../redis/commands/limits.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { Words } from '../../client/words.ts';
 import type { Context } from '../context.ts';
+import { TEXTS_MAX } from '../parts.ts';
 import { clusterSupports } from '../cluster/features.ts';
 import { typeOfRecord } from '../../redis/types/table.ts';
 
@@ -42,6 +43,17 @@ export const isPart = ({
 }: Partial<Pick<DumpRecord, 'value' | 'goesOn' | 'isRest'>>): boolean =>
   goesOn === true || isRest === true || value.length > PART_BYTES_MAX;
 
+/** To RESTORE more would stop the owner for over 50 ms. */
+const RESTORED_BYTES_MAX = 2 << 20;
+
+/** Whether a collection that one write could store is better stored by several. */
+export function isHeavy({ value, isCollection }: Pick<KeyRecord, 'value' | 'isCollection'>): boolean {
+  const type = isCollection === true && value.length > TEXTS_MAX ? typeOfRecord(value) : undefined;
+  if (type === undefined) return false;
+  if (value.length > RESTORED_BYTES_MAX) return true;
+  return (decodeContents(type.layout, value)?.texts.length ?? 0) > TEXTS_MAX;
+}
+
 export interface Destination {
   readonly send: (words: Words) => Promise<Reply>;
   /** A key that is there already stays as it is. */
@@ -58,6 +70,7 @@ export class LargeCollection {
   /** So many of these are fields that may have expired by the end. Their key may go with them, and come again. */
   #expiring = 0;
   #isKept = false;
+  #isBegun = false;
 
   constructor(key: Buffer, to: Destination) {
     this.#key = key;
@@ -78,11 +91,17 @@ export class LargeCollection {
     return record.goesOn === true ? OK : this.#finish(type.restore.count, record.expiresAtMs);
   }
 
+  /** Deletes what was stored of it. */
+  async abandon(): Promise<void> {
+    if (this.#isBegun) await this.#to.send(['DEL', this.#beside]);
+  }
+
   async #store({ name, restore, hasTimes }: TypeDescriptor, part: Contents): Promise<void> {
     const { send } = this.#to;
     if (hasTimes === true) this.#expiring += part.scores.filter((time) => time !== NEVER).length;
     for (const { words, added } of restore.commands(this.#beside, part)) {
       const reply = await send(words);
+      this.#isBegun = true;
       if (this.#count <= this.#expiring) await send(['PEXPIRE', this.#beside, `${DAY_MS}`]);
       // Between two parts of a string may be zeros, which neither has.
       this.#count = name === 'string' ? Number(reply) : this.#count + added;

@@ -3,7 +3,7 @@
  *
  *     short values                     ─► `batches.ts` ─► one command for many ─┐
  *     longer ones                      ─► a command for each ───────────────────┼─► `window.ts`
- *     what is too large for one write  ─► in parts ─────────────────────────────┘
+ *     what is too large for one step   ─► in parts ─────────────────────────────┘
  *
  * What it sends may be repeated. If a batch is refused, its keys are stored one by one, so that the refusal is that of a key. An
  * earlier server may refuse them all, and so may a Redis Cluster, which takes only keys of one slot together.
@@ -16,7 +16,7 @@ import type { Words } from '../../client/words.ts';
 import { type Batch, Batches, isShort, type Item, nameOf } from './batches.ts';
 import { isPagedString } from '../../redis/types/string/paged-type.ts';
 import type { Context } from '../context.ts';
-import { isPart, LargeCollection } from './large-collection.ts';
+import { isHeavy, isPart, LargeCollection } from './large-collection.ts';
 import { isThere, restoring, restoringAll } from './restoring.ts';
 import { WriteWindow } from '../window.ts';
 
@@ -139,7 +139,7 @@ export class Loader {
   }
 
   async #storeOne(item: Item, large: LargeCollection | undefined): Promise<void> {
-    const storing = large?.add(item) ?? this.#command(restoring(item, this.#keeps), item.database);
+    const storing = large?.add(item) ?? this.#storeWhole(item);
     const isKept = await storing.then(
       (reply) => this.#keeps && reply === undefined,
       (error: unknown) => {
@@ -151,6 +151,20 @@ export class Loader {
     if (item.goesOn === true) return;
     if (isKept) this.#kept += 1;
     else this.#stored += 1;
+  }
+
+  /** The steps of a heavy one may be refused where RESTORE is not: by a Redis, an earlier Piazza, or the user's rights. */
+  async #storeWhole(item: Item): Promise<Reply> {
+    if (isHeavy(item)) {
+      const large = this.#largeOf(item);
+      try {
+        return await large.add(item);
+      } catch (error) {
+        if (!(error instanceof RefusedError)) throw error;
+        await large.abandon();
+      }
+    }
+    return this.#command(restoring(item, this.#keeps), item.database);
   }
 
   #command(words: Words, database: number | undefined): Promise<Reply> {

@@ -173,6 +173,7 @@ export class Replica implements Mover {
       onRefusal: (name, why) => this.#onRefusal(name, why),
       sources: this.feeds.length,
       skip: this.#record.skip,
+      format: this.#record.format,
       onCommit: () => {
         link.acknowledge(applier.progress.offset ?? 0);
         this.#commits.notify();

@@ -13,6 +13,8 @@ export interface Abilities {
   readonly hasSizes: boolean;
   /** That says little about a string, because runs of zeros take no room. */
   readonly hasSparseStrings: boolean;
+  /** DUMP takes some microseconds for each element, while other clients wait. */
+  readonly hasSlowDumps: boolean;
   /** PEXPIRETIME. */
   readonly hasInstants: boolean;
   /** HPEXPIRETIME. */

@@ -233,6 +233,7 @@ async function abilitiesOf(server: Server, isPiazza: boolean): Promise<Abilities
   return {
     hasSizes: await has('MEMORY', 'USAGE', NO_KEY),
     hasSparseStrings: isPiazza,
+    hasSlowDumps: isPiazza,
     hasInstants: await has('PEXPIRETIME', NO_KEY),
     hasFieldTimes: await has('HPEXPIRETIME', NO_KEY, 'FIELDS', '1', NO_KEY),
   };

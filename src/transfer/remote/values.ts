@@ -21,6 +21,9 @@ import { pagedStreamOf } from './stream-pages.ts';
 /** Of the values that are read together, and of a value that is not large. */
 const GROUP_BYTES_MAX = 4 << 20;
 
+/** Where dumps are slow, a byte of a collection counts so many times. */
+const SLOW_TIMES = 32;
+
 /** What a value is taken to need if the server does not say. */
 const UNKNOWN_BYTES = 64 << 10;
 
@@ -46,18 +49,28 @@ export async function sizesOf(
   database: Database,
   keys: readonly Key[],
 ): Promise<readonly (number | undefined)[]> {
-  if (!database.abilities.hasSizes) return keys.map(() => UNKNOWN_BYTES);
-  return Promise.all(keys.map((key) => sizeOf(database, key)));
+  return Promise.all(keys.map(async (key) => (await sizeOf(database, key))?.bytes));
 }
 
-async function sizeOf(database: Database, key: Key): Promise<number | undefined> {
-  if (database.abilities.hasSparseStrings && (await typeOf(database, key)) === 'string')
-    return database.demand('STRLEN', key).then(Number, (error: unknown) => {
+interface Size {
+  readonly bytes: number;
+  /** What it counts against the bound of a group. */
+  readonly weight: number;
+}
+
+async function sizeOf(database: Database, key: Key): Promise<Size | undefined> {
+  const { hasSizes, hasSparseStrings, hasSlowDumps } = database.abilities;
+  if (!hasSizes) return { bytes: UNKNOWN_BYTES, weight: UNKNOWN_BYTES };
+  if (hasSparseStrings && (await typeOf(database, key)) === 'string') {
+    const bytes = await database.demand('STRLEN', key).then(Number, (error: unknown) => {
       if (!isOfOtherType(error)) throw error;
       return UNKNOWN_BYTES;
     });
-  const bytes = await database.serverOf(key).demand(['MEMORY', 'USAGE', keyBytes(key)]);
-  return bytes === undefined ? undefined : Number(bytes);
+    return { bytes, weight: bytes };
+  }
+  const reply = await database.serverOf(key).demand(['MEMORY', 'USAGE', keyBytes(key)]);
+  if (reply === undefined) return undefined;
+  return { bytes: Number(reply), weight: Number(reply) * (hasSlowDumps ? SLOW_TIMES : 1) };
 }
 
 async function typeOf(database: Database, key: Key): Promise<string> {
@@ -72,10 +85,10 @@ export async function* valuesOf(
   keys: readonly Key[],
   wallMs: () => number,
 ): AsyncGenerator<readonly RemoteKey[]> {
-  const sizes = await sizesOf(database, keys);
-  const read = (key: Key, bytes: number | undefined): Promise<RemoteKey> => {
-    if (bytes === undefined) return Promise.resolve({ key, value: undefined });
-    if (bytes > GROUP_BYTES_MAX) return large(database, key, bytes, wallMs);
+  const sizes = await Promise.all(keys.map((key) => sizeOf(database, key)));
+  const read = (key: Key, size: Size | undefined): Promise<RemoteKey> => {
+    if (size === undefined) return Promise.resolve({ key, value: undefined });
+    if (size.weight > GROUP_BYTES_MAX) return large(database, key, size.bytes, wallMs);
     return dumped(database, key, wallMs).catch((error: unknown) => {
       // It has grown meanwhile, beyond what Piazza dumps.
       if (!(error instanceof RefusedError && error.code === 'LIMIT')) throw error;
@@ -85,14 +98,14 @@ export async function* valuesOf(
   let group: Promise<RemoteKey>[] = [];
   let groupBytes = 0;
   for (const [index, key] of keys.entries()) {
-    const bytes = sizes[index];
-    if (group.length > 0 && groupBytes + (bytes ?? 0) > GROUP_BYTES_MAX) {
+    const size = sizes[index];
+    if (group.length > 0 && groupBytes + (size?.weight ?? 0) > GROUP_BYTES_MAX) {
       yield await Promise.all(group);
       group = [];
       groupBytes = 0;
     }
-    group.push(read(key, bytes));
-    groupBytes += bytes ?? 0;
+    group.push(read(key, size));
+    groupBytes += size?.weight ?? 0;
   }
   yield await Promise.all(group);
 }

@@ -10,7 +10,7 @@
 import { RefusedError } from '../../client/errors.ts';
 import type { KeyRecord } from '../../common/key-record.ts';
 import type { Context } from '../context.ts';
-import type { Finding } from '../pipeline.ts';
+import type { RecordBatch } from '../pipeline.ts';
 import type { LostPartitions } from './lost-partitions.ts';
 import { Patience } from './patience.ts';
 import { pagesOf, TornSnapshot } from './snapshot-pages.ts';
@@ -52,7 +52,7 @@ export class Snapshots {
     this.#left = new Map(Array.from({ length: plan.partitions }, (_, index) => [index, 0]));
   }
 
-  async *records(): AsyncGenerator<Finding> {
+  async *records(): AsyncGenerator<RecordBatch> {
     const { cluster, call } = this.#context;
     for (;;) {
       const { owners } = await cluster.ring(call);
@@ -66,7 +66,7 @@ export class Snapshots {
   }
 
   /** Partitions of one owner. */
-  async *#group(group: readonly number[]): AsyncGenerator<Finding> {
+  async *#group(group: readonly number[]): AsyncGenerator<RecordBatch> {
     const { world } = this.#context;
     const { words, backup } = this.#plan;
     const name = await words.open(group, backup);
@@ -81,7 +81,7 @@ export class Snapshots {
     }
   }
 
-  async *#partition(index: number, name: Buffer): AsyncGenerator<Finding> {
+  async *#partition(index: number, name: Buffer): AsyncGenerator<RecordBatch> {
     const { words, partitions, salvaged } = this.#plan;
     const isSalvaged = salvaged !== undefined && (await words.say('SALVAGE', index, name)) === 'SALVAGED';
     let isBegun = false;

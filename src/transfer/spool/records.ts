@@ -15,7 +15,12 @@ import {
 } from '../../common/wire/shape.ts';
 import type { ResumePoint } from '../apply/positions.ts';
 
-export const FORMAT = 'piazza spool 1';
+export const FORMAT = 'piazza spool 2';
+
+/** Its move stores each collection of up to 16 MiB with one command. */
+export const FIRST_FORMAT = 'piazza spool 1';
+
+export type SpoolFormat = typeof FORMAT | typeof FIRST_FORMAT;
 
 /** All that is needed to reach a server again, except a password that was in its URL. The files have absolute paths. */
 export interface Access {
@@ -35,7 +40,7 @@ export interface FenceRecord extends Address {
 }
 
 export interface MoveRecord {
-  readonly format: typeof FORMAT;
+  readonly format: SpoolFormat;
   readonly id: string;
   /** The move that this one replaces, while the cluster may still be in that. */
   readonly previousId?: string | undefined;
@@ -81,7 +86,7 @@ export const accessShape = record<Access>({
 });
 
 const moveShape = record<MoveRecord>({
-  format: oneOf(FORMAT),
+  format: oneOf(FORMAT, FIRST_FORMAT),
   id,
   previousId: optional(id),
   stage: oneOf('beginning', 'moving', 'done'),

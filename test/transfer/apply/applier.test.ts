@@ -3,7 +3,7 @@ import fc from 'fast-check';
 
 import { limitsFor } from '../../../src/transfer/apply/partition-queues.ts';
 import { positionInStream } from '../../../src/transfer/apply/positions.ts';
-import { FORMAT } from '../../../src/transfer/spool/records.ts';
+import { FIRST_FORMAT, FORMAT } from '../../../src/transfer/spool/records.ts';
 import type { KeyRecord } from '../../../src/common/key-record.ts';
 import { partitionOfKey } from '../../../src/common/slot.ts';
 import { hash32 } from '../../../src/common/util/hash.ts';
@@ -227,11 +227,33 @@ describe('the applier', () => {
         .flatMap(({ lines }) => lines.map((line) => line.split(' ')[2]));
       // Another order needs another FORMAT. Otherwise a move that is resumed leaves keys out.
       expect([FORMAT, names.length, hash32(names.join())]).to.deep.equal([
-        'piazza spool 1',
+        'piazza spool 2',
         6_000,
         9_114_294,
       ]);
     });
+
+    for (const [format, words] of [
+      [
+        FORMAT,
+        [
+          ['RPUSH', 'RPUSH', 'RPUSH'],
+          ['RPUSH', 'RPUSH'],
+        ],
+      ],
+      [FIRST_FORMAT, [['RESTORE']]],
+    ] as const)
+      it(`stores a list of 20,000 by ${words[0][0]} in ${words.length} batches, with a ${format}`, async () => {
+        const texts = Array.from({ length: 20_000 }, (_, index) => Buffer.from(`${100_000 + index}`));
+        const value = encodeCollection({ type: 'list', isOutgrown: true, texts, scores: [] });
+        const scene = new Scene({
+          dump: dumpOf([string('l', { value, isCollection: true })]),
+          chunkBytesMax: 1e6,
+        });
+        await scene.run({ format });
+        const batches = scene.batches.map(({ lines }) => lines.map((line) => line.split(' ')[1]));
+        expect(batches.filter((batch) => batch.length > 0)).to.deep.equal(words);
+      });
 
     it('loads its libraries', async () => {
       const scene = new Scene({ dump: dumpOf([], {}, [LIBRARY]) });

@@ -5,6 +5,7 @@ import type { Context } from '../../../src/transfer/context.ts';
 import { RefusedError, UncertainError } from '../../../src/client/errors.ts';
 import { OK, type Reply } from '../../../src/common/reply.ts';
 import { partitionOf, slotOf } from '../../../src/common/slot.ts';
+import { encodeCollection } from '../../../src/redis/types/collection.ts';
 import { mapCluster, stringWorld } from '../../client/cli/string-world.ts';
 
 /** The cluster has as many. */
@@ -16,7 +17,7 @@ type Asked = readonly string[];
 async function loaded(
   count: number,
   answer: (words: Asked) => Reply | Error,
-  { keeps = false } = {},
+  { keeps = false, value = Buffer.from('v'), isCollection = false } = {},
 ): Promise<{ readonly asked: readonly Asked[]; readonly loader: Loader }> {
   const asked: Asked[] = [];
   const cluster = mapCluster({
@@ -31,8 +32,8 @@ async function loaded(
   const context: Context = { world, cluster, json: false, addresses: [], call };
   const loader = new Loader(context, keeps);
   for (let index = 0; index < count; index += 1) {
-    const [key, value] = [Buffer.from(`k${index}`), Buffer.from('v')];
-    if (!(await loader.put({ key, value, expiresAtMs: undefined }))) break;
+    const key = Buffer.from(`k${index}`);
+    if (!(await loader.put({ key, value, isCollection, expiresAtMs: undefined }))) break;
   }
   await loader.end();
   return { asked, loader };
@@ -58,6 +59,20 @@ describe('a loader', () => {
     expect(asked.filter(([word]) => word === 'SET')).to.have.length(20_000);
     expect(asked.filter(([word]) => word === 'MSET').length).to.be.below(100);
   });
+
+  for (const [refused, expected] of [
+    ['nothing', 'RPUSH PEXPIRE RPUSH RPUSH LLEN PTTL PERSIST RENAME'],
+    ['RPUSH', 'RPUSH RESTORE'],
+    ['LLEN', 'RPUSH PEXPIRE RPUSH RPUSH LLEN DEL RESTORE'],
+  ])
+    it(`stores a list of 10,000 if ${refused} is refused`, async () => {
+      const texts = Array.from({ length: 10_000 }, (_, index) => Buffer.from(`${index}`));
+      const value = encodeCollection({ type: 'list', isOutgrown: true, texts, scores: [] });
+      const answer = ([word]: Asked) => (word === refused ? new RefusedError('NOPERM', 'no') : texts.length);
+      const { asked, loader } = await loaded(1, answer, { value, isCollection: true });
+      expect(asked.map(([word]) => word).join(' ')).to.equal(expected);
+      expect([loader.stored, loader.refused]).to.deep.equal([1, 0]);
+    });
 
   it('names the key that is refused, and stops', async () => {
     const full = new RefusedError('NOSPACE', 'full');

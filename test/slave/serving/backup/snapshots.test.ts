@@ -73,7 +73,7 @@ describe('a snapshot of partitions', () => {
     expect(found.map(Number)).to.deep.equal(
       [...words, ...words, ...words].map((word) => Number.parseInt(word)),
     );
-    expect(pages).to.equal(3);
+    expect(pages).to.equal(10);
   });
 
   it('says how long its reader should rest, so that clients are served between two pages', () => {
