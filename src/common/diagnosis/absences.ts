@@ -1,6 +1,6 @@
 /** Findings about servers that are down, refused, or keep dying. */
 import type { ClusterEvent } from '../message/admin.ts';
-import { type ProcessReport, processReportsOf } from '../message/process-reports.ts';
+import { type ProcessReport, processReportsOf, replicasAt } from '../message/process-reports.ts';
 import { forcedAtOf } from '../view.ts';
 import type { Finding } from './finding.ts';
 import { isOneRedis } from './machines.ts';
@@ -67,7 +67,10 @@ function missing(report: ProcessReport, latest: ClusterEvent | undefined, seen: 
 function forcedAdvice({ slave }: ProcessReport, seen: Observations): string {
   const { epoch, lost = [] } = seen.status;
   const forcedAt = forcedAtOf(epoch);
-  const isNeeded = slave !== undefined && lost.some(({ slaves }) => slaves.includes(slave.id));
+  const isNeeded =
+    slave === undefined
+      ? lost.length > 0
+      : replicasAt(slave) > 0 || lost.some(({ slaves }) => slaves.includes(slave.id));
   if (forcedAt === undefined || isNeeded) return '';
   const isGivenUp = `it was already missing when the quorum was forced (${whenText(forcedAt, seen)}) and has not been back since`;
   return `if ${isGivenUp}, first stop it, move its directory aside, and keep that. Then `;

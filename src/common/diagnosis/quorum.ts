@@ -1,5 +1,5 @@
 /** The finding of a cluster without a leader. Little else is known then. */
-import { type ProcessReport, processReportsOf } from '../message/process-reports.ts';
+import { type ProcessReport, processReportsOf, replicasAt } from '../message/process-reports.ts';
 import { type Finding, type Impact, listed } from './finding.ts';
 import { isLed, isOneRedis } from './machines.ts';
 import { nameOf, type Observations, reachOf } from './observations.ts';
@@ -48,6 +48,6 @@ function noQuorum(trouble: string, seen: Observations): Finding {
 
 /** Slaves go on without a leader, as long as they have all their replicas. */
 const impactWithout = (silent: readonly ProcessReport[]): Impact =>
-  silent.some(({ slave }) => slave !== undefined && slave.own.partitions + slave.previous.partitions > 0)
+  silent.some(({ slave }) => slave !== undefined && replicasAt(slave) > 0)
     ? { condition: 'unavailable', effect: 'commands fail here, and nothing fails over' }
     : NOT_KNOWN;

@@ -40,3 +40,6 @@ const reportOf = (machine: string, server?: ServerStatus, slave?: SlaveStatus): 
   version: slave?.version ?? server?.version,
   usage: slave?.usage ?? server?.usage,
 });
+
+/** Of how many partitions it is a member. */
+export const replicasAt = ({ own, previous }: SlaveStatus): number => own.partitions + previous.partitions;

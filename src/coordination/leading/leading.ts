@@ -27,6 +27,9 @@ import { type Ask, Writer } from './writer.ts';
 /** After this time without enough answers it is tried again. */
 const PATIENCE_MS = 1_000;
 
+/** A forced quorum skips so many terms: more than the voters that it gives up can have used meanwhile (J13). */
+const FORCED_TERMS = 2 ** 24;
+
 export type Source = 'own' | 'others' | 'nobody';
 
 export interface LeadingCallbacks {
@@ -163,7 +166,7 @@ export class Leading {
 
   #stand(now: Instant, isRescue: boolean): void {
     const marks = this.#marks();
-    const term = this.#nextTerm(marks);
+    const term = this.#nextTerm(marks) + (isRescue ? FORCED_TERMS : 0);
     const asked = new Set(marks.keys());
     const candidacy: Candidacy = {
       term,

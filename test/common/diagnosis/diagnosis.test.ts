@@ -202,8 +202,16 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
     /^note ports: none of the addresses/,
   ],
   'a machine that was down when the quorum was forced': [
-    { b: DOWN, status: { epoch: 2 ** 44 }, reaches: { 'tcp b:6379': 'refused' } },
+    {
+      b: { ...DOWN, slave: { ...DOWN.slave, previous: { partitions: 0, keys: 0 } } },
+      status: { epoch: 2 ** 44 },
+      reaches: { 'tcp b:6379': 'refused' },
+    },
     /^error machines: machine b:6379 is down → if it was already missing .* move its directory aside/,
+  ],
+  'a machine that is still a member after a forced quorum, and may be the last': [
+    { b: DOWN, status: { epoch: 2 ** 44 }, reaches: { 'tcp b:6379': 'refused' } },
+    /^error machines: machine b:6379 is down → start machine b:6379 again/,
   ],
   'the last replica, down since a forced quorum': [
     {

@@ -92,6 +92,16 @@ class Bench {
 }
 
 describe('a server that looks for its journal', () => {
+  it('stays the leader of a forced quorum when a voter returns that has seen many elections', () => {
+    const bench = new Bench(journalOf('Pab'));
+    bench.leading.rescue(bench.now);
+    bench.arrive('P');
+    bench.open(bench.voter('a', { ...journalOf('Pab', 5_000), at: { term: 5_000, number: 9 } }));
+    bench.leading.commit([put('m', 'new')], () => undefined);
+    bench.arrive('Pa');
+    expect([bench.leading.isLeading, bench.leading.term > 5_000]).to.deep.equal([true, true]);
+  });
+
   it('counts what a voter has, although its answer was lost with the link', () => {
     const bench = new Bench(journalOf('Pab'));
     const a = bench.voter('a', journalOf('Pab'));

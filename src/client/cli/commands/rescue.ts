@@ -1,4 +1,7 @@
 /** force-quorum --yes-the-others-are-gone: forms a new metadata quorum without the voters that are gone for good. */
+import { listed } from '../../../common/diagnosis/finding.ts';
+import type { Status } from '../../../common/message/admin.ts';
+import { processReportsOf, replicasAt } from '../../../common/message/process-reports.ts';
 import { PiazzaError } from '../../errors.ts';
 import { localTime } from '../format/event-text.ts';
 import { exit, type ExitStatus } from '../world.ts';
@@ -51,10 +54,29 @@ const unknownLoss = (why: string): Loss => ({
   text: `acknowledged writes may be missing, and it is unknown since when: ${why}`,
 });
 
+/** If the machines that still answer have too few replicas for all partitions, by this server's metadata log. */
+function wholeLossOf(status: Status): Loss | undefined {
+  const holders = processReportsOf(status).flatMap(({ machine, isAlive, slave }) =>
+    slave === undefined || replicasAt(slave) === 0 ? [] : { machine, isAlive, replicas: replicasAt(slave) },
+  );
+  const missing = new Set(holders.flatMap(({ machine, isAlive }) => (isAlive ? [] : machine)));
+  const left = holders.reduce((sum, { isAlive, replicas }) => sum + (isAlive ? replicas : 0), 0);
+  const { partitions } = status;
+  if (missing.size === 0 || left >= partitions) return undefined;
+  const what =
+    left === 0 ? 'all data' : `the data of at least ${partitions - left} of ${partitions} partitions`;
+  return {
+    text: `${what} is missing here: by this server's metadata log, complete replicas are only on ${listed([...missing])}. A forced quorum does not bring it back`,
+  };
+}
+
 /** A status that fails must not stand in the way of the order. */
 async function lossOf({ cluster, call }: Context): Promise<Loss> {
   try {
-    const since = (await cluster.status(call)).journal?.lastContactAt;
+    const status = await cluster.status(call);
+    const whole = wholeLossOf(status);
+    if (whole !== undefined) return whole;
+    const since = status.journal?.lastContactAt;
     if (since === undefined) return unknownLoss('this server names no last contact with a leader');
     const text = `writes acknowledged after ${localTime(since)} may be missing: that is this server's last known contact with a leader`;
     return { text, since };

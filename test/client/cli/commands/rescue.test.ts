@@ -34,6 +34,35 @@ describe('force-quorum', () => {
     expect(JSON.parse(json.out)).to.deep.equal({ rescued: true, writesMayBeMissingSince: CONTACT_AT });
   });
 
+  for (const [partitions, held, said] of [
+    [1, 0, 'all data is missing here'],
+    [8, 3, 'the data of at least 5 of 8 partitions is missing here'],
+    [1, 1, 'writes acknowledged after'],
+  ] as const)
+    it(`says "${said}" if the survivor has ${held} of ${partitions} partitions`, async () => {
+      const slave = (id, own, previous) => ({
+        ...status.slaves[0],
+        id,
+        state: 'suspect',
+        own: { partitions: own, keys: 0 },
+        previous: { partitions: previous, keys: 0 },
+      });
+      const machine = (id, state) => ({
+        address: id,
+        servers: [{ address: id, state, slave: id }],
+        slaves: [id],
+      });
+      const ask = async () => ({
+        ...(await without(CONTACT_AT)()),
+        partitions,
+        slaves: [slave('a:1', 0, held), slave('b:1', partitions, 0), slave('c:1', 0, 0)],
+        machines: [machine('a:1', 'standby'), machine('b:1', 'down'), machine('c:1', 'down')],
+      });
+      const { err } = await told(stringWorld(mapCluster({ status: ask })), 'force-quorum');
+      expect(err[1]).to.contain(said);
+      expect(err[1].includes('only on b:1.')).to.equal(held < partitions);
+    });
+
   it('says that the time is unknown if the server has none, or refuses its status', async () => {
     for (const ask of [without(undefined), () => Promise.reject(new RefusedError('NOPERM', 'no'))]) {
       const world = stringWorld(mapCluster({ status: ask, rescue: () => Promise.resolve() }));
