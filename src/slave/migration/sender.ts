@@ -16,7 +16,7 @@
  */
 import type { SlaveId } from '../../common/ids.ts';
 import type { ToSlave } from '../../common/message/control.ts';
-import { after } from '../../common/time.ts';
+import { after, type Instant, later } from '../../common/time.ts';
 import type { Position } from '../log/position.ts';
 import type { AckItem, PeerMessage } from '../peers/messages.ts';
 import { adoptLarger, swearLarger } from '../replication/hard-state.ts';
@@ -316,15 +316,15 @@ function startAdoption(replica: Replica, grow: Grow, host: Host): void {
   grow.stage = 'adopting';
   grow.heldBackUntil ??= after(host.now, HOLD_BACK_MS);
   swearLarger(replica, larger, host);
-  host.out.afterDurable((later) => {
+  host.out.afterDurable((durable) => {
     // It may have been fenced in the meantime. Then nobody has heard of the larger configuration, and the fence's hard state
     // has replaced the one above.
     if (growOf(replica) !== grow || isFenced(replica)) return;
-    adoptLarger(replica, larger, later);
+    adoptLarger(replica, larger, durable);
     replica.swornFence = grow.epoch;
-    for (const progress of replica.peers.values()) probe(replica, progress, later);
-    tellGrown(replica, later);
-    later.released.add(replica);
+    for (const progress of replica.peers.values()) probe(replica, progress, durable);
+    tellGrown(replica, durable);
+    durable.released.add(replica);
   });
 }
 
@@ -372,11 +372,16 @@ export function tickGrow(replica: Replica, host: Host): void {
   if (grow.isWaiting) grow.progressAt = host.now;
   const stalledMs = STALLED_LEASES * host.leaseMs + grow.partMs + entryMsOf(replica, grow, host);
   // Nor is one that waits for the check of the table here.
-  const progressAt = grow.stage === 'levelling' ? Math.max(grow.progressAt, grow.checkedAt) : grow.progressAt;
-  if (grow.stage !== 'adopting' && host.now - progressAt > stalledMs) return giveUp(replica, grow, host);
+  const progressAt = grow.stage === 'levelling' ? later(grow.progressAt, grow.checkedAt) : grow.progressAt;
+  const isStalled = host.now > silenceEndOf(grow, after(progressAt, stalledMs), host);
+  if (grow.stage !== 'adopting' && isStalled) return giveUp(replica, grow, host);
   if (grow.stage === 'copying') remindLearner(replica, grow, host);
   else if (grow.stage === 'levelling') tickLevelling(replica, grow, host);
 }
+
+/** A learner takes a backlog faster than its tables do. Then it is busy, and acknowledges nothing until a checkpoint is done (B2). */
+const silenceEndOf = ({ learner }: Grow, end: Instant, { busy, self }: Host): Instant =>
+  busy.silenceEnd(end, self.slave, learner.member.slave);
 
 /** The extra time for the next entry that the learner is to acknowledge. */
 const entryMsOf = (replica: Replica, { learner: { acked } }: Grow, { backlog }: Host): number =>
@@ -396,7 +401,8 @@ function tickLevelling(replica: Replica, grow: Grow, host: Host): void {
   }
   // The link may have broken with appends on their way.
   const { acked, probedAt } = grow.learner;
-  const isDue = host.now - Math.max(grow.progressAt, probedAt) >= entryMsOf(replica, grow, host);
+  const dueAt = after(later(grow.progressAt, probedAt), entryMsOf(replica, grow, host));
+  const isDue = host.now >= silenceEndOf(grow, dueAt, host);
   if (acked < replica.log.end.seq && isDue) resend(replica, grow, acked, host);
   tryToAdopt(replica, host);
 }

@@ -63,6 +63,21 @@ describe('an owner that is told to grow', () => {
     expect(a.picture.phase).to.equal('open');
   });
 
+  it('waits for a learner that is busy, but not for ever', () => {
+    const [a, c] = pair();
+    grow(a);
+    exchange([a, c], but('copy-part'));
+    const droppedAfter = (seconds: number): number => {
+      for (let time = 0; time < 4 * seconds; time += 1) {
+        a.state.host.busy.note('c', a.state.host.now);
+        a.wait(250);
+        a.tick();
+      }
+      return a.toldOf('grow-dropped').length;
+    };
+    expect([droppedAfter(120), droppedAfter(15)]).to.deep.equal([0, 1]);
+  });
+
   it('counts the bytes of keys and values that it sends', () => {
     const [a, c] = pair();
     expect(a.state.host.copiedBytes).to.equal(0);
