@@ -3,6 +3,7 @@ import type { Status } from '../message/admin.ts';
 import { isSlowing } from '../message/health.ts';
 import { processReportsOf } from '../message/process-reports.ts';
 import { counted } from '../text/amounts.ts';
+import { forcedAtOf } from '../view.ts';
 import { absenceFindings, flappingFindings } from './absences.ts';
 import { type Finding, listed } from './finding.ts';
 import { isOneRedis } from './machines.ts';
@@ -11,6 +12,9 @@ import { STARTING } from './quorum.ts';
 
 /** With fewer, the loss of one leaves no majority. */
 const MACHINES_MIN = 3;
+
+/** A further attempt to copy that has not failed for so long gets on. */
+const RETRY_MS = 60_000;
 
 export function availabilityFindings(seen: Observations): readonly Finding[] {
   const { status } = seen;
@@ -30,11 +34,16 @@ export function lacksSlaves({ slaves, replicas: wanted }: Status): boolean {
 }
 
 /** Slaves that cannot reach each other are separated, and then cannot be given each other's partitions. */
-function stalled({ status, events }: Observations): readonly Finding[] {
+function stalled({ status, events, now }: Observations): readonly Finding[] {
   const last = events.findLast(({ kind }) => ['not-copied', 'copied', 'healthy'].includes(kind));
   if (status.state !== 'healing' || last?.kind !== 'not-copied') return [];
+  if (now - last.at > RETRY_MS && (status.healing.bytesPerSecond ?? 0) > 0) return [];
   const ports = status.slaves.flatMap(({ state, peerAddress }) => (state === 'dead' ? [] : peerAddress));
-  const advice = `see that the servers have free space, and reach each other by TCP at ${listed(ports)}. A voter that force-quorum has given up needs its directory moved aside`;
+  const forced =
+    forcedAtOf(status.epoch) === undefined
+      ? ''
+      : '. A voter that force-quorum has given up needs its directory moved aside';
+  const advice = `see that the servers have free space, and reach each other by TCP at ${listed(ports)}${forced}`;
   return [{ level: 'error', check: 'replicas', text: last.text, advice }];
 }
 

@@ -180,6 +180,13 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
     /^error replicas: b makes no progress → .*by TCP at a:16380, b:16380, c:16380/,
     /^warning replicas: a replica is missing or catching up/,
   ],
+  'no failure of copying once a later attempt gets on': [
+    {
+      status: { state: 'healing', healing: { partitions: 1, bytesPerSecond: 1_000 } },
+      events: [{ kind: 'not-copied', text: 'b makes no progress', at: NOW - 61_000 }],
+    },
+    /^warning replicas: a replica is missing or catching up/,
+  ],
   'a closed port for other slaves': [
     { reaches: { 'tcp c:16380': 'silent' } },
     /^warning ports: .*other slaves, c:16380/,
