@@ -23,6 +23,16 @@ const MEMBERSHIP = [
   'drained',
 ];
 
+/** The events of 0.1.0 have no cause, but these words. */
+const EARLIER_CAUSES = [
+  ['exited', /has exited/],
+  ['other-cluster', /belongs to another cluster/],
+  ['udp', /heartbeats? (do not|has) arrive|UDP/],
+] as const;
+
+const causeOf = (event: ClusterEvent | undefined): string | undefined =>
+  event && (event.cause ?? EARLIER_CAUSES.find(([, words]) => words.test(event.text))?.[0]);
+
 export function absenceFindings(seen: Observations): readonly Finding[] {
   const latest = latestOf(seen.events);
   const down = processReportsOf(seen.status).filter((report) => !report.isAlive && !isOnlySick(report));
@@ -54,7 +64,7 @@ function missing(report: ProcessReport, latest: ClusterEvent | undefined, seen: 
     level: 'error',
     check: 'machines',
     text: `${who} ${endText(last, seen)}${successor === undefined ? '' : `, and ${successor} took over`}`,
-    advice: `${forcedAdvice(report, seen)}start ${nameOf(report)} again${hasEnded(last) ? '' : ', or mend its network'}${goneAdvice(report, seen)}`,
+    advice: `${last?.cause === 'disk' ? 'read its log, and mend the disk. Then ' : ''}${forcedAdvice(report, seen)}start ${nameOf(report)} again${hasEnded(last) ? '' : ', or mend its network'}${goneAdvice(report, seen)}`,
     machine: report.machine,
   };
 }
@@ -62,14 +72,14 @@ function missing(report: ProcessReport, latest: ClusterEvent | undefined, seen: 
 /**
  * What precedes the advice to start a machine. Voters that a forced quorum has given up may elect a leader by their old
  * metadata log. Events cannot tell who they are: each new leader declares the dead anew. A directory that may hold the
- * last replica of a partition stays.
+ * last replica of a partition stays; the slave of a `piazza-server` may be listed under another address.
  */
 function forcedAdvice({ slave }: ProcessReport, seen: Observations): string {
   const { epoch, lost = [] } = seen.status;
   const forcedAt = forcedAtOf(epoch);
   const isNeeded =
     slave === undefined
-      ? lost.length > 0
+      ? lost.length > 0 && processReportsOf(seen.status).some((other) => other.server?.slave !== undefined)
       : replicasAt(slave) > 0 || lost.some(({ slaves }) => slaves.includes(slave.id));
   if (forcedAt === undefined || isNeeded) return '';
   const isGivenUp = `it was already missing when the quorum was forced (${whenText(forcedAt, seen)}) and has not been back since`;
@@ -91,12 +101,13 @@ const stranger = (report: ProcessReport, seen: Observations): Finding => ({
 
 /** Otherwise it may only be cut off. */
 const hasEnded = (last: ClusterEvent | undefined): boolean =>
-  last?.kind === 'stepped-down' || last?.cause === 'exited' || last?.cause === 'disk';
+  last?.kind === 'stepped-down' || causeOf(last) === 'exited' || causeOf(last) === 'disk';
 
 function endText(last: ClusterEvent | undefined, seen: Observations): string {
   if (last?.kind === 'stepped-down') return `was stopped ${whenText(last.at, seen)}`;
   if (last?.kind !== 'declared-dead') return last?.level === 'warn' ? `is down (${last.text})` : 'is down';
   const when = whenText(last.since ?? last.at, seen);
+  if (last.cause === 'disk') return `died ${when}, because its disk failed`;
   return hasEnded(last) ? `died ${when}` : `was declared dead ${when} (${last.why ?? last.text})`;
 }
 
@@ -116,7 +127,7 @@ function goneAdvice({ server, slave }: ProcessReport, { status }: Observations):
 
 function excluded(report: ProcessReport, last: ClusterEvent | undefined): Finding {
   const why = last?.level === 'warn' ? ` (${last.text})` : '';
-  const isUdp = last?.cause === 'udp';
+  const isUdp = causeOf(last) === 'udp';
   return {
     level: 'error',
     check: isUdp ? 'udp' : 'machines',
@@ -137,7 +148,9 @@ function refused(seen: Observations): readonly Finding[] {
 }
 
 /** If a listed machine has never joined, and one has other data, emptied machines may have founded this cluster without it. */
-function refusal({ text, cause }: ClusterEvent, { status }: Observations): Finding {
+function refusal(event: ClusterEvent, { status }: Observations): Finding {
+  const { text } = event;
+  const cause = causeOf(event);
   const isNeverSeen = ({ server, slave }: ProcessReport): boolean =>
     server?.state === 'down' && slave === undefined;
   if (processReportsOf(status).some(isNeverSeen) && cause === 'other-cluster')

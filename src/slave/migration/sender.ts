@@ -380,8 +380,8 @@ export function tickGrow(replica: Replica, host: Host): void {
 }
 
 /** A learner takes a backlog faster than its tables do. Then it is busy, and acknowledges nothing until a checkpoint is done (B2). */
-const silenceEndOf = ({ learner }: Grow, end: Instant, { busy, self }: Host): Instant =>
-  busy.silenceEnd(end, self.slave, learner.member.slave);
+const silenceEndOf = ({ learner }: Grow, end: Instant, { busy, isLogLong }: Host): Instant =>
+  isLogLong ? end : busy.silenceEnd(end, learner.member.slave, learner.member.slave);
 
 /** The extra time for the next entry that the learner is to acknowledge. */
 const entryMsOf = (replica: Replica, { learner: { acked } }: Grow, { backlog }: Host): number =>

@@ -70,7 +70,7 @@ export class LargeCollection {
   /** So many of these are fields that may have expired by the end. Their key may go with them, and come again. */
   #expiring = 0;
   #isKept = false;
-  #isBegun = false;
+  #mayExpire = true;
 
   constructor(key: Buffer, to: Destination) {
     this.#key = key;
@@ -91,17 +91,29 @@ export class LargeCollection {
     return record.goesOn === true ? OK : this.#finish(type.restore.count, record.expiresAtMs);
   }
 
-  /** Deletes what was stored of it. */
-  async abandon(): Promise<void> {
-    if (this.#isBegun) await this.#to.send(['DEL', this.#beside]);
+  /** Stores a collection of one record. If a step is refused, or an element is gone by the end, the result is that of `instead`. */
+  async addWhole(record: KeyRecord, instead: () => Promise<Reply>): Promise<Reply> {
+    const clear = (): Promise<Reply> => this.#to.send(['DEL', this.#beside]);
+    let mayClear = false;
+    this.#mayExpire = false;
+    try {
+      await clear();
+      mayClear = true;
+      return await this.add(record);
+    } catch (error) {
+      if (!(error instanceof RefusedError)) throw error;
+      if (mayClear) await clear();
+      return instead();
+    }
   }
 
   async #store({ name, restore, hasTimes }: TypeDescriptor, part: Contents): Promise<void> {
-    const { send } = this.#to;
-    if (hasTimes === true) this.#expiring += part.scores.filter((time) => time !== NEVER).length;
+    const { send, wallMs } = this.#to;
+    const latest = wallMs() + DAY_MS;
+    if (hasTimes === true && this.#mayExpire)
+      this.#expiring += part.scores.filter((time) => time !== NEVER && time <= latest).length;
     for (const { words, added } of restore.commands(this.#beside, part)) {
       const reply = await send(words);
-      this.#isBegun = true;
       if (this.#count <= this.#expiring) await send(['PEXPIRE', this.#beside, `${DAY_MS}`]);
       // Between two parts of a string may be zeros, which neither has.
       this.#count = name === 'string' ? Number(reply) : this.#count + added;

@@ -35,6 +35,12 @@ export interface Failed {
  */
 const WRITE_MS = 60_000;
 
+/** A heavy collection is decoded while it is under way, and each of its texts is an object. */
+const DECODED_TIMES = 64;
+
+const memoryOf = (item: Item): number =>
+  item.key.length + item.value.length * (!isPart(item) && isHeavy(item) ? DECODED_TIMES : 1);
+
 /** For a single caller, which must wait for each call before the next. */
 export class Loader {
   readonly #context: Context;
@@ -104,7 +110,7 @@ export class Loader {
 
   #send(batch: Batch, large?: LargeCollection): Promise<boolean> {
     const items = [...batch.values()];
-    const bytes = items.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
+    const bytes = items.reduce((sum, item) => sum + memoryOf(item), 0);
     return this.#window.add({ keys: [...batch.keys()], bytes, perform: () => this.#store(items, large) });
   }
 
@@ -154,17 +160,9 @@ export class Loader {
   }
 
   /** The steps of a heavy one may be refused where RESTORE is not: by a Redis, an earlier Piazza, or the user's rights. */
-  async #storeWhole(item: Item): Promise<Reply> {
-    if (isHeavy(item)) {
-      const large = this.#largeOf(item);
-      try {
-        return await large.add(item);
-      } catch (error) {
-        if (!(error instanceof RefusedError)) throw error;
-        await large.abandon();
-      }
-    }
-    return this.#command(restoring(item, this.#keeps), item.database);
+  #storeWhole(item: Item): Promise<Reply> {
+    const atOnce = (): Promise<Reply> => this.#command(restoring(item, this.#keeps), item.database);
+    return isHeavy(item) ? this.#largeOf(item).addWhole(item, atOnce) : atOnce();
   }
 
   #command(words: Words, database: number | undefined): Promise<Reply> {

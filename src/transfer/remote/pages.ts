@@ -11,6 +11,9 @@ import { type Database, FIRST_CURSOR, pageIn, strange, textsOf } from './databas
 const PAGE_BYTES = 1 << 20;
 const PAGE_ELEMENTS_MAX = 4_096;
 
+/** What HPEXPIRETIME says of a field that has expired since it was read. */
+const GONE = -2;
+
 const READERS = { hash: hashPages, set: setPages, zset: sortedSetPages, list: listPages } as const;
 
 type PagedType = keyof typeof READERS;
@@ -89,8 +92,10 @@ const everyOther = (texts: readonly Buffer[], first: 0 | 1): readonly Buffer[] =
   texts.filter((_, index) => index % 2 === first);
 
 async function* hashPages(reading: Reading): AsyncGenerator<Part> {
-  for await (const texts of scanned('HSCAN', reading)) {
-    const times = await timesOf(everyOther(texts, 0), reading);
+  for await (const found of scanned('HSCAN', reading)) {
+    const all = await timesOf(everyOther(found, 0), reading);
+    const texts = found.filter((_, index) => all[index >> 1] !== GONE);
+    const times = all.filter((time) => time !== GONE);
     const scores = times.some((time) => time !== NEVER) ? times : [];
     yield { type: typeWith('hash', scores), texts, scores };
   }
@@ -101,7 +106,7 @@ async function timesOf(fields: readonly Buffer[], { database, key }: Reading): P
   const words = ['FIELDS', `${fields.length}`, ...fields];
   const times = await database.serverOf(key).demand(['HPEXPIRETIME', keyBytes(key), ...words]);
   if (!isList(times)) throw strange(database.serverOf(key));
-  return times.map((time) => instantIn(time) ?? NEVER);
+  return times.map((time) => (time === GONE ? GONE : (instantIn(time) ?? NEVER)));
 }
 
 async function* setPages(reading: Reading): AsyncGenerator<Part> {

@@ -187,6 +187,17 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
     },
     /^warning replicas: a replica is missing or catching up/,
   ],
+  'a failed disk': [
+    { ...B_IS_GONE, events: [{ ...death, why: 'its disk failed', cause: 'disk' }] },
+    /^error machines: machine b:6379 died .*because its disk failed → read its log, and mend the disk/,
+  ],
+  'a death that 0.1.0 has reported': [
+    {
+      ...B_IS_GONE,
+      events: [{ ...death, text: 'b declared dead: its process has exited', cause: undefined }],
+    },
+    /^error machines: machine b:6379 died .* → start machine b:6379 again\. If/,
+  ],
   'a closed port for other slaves': [
     { reaches: { 'tcp c:16380': 'silent' } },
     /^warning ports: .*other slaves, c:16380/,

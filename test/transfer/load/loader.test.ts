@@ -61,9 +61,10 @@ describe('a loader', () => {
   });
 
   for (const [refused, expected] of [
-    ['nothing', 'RPUSH PEXPIRE RPUSH RPUSH LLEN PTTL PERSIST RENAME'],
-    ['RPUSH', 'RPUSH RESTORE'],
-    ['LLEN', 'RPUSH PEXPIRE RPUSH RPUSH LLEN DEL RESTORE'],
+    ['DEL', 'DEL RESTORE'],
+    ['nothing', 'DEL RPUSH PEXPIRE RPUSH RPUSH LLEN PTTL PERSIST RENAME'],
+    ['RPUSH', 'DEL RPUSH DEL RESTORE'],
+    ['LLEN', 'DEL RPUSH PEXPIRE RPUSH RPUSH LLEN DEL RESTORE'],
   ])
     it(`stores a list of 10,000 if ${refused} is refused`, async () => {
       const texts = Array.from({ length: 10_000 }, (_, index) => Buffer.from(`${index}`));
@@ -73,6 +74,13 @@ describe('a loader', () => {
       expect(asked.map(([word]) => word).join(' ')).to.equal(expected);
       expect([loader.stored, loader.refused]).to.deep.equal([1, 0]);
     });
+
+  it('restores a hash at once if fields that may expire are gone after its steps', async () => {
+    const texts = Array.from({ length: 10_000 }, (_, index) => Buffer.from(`${index}`));
+    const value = encodeCollection({ type: 'hash', isOutgrown: true, texts, scores: Array(5_000).fill(9) });
+    const { asked } = await loaded(1, () => 904, { value, isCollection: true });
+    expect(asked.map(([word]) => word).slice(-3)).to.deep.equal(['HLEN', 'DEL', 'RESTORE']);
+  });
 
   it('names the key that is refused, and stops', async () => {
     const full = new RefusedError('NOSPACE', 'full');

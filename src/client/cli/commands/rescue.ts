@@ -32,13 +32,14 @@ async function explain(context: Context): Promise<ExitStatus> {
 
 async function force(context: Context): Promise<ExitStatus> {
   // Afterwards the server leads, and so is in contact again.
-  const { text, since } = await lossOf(context);
+  const { text, since, missing } = await lossOf(context);
   await context.cluster.rescue({ ...context.call, othersAreGone: true });
   context.world.complain(
     `piazza-client: ${text}. Before a missing voter starts again, move its directory aside, unless status names it for a lost partition`,
   );
   context.world.complain(`piazza-client: ${LAST_REPLICA}`);
-  if (context.json) await printJson(context, { rescued: true, writesMayBeMissingSince: since ?? 'unknown' });
+  if (context.json)
+    await printJson(context, { rescued: true, writesMayBeMissingSince: since ?? 'unknown', missing });
   else await context.world.out('rescued\n');
   return exit.done;
 }
@@ -48,14 +49,23 @@ interface Loss {
   readonly text: string;
   /** In milliseconds since 1970. Left out if it is not known. */
   readonly since?: number;
+  /** What the survivors have no replica of. */
+  readonly missing?: string;
 }
 
 const unknownLoss = (why: string): Loss => ({
   text: `acknowledged writes may be missing, and it is unknown since when: ${why}`,
 });
 
+function recentLossOf({ journal }: Status): Loss {
+  const since = journal?.lastContactAt;
+  if (since === undefined) return unknownLoss('this server names no last contact with a leader');
+  const text = `writes acknowledged after ${localTime(since)} may be missing: that is this server's last known contact with a leader`;
+  return { text, since };
+}
+
 /** If the machines that still answer have too few replicas for all partitions, by this server's metadata log. */
-function wholeLossOf(status: Status): Loss | undefined {
+function missingDataOf(status: Status): string | undefined {
   const holders = processReportsOf(status).flatMap(({ machine, isAlive, slave }) =>
     slave === undefined || replicasAt(slave) === 0 ? [] : { machine, isAlive, replicas: replicasAt(slave) },
   );
@@ -65,21 +75,18 @@ function wholeLossOf(status: Status): Loss | undefined {
   if (missing.size === 0 || left >= partitions) return undefined;
   const what =
     left === 0 ? 'all data' : `the data of at least ${partitions - left} of ${partitions} partitions`;
-  return {
-    text: `${what} is missing here: by this server's metadata log, complete replicas are only on ${listed([...missing])}. A forced quorum does not bring it back`,
-  };
+  return `${what} is missing here: by this server's metadata log, complete replicas are only on ${listed([...missing])}. A forced quorum does not bring it back`;
 }
 
 /** A status that fails must not stand in the way of the order. */
 async function lossOf({ cluster, call }: Context): Promise<Loss> {
   try {
     const status = await cluster.status(call);
-    const whole = wholeLossOf(status);
-    if (whole !== undefined) return whole;
-    const since = status.journal?.lastContactAt;
-    if (since === undefined) return unknownLoss('this server names no last contact with a leader');
-    const text = `writes acknowledged after ${localTime(since)} may be missing: that is this server's last known contact with a leader`;
-    return { text, since };
+    const recent = recentLossOf(status);
+    const missing = missingDataOf(status);
+    return missing === undefined
+      ? recent
+      : { ...recent, missing, text: `${missing}. Besides, ${recent.text}` };
   } catch (error) {
     if (!(error instanceof PiazzaError)) throw error;
     return unknownLoss(`${error.code} ${error.message}`);
