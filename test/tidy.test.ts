@@ -283,7 +283,7 @@ describe('the house', () => {
       expect(lost).to.deep.equal([]);
     });
 
-    // What a replica may do follows from its role, so every change of it is sworn, and stands in one file.
+    // What a replica may do follows from its role, so every change of it is persisted, and stands in one file.
     it('leave the role of a replica to its hard states', () => {
       const others = sources.filter((file) => file !== 'src/slave/replication/hard-state.ts');
       expect(linesThat(others, (line) => /\.role = /.test(line))).to.deep.equal([]);

@@ -1,6 +1,6 @@
 /**
- * What the programs say uses the words of the field. The source has words of its own (the glossary in docs/protocol.md), which
- * nobody on call would search for. They may stand in brackets behind the usual word, or in the name of an option.
+ * What the programs say uses the words of the field. Messages between servers have words of their own, which
+ * nobody on call would search for. These may stand in brackets behind the usual word, or in the name of an option.
  */
 import { expect } from 'chai';
 

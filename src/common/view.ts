@@ -76,7 +76,7 @@ export interface SlaveRecord {
   readonly port: number;
   /** The port for other slaves. */
   readonly peerPort: number;
-  /** The port for reads from copies. Undefined, as in journals from before this port existed: `port` is used. */
+  /** The port for reads from replicas. Undefined, as in journals from before this port existed: `port` is used. */
   readonly readPort?: number | undefined;
   readonly pid: number;
   /**

@@ -71,7 +71,7 @@ export function init(journal: Journal, { now, wall }: Timed, policy: Policy = QU
     unused: new Set(),
     departedLookAt: now,
     startedAt: now,
-    seating: { ring: emptyRing, zones: new Map() },
+    layout: { ring: emptyRing, zones: new Map() },
     planFrom: (now + settings.windowMs) as Instant,
     gatherBy: now,
     mustPlan: true,

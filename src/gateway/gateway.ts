@@ -24,7 +24,7 @@
  *      tick, an opened link or a new view will find it.
  *   4. At most `commandsMax` commands are unanswered.
  *   5. No unanswered command has a deadline before `deadlineAt`.
- *   6. A client's unanswered commands to a partition are all in the lane, or all at one copy. In the latter case all
+ *   6. A client's unanswered commands to a partition are all in the lane, or all at one replica. In the latter case all
  *      are reads.
  */
 import type { Deque } from '../common/util/deque.ts';

@@ -1,5 +1,5 @@
 /**
- * Long answers at the gateway. The slave that has one promises it, and is asked for its parts on the link for large commands, so
+ * Long answers at the gateway. The slave that has one announces it, and is asked for its parts on the link for large commands, so
  * that nobody waits behind them (`slave/serving/long-answers.ts`).
  */
 import { refusalIn } from '../common/fault.ts';
@@ -41,7 +41,7 @@ export class LongAnswers {
     this.#host = host;
   }
 
-  /** For a command that lists elements: waits for all parts if its answer is only promised. */
+  /** For a command that lists elements: waits for all parts if its answer is only announced. */
   whole(asking: Asking, ticket: Ticket, left = AGAIN_MAX): Ticket {
     return {
       answer: (reply) => ticket.answer(reply),

@@ -1,7 +1,7 @@
 /**
  * Readers: where each client's reads of a partition go if followers may answer them (`--read-from any`).
  *
- *                     ┌── a member, by turns ──► AT A COPY ── write · refusal · link closed · silence ──┐
+ *                     ┌── a member, by turns ──► A REPLICA ── write · refusal · link closed · silence ──┐
  *    a client's first read of a partition                                                              ▼
  *                     └── or its first command is for the owner only ───────────────────────────► AT THE OWNER
  *

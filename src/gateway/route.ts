@@ -118,35 +118,35 @@ export const refusalOfEarlier = (routed: Routed): Failure | undefined =>
 export function route(
   request: number,
   spec: CommandSpec,
-  wanted: Request & { readonly keys?: readonly Key[] },
+  command: Request & { readonly keys?: readonly Key[] },
   partitions: number,
 ): Routed | Failure {
-  const only = wanted.args[spec.onlyKey];
+  const only = command.args[spec.onlyKey];
   if (spec.onlyKey > 0 && only !== undefined)
-    return single(request, spec, wanted, partitionOfKey(key(only), partitions));
+    return single(request, spec, command, partitionOfKey(key(only), partitions));
   const slots =
     spec.splits === undefined
-      ? (wanted.keys ?? keysOf(spec, wanted.args)).map((name) => slotOf(name))
-      : slotsOfWords(wanted.args);
+      ? (command.keys ?? keysOf(spec, command.args)).map((name) => slotOf(name))
+      : slotsOfWords(command.args);
   const slot = partitions === 1 && isSwapdb(spec) ? slotAt(0) : slots[0];
-  if (slot === undefined) return refusalWithoutKeys(spec, wanted.args);
+  if (slot === undefined) return refusalWithoutKeys(spec, command.args);
   if (slots.every((other) => other === slot))
-    return single(request, spec, wanted, partitionOf(slot, partitions));
+    return single(request, spec, command, partitionOf(slot, partitions));
   if (spec.splits === undefined)
     return slots.every((other) => areTogether(other, slot, partitions))
-      ? single(request, spec, wanted, partitionOf(slot, partitions))
+      ? single(request, spec, command, partitionOf(slot, partitions))
       : crossSlot;
-  const parts = split(wanted.args, slots, partitions);
+  const parts = split(command.args, slots, partitions);
   const form: Form = spec.splits === 'mget' ? { kind: 'values', count: slots.length } : { kind: 'sum' };
   return { kind: 'split', request, write: spec.kind === 'write', form, parts };
 }
 
-const single = (request: number, spec: CommandSpec, wanted: Request, place: Partition): Routed => ({
+const single = (request: number, spec: CommandSpec, command: Request, place: Partition): Routed => ({
   kind: 'single',
   request,
   write: spec.kind === 'write',
   partition: place,
-  bytes: wanted.raw,
+  bytes: command.raw,
 });
 
 interface Encoding {

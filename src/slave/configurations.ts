@@ -2,7 +2,7 @@
  * What a slave does when it hears of a partition's configuration.
  *
  * Its members adopt it, and every other slave gives up what it holds. A configuration may come twice, late, or after a
- * probe that said the same. It changes nothing if the replica has sworn to a newer epoch.
+ * probe that said the same. It changes nothing if the replica is fenced at a newer epoch.
  */
 import type { Partition } from '../common/ids.ts';
 import { type Configuration, hasMember } from '../common/view.ts';

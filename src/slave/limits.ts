@@ -13,7 +13,7 @@ export interface Limits {
   readonly messageBytes: number;
   /** The most bytes of entries in one `level` or `fetched` message. The rest follows in further messages. */
   readonly catchUpBytes: number;
-  /** How much of the log is on its way to a learner, or to a copy of `raft`. A single entry may be larger. */
+  /** How much of the log is on its way to a learner, or to a replica of `raft`. A single entry may be larger. */
   readonly streamBytes: number;
   /** How much of the log may wait for members to acknowledge it. When it is more, clients wait. */
   readonly unsettledBytes: number;
@@ -22,7 +22,7 @@ export interface Limits {
   /** The most requests that wait for one partition. More are refused. */
   readonly parkedRequests: number;
   /** A step takes so many keys into checkpoints, which is some milliseconds of work. */
-  readonly fillKeys: number;
+  readonly checkpointKeys: number;
   /** A slice of the scrub reads so many small records, or so many KiB, which is a millisecond or two of work. */
   readonly scrubRecords: number;
   /** A damaged slave makes no checkpoints. It takes no more entries when so much waits for one, in memtables and in the log. */
@@ -42,7 +42,7 @@ export const LIMITS: Limits = {
   unsettledBytes: 16 << 20,
   nearlyCaughtUpEntries: 64,
   parkedRequests: 10_000,
-  fillKeys: 2_048,
+  checkpointKeys: 2_048,
   scrubRecords: 1_024,
   damagedBytes: 128 << 20,
   recordBytes: RECORD_BYTES_MAX,

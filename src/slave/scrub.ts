@@ -86,6 +86,6 @@ function end(state: State): void {
   state.isReportDue = true;
 }
 
-/** A damaged slave's fill may never end. If it is abandoned, another pass begins. */
+/** A damaged slave's checkpoint may never end. If it is abandoned, another pass begins. */
 const isWorthScrubbing = ({ isStored, isDamaged, checkpointing }: Table, { damage }: Host): boolean =>
   isStored && !isDamaged && (checkpointing === undefined || damage === undefined);

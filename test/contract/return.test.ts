@@ -295,7 +295,7 @@ describe('a slave that has missed more than the log in memory', () => {
     a.feed({ kind: 'snapshot', options: { kind: 'fill', partitions: [P] } });
     a.persist();
     told(a);
-    expect([a.replica.log.base.seq, growOf(a.replica)?.stage]).to.deep.equal([seq + 1, 'levelling']);
+    expect([a.replica.log.base.seq, growOf(a.replica)?.stage]).to.deep.equal([seq + 1, 'catching-up']);
   });
 
   it('ends with all the data', () => {

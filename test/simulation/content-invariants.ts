@@ -67,7 +67,7 @@ export class ContentInvariants {
       const theirs = member.state.replicas[partition];
       // It lacks what was acknowledged, and is turned away when it registers, or found unfit (I2).
       if (member.directory.isOldCopy) continue;
-      // It has sworn to something newer: this list will never be in force.
+      // It has persisted something newer: this list will never be in force.
       if (theirs !== undefined && theirs.fence > configuration.epoch) continue;
       const end = theirs?.log.end.seq ?? 0;
       invariant(

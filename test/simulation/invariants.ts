@@ -95,10 +95,10 @@ export class Invariants {
     this.votes.noteSent(id, message);
     if (message.kind !== 'support') return;
     for (const { partition, epoch, isGiven, isTrial } of message.items) {
-      const sworn = state.replicas[partition]?.swornFence ?? 0;
+      const persisted = state.replicas[partition]?.durableFence ?? 0;
       invariant(
-        !isGiven || isTrial || epoch <= sworn,
-        () => `${id} supports epoch ${epoch} of partition ${partition}, and its disk knows ${sworn}`,
+        !isGiven || isTrial || epoch <= persisted,
+        () => `${id} supports epoch ${epoch} of partition ${partition}, and its disk knows ${persisted}`,
       );
     }
   }

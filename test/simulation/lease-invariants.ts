@@ -1,5 +1,5 @@
 /**
- * Invariants (invariants) about leases, held against those who gave them: what a slave counts on, somebody has sworn, and in the
+ * Invariants (invariants) about leases, held against those who gave them: what a slave counts on, somebody has persisted, and in the
  * giver's own time it still runs.
  *
  *     an authority counts on nothing      that a member did not promise, nor for longer than it did
@@ -64,10 +64,10 @@ export class LeaseInvariants {
       );
       const giver = this.#giver(member);
       if (giver === undefined) continue;
-      const sworn = leftOf(giver, holder, partition);
+      const persisted = leftOf(giver, holder, partition);
       invariant(
-        counted <= 0 || counted <= sworn + TOLERANCE,
-        `${holder.id} counts on ${giver.id} for partition ${partition} for ${counted} ms, which promised ${sworn} ms`,
+        counted <= 0 || counted <= persisted + TOLERANCE,
+        `${holder.id} counts on ${giver.id} for partition ${partition} for ${counted} ms, which promised ${persisted} ms`,
       );
     }
   }

@@ -29,7 +29,7 @@ export const SLAVE_LIMITS: readonly Limits[] = [
     unsettledBytes: 2_000,
     nearlyCaughtUpEntries: 4,
     parkedRequests: 30,
-    fillKeys: 2,
+    checkpointKeys: 2,
     scrubRecords: 20,
     damagedBytes: 4_000,
     recordBytes: 0,

@@ -17,7 +17,7 @@ import type { Place } from './weather.ts';
 export type Word = FromSlave['kind'] | PeerMessage['kind'] | ToSlave['kind'] | Answer['kind'] | 'answer';
 
 export const SLAVE_WORDS = [
-  // What swears comes more often than what is said all day.
+  // What is persisted comes more often than what is said all day.
   'fenced',
   'fenced',
   'fenced',

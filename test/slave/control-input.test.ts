@@ -168,7 +168,7 @@ describe('a fence of many partitions', () => {
     expect(bench.told).to.deep.equal([]);
   });
 
-  it('that comes too late is answered with what was sworn to since (N4)', () => {
+  it('that comes too late is answered with what was persisted since (N4)', () => {
     const bench = new SlaveBench('a');
     bench.register(NEVER);
     bench.fence(9);
@@ -303,7 +303,7 @@ describe('an owner that is to be handed over', () => {
     expect(fencedAs(b)).to.deep.equal([4]);
   });
 
-  it('but has sworn to a later epoch says so, and holds nobody back', () => {
+  it('but is fenced at a later epoch says so, and holds nobody back', () => {
     const [a] = cluster(configuration(7, 'ab'), {}, 'ab') as [SlaveBench];
     a.ask(`SET ${K1} one`);
     quiesce(a, 4);

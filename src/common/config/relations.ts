@@ -63,10 +63,10 @@ const PARTITIONS_PER_SLAVE = 16;
 const PEER_DISTANCE = 10_000;
 
 /** How many replicas there may be where a majority decides. With more, a write would cost too many messages. */
-const COPIES = { least: 3, most: 7 };
+const REPLICAS = { least: 3, most: 7 };
 
 const isMajorityPossible = (replicas: number | 'all'): boolean =>
-  replicas !== 'all' && replicas >= COPIES.least && replicas <= COPIES.most;
+  replicas !== 'all' && replicas >= REPLICAS.least && replicas <= REPLICAS.most;
 
 const coordinationRelations: readonly Relation<CoordinationConfig>[] = [
   mustHaveSecret,
@@ -118,7 +118,7 @@ const coordinationRelations: readonly Relation<CoordinationConfig>[] = [
       !traits[replication].isMajorityEnough || isMajorityPossible(replicas),
     otherwise: ({ replication, replicas }) =>
       `--replication ${replication} does not work with --replicas ${replicas}: a quorum must survive the loss of a replica: ` +
-      `choose from ${COPIES.least} to ${COPIES.most}`,
+      `choose from ${REPLICAS.least} to ${REPLICAS.most}`,
   },
   {
     kind: 'warning',

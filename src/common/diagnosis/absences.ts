@@ -64,10 +64,13 @@ function missing(report: ProcessReport, latest: ClusterEvent | undefined, seen: 
     level: 'error',
     check: 'machines',
     text: `${who} ${endText(last, seen)}${successor === undefined ? '' : `, and ${successor} took over`}`,
-    advice: `${last?.cause === 'disk' ? 'read its log, and mend the disk. Then ' : ''}${forcedAdvice(report, seen)}start ${nameOf(report)} again${hasEnded(last) ? '' : ', or mend its network'}${goneAdvice(report, seen)}`,
+    advice: `${diskAdvice(last)}${forcedAdvice(report, seen)}start ${nameOf(report)} again${hasEnded(last) ? '' : ', or mend its network'}${goneAdvice(report, seen)}`,
     machine: report.machine,
   };
 }
+
+const diskAdvice = (last: ClusterEvent | undefined): string =>
+  last?.cause === 'disk' ? 'read its log, and mend the disk. Then ' : '';
 
 /**
  * What precedes the advice to start a machine. Voters that a forced quorum has given up may elect a leader by their old

@@ -7,7 +7,7 @@
  * The journal's records have keys of their own (`coordination/journal.ts`); those of this file are never sent:
  *
  *     d   whose directory this is
- *     k   what it has promised, and where it stands
+ *     k   whom it supports, and where it stands
  *
  * Invariants
  *   1. It supports one leader for each term, and takes nothing of an older one afterwards (J3).
@@ -175,11 +175,11 @@ export class Voter {
 
   #take(part: JournalPart, answer: (answer: Answer) => void): void {
     const { term, leader, after, at, lists, isWhole, changes } = part;
-    const { isWhole: hasJournal, at: known, term: promised } = this.#record;
+    const { isWhole: hasJournal, at: known, term: supported } = this.#record;
     const fits = isWhole || (hasJournal && compare(known, after) === 0);
     // One that was released remembers where it stood.
     const isNews = compare(known, at) < 0 || (!hasJournal && compare(known, at) === 0);
-    if (term >= promised && isNews && fits) {
+    if (term >= supported && isNews && fits) {
       const news = { term, leader, at, lists, isWhole: true };
       this.#write(isWhole ? [...WITHOUT_JOURNAL, ...changes] : changes, news);
     }

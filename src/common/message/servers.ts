@@ -111,7 +111,7 @@ export type ToServer =
       readonly clusterId: string;
       readonly view: WireView;
     } & ServerPorts)
-  /** The partitions without a living full copy. */
+  /** The partitions without a living full replica. */
   | { readonly kind: 'lost'; readonly partitions: readonly Partition[] }
   /** `reply`: as a client gets it, with a character for each byte. Undefined: there is no such command. */
   | { readonly kind: 'done'; readonly number: number; readonly reply?: string | undefined };

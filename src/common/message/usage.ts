@@ -58,7 +58,7 @@ export interface Usage {
   readonly guards?: Guards | undefined;
   /** The file system of its directory. Left out if it has none, or cannot read it. */
   readonly disk?: Space | undefined;
-  /** What its keys take in the store, copies included. Left out without a disk. This and what follows is only a slave's. */
+  /** What its keys take in the store, replicas included. Left out without a disk. This and what follows is only a slave's. */
   readonly dataBytes?: number | undefined;
   /** What its own partitions count against `maxmemory`. Left out if there is no bound. */
   readonly usedBytes?: number | undefined;

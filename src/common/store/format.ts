@@ -1,6 +1,6 @@
 /**
  * The format of what servers keep on disk, in the journal and in each slave's identity. It rises with the feature version of the cluster
- * (`level.ts`). A server that finds a later format than it knows leaves everything as it is, and says so.
+ * (`feature-version.ts`). A server that finds a later format than it knows leaves everything as it is, and says so.
  */
 
 export class LaterFormat extends Error {

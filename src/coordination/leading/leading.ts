@@ -21,7 +21,7 @@ import {
 import type { Change } from '../../common/store/ordered-store.ts';
 import { after, type Instant } from '../../common/time.ts';
 import type { LastCandidacy } from './hearing.ts';
-import { VoterChange, type Seating } from './voter-change.ts';
+import { VoterChange, type VoterRequest } from './voter-change.ts';
 import { type Ask, Writer } from './writer.ts';
 
 /** After this time without enough answers it is tried again. */
@@ -218,8 +218,8 @@ export class Leading {
     this.#writer?.surely(then);
   }
 
-  vote(seating: Seating): void {
-    this.#voterChange.vote(seating);
+  vote(request: VoterRequest): void {
+    this.#voterChange.vote(request);
   }
 
   /** Of our own directory, and of those whom it knows. */

@@ -13,7 +13,7 @@ import type { Writer } from './writer.ts';
 /** A voter that is silent for so many windows is replaced, or removed if nobody can replace it, unless its vote is kept (J15). */
 const SILENT_WINDOWS = 2;
 
-export interface Seating {
+export interface VoterRequest {
   /** Which directories could keep the journal, our own among them. */
   readonly votes: readonly Vote[];
   /** How many should. */
@@ -23,7 +23,7 @@ export interface Seating {
 
 export class VoterChange {
   readonly #own: StoreId;
-  #seating: Seating | undefined;
+  #request: VoterRequest | undefined;
   /** Voters that are not there, and since when. */
   #silent: ReadonlyMap<StoreId, Instant> = new Map();
   /** The zones of all candidates, and those that voters had when they were last there. */
@@ -38,8 +38,8 @@ export class VoterChange {
     this.#own = own;
   }
 
-  vote(seating: Seating): void {
-    this.#seating = seating;
+  vote(request: VoterRequest): void {
+    this.#request = request;
   }
 
   /** Goes on with a change, or begins one. */
@@ -48,12 +48,12 @@ export class VoterChange {
     this.isDone = false;
     if (list === undefined || !writer.isSettled) return;
     if (before !== undefined) return this.#finish(writer, list, before);
-    if (this.#seating === undefined) return;
-    this.#noteZones(list, this.#seating.votes);
-    const wanted = this.#wanted(list, this.#seating, now);
+    if (this.#request === undefined) return;
+    this.#noteZones(list, this.#request.votes);
+    const wanted = this.#wanted(list, this.#request, now);
     // Whoever is gone is replaced first: those who are here may be needed for it.
     const goneFirst = [...list].sort((a, b) => Number(this.#silent.has(b)) - Number(this.#silent.has(a)));
-    const servers = this.#seating.votes.filter(({ isServer, voter }) => isServer && wanted.includes(voter));
+    const servers = this.#request.votes.filter(({ isServer, voter }) => isServer && wanted.includes(voter));
     const away = servers.filter(({ isAway }) => isAway === true).map(({ voter }) => voter);
     const only = servers.length > 1 ? undefined : this.#own;
     const next = nextList(goneFirst, wanted, { only, away, zones: this.#zones });
@@ -81,7 +81,7 @@ export class VoterChange {
    * hears nobody takes all others for dead, or the journal is lost together with a newcomer.
    */
   #areThere(writer: Writer, [list, next]: readonly [List, List], now: Instant): boolean {
-    const freshMs = (this.#seating?.windowMs ?? 0) / 2;
+    const freshMs = (this.#request?.windowMs ?? 0) / 2;
     if (this.#poll === undefined || now > after(this.#poll.at, freshMs)) {
       this.#poll = { number: writer.asked + 1, at: now };
       writer.surely(() => undefined);
@@ -96,7 +96,7 @@ export class VoterChange {
   }
 
   /** A voter that is silent is awaited for a while. */
-  #wanted(list: List, { votes, most, windowMs }: Seating, now: Instant): readonly StoreId[] {
+  #wanted(list: List, { votes, most, windowMs }: VoterRequest, now: Instant): readonly StoreId[] {
     const hasVote = (voter: StoreId): boolean => votes.some((vote) => vote.voter === voter);
     const isHere = (voter: StoreId): boolean =>
       votes.some((vote) => vote.voter === voter && vote.isAway !== true);

@@ -1,5 +1,5 @@
 /**
- * Heartbeat tally: decides from heartbeats which slaves are suspect and which are dead.
+ * Heartbeat tally: decides from heartbeats which slaves are suspect and which are dead. A window is the failure timeout.
  *
  * Heartbeats are datagrams, and some get lost. So several fit into a window, and only a window without any that counts
  * means death. This is decided in two steps, because heartbeats that arrived in time may still wait in the socket:

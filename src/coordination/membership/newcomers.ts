@@ -7,7 +7,7 @@
  *
  * Otherwise a slave that tells others to dial 127.0.0.1 is made an owner, and every command for its keys fails. A slave
  * that merely reconnects was reached before, so it is not dialled again. A slave that brings data known to the cluster
- * need not be heard first: it may hold the last copy of a partition.
+ * need not be heard first: it may hold the last replica of a partition.
  */
 import type { SlaveId } from '../../common/ids.ts';
 import type { Registration } from '../../common/message/control.ts';

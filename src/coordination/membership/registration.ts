@@ -397,7 +397,7 @@ export function expectHeartbeats(state: State, { slave, store, nonce: bootNonce 
 }
 
 /**
- * Marks a slave's copies as unfit if its machine restarted, since acknowledged writes may not have reached the disk
+ * Marks a slave's replicas as unfit if its machine restarted, since acknowledged writes may not have reached the disk
  * (I4). This is done only when the slave starts. If it merely registers again, what it has received since is in its
  * memory.
  */

@@ -8,7 +8,7 @@
  * otherwise; a slave asks again whenever it has registered.
  *
  * Invariant: stepping down leaves a partition at least half as many members as it should have. So, if every machine has a
- * copy, every majority of the machines includes a member, however many are told to stop at once.
+ * replica, every majority of the machines includes a member, however many are told to stop at once.
  */
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import type { Configuration, SlaveRecord } from '../../common/view.ts';

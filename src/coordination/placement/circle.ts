@@ -20,7 +20,7 @@ export interface Circle {
 /** How many partitions each slave (by index) has so far, and how many it may have. */
 export interface Load {
   readonly own: Int32Array;
-  readonly copies: Int32Array;
+  readonly followed: Int32Array;
   /** The last walk that met each slave. This serves as a set that need not be emptied between walks. */
   readonly met: Int32Array;
   walks: number;

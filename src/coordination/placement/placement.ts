@@ -11,13 +11,13 @@
  * In ascending order, those that pass over a full slave would all lie at the far end of its arcs and crowd the same
  * neighbour, and joins would move more data.
  *
- * With one token for each slave there is no limit. This is the textbook ring: a slave's copies are of what its
+ * With one token for each slave there is no limit. This is the textbook ring: a slave's replicas are of what its
  * predecessor owns, and when a slave dies, its successor takes over the whole arc.
  *
- * Slaves of one zone may fail together. So the copies of a partition are spread over as many zones as possible, and
+ * Slaves of one zone may fail together. So the replicas of a partition are spread over as many zones as possible, and
  * evenly if there are more replicas than zones. The owner is chosen by the ring alone. A slave without a zone counts as a
  * zone of its own. (If all of these were one zone, as in systems with a default rack, the first slave with a named zone
- * would have to hold a copy of everything.) If separate zones and the load limit cannot both be had, zones win: an
+ * would have to hold a replica of everything.) If separate zones and the load limit cannot both be had, zones win: an
  * uneven cluster is slower, but it loses no key when a zone fails. `zoned-replicas.ts` shows how the replicas are chosen.
  *
  * This is a pure function of ring, settings and zones, so the same ring always gives the same placement.
@@ -113,7 +113,7 @@ function loadOf(slaves: number, wanted: number, { partitions, tokens }: Placemen
   const bounded = tokens > 1;
   return {
     own: new Int32Array(slaves),
-    copies: new Int32Array(slaves),
+    followed: new Int32Array(slaves),
     met: new Int32Array(slaves),
     walks: 0,
     ownMax: bounded ? ownMax(partitions, slaves) : Infinity,
@@ -141,7 +141,7 @@ function place(circle: Circle, load: Load, want: Want): readonly number[] {
     want.zones === undefined
       ? replicasAfter(circle, load, from)
       : replicasAcross(circle, load, { ...from, zones: want.zones });
-  for (const copy of replicas) load.copies[copy] = (load.copies[copy] ?? 0) + 1;
+  for (const slave of replicas) load.followed[slave] = (load.followed[slave] ?? 0) + 1;
   return [owner, ...replicas];
 }
 
@@ -171,7 +171,7 @@ function replicasAfter(
     const slave = vnodeSlaves[(start + step) % vnodeSlaves.length] ?? 0;
     if (load.met[slave] === mark) continue;
     load.met[slave] = mark;
-    ((load.copies[slave] ?? 0) < load.replicasMax ? roomy : full).push(slave);
+    ((load.followed[slave] ?? 0) < load.replicasMax ? roomy : full).push(slave);
   }
   return full.length === 0 ? roomy : [...roomy, ...full].slice(0, wanted - 1);
 }

@@ -9,7 +9,7 @@
  * A ring is an immutable value. A join returns a new ring and leaves the old one as it was, so that a planner can
  * compare the two. They share all but O(log n) nodes for each token.
  *
- * Partitions, copies and loads are not known here; see `placement.ts`.
+ * Partitions, replicas and loads are not known here; see `placement.ts`.
  *
  * Invariants
  *   1. The ring depends on which slaves sit on it, not on the order in which they joined.
@@ -62,7 +62,7 @@ export const ringOf = (slaves: Iterable<SlaveId>, tokens: number): Ring =>
 /**
  * The ring of exactly these slaves, made from one that has most of them. The same ring is returned if nothing changes.
  */
-export function changedVoters(ring: Ring, slaves: ReadonlySet<SlaveId>, tokens: number): Ring {
+export function updatedRing(ring: Ring, slaves: ReadonlySet<SlaveId>, tokens: number): Ring {
   let next = ring;
   for (const slave of ring.tokensOf.keys()) if (!slaves.has(slave)) next = leave(next, slave);
   for (const slave of slaves) if (!ring.tokensOf.has(slave)) next = join(next, slave, tokens);

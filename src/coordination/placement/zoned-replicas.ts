@@ -1,5 +1,5 @@
 /**
- * Chooses the slaves for a partition's copies where slaves share zones.
+ * Chooses the slaves for a partition's replicas where slaves share zones.
  *
  *     owner in a │ walk on:  a1  a2  b1  a3  c1  b2 …      two replicas: b1, c1
  *                │                   └───────┴── the first of each zone that holds nothing yet
@@ -89,7 +89,7 @@ function walkRound(circle: Circle, load: Load, at: Round): readonly number[] {
   let due = zones.sizes.reduce((count, size, zone) => count + Number(size > round && isDue(at, zone)), 0);
   for (const slave of slavesAfter(circle, load, at.start)) {
     if (!isDue(at, zones.zoneOf[slave] ?? 0) || choice.members.includes(slave)) continue;
-    if ((load.copies[slave] ?? 0) >= load.replicasMax) {
+    if ((load.followed[slave] ?? 0) >= load.replicasMax) {
       crowded.push(slave);
       continue;
     }
@@ -115,7 +115,7 @@ function* slavesAfter({ vnodeSlaves, slaves }: Circle, load: Load, start: number
 function chooseCrowded(load: Load, at: Round, crowded: readonly number[]): void {
   const { choice, zones } = at;
   const quarter = Math.max(1, load.replicasMax / 4);
-  const crowd = (slave: number): number => Math.floor((load.copies[slave] ?? 0) / quarter);
+  const crowd = (slave: number): number => Math.floor((load.followed[slave] ?? 0) / quarter);
   // The sort is stable, so equal slaves stay in the order of the walk.
   for (const slave of [...crowded].sort((a, b) => crowd(a) - crowd(b))) {
     if (choice.members.length === choice.wanted) return;

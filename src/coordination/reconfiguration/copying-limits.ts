@@ -1,7 +1,7 @@
 /**
  * How many partitions an owner sends, and a learner receives, at the same time.
  *
- * Missing copies are made quickly, and so are those that a leaving slave must hand over. Copies for balance can wait, so
+ * Missing replicas are made quickly, and so are those that a leaving slave must hand over. Copies for balance can wait, so
  * they leave the machines to the clients. But a small partition takes round trips rather than work, so many go together.
  */
 import type { SlaveId } from '../../common/ids.ts';

@@ -14,10 +14,10 @@ import { isOnTrial } from '../membership/newcomers.ts';
 import { withoutStopping } from '../membership/stepping-down.ts';
 import { withTransfer } from '../membership/transfer.ts';
 import { type Placement, placementOf } from '../placement/placement.ts';
-import { changedVoters } from '../placement/ring.ts';
+import { updatedRing } from '../placement/ring.ts';
 import { singlePlacementOf } from '../placement/single-partition.ts';
 import { zoneNames } from '../placement/zoned-replicas.ts';
-import { configurationAt, isAlive, type Seating, settingsOf, type State } from '../state.ts';
+import { configurationAt, isAlive, type RingLayout, settingsOf, type State } from '../state.ts';
 import { avoidedIn, soundFirst } from '../sickness/avoidance.ts';
 import { isAnyShort } from '../membership/members-min.ts';
 import { isAwaited } from './fencing.ts';
@@ -65,28 +65,28 @@ function vnodeSlaves(state: State): readonly SlaveId[] {
 
 function aimAt(state: State, slaves: readonly SlaveId[]): void {
   const settings = settingsOf(state);
-  const { seating } = state;
-  const ring = changedVoters(seating.ring, new Set(slaves), settings.tokens);
+  const { layout } = state;
+  const ring = updatedRing(layout.ring, new Set(slaves), settings.tokens);
   const zones = zoneNames(state.view.slaves.values());
-  const isSame = ring === seating.ring && areSame(zones, seating.zones);
+  const isSame = ring === layout.ring && areSame(zones, layout.zones);
   if (isSame && state.placement.length > 0) return;
-  state.seating = { ring, zones };
+  state.layout = { ring, zones };
   state.placement = placementOf(ring, settings, zones);
 }
 
-const areSame = (a: Seating['zones'], b: Seating['zones']): boolean =>
+const areSame = (a: RingLayout['zones'], b: RingLayout['zones']): boolean =>
   a.size === b.size && [...a].every(([slave, zone]) => b.get(slave) === zone);
 
 const ONLY = 0 as Partition; // Every cluster has it.
 
 function placeSingle(state: State, slaves: readonly SlaveId[]): Placement {
-  const { view, seating, placed, placement } = state;
+  const { view, layout, placed, placement } = state;
   const members = configurationAt(state, ONLY)
     .members.filter(({ slave, store }) => view.slaves.get(slave)?.store === store)
     .map(({ slave }) => slave);
   const dead = new Set(slaves.filter((slave) => !isAlive(state, slave)));
   const ring = placement[ONLY] ?? [];
-  const wanted = singlePlacementOf({ slaves, dead, members, placed, ring, zones: seating.zones });
+  const wanted = singlePlacementOf({ slaves, dead, members, placed, ring, zones: layout.zones });
   state.placed = [...new Set([...wanted, ...placed.filter((slave) => dead.has(slave))])];
   return [wanted];
 }

@@ -15,7 +15,7 @@ const PALE = 0.45;
 interface Trouble {
   closed: number;
   lost: number;
-  /** Missing copies, in each band. */
+  /** Missing replicas, in each band. */
   readonly missing: number[];
 }
 

@@ -7,10 +7,10 @@ export function machinesIn(view: View | undefined): Standalone {
   const [owner, ...followers] = (view?.configurations[0]?.members ?? []).map(({ slave }) =>
     view?.slaves.get(slave),
   );
-  const replicas = followers.flatMap((copy) =>
-    copy === undefined || copy.stage === 'dead'
+  const replicas = followers.flatMap((follower) =>
+    follower === undefined || follower.stage === 'dead'
       ? []
-      : [{ host: copy.host, port: copy.readPort ?? copy.port }],
+      : [{ host: follower.host, port: follower.readPort ?? follower.port }],
   );
   return { master: owner, replicas };
 }

@@ -11,7 +11,7 @@ export const SHORT_KEY_BYTES_MAX = 1024;
 export const isLongKey = (key: Key): boolean =>
   key.length > SHORT_KEY_BYTES_MAX && key.length - nameStartOf(key) > SHORT_KEY_BYTES_MAX;
 
-/** The longest value in bytes. Every copy holds a value in memory while it writes it. */
+/** The longest value in bytes. Every replica holds a value in memory while it writes it. */
 export const VALUE_BYTES_MAX = 128 * 1024 * 1024;
 
 /** The same below feature version 6 of the cluster. */
@@ -39,7 +39,7 @@ export const RECORD_BYTES_MAX = 4_096;
 export const ELEMENTS_MAX = 131_072;
 
 /**
- * The most that one command, transaction or script can write: 256 MiB, and some room for keys. Every copy holds it in memory, and
+ * The most that one command, transaction or script can write: 256 MiB, and some room for keys. Every replica holds it in memory, and
  * gets it in one piece.
  */
 export const WRITTEN_BYTES_MAX = 257 << 20;

@@ -11,7 +11,7 @@ const QUICK_MS = 0.2;
 /** No command begins when so much was taken since the last rest. */
 const SLICE_MS = 40;
 
-/** Enough for a round trip to the copies. */
+/** Enough for a round trip to the replicas. */
 const REST_MS = 4;
 
 export class Rest {

@@ -45,7 +45,7 @@ export interface Session extends Listener, AclClient {
   commandCount: number;
   /** The client connected to a port for reads: it is READONLY from the start, and writes are refused. */
   readonly isForReads: boolean;
-  /** The client accepts reads from copies (READONLY). */
+  /** The client accepts reads from replicas (READONLY). */
   readOnly: boolean;
   /** `CLIENT NO-EVICT` and `CLIENT NO-TOUCH` */
   isNoEvict: boolean;

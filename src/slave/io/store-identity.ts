@@ -173,7 +173,7 @@ function ownIdentityIn(store: DurableStore, config: SlaveConfig): Identity | und
 
 /**
  * The store belongs to this cluster from now on. That is durable before it holds any of its data, or anything that only this
- * level knows: earlier versions must leave it alone then.
+ * feature version knows: earlier versions must leave it alone then.
  */
 export function belonging(
   store: OrderedStore,

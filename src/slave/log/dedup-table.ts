@@ -14,7 +14,7 @@
  *
  * The answer to `GETDEL` is the only thing that is left of the value. Such answers also stand in the gateway's *reply cache*
  * until it says that it has them (`PIAZZA HEARD`, E10). The reply cache is one more dedup entry, which begins anew, with the answers
- * that are left, each time that some are forgotten. So every copy forgets them with the same log entry, and slaves of
+ * that are left, each time that some are forgotten. So every replica forgets them with the same log entry, and slaves of
  * the version before do, too.
  *
  *     GETDEL 7, 8, 9     reply cache, start 1   7: "a"   8: "b"   9: "c"
@@ -81,7 +81,7 @@ interface DedupEntry extends Lines {
 
 /**
  * Answers of up to 64 KiB that have taken something away may cost so much for each gateway, and for all clients together. As much of the
- * log may be on its way to the copies, and a gateway tells what it has heard after a quarter of it.
+ * log may be on its way to the replicas, and a gateway tells what it has heard after a quarter of it.
  */
 const KEPT_BYTES_MAX = 16 << 20;
 

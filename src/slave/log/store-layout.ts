@@ -3,11 +3,11 @@
  *
  *     in the store of the log
  *     i                                   identity of the store (written by `io/store-identity.ts`)
- *     c │ u16 partition                   what the slave has sworn: fence, configuration, learner
+ *     c │ u16 partition                   the hard state: fence, configuration, learner
  *     l │ u64 index                       the log, one record for each turn
  *
  *     in the store of the tables
- *     t │ u16 table                       its sum: up to where it is filled, count, digest
+ *     t │ u16 table                       its sum: up to where it is checkpointed, count, digest
  *     u │ u16 table                       in a large store, its other totals
  *     d │ u16 table │ u16 slot │ key  a record
  *     x │ u16 table │ f64 at │ key    an index of what expires
@@ -56,7 +56,7 @@ export const tableIdsOf = (index: Partition): readonly TableId[] =>
 
 const LETTER = {
   identity: 0x69,
-  sworn: 0x63,
+  hardState: 0x63,
   sum: 0x74,
   totals: 0x75,
   log: 0x6c,
@@ -105,7 +105,7 @@ function partitionKey(letter: number, index: number): Buffer {
   return bytes;
 }
 
-export const swornKey = (index: Partition): Buffer => partitionKey(LETTER.sworn, index);
+export const hardStateKey = (index: Partition): Buffer => partitionKey(LETTER.hardState, index);
 
 export const sumKey = (index: TableId): Buffer => partitionKey(LETTER.sum, index);
 
@@ -262,7 +262,7 @@ export const expiredSpans = (index: TableId, now: number): readonly Span[] =>
     to: expiryPlace(letter, index, now),
   }));
 
-export const swornSpan = letterSpan(LETTER.sworn);
+export const hardStateSpan = letterSpan(LETTER.hardState);
 
 export const logSpan = letterSpan(LETTER.log);
 

@@ -19,7 +19,7 @@ import type { ToSlave } from '../../common/message/control.ts';
 import { after, type Instant, later } from '../../common/time.ts';
 import type { Position } from '../log/position.ts';
 import type { AckItem, PeerMessage } from '../peers/messages.ts';
-import { adoptLarger, swearLarger } from '../replication/hard-state.ts';
+import { adoptLarger, persistLarger } from '../replication/hard-state.ts';
 import { probe } from '../replication/owner.ts';
 import { progressOf } from '../replication/progress.ts';
 import { clockOf, growOf, type Host, isFenced, isOpen, type Replica } from '../replication/replica.ts';
@@ -30,7 +30,7 @@ import { snapshotPart, type SnapshotPart } from '../storage/snapshot-part.ts';
 import { isSalvaged, unlessBroken } from '../replication/damage.ts';
 import { advanceCheck, beginCheck, isSourceSound } from './source-check.ts';
 
-/** New writes are held back for at most this long while a learner is nearly level. Then they go on, and are held back again later. */
+/** New writes are held back for at most this long while a learner is nearly caught up. Then they go on, and are held back again later. */
 const HOLD_BACK_MS = 100;
 
 /** A learner that makes no progress for this many lease times is given up. */
@@ -159,7 +159,7 @@ export function onCopyState(replica: Replica, from: SlaveId, state: CopyState, h
   if (state.next !== grow.part + 1) return;
   grow.progressAt = host.now;
   noteAnswered(host.pace, grow);
-  if (grow.isLastPart) beginLevelling(replica, grow, host);
+  if (grow.isLastPart) beginCatchUp(replica, grow, host);
   else {
     grow.from = grow.next;
     grow.next = undefined;
@@ -179,12 +179,12 @@ function startStream(replica: Replica, grow: Grow, { isOnward, base }: CopyState
   grow.part = 0;
   grow.progressAt = host.now;
   streamAfter(replica, grow, grow.begin.seq, host);
-  if (isOnward) beginLevelling(replica, grow, host);
+  if (isOnward) beginCatchUp(replica, grow, host);
   else sendPart(replica, grow, host);
 }
 
-function beginLevelling(replica: Replica, grow: Grow, host: Host): void {
-  grow.stage = 'levelling';
+function beginCatchUp(replica: Replica, grow: Grow, host: Host): void {
+  grow.stage = 'catching-up';
   tryToAdopt(replica, host);
 }
 
@@ -272,7 +272,7 @@ export function onLearnerAck(replica: Replica, item: AckItem, host: Host): void 
     grow.progressAt = host.now;
     if (item.seq >= grow.sent && grow.learner.state === 'probing') streamAfter(replica, grow, item.seq, host);
   }
-  if (grow.stage === 'levelling') tryToAdopt(replica, host);
+  if (grow.stage === 'catching-up') tryToAdopt(replica, host);
 }
 
 /** Frames were lost on the way. Everything after `from` is sent again, at most once in a lease time. */
@@ -290,7 +290,7 @@ export function checkSources(host: Host): void {
 
 function tryToAdopt(replica: Replica, host: Host): void {
   const grow = growOf(replica);
-  if (grow?.stage !== 'levelling' || !isSourceSound(grow)) return;
+  if (grow?.stage !== 'catching-up' || !isSourceSound(grow)) return;
   const lack = replica.log.end.seq - grow.learner.acked;
   if (lack === 0) return startAdoption(replica, grow, host);
   const mayHold = grow.heldBackUntil === undefined && grow.restUntil <= host.now;
@@ -315,13 +315,13 @@ function startAdoption(replica: Replica, grow: Grow, host: Host): void {
   };
   grow.stage = 'adopting';
   grow.heldBackUntil ??= after(host.now, HOLD_BACK_MS);
-  swearLarger(replica, larger, host);
+  persistLarger(replica, larger, host);
   host.out.afterDurable((durable) => {
     // It may have been fenced in the meantime. Then nobody has heard of the larger configuration, and the fence's hard state
     // has replaced the one above.
     if (growOf(replica) !== grow || isFenced(replica)) return;
     adoptLarger(replica, larger, durable);
-    replica.swornFence = grow.epoch;
+    replica.durableFence = grow.epoch;
     for (const progress of replica.peers.values()) probe(replica, progress, durable);
     tellGrown(replica, durable);
     durable.released.add(replica);
@@ -372,11 +372,11 @@ export function tickGrow(replica: Replica, host: Host): void {
   if (grow.isWaiting) grow.progressAt = host.now;
   const stalledMs = STALLED_LEASES * host.leaseMs + grow.partMs + entryMsOf(replica, grow, host);
   // Nor is one that waits for the check of the table here.
-  const progressAt = grow.stage === 'levelling' ? later(grow.progressAt, grow.checkedAt) : grow.progressAt;
+  const progressAt = grow.stage === 'catching-up' ? later(grow.progressAt, grow.checkedAt) : grow.progressAt;
   const isStalled = host.now > silenceEndOf(grow, after(progressAt, stalledMs), host);
   if (grow.stage !== 'adopting' && isStalled) return giveUp(replica, grow, host);
   if (grow.stage === 'copying') remindLearner(replica, grow, host);
-  else if (grow.stage === 'levelling') tickLevelling(replica, grow, host);
+  else if (grow.stage === 'catching-up') tickCatchUp(replica, grow, host);
 }
 
 /** A learner takes a backlog faster than its tables do. Then it is busy, and acknowledges nothing until a checkpoint is done (B2). */
@@ -393,7 +393,7 @@ function remindLearner(replica: Replica, grow: Grow, host: Host): void {
   else sendPart(replica, grow, host);
 }
 
-function tickLevelling(replica: Replica, grow: Grow, host: Host): void {
+function tickCatchUp(replica: Replica, grow: Grow, host: Host): void {
   if (grow.heldBackUntil !== undefined && grow.heldBackUntil <= host.now) {
     grow.heldBackUntil = undefined;
     grow.restUntil = after(host.now, host.leaseMs);

@@ -10,7 +10,7 @@ import { after, type Instant } from '../../common/time.ts';
 /** A busy machine may need this long to answer, however little data there is. */
 export const GRACE_MS = 2_000;
 
-/** A peer that reads less than this (16 MiB a second) cannot hold copies of large values. */
+/** A peer that reads less than this (16 MiB a second) cannot hold replicas of large values. */
 export const BYTES_PER_MS_MIN = 16 * 1_024;
 
 /** The length of a question, which is not data. The last one is among the bytes that were sent since it was asked. */

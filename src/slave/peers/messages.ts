@@ -91,7 +91,7 @@ export interface CandidacyItem extends EpochItem {
 export interface SupportItem extends EpochItem {
   readonly isTrial: boolean;
   readonly isGiven: boolean;
-  /** The highest epoch that the sender has sworn to. */
+  /** The highest epoch at which the sender is fenced. */
   readonly highest: Epoch;
   /** The partition's clock at the sender. */
   readonly stamp: Stamp;

@@ -33,7 +33,7 @@ function startCheckpoint(replica: Replica, host: Host, then: Continuation = () =
 
 /** Goes on with the checkpoints that have begun, the oldest first, for as many keys as a step may take. */
 function advanceCheckpoints(host: Host): void {
-  let keys = host.limits.fillKeys;
+  let keys = host.limits.checkpointKeys;
   for (let begun = host.checkpoints.at(0); begun !== undefined && keys > 0; begun = host.checkpoints.at(0)) {
     const { replica, checkpoint } = begun;
     // Nothing more may be stored of a table that was wiped. One that was flushed is needed until the next is stored.
@@ -88,12 +88,12 @@ function forgetAnswers({ table, role }: Replica, host: Host): void {
 
 /**
  * Whether a checkpoint may begin: none is under way, nothing of an earlier table is in the way, and the log has everything
- * that would be filled. (With `raft`, an entry may be committed before the owner's own disk has it.)
+ * that would be checkpointed. (With `raft`, an entry may be committed before the owner's own disk has it.)
  */
 export const mayCheckpoint = ({ table, durable }: Replica): boolean =>
   table.checkpointing === undefined && !table.hasLeftovers && table.applied.seq <= durable;
 
-/** Begins to fill those of these tables that have something to write and may be filled. Ticks go on with it. */
+/** Begins to checkpoint those of these tables that have something to write and may be checkpointed. Ticks go on with it. */
 export function checkpointSome(replicas: readonly Replica[], host: Host): void {
   for (const replica of replicas) {
     if (!isDirty(replica.table) || !mayCheckpoint(replica) || host.damage !== undefined) continue;

@@ -21,7 +21,7 @@ import { cutAfter, CHANGED_HANDS, TRYAGAIN } from './history.ts';
 import { after, NEVER } from '../../common/time.ts';
 import type { Configuration, Member } from '../../common/view.ts';
 import type { FenceAnswer } from '../../common/message/control.ts';
-import { swornKey } from '../log/store-layout.ts';
+import { hardStateKey } from '../log/store-layout.ts';
 import { clearLeftovers } from './leftovers.ts';
 import { afterWipe } from '../storage/generations.ts';
 import { isDirty } from '../storage/tables.ts';
@@ -59,27 +59,31 @@ export interface HardState {
 export const decodeHardState = (bytes: Buffer): HardState =>
   unseal(bytes, 'the hard state of a replica') as HardState;
 
-type Sworn = Omit<HardState, 'incarnation' | 'floor' | 'replaced'>;
+type Persisted = Omit<HardState, 'incarnation' | 'floor' | 'replaced'>;
 
-function writeHardState({ partition, table, floor, standing }: Replica, sworn: Sworn, host: Host): void {
+function writeHardState(
+  { partition, table, floor, standing }: Replica,
+  persisted: Persisted,
+  host: Host,
+): void {
   const { epoch: last, seq } = floor;
   const { replaced } = standing;
-  const mayReturn = replaced?.epoch === sworn.configuration.epoch && !replaced.isOver;
+  const mayReturn = replaced?.epoch === persisted.configuration.epoch && !replaced.isOver;
   const value = seal({
-    ...sworn,
+    ...persisted,
     incarnation: table.incarnation,
     ...(last > 0 && { floor: { epoch: last, seq } }),
     ...(mayReturn && { replaced: replaced.members }),
   });
-  host.out.changes.push({ kind: 'put', key: swornKey(partition), value });
+  host.out.changes.push({ kind: 'put', key: hardStateKey(partition), value });
 }
 
-export function swear(replica: Replica, host: Host): void {
+export function persist(replica: Replica, host: Host): void {
   const { fence, configuration, role } = replica;
   const learns = role.kind === 'learner' ? role.learns : NO_GROW;
   writeHardState(replica, { fence, configuration, learns }, host);
   host.out.afterDurable(() => {
-    if (replica.swornFence < fence) replica.swornFence = fence;
+    if (replica.durableFence < fence) replica.durableFence = fence;
   });
 }
 
@@ -117,7 +121,7 @@ export function adopt(replica: Replica, configuration: Configuration, host: Host
   dropHeld(replica);
   // Its owner may not have been heard yet.
   replica.standing.quietUntil = after(host.now, host.leaseMs);
-  swear(replica, host);
+  persist(replica, host);
 }
 
 function meetPeers(replica: Replica, host: Host): void {
@@ -168,7 +172,7 @@ export function adoptLarger(replica: Replica, configuration: Configuration, host
 }
 
 /** Writes the larger configuration to the disk. `adoptLarger` puts it in force when that is durable. */
-export function swearLarger(replica: Replica, configuration: Configuration, host: Host): void {
+export function persistLarger(replica: Replica, configuration: Configuration, host: Host): void {
   writeHardState(replica, { fence: configuration.epoch, configuration, learns: NO_GROW }, host);
 }
 
@@ -183,7 +187,7 @@ export function fence(
     standStill(replica, host);
     replica.fence = number;
     dropHeld(replica);
-    swear(replica, host);
+    persist(replica, host);
   }
   whenDurable(host, () => {
     // This may be a repeated fence, which arrives when the configuration that it led to is already in force. Nobody
@@ -217,13 +221,13 @@ export function release(replica: Replica, number: Epoch, host: Host): void {
   if (!wasMember || replica.table.applied.seq === 0) startAnew(replica, START, host);
   leaveConfiguration(replica);
   replica.role = { kind: 'absent', retiredAt: host.now };
-  swear(replica, host);
+  persist(replica, host);
 }
 
 /** Wipes what a former member has kept. */
 export function discard(replica: Replica, host: Host): void {
   startAnew(replica, START, host);
-  swear(replica, host);
+  persist(replica, host);
 }
 
 /** The fence and the leases given stay on record. */
@@ -287,12 +291,12 @@ function beLearner(replica: Replica, learning: Learning, host: Host): void {
   // member again (N2).
   if (replica.fence < learning.base) replica.fence = learning.base;
   replica.role = { kind: 'learner', learns: learning.grow, learning };
-  swear(replica, host);
+  persist(replica, host);
 }
 
 /** Restores a replica from its hard state after a restart. It serves nothing yet, and holds no lease. */
 export function recallHardState(replica: Replica, hardState: HardState, host: Host): void {
-  replica.fence = replica.swornFence = epoch(hardState.fence);
+  replica.fence = replica.durableFence = epoch(hardState.fence);
   replica.configuration = hardState.configuration;
   replica.role = recalledRole(hardState, host);
   replica.floor = hardState.floor ?? START;

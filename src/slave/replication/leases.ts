@@ -31,7 +31,7 @@ import { hearStamp, type Host, isFenced, isMember, isOpen, type Replica, stampNo
 
 /** Gives a lease, if that is allowed now. It is on record before anybody hears of it. */
 export function give(replica: Replica, to: SlaveId, host: Host): boolean {
-  const mayGive = isMember(replica) && !isFenced(replica) && replica.swornFence === replica.fence;
+  const mayGive = isMember(replica) && !isFenced(replica) && replica.durableFence === replica.fence;
   if (!mayGive || !replica.peers.has(to)) return false;
   // Where members elect their owner, a lease binds the giver to the owner alone (R2).
   const isBinding = host.protocol.elections === undefined || replica.configuration.members[0]?.slave === to;

@@ -3,7 +3,7 @@
  * member is the first to know that all of them hold it, and which ones may answer a strong read.
  *
  *     successor   owner ──► every follower             the owner knows first, and tells the followers
- *     chain       owner ──► copy ──► … ──► copy    the last copy knows first, and tells those before it
+ *     chain       owner ──► replica ──► … ──► replica    the last replica knows first, and tells those before it
  *     two-phase   owner ──► every follower             as in successor; before each write, all members vote
  *     raft        owner ──► every follower             a majority is enough, and the members elect their owner
  *

@@ -76,7 +76,7 @@ export class ReadsAnywhere implements StrongReads<Replica, Host> {
     if (this.#firstToKnow(configuration) !== self.slave) return false;
     return role.kind === 'owner'
       ? role.phase === 'open'
-      : role.kind === 'follower' && committed >= role.levelledTo;
+      : role.kind === 'follower' && committed >= role.caughtUpTo;
   }
 
   #query(replica: Replica, host: Host): void {

@@ -15,7 +15,7 @@ import { noteRecord } from '../log/record-log.ts';
 import { decodeItems, type Entry, type LogItem } from '../log/entry.ts';
 import { decodeHardState, recallHardState, release } from './hard-state.ts';
 import { replicaAt, replicasOf, type State } from '../state.ts';
-import { indexOfLog, logSpan, partitionOfKey, swornSpan } from '../log/store-layout.ts';
+import { indexOfLog, logSpan, partitionOfKey, hardStateSpan } from '../log/store-layout.ts';
 import { recoverTable } from '../storage/table-recovery.ts';
 import { unlessBroken } from './damage.ts';
 
@@ -29,7 +29,7 @@ const PART = { records: 1_024, bytes: 16 << 20 };
 export function recover(state: State, store: OrderedStore): void {
   const { host } = state;
   const unbegun = new Set<Replica>();
-  for (const { key, value } of records(store, swornSpan)) {
+  for (const { key, value } of records(store, hardStateSpan)) {
     const replica = replicaAt(state, partitionOfKey(key));
     const hardState = decodeHardState(value);
     recallHardState(replica, hardState, host);

@@ -1,7 +1,7 @@
 /**
  * The role that a replica has in its partition. Each role has only the fields that mean something in it.
  *
- *     absent ──── copied to ────► learner ──── adopted ────► copy ◄──── configured ────► owner
+ *     absent ──── copied to ────► learner ──── adopted ────► replica ◄──── configured ────► owner
  *       ▲                                                     │                            │
  *       └───────────── a configuration without this slave ────┴────────────────────────────┘
  *
@@ -48,16 +48,16 @@ export interface Follower {
   /** Since when it has waited for that answer, or for its next part. */
   waitingSince: Instant;
   /** Where the log ended when it was last brought in sync. Other members may know that more of it is committed. */
-  levelledTo: number;
+  caughtUpTo: number;
 }
 
 export interface Owner {
   readonly kind: 'owner';
   /**
-   * `closed` until a configuration names this start of the process, `levelling` while all members are brought in sync
+   * `closed` until a configuration names this start of the process, `catching-up` while all members are brought in sync
    * with the best log.
    */
-  phase: 'closed' | 'levelling' | 'open';
+  phase: 'closed' | 'catching-up' | 'open';
   /** Everything that clients were told is committed here, and no configuration with another owner is known (P7). */
   isEstablished: boolean;
   /** When the last question was sent that the coordination server answered with "you are still the owner" (P7). */
@@ -107,7 +107,7 @@ export interface Grow {
    * Up to here the log was sent. Until the learner has caught up, new entries are not sent to it as they are written.
    */
   sent: number;
-  stage: 'copying' | 'levelling' | 'adopting';
+  stage: 'copying' | 'catching-up' | 'adopting';
   /** The number of the part that is under way; -1: the learner has not begun. */
   part: number;
   from: Buffer | undefined;
@@ -151,7 +151,7 @@ export const newFollower = (): Follower => ({
   rounds: 0,
   catchUpRound: undefined,
   waitingSince: NEVER,
-  levelledTo: 0,
+  caughtUpTo: 0,
 });
 
 /** `before`: the role before, if this start of the slave was the owner already. */

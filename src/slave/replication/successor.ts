@@ -5,7 +5,7 @@
  *           ◄── held durably ────────────────────────────
  *           ── committed, with the next entry ──────────►
  *
- * One hop out and one back, however many copies there are. Only the owner knows at once what is committed, so it alone
+ * One hop out and one back, however many replicas there are. Only the owner knows at once what is committed, so it alone
  * answers strong reads. A follower learns it a little later, and answers clients that accept that (READONLY).
  */
 import { settleOwner, tellCommitted } from './owner.ts';

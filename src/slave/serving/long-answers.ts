@@ -75,7 +75,7 @@ export function announceParts(
   return told;
 }
 
-/** The name of the answer that this promises. Nothing else that reads like a promise is one. */
+/** The name of the answer that this announces. Nothing else that reads like an announcement is one. */
 export function leasedBy({ longAnswers: { open } }: State, reply: Reply): string | undefined {
   if (open.size > 0 && reply instanceof Simple)
     for (const [name, { told }] of open) if (told === reply) return name;

@@ -1,5 +1,5 @@
 /**
- * The checkpoint record (sum) that is stored with a table, in the same transaction: up to where the table is filled, how
+ * The checkpoint record (sum) that is stored with a table, in the same transaction: up to where the table is checkpointed, how
  * many records it has, and a digest of them that does not depend on their order (I5).
  *
  *     u32 checksum │ u48 epoch │ u48 seq │ f64 stamp │ u48 count │ u32 digest │ u48 incarnation │ dedup entries

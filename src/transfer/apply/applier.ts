@@ -117,20 +117,20 @@ export class Applier {
 
   /** It ends only when it is halted, or throws. */
   async #apply(): Promise<void> {
-    const target = await MoveApi.open(this.#context);
+    const api = await MoveApi.open(this.#context);
     const { resumePoint } = this.#spool;
-    const sender = await this.#senderTo(target, resumePoint);
-    const from = resumePoint ?? (await this.#copyDump(target, sender));
+    const sender = await this.#senderTo(api, resumePoint);
+    const from = resumePoint ?? (await this.#copyDump(api, sender));
     this.#stale.add(await this.#spool.staleKeys(), from.offset, from.offset);
     const stream = (this.#stream = new StreamReader(from, {
       queues: sender.queues,
       stale: this.#stale,
       isSkipped: this.#isSkipped,
-      canSwap: target.canSwap,
+      canSwap: api.canSwap,
       onRefusal: this.#options.onRefusal,
     }));
     const tasks = [
-      this.#follow(target, sender, stream),
+      this.#follow(api, sender, stream),
       this.#keepHouse(sender, stream),
       this.#rounds.keep(sender),
       this.#rounds.copy(sender, stream, () => {
@@ -141,13 +141,13 @@ export class Applier {
     await Promise.all(tasks.map((task) => task.catch((error: unknown) => this.#halt.abort(error))));
   }
 
-  async #senderTo(target: MoveApi, resumePoint: ResumePoint | undefined): Promise<BatchSender> {
-    const { moveId: id, sources, limits = limitsFor(target.partitions, sources) } = this.#options;
+  async #senderTo(api: MoveApi, resumePoint: ResumePoint | undefined): Promise<BatchSender> {
+    const { moveId: id, sources, limits = limitsFor(api.partitions, sources) } = this.#options;
     const source = `${this.#options.source}`;
     const position = resumePoint === undefined ? 0 : positionInStream(resumePoint.offset);
-    const queues = new PartitionQueues(await target.appliedOffsets(id, source), position, limits);
+    const queues = new PartitionQueues(await api.appliedOffsets(id, source), position, limits);
     return new BatchSender(queues, {
-      target,
+      api,
       id,
       source,
       signal: this.#halt.signal,
@@ -159,9 +159,9 @@ export class Applier {
     });
   }
 
-  async #copyDump(target: MoveApi, sender: BatchSender): Promise<ResumePoint> {
+  async #copyDump(api: MoveApi, sender: BatchSender): Promise<ResumePoint> {
     const databases = await numberSetting(this.#context, 'databases');
-    const { sources, sweepBytes = sweepBytesFor(target.partitions, sources) } = this.#options;
+    const { sources, sweepBytes = sweepBytesFor(api.partitions, sources) } = this.#options;
     const { signal } = this.#halt;
     const splitsHeavy = this.#options.format !== FIRST_FORMAT;
     const deps = {
@@ -177,7 +177,7 @@ export class Applier {
     this.#isChecked = true;
     this.#dump = new DumpPass(deps, newReader());
     const database = await this.#dump.copy(sender, (text) =>
-      this.#changeFunctions(target, ['LOAD', 'REPLACE', text]),
+      this.#changeFunctions(api, ['LOAD', 'REPLACE', text]),
     );
     return { offset: this.#spool.dumpOffset, database };
   }
@@ -191,14 +191,14 @@ export class Applier {
     if (refusal !== undefined) throw refusal;
   }
 
-  async #follow(target: MoveApi, sender: BatchSender, stream: StreamReader): Promise<void> {
+  async #follow(api: MoveApi, sender: BatchSender, stream: StreamReader): Promise<void> {
     const { signal } = this.#halt;
     this.#noteCommitted(sender.queues);
     for await (const chunk of this.#spool.readStream(stream.point.offset, signal)) {
       signal.throwIfAborted();
       stream.push(chunk);
       for (let pause = stream.read(); pause.kind !== 'hungry'; pause = stream.read())
-        await this.#onPause(pause, target, sender);
+        await this.#onPause(pause, api, sender);
       await this.#rounds.untilDurable();
       sender.sendDue();
       this.#noteCommitted(sender.queues);
@@ -206,14 +206,12 @@ export class Applier {
     this.#halt.abort(new ApplyError('its spool has ended'));
   }
 
-  async #onPause(pause: Pause, target: MoveApi, sender: BatchSender): Promise<void> {
+  async #onPause(pause: Pause, api: MoveApi, sender: BatchSender): Promise<void> {
     if (pause.kind === 'flushed') throw new Ended(pause);
     if (pause.kind === 'unknown')
       return pause.onKeys(await this.#options.copier.keysOf(pause.args, this.#halt.signal));
     await this.#rounds.untilDurable();
-    await (pause.kind === 'functions'
-      ? this.#onFunctions(target, sender, pause.commands)
-      : sender.untilRoom());
+    await (pause.kind === 'functions' ? this.#onFunctions(api, sender, pause.commands) : sender.untilRoom());
   }
 
   /** Advances the applied offsets of idle partitions, and lets the spool delete what lies below all applied offsets. */
@@ -236,17 +234,17 @@ export class Applier {
 
   /** All applied offsets come first, so that a later start repeats at most these commands, and no earlier ones. */
   async #onFunctions(
-    target: MoveApi,
+    api: MoveApi,
     sender: BatchSender,
     commands: readonly (readonly Buffer[])[],
   ): Promise<void> {
     await sender.untilSettled();
-    for (const args of commands) await this.#changeFunctions(target, repeatable(args));
+    for (const args of commands) await this.#changeFunctions(api, repeatable(args));
   }
 
-  async #changeFunctions(target: MoveApi, words: Words): Promise<void> {
+  async #changeFunctions(api: MoveApi, words: Words): Promise<void> {
     try {
-      await target.changeFunctions(this.#options.moveId, words);
+      await api.changeFunctions(this.#options.moveId, words);
     } catch (error) {
       if (!(error instanceof RefusedError)) throw error;
       // An earlier attempt has deleted it.

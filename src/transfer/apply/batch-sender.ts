@@ -6,7 +6,7 @@ import { ApplyError, commandText } from './apply-error.ts';
 import type { Batch, PartitionQueues } from './partition-queues.ts';
 
 export interface Sending {
-  readonly target: Pick<MoveApi, 'apply'>;
+  readonly api: Pick<MoveApi, 'apply'>;
   readonly id: string;
   readonly source: string;
   readonly signal: AbortSignal;
@@ -58,14 +58,14 @@ export class BatchSender {
   }
 
   async #send(batch: Batch): Promise<void> {
-    const { target, id, source } = this.#sending;
+    const { api, id, source } = this.#sending;
     const { partition, to } = batch;
-    const answer = await target.apply({ id, source, ...batch });
+    const answer = await api.apply({ id, source, ...batch });
     switch (answer.kind) {
       case 'done':
         this.queues.onAppliedOffset(partition, to);
         break;
-      case 'other-mark':
+      case 'other-offset':
         this.queues.onAppliedOffset(partition, answer.appliedOffset);
         break;
       case 'too-large':

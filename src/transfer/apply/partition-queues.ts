@@ -1,7 +1,7 @@
 /**
  * The commands that were read from a spool and are not committed yet, by partition, and the batches in which they go.
  *
- *     add, add, endAt(position) ─► a queue for each partition ─► take ─► a batch ─► onMark
+ *     add, add, endAt(position) ─► a queue for each partition ─► take ─► a batch ─► onAppliedOffset
  *
  * A command stays in its queue until its partition's applied offset has reached it. So it does not matter whether the applied offset
  * was moved by this batch, by an earlier attempt whose answer was lost, or by a late batch of an earlier start.

@@ -35,8 +35,8 @@ const SEVERITIES: readonly CheckFinding['severity'][] = ['obstacle', 'warning', 
 
 /** The worst come first. */
 export async function checkMove(context: Context, options: CheckOptions): Promise<readonly CheckFinding[]> {
-  const target = await MoveApi.open(context);
-  const isInUse = !isUnderWay(await target.state()) && (await target.hasKeys());
+  const api = await MoveApi.open(context);
+  const isInUse = !isUnderWay(await api.state()) && (await api.hasKeys());
   const cluster = await clusterFacts(context);
   const sampling = {
     databases: cluster.databases,

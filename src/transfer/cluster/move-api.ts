@@ -48,8 +48,8 @@ export type Undone =
 export type Applied =
   /** The applied offset is `to`, by this call or an earlier one. */
   | { readonly kind: 'done' }
-  /** The mark is neither `from` nor `to`, so nothing was done. */
-  | { readonly kind: 'other-mark'; readonly appliedOffset: number }
+  /** The applied offset is neither `from` nor `to`, so nothing was done. */
+  | { readonly kind: 'other-offset'; readonly appliedOffset: number }
   | Undone;
 
 type MoveApiDeps = Pick<Context, 'cluster' | 'call'> & {
@@ -157,7 +157,7 @@ export class MoveApi {
   async apply(batch: Batch): Promise<Applied> {
     try {
       const appliedOffset = await this.#appliedOffsetAfter(batch);
-      return appliedOffset === batch.to ? { kind: 'done' } : { kind: 'other-mark', appliedOffset };
+      return appliedOffset === batch.to ? { kind: 'done' } : { kind: 'other-offset', appliedOffset };
     } catch (error) {
       if (!(error instanceof RefusedError)) throw error;
       if (error.code === 'LIMIT') return { kind: 'too-large', error: error.message };
@@ -179,7 +179,7 @@ export class MoveApi {
       const to = randomInt(1, RANDOM_APPLIED_OFFSETS);
       const applied = await this.apply({ source: '', from, to, ...batch });
       if (applied.kind === 'done') this.#appliedOffsets.set(batch.partition, to);
-      if (applied.kind !== 'other-mark') return applied;
+      if (applied.kind !== 'other-offset') return applied;
       this.#appliedOffsets.set(batch.partition, applied.appliedOffset);
     }
   }

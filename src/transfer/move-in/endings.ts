@@ -30,11 +30,11 @@ export const notInMove = ({ dir }: Spool): Error =>
 /** Fences must have been lifted as far as possible. */
 export async function giveUp(spool: Spool, context: Context, say: Say): Promise<void> {
   const { id, previousId, stage, fences, hadFunctions } = spool.record;
-  const target = await MoveApi.open(context);
-  const state = await target.state();
+  const api = await MoveApi.open(context);
+  const state = await api.state();
   if (state !== undefined && [id, previousId].includes(state.id)) {
-    if (!hadFunctions) await target.deleteFunctions(state.id);
-    await target.giveUp(state.id);
+    if (!hadFunctions) await api.deleteFunctions(state.id);
+    await api.giveUp(state.id);
   } else if (stage !== 'beginning') throw notInMove(spool);
   await deleteSources(spool);
   if (fences.length > 0)
@@ -45,11 +45,11 @@ export async function giveUp(spool: Spool, context: Context, say: Say): Promise<
 
 /** For a move whose spool is lost. */
 export async function giveUpWithoutSpool(context: Context, say: Say): Promise<void> {
-  const target = await MoveApi.open(context);
-  const state = await target.state();
+  const api = await MoveApi.open(context);
+  const state = await api.state();
   if (!isUnderWay(state)) throw moveError('no move is under way');
   if (state.stage === 'out') throw moveError(`${moveText(state)}: move-out --give-up ends that`);
-  await target.giveUp(state.id);
+  await api.giveUp(state.id);
   say(
     'given up: the keys are deleted, but no functions; if a cut-over had begun, check min-replicas-to-write at the source',
   );

@@ -108,15 +108,15 @@ export class MoveIn {
     const { endpoint, access } = await this.#options.source(spool.hasMove ? spool.record.from : undefined);
     const sources = await Sources.open(endpoint, context.call);
     try {
-      const target = await MoveApi.open(context);
-      await (spool.hasMove ? this.#resume(target, access) : this.#start(target, sources, access));
-      return await this.#attempts(target, sources, endpoint);
+      const api = await MoveApi.open(context);
+      await (spool.hasMove ? this.#resume(api, access) : this.#start(api, sources, access));
+      return await this.#attempts(api, sources, endpoint);
     } finally {
       sources.close();
     }
   }
 
-  async #start(target: MoveApi, sources: Sources, from: Access): Promise<void> {
+  async #start(api: MoveApi, sources: Sources, from: Access): Promise<void> {
     const { context, reporter } = this.#deps;
     const spool = this.#spool;
     const { by, skip = [] } = this.#options;
@@ -135,24 +135,24 @@ export class MoveIn {
       by,
       skip,
       slots: sources.slots,
-      hadFunctions: await target.hasFunctions(),
+      hadFunctions: await api.hasFunctions(),
       fences: [],
     });
   }
 
-  async #resume(target: MoveApi, from: Access): Promise<void> {
+  async #resume(api: MoveApi, from: Access): Promise<void> {
     const spool = this.#spool;
     const { record } = spool;
-    if (record.stage !== 'beginning' && (await target.state())?.id !== record.id) throw notInMove(spool);
+    if (record.stage !== 'beginning' && (await api.state())?.id !== record.id) throw notInMove(spool);
     if (!isDeepStrictEqual(from, record.from)) await spool.update({ from });
   }
 
-  async #attempts(target: MoveApi, sources: Sources, endpoint: Endpoint): Promise<Outcome> {
+  async #attempts(api: MoveApi, sources: Sources, endpoint: Endpoint): Promise<Outcome> {
     const spool = this.#spool;
     const { listenMs } = this.#options;
     for (let restarts = 0; ; restarts += 1) {
       const isNew = spool.record.stage === 'beginning';
-      await this.#enter(target);
+      await this.#enter(api);
       const attempt = new Attempt({ ...this.#deps, spool, endpoint, sources, listenMs });
       try {
         this.#expectSameOptions();
@@ -166,14 +166,14 @@ export class MoveIn {
   }
 
   /** Puts the cluster into the move of the spool, unless it is in it. */
-  async #enter(target: MoveApi): Promise<void> {
+  async #enter(api: MoveApi): Promise<void> {
     const spool = this.#spool;
     const { id, previousId, stage, hadFunctions } = spool.record;
     await deleteSources(spool, id);
-    if (previousId !== undefined && !hadFunctions) await target.deleteFunctions(previousId);
-    if (previousId !== undefined && (await target.state())?.id === previousId)
-      await target.beginAnew(previousId, id);
-    else await target.begin(id);
+    if (previousId !== undefined && !hadFunctions) await api.deleteFunctions(previousId);
+    if (previousId !== undefined && (await api.state())?.id === previousId)
+      await api.beginAnew(previousId, id);
+    else await api.begin(id);
     if (stage === 'beginning') await spool.update({ stage: 'moving', previousId: undefined });
   }
 

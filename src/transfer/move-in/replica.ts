@@ -65,7 +65,7 @@ export class Replica implements Mover {
   static async open(deps: ReplicaDeps, record: MoveRecord, isNew: boolean): Promise<Replica> {
     const { context, sources, spool, say } = deps;
     const { world } = context;
-    const target = await MoveApi.open(context);
+    const api = await MoveApi.open(context);
     const feedOf = async (source: Source, index: number): Promise<Feed> => {
       const server = await source.server();
       await expectOffset(server);
@@ -73,7 +73,7 @@ export class Replica implements Mover {
       const kept = await SourceSpool.open(folder, source.name);
       if (kept === undefined && !isNew)
         throw new RestartError(`the last start has left no usable dump of ${source.name}`);
-      const appliedOffsets = isNew ? [] : await target.appliedOffsets(record.id, `${index}`);
+      const appliedOffsets = isNew ? [] : await api.appliedOffsets(record.id, `${index}`);
       const appliedOffset = offsetAt(Math.max(0, ...appliedOffsets)) ?? 0;
       const link = new Link({ source, folder, appliedOffset, world, say }, kept);
       return {

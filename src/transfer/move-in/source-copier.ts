@@ -70,8 +70,8 @@ export class SourceCopier implements KeyCopier {
     const { context, source, moveId, index } = this.#deps;
     const { signal } = (this.#closing = controllerWithin(outer));
     const from = await Store.open([(await source.master()).endpoint], signal);
-    const target = await MoveApi.open(withSignal(context, signal));
-    const writer = await PiazzaWriter.open(target, moveId, `copies of ${index}`);
+    const api = await MoveApi.open(withSignal(context, signal));
+    const writer = await PiazzaWriter.open(api, moveId, `copies of ${index}`);
     return { from, to: new StoreDestination(await Store.open(ownEndpoints(context), signal), writer) };
   }
 

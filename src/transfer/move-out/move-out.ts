@@ -166,13 +166,13 @@ export class MoveOut {
   /** A Redis is left as it is: nothing has kept others from writing to it. */
   async #giveUp(endpoint: Endpoint, piazza: Context | undefined): Promise<void> {
     const { id } = this.#directory.record;
-    const target = piazza && (await MoveApi.open(piazza));
-    const state = await target?.state();
+    const api = piazza && (await MoveApi.open(piazza));
+    const state = await api?.state();
     // It had none before.
-    await target?.deleteFunctions(id);
-    if (state?.id === id) await target?.giveUp(id);
+    await api?.deleteFunctions(id);
+    if (state?.id === id) await api?.giveUp(id);
     await this.#directory.deleteRecord();
-    const copy = target === undefined ? `stays at ${formatAddress(endpoint)}` : 'is deleted';
+    const copy = api === undefined ? `stays at ${formatAddress(endpoint)}` : 'is deleted';
     this.#deps.reporter.say(`given up: what was copied ${copy}, and the source is as it was`);
   }
 }

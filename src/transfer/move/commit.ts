@@ -25,8 +25,8 @@ const reasonOf = (error: PiazzaError): string =>
 export async function endMove(piazza: Context, id: string, withinMs: number): Promise<void> {
   const order = { isSent: false };
   try {
-    const target = await MoveApi.open(withSignal(piazza, AbortSignal.timeout(withinMs)));
-    await target.end(id, () => (order.isSent = true));
+    const api = await MoveApi.open(withSignal(piazza, AbortSignal.timeout(withinMs)));
+    await api.end(id, () => (order.isSent = true));
   } catch (error) {
     if (!(error instanceof PiazzaError)) throw error;
     if (!order.isSent) throw moveError(reasonOf(error));

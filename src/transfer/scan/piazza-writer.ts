@@ -8,7 +8,7 @@ import { type KeyCommand, notStored, type Writer } from './store-destination.ts'
 
 export class PiazzaWriter implements Writer {
   readonly dialect = 'piazza';
-  readonly #target: MoveApi;
+  readonly #api: MoveApi;
   readonly #id: string;
   readonly #source: string;
   /** The last batch of each partition. The mover bounds how many wait. */
@@ -18,14 +18,14 @@ export class PiazzaWriter implements Writer {
    * Afterwards no batch of an earlier writer can be done, since each partition has a new applied offset. Writers beside it need another
    * `source`.
    */
-  static async open(target: MoveApi, id: string, source = ''): Promise<PiazzaWriter> {
-    const partitions = Array.from({ length: target.partitions }, (_, partition) => partition);
-    await Promise.all(partitions.map((partition) => target.write({ id, source, partition, commands: [] })));
-    return new PiazzaWriter(target, id, source);
+  static async open(api: MoveApi, id: string, source = ''): Promise<PiazzaWriter> {
+    const partitions = Array.from({ length: api.partitions }, (_, partition) => partition);
+    await Promise.all(partitions.map((partition) => api.write({ id, source, partition, commands: [] })));
+    return new PiazzaWriter(api, id, source);
   }
 
-  private constructor(target: MoveApi, id: string, source: string) {
-    this.#target = target;
+  private constructor(api: MoveApi, id: string, source: string) {
+    this.#api = api;
     this.#id = id;
     this.#source = source;
   }
@@ -33,7 +33,7 @@ export class PiazzaWriter implements Writer {
   async send(database: number, commands: readonly KeyCommand[]): Promise<void> {
     const byPartition = new Map<number, KeyCommand[]>();
     for (const command of commands)
-      addTo(byPartition, partitionOfKey(command.key, this.#target.partitions), command);
+      addTo(byPartition, partitionOfKey(command.key, this.#api.partitions), command);
     await Promise.all(
       Array.from(byPartition, ([partition, own]) => {
         const before = this.#last.get(partition) ?? Promise.resolve();
@@ -45,7 +45,7 @@ export class PiazzaWriter implements Writer {
   }
 
   restoreFunctions(dump: Buffer): Promise<void> {
-    return this.#target.changeFunctions(this.#id, ['RESTORE', dump, 'FLUSH']);
+    return this.#api.changeFunctions(this.#id, ['RESTORE', dump, 'FLUSH']);
   }
 
   /** It evicts nothing during a move. */
@@ -63,7 +63,7 @@ export class PiazzaWriter implements Writer {
 
   async #sendBatch(database: number, partition: number, commands: readonly KeyCommand[]): Promise<void> {
     const batch = commands.map(({ words }) => ({ database, words }));
-    const written = await this.#target.write({
+    const written = await this.#api.write({
       id: this.#id,
       source: this.#source,
       partition,

@@ -114,11 +114,11 @@ export class ExactSnapshots {
         this.#shares.push({ owner, partitions, first: partitions[0] ?? 0, name });
       }),
     );
-    const filled = await allOf(this.#shares.map((share) => this.#fill(share)));
-    return !filled.includes(false);
+    const stored = await allOf(this.#shares.map((share) => this.#checkpoint(share)));
+    return !stored.includes(false);
   }
 
-  async #fill({ first, name }: Share): Promise<boolean> {
+  async #checkpoint({ first, name }: Share): Promise<boolean> {
     const patience = new Patience(this.#context);
     for (;;) {
       const said = await this.#words.say('FILL', first, name);

@@ -214,7 +214,7 @@ describe('a slave that may forget what it has written', () => {
   });
 });
 
-describe('a slave that has sworn to more than the journal knows (N4)', () => {
+describe('a slave that has persisted more than the journal knows (N4)', () => {
   const stops = (bench: CoordinatorBench): number => bench.of('stop').length;
 
   it('stops the coordination server: its journal is an old one', () => {

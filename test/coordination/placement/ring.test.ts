@@ -9,7 +9,7 @@ import {
   point,
   POINTS,
   type Ring,
-  changedVoters,
+  updatedRing,
   ringOf,
   type Vnode,
   slavesOf,
@@ -97,7 +97,7 @@ describe('the ring', () => {
     fc.assert(
       fc.property(some, some, (before, now) => {
         const ring = ringOf(before, 3);
-        const next = changedVoters(ring, new Set(now), 3);
+        const next = updatedRing(ring, new Set(now), 3);
         expect(vnodesAsText(vnodesOf(next))).to.deep.equal(vnodesAsText(vnodesOf(ringOf(now, 3))));
         expect(next === ring).to.equal(
           before.length === now.length && before.every((id) => now.includes(id)),

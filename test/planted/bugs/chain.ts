@@ -114,7 +114,7 @@ const bugs: readonly Bug[] = [
     leavesOut:
       'A tail that was just brought level answers before its disk has what it was brought level with.',
     test: 'test/slave/replication/reads.test.ts',
-    edits: [{ file: READS, find: ' && committed >= role.levelledTo', replace: '' }],
+    edits: [{ file: READS, find: ' && committed >= role.caughtUpTo', replace: '' }],
   },
   {
     name: 'chain-copy-calls-expired-gone',

@@ -58,8 +58,8 @@ export const fences: readonly Bug[] = [
     edits: [
       {
         file: HARD_STATE,
-        find: '  replica.fence = replica.swornFence = epoch(hardState.fence);\n',
-        replace: '  replica.fence = replica.swornFence = epoch(hardState.configuration.epoch);\n',
+        find: '  replica.fence = replica.durableFence = epoch(hardState.fence);\n',
+        replace: '  replica.fence = replica.durableFence = epoch(hardState.configuration.epoch);\n',
       },
     ],
   },
@@ -84,7 +84,7 @@ export const fences: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/replication/leases.ts',
-        find: 'isMember(replica) && !isFenced(replica) && replica.swornFence === replica.fence;',
+        find: 'isMember(replica) && !isFenced(replica) && replica.durableFence === replica.fence;',
         replace: 'isMember(replica);',
       },
     ],
@@ -226,8 +226,8 @@ export const fences: readonly Bug[] = [
       },
       {
         file: OWNER,
-        find: "  role.phase = 'levelling';\n",
-        replace: "  role.phase = 'levelling';\n  cutAfter(replica, replica.committed, host);\n",
+        find: "  role.phase = 'catching-up';\n",
+        replace: "  role.phase = 'catching-up';\n  cutAfter(replica, replica.committed, host);\n",
       },
     ],
   },

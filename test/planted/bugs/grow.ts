@@ -29,12 +29,12 @@ export const grow: readonly Bug[] = [
     edits: [
       {
         file: SENDER,
-        find: "  if (grow.stage === 'levelling') tryToAdopt(replica, host);\n",
+        find: "  if (grow.stage === 'catching-up') tryToAdopt(replica, host);\n",
         replace: "  if (grow.stage !== 'adopting') tryToAdopt(replica, host);\n",
       },
       {
         file: SENDER,
-        find: "  if (grow?.stage !== 'levelling' || !isSourceSound(grow)) return;\n  const lack",
+        find: "  if (grow?.stage !== 'catching-up' || !isSourceSound(grow)) return;\n  const lack",
         replace: "  if (grow === undefined || grow.stage === 'adopting') return;\n  const lack",
       },
     ],
@@ -195,8 +195,8 @@ export const grow: readonly Bug[] = [
       },
       {
         file: 'src/slave/migration/sender.ts',
-        find: '  if (isOnward) beginLevelling',
-        replace: "  if (grow.mode === 'onward') beginLevelling",
+        find: '  if (isOnward) beginCatchUp',
+        replace: "  if (grow.mode === 'onward') beginCatchUp",
       },
     ],
   },

@@ -88,7 +88,7 @@ export const journal: readonly Bug[] = [
     edits: [
       {
         file: VOTER,
-        find: 'if (term >= promised && isNews && fits) {',
+        find: 'if (term >= supported && isNews && fits) {',
         replace: 'if (isNews && fits) {',
       },
     ],

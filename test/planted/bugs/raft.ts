@@ -13,7 +13,7 @@ const bugs: readonly Bug[] = [
     rule: 'R1',
     leavesOut: 'A member supports everybody who asks under the same epoch: there may be two owners.',
     worlds: CUTS,
-    edits: [{ file: ELECTIONS, find: 'item.epoch > sworn || isRepeated', replace: 'item.epoch >= sworn' }],
+    edits: [{ file: ELECTIONS, find: 'item.epoch > fenced || isRepeated', replace: 'item.epoch >= fenced' }],
   },
   {
     name: 'support-not-durable',
@@ -102,7 +102,7 @@ const bugs: readonly Bug[] = [
       {
         file: RAFT,
         find: '  if (log.epochAt(held) !== configuration.epoch) return;\n',
-        replace: "  if (role.phase === 'levelling' && held === 0 && configuration.epoch > 1) return;\n",
+        replace: "  if (role.phase === 'catching-up' && held === 0 && configuration.epoch > 1) return;\n",
       },
     ],
   },
@@ -155,7 +155,7 @@ const bugs: readonly Bug[] = [
   {
     name: 'says-nothing-of-a-newer-epoch',
     rule: 'R12',
-    leavesOut: 'A member that has sworn to a newer epoch ignores the owner, and is never brought in sync.',
+    leavesOut: 'A member that is fenced at a newer epoch ignores the owner, and is never brought in sync.',
     test: 'test/slave/replication/raft/elections.test.ts',
     edits: [
       {

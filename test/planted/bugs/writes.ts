@@ -196,7 +196,7 @@ export const writes: readonly Bug[] = [
     edits: [
       {
         file: OWNER,
-        find: '  if (levelling !== undefined || isSink(replica, progress, host)) probe(replica, progress, host);',
+        find: '  if (catchingUp !== undefined || isSink(replica, progress, host)) probe(replica, progress, host);',
         replace: `  if (progress.state === 'probing') probe(replica, progress, host);`,
       },
       {

@@ -188,7 +188,7 @@ describe('an owner that is told to grow', () => {
     a.wait(600);
     a.tick();
     exchange([a, c], but('append'));
-    expect(a.picture.grow?.stage).to.equal('levelling');
+    expect(a.picture.grow?.stage).to.equal('catching-up');
     expect(grown(a)).to.deep.equal([]);
   });
 

@@ -7,7 +7,7 @@ import { BrokenStore } from '../../../src/common/store/sealed.ts';
 import { stamp } from '../../../src/common/time.ts';
 import { lookup } from '../../../src/slave/storage/tables.ts';
 import { adopt, decodeHardState, peersOf } from '../../../src/slave/replication/hard-state.ts';
-import { swornKey } from '../../../src/slave/log/store-layout.ts';
+import { hardStateKey } from '../../../src/slave/log/store-layout.ts';
 import {
   cluster,
   configuration,
@@ -26,7 +26,7 @@ describe('a fence', () => {
     expect(a.toldOf('fenced')).to.deep.equal([]);
     a.persist();
     expect(a.toldOf('fenced')[0]?.epoch).to.equal(7);
-    expect(decodeHardState(a.disk.get(swornKey(P)) ?? Buffer.alloc(0)).fence).to.equal(7);
+    expect(decodeHardState(a.disk.get(hardStateKey(P)) ?? Buffer.alloc(0)).fence).to.equal(7);
   });
 
   it('holds at once: nothing is answered, proposed or taken from then on (F1, F2)', () => {
@@ -383,7 +383,7 @@ describe('what was written since a partition was forfeited', () => {
   });
 });
 
-describe('what was sworn', () => {
+describe('what was persisted', () => {
   it('is broken when it does not match its checksum', () => {
     expect(() => decodeHardState(Buffer.from('nonsense'))).to.throw(BrokenStore);
   });

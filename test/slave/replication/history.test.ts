@@ -257,7 +257,7 @@ describe('giving up', () => {
     ['copy-silent', () => undefined],
     ['copy-slow', ({ host }, copy) => (copy.confirmedAt = host.now)],
     ['disk-slow', ({ replica }) => (replica.durable = 0)],
-    ['changed-hands', ({ replica }) => Object.assign(replica.role, { phase: 'levelling' })],
+    ['changed-hands', ({ replica }) => Object.assign(replica.role, { phase: 'catching-up' })],
   ];
   for (const [cause, change] of vain) {
     it(`says what a write has waited for in vain: ${cause}`, () => {

@@ -46,8 +46,8 @@ class Peers {
   }
 }
 
-/** The owner of these slaves, with a log of these epochs that was laid by its earlier life, levelling. */
-function levelling(names: string, log: string): readonly [SlaveBench, Peers] {
+/** The owner of these slaves, with a log of these epochs that was laid by its earlier life, catching up. */
+function catchingUp(names: string, log: string): readonly [SlaveBench, Peers] {
   const before = new SlaveBench('a', { logKeepBytes: 1 << 20 });
   before.register(configuration(2, 'ba'));
   before.open('b');
@@ -65,27 +65,27 @@ const phase = (bench: SlaveBench): string => bench.picture.phase;
 
 describe('a new owner', () => {
   it('asks every member where it stands, and serves nobody meanwhile', () => {
-    const [owner] = levelling('abc', '2');
+    const [owner] = catchingUp('abc', '2');
     expect(owner.sentOf('probe').map(({ items }) => items[0]?.configuration.epoch)).to.deep.equal([3, 3]);
-    expect(phase(owner)).to.equal('levelling');
+    expect(phase(owner)).to.equal('catching-up');
     expect(owner.run(`SET ${K1} x`)).to.equal('TRYAGAIN');
   });
 
   it('alone in its configuration opens at once, and all that it had prepared is history', () => {
-    const [owner] = levelling('a', '2 2');
+    const [owner] = catchingUp('a', '2 2');
     expect(phase(owner)).to.equal('open');
     expect(owner.replica.committed).to.equal(2);
     expect(owner.toldOf('serving')[0]?.items).to.deep.equal([{ partition: P, epoch: 3 }]);
   });
 
   it('opens when every member durably holds the best log, and not before', () => {
-    const [owner, peers] = levelling('abc', '2 2');
+    const [owner, peers] = catchingUp('abc', '2 2');
     peers.position('b', at(2, 2));
     expect(owner.sentOf('level')).to.deep.equal([]);
     peers.position('c', at(2, 2));
     expect(owner.sentOf('level').map(({ item }) => item.end)).to.deep.equal([at(2, 2), at(2, 2)]);
     peers.ack('b', 2);
-    expect(phase(owner)).to.equal('levelling');
+    expect(phase(owner)).to.equal('catching-up');
     expect(owner.run(`GET ${K1}`), 'though it holds all promises').to.equal('TRYAGAIN');
     peers.ack('c', 2);
     expect(phase(owner)).to.equal('open');
@@ -93,7 +93,7 @@ describe('a new owner', () => {
   });
 
   it('sends each what it lacks', () => {
-    const [owner, peers] = levelling('abc', '1 2 2');
+    const [owner, peers] = catchingUp('abc', '1 2 2');
     peers.position('b', at(2, 2));
     peers.position('c', at(0, 0));
     expect(owner.lastSent('level', 'b').item.entries.map(({ seq }) => seq)).to.deep.equal([3]);
@@ -101,7 +101,7 @@ describe('a new owner', () => {
   });
 
   it('waits for who is asked again while it fetches the best log', () => {
-    const [owner, peers] = levelling('abc', '2');
+    const [owner, peers] = catchingUp('abc', '2');
     peers.position('b', at(2, 3));
     peers.position('c', at(2, 2));
     owner.open('c');
@@ -113,14 +113,14 @@ describe('a new owner', () => {
   });
 
   it('sends one with a foreign tail everything since its committed point', () => {
-    const [owner, peers] = levelling('ab', '1 2 2');
+    const [owner, peers] = catchingUp('ab', '1 2 2');
     peers.position('b', at(1, 9), { committed: 1 });
     expect(owner.lastSent('level', 'b').item.entries.map(({ seq }) => seq)).to.deep.equal([2, 3]);
     expect(owner.lastSent('level', 'b').item.end).to.deep.equal(at(2, 3));
   });
 
   it('takes the log of the latest epoch for the best, not the longest (F4)', () => {
-    const [owner, peers] = levelling('ab', '1 1 1 1 1');
+    const [owner, peers] = catchingUp('ab', '1 1 1 1 1');
     peers.position('b', at(2, 2));
     expect(owner.lastSent('fetch', 'b')).to.deep.include({ epoch: 3, after: 0 });
     peers.fetched('b', [entry(1, 1, 0), entry(2, 2, 1, [put(K1, 'theirs')])]);
@@ -133,14 +133,14 @@ describe('a new owner', () => {
   });
 
   it('keeps its own log though another is longer', () => {
-    const [owner, peers] = levelling('ab', '1 2');
+    const [owner, peers] = catchingUp('ab', '1 2');
     peers.position('b', at(1, 9), { committed: 0 });
     expect(owner.sentOf('fetch')).to.deep.equal([]);
     expect(owner.lastSent('level', 'b').item.end).to.deep.equal(at(2, 2));
   });
 
   it('waits, between equal epochs, for the longer log', () => {
-    const [owner, peers] = levelling('abc', '2');
+    const [owner, peers] = catchingUp('abc', '2');
     peers.position('b', at(2, 3));
     peers.position('c', at(2, 2));
     expect(owner.sentOf('fetch', 'b')).to.have.length(1);
@@ -153,22 +153,22 @@ describe('a new owner', () => {
   });
 
   it('tells that it is unfit itself when the best log does not reach back to its own (F6)', () => {
-    const [owner, peers] = levelling('ab', '1');
+    const [owner, peers] = catchingUp('ab', '1');
     peers.position('b', at(2, 90));
     peers.fetched('b', [], true);
     expect(owner.toldOf('unfit')).to.deep.equal([{ kind: 'unfit', partition: P, epoch: 3, slave: 'a' }]);
-    expect(phase(owner)).to.equal('levelling');
+    expect(phase(owner)).to.equal('catching-up');
   });
 
   it('tells that a member is unfit which its own log does not reach', () => {
-    const [owner, peers] = levelling('ab', '1 2 2');
+    const [owner, peers] = catchingUp('ab', '1 2 2');
     owner.replica.log.dropUpTo(2);
     peers.position('b', at(1, 1));
     expect(owner.toldOf('unfit')[0]?.slave).to.equal('b');
   });
 
   it('brings a member level whose last entry was replaced, though no earlier epoch is left in its log (F6)', () => {
-    const [owner, peers] = levelling('ab', '1 1 2');
+    const [owner, peers] = catchingUp('ab', '1 1 2');
     owner.replica.log.dropUpTo(1);
     peers.position('b', at(1, 3));
     expect(owner.toldOf('unfit')).to.deep.equal([]);
@@ -176,7 +176,7 @@ describe('a new owner', () => {
   });
 
   it('tells that a member is unfit whose store lacks what it had acknowledged (I2)', () => {
-    const [owner, peers] = levelling('ab', '2 2');
+    const [owner, peers] = catchingUp('ab', '2 2');
     peers.position('b', at(2, 2));
     peers.ack('b', 2);
     owner.persist();
@@ -193,16 +193,16 @@ describe('a new owner', () => {
   });
 
   it('believes nothing that was said under another epoch', () => {
-    const [owner, peers] = levelling('ab', '2');
+    const [owner, peers] = catchingUp('ab', '2');
     peers.position('b', at(2, 1), { number: 2 });
     expect(owner.sentOf('level')).to.deep.equal([]);
     peers.position('b', at(2, 1));
     peers.ack('b', 1, { epoch: epoch(2) });
-    expect(phase(owner)).to.equal('levelling');
+    expect(phase(owner)).to.equal('catching-up');
   });
 
   it('answers a position once, also when it comes twice', () => {
-    const [owner, peers] = levelling('ab', '2');
+    const [owner, peers] = catchingUp('ab', '2');
     peers.position('b', at(2, 1));
     const [sent] = owner.sentOf('level');
     const item: PositionItem = {
@@ -218,20 +218,20 @@ describe('a new owner', () => {
   });
 
   it('asks again where no answer comes', () => {
-    const [owner] = levelling('ab', '2');
+    const [owner] = catchingUp('ab', '2');
     owner.wait(600);
     owner.tick();
     expect(owner.sentOf('probe')).to.have.length(2);
   });
 
   it('asks anew when a link is new: what was under way may be lost (W3)', () => {
-    const [owner] = levelling('ab', '2');
+    const [owner] = catchingUp('ab', '2');
     owner.open('b');
     expect(owner.sentOf('probe', 'b')).to.have.length(2);
   });
 
   it('stops when it is fenced, and no answer opens it', () => {
-    const [owner, peers] = levelling('ab', '2');
+    const [owner, peers] = catchingUp('ab', '2');
     peers.position('b', at(2, 1));
     owner.fence(4);
     peers.ack('b', 1);
@@ -241,7 +241,7 @@ describe('a new owner', () => {
 
 /** An open owner of two others whose answers are written by hand. */
 function open(): readonly [SlaveBench, Peers] {
-  const [owner, peers] = levelling('abc', '');
+  const [owner, peers] = catchingUp('abc', '');
   for (const name of ['b', 'c']) peers.position(name, at(0, 0));
   owner.sent = [];
   return [owner, peers];

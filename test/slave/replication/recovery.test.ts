@@ -1,4 +1,4 @@
-/** Reading a slave back: what was sworn, what was stored, what was logged; and everything that must stop it. */
+/** Reading a slave back: what was persisted, what was stored, what was logged; and everything that must stop it. */
 import { expect } from 'chai';
 
 import { epoch, type Epoch } from '../../../src/common/ids.ts';
@@ -7,7 +7,7 @@ import { BrokenStore, seal } from '../../../src/common/store/sealed.ts';
 import { stamp } from '../../../src/common/time.ts';
 import { encodeMark, type Entry, entryBytes } from '../../../src/slave/log/entry.ts';
 import type { Replica } from '../../../src/slave/replication/replica.ts';
-import { logKey, sumKey, swornKey } from '../../../src/slave/log/store-layout.ts';
+import { logKey, sumKey, hardStateKey } from '../../../src/slave/log/store-layout.ts';
 import { encodeSum } from '../../../src/slave/storage/table-sum.ts';
 import { entries, entry, put } from '../../support/entries.ts';
 import {
@@ -38,9 +38,9 @@ class Disk {
     return this;
   }
 
-  sworn(number: number, names: string, { fence = number, learns = 0, incarnation = 0 } = {}): this {
+  persisted(number: number, names: string, { fence = number, learns = 0, incarnation = 0 } = {}): this {
     return this.put(
-      swornKey(P),
+      hardStateKey(P),
       seal({ fence, configuration: configuration(number, names), learns, incarnation }),
     );
   }
@@ -75,18 +75,18 @@ class Disk {
 
 const mark = (kind: 'cut' | 'reset', number: number, seq: number): Buffer =>
   encodeMark(kind, { partition: P, epoch: epoch(number) satisfies Epoch, seq });
-const sworn = (): Disk => new Disk().sworn(3, 'ab');
+const persisted = (): Disk => new Disk().persisted(3, 'ab');
 
 describe('a slave that comes back', () => {
-  it('holds what it had sworn, and serves nothing', () => {
-    const replica = new Disk().sworn(3, 'ba', { fence: 7 }).recover();
-    expect(pictureOf(replica)).to.include({ fence: 7, swornFence: 7, role: 'owner', phase: 'closed' });
+  it('holds what it had persisted, and serves nothing', () => {
+    const replica = new Disk().persisted(3, 'ba', { fence: 7 }).recover();
+    expect(pictureOf(replica)).to.include({ fence: 7, durableFence: 7, role: 'owner', phase: 'closed' });
     expect(replica.configuration.epoch).to.equal(3);
     expect([...replica.peers.keys()]).to.deep.equal(['a']);
   });
 
   it('has its log again, durable to the end, and history only as far as its table is filled', () => {
-    const replica = sworn()
+    const replica = persisted()
       .checkpointed(2, 3)
       .logged(...entries('3 3'))
       .logged(entry(3, 3, 3))
@@ -96,7 +96,7 @@ describe('a slave that comes back', () => {
   });
 
   it('heeds a cut: what came behind it never became history', () => {
-    const replica = sworn()
+    const replica = persisted()
       .logged(...entries('1 1 1'))
       .logged(mark('cut', 1, 1))
       .logged(entry(2, 3, 1))
@@ -107,7 +107,7 @@ describe('a slave that comes back', () => {
 
   it('heeds a cut behind which nothing was written', () => {
     expect(
-      sworn()
+      persisted()
         .logged(...entries('1 1 1'))
         .logged(mark('cut', 1, 1))
         .recover().log.end,
@@ -115,7 +115,7 @@ describe('a slave that comes back', () => {
   });
 
   it('passes over the rest of what was cut off, when its beginning is dropped already', () => {
-    const replica = sworn()
+    const replica = persisted()
       .checkpointed(1, 1)
       .logged(entry(3, 2, 2))
       .logged(mark('cut', 1, 1))
@@ -126,7 +126,7 @@ describe('a slave that comes back', () => {
   });
 
   it('begins at the last reset: what is older is of another life', () => {
-    const replica = sworn()
+    const replica = persisted()
       .checkpointed(9, 3)
       .logged(entry(20, 1, 1), entry(21, 1, 1))
       .logged(mark('reset', 2, 8))
@@ -137,23 +137,23 @@ describe('a slave that comes back', () => {
   });
 
   it('goes on from its table when the whole log was let go', () => {
-    const replica = sworn().checkpointed(40, 3).recover();
+    const replica = persisted().checkpointed(40, 3).recover();
     expect(replica.log.end).to.deep.equal({ epoch: 3, seq: 40 });
     expect(replica.committed).to.equal(40);
   });
 
   it('takes up the partition’s clock at its last stamp', () => {
     expect(
-      sworn()
+      persisted()
         .logged(...entries('3 3 3'))
         .recover().clock.stamp,
     ).to.equal(WALL_AT_START + 3);
-    expect(sworn().checkpointed(40, 3).recover().clock.stamp).to.equal(WALL_AT_START + 70);
+    expect(persisted().checkpointed(40, 3).recover().clock.stamp).to.equal(WALL_AT_START + 70);
   });
 
-  it('wipes what it had only sworn to learn, durably, and keeps the fence', () => {
+  it('wipes what it had only persisted learn, durably, and keeps the fence', () => {
     const disk = new Disk()
-      .sworn(0, '', { fence: 2, learns: 8 })
+      .persisted(0, '', { fence: 2, learns: 8 })
       .logged(mark('reset', 3, 50))
       .logged(entry(51, 3, 3));
     const bench = new SlaveBench('b', { disk: disk.store, tables: disk.tables });
@@ -165,7 +165,7 @@ describe('a slave that comes back', () => {
 
   it('keeps what it has learnt: its owner may have adopted it without its knowing', () => {
     const disk = new Disk()
-      .sworn(0, '', { fence: 2, learns: 8 })
+      .persisted(0, '', { fence: 2, learns: 8 })
       .logged(mark('reset', 3, 50))
       .logged(entry(51, 3, 3))
       .checkpointed(50, 3);
@@ -180,11 +180,11 @@ describe('a slave that comes back', () => {
 
   it('clears what a table that was wiped has left, before anything new is put there', () => {
     const laid = new Disk()
-      .sworn(3, 'ba')
+      .persisted(3, 'ba')
       .checkpointed(5, 3)
       .logged(mark('reset', 0, 0));
     laid.put(
-      swornKey(P),
+      hardStateKey(P),
       seal({ fence: 3, configuration: configuration(3, 'ba'), learns: 0, incarnation: 1 }),
     );
     const bench = new SlaveBench('b', { disk: laid.store, tables: laid.tables });
@@ -223,15 +223,15 @@ describe('a slave that comes back', () => {
       (disk) => disk.put(logKey(1), Buffer.alloc(60)),
       /record 1 of the write-ahead log/,
     ],
-    ['its oath is damaged', (disk) => disk.put(swornKey(P), Buffer.alloc(60)), /hard state of a replica/],
+    ['its oath is damaged', (disk) => disk.put(hardStateKey(P), Buffer.alloc(60)), /hard state of a replica/],
   ];
   for (const [what, damage, message] of broken) {
     it(`stops when ${what} (I5)`, () => {
-      expect(() => damage(sworn()).recover()).to.throw(BrokenStore, message);
+      expect(() => damage(persisted()).recover()).to.throw(BrokenStore, message);
     });
   }
 
-  it('stops when the log tells of a partition of which nothing was sworn', () => {
+  it('stops when the log tells of a partition of which nothing was persisted', () => {
     expect(() => new Disk().logged(entry(1, 3, 0)).recover()).to.throw(BrokenStore, 'never joined');
   });
 });
@@ -274,7 +274,7 @@ describe('a slave that crashed in the middle of its work', () => {
   });
 
   it('reads entries back that came as effects', () => {
-    const disk = new Disk().sworn(3, 'b').logged(entry(1, 3, 0, [put(K1, 'x')]));
+    const disk = new Disk().persisted(3, 'b').logged(entry(1, 3, 0, [put(K1, 'x')]));
     const bench = new SlaveBench('b', { disk: disk.store, tables: disk.tables, boot: 2 });
     bench.register(configuration(5, 'b', 'b.2'));
     expect(bench.run(`GET ${K1}`)).to.equal('x');

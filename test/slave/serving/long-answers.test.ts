@@ -47,15 +47,15 @@ describe('a long answer of a slave', () => {
       const [answer] = gateway.say(line);
       return answer ?? '';
     };
-    const promised = (): string => /^\+PARTS a (\S+)$/.exec(ask(`LRANGE ${K1} 0 -1`))?.[1] ?? '';
+    const announced = (): string => /^\+PARTS a (\S+)$/.exec(ask(`LRANGE ${K1} 0 -1`))?.[1] ?? '';
 
     beforeEach(() => {
       gateway = new DispatcherClient(scene.slave.dispatcher, { id: 8 });
       ask('PIAZZA GATEWAY 0123456789abcdef 1 HEARD PARTS');
     });
 
-    it('is promised, and given in parts, while its key is changed', () => {
-      const name = promised();
+    it('is announced, and given in parts, while its key is changed', () => {
+      const name = announced();
       const found: string[] = [];
       let parts = 0;
       for (let next = 0, total = 1; next < total; parts += 1) {
@@ -72,14 +72,14 @@ describe('a long answer of a slave', () => {
     });
 
     it('is forgotten if nobody asks, and given at once if there are many', () => {
-      const names = Array.from({ length: 32 }, promised);
+      const names = Array.from({ length: 32 }, announced);
       expect(names).to.not.include('');
       expect(ask(`LRANGE ${K1} 0 -1`)).to.equal(whole);
       scene.bench.wait(6_000);
       scene.slave.review();
       expect(ask(`PIAZZA PART ${names[0]} 0`)).to.match(/^-CLUSTERDOWN/);
       scene.bench.tick();
-      expect(promised()).to.not.equal('');
+      expect(announced()).to.not.equal('');
     });
 
     it('is one answer if the gateway is of the version before', () => {

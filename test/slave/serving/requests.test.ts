@@ -251,9 +251,9 @@ describe('a slave that does not answer for a slot', () => {
     const [a] = pair();
     a.fence(7);
     expect(refusal(a)).to.equal('TRYAGAIN');
-    const levelling = new SlaveBench('a');
-    levelling.register(configuration(3, 'ab'));
-    expect(refusal(levelling)).to.equal('TRYAGAIN');
+    const catchingUp = new SlaveBench('a');
+    catchingUp.register(configuration(3, 'ab'));
+    expect(refusal(catchingUp)).to.equal('TRYAGAIN');
   });
 
   it('says that the partition is down when its promises ran out and nobody renews them (P6)', () => {

@@ -44,7 +44,7 @@ const effect: fc.Arbitrary<Effect> = fc.oneof(
 type Move =
   | { readonly kind: 'write'; readonly effects: readonly Effect[] }
   /** A fill is begun or takes a slice of keys; when it is complete it can become durable. */
-  | { readonly kind: 'fill'; readonly keys: number }
+  | { readonly kind: 'checkpoint'; readonly keys: number }
   | { readonly kind: 'durable' };
 
 const move: fc.Arbitrary<Move> = fc.oneof(
@@ -52,7 +52,7 @@ const move: fc.Arbitrary<Move> = fc.oneof(
     weight: 4,
     arbitrary: fc.array(effect, { maxLength: 4 }).map((effects) => ({ kind: 'write' as const, effects })),
   },
-  { weight: 3, arbitrary: fc.constantFrom(0, 1, 100).map((keys) => ({ kind: 'fill' as const, keys })) },
+  { weight: 3, arbitrary: fc.constantFrom(0, 1, 100).map((keys) => ({ kind: 'checkpoint' as const, keys })) },
   { weight: 2, arbitrary: fc.constant({ kind: 'durable' as const }) },
 );
 
@@ -78,7 +78,7 @@ class Twin {
 
   take(one: Move): void {
     if (one.kind === 'write') this.#write(one.effects);
-    else if (one.kind === 'fill') this.#advance(one.keys);
+    else if (one.kind === 'checkpoint') this.#advance(one.keys);
     else if (this.store.pending > 0) this.store.completeNext();
   }
 
@@ -208,7 +208,7 @@ describe('a table', () => {
         let begun = {};
         let durable = {};
         for (const one of moves) {
-          if (one.kind === 'fill' && twin.table.checkpointing === undefined)
+          if (one.kind === 'checkpoint' && twin.table.checkpointing === undefined)
             begun = Object.fromEntries(twin.map);
           if (one.kind === 'durable' && twin.store.pending > 0) durable = begun;
           twin.take(one);

@@ -45,8 +45,8 @@ export class LinkSlave {
   heartbeatKey = '';
   /** How long it takes to open a partition of which it has become the owner. */
   opensAfterMs = 0;
-  /** The highest epoch it has sworn to. */
-  sworn = epoch(0);
+  /** The highest epoch it has persisted to. */
+  persisted = epoch(0);
   /** The port of the coordination server. Undefined: it has not joined, or has ended. */
   #server: number | undefined;
   #link: Link | undefined;
@@ -135,7 +135,7 @@ export class LinkSlave {
       peerPort: this.#peers?.port ?? 1,
       isLeaving: false,
       pid: process.pid,
-      epoch: this.sworn,
+      epoch: this.persisted,
       adopted: [],
     };
   }
@@ -162,7 +162,7 @@ export class LinkSlave {
       // It has nothing under way that it could finish first.
       case 'calm':
       case 'fence':
-        this.sworn = message.epoch;
+        this.persisted = message.epoch;
         this.tell({
           kind: 'fenced',
           epoch: message.epoch,

@@ -171,7 +171,7 @@ for (const [name, start] of Object.entries({ 'a ring': ring, 'three machines of 
       expect(await target.apply(once)).to.deep.equal({ kind: 'done' });
       const prolonging = commands(`PEXPIREAT {t}session ${Date.now() + 60_000}`);
       await target.apply({ ...once, from: 5, to: 6, commands: prolonging });
-      expect(await target.apply(once)).to.deep.equal({ kind: 'other-mark', appliedOffset: 6 });
+      expect(await target.apply(once)).to.deep.equal({ kind: 'other-offset', appliedOffset: 6 });
       expect(await redis.dbsize()).to.equal(3);
       await target.end('third');
       await until('the expired key is removed', async () => (await redis.dbsize()) === 2);

@@ -18,7 +18,7 @@ export interface Batch {
 const NAME_BYTES_MAX = 256;
 
 const tooLong = new Failure(`ERR an id or a source has at most ${NAME_BYTES_MAX} bytes`);
-const badMark = new Failure('ERR a mark is a whole number from 0 to 2^53 - 1');
+const badOffset = new Failure('ERR a mark is a whole number from 0 to 2^53 - 1');
 
 /** `words`: what follows APPLY. */
 export function batchIn(words: readonly Buffer[], partitions: number | undefined): Batch | Failure {
@@ -29,7 +29,7 @@ export function batchIn(words: readonly Buffer[], partitions: number | undefined
   if (partition instanceof Failure) return partition;
   const from = markIn(before);
   const to = markIn(after);
-  if (from === undefined || to === undefined) return badMark;
+  if (from === undefined || to === undefined) return badOffset;
   // Nothing would tell that such a batch was done.
   if (from === to && pieces.length > 0) return new Failure('ERR a batch with commands must change the mark');
   return { id: id.toString('latin1'), source, partition, from, to, pieces };

@@ -1,5 +1,5 @@
 /**
- * CLIENT TRACKING: tells clients that cache what they have read when it changes.
+ * Client-side caching (CLIENT TRACKING): tells clients that cache what they have read when it changes.
  *
  *     GET colour ─► the client is noted for `colour` ─► the key changes ─► `invalidate colour`, once ─► no longer noted
  *

@@ -51,12 +51,12 @@ export async function tidyReplay(context: Context): Promise<boolean> {
   const { cluster, call } = context;
   const [id] = [await cluster.command(['PIAZZA', 'MOVE'], { ...call, purpose: 'read' })].flat().map(String);
   if (id?.startsWith(ID_PREFIX) !== true) return false;
-  const target = await MoveApi.open(context);
-  const last = await target.state();
+  const api = await MoveApi.open(context);
+  const last = await api.state();
   if (last?.stage === 'ended') return true;
   if (!isUnderWay(last)) return false;
-  await target.deleteFunctions(id);
-  await target.giveUp(id);
+  await api.deleteFunctions(id);
+  await api.giveUp(id);
   return false;
 }
 
@@ -66,21 +66,21 @@ export async function replayAppendOnly(
   { parts, realNameOf }: CheckedAof,
   log: Log,
 ): Promise<number> {
-  const target = await MoveApi.open(context);
+  const api = await MoveApi.open(context);
   const databases = await numberSetting(context, 'databases');
-  const replay = new Replay({ partitions: target.partitions, databases, realNameOf, sha1 });
+  const replay = new Replay({ partitions: api.partitions, databases, realNameOf, sha1 });
   const id = `${ID_PREFIX}${newMoveId()}`;
-  await target.begin(id);
-  const replayer = new Replayer(target, id, new SeldomLine(log));
+  await api.begin(id);
+  const replayer = new Replayer(api, id, new SeldomLine(log));
   for (const part of parts) await replayer.store(part, replay);
   await replayer.drain();
-  await target.end(id);
+  await api.end(id);
   return replayer.commands;
 }
 
 class Replayer {
   commands = 0;
-  readonly #target: MoveApi;
+  readonly #api: MoveApi;
   readonly #id: string;
   readonly #skipped: SeldomLine;
   #window = new Map<number, Queued[]>();
@@ -88,8 +88,8 @@ class Replayer {
   #load = 0;
   #sent: Promise<unknown> = Promise.resolve();
 
-  constructor(target: MoveApi, id: string, skipped: SeldomLine) {
-    this.#target = target;
+  constructor(api: MoveApi, id: string, skipped: SeldomLine) {
+    this.#api = api;
     this.#id = id;
     this.#skipped = skipped;
   }
@@ -116,7 +116,7 @@ class Replayer {
       yield { kind: 'function', args: [EMPTY, Buffer.from('LOAD'), record.value ?? EMPTY] };
       return;
     }
-    const partition = partitionOfKey(key(record.key), this.#target.partitions);
+    const partition = partitionOfKey(key(record.key), this.#api.partitions);
     for (const words of commandsOf(record))
       yield { kind: 'write', partition, command: partOf(words, record.database) };
   }
@@ -142,7 +142,7 @@ class Replayer {
     this.#window.set(step.partition, queue);
     queue.push(command);
     this.#load += Math.max(1 / COMMANDS_MAX, args.reduce((sum, word) => sum + word.length, 0) / BYTES_MAX);
-    return this.#load < Math.min(this.#target.partitions, PARTITIONS_MAX) ? undefined : this.#send();
+    return this.#load < Math.min(this.#api.partitions, PARTITIONS_MAX) ? undefined : this.#send();
   }
 
   /** Resolves when the window before is stored, and this one is on its way. */
@@ -158,7 +158,7 @@ class Replayer {
 
   async #write(partition: number, commands: readonly Queued[]): Promise<void> {
     if (commands.length === 0) return;
-    const answer = await this.#target.write({ id: this.#id, partition, commands });
+    const answer = await this.#api.write({ id: this.#id, partition, commands });
     if (answer.kind === 'done') return;
     const isHalved = answer.kind === 'too-large' && commands.length > 1;
     const at = answer.kind === 'failed' ? answer.index : commands.length >> 1;
@@ -179,7 +179,7 @@ class Replayer {
 
   async #flush(command: Queued): Promise<void> {
     await this.drain();
-    for (let partition = 0; partition < this.#target.partitions; partition += 1)
+    for (let partition = 0; partition < this.#api.partitions; partition += 1)
       this.#window.set(partition, [command]);
     await this.#send();
   }
@@ -187,7 +187,7 @@ class Replayer {
   /** They do not depend on the data, nor the data on them. */
   async #changeFunctions(args: readonly Buffer[], { path, offset = 0 }: FilePosition): Promise<void> {
     try {
-      await this.#target.changeFunctions(this.#id, repeatable(args));
+      await this.#api.changeFunctions(this.#id, repeatable(args));
     } catch (error) {
       if (!(error instanceof RefusedError)) throw error;
       // An earlier attempt has deleted it.

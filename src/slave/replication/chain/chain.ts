@@ -1,7 +1,7 @@
 /**
  * Chain replication (van Renesse and Schneider, OSDI 2004), with strong reads at every node (`../reads.ts`).
  *
- *     client ─► HEAD ── entry ──► copy ── entry ──► TAIL
+ *     client ─► HEAD ── entry ──► replica ── entry ──► TAIL
  *                    ◄── held ──        ◄── held ──
  *
  * The members of a configuration, in their order, are the chain. Its owner is the head. A node sends on only what it
@@ -14,7 +14,7 @@
  * back, asks where that one's log ends, and sends from there.
  *
  * Invariants
- *   1. Everything in the log of an in-sync copy is held durably by every node before it.
+ *   1. Everything in the log of an in-sync replica is held durably by every node before it.
  *   2. A node acknowledges only what it and every node behind it hold durably.
  */
 import type { SlaveId } from '../../../common/ids.ts';

@@ -21,7 +21,7 @@ import { type Configuration, historyOf, type Member, sameMember } from '../../..
 import { comparePositions, type Position } from '../../log/position.ts';
 import type { CandidacyItem, SupportItem } from '../../peers/messages.ts';
 import { majorityOf } from '../majority.ts';
-import { adopt, fence, swear } from '../hard-state.ts';
+import { adopt, fence, persist } from '../hard-state.ts';
 import { takeOffice } from '../owner.ts';
 import {
   boundTo,
@@ -51,8 +51,8 @@ const NOBODY = epoch(0);
 export const noop = (): void => undefined;
 
 /** The first epoch above all that this member has heard of. */
-export const epochAfter = ({ fence: sworn, standing }: Replica): Epoch =>
-  epoch(Math.max(sworn, standing.highest) + 1);
+export const epochAfter = ({ fence: fenced, standing }: Replica): Epoch =>
+  epoch(Math.max(fenced, standing.highest) + 1);
 
 /** The same, to be used now. Nobody else here uses it. */
 export function nextEpoch(replica: Replica): Epoch {
@@ -73,7 +73,7 @@ export function dueAt(replica: Replica, host: Host): Instant {
 
 /** When this member asks for support if no owner is heard before. */
 function standsFrom(replica: Replica, host: Host): Instant {
-  const { given, standing, partition, configuration, fence: sworn } = replica;
+  const { given, standing, partition, configuration, fence: fenced } = replica;
   const { now, leaseMs, startedAt, self } = host;
   let quiet = later(standing.quietUntil, after(startedAt, leaseMs));
   for (const until of given.values()) quiet = later(quiet, until);
@@ -84,7 +84,7 @@ function standsFrom(replica: Replica, host: Host): Instant {
     0,
     replicas.findIndex(({ slave }) => slave === self.slave),
   );
-  const chance = hash32(`${partition} ${sworn} ${self.slave}`) / 2 ** 32;
+  const chance = hash32(`${partition} ${fenced} ${self.slave}`) / 2 ** 32;
   // A sick member lets all others try first (U4).
   const turn = host.isSick ? place + configuration.members.length : place;
   return after(quiet, (turn + chance) * STAGGER_SHARE * leaseMs);
@@ -131,7 +131,7 @@ export function keepList(replica: Replica, host: Host, then: (host: Host) => voi
   const replaced = replacedBy(replica);
   if (replaced === undefined) return;
   replaced.isOver = true;
-  swear(replica, host);
+  persist(replica, host);
   host.out.afterDurable((later) => {
     if (replica.standing.replaced !== replaced) return;
     replica.standing.replaced = undefined;
@@ -225,17 +225,17 @@ export function onCandidacy(replica: Replica, from: SlaveId, item: CandidacyItem
 }
 
 function maySupport(replica: Replica, from: SlaveId, item: CandidacyItem, host: Host): boolean {
-  const { fence: sworn, standing, log, floor, configuration } = replica;
+  const { fence: fenced, standing, log, floor, configuration } = replica;
   const { supported } = standing;
-  const isRepeated = item.epoch === sworn && supported?.epoch === sworn && supported.slave === from;
-  const isNew = item.epoch > sworn || isRepeated;
+  const isRepeated = item.epoch === fenced && supported?.epoch === fenced && supported.slave === from;
+  const isNew = item.epoch > fenced || isRepeated;
   const isWhole =
     comparePositions(item.end, since(log.end, configuration)) >= 0 &&
     comparePositions(item.end, since(floor, configuration)) >= 0;
   return isNew && isWhole && !isBound(replica, from, item.released, host);
 }
 
-/** Whether this member has promised an owner to elect no other one for now (R2). */
+/** Whether this member has given an owner a lease, and elects no other one for now (R2). */
 function isBound(replica: Replica, to: SlaveId, released: Epoch, host: Host): boolean {
   const { configuration, given } = replica;
   const { now, startedAt, leaseMs } = host;
@@ -259,7 +259,7 @@ function answer(
   host.out.support(to, { partition, epoch: number, isTrial, isGiven, highest: boundTo(replica), stamp });
 }
 
-/** A member that has sworn to a newer epoch says so. Otherwise nobody would know why it takes nothing (R12). */
+/** A member that is fenced at a newer epoch says so. Otherwise nobody would know why it takes nothing (R12). */
 export function refuse(replica: Replica, to: SlaveId, number: Epoch, host: Host): void {
   answer(replica, to, { epoch: number, isTrial: false, isGiven: false }, host);
 }
@@ -270,7 +270,7 @@ export function onSupport(replica: Replica, from: Member, item: SupportItem, hos
   const { candidacy } = standing;
   if (candidacy?.epoch === item.epoch && candidacy.isTrial === item.isTrial)
     return onAnswer(replica, candidacy, { from, item }, host);
-  // A member cannot follow this owner, because it has sworn to a newer epoch. So the owner needs a newer one, too.
+  // A member cannot follow this owner, because it is fenced at a newer epoch. So the owner needs a newer one, too.
   const isOutranked = item.epoch === configuration.epoch && item.highest > configuration.epoch;
   if (isOutranked && !item.isGiven && isServing(replica) && !isFenced(replica))
     renew(replica, configuration.members, host);

@@ -56,7 +56,7 @@ function commitHeld(replica: Replica, host: Host): void {
     return voters.keepList(replica, host, (later) => {
       commitHeld(replica, later);
     });
-  if (role.phase === 'levelling') open(replica, role, host);
+  if (role.phase === 'catching-up') open(replica, role, host);
   else advance(replica, held, host);
   members.transferLeadership(replica, host);
 }

@@ -28,7 +28,7 @@ export const PAUSE_MS = 200;
 export const isPaused = ({ pauses }: State): boolean => pauses.size > 0;
 
 export function onSnapshotRequest(state: State, options: SnapshotRequest): void {
-  if (options.kind === 'fill') checkpointSome(replicasAmong(state, options.partitions), state.host);
+  if (options.kind === 'checkpoint') checkpointSome(replicasAmong(state, options.partitions), state.host);
   else if (options.kind === 'pause') begin(state, options.name, options.partitions);
   else end(state, options.name);
 }
@@ -83,7 +83,7 @@ function whyBroken(
   return lost && `may not own partition ${lost.replica.partition} any more`;
 }
 
-/** Whether everything is stored. If not, it is filled when all is committed, because then one transaction is enough. */
+/** Whether everything is stored. If not, it is checkpointed when all is committed, because then one transaction is enough. */
 function isSettled({ host }: State, { parts }: Pause): boolean {
   if (parts.some(({ replica: { committed, log } }) => committed < log.end.seq)) return false;
   const lacking = parts.filter((part) => !isStored(part));

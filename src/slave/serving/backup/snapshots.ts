@@ -1,7 +1,7 @@
 /**
  * Snapshots of partitions that this slave owns, for a backup.
  *
- *     OPEN ─► others confirm the owner ─► what is committed now is filled ─► the store's snapshot ─► a page for each READ
+ *     OPEN ─► others confirm the owner ─► what is committed now is checkpointed ─► the store's snapshot ─► a page for each READ
  *
  *     PIAZZA SNAPSHOT OPEN partition backup [partition …]   the snapshot's name
  *     PIAZZA SNAPSHOT READ partition name slot [key [element]]
@@ -23,7 +23,7 @@
  * that this slave does not own, or everything once the snapshot has ended.
  *
  * What was acknowledged before OPEN came is in the snapshot. When the owner is confirmed, it is in its log. Then the snapshot
- * waits until the table is filled up to the end of that log. Whoever owns the partition later, that remains true, as long as
+ * waits until the table is checkpointed up to the end of that log. Whoever owns the partition later, that remains true, as long as
  * the table is not wiped.
  *
  * A snapshot takes space for what changes ahead of its reader, so there are few of them, and each ends when its reader is silent or the disk is nearly full.
@@ -116,7 +116,7 @@ interface Snapshot {
   usedAt: Instant;
   /** Undefined until the owners are confirmed. */
   parts: Map<Partition, Part> | undefined;
-  /** Undefined until everything is filled. */
+  /** Undefined until everything is checkpointed. */
   stored: StoredSnapshot | undefined;
   /** The answer to HOLD, while it is owed. */
   held: ReturnType<Link['defer']> | undefined;
@@ -213,7 +213,7 @@ export class Snapshots {
     snapshot.usedAt = now;
     if (parts === undefined) return WAIT;
     if (this.#host.state.host.damage !== undefined) return this.#refusalOf([...parts.values()]);
-    const isReady = this.#fillUp(parts);
+    const isReady = this.#checkpointAll(parts);
     const replicas = Array.from(parts.values(), ({ replica }) => replica);
     // What was handed over since then could still be read here, but not held.
     if (parts.size < size || !replicas.every(isOpen)) return GONE;
@@ -260,7 +260,7 @@ export class Snapshots {
     }
     for (const one of this.#open.values()) if (one.backup === backup) this.#end(one.name);
     if (state.host.isLowOnSpace) return nearlyFull;
-    if (this.#open.size >= SNAPSHOTS_MAX) this.#endHandedOver();
+    if (this.#open.size >= SNAPSHOTS_MAX) this.#endTransferred();
     if (this.#open.size >= SNAPSHOTS_MAX) return tooMany;
     this.#count += 1;
     const now = this.#host.now();
@@ -287,7 +287,7 @@ export class Snapshots {
   }
 
   /** Words go to the owner of a partition. So if all of them have a new configuration, CLOSE may have gone elsewhere. */
-  #endHandedOver(): void {
+  #endTransferred(): void {
     const { replicas } = this.#host.state;
     for (const { name, parts } of this.#open.values()) {
       const isKept = ([partition, { replica, role }]: [Partition, Part]): boolean =>
@@ -325,7 +325,7 @@ export class Snapshots {
     snapshot.usedAt = this.#host.now();
     if (snapshot.parts === undefined) return WAIT;
     const { host } = this.#host.state;
-    if (snapshot.stored === undefined && this.#fillUp(snapshot.parts))
+    if (snapshot.stored === undefined && this.#checkpointAll(snapshot.parts))
       snapshot.stored = new StoredSnapshot(host.tables, snapshot.parts.values());
     const part = snapshot.parts.get(partition);
     if (part === undefined) return GONE;
@@ -361,14 +361,14 @@ export class Snapshots {
     return last === undefined || maySalvage ? GONE : refusalForDamage(state, last.replica);
   }
 
-  /** Whether everything is filled. If not, that begins now. Partitions that were wiped are dropped. */
-  #fillUp(parts: Map<Partition, Part>): boolean {
+  /** Whether everything is checkpointed. If not, that begins now. Partitions that were wiped are dropped. */
+  #checkpointAll(parts: Map<Partition, Part>): boolean {
     const lacking: Partition[] = [];
     for (const [partition, part] of parts) {
       if (isVoid(part)) parts.delete(partition);
       else if (!isCheckpointed(part)) lacking.push(partition);
     }
-    if (lacking.length > 0) this.#host.submit({ kind: 'fill', partitions: lacking });
+    if (lacking.length > 0) this.#host.submit({ kind: 'checkpoint', partitions: lacking });
     return lacking.length === 0;
   }
 

@@ -225,7 +225,7 @@ describe('elections', () => {
     expect(group.at('a').picture.isInSync).to.equal(true);
   });
 
-  it('an owner is elected anew if a member has sworn to a newer epoch, so that this one can follow (R12)', () => {
+  it('an owner is elected anew if a member is fenced at a newer epoch, so that this one can follow (R12)', () => {
     const group = new RaftGroup();
     group.cutOff('c');
     const bench = group.at('c');

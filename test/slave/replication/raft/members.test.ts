@@ -135,7 +135,7 @@ describe('members that govern themselves', () => {
     const { replica } = group.owner;
     const before = replica.configuration;
     invariant(replica.role.kind === 'owner', 'it is the owner');
-    replica.role.phase = 'levelling';
+    replica.role.phase = 'catching-up';
     group.at('a').control({
       kind: 'wish',
       partitions: [{ partition: P, epoch: before.epoch, goes: member('c') }],

@@ -93,7 +93,7 @@ describe('raft', () => {
     const acknowledge = (seq: number): void =>
       owner.from(copy.name, { kind: 'ack', items: [{ partition: P, ...end, seq, echo: 0, isGap: false }] });
     acknowledge(end.seq - 1);
-    expect(owner.picture).to.include({ phase: 'levelling', committed });
+    expect(owner.picture).to.include({ phase: 'catching-up', committed });
     acknowledge(end.seq);
     expect(owner.picture).to.include({ phase: 'open', committed: end.seq });
   });
