@@ -1,0 +1,20 @@
+/** Mocha's timeouts only end what hangs. So on a busy machine they grow as our share of the processors shrinks. */
+import { availableParallelism, loadavg } from 'node:os';
+
+import type { Suite } from 'mocha';
+
+/** The tests themselves cause about this load on each processor. */
+const OWN_LOAD = 2;
+
+function stretch(suite: Suite, times: number): void {
+  const hooks = ['_beforeAll', '_beforeEach', '_afterEach', '_afterAll'].flatMap((kind) => suite[kind]);
+  for (const runnable of [...suite.tests, ...hooks]) runnable.timeout(Math.ceil(runnable.timeout() * times));
+  for (const inner of suite.suites) stretch(inner, times);
+}
+
+export const mochaHooks = {
+  beforeAll(this: Mocha.Context): void {
+    const load = loadavg()[0] / availableParallelism();
+    if (load > OWN_LOAD) stretch(this.test.parent, load);
+  },
+};
