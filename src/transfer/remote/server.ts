@@ -125,8 +125,7 @@ export class Server {
   async info(section?: string): Promise<ReadonlyMap<string, string>> {
     const reply = await this.demand(section === undefined ? ['INFO'] : ['INFO', section]);
     if (!(reply instanceof Buffer)) throw moveError(`${this.name} does not answer INFO as Redis does`);
-    const fields = reply.toString().matchAll(/^([^#:\r\n]+):(.*)$/gm);
-    return new Map(Array.from(fields, ([, name = '', value = '']) => [name, value]));
+    return infoFieldsIn(reply.toString());
   }
 
   close(): void {
@@ -241,4 +240,9 @@ export async function mastersOf(server: Server): Promise<readonly Master[]> {
     slots,
     replicas,
   }));
+}
+
+export function infoFieldsIn(text: string): ReadonlyMap<string, string> {
+  const fields = text.matchAll(/^([^#:\r\n]+):(.*)$/gm);
+  return new Map(Array.from(fields, ([, name = '', value = '']) => [name, value]));
 }

@@ -68,7 +68,7 @@ const place: Where = { key: 'k', slot: 7, partition: 0, epoch: 3, owner: 's1', c
 export function mapCluster(parts: Partial<Cluster> = {}): Cluster & { readonly table: Map<string, Buffer> } {
   const table = new Map<string, Buffer>();
   const bytes = (value: string | Buffer): Buffer => Buffer.from(value);
-  return {
+  const cluster = {
     table,
     put: (key, value) => {
       const before = table.has(bytes(key).toString('latin1'));
@@ -103,6 +103,10 @@ export function mapCluster(parts: Partial<Cluster> = {}): Cluster & { readonly t
     close: () => Promise.resolve(),
     ...parts,
   };
+  // Loads ask it before and after their own commands.
+  const command = (words, options) =>
+    words[0] === 'INFO' ? Promise.resolve(bytes('evicted_keys:0')) : cluster.command(words, options);
+  return { ...cluster, command };
 }
 
 export interface StringWorld extends World {

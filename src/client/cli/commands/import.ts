@@ -1,3 +1,4 @@
+import { watchingEviction } from '../../../transfer/cluster/eviction.ts';
 import { importKeys } from '../../../transfer/import.ts';
 import { plainWord } from '../shield.ts';
 import { exit } from '../world.ts';
@@ -11,6 +12,9 @@ export const importFile: Command = (parser, run) =>
     ({ file, ...global }) =>
       run(ofAllDatabases(global), async (context) => {
         const source = await context.world.openSource(plainWord(file));
-        return (await importKeys(context, source, reportOf(context))) ? exit.done : exit.refused;
+        const { isDone } = await watchingEviction(context, () =>
+          importKeys(context, source, reportOf(context)),
+        );
+        return isDone ? exit.done : exit.refused;
       }),
   );

@@ -1,3 +1,4 @@
+import { watchingEviction } from '../../../transfer/cluster/eviction.ts';
 import { Restore } from '../../../transfer/restore.ts';
 import { UsageError } from '../../errors.ts';
 import { plainWord } from '../shield.ts';
@@ -54,8 +55,12 @@ export const restore: Command = (parser, run) =>
             match: pattern,
             users,
           };
-          const isDone = await work[check ? 'check' : 'run'](options, reportOf(context));
-          return isDone ? exit.done : exit.refused;
+          if (check) return (await work.check(options, reportOf(context))) ? exit.done : exit.refused;
+          const { isDone, evicts } = await watchingEviction(context, () =>
+            work.run(options, reportOf(context)),
+          );
+          // With a merge, the keys that go may be older ones.
+          return isDone && !(evicts && merge === undefined) ? exit.done : exit.refused;
         } finally {
           await source.close();
         }
