@@ -26,12 +26,8 @@ import type { Maxmemory } from '../common/maxmemory.ts';
 import type { Move } from '../common/move.ts';
 import type { Intention } from './reconfiguration/situation.ts';
 import type { Declarers } from './membership/declarers.ts';
+import type { EpochHistory, LostEpochs } from '../common/journal/forced-quorum.ts';
 import type { ToSlave } from '../common/message/control.ts';
-
-export interface LostEpochs {
-  readonly after: number;
-  readonly before: number;
-}
 
 export interface Journal {
   readonly clusterId: string;
@@ -150,6 +146,11 @@ export const clusterIn = (store: OrderedStore): string | undefined => headIn(sto
 
 /** The feature version of that cluster. */
 export const featureVersionIn = (store: OrderedStore): number => headIn(store)?.level ?? 1;
+
+export function historyIn(store: OrderedStore): EpochHistory | undefined {
+  const head = headIn(store);
+  return head && { last: head.lastNumber, lost: head.lostEpochs ?? [] };
+}
 
 function headIn(store: OrderedStore): Head | undefined {
   const bytes = store.get(HEAD_KEY);

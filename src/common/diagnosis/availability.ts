@@ -1,4 +1,5 @@
 /** Findings about what absences mean for the data: replicas that are missing, and machines that must not be lost. */
+import { LOST_QUORUM } from '../journal/forced-quorum.ts';
 import type { Status } from '../message/admin.ts';
 import { isSlowing } from '../message/health.ts';
 import { processReportsOf } from '../message/process-reports.ts';
@@ -56,6 +57,7 @@ function unavailable(status: Status): readonly Finding[] | undefined {
     const text = 'the cluster serves no keys yet';
     return [{ ...error, text, advice: `${advice}, and read their logs`, impact: STARTING }];
   }
+  const refused = forcedAtOf(status.epoch) === undefined ? '' : `If they are refused, ${LOST_QUORUM}. `;
   const holders = listed([...new Set(lost.flatMap((partition) => partition.slaves))]);
   const where = partitions === 1 ? '' : ` in ${lost.length} of ${partitions} partitions`;
   return [
@@ -64,7 +66,7 @@ function unavailable(status: Status): readonly Finding[] | undefined {
       text: isOneRedis(status)
         ? 'no live machine has all the data'
         : `no live slave has the keys of ${counted(lost.length, 'partition', 'partitions')}`,
-      advice: `start one of those that had them: ${holders}. If they are gone for good: piazza-client forfeit, and restore a backup`,
+      advice: `start one of those that had them: ${holders}. ${refused}If they are gone for good: piazza-client forfeit, and restore a backup`,
       impact: { condition: 'unavailable', effect: `reads and writes fail with CLUSTERDOWN${where}` },
     },
   ];

@@ -8,6 +8,7 @@
  * So everything that only a leader knows goes one way, and a server that stands by serves clients with it.
  */
 import type { Address } from '../address.ts';
+import type { EpochHistory } from '../journal/forced-quorum.ts';
 import type { Partition, SlaveId, StoreId } from '../ids.ts';
 import type { WireView } from '../view.ts';
 import type { VoterClaim, Program } from './control.ts';
@@ -34,6 +35,8 @@ export interface ServerHello extends ServerPorts {
   readonly kind: 'attend';
   /** Undefined: its directory knows no cluster. */
   readonly clusterId: string | undefined;
+  /** Of its metadata log. Left out if it has none, and by 0.1.0. */
+  readonly history?: EpochHistory | undefined;
   /** Names this start of the server. */
   readonly start: string;
   readonly program: Program;

@@ -11,6 +11,7 @@ import { resolve } from 'node:path';
 import { type Address, plainHost, isLoopback } from '../../common/address.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { CoordinationConfig } from '../../common/config/schema.ts';
+import { isLostEpoch } from '../../common/journal/forced-quorum.ts';
 import { now, wallNow } from '../../common/io/clock.ts';
 import type { Log } from '../../common/io/log.ts';
 import type { Answer } from '../../common/journal/voter.ts';
@@ -29,7 +30,7 @@ import type { Change } from '../../common/store/ordered-store.ts';
 import { after, type Instant, later, NEVER, LONG_AGO } from '../../common/time.ts';
 import type { View } from '../../common/view.ts';
 import type { Partition, SlaveId } from '../../common/ids.ts';
-import { clusterIn, featureVersionIn, type Journal, type UsersRecord } from '../journal.ts';
+import { clusterIn, featureVersionIn, historyIn, type Journal, type UsersRecord } from '../journal.ts';
 import { isAlone, needsQuorumCheck, Leadership } from '../leading/leadership.ts';
 import type { Source } from '../leading/leading.ts';
 import type { SharedOrder } from '../membership/order.ts';
@@ -150,6 +151,8 @@ export class Leader {
       leadership: () => this.#leadership,
       clusterId: () => clusterIn(directory.store),
       level: () => featureVersionIn(directory.store),
+      history: () => historyIn(directory.store),
+      isRegistered: (slave) => this.isLeading && this.#runner?.state.sessions.has(slave) === true,
       asked: () => {
         this.#standBy();
         options.changed();
@@ -350,7 +353,10 @@ export class Leader {
     if (message.kind === 'usage') return this.roster.reported(link, message);
     if (message.kind === 'register') {
       const machine = this.#options.links().machineOf(link);
-      this.#leadership.registered(link, { registration: message, machine }, now());
+      // It will be refused, and its replica of the metadata log must stay as it is (J13).
+      const isAhead = isLostEpoch(historyIn(this.#options.directory.store)?.lost ?? [], message.epoch);
+      const registration = isAhead ? { ...message, keeper: undefined } : message;
+      this.#leadership.registered(link, { registration, machine }, now());
       this.#sendElsewhere();
     }
     this.#runner?.feed({ kind: 'message', link, message });

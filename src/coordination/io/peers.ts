@@ -9,6 +9,7 @@
 import { randomBytes } from 'node:crypto';
 
 import { type Address, formatAddress } from '../../common/address.ts';
+import { type EpochHistory, isAheadOfForced, LOST_QUORUM } from '../../common/journal/forced-quorum.ts';
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { now, wallNow } from '../../common/io/clock.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
@@ -54,6 +55,8 @@ export interface PeersOptions {
   readonly leadership: () => Leadership;
   readonly clusterId: () => string | undefined;
   readonly level: () => number;
+  readonly history: () => EpochHistory | undefined;
+  readonly isRegistered: (slave: SlaveId) => boolean;
   readonly ports: () => ServerPorts;
   readonly usage: () => Usage | undefined;
   readonly declarations: HeardDeclarations;
@@ -284,7 +287,7 @@ export class Peers {
   }
 
   #isRefused(link: LinkId, serverHello: ServerHello): boolean {
-    const why = this.#strangenessOf(serverHello);
+    const why = this.#strangenessOf(serverHello) ?? this.#divergenceOf(serverHello);
     if (why === undefined) return false;
     const { links: linksNow, log } = this.#options;
     const links = linksNow();
@@ -309,12 +312,24 @@ export class Peers {
     return featureVersionOf(program) < level() ? TOO_OLD : undefined;
   }
 
+  /** Neither metadata log may replace the other (J13). A machine whose slave was taken in has no data that needs its own. */
+  #divergenceOf({ history: theirs, beside }: ServerHello): string | undefined {
+    const { history, isRegistered } = this.#options;
+    const ours = history();
+    if (ours === undefined || theirs === undefined) return undefined;
+    if (isAheadOfForced(ours, theirs))
+      return `belongs to a forced quorum, which lacks changes that the other server knows: ${LOST_QUORUM}`;
+    if (!isAheadOfForced(theirs, ours) || (beside !== undefined && isRegistered(beside))) return undefined;
+    return `knows changes that a forced quorum has lost: ${LOST_QUORUM}`;
+  }
+
   #serverHello(): ServerHello {
-    const { own, voter, clusterId, ports, beside, zone } = this.#options;
+    const { own, voter, clusterId, history, ports, beside, zone } = this.#options;
     const { store, start } = own;
     const serverHello: ServerHello = {
       kind: 'attend',
       clusterId: clusterId(),
+      history: history(),
       start: `${start}`,
       isLed: this.#isLed,
       ...ports(),

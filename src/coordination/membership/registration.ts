@@ -14,6 +14,7 @@
  *
  * A slave that is not known to be reachable at its address is dialled first (`newcomers.ts`).
  */
+import { isLostEpoch, LOST_QUORUM } from '../../common/journal/forced-quorum.ts';
 import type { EventCause } from '../../common/message/admin.ts';
 import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
 import type { FromSlave, Registration } from '../../common/message/control.ts';
@@ -105,9 +106,8 @@ function refusalOfLostEpoch(
   { lostEpochs = [], view }: State,
   { epoch, clusterId }: Registration,
 ): Refusal | undefined {
-  const isLost = lostEpochs.some((lost) => lost.after < epoch && epoch < lost.before);
-  if (!isLost || clusterId !== view.clusterId) return undefined;
-  const why = `it knows epoch ${epoch}, which a forced quorum has lost, and may have newer data: move its directory aside, keep that, and start it again`;
+  if (!isLostEpoch(lostEpochs, epoch) || clusterId !== view.clusterId) return undefined;
+  const why = `it knows epoch ${epoch}, which a forced quorum has lost, and may have newer data. Keep its directory, and ${LOST_QUORUM}`;
   return { why, isFinal: true };
 }
 

@@ -13,7 +13,7 @@ describe('a forced quorum at a machine that was restarted', function () {
   this.timeout(60_000);
   let servers: readonly PiazzaServer[] = [];
 
-  after(() => removeAll(servers));
+  afterEach(() => removeAll(servers));
 
   it('names a time before the writes that it has missed, and takes writes by itself', async () => {
     const begunAt = Date.now();
@@ -48,5 +48,35 @@ describe('a forced quorum at a machine that was restarted', function () {
     await until('a write on one disk', () => alone.set('after', 1).then(Boolean, () => false)).finally(() =>
       alone.disconnect(),
     );
+  });
+
+  it('leaves the directories of machines with newer data as they are, so that they can serve again', async () => {
+    servers = await startPiazzaServers(3);
+    const [first, second, survivor] = servers as [PiazzaServer, PiazzaServer, PiazzaServer];
+    const at = async ({ host, port }: PiazzaServer, ...words: [string, ...string[]]): Promise<unknown> => {
+      const client = new Redis({ host, port, retryStrategy: () => undefined }).on('error', () => undefined);
+      return client.call(...words).finally(() => client.disconnect());
+    };
+    await until('safe', async () => (await survivor.get('/safez')).status === 200);
+    await survivor.kill();
+    await until('a write', async () => (await at(first, 'SET', 'newer', '1')) === 'OK');
+    await Promise.all([first.kill(), second.kill()]);
+    await survivor.start();
+    await until(
+      'forced',
+      async () => (await at(survivor, 'PIAZZA', 'RESCUE', 'YES-THE-OTHERS-ARE-GONE')) === 'OK',
+    );
+    await until('a write there', async () => (await at(survivor, 'SET', 'forced', '1')) === 'OK');
+
+    for (const server of [first, second]) {
+      await server.start().catch((error) => expect(error.message).to.contain('a forced quorum has lost'));
+      await server.program.ended;
+      expect(server.program.tail).to.contain('a forced quorum has lost');
+    }
+    expect(await at(survivor, 'GET', 'forced')).to.equal('1');
+
+    await survivor.kill();
+    await Promise.all([first.start(), second.start()]);
+    await until('the newer data', async () => (await at(first, 'GET', 'newer')) === '1');
   });
 });
