@@ -373,15 +373,19 @@ export function tickGrow(replica: Replica, host: Host): void {
   const stalledMs = STALLED_LEASES * host.leaseMs + grow.partMs + entryMsOf(replica, grow, host);
   // Nor is one that waits for the check of the table here.
   const progressAt = grow.stage === 'catching-up' ? later(grow.progressAt, grow.checkedAt) : grow.progressAt;
-  const isStalled = host.now > silenceEndOf(grow, after(progressAt, stalledMs), host);
+  const isStalled = host.now > silenceEndOf(grow, after(progressAt, stalledMs), host, host.self.slave);
   if (grow.stage !== 'adopting' && isStalled) return giveUp(replica, grow, host);
   if (grow.stage === 'copying') remindLearner(replica, grow, host);
   else if (grow.stage === 'catching-up') tickCatchUp(replica, grow, host);
 }
 
 /** A learner takes a backlog faster than its tables do. Then it is busy, and acknowledges nothing until a checkpoint is done (B2). */
-const silenceEndOf = ({ learner }: Grow, end: Instant, { busy, isLogLong }: Host): Instant =>
-  isLogLong ? end : busy.silenceEnd(end, learner.member.slave, learner.member.slave);
+const silenceEndOf = (
+  { learner: { member } }: Grow,
+  end: Instant,
+  host: Host,
+  other = member.slave,
+): Instant => (host.isLogLong ? end : host.busy.silenceEnd(end, member.slave, other));
 
 /** The extra time for the next entry that the learner is to acknowledge. */
 const entryMsOf = (replica: Replica, { learner: { acked } }: Grow, { backlog }: Host): number =>

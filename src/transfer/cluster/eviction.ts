@@ -3,6 +3,9 @@ import { PiazzaError } from '../../client/errors.ts';
 import type { Context } from '../context.ts';
 import { infoFieldsIn } from '../remote/server.ts';
 
+/** INFO has what slaves have reported, which they do every two seconds. */
+const REPORT_MS = 3_000;
+
 /** Empty if INFO fails. */
 async function infoOf({ cluster, call }: Context): Promise<ReadonlyMap<string, string>> {
   try {
@@ -21,6 +24,8 @@ export async function watchingEviction(
 ): Promise<{ readonly isDone: boolean; readonly evicts: boolean }> {
   const before = await infoOf(context);
   const isDone = await load();
+  if (isDone && Number(before.get('maxmemory')) > 0)
+    await context.world.sleep(REPORT_MS, context.call.signal);
   const after = isDone ? await infoOf(context) : new Map<string, string>();
   const figure = (name: string): number => Number(after.get(name));
   const policy = after.get('maxmemory_policy') ?? 'noeviction';

@@ -28,6 +28,9 @@ import { typeOfRecord } from '../../redis/types/table.ts';
 
 const DAY_MS = 24 * 60 * 60 * 1_000;
 
+/** The cluster's clock may be so far ahead of ours. */
+const SKEW_MS = 60_000;
+
 /** So much of its name is in that of the key beside it. */
 const NAME_BYTES_MAX = 64;
 
@@ -69,6 +72,8 @@ export class LargeCollection {
   #count = 0;
   /** So many of these are fields that may have expired by the end. Their key may go with them, and come again. */
   #expiring = 0;
+  /** The same, by their time in periods of `SKEW_MS`. */
+  readonly #expiringIn = new Map<number, number>();
   #isKept = false;
   #mayExpire = true;
 
@@ -108,10 +113,8 @@ export class LargeCollection {
   }
 
   async #store({ name, restore, hasTimes }: TypeDescriptor, part: Contents): Promise<void> {
-    const { send, wallMs } = this.#to;
-    const latest = wallMs() + DAY_MS;
-    if (hasTimes === true && this.#mayExpire)
-      this.#expiring += part.scores.filter((time) => time !== NEVER && time <= latest).length;
+    const { send } = this.#to;
+    if (hasTimes === true && this.#mayExpire) this.#noteTimes(part.scores);
     for (const { words, added } of restore.commands(this.#beside, part)) {
       const reply = await send(words);
       if (this.#count <= this.#expiring) await send(['PEXPIRE', this.#beside, `${DAY_MS}`]);
@@ -120,10 +123,26 @@ export class LargeCollection {
     }
   }
 
+  #noteTimes(times: readonly number[]): void {
+    const now = this.#to.wallMs();
+    for (const time of times) {
+      if (time === NEVER || time > now + DAY_MS) continue;
+      const period = Math.floor(Math.max(time, now) / SKEW_MS);
+      this.#expiringIn.set(period, (this.#expiringIn.get(period) ?? 0) + 1);
+      this.#expiring += 1;
+    }
+  }
+
+  /** How many fields may have expired by now. */
+  get #expired(): number {
+    const last = this.#to.wallMs() / SKEW_MS + 1;
+    return [...this.#expiringIn].reduce((sum, [period, count]) => sum + (period <= last ? count : 0), 0);
+  }
+
   async #finish(countCommand: string, expiresAtMs: number | undefined): Promise<Reply> {
     const { send, keeps, wallMs } = this.#to;
     const count = await send([countCommand, this.#beside]);
-    if (typeof count !== 'number' || count > this.#count || count < this.#count - this.#expiring)
+    if (typeof count !== 'number' || count > this.#count || count < this.#count - this.#expired)
       throw new RefusedError('ERR', `not all of its ${this.#count} elements were there at the end`);
     if (count === 0 && this.#expiring > 0) return OK;
     // A later SETRANGE gives an evicted string its whole length again, but not its expiry time.

@@ -18,7 +18,11 @@ describe('a load into a cache', () => {
       const replies = [info(7, 0), after];
       const said: string[] = [];
       const cluster = { command: () => Promise.resolve(replies.shift()) };
-      const context = { cluster, call: {}, world: { complain: (line) => said.push(line) } };
+      const context = {
+        cluster,
+        call: {},
+        world: { sleep: () => Promise.resolve(), complain: (line) => said.push(line) },
+      };
       const { evicts } = await watchingEviction(context, () => Promise.resolve(true));
       expect([said.length, evicts]).to.deep.equal([warnings, warnings > 0]);
     });

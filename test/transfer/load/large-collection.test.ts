@@ -1,11 +1,12 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { keyBeside } from '../../../src/transfer/load/large-collection.ts';
+import { keyBeside, LargeCollection } from '../../../src/transfer/load/large-collection.ts';
 import { RefusedError } from '../../../src/client/errors.ts';
 import { OK, type Reply } from '../../../src/common/reply.ts';
 import { slotOf } from '../../../src/common/slot.ts';
 import { KEY_BYTES_MAX } from '../../../src/redis/commands/limits.ts';
+import { encodeCollection } from '../../../src/redis/types/collection.ts';
 import { bytesOf, dumpOf, lengthOf } from '../../redis/rdb/dump-bytes.ts';
 import { mapCluster, status, stringWorld, told, type Told } from '../../client/cli/string-world.ts';
 
@@ -68,6 +69,26 @@ describe('a collection that is too large for one write', () => {
     expect([...held.keys()]).to.have.members(['jobs', 'a']);
     expect(held.get('jobs')).to.deep.equal(names);
   });
+
+  for (const [when, time, outcome] of [
+    ['have expired', 1_000, 'stored'],
+    ['expire in an hour', 3_600_000, 'not all of its 2 elements were there at the end'],
+  ] as const)
+    it(`lacks one of two fields that ${when}: ${outcome}`, async () => {
+      const key = Buffer.from('h');
+      const large = new LargeCollection(key, {
+        send: () => Promise.resolve(1),
+        keeps: false,
+        wallMs: () => 2_000,
+      });
+      const texts = ['a', '1', 'b', '2'].map((text) => Buffer.from(text));
+      const value = encodeCollection({ type: 'hash', isOutgrown: true, texts, scores: [time, time] });
+      const said = await large.add({ key, value }).then(
+        () => 'stored',
+        ({ message }) => message,
+      );
+      expect(said).to.contain(outcome);
+    });
 
   it('is not there in part, wherever that is interrupted, and comes when it is run again', async () => {
     const whole = clusterOf(new Map());
