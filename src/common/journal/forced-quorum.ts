@@ -1,4 +1,5 @@
 /** What tells the metadata log of a forced quorum from one that has gone on without it (J13). */
+import { integer, list, record } from '../wire/shape.ts';
 
 /** The epochs between these two were skipped, since voters that were given up may have used them. */
 export interface LostEpochs {
@@ -11,6 +12,16 @@ export interface EpochHistory {
   readonly last: number;
   readonly lost: readonly LostEpochs[];
 }
+
+/** More forced quorums than a cluster ever has. */
+const LOST_MAX = 1_000;
+
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+
+export const epochHistory = record<EpochHistory>({
+  last: count,
+  lost: list(record<LostEpochs>({ after: count, before: count }), LOST_MAX),
+});
 
 export const isLostEpoch = (lost: readonly LostEpochs[], epoch: number): boolean =>
   lost.some(({ after, before }) => after < epoch && epoch < before);

@@ -9,7 +9,7 @@
  * not know whether the sender may send such a message, or how it is answered.
  */
 import { dumpLoad } from '../dump-load.ts';
-import type { EpochHistory, LostEpochs } from '../journal/forced-quorum.ts';
+import { epochHistory } from '../journal/forced-quorum.ts';
 import { maxmemory } from '../maxmemory.ts';
 import { USERS_BYTES_MAX } from './control.ts';
 import { PORT_MAX } from '../address.ts';
@@ -201,12 +201,7 @@ const serverPorts = {
 const fromServer = union<FromServer>({
   attend: {
     clusterId: optional(name),
-    history: optional(
-      record<EpochHistory>({
-        last: epoch,
-        lost: list(record<LostEpochs>({ after: epoch, before: epoch }), MEMBERS_MAX),
-      }),
-    ),
+    history: optional(epochHistory),
     start: name,
     program,
     keeper: voter,

@@ -9,27 +9,17 @@
 import { resolve } from 'node:path';
 
 import { type Address, plainHost, isLoopback } from '../../common/address.ts';
-import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
-import type { CoordinationConfig } from '../../common/config/schema.ts';
-import { isLostEpoch } from '../../common/journal/forced-quorum.ts';
+import { type EpochHistory, isLostEpoch } from '../../common/journal/forced-quorum.ts';
 import { now, wallNow } from '../../common/io/clock.ts';
-import type { Log } from '../../common/io/log.ts';
 import type { Answer } from '../../common/journal/voter.ts';
 import type { Keeping } from '../../common/message/admin.ts';
 import type { FromSlave, ToSlave } from '../../common/message/control.ts';
-import {
-  type FromServer,
-  type ServerFront,
-  type ServerPorts,
-  SIGN_EVERY_MS,
-} from '../../common/message/servers.ts';
-import type { Usage } from '../../common/message/usage.ts';
-import type { InfoSection } from '../../redis/session/info/info.ts';
+import { type FromServer, type ServerFront, SIGN_EVERY_MS } from '../../common/message/servers.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
 import { after, type Instant, later, NEVER, LONG_AGO } from '../../common/time.ts';
 import type { View } from '../../common/view.ts';
-import type { Partition, SlaveId } from '../../common/ids.ts';
+import type { Partition } from '../../common/ids.ts';
 import { clusterIn, featureVersionIn, historyIn, type Journal, type UsersRecord } from '../journal.ts';
 import { isAlone, needsQuorumCheck, Leadership } from '../leading/leadership.ts';
 import type { Source } from '../leading/leading.ts';
@@ -38,9 +28,9 @@ import type { LinkId } from '../state.ts';
 import { Peers } from './peers.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
 import { heartbeatKeys, type KeyOf } from './heartbeat-keys.ts';
-import { changesOfStart, type JournalDirectory, type StartJournal } from './journal-store.ts';
-import type { ControlLinks } from './control-links.ts';
+import { changesOfStart, type StartJournal } from './journal-store.ts';
 import { type LastContact, lastContactOf } from './last-contact.ts';
+import type { LeaderOptions } from './leader-options.ts';
 import { Roster } from './roster.ts';
 import type { Leading } from './standby.ts';
 import { StartJournals } from './start-journals.ts';
@@ -57,32 +47,6 @@ const RESIGN_MS = 20;
 
 /** With `--keepers all`. More would only cost time: five outlive any two. */
 const VOTERS_MAX = 5;
-
-export interface LeaderOptions {
-  readonly config: CoordinationConfig;
-  readonly directory: JournalDirectory;
-  readonly log: Log;
-  readonly secret: ClusterSecret | undefined;
-  /** The slave that runs in the same process, if there is one. */
-  readonly beside: SlaveId | undefined;
-  readonly links: () => ControlLinks;
-  readonly ports: () => ServerPorts;
-  /** Of this process. Undefined if the slave beside it reports that, or before its ports are open. */
-  readonly usage: () => Usage | undefined;
-  /** Called when the coordinator has begun. */
-  readonly begun: () => void;
-  /** Another server leads, and has told us this. */
-  readonly follows: (leader: Leading) => void;
-  /** Which server is heard as the leader, or which others are there, may have changed. */
-  readonly changed: () => void;
-  readonly users: (users: UsersRecord) => void;
-  /** Does what a client of another server wants from the leader. */
-  readonly forwardedRequest: (words: readonly Buffer[], by: string) => Promise<Reply | undefined>;
-  /** A client of another server has published this. */
-  readonly published: (words: readonly Buffer[]) => void;
-  /** What INFO says of the cluster. */
-  readonly info: () => readonly InfoSection[];
-}
 
 export class Leader {
   readonly roster: Roster;
@@ -151,7 +115,7 @@ export class Leader {
       leadership: () => this.#leadership,
       clusterId: () => clusterIn(directory.store),
       level: () => featureVersionIn(directory.store),
-      history: () => historyIn(directory.store),
+      history: () => this.#history,
       isRegistered: (slave) => this.isLeading && this.#runner?.state.sessions.has(slave) === true,
       asked: () => {
         this.#standBy();
@@ -201,6 +165,13 @@ export class Leader {
   #showOwnJournal(): void {
     if (!this.isLeading && this.elsewhere === undefined)
       this.#runner?.show(this.#journals.stored() ?? this.#journal);
+  }
+
+  /** What a forced quorum skips counts before it is stored. */
+  get #history(): EpochHistory | undefined {
+    const stored = historyIn(this.#options.directory.store);
+    if (stored === undefined || !this.#leadership.leading.isLeading) return stored;
+    return { last: Math.max(stored.last, this.#journal.lastNumber), lost: this.#journal.lostEpochs ?? [] };
   }
 
   /** Whether the coordinator has begun. */
@@ -354,7 +325,7 @@ export class Leader {
     if (message.kind === 'register') {
       const machine = this.#options.links().machineOf(link);
       // It will be refused, and its replica of the metadata log must stay as it is (J13).
-      const isAhead = isLostEpoch(historyIn(this.#options.directory.store)?.lost ?? [], message.epoch);
+      const isAhead = isLostEpoch(this.#history?.lost ?? [], message.epoch);
       const registration = isAhead ? { ...message, keeper: undefined } : message;
       this.#leadership.registered(link, { registration, machine }, now());
       this.#sendElsewhere();
@@ -474,6 +445,7 @@ export class Leader {
   #lead(source: Source): void {
     // While another server led, our own directory has changed.
     this.#journal = this.#journals.withUsers(source === 'nobody' ? this.#journal : this.#journals.next());
+    this.#peers.refuseDiverged();
     this.#leadership.commit(changesOfStart(this.#journal), () => this.#begin(source));
   }
 

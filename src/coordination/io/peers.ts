@@ -89,6 +89,7 @@ export class Peers {
   readonly #strangers = new Set<string>();
   /** The slaves that run in the process of another server, and its directory. */
   readonly #besides = new Map<SlaveId, StoreId>();
+  readonly #histories = new Map<LinkId, EpochHistory>();
   #isLed = false;
   /** The version of the users by which this server goes. */
   #users = 0;
@@ -245,6 +246,7 @@ export class Peers {
     const place = this.standbys.placeOf(link);
     // It is us.
     if (place === undefined) return;
+    if (message.history !== undefined) this.#histories.set(link, message.history);
     const name = message.beside ?? formatAddress(place);
     this.#options.declarations.onServer(link, { store: place.store, name, start: message.start });
     const machine = this.#options.links().machineOf(link);
@@ -259,6 +261,7 @@ export class Peers {
   }
 
   closed(link: LinkId): void {
+    this.#histories.delete(link);
     this.standbys.closed(link);
     this.#options.declarations.closed(link);
     this.#noteDeclarations();
@@ -312,15 +315,27 @@ export class Peers {
     return featureVersionOf(program) < level() ? TOO_OLD : undefined;
   }
 
-  /** Neither metadata log may replace the other (J13). A machine whose slave was taken in has no data that needs its own. */
+  /**
+   * Neither metadata log may replace the other (J13). A machine whose slave was taken in has no data that needs its own. Who is
+   * ahead does not lead while the forced quorum keeps calling, so its slaves go there, and are stopped.
+   */
   #divergenceOf({ history: theirs, beside }: ServerHello): string | undefined {
-    const { history, isRegistered } = this.#options;
+    const { history, isRegistered, leadership } = this.#options;
     const ours = history();
     if (ours === undefined || theirs === undefined) return undefined;
-    if (isAheadOfForced(ours, theirs))
+    if (isAheadOfForced(ours, theirs)) {
+      if (ours.last < theirs.last) leadership().resign(now());
       return `belongs to a forced quorum, which lacks changes that the other server knows: ${LOST_QUORUM}`;
+    }
     if (!isAheadOfForced(theirs, ours) || (beside !== undefined && isRegistered(beside))) return undefined;
     return `knows changes that a forced quorum has lost: ${LOST_QUORUM}`;
+  }
+
+  /** To be called before a new leader writes: its history may be another than when they came. */
+  refuseDiverged(): void {
+    const ours = this.#options.history();
+    for (const [link, theirs] of this.#histories)
+      if (ours !== undefined && isAheadOfForced(theirs, ours)) this.#options.links().close(link);
   }
 
   #serverHello(): ServerHello {

@@ -175,7 +175,7 @@ export class Leadership {
     const isWanted = this.#callers.registrations.length > 0 || this.#options.isWanted();
     if (isWanted && this.#mayFound && !this.#leading.isKnown && now >= this.#foundsAt) this.#leading.found();
     this.#vote();
-    if (this.mustResign(now)) this.#resign(now);
+    if (this.mustResign(now)) this.resign(now);
     if (this.#leading.isLeading) this.#askAround(now);
     this.#go(now);
     this.#partings = this.#partings.filter((parting) => !this.#part(parting));
@@ -220,7 +220,8 @@ export class Leadership {
     this.#resigning.noteDeaf(now);
   }
 
-  #resign(now: Instant): void {
+  /** It also leaves the next election to others. */
+  resign(now: Instant): void {
     this.#resigning.resigned(now);
     this.#hearing.freed(now);
     this.#leading.stepDown();

@@ -68,11 +68,12 @@ describe('a forced quorum at a machine that was restarted', function () {
     );
     await until('a write there', async () => (await at(survivor, 'SET', 'forced', '1')) === 'OK');
 
-    for (const server of [first, second]) {
+    const isRefused = async (server: PiazzaServer): Promise<void> => {
       await server.start().catch((error) => expect(error.message).to.contain('a forced quorum has lost'));
       await server.program.ended;
       expect(server.program.tail).to.contain('a forced quorum has lost');
-    }
+    };
+    await Promise.all([first, second].map(isRefused));
     expect(await at(survivor, 'GET', 'forced')).to.equal('1');
 
     await survivor.kill();

@@ -1,0 +1,39 @@
+/** What the leader election needs of its server, and tells it. */
+import type { CoordinationConfig } from '../../common/config/schema.ts';
+import type { SlaveId } from '../../common/ids.ts';
+import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
+import type { Log } from '../../common/io/log.ts';
+import type { ServerPorts } from '../../common/message/servers.ts';
+import type { Usage } from '../../common/message/usage.ts';
+import type { Reply } from '../../common/reply.ts';
+import type { InfoSection } from '../../redis/session/info/info.ts';
+import type { UsersRecord } from '../journal.ts';
+import type { ControlLinks } from './control-links.ts';
+import type { JournalDirectory } from './journal-store.ts';
+import type { Leading } from './standby.ts';
+
+export interface LeaderOptions {
+  readonly config: CoordinationConfig;
+  readonly directory: JournalDirectory;
+  readonly log: Log;
+  readonly secret: ClusterSecret | undefined;
+  /** The slave that runs in the same process, if there is one. */
+  readonly beside: SlaveId | undefined;
+  readonly links: () => ControlLinks;
+  readonly ports: () => ServerPorts;
+  /** Of this process. Undefined if the slave beside it reports that, or before its ports are open. */
+  readonly usage: () => Usage | undefined;
+  /** Called when the coordinator has begun. */
+  readonly begun: () => void;
+  /** Another server leads, and has told us this. */
+  readonly follows: (leader: Leading) => void;
+  /** Which server is heard as the leader, or which others are there, may have changed. */
+  readonly changed: () => void;
+  readonly users: (users: UsersRecord) => void;
+  /** Does what a client of another server wants from the leader. */
+  readonly forwardedRequest: (words: readonly Buffer[], by: string) => Promise<Reply | undefined>;
+  /** A client of another server has published this. */
+  readonly published: (words: readonly Buffer[]) => void;
+  /** What INFO says of the cluster. */
+  readonly info: () => readonly InfoSection[];
+}
