@@ -3,8 +3,8 @@ import { PiazzaError } from '../../client/errors.ts';
 import type { Context } from '../context.ts';
 import { infoFieldsIn } from '../remote/server.ts';
 
-/** INFO has what slaves have reported, which they do every two seconds. */
-const REPORT_MS = 3_000;
+/** INFO has what slaves have reported, every two seconds, and a standby hears that up to two seconds later. */
+const REPORT_MS = 4_500;
 
 /** Empty if INFO fails. */
 async function infoOf({ cluster, call }: Context): Promise<ReadonlyMap<string, string>> {

@@ -114,10 +114,12 @@ export class LargeCollection {
 
   async #store({ name, restore, hasTimes }: TypeDescriptor, part: Contents): Promise<void> {
     const { send } = this.#to;
+    // With a field that stays, the key cannot go and come again. If it then has no expiry time, it was evicted.
+    const mayGo = this.#count <= this.#expiring;
     if (hasTimes === true && this.#mayExpire) this.#noteTimes(part.scores);
     for (const { words, added } of restore.commands(this.#beside, part)) {
       const reply = await send(words);
-      if (this.#count <= this.#expiring) await send(['PEXPIRE', this.#beside, `${DAY_MS}`]);
+      if (mayGo && this.#count <= this.#expiring) await send(['PEXPIRE', this.#beside, `${DAY_MS}`]);
       // Between two parts of a string may be zeros, which neither has.
       this.#count = name === 'string' ? Number(reply) : this.#count + added;
     }
@@ -146,7 +148,7 @@ export class LargeCollection {
       throw new RefusedError('ERR', `not all of its ${this.#count} elements were there at the end`);
     if (count === 0 && this.#expiring > 0) return OK;
     // A later SETRANGE gives an evicted string its whole length again, but not its expiry time.
-    if (this.#expiring === 0 && (await send(['PTTL', this.#beside])) === -1)
+    if ((await send(['PTTL', this.#beside])) === -1)
       throw new RefusedError('ERR', 'it was evicted before all its parts were stored');
     if (expiresAtMs === undefined) await send(['PERSIST', this.#beside]);
     else if (expiresAtMs > wallMs()) await send(['PEXPIREAT', this.#beside, `${expiresAtMs}`]);
