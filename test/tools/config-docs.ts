@@ -10,7 +10,7 @@ import { PORT_MAX } from '../../src/common/address.ts';
 
 const HEAD = `# Settings
 
-Every option of the programs. \`npm run docs\` prints this page from \`src/common/config/schema.ts\`: change it there.
+The options of servers and client. \`npm run docs\` prints this page from \`src/common/config/schema.ts\`: change it there.
 
 A setting can come from four places. The first of them that has it wins:
 

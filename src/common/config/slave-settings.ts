@@ -109,7 +109,7 @@ export const slaveSettings = {
     max: 86_400_000,
     unit: 'ms',
     what: 'ms that a stopping slave may take to move its data to others; 0: it stops at once, and the cluster fails over',
-    why: 'It fits into the 10 s after which containers are killed. Raise it for more than a few hundred megabytes.',
+    why: 'Raise it for more than a few hundred megabytes.',
   },
   durability: {
     kind: 'choice',
