@@ -121,6 +121,7 @@ export const releaseTitles: readonly string[] = [
   'a package that is installed .*: git',
   'tells the same story of a seed as Node',
   'jobs of 1 MiB',
+  'does not overwrite one that was forced before',
   'is whole afterwards, with two-phase',
   'a cluster with three copies, under load, with (chain|two-phase)',
   'a cluster with three copies that is joined',

@@ -41,7 +41,7 @@ function noQuorum(trouble: string, seen: Observations): Finding {
     text: silent.length === 0 ? trouble : `${why} (no answer from ${names})`,
     advice:
       `start ${names || 'the machines that are down'}, or mend the network. If they run, this server's log says why they refuse it. ` +
-      `Only if they are gone for good${silent.length === 0 ? ', or most have lost their directories' : ''}: piazza-client force-quorum --help`,
+      `Only if they are gone for good${silent.length === 0 ? ', or most have lost their directories' : ''}: piazza-client force-quorum explains the way out`,
     impact: status.slaves.length === 0 ? STARTING : impactWithout(silent),
   };
 }

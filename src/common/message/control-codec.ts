@@ -57,6 +57,7 @@ import type {
   MembersRequest,
 } from './control.ts';
 import type { DeclaredUsers, FromServer, InfoPart, ServerPlace, ToServer } from './servers.ts';
+import { FROM_SERVER, TO_SERVER, TYPES } from './control-types.ts';
 import { type LinkDelay, SICKNESSES } from './health.ts';
 
 /** The longest text in a message. Reasons, hosts and ids of a kernel's boot are all shorter. */
@@ -70,9 +71,6 @@ const WORD_MAX = 32 * 1024 * 1024;
 
 /** Sections, and lines of each. */
 const INFO_MAX = 100;
-
-const TO_SERVER = 32;
-const FROM_SERVER = 33;
 
 const VERSION = 1;
 const LEAD_BYTES = 2;
@@ -319,7 +317,13 @@ const toServer = union<ToServer>({
 
 const toSlave = union<ToSlave>({
   registered: { clusterId: name, view, tendsDamage: optional(flag), heartbeatKey: optional(phrase) },
-  refused: { why: phrase, isFinal: flag, leader: optional(phrase), isStale: optional(flag) },
+  refused: {
+    mustResign: optional(flag),
+    why: phrase,
+    isFinal: flag,
+    leader: optional(phrase),
+    isStale: optional(flag),
+  },
   clock: { wallMs: optional(wallMs) },
   view: {
     epoch,
@@ -356,67 +360,6 @@ const toSlave = union<ToSlave>({
   quarantine: { slave, command: count },
   'functions-done': { number: count, refusal: optional(text(WORD_MAX)) },
 });
-
-/** The direction of each kind of message. The compiler checks that none is missing. */
-const TYPES = {
-  published: TO_SERVER,
-  attend: TO_SERVER,
-  hears: TO_SERVER,
-  declares: TO_SERVER,
-  errand: TO_SERVER,
-  attended: FROM_SERVER,
-  leads: FROM_SERVER,
-  lost: FROM_SERVER,
-  done: FROM_SERVER,
-  register: TO_SERVER,
-  fenced: TO_SERVER,
-  outdated: TO_SERVER,
-  serving: TO_SERVER,
-  grown: TO_SERVER,
-  'grow-dropped': TO_SERVER,
-  unfit: TO_SERVER,
-  report: TO_SERVER,
-  confirm: TO_SERVER,
-  confirmed: FROM_SERVER,
-  elected: TO_SERVER,
-  wish: FROM_SERVER,
-  'users-heard': TO_SERVER,
-  users: FROM_SERVER,
-  'login-refused': TO_SERVER,
-  'cross-slot': TO_SERVER,
-  functions: TO_SERVER,
-  maxmemory: TO_SERVER,
-  'functions-done': FROM_SERVER,
-  vetoing: TO_SERVER,
-  'hand-over': TO_SERVER,
-  leaving: TO_SERVER,
-  digests: TO_SERVER,
-  diverged: FROM_SERVER,
-  damaged: TO_SERVER,
-  irreplaceable: FROM_SERVER,
-  rebuild: FROM_SERVER,
-  failed: TO_SERVER,
-  registered: FROM_SERVER,
-  refused: FROM_SERVER,
-  view: FROM_SERVER,
-  fence: FROM_SERVER,
-  grow: FROM_SERVER,
-  'drop-grow': FROM_SERVER,
-  buried: FROM_SERVER,
-  'step-down': TO_SERVER,
-  'stepped-down': FROM_SERVER,
-  busy: FROM_SERVER,
-  quarantine: FROM_SERVER,
-  veto: FROM_SERVER,
-  calm: FROM_SERVER,
-  drain: FROM_SERVER,
-  'drain-refused': FROM_SERVER,
-  drained: FROM_SERVER,
-  usage: TO_SERVER,
-  health: TO_SERVER,
-  clock: FROM_SERVER,
-} as const satisfies Record<FromSlave['kind'] | FromServer['kind'], typeof TO_SERVER> &
-  Record<ToSlave['kind'] | ToServer['kind'], typeof FROM_SERVER>;
 
 /** Encodes one frame. A reason that is too long is shortened, since only people read it. */
 export function encodeControl(message: FromSlave | ToSlave | FromServer | ToServer): Buffer {

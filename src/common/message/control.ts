@@ -248,6 +248,8 @@ export type ToSlave =
    */
   | {
       readonly kind: 'refused';
+      /** To a coordination server that a forced quorum has given up (J13). */
+      readonly mustResign?: boolean | undefined;
       readonly why: string;
       readonly isFinal: boolean;
       readonly leader?: string | undefined;

@@ -9,7 +9,7 @@
 import { resolve } from 'node:path';
 
 import { type Address, plainHost, isLoopback } from '../../common/address.ts';
-import { type EpochHistory, isLostEpoch } from '../../common/journal/forced-quorum.ts';
+import { type EpochHistory, historyOf, isLostEpoch } from '../../common/journal/forced-quorum.ts';
 import { now, wallNow } from '../../common/io/clock.ts';
 import type { Answer } from '../../common/journal/voter.ts';
 import type { Keeping } from '../../common/message/admin.ts';
@@ -170,8 +170,11 @@ export class Leader {
   /** What a forced quorum skips counts before it is stored. */
   get #history(): EpochHistory | undefined {
     const stored = historyIn(this.#options.directory.store);
-    if (stored === undefined || !this.#leadership.leading.isLeading) return stored;
-    return { last: Math.max(stored.last, this.#journal.lastNumber), lost: this.#journal.lostEpochs ?? [] };
+    if (stored === undefined) return undefined;
+    const { isLeading } = this.#leadership.leading;
+    const last = Math.max(stored.last, isLeading ? this.#journal.lastNumber : 0);
+    const lost = isLeading ? (this.#journal.lostEpochs ?? []) : stored.lost;
+    return historyOf(last, lost, this.#runner?.state.view.configurations ?? this.#journal.configurations);
   }
 
   /** Whether the coordinator has begun. */

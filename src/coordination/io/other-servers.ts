@@ -48,6 +48,8 @@ export interface ServerEvents {
   /** `host`: the address that the link has reached. */
   told(server: string, message: ToServer | ToSlave, host: string): void;
   lost(server: string): void;
+  /** A forced quorum has gone on without this server (J13). */
+  superseded(): void;
   /** `absent` has changed. */
   absences(): void;
 }
@@ -239,14 +241,15 @@ export class OtherServers {
       if (!isOfLaterKind(frame)) link.destroy('it sent an invalid message');
       return;
     }
-    if (message.kind === 'refused') return this.#onRefused(name, message.why);
+    if (message.kind === 'refused') return this.#onRefused(name, message);
     if (message.kind === 'attended') this.#onWelcome(other, message);
     if (other.link === link)
       this.#options.events.told(name, message, link.remoteAddress ?? other.address.host);
   }
 
   /** It keeps refusing, but the log says it once. */
-  #onRefused(name: string, why: string): void {
+  #onRefused(name: string, { why, mustResign }: ToSlave & { kind: 'refused' }): void {
+    if (mustResign === true) this.#options.events.superseded();
     if (why !== this.#refusal)
       this.#options.log.warn(`the coordination server at ${name} refused this one: ${why}`);
     this.#refusal = why;

@@ -9,7 +9,12 @@
 import { randomBytes } from 'node:crypto';
 
 import { type Address, formatAddress } from '../../common/address.ts';
-import { type EpochHistory, isAheadOfForced, LOST_QUORUM } from '../../common/journal/forced-quorum.ts';
+import {
+  type EpochHistory,
+  isAheadOfForced,
+  LOST_QUORUM,
+  supersedes,
+} from '../../common/journal/forced-quorum.ts';
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { now, wallNow } from '../../common/io/clock.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
@@ -140,9 +145,11 @@ export class Peers {
       events: {
         greeting: () => [this.#serverHello(), { kind: 'declares', ...options.declarations.own }],
         absences: options.absences,
+        superseded: () => leadership().resign(now()),
         sign: () => this.#sign(),
         asked: (server, question, answer) => {
           leadership().asked(server, question, answer, now());
+          this.refuseDiverged();
           this.#options.asked();
         },
         told: (server, message, host) => {
@@ -297,7 +304,13 @@ export class Peers {
     if (!this.#strangers.has(why))
       log.warn(`the coordination server at ${links.addressOf(link) ?? 'an unknown address'} ${why}`);
     this.#strangers.add(why);
-    links.send(link, { kind: 'refused', why: `this server ${why}`, isFinal: true });
+    const mustResign = this.#isLed && this.#supersedes(serverHello);
+    links.send(link, {
+      kind: 'refused',
+      why: `this server ${why}`,
+      isFinal: true,
+      ...(mustResign && { mustResign }),
+    });
     links.close(link);
     return true;
   }
@@ -317,21 +330,27 @@ export class Peers {
 
   /**
    * Neither metadata log may replace the other (J13). A machine whose slave was taken in has no data that needs its own. Who is
-   * ahead does not lead while the forced quorum keeps calling, so its slaves go there, and are stopped.
+   * ahead does not lead while it is in contact with a forced quorum that has a leader, so its slaves go there, and are stopped.
    */
-  #divergenceOf({ history: theirs, beside }: ServerHello): string | undefined {
+  #divergenceOf({ history: theirs, beside, isLed }: ServerHello): string | undefined {
     const { history, isRegistered, leadership } = this.#options;
     const ours = history();
     if (ours === undefined || theirs === undefined) return undefined;
     if (isAheadOfForced(ours, theirs)) {
-      if (ours.last < theirs.last) leadership().resign(now());
+      if (isLed && supersedes(theirs, ours)) leadership().resign(now());
       return `belongs to a forced quorum, which lacks changes that the other server knows: ${LOST_QUORUM}`;
     }
     if (!isAheadOfForced(theirs, ours) || (beside !== undefined && isRegistered(beside))) return undefined;
     return `knows changes that a forced quorum has lost: ${LOST_QUORUM}`;
   }
 
-  /** To be called before a new leader writes: its history may be another than when they came. */
+  #supersedes({ history: theirs, clusterId }: ServerHello): boolean {
+    const ours = this.#options.history();
+    if (ours === undefined || theirs === undefined || clusterId !== this.#options.clusterId()) return false;
+    return supersedes(ours, theirs);
+  }
+
+  /** Our history may have changed since they came: by a forced quorum here, or by a log that we were sent. */
   refuseDiverged(): void {
     const ours = this.#options.history();
     for (const [link, theirs] of this.#histories)

@@ -200,7 +200,7 @@ export class Leadership {
 
   /** There are no others: nobody else can lead, so there is nobody to wait for. */
   #standsAt(now: Instant): Instant {
-    if (!this.#hasOthers) return now;
+    if (!this.#hasOthers && !this.#resigning.isAbstaining(now)) return now;
     const turn = this.#hearing.standsAt(now, this.#options.company(), this.#leading.lastCandidacy);
     return after(turn, this.#resigning.delayMs(this.#otherBesides, now));
   }

@@ -18,7 +18,7 @@ import { isLostEpoch, LOST_QUORUM } from '../../common/journal/forced-quorum.ts'
 import type { EventCause } from '../../common/message/admin.ts';
 import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
 import type { FromSlave, Registration } from '../../common/message/control.ts';
-import { isFounded, type SlaveRecord, wireOf } from '../../common/view.ts';
+import { forcedAtOf, isFounded, type SlaveRecord, wireOf } from '../../common/view.ts';
 import { MEMBERS_MAX } from '../../common/wire/sound.ts';
 import { onGrown, orderGrow } from '../reconfiguration/director.ts';
 import { askFence } from '../reconfiguration/fencing.ts';
@@ -72,14 +72,16 @@ export function onRegister(state: State, link: LinkId, message: Registration): v
   const isAhead = message.clusterId === state.view.clusterId && message.epoch > state.lastNumber;
   if (isAhead && !canJudgeJournal(state, message))
     return refuse(state, link, message, tooFarAhead(state, message));
+  if (isAhead && isOfIdleForcedQuorum(state, message)) return refuse(state, link, message, IDLE_FORCED);
   if (isAhead && isOldCopy(state, message)) {
-    state.effects.push({
-      kind: 'stop',
-      why: `${message.slave} knows epoch ${message.epoch}, but this metadata log ends at ${state.lastNumber}: it is stale. ${OTHER_REPLICAS}`,
-    });
+    state.effects.push({ kind: 'stop', why: `${message.slave} ${stalenessOf(state, message)}` });
     return;
   }
   if (isAhead) state.lastNumber = message.epoch;
+  accept(state, link, message);
+}
+
+function accept(state: State, link: LinkId, message: Registration): void {
   const refusal = refusalOfAny(state, message);
   if (refusal !== undefined) return refuse(state, link, message, refusal);
   // It had handed everything over and was removed, but has not been told yet.
@@ -89,6 +91,22 @@ export function onRegister(state: State, link: LinkId, message: Registration): v
   if (isUnreached(state.view.slaves.get(message.slave), message)) dial(state, link, message);
   else admit(state, link, message);
 }
+
+/** A quorum was forced without us, and nothing shows that it has served. That is no reason to stop a cluster that does. */
+const isOfIdleForcedQuorum = (state: State, { epoch, adopted }: Registration): boolean =>
+  !traitsOf(state).isSelfGoverned &&
+  forcedAtOf(epoch) !== forcedAtOf(state.lastNumber) &&
+  adopted.every(({ configuration }) => configuration.epoch <= state.lastNumber);
+
+const IDLE_FORCED: Refusal = {
+  why: `it belongs to a forced quorum, and this cluster has gone on without that: ${LOST_QUORUM}`,
+  isFinal: true,
+};
+
+const stalenessOf = ({ lastNumber }: State, { epoch }: Registration): string =>
+  forcedAtOf(epoch) === forcedAtOf(lastNumber)
+    ? `knows epoch ${epoch}, but this metadata log ends at ${lastNumber}: it is stale. ${OTHER_REPLICAS}`
+    : `belongs to a forced quorum, which may lack data of this machine. Keep this directory, and ${LOST_QUORUM}`;
 
 /** Whether members that elect their owner have taken this slave in again. This server may not have heard of that. */
 const isNeeded = (state: State, { adopted, slave }: Registration): boolean =>

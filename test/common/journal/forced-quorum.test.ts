@@ -1,10 +1,15 @@
 import { expect } from 'chai';
 
-import { isAheadOfForced } from '../../../src/common/journal/forced-quorum.ts';
+import { historyOf, isAheadOfForced, supersedes } from '../../../src/common/journal/forced-quorum.ts';
 
 const forced = { last: 120, lost: [{ after: 4, before: 100 }] };
 
 describe('a metadata log beside that of a forced quorum', () => {
+  it('gives way only to one that has changed a partition', () => {
+    const withEpoch = (epoch) => supersedes(historyOf(120, forced.lost, [{ epoch }]), { last: 5, lost: [] });
+    expect([withEpoch(3), withEpoch(101)]).to.deep.equal([false, true]);
+  });
+
   for (const [what, history, isAhead] of [
     ['that ends where the survivor did', { last: 4, lost: [] }, false],
     ['that went on', { last: 5, lost: [] }, true],

@@ -224,6 +224,13 @@ describe('a slave that has persisted more than the journal knows (N4)', () => {
     expect(bench.state.view.slaves.size).to.equal(0);
   });
 
+  it('is refused instead if it is of a forced quorum that has given it nothing', () => {
+    const bench = new CoordinatorBench();
+    bench.register('a', { epoch: epoch(2 ** 44) });
+    expect(JSON.stringify(bench.of('send').at(-1))).to.include('belongs to a forced quorum');
+    expect([stops(bench), bench.state.lastNumber]).to.deep.equal([0, 0]);
+  });
+
   it('stops it also where members elect their owner, if no partition was ever given out', () => {
     const bench = new CoordinatorBench({ settings: { ...SETTINGS, replicas: 3, replication: 'raft' } });
     bench.register('a', { epoch: epoch(2 ** 48 - 2) });

@@ -157,7 +157,7 @@ export const journal: readonly Bug[] = [
     edits: [
       {
         file: LEADERSHIP,
-        find: 'if (!this.#hasOthers) return now;',
+        find: 'if (!this.#hasOthers && !this.#resigning.isAbstaining(now)) return now;',
         replace: 'return now;',
       },
       {

@@ -9,6 +9,34 @@ import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/
 import { programFile, until } from '../../support/processes/program.ts';
 import { runTool } from '../../support/processes/tools.ts';
 
+const at = async ({ host, port }: PiazzaServer, ...words: [string, ...string[]]): Promise<unknown> => {
+  const client = new Redis({ host, port, retryStrategy: () => undefined }).on('error', () => undefined);
+  return client.call(...words).finally(() => client.disconnect());
+};
+
+const forceAt = (server: PiazzaServer): Promise<void> =>
+  until('forced', async () => (await at(server, 'PIAZZA', 'RESCUE', 'YES-THE-OTHERS-ARE-GONE')) === 'OK');
+
+const setAt = (server: PiazzaServer, key: string): Promise<void> =>
+  until(`${key} is set`, async () => (await at(server, 'SET', key, '1')) === 'OK');
+
+const hasAt = (server: PiazzaServer, key: string): Promise<void> =>
+  until(`${key} is there`, async () => (await at(server, 'GET', key)) === '1');
+
+async function startToBeRefused(server: PiazzaServer): Promise<void> {
+  await server.start().catch((error) => expect(error.message).to.contain('forced quorum'));
+  await server.program.ended;
+  expect(server.program.tail).to.contain('forced quorum');
+}
+
+/** The third machine has missed the key `newer`, and all are down. */
+async function leaveThirdBehind([first, second, third]: readonly PiazzaServer[]): Promise<void> {
+  await until('safe', async () => (await third.get('/safez')).status === 200);
+  await third.kill();
+  await setAt(first, 'newer');
+  await Promise.all([first.kill(), second.kill()]);
+}
+
 describe('a forced quorum at a machine that was restarted', function () {
   this.timeout(60_000);
   let servers: readonly PiazzaServer[] = [];
@@ -53,31 +81,35 @@ describe('a forced quorum at a machine that was restarted', function () {
   it('leaves the directories of machines with newer data as they are, so that they can serve again', async () => {
     servers = await startPiazzaServers(3);
     const [first, second, survivor] = servers as [PiazzaServer, PiazzaServer, PiazzaServer];
-    const at = async ({ host, port }: PiazzaServer, ...words: [string, ...string[]]): Promise<unknown> => {
-      const client = new Redis({ host, port, retryStrategy: () => undefined }).on('error', () => undefined);
-      return client.call(...words).finally(() => client.disconnect());
-    };
-    await until('safe', async () => (await survivor.get('/safez')).status === 200);
-    await survivor.kill();
-    await until('a write', async () => (await at(first, 'SET', 'newer', '1')) === 'OK');
-    await Promise.all([first.kill(), second.kill()]);
+    await leaveThirdBehind(servers);
     await survivor.start();
-    await until(
-      'forced',
-      async () => (await at(survivor, 'PIAZZA', 'RESCUE', 'YES-THE-OTHERS-ARE-GONE')) === 'OK',
-    );
-    await until('a write there', async () => (await at(survivor, 'SET', 'forced', '1')) === 'OK');
-
-    const isRefused = async (server: PiazzaServer): Promise<void> => {
-      await server.start().catch((error) => expect(error.message).to.contain('a forced quorum has lost'));
-      await server.program.ended;
-      expect(server.program.tail).to.contain('a forced quorum has lost');
-    };
-    await Promise.all([first, second].map(isRefused));
-    expect(await at(survivor, 'GET', 'forced')).to.equal('1');
+    await forceAt(survivor);
+    await setAt(survivor, 'forced');
+    await Promise.all([first, second].map(startToBeRefused));
+    await hasAt(survivor, 'forced');
 
     await survivor.kill();
     await Promise.all([first.start(), second.start()]);
-    await until('the newer data', async () => (await at(first, 'GET', 'newer')) === '1');
+    await hasAt(first, 'newer');
+  });
+
+  it('does not overwrite one that was forced before', async () => {
+    servers = await startPiazzaServers(3);
+    const [first, second, survivor] = servers;
+    await leaveThirdBehind(servers);
+    await first.start();
+    await forceAt(first);
+    await setAt(first, 'earlier');
+    await first.kill();
+    await survivor.start();
+    await forceAt(survivor);
+    await setAt(survivor, 'later');
+    await second.remove();
+    await Promise.all([startToBeRefused(first), second.start()]);
+    await hasAt(survivor, 'later');
+
+    await Promise.all([survivor.kill(), second.kill()]);
+    await first.start();
+    await hasAt(first, 'earlier');
   });
 });
