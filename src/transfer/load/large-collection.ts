@@ -70,9 +70,7 @@ export class LargeCollection {
   readonly #key: Buffer;
   readonly #beside: Buffer;
   #count = 0;
-  /** So many of these are fields that may have expired by the end. Their key may go with them, and come again. */
-  #expiring = 0;
-  /** The same, by their time in periods of `SKEW_MS`. */
+  /** The fields that may have expired by the end, by their time in periods of `SKEW_MS`. Their key may go with them, and come again. */
   readonly #expiringIn = new Map<number, number>();
   #isKept = false;
   #mayExpire = true;
@@ -115,11 +113,11 @@ export class LargeCollection {
   async #store({ name, restore, hasTimes }: TypeDescriptor, part: Contents): Promise<void> {
     const { send } = this.#to;
     // With a field that stays, the key cannot go and come again. If it then has no expiry time, it was evicted.
-    const mayGo = this.#count <= this.#expiring;
+    const mayGo = this.#count <= this.#expired;
     if (hasTimes === true && this.#mayExpire) this.#noteTimes(part.scores);
     for (const { words, added } of restore.commands(this.#beside, part)) {
       const reply = await send(words);
-      if (mayGo && this.#count <= this.#expiring) await send(['PEXPIRE', this.#beside, `${DAY_MS}`]);
+      if (mayGo && this.#count <= this.#expired) await send(['PEXPIRE', this.#beside, `${DAY_MS}`]);
       // Between two parts of a string may be zeros, which neither has.
       this.#count = name === 'string' ? Number(reply) : this.#count + added;
     }
@@ -131,7 +129,6 @@ export class LargeCollection {
       if (time === NEVER || time > now + DAY_MS) continue;
       const period = Math.floor(Math.max(time, now) / SKEW_MS);
       this.#expiringIn.set(period, (this.#expiringIn.get(period) ?? 0) + 1);
-      this.#expiring += 1;
     }
   }
 
@@ -146,7 +143,7 @@ export class LargeCollection {
     const count = await send([countCommand, this.#beside]);
     if (typeof count !== 'number' || count > this.#count || count < this.#count - this.#expired)
       throw new RefusedError('ERR', `not all of its ${this.#count} elements were there at the end`);
-    if (count === 0 && this.#expiring > 0) return OK;
+    if (count === 0 && this.#expired > 0) return OK;
     // A later SETRANGE gives an evicted string its whole length again, but not its expiry time.
     if ((await send(['PTTL', this.#beside])) === -1)
       throw new RefusedError('ERR', 'it was evicted before all its parts were stored');
