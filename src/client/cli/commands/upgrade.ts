@@ -37,7 +37,7 @@ async function isStillMixed({ cluster, call }: Context): Promise<boolean> {
     const versions = new Set(processReportsOf(status).flatMap(({ version }) => version ?? []));
     return versions.size > 1 && featureVersionOf(status) < FEATURE_VERSION;
   } catch (error) {
-    if (error instanceof RefusedError) return false;
+    if (error instanceof RefusedError && error.code === 'NOPERM') return false;
     throw error;
   }
 }
