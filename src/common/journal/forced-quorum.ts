@@ -31,7 +31,7 @@ export function historyOf(
   lost: readonly LostEpochs[],
   configurations: readonly { readonly epoch: number }[],
 ): EpochHistory {
-  const forcedAt = lost[0]?.before;
+  const forcedAt = lost.at(-1)?.before;
   return {
     last,
     lost,

@@ -212,6 +212,7 @@ const fromServer = union<FromServer>({
   hears: {
     isLed: flag,
     users: count,
+    history: optional(epochHistory),
     slackMs: optional(ms),
     report: optional(record<UsageReport>(usageReport)),
   },

@@ -71,6 +71,8 @@ export type FromServer =
       readonly kind: 'hears';
       readonly isLed: boolean;
       readonly users: number;
+      /** As in the hello, once a quorum was forced. */
+      readonly history?: EpochHistory | undefined;
       /** By how much a starved leader lengthens its timeouts (U9). 0 from a standby, which must not delay a failover. */
       readonly slackMs?: number | undefined;
       /** Left out where a slave beside it reports for the process. */

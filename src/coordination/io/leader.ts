@@ -24,6 +24,7 @@ import { clusterIn, featureVersionIn, historyIn, type Journal, type UsersRecord 
 import { isAlone, needsQuorumCheck, Leadership } from '../leading/leadership.ts';
 import type { Source } from '../leading/leading.ts';
 import type { SharedOrder } from '../membership/order.ts';
+import { Kept } from '../reporting/kept.ts';
 import type { LinkId } from '../state.ts';
 import { Peers } from './peers.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
@@ -57,6 +58,7 @@ export class Leader {
   #journal: StartJournal;
   #keyOf: KeyOf;
   readonly #journals: StartJournals;
+  readonly #storedHistory = new Kept(() => historyIn(this.#options.directory.store));
   #runner: CoordinatorRunner | undefined;
   #timer: NodeJS.Timeout | undefined;
   #lookedAt = NEVER;
@@ -169,7 +171,7 @@ export class Leader {
 
   /** What a forced quorum skips counts before it is stored. */
   get #history(): EpochHistory | undefined {
-    const stored = historyIn(this.#options.directory.store);
+    const stored = this.#storedHistory.at(this.#options.directory.voter.durable);
     if (stored === undefined) return undefined;
     const { isLeading } = this.#leadership.leading;
     const last = Math.max(stored.last, isLeading ? this.#journal.lastNumber : 0);

@@ -4,6 +4,7 @@
  * Answers are computed from the machine's state, and only if something may have changed since the last question,
  * because dashboards and tests ask many times a second. It changes nothing itself; operators' orders are passed on.
  */
+import { Kept } from '../reporting/kept.ts';
 import { textOf, wrongArity } from '../../redis/commands/errors.ts';
 import { isHandledAt, type NameAt, piazzaSubcommandOf } from '../../redis/commands/piazza/subcommands.ts';
 import {
@@ -250,18 +251,3 @@ const alone = (args: readonly Buffer[], answer: () => Buffer): Reply =>
 const utcTimeOf = (at: number): string => new Date(at).toISOString().replace(/.*T(\d+:\d+).*/, '$1 UTC');
 
 const jsonOf = (value: unknown): Buffer => Buffer.from(JSON.stringify(value));
-
-/** A value that is computed again only when its mark changes. */
-class Kept<Mark, Value> {
-  readonly #compute: (mark: Mark) => Value;
-  #kept: { readonly mark: Mark; readonly value: Value } | undefined;
-
-  constructor(compute: (mark: Mark) => Value) {
-    this.#compute = compute;
-  }
-
-  at(mark: Mark): Value {
-    if (this.#kept?.mark !== mark) this.#kept = { mark, value: this.#compute(mark) };
-    return this.#kept.value;
-  }
-}

@@ -222,10 +222,13 @@ export class Peers {
 
   #sign(): FromServer {
     const usage = this.#options.usage();
+    // Without links, the store may be closed.
+    const history = this.#others.reached.length === 0 ? undefined : this.#options.history();
     return {
       kind: 'hears',
       isLed: this.#isLed,
       users: this.#users,
+      history: (history?.lost.length ?? 0) > 0 ? history : undefined,
       slackMs: this.#options.leadership().leading.isLeading ? ownSlackMs() : 0,
       report: usage && { usage, wallMs: wallNow() },
     };
@@ -240,6 +243,8 @@ export class Peers {
   onServer(link: LinkId, message: FromServer): void {
     const leadership = this.#options.leadership();
     if (message.kind === 'attend' && this.#isRefused(link, message)) return;
+    if (message.kind === 'hears' && this.#isAheadOf(message.history))
+      return this.#options.links().close(link);
     if (message.kind === 'declares') {
       this.#options.declarations.heard(link, message);
       return this.#noteDeclarations();
@@ -342,6 +347,12 @@ export class Peers {
     }
     if (!isAheadOfForced(theirs, ours) || (beside !== undefined && isRegistered(beside))) return undefined;
     return `knows changes that a forced quorum has lost: ${LOST_QUORUM}`;
+  }
+
+  /** The other server may have been sent the log of a forced quorum since its hello. */
+  #isAheadOf(theirs: EpochHistory | undefined): boolean {
+    const ours = theirs && this.#options.history();
+    return ours !== undefined && theirs !== undefined && isAheadOfForced(ours, theirs);
   }
 
   #supersedes({ history: theirs, clusterId }: ServerHello): boolean {
