@@ -72,7 +72,8 @@ export class LargeCollection {
   #count = 0;
   /** The fields that may have expired by the end, by their time in periods of `SKEW_MS`. Their key may go with them, and come again. */
   readonly #expiringIn = new Map<number, number>();
-  #isKept = false;
+  /** Undefined until the first part. */
+  #isKept: boolean | undefined;
   #mayExpire = true;
 
   constructor(key: Buffer, to: Destination) {
@@ -84,7 +85,7 @@ export class LargeCollection {
   /** To be called for each part in turn, when the one before is stored. Gives undefined if the key was there, and was kept. */
   async add(record: KeyRecord): Promise<Reply> {
     const { send, keeps } = this.#to;
-    if (this.#count === 0 && keeps) this.#isKept = (await send(['EXISTS', this.#key])) === 1;
+    this.#isKept ??= keeps && (await send(['EXISTS', this.#key])) === 1;
     if (this.#isKept) return record.goesOn === true ? OK : undefined;
     const type = typeOfRecord(record.value);
     const part = type && decodeContents(type.layout, record.value);
@@ -113,11 +114,12 @@ export class LargeCollection {
   async #store({ name, restore, hasTimes }: TypeDescriptor, part: Contents): Promise<void> {
     const { send } = this.#to;
     // With a field that stays, the key cannot go and come again. If it then has no expiry time, it was evicted.
-    const mayGo = this.#count <= this.#expired;
+    const earlier = { count: this.#count, times: new Map(this.#expiringIn) };
+    const mayGo = (): boolean => earlier.count <= this.#expiredOf(earlier.times) && this.#mayBeGone;
     if (hasTimes === true && this.#mayExpire) this.#noteTimes(part.scores);
     for (const { words, added } of restore.commands(this.#beside, part)) {
       const reply = await send(words);
-      if (mayGo && this.#count <= this.#expired) await send(['PEXPIRE', this.#beside, `${DAY_MS}`]);
+      if (mayGo()) await send(['PEXPIRE', this.#beside, `${DAY_MS}`]);
       // Between two parts of a string may be zeros, which neither has.
       this.#count = name === 'string' ? Number(reply) : this.#count + added;
     }
@@ -133,27 +135,46 @@ export class LargeCollection {
   }
 
   /** How many fields may have expired by now. */
-  get #expired(): number {
+  #expiredOf(times: ReadonlyMap<number, number>): number {
     const last = this.#to.wallMs() / SKEW_MS + 1;
-    return [...this.#expiringIn].reduce((sum, [period, count]) => sum + (period <= last ? count : 0), 0);
+    return [...times].reduce((sum, [period, count]) => sum + (period <= last ? count : 0), 0);
+  }
+
+  get #mayBeGone(): boolean {
+    return this.#count <= this.#expiredOf(this.#expiringIn);
   }
 
   async #finish(countCommand: string, expiresAtMs: number | undefined): Promise<Reply> {
-    const { send, keeps, wallMs } = this.#to;
+    const { send, wallMs } = this.#to;
     const count = await send([countCommand, this.#beside]);
-    if (typeof count !== 'number' || count > this.#count || count < this.#count - this.#expired)
+    if (
+      typeof count !== 'number' ||
+      count > this.#count ||
+      count < this.#count - this.#expiredOf(this.#expiringIn)
+    )
       throw new RefusedError('ERR', `not all of its ${this.#count} elements were there at the end`);
-    if (count === 0 && this.#expired > 0) return OK;
+    if (count === 0) return OK;
     // A later SETRANGE gives an evicted string its whole length again, but not its expiry time.
     if ((await send(['PTTL', this.#beside])) === -1)
       throw new RefusedError('ERR', 'it was evicted before all its parts were stored');
     if (expiresAtMs === undefined) await send(['PERSIST', this.#beside]);
     else if (expiresAtMs > wallMs()) await send(['PEXPIREAT', this.#beside, `${expiresAtMs}`]);
     else return send(['DEL', this.#beside]);
-    const isMoved = await send([keeps ? 'RENAMENX' : 'RENAME', this.#beside, this.#key]);
-    if (isMoved !== 0) return OK;
+    if ((await this.#rename()) !== 0) return OK;
     await send(['DEL', this.#beside]);
     return undefined;
+  }
+
+  /** Its last fields may expire just before. */
+  async #rename(): Promise<Reply> {
+    const { send, keeps } = this.#to;
+    try {
+      return await send([keeps ? 'RENAMENX' : 'RENAME', this.#beside, this.#key]);
+    } catch (error) {
+      const mayHaveExpired = error instanceof RefusedError && this.#mayBeGone;
+      if (mayHaveExpired && (await send(['EXISTS', this.#beside])) === 0) return OK;
+      throw error;
+    }
   }
 }
 

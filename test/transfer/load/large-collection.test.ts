@@ -70,6 +70,16 @@ describe('a collection that is too large for one write', () => {
     expect(held.get('jobs')).to.deep.equal(names);
   });
 
+  it('keeps out all parts of a key that was there, also if that goes meanwhile', async () => {
+    const asked: unknown[] = [];
+    const send = ([word]) => Promise.resolve(Number(asked.push(word) === 1));
+    const key = Buffer.from('l');
+    const large = new LargeCollection(key, { send, keeps: true, wallMs: () => 0 });
+    const value = encodeCollection({ type: 'list', isOutgrown: true, texts: [key], scores: [] });
+    await large.add({ key, value, goesOn: true });
+    expect([await large.add({ key, value }), asked]).to.deep.equal([undefined, ['EXISTS']]);
+  });
+
   for (const [when, time, outcome] of [
     ['have expired', 1_000, 'stored'],
     ['expire in an hour', 3_600_000, 'not all of its 2 elements were there at the end'],
