@@ -71,7 +71,7 @@ export type FromServer =
       readonly kind: 'hears';
       readonly isLed: boolean;
       readonly users: number;
-      /** As in the hello, once a quorum was forced. */
+      /** As in the hello. */
       readonly history?: EpochHistory | undefined;
       /** By how much a starved leader lengthens its timeouts (U9). 0 from a standby, which must not delay a failover. */
       readonly slackMs?: number | undefined;

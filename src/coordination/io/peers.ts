@@ -228,7 +228,7 @@ export class Peers {
       kind: 'hears',
       isLed: this.#isLed,
       users: this.#users,
-      history: (history?.lost.length ?? 0) > 0 ? history : undefined,
+      history,
       slackMs: this.#options.leadership().leading.isLeading ? ownSlackMs() : 0,
       report: usage && { usage, wallMs: wallNow() },
     };
@@ -251,6 +251,7 @@ export class Peers {
     }
     this.standbys.heard(link, message);
     if (message.kind === 'hears') {
+      if (message.history !== undefined) this.#histories.set(link, message.history);
       noteSlackElsewhere(message.slackMs ?? 0);
       leadership.heard(link, message.isLed, now());
     }
