@@ -1,10 +1,7 @@
 /** Mocha's timeouts only end what hangs. So on a busy machine they grow as our share of the processors shrinks. */
-import { availableParallelism, loadavg } from 'node:os';
-
 import type { Suite } from 'mocha';
 
-/** The tests themselves cause about this load on each processor. */
-const OWN_LOAD = 2;
+import { slowness } from './slowness.ts';
 
 function stretch(suite: Suite, times: number): void {
   const hooks = ['_beforeAll', '_beforeEach', '_afterEach', '_afterAll'].flatMap((kind) => suite[kind]);
@@ -14,7 +11,6 @@ function stretch(suite: Suite, times: number): void {
 
 export const mochaHooks = {
   beforeAll(this: Mocha.Context): void {
-    const load = loadavg()[0] / availableParallelism();
-    if (load > OWN_LOAD) stretch(this.test.parent, load);
+    stretch(this.test.parent, slowness());
   },
 };

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 
 import packageJson from '../../../package.json' with { type: 'json' };
 import { LineCutter } from '../../../src/coordination/children/io/output.ts';
+import { slowness } from '../slowness.ts';
 import { guardGroup } from './session.ts';
 
 export type ProgramName = keyof typeof packageJson.bin;
@@ -90,7 +91,7 @@ export class Program {
 
   /** The first line on standard output, from the given one on, that begins so. Fails when the program ends first. */
   async line(start: string, from = 0): Promise<string> {
-    const deadline = performance.now() + PATIENCE_MS;
+    const deadline = performance.now() + PATIENCE_MS * slowness();
     for (;;) {
       const found = this.lines.slice(from).find((line) => line.startsWith(start));
       if (found !== undefined) return found;
@@ -148,7 +149,7 @@ export async function until(
     now = () => '',
   }: { readonly withinMs?: number; readonly now?: () => string } = {},
 ): Promise<void> {
-  const deadline = performance.now() + withinMs;
+  const deadline = performance.now() + withinMs * slowness();
   while (
     !(await Promise.resolve()
       .then(holds)
