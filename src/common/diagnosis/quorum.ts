@@ -22,7 +22,7 @@ export function quorumFindings(seen: Observations): readonly Finding[] {
       level: 'error',
       check: 'quorum',
       text: isNew ? 'the cluster is starting' : 'no leader is elected yet',
-      advice: `wait a few seconds. If it lasts, ${isNew ? 'see that the first listed server runs, and ' : ''}read the logs of the servers`,
+      advice: `wait a few seconds. If it lasts, ${isNew ? 'see that the first listed server runs' : 'see that this server lists the present machines (--servers)'}, and read the logs of the servers`,
       impact: isNew ? STARTING : NOT_KNOWN,
     },
   ];

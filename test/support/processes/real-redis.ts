@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { HOST } from './cluster-processes.ts';
 import { freePort } from './free-port.ts';
 import { pause } from './program.ts';
+import { slowness } from '../slowness.ts';
 
 const PATIENCE_MS = 5_000;
 
@@ -98,7 +99,7 @@ async function launch(
 }
 
 export async function connected(port: number): Promise<Socket> {
-  const deadline = performance.now() + PATIENCE_MS;
+  const deadline = performance.now() + PATIENCE_MS * slowness();
   for (;;) {
     const socket = await new Promise<Socket | undefined>((resolve) => {
       const attempt = connect(port, HOST, () => resolve(attempt));
