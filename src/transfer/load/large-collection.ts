@@ -92,7 +92,7 @@ export class LargeCollection {
     invariant(type !== undefined && part !== undefined, 'a record is whole');
     // All fields of a part may have expired before an export.
     if (part.texts.length > 0) await this.#store(type, part);
-    return record.goesOn === true ? OK : this.#finish(type.restore.count, record.expiresAtMs);
+    return record.goesOn === true ? OK : this.#finish(type, record.expiresAtMs);
   }
 
   /** Stores a collection of one record. If a step is refused, or an element is gone by the end, the result is that of `instead`. */
@@ -144,34 +144,36 @@ export class LargeCollection {
     return this.#count <= this.#expiredOf(this.#expiringIn);
   }
 
-  async #finish(countCommand: string, expiresAtMs: number | undefined): Promise<Reply> {
+  async #finish({ restore, keepsEmpty }: TypeDescriptor, expiresAtMs: number | undefined): Promise<Reply> {
     const { send, wallMs } = this.#to;
-    const count = await send([countCommand, this.#beside]);
+    const count = await send([restore.count, this.#beside]);
     if (
       typeof count !== 'number' ||
       count > this.#count ||
       count < this.#count - this.#expiredOf(this.#expiringIn)
     )
       throw new RefusedError('ERR', `not all of its ${this.#count} elements were there at the end`);
-    if (count === 0) return OK;
+    if (count === 0 && keepsEmpty !== true) return OK;
     // A later SETRANGE gives an evicted string its whole length again, but not its expiry time.
     if ((await send(['PTTL', this.#beside])) === -1)
       throw new RefusedError('ERR', 'it was evicted before all its parts were stored');
     if (expiresAtMs === undefined) await send(['PERSIST', this.#beside]);
     else if (expiresAtMs > wallMs()) await send(['PEXPIREAT', this.#beside, `${expiresAtMs}`]);
     else return send(['DEL', this.#beside]);
-    if ((await this.#rename()) !== 0) return OK;
+    if ((await this.#rename(expiresAtMs)) !== 0) return OK;
     await send(['DEL', this.#beside]);
     return undefined;
   }
 
-  /** Its last fields may expire just before. */
-  async #rename(): Promise<Reply> {
-    const { send, keeps } = this.#to;
+  /** The key, or its last fields, may expire just before. */
+  async #rename(expiresAtMs = Infinity): Promise<Reply> {
+    const { send, keeps, wallMs } = this.#to;
     try {
       return await send([keeps ? 'RENAMENX' : 'RENAME', this.#beside, this.#key]);
     } catch (error) {
-      const mayHaveExpired = error instanceof RefusedError && this.#mayBeGone;
+      const mayHaveExpired =
+        error instanceof RefusedError &&
+        ((this.#count > 0 && this.#mayBeGone) || expiresAtMs <= wallMs() + SKEW_MS);
       if (mayHaveExpired && (await send(['EXISTS', this.#beside])) === 0) return OK;
       throw error;
     }

@@ -6,6 +6,9 @@ import { RefusedError } from '../../../src/client/errors.ts';
 import { OK, type Reply } from '../../../src/common/reply.ts';
 import { slotOf } from '../../../src/common/slot.ts';
 import { KEY_BYTES_MAX } from '../../../src/redis/commands/limits.ts';
+import { recordOf } from '../../../src/redis/types/stream/dumps/contents.ts';
+import { encodeHead, FIRST_HEAD, HEAD_KEY } from '../../../src/redis/types/stream/layout.ts';
+import { streamType } from '../../../src/redis/types/stream/type.ts';
 import { encodeCollection } from '../../../src/redis/types/collection.ts';
 import { bytesOf, dumpOf, lengthOf } from '../../redis/rdb/dump-bytes.ts';
 import { mapCluster, status, stringWorld, told, type Told } from '../../client/cli/string-world.ts';
@@ -78,6 +81,26 @@ describe('a collection that is too large for one write', () => {
     const value = encodeCollection({ type: 'list', isOutgrown: true, texts: [key], scores: [] });
     await large.add({ key, value, goesOn: true });
     expect([await large.add({ key, value }), asked]).to.deep.equal([undefined, ['EXISTS']]);
+  });
+
+  it('puts a stream without entries in place', async () => {
+    const asked: unknown[] = [];
+    const send = ([word]) => Promise.resolve((asked.push(word), word === 'XLEN' ? 0 : OK));
+    const key = Buffer.from('s');
+    const large = new LargeCollection(key, { send, keeps: false, wallMs: () => 0 });
+    await large.add({ key, value: recordOf(streamType, [[HEAD_KEY, encodeHead(FIRST_HEAD)]]) });
+    expect(asked.at(-1)).to.equal('RENAME');
+  });
+
+  it('is done if its time passes just before it is renamed', async () => {
+    const replies = { LLEN: 1, EXISTS: 0 };
+    const gone = new RefusedError('ERR', 'no such key');
+    const send = ([word]) =>
+      word === 'RENAME' ? Promise.reject(gone) : Promise.resolve(replies[word] ?? OK);
+    const key = Buffer.from('l');
+    const value = encodeCollection({ type: 'list', isOutgrown: true, texts: [key], scores: [] });
+    const large = new LargeCollection(key, { send, keeps: false, wallMs: () => 0 });
+    expect(await large.add({ key, value, expiresAtMs: 5 })).to.equal(OK);
   });
 
   for (const [when, time, outcome] of [
