@@ -41,8 +41,11 @@ const LATE_MS = 100;
 
 const CREDIT_MS_MAX = 3_000;
 
-/** A command that has had so much processor time without any progress spins, and does not merely wait for a processor. */
-const SPIN_MS = 100;
+/**
+ * A command that has had so much processor time without any progress spins, and does not merely wait for a processor. It must be
+ * named before the slave is declared dead, which leaves one heartbeat, also with an eighth of a processor.
+ */
+const SPIN_MS = 25;
 
 /** A command that has taken so much memory may be why its process ends. */
 const GROWTH_BYTES = 512 << 20;

@@ -115,14 +115,15 @@ function keep({ heartbeatMs, looksPerBeat, turnMsMax }: Pace): void {
   timer = setInterval(look, heartbeatMs / looksPerBeat, looksPerBeat);
 }
 
-/** That the main loop has become busy is told at once. */
+/** That the main loop has become busy, or hangs in a command, is told at once. */
 function look(looksPerBeat: number): void {
-  const wasBusy = watchdog.verdict.isBusy;
+  const before = watchdog.verdict;
   watchdog.look({ atMs: performance.now(), lateMs: timerLateMs(memory), usage, ...progressIn(cells) });
-  const { isBusy } = watchdog.verdict;
+  const { isBusy, suspect } = watchdog.verdict;
   if (isBusy) noteNow(memory, 'busyAt');
   looks += 1;
-  if (looks % looksPerBeat === 0 || (isBusy && !wasBusy)) beat();
+  const isNews = (isBusy && !before.isBusy) || (suspect !== 0 && before.suspect === 0);
+  if (looks % looksPerBeat === 0 || isNews) beat();
 }
 
 const usage = (): Usage => ({ processorMs: processorMs(), residentBytes: residentBytes() });

@@ -56,6 +56,10 @@ describe('the watchdog', () => {
     });
   });
 
+  it('blames it before the failure timeout, also with a fifth of a processor', () => {
+    expect(new Watched().works(400, { progress: 0, share: 0.2 }).suspect).to.equal(COMMAND);
+  });
+
   it('does not blame a command that gets no processor', () => {
     expect(new Watched().works(2_000, { progress: 0, share: 0 }).suspect).to.equal(0);
   });
