@@ -255,7 +255,11 @@ export class Peers {
       noteSlackElsewhere(message.slackMs ?? 0);
       leadership.heard(link, message.isLed, now());
     }
-    if (message.kind !== 'attend') return;
+    if (message.kind === 'attend') this.#onHello(link, message);
+  }
+
+  #onHello(link: LinkId, message: ServerHello): void {
+    const leadership = this.#options.leadership();
     const place = this.standbys.placeOf(link);
     // It is us.
     if (place === undefined) return;

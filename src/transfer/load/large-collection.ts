@@ -153,7 +153,7 @@ export class LargeCollection {
       count < this.#count - this.#expiredOf(this.#expiringIn)
     )
       throw new RefusedError('ERR', `not all of its ${this.#count} elements were there at the end`);
-    if (count === 0 && keepsEmpty !== true) return OK;
+    if (count === 0 && !keepsEmpty) return OK;
     // A later SETRANGE gives an evicted string its whole length again, but not its expiry time.
     if ((await send(['PTTL', this.#beside])) === -1)
       throw new RefusedError('ERR', 'it was evicted before all its parts were stored');
