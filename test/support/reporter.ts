@@ -10,7 +10,9 @@ import { writeFileSync, writeSync } from 'node:fs';
 
 import Mocha, { type MochaOptions, type Runner, type Test } from 'mocha';
 
+import { codeOf } from '../../src/common/util/thrown.ts';
 import { closingLine, type Counts } from './counts.ts';
+import { runningPrograms } from './processes/program.ts';
 
 /** A healthy run ends within milliseconds of its last test. */
 const ENDING_PATIENCE_MS = 10_000;
@@ -90,7 +92,8 @@ function endByForce(): void {
 /** Its title and the first lines of the reason. Some reasons tell the story of a whole cluster. */
 function complaintOf(test: Test, error: unknown): string {
   const reason = error instanceof Error ? error.message : String(error);
-  const lines = reason.split('\n').slice(0, REASON_LINES_MAX);
+  const running = codeOf(error) === 'ERR_MOCHA_TIMEOUT' ? runningPrograms() : [];
+  const lines = [...reason.split('\n'), ...running].slice(0, REASON_LINES_MAX);
   return [`  ✗ ${titleOf(test)}`, ...lines.map((line) => `    ${line}`)].join('\n');
 }
 

@@ -96,8 +96,10 @@ describe('a cluster of several versions', function () {
   });
 
   it('uses what is new when all are upgraded and an operator says so, and takes no earlier version then', async () => {
+    use(present);
     await restartCoordination(cluster);
     for (const id of cluster.ids) await restartSlave(cluster, id);
+    await cluster.reach('healthy', isWhole(cluster.ids.length));
     expect(await cluster.status()).to.deep.include({ level: FEATURE_VERSION - 1, upgrading: [] });
     const client = await PiazzaClient.connect({ addresses: [`${HOST}:${cluster.ports.port}`] });
     // Only the second change is logged as a patch.
@@ -112,7 +114,9 @@ describe('a cluster of several versions', function () {
       .to.include({ level: FEATURE_VERSION })
       .and.not.to.have.property('upgrading');
     use(earlier);
-    await cluster.kill('s2');
+    // Not killed: a slave stores the new format a moment after the operator has the answer.
+    cluster.slave('s2').signal('SIGTERM');
+    expect(await cluster.slave('s2').ended).to.include({ status: 0 });
     const place = [
       '--dir',
       cluster.location('s2').dir,
@@ -120,16 +124,19 @@ describe('a cluster of several versions', function () {
       `${HOST}:${cluster.ports.peerPort}`,
     ];
     const slave = new Program('slave-server', ['--id', 's2', ...place]);
-    const later = 'was written by a later version of Piazza';
-    expect((await slave.ended).status).to.equal(1);
-    expect(slave.errors.at(-1)).to.include(later);
+    await expectLaterFormat(slave);
     cluster.coordination.signal('SIGTERM');
     await cluster.coordination.ended;
     const server = new Program('coordination-server', ['--dir', join(cluster.dir, 'coordination')]);
-    expect((await server.ended).status).to.equal(1);
-    expect(server.errors.at(-1)).to.include(later);
+    await expectLaterFormat(server);
   });
 });
+
+async function expectLaterFormat(program: Program): Promise<void> {
+  await until('ended', () => program.isOver, { now: () => program.tail });
+  expect((await program.ended).status).to.equal(1);
+  expect(program.errors.at(-1)).to.include('was written by a later version of Piazza');
+}
 
 /** So many jobs wait: too many for one record, from the level on that knows pages. */
 const BACKLOG = 300;

@@ -29,10 +29,14 @@ export const PATIENCE_MS = 30_000;
 /** A failure message shows so many of the last lines of standard error. */
 const TAIL_LINES = 40;
 
-const alive = new Set<ChildProcess>();
+const alive = new Set<Program>();
 process.once('exit', () => {
-  for (const child of alive) child.kill('SIGKILL');
+  for (const program of alive) program.signal('SIGKILL');
 });
+
+/** For a test that hangs: what still runs, the latest first, and what each said last. */
+export const runningPrograms = (): readonly string[] =>
+  [...alive].reverse().flatMap(({ title, errors }) => [`$ ${title}`, ...errors.slice(-2)]);
 
 export const programFile = (name: ProgramName): string =>
   join(process.env['TEST_DIST'] ?? 'dist', packageJson.bin[name].replace(/^dist\//, ''));
@@ -42,7 +46,7 @@ export class Program {
   readonly lines: string[] = [];
   readonly errors: string[] = [];
   readonly ended: Promise<ProgramEnd>;
-  readonly #title: string;
+  readonly title: string;
   readonly #waiting = new Set<() => void>();
   #end: ProgramEnd | undefined;
 
@@ -53,7 +57,7 @@ export class Program {
     env: NodeJS.ProcessEnv = process.env,
     { detached = false, prefix = [] }: { detached?: boolean; prefix?: readonly string[] } = {},
   ) {
-    this.#title = [name, ...args].join(' ');
+    this.title = [name, ...args].join(' ');
     const [command = '', ...words] = [...prefix, process.execPath, programFile(name), ...args];
     const child = spawn(command, words, {
       stdio: ['ignore', 'pipe', 'pipe'],
@@ -62,12 +66,12 @@ export class Program {
     });
     if (detached) guardGroup(child);
     this.process = child;
-    alive.add(child);
+    alive.add(this);
     collect(child.stdout, this.lines, () => this.#wake());
     collect(child.stderr, this.errors, () => this.#wake());
     this.ended = new Promise((resolve) => {
       child.once('close', (status, signal) => {
-        alive.delete(child);
+        alive.delete(this);
         this.#end = { status: status ?? undefined, signal: signal ?? undefined };
         this.#wake();
         resolve(this.#end);
@@ -86,7 +90,7 @@ export class Program {
   /** Its command line, the last lines of its standard error, and how it ended. */
   get tail(): string {
     const state = this.#end === undefined ? 'it is running' : endOf(this.#end);
-    return [`$ ${this.#title}`, ...this.errors.slice(-TAIL_LINES), `(${state})`].join('\n    ');
+    return [`$ ${this.title}`, ...this.errors.slice(-TAIL_LINES), `(${state})`].join('\n    ');
   }
 
   /** The first line on standard output, from the given one on, that begins so. Fails when the program ends first. */
