@@ -6,6 +6,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 
 import { limitMemoryTo } from '../../common/memory-limit.ts';
 import { Bug, invariant, unreachable } from '../../common/invariant.ts';
+import { collectRegularly } from '../../common/io/garbage.ts';
 import type { Ending } from '../../common/io/process.ts';
 import { memoryLimitBytes } from '../../common/io/resources.ts';
 import { messageOf } from '../../common/util/thrown.ts';
@@ -109,6 +110,7 @@ function serve(server: CoordinationServer): void {
 
 limitMemoryTo(memoryLimitBytes);
 watchLateness();
+collectRegularly();
 const log = logOf(config);
 try {
   serve(

@@ -4,7 +4,8 @@
  *
  *     the key's hash ─► index: four places ─► ring:  … │ head │ key │ answer │ …
  *
- * The ring has a fixed size, and new entries replace the oldest. Commands other than GET take the value out of the
+ * New entries replace the oldest. The ring begins small, and grows only while keys that it has lost are asked for again:
+ * keys that are read once, such as those of jobs, would fill any size. Commands other than GET take the value out of the
  * answer. Only strings and absent keys of database 0 are remembered, and no long key. What else is read goes through
  * `record-cache.ts`. This file does not know who may answer.
  *
@@ -25,6 +26,10 @@ import type { Table } from './tables.ts';
 
 /** Memory is taken only as it is used. */
 const RING_BYTES = 64 << 20;
+const FIRST_BYTES = 4 << 20;
+
+/** The ring doubles at its end if more than this share of the new entries had been there before. */
+const RETURNED_SHARE_MAX = 1 / 8;
 
 /** A larger value costs little more to read than to send, and would drive out too many others. */
 const VALUE_BYTES_MAX = 4_096;
@@ -66,11 +71,16 @@ export class AnswerCache {
   /** How often the ring has been filled, from 1 on, and where the next entry goes. */
   #lap = 1;
   #end = 0;
+  #usableBytes: number;
+  /** Since the ring's end was last reached: new entries, and those among them that the index still knew. */
+  #made = 0;
+  #returned = 0;
 
   /** `bytes`: a power of two, and more than the largest entry. Records get half as much again. */
   constructor(bytes = scaledToMemory(RING_BYTES)) {
     this.records = new RecordCache(bytes / 2);
     this.#ring = Buffer.alloc(bytes);
+    this.#usableBytes = Math.min(bytes, FIRST_BYTES);
     const { buffer, byteOffset } = this.#ring;
     this.#words = new Uint32Array(buffer, byteOffset, bytes / 4);
     this.#times = new Float64Array(buffer, byteOffset, bytes / 8);
@@ -158,13 +168,20 @@ export class AnswerCache {
   forgetAt(bytes: Buffer, from: number, to: number): void {
     if (this.#lap === 1 && this.#end === 0) return;
     if (to - from > SHORT_KEY_BYTES_MAX) return;
-    const place = this.#placeOf(fnv1aOfBytes(bytes, from, to), bytes, from, to);
-    if (place !== NONE) this.#index[place + 1] = 0;
+    const hash = fnv1aOfBytes(bytes, from, to);
+    const bucket = this.#bucketOf(hash);
+    // Also if its entry is overwritten: a larger ring would not have it either.
+    for (let place = bucket; place < bucket + BUCKET_WORDS; place += PLACE_WORDS)
+      if (this.#index[place] === hash) this.#index[place + 1] = 0;
   }
 
   /** Where there is room for any entry. */
   #room(): number {
-    if (this.#end + ENTRY_BYTES_MAX > this.#ring.length) {
+    if (this.#end + ENTRY_BYTES_MAX <= this.#usableBytes) return this.#end;
+    const isTooSmall = this.#returned > RETURNED_SHARE_MAX * this.#made;
+    this.#made = this.#returned = 0;
+    if (isTooSmall && this.#usableBytes < this.#ring.length) this.#usableBytes *= 2;
+    else {
       this.#end = 0;
       this.#lap += 1;
     }
@@ -179,9 +196,14 @@ export class AnswerCache {
     if (chosen === NONE) {
       const bucket = this.#bucketOf(hash);
       chosen = bucket;
-      for (let place = bucket; place < bucket + BUCKET_WORDS; place += PLACE_WORDS)
+      let isBack = false;
+      for (let place = bucket; place < bucket + BUCKET_WORDS; place += PLACE_WORDS) {
+        isBack ||= index[place] === hash && index[place + 1] !== 0;
         if (this.#ageOf(place) > this.#ageOf(chosen)) chosen = place;
+      }
+      if (isBack) this.#returned += 1;
     }
+    this.#made += 1;
     index[chosen] = hash;
     index[chosen + 1] = this.#lap;
     index[chosen + 2] = entry;
