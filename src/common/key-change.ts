@@ -4,7 +4,7 @@ import type { Key } from './ids.ts';
 export interface KeyChange {
   readonly key: Key;
   /**
-   * The names that Redis gives to such changes (`set`, `expire`). Empty when a copy reports that it has the change,
+   * The names that Redis gives to such changes (`set`, `expire`). Empty when a replica reports that it has the change,
    * too.
    */
   readonly events: readonly string[];

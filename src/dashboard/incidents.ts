@@ -14,7 +14,7 @@ export interface Incident {
   readonly deaths: readonly Death[];
   /** When the last partition was given to another owner, and to whom. */
   readonly newOwners?: { readonly at: number; readonly shares: Shares };
-  /** When it was over, and whether there were enough slaves to replace all copies. */
+  /** When it was over, and whether there were enough slaves to replace all replicas. */
   readonly end?: { readonly at: number; readonly hasAllReplicas: boolean };
 }
 

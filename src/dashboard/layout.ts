@@ -2,11 +2,11 @@
  * Where everything stands on the ring: every partition is a column in the arc of its owner.
  *
  *        ▓▓▓▓▓▓▓▓▓ ░░░░░░░░░        outer band    the owner
- *        ░░░░▒▒▒▒▒ ▓▓▓▓▒▒▒▒▒        inner bands   the copies
+ *        ░░░░▒▒▒▒▒ ▓▓▓▓▒▒▒▒▒        inner bands   the replicas
  *           s1        s2
  *
- * Position says who owns a partition, and the inner bands who holds its copies. Within an arc, columns with the same
- * copies stand together, so that they form runs. Angles are in radians, clockwise from the top.
+ * Position says who owns a partition, and the inner bands who holds its replicas. Within an arc, columns with the same
+ * replicas stand together, so that they form runs. Angles are in radians, clockwise from the top.
  */
 import type { Phase, PictureSlave, Row } from '../common/message/picture.ts';
 import type { Scene } from './scene.ts';
@@ -81,7 +81,7 @@ const orderOf = ({ members }: Row, copies: readonly DrawnReplica[]): string => {
 };
 
 interface Held extends Pick<Column, 'partition' | 'phase' | 'copies'> {
-  /** Columns with the same copies stand together. */
+  /** Columns with the same replicas stand together. */
   readonly order: string;
 }
 
@@ -122,8 +122,8 @@ function sectorsOf(slaves: readonly PictureSlave[], ownOf: (id: string) => numbe
 }
 
 /**
- * The copies that a partition has, and those that it lacks. They are counted from the number that the operator asked
- * for, so that a copy which no slave is left to hold is missing, too.
+ * The replicas that a partition has, and those that it lacks. They are counted from the number that the operator asked
+ * for, so that a replica which no slave is left to hold is missing, too.
  */
 export function replicasIn(
   { members, wanted, learner }: Row,
@@ -131,14 +131,14 @@ export function replicasIn(
 ): readonly DrawnReplica[] {
   const [owner] = members;
   const there = members.slice(1).filter((slave) => !dead.has(slave));
-  // Where the owner is dead, one of the copies takes its place. Only then is it known where the next ones will be.
+  // Where the owner is dead, one of the replicas takes its place. Only then is it known where the next ones will be.
   const isOrphan = owner !== undefined && dead.has(owner);
   const lacking = isOrphan ? [] : wanted.filter((slave) => slave !== owner && !there.includes(slave));
   const copies: readonly DrawnReplica[] = [
     ...there.map((slave) => ({ slave, state: 'there' }) as const),
     ...lacking.map((slave) => ({ slave, state: slave === learner ? 'copying' : 'missing' }) as const),
   ];
-  // While one copy replaces another, there is one too many.
+  // While one replica replaces another, there is one too many.
   const shown = copies.slice(0, depth).sort((a, b) => ((a.slave ?? '') < (b.slave ?? '') ? -1 : 1));
   const holes = Array.from(
     { length: depth - shown.length },

@@ -2,7 +2,7 @@
  * The settings of the two parts of a machine, as they follow from those of `piazza-server`.
  *
  *     port          clients                      port + 10001   other slaves
- *     port + 80     HTTP                         port + 10002   reads from this machine's copy
+ *     port + 80     HTTP                         port + 10002   reads from this machine's replica
  *     port + 10000  the coordination server      port + 20000   Sentinel
  *
  * Nobody else needs the two ports between servers of a machine without `--servers`. There the system chooses them, so that

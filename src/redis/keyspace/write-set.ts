@@ -5,7 +5,7 @@
  *
  * A command is a function of its arguments (its name first) and a write set. It reads through the write set, changes the write set, and
  * returns its answer. Nobody else sees the changes until whoever runs it takes the effects. Only these are logged and sent to
- * copies. So copies never evaluate a command, and relative times have already been turned into instants.
+ * replicas. So replicas never evaluate a command, and relative times have already been turned into instants.
  *
  *     writeSet.get(name)          a string                              writeSet.set(name, value, expiresAt)
  *     writeSet.open(name, Hash)   a hash, or an empty one               is changed itself, and written when the command ends

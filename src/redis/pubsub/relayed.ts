@@ -2,7 +2,7 @@
  * Encodes the messages that the gateway and the slaves exchange on behalf of their clients.
  *
  *     PIAZZA DELIVER channel news hello         a published message; slaves leave out the first two words
- *     changes colour "set expire" size ""       changed keys, from a slave; copies report them without events
+ *     changes colour "set expire" size ""       changed keys, from a slave; replicas report them without events
  *     changes colour "2 set"                    the same in database 2
  */
 import { databaseOf, type Key, key, keyBytes, keyIn } from '../../common/ids.ts';

@@ -1,22 +1,22 @@
 /**
  * CLUSTER: the view in the form that Redis Cluster gives it, so that cluster-aware clients work.
  *
- * Client libraries assume that an address belongs either to an owner or to a copy, never to both. So each slave appears
+ * Client libraries assume that an address belongs either to an owner or to a replica, never to both. So each slave appears
  * as two nodes, one at `port` and one at `readPort`:
  *
- *     SLOTS, SHARDS   0–8191: s1 owns it, s2 copies it     ─► s1:port │ s2:readPort, s1:readPort
+ *     SLOTS, SHARDS   0–8191: s1 owns it, s2 replicates it ─► s1:port │ s2:readPort, s1:readPort
  *     NODES           s1 owns 0–8191                       ─► master s1:port 0-8191 │ slave s1:readPort, of s1:port
  *
- * The owner's second port is listed for reads, too, and takes the place of a copy that is missing. With the owner among the
+ * The owner's second port is listed for reads, too, and takes the place of a replica that is missing. With the owner among the
  * nodes that libraries know, one of them can always answer, and all ranges have the same number of nodes:
  *
- *     ioredis     asks a copy that answers MOVED again, up to 16 times, until its table of slots is new
- *     phpredis    takes the copies of an owner's first range for those of all its ranges
+ *     ioredis     asks a replica that answers MOVED again, up to 16 times, until its table of slots is new
+ *     phpredis    takes the replicas of an owner's first range for those of all its ranges
  *     redis-py    has one counter for all ranges of an owner, and raises an error where a list is shorter
  *
  * In NODES, a replica has a single master, and clients read all of the master's slots from it. So the second port of a
  * slave is listed as a replica of its first port: only its own slots can all be read there for certain. A slave of an
- * earlier version has no second port, so its copies are read at the first.
+ * earlier version has no second port, so its replicas are read at the first.
  *
  * A gateway appears only in its own reply to NODES. It owns no slot, so no client is ever redirected to it.
  */
@@ -145,7 +145,7 @@ function countKeysInSlot(argument: Buffer, facts: ClusterFacts): Reply {
 
 /**
  * All lists of nodes must have the same length. redis-py goes through the nodes of an owner with a single counter for
- * all of its ranges, and would run past the end of a shorter list. So the last node is repeated where copies are
+ * all of its ranges, and would run past the end of a shorter list. So the last node is repeated where replicas are
  * missing.
  */
 function slots(view: View): Reply {
@@ -190,7 +190,7 @@ const readNodeOf = (record: SlaveRecord): ClientNode | undefined =>
 const firstPortOf = (record: SlaveRecord): ClientNode => ({ ...masterOf(record), role: 'replica' });
 
 /**
- * The owner, then the nodes for reads: the copies and, last, the owner. Slaves that are not in the view are left out,
+ * The owner, then the nodes for reads: the replicas and, last, the owner. Slaves that are not in the view are left out,
  * since their addresses are unknown.
  */
 function nodesOf(view: View, { slaves }: Range): readonly ClientNode[] {

@@ -20,7 +20,7 @@ export interface SlotSpan {
 }
 
 export interface Range extends SlotSpan {
-  /** The owner first, then the copies in order. */
+  /** The owner first, then the replicas in order. */
   readonly slaves: readonly SlaveId[];
 }
 

@@ -5,10 +5,10 @@
  *     1) 1) (integer) 0                  the first slot
  *        2) (integer) 8191               the last slot, included
  *        3) "127.0.0.1:7001 s1"          the owner's address and id; nil if there is no owner
- *        4) "127.0.0.1:7002 s2"          KEYRANGE_READ only: the copies, in ring order
+ *        4) "127.0.0.1:7002 s2"          KEYRANGE_READ only: the replicas, in ring order
  *
  * Every process that knows the view can answer. The ranges cover all slots. Neighbours with the same owner form one
- * range; if copies are listed, only those with the same members do. `PIAZZA KEYRANGE` and `PIAZZA KEYRANGE_READ` return
+ * range; if replicas are listed, only those with the same members do. `PIAZZA KEYRANGE` and `PIAZZA KEYRANGE_READ` return
  * the same as JSON. A dead owner is named until there is a new one, as in CLUSTER SLOTS.
  */
 import { type SlaveId, SLOTS } from '../../../common/ids.ts';

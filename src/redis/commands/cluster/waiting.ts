@@ -16,7 +16,7 @@ const notFlushed = new Failure(
 );
 
 /**
- * The copies that surely have each acknowledged write, whatever its partition. More may have it where a majority is enough, but
+ * The replicas that surely have each acknowledged write, whatever its partition. More may have it where a majority is enough, but
  * only the owner could know that.
  */
 function replicasIn(view: View): number {

@@ -151,7 +151,7 @@ function commonSections(facts: ProcessFacts): readonly InfoSection[] {
       ],
     ],
     ['Stats', statsFields(facts)],
-    // To Redis clients every node is a master, because a slave has copies of different partitions from different
+    // To Redis clients every node is a master, because a slave has replicas of different partitions from different
     // owners.
     ['Replication', [['role', 'master'], ['connected_slaves', 0], ['master_repl_offset', 0], ...NO_BACKLOG]],
     [

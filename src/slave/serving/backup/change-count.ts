@@ -29,7 +29,7 @@ export class ChangeCount {
     // The sum falls when a slave dies.
     const reported = Math.ceil(Math.abs(now.reported - last.reported) / replicas);
     this.#count += now.applied - last.applied + (hasAll ? 0 : reported);
-    // A replica that was away gets a copy instead of the writes, and then there is a new view.
+    // A replica that was away gets a full sync instead of the writes, and then there is a new view.
     this.#count +=
       Number(now.epoch !== last.epoch) +
       Number(now.libraries !== last.libraries && !isSame(now.libraries.texts, last.libraries.texts));
