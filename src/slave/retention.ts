@@ -91,10 +91,12 @@ function isBacklogForSlave(state: State, replicas: readonly Replica[]): boolean 
   const isAnyAway = [...view.slaves.values()].some(
     ({ stage, sick }) => stage === 'dead' || sick !== undefined,
   );
-  if (isAnyAway || replicas.some(isRead)) state.backlogUntil = after(host.now, RETIRED_KEEP_MS);
-  const lacksOne = (replica: Replica): boolean =>
-    isMember(replica) && replica.configuration.members.length < view.slaves.size;
-  return host.now < state.backlogUntil && replicas.some(lacksOne);
+  const hasFewerThan = (members: number): boolean =>
+    replicas.some((replica) => isMember(replica) && replica.configuration.members.length < members);
+  // A cut link removes a member, too, which may be neither dead nor sick.
+  if (isAnyAway || replicas.some(isRead) || hasFewerThan(Math.min(view.settings.replicas, view.slaves.size)))
+    state.backlogUntil = after(host.now, RETIRED_KEEP_MS);
+  return host.now < state.backlogUntil && hasFewerThan(view.slaves.size);
 }
 
 function isArchiverBehind(

@@ -238,6 +238,24 @@ describe('a slave that comes back to a partition', () => {
     expect(isRetired(poor.replica)).to.equal(false);
   });
 
+  it('keeps what it held while it is sick, and five minutes longer', () => {
+    const [, c] = separated();
+    const setSick = (sick: 'network' | undefined): void => {
+      const view = wireView(configuration(4, 'a'));
+      const slaves = view.slaves.map((record) => (record.id === 'c' ? { ...record, sick } : record));
+      c.control({ kind: 'view', epoch: view.epoch, slaves, gone: [], configurations: [] });
+    };
+    leftOut(c);
+    setSick('network');
+    c.wait(900_000);
+    c.tick();
+    setSick(undefined);
+    c.wait(290_000);
+    c.tick();
+    expect(isRetired(c.replica)).to.equal(true);
+    giveUp(c);
+  });
+
   it('is told a long log a piece at a time', () => {
     const [a, c] = separated();
     leftOut(c);
@@ -296,6 +314,16 @@ describe('a slave that has missed more than the log in memory', () => {
     a.persist();
     told(a);
     expect([a.replica.log.base.seq, growOf(a.replica)?.stage]).to.deep.equal([seq + 1, 'catching-up']);
+  });
+
+  it('is sent the backlog also if it was neither dead nor sick', () => {
+    disk = new MemoryBacklog(() => false);
+    const [a, c] = separated({ logKeepBytes: 0, backlog: { backlogFiles: disk, backlogSizeBytes: 0 } });
+    leftOut(c);
+    writeMore(a);
+    grow(a);
+    expect(talk(a, c)).to.equal(0);
+    expectWhole(a, c);
   });
 
   it('ends with all the data', () => {

@@ -63,6 +63,19 @@ describe('filling tables', () => {
     expect(a.replica.table.memtables.size).to.equal(0);
   });
 
+  it('does not wait when overwritten values pile up in the log', () => {
+    const a = alone();
+    later(a, FILL_MS);
+    const set = `SET ${K1} ${'x'.repeat(4 << 20)}`;
+    let most = 0;
+    for (let count = 0; count < 30; count += 1) {
+      a.run(set);
+      later(a, 0);
+      most = Math.max(most, a.replica.log.end.seq - a.replica.log.base.seq);
+    }
+    expect(most).to.be.within(8, 10);
+  });
+
   it('does not wait when a table has many keys, and takes a slice of them in each tick', () => {
     const a = alone();
     later(a, FILL_MS);

@@ -1,9 +1,10 @@
 /** The files of the replication backlog (`log/backlog.ts`), in the directory of the store. */
-import { closeSync, openSync, readdirSync, readSync, rm, rmSync, statfsSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readdirSync, readSync, rm, rmSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 
 import type { Log } from '../../../common/io/log.ts';
 import { SeldomLine } from '../../../common/io/seldom-line.ts';
+import { checkNotInUse } from '../../../common/store/io/directory-lock.ts';
 import { writeAll } from '../../../common/store/io/whole-writes.ts';
 import { spaceOf } from '../../../common/store/space.ts';
 import { allocate } from '../../../common/util/large-buffers.ts';
@@ -17,17 +18,20 @@ const NAME = /^backlog\.\d+$/;
 /** The slave refuses writes below its reserve, and a dump fails a little earlier. */
 const SPARE_RESERVES = 2;
 
+/** Before the store is opened, which may need the space. */
+export function removeEarlierBacklog(dir: string): void {
+  const names = existsSync(dir) ? readdirSync(dir).filter((name) => NAME.test(name)) : [];
+  if (names.length > 0) checkNotInUse(dir);
+  for (const name of names) rmSync(join(dir, name));
+}
+
 export class BacklogOnDisk implements BacklogFiles {
   readonly #dir: string;
   readonly #lines: SeldomLine;
 
-  /** It deletes those of an earlier start, so this process must have the store open. */
   constructor(dir: string, log: Log) {
     this.#dir = dir;
     this.#lines = new SeldomLine(log);
-    this.#attempt(() => {
-      for (const name of readdirSync(dir)) if (NAME.test(name)) rmSync(join(dir, name));
-    });
   }
 
   hasRoom(): boolean {

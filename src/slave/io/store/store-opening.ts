@@ -11,6 +11,7 @@ import type { DurableStore } from '../../../common/store/io/durable-store.ts';
 import { finishSettingAside, isDamage, setAside } from '../../../common/store/io/set-aside.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import type { State } from '../../state.ts';
+import { removeEarlierBacklog } from './backlog-files.ts';
 import { readStore } from './read-store.ts';
 import type { SlaveOptions } from '../running-slave.ts';
 import {
@@ -44,6 +45,7 @@ export async function openOrReplace(options: SlaveOptions, opening: Opening): Pr
   if (config.storage === 'memory') return open(options, opening);
   finishSettingAside(config.dir);
   removeUnfinishedCopy(config.dir);
+  removeEarlierBacklog(config.dir);
   try {
     checkNotFailed(config.dir);
     await compactIfAsked(options);

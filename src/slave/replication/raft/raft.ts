@@ -57,7 +57,8 @@ function commitHeld(replica: Replica, host: Host): void {
       commitHeld(replica, later);
     });
   if (role.phase === 'catching-up') open(replica, role, host);
-  else advance(replica, held, host);
+  // No checkpoint begins while the table is ahead of the owner's disk.
+  else advance(replica, host.holdsMuch ? Math.min(held, durable) : held, host);
   members.transferLeadership(replica, host);
 }
 

@@ -2,6 +2,7 @@
 import { expect } from 'chai';
 
 import { epoch } from '../../../../src/common/ids.ts';
+import { canCheckpointsRelieve } from '../../../../src/slave/housekeeping.ts';
 import { LEASE_MS, RaftGroup } from '../../../support/fakes/raft-group.ts';
 import { exchange, P, type SlaveBench } from '../../../support/fakes/slave-bench.ts';
 
@@ -137,6 +138,28 @@ describe('raft', () => {
     a.tick();
     expect(a.tables.pending).to.equal(0);
     expect(a.restart().replica.log.end.epoch).to.equal(epoch(3));
+  });
+
+  it('lets the log go on while a table is ahead of it, and waits for its own disk once much is held', () => {
+    const group = new RaftGroup();
+    const a = group.at('a');
+    const setAtFollowers = (value: string): number => {
+      const [ticket = 0] = a.ask(`SET f ${value}`);
+      for (const { to, message } of a.sent.splice(0)) group.at(to).from('a', message);
+      for (const follower of [group.at('b'), group.at('c')]) {
+        follower.persist();
+        for (const { message } of follower.sent.splice(0)) a.from(follower.name, message);
+      }
+      a.tick();
+      return ticket;
+    };
+    const value = 'x'.repeat(4 << 20);
+    const tickets = Array.from({ length: 11 }, () => setAtFollowers(value));
+    expect(tickets.filter((ticket) => a.answers.has(ticket)).length).to.be.within(7, 9);
+    expect(canCheckpointsRelieve(a.state)).to.equal(false);
+    group.talk();
+    expect(tickets.map((ticket) => a.answers.get(ticket))).to.deep.equal(tickets.map(() => 'OK'));
+    expect(canCheckpointsRelieve(a.state)).to.equal(true);
   });
 
   it('tells everybody who was elected', () => {
