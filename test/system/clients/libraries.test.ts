@@ -99,6 +99,8 @@ describe('with default options', function () {
 
       it('sends pipelines of 10,000', async () => {
         const client = make();
+        // ioredis fails a pipeline, unlike a command, if its first look at the slots takes a second by its own clock.
+        await client.ping();
         const writes = client.pipeline();
         // A cluster client sends a pipeline to one slave: the keys share a slot.
         for (let number = 0; number < 10_000; number += 1) writes.set(`{${title}}:${number}`, number);
