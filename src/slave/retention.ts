@@ -93,8 +93,9 @@ function isBacklogForSlave(state: State, replicas: readonly Replica[]): boolean 
   );
   const hasFewerThan = (members: number): boolean =>
     replicas.some((replica) => isMember(replica) && replica.configuration.members.length < members);
+  const wanted = Math.min(view.settings.replicas || Infinity, view.slaves.size);
   // A cut link removes a member, too, which may be neither dead nor sick.
-  if (isAnyAway || replicas.some(isRead) || hasFewerThan(Math.min(view.settings.replicas, view.slaves.size)))
+  if (isAnyAway || replicas.some(isRead) || hasFewerThan(wanted))
     state.backlogUntil = after(host.now, RETIRED_KEEP_MS);
   return host.now < state.backlogUntil && hasFewerThan(view.slaves.size);
 }

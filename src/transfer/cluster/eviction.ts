@@ -6,28 +6,28 @@ import { infoFieldsIn } from '../remote/server.ts';
 /** INFO has what slaves have reported, every two seconds, and a standby hears that up to two seconds later. */
 const REPORT_MS = 4_500;
 
-type Info = ReadonlyMap<string, string>;
+interface Info {
+  /** Empty after a failure. */
+  readonly fields: ReadonlyMap<string, string>;
+  readonly failure?: string;
+}
 
-async function infoOf({ cluster, call }: Context): Promise<Info | PiazzaError> {
+async function infoOf({ cluster, call }: Context): Promise<Info> {
   try {
     const reply = await cluster.command(['INFO'], { ...call, purpose: 'read', failFast: true });
-    return infoFieldsIn(Buffer.isBuffer(reply) ? reply.toString() : '');
+    return { fields: infoFieldsIn(Buffer.isBuffer(reply) ? reply.toString() : '') };
   } catch (error) {
-    if (error instanceof PiazzaError) return error;
+    if (error instanceof PiazzaError) return { fields: new Map(), failure: error.message };
     throw error;
   }
 }
 
-const mayEvict = (info: Info): boolean =>
-  Number(info.get('maxmemory')) > 0 && info.get('maxmemory_policy') !== 'noeviction';
+const figureIn = ({ fields }: Info, name: string): number => Number(fields.get(name));
 
-function evictsSince(before: Info, after: Info): boolean {
-  const figure = (name: string): number => Number(after.get(name));
-  return (
-    figure('evicted_keys') > Number(before.get('evicted_keys')) ||
-    (mayEvict(after) && figure('used_memory') > figure('maxmemory'))
-  );
-}
+const isCache = (info: Info): boolean =>
+  figureIn(info, 'maxmemory') > 0 && info.fields.get('maxmemory_policy') !== 'noeviction';
+
+const mayBeCache = (info: Info): boolean => info.failure !== undefined || isCache(info);
 
 /** Warns if keys were evicted during a load that is done, or are about to be, or if that cannot be told. */
 export async function watchingEviction(
@@ -38,17 +38,16 @@ export async function watchingEviction(
   const before = await infoOf(context);
   const isDone = await load();
   if (!isDone) return { isDone, evicts: false };
-  if (!(before instanceof PiazzaError) && mayEvict(before)) await world.sleep(REPORT_MS, call.signal);
+  if (isCache(before)) await world.sleep(REPORT_MS, call.signal);
   const after = await infoOf(context);
-  if (before instanceof PiazzaError || after instanceof PiazzaError) {
-    const isSafe = [before, after].some((info) => !(info instanceof PiazzaError || mayEvict(info)));
-    const why = [before, after].find((info) => info instanceof PiazzaError)?.message;
-    if (!isSafe) world.complain(`it is unknown whether the cluster has evicted keys: INFO failed: ${why}`);
-    return { isDone, evicts: false };
-  }
-  const evicts = evictsSince(before, after);
-  const policy = after.get('maxmemory_policy');
+  const evicts =
+    figureIn(after, 'evicted_keys') > figureIn(before, 'evicted_keys') ||
+    (isCache(after) && figureIn(after, 'used_memory') > figureIn(after, 'maxmemory'));
+  const policy = after.fields.get('maxmemory_policy');
+  const failure = before.failure ?? after.failure;
   if (evicts)
     world.complain(`the cluster evicts keys (${policy}), so some may be gone again: raise maxmemory`);
+  else if (failure !== undefined && [before, after].every(mayBeCache))
+    world.complain(`it is unknown whether the cluster has evicted keys: INFO failed: ${failure}`);
   return { isDone, evicts };
 }

@@ -43,6 +43,7 @@ describe('a load into a cache', () => {
       [refusal, info(7, 0)],
     ])
       expect((await load(...replies)).said.join()).to.match(/unknown whether .* no permission/);
+    expect(await load(refusal, info(7, 110))).to.include({ evicts: true });
     expect(await load(info(7, 0, 'noeviction'), refusal)).to.deep.include({ said: [], waits: 0 });
   });
 });

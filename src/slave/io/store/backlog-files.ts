@@ -1,5 +1,5 @@
 /** The files of the replication backlog (`log/backlog.ts`), in the directory of the store. */
-import { closeSync, existsSync, openSync, readdirSync, readSync, rm, rmSync, statfsSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, readSync, rm, rmSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 
 import type { Log } from '../../../common/io/log.ts';
@@ -18,11 +18,16 @@ const NAME = /^backlog\.\d+$/;
 /** The slave refuses writes below its reserve, and a dump fails a little earlier. */
 const SPARE_RESERVES = 2;
 
-/** Before the store is opened, which may need the space. */
-export function removeEarlierBacklog(dir: string): void {
-  const names = existsSync(dir) ? readdirSync(dir).filter((name) => NAME.test(name)) : [];
-  if (names.length > 0) checkNotInUse(dir);
-  for (const name of names) rmSync(join(dir, name));
+/** Before the store is opened, which may need the space. That also says why a directory cannot be used. */
+export function removeEarlierBacklog(dir: string, log: Log): void {
+  try {
+    const names = readdirSync(dir).filter((name) => NAME.test(name));
+    if (names.length > 0) checkNotInUse(dir);
+    for (const name of names) rmSync(join(dir, name));
+  } catch (error) {
+    if (codeOf(error) !== 'ENOENT')
+      log.warn(`an earlier replication backlog is not deleted: ${messageOf(error)}`);
+  }
 }
 
 export class BacklogOnDisk implements BacklogFiles {

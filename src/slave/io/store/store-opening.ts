@@ -45,7 +45,7 @@ export async function openOrReplace(options: SlaveOptions, opening: Opening): Pr
   if (config.storage === 'memory') return open(options, opening);
   finishSettingAside(config.dir);
   removeUnfinishedCopy(config.dir);
-  removeEarlierBacklog(config.dir);
+  removeEarlierBacklog(config.dir, log);
   try {
     checkNotFailed(config.dir);
     await compactIfAsked(options);
