@@ -1,4 +1,4 @@
-/** The part of `large.ts` with three machines under writes: a backup, a machine that is away, and last a FLUSHALL. */
+/** The part of `large.ts` with three machines under writes: a machine that is away, a backup, and last a FLUSHALL. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 
@@ -71,7 +71,7 @@ async function flush(client: Redis): Promise<string> {
 
 export async function measureAway(
   store: LargeStore,
-  awaySeconds: number,
+  { awaySeconds, backsUp }: { readonly awaySeconds: number | undefined; readonly backsUp: boolean },
   say: (text: string) => void,
 ): Promise<void> {
   const servers = await startPiazzaServers(3);
@@ -83,8 +83,8 @@ export async function measureAway(
   try {
     await store.fill(client);
     for (const begin of [
-      () => backUp(master),
-      () => stayAway(client, follower, awaySeconds),
+      ...(awaySeconds === undefined ? [] : [() => stayAway(client, follower, awaySeconds)]),
+      ...(backsUp ? [() => backUp(master)] : []),
       () => flush(client),
     ]) {
       const work = begin();
