@@ -8,7 +8,7 @@ import { type Reply, Simple } from '../../common/reply.ts';
 import { key } from '../../common/ids.ts';
 import type { KeyRecord } from '../../common/key-record.ts';
 import { slotOf } from '../../common/slot.ts';
-import { AnswerError, PiazzaError, RefusedError } from '../../client/errors.ts';
+import { AnswerError, PiazzaError, RefusedError, TimeoutError } from '../../client/errors.ts';
 import { recordsOf } from '../../client/scan-page.ts';
 import type { Words } from '../../client/words.ts';
 import type { Context } from '../context.ts';
@@ -62,7 +62,7 @@ export class SnapshotWords {
     await this.renew();
     const patience = new Patience(this.#context);
     for (;;) {
-      const reply = await this.#readRested(index, name, from, database);
+      const reply = await this.#readRested(index, name, from, database).catch(waitingIfLate);
       if (!(reply instanceof Simple)) return this.#throttled(pageOf(reply) ?? strange('READ'));
       if (reply.text === 'GONE') return undefined;
       if (reply.text === 'AGAIN') patience.renew();
@@ -136,6 +136,12 @@ export async function reportDone({ cluster, call, world }: Context): Promise<voi
     if (UNKNOWN.test(error.message) || error.message === 'no such partition') return;
     world.complain(`the backup is complete, but the cluster may not have recorded that: ${error.message}`);
   }
+}
+
+/** A server that is busy with a long script is asked again, like one that says WAIT. */
+function waitingIfLate(error: unknown): Reply {
+  if (error instanceof TimeoutError) return new Simple('WAIT');
+  throw error;
 }
 
 export function pageOf(reply: Reply): Page | undefined {

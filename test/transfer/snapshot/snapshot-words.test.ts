@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
-import { reportDone } from '../../../src/transfer/snapshot/snapshot-words.ts';
-import { RefusedError } from '../../../src/client/errors.ts';
+import { reportDone, SnapshotWords } from '../../../src/transfer/snapshot/snapshot-words.ts';
+import { RefusedError, TimeoutError } from '../../../src/client/errors.ts';
 
 async function complaintsAfter(refusal: string): Promise<readonly string[]> {
   const complaints: string[] = [];
@@ -20,5 +20,32 @@ describe('a backup that is complete', () => {
   it('says nothing if the leader or the gateway is of an earlier version', async () => {
     expect(await complaintsAfter("unknown subcommand 'SNAPSHOT'")).to.deep.equal([]);
     expect(await complaintsAfter('no such partition')).to.deep.equal([]);
+  });
+});
+
+describe('a page of a snapshot', () => {
+  function readAfter(timeouts: number) {
+    let [nowMs, left] = [0, timeouts];
+    const command = (words) => {
+      if (words[2] === 'REST') return Promise.resolve(0);
+      if (left === 0) return Promise.resolve([undefined, []]);
+      [nowMs, left] = [nowMs + 5_000, left - 1];
+      return Promise.reject(new TimeoutError('no answer came in time'));
+    };
+    const world = { monotonicMs: () => nowMs, sleep: () => Promise.resolve() };
+    return new SnapshotWords({ cluster: { command }, call: {}, world }, 0).read(
+      0,
+      Buffer.from('s'),
+      ['0'],
+      0,
+    );
+  }
+
+  it('is asked for again while the server is busy', async () => {
+    expect(await readAfter(3)).to.deep.include({ records: [] });
+  });
+
+  it('is given up after 30 seconds', async () => {
+    expect(await readAfter(100).catch(String)).to.include('for 30 seconds');
   });
 });
