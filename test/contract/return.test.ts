@@ -6,6 +6,7 @@ import { expect } from 'chai';
 
 import { epoch } from '../../src/common/ids.ts';
 import type { Position } from '../../src/slave/log/position.ts';
+import { isWithholding } from '../../src/slave/migration/flow-control.ts';
 import { growOf, isRetired } from '../../src/slave/replication/replica.ts';
 import { lookup } from '../../src/slave/storage/tables.ts';
 import { MemoryBacklog } from '../support/fakes/backlog-files.ts';
@@ -254,6 +255,24 @@ describe('a slave that comes back to a partition', () => {
     c.tick();
     expect(isRetired(c.replica)).to.equal(true);
     giveUp(c);
+  });
+
+  it('takes a long log no faster than its tables do, while its own log goes on', () => {
+    const [a, c] = separated({ logKeepBytes: 64 << 20 });
+    leftOut(c);
+    a.state.host.limits = { ...a.state.host.limits, streamBytes: 100_000 };
+    for (let batch = 0; batch < 100; batch += 1)
+      a.run(`MSET ${Array.from({ length: 1_000 }, (_, at) => `{${K1}}${batch}:${at} x`).join(' ')}`);
+    grow(a);
+    talk(a, c);
+    expect(c.replica.table.memtables.active.size).to.be.within(49_152, 60_000);
+    expect([isWithholding(c.replica), c.replica.durable]).to.deep.equal([true, c.replica.log.end.seq]);
+    for (let round = 0; round < 2; round += 1) {
+      told(c);
+      talk(a, c);
+    }
+    expect(isWithholding(c.replica)).to.equal(false);
+    expectWhole(a, c);
   });
 
   it('is told a long log a piece at a time', () => {

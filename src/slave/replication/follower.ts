@@ -21,6 +21,7 @@ import {
 } from '../peers/messages.ts';
 import { adopt } from './hard-state.ts';
 import { entryBytes } from '../log/entry.ts';
+import { withholdsAck } from '../migration/flow-control.ts';
 import { isOutOfRoom } from './damage.ts';
 import { advance, cutAfter, merge } from './history.ts';
 import { give } from './leases.ts';
@@ -210,6 +211,7 @@ function appendItem(replica: Replica, { entry }: AppendItem, host: Host): boolea
 function ackAsLearner(replica: Replica, to: SlaveId, { seq, epoch, echo }: Durable, host: Host): void {
   if (learningOf(replica)?.base !== epoch) return;
   replica.durable = Math.max(replica.durable, seq);
+  if (withholdsAck(replica, host)) return;
   host.out.ack(to, { partition: replica.partition, epoch, seq, echo, isGap: false });
 }
 

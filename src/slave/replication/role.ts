@@ -141,6 +141,8 @@ export interface Learning {
   /** The next part to take in. `saved`: everything before this part is durable; -1: not even what was here before. */
   next: number;
   saved: number;
+  /** It owes the owner an acknowledgement (`migration/flow-control.ts`). */
+  isWithholding?: boolean;
 }
 
 export const NEVER_MEMBER: Absent = { kind: 'absent', retiredAt: NEVER };
