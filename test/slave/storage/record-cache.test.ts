@@ -44,6 +44,18 @@ describe('the cache of records', () => {
     expect(gets).to.equal(NAMES.length + 10);
   });
 
+  it('gives the new value of a collection that it had, after the checkpoint of a change', () => {
+    const [table, cache] = [tableOf(partition(3)), new AnswerCache(65_536)];
+    const read = (): string | undefined => cache.records.read(store, table, FIRST)?.value.toString();
+    expect(read()).to.equal('3'.repeat(1_000));
+    apply(table, entry(1, 2, 1, [{ ...put(FIRST, 'new'), isCollection: true }]), cache);
+    const begun = new Checkpoint(store, table);
+    begun.advance();
+    store.commit(begun.changes, () => begun.finish());
+    store.completeNext();
+    expect([table.memtables.size, read()]).to.deep.equal([0, 'new']);
+  });
+
   it('gives nothing of another table, or of one that was wiped', () => {
     const cache = new RecordCache(20_000);
     const read = (table: Table): string | undefined =>
