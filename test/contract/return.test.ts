@@ -267,6 +267,16 @@ describe('a slave that comes back to a partition', () => {
     talk(a, c);
     expect(c.replica.table.memtables.active.size).to.be.within(49_152, 60_000);
     expect([isWithholding(c.replica), c.replica.durable]).to.deep.equal([true, c.replica.log.end.seq]);
+    // Its checkpoint takes half a minute, and its owner waits.
+    for (let second = 0; second < 30; second += 1) {
+      c.replica.table.hasLeftovers = true;
+      for (const bench of [c, a]) bench.wait(1_000);
+      c.tick();
+      talk(a, c);
+      a.tick();
+    }
+    expect([isWithholding(c.replica), growOf(a.replica)?.stage]).to.deep.equal([true, 'catching-up']);
+    c.replica.table.hasLeftovers = false;
     for (let round = 0; round < 2; round += 1) {
       told(c);
       talk(a, c);

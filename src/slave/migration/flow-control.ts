@@ -3,7 +3,8 @@
  * a limit, one checkpoint takes gigabytes and minutes, commits wait for it, and the disk passes for hung.
  *
  * So the learner withholds its acknowledgement, without which the owner sends no more, until the next checkpoint has begun.
- * Meanwhile its heartbeats say that it is busy (B2).
+ * Meanwhile it repeats an old one, which tells the owner to wait (`sender.ts`). It is not busy in the sense of B2, since it serves
+ * its other partitions as ever.
  */
 import { scaledToMemory } from '../../common/memory-limit.ts';
 import { type Host, learningOf, type Replica } from '../replication/replica.ts';
@@ -16,7 +17,10 @@ const WAITING_BYTES_MAX = 32 << 20;
 function isAheadOfTables({ table }: Replica, host: Host): boolean {
   const { size, bytes } = table.memtables.active;
   const hasManyKeys = size >= scaledToMemory(host.limits.learnerKeys) && !takesManyKeys(host.tables);
-  return host.damage === undefined && (hasManyKeys || bytes >= scaledToMemory(WAITING_BYTES_MAX));
+  const bytesMax = scaledToMemory(WAITING_BYTES_MAX);
+  // Many partitions may catch up at once.
+  const hasManyBytes = bytes >= bytesMax || (size > 0 && host.heldBytes >= 2 * bytesMax);
+  return host.damage === undefined && (hasManyKeys || hasManyBytes);
 }
 
 /** If so, the acknowledgement comes from `sendWithheldAcks`. */
@@ -27,14 +31,14 @@ export function withholdsAck(replica: Replica, host: Host): boolean {
   return learning.isWithholding;
 }
 
-export const isWithholding = (replica: Replica | undefined): boolean =>
-  replica !== undefined && learningOf(replica)?.isWithholding === true;
+export const isWithholding = (replica: Replica): boolean => learningOf(replica)?.isWithholding === true;
 
 export function sendWithheldAcks(replicas: readonly Replica[], host: Host): void {
   for (const replica of replicas) {
     const learning = learningOf(replica);
-    if (learning?.isWithholding !== true || withholdsAck(replica, host)) continue;
-    const { partition, durable: seq } = replica;
+    if (learning?.isWithholding !== true) continue;
+    const { partition, durable } = replica;
+    const seq = withholdsAck(replica, host) ? learning.begin.seq : durable;
     host.out.ack(learning.owner.slave, { partition, epoch: learning.base, seq, echo: 0, isGap: false });
   }
 }

@@ -14,9 +14,10 @@
  * This file does not know why the partition grows. The owner needs nobody's permission for the adoption, because its
  * number is in the journal already.
  */
+import { extended } from '../../common/busy.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import type { ToSlave } from '../../common/message/control.ts';
-import { after, type Instant, later } from '../../common/time.ts';
+import { after, type Instant, later, LONG_AGO } from '../../common/time.ts';
 import type { Position } from '../log/position.ts';
 import type { AckItem, PeerMessage } from '../peers/messages.ts';
 import { adoptLarger, persistLarger } from '../replication/hard-state.ts';
@@ -35,6 +36,9 @@ const HOLD_BACK_MS = 100;
 
 /** A learner that makes no progress for this many lease times is given up. */
 const STALLED_LEASES = 20;
+
+/** A learner that withholds says so at least twice a second. */
+const WITHHELD_MS = 3_000;
 
 /** So much of the backlog, of all partitions, is sent even if the tables are smaller. */
 const CHEAP_BYTES = 256 << 20;
@@ -87,6 +91,7 @@ export function startGrow(
     isWaiting: false,
     askedAt: host.now,
     progressAt: host.now,
+    withheldAt: LONG_AGO,
     heldBackUntil: undefined,
     restUntil: host.now,
   };
@@ -267,6 +272,7 @@ export function onLearnerAck(replica: Replica, item: AckItem, host: Host): void 
   // Before the learner has begun, an acknowledgement can only belong to an earlier attempt.
   if (grow?.base !== item.epoch || grow.part === -1 || item.seq > replica.log.end.seq) return;
   if (item.isGap) return resend(replica, grow, item.seq, host);
+  if (item.seq === grow.begin.seq) grow.withheldAt = host.now;
   if (item.seq > grow.learner.acked) {
     grow.learner.acked = item.seq;
     grow.progressAt = host.now;
@@ -379,13 +385,12 @@ export function tickGrow(replica: Replica, host: Host): void {
   else if (grow.stage === 'catching-up') tickCatchUp(replica, grow, host);
 }
 
-/** A learner takes a backlog faster than its tables do. Then it is busy, and acknowledges nothing until a checkpoint is done (B2). */
-const silenceEndOf = (
-  { learner: { member } }: Grow,
-  end: Instant,
-  host: Host,
-  other = member.slave,
-): Instant => (host.isLogLong ? end : host.busy.silenceEnd(end, member.slave, other));
+/** A learner is waited for while it is busy (B2), or withholds its acknowledgement (`flow-control.ts`). */
+function silenceEndOf(grow: Grow, end: Instant, host: Host, other = grow.learner.member.slave): Instant {
+  if (host.isLogLong) return end;
+  const withheldEnd = extended(end, after(grow.withheldAt, WITHHELD_MS));
+  return later(withheldEnd, host.busy.silenceEnd(end, grow.learner.member.slave, other));
+}
 
 /** The extra time for the next entry that the learner is to acknowledge. */
 const entryMsOf = (replica: Replica, { learner: { acked } }: Grow, { backlog }: Host): number =>

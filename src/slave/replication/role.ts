@@ -124,6 +124,8 @@ export interface Grow {
   askedAt: Instant;
   /** When the learner last had more than before. */
   progressAt: Instant;
+  /** When the learner last said that it withholds its acknowledgement. */
+  withheldAt: Instant;
   /** New writes are held back until then, so that a steady stream of them cannot keep the learner behind (G1). */
   heldBackUntil: Instant | undefined;
   /** If holding writes back for a moment was not enough, they go on undisturbed until then. */

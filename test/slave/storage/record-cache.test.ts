@@ -48,7 +48,7 @@ describe('the cache of records', () => {
     const [table, cache] = [tableOf(partition(3)), new AnswerCache(65_536)];
     const read = (): string | undefined => cache.records.read(store, table, FIRST)?.value.toString();
     expect(read()).to.equal('3'.repeat(1_000));
-    apply(table, entry(1, 2, 1, [{ ...put(FIRST, 'new'), isCollection: true }]), cache);
+    apply(table, entry(2, 1, 1, [{ ...put(FIRST, 'new'), isCollection: true }]), cache);
     const begun = new Checkpoint(store, table);
     begun.advance();
     store.commit(begun.changes, () => begun.finish());
