@@ -18,6 +18,9 @@ const [WORDS_SHOWN, CHARACTERS_SHOWN, ERROR_CHARACTERS_SHOWN] = [12, 32, 300];
 
 export function differenceIn(command: Command, ours: Answer, theirs: Answer): string | undefined {
   const [name = ''] = command;
+  // Redis 7 sorts the empty string as 0, and so does Piazza. Redis 8 and Valkey 9 refuse it.
+  const isEmptySorted = name.startsWith('SORT') && typeof ours !== 'string' && ours.items.includes('$');
+  if (isEmptySorted && theirs === "-ERR One or more scores can't be converted into double") return undefined;
   const where = partingOf(settled(name, ours), settled(name, theirs));
   return where && `${shownCommand(command)}\n${where}`;
 }
