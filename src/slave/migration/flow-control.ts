@@ -23,11 +23,14 @@ function isAheadOfTables({ table }: Replica, host: Host): boolean {
   return host.damage === undefined && (hasManyKeys || hasManyBytes);
 }
 
-/** If so, the acknowledgement comes from `sendWithheldAcks`. */
-export function withholdsAck(replica: Replica, host: Host): boolean {
+/**
+ * If so, the acknowledgement comes from `sendWithheldAcks`. `isOld`: the entry was committed when it was sent. New ones come without
+ * being asked for, and the adoption waits for their acknowledgement.
+ */
+export function withholdsAck(replica: Replica, isOld: boolean, host: Host): boolean {
   const learning = learningOf(replica);
   if (learning?.isOnward !== true) return false;
-  learning.isWithholding = isAheadOfTables(replica, host);
+  learning.isWithholding = isOld && isAheadOfTables(replica, host);
   return learning.isWithholding;
 }
 
@@ -38,7 +41,7 @@ export function sendWithheldAcks(replicas: readonly Replica[], host: Host): void
     const learning = learningOf(replica);
     if (learning?.isWithholding !== true) continue;
     const { partition, durable } = replica;
-    const seq = withholdsAck(replica, host) ? learning.begin.seq : durable;
+    const seq = withholdsAck(replica, true, host) ? learning.begin.seq : durable;
     host.out.ack(learning.owner.slave, { partition, epoch: learning.base, seq, echo: 0, isGap: false });
   }
 }

@@ -379,15 +379,23 @@ export function tickGrow(replica: Replica, host: Host): void {
   const stalledMs = STALLED_LEASES * host.leaseMs + grow.partMs + entryMsOf(replica, grow, host);
   // Nor is one that waits for the check of the table here.
   const progressAt = grow.stage === 'catching-up' ? later(grow.progressAt, grow.checkedAt) : grow.progressAt;
-  const isStalled = host.now > silenceEndOf(grow, after(progressAt, stalledMs), host, host.self.slave);
+  const silence = { end: after(progressAt, stalledMs), other: host.self.slave };
+  const isStalled = host.now > silenceEndOf(replica, grow, silence, host);
   if (grow.stage !== 'adopting' && isStalled) return giveUp(replica, grow, host);
   if (grow.stage === 'copying') remindLearner(replica, grow, host);
   else if (grow.stage === 'catching-up') tickCatchUp(replica, grow, host);
 }
 
+interface Silence {
+  readonly end: Instant;
+  /** It is also put off while this slave is busy. */
+  readonly other: SlaveId;
+}
+
 /** A learner is waited for while it is busy (B2), or withholds its acknowledgement (`flow-control.ts`). */
-function silenceEndOf(grow: Grow, end: Instant, host: Host, other = grow.learner.member.slave): Instant {
-  if (host.isLogLong) return end;
+function silenceEndOf({ log }: Replica, grow: Grow, { end, other }: Silence, host: Host): Instant {
+  // One that is fed from the backlog holds nothing in memory.
+  if (host.isLogLong && grow.learner.acked >= log.base.seq) return end;
   const withheldEnd = extended(end, after(grow.withheldAt, WITHHELD_MS));
   return later(withheldEnd, host.busy.silenceEnd(end, grow.learner.member.slave, other));
 }
@@ -411,7 +419,8 @@ function tickCatchUp(replica: Replica, grow: Grow, host: Host): void {
   // The link may have broken with appends on their way.
   const { acked, probedAt } = grow.learner;
   const dueAt = after(later(grow.progressAt, probedAt), entryMsOf(replica, grow, host));
-  const isDue = host.now >= silenceEndOf(grow, dueAt, host);
+  const isDue =
+    host.now >= silenceEndOf(replica, grow, { end: dueAt, other: grow.learner.member.slave }, host);
   if (acked < replica.log.end.seq && isDue) resend(replica, grow, acked, host);
   tryToAdopt(replica, host);
 }

@@ -38,8 +38,8 @@ export const isSalvaged = ({ damage }: Host): boolean => damage?.isSalvaged === 
  * Whether a follower takes no more entries, since no checkpoint frees its memory. It still takes those up to the first of a new
  * epoch, or no owner could open with the list that replaces it (R13).
  */
-export const isOutOfRoom = ({ log, configuration }: Replica, { damage }: Host): boolean =>
-  damage?.isFull === true && log.end.epoch === configuration.epoch;
+export const isOutOfRoom = ({ log, configuration, role }: Replica, { damage }: Host): boolean =>
+  damage?.isFull === true && (role.kind === 'learner' || log.end.epoch === configuration.epoch);
 
 /** For what a read has thrown. Anything but damage is thrown again. */
 export function noteBroken(host: Host, table: Table | undefined, error: unknown): void {

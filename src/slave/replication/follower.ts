@@ -182,7 +182,8 @@ export function onAppend(
       // is gone.
       if (learningOf(replica) !== learning) continue;
       const durable = { seq: item.entry.seq, epoch: item.epoch, echo: message.sentAt };
-      if (replica.role.kind === 'learner') ackAsLearner(replica, from, durable, host);
+      if (replica.role.kind === 'learner')
+        ackAsLearner(replica, from, { ...durable, committed: item.committed }, host);
       else ackDurable(replica, from, durable, host);
       // With `raft`, the notice of the commit may have come before the entry.
       if (learning === undefined && item.committed >= durable.seq) applyCommitted(replica, from, item, host);
@@ -208,10 +209,15 @@ function appendItem(replica: Replica, { entry }: AppendItem, host: Host): boolea
   return true;
 }
 
-function ackAsLearner(replica: Replica, to: SlaveId, { seq, epoch, echo }: Durable, host: Host): void {
+function ackAsLearner(
+  replica: Replica,
+  to: SlaveId,
+  { seq, epoch, echo, committed }: Durable & { readonly committed: number },
+  host: Host,
+): void {
   if (learningOf(replica)?.base !== epoch) return;
   replica.durable = Math.max(replica.durable, seq);
-  if (withholdsAck(replica, host)) return;
+  if (withholdsAck(replica, seq <= committed, host)) return;
   host.out.ack(to, { partition: replica.partition, epoch, seq, echo, isGap: false });
 }
 
