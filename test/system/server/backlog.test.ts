@@ -1,5 +1,5 @@
 /** A machine of `piazza-server` that misses more than the others keep in memory (G6). */
-import { readdirSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { expect } from 'chai';
@@ -48,6 +48,7 @@ describe('a machine that was away', function () {
     await client.del('key:7');
     await until('in the backlog', () => [a, b].every((server) => backlogOf(server).length > 0));
 
+    writeFileSync(join(c.dir, 'piazza-server/slave/backlog.99'), 'of an earlier start');
     await c.start();
     await untilSafe(c);
     const found = await connect(c.host, c.readPort).mget(NAMES);
