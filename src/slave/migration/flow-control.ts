@@ -7,17 +7,15 @@
  * its other partitions as ever.
  */
 import { scaledToMemory } from '../../common/memory-limit.ts';
+import { CHECKPOINT_BYTES } from '../replication/checkpointer.ts';
 import { type Host, learningOf, type Replica } from '../replication/replica.ts';
 import { takesManyKeys } from '../storage/checkpoint.ts';
-
-/** With a checkpoint of as much under way, commits do not wait yet. */
-const WAITING_BYTES_MAX = 32 << 20;
 
 /** A damaged slave makes no checkpoints, and has a limit of its own (K2). */
 function isAheadOfTables({ table }: Replica, host: Host): boolean {
   const { size, bytes } = table.memtables.active;
   const hasManyKeys = size >= scaledToMemory(host.limits.learnerKeys) && !takesManyKeys(host.tables);
-  const bytesMax = scaledToMemory(WAITING_BYTES_MAX);
+  const bytesMax = scaledToMemory(CHECKPOINT_BYTES);
   // Many partitions may catch up at once.
   const hasManyBytes = bytes >= bytesMax || (size > 0 && host.heldBytes >= 2 * bytesMax);
   return host.damage === undefined && (hasManyKeys || hasManyBytes);

@@ -19,6 +19,9 @@ import { digestOfTable, isDirty, type Table } from '../storage/tables.ts';
 import { noteDamage } from './damage.ts';
 import { clearLeftovers } from './leftovers.ts';
 
+/** All tables are checkpointed if this much waits in memtables, or in the log beyond what is kept: overwritten values are only there. */
+export const CHECKPOINT_BYTES = 32 << 20;
+
 /** Begins to write everything that the table holds in memory. To be called only if `mayCheckpoint`. */
 function startCheckpoint(replica: Replica, host: Host, then: Continuation = () => undefined): void {
   forgetAnswers(replica, host);
@@ -86,12 +89,19 @@ function forgetAnswers({ table, role }: Replica, host: Host): void {
   if (role.kind === 'owner') role.dedupTable.forgetIdle(table.stamp, keptMs);
 }
 
+/** Whether the log has everything that would be checkpointed. With `raft`, an entry may be committed before the owner's own disk has it. */
+const isLogged = ({ table, durable }: Replica): boolean => table.applied.seq <= durable;
+
+/** Whether a checkpoint may begin. None must be under way, and nothing of an earlier table in the way. */
+export const mayCheckpoint = (replica: Replica): boolean =>
+  replica.table.checkpointing === undefined && !replica.table.hasLeftovers && isLogged(replica);
+
 /**
- * Whether a checkpoint may begin: none is under way, nothing of an earlier table is in the way, and the log has everything
- * that would be checkpointed. (With `raft`, an entry may be committed before the owner's own disk has it.)
+ * Whether commits of the log may wait for checkpoints: not if these wait for the log. After damage there are none, and votes must still
+ * be stored: the slave refuses entries instead (K2).
  */
-export const mayCheckpoint = ({ table, durable }: Replica): boolean =>
-  table.checkpointing === undefined && !table.hasLeftovers && table.applied.seq <= durable;
+export const canCheckpointsRelieve = (replicas: readonly Replica[], host: Host): boolean =>
+  host.damage === undefined && replicas.every(isLogged);
 
 /** Begins to checkpoint those of these tables that have something to write and may be checkpointed. Ticks go on with it. */
 export function checkpointSome(replicas: readonly Replica[], host: Host): void {

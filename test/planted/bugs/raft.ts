@@ -192,8 +192,8 @@ const bugs: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/replication/checkpointer.ts',
-        find: ' && table.applied.seq <= durable;',
-        replace: ' && durable >= 0;',
+        find: ' && isLogged(replica);',
+        replace: ';',
       },
     ],
   },

@@ -1,12 +1,11 @@
 /** The files of the replication backlog (`log/backlog.ts`), in the directory of the store. */
-import { closeSync, openSync, readdirSync, readSync, rm, rmSync, statfsSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readdirSync, readSync, rm, rmSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 
 import type { Log } from '../../../common/io/log.ts';
 import { SeldomLine } from '../../../common/io/seldom-line.ts';
 import { checkNotInUse } from '../../../common/store/io/directory-lock.ts';
 import { writeAll } from '../../../common/store/io/whole-writes.ts';
-import { StoreFailure } from '../../../common/store/ordered-store.ts';
 import { spaceOf } from '../../../common/store/space.ts';
 import { allocate } from '../../../common/util/large-buffers.ts';
 import { slicesOf } from '../../../common/util/slices.ts';
@@ -19,23 +18,13 @@ const NAME = /^backlog\.\d+$/;
 /** The slave refuses writes below its reserve, and a dump fails a little earlier. */
 const SPARE_RESERVES = 2;
 
-/** None if the directory cannot be read, or is in use. To open the store then fails, and says why. */
-function earlierFilesIn(dir: string): readonly string[] {
-  try {
-    const names = readdirSync(dir).filter((name) => NAME.test(name));
-    if (names.length > 0) checkNotInUse(dir);
-    return names.map((name) => join(dir, name));
-  } catch (error) {
-    if (codeOf(error) === undefined && !(error instanceof StoreFailure)) throw error;
-    return [];
-  }
-}
-
 /** Before the store is opened, which may need the space. */
 export function removeEarlierBacklog(dir: string, log: Log): void {
-  for (const path of earlierFilesIn(dir))
+  const names = existsSync(dir) ? readdirSync(dir).filter((name) => NAME.test(name)) : [];
+  if (names.length > 0) checkNotInUse(dir);
+  for (const name of names)
     try {
-      rmSync(path);
+      rmSync(join(dir, name));
     } catch (error) {
       log.warn(`an earlier replication backlog is not deleted: ${messageOf(error)}`);
     }

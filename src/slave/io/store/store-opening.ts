@@ -9,6 +9,7 @@
 import { compact, removeUnfinishedCopy } from '../../../common/store/compaction/io/compaction.ts';
 import type { DurableStore } from '../../../common/store/io/durable-store.ts';
 import { finishSettingAside, isDamage, setAside } from '../../../common/store/io/set-aside.ts';
+import { openingFailureOf } from '../../../common/store/io/store-failures.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import type { State } from '../../state.ts';
 import { removeEarlierBacklog } from './backlog-files.ts';
@@ -43,9 +44,7 @@ export const mayRebuild = ({ config, isOnlyMachine }: SlaveOptions): boolean =>
 export async function openOrReplace(options: SlaveOptions, opening: Opening): Promise<Opened> {
   const { config, log } = options;
   if (config.storage === 'memory') return open(options, opening);
-  finishSettingAside(config.dir);
-  removeUnfinishedCopy(config.dir);
-  removeEarlierBacklog(config.dir, log);
+  cleanUp(options);
   try {
     checkNotFailed(config.dir);
     await compactIfAsked(options);
@@ -59,6 +58,17 @@ export async function openOrReplace(options: SlaveOptions, opening: Opening): Pr
         'and this slave joins with an empty store. Check the disk, and delete that folder when the cluster is safe',
     );
     return open(options, opening);
+  }
+}
+
+/** After an earlier start. */
+function cleanUp({ config: { dir }, log }: SlaveOptions): void {
+  try {
+    finishSettingAside(dir);
+    removeUnfinishedCopy(dir);
+    removeEarlierBacklog(dir, log);
+  } catch (error) {
+    throw openingFailureOf(error, dir);
   }
 }
 

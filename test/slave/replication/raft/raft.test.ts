@@ -2,7 +2,8 @@
 import { expect } from 'chai';
 
 import { epoch } from '../../../../src/common/ids.ts';
-import { canCheckpointsRelieve } from '../../../../src/slave/housekeeping.ts';
+import { canCheckpointsRelieve } from '../../../../src/slave/replication/checkpointer.ts';
+import { replicasOf } from '../../../../src/slave/state.ts';
 import { LEASE_MS, RaftGroup } from '../../../support/fakes/raft-group.ts';
 import { exchange, P, type SlaveBench } from '../../../support/fakes/slave-bench.ts';
 
@@ -156,10 +157,10 @@ describe('raft', () => {
     const value = 'x'.repeat(4 << 20);
     const tickets = Array.from({ length: 11 }, () => setAtFollowers(value));
     expect(tickets.filter((ticket) => a.answers.has(ticket)).length).to.be.within(7, 9);
-    expect(canCheckpointsRelieve(a.state)).to.equal(false);
+    expect(canCheckpointsRelieve(replicasOf(a.state), a.state.host)).to.equal(false);
     group.talk();
     expect(tickets.map((ticket) => a.answers.get(ticket))).to.deep.equal(tickets.map(() => 'OK'));
-    expect(canCheckpointsRelieve(a.state)).to.equal(true);
+    expect(canCheckpointsRelieve(replicasOf(a.state), a.state.host)).to.equal(true);
   });
 
   it('tells everybody who was elected', () => {
