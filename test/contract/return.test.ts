@@ -53,13 +53,13 @@ function leftOut(bench: SlaveBench): SlaveBench {
   return bench;
 }
 
-function grow(owner: SlaveBench, number = 5): void {
+function grow(owner: SlaveBench, number = 5, base = 4): void {
   const { members } = configuration(number, 'ac');
   owner.control({
     kind: 'grow',
     epoch: epoch(number),
     partition: P,
-    base: epoch(4),
+    base: epoch(base),
     members,
     ownerNonce: 'a.1',
   });
@@ -100,8 +100,8 @@ function giveUp(former: SlaveBench): void {
 const valueAt = ({ tables, replica }: SlaveBench, name: typeof K1): string | undefined =>
   lookup(tables, replica.table, name)?.value.toString();
 
-function expectWhole(a: SlaveBench, c: SlaveBench): void {
-  expect(a.replica.configuration.epoch).to.equal(5);
+function expectWhole(a: SlaveBench, c: SlaveBench, number = 5): void {
+  expect(a.replica.configuration.epoch).to.equal(number);
   told(a);
   talk(a, c);
   expect([K1, K2, K3].map((name) => valueAt(c, name))).to.deep.equal([undefined, 'new', 'new']);
@@ -221,6 +221,17 @@ describe('a slave that comes back to a partition', () => {
     c.persist();
     expect(isRetired(c.replica)).to.equal(false);
     expect(valueAt(c, K1)).to.equal(undefined);
+  });
+
+  it('nor when its owner begins again', () => {
+    const [a, c] = cluster(configuration(4, 'a'), KEEP, 'ac') as [SlaveBench, SlaveBench];
+    a.run(`MSET ${K2} new`);
+    a.run(`MSET ${K3} new`);
+    grow(a, 5);
+    exchange([a, c], (_, { message }) => message.kind === 'copy-part');
+    grow(a, 6);
+    expect(talk(a, c)).to.equal(1);
+    expectWhole(a, c, 6);
   });
 
   it('keeps what it held for five minutes, and not while its disk is short of room', () => {
@@ -386,6 +397,50 @@ describe('a slave that has missed more than the log in memory', () => {
     exchange([a, c], (from) => from === 'c');
     offer(a, { epoch: epoch(2), seq: c.replica.table.applied.seq });
     expect(a.lastSent('copy-begin')).to.include({ mode: 'anew' });
+  });
+
+  describe('and is interrupted on the way', () => {
+    /** It has taken a part of the backlog. */
+    function halfway(): readonly [SlaveBench, SlaveBench] {
+      const [a, c] = away();
+      const before = c.replica.committed;
+      a.state.host.limits = { ...a.state.host.limits, streamBytes: 1 };
+      grow(a);
+      exchange([a, c], (_, { message }) => message.kind === 'ack' && c.replica.committed > before + 20);
+      expect(c.replica.committed).to.be.within(before + 21, a.replica.committed - 20);
+      return [a, c];
+    }
+
+    function expectResumed(a: SlaveBench, c: SlaveBench, base: number): void {
+      const { applied } = c.replica.table;
+      grow(a, 7, base);
+      expect(talk(a, c)).to.equal(0);
+      expect(c.replica.table.incarnation, `wiped at ${applied.seq}`).to.equal(0);
+      expectWhole(a, c, 7);
+    }
+
+    it('goes on from there when its owner begins again', () => {
+      const [a, c] = halfway();
+      expectResumed(a, c, 4);
+    });
+
+    it('also after its own restart', () => {
+      const [a, gone] = halfway();
+      const c = gone.restart();
+      c.open('a');
+      c.register(configuration(4, 'a'));
+      expectResumed(a, c, 4);
+    });
+
+    it('also when a later configuration leaves it out', () => {
+      const [a, c] = halfway();
+      a.fence(6);
+      a.persist();
+      for (const bench of [a, c]) bench.announce(configuration(6, 'a'));
+      exchange([a, c]);
+      expect(isRetired(c.replica)).to.equal(true);
+      expectResumed(a, c, 6);
+    });
   });
 
   it('is given up if the backlog fails on the way', () => {

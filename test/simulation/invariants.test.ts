@@ -100,7 +100,7 @@ describe('the invariants of the simulated world', () => {
     const { cluster, copy } = founded();
     copy.slave.state.replicas[0] = {
       ...copy.replica,
-      role: { kind: 'learner', learns: epoch(9), learning: undefined },
+      role: { kind: 'learner', learns: epoch(9), isOnward: false, learning: undefined },
     };
     const given = {
       args: ['GET', 'k'].map((word) => Buffer.from(word)),

@@ -14,10 +14,10 @@ import { samePosition } from '../log/position.ts';
 import { checkpointNow } from '../replication/checkpointer.ts';
 import {
   boundTo,
+  canResume,
   hearStamp,
   type Host,
   isMember,
-  isRetired,
   learningOf,
   type Replica,
   whenDurable,
@@ -54,11 +54,11 @@ function startLesson(replica: Replica, owner: Member, begin: Begin, host: Host):
   if (host.damage !== undefined) return;
   const { mode, base, epoch, grow } = begin;
   const lesson = { grow, base: epoch, owner, next: 0, begin: base };
-  if (mode === 'onward' && samePosition(base, replica.table.applied) && isRetired(replica))
+  if (mode === 'onward' && samePosition(base, replica.table.applied) && canResume(replica))
     return leadOn(replica, { ...lesson, isOnward: true, saved: -1 }, host);
   // The owner wants to continue from an offer, but this slave may have given up that data since. It says what it has
   // now.
-  if (mode === 'onward' || (mode === 'ask' && isRetired(replica))) return offer(replica, owner, begin, host);
+  if (mode === 'onward' || (mode === 'ask' && canResume(replica))) return offer(replica, owner, begin, host);
   learn(replica, { ...lesson, isOnward: false, saved: 0 }, base, host);
   sayState(replica, host);
 }

@@ -10,8 +10,8 @@
  * A hard state only restricts, so it takes effect in memory at once. Others are told of it when it is durable.
  *
  * What a learner has copied survives a fence and a restart: the owner may have adopted the learner before the learner
- * heard of it, and then counts on that data. It is wiped when a configuration of epoch g or later leaves this slave
- * out.
+ * heard of it, and then counts on that data. A copy from nothing is wiped when a configuration of epoch g or later leaves
+ * this slave out.
  */
 import { seal, unseal } from '../../common/store/sealed.ts';
 import { type Epoch, epoch, type SlaveId } from '../../common/ids.ts';
@@ -30,11 +30,11 @@ import { comparePositions, type Position, START } from '../log/position.ts';
 import { dropHeld, leasesGiven } from './leases.ts';
 import { progressOf, type Progress } from './progress.ts';
 import {
+  canResume,
   NEW_CLOCK,
   type Host,
   isFenced,
   isMember,
-  isRetired,
   learningOf,
   NEVER_FOUNDED,
   type Replica,
@@ -47,6 +47,8 @@ export interface HardState {
   readonly configuration: Configuration;
   /** The grow for which the partition is copied here; 0: none. Only the owner knows whether the copy is complete. */
   readonly learns: Epoch;
+  /** That is a partial resync. */
+  readonly isOnward?: true;
   /** How often the partition was wiped here. What the tables' store holds of an earlier incarnation is void. */
   readonly incarnation: number;
   /** How far a log that was wiped here had come (R5). Undefined: none was. */
@@ -81,7 +83,8 @@ function writeHardState(
 export function persist(replica: Replica, host: Host): void {
   const { fence, configuration, role } = replica;
   const learns = role.kind === 'learner' ? role.learns : NO_GROW;
-  writeHardState(replica, { fence, configuration, learns }, host);
+  const isOnward = role.kind === 'learner' && role.isOnward;
+  writeHardState(replica, { fence, configuration, learns, ...(isOnward && { isOnward }) }, host);
   host.out.afterDurable(() => {
     if (replica.durableFence < fence) replica.durableFence = fence;
   });
@@ -206,19 +209,19 @@ export function fence(
 
 /**
  * A configuration without this slave is in force. A former member keeps its committed data, so that it lacks only the
- * changes if it returns (G4). A partial copy is wiped (G5).
+ * changes if it returns (G4). So does a learner in a partial resync. Half a snapshot is wiped (G5).
  */
 export function release(replica: Replica, number: Epoch, host: Host): void {
-  const wasMember = isMember(replica);
+  const isWhole = isMember(replica) || canResume(replica);
   standStill(replica, host);
   if (number > replica.fence) replica.fence = number;
-  if (wasMember) {
+  if (isWhole) {
     giveUpAll(replica, host);
     raiseFloor(replica);
     cutAfter(replica, replica.committed, host);
   }
   // A new member that has heard of no commit yet holds a snapshot, but knows no position that it could offer (G4).
-  if (!wasMember || replica.table.applied.seq === 0) startAnew(replica, START, host);
+  if (!isWhole || replica.table.applied.seq === 0) startAnew(replica, START, host);
   leaveConfiguration(replica);
   replica.role = { kind: 'absent', retiredAt: host.now };
   persist(replica, host);
@@ -277,7 +280,7 @@ export function learn(replica: Replica, learning: Learning, base: Position, host
 
 /** Becomes a learner that keeps what it held as a member, and takes the log since then. */
 export function learnOnward(replica: Replica, learning: Learning, host: Host): void {
-  invariant(isRetired(replica), 'what a learner leads on from is whole');
+  invariant(canResume(replica), 'what a learner leads on from is whole');
   standStill(replica, host);
   raiseFloor(replica);
   // After a restart the log may go further than what is known to be committed here.
@@ -290,7 +293,7 @@ function beLearner(replica: Replica, learning: Learning, host: Host): void {
   // News of a configuration before the one that it is to join may still be on its way. It must not make this slave a
   // member again (N2).
   if (replica.fence < learning.base) replica.fence = learning.base;
-  replica.role = { kind: 'learner', learns: learning.grow, learning };
+  replica.role = { kind: 'learner', learns: learning.grow, isOnward: learning.isOnward, learning };
   persist(replica, host);
 }
 
@@ -307,8 +310,9 @@ export function recallHardState(replica: Replica, hardState: HardState, host: Ho
   replica.authorityUntil = NEVER;
 }
 
-function recalledRole({ configuration, learns }: HardState, host: Host): Role {
+function recalledRole({ configuration, learns, isOnward }: HardState, host: Host): Role {
   if (isOwnerIn(configuration, host)) return newOwner();
   if (configuration.members.some((member) => isSelf(member, host))) return newFollower();
-  return learns > 0 ? { kind: 'learner', learns: epoch(learns), learning: undefined } : NEVER_MEMBER;
+  if (learns === 0) return NEVER_MEMBER;
+  return { kind: 'learner', learns: epoch(learns), isOnward: isOnward === true, learning: undefined };
 }

@@ -33,6 +33,8 @@ export interface Learner {
   readonly kind: 'learner';
   /** The grow for which the data was copied. */
   readonly learns: Epoch;
+  /** It began from what it held before, so its data is whole at every entry. */
+  readonly isOnward: boolean;
   /** Undefined after a fence or a restart: it takes nothing more, and keeps what it has. */
   readonly learning: Learning | undefined;
 }

@@ -229,6 +229,13 @@ export const grow: readonly Bug[] = [
     ],
   },
   {
+    name: 'half-a-copy-resumed',
+    rule: 'G4',
+    leavesOut: 'A full sync that was interrupted goes on like a partial resync.',
+    test: 'test/contract/return.test.ts',
+    edits: [{ file: 'src/slave/replication/replica.ts', find: ' && replica.role.isOnward);', replace: ');' }],
+  },
+  {
     name: 'half-a-copy-offered',
     rule: 'G4',
     leavesOut: 'What a learner had copied by half is kept when it is left out, and offered like a whole.',
@@ -236,8 +243,8 @@ export const grow: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/replication/hard-state.ts',
-        find: 'const wasMember = isMember(replica);',
-        replace: "const wasMember = replica.role.kind !== 'absent';",
+        find: 'const isWhole = isMember(replica) || canResume(replica);',
+        replace: "const isWhole = replica.role.kind !== 'absent';",
       },
     ],
   },
