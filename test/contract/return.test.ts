@@ -424,7 +424,23 @@ describe('a slave that has missed more than the log in memory', () => {
       expectResumed(a, c, 4);
     });
 
-    it('also after its own restart', () => {
+    it('is not adopted for a late acknowledgement of what it has cut off since', () => {
+      const [a, c] = halfway();
+      const late = {
+        partition: P,
+        epoch: epoch(4),
+        seq: a.replica.log.end.seq,
+        echo: a.state.host.now,
+        isGap: false,
+      };
+      a.wait(1);
+      grow(a, 7);
+      exchange([a, c], (_, { message }) => message.kind === 'append');
+      a.from('c', { kind: 'ack', items: [late] });
+      expect(growOf(a.replica)?.stage).to.equal('catching-up');
+    });
+
+    it('goes on after its own restart', () => {
       const [a, gone] = halfway();
       const c = gone.restart();
       c.open('a');
@@ -432,7 +448,7 @@ describe('a slave that has missed more than the log in memory', () => {
       expectResumed(a, c, 4);
     });
 
-    it('also when a later configuration leaves it out', () => {
+    it('goes on when a later configuration leaves it out', () => {
       const [a, c] = halfway();
       a.fence(6);
       a.persist();

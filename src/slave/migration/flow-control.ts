@@ -25,21 +25,27 @@ function isAheadOfTables({ table }: Replica, host: Host): boolean {
  * If so, the acknowledgement comes from `sendWithheldAcks`. `isOld`: the entry was committed when it was sent. New ones come without
  * being asked for, and the adoption waits for their acknowledgement.
  */
-export function withholdsAck(replica: Replica, isOld: boolean, host: Host): boolean {
+export function withholdsAck(
+  replica: Replica,
+  { isOld, echo }: { readonly isOld: boolean; readonly echo: number },
+  host: Host,
+): boolean {
   const learning = learningOf(replica);
   if (learning?.isOnward !== true) return false;
-  learning.isWithholding = isOld && isAheadOfTables(replica, host);
-  return learning.isWithholding;
+  const latest = Math.max(echo, learning.withheldEcho ?? echo);
+  learning.withheldEcho = isOld && isAheadOfTables(replica, host) ? latest : undefined;
+  return isWithholding(replica);
 }
 
-export const isWithholding = (replica: Replica): boolean => learningOf(replica)?.isWithholding === true;
+export const isWithholding = (replica: Replica): boolean => learningOf(replica)?.withheldEcho !== undefined;
 
 export function sendWithheldAcks(replicas: readonly Replica[], host: Host): void {
   for (const replica of replicas) {
     const learning = learningOf(replica);
-    if (learning?.isWithholding !== true) continue;
+    if (learning?.withheldEcho === undefined) continue;
     const { partition, durable } = replica;
-    const seq = withholdsAck(replica, true, host) ? learning.begin.seq : durable;
-    host.out.ack(learning.owner.slave, { partition, epoch: learning.base, seq, echo: 0, isGap: false });
+    const echo = learning.withheldEcho;
+    const seq = withholdsAck(replica, { isOld: true, echo }, host) ? learning.begin.seq : durable;
+    host.out.ack(learning.owner.slave, { partition, epoch: learning.base, seq, echo, isGap: false });
   }
 }

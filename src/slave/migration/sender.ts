@@ -17,7 +17,7 @@
 import { extended } from '../../common/busy.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import type { ToSlave } from '../../common/message/control.ts';
-import { after, type Instant, later, LONG_AGO } from '../../common/time.ts';
+import { after, FOREVER, type Instant, later, LONG_AGO } from '../../common/time.ts';
 import type { Position } from '../log/position.ts';
 import type { AckItem, PeerMessage } from '../peers/messages.ts';
 import { adoptLarger, persistLarger } from '../replication/hard-state.ts';
@@ -90,6 +90,7 @@ export function startGrow(
     partMs: 0,
     isWaiting: false,
     askedAt: host.now,
+    streamedAt: FOREVER,
     progressAt: host.now,
     withheldAt: LONG_AGO,
     heldBackUntil: undefined,
@@ -182,7 +183,7 @@ function startStream(replica: Replica, grow: Grow, { isOnward, base }: CopyState
   grow.begin = base;
   grow.learner.acked = grow.begin.seq;
   grow.part = 0;
-  grow.progressAt = host.now;
+  grow.progressAt = grow.streamedAt = host.now;
   streamAfter(replica, grow, grow.begin.seq, host);
   if (isOnward) beginCatchUp(replica, grow, host);
   else sendPart(replica, grow, host);
@@ -269,8 +270,8 @@ function earlier(a: Buffer | undefined, b: Buffer | undefined): Buffer | undefin
 
 export function onLearnerAck(replica: Replica, item: AckItem, host: Host): void {
   const grow = growOf(replica);
-  // Before the learner has begun, an acknowledgement can only belong to an earlier attempt.
-  if (grow?.base !== item.epoch || grow.part === -1 || item.seq > replica.log.end.seq) return;
+  // The learner may have cut off what it acknowledged in an earlier attempt.
+  if (grow?.base !== item.epoch || item.echo < grow.streamedAt || item.seq > replica.log.end.seq) return;
   if (item.isGap) return resend(replica, grow, item.seq, host);
   if (item.seq === grow.begin.seq) grow.withheldAt = host.now;
   if (item.seq > grow.learner.acked) {

@@ -217,7 +217,7 @@ function ackAsLearner(
 ): void {
   if (learningOf(replica)?.base !== epoch) return;
   replica.durable = Math.max(replica.durable, seq);
-  if (withholdsAck(replica, seq <= committed, host)) return;
+  if (withholdsAck(replica, { isOld: seq <= committed, echo }, host)) return;
   host.out.ack(to, { partition: replica.partition, epoch, seq, echo, isGap: false });
 }
 

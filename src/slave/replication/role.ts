@@ -124,6 +124,8 @@ export interface Grow {
   /** Its next part waits for its turn. */
   isWaiting: boolean;
   askedAt: Instant;
+  /** When the log began to be sent. Acknowledgements of anything earlier belong to another attempt. */
+  streamedAt: Instant;
   /** When the learner last had more than before. */
   progressAt: Instant;
   /** When the learner last said that it withholds its acknowledgement. */
@@ -145,8 +147,8 @@ export interface Learning {
   /** The next part to take in. `saved`: everything before this part is durable; -1: not even what was here before. */
   next: number;
   saved: number;
-  /** It owes the owner an acknowledgement (`migration/flow-control.ts`). */
-  isWithholding?: boolean;
+  /** The echo of the acknowledgement that it owes the owner (`migration/flow-control.ts`). */
+  withheldEcho?: number | undefined;
 }
 
 export const NEVER_MEMBER: Absent = { kind: 'absent', retiredAt: NEVER };

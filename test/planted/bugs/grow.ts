@@ -229,6 +229,19 @@ export const grow: readonly Bug[] = [
     ],
   },
   {
+    name: 'ack-of-an-earlier-attempt',
+    rule: 'G1',
+    leavesOut: 'A late acknowledgement counts for entries that the learner has cut off since.',
+    test: 'test/contract/return.test.ts',
+    edits: [
+      {
+        file: 'src/slave/migration/sender.ts',
+        find: 'item.echo < grow.streamedAt',
+        replace: 'grow.part === -1',
+      },
+    ],
+  },
+  {
     name: 'half-a-copy-resumed',
     rule: 'G4',
     leavesOut: 'A full sync that was interrupted goes on like a partial resync.',
