@@ -19,8 +19,8 @@ export interface Limits {
   readonly unsettledBytes: number;
   /** When a learner lacks no more entries than this, new writes are held back. */
   readonly nearlyCaughtUpEntries: number;
-  /** A learner takes no more of a backlog while so many keys wait for its next checkpoint. */
-  readonly learnerKeys: number;
+  /** While so many keys wait for the next checkpoint of a large store, commits stall, and a learner takes no more of a backlog. */
+  readonly waitingKeys: number;
   /** The most requests that wait for one partition. More are refused. */
   readonly parkedRequests: number;
   /** A step takes so many keys into checkpoints, which is some milliseconds of work. */
@@ -43,7 +43,7 @@ export const LIMITS: Limits = {
   streamBytes: 4 << 20,
   unsettledBytes: 16 << 20,
   nearlyCaughtUpEntries: 64,
-  learnerKeys: 49_152,
+  waitingKeys: 49_152,
   parkedRequests: 10_000,
   checkpointKeys: 2_048,
   scrubRecords: 1_024,

@@ -14,7 +14,7 @@ import { takesManyKeys } from '../storage/checkpoint.ts';
 /** A damaged slave makes no checkpoints, and has a limit of its own (K2). */
 function isAheadOfTables({ table }: Replica, host: Host): boolean {
   const { size, bytes } = table.memtables.active;
-  const hasManyKeys = size >= scaledToMemory(host.limits.learnerKeys) && !takesManyKeys(host.tables);
+  const hasManyKeys = size >= scaledToMemory(host.limits.waitingKeys) && !takesManyKeys(host.tables);
   const bytesMax = scaledToMemory(CHECKPOINT_BYTES);
   // Many partitions may catch up at once.
   const hasManyBytes = bytes >= bytesMax || (size > 0 && host.heldBytes >= 2 * bytesMax);

@@ -81,7 +81,7 @@ describe('the watch over commits', () => {
   });
 
   it('counts a large checkpoint that is still being made, since commits wait for it', () => {
-    const watches = [new CommitWatch(() => 512 * MIB), new CommitWatch(() => 100 * MIB)];
+    const watches = [new CommitWatch(() => 512 * MIB), new CommitWatch()];
     for (const one of watches) one.begun('log', 100, instant(0));
     expect(watches.map((one) => one.isHeldUp)).to.deep.equal([true, false]);
     expect(watches.map((one) => one.isHung(instant(30_000), 1_000))).to.deep.equal([false, true]);

@@ -136,6 +136,14 @@ describe('a store on disk whose tables are behind', () => {
     await store.close();
   });
 
+  it('goes on by itself when what has piled up is dropped', async () => {
+    let looks = 0;
+    const store = openStore({ isBehind: () => (looks += 1) < 3 });
+    await commit(store, put('a', '1'));
+    expect(looks).to.equal(3);
+    await store.close();
+  });
+
   it('closes all the same', async () => {
     const store = openStore({ isBehind: () => true });
     store.commit([put('a', '1')], () => undefined);

@@ -1,0 +1,50 @@
+/** When commits wait for a checkpoint of many small keys, and what that says about the disk. */
+import { expect } from 'chai';
+
+import { instant } from '../../src/common/time.ts';
+import { CommitWatch } from '../../src/slave/storage/commit-watch.ts';
+import { isStalled, stallBytesOf } from '../../src/slave/write-stall.ts';
+import { cluster, configuration, K1, type SlaveBench } from '../support/fakes/slave-bench.ts';
+
+/** Its log goes on, and its tables do not. */
+function write(bench: SlaveBench, name: string, thousands: number): void {
+  for (let batch = 0; batch < thousands; batch += 1) {
+    bench.ask(`MSET ${Array.from({ length: 1_000 }, (_, at) => `{${K1}}${name}${batch}:${at} x`).join(' ')}`);
+    while (bench.disk.pending > 0) bench.disk.completeNext();
+  }
+}
+
+function checkpointing(thousands: number): SlaveBench {
+  const [bench] = cluster(configuration(3, 'a'), { logKeepBytes: 64 << 20 }, 'a') as [SlaveBench];
+  write(bench, 'first', thousands);
+  expect(isStalled(bench.state), 'with no checkpoint to wait for').to.equal(false);
+  bench.tick();
+  expect(bench.replica.table.checkpointing).not.to.equal(undefined);
+  return bench;
+}
+
+describe('a write stall', () => {
+  it('begins when many keys wait behind a checkpoint, however large that is, and ends with it', () => {
+    const bench = checkpointing(50);
+    write(bench, 'second', 49);
+    expect([isStalled(bench.state), stallBytesOf(bench.state)]).to.deep.equal([false, 0]);
+    write(bench, 'third', 1);
+    expect(isStalled(bench.state)).to.equal(true);
+    bench.persist();
+    expect([isStalled(bench.state), stallBytesOf(bench.state)]).to.deep.equal([false, 0]);
+  });
+
+  it('makes the slave busy for as long as a page for each key may take, and its disk neither slow nor hung', () => {
+    const bench = checkpointing(13);
+    write(bench, 'second', 50);
+    const watch = new CommitWatch(() => stallBytesOf(bench.state));
+    watch.begun('log', 100, instant(0));
+    expect(watch.isHeldUp).to.equal(true);
+    expect([15_000, 17_000].map((ms) => watch.isHung(instant(ms), 600))).to.deep.equal([false, true]);
+    const { health, host } = bench.state;
+    health.disk.begun(host.now);
+    bench.wait(5_000);
+    bench.tick();
+    expect(health.disk.commitMs(host.now) ?? 0).to.equal(0);
+  });
+});
