@@ -14,8 +14,6 @@ import { BEHIND_BYTES } from './storage/commit-watch.ts';
 /** In a large store, each key of a checkpoint may cost a page. */
 const PAGE_BYTES = 4_096;
 
-const holdsTooMuch = ({ host }: State): boolean => host.heldBytes > scaledToMemory(BEHIND_BYTES);
-
 /** Behind checkpoints that are under way. A learner has flow control instead, which leaves other partitions alone. */
 function hasTooManyKeys({ host, replicas }: State): boolean {
   if (takesManyKeys(host.tables)) return false;
@@ -27,12 +25,16 @@ function hasTooManyKeys({ host, replicas }: State): boolean {
 }
 
 export const isStalled = (state: State): boolean =>
-  (holdsTooMuch(state) || hasTooManyKeys(state)) && canCheckpointsRelieve(replicasOf(state), state.host);
+  (state.host.heldBytes > scaledToMemory(BEHIND_BYTES) || hasTooManyKeys(state)) &&
+  canCheckpointsRelieve(replicasOf(state), state.host);
 
-/** As how many bytes to write a stall counts (`commit-watch.ts`). 0: there is none. */
+/** As how many bytes to write a stall counts until the next checkpoint is done (`commit-watch.ts`). 0: there is none. */
 export function stallBytesOf(state: State): number {
+  if (!isStalled(state)) return 0;
   const { host } = state;
-  if (host.damage !== undefined || !(holdsTooMuch(state) || hasTooManyKeys(state))) return 0;
-  const keys = replicasOf(state).reduce((sum, { table }) => sum + table.memtables.size, 0);
-  return Math.max(host.heldBytes, takesManyKeys(host.tables) ? 0 : keys * PAGE_BYTES);
+  const sizes = replicasOf(state).map(({ table }) =>
+    table.checkpointing === undefined ? 0 : table.memtables.size,
+  );
+  const pagesBytes = takesManyKeys(host.tables) ? 0 : PAGE_BYTES * Math.max(0, ...sizes);
+  return Math.max(scaledToMemory(BEHIND_BYTES), host.heldBytes, pagesBytes);
 }

@@ -34,17 +34,19 @@ describe('a write stall', () => {
     expect([isStalled(bench.state), stallBytesOf(bench.state)]).to.deep.equal([false, 0]);
   });
 
-  it('makes the slave busy for as long as a page for each key may take, and its disk neither slow nor hung', () => {
+  it('makes the slave busy for as long as a page for each key may take, and then its disk counts as hung', () => {
     const bench = checkpointing(13);
     write(bench, 'second', 50);
     const watch = new CommitWatch(() => stallBytesOf(bench.state));
     watch.begun('log', 100, instant(0));
     expect(watch.isHeldUp).to.equal(true);
     expect([15_000, 17_000].map((ms) => watch.isHung(instant(ms), 600))).to.deep.equal([false, true]);
-    const { health, host } = bench.state;
-    health.disk.begun(host.now);
-    bench.wait(5_000);
-    bench.tick();
-    expect(health.disk.commitMs(host.now) ?? 0).to.equal(0);
+  });
+
+  it('excuses no disk while a checkpoint would have to wait for the log', () => {
+    const bench = checkpointing(13);
+    write(bench, 'second', 50);
+    bench.replica.durable -= 1;
+    expect([isStalled(bench.state), stallBytesOf(bench.state)]).to.deep.equal([false, 0]);
   });
 });

@@ -13,7 +13,6 @@ import { after, FOREVER, type Instant, later, NEVER, stamp } from '../../common/
 import type { View } from '../../common/view.ts';
 import type { PingItem } from '../peers/messages.ts';
 import type { State } from '../state.ts';
-import { isStalled } from '../write-stall.ts';
 import { LinkProbes } from './link-probes.ts';
 import { extendDeadlines, hasRoomElsewhere } from './patience.ts';
 
@@ -45,8 +44,6 @@ export function tendHealth(state: State): void {
   const { health, host, view } = state;
   if (!isProbing(state)) health.links.clear();
   extendDeadlines(state);
-  // A probe that waits for a checkpoint has not reached the disk.
-  if (health.disk.isUnderWay && isStalled(state)) health.disk.begun(host.now);
   if (view !== undefined && host.now >= probesDueAt(state)) {
     reportHealth(state);
     probeDisk(state);
