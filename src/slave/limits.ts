@@ -43,7 +43,7 @@ export const LIMITS: Limits = {
   streamBytes: 4 << 20,
   unsettledBytes: 16 << 20,
   nearlyCaughtUpEntries: 64,
-  waitingKeys: 49_152,
+  waitingKeys: 24_576,
   parkedRequests: 10_000,
   checkpointKeys: 2_048,
   scrubRecords: 1_024,

@@ -1,6 +1,6 @@
 /**
  * Write stalls: commits of the log wait while checkpoints are too far behind. Otherwise each checkpoint would be larger than the last,
- * until it takes gigabytes and minutes.
+ * until it takes gigabytes and minutes: LMDB keeps dirty pages in a sorted array (`mdb_mid2l_insert`), so their cost is quadratic.
  *
  * Invariant: commits wait only for checkpoints that do not wait for them.
  */

@@ -272,11 +272,11 @@ describe('a slave that comes back to a partition', () => {
     const [a, c] = separated({ logKeepBytes: 64 << 20 });
     leftOut(c);
     a.state.host.limits = { ...a.state.host.limits, streamBytes: 100_000 };
-    for (let batch = 0; batch < 100; batch += 1)
+    for (let batch = 0; batch < 50; batch += 1)
       a.run(`MSET ${Array.from({ length: 1_000 }, (_, at) => `{${K1}}${batch}:${at} x`).join(' ')}`);
     grow(a);
     talk(a, c);
-    expect(c.replica.table.memtables.active.size).to.be.within(49_152, 60_000);
+    expect(c.replica.table.memtables.active.size).to.be.within(24_576, 35_000);
     expect([isWithholding(c.replica), c.replica.durable]).to.deep.equal([true, c.replica.log.end.seq]);
     // Its checkpoint takes half a minute, and its owner waits.
     for (let second = 0; second < 30; second += 1) {

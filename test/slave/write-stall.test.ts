@@ -26,7 +26,7 @@ function checkpointing(thousands: number): SlaveBench {
 describe('a write stall', () => {
   it('begins when many keys wait behind a checkpoint, however large that is, and ends with it', () => {
     const bench = checkpointing(50);
-    write(bench, 'second', 49);
+    write(bench, 'second', 24);
     expect([isStalled(bench.state), stallBytesOf(bench.state)]).to.deep.equal([false, 0]);
     write(bench, 'third', 1);
     expect(isStalled(bench.state)).to.equal(true);
@@ -36,16 +36,16 @@ describe('a write stall', () => {
 
   it('makes the slave busy for as long as a page for each key may take, and then its disk counts as hung', () => {
     const bench = checkpointing(13);
-    write(bench, 'second', 50);
+    write(bench, 'second', 25);
     const watch = new CommitWatch(() => stallBytesOf(bench.state));
     watch.begun('log', 100, instant(0));
     expect(watch.isHeldUp).to.equal(true);
-    expect([15_000, 17_000].map((ms) => watch.isHung(instant(ms), 600))).to.deep.equal([false, true]);
+    expect([9_000, 11_000].map((ms) => watch.isHung(instant(ms), 600))).to.deep.equal([false, true]);
   });
 
   it('excuses no disk while a checkpoint would have to wait for the log', () => {
     const bench = checkpointing(13);
-    write(bench, 'second', 50);
+    write(bench, 'second', 25);
     bench.replica.durable -= 1;
     expect([isStalled(bench.state), stallBytesOf(bench.state)]).to.deep.equal([false, 0]);
   });
