@@ -68,6 +68,18 @@ describe('the watch over commits', () => {
     expect(isHungAt(watch, end)).to.equal(true);
   });
 
+  it('waits in a stall while the checkpoint makes progress, for a minute at most', () => {
+    const [stalled, other] = [new CommitWatch(() => 128 * MIB), new CommitWatch()];
+    for (const watch of [stalled, other]) {
+      watch.begun('log', 0, instant(0));
+      for (const ms of [30_000, 35_000]) watch.noteProgress(1, instant(ms));
+    }
+    expect([38_000, 39_000].map((ms) => isHungAt(stalled, ms))).to.deep.equal([false, true]);
+    expect(isHungAt(other, 30_000), 'its commit waits for the disk alone').to.equal(true);
+    stalled.noteProgress(2, instant(68_000));
+    expect([68_000, 69_000].map((ms) => isHungAt(stalled, ms))).to.deep.equal([false, true]);
+  });
+
   it('waits for no table', () => {
     const watch = new CommitWatch();
     watch.begun('tables', 0, instant(0));

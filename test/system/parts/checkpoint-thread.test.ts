@@ -107,6 +107,13 @@ describe('a checkpoint in the thread of the store', () => {
     );
   });
 
+  it('shows its progress to the main thread', async () => {
+    open();
+    expect(store.tables.jobProgress).to.equal(0);
+    await fill('old');
+    expect(store.tables.jobProgress).to.be.above(NAMES.length);
+  });
+
   it('excuses no miss of a long key that it does not change', () => {
     open();
     const changed = NAMES.slice(0, 3_000);

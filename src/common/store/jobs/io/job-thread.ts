@@ -8,6 +8,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 
 import { startPrompt } from '../../../io/priority.ts';
+import { PROGRESS_CELLS, progressIn } from '../../../progress.ts';
 import type { Job } from '../../ordered-store.ts';
 import { BrokenStore } from '../../sealed.ts';
 import { Bug, invariant } from '../../../invariant.ts';
@@ -32,6 +33,8 @@ export interface JobWorkerData {
   /** Of `data.mdb`. */
   readonly fd: number;
   readonly guard: Int32Array;
+  /** The cells of `common/progress.ts`. */
+  readonly progress: Uint32Array;
 }
 
 export interface JobAnswer {
@@ -58,6 +61,7 @@ export class JobThread {
   #onEnd: (error: unknown) => void = () => undefined;
 
   readonly #guard = new ExitGuard();
+  readonly #progress = new Uint32Array(new SharedArrayBuffer(PROGRESS_CELLS * Uint32Array.BYTES_PER_ELEMENT));
   /** Of the program as it was at the start of the process. */
   readonly #print: number | undefined;
   /** Then it is never started. */
@@ -68,6 +72,10 @@ export class JobThread {
     this.#dir = dir;
     this.#fd = fd;
     this.#print = printOf(program);
+  }
+
+  get progress(): number {
+    return progressIn(this.#progress).progress;
   }
 
   /** Returns whether it runs. An upgrade may have replaced its program by one that expects other plans. */
@@ -122,6 +130,7 @@ export class JobThread {
       dir: this.#dir,
       fd: this.#fd,
       guard: this.#guard.cells,
+      progress: this.#progress,
     };
     const worker = startPrompt(() => new Worker(this.#program, { name: 'checkpoints', workerData }));
     // That says nothing about the data, which a failure of the store would give up.

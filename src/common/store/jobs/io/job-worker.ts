@@ -4,6 +4,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { open } from 'lmdb';
 
 import { invariant } from '../../../invariant.ts';
+import { noteProgressIn } from '../../../progress.ts';
 import { messageOf } from '../../../util/thrown.ts';
 import { KeyHeads } from '../key-heads.ts';
 import type { CheckOrder } from '../../deferred-check/io/check-thread.ts';
@@ -126,6 +127,7 @@ export function runJobs(program: Program): void {
   invariant(port !== null, 'jobs run in a thread');
   const data = workerData as JobWorkerData | CheckOrder;
   if (data.kind === 'check') return runCheck(data, program.newAudit());
+  noteProgressIn(data.progress);
   let jobs: Jobs | undefined;
   port.on('message', (message: ToJobWorker) => {
     if (message.kind === 'close') return void Promise.resolve(jobs?.close()).then(() => port.close());
