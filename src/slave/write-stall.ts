@@ -6,7 +6,7 @@
  */
 import { scaledToMemory } from '../common/memory-limit.ts';
 import { canCheckpointsRelieve } from './replication/checkpointer.ts';
-import { isMember } from './replication/replica.ts';
+import { type Host, isMember, type Replica } from './replication/replica.ts';
 import { replicasOf, type State } from './state.ts';
 import { takesManyKeys } from './storage/checkpoint.ts';
 import { BEHIND_BYTES } from './storage/commit-watch.ts';
@@ -14,18 +14,19 @@ import { BEHIND_BYTES } from './storage/commit-watch.ts';
 /** In a large store, each key of a checkpoint may cost a page. */
 const PAGE_BYTES = 4_096;
 
-/** Behind checkpoints that are under way. A learner has flow control instead, which leaves other partitions alone. */
-function hasTooManyKeys({ host, replicas }: State): boolean {
-  if (takesManyKeys(host.tables)) return false;
-  let keys = 0;
-  for (const replica of replicas)
-    if (replica?.table.checkpointing !== undefined && isMember(replica))
-      keys += replica.table.memtables.active.size;
-  return keys >= scaledToMemory(host.limits.waitingKeys);
+/** Those behind checkpoints that are under way. A learner has flow control instead, which leaves other partitions alone. */
+export function waitingKeysOf(replicas: readonly Replica[], host: Host): number {
+  if (takesManyKeys(host.tables)) return 0;
+  return replicas
+    .filter((replica) => replica.table.checkpointing !== undefined && isMember(replica))
+    .reduce((sum, { table }) => sum + table.memtables.active.size, 0);
 }
 
+export const hasTooManyKeys = ({ waitingKeys, limits }: Host): boolean =>
+  waitingKeys >= scaledToMemory(limits.waitingKeys);
+
 export const isStalled = (state: State): boolean =>
-  (state.host.heldBytes > scaledToMemory(BEHIND_BYTES) || hasTooManyKeys(state)) &&
+  (state.host.heldBytes > scaledToMemory(BEHIND_BYTES) || hasTooManyKeys(state.host)) &&
   canCheckpointsRelieve(replicasOf(state), state.host);
 
 /** As how many bytes to write a stall counts until the next checkpoint is done (`commit-watch.ts`). 0: there is none. */

@@ -12,13 +12,13 @@ function write(bench: SlaveBench, name: string, thousands: number): void {
     bench.ask(`MSET ${Array.from({ length: 1_000 }, (_, at) => `{${K1}}${name}${batch}:${at} x`).join(' ')}`);
     while (bench.disk.pending > 0) bench.disk.completeNext();
   }
+  bench.tick();
 }
 
 function checkpointing(thousands: number): SlaveBench {
   const [bench] = cluster(configuration(3, 'a'), { logKeepBytes: 64 << 20 }, 'a') as [SlaveBench];
   write(bench, 'first', thousands);
   expect(isStalled(bench.state), 'with no checkpoint to wait for').to.equal(false);
-  bench.tick();
   expect(bench.replica.table.checkpointing).not.to.equal(undefined);
   return bench;
 }
@@ -30,6 +30,7 @@ describe('a write stall', () => {
     expect([isStalled(bench.state), stallBytesOf(bench.state)]).to.deep.equal([false, 0]);
     write(bench, 'third', 1);
     expect(isStalled(bench.state)).to.equal(true);
+    expect(bench.state.host.holdsMuch, 'so an owner of `raft` waits for its own log').to.equal(true);
     bench.persist();
     expect([isStalled(bench.state), stallBytesOf(bench.state)]).to.deep.equal([false, 0]);
   });

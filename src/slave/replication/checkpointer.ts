@@ -71,6 +71,7 @@ function commit({ replica, checkpoint, then }: BegunCheckpoint, host: Host): voi
     checkpoint.finish();
     // Commits of the log may wait for this, and nothing need wake a tick before they go on.
     later.heldBytes = Math.max(0, later.heldBytes - (bytes - checkpoint.table.memtables.bytes));
+    later.waitingKeys = Math.max(0, later.waitingKeys - checkpoint.table.memtables.size);
     then(later);
     goOn(replica, later);
   });

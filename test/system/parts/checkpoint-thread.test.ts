@@ -248,8 +248,10 @@ describe('a checkpoint in the thread of the store', () => {
     const second = fill('a longer value than before');
     await until('full', () => changes.length > 0);
     expect(countKeys(store.tables, table)).to.equal(NAMES.length);
+    expect(store.tables.jobProgress, 'its attempts are no progress').to.equal(undefined);
     disk.free();
     await second;
+    expect(store.tables.jobProgress).to.be.above(0);
     const recovered = recoverTable(store.tables, P, 0);
     expect(lookup(store.tables, recovered, nameAt(8))?.value.toString()).to.equal(
       'a longer value than before-8',

@@ -57,6 +57,7 @@ export class JobThread {
   readonly #fd: number;
   #worker: Worker | undefined;
   #end: Bug | undefined;
+  #hasFailed = false;
   #onAnswer: (answer: JobAnswer | JobFailure) => void = () => undefined;
   #onEnd: (error: unknown) => void = () => undefined;
 
@@ -74,8 +75,9 @@ export class JobThread {
     this.#print = printOf(program);
   }
 
-  get progress(): number {
-    return progressIn(this.#progress).progress;
+  /** Undefined while a transaction is repeated for a full disk: that leads nowhere. */
+  get progress(): number | undefined {
+    return this.#hasFailed ? undefined : progressIn(this.#progress).progress;
   }
 
   /** Returns whether it runs. An upgrade may have replaced its program by one that expects other plans. */
@@ -119,6 +121,7 @@ export class JobThread {
       worker.postMessage(message, memory);
     });
     worker.unref();
+    this.#hasFailed = 'failure' in answer;
     if (!('failure' in answer)) return answer;
     const { failure, code, isDamage } = answer;
     throw isDamage ? new BrokenStore(failure) : Object.assign(new Error(failure), { code });
