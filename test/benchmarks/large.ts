@@ -5,7 +5,7 @@
  *
  *     cold   one `piazza-server`, out of the page cache, on a disk that takes a millisecond for a read (`slow-disk.ts`)
  *     away   three of them on the usual disk, under writes, of which one is away for a while
- *     backup the same with a backup, which yields to the writes: it takes an hour at the full size
+ *     backup the same with a backup, which yields to the writes
  */
 import { parseArgs } from 'node:util';
 
