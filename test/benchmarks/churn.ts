@@ -12,6 +12,7 @@ import { Queue, Worker } from 'bullmq';
 
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../support/processes/piazza-servers.ts';
 import { pause } from '../support/processes/program.ts';
+import { lastWordsOf } from './large-store.ts';
 
 const { values } = parseArgs({
   options: { minutes: { type: 'string', default: '120' }, jobs: { type: 'string', default: '50' } },
@@ -63,6 +64,9 @@ try {
     const cells = [(row * rowMs) / 60_000, done, ...most.map((bytes) => bytes / 2 ** 20)];
     process.stdout.write(`| ${cells.map((cell) => cell.toFixed(0)).join(' | ')} |\n`);
   }
+} catch (error) {
+  process.stdout.write(`${await lastWordsOf(servers)}\n`);
+  throw error;
 } finally {
   await worker.close();
   await removeAll(servers);
