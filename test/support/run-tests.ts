@@ -30,8 +30,8 @@ const QUICK: Rounds = [[['quick-unit'], ['types', 'quick-simulation']]];
 
 const LONG: Rounds = [
   [
-    ['slow-system', 'long'],
-    ['slow-parts', 'slow-clients', 'slow-server', 'slow-unit', 'slow-browser'],
+    ['slow-system', 'slow-server', 'slow-unit'],
+    ['slow-parts', 'slow-clients', 'long', 'slow-browser'],
   ],
 ];
 
