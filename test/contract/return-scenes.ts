@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { epoch } from '../../src/common/ids.ts';
 import type { Position } from '../../src/slave/log/position.ts';
 import { isRetired } from '../../src/slave/replication/replica.ts';
-import { lookup } from '../../src/slave/storage/tables.ts';
+import { grow as orderGrow, valueAt } from '../slave/migration/growing.ts';
 import {
   cluster,
   configuration,
@@ -47,17 +47,7 @@ export function leftOut(bench: SlaveBench): SlaveBench {
   return bench;
 }
 
-export function grow(owner: SlaveBench, number = 5, base = 4): void {
-  const { members } = configuration(number, 'ac');
-  owner.control({
-    kind: 'grow',
-    epoch: epoch(number),
-    partition: P,
-    base: epoch(base),
-    members,
-    ownerNonce: 'a.1',
-  });
-}
+export const grow = (owner: SlaveBench, number = 5, base = 4): void => orderGrow(owner, { number, base });
 
 /** Lets the two talk, and counts the parts of a snapshot that were sent. */
 export function talk(a: SlaveBench, c: SlaveBench): number {
@@ -90,9 +80,6 @@ export function giveUp(former: SlaveBench): void {
   former.persist();
   expect(isRetired(former.replica)).to.equal(false);
 }
-
-export const valueAt = ({ tables, replica }: SlaveBench, name: typeof K1): string | undefined =>
-  lookup(tables, replica.table, name)?.value.toString();
 
 export function expectWhole(a: SlaveBench, c: SlaveBench, number = 5): void {
   expect(a.replica.configuration.epoch).to.equal(number);

@@ -7,6 +7,7 @@ import { expect } from 'chai';
 import { epoch } from '../../src/common/ids.ts';
 import { isWithholding } from '../../src/slave/migration/flow-control.ts';
 import { growOf, isRetired } from '../../src/slave/replication/replica.ts';
+import { valueAt } from '../slave/migration/growing.ts';
 import { MemoryBacklog } from '../support/fakes/backlog-files.ts';
 import {
   cluster,
@@ -31,7 +32,6 @@ import {
   separated,
   talk,
   told,
-  valueAt,
 } from './return-scenes.ts';
 
 describe('a slave that comes back to a partition', () => {
