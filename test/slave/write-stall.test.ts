@@ -35,6 +35,17 @@ describe('a write stall', () => {
     expect([isStalled(bench.state), stallBytesOf(bench.state)]).to.deep.equal([false, 0]);
   });
 
+  it('begins when more than 128 MiB wait for checkpoints', () => {
+    const [{ state }] = cluster(configuration(3, 'a'), {}, 'a') as [SlaveBench];
+    const stallAt = (mib: number): readonly unknown[] => {
+      state.host.heldBytes = mib << 20;
+      return [isStalled(state), stallBytesOf(state) >> 20];
+    };
+    expect(stallAt(100)).to.deep.equal([false, 0]);
+    expect(stallAt(128)).to.deep.equal([false, 0]);
+    expect(stallAt(129)).to.deep.equal([true, 129]);
+  });
+
   it('makes the slave busy for as long as a page for each key may take, and then its disk counts as hung', () => {
     const bench = checkpointing(13);
     write(bench, 'second', 25);
