@@ -25,6 +25,10 @@ export function waitingKeysOf(replicas: readonly Replica[], host: Host): number 
 export const hasTooManyKeys = ({ waitingKeys, limits }: Host): boolean =>
   waitingKeys >= scaledToMemory(limits.waitingKeys);
 
+/** Whether its next checkpoint would be too large if it grew further. */
+export const hasFullMemtable = ({ table }: Replica, host: Host): boolean =>
+  table.memtables.active.size >= scaledToMemory(host.limits.waitingKeys) && !takesManyKeys(host.tables);
+
 export const isStalled = (state: State): boolean =>
   (state.host.heldBytes > scaledToMemory(BEHIND_BYTES) || hasTooManyKeys(state.host)) &&
   canCheckpointsRelieve(replicasOf(state), state.host);

@@ -35,6 +35,16 @@ describe('a write stall', () => {
     expect([isStalled(bench.state), stallBytesOf(bench.state)]).to.deep.equal([false, 0]);
   });
 
+  it('leaves an owner of `raft` to wait for its own log while a full memtable cannot be checkpointed', () => {
+    const bench = checkpointing(13);
+    write(bench, 'second', 25);
+    bench.replica.table.checkpointing = undefined;
+    bench.replica.durable -= 1;
+    bench.tick();
+    const { waitingKeys, holdsMuch } = bench.state.host;
+    expect({ waitingKeys, holdsMuch }).to.deep.equal({ waitingKeys: 0, holdsMuch: true });
+  });
+
   it('begins when more than 128 MiB wait for checkpoints', () => {
     const [{ state }] = cluster(configuration(3, 'a'), {}, 'a') as [SlaveBench];
     const stallAt = (mib: number): readonly unknown[] => {

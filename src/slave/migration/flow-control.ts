@@ -9,16 +9,15 @@
 import { scaledToMemory } from '../../common/memory-limit.ts';
 import { CHECKPOINT_BYTES } from '../replication/checkpointer.ts';
 import { type Host, learningOf, type Replica } from '../replication/replica.ts';
-import { takesManyKeys } from '../storage/checkpoint.ts';
+import { hasFullMemtable } from '../write-stall.ts';
 
 /** A damaged slave makes no checkpoints, and has a limit of its own (K2). */
-function isAheadOfTables({ table }: Replica, host: Host): boolean {
-  const { size, bytes } = table.memtables.active;
-  const hasManyKeys = size >= scaledToMemory(host.limits.waitingKeys) && !takesManyKeys(host.tables);
+function isAheadOfTables(replica: Replica, host: Host): boolean {
+  const { size, bytes } = replica.table.memtables.active;
   const bytesMax = scaledToMemory(CHECKPOINT_BYTES);
   // Many partitions may catch up at once.
   const hasManyBytes = bytes >= bytesMax || (size > 0 && host.heldBytes >= 2 * bytesMax);
-  return host.damage === undefined && (hasManyKeys || hasManyBytes);
+  return host.damage === undefined && (hasFullMemtable(replica, host) || hasManyBytes);
 }
 
 /**

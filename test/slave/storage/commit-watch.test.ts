@@ -80,6 +80,24 @@ describe('the watch over commits', () => {
     expect([68_000, 69_000].map((ms) => isHungAt(stalled, ms))).to.deep.equal([false, true]);
   });
 
+  it('gives no second minute to the next checkpoint that the same commit waits for', () => {
+    const watch = new CommitWatch(() => 128 * MIB);
+    watch.begun('log', 0, instant(0));
+    watch.done('tables', 0, instant(59_000));
+    watch.noteProgress(1, instant(69_000));
+    expect(isHungAt(watch, 69_000)).to.equal(true);
+  });
+
+  it('gives the disk a whole window after a stall that ends without a checkpoint', () => {
+    let stallBytes = 128 * MIB;
+    const watch = new CommitWatch(() => stallBytes);
+    watch.begun('log', 0, instant(0));
+    watch.noteProgress(undefined, instant(4_000));
+    stallBytes = 0;
+    for (const ms of [5_000, 5_500]) watch.noteProgress(undefined, instant(ms));
+    expect([5_600, 5_601].map((ms) => isHungAt(watch, ms))).to.deep.equal([false, true]);
+  });
+
   it('waits for no table', () => {
     const watch = new CommitWatch();
     watch.begun('tables', 0, instant(0));
