@@ -152,6 +152,19 @@ describe('the deferred check of a large store', () => {
     expect(store.tables.deferredCheck).to.equal(undefined);
   });
 
+  it('is deferred again if a stop is cut short in a transaction on unchecked tables', async () => {
+    await restart();
+    const isMarked = (): boolean => existsSync(join(dir, 'unchecked'));
+    const [key, value] = [Buffer.from('other'), Buffer.from('value')];
+    store.tables.commit([{ kind: 'put', key, value }], () => undefined);
+    while (!isMarked()) await new Promise(setImmediate);
+    store.tables.commit([{ kind: 'delete', key }], () => undefined);
+    let isClosed = false;
+    const closed = store.close().finally(() => (isClosed = true));
+    for (; !isClosed; await new Promise(setImmediate)) expect(isMarked()).to.equal(false);
+    await closed;
+  });
+
   it('is not deferred after a crash in a transaction on unchecked tables', async () => {
     await restart();
     const stored = write([put(nameAt(1), 'second')]);

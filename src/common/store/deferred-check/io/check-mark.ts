@@ -21,3 +21,43 @@ export function setCheckMark(dir: string, isSet: boolean): void {
     if (codeOf(error) === undefined) throw error;
   }
 }
+
+/** When an open store has that file. */
+export class CheckMark {
+  readonly #dir: string;
+  /** Whether it is there for the transaction under way. */
+  #isForWrite = false;
+  #isKept = false;
+  #isClosing = false;
+
+  constructor(dir: string) {
+    this.#dir = dir;
+  }
+
+  /** Unless damage was found. */
+  remove(): void {
+    if (!this.#isKept) setCheckMark(this.#dir, false);
+  }
+
+  /** After damage. A start checks a small store anyway. */
+  keep(isLarge: boolean): void {
+    if (isLarge && !this.#isKept) setCheckMark(this.#dir, true);
+    this.#isKept = true;
+  }
+
+  beginWrite(isUnchecked: boolean): void {
+    this.#isForWrite = isUnchecked && !this.#isClosing;
+    if (this.#isForWrite) setCheckMark(this.#dir, true);
+  }
+
+  endWrite(): void {
+    if (this.#isForWrite) this.remove();
+    this.#isForWrite = false;
+  }
+
+  /** A stop may be cut short in a long checkpoint. That is no crash of LMDB, and must not cost the next start the whole check. */
+  beginClose(): void {
+    this.#isClosing = true;
+    this.endWrite();
+  }
+}
