@@ -123,7 +123,8 @@ export class ExactSnapshots {
     for (;;) {
       const said = await this.#words.say('FILL', first, name);
       if (said !== 'WAIT') return said === 'FILLED';
-      await patience.pause(first);
+      await patience.awaitCheckpoint(first);
+      await this.#words.renew();
     }
   }
 

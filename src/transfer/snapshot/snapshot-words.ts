@@ -23,6 +23,9 @@ const TELL_MS = 1_000;
 /** A slave ends a snapshot of which it has not heard for a minute. */
 const RENEW_MS = 10_000;
 
+/** In place of an answer that has not come in time. */
+const LATE = new Simple('LATE');
+
 /** How servers refuse a word that they do not know. */
 const UNKNOWN = /^(unknown subcommand|slaves do not support|wrong number of arguments)/;
 
@@ -59,14 +62,14 @@ export class SnapshotWords {
   /** A page, when the slave is ready and the rate allows it. Undefined: the snapshot is gone, or has not this partition. */
   async read(index: number, name: Buffer, from: Words, database: number): Promise<Page | undefined> {
     this.#open.set(name, index);
-    await this.renew();
     const patience = new Patience(this.#context);
     for (;;) {
+      await this.renew();
       const reply = await this.#readRested(index, name, from, database).catch(waitingIfLate);
       if (!(reply instanceof Simple)) return this.#throttled(pageOf(reply) ?? strange('READ'));
       if (reply.text === 'GONE') return undefined;
       if (reply.text === 'AGAIN') patience.renew();
-      await patience.pause(index);
+      await (reply === LATE ? patience.pause(index) : patience.awaitCheckpoint(index));
     }
   }
 
@@ -138,9 +141,9 @@ export async function reportDone({ cluster, call, world }: Context): Promise<voi
   }
 }
 
-/** A server that is busy with a long script is asked again, like one that says WAIT. */
+/** A server that is busy with a long script is asked again. */
 function waitingIfLate(error: unknown): Reply {
-  if (error instanceof TimeoutError) return new Simple('WAIT');
+  if (error instanceof TimeoutError) return LATE;
   throw error;
 }
 

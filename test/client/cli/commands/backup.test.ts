@@ -316,14 +316,23 @@ describe('backup', () => {
     ]);
   });
 
-  it('gives up if nothing comes for long', async () => {
-    for (let read = 1; read < 1_000; read += 1) slaves.instead.set(read, WAIT);
+  /** After the first few, each of them takes 200 ms. */
+  function backUpAfterWaits(count: number) {
+    for (let read = 1; read < count; read += 1) slaves.instead.set(read, WAIT);
     let nowMs = 0;
     const world = stringWorld(slaves.cluster, {
       monotonicMs: () => nowMs,
       sleep: (ms) => Promise.resolve(void (nowMs += ms)),
     });
-    const { status, err } = await told(world, 'backup', 'f');
-    expect([status, ...err]).to.deep.equal([1, 'TRYAGAIN no slave could show partition 0 for 30 seconds']);
+    return told(world, 'backup', 'f');
+  }
+
+  it('waits for minutes while the owner writes its checkpoints', async () => {
+    expect(await backUpAfterWaits(1_000)).to.include({ status: 0 });
+  });
+
+  it('gives up if nothing comes for long', async () => {
+    const { status, err } = await backUpAfterWaits(4_000);
+    expect([status, ...err]).to.deep.equal([1, 'TRYAGAIN no slave could show partition 0 for 600 seconds']);
   });
 });
