@@ -42,6 +42,24 @@ describe('the scrub', () => {
       expect(bench.toldOf('damaged').at(-1)?.partitions).to.deep.equal([P]);
     });
 
+  it('reads only what is in the page cache, and misses nothing for that', () => {
+    const bench = alone(`SET ${K1} one`, ...manyNames(10).map((name) => `SET ${name} x EX 9999`));
+    const { tables } = bench.state.host;
+    const checkedRange = tables.checkedRange.bind(tables);
+    let [asked, cached] = [0, 0];
+    const beyond: number[] = [];
+    tables.prefetchRange = () => (cached = (asked += 1) % 4);
+    tables.checkedRange = (from, to, limit) => {
+      beyond.push(limit.records - cached);
+      return checkedRange(from, to, limit);
+    };
+    scrub(bench);
+    expect([bench.toldOf('damaged'), new Set(beyond)]).to.deep.equal([[], new Set([0])]);
+    hide(bench, K1);
+    scrub(bench);
+    expect(bench.toldOf('damaged').at(-1)?.partitions).to.deep.equal([P]);
+  });
+
   it('reports when its last pass has ended', () => {
     const bench = alone(`SET ${K1} one`);
     expect(bench.toldOf('report').at(-1)).not.to.have.property('scrubbedAt');

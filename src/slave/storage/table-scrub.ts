@@ -8,7 +8,12 @@
  *
  * Invariant: while no checkpoint is under way, the totals are those of what the store should hold before the cursor.
  */
-import { keyAbove, type StoredRecord, type TableStore } from '../../common/store/ordered-store.ts';
+import {
+  keyAbove,
+  type RangeLimit,
+  type StoredRecord,
+  type TableStore,
+} from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { checksum } from '../../common/util/checksum.ts';
 import { type Position, samePosition } from '../log/position.ts';
@@ -23,6 +28,7 @@ import {
   type TableId,
   partitionOfTable,
 } from '../log/store-layout.ts';
+import { ColdRanges } from './cold-ranges.ts';
 import { checkLongDedupEntry, longDedupEntriesSpan } from './long-dedup-entries.ts';
 import { checkRecord, digestOf, expiryOf, keyOfRecord } from './record.ts';
 import { decodeSum } from './table-sum.ts';
@@ -107,6 +113,7 @@ export class TableScrub {
   readonly #passed: Totals = { count: 0, digest: 0, unindexed: 0 };
   /** What it has yet to read to keep ahead of the checkpoints. */
   #backlog = 0;
+  readonly #cold = new ColdRanges();
   #hasSum = false;
   #isDone = false;
 
@@ -142,7 +149,10 @@ export class TableScrub {
     let left = budget;
     for (let [stage] = this.#stages; stage !== undefined; [stage] = this.#stages) {
       if (left <= 0) return left;
-      const cost = this.#slice(store, stage, expected, left);
+      const wanted = { records: left, bytes: left * BYTES_A_RECORD };
+      const limit = this.#cold.limitFor(store, { from: this.#cursor, to: stage.to }, wanted);
+      if (limit === undefined) return 0;
+      const cost = this.#slice(store, stage, expected, limit);
       this.#backlog = Math.max(0, this.#backlog - cost);
       left -= cost;
     }
@@ -160,8 +170,7 @@ export class TableScrub {
   }
 
   /** Returns what it has cost. */
-  #slice(store: TableStore, stage: Stage, expected: Expected, budget: number): number {
-    const limit = { records: budget, bytes: budget * BYTES_A_RECORD };
+  #slice(store: TableStore, stage: Stage, expected: Expected, limit: RangeLimit): number {
     const records = store.checkedRange(this.#cursor, stage.to, limit);
     let bytes = 0;
     for (const record of records) {

@@ -73,6 +73,17 @@ describe('a store that is not in memory', () => {
     expect(tables.prefetch(Buffer.from(nameAt(19_500))), 'what lies far behind it').not.to.equal(undefined);
   });
 
+  it('says how much of a range is in memory, and has the rest read meanwhile', async () => {
+    const tables = await cold();
+    const [from, to] = [Buffer.from(nameAt(12_500)), Buffer.from('l')];
+    const limit = { records: 1_000, bytes: Infinity };
+    expect(tables.prefetchRange(from, to, limit)).to.equal(0);
+    await until('read', () => tables.prefetchRange(from, to, limit) === undefined);
+    const cached = tables.prefetchRange(from, to, { records: 7_000, bytes: Infinity });
+    expect(cached).to.be.within(1_000, 6_999);
+    expect(tables.prefetch(Buffer.from(nameAt(12_500 + cached - 1)))).to.equal(undefined);
+  });
+
   it('keeps nobody waiting once it is damaged or closed', async () => {
     const tables = await cold();
     const open = tables.prefetch(Buffer.from(nameAt(15_001)));

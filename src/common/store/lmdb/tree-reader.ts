@@ -15,6 +15,7 @@ import {
   type PageRef,
   type TreeKind,
 } from './page.ts';
+import { RangeProbe } from './range-probe.ts';
 import { ReadAhead } from './read-ahead.ts';
 
 /** So many checked branch pages are kept. Then all are forgotten. */
@@ -103,6 +104,18 @@ export class TreeReader {
       request: (place: Overflow) => request(this.#extentOf(place)),
     };
     new ReadAhead(tree, search, limit).visit(this.#root);
+  }
+
+  /** How many records of this range come before a page for which `isAwaited` holds (`range-probe.ts`). */
+  probe(search: Search, limit: RangeLimit, isAwaited: (extent: Extent) => boolean): number | undefined {
+    if (this.#tree.depth === 0) return undefined;
+    const tree = {
+      page: (ref: PageRef) => this.#page(ref),
+      isAwaited: (place: Overflow) => isAwaited(this.#extentOf(place)),
+    };
+    const probe = new RangeProbe(tree, search, limit);
+    probe.visit(this.#root);
+    return probe.cached;
   }
 
   #extentOf(place: Overflow): Extent {

@@ -5,6 +5,7 @@ import type { LongSnapshot, TableStore } from '../../../common/store/ordered-sto
 import { echoing } from '../../../redis/commands/errors.ts';
 import { isDataKey, sumKey, type TableId, tableOfKey } from '../../log/store-layout.ts';
 import type { Replica } from '../../replication/replica.ts';
+import { ColdRanges } from '../../storage/cold-ranges.ts';
 import { SnapshotCheck } from '../../storage/snapshot-check.ts';
 import { GONE, storedPageOf, type StoredPart, type StoredPlace } from '../scan.ts';
 import { StoredDatabases } from './stored-databases.ts';
@@ -19,6 +20,7 @@ export interface Asked extends Pick<StoredPart, 'database' | 'time'> {
 export class StoredSnapshot {
   readonly store: LongSnapshot;
   readonly #checks: ReadonlyMap<TableId, SnapshotCheck>;
+  readonly #limitFor: NonNullable<StoredPart['limitFor']>;
   readonly #databases = new Map<TableId, StoredDatabases>();
   /** Those of the tables at its moment. */
   readonly #ids: ReadonlyMap<Partition, TableId>;
@@ -27,6 +29,8 @@ export class StoredSnapshot {
     this.#ids = new Map(Array.from(parts, ({ replica }) => [replica.partition, replica.table.id]));
     const store = tables.longSnapshot?.((key) => this.#isNeeded(key)) ?? lasting(tables);
     this.store = store;
+    const cold = new ColdRanges();
+    this.#limitFor = (span, limit) => cold.limitFor(tables, span, limit);
     this.#checks = new Map(Array.from(this.#ids.values(), (one) => [one, new SnapshotCheck(store, one)]));
   }
 
@@ -39,7 +43,8 @@ export class StoredSnapshot {
     const read = (): Reply => {
       const databases = this.#databases.get(id) ?? new StoredDatabases(store, id);
       this.#databases.set(id, databases);
-      return storedPageOf({ store, id, check: this.#checks.get(id), databases, ...asked }, from);
+      const check = this.#checks.get(id);
+      return storedPageOf({ store, id, check, databases, limitFor: this.#limitFor, ...asked }, from);
     };
     return store.attempt(read) ?? AGAIN;
   }

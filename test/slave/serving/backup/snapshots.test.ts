@@ -55,6 +55,18 @@ describe('a snapshot of partitions', () => {
     expect(read(name, '9999')).to.match(/^-ERR invalid position/);
   });
 
+  it('gives what is in the page cache, and waits for the disk itself only if that never comes', () => {
+    for (const key of ['{f}1', '{f}2', '{f}3']) say(`SET ${key} v`);
+    const name = begin();
+    const slot = Number(say('CLUSTER KEYSLOT f').slice(1));
+    const { tables } = scene.bench.state.host;
+    tables.prefetchRange = () => 1;
+    expect(read(name)).to.equal('*2 $4 {f}1 *3 $4 {f}1 $1 v :0');
+    tables.prefetchRange = () => 0;
+    const answers = Array.from({ length: 17 }, () => say(`PIAZZA SNAPSHOT READ 0 ${name} ${slot} {f}1`));
+    expect(answers.map(wordsIn)).to.deep.equal([...Array(16).fill('+WAIT'), '{f}2 v {f}3 v']);
+  });
+
   it('shows a large collection in several pages, while it is changed', () => {
     const words = Array.from({ length: 1_000 }, (_, index) => `${index}`.padEnd(800, '.'));
     for (let round = 0; round < 3; round += 1) say(`RPUSH ${K1} ${words.join(' ')}`);

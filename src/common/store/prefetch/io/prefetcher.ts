@@ -24,6 +24,9 @@ interface Source {
   readonly meta: Meta;
 }
 
+/** Runs a read of the file. Undefined: the store is damaged, closed or has failed. */
+type Attempt = <Result>(read: () => Result) => Result | undefined;
+
 /** It grows with each, through the map or not. */
 function diskReads(): number {
   const { majorPageFault, fsRead } = process.resourceUsage();
@@ -32,13 +35,12 @@ function diskReads(): number {
 
 export class Prefetcher {
   readonly #file: Source;
-  /** Runs a read of the file. Undefined: the store is damaged, closed or has failed. */
-  readonly #attempt: (read: () => Extent | undefined) => Extent | undefined;
+  readonly #attempt: Attempt;
   #cache: PageCache | undefined;
   #coldUntil: number | undefined;
   #diskReads = diskReads();
 
-  constructor(file: Source, attempt: (read: () => Extent | undefined) => Extent | undefined) {
+  constructor(file: Source, attempt: Attempt) {
     this.#file = file;
     this.#attempt = attempt;
   }
@@ -66,11 +68,12 @@ export class Prefetcher {
 
   /** To be called before a range is read. */
   readAhead(from: Buffer, to: Buffer, limit: RangeLimit): void {
-    if (!this.isCold) return;
-    this.#attempt(() => {
-      this.#file.tables.readAhead({ from, to }, limit, this.#isAwaited);
-      return undefined;
-    });
+    if (this.isCold) this.#attempt(() => this.#file.tables.readAhead({ from, to }, limit, this.#isAwaited));
+  }
+
+  startRange(from: Buffer, to: Buffer, limit: RangeLimit): number | undefined {
+    if (!this.isCold) return undefined;
+    return this.#attempt(() => this.#file.tables.probe({ from, to }, limit, this.#isAwaited));
   }
 
   start(key: Buffer): Prefetch | undefined {
