@@ -67,7 +67,7 @@ export function unlessBroken<Result>(
  */
 export function advanceScrub(table: Table, budget: number, host: Host): number {
   const pass = (table.scrub ??= new TableScrub(table.id));
-  const left = unlessBroken(host, table, () => pass.advance(host.tables, table, budget));
+  const left = unlessBroken(host, table, () => pass.advance(host.tables, table, budget, host.now));
   if (left === undefined || pass.isDone) table.scrub = undefined;
   return left ?? 0;
 }

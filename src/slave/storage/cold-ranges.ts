@@ -1,22 +1,27 @@
 /** Keeps a reader that goes through a whole table, as the scrub and a backup do, from waiting for the disk in the main thread. */
 import type { RangeLimit, TableStore } from '../../common/store/ordered-store.ts';
+import type { Instant } from '../../common/time.ts';
 import type { Span } from '../log/store-layout.ts';
 
-/** Then it waits after all, since a small cache may drop pages before they are read. */
+/** After both it waits for the disk after all, since a small cache may drop pages before they are read. */
 const MISSES_MAX = 16;
+const MISSING_MS_MAX = 3_000;
 
 export class ColdRanges {
-  #misses = 0;
+  /** Of those in a row. */
+  #misses: { count: number; readonly since: Instant } | undefined;
 
   /** The limit, cut to what is in memory. Undefined: nothing is yet, so the reader should come again. */
-  limitFor(
-    store: Pick<TableStore, 'prefetchRange'>,
-    { from, to }: Span,
-    limit: RangeLimit,
-  ): RangeLimit | undefined {
-    const cached = store.prefetchRange?.(from, to, limit);
-    this.#misses = cached === 0 && this.#misses < MISSES_MAX ? this.#misses + 1 : 0;
-    if (this.#misses > 0) return undefined;
-    return cached === undefined || cached === 0 ? limit : { records: cached, bytes: limit.bytes };
+  limitFor(store: TableStore, { from, to }: Span, limit: RangeLimit, now: Instant): RangeLimit | undefined {
+    const cached = store.prefetchRange?.(from, to, limit) ?? limit.records;
+    if (cached === 0 && this.#mayMiss(now)) return undefined;
+    this.#misses = undefined;
+    return cached === 0 ? limit : { records: cached, bytes: limit.bytes };
+  }
+
+  #mayMiss(now: Instant): boolean {
+    const misses = (this.#misses ??= { count: 0, since: now });
+    misses.count += 1;
+    return misses.count <= MISSES_MAX || now - misses.since < MISSING_MS_MAX;
   }
 }

@@ -15,6 +15,7 @@ import {
   type TableStore,
 } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
+import type { Instant } from '../../common/time.ts';
 import { checksum } from '../../common/util/checksum.ts';
 import { type Position, samePosition } from '../log/position.ts';
 import {
@@ -145,12 +146,12 @@ export class TableScrub {
    * Reads on for about this budget, and returns what is left of it. No checkpoint of the table may be under way.
    * @throws BrokenStore if the table is damaged.
    */
-  advance(store: TableStore, expected: Expected, budget: number): number {
+  advance(store: TableStore, expected: Expected, budget: number, now: Instant): number {
     let left = budget;
     for (let [stage] = this.#stages; stage !== undefined; [stage] = this.#stages) {
       if (left <= 0) return left;
       const wanted = { records: left, bytes: left * BYTES_A_RECORD };
-      const limit = this.#cold.limitFor(store, { from: this.#cursor, to: stage.to }, wanted);
+      const limit = this.#cold.limitFor(store, { from: this.#cursor, to: stage.to }, wanted, now);
       if (limit === undefined) return 0;
       const cost = this.#slice(store, stage, expected, limit);
       this.#backlog = Math.max(0, this.#backlog - cost);

@@ -14,32 +14,34 @@ const PAUSE_MAX_MS = 200;
 export class Patience {
   readonly #context: Context;
   #pauseMs = PAUSE_FIRST_MS;
-  #heardMs: number;
+  /** Of the first pause since something has come. */
+  #sinceMs: number | undefined;
   /** When a slave last said WAIT. */
   #answeredMs = -Infinity;
 
   constructor(context: Context) {
     this.#context = context;
-    this.#heardMs = context.world.monotonicMs();
   }
 
   /** Something has come. */
   renew(): void {
-    this.#heardMs = this.#context.world.monotonicMs();
+    this.#sinceMs = undefined;
     this.#pauseMs = PAUSE_FIRST_MS;
   }
 
   /** Nobody has answered. `index`: the partition that it waits for. */
   async pause(index: number): Promise<void> {
-    if (this.#context.world.monotonicMs() - Math.max(this.#heardMs, this.#answeredMs) > PATIENCE_MS)
-      throw notShown(index, PATIENCE_MS);
+    const nowMs = this.#context.world.monotonicMs();
+    this.#sinceMs ??= nowMs;
+    if (nowMs - Math.max(this.#sinceMs, this.#answeredMs) > PATIENCE_MS) throw notShown(index, PATIENCE_MS);
     await this.#sleep();
   }
 
   /** Its owner has answered WAIT. */
   async awaitCheckpoint(index: number): Promise<void> {
     this.#answeredMs = this.#context.world.monotonicMs();
-    if (this.#answeredMs - this.#heardMs > CHECKPOINTS_MS) throw notShown(index, CHECKPOINTS_MS);
+    this.#sinceMs ??= this.#answeredMs;
+    if (this.#answeredMs - this.#sinceMs > CHECKPOINTS_MS) throw notShown(index, CHECKPOINTS_MS);
     await this.#sleep();
   }
 

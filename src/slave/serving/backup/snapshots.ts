@@ -331,7 +331,7 @@ export class Snapshots {
     if (part === undefined) return GONE;
     const asked = { time: part.time, ...place };
     if (snapshot.salvaged.get(partition) === true) return this.#salvagedPage(part, asked, from);
-    const read = (): Reply => snapshot.stored?.pageOf(asked, from) ?? WAIT;
+    const read = (): Reply => snapshot.stored?.pageOf(asked, from, snapshot.usedAt) ?? WAIT;
     const page = host.damage === undefined ? unlessBroken(host, part.table, read) : undefined;
     return page ?? this.#refusalOf([part], snapshot.salvaged.has(partition));
   }

@@ -2,6 +2,7 @@
 import type { Partition } from '../../../common/ids.ts';
 import { type Reply, Simple } from '../../../common/reply.ts';
 import type { LongSnapshot, TableStore } from '../../../common/store/ordered-store.ts';
+import type { Instant } from '../../../common/time.ts';
 import { echoing } from '../../../redis/commands/errors.ts';
 import { isDataKey, sumKey, type TableId, tableOfKey } from '../../log/store-layout.ts';
 import type { Replica } from '../../replication/replica.ts';
@@ -20,33 +21,39 @@ export interface Asked extends Pick<StoredPart, 'database' | 'time'> {
 export class StoredSnapshot {
   readonly store: LongSnapshot;
   readonly #checks: ReadonlyMap<TableId, SnapshotCheck>;
-  readonly #limitFor: NonNullable<StoredPart['limitFor']>;
+  readonly #tables: TableStore;
+  readonly #cold = new ColdRanges();
   readonly #databases = new Map<TableId, StoredDatabases>();
   /** Those of the tables at its moment. */
   readonly #ids: ReadonlyMap<Partition, TableId>;
+  /** Then the next attempt goes on from there, but only with the same limit. */
+  #wasInterrupted = false;
 
   constructor(tables: TableStore, parts: Iterable<{ readonly replica: Replica }>) {
     this.#ids = new Map(Array.from(parts, ({ replica }) => [replica.partition, replica.table.id]));
     const store = tables.longSnapshot?.((key) => this.#isNeeded(key)) ?? lasting(tables);
     this.store = store;
-    const cold = new ColdRanges();
-    this.#limitFor = (span, limit) => cold.limitFor(tables, span, limit);
+    this.#tables = tables;
     this.#checks = new Map(Array.from(this.#ids.values(), (one) => [one, new SnapshotCheck(store, one)]));
   }
 
-  pageOf({ partition, ...asked }: Asked, from: StoredPlace): Reply {
+  pageOf({ partition, ...asked }: Asked, from: StoredPlace, now: Instant): Reply {
     const { store } = this;
     const id = this.#ids.get(partition);
     if (id === undefined) return GONE;
     if (store.failure !== undefined)
       return echoing(`ERR a slave could not keep its snapshot: ${store.failure}`);
+    const limitFor: StoredPart['limitFor'] = (span, limit) =>
+      this.#wasInterrupted ? limit : this.#cold.limitFor(this.#tables, span, limit, now);
     const read = (): Reply => {
       const databases = this.#databases.get(id) ?? new StoredDatabases(store, id);
       this.#databases.set(id, databases);
       const check = this.#checks.get(id);
-      return storedPageOf({ store, id, check, databases, limitFor: this.#limitFor, ...asked }, from);
+      return storedPageOf({ store, id, check, databases, limitFor, ...asked }, from);
     };
-    return store.attempt(read) ?? AGAIN;
+    const page = store.attempt(read);
+    this.#wasInterrupted = page === undefined;
+    return page ?? AGAIN;
   }
 
   #isNeeded(key: Buffer): boolean {

@@ -331,6 +331,11 @@ describe('backup', () => {
     expect(await backUpAfterWaits(1_000)).to.include({ status: 0 });
   });
 
+  it('asks the next owner if the snapshot is gone after such a wait', async () => {
+    slaves.instead.set(1_000, GONE);
+    expect(await backUpAfterWaits(1_000)).to.include({ status: 0 });
+  });
+
   it('gives up if nothing comes for long', async () => {
     const { status, err } = await backUpAfterWaits(4_000);
     expect([status, ...err]).to.deep.equal([1, 'TRYAGAIN no slave could show partition 0 for 600 seconds']);

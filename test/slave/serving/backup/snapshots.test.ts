@@ -63,8 +63,10 @@ describe('a snapshot of partitions', () => {
     tables.prefetchRange = () => 1;
     expect(read(name)).to.equal('*2 $4 {f}1 *3 $4 {f}1 $1 v :0');
     tables.prefetchRange = () => 0;
-    const answers = Array.from({ length: 17 }, () => say(`PIAZZA SNAPSHOT READ 0 ${name} ${slot} {f}1`));
-    expect(answers.map(wordsIn)).to.deep.equal([...Array(16).fill('+WAIT'), '{f}2 v {f}3 v']);
+    const next = (): string => wordsIn(say(`PIAZZA SNAPSHOT READ 0 ${name} ${slot} {f}1`));
+    expect(Array.from({ length: 20 }, next)).to.deep.equal(Array(20).fill('+WAIT'));
+    scene.bench.wait(3_000);
+    expect(next()).to.equal('{f}2 v {f}3 v');
   });
 
   it('shows a large collection in several pages, while it is changed', () => {

@@ -15,6 +15,9 @@ const MAPPED_BYTES_MIN = 2 ** 30;
 /** Of a longer part only the beginning counts. Reading on from there is sequential. */
 const PAGES_MAX = 2_048;
 
+/** One `madvise` starts only as much as the device takes at once, which is usually 128 KiB or more. */
+const REQUEST_BYTES = 128 << 10;
+
 type Calls = Record<'mmap' | 'munmap' | 'mincore' | 'madvise' | 'getpagesize', Call>;
 
 function callsOf(koffi: Koffi): Calls {
@@ -57,11 +60,14 @@ export class PageCache {
     const address = this.#mapped.address + from;
     if (this.#calls.mincore(address, pages * pageBytes, this.#flags) !== 0) return false;
     const first = this.#flags.subarray(0, pages).findIndex((flag) => (flag & 1) === 0);
-    // One call starts only as much as the device takes at once, and none for pages that are on their way.
-    return (
-      first >= 0 &&
-      this.#calls.madvise(address + first * pageBytes, (pages - first) * pageBytes, MADV_WILLNEED) === 0
-    );
+    return first >= 0 && this.#request(address + first * pageBytes, address + pages * pageBytes);
+  }
+
+  /** Pages that are on their way are not read again. Returns whether the system has taken the request. */
+  #request(from: number, to: number): boolean {
+    for (let at = from; at < to; at += REQUEST_BYTES)
+      if (this.#calls.madvise(at, Math.min(REQUEST_BYTES, to - at), MADV_WILLNEED) !== 0) return false;
+    return true;
   }
 
   close(): void {
