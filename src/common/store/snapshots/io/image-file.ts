@@ -7,8 +7,9 @@
  * A read throws if an image is damaged or lost, since a miss would let the record's later value into the snapshot.
  */
 import { randomBytes } from 'node:crypto';
-import { closeSync, openSync, rmSync } from 'node:fs';
+import { close, closeSync, openSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 
 import { open, type RootDatabase } from 'lmdb';
 
@@ -23,8 +24,8 @@ import type { RangeLimit, StoredRecord } from '../../ordered-store.ts';
 
 const NAME = 'before-images';
 
-/** LMDB holds so many, at most. */
-const DESCRIPTORS = 4;
+/** LMDB holds four, at most, and one is ours. */
+const DESCRIPTORS = 5;
 
 /** If LMDB cannot open a file, its library ends the process with a segmentation fault. */
 function checkCanOpen(dir: string, path: string): void {
@@ -59,6 +60,8 @@ function unsealed(key: Buffer, bytes: Buffer): StoredRecord {
 
 export class ImageFile {
   readonly #db: RootDatabase<Buffer, Buffer>;
+  /** Whoever closes the last descriptor waits until the file's blocks are freed. That must not be the main thread. */
+  readonly #lastFd: number;
   readonly #index = new KeyIndex(randomBytes(FACTOR_BYTES), scaledToMemory(INDEX_BYTES_MAX));
 
   constructor(dir: string) {
@@ -76,6 +79,7 @@ export class ImageFile {
         ...FREE_LIST,
         ...DATA,
       });
+      this.#lastFd = openSync(path, 'r');
     } finally {
       remove();
     }
@@ -125,7 +129,8 @@ export class ImageFile {
     for (const { key } of images) this.#index.set(key, 0);
   }
 
-  close(): Promise<void> {
-    return this.#db.close();
+  async close(): Promise<void> {
+    await this.#db.close();
+    await promisify(close)(this.#lastFd);
   }
 }
