@@ -39,6 +39,8 @@ export class Prefetcher {
   #cache: PageCache | undefined;
   #coldUntil: number | undefined;
   #diskReads = diskReads();
+  /** The start of the range that `startRange` has last found in memory. */
+  #cachedFrom: Buffer | undefined;
 
   constructor(file: Source, attempt: Attempt) {
     this.#file = file;
@@ -68,12 +70,17 @@ export class Prefetcher {
 
   /** To be called before a range is read. */
   readAhead(from: Buffer, to: Buffer, limit: RangeLimit): void {
-    if (this.isCold) this.#attempt(() => this.#file.tables.readAhead({ from, to }, limit, this.#isAwaited));
+    if (!this.isCold || from === this.#cachedFrom) return;
+    this.#attempt(() => this.#file.tables.readAhead({ from, to }, limit, this.#isAwaited));
   }
 
   startRange(from: Buffer, to: Buffer, limit: RangeLimit): number | undefined {
+    // The scrub may have rested for longer than a store stays cold.
+    if (!this.isCold) this.noteDiskReads();
     if (!this.isCold) return undefined;
-    return this.#attempt(() => this.#file.tables.probe({ from, to }, limit, this.#isAwaited));
+    const cached = this.#attempt(() => this.#file.tables.probe({ from, to }, limit, this.#isAwaited));
+    this.#cachedFrom = cached === 0 ? undefined : from;
+    return cached;
   }
 
   start(key: Buffer): Prefetch | undefined {
