@@ -5,6 +5,7 @@
  * `mincore` wants a mapping. Ours allows no access, and may reach beyond the end of the file.
  */
 import { type Call, type Koffi, native } from '../../../io/native.ts';
+import { noteProgress } from '../../../progress.ts';
 
 const PROT_NONE = 0;
 const MAP_SHARED = 1;
@@ -65,8 +66,11 @@ export class PageCache {
 
   /** Pages that are on their way are not read again. Returns whether the system has taken the request. */
   #request(from: number, to: number): boolean {
-    for (let at = from; at < to; at += REQUEST_BYTES)
+    for (let at = from; at < to; at += REQUEST_BYTES) {
       if (this.#calls.madvise(at, Math.min(REQUEST_BYTES, to - at), MADV_WILLNEED) !== 0) return false;
+      // It waits while the device's queue is full.
+      noteProgress();
+    }
     return true;
   }
 
