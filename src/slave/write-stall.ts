@@ -1,6 +1,6 @@
 /**
  * Write stalls: commits of the log wait while checkpoints are too far behind. Otherwise each checkpoint would be larger than the last,
- * until it takes gigabytes and minutes: LMDB keeps dirty pages in a sorted array (`mdb_mid2l_insert`), so their cost is quadratic.
+ * until it takes gigabytes and minutes: beyond some tens of thousands of pages their cost is quadratic (`nested-writes.ts`).
  *
  * Invariant: commits wait only for checkpoints that do not wait for them.
  */
@@ -22,12 +22,12 @@ export function waitingKeysOf(replicas: readonly Replica[], host: Host): number 
     .reduce((sum, { table }) => sum + table.memtables.active.size, 0);
 }
 
-export const hasTooManyKeys = ({ waitingKeys, limits }: Host): boolean =>
-  waitingKeys >= scaledToMemory(limits.waitingKeys);
+export const hasTooManyKeys = (host: Host, keys = host.waitingKeys): boolean =>
+  keys >= scaledToMemory(host.limits.waitingKeys);
 
 /** Whether its next checkpoint would be too large if it grew further. */
 export const hasFullMemtable = ({ table }: Replica, host: Host): boolean =>
-  table.memtables.active.size >= scaledToMemory(host.limits.waitingKeys) && !takesManyKeys(host.tables);
+  hasTooManyKeys(host, table.memtables.active.size) && !takesManyKeys(host.tables);
 
 export const isStalled = (state: State): boolean =>
   (state.host.heldBytes > scaledToMemory(BEHIND_BYTES) || hasTooManyKeys(state.host)) &&
