@@ -7,7 +7,7 @@
  */
 import { fault } from '../../common/fault.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
-import { ELEMENTS_MAX } from './limits.ts';
+import { ELEMENTS_MAX, VALUE_BYTES_MAX } from './limits.ts';
 import { adviceFor } from './refused.ts';
 
 export const syntaxError = new Failure('ERR syntax error');
@@ -85,7 +85,8 @@ export function unknownSubcommand(args: readonly Buffer[]): Failure {
 export function textOf(bytes: Buffer | undefined): string {
   if (bytes === undefined) return '';
   const end = bytes.indexOf(0);
-  return bytes.toString('utf8', 0, end === -1 ? bytes.length : end);
+  // A payload may be longer than any string.
+  return bytes.toString('utf8', 0, Math.min(VALUE_BYTES_MAX, end === -1 ? bytes.length : end));
 }
 
 /** The data has reached `maxmemory`, and nothing can be evicted. */

@@ -233,7 +233,7 @@ export class RequestParser {
   #excessOf(length: number, total: number): Excess | undefined {
     const { argumentBytesMax, payloadBytesMax = argumentBytesMax, commandBytesMax } = this.limits;
     if (length > argumentBytesMax) {
-      const isPayload = this.#mayHavePayload;
+      const isPayload = this.#mayBePayload(length);
       const [here, anywhere] = isPayload
         ? [payloadBytesMax, PAYLOAD_BYTES_MAX]
         : [argumentBytesMax, VALUE_BYTES_MAX];
@@ -245,12 +245,17 @@ export class RequestParser {
     return undefined;
   }
 
-  get #mayHavePayload(): boolean {
-    if (this.#noted === 0) return false;
+  /** Only the payload of `RESTORE key ttl` may be longer than a value. Other words become strings, which V8 ends at 512 MiB. */
+  #mayBePayload(length: number): boolean {
+    const isCarrier = this.#hasWord(0, 'restore') || this.#hasWord(0, 'piazza');
+    return isCarrier && (length <= VALUE_BYTES_MAX || this.#hasWord(this.#noted / 2 - 3, 'restore'));
+  }
+
+  #hasWord(index: number, word: string): boolean {
+    if (index < 0 || 2 * index >= this.#noted) return false;
     const { data, start } = this.#window;
-    const [offset = 0, length = 0] = this.#notes;
-    const name = data.subarray(start + offset, start + offset + length);
-    return isWord(name, 'restore') || isWord(name, 'piazza');
+    const [offset = 0, length = 0] = this.#notes.slice(2 * index, 2 * index + 2);
+    return isWord(data.subarray(start + offset, start + offset + length), word);
   }
 
   #finish(): Parsed {
@@ -319,7 +324,7 @@ export class RequestParser {
     return (
       bulkBytesMax >= BULK_BYTES_SANE &&
       length <= PAYLOAD_BYTES_MAX &&
-      (this.#isSkipping || this.#mayHavePayload)
+      (this.#isSkipping || this.#mayBePayload(length))
     );
   }
 

@@ -254,9 +254,10 @@ describe('the length of an argument', () => {
   const MIB = 1 << 20;
 
   /** What is said when nothing of the argument has come but its length. */
-  function saidTo(name: string, length: number, limits: Partial<RequestLimits> = {}): string {
+  function saidTo(line: string, length: number, limits: Partial<RequestLimits> = {}): string {
     const parser = new RequestParser({ ...requestLimits, ...limits });
-    parser.push(Buffer.from(`*3\r\n$${name.length}\r\n${name}\r\n$${length}\r\n`));
+    const words = line.split(' ').map((word) => `$${word.length}\r\n${word}\r\n`);
+    parser.push(Buffer.from(`*${words.length + 2}\r\n${words.join('')}$${length}\r\n`));
     const parsed = parser.next();
     return parsed === undefined || parsed.kind === 'request' ? 'waits' : failureOf(parsed).text;
   }
@@ -266,7 +267,10 @@ describe('the length of an argument', () => {
     expect(saidTo('SET', 128 * MIB + 1)).to.match(
       /^LIMIT an argument of 134217729 bytes .* 128 MiB for a value/,
     );
-    expect(saidTo('restore', 512 * MIB + 16)).to.equal('waits');
+    for (const line of ['restore k 0', 'PIAZZA IN 1 RESTORE k 0'])
+      expect(saidTo(line, 512 * MIB + 16)).to.equal('waits');
+    for (const line of ['RESTORE k', 'PIAZZA', 'PIAZZA x', 'PIAZZA IN 0 SCAN 0 MATCH'])
+      expect(saidTo(line, 512 * MIB)).to.match(/^LIMIT /);
     expect(saidTo('SET', 512 * MIB + 16)).to.equal('ERR Protocol error: invalid bulk length');
   });
 
