@@ -10,6 +10,19 @@ export const memoryLimitBytes = Math.min(totalmem(), process.constrainedMemory()
 
 export const hasMemoryLimit = memoryLimitBytes < totalmem();
 
+/** Whether `malloc` can fail for a few megabytes. Linux usually grants them, and kills a process later (proc(5), `overcommit_memory`). */
+export function mayRefuseMemory(): boolean {
+  try {
+    const isStrict = readFileSync('/proc/sys/vm/overcommit_memory', 'latin1').trim() === '2';
+    return (
+      isStrict || /^Max (data size|address space) +\d/m.test(readFileSync('/proc/self/limits', 'latin1'))
+    );
+  } catch {
+    // Not Linux, or no descriptor is left.
+    return true;
+  }
+}
+
 let lastResidentBytes = 0;
 
 /** On Linux this opens a file. While the process has no descriptor left, the last figure stands. */

@@ -6,9 +6,6 @@
  *
  * A child cannot spill its parent's pages. So there are few, and if LMDB runs out of room all the same, the transaction is repeated
  * without them. A child that fails ends the whole transaction.
- *
- * The library ignores it if `malloc` refuses a child its 3 MiB, and then commits the parent in its place. The write fails after
- * that, and the table no longer agrees with its sum, which counts as damage.
  */
 import { noteProgress } from '../../progress.ts';
 import type { WritableTree } from '../ordered-store.ts';
@@ -22,7 +19,10 @@ export interface Nesting {
   readonly children: number;
 }
 
-const NESTING: Nesting = { changes: 2_048, children: 14 };
+export const NESTED: Nesting = { changes: 2_048, children: 14 };
+
+/** For where `malloc` may fail: the library does not notice that a child has not begun, and commits the parent in its place. */
+export const FLAT: Nesting = { ...NESTED, children: 0 };
 
 export interface Transactor {
   /** Within a transaction, it runs a child. If `write` throws, nothing of it is committed. */
@@ -32,12 +32,12 @@ export interface Transactor {
 }
 
 /** `write` may be repeated. Its buffers must not change until the end. */
-export function writeNested(store: Transactor, write: (tree: WritableTree) => void, nesting = NESTING): void {
+export function writeNested(store: Transactor, write: (tree: WritableTree) => void, nesting: Nesting): void {
   try {
     store.transact(() => writeInBatches(store, write, nesting));
   } catch (error) {
     if (!(error instanceof Error && 'code' in error && error.code === MDB_TXN_FULL)) throw error;
-    store.transact(() => writeInBatches(store, write, { ...nesting, children: 0 }));
+    store.transact(() => writeInBatches(store, write, FLAT));
   }
 }
 

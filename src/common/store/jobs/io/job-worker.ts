@@ -4,10 +4,11 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { open } from 'lmdb';
 
 import { invariant } from '../../../invariant.ts';
+import { mayRefuseMemory } from '../../../io/resources.ts';
 import { noteProgressIn } from '../../../progress.ts';
 import { messageOf } from '../../../util/thrown.ts';
 import { KeyHeads } from '../key-heads.ts';
-import { writeNested } from '../nested-writes.ts';
+import { FLAT, NESTED, writeNested } from '../nested-writes.ts';
 import type { CheckOrder } from '../../deferred-check/io/check-thread.ts';
 import { runCheck } from '../../deferred-check/io/check-worker.ts';
 import type { Audit, StoredRecord, Work, WritableTree } from '../../ordered-store.ts';
@@ -94,9 +95,10 @@ class Jobs {
       else this.#tree.putSync(key, value);
       heads.add(key, value);
     };
+    const nesting = mayRefuseMemory() ? FLAT : NESTED;
     const transact = (write: () => void): void => this.#root.transactionSync(write);
     const writeAll = (tree: WritableTree): void => this.#works.forEach((work) => work.write(tree));
-    this.#guard.during(() => writeNested({ transact, change }, writeAll));
+    this.#guard.during(() => writeNested({ transact, change }, writeAll, nesting));
     const garbage = this.#plans.flatMap(this.#program.memoryOf);
     this.#plans = [];
     this.#works = [];
