@@ -23,6 +23,13 @@ const TELL_MS = 1_000;
 /** A slave ends a snapshot of which it has not heard for a minute. */
 const RENEW_MS = 10_000;
 
+/**
+ * A slave asks for rests of twelve times its work (`rests.ts`), with which gigabytes would take hours, and their before-images much
+ * disk. So after a minute they become shorter, down to this share.
+ */
+const FULL_RESTS_MS = 60_000;
+const REST_SHARE_MIN = 1 / 6;
+
 /** In place of an answer that has not come in time. */
 const LATE = new Simple('LATE');
 
@@ -42,13 +49,14 @@ export class SnapshotWords {
   readonly #throttle: Throttle;
   /** The snapshots that are open, each with a partition by which its slave is found. */
   readonly #open = new Map<Buffer, number>();
+  readonly #beganMs: number;
   #renewedMs: number;
 
   /** `rate`: in bytes per second; 0: as fast as it goes. */
   constructor(context: Context, rate: number) {
     this.#context = context;
     this.#throttle = new Throttle(context, rate);
-    this.#renewedMs = context.world.monotonicMs();
+    this.#beganMs = this.#renewedMs = context.world.monotonicMs();
   }
 
   /** Returns the snapshot's name. `backup`: 16 hex digits, by which slaves know that snapshots belong together. */
@@ -77,7 +85,11 @@ export class SnapshotWords {
   async #readRested(index: number, name: Buffer, from: Words, database: number): Promise<Reply> {
     const { world, call } = this.#context;
     const restMs = Number(await this.#ask('REST', index, name));
-    if (restMs > 0) await world.sleep(restMs, call.signal);
+    const share = Math.max(
+      REST_SHARE_MIN,
+      Math.min(1, FULL_RESTS_MS / (world.monotonicMs() - this.#beganMs)),
+    );
+    if (restMs > 0) await world.sleep(Math.ceil(share * restMs), call.signal);
     return this.#askIn(database, 'READ', index, name, ...from);
   }
 

@@ -45,6 +45,16 @@ describe('a page of a snapshot', () => {
     expect(await readAfter(3)).to.deep.include({ records: [] });
   });
 
+  it('follows a shorter rest when the backup has lasted for minutes', async () => {
+    let nowMs = 0;
+    const slept = [];
+    const command = (words) => Promise.resolve(words[2] === 'REST' ? 120 : [undefined, []]);
+    const world = { monotonicMs: () => nowMs, sleep: (ms) => Promise.resolve(slept.push(ms)) };
+    const words = new SnapshotWords({ cluster: { command }, call: {}, world }, 0);
+    for (nowMs of [0, 60_000, 120_000, 3_600_000]) await words.read(0, Buffer.from('s'), ['0'], 0);
+    expect(slept).to.deep.equal([120, 120, 60, 20]);
+  });
+
   it('is given up after 30 seconds', async () => {
     expect(await readAfter(100).catch(String)).to.include('for 30 seconds');
   });
