@@ -79,7 +79,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   readonly scripts: ScriptBook;
   readonly #role: RoleCommands<C>;
   readonly #options: DispatcherOptions;
-  readonly #book: ScanBook;
+  readonly scanBook: ScanBook;
   readonly #aclGuard: AclGuard;
   readonly #clients = new Map<number, C>();
   readonly #resting: RestingClients;
@@ -102,7 +102,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     this.scripts = scripts.book;
     this.#role = role;
     this.#options = options;
-    this.#book = new ScanBook(1 + Math.floor(random() * 2 ** 31));
+    this.scanBook = new ScanBook(1 + Math.floor(random() * 2 ** 31));
     this.#aclGuard = new AclGuard(accounts, clock, (session) => this.standingOf(session));
     this.pause = new ClientPause(clock, scripts);
     this.#resting = new RestingClients(scripts.rest, clock);
@@ -216,7 +216,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     return scatterGatherOf(name, args, {
       database,
       isVisible,
-      book: this.#book,
+      book: this.scanBook,
       random: this.#options.random(),
       ...ring,
     });

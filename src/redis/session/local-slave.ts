@@ -35,6 +35,7 @@ export interface ColdClient {
   readonly user?: User | undefined;
   readonly database: number;
   readonly isForReads?: boolean;
+  readonly isFromServer?: boolean;
   readonly isClosing?: boolean;
   holdBack(): void;
   letGo(): void;

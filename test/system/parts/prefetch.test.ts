@@ -84,6 +84,19 @@ describe('a store that is not in memory', () => {
     expect(tables.prefetch(Buffer.from(nameAt(12_500 + cached - 1)))).to.equal(undefined);
   });
 
+  it('lets a scan wait for all of its range, also across commits', async () => {
+    const tables = await cold();
+    const [from, to] = [Buffer.from(nameAt(12_500)), Buffer.from('l')];
+    const limit = { records: 3_000, bytes: Infinity };
+    const awaited = tables.prefetchScan(from, to, limit);
+    for (const at of [12_501, 12_502, 12_503]) {
+      awaited.isDone();
+      await new Promise((done) => tables.commit([{ kind: 'delete', key: Buffer.from(nameAt(at)) }], done));
+    }
+    await until('read', () => awaited.isDone());
+    expect([tables.prefetchRange(from, to, limit), tables.damage]).to.deep.equal([undefined, undefined]);
+  });
+
   it('keeps nobody waiting once it is damaged or closed', async () => {
     const tables = await cold();
     const open = tables.prefetch(Buffer.from(nameAt(15_001)));

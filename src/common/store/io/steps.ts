@@ -19,3 +19,9 @@ export function* keysInSteps(
     yield keys;
   }
 }
+
+export function firstOf(keys: Iterable<Buffer>, count: number): readonly Buffer[] {
+  const first: Buffer[] = [];
+  for (const key of keys) if (first.push(key) === count) break;
+  return first;
+}

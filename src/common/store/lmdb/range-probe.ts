@@ -1,6 +1,6 @@
 /**
  * Finds out how much of a range is in the page cache, and asks the disk for about one limit's worth behind that. Unlike
- * `read-ahead.ts` it waits for no read: behind a checkpoint, one can take longer than the failure timeout.
+ * `read-ahead.ts` it goes on behind a missing page. Behind a checkpoint, one read can take longer than the failure timeout.
  */
 import type { RangeLimit } from '../ordered-store.ts';
 import type { Overflow, Page, PageRef } from './page.ts';

@@ -17,6 +17,7 @@ export class ReadAhead {
   readonly #from: Buffer;
   readonly #to: Buffer;
   readonly #left: { records: number; bytes: number };
+  readonly #values: Overflow[] = [];
   /** How many more leaves it takes, if they are like the last one. */
   #leaves = 0;
 
@@ -31,7 +32,14 @@ export class ReadAhead {
     this.#left = { ...limit };
   }
 
-  visit(ref: PageRef): void {
+  /** Yields each page before it reads it, so that the caller may wait for it. Last come the values on pages of their own. */
+  *walk(root: PageRef): IterableIterator<Overflow> {
+    yield* this.#visit(root);
+    yield* this.#values;
+  }
+
+  *#visit(ref: PageRef): IterableIterator<Overflow> {
+    yield { number: ref.number, pages: 1 };
     const page = this.#tree.page(ref);
     if (page.isLeaf) return this.#takeLeaf(page);
     const first = page.indexFor(this.#from);
@@ -40,7 +48,7 @@ export class ReadAhead {
       const end = ref.height === 2 ? Math.min(last + 1, index + this.#leaves) : 0;
       for (; requested < end; requested += 1)
         this.#tree.request({ number: page.childNumberAt(requested), pages: 1 });
-      this.visit(page.childAt(index));
+      yield* this.#visit(page.childAt(index));
     }
   }
 
@@ -54,7 +62,10 @@ export class ReadAhead {
     const end = page.indexFor(this.#to);
     for (let index = page.indexFor(this.#from); index < end && !this.#isOver; index += 1) {
       const overflow = page.overflowAt(index);
-      if (overflow !== undefined) this.#tree.request(overflow);
+      if (overflow !== undefined) {
+        this.#tree.request(overflow);
+        this.#values.push(overflow);
+      }
       left.records -= 1;
       left.bytes -= page.valueBytesAt(index);
     }

@@ -96,14 +96,14 @@ export class TreeReader {
     }
   }
 
-  /** Asks for the pages that a read of this range will need (`read-ahead.ts`). */
-  readAhead(search: Search, limit: RangeLimit, request: (extent: Extent) => void): void {
+  /** Asks for the pages that a read of this range will need, and yields each before it reads it (`read-ahead.ts`). */
+  *readAhead(search: Search, limit: RangeLimit, request: (extent: Extent) => void): IterableIterator<Extent> {
     if (this.#tree.depth === 0) return;
     const tree = {
       page: (ref: PageRef) => this.#page(ref),
       request: (place: Overflow) => request(this.#extentOf(place)),
     };
-    new ReadAhead(tree, search, limit).visit(this.#root);
+    for (const place of new ReadAhead(tree, search, limit).walk(this.#root)) yield this.#extentOf(place);
   }
 
   /** How many records of this range come before a page for which `isAwaited` holds (`range-probe.ts`). */

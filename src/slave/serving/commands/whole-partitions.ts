@@ -9,7 +9,7 @@ import { Failure } from '../../../common/reply.ts';
 import { slotsOf } from '../../../common/slot.ts';
 import type { State } from '../../state.ts';
 import type { Look, KeyLocation } from '../request.ts';
-import { badPlace, databasesIn, type KeysPage, keysPageOf, pageOf } from '../scan.ts';
+import { badPlace, databasesIn, type KeysPage, keysPageOf, type Page, pageOf } from '../scan.ts';
 
 export interface Asked {
   readonly name: keyof typeof questions;
@@ -36,17 +36,30 @@ const databases: Question = (state, partition, { args }) => {
   return () => databasesIn(state, partition, hasCounts);
 };
 
+const scanPart: Question = (state, partition, asked) => {
+  const page = pageIn(partition, asked);
+  return page instanceof Failure ? page : (at) => pageOf(state, page, at);
+};
+
+const keysPart: Question = (state, partition, asked) => {
+  const page = keysPageIn(state, partition, asked);
+  return page instanceof Failure ? page : (at) => keysPageOf(state, page, at);
+};
+
 /** `PIAZZA SCANPART partition after count` */
-const scanPart: Question = (state, partition, { args, database }) => {
+export function pageIn(partition: Partition, { args, database }: Omit<Asked, 'name'>): Page | Failure {
   if (args.length !== 3) return wrongArity('piazza|scanpart');
   const count = countOf(args[2]);
   if (count === undefined) return badCount;
-  const page = { partition, database, after: textOf(args[1]), count };
-  return (at) => pageOf(state, page, at);
-};
+  return { partition, database, after: textOf(args[1]), count };
+}
 
 /** `PIAZZA KEYSPART partition slot count pattern [TYPE type | EXPIRED YES] [key after which to begin]` */
-const keysPart: Question = (state, partition, { args, database }) => {
+export function keysPageIn(
+  state: State,
+  partition: Partition,
+  { args, database }: Omit<Asked, 'name'>,
+): KeysPage | Failure {
   if (args.length < 4 || args.length > 7) return wrongArity('piazza|keyspart');
   const [, slotWord, countText, match = EMPTY, ...more] = args;
   const { type, hasExpired, after } = optionsIn(more);
@@ -55,9 +68,8 @@ const keysPart: Question = (state, partition, { args, database }) => {
   const slot = slotIn(slotWord, partition, state.view?.settings.partitions);
   if (slot === undefined || (after !== undefined && after.length > KEY_BYTES_MAX)) return badPlace;
   const place = { slot, after: after && key(after) };
-  const page = { partition, database, place, count, match: match.toString('latin1'), type, hasExpired };
-  return (at) => keysPageOf(state, page, at);
-};
+  return { partition, database, place, count, match: match.toString('latin1'), type, hasExpired };
+}
 
 function optionsIn(
   words: readonly Buffer[],

@@ -14,8 +14,10 @@ import { after, type Instant } from '../../../common/time.ts';
 import type { Request } from '../../../redis/protocol/request.ts';
 import type { ColdClient } from '../../../redis/session/local-slave.ts';
 import { denialOf } from '../../../redis/users/permission.ts';
+import { mayRun } from '../../../redis/users/rights.ts';
 import { isCounting } from './cold-counts.ts';
 import { type ReadingCommand, readingCommandOf } from './cold-keys.ts';
+import { type Scan, scanOf } from './cold-scans.ts';
 
 /** Well below the timeout of a request, since a gateway's link may be what waits. */
 export const WAIT_MS_MAX = 1_000;
@@ -36,6 +38,7 @@ export interface ColdHost extends Pick<Clock, 'now' | 'after'> {
   prefetch(key: Key): Prefetch | undefined;
   /** The same for the pages of its collections. */
   prefetchPages(command: ReadingCommand): Prefetch | undefined;
+  prefetchScan(scan: Scan): Prefetch | undefined;
   /** The same for what a count of keys looks up. */
   prefetchCounts(): Prefetch | undefined;
   /** Whether a write looks at the value that it replaces. */
@@ -45,13 +48,16 @@ export interface ColdHost extends Pick<Clock, 'now' | 'after'> {
 
 interface Wait {
   /** Those that were not looked for yet, the last one first. */
-  readonly keys: (Key | ReadingCommand)[];
+  readonly keys: (Key | ReadingCommand | Scan)[];
   open: Prefetch[];
   readonly until: Instant;
 }
 
 const isAllowed = ({ user }: ColdClient, { spec, args }: ReadingCommand): boolean =>
   user === undefined || user.mayDoAll || denialOf(user, spec, args) === undefined;
+
+const mayScan = ({ user, isFromServer = false }: ColdClient, { name }: Scan): boolean =>
+  name === 'scan' ? user === undefined || mayRun(user, name) : isFromServer;
 
 export class ColdCommands {
   readonly #host: ColdHost;
@@ -64,23 +70,27 @@ export class ColdCommands {
     this.#host = host;
   }
 
-  /** Whether these commands have to wait. If so, the client is held back. */
-  holds(client: ColdClient, requests: readonly Request[]): boolean {
-    const isHeld = this.#waits.has(client) || (this.#host.isCold() && this.#begins(client, requests));
+  /** Whether these commands have to wait. If so, the client is held back. Without `scansHere`, a gateway asks for its scans' pages. */
+  holds(client: ColdClient, requests: readonly Request[], scansHere = true): boolean {
+    const isHeld =
+      this.#waits.has(client) || (this.#host.isCold() && this.#begins(client, requests, scansHere));
     if (isHeld) client.holdBack();
     return isHeld;
   }
 
-  #begins(client: ColdClient, requests: readonly Request[]): boolean {
+  #begins(client: ColdClient, requests: readonly Request[], scansHere: boolean): boolean {
     const unseen = requests.filter((request) => !this.#seen.has(request));
     for (const request of unseen) this.#seen.add(request);
     const commands = unseen.flatMap(
       ({ args }) => readingCommandOf(args, client.database, this.#host.readsReplaced()) ?? [],
     );
-    const keys = commands
-      .filter((command) => isAllowed(client, command))
-      .flatMap((command) => [...command.keys, command])
-      .reverse();
+    const scans = scansHere ? unseen.flatMap(({ args }) => scanOf(args, client.database) ?? []) : [];
+    const keys = [
+      ...commands
+        .filter((command) => isAllowed(client, command))
+        .flatMap((command) => [...command.keys, command]),
+      ...scans.filter((scan) => mayScan(client, scan)),
+    ].reverse();
     const counts = unseen.some(({ args }) => isCounting(args)) ? this.#host.prefetchCounts() : undefined;
     const wait = {
       keys,
@@ -101,11 +111,16 @@ export class ColdCommands {
     while (open.length < OPEN_KEYS_MAX && host.now() < sliceEnd) {
       const key = wait.keys.pop();
       if (key === undefined) break;
-      const begun = typeof key === 'string' ? host.prefetch(key) : host.prefetchPages(key);
+      const begun = this.#prefetch(key);
       if (begun !== undefined) open.push(begun);
       this.#spinUntil = after(host.now(), SPIN_MS);
     }
     return wait.keys.length + open.length === 0;
+  }
+
+  #prefetch(wanted: Key | ReadingCommand | Scan): Prefetch | undefined {
+    if (typeof wanted === 'string') return this.#host.prefetch(wanted);
+    return 'spec' in wanted ? this.#host.prefetchPages(wanted) : this.#host.prefetchScan(wanted);
   }
 
   #lookLater(): void {

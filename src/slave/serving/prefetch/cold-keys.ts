@@ -34,7 +34,7 @@ export function readingCommandOf(
   selected: number,
   isReplacedRead = false,
 ): ReadingCommand | undefined {
-  const carried = isCarried(words) ? carriedIn(words, DATABASES_MAX) : { database: selected, args: words };
+  const carried = carriedOf(words, selected);
   if (carried instanceof Failure) return undefined;
   const { database } = carried;
   const args = commandIn(carried.args);
@@ -45,6 +45,12 @@ export function readingCommandOf(
     (spec.kind === 'read' || spec.kind === 'write') && (isReplacedRead || !overwrites(spec, args));
   return isReading ? { spec, args, database, keys: keysIn(database, keysOf(spec, args)) } : undefined;
 }
+
+export const carriedOf = (
+  words: readonly Buffer[],
+  selected: number,
+): Pick<ReadingCommand, 'database' | 'args'> | Failure =>
+  isCarried(words) ? carriedIn(words, DATABASES_MAX) : { database: selected, args: words };
 
 const isCarried = ([name = EMPTY, word = EMPTY]: readonly Buffer[]): boolean =>
   isWord(name, 'piazza') && isWord(word, 'in');

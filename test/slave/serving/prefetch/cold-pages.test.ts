@@ -2,6 +2,7 @@
 import { expect } from 'chai';
 
 import { FEATURE_VERSION } from '../../../../src/common/feature-version.ts';
+import { slotOf } from '../../../../src/common/slot.ts';
 import { encodeCommand } from '../../../../src/redis/protocol/writer.ts';
 import { PlainWrites } from '../../../../src/slave/serving/fast-path/plain-writes.ts';
 import { prefetchCounts } from '../../../../src/slave/serving/prefetch/cold-counts.ts';
@@ -76,6 +77,31 @@ describe('a collection that is not in memory', () => {
     Object.assign(bench.tables, { isCold: true, prefetch: () => undefined });
     expect(dispatcher.say('EXISTS big0 n2')[0]).to.include('CROSSSLOT');
     expect(dispatcher.say('INCR n2')).to.deep.equal([':1001']);
+  });
+});
+
+describe('a scan of a store that is not in memory', () => {
+  it('asks for the range that it reads, and one that is refused for none', () => {
+    const { dispatcher } = coldDispatcher(...Array.from({ length: 50 }, (_, at) => `SET {a}${at} v`));
+    const { tables, state } = dispatcher.bench;
+    const [asked, read] = [[], []];
+    const range = tables.checkedRange.bind(tables);
+    const noted = (list, from, to, { records }) => void list.push([from, to, records]);
+    tables.prefetchScan = (...span) => noted(asked, ...span);
+    tables.checkedRange = (...span) => noted(read, ...span) ?? range(...span);
+    const slot = slotOf('{a}');
+    dispatcher.say(
+      `SCAN ${slot} COUNT 7`,
+      `PIAZZA KEYSPART 0 ${slot} 9 * {a}3`,
+      'PIAZZA IN 2 PIAZZA KEYSPART 0 0 9 *',
+      'PIAZZA SCANPART 0 AAAA 5',
+      'PIAZZA KEYSPART 9 0 9 *',
+      'PIAZZA KEYSPART',
+      'SCAN x',
+    );
+    expect(state.host.damage).to.equal(undefined);
+    expect(asked).to.have.length(3);
+    expect(asked).to.deep.equal(read);
   });
 });
 

@@ -21,6 +21,9 @@ import type { DeferredCheck } from '../../ordered-store.ts';
 /** LMDB reuses no page while the version is held. The file may grow by so much, or by a tenth. */
 const GROWTH_BYTES_MAX = 2 * 2 ** 30;
 
+/** Free pages count as growth, or each restart would add as much again. But a large value may fit into none of them. */
+const GROWTH_BYTES_MIN = 128 << 20;
+
 const BACKLOG_BYTES_MAX = 128 << 20;
 
 const WRITING_PAUSE_MS = 2;
@@ -45,7 +48,7 @@ export interface CheckOptions extends Pick<CheckOrder, 'dir' | 'random' | 'index
 }
 
 export interface Checked {
-  readonly file: Pick<LmdbFile, 'fd' | 'meta'>;
+  readonly file: Pick<LmdbFile, 'fd' | 'meta' | 'reusableBytes'>;
   /** Keeps the file's present version from being overwritten. */
   readonly view: { close(): void };
   isWriting(): boolean;
@@ -68,10 +71,11 @@ export class CheckThread implements DeferredCheck {
 
   constructor(options: CheckOptions, tables: Checked) {
     const { program, dir, random, indexBytesMax } = options;
-    const { fd, meta } = tables.file;
+    const { fd, meta, reusableBytes } = tables.file;
     this.#options = options;
     this.#tables = tables;
-    this.#lastPageMax = meta.lastPage + Math.max(GROWTH_BYTES_MAX / meta.pageSize, meta.lastPage / 10);
+    const growthBytes = Math.max(GROWTH_BYTES_MAX, (meta.lastPage * meta.pageSize) / 10) - reusableBytes;
+    this.#lastPageMax = meta.lastPage + Math.max(GROWTH_BYTES_MIN, growthBytes) / meta.pageSize;
     const workerData: CheckOrder = { kind: 'check', dir, fd, meta, random, indexBytesMax };
     this.#worker = new Worker(program, { name: 'check', workerData });
     this.#worker.on('message', (answer: CheckAnswer) => this.#onAnswer(answer));

@@ -71,7 +71,7 @@ export class Prefetcher {
   /** To be called before a range is read. */
   readAhead(from: Buffer, to: Buffer, limit: RangeLimit): void {
     if (!this.isCold || from === this.#cachedFrom) return;
-    this.#attempt(() => this.#file.tables.readAhead({ from, to }, limit, this.#isAwaited));
+    this.#attempt(() => [...this.#file.tables.readAhead({ from, to }, limit, this.#isAwaited)]);
   }
 
   startRange(from: Buffer, to: Buffer, limit: RangeLimit): number | undefined {
@@ -83,9 +83,26 @@ export class Prefetcher {
     return cached;
   }
 
+  /** It begins again after each transaction, since the next one may overwrite the pages that it has found. */
+  startScan(from: Buffer, to: Buffer, limit: RangeLimit): Prefetch | undefined {
+    let walk: { readonly tables: TreeReader; readonly needed: Iterator<Extent> } | undefined;
+    return this.#awaiting(() => {
+      const { tables } = this.#file;
+      if (walk?.tables !== tables)
+        walk = { tables, needed: tables.readAhead({ from, to }, limit, this.#isAwaited) };
+      for (let next = walk.needed.next(); next.done !== true; next = walk.needed.next())
+        if (this.#isAwaited(next.value)) return next.value;
+      return undefined;
+    });
+  }
+
   start(key: Buffer): Prefetch | undefined {
-    const missing = (): Extent | undefined =>
-      this.#attempt(() => this.#file.tables.firstAwaited(key, this.#isAwaited));
+    return this.#awaiting(() => this.#file.tables.firstAwaited(key, this.#isAwaited));
+  }
+
+  /** `find`: what is awaited next. It is asked again when that has arrived. */
+  #awaiting(find: () => Extent | undefined): Prefetch | undefined {
+    const missing = (): Extent | undefined => this.#attempt(find);
     let awaited = missing();
     if (awaited === undefined) return undefined;
     return {

@@ -1,0 +1,73 @@
+/** Which pages of the store a SCAN is going to read, also in the words of a gateway. A wrong guess costs only time. */
+import { Failure } from '../../../common/reply.ts';
+import { partitionOf } from '../../../common/slot.ts';
+import { keyAbove, type Prefetch } from '../../../common/store/ordered-store.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { noView } from '../../../redis/commands/errors.ts';
+import { KEY_BYTES_MAX } from '../../../redis/commands/limits.ts';
+import { scanOptionsOf } from '../../../redis/commands/parse/scan-options.ts';
+import { partitionIn } from '../../../redis/commands/parse/place-words.ts';
+import { isWord } from '../../../redis/commands/parse/word.ts';
+import type { ScanBook } from '../../../redis/commands/scan-book.ts';
+import { databaseSpan, placeInTable } from '../../log/store-layout.ts';
+import type { State } from '../../state.ts';
+import { keysPageIn, pageIn } from '../commands/whole-partitions.ts';
+import { before, type KeysPage, limitOfPage, type Page, placeOf } from '../scan.ts';
+import { carriedOf } from './cold-keys.ts';
+
+export interface Scan {
+  readonly name: 'scan' | 'keyspart' | 'scanpart';
+  readonly args: readonly Buffer[];
+  readonly database: number;
+}
+
+/** `selected`: the database of the connection. */
+export function scanOf(words: readonly Buffer[], selected: number): Scan | undefined {
+  const carried = carriedOf(words, selected);
+  if (carried instanceof Failure) return undefined;
+  const { args, database } = carried;
+  const name = nameOf(args);
+  return name === undefined || args.some(({ length }) => length > KEY_BYTES_MAX)
+    ? undefined
+    : { name, args, database };
+}
+
+function nameOf([name = EMPTY, word = EMPTY]: readonly Buffer[]): Scan['name'] | undefined {
+  if (!isWord(name, 'piazza')) return isWord(name, 'scan') ? 'scan' : undefined;
+  if (isWord(word, 'keyspart')) return 'keyspart';
+  return isWord(word, 'scanpart') ? 'scanpart' : undefined;
+}
+
+/** Undefined if it can be read without the disk, or will be refused. */
+export function prefetchScan(state: State, book: ScanBook, scan: Scan): Prefetch | undefined {
+  const page = firstPageOf(state, book, scan);
+  if (page instanceof Failure) return undefined;
+  const replica = state.replicas[page.partition];
+  const database = replica?.table.databaseMap?.stored(page.database);
+  if (replica?.role.kind !== 'owner' || database === undefined) return undefined;
+  const { id } = replica.table;
+  const after = 'place' in page ? before(id, database, page.place) : placeOf(page, database);
+  if (after instanceof Failure) return undefined;
+  const { from, to } = databaseSpan(id, database);
+  const start = after === undefined ? from : keyAbove(placeInTable(id, after));
+  return state.host.tables.prefetchScan?.(start, to, limitOfPage(page.count));
+}
+
+function firstPageOf(
+  state: State,
+  book: ScanBook,
+  { name, args, database }: Scan,
+): Page | Pick<KeysPage, 'partition' | 'database' | 'place' | 'count'> | Failure {
+  const partitions = state.view?.settings.partitions;
+  if (partitions === undefined) return noView;
+  if (name === 'scan') {
+    const options = scanOptionsOf(args);
+    if (options instanceof Failure) return options;
+    const place = book.recall(options.cursor);
+    return { partition: partitionOf(place.slot, partitions), database, place, count: options.count };
+  }
+  const partition = partitionIn(args[2], partitions);
+  if (partition instanceof Failure) return partition;
+  const asked = { args: args.slice(2), database };
+  return name === 'keyspart' ? keysPageIn(state, partition, asked) : pageIn(partition, asked);
+}
