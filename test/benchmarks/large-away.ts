@@ -1,10 +1,12 @@
 /** The part of `large.ts` with three machines under writes: a machine that is away, a backup, and last a FLUSHALL. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { readdirSync, readlinkSync, statSync } from 'node:fs';
 
 import type { Redis } from 'ioredis';
 
 import { bytesText } from '../../src/common/text/amounts.ts';
+import { codeOf } from '../../src/common/util/thrown.ts';
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../support/processes/piazza-servers.ts';
 import { pause } from '../support/processes/program.ts';
 import { connect, type LargeStore, lastWordsOf } from './large-store.ts';
@@ -22,6 +24,20 @@ async function secondsUntil(isOver: () => Promise<boolean> | boolean): Promise<s
   return ((performance.now() - began) / 1_000).toFixed(0);
 }
 
+/** Their file has no name, so the directory does not show it. A descriptor may be closed at any moment. */
+function beforeImageBytes({ program }: PiazzaServer): number {
+  const sizes = readdirSync(`/proc/${program.pid}/fd`).map((fd) => {
+    const path = `/proc/${program.pid}/fd/${fd}`;
+    try {
+      return readlinkSync(path).endsWith('before-images (deleted)') ? 512 * statSync(path).blocks : 0;
+    } catch (error) {
+      if (codeOf(error) !== 'ENOENT') throw error;
+      return 0;
+    }
+  });
+  return Math.max(...sizes);
+}
+
 async function backUp(master: PiazzaServer): Promise<string> {
   await pause(STEADY_MS);
   const before = master.diskBytes;
@@ -32,11 +48,11 @@ async function backUp(master: PiazzaServer): Promise<string> {
   const ended = once(backup, 'exit');
   let most = before;
   const seconds = await secondsUntil(
-    () => ((most = Math.max(most, master.diskBytes)), backup.exitCode !== null),
+    () => ((most = Math.max(most, master.diskBytes + beforeImageBytes(master))), backup.exitCode !== null),
   );
   if ((await ended)[0] !== 0) throw new Error('the backup has failed');
   const shares = [most, master.diskBytes].map((bytes) => (bytes / before).toFixed(3));
-  return `a backup takes ${seconds} s; the directory of ${bytesText(before)} is at most ${shares[0]} times as large, and ${shares[1]} after it`;
+  return `a backup takes ${seconds} s; the directory of ${bytesText(before)} is at most ${shares[0]} times as large with the before-images, and ${shares[1]} after it`;
 }
 
 /** By full syncs, while the cluster heals. */
@@ -46,16 +62,23 @@ async function copiedBytes(client: Redis): Promise<number> {
   return healing.copiedBytes;
 }
 
+async function catchUp(client: Redis, away: PiazzaServer, secondsMax: number): Promise<string> {
+  const endsAt = performance.now() + 1_000 * secondsMax;
+  let [copied, isInSync] = [0, false];
+  const seconds = await secondsUntil(async () => {
+    copied = Math.max(copied, await copiedBytes(client));
+    isInSync = (await away.get('/safez')).status === 200;
+    return isInSync || performance.now() > endsAt;
+  });
+  return `is ${isInSync ? 'in sync' : 'still behind'} after ${seconds} s; full syncs have copied ${bytesText(copied)}`;
+}
+
+/** Where three servers share few processors, the writes alone may take them all. So it is waited for only as long as it was away. */
 async function stayAway(client: Redis, away: PiazzaServer, awaySeconds: number): Promise<string> {
   await away.kill();
   await pause(1_000 * awaySeconds);
   await away.start();
-  let copied = 0;
-  const seconds = await secondsUntil(async () => {
-    copied = Math.max(copied, await copiedBytes(client));
-    return (await away.get('/safez')).status === 200;
-  });
-  return `a machine that was away for ${awaySeconds} s is in sync after ${seconds} s; full syncs have copied ${bytesText(copied)}`;
+  return `a machine that was away for ${awaySeconds} s ${await catchUp(client, away, awaySeconds)}`;
 }
 
 async function flush(client: Redis): Promise<string> {
@@ -90,6 +113,8 @@ export async function measureAway(
       const work = begin();
       const rate = await store.writeDuring(writer, WRITES_A_SECOND, work);
       say(`under ${rate.toFixed(0)} writes a second, ${await work}`);
+      if ((await follower.get('/safez')).status !== 200)
+        say(`without writes, it ${await catchUp(client, follower, Infinity)}`);
     }
   } catch (error) {
     say(await lastWordsOf(servers));
