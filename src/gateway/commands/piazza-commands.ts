@@ -6,6 +6,7 @@ import { noView, syntaxError, textOf, wrongArity } from '../../redis/commands/er
 import { isWord } from '../../redis/commands/parse/word.ts';
 import { checkCommand } from '../../redis/commands/check.ts';
 import { EMPTY } from '../../common/util/empty.ts';
+import { fault } from '../../common/fault.ts';
 import { isName, slaveId } from '../../common/ids.ts';
 import { archiveViewOf } from '../../common/message/archive.ts';
 import type { View } from '../../common/view.ts';
@@ -26,6 +27,14 @@ import { route, type Routed, routeScan, routeSnapshot } from '../route.ts';
 import type { TicketWrapper } from './tickets.ts';
 
 /** What the handlers use of `gateway-commands.ts`. */
+/** The words become JSON, and cross the link on which the leader is heard. All partitions or the longest key take less. */
+const LEADER_BYTES_MAX = 1 << 20;
+
+/** What each word takes beside its bytes. */
+const WORD_BYTES = 32;
+
+const tooLongForLeader = fault('LIMIT', 'the arguments of this PIAZZA command may take 1 MiB');
+
 interface Router extends Pick<GatewayHost, 'admin'> {
   /** The number that the next forwarded command gets. */
   nextRequest(): number;
@@ -59,7 +68,7 @@ export class PiazzaCommands {
     snapshot: (connection, args) => {
       const [, word = EMPTY, step = EMPTY] = args;
       // The leader notes that a backup is complete.
-      if (isWord(step, 'done')) this.#router.admin(connection, word, args);
+      if (isWord(step, 'done')) this.#toLeader(connection, word, args);
       else
         this.#router.forward(
           connection,
@@ -74,7 +83,7 @@ export class PiazzaCommands {
       if (isWord(step, 'clear'))
         this.#toOwner(connection, args, clearingIn(args.slice(2), this.#options.partitions));
       else if (isWord(step, 'function')) this.#changeLibraries(connection, args.slice(2));
-      else this.#router.admin(connection, word, args);
+      else this.#toLeader(connection, word, args);
     },
     keyspace: (connection, args) => {
       if (args.length !== 2) connection.reply(wrongArity('piazza|keyspace'));
@@ -98,6 +107,12 @@ export class PiazzaCommands {
   take(connection: Connection, word: Buffer, args: readonly Buffer[]): void {
     const row = piazzaSubcommandOf(word);
     if (isHandledAt(row, 'gateway')) this.#handlers[row.name](connection, args);
+    else this.#toLeader(connection, word, args);
+  }
+
+  #toLeader(connection: Connection, word: Buffer, args: readonly Buffer[]): void {
+    const bytes = args.reduce((sum, { length }) => sum + length + WORD_BYTES, 0);
+    if (bytes > LEADER_BYTES_MAX) connection.reply(tooLongForLeader);
     else this.#router.admin(connection, word, args);
   }
 
@@ -107,7 +122,7 @@ export class PiazzaCommands {
     const view = this.#router.view();
     if (isWord(step, 'view'))
       return connection.reply(view ? Buffer.from(JSON.stringify(archiveViewOf(view))) : noView);
-    if (!isWord(step, 'read') && !isWord(step, 'more')) return this.#router.admin(connection, word, args);
+    if (!isWord(step, 'read') && !isWord(step, 'more')) return this.#toLeader(connection, word, args);
     if (!isName(textOf(name))) return connection.reply(syntaxError);
     this.#router.forward(connection, {
       kind: 'part',

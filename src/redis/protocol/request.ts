@@ -16,6 +16,7 @@
 import { noteProgress } from '../../common/progress.ts';
 import { PAYLOAD_BYTES_MAX, VALUE_BYTES_MAX } from '../commands/limits.ts';
 import { isWord } from '../commands/parse/word.ts';
+import { precedesPayload } from '../commands/piazza/carried.ts';
 import { ByteWindow, expectedWith } from './byte-window.ts';
 import { INLINE_BYTES_MAX, splitInline } from './inline.ts';
 import { encodeCommand } from './writer.ts';
@@ -117,6 +118,9 @@ export class WireRequest implements Request {
     return this.#source.subarray(this.#start, this.#start + this.size);
   }
 }
+
+/** More than all wrappers of a RESTORE have together. */
+const WRAPPED_WORDS_MAX = 32;
 
 export class RequestParser {
   /** Whether the client still has to log in. */
@@ -247,15 +251,14 @@ export class RequestParser {
 
   /** Only the payload of `RESTORE key ttl` may be longer than a value. Other words become strings, which V8 ends at 512 MiB. */
   #mayBePayload(length: number): boolean {
-    const isCarrier = this.#hasWord(0, 'restore') || this.#hasWord(0, 'piazza');
-    return isCarrier && (length <= VALUE_BYTES_MAX || this.#hasWord(this.#noted / 2 - 3, 'restore'));
-  }
-
-  #hasWord(index: number, word: string): boolean {
-    if (index < 0 || 2 * index >= this.#noted) return false;
     const { data, start } = this.#window;
-    const [offset = 0, length = 0] = this.#notes.slice(2 * index, 2 * index + 2);
-    return isWord(data.subarray(start + offset, start + offset + length), word);
+    const words = Array.from({ length: Math.min(this.#noted / 2, WRAPPED_WORDS_MAX) }, (_, index) => {
+      const [offset = 0, bytes = 0] = this.#notes.slice(2 * index, 2 * index + 2);
+      return data.subarray(start + offset, start + offset + bytes);
+    });
+    if (length > VALUE_BYTES_MAX) return words.length < WRAPPED_WORDS_MAX && precedesPayload(words);
+    const [name] = words;
+    return name !== undefined && (isWord(name, 'restore') || isWord(name, 'piazza'));
   }
 
   #finish(): Parsed {

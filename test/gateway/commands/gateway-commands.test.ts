@@ -79,6 +79,13 @@ describe('commands at the gateway', () => {
     client = new DispatcherClient(gateway.dispatcher);
   });
 
+  it('send the leader all partitions, but no words that its link would not take', () => {
+    const partitions = Array.from({ length: 16_384 }, (_, index) => index).join(' ');
+    expect(client.say(`PIAZZA FORFEIT ${partitions} YES-LOSE-DATA`)).to.deep.equal(['+OK']);
+    for (const words of ['x'.repeat(1 << 20), 'x '.repeat(40_000)])
+      expect(client.say(`PIAZZA WHERE ${words}`)[0]).to.match(/^-LIMIT .* 1 MiB/);
+  });
+
   it('get a long answer in parts from the slave that promises it', () => {
     client.say('HELLO 3');
     expect(client.say('HGETALL a', 'GET b')).to.deep.equal([]);

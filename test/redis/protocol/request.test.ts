@@ -267,9 +267,9 @@ describe('the length of an argument', () => {
     expect(saidTo('SET', 128 * MIB + 1)).to.match(
       /^LIMIT an argument of 134217729 bytes .* 128 MiB for a value/,
     );
-    for (const line of ['restore k 0', 'PIAZZA IN 1 RESTORE k 0'])
+    for (const line of ['restore k 0', 'PIAZZA IN 1 PIAZZA ONCE w 1 2 PIAZZA THREE renamed k 0'])
       expect(saidTo(line, 512 * MIB + 16)).to.equal('waits');
-    for (const line of ['RESTORE k', 'PIAZZA', 'PIAZZA x', 'PIAZZA IN 0 SCAN 0 MATCH'])
+    for (const line of ['RESTORE k', 'PIAZZA', 'PIAZZA WATCH 1 restore a b', 'PIAZZA IN 0 RESTORE k'])
       expect(saidTo(line, 512 * MIB)).to.match(/^LIMIT /);
     expect(saidTo('SET', 512 * MIB + 16)).to.equal('ERR Protocol error: invalid bulk length');
   });

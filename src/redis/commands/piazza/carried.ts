@@ -1,4 +1,6 @@
 /** The `PIAZZA` commands that carry another command. */
+import { EMPTY } from '../../../common/util/empty.ts';
+import { isWord } from '../parse/word.ts';
 import { innermostAt, piazzaSubcommandOf } from './subcommands.ts';
 
 /** The command that `PIAZZA word …` carries; undefined if that word carries none. */
@@ -11,4 +13,14 @@ export function carriedBy(word: Buffer, args: readonly Buffer[]): readonly Buffe
 export function commandIn(args: readonly Buffer[]): readonly Buffer[] {
   const at = innermostAt(args);
   return at === 0 ? args : args.slice(at);
+}
+
+/** Whether the payload of `RESTORE key ttl` may follow these words. A carried one may have been renamed. */
+export function precedesPayload(words: readonly Buffer[], isCarried = false): boolean {
+  const command = commandIn(words);
+  const [name = EMPTY, word = EMPTY] = command;
+  if (!isWord(name, 'piazza'))
+    return command.length === 3 && (isCarried || command !== words || isWord(name, 'restore'));
+  if (isWord(word, 'three')) return precedesPayload(command.slice(2), true);
+  return isWord(word, 'as') && precedesPayload(command.slice(3), true);
 }
