@@ -26,7 +26,6 @@ import type { GatewayHost } from './gateway-host.ts';
 import { route, type Routed, routeScan, routeSnapshot } from '../route.ts';
 import type { TicketWrapper } from './tickets.ts';
 
-/** What the handlers use of `gateway-commands.ts`. */
 /** The words become JSON, and cross the link on which the leader is heard. All partitions or the longest key take less. */
 const LEADER_BYTES_MAX = 1 << 20;
 
@@ -35,6 +34,7 @@ const WORD_BYTES = 32;
 
 const tooLongForLeader = fault('LIMIT', 'the arguments of this PIAZZA command may take 1 MiB');
 
+/** What the handlers use of `gateway-commands.ts`. */
 interface Router extends Pick<GatewayHost, 'admin'> {
   /** The number that the next forwarded command gets. */
   nextRequest(): number;

@@ -47,7 +47,7 @@ function takeNamesOnly(parser: ArgumentParser, command: string): boolean {
 function optionsOf(words: readonly Buffer[], command: string): ScanOptions | Failure {
   const parser = new ArgumentParser(words);
   const cursor = parser.text();
-  if (!/^\d{1,20}$/.test(cursor)) return invalidCursor;
+  if (!/^\d{1,20}$/.test(cursor) || BigInt(cursor) >= 2n ** 64n) return invalidCursor;
   let count: number = COUNT;
   let match: string = '*';
   let type: string | undefined = undefined;

@@ -27,6 +27,7 @@ describe('the commands that read hashes', () => {
       HRANDFIELD h -5       → []
       HSCAN h 0 FOO         → ["0" []]
       HSCAN h x             → ERR invalid cursor
+      HSCAN h 18446744073709551616 → ERR invalid cursor
     `);
   });
 
