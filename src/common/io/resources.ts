@@ -10,17 +10,23 @@ export const memoryLimitBytes = Math.min(totalmem(), process.constrainedMemory()
 
 export const hasMemoryLimit = memoryLimitBytes < totalmem();
 
+/** Undefined if this is not Linux, or no descriptor is left. */
+function procText(path: string): string | undefined {
+  try {
+    return readFileSync(`/proc/${path}`, 'latin1');
+  } catch {
+    return undefined;
+  }
+}
+
+/** By `ulimit -v`, or systemd's `LimitAS`. */
+export const hasAddressLimit = (): boolean => /^Max address space +\d/m.test(procText('self/limits') ?? '');
+
 /** Whether `malloc` can fail for a few megabytes. Linux usually grants them, and kills a process later (proc(5), `overcommit_memory`). */
 export function mayRefuseMemory(): boolean {
-  try {
-    const isStrict = readFileSync('/proc/sys/vm/overcommit_memory', 'latin1').trim() === '2';
-    return (
-      isStrict || /^Max (data size|address space) +\d/m.test(readFileSync('/proc/self/limits', 'latin1'))
-    );
-  } catch {
-    // Not Linux, or no descriptor is left.
-    return true;
-  }
+  const limits = procText('self/limits');
+  const isLenient = /^[01]$/m.test(procText('sys/vm/overcommit_memory') ?? '');
+  return !isLenient || limits === undefined || /^Max (data size|address space) +\d/m.test(limits);
 }
 
 let lastResidentBytes = 0;

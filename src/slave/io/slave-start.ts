@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 
 import { secretIn } from '../../common/io/cluster-secret.ts';
+import { hasAddressLimit } from '../../common/io/resources.ts';
 import { JournalCopy } from './journal-copy.ts';
 import type { RunningSlave, SlaveOptions } from './running-slave.ts';
 import { SlaveProcess } from './slave-process.ts';
@@ -16,6 +17,10 @@ const NONCE_BYTES = 12;
 export async function startSlave(options: SlaveOptions): Promise<RunningSlave> {
   const { config, log, ending } = options;
   const secret = secretIn(config.secretFile, log);
+  if (config.storage !== 'memory' && hasAddressLimit())
+    log.warn(
+      'the address space is limited (ulimit -v, LimitAS): a store maps several times its size, and the server ends with SIGSEGV at that limit. Limit its memory instead (MemoryMax)',
+    );
   const started: { slave?: SlaveProcess } = {};
   const events: Opening['events'] = {
     onFailure: (error) => {
