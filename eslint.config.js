@@ -8,30 +8,35 @@
 import { defineConfig, globalIgnores } from 'eslint/config';
 import tseslint from 'typescript-eslint';
 
-const roles = ['server', 'coordination', 'slave', 'client', 'transfer', 'archive', 'dashboard', 'testing'];
+/** The folders of src, from below, each with the others that it may import. */
+const USES = {
+  common: [],
+  storage: ['common'],
+  status: ['common'],
+  redis: ['common'],
+  gateway: ['common', 'redis'],
+  coordination: ['common', 'storage', 'status', 'redis', 'gateway'],
+  slave: ['common', 'storage', 'redis', 'gateway'],
+  dashboard: ['common', 'status', 'redis'],
+  testing: ['common', 'redis'],
+  client: ['common', 'redis'],
+  transfer: ['common', 'redis', 'client'],
+  cli: ['common', 'status', 'redis', 'client', 'transfer'],
+  // The archiver replays with the slave's code, and reaches the cluster as the command line does.
+  archive: ['common', 'storage', 'status', 'redis', 'slave', 'client', 'transfer', 'cli'],
+  server: ['common', 'storage', 'status', 'redis', 'gateway', 'coordination', 'slave', 'client', 'transfer'],
+};
 
-/** From below: a room may use those before it. Two roles never use each other. */
-const floors = ['common', 'redis', 'gateway'];
+const rooms = Object.keys(USES);
 
-/** What a room may not use. Only servers pass on commands, so the client and the dashboard do not know the gateway. */
-function closedTo(room) {
-  // `piazza-server` runs the other programs.
-  if (room === 'server') return ['dashboard', 'archive'];
-  // It replays with the slave's code, and reaches the cluster as the client does.
-  if (room === 'archive') return ['gateway', 'server', 'coordination', 'dashboard', 'testing'];
-  // Transfers lie between the client's library and its command line.
-  if (room === 'transfer') return [...closedTo('client'), 'client/cli', 'client/doctor'];
-  const others = roles.filter((other) => other !== room && !(room === 'client' && other === 'transfer'));
-  if (floors.includes(room)) return [...floors.slice(floors.indexOf(room) + 1), ...others];
-  return ['client', 'dashboard', 'testing'].includes(room) ? ['gateway', ...others] : others;
-}
+const closedTo = (room) => rooms.filter((other) => other !== room && !USES[room].includes(other));
 
 /** The doors to the world. Everywhere else in src nothing happens except thinking. */
 const doors = [
   'src/**/io/**',
   'src/**/main.ts',
   'src/**/*.tsx',
-  'src/client/cli/**',
+  'src/cli/**',
   'src/client/client.ts',
   'src/transfer/**',
 ];
@@ -237,7 +242,7 @@ export default defineConfig(
     files: ['src/**/*.{ts,tsx}'],
     rules: { 'no-restricted-syntax': ['error', ...refusedInSource], 'no-console': 'error' },
   },
-  { files: ['src/client/cli/**/*.ts'], rules: { 'no-console': 'off' } },
+  { files: ['src/cli/**/*.ts'], rules: { 'no-console': 'off' } },
 
   // Rooms where nothing may happen except thinking.
   {
@@ -276,7 +281,7 @@ export default defineConfig(
   { files: ['src/common/progress.ts'], rules: { 'no-restricted-syntax': ['error', ...refusedEverywhere] } },
 
   // Roles meet on the floors below. (The rule's other name, so that it does not replace the list above.)
-  ...[...floors, ...roles].map((room) => ({
+  ...rooms.map((room) => ({
     files: [`src/${room}/**/*.{ts,tsx}`],
     rules: {
       '@typescript-eslint/no-restricted-imports': [
@@ -285,8 +290,7 @@ export default defineConfig(
           patterns: [
             {
               regex: `^(\\.\\./)+(${closedTo(room).join('|')})/`,
-              message:
-                'Roles meet in common, redis and gateway, and each of these knows only those before it.',
+              message: `src/${room} may import only: ${USES[room].join(', ') || 'itself'}.`,
             },
             { group: ['**/test/**'], message: 'Nothing in src knows that it is tested or simulated.' },
           ],

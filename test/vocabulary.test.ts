@@ -4,13 +4,13 @@
  */
 import { expect } from 'chai';
 
-import { commandNames } from '../src/client/cli/commands/index.ts';
+import { commandNames } from '../src/cli/commands/index.ts';
 import { programs } from '../src/common/config/schema.ts';
 import { described } from '../src/common/config/setting-text.ts';
 import { faults, uncertainCauses } from '../src/common/fault.ts';
 import { piazzaSubcommands } from '../src/redis/commands/piazza/subcommands.ts';
 import { commands } from '../src/redis/commands/registry.ts';
-import { mapCluster, stringWorld, told } from './client/cli/string-world.ts';
+import { mapCluster, stringWorld, told } from './cli/string-world.ts';
 
 /** Our word, and what to say instead. */
 const PRIVATE: readonly (readonly [RegExp, string])[] = [

@@ -11,7 +11,7 @@ import { EMPTY } from '../common/util/empty.ts';
 import { effectsOf, type Entry, isFlush } from '../slave/log/entry.ts';
 import { type LoggedEffect, patched } from '../slave/log/patch.ts';
 import { dataKey, dataSpan, firstIdOf, restOfName, type TableId } from '../slave/log/store-layout.ts';
-import { digestOf, encodeRecord, type StoredValue, valueIn } from '../slave/storage/record.ts';
+import { digestOf, encodeRecord, type StoredValue, valueIn } from '../slave/tables/record.ts';
 import { checkNext, entriesIn, framesIn } from './entries.ts';
 import { ArchiveError } from './error.ts';
 import {

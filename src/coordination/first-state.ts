@@ -11,14 +11,14 @@ import { isFounded, type Configuration, type SlaveRecord, type Stage } from '../
 import { add, chronicleOf } from './reporting/event-log.ts';
 import { newSum } from './reporting/reported-sum.ts';
 import { QUIET_POLICY, newGrace, noteStop, type Policy } from './membership/grace.ts';
-import { init as initTally, step as stepTally } from './liveness/heartbeat-tally.ts';
+import { init as initTally, step as stepTally } from './health/heartbeat-tally.ts';
 import { holdersOf } from './reconfiguration/holders.ts';
 import { type Journal, slaveGone } from './journal.ts';
 import { noNewcomers } from './membership/newcomers.ts';
 import { emptyRing } from './placement/ring.ts';
 import { noSums } from './reporting/sums.ts';
 import type { Closing, State, Timed } from './state.ts';
-import { noSicknesses } from './sickness/signs.ts';
+import { noSicknesses } from './health/signs.ts';
 
 /** Stages from the journal that stay as they are until the slave registers again. */
 const KEPT_STAGES: ReadonlySet<Stage> = new Set(['dead', 'draining']);

@@ -17,7 +17,7 @@ import { epoch, type Epoch, type Partition, type SlaveId, type StoreId } from '.
 import type { ClusterEvent } from '../common/message/admin.ts';
 import type { ArchiveStatus } from '../common/message/archive.ts';
 import { FEATURE_VERSION } from '../common/feature-version.ts';
-import { checkFormat } from '../common/store/format.ts';
+import { checkFormat } from '../storage/format.ts';
 import type { Change, OrderedStore } from '../common/store/ordered-store.ts';
 import { seal, unseal } from '../common/store/sealed.ts';
 import type { Stamp } from '../common/time.ts';
@@ -25,7 +25,7 @@ import type { ClusterSettings, Configuration, SlaveRecord } from '../common/view
 import type { Maxmemory } from '../common/maxmemory.ts';
 import type { Move } from '../common/move.ts';
 import type { Intention } from './reconfiguration/situation.ts';
-import type { Declarers } from './membership/declarers.ts';
+import type { Declarers } from './settings/declarers.ts';
 import type { EpochHistory, LostEpochs } from '../common/journal/forced-quorum.ts';
 import type { ToSlave } from '../common/message/control.ts';
 

@@ -8,15 +8,9 @@
  * about a millisecond even with thousands of partitions.
  */
 import { addAll } from '../common/util/add-to.ts';
-import type { Condition } from '../common/diagnosis/finding.ts';
+import type { Condition } from '../status/diagnosis/finding.ts';
 import type { ClusterEvent } from '../common/message/admin.ts';
-import {
-  type Head,
-  type Moment,
-  NOT_EXPECTED,
-  type PictureChange,
-  type Traffic,
-} from '../common/message/picture.ts';
+import { type Head, type Moment, NOT_EXPECTED, type PictureChange, type Traffic } from '../status/picture.ts';
 import { changed, type Scene, sceneOf } from './scene.ts';
 
 export const FILM_MS = 15 * 60_000;

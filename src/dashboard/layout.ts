@@ -8,7 +8,7 @@
  * Position says who owns a partition, and the inner bands who holds its replicas. Within an arc, columns with the same
  * replicas stand together, so that they form runs. Angles are in radians, clockwise from the top.
  */
-import type { Phase, PictureSlave, Row } from '../common/message/picture.ts';
+import type { Phase, PictureSlave, Row } from '../status/picture.ts';
 import type { Scene } from './scene.ts';
 
 export const TURN = 2 * Math.PI;

@@ -1,5 +1,5 @@
 /** What the status says about machines, in the dashboard's words. */
-import { roleOf } from '../common/diagnosis/machines.ts';
+import { roleOf } from '../status/diagnosis/machines.ts';
 import type { ServerState, SlaveStatus, Status } from '../common/message/admin.ts';
 import type { ProcessReport } from '../common/message/process-reports.ts';
 import { bytesText } from '../common/text/amounts.ts';

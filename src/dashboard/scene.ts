@@ -8,7 +8,7 @@ import {
   type PictureSlave,
   type Row,
   rowOf,
-} from '../common/message/picture.ts';
+} from '../status/picture.ts';
 
 export interface Scene {
   readonly at: number;

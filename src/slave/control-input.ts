@@ -14,7 +14,7 @@ import { NO_MAXMEMORY } from '../common/maxmemory.ts';
 import { isUnderWay } from '../common/move.ts';
 import { librariesFrom } from '../redis/scripting/libraries.ts';
 import { onConfiguration } from './configurations.ts';
-import { onIrreplaceable, onRebuild, tellDamageAgain } from './damage.ts';
+import { onIrreplaceable, onRebuild, tellDamageAgain } from './damage-reports.ts';
 import { onDiverged } from './digests.ts';
 import { withElections } from './elected.ts';
 import { onConfirmed } from './serving/authority.ts';

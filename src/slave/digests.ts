@@ -10,10 +10,10 @@
 import type { Partition } from '../common/ids.ts';
 import type { PartitionDigests } from '../common/message/control.ts';
 import { after } from '../common/time.ts';
-import { noteDamage } from './replication/damage.ts';
+import { noteDamage } from './replication/table-damage.ts';
 import { isMember, type Replica } from './replication/replica.ts';
 import { replicasOf, type State } from './state.ts';
-import { digestOfTable } from './storage/tables.ts';
+import { digestOfTable } from './tables/tables.ts';
 
 /** To be called on each tick. */
 export function reportDigests(state: State): void {

@@ -9,12 +9,12 @@
 import { after, type Instant } from '../common/time.ts';
 import { isAnyChecked } from './migration/source-check.ts';
 import { checkSources } from './migration/sender.ts';
-import { advanceScrub, unlessBroken } from './replication/damage.ts';
+import { advanceScrub, unlessBroken } from './replication/table-damage.ts';
 import type { Host } from './replication/replica.ts';
 import type { State } from './state.ts';
-import type { AllCounted } from './storage/audit.ts';
-import { confirmTable } from './storage/table-recovery.ts';
-import type { Table } from './storage/tables.ts';
+import type { AllCounted } from './tables/audit.ts';
+import { confirmTable } from './tables/table-recovery.ts';
+import type { Table } from './tables/tables.ts';
 
 /** The rest after a slice is so many times as long as the slice, within these bounds. */
 const REST_FACTOR = 30;

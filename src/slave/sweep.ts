@@ -8,17 +8,17 @@ import { ABANDONED, databaseOf, hashOfNote, isFieldNote, type Key, keyIn, nameOf
 import { noteProgress } from '../common/progress.ts';
 import { keepsExpired } from '../common/move.ts';
 import type { TableStore } from '../common/store/ordered-store.ts';
-import { prefetchRecord, type Table } from './storage/tables.ts';
+import { prefetchRecord, type Table } from './tables/tables.ts';
 import { stamp, type Stamp } from '../common/time.ts';
 import { WriteSet } from '../redis/keyspace/write-set.ts';
 import { isHeldBack } from './migration/sender.ts';
-import { unlessBroken } from './replication/damage.ts';
+import { unlessBroken } from './replication/table-damage.ts';
 import { isAuthority, isOpen, type Replica, stampNow } from './replication/replica.ts';
 import { isPaused } from './serving/backup/pause.ts';
 import { removeFields } from './serving/field-notes.ts';
 import { WriteBatch } from './serving/write-batch.ts';
 import { type State, URGENT_TICK_MS } from './state.ts';
-import { costOfKey, expiredKeys, nextExpiryOf } from './storage/expired.ts';
+import { costOfKey, expiredKeys, nextExpiryOf } from './tables/expired.ts';
 import { LONG_AGO, pageKey } from '../redis/keyspace/pages/write-set-pages.ts';
 
 /** The most keys that one sweep removes. That takes some milliseconds. */

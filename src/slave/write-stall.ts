@@ -8,8 +8,8 @@ import { scaledToMemory } from '../common/memory-limit.ts';
 import { canCheckpointsRelieve } from './replication/checkpointer.ts';
 import { type Host, isMember, type Replica } from './replication/replica.ts';
 import { replicasOf, type State } from './state.ts';
-import { takesManyKeys } from './storage/checkpoint.ts';
-import { BEHIND_BYTES } from './storage/commit-watch.ts';
+import { takesManyKeys } from './tables/checkpoint.ts';
+import { BEHIND_BYTES } from './tables/commit-watch.ts';
 
 /** In a large store, each key of a checkpoint may cost a page. */
 const PAGE_BYTES = 4_096;

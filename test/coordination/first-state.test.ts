@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { slaveId } from '../../src/common/ids.ts';
 import { after } from '../../src/common/time.ts';
 import { init } from '../../src/coordination/first-state.ts';
-import { step } from '../../src/coordination/liveness/heartbeat-tally.ts';
+import { step } from '../../src/coordination/health/heartbeat-tally.ts';
 import { running } from '../support/fakes/coordinator-bench.ts';
 
 describe('a coordinator that takes over from a silent leader', () => {

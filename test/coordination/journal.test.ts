@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { stamp } from '../../src/common/time.ts';
 import { epoch, partition, slaveId, storeId } from '../../src/common/ids.ts';
-import { createMemoryStore } from '../../src/common/store/memory-store.ts';
+import { createMemoryStore } from '../../src/storage/memory/memory-store.ts';
 import type { Change } from '../../src/common/store/ordered-store.ts';
 import { BrokenStore } from '../../src/common/store/sealed.ts';
 import type { SlaveRecord } from '../../src/common/view.ts';

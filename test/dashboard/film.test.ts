@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import type { Moment, PictureChange } from '../../src/common/message/picture.ts';
+import type { Moment, PictureChange } from '../../src/status/picture.ts';
 import { Film, FILM_MS } from '../../src/dashboard/film.ts';
 import { event, shown, slave } from './scenes.ts';
 

@@ -1,6 +1,6 @@
 /** Small pictures of clusters for the tests of the dashboard. */
 import type { ClusterEvent } from '../../src/common/message/admin.ts';
-import type { Moment, Picture, PictureSlave } from '../../src/common/message/picture.ts';
+import type { Moment, Picture, PictureSlave } from '../../src/status/picture.ts';
 import { type Scene, sceneOf } from '../../src/dashboard/scene.ts';
 
 export const slave = (id: string, state = 'alive'): PictureSlave => ({

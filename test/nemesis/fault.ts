@@ -1,5 +1,5 @@
 /** What a fault is: why it cannot be had here, if so; how it strikes; and how it is healed. */
-import type { Durability } from '../../src/common/store/io/lmdb-environment.ts';
+import type { Durability } from '../../src/storage/lmdb/io/lmdb-environment.ts';
 import type { Disk } from './disk.ts';
 import type { Network } from './network.ts';
 import type { RunPlan } from './plan.ts';

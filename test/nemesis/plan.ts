@@ -3,7 +3,7 @@ import { parseArgs } from 'node:util';
 
 import { memoryValueOf } from '../../src/common/maxmemory.ts';
 import { below, prng } from '../../src/common/util/prng.ts';
-import type { Durability } from '../../src/common/store/io/lmdb-environment.ts';
+import type { Durability } from '../../src/storage/lmdb/io/lmdb-environment.ts';
 import { type Replication, REPLICATIONS, traits } from '../../src/common/replication.ts';
 
 const PROGRAMS = ['coordination-server', 'piazza-server'] as const;

@@ -7,13 +7,13 @@
  */
 import type { Key, Partition, SlaveId } from '../../src/common/ids.ts';
 import { invariant } from '../../src/common/invariant.ts';
-import { decodeRecord, keyOfRecord, type StoredValue } from '../../src/slave/storage/record.ts';
+import { decodeRecord, keyOfRecord, type StoredValue } from '../../src/slave/tables/record.ts';
 import { EMPTY } from '../../src/common/util/empty.ts';
 import { effectsOf, isFlush } from '../../src/slave/log/entry.ts';
 import { type LoggedEffect, patched } from '../../src/slave/log/patch.ts';
 import type { Replica } from '../../src/slave/replication/replica.ts';
 import { dataKey, dataSpan, type TableId } from '../../src/slave/log/store-layout.ts';
-import { lookup } from '../../src/slave/storage/tables.ts';
+import { lookup } from '../../src/slave/tables/tables.ts';
 import { checkFieldNotes, checkPages } from './page-invariants.ts';
 import type { SlaveProcess } from './slave.ts';
 

@@ -1,7 +1,7 @@
 /** What a simulated slave reads of a damaged record. */
 import { expect } from 'chai';
 
-import { createMemoryStore } from '../../src/common/store/memory-store.ts';
+import { createMemoryStore } from '../../src/storage/memory/memory-store.ts';
 import { BrokenStore } from '../../src/common/store/sealed.ts';
 import { type DamagedRecord, damagedTables } from './damaged-tables.ts';
 

@@ -9,7 +9,7 @@
  *
  * The damage ends when the record is replaced or deleted.
  */
-import { takeRecords } from '../../src/common/store/checks.ts';
+import { takeRecords } from '../../src/storage/checks.ts';
 import type { OrderedStore, StoredRecord, TableStore } from '../../src/common/store/ordered-store.ts';
 import { BrokenStore } from '../../src/common/store/sealed.ts';
 

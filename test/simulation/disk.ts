@@ -4,7 +4,7 @@
  */
 import { invariant } from '../../src/common/invariant.ts';
 import { type StoreId, storeId } from '../../src/common/ids.ts';
-import { createMemoryStore, type MemoryStore } from '../../src/common/store/memory-store.ts';
+import { createMemoryStore, type MemoryStore } from '../../src/storage/memory/memory-store.ts';
 import type { Change, OrderedStore } from '../../src/common/store/ordered-store.ts';
 import type { StoreName } from '../../src/slave/state.ts';
 import { type DamagedRecord, isStillIn, RECORD_DAMAGES } from './damaged-tables.ts';

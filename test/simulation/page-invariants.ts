@@ -20,7 +20,7 @@ import { NEVER } from '../../src/redis/keyspace/time.ts';
 import { pageKey } from '../../src/redis/keyspace/pages/write-set-pages.ts';
 import { rootsAt } from '../../src/redis/keyspace/pages/large.ts';
 import { idsBelow, type PageId } from '../../src/redis/keyspace/pages/page.ts';
-import type { StoredValue } from '../../src/slave/storage/record.ts';
+import type { StoredValue } from '../../src/slave/tables/record.ts';
 
 export function checkPages(partition: Partition, records: ReadonlyMap<Key, StoredValue>): void {
   const left = new Map<Key, StoredValue>();

@@ -2,7 +2,7 @@
 import type { Change, TableStore } from '../../src/common/store/ordered-store.ts';
 import { LOG_LETTER } from '../../src/slave/log/store-layout.ts';
 import type { StoreName } from '../../src/slave/state.ts';
-import { CommitWatch, costOf } from '../../src/slave/storage/commit-watch.ts';
+import { CommitWatch, costOf } from '../../src/slave/tables/commit-watch.ts';
 import { damagedTables } from './damaged-tables.ts';
 import type { Directory } from './disk.ts';
 import type { Process } from './process.ts';

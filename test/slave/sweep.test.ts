@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { wakeAt } from '../../src/slave/slave.ts';
 import { URGENT_TICK_MS } from '../../src/slave/state.ts';
-import { countKeys } from '../../src/slave/storage/tables.ts';
+import { countKeys } from '../../src/slave/tables/tables.ts';
 import { FILL_MS, type SlaveBench } from '../support/fakes/slave-bench.ts';
 import { SlaveDispatcher } from '../support/fakes/slave-dispatcher.ts';
 

@@ -2,11 +2,7 @@
 import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 
-import {
-  type DiskStore,
-  type DiskStoreOptions,
-  openDiskStore,
-} from '../../src/common/store/io/disk-store.ts';
+import { type DiskStore, type DiskStoreOptions, openDiskStore } from '../../src/storage/io/disk-store.ts';
 import type { Change, OrderedStore, StoredRecord } from '../../src/common/store/ordered-store.ts';
 import { checksum } from '../../src/common/util/checksum.ts';
 

@@ -7,7 +7,7 @@ import { EventEmitter, once } from 'node:events';
 import { cpSync, readdirSync, rmSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 
-import type { DiskStore } from '../../src/common/store/io/disk-store.ts';
+import type { DiskStore } from '../../src/storage/io/disk-store.ts';
 import {
   type Change,
   StoreFailure,

@@ -2,14 +2,14 @@
 import ts from 'typescript';
 
 import { runCommandLine } from '../../src/archive/io/command-line.ts';
-import { commandNames } from '../../src/client/cli/commands/index.ts';
+import { commandNames } from '../../src/cli/commands/index.ts';
 import { programs } from '../../src/common/config/schema.ts';
 import { namesOf } from '../../src/common/config/setting.ts';
 import { clusterTable, findingsTable } from '../../src/coordination/io/metrics/cluster-metrics.ts';
 import { processTable } from '../../src/coordination/io/metrics/process-metrics.ts';
 import { createMetrics } from '../../src/coordination/io/metrics/registry.ts';
 import { gatewayTable, serverTable } from '../../src/coordination/io/metrics/server-metrics.ts';
-import { mapCluster, stringWorld, told } from '../client/cli/string-world.ts';
+import { mapCluster, stringWorld, told } from '../cli/string-world.ts';
 
 const INDEX = 'src/client/index.ts';
 

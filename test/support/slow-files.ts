@@ -156,7 +156,7 @@ export const releaseTitles: readonly string[] = [
 export const notQuick: readonly string[] = [
   'test/{contract,fuzz,judge,simulation}/**',
   'test/**/*-{law,laws}.test.ts',
-  'test/client/cli/**',
+  'test/cli/**',
   'test/transfer/{files,load,snapshot}/**',
   ...below('redis', ['keyspace/pages/tree']),
   ...below('slave', [

@@ -10,8 +10,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { below, type Prng, prng } from '../../src/common/util/prng.ts';
-import type { Durability } from '../../src/common/store/io/lmdb-environment.ts';
-import { type DiskStore, openDiskStore } from '../../src/common/store/io/disk-store.ts';
+import type { Durability } from '../../src/storage/lmdb/io/lmdb-environment.ts';
+import { type DiskStore, openDiskStore } from '../../src/storage/io/disk-store.ts';
 import type { Change, OrderedStore } from '../../src/common/store/ordered-store.ts';
 import { ForgetfulDisk } from './fakes/forgetful-disk.ts';
 

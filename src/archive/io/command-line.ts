@@ -3,10 +3,10 @@ import { resolve } from 'node:path';
 
 import yargs, { type Argv } from 'yargs';
 
-import { valued } from '../../client/cli/options.ts';
-import { Misuse, statusOf } from '../../client/cli/run-errors.ts';
-import { plainText, plainWord, shielded } from '../../client/cli/shield.ts';
-import { exit, type ExitStatus, type World } from '../../client/cli/world.ts';
+import { valued } from '../../cli/options.ts';
+import { Misuse, statusOf } from '../../cli/run-errors.ts';
+import { plainText, plainWord, shielded } from '../../cli/shield.ts';
+import { exit, type ExitStatus, type World } from '../../cli/world.ts';
 import { PiazzaError, UsageError } from '../../client/errors.ts';
 import { counted } from '../../common/text/amounts.ts';
 import { ArchiveError } from '../error.ts';

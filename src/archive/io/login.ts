@@ -3,9 +3,9 @@ import { X509Certificate } from 'node:crypto';
 import { stat } from 'node:fs/promises';
 import { createSecureContext } from 'node:tls';
 
-import { withServer } from '../../client/cli/default-server.ts';
-import { type Global, type Settings, settingsOf } from '../../client/cli/settings.ts';
-import type { World } from '../../client/cli/world.ts';
+import { withServer } from '../../cli/default-server.ts';
+import { type Global, type Settings, settingsOf } from '../../cli/settings.ts';
+import type { World } from '../../cli/world.ts';
 import { UsageError } from '../../client/errors.ts';
 import { codeOf } from '../../common/util/thrown.ts';
 

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 
-import { OPTIONS, valued } from '../../client/cli/options.ts';
+import { OPTIONS, valued } from '../../cli/options.ts';
 import { UsageError } from '../../client/errors.ts';
 import { memoryValueOf } from '../../common/maxmemory.ts';
 import { secretLinesOf } from '../../common/io/secret-lines.ts';

@@ -1,9 +1,9 @@
 /** `piazza-archive run` and `forget`: the commands that talk to a cluster. */
 import { setMaxListeners } from 'node:events';
 
-import { clusterOf } from '../../client/cli/log-in.ts';
-import type { Global } from '../../client/cli/settings.ts';
-import type { World } from '../../client/cli/world.ts';
+import { clusterOf } from '../../cli/log-in.ts';
+import type { Global } from '../../cli/settings.ts';
+import type { World } from '../../cli/world.ts';
 import { createLog } from '../../common/io/log.ts';
 import { Archiver } from './archiver.ts';
 import { Gateways } from './gateways.ts';

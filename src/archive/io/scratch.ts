@@ -4,8 +4,8 @@ import { join } from 'node:path';
 
 import { open, type RootDatabase } from 'lmdb';
 
-import { takeStored } from '../../common/store/checks.ts';
-import { DATA, FREE_LIST } from '../../common/store/io/lmdb-environment.ts';
+import { takeStored } from '../../storage/checks.ts';
+import { DATA, FREE_LIST } from '../../storage/lmdb/io/lmdb-environment.ts';
 import type { RangeLimit, StoredRecord } from '../../common/store/ordered-store.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import { orUsage } from '../../transfer/files/files.ts';

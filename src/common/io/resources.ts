@@ -3,7 +3,7 @@ import { readFileSync, statfsSync } from 'node:fs';
 import { totalmem } from 'node:os';
 
 import type { Usage } from '../message/usage.ts';
-import { type Space, spaceOf } from '../store/space.ts';
+import { type Space, spaceOf } from '../disk-space.ts';
 
 /** All of the machine, or what its container has. V8 sizes the heap of each thread by the same figure. */
 export const memoryLimitBytes = Math.min(totalmem(), process.constrainedMemory() || Infinity);

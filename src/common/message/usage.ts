@@ -1,6 +1,6 @@
 /** What a process reports of itself every few seconds, for operators. No decision of the cluster depends on it. */
 import { type Histogram, histogram } from '../histogram.ts';
-import type { Space } from '../store/space.ts';
+import type { Space } from '../disk-space.ts';
 import { flag, integer, list, number, optional, record, text } from '../wire/shape.ts';
 
 export const USAGE_EVERY_MS = 2_000;

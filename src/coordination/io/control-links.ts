@@ -34,7 +34,7 @@ import { type FromServer, SILENCE_MS, type ToServer } from '../../common/message
 import type { StoreId } from '../../common/ids.ts';
 import { now } from '../../common/io/clock.ts';
 import { after, type Instant } from '../../common/time.ts';
-import type { Identity } from '../liveness/heartbeat-tally.ts';
+import type { Identity } from '../health/heartbeat-tally.ts';
 import type { LinkId } from '../state.ts';
 import type { KeyOf } from './heartbeat-keys.ts';
 import { afterSlack, slackMs } from '../../common/clocks/io/thread-lateness.ts';

@@ -52,7 +52,7 @@ import type { Leader } from './leader.ts';
 import { Messages } from './messages.ts';
 import type { Observer } from './observer.ts';
 import { Sentinels } from './sentinels.ts';
-import { UsersFiles } from './users/users-files.ts';
+import { UsersFiles } from '../settings/io/users-files.ts';
 import type { UsersRecord } from '../journal.ts';
 
 /** The cluster as clients see it. */

@@ -6,7 +6,7 @@
  */
 import { createHmac } from 'node:crypto';
 
-import type { Identity } from '../liveness/heartbeat-tally.ts';
+import type { Identity } from '../health/heartbeat-tally.ts';
 
 export type KeyOf = (start: Identity) => Buffer;
 

@@ -23,7 +23,7 @@ import {
   type HeartbeatAnswer,
 } from '../../common/wire/datagram.ts';
 import { ECHO_REPLY, ECHO_REQUEST } from '../../common/wire/echo.ts';
-import type { Identity } from '../liveness/heartbeat-tally.ts';
+import type { Identity } from '../health/heartbeat-tally.ts';
 import type { KeyOf } from './heartbeat-keys.ts';
 
 export interface ListenerOptions {

@@ -17,26 +17,26 @@ import { wallNow } from '../../common/io/clock.ts';
 import { invariant } from '../../common/invariant.ts';
 import { JOURNAL_CHECK_MS, type OwnDirectory, takeDirectory } from '../../common/journal/io/own-directory.ts';
 import { Voter, VOTER_KEYS } from '../../common/journal/voter.ts';
-import type { DurableStore } from '../../common/store/io/durable-store.ts';
-import { openDiskStore } from '../../common/store/io/disk-store.ts';
+import type { DurableStore } from '../../storage/io/durable-store.ts';
+import { openDiskStore } from '../../storage/io/disk-store.ts';
 import {
   deleteSetAside,
   finishSettingAside,
   hasSetAside,
   isDamage,
   setAside,
-} from '../../common/store/io/set-aside.ts';
-import { LaterFormat } from '../../common/store/format.ts';
+} from '../../storage/integrity/io/set-aside.ts';
+import { LaterFormat } from '../../storage/format.ts';
 import { type Change, type OrderedStore, StoreFailure } from '../../common/store/ordered-store.ts';
 import { type Replication, REPLICATIONS, traits } from '../../common/replication.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { forcedEpochAfter, type ClusterSettings } from '../../common/view.ts';
 import { FEATURE_VERSION } from '../../common/feature-version.ts';
 import { isSameMaxmemory, type Maxmemory, NO_MAXMEMORY } from '../../common/maxmemory.ts';
-import { optionsAt, withMaxmemoryOptions } from '../membership/maxmemory.ts';
+import { optionsAt, withMaxmemoryOptions } from '../settings/maxmemory.ts';
 import type { DeclaredUsers } from '../../common/message/servers.ts';
 import { linesOf, openUsers } from '../../redis/users/users.ts';
-import { usersBy } from '../membership/merged-users.ts';
+import { usersBy } from '../settings/merged-users.ts';
 import {
   headChange,
   type Journal,

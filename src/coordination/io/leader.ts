@@ -37,7 +37,7 @@ import type { Leading } from './standby.ts';
 import { StartJournals } from './start-journals.ts';
 import { addressOf, ownPlaceOf } from './own-address.ts';
 import { TroubleWarning } from './trouble-warning.ts';
-import type { Declarer } from './users/users-files.ts';
+import type { Declarer } from '../settings/io/users-files.ts';
 import type { Users } from '../../redis/users/users.ts';
 import { slackMs } from '../../common/clocks/io/thread-lateness.ts';
 

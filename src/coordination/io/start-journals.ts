@@ -16,11 +16,11 @@ import {
   type StartJournal,
 } from './journal-store.ts';
 import { isOpen, linesOf, type Users, usersFrom } from '../../redis/users/users.ts';
-import { type Declared, settled } from '../membership/declared-users.ts';
-import { newsOfUsers } from '../membership/users-news.ts';
-import { HeardDeclarations } from './users/declarations.ts';
-import { declaredUsersOf } from './users/users-files.ts';
-import { withAbsentGone } from '../membership/declarers.ts';
+import { type Declared, settled } from '../settings/declared-users.ts';
+import { newsOfUsers } from '../settings/users-news.ts';
+import { HeardDeclarations } from '../settings/io/declarations.ts';
+import { declaredUsersOf } from '../settings/io/users-files.ts';
+import { withAbsentGone } from '../settings/declarers.ts';
 
 interface Options {
   readonly config: CoordinationConfig;

@@ -14,7 +14,7 @@ import type { SlaveId, StoreId } from '../../common/ids.ts';
 import type { Answer, Voter, Question } from '../../common/journal/voter.ts';
 import { votersOf } from '../../common/journal/votes.ts';
 import { FEATURE_VERSION, versionHas, featureVersionOf } from '../../common/feature-version.ts';
-import { serverName } from '../../common/text/keeping-text.ts';
+import { serverName } from '../../status/text/keeping-text.ts';
 import type { Keeping } from '../../common/message/admin.ts';
 import type { Registration, ToSlave } from '../../common/message/control.ts';
 import type { ServerHello } from '../../common/message/servers.ts';

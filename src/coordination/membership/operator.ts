@@ -31,10 +31,10 @@ import {
   type State,
   changeStage,
 } from '../state.ts';
-import { maxmemoryText } from './maxmemory.ts';
+import { maxmemoryText } from '../settings/maxmemory.ts';
 import { orderTransfer } from './transfer.ts';
 import { finishUpgrade } from './upgrade.ts';
-import { librariesText, noteRefusedLogin, orderUsers, usersText } from './users.ts';
+import { librariesText, noteRefusedLogin, orderUsers, usersText } from '../settings/users.ts';
 import type { ArchiveReport } from '../../common/message/archive.ts';
 import { noteArchive, noteBackup } from '../reporting/backups.ts';
 import { noteCrossSlot } from '../reporting/cross-slots.ts';

@@ -22,16 +22,16 @@ import { forcedAtOf, isFounded, type SlaveRecord, wireOf } from '../../common/vi
 import { MEMBERS_MAX } from '../../common/wire/sound.ts';
 import { onGrown, orderGrow } from '../reconfiguration/director.ts';
 import { askFence } from '../reconfiguration/fencing.ts';
-import { step as stepTally } from '../liveness/heartbeat-tally.ts';
+import { step as stepTally } from '../health/heartbeat-tally.ts';
 import { OTHER_REPLICAS, slaveChange } from '../journal.ts';
 import { canJudgeJournal } from './credible.ts';
-import { onDamaged, orderRebuild, refusalOfSalvaged } from './damage.ts';
+import { onDamaged, orderRebuild, refusalOfSalvaged } from '../health/damaged-slaves.ts';
 import { next } from './stages.ts';
 import { endGraces, noteReturn } from './grace.ts';
 import { lookForMissing } from './missing.ts';
 import { expectBeat, isMute, isNews, isUnreached } from './newcomers.ts';
 import { transferLeadership } from './operator.ts';
-import { tellUsers } from './users.ts';
+import { tellUsers } from '../settings/users.ts';
 import { strangenessOf } from './versions.ts';
 import { headChangeOf } from '../reconfiguration/results.ts';
 import {
@@ -50,9 +50,9 @@ import {
   traitsOf,
 } from '../state.ts';
 import { after, type Instant } from '../../common/time.ts';
-import { signsOf } from '../sickness/signs.ts';
-import { declareSick } from '../sickness/verdicts.ts';
-import { forgetClock } from '../sickness/clocks.ts';
+import { signsOf } from '../health/signs.ts';
+import { declareSick } from '../health/verdicts.ts';
+import { forgetClock } from '../health/clocks.ts';
 
 /** After the first slave has registered, wait at most this many windows for others. */
 const GATHERING_WINDOWS_MAX = 5;

@@ -14,7 +14,7 @@ import { type Configuration, historyOf, type Member } from '../../common/view.ts
 import { close } from '../reporting/outages.ts';
 import { isAwaited, startFences } from './fencing.ts';
 import { isAnyLeaving, nextBatch } from './leadership-transfers.ts';
-import { complaints } from '../liveness/heartbeat-tally.ts';
+import { complaints } from '../health/heartbeat-tally.ts';
 import { replicate } from './replicate.ts';
 import type { Situation, Step } from './situation.ts';
 import { conclude, journal } from './results.ts';
@@ -33,9 +33,9 @@ import {
 import { sumCopying, sumNotCopied } from '../reporting/summary.ts';
 import { mostReplicas, reserve, urgentFirst } from './copying-limits.ts';
 import { reopen, sendMembersRequests } from './members-requests.ts';
-import { avoidedIn } from '../sickness/avoidance.ts';
-import { suspicionOf } from '../sickness/suspicion.ts';
-import { severityIn } from '../sickness/severity.ts';
+import { avoidedIn } from '../health/avoidance.ts';
+import { suspicionOf } from '../health/suspicion.ts';
+import { severityIn } from '../health/severity.ts';
 import { unableToLearn } from './learners.ts';
 
 /**

@@ -14,7 +14,7 @@ import type { FenceAnswer } from '../../common/message/control.ts';
 import { after, DRIFT, type Instant } from '../../common/time.ts';
 import { type Configuration, historyOf, type Member } from '../../common/view.ts';
 import { close } from '../reporting/outages.ts';
-import { isHeard } from '../liveness/heartbeat-tally.ts';
+import { isHeard } from '../health/heartbeat-tally.ts';
 import { chooseMembers } from './replicate.ts';
 import type { Step } from './situation.ts';
 import { conclude, journal } from './results.ts';
@@ -30,7 +30,7 @@ import {
 } from '../state.ts';
 import { sumFenced } from '../reporting/summary.ts';
 import { isBlocking } from '../../common/message/health.ts';
-import { avoidedIn } from '../sickness/avoidance.ts';
+import { avoidedIn } from '../health/avoidance.ts';
 import { isTooFew, mustStayFenced } from './fence-holds.ts';
 
 /** How long an owner may finish its writes before a leadership transfer. */

@@ -12,7 +12,7 @@ import type { SlaveId } from '../../common/ids.ts';
 import { after } from '../../common/time.ts';
 import type { Step } from './situation.ts';
 import { settingsOf, type State } from '../state.ts';
-import { severityIn } from '../sickness/severity.ts';
+import { severityIn } from '../health/severity.ts';
 
 type Fence = Step & { readonly kind: 'fence' };
 

@@ -1,6 +1,6 @@
 /** Which slaves cannot become learners now. */
 import type { SlaveId } from '../../common/ids.ts';
-import { avoidedIn } from '../sickness/avoidance.ts';
+import { avoidedIn } from '../health/avoidance.ts';
 import type { Session, State } from '../state.ts';
 
 export function unableToLearn(state: State): ReadonlySet<SlaveId> {

@@ -16,7 +16,7 @@ import { mostReplicas, reserve, urgentFirst } from './copying-limits.ts';
 import { isAnyLeaving, ONE_IN } from './leadership-transfers.ts';
 import type { Step } from './situation.ts';
 import { conclude } from './results.ts';
-import { severityIn } from '../sickness/severity.ts';
+import { severityIn } from '../health/severity.ts';
 
 const REPEAT_MS = 1_000;
 

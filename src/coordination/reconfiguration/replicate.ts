@@ -24,7 +24,7 @@ import {
   sounderOf,
   type Step,
 } from './situation.ts';
-import { soundMinOf } from '../sickness/avoidance.ts';
+import { soundMinOf } from '../health/avoidance.ts';
 import { isBlocking } from '../../common/message/health.ts';
 
 export function replicate(situation: Situation): readonly Step[] {

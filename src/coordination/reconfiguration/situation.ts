@@ -3,7 +3,7 @@ import type { Epoch, Partition, SlaveId } from '../../common/ids.ts';
 import type { MembersRequest } from '../../common/message/control.ts';
 import type { Member, View } from '../../common/view.ts';
 import type { Placement } from '../placement/placement.ts';
-import { severityIn } from '../sickness/severity.ts';
+import { severityIn } from '../health/severity.ts';
 
 /** What is journaled before anybody hears of a step (N1). */
 export type Intention =
@@ -75,7 +75,7 @@ export interface Situation {
   readonly serving: ReadonlySet<Partition>;
   /** Slaves that cannot be learners: their disk is too full, or they are otherwise sick (`learners.ts`). */
   readonly full: ReadonlySet<SlaveId>;
-  /** Sick slaves that slow down the others (`sickness/avoidance.ts`). */
+  /** Sick slaves that slow down the others (`health/avoidance.ts`). */
   readonly avoided: ReadonlySet<SlaveId>;
 }
 

@@ -18,7 +18,7 @@ import { updatedRing } from '../placement/ring.ts';
 import { singlePlacementOf } from '../placement/single-partition.ts';
 import { zoneNames } from '../placement/zoned-replicas.ts';
 import { configurationAt, isAlive, type RingLayout, settingsOf, type State } from '../state.ts';
-import { avoidedIn, soundFirst } from '../sickness/avoidance.ts';
+import { avoidedIn, soundFirst } from '../health/avoidance.ts';
 import { isAnyShort } from '../membership/members-min.ts';
 import { isAwaited } from './fencing.ts';
 

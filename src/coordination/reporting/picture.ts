@@ -16,7 +16,7 @@ import {
   type PictureChange,
   type PictureSlave,
   rowText,
-} from '../../common/message/picture.ts';
+} from '../../status/picture.ts';
 import type { Configuration, SlaveRecord, View } from '../../common/view.ts';
 import { configurationAt, settingsOf, type State } from '../state.ts';
 import { eventsSince } from './event-log.ts';

@@ -14,7 +14,7 @@ import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
 import { isBlocking } from '../../common/message/health.ts';
 import { areMajority } from '../../common/journal/votes.ts';
 import { type Configuration, replicasMinOf } from '../../common/view.ts';
-import { complaints } from '../liveness/heartbeat-tally.ts';
+import { complaints } from '../health/heartbeat-tally.ts';
 import { isAwaited } from '../reconfiguration/fencing.ts';
 import { isAlive, partitionsText, settingsOf, type State, traitsOf } from '../state.ts';
 import {
@@ -28,7 +28,7 @@ import {
   zonesAt,
 } from './machines.ts';
 import { healthOf, newsOf, wantedReplicas } from './status.ts';
-import { sicknessText } from '../../common/text/sickness-text.ts';
+import { sicknessText } from '../../status/text/sickness-text.ts';
 
 /** Others that are down are only counted. */
 const DOWN_SHOWN_MAX = 4;

@@ -7,7 +7,7 @@
  * Each part begins with a whole picture, so the oldest one can be dropped when it is too old or all are too large. The
  * messages are kept as JSON, as they are sent.
  */
-import type { Moment } from '../../common/message/picture.ts';
+import type { Moment } from '../../status/picture.ts';
 
 const MINUTE_MS = 60_000;
 const KEPT_MS = 15 * MINUTE_MS;

@@ -27,7 +27,7 @@ import {
 } from '../../common/view.ts';
 import type { Waiting } from '../../common/text/waiting-text.ts';
 import { isUnderWay } from '../../common/move.ts';
-import { signsOf } from '../sickness/signs.ts';
+import { signsOf } from '../health/signs.ts';
 import { compareNames } from './machines.ts';
 import { isRead } from './outages.ts';
 import { perSecond } from './reported-sum.ts';
@@ -35,7 +35,7 @@ import { isAwaited } from '../reconfiguration/fencing.ts';
 import { ringOf } from '../placement/ring.ts';
 import { laggardsOf } from '../membership/upgrade.ts';
 import { settingsOf, type State, traitsOf } from '../state.ts';
-import { usersStatusOf } from '../membership/declarers.ts';
+import { usersStatusOf } from '../settings/declarers.ts';
 
 const MEANING: Readonly<Record<ClusterState, string>> = {
   healthy: 'every partition has all its replicas',

@@ -1,8 +1,8 @@
 /** The figures of the dashboard's charts, from what processes have reported of late. */
-import { ROUTINE } from '../../common/diagnosis/client-errors.ts';
+import { ROUTINE } from '../../status/diagnosis/client-errors.ts';
 import { BOUNDS_MS } from '../../common/histogram.ts';
 import type { Status } from '../../common/message/admin.ts';
-import type { Trend } from '../../common/message/picture.ts';
+import type { Trend } from '../../status/picture.ts';
 import { processReportsOf } from '../../common/message/process-reports.ts';
 import type { Usage } from '../../common/message/usage.ts';
 

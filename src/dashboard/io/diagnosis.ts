@@ -1,7 +1,7 @@
 /** What the page knows of the present, and what follows from it. */
 import { useMemo, useRef } from 'preact/hooks';
 
-import { diagnose, type Diagnosis } from '../../common/diagnosis/diagnosis.ts';
+import { diagnose, type Diagnosis } from '../../status/diagnosis/diagnosis.ts';
 import type { Status } from '../../common/message/admin.ts';
 import { countsOf } from '../scene.ts';
 import { timeOfDay } from './clock.ts';

@@ -4,7 +4,7 @@
  * The page closes its stream while nobody can see it, because browsers open only six of them to a server. The stream
  * reconnects by itself. If nothing has come for a while, the page says so.
  */
-import type { Moment } from '../../common/message/picture.ts';
+import type { Moment } from '../../status/picture.ts';
 import { Film } from '../film.ts';
 import { sentence } from '../words.ts';
 

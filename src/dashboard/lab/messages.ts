@@ -7,7 +7,7 @@
  * The same setup with the same deeds always gives the same run. So going back and doing something else means running
  * again from the start. All times are in simulated milliseconds since then.
  */
-import type { Moment } from '../../common/message/picture.ts';
+import type { Moment } from '../../status/picture.ts';
 
 export interface Setup {
   readonly seed: number;

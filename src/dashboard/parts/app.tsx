@@ -1,7 +1,7 @@
 /** The dashboard: the overview of the cluster, and the pages beside it. */
 import { useEffect, useState } from 'preact/hooks';
 
-import { isOneRedis } from '../../common/diagnosis/machines.ts';
+import { isOneRedis } from '../../status/diagnosis/machines.ts';
 import { partitionOfKey } from '../../common/slot.ts';
 import { Data } from '../data/parts/data.tsx';
 import { type Present, usePresent } from '../io/diagnosis.ts';

@@ -1,7 +1,7 @@
 /** What happened and why: a card for each death of the last minutes with all that followed, and the log of events. */
 import type { ClusterEvent, Shares } from '../../common/message/admin.ts';
 import { counted } from '../../common/text/amounts.ts';
-import type { Wording } from '../../common/text/machine-words.ts';
+import type { Wording } from '../../status/text/machine-words.ts';
 import { timeOfDay } from '../io/clock.ts';
 import { type Incident, incidentsOf } from '../incidents.ts';
 import { canRebuild, isOpen, type Scene } from '../scene.ts';

@@ -1,6 +1,6 @@
 /** The diagnosis: what clients notice, the cause, and what to do. */
-import type { Diagnosis } from '../../common/diagnosis/diagnosis.ts';
-import { type Finding, isProblem } from '../../common/diagnosis/finding.ts';
+import type { Diagnosis } from '../../status/diagnosis/diagnosis.ts';
+import { type Finding, isProblem } from '../../status/diagnosis/finding.ts';
 import { amount, sentence } from '../words.ts';
 
 interface BannerProps {

@@ -1,13 +1,13 @@
 /** The table of machines: a row for each process, with its roles and what it uses. */
-import type { Finding } from '../../common/diagnosis/finding.ts';
-import { hasCounted, isLed, isOneRedis, roleOf } from '../../common/diagnosis/machines.ts';
+import type { Finding } from '../../status/diagnosis/finding.ts';
+import { hasCounted, isLed, isOneRedis, roleOf } from '../../status/diagnosis/machines.ts';
 import type { SlaveStatus, Status } from '../../common/message/admin.ts';
 import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
 import type { Usage } from '../../common/message/usage.ts';
 import { bytesText, durationText } from '../../common/text/amounts.ts';
-import { keepingText } from '../../common/text/keeping-text.ts';
-import { wordingOf } from '../../common/text/machine-words.ts';
-import { safetyText, zoneSafetyText } from '../../common/text/machines-text.ts';
+import { keepingText } from '../../status/text/keeping-text.ts';
+import { wordingOf } from '../../status/text/machine-words.ts';
+import { safetyText, zoneSafetyText } from '../../status/text/machines-text.ts';
 import { hueOf, type Theme } from '../hues.ts';
 import { dateAndTime } from '../io/clock.ts';
 import { addressOf, maxmemoryText, roleText, SERVER_ROLES } from '../machines.ts';

@@ -1,5 +1,5 @@
 /** The state of the cluster in the middle of the ring: one word, what it means for clients, and how far healing has got. */
-import type { Headline } from '../../common/diagnosis/headline.ts';
+import type { Headline } from '../../status/diagnosis/headline.ts';
 import { countsOf, type Scene } from '../scene.ts';
 import {
   amount,

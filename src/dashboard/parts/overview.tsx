@@ -1,8 +1,8 @@
 /** The overview: the ring or the master with its replicas, what has happened, and the last minutes. */
 import { useState } from 'preact/hooks';
 
-import { isLed, isOneRedis } from '../../common/diagnosis/machines.ts';
-import { wordedEvents, wordingOf } from '../../common/text/machine-words.ts';
+import { isLed, isOneRedis } from '../../status/diagnosis/machines.ts';
+import { wordedEvents, wordingOf } from '../../status/text/machine-words.ts';
 import type { Film } from '../film.ts';
 import type { Present } from '../io/diagnosis.ts';
 import type { Playing } from '../io/playing.ts';

@@ -1,10 +1,10 @@
 /** A cluster with one partition, in place of the ring: its state, its master, and the replicas that it sends writes to. */
-import { hasCounted } from '../../common/diagnosis/machines.ts';
+import { hasCounted } from '../../status/diagnosis/machines.ts';
 import type { Status } from '../../common/message/admin.ts';
-import type { PictureSlave, Row } from '../../common/message/picture.ts';
+import type { PictureSlave, Row } from '../../status/picture.ts';
 import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
 import { bytesText } from '../../common/text/amounts.ts';
-import { SICKNESS_TEXTS } from '../../common/text/sickness-text.ts';
+import { SICKNESS_TEXTS } from '../../status/text/sickness-text.ts';
 import { hueOf } from '../hues.ts';
 import { amount } from '../words.ts';
 import { Safety } from './machines.tsx';

@@ -5,7 +5,7 @@
  */
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 
-import type { Headline } from '../../common/diagnosis/headline.ts';
+import type { Headline } from '../../status/diagnosis/headline.ts';
 import { Painter, FINE_PX } from '../io/painter.ts';
 import { bandsOf, innerRadius } from '../io/drawing.ts';
 import { isStill } from '../io/theme.ts';

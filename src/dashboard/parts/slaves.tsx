@@ -5,7 +5,7 @@
  */
 import { useMemo, useState } from 'preact/hooks';
 
-import type { PictureSlave } from '../../common/message/picture.ts';
+import type { PictureSlave } from '../../status/picture.ts';
 import type { Film } from '../film.ts';
 import { hueOf, type Theme } from '../hues.ts';
 import { timeOfDay } from '../io/clock.ts';

@@ -1,6 +1,6 @@
 /** Charts of the cluster's last minutes, and what its servers have counted of commands and errors. */
 import type { Answer } from '../../common/message/console.ts';
-import type { Trend } from '../../common/message/picture.ts';
+import type { Trend } from '../../status/picture.ts';
 import { FILM_MS } from '../film.ts';
 import type { Live } from '../io/live.ts';
 import { useAnswers } from '../io/servers.ts';

@@ -1,7 +1,7 @@
 /** The timeline: how the cluster was, when slaves died, and a handle that goes back in time. */
 import type { ClusterEvent } from '../../common/message/admin.ts';
 import { durationText } from '../../common/text/amounts.ts';
-import type { Wording } from '../../common/text/machine-words.ts';
+import type { Wording } from '../../status/text/machine-words.ts';
 import type { Film } from '../film.ts';
 import { type Playing, SPANS } from '../io/playing.ts';
 import { seconds } from '../words.ts';

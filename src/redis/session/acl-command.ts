@@ -1,6 +1,6 @@
 /**
  * ACL: what users may do, as far as it only has to be looked up. Changes go to the coordination server
- * (`coordination/membership/users.ts`).
+ * (`coordination/settings/users.ts`).
  */
 import type { Accounts } from '../users/accounts.ts';
 import { type Denial, denialOf, denialOfAbsent } from '../users/permission.ts';

@@ -1,6 +1,6 @@
 /**
  * FUNCTION: what there is to look up, and what a client wants to change. The coordination server changes the libraries
- * (`coordination/membership/users.ts`).
+ * (`coordination/settings/users.ts`).
  */
 import { EMPTY } from '../../common/util/empty.ts';
 import { Failure, Members, OK, Pairs, type Reply, Simple } from '../../common/reply.ts';

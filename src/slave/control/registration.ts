@@ -1,8 +1,8 @@
 /** A slave's place in its cluster, derived from its state: what it registers with, and whether it is alone. */
 import type { Registration } from '../../common/message/control.ts';
 import type { Instant } from '../../common/time.ts';
-import { damageReportOf } from '../damage.ts';
-import { isSalvaged } from '../replication/damage.ts';
+import { damageReportOf } from '../damage-reports.ts';
+import { isSalvaged } from '../replication/table-damage.ts';
 import { isAuthority } from '../replication/replica.ts';
 import { hardStatesOf, replicasOf, type State } from '../state.ts';
 

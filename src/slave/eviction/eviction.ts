@@ -16,7 +16,7 @@ import { noteProgress } from '../../common/progress.ts';
 import { evicted } from '../../redis/commands/events.ts';
 import { WriteSet } from '../../redis/keyspace/write-set.ts';
 import { isHeldBack } from '../migration/sender.ts';
-import { unlessBroken } from '../replication/damage.ts';
+import { unlessBroken } from '../replication/table-damage.ts';
 import { isFull } from '../replication/history.ts';
 import { isAuthority, isOpen, type Replica } from '../replication/replica.ts';
 import { isPaused } from '../serving/backup/pause.ts';

@@ -6,8 +6,8 @@
 import { isHidden, type Key } from '../../common/ids.ts';
 import { keyAbove, type OrderedStore } from '../../common/store/ordered-store.ts';
 import { expirySpans, instantOfExpiry, keyOfExpiry, type Span, visibleSpans } from '../log/store-layout.ts';
-import { expiryOf, keyOfRecord } from '../storage/record.ts';
-import { storedRange, type Table } from '../storage/tables.ts';
+import { expiryOf, keyOfRecord } from '../tables/record.ts';
+import { storedRange, type Table } from '../tables/tables.ts';
 
 export interface Sampled {
   readonly key: Key;

@@ -9,9 +9,9 @@
 import type { Key, Partition } from '../../common/ids.ts';
 import type { Maxmemory } from '../../common/maxmemory.ts';
 import type { View } from '../../common/view.ts';
-import { noteBroken } from '../replication/damage.ts';
+import { noteBroken } from '../replication/table-damage.ts';
 import type { Host, Replica } from '../replication/replica.ts';
-import type { StoredValue } from '../storage/record.ts';
+import type { StoredValue } from '../tables/record.ts';
 import { Tally } from './tally.ts';
 import { Victims } from './victims.ts';
 

@@ -10,13 +10,13 @@
 import { ABANDONED, databaseOf, isHidden, type Key } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { TableStore } from '../../common/store/ordered-store.ts';
-import { READS_AT_ONCE, readTogether } from '../../common/store/read-together.ts';
+import { READS_AT_ONCE, readTogether } from '../../storage/prefetch/read-together.ts';
 import { weightOf } from '../../redis/keyspace/weight.ts';
 import { databaseSpan } from '../log/store-layout.ts';
 import { isOpen, type Replica } from '../replication/replica.ts';
 import type { Role } from '../replication/role.ts';
-import { keyOfRecord, type StoredValue } from '../storage/record.ts';
-import { lookup, storedRange, storeKeysOf, sumsOf, valueBefore } from '../storage/tables.ts';
+import { keyOfRecord, type StoredValue } from '../tables/record.ts';
+import { lookup, storedRange, storeKeysOf, sumsOf, valueBefore } from '../tables/tables.ts';
 
 /** Of more abandoned pages than this, the sweep alone knows. */
 const ABANDONED_MAX = 65_536;

@@ -11,7 +11,7 @@ import { noteProgress } from '../../common/progress.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import { below } from '../../common/util/prng.ts';
 import type { Host } from '../replication/replica.ts';
-import { prefetchRecord, type Table } from '../storage/tables.ts';
+import { prefetchRecord, type Table } from '../tables/tables.ts';
 import { allKeysOf, expiringKeysOf, type Sampled, type Walk } from './samples.ts';
 import type { Tally } from './tally.ts';
 

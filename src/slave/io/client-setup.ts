@@ -8,7 +8,7 @@ import { passwords } from '../../redis/users/io/passwords.ts';
 import { clientTlsOf } from '../../redis/protocol/io/client-tls.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { FromSlave } from '../../common/message/control.ts';
-import type { DurableStore } from '../../common/store/io/durable-store.ts';
+import type { DurableStore } from '../../storage/io/durable-store.ts';
 import type { State } from '../state.ts';
 import { ClientServer } from './client-server.ts';
 import type { JournalCopy } from './journal-copy.ts';

@@ -16,7 +16,7 @@ import { statfs } from 'node:fs';
 
 import { idleClock } from '../../common/io/clock.ts';
 import type { Clock } from '../../common/runner.ts';
-import { type FileSystemStats, spaceOf } from '../../common/store/space.ts';
+import { type FileSystemStats, spaceOf } from '../../common/disk-space.ts';
 
 type Read = (dir: string, done: (error: Error | undefined, stats: FileSystemStats) => void) => void;
 

@@ -1,10 +1,10 @@
-/** Going back to a version that keeps the log in LMDB (`common/store/io/earlier-layout.ts`). */
+/** Going back to a version that keeps the log in LMDB (`storage/lmdb/io/earlier-layout.ts`). */
 import { existsSync } from 'node:fs';
 
 import type { SlaveConfig } from '../../common/config/schema.ts';
 import { versionHas } from '../../common/feature-version.ts';
-import { openDiskStore } from '../../common/store/io/disk-store.ts';
-import { leaveToEarlier } from '../../common/store/io/leaving.ts';
+import { openDiskStore } from '../../storage/io/disk-store.ts';
+import { leaveToEarlier } from '../../storage/io/downgrade.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import { LOG_LETTER } from '../log/store-layout.ts';
 import { journalDirectory } from './journal-copy.ts';

@@ -10,8 +10,13 @@ import { JOURNAL_CHECK_MS, type OwnDirectory, takeDirectory } from '../../common
 import { type Answer, Voter, type Question } from '../../common/journal/voter.ts';
 import { voterClaim } from '../../common/message/claims.ts';
 import type { Registration } from '../../common/message/control.ts';
-import { type DiskStore, openDiskStore } from '../../common/store/io/disk-store.ts';
-import { deleteSetAside, finishSettingAside, isDamage, setAside } from '../../common/store/io/set-aside.ts';
+import { type DiskStore, openDiskStore } from '../../storage/io/disk-store.ts';
+import {
+  deleteSetAside,
+  finishSettingAside,
+  isDamage,
+  setAside,
+} from '../../storage/integrity/io/set-aside.ts';
 import type { StoreFailure } from '../../common/store/ordered-store.ts';
 
 /** `dir`: the slave's directory. */

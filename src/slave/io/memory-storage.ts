@@ -3,8 +3,8 @@
  *
  * All commits of a turn are completed on the next one, in order. Nothing survives the process.
  */
-import type { DurableStore } from '../../common/store/io/durable-store.ts';
-import { createMemoryStore } from '../../common/store/memory-store.ts';
+import type { DurableStore } from '../../storage/io/durable-store.ts';
+import { createMemoryStore } from '../../storage/memory/memory-store.ts';
 import type { TableStore } from '../../common/store/ordered-store.ts';
 
 export function openMemoryStorage(): DurableStore {

@@ -16,18 +16,18 @@ import { FEATURE_VERSION } from '../../common/feature-version.ts';
 import { kernelBootId } from '../../common/io/clock.ts';
 import { newStoreKey } from '../../common/io/store-key.ts';
 import { messageOf } from '../../common/util/thrown.ts';
-import type { DurableStore } from '../../common/store/io/durable-store.ts';
-import { type DiskStoreOptions, openDiskStore } from '../../common/store/io/disk-store.ts';
-import { syncDirectory } from '../../common/store/io/segment-files.ts';
-import { FAILED_FILE } from '../../common/store/io/set-aside.ts';
-import { checkFormat } from '../../common/store/format.ts';
+import type { DurableStore } from '../../storage/io/durable-store.ts';
+import { type DiskStoreOptions, openDiskStore } from '../../storage/io/disk-store.ts';
+import { syncDirectory } from '../../storage/wal/io/segment-files.ts';
+import { FAILED_FILE } from '../../storage/integrity/io/set-aside.ts';
+import { checkFormat } from '../../storage/format.ts';
 import { type OrderedStore, StoreFailure } from '../../common/store/ordered-store.ts';
 import { BrokenStore, seal, unseal } from '../../common/store/sealed.ts';
 import { IDENTITY_KEY, LOG_LETTER } from '../log/store-layout.ts';
-import { isIntactRecord } from '../storage/record.ts';
+import { isIntactRecord } from '../tables/record.ts';
 import { openMemoryStorage } from './memory-storage.ts';
 import type { SlaveOptions } from './running-slave.ts';
-import { seedMemtables } from '../storage/memtable.ts';
+import { seedMemtables } from '../tables/memtable.ts';
 import { randomBytes } from 'node:crypto';
 
 export interface Identity {

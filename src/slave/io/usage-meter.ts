@@ -2,7 +2,7 @@
 import { now, wallNow } from '../../common/io/clock.ts';
 import { resourcesOf } from '../../common/io/resources.ts';
 import { type Usage, USAGE_EVERY_MS, type UsageReport } from '../../common/message/usage.ts';
-import type { DurableStore } from '../../common/store/io/durable-store.ts';
+import type { DurableStore } from '../../storage/io/durable-store.ts';
 import { after, LONG_AGO } from '../../common/time.ts';
 import type { OwnFigures } from '../../gateway/io/port.ts';
 import { RecentMean } from '../control/recent-mean.ts';

@@ -23,7 +23,7 @@ import {
   whenDurable,
 } from '../replication/replica.ts';
 import type { Learning } from '../replication/role.ts';
-import { takeIn } from '../storage/tables.ts';
+import { takeIn } from '../tables/tables.ts';
 import type { Member } from '../../common/view.ts';
 
 type Begin = PeerMessage & { readonly kind: 'copy-begin' };

@@ -27,8 +27,8 @@ import { clockOf, growOf, type Host, isFenced, isOpen, type Replica } from '../r
 import type { Grow, Owner } from '../replication/role.ts';
 import type { Member } from '../../common/view.ts';
 import { hasRoom, nextInTurn, noteAnswered, noteSent, transferMsOf, wait } from './pace.ts';
-import { snapshotPart, type SnapshotPart } from '../storage/snapshot-part.ts';
-import { isSalvaged, unlessBroken } from '../replication/damage.ts';
+import { snapshotPart, type SnapshotPart } from '../tables/snapshot-part.ts';
+import { isSalvaged, unlessBroken } from '../replication/table-damage.ts';
 import { advanceCheck, beginCheck, isSourceSound } from './source-check.ts';
 
 /** New writes are held back for at most this long while a learner is nearly caught up. Then they go on, and are held back again later. */

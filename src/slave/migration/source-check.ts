@@ -5,10 +5,10 @@
  * What was hidden stays missing from the table's count, also if it is written again. The pass has no rests, since a replica is
  * missing meanwhile. Its first slice is read at once, so a small table takes no longer.
  */
-import { advanceScrub } from '../replication/damage.ts';
+import { advanceScrub } from '../replication/table-damage.ts';
 import { growOf, type Host, type Replica } from '../replication/replica.ts';
 import type { Grow } from '../replication/role.ts';
-import { TableScrub } from '../storage/table-scrub.ts';
+import { TableScrub } from '../tables/table-scrub.ts';
 
 /** While a checkpoint waits for the check, a slice is so many times as large as usual. */
 const CATCH_UP_FACTOR = 4;

@@ -14,9 +14,9 @@ import {
   isMember,
   type Replica,
 } from './replica.ts';
-import { Checkpoint } from '../storage/checkpoint.ts';
-import { digestOfTable, isDirty, type Table } from '../storage/tables.ts';
-import { noteDamage } from './damage.ts';
+import { Checkpoint } from '../tables/checkpoint.ts';
+import { digestOfTable, isDirty, type Table } from '../tables/tables.ts';
+import { noteDamage } from './table-damage.ts';
 import { clearLeftovers } from './leftovers.ts';
 
 /** All tables are checkpointed if this much waits in memtables, or in the log beyond what is kept: overwritten values are only there. */

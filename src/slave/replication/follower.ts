@@ -22,7 +22,7 @@ import {
 import { adopt } from './hard-state.ts';
 import { entryBytes } from '../log/entry.ts';
 import { withholdsAck } from '../migration/flow-control.ts';
-import { isOutOfRoom } from './damage.ts';
+import { isOutOfRoom } from './table-damage.ts';
 import { advance, cutAfter, merge } from './history.ts';
 import { give } from './leases.ts';
 import type { Sent } from './protocol.ts';

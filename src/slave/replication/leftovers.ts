@@ -2,9 +2,9 @@
  * Frees the space of tables that were wiped or flushed (`storage/generations.ts`). One commit is under way at a time, so checkpoints
  * get their turn in between. A damaged slave deletes nothing (K2).
  */
-import { IN_PLACE } from '../storage/checkpoint.ts';
-import { clearingJob, deletionsOf, type Slice } from '../storage/clearing.ts';
-import type { Leftovers } from '../storage/tables.ts';
+import { IN_PLACE } from '../tables/checkpoint.ts';
+import { clearingJob, deletionsOf, type Slice } from '../tables/clearing.ts';
+import type { Leftovers } from '../tables/tables.ts';
 import type { Continuation, Host, Replica } from './replica.ts';
 
 /** To be called when no start would need these any more. Otherwise a crash could bring back a table with a part of its data missing. */

@@ -16,8 +16,8 @@ import { decodeItems, type Entry, type LogItem } from '../log/entry.ts';
 import { decodeHardState, recallHardState, release } from './hard-state.ts';
 import { replicaAt, replicasOf, type State } from '../state.ts';
 import { indexOfLog, logSpan, partitionOfKey, hardStateSpan } from '../log/store-layout.ts';
-import { recoverTable } from '../storage/table-recovery.ts';
-import { unlessBroken } from './damage.ts';
+import { recoverTable } from '../tables/table-recovery.ts';
+import { unlessBroken } from './table-damage.ts';
 
 const PART = { records: 1_024, bytes: 16 << 20 };
 

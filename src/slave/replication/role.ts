@@ -17,7 +17,7 @@ import { DedupTable } from '../log/dedup-table.ts';
 import type { Position } from '../log/position.ts';
 import type { CopyMode, Vote } from '../peers/messages.ts';
 import type { Progress } from './progress.ts';
-import type { TableScrub } from '../storage/table-scrub.ts';
+import type { TableScrub } from '../tables/table-scrub.ts';
 
 export type Role = Absent | Learner | Follower | Owner;
 

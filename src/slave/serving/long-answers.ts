@@ -22,7 +22,7 @@ import { Failure, type Reply, Simple } from '../../common/reply.ts';
 import type { Instant } from '../../common/time.ts';
 import type { ListPart } from '../../redis/session/gathering.ts';
 import type { State } from '../state.ts';
-import { unlessDamaged } from './damage.ts';
+import { unlessDamaged } from './damage-replies.ts';
 import { evaluate } from './evaluation.ts';
 import type { Reading } from './request.ts';
 import type { PartitionReadView } from './read-view.ts';

@@ -18,13 +18,13 @@ import type { Prng } from '../../common/util/prng.ts';
 import type { Failure } from '../../common/reply.ts';
 import { partitionOf, slotOf } from '../../common/slot.ts';
 import type { Stamp } from '../../common/time.ts';
-import { unlessBroken } from '../replication/damage.ts';
+import { unlessBroken } from '../replication/table-damage.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { State } from '../state.ts';
-import { PageReadAhead } from '../storage/page-read-ahead.ts';
-import type { StoredValue } from '../storage/record.ts';
-import { checkComplete, databaseMapOf, emptyTable, lookup } from '../storage/tables.ts';
-import { isReplaceable } from './damage.ts';
+import { PageReadAhead } from '../tables/page-read-ahead.ts';
+import type { StoredValue } from '../tables/record.ts';
+import { checkComplete, databaseMapOf, emptyTable, lookup } from '../tables/tables.ts';
+import { isReplaceable } from './damage-replies.ts';
 import { committedOf, storedAt } from './scan.ts';
 
 /** A part of a partition's data as it was at one moment. */

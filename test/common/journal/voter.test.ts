@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { storeId } from '../../../src/common/ids.ts';
 import { type Answer, type JournalPart, Voter } from '../../../src/common/journal/voter.ts';
 import { BEGINNING, type Position } from '../../../src/common/journal/votes.ts';
-import { createMemoryStore, type MemoryStore } from '../../../src/common/store/memory-store.ts';
+import { createMemoryStore, type MemoryStore } from '../../../src/storage/memory/memory-store.ts';
 import type { Change } from '../../../src/common/store/ordered-store.ts';
 
 const STORE = storeId('a'.repeat(32));

@@ -8,7 +8,7 @@ import {
   decodeStatus,
   decodeWhere,
 } from '../../../src/common/message/admin.ts';
-import { ringPicture, status } from '../../client/cli/string-world.ts';
+import { ringPicture, status } from '../../cli/string-world.ts';
 
 describe("a cluster's answer about itself", () => {
   it('is read back as it was written, with fields that nobody here knows', () => {

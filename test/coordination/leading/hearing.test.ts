@@ -6,7 +6,7 @@ import { type Answer, Voter, type Question } from '../../../src/common/journal/v
 import { BEGINNING } from '../../../src/common/journal/votes.ts';
 import type { Registration } from '../../../src/common/message/control.ts';
 import type { ServerHello } from '../../../src/common/message/servers.ts';
-import { createMemoryStore } from '../../../src/common/store/memory-store.ts';
+import { createMemoryStore } from '../../../src/storage/memory/memory-store.ts';
 import { instant, type Instant } from '../../../src/common/time.ts';
 import type { View } from '../../../src/common/view.ts';
 import { Hearing } from '../../../src/coordination/leading/hearing.ts';

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { storeId, type StoreId } from '../../../src/common/ids.ts';
-import { keepingText } from '../../../src/common/text/keeping-text.ts';
+import { keepingText } from '../../../src/status/text/keeping-text.ts';
 import { keepingOf } from '../../../src/coordination/leading/keeping.ts';
 
 const store = (name: string): StoreId => storeId(Buffer.from(name).toString('hex').padStart(32, '0'));

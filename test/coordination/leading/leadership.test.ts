@@ -4,7 +4,7 @@ import { slaveId, storeId, type StoreId } from '../../../src/common/ids.ts';
 import { type Answer, Voter, type Question } from '../../../src/common/journal/voter.ts';
 import { BEGINNING, type VoterState } from '../../../src/common/journal/votes.ts';
 import type { Registration } from '../../../src/common/message/control.ts';
-import { createMemoryStore, type MemoryStore } from '../../../src/common/store/memory-store.ts';
+import { createMemoryStore, type MemoryStore } from '../../../src/storage/memory/memory-store.ts';
 import { instant } from '../../../src/common/time.ts';
 import type { SlaveRecord, View } from '../../../src/common/view.ts';
 import { OtherServers } from '../../../src/coordination/io/other-servers.ts';

@@ -5,7 +5,7 @@ import { storeId, type StoreId } from '../../../src/common/ids.ts';
 import { type JournalPart, Voter, type Question } from '../../../src/common/journal/voter.ts';
 import { decodeAnswer, encodeKeeping } from '../../../src/common/journal/keeping-codec.ts';
 import { BEGINNING } from '../../../src/common/journal/votes.ts';
-import { createMemoryStore } from '../../../src/common/store/memory-store.ts';
+import { createMemoryStore } from '../../../src/storage/memory/memory-store.ts';
 import { instant } from '../../../src/common/time.ts';
 import { ALONE, Leadership } from '../../../src/coordination/leading/leadership.ts';
 import { Leading, type Source } from '../../../src/coordination/leading/leading.ts';

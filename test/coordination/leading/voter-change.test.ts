@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { storeId, type StoreId } from '../../../src/common/ids.ts';
 import { Voter, type Question } from '../../../src/common/journal/voter.ts';
-import { createMemoryStore } from '../../../src/common/store/memory-store.ts';
+import { createMemoryStore } from '../../../src/storage/memory/memory-store.ts';
 import { type Instant, instant } from '../../../src/common/time.ts';
 import { VoterChange } from '../../../src/coordination/leading/voter-change.ts';
 import { Writer } from '../../../src/coordination/leading/writer.ts';

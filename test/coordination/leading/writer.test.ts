@@ -10,7 +10,7 @@ import { storeId } from '../../../src/common/ids.ts';
 import { Voter } from '../../../src/common/journal/voter.ts';
 import { areMajority } from '../../../src/common/journal/votes.ts';
 import { below, prng } from '../../../src/common/util/prng.ts';
-import { createMemoryStore } from '../../../src/common/store/memory-store.ts';
+import { createMemoryStore } from '../../../src/storage/memory/memory-store.ts';
 import { instant } from '../../../src/common/time.ts';
 import { Leading } from '../../../src/coordination/leading/leading.ts';
 

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { type SlaveId, slaveId } from '../../../src/common/ids.ts';
-import { createMemoryStore, type MemoryStore } from '../../../src/common/store/memory-store.ts';
+import { createMemoryStore, type MemoryStore } from '../../../src/storage/memory/memory-store.ts';
 import { decodeToSlave, encodeControl } from '../../../src/common/message/control-codec.ts';
 import type { SlaveRecord } from '../../../src/common/view.ts';
 import { MEMBERS_MAX } from '../../../src/common/wire/sound.ts';

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import type { PictureChange } from '../../../src/common/message/picture.ts';
+import type { PictureChange } from '../../../src/status/picture.ts';
 import { PictureChanges, pictureOf } from '../../../src/coordination/reporting/picture.ts';
 import { cast, growing } from '../../support/fakes/coordinator-scenes.ts';
 

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import type { Moment } from '../../../src/common/message/picture.ts';
+import type { Moment } from '../../../src/status/picture.ts';
 import { messageOf, Recording, RECORDING_BYTES_MAX } from '../../../src/coordination/reporting/recording.ts';
 import { shown } from '../../dashboard/scenes.ts';
 

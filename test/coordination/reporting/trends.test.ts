@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { emptyHistogram, observe } from '../../../src/common/histogram.ts';
 import type { Usage } from '../../../src/common/message/usage.ts';
 import { Trends } from '../../../src/coordination/reporting/trends.ts';
-import { statusOf } from '../../common/diagnosis/scenes.ts';
+import { statusOf } from '../../status/diagnosis/scenes.ts';
 
 function trendBetween(before: Partial<Usage>, now: Partial<Usage>) {
   const trends = new Trends();

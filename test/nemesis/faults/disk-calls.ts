@@ -9,7 +9,7 @@ import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { hasSetAside } from '../../../src/common/store/io/set-aside.ts';
+import { hasSetAside } from '../../../src/storage/integrity/io/set-aside.ts';
 import { pause } from '../../support/processes/program.ts';
 import { changingFlushes } from '../../support/processes/tools.ts';
 import { type Fault, missing, startAgain, victimOf, type World } from '../fault.ts';

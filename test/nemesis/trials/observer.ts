@@ -1,5 +1,5 @@
 /** What a sound machine says of the cluster while another is sick: whom it blames, and how often the members change. */
-import type { Finding } from '../../../src/common/diagnosis/finding.ts';
+import type { Finding } from '../../../src/status/diagnosis/finding.ts';
 import { decodeEvents, decodeKeyRanges } from '../../../src/common/message/admin.ts';
 import { pause } from '../../support/processes/program.ts';
 import type { Server } from '../server.ts';

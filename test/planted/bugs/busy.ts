@@ -21,7 +21,7 @@ export const busy: readonly Bug[] = [
     test: WAITING,
     edits: [
       {
-        file: 'src/coordination/liveness/heartbeat-tally.ts',
+        file: 'src/coordination/health/heartbeat-tally.ts',
         find: '    if (beat.isBusy === true) pulse.busyAt = beat.now;\n',
         replace: '',
       },

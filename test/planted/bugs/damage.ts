@@ -9,7 +9,7 @@ export const damage: readonly Bug[] = [
     test: 'test/slave/scrub.test.ts',
     edits: [
       {
-        file: 'src/slave/storage/checkpoint.ts',
+        file: 'src/slave/tables/checkpoint.ts',
         find: '    this.#scrub = table.scrub;\n',
         replace: '    this.#scrub = undefined;\n',
       },
@@ -19,10 +19,10 @@ export const damage: readonly Bug[] = [
     name: 'checkpoint-replaces-unchecked',
     rule: 'K2',
     leavesOut: 'A checkpoint takes the digest of a damaged record off the sum, and tells nobody.',
-    test: 'test/slave/damage.test.ts',
+    test: 'test/slave/damage-reports.test.ts',
     edits: [
       {
-        file: 'src/slave/storage/merge.ts',
+        file: 'src/slave/tables/merge.ts',
         find: '        checkRecord(storeKey, before);\n',
         replace: '',
       },
@@ -32,10 +32,10 @@ export const damage: readonly Bug[] = [
     name: 'miss-of-damaged-table-believed',
     rule: 'K3',
     leavesOut: 'A key that a damaged table lacks is taken for absent.',
-    test: 'test/slave/damage.test.ts',
+    test: 'test/slave/damage-reports.test.ts',
     edits: [
       {
-        file: 'src/slave/storage/tables.ts',
+        file: 'src/slave/tables/tables.ts',
         find: '  if (bytes === undefined) checkComplete(table);\n',
         replace: '',
       },
@@ -45,10 +45,10 @@ export const damage: readonly Bug[] = [
     name: 'rebuilt-for-a-damaged-member',
     rule: 'K4',
     leavesOut: 'A damaged slave is sent away although the other members are damaged, too.',
-    test: 'test/coordination/membership/damage.test.ts',
+    test: 'test/coordination/health/damaged-slaves.test.ts',
     edits: [
       {
-        file: 'src/coordination/membership/damage.ts',
+        file: 'src/coordination/health/damaged-slaves.ts',
         find: '.filter(({ damaged }) => damaged === undefined);',
         replace: ';',
       },
@@ -58,17 +58,19 @@ export const damage: readonly Bug[] = [
     name: 'damaged-follower-without-bound',
     rule: 'K2',
     leavesOut: 'A damaged follower takes entries until its memory runs out.',
-    test: 'test/slave/damage.test.ts',
-    edits: [{ file: 'src/slave/replication/damage.ts', find: 'damage?.isFull === true', replace: 'false' }],
+    test: 'test/slave/damage-reports.test.ts',
+    edits: [
+      { file: 'src/slave/replication/table-damage.ts', find: 'damage?.isFull === true', replace: 'false' },
+    ],
   },
   {
     name: 'rebuilt-while-listed',
     rule: 'K4',
     leavesOut: 'With raft, a damaged member is sent away for one that is too far behind.',
-    test: 'test/coordination/membership/damage.test.ts',
+    test: 'test/coordination/health/damaged-slaves.test.ts',
     edits: [
       {
-        file: 'src/coordination/membership/damage.ts',
+        file: 'src/coordination/health/damaged-slaves.ts',
         find: ' && !traitsOf(state).isSelfGoverned',
         replace: '',
       },
@@ -100,7 +102,7 @@ export const damage: readonly Bug[] = [
     rule: 'K5',
     leavesOut: 'A backup ends without a record that damage has hidden, and passes for whole.',
     test: 'test/slave/serving/backup/salvage.test.ts',
-    edits: [{ file: 'src/slave/storage/snapshot-check.ts', find: '    this.#compare();\n', replace: '' }],
+    edits: [{ file: 'src/slave/tables/snapshot-check.ts', find: '    this.#compare();\n', replace: '' }],
   },
   {
     name: 'salvage-begins-a-broken-collection',
@@ -119,10 +121,10 @@ export const damage: readonly Bug[] = [
     name: 'half-of-the-members-outvote',
     rule: 'K7',
     leavesOut: 'One of two replicas that differ is rebuilt from the other, which may be the wrong one.',
-    test: 'test/coordination/membership/damage.test.ts',
+    test: 'test/coordination/health/damaged-slaves.test.ts',
     edits: [
       {
-        file: 'src/coordination/membership/digests.ts',
+        file: 'src/coordination/health/digests.ts',
         find: '2 * length > members',
         replace: '2 * length >= members',
       },

@@ -22,9 +22,9 @@ export const eviction: readonly Bug[] = [
         find: 'import { Share }',
         replace: "import { hold, writtenBy } from '../storage/tables.ts';\nimport { Share }",
       },
-      { file: 'src/slave/storage/tables.ts', find: 'function hold(', replace: 'export function hold(' },
+      { file: 'src/slave/tables/tables.ts', find: 'function hold(', replace: 'export function hold(' },
       {
-        file: 'src/slave/storage/tables.ts',
+        file: 'src/slave/tables/tables.ts',
         find: 'function writtenBy(',
         replace: 'export function writtenBy(',
       },

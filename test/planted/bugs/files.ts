@@ -1,7 +1,6 @@
 /** Damaged files that are believed. The simulation has no files, so tests of the real store find these. */
 import type { Bug } from '../bug.ts';
 
-const IO = 'src/common/store/io';
 const LOG_TEST = 'test/system/parts/damaged-log.test.ts';
 const TABLES_TEST = 'test/system/parts/damaged-tables.test.ts';
 
@@ -11,7 +10,13 @@ export const files: readonly Bug[] = [
     rule: 'I10',
     leavesOut: 'A flush leaves no mark in the file, so a damaged last commit passes for a torn one.',
     test: LOG_TEST,
-    edits: [{ file: `${IO}/segment-log.ts`, find: '    this.marks.noteLog(this.#flushed);\n', replace: '' }],
+    edits: [
+      {
+        file: 'src/storage/wal/io/segment-log.ts',
+        find: '    this.marks.noteLog(this.#flushed);\n',
+        replace: '',
+      },
+    ],
   },
   {
     name: 'no-look-behind-damage',
@@ -20,7 +25,7 @@ export const files: readonly Bug[] = [
     test: LOG_TEST,
     edits: [
       {
-        file: `${IO}/log-finding.ts`,
+        file: 'src/storage/wal/io/log-finding.ts',
         find: 'if (later !== undefined) this.#marks.push(later);',
         replace: '',
       },
@@ -31,7 +36,7 @@ export const files: readonly Bug[] = [
     rule: 'I11',
     leavesOut: 'A store without data.mdb is new, whatever its log holds.',
     test: LOG_TEST,
-    edits: [{ file: `${IO}/store-start.ts`, find: '&& finding.hasRecords', replace: '&& false' }],
+    edits: [{ file: 'src/storage/io/store-start.ts', find: '&& finding.hasRecords', replace: '&& false' }],
   },
   {
     name: 'pages-not-checked',
@@ -40,7 +45,7 @@ export const files: readonly Bug[] = [
     test: TABLES_TEST,
     edits: [
       {
-        file: 'src/common/store/lmdb/page.ts',
+        file: 'src/storage/lmdb/page.ts',
         find: 'if (!this.#isPacked()) return',
         replace: 'if (false) return',
       },
@@ -53,7 +58,7 @@ export const files: readonly Bug[] = [
     test: TABLES_TEST,
     edits: [
       {
-        file: `${IO}/table-reads.ts`,
+        file: 'src/storage/integrity/io/table-reads.ts',
         find: 'if (this.#sources.index.agrees(key, value)) return;',
         replace: 'if (value === undefined || this.#sources.index.agrees(key, value)) return;',
       },
@@ -64,14 +69,20 @@ export const files: readonly Bug[] = [
     rule: 'I14',
     leavesOut: 'A running store does not notice damage in its log.',
     test: LOG_TEST,
-    edits: [{ file: `${IO}/file-watch.ts`, find: 'await this.#segments.isDamaged(part)', replace: 'false' }],
+    edits: [
+      {
+        file: 'src/storage/integrity/io/file-watch.ts',
+        find: 'await this.#segments.isDamaged(part)',
+        replace: 'false',
+      },
+    ],
   },
   {
     name: 'damaged-log-kept',
     rule: 'I14',
     leavesOut:
       'Records that are damaged on disk are kept for returning members, so a sound slave is damaged.',
-    test: 'test/slave/damage.test.ts',
+    test: 'test/slave/damage-reports.test.ts',
     edits: [{ file: 'src/slave/log/record-log.ts', find: 'log.soundFrom = log.nextIndex;', replace: '' }],
   },
   {
@@ -86,7 +97,7 @@ export const files: readonly Bug[] = [
     rule: 'I13',
     leavesOut: 'A damaged key that has left a range is not missed.',
     test: 'test/system/parts/damaged-tables.test.ts',
-    edits: [{ file: 'src/common/store/io/table-reads.ts', find: 'this.#checkBound(to);', replace: '' }],
+    edits: [{ file: 'src/storage/integrity/io/table-reads.ts', find: 'this.#checkBound(to);', replace: '' }],
   },
   {
     name: 'last-copy-deleted',

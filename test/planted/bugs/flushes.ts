@@ -1,8 +1,8 @@
 /** Flushes that failed or never came, and are believed. The store itself is attacked, without a cluster. */
 import type { Bug } from '../bug.ts';
 
-const STORE = 'src/common/store/io/disk-store.ts';
-const LOG = 'src/common/store/io/segment-log.ts';
+const STORE = 'src/storage/io/disk-store.ts';
+const LOG = 'src/storage/wal/io/segment-log.ts';
 
 export const flushes: readonly Bug[] = [
   {
@@ -40,7 +40,7 @@ export const flushes: readonly Bug[] = [
     isOfStore: true,
     edits: [
       {
-        file: 'src/common/store/io/lmdb-roots.ts',
+        file: 'src/storage/lmdb/io/lmdb-roots.ts',
         find: '      this.#write(roots);\n      await',
         replace: '      await',
       },
@@ -60,7 +60,7 @@ export const flushes: readonly Bug[] = [
     isOfStore: true,
     edits: [
       {
-        file: 'src/common/store/segments.ts',
+        file: 'src/storage/wal/segments.ts',
         find: 'if (before === undefined || endOf(before) < next.after) return',
         replace: 'if (before === undefined) return',
       },

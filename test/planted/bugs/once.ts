@@ -82,7 +82,7 @@ export const once: readonly Bug[] = [
     test: 'test/slave/migration/receiver.test.ts',
     edits: [
       {
-        file: 'src/slave/storage/tables.ts',
+        file: 'src/slave/tables/tables.ts',
         find: '  table.dedupTable.takeWhole(dedupEntries, at);\n',
         replace: '',
       },

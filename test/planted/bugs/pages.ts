@@ -19,17 +19,17 @@ export const pages: readonly Bug[] = [
     rule: 'D2',
     leavesOut:
       'A table does not note which of the keys that it takes in have pages, so these are overwritten unread.',
-    test: 'test/slave/storage/paged-keys.test.ts',
-    edits: [{ file: 'src/slave/storage/tables.ts', find: ' table.paged.note(written);', replace: ';' }],
+    test: 'test/slave/tables/paged-keys.test.ts',
+    edits: [{ file: 'src/slave/tables/tables.ts', find: ' table.paged.note(written);', replace: ';' }],
   },
   {
     name: 'key-with-pages-forgotten-at-a-start',
     rule: 'D2',
     leavesOut: 'A table that is read back does not know which keys have pages.',
-    test: 'test/slave/storage/paged-keys.test.ts',
+    test: 'test/slave/tables/paged-keys.test.ts',
     edits: [
       {
-        file: 'src/slave/storage/audit.ts',
+        file: 'src/slave/tables/audit.ts',
         find: '    if (stored.isCollection && hasHiddenKeys(stored.value)) this.paged.add(key);\n',
         replace: '',
       },

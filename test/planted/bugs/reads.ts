@@ -95,7 +95,7 @@ export const reads: readonly Bug[] = [
     leavesOut: 'What was read lately is still answered after it was changed.',
     edits: [
       {
-        file: 'src/slave/storage/tables.ts',
+        file: 'src/slave/tables/tables.ts',
         find: '    memory.forgetAt(effect.buffer, effect.keyFrom, effect.keyTo);\n',
         replace: '',
       },

@@ -1,7 +1,7 @@
 /** A cluster that keeps a sick machine, or sends away a sound one. */
 import type { Bug } from '../bug.ts';
 
-const VERDICTS = 'test/coordination/sickness/verdicts.test.ts';
+const VERDICTS = 'test/coordination/health/verdicts.test.ts';
 const MEMBERS = 'test/coordination/membership/members-min.test.ts';
 const PROBING = 'test/slave/health/probing.test.ts';
 const HOLDS = 'src/coordination/reconfiguration/fence-holds.ts';
@@ -20,7 +20,7 @@ export const sickness: readonly Bug[] = [
     leavesOut: 'A disk is slow whatever the others take.',
     test: VERDICTS,
     edits: [
-      { file: 'src/coordination/sickness/symptoms.ts', find: 'DISK_FACTOR = 3', replace: 'DISK_FACTOR = 0' },
+      { file: 'src/coordination/health/symptoms.ts', find: 'DISK_FACTOR = 3', replace: 'DISK_FACTOR = 0' },
     ],
   },
   {
@@ -29,7 +29,7 @@ export const sickness: readonly Bug[] = [
     leavesOut: 'A slave that does not hear the leader stays a member while its heartbeats arrive.',
     test: VERDICTS,
     edits: [
-      { file: 'src/coordination/sickness/symptoms.ts', find: 'this.#isCutFromLeader(one) || ', replace: '' },
+      { file: 'src/coordination/health/symptoms.ts', find: 'this.#isCutFromLeader(one) || ', replace: '' },
     ],
   },
   {
@@ -38,7 +38,7 @@ export const sickness: readonly Bug[] = [
     leavesOut: 'A slave that is sick again and again returns as quickly as at first.',
     test: VERDICTS,
     edits: [
-      { file: 'src/coordination/sickness/verdicts.ts', find: 'DOUBLED_MAX = 4', replace: 'DOUBLED_MAX = 0' },
+      { file: 'src/coordination/health/verdicts.ts', find: 'DOUBLED_MAX = 4', replace: 'DOUBLED_MAX = 0' },
     ],
   },
   {
@@ -84,10 +84,10 @@ export const sickness: readonly Bug[] = [
     name: 'gaps-mean-nothing',
     rule: 'U5',
     leavesOut: 'A leader that is losing heartbeats declares a slave dead after one window.',
-    test: 'test/coordination/sickness/deafness.test.ts',
+    test: 'test/coordination/health/deafness.test.ts',
     edits: [
       {
-        file: 'src/coordination/sickness/deafness.ts',
+        file: 'src/coordination/health/deafness.ts',
         find: '&& areBeatsLost(state, unluckyMs)',
         replace: '&& false',
       },
@@ -97,10 +97,10 @@ export const sickness: readonly Bug[] = [
     name: 'lost-window-is-forgotten',
     rule: 'U5',
     leavesOut: 'A slave whose heartbeats were lost for a window returns as a sound member.',
-    test: 'test/coordination/sickness/deafness.test.ts',
+    test: 'test/coordination/health/deafness.test.ts',
     edits: [
       {
-        file: 'src/coordination/liveness/failure-detection.ts',
+        file: 'src/coordination/health/failure-detection.ts',
         find: 'wasWindowLost(state, heartbeat)',
         replace: 'false',
       },
@@ -110,10 +110,10 @@ export const sickness: readonly Bug[] = [
     name: 'leader-that-hears-nobody-buries',
     rule: 'U5',
     leavesOut: 'A leader that receives nothing declares all others dead before it steps down.',
-    test: 'test/coordination/sickness/deafness.test.ts',
+    test: 'test/coordination/health/deafness.test.ts',
     edits: [
       {
-        file: 'src/coordination/sickness/deafness.ts',
+        file: 'src/coordination/health/deafness.ts',
         find: 'isSilentWithMost(state, record))',
         replace: 'false)',
       },
@@ -123,17 +123,17 @@ export const sickness: readonly Bug[] = [
     name: 'lossy-owner-stays',
     rule: 'U2',
     leavesOut: 'Links that are slow in turn count against the followers.',
-    test: 'test/coordination/sickness/verdicts.test.ts',
-    edits: [{ file: 'src/coordination/sickness/symptoms.ts', find: 'own.length < 2', replace: 'true' }],
+    test: 'test/coordination/health/verdicts.test.ts',
+    edits: [{ file: 'src/coordination/health/symptoms.ts', find: 'own.length < 2', replace: 'true' }],
   },
   {
     name: 'deaf-leader-buries',
     rule: 'U5',
     leavesOut: 'A leader that gets no UDP declares all others dead.',
-    test: 'test/coordination/sickness/deafness.test.ts',
+    test: 'test/coordination/health/deafness.test.ts',
     edits: [
       {
-        file: 'src/coordination/liveness/failure-detection.ts',
+        file: 'src/coordination/health/failure-detection.ts',
         find: 'isSpared(state, slave)',
         replace: 'false',
       },
@@ -156,8 +156,8 @@ export const sickness: readonly Bug[] = [
     name: 'every-clock-is-believed',
     rule: 'U7',
     leavesOut: 'A slave goes by its own clock, whatever the others say.',
-    test: 'test/coordination/sickness/clocks.test.ts',
-    edits: [{ file: 'src/coordination/sickness/clocks.ts', find: '!isRight(one, leadMs)', replace: 'false' }],
+    test: 'test/coordination/health/clocks.test.ts',
+    edits: [{ file: 'src/coordination/health/clocks.ts', find: '!isRight(one, leadMs)', replace: 'false' }],
   },
   {
     name: 'patience-without-end',

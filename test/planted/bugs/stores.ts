@@ -3,41 +3,41 @@ import type { Bug } from '../bug.ts';
 import { COPYING, CRASHES } from '../worlds.ts';
 
 const CLAIMS = 'src/common/message/claims.ts';
-const GENERATIONS = 'src/slave/storage/generations.ts';
-const RECOVERY = 'src/slave/storage/table-recovery.ts';
-const TABLES = 'src/slave/storage/tables.ts';
+const GENERATIONS = 'src/slave/tables/generations.ts';
+const RECOVERY = 'src/slave/tables/table-recovery.ts';
+const TABLES = 'src/slave/tables/tables.ts';
 
 export const stores: readonly Bug[] = [
   {
     name: 'frozen-memtable-skipped',
     rule: 'I5',
     leavesOut: 'A read goes to the store while the checkpoint with its key is still under way.',
-    test: 'test/slave/storage/tables.test.ts',
-    edits: [{ file: 'src/slave/storage/memtables.ts', find: ' ?? heldIn(this.frozen, key);', replace: ';' }],
+    test: 'test/slave/tables/tables.test.ts',
+    edits: [{ file: 'src/slave/tables/memtables.ts', find: ' ?? heldIn(this.frozen, key);', replace: ';' }],
   },
   {
     name: 'count-looks-into-a-checkpoint',
     rule: 'I5',
     leavesOut:
       'A count looks up keys that a checkpoint has stored and not yet reported, and takes them for old ones.',
-    test: 'test/slave/storage/tables-law.test.ts',
-    edits: [{ file: 'src/slave/storage/memtables.ts', find: ' || this.merged !== undefined', replace: '' }],
+    test: 'test/slave/tables/tables-law.test.ts',
+    edits: [{ file: 'src/slave/tables/memtables.ts', find: ' || this.merged !== undefined', replace: '' }],
   },
   {
     name: 'changed-record-stays-cached',
     rule: 'I5',
     leavesOut: 'After a checkpoint, a collection is read as it was before its last change.',
-    test: 'test/slave/storage/record-cache.test.ts',
+    test: 'test/slave/tables/record-cache.test.ts',
     edits: [{ file: TABLES, find: ' records.forget(written.key);', replace: ';' }],
   },
   {
     name: 'checkpoint-loses-the-next-expiry',
     rule: 'W4',
     leavesOut: 'A key that a checkpoint has stored is not found when it expires.',
-    test: 'test/slave/storage/tables-law.test.ts',
+    test: 'test/slave/tables/tables-law.test.ts',
     edits: [
       {
-        file: 'src/slave/storage/checkpoint.ts',
+        file: 'src/slave/tables/checkpoint.ts',
         find: ' table.nextExpiry = merged.nextExpiry;',
         replace: ';',
       },
@@ -95,12 +95,12 @@ export const stores: readonly Bug[] = [
         replace: '',
       },
       {
-        file: 'src/slave/storage/record.ts',
+        file: 'src/slave/tables/record.ts',
         find: 'checksum(bytes.subarray(4), checksumOfKey(storeKey)) === bytes.readUInt32BE(0);',
         replace: 'true;',
       },
       {
-        file: 'src/slave/storage/table-sum.ts',
+        file: 'src/slave/tables/table-sum.ts',
         find: 'if (bytes.length < SUM_BYTES || checksum(bytes.subarray(4)) !== bytes.readUInt32BE(0)) {',
         replace: 'if (bytes.length < SUM_BYTES) {',
       },
@@ -233,7 +233,7 @@ export const stores: readonly Bug[] = [
     leavesOut: 'A datagram of a slave that was declared dead brings it back, though its data has moved on.',
     edits: [
       {
-        file: 'src/coordination/liveness/heartbeat-tally.ts',
+        file: 'src/coordination/health/heartbeat-tally.ts',
         find: "  if (!isOf(pulse, beat)) return [{ kind: 'stranger', slave, store, bootNonce }];",
         replace: `  if (pulse === undefined) {
     onEnrolled({ pulses } as State, beat);

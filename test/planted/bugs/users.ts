@@ -1,8 +1,8 @@
 /** The users of configurations without one of their rules. */
 import type { Bug } from '../bug.ts';
 
-const file = 'src/coordination/membership/declarers.ts';
-const test = 'test/coordination/membership/declared-users.test.ts';
+const file = 'src/coordination/settings/declarers.ts';
+const test = 'test/coordination/settings/declared-users.test.ts';
 
 export const users: readonly Bug[] = [
   {

@@ -5,7 +5,7 @@
 import { QUIET_POLICY } from '../../../src/coordination/membership/grace.ts';
 import { slaveId } from '../../../src/common/ids.ts';
 import type { ClusterEvent } from '../../../src/common/message/admin.ts';
-import type { Moment, PictureChange } from '../../../src/common/message/picture.ts';
+import type { Moment, PictureChange } from '../../../src/status/picture.ts';
 import { REPLICATIONS } from '../../../src/common/replication.ts';
 import { PictureChanges, pictureOf } from '../../../src/coordination/reporting/picture.ts';
 import type { State } from '../../../src/coordination/state.ts';

@@ -15,7 +15,7 @@ import type { SlaveId } from '../../../src/common/ids.ts';
 import { invariant } from '../../../src/common/invariant.ts';
 import { traits } from '../../../src/common/replication.ts';
 import type { View } from '../../../src/common/view.ts';
-import { complaints } from '../../../src/coordination/liveness/heartbeat-tally.ts';
+import { complaints } from '../../../src/coordination/health/heartbeat-tally.ts';
 import { clockOf } from '../../../src/slave/replication/replica.ts';
 import { replicasOf } from '../../../src/slave/state.ts';
 import type { Cluster } from '../cluster.ts';

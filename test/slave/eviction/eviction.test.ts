@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import type { Policy } from '../../../src/common/maxmemory.ts';
 import { checkTallies } from '../../../src/slave/eviction/eviction.ts';
-import { recoverTable } from '../../../src/slave/storage/table-recovery.ts';
+import { recoverTable } from '../../../src/slave/tables/table-recovery.ts';
 import { cluster, configuration, exchange, P, type SlaveBench } from '../../support/fakes/slave-bench.ts';
 import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
 

@@ -7,7 +7,7 @@ import { isPatch, patched, patchOf } from '../../../src/slave/log/patch.ts';
 import { cluster, configuration, exchange, K1, K2, P, SlaveBench } from '../../support/fakes/slave-bench.ts';
 import { spoil } from '../../support/fakes/table-damage.ts';
 import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
-import { lookup } from '../../../src/slave/storage/tables.ts';
+import { lookup } from '../../../src/slave/tables/tables.ts';
 
 function edited(before: Buffer, random: Prng): Buffer {
   const after = Buffer.alloc(2_000 + below(random, 100), below(random, 2));

@@ -5,8 +5,8 @@ import { key, keyBytes } from '../../../src/common/ids.ts';
 import { BrokenStore } from '../../../src/common/store/sealed.ts';
 import { dataKey, restOfName } from '../../../src/slave/log/store-layout.ts';
 import { advance } from '../../../src/slave/replication/history.ts';
-import { decodeRecord, encodeRecord } from '../../../src/slave/storage/record.ts';
-import { lookup } from '../../../src/slave/storage/tables.ts';
+import { decodeRecord, encodeRecord } from '../../../src/slave/tables/record.ts';
+import { lookup } from '../../../src/slave/tables/tables.ts';
 import { FILL_MS, P } from '../../support/fakes/slave-bench.ts';
 import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
 

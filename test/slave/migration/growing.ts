@@ -3,7 +3,7 @@ import { epoch, type Key } from '../../../src/common/ids.ts';
 import type { FromSlave } from '../../../src/common/message/control.ts';
 import { partitionOf, slotOf } from '../../../src/common/slot.ts';
 import type { PeerMessage } from '../../../src/slave/peers/messages.ts';
-import { lookup } from '../../../src/slave/storage/tables.ts';
+import { lookup } from '../../../src/slave/tables/tables.ts';
 import { cluster, configuration, K1, P, type SlaveBench } from '../../support/fakes/slave-bench.ts';
 
 export function grow(owner: SlaveBench, { number = 4, base = 3, names = 'ac' } = {}): void {

@@ -9,7 +9,7 @@ import { DedupTable, onceOfClient } from '../../../src/slave/log/dedup-table.ts'
 import type { CopyPart, PeerMessage } from '../../../src/slave/peers/messages.ts';
 import type { Position } from '../../../src/slave/log/position.ts';
 import { dataKey } from '../../../src/slave/log/store-layout.ts';
-import { lookup } from '../../../src/slave/storage/tables.ts';
+import { lookup } from '../../../src/slave/tables/tables.ts';
 import { entry, put } from '../../support/entries.ts';
 import {
   configuration,

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { NEVER } from '../../../src/common/time.ts';
-import { noteSalvaged } from '../../../src/slave/replication/damage.ts';
+import { noteSalvaged } from '../../../src/slave/replication/table-damage.ts';
 import {
   cluster,
   configuration,

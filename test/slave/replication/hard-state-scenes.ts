@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import { epoch } from '../../../src/common/ids.ts';
 import type { FenceAnswer } from '../../../src/common/message/control.ts';
-import { lookup } from '../../../src/slave/storage/tables.ts';
+import { lookup } from '../../../src/slave/tables/tables.ts';
 import type { Configuration } from '../../../src/common/view.ts';
 import {
   cluster,

@@ -5,7 +5,7 @@ import { epoch } from '../../../src/common/ids.ts';
 import { Bug } from '../../../src/common/invariant.ts';
 import { BrokenStore } from '../../../src/common/store/sealed.ts';
 import { stamp } from '../../../src/common/time.ts';
-import { lookup } from '../../../src/slave/storage/tables.ts';
+import { lookup } from '../../../src/slave/tables/tables.ts';
 import { adopt, decodeHardState, peersOf } from '../../../src/slave/replication/hard-state.ts';
 import { hardStateKey } from '../../../src/slave/log/store-layout.ts';
 import {

@@ -15,7 +15,7 @@ import {
 } from '../../../src/slave/replication/history.ts';
 import { decodeItems } from '../../../src/slave/log/entry.ts';
 import type { Waiting } from '../../../src/slave/replication/replica.ts';
-import { lookup } from '../../../src/slave/storage/tables.ts';
+import { lookup } from '../../../src/slave/tables/tables.ts';
 import { entries, entry, put, remove } from '../../support/entries.ts';
 import { K1, K2, member, SlaveBench, textOf } from '../../support/fakes/slave-bench.ts';
 import { type Progress, progressOf } from '../../../src/slave/replication/progress.ts';

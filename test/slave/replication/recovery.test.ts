@@ -2,13 +2,13 @@
 import { expect } from 'chai';
 
 import { epoch, type Epoch } from '../../../src/common/ids.ts';
-import { createMemoryStore, type MemoryStore } from '../../../src/common/store/memory-store.ts';
+import { createMemoryStore, type MemoryStore } from '../../../src/storage/memory/memory-store.ts';
 import { BrokenStore, seal } from '../../../src/common/store/sealed.ts';
 import { stamp } from '../../../src/common/time.ts';
 import { encodeMark, type Entry, entryBytes } from '../../../src/slave/log/entry.ts';
 import type { Replica } from '../../../src/slave/replication/replica.ts';
 import { logKey, sumKey, hardStateKey } from '../../../src/slave/log/store-layout.ts';
-import { encodeSum } from '../../../src/slave/storage/table-sum.ts';
+import { encodeSum } from '../../../src/slave/tables/table-sum.ts';
 import { entries, entry, put } from '../../support/entries.ts';
 import {
   configuration,

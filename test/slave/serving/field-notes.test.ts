@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { wakeAt } from '../../../src/slave/slave.ts';
-import { countKeys } from '../../../src/slave/storage/tables.ts';
+import { countKeys } from '../../../src/slave/tables/tables.ts';
 import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
 
 const recordsIn = ({ bench }: SlaveDispatcher): number => countKeys(bench.tables, bench.replica.table);

@@ -1,8 +1,8 @@
 /** The store of a replay, in memory. */
 import type { Scratch } from '../../../src/archive/replay.ts';
-import { takeRecords } from '../../../src/common/store/checks.ts';
+import { takeRecords } from '../../../src/storage/checks.ts';
 import type { RangeLimit, StoredRecord } from '../../../src/common/store/ordered-store.ts';
-import { SortedMap } from '../../../src/common/store/sorted-map.ts';
+import { SortedMap } from '../../../src/storage/wal/sorted-map.ts';
 
 export class MemoryScratch implements Scratch {
   readonly #records = new SortedMap<Buffer>();

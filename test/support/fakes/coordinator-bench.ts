@@ -4,7 +4,7 @@
  */
 import { epoch, type SlaveId, slaveId } from '../../../src/common/ids.ts';
 import { invariant } from '../../../src/common/invariant.ts';
-import { createMemoryStore, type MemoryStore } from '../../../src/common/store/memory-store.ts';
+import { createMemoryStore, type MemoryStore } from '../../../src/storage/memory/memory-store.ts';
 import type { FenceAnswer, FromSlave, Registration, ToSlave } from '../../../src/common/message/control.ts';
 import { instant, stamp } from '../../../src/common/time.ts';
 import type { ClusterSettings, Configuration } from '../../../src/common/view.ts';

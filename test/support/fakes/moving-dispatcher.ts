@@ -2,7 +2,7 @@
 import type { MoveStage } from '../../../src/common/move.ts';
 import { packedPieces } from '../../../src/redis/session/transactions/packed-commands.ts';
 import { wakeAt } from '../../../src/slave/slave.ts';
-import { countKeys } from '../../../src/slave/storage/tables.ts';
+import { countKeys } from '../../../src/slave/tables/tables.ts';
 import { SlaveDispatcher } from './slave-dispatcher.ts';
 
 export class MovingDispatcher {

@@ -3,7 +3,7 @@ import { slaveId, storeId, type StoreId } from '../../../src/common/ids.ts';
 import { type Answer, Voter, type Question } from '../../../src/common/journal/voter.ts';
 import type { Registration } from '../../../src/common/message/control.ts';
 import type { ServerHello } from '../../../src/common/message/servers.ts';
-import { createMemoryStore } from '../../../src/common/store/memory-store.ts';
+import { createMemoryStore } from '../../../src/storage/memory/memory-store.ts';
 import { instant, type Instant } from '../../../src/common/time.ts';
 import type { View } from '../../../src/common/view.ts';
 import { Leadership } from '../../../src/coordination/leading/leadership.ts';

@@ -5,7 +5,7 @@
 import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import { epoch, key, partition, slaveId, storeId } from '../../../src/common/ids.ts';
 import { invariant } from '../../../src/common/invariant.ts';
-import { createMemoryStore, type MemoryStore } from '../../../src/common/store/memory-store.ts';
+import { createMemoryStore, type MemoryStore } from '../../../src/storage/memory/memory-store.ts';
 import type { FromSlave, ToSlave } from '../../../src/common/message/control.ts';
 import { Failure, type Reply, Simple } from '../../../src/common/reply.ts';
 import { slotOf } from '../../../src/common/slot.ts';

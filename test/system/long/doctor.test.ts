@@ -7,7 +7,7 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import type { Finding } from '../../../src/common/diagnosis/finding.ts';
+import type { Finding } from '../../../src/status/diagnosis/finding.ts';
 import { decodeStatus } from '../../../src/common/message/admin.ts';
 import { jumpingClock, needs, says } from '../../nemesis/faults/clock.ts';
 import { noRoomReason } from '../../nemesis/room.ts';

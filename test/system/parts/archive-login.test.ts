@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 
 import { Login } from '../../../src/archive/io/login.ts';
-import { realWorld } from '../../../src/client/cli/real-world.ts';
+import { realWorld } from '../../../src/cli/real-world.ts';
 
 describe("an archiver's login", () => {
   it('follows a rotated password, and keeps it while its file is empty or away', async () => {

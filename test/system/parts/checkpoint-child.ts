@@ -1,8 +1,8 @@
 /** `checkpoint-child.ts DIR PROGRAM`: exits with status 7 while the store's thread writes a checkpoint. */
 import { key } from '../../../src/common/ids.ts';
-import { AnswerCache } from '../../../src/slave/storage/answer-cache.ts';
-import { Checkpoint } from '../../../src/slave/storage/checkpoint.ts';
-import { apply, emptyTable } from '../../../src/slave/storage/tables.ts';
+import { AnswerCache } from '../../../src/slave/tables/answer-cache.ts';
+import { Checkpoint } from '../../../src/slave/tables/checkpoint.ts';
+import { apply, emptyTable } from '../../../src/slave/tables/tables.ts';
 import { openAt } from '../../support/damaged-stores.ts';
 import { entry, put } from '../../support/entries.ts';
 import { P } from '../../support/fakes/slave-bench.ts';

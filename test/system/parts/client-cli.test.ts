@@ -12,7 +12,7 @@ import { expect } from 'chai';
 
 import { PiazzaClient, PiazzaError } from '../../../src/client/index.ts';
 import { Failure, OK } from '../../../src/common/reply.ts';
-import { status as healthy } from '../../client/cli/string-world.ts';
+import { status as healthy } from '../../cli/string-world.ts';
 import { type Behaviour, type FakeServer, fakeServer } from '../../client/fake-server.ts';
 import { freePort } from '../../support/processes/free-port.ts';
 import { programFile } from '../../support/processes/program.ts';

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { compact, removeUnfinishedCopy } from '../../../src/common/store/compaction/io/compaction.ts';
-import type { DiskStore } from '../../../src/common/store/io/disk-store.ts';
+import { compact, removeUnfinishedCopy } from '../../../src/storage/lmdb/io/compaction.ts';
+import type { DiskStore } from '../../../src/storage/io/disk-store.ts';
 import type { Change } from '../../../src/common/store/ordered-store.ts';
 import { openAt } from '../../support/damaged-stores.ts';
 

@@ -9,7 +9,7 @@ import { Redis } from 'ioredis';
 import { epoch } from '../../../src/common/ids.ts';
 import { dialLink } from '../../../src/common/io/link.ts';
 import { seal } from '../../../src/common/store/sealed.ts';
-import { openDiskStore } from '../../../src/common/store/io/disk-store.ts';
+import { openDiskStore } from '../../../src/storage/io/disk-store.ts';
 import {
   decodeKeyRanges,
   decodeRing,

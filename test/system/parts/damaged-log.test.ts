@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 
 import type { SlaveConfig } from '../../../src/common/config/schema.ts';
-import type { DiskStore, DiskStoreOptions } from '../../../src/common/store/io/disk-store.ts';
+import type { DiskStore, DiskStoreOptions } from '../../../src/storage/io/disk-store.ts';
 import { StoreFailure } from '../../../src/common/store/ordered-store.ts';
 import { takeIdentity } from '../../../src/slave/io/store-identity.ts';
 import { commit, EVERYTHING, flipAt, openAt, placeOf, put } from '../../support/damaged-stores.ts';

@@ -15,7 +15,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import type { DiskStore, DiskStoreOptions } from '../../../src/common/store/io/disk-store.ts';
+import type { DiskStore, DiskStoreOptions } from '../../../src/storage/io/disk-store.ts';
 import { BrokenStore } from '../../../src/common/store/sealed.ts';
 import {
   commit,

@@ -8,7 +8,7 @@ import { gzipSync } from 'node:zlib';
 import { expect } from 'chai';
 
 import type { ConsoleServer } from '../../../src/common/message/console.ts';
-import type { Moment } from '../../../src/common/message/picture.ts';
+import type { Moment } from '../../../src/status/picture.ts';
 import { Program } from '../../support/processes/program.ts';
 
 /** The page of a cluster must open at once, also far away from it. */

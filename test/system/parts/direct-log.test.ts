@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { DirectLog } from '../../../src/common/store/direct/io/direct-log.ts';
+import { DirectLog } from '../../../src/storage/wal/io/direct-log.ts';
 import { below, type Prng, prng } from '../../../src/common/util/prng.ts';
 
 /** Around a block, a step of growth, and the most that is staged. */

@@ -7,14 +7,10 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import {
-  openDiskStore,
-  type DiskStore,
-  type DiskStoreOptions,
-} from '../../../src/common/store/io/disk-store.ts';
-import { FullDisk } from '../../../src/common/store/io/full-disk.ts';
-import { leaveToEarlier } from '../../../src/common/store/io/leaving.ts';
-import { LmdbEnvironment } from '../../../src/common/store/io/lmdb-environment.ts';
+import { openDiskStore, type DiskStore, type DiskStoreOptions } from '../../../src/storage/io/disk-store.ts';
+import { FullDisk } from '../../../src/storage/io/full-disk.ts';
+import { leaveToEarlier } from '../../../src/storage/io/downgrade.ts';
+import { LmdbEnvironment } from '../../../src/storage/lmdb/io/lmdb-environment.ts';
 import { StoreFailure, type Change, type OrderedStore } from '../../../src/common/store/ordered-store.ts';
 import { openMemoryStorage } from '../../../src/slave/io/memory-storage.ts';
 import { orderedStoreContract, type StoreUnderTest } from '../../contract/ordered-store.ts';

@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 
 import { usersField } from '../../../src/transfer/cluster/dumped-users.ts';
-import type { Context } from '../../../src/client/cli/commands/command.ts';
+import type { Context } from '../../../src/cli/commands/command.ts';
 import { DumpWriter } from '../../../src/redis/rdb/writer.ts';
-import { mapCluster, stringWorld } from '../../client/cli/string-world.ts';
+import { mapCluster, stringWorld } from '../../cli/string-world.ts';
 import { hasTool, runTool } from '../../support/processes/tools.ts';
 
 const CHECKER = 'redis-check-rdb';

@@ -13,8 +13,8 @@ import { createInterface } from 'node:readline';
 
 import { expect } from 'chai';
 
-import { openDiskStore } from '../../../src/common/store/io/disk-store.ts';
-import type { Durability } from '../../../src/common/store/io/lmdb-environment.ts';
+import { openDiskStore } from '../../../src/storage/io/disk-store.ts';
+import type { Durability } from '../../../src/storage/lmdb/io/lmdb-environment.ts';
 import { canTrace } from '../../support/processes/tools.ts';
 
 const child = new URL('./store-child.ts', import.meta.url).pathname;

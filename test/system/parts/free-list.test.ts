@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { LmdbFile } from '../../../src/common/store/io/lmdb-file.ts';
+import { LmdbFile } from '../../../src/storage/lmdb/io/lmdb-file.ts';
 import { commit, flipAt, openAt, put } from '../../support/damaged-stores.ts';
 import { until } from '../../support/processes/program.ts';
 

@@ -10,7 +10,7 @@ import { expect } from 'chai';
 import { build } from 'esbuild';
 
 import { programOptions } from '../../../build/programs.ts';
-import { reachOf } from '../../../src/client/io/port-probes.ts';
+import { reachOf } from '../../../src/cli/port-probes.ts';
 import type { Address } from '../../../src/common/address.ts';
 import { slaveId, storeId } from '../../../src/common/ids.ts';
 import { signed } from '../../../src/common/io/signed-datagram.ts';

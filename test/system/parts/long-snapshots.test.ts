@@ -15,10 +15,10 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import type { DiskStore } from '../../../src/common/store/io/disk-store.ts';
-import { takeStored } from '../../../src/common/store/checks.ts';
+import type { DiskStore } from '../../../src/storage/io/disk-store.ts';
+import { takeStored } from '../../../src/storage/checks.ts';
 import type { Change, StoredRecord } from '../../../src/common/store/ordered-store.ts';
-import type { MovingSnapshot } from '../../../src/common/store/snapshots/io/moving-snapshot.ts';
+import type { MovingSnapshot } from '../../../src/storage/snapshots/io/moving-snapshot.ts';
 import { commit, EVERYTHING, flipAt, openAt, put } from '../../support/damaged-stores.ts';
 import { SmallDisk } from '../../support/processes/small-disk.ts';
 

@@ -7,9 +7,9 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 import { open } from 'lmdb';
 
-import { DATA, environmentOptions } from '../../../src/common/store/io/lmdb-environment.ts';
-import { checkBeforeOpening } from '../../../src/common/store/io/lmdb-opening.ts';
-import { writeNested } from '../../../src/common/store/jobs/nested-writes.ts';
+import { DATA, environmentOptions } from '../../../src/storage/lmdb/io/lmdb-environment.ts';
+import { checkBeforeOpening } from '../../../src/storage/lmdb/io/lmdb-opening.ts';
+import { writeNested } from '../../../src/storage/lmdb/nested-writes.ts';
 
 const keyAt = (index) => Buffer.from(`${index % 900}`.padStart(index % 3 === 0 ? 400 : 8, '0'));
 

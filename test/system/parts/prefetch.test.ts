@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 
 import { native } from '../../../src/common/io/native.ts';
-import type { DiskStore } from '../../../src/common/store/io/disk-store.ts';
+import type { DiskStore } from '../../../src/storage/io/disk-store.ts';
 import { commit, openAt, put } from '../../support/damaged-stores.ts';
 import { evictFromPageCache } from '../../support/processes/page-cache.ts';
 import { until } from '../../support/processes/program.ts';

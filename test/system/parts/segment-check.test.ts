@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 
 import { encodeCommit, RecordCheck } from '../../../src/common/store/commit-record.ts';
-import { SegmentCheck } from '../../../src/common/store/io/segment-check.ts';
-import type { SegmentFile } from '../../../src/common/store/io/segment-files.ts';
+import { SegmentCheck } from '../../../src/storage/wal/io/segment-check.ts';
+import type { SegmentFile } from '../../../src/storage/wal/io/segment-files.ts';
 import { put } from '../../support/damaged-stores.ts';
 
 const segmentOf = (...texts: readonly string[]): Buffer =>

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { SegmentLog } from '../../../src/common/store/io/segment-log.ts';
+import { SegmentLog } from '../../../src/storage/wal/io/segment-log.ts';
 
 describe('a log that is written again after a flush has failed', () => {
   let dir: string;

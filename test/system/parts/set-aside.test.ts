@@ -4,14 +4,14 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { LaterFormat } from '../../../src/common/store/format.ts';
+import { LaterFormat } from '../../../src/storage/format.ts';
 import {
   deleteSetAside,
   finishSettingAside,
   isDamage,
   setAside,
-} from '../../../src/common/store/io/set-aside.ts';
-import { openingFailureOf } from '../../../src/common/store/io/store-failures.ts';
+} from '../../../src/storage/integrity/io/set-aside.ts';
+import { openingFailureOf } from '../../../src/storage/io/store-failures.ts';
 import { BrokenStore } from '../../../src/common/store/sealed.ts';
 import { flipAt, openAt, placeOf } from '../../support/damaged-stores.ts';
 import { slaveScene } from './slave-scene.ts';

@@ -9,7 +9,7 @@ import { Redis } from 'ioredis';
 import { epoch, partition } from '../../../src/common/ids.ts';
 import { seal } from '../../../src/common/store/sealed.ts';
 import { IDENTITY_KEY } from '../../../src/slave/log/store-layout.ts';
-import { openDiskStore } from '../../../src/common/store/io/disk-store.ts';
+import { openDiskStore } from '../../../src/storage/io/disk-store.ts';
 import { dialLink } from '../../../src/common/io/link.ts';
 import { slotOf } from '../../../src/common/slot.ts';
 import { FakeCoordination, PARTITIONS } from '../../support/fakes/fake-coordination.ts';

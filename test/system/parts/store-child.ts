@@ -9,7 +9,7 @@
  */
 import { writeSync } from 'node:fs';
 
-import { openDiskStore, type DiskStore } from '../../../src/common/store/io/disk-store.ts';
+import { openDiskStore, type DiskStore } from '../../../src/storage/io/disk-store.ts';
 import type { Change } from '../../../src/common/store/ordered-store.ts';
 
 const [dir = '', durability = 'os', what = 'hold'] = process.argv.slice(2);

@@ -11,8 +11,8 @@ import { linesOf, usersFrom } from '../../../src/redis/users/users.ts';
 import { createLog } from '../../../src/common/io/log.ts';
 import { passwords } from '../../../src/redis/users/io/passwords.ts';
 import type { DeclaredUsers } from '../../../src/common/message/servers.ts';
-import { declaredUsersOf, UsersFiles } from '../../../src/coordination/io/users/users-files.ts';
-import { usersBy } from '../../../src/coordination/membership/merged-users.ts';
+import { declaredUsersOf, UsersFiles } from '../../../src/coordination/settings/io/users-files.ts';
+import { usersBy } from '../../../src/coordination/settings/merged-users.ts';
 
 const DEFAULT = 'user default on nopass ~* &* +@all';
 const APP = 'user app on resetchannels -@all +get';

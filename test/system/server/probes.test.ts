@@ -3,11 +3,11 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import { PiazzaClient } from '../../../src/client/client.ts';
-import { withServer } from '../../../src/client/cli/default-server.ts';
-import { settingsOf } from '../../../src/client/cli/settings.ts';
+import { withServer } from '../../../src/cli/default-server.ts';
+import { settingsOf } from '../../../src/cli/settings.ts';
 import { repliesTo } from '../../../src/client/io/replies.ts';
 import type { Status } from '../../../src/common/message/admin.ts';
-import { mapCluster, stringWorld } from '../../client/cli/string-world.ts';
+import { mapCluster, stringWorld } from '../../cli/string-world.ts';
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
 import { until } from '../../support/processes/program.ts';
 

@@ -11,7 +11,7 @@ import { encodeHead, FIRST_HEAD, HEAD_KEY } from '../../../src/redis/types/strea
 import { streamType } from '../../../src/redis/types/stream/type.ts';
 import { encodeCollection } from '../../../src/redis/types/collection.ts';
 import { bytesOf, dumpOf, lengthOf } from '../../redis/rdb/dump-bytes.ts';
-import { mapCluster, status, stringWorld, told, type Told } from '../../client/cli/string-world.ts';
+import { mapCluster, status, stringWorld, told, type Told } from '../../cli/string-world.ts';
 
 const COUNT = 140_000;
 const names = Array.from({ length: COUNT }, (_, index) => `${index}`);

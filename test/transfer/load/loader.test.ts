@@ -6,7 +6,7 @@ import { RefusedError, UncertainError } from '../../../src/client/errors.ts';
 import { OK, type Reply } from '../../../src/common/reply.ts';
 import { partitionOf, slotOf } from '../../../src/common/slot.ts';
 import { encodeCollection } from '../../../src/redis/types/collection.ts';
-import { mapCluster, stringWorld } from '../../client/cli/string-world.ts';
+import { mapCluster, stringWorld } from '../../cli/string-world.ts';
 
 /** The cluster has as many. */
 const PARTITIONS = 256;

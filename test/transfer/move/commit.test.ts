@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import type { Context } from '../../../src/transfer/context.ts';
-import { statusOf } from '../../../src/client/cli/run-errors.ts';
+import { statusOf } from '../../../src/cli/run-errors.ts';
 import { AbortedError, type PiazzaError } from '../../../src/client/errors.ts';
 import { endMove } from '../../../src/transfer/move/commit.ts';
 import type { Words } from '../../../src/client/words.ts';

@@ -1,9 +1,9 @@
 /** The metrics of the whole cluster. Only the leader exports them, and only while a majority hears it. */
-import { checks, type Finding, isProblem, stopsWrites } from '../../../common/diagnosis/finding.ts';
+import { checks, type Finding, isProblem, stopsWrites } from '../../../status/diagnosis/finding.ts';
 import { uncertainCauses } from '../../../common/fault.ts';
 import type { SlaveState, SlaveStatus, Status } from '../../../common/message/admin.ts';
 import { type ProcessReport, processReportsOf } from '../../../common/message/process-reports.ts';
-import { zonesIn } from '../../../common/text/machines-text.ts';
+import { zonesIn } from '../../../status/text/machines-text.ts';
 import { fromZero, type Labels, type Series, type Table } from './registry.ts';
 
 const STAGES: readonly SlaveState[] = ['joining', 'alive', 'suspect', 'dead', 'draining'];

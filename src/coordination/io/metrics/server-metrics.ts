@@ -6,7 +6,7 @@
  * Events are counted from the machine's effects. An order that is sent again after a reconnection is counted once.
  */
 import { uncertainCauses } from '../../../common/fault.ts';
-import type { Finding } from '../../../common/diagnosis/finding.ts';
+import type { Finding } from '../../../status/diagnosis/finding.ts';
 import type { Epoch, Partition, SlaveId } from '../../../common/ids.ts';
 import { packageVersion } from '../../../common/io/version.ts';
 import type { Status } from '../../../common/message/admin.ts';

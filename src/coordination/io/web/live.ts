@@ -8,11 +8,11 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 
-import type { Condition } from '../../../common/diagnosis/finding.ts';
-import { isLed } from '../../../common/diagnosis/machines.ts';
+import type { Condition } from '../../../status/diagnosis/finding.ts';
+import { isLed } from '../../../status/diagnosis/machines.ts';
 import type { Latencies } from '../../../common/latencies.ts';
 import type { Status } from '../../../common/message/admin.ts';
-import type { Traffic } from '../../../common/message/picture.ts';
+import type { Traffic } from '../../../status/picture.ts';
 import { USAGE_EVERY_MS } from '../../../common/message/usage.ts';
 import { PictureChanges, pictureOf } from '../../reporting/picture.ts';
 import { type Edition, type Message, messageOf, Recording } from '../../reporting/recording.ts';

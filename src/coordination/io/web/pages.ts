@@ -6,7 +6,7 @@ import type { CoordinationConfig } from '../../../common/config/schema.ts';
 import type { TlsRules } from '../../../common/config/tls-settings.ts';
 import type { SlaveId } from '../../../common/ids.ts';
 import type { ClusterSecret } from '../../../common/io/cluster-secret.ts';
-import { keepingText } from '../../../common/text/keeping-text.ts';
+import { keepingText } from '../../../status/text/keeping-text.ts';
 import { bindPort, type Bound } from '../../../common/io/ports.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import type { Gateway, OwnFigures } from '../../../gateway/io/port.ts';

@@ -1,5 +1,5 @@
 /** The slaves of the laboratory, with what can be done to them; and what is true beside what the cluster believes. */
-import type { PictureSlave } from '../../../common/message/picture.ts';
+import type { PictureSlave } from '../../../status/picture.ts';
 import { hueOf, type Theme } from '../../hues.ts';
 import type { Scene } from '../../scene.ts';
 import type { Lab } from '../io/lab.ts';

@@ -3,7 +3,7 @@ import { open, statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 import type { Sink } from '../../../transfer/context.ts';
-import { spaceOf } from '../../../common/store/space.ts';
+import { spaceOf } from '../../../common/disk-space.ts';
 import { bytesText } from '../../../common/text/amounts.ts';
 import type { DumpFile } from '../../../gateway/io/backup-child.ts';
 

@@ -8,7 +8,7 @@ import { stat, statfs } from 'node:fs/promises';
 import { idleClock } from '../../../common/io/clock.ts';
 import type { Log } from '../../../common/io/log.ts';
 import { keepsExpired } from '../../../common/move.ts';
-import { spaceOf } from '../../../common/store/space.ts';
+import { spaceOf } from '../../../common/disk-space.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import { type BackupOrder, type DumpFile, writeDumpFile } from '../../../gateway/io/backup-child.ts';
 import type { Live } from '../../../redis/session/config/settings.ts';

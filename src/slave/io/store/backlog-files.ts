@@ -4,9 +4,9 @@ import { join } from 'node:path';
 
 import type { Log } from '../../../common/io/log.ts';
 import { SeldomLine } from '../../../common/io/seldom-line.ts';
-import { checkNotInUse } from '../../../common/store/io/directory-lock.ts';
-import { writeAll } from '../../../common/store/io/whole-writes.ts';
-import { spaceOf } from '../../../common/store/space.ts';
+import { checkNotInUse } from '../../../storage/lmdb/io/directory-lock.ts';
+import { writeAll } from '../../../storage/wal/io/whole-writes.ts';
+import { spaceOf } from '../../../common/disk-space.ts';
 import { allocate } from '../../../common/util/large-buffers.ts';
 import { slicesOf } from '../../../common/util/slices.ts';
 import { codeOf, messageOf } from '../../../common/util/thrown.ts';

@@ -3,7 +3,7 @@
  * for the cause, unless its space is needed: the rebuild of a store that fills half the disk would never end.
  */
 import type { Log } from '../../../common/io/log.ts';
-import { deleteSetAside } from '../../../common/store/io/set-aside.ts';
+import { deleteSetAside } from '../../../storage/integrity/io/set-aside.ts';
 import { after, type Instant } from '../../../common/time.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import { hasMember, type Member, type View } from '../../../common/view.ts';

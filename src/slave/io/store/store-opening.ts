@@ -6,10 +6,10 @@
  *                                      ├─► the only machine: it refuses, since nobody could fill an empty store
  *                                      └─► it sets the files aside, and joins with an empty store
  */
-import { compact, removeUnfinishedCopy } from '../../../common/store/compaction/io/compaction.ts';
-import type { DurableStore } from '../../../common/store/io/durable-store.ts';
-import { finishSettingAside, isDamage, setAside } from '../../../common/store/io/set-aside.ts';
-import { openingFailureOf } from '../../../common/store/io/store-failures.ts';
+import { compact, removeUnfinishedCopy } from '../../../storage/lmdb/io/compaction.ts';
+import type { DurableStore } from '../../../storage/io/durable-store.ts';
+import { finishSettingAside, isDamage, setAside } from '../../../storage/integrity/io/set-aside.ts';
+import { openingFailureOf } from '../../../storage/io/store-failures.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import type { State } from '../../state.ts';
 import { removeEarlierBacklog } from './backlog-files.ts';

@@ -8,7 +8,7 @@
  */
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure } from '../../../common/reply.ts';
-import { takeStored } from '../../../common/store/checks.ts';
+import { takeStored } from '../../../storage/checks.ts';
 import {
   keyAbove,
   type RangeLimit,
@@ -20,8 +20,8 @@ import type { Entry } from '../../../redis/keyspace/write-set.ts';
 import { isLargeEntry } from '../../../redis/keyspace/pages/large.ts';
 import { partOfEntry } from '../../../redis/keyspace/pages/whole-collection.ts';
 import { restOfName, type Span } from '../../log/store-layout.ts';
-import { decodeRecord, encodeRecord, isIntact, keyOfRecord } from '../../storage/record.ts';
-import type { Table } from '../../storage/tables.ts';
+import { decodeRecord, encodeRecord, isIntact, keyOfRecord } from '../../tables/record.ts';
+import type { Table } from '../../tables/tables.ts';
 import { storedPageAt } from '../scan.ts';
 
 const ONE = { records: 1, bytes: 0 };

@@ -10,7 +10,7 @@ import {
   visibleSpans,
   type TableId,
 } from '../../log/store-layout.ts';
-import { checkRecord, decodeRecord } from '../../storage/record.ts';
+import { checkRecord, decodeRecord } from '../../tables/record.ts';
 
 type Store = Pick<StoreSnapshot, 'get' | 'range'>;
 

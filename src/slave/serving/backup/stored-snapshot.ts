@@ -6,8 +6,8 @@ import type { Instant } from '../../../common/time.ts';
 import { echoing } from '../../../redis/commands/errors.ts';
 import { isDataKey, sumKey, type TableId, tableOfKey } from '../../log/store-layout.ts';
 import type { Replica } from '../../replication/replica.ts';
-import { ColdRanges } from '../../storage/cold-ranges.ts';
-import { SnapshotCheck } from '../../storage/snapshot-check.ts';
+import { ColdRanges } from '../../tables/cold-ranges.ts';
+import { SnapshotCheck } from '../../tables/snapshot-check.ts';
 import { GONE, storedPageOf, type StoredPart, type StoredPlace } from '../scan.ts';
 import { StoredDatabases } from './stored-databases.ts';
 

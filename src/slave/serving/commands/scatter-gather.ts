@@ -13,7 +13,7 @@ import { slotOf } from '../../../common/slot.ts';
 import type { Instant } from '../../../common/time.ts';
 import { isOwnerNow } from '../authority.ts';
 import { Client, nobody } from '../client.ts';
-import { unlessDamaged } from '../damage.ts';
+import { unlessDamaged } from '../damage-replies.ts';
 import type { DataCommands } from '../data-commands.ts';
 import { CLUSTERDOWN } from '../../replication/history.ts';
 import { clockOf } from '../../replication/replica.ts';

@@ -23,13 +23,13 @@ import type { KeyUses } from '../../eviction/key-uses.ts';
 import { usesOf } from '../../eviction/owners-uses.ts';
 import { isAuthority, type Replica } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
-import { ANSWER_BYTES_MAX, NONE } from '../../storage/answer-cache.ts';
-import { lookup } from '../../storage/tables.ts';
+import { ANSWER_BYTES_MAX, NONE } from '../../tables/answer-cache.ts';
+import { lookup } from '../../tables/tables.ts';
 import type { DataHost } from '../data-commands.ts';
 import { ownersTime } from '../committed-reads.ts';
 import { prefetch } from '../prefetch/cold-keys.ts';
 import { WordsInPlace } from './words-in-place.ts';
-import { noteBroken } from '../../replication/damage.ts';
+import { noteBroken } from '../../replication/table-damage.ts';
 
 /** Room for the head of a list, or for an answer without a value. */
 const SHORT_BYTES = 16;

@@ -8,7 +8,7 @@ import type { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { CLUSTERDOWN } from '../../replication/history.ts';
 import type { Replica } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
-import { costOfKey } from '../../storage/expired.ts';
+import { costOfKey } from '../../tables/expired.ts';
 import type { ClientCommand } from '../request.ts';
 import { committedOf } from '../scan.ts';
 

@@ -1,12 +1,12 @@
 /** Without an index of keys, a count looks up each key of the memtables. That is done a slice at a time while its client waits. */
 import type { Prefetch } from '../../../common/store/ordered-store.ts';
-import { READS_AT_ONCE } from '../../../common/store/read-together.ts';
+import { READS_AT_ONCE } from '../../../storage/prefetch/read-together.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { isWord } from '../../../redis/commands/parse/word.ts';
-import { unlessBroken } from '../../replication/damage.ts';
+import { unlessBroken } from '../../replication/table-damage.ts';
 import type { Replica } from '../../replication/replica.ts';
 import { replicasOf, type State } from '../../state.ts';
-import { countSome, isSlowToCount, storeKeysOf } from '../../storage/tables.ts';
+import { countSome, isSlowToCount, storeKeysOf } from '../../tables/tables.ts';
 
 const COUNTING = ['dbsize', 'flushall', 'flushdb', 'flush', 'databases'];
 

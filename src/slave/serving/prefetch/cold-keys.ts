@@ -9,7 +9,7 @@ import { isWord } from '../../../redis/commands/parse/word.ts';
 import { commandIn } from '../../../redis/commands/piazza/carried.ts';
 import { carriedIn } from '../../../redis/commands/piazza/elsewhere.ts';
 import type { CommandSpec } from '../../../redis/commands/registry.ts';
-import { prefetchRecord } from '../../storage/tables.ts';
+import { prefetchRecord } from '../../tables/tables.ts';
 import type { State } from '../../state.ts';
 
 const OVERWRITING: ReadonlySet<string> = new Set(['mset', 'setex', 'psetex']);

@@ -8,7 +8,7 @@ import { PlainWrites } from '../../../../src/slave/serving/fast-path/plain-write
 import { prefetchCounts } from '../../../../src/slave/serving/prefetch/cold-counts.ts';
 import { readingCommandOf, readsReplaced } from '../../../../src/slave/serving/prefetch/cold-keys.ts';
 import { prefetchPages } from '../../../../src/slave/serving/prefetch/cold-pages.ts';
-import { countKeys } from '../../../../src/slave/storage/tables.ts';
+import { countKeys } from '../../../../src/slave/tables/tables.ts';
 import { configuration, wireView } from '../../../support/fakes/slave-bench.ts';
 import { SlaveDispatcher } from '../../../support/fakes/slave-dispatcher.ts';
 

@@ -1,0 +1,97 @@
+import type { Family } from '../../redis/rdb/opening.ts';
+import { backUp, type BackupOptions } from '../../transfer/backup.ts';
+import { UsageError } from '../../client/errors.ts';
+import { plainWord } from '../shield.ts';
+import { exit, type ExitStatus } from '../world.ts';
+import { type Command, type Context, ofAllDatabases, printJson } from './command.ts';
+
+const STDOUT = '-';
+
+/** A snapshot that nobody reads for a minute ends. So not even the largest value may take as long. */
+const RATE_MIN = 1 << 20;
+
+export const backup: Command = (parser, run) =>
+  parser.command(
+    'backup <file>',
+    'Write every key to a Redis dump, each partition as of one instant; - writes to standard output',
+    (args) =>
+      args
+        .positional('file', { type: 'string', demandOption: true, describe: 'the file, or -' })
+        .option('exact', {
+          type: 'boolean',
+          describe: 'everything as of one instant; writes wait for it, 200 ms at most',
+        })
+        .option('without-lost', {
+          type: 'boolean',
+          describe: 'write the rest if partitions are lost, and end with status 1',
+        })
+        .option('salvage', {
+          type: 'boolean',
+          describe: 'write what is intact if the last replica is damaged, and end with status 1',
+        })
+        .option('without-users', { type: 'boolean', describe: 'leave out the users and their passwords' })
+        .option('for', {
+          type: 'string',
+          requiresArg: true,
+          describe: 'redis or valkey: who is to load it, if hash fields expire; Piazza loads both',
+        })
+        .option('rate', {
+          type: 'string',
+          requiresArg: true,
+          describe: 'read at most so many bytes per second',
+        }),
+    ({
+      file,
+      exact: isExact = false,
+      'without-lost': mayMiss = false,
+      salvage = false,
+      'without-users': noUsers,
+      for: family,
+      rate,
+      ...global
+    }) =>
+      run(ofAllDatabases(global), (context) => {
+        if (salvage && isExact) throw new UsageError('--salvage cannot be combined with --exact');
+        return backUpAndReport(context, plainWord(file), {
+          isExact,
+          hasUsers: noUsers !== true,
+          family: familyOf(family),
+          rate: rateOf(rate),
+          mayMiss,
+          maySalvage: salvage,
+        });
+      }),
+  );
+
+async function backUpAndReport(context: Context, path: string, options: BackupOptions): Promise<ExitStatus> {
+  const { world, json } = context;
+  const begunMs = world.monotonicMs();
+  const { keys, bytes, lost, salvaged, lacks } = await backUp(context, path, options);
+  const figures = {
+    keys,
+    bytes,
+    tookMs: Math.round(world.monotonicMs() - begunMs),
+    ...(lost.count > 0 && { missing: { partitions: lost.count, slaves: lost.slaves } }),
+    ...(salvaged > 0 && { salvaged: { partitions: salvaged } }),
+  };
+  // With `-`, standard output carries only the data.
+  if (json && path !== STDOUT) await printJson(context, figures);
+  else world.complain(`${keys} keys in ${bytes} bytes`);
+  for (const line of lacks) world.complain(line);
+  return lacks.length === 0 ? exit.done : exit.refused;
+}
+
+function familyOf(word: string | readonly string[] | undefined): Family | undefined {
+  const text = word === undefined ? undefined : plainWord(String(word));
+  if (text === undefined || text === 'redis' || text === 'valkey') return text;
+  throw new UsageError('--for must be redis or valkey');
+}
+
+function rateOf(word: string | readonly string[] | undefined): number {
+  if (word === undefined) return 0;
+  const text = plainWord(String(word));
+  const rate = /^\d{1,12}$/.test(text) ? Number(text) : 0;
+  if (rate < RATE_MIN)
+    throw new UsageError(`--rate must be a whole number from ${RATE_MIN} (bytes per second)`);
+  return rate;
+}

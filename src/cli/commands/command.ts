@@ -1,0 +1,50 @@
+/** What a command looks like: it adds itself to the parser, and runs its body in a context. */
+import type { Argv } from 'yargs';
+
+import type { Context as TransferContext, Report } from '../../transfer/context.ts';
+import { Misuse } from '../run-errors.ts';
+import type { Global } from '../settings.ts';
+import { type Cluster, exit, type ExitStatus, type World } from '../world.ts';
+
+export interface Context extends TransferContext {
+  readonly world: World;
+  readonly cluster: Cluster;
+  /** For commands on keys. */
+  readonly database: number;
+}
+
+/** Runs a body with a client for the cluster. Errors that it throws become an exit status. `isOffline`: it needs no server. */
+export type Run = (
+  global: Global & { readonly isOffline?: boolean },
+  body: (context: Context) => Promise<ExitStatus>,
+) => Promise<void>;
+
+export type Command = (parser: Argv<Global>, run: Run) => Argv<Global>;
+
+/** For a command that takes all databases. Whoever names one expects something else. */
+export function ofAllDatabases(global: Global): Global {
+  if (global.database !== undefined)
+    throw new Misuse('this command takes all databases, so -n cannot be given');
+  return global;
+}
+
+export const printJson = ({ world }: Context, value: unknown): Promise<void> =>
+  world.out(`${JSON.stringify(value)}\n`);
+
+export const reportOf =
+  (context: Context): Report =>
+  (figures, line) =>
+    context.json ? printJson(context, figures) : context.world.complain(line);
+
+/** For an order that cannot be taken back: nothing is done before it is given with this confirmation. */
+export function unconfirmed(
+  { world }: Context,
+  why: string,
+  confirmed: string,
+  details: readonly string[] = [],
+): ExitStatus {
+  world.complain(`piazza-client: nothing was done yet: ${why}`);
+  for (const line of details) world.complain(`  ${line}`);
+  world.complain(`to do it, run: piazza-client ${confirmed}`);
+  return exit.usage;
+}

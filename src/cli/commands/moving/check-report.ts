@@ -1,0 +1,11 @@
+/** Prints what `--check` has found, for a move in or out. */
+import { type CheckFinding, findingText, hasObstacle } from '../../../transfer/check/finding.ts';
+import { exit, type ExitStatus } from '../../world.ts';
+import { type Context, printJson } from '../command.ts';
+
+export async function reportCheck(context: Context, findings: readonly CheckFinding[]): Promise<ExitStatus> {
+  const verdict = hasObstacle(findings) ? 'the move cannot begin' : 'the move can begin';
+  if (context.json) await printJson(context, { findings });
+  else await context.world.out([...findings.map(findingText), verdict, ''].join('\n'));
+  return hasObstacle(findings) ? exit.refused : exit.done;
+}

@@ -1,0 +1,107 @@
+/** compare --with URL: compares every key with that of a Redis, also during a move. It writes no key at either side. */
+import { keyBytes } from '../../../common/ids.ts';
+import { counted } from '../../../common/text/amounts.ts';
+import { RefusedError } from '../../../client/errors.ts';
+import { awaitBarrier } from '../../../transfer/compare/barrier.ts';
+import { Comparison, type Outcome } from '../../../transfer/compare/comparison.ts';
+import { SKIP_OPTION } from './options.ts';
+import { skipping } from '../../../transfer/skipped-keys.ts';
+import { endpointOf, endpointOptions } from './endpoint.ts';
+import type { Endpoint } from '../../../transfer/remote/server.ts';
+import { inScope } from '../../../transfer/tasks.ts';
+import { ownEndpoints, Store } from '../../../transfer/remote/store.ts';
+import { keyText } from '../../../transfer/key-text.ts';
+import { Progress } from '../../../transfer/progress.ts';
+import { plainWord } from '../../shield.ts';
+import { exit, type ExitStatus } from '../../world.ts';
+import { type Command, type Context, ofAllDatabases, printJson } from '../command.ts';
+
+/** Without a move to wait for, a key that is being written gets so long to show that. */
+const SETTLE_MS = 200;
+
+export const compare: Command = (parser, run) =>
+  parser.command(
+    'compare',
+    'Compare every key with a Redis, also during a move; status 1 names what differs',
+    (args) =>
+      args.options({
+        ...endpointOptions('with', 'the other side, or any node of a Redis Cluster'),
+        ...SKIP_OPTION,
+      }),
+    ({ skip = [], ...words }) =>
+      run(ofAllDatabases(words), async (context) => {
+        const { endpoint } = await endpointOf('with', words, context);
+        return report(context, await outcomeOf(context, endpoint, skip.map(plainWord)));
+      }),
+  );
+
+function outcomeOf(context: Context, other: Endpoint, skip: readonly string[]): Promise<Outcome> {
+  const { world, call } = context;
+  const progress = new Progress('compare', world);
+  const said = new Set<string>();
+  const sayOnce = (line: string): void => {
+    if (said.has(line)) return;
+    said.add(line);
+    progress.end();
+    world.complain(line);
+  };
+  const catchUp = async (): Promise<void> => {
+    try {
+      if (await awaitBarrier(context, () => sayOnce('waiting for the move to catch up'))) return;
+    } catch (error) {
+      if (!(error instanceof RefusedError && error.code === 'NOPERM')) throw error;
+      sayOnce(`if a move is running, its lag may show as differences: ${error.message}`);
+    }
+    await world.sleep(SETTLE_MS, call.signal);
+  };
+  return inScope(call.signal, async (signal) => {
+    const here = await Store.open(ownEndpoints(context), signal);
+    const there = await Store.open([other], signal);
+    return new Comparison({
+      here,
+      there,
+      signal,
+      catchUp,
+      wallMs: () => world.wallMs(),
+      isSkipped: skipping(skip),
+      onProgress: (keys, share) => progress.show({ keys, share }),
+    }).run();
+  }).finally(() => progress.end());
+}
+
+async function report(context: Context, outcome: Outcome): Promise<ExitStatus> {
+  const { world, json } = context;
+  const { keys, different, changing, differences, libraries = [] } = outcome;
+  if (outcome.libraries === undefined)
+    world.complain('functions were not compared: FUNCTION DUMP is forbidden');
+  if (json) {
+    const named = differences.map(({ database, key, what }) => ({
+      database,
+      what,
+      ...nameOf(keyBytes(key)),
+    }));
+    await printJson(context, { keys, different, changing, differences: named, libraries });
+  } else {
+    const lines = differences.map(({ database, key, what }) => `${keyText(database, key)}: ${what}`);
+    const more = different > lines.length ? [`… and ${different - lines.length} more`] : [];
+    await world.out([...lines, ...more, ...libraries].map((line) => `${line}\n`).join(''));
+    world.complain(summaryOf(outcome));
+  }
+  return different + libraries.length === 0 ? exit.done : exit.refused;
+}
+
+/** As in `export`. */
+function nameOf(bytes: Buffer): { readonly key: string; readonly keyEncoding?: 'base64' } {
+  const key = bytes.toString();
+  return Buffer.from(key).equals(bytes) ? { key } : { key: bytes.toString('base64'), keyEncoding: 'base64' };
+}
+
+function summaryOf({ keys, different, changing, libraries = [] }: Outcome): string {
+  return [
+    `compared ${counted(keys, 'key', 'keys')}: ${different === 0 ? 'none differs' : counted(different, 'differs', 'differ')}`,
+    ...(changing === 0 ? [] : [`${changing} never held still`]),
+    ...(libraries.length === 0
+      ? []
+      : [counted(libraries.length, 'function library differs', 'function libraries differ')]),
+  ].join('; ');
+}

@@ -1,0 +1,68 @@
+import { watchingEviction } from '../../transfer/cluster/eviction.ts';
+import { Restore } from '../../transfer/restore.ts';
+import { UsageError } from '../../client/errors.ts';
+import { plainWord } from '../shield.ts';
+import { exit } from '../world.ts';
+import { type Command, ofAllDatabases, reportOf } from './command.ts';
+
+export const restore: Command = (parser, run) =>
+  parser.command(
+    'restore <file>',
+    'Store every key of a Redis dump (RDB) in an empty cluster; - reads standard input',
+    (args) =>
+      args
+        .positional('file', { type: 'string', demandOption: true, describe: 'the file, or -' })
+        .option('merge', {
+          choices: ['keep', 'replace'] as const,
+          requiresArg: true,
+          describe: 'the cluster may have keys: keep those that are in the dump, too, or replace them',
+        })
+        .option('strings-only', {
+          type: 'boolean',
+          describe: 'leave out everything but the strings',
+        })
+        .option('partly', {
+          type: 'boolean',
+          describe: 'leave out what cannot be stored, such as values of modules, and name it',
+        })
+        .option('match', {
+          type: 'string',
+          requiresArg: true,
+          describe: 'take only the keys that match this pattern, as in KEYS',
+        })
+        .option('users', {
+          type: 'boolean',
+          describe: 'also add the users that are in the backup, but not in the cluster',
+        })
+        .option('check', {
+          type: 'boolean',
+          describe: 'only say whether the dump is whole and can be restored; needs no cluster',
+        }),
+    ({ file, merge, match, users = false, check = false, partly, 'strings-only': stringsOnly, ...global }) =>
+      run({ ...ofAllDatabases(global), isOffline: check }, async (context) => {
+        // The parser makes a list of an option that is given twice.
+        if (Array.isArray(merge)) throw new UsageError('--merge can be given only once');
+        if (Array.isArray(match)) throw new UsageError('--match can be given only once');
+        const path = plainWord(file);
+        const source = await context.world.keepSource(path);
+        try {
+          const work = new Restore(context, path === '-' ? 'standard input' : path, source);
+          const pattern = match === undefined ? undefined : plainWord(match);
+          const options = {
+            merge,
+            isPartly: partly === true,
+            isStringsOnly: stringsOnly === true,
+            match: pattern,
+            users,
+          };
+          if (check) return (await work.check(options, reportOf(context))) ? exit.done : exit.refused;
+          const { isDone, evicts } = await watchingEviction(context, () =>
+            work.run(options, reportOf(context)),
+          );
+          // With a merge, the keys that go may be older ones.
+          return isDone && !(evicts && merge === undefined) ? exit.done : exit.refused;
+        } finally {
+          await source.close();
+        }
+      }),
+  );

@@ -1,0 +1,120 @@
+/**
+ * status [--watch]: the state of the cluster, and what it means now.
+ *
+ * Watching redraws the page on a terminal, and writes a line for each change into a pipe. It goes on while the cluster
+ * cannot be reached, since that is when it is needed most. When interrupted it ends with status 0.
+ */
+import type { Status } from '../../common/message/admin.ts';
+import { statusLine, statusText } from '../../status/text/status-text.ts';
+import { PiazzaError } from '../../client/errors.ts';
+import { Diagnostician } from '../diagnostician.ts';
+import { healingText } from '../format/healing-text.ts';
+import { Pace } from '../../transfer/pace.ts';
+import { painter } from '../format/paint.ts';
+import { exit, type ExitStatus } from '../world.ts';
+import { Screen } from '../format/screen.ts';
+import { type Command, type Context, printJson } from './command.ts';
+
+const WATCH_MS = 500;
+
+/** After this time an error is shown instead, so that the reader notices that the cluster does not answer. */
+const LOOK_MS_MAX = 1_500;
+
+export const status: Command = (parser, run) =>
+  parser.command(
+    'status',
+    'Show what clients notice, why, and the state of each machine',
+    (args) => args.option('watch', { type: 'boolean', describe: 'refresh twice a second until interrupted' }),
+    ({ watch: watching, ...global }) =>
+      run(global, async (context) => (watching === true ? watch(context) : printOnce(context))),
+  );
+
+async function printOnce(context: Context): Promise<ExitStatus> {
+  const { world, cluster, call } = context;
+  const answer = await cluster.status(call);
+  if (context.json) await printJson(context, answer);
+  else {
+    const paint = painter(world.terminal.color && world.terminal.out);
+    const diagnosis = await new Diagnostician(context).diagnose(answer);
+    await world.out(statusText(answer, diagnosis, paint, healingText(answer)));
+  }
+  return exit.done;
+}
+
+async function watch(context: Context): Promise<ExitStatus> {
+  const { world, call } = context;
+  const show = world.terminal.out && !context.json ? onScreen(context) : intoPipe(context);
+  try {
+    while (!call.signal.aborted) {
+      await show.look();
+      await world.sleep(WATCH_MS, call.signal);
+    }
+  } finally {
+    await show.end();
+  }
+  return exit.done;
+}
+
+interface Show {
+  look(): Promise<void>;
+  end(): Promise<void>;
+}
+
+/** The text for an answer, or the error. */
+async function textOf(
+  context: Context,
+  text: (answer: Status, call: Context['call']) => string | Promise<string>,
+): Promise<string> {
+  try {
+    const call = { ...context.call, timeoutMs: Math.min(LOOK_MS_MAX, context.call.timeoutMs) };
+    return await text(await context.cluster.status(call), call);
+  } catch (error) {
+    if (!(error instanceof PiazzaError)) throw error;
+    return `${error.code} ${error.message}\n`;
+  }
+}
+
+function onScreen(context: Context): Show {
+  const { world, call } = context;
+  const screen = new Screen(world);
+  const paint = painter(world.terminal.color);
+  const pace = new Pace();
+  const diagnostician = new Diagnostician(context);
+  let last = '';
+  return {
+    look: async () => {
+      const page = await textOf(context, async (answer, look) => {
+        pace.add(world.monotonicMs(), answer.healing.partitions);
+        const diagnosis = await diagnostician.diagnose(answer, { call: look });
+        return statusText(answer, diagnosis, paint, healingText(answer, pace));
+      });
+      if (call.signal.aborted) return;
+      last = page;
+      await screen.draw(`${page}\n${paint(`refreshed every ${WATCH_MS} ms; Ctrl-C quits`, 'dim')}\n`);
+    },
+    end: async () => {
+      await screen.leave();
+      await world.out(last);
+    },
+  };
+}
+
+function intoPipe(context: Context): Show {
+  const { world, json, call } = context;
+  let last: string | undefined;
+  return {
+    look: async () => {
+      const line = await textOf(context, (answer) =>
+        json ? `${JSON.stringify(answer)}\n` : `${statusLine(answer)}\n`,
+      );
+      // Compares without the times, which change with every refresh.
+      const told = line.replaceAll(/"(uptimeMs|sinceMs)":\d+(\.\d+)?/g, '');
+      if (told === last || call.signal.aborted) return;
+      last = told;
+      const stamp = new Date(world.wallMs()).toISOString();
+      if (json && !line.startsWith('{')) world.complain(line.trimEnd());
+      else await world.out(json ? line : `${stamp} ${line}`);
+    },
+    end: () => Promise.resolve(),
+  };
+}

@@ -1,0 +1,43 @@
+/** upgrade --finish: what is new can be used from now on, and nobody can go back. */
+import { FEATURE_VERSION, featureVersionOf } from '../../common/feature-version.ts';
+import { processReportsOf } from '../../common/message/process-reports.ts';
+import { RefusedError } from '../../client/errors.ts';
+import { exit } from '../world.ts';
+import { type Command, type Context, printJson, unconfirmed } from './command.ts';
+
+export const upgrade: Command = (parser, run) =>
+  parser.command(
+    'upgrade',
+    'Finish a rolling upgrade: raise the feature version once all servers run the new release',
+    (args) =>
+      args.option('finish', {
+        type: 'boolean',
+        describe: 'do not wait for ten minutes: from now on earlier versions are refused',
+      }),
+    ({ finish, ...global }) =>
+      run(global, async (context) => {
+        const why = 'afterwards you cannot go back to the earlier version';
+        if (finish !== true) return unconfirmed(context, why, 'upgrade --finish');
+        await context.cluster.finishUpgrade(context.call);
+        if (await isStillMixed(context))
+          throw new RefusedError(
+            'ERR',
+            'the upgrade is not finished: status names the servers of the earlier version',
+          );
+        if (context.json) await printJson(context, { upgraded: true });
+        else await context.world.out('upgraded\n');
+        return exit.done;
+      }),
+  );
+
+/** A leader of the earlier version knows of no upgrade, and agrees. A user who may not see the status must believe it. */
+async function isStillMixed({ cluster, call }: Context): Promise<boolean> {
+  try {
+    const status = await cluster.status(call);
+    const versions = new Set(processReportsOf(status).flatMap(({ version }) => version ?? []));
+    return versions.size > 1 && featureVersionOf(status) < FEATURE_VERSION;
+  } catch (error) {
+    if (error instanceof RefusedError && error.code === 'NOPERM') return false;
+    throw error;
+  }
+}

@@ -1,0 +1,46 @@
+/** Diagnoses the cluster with its events, if the user may read them. */
+import { diagnose, type Diagnosis } from '../status/diagnosis/diagnosis.ts';
+import type { Observations } from '../status/diagnosis/observations.ts';
+import type { ClusterEvent, Status } from '../common/message/admin.ts';
+import { RefusedError } from '../client/errors.ts';
+import type { Context } from './commands/command.ts';
+
+/** As many as a server keeps. */
+const EVENTS_MAX = 1_000;
+
+/** Undefined if the user may not ask that. */
+export async function ifAllowed<Answer>(asked: Promise<Answer>): Promise<Answer | undefined> {
+  try {
+    return await asked;
+  } catch (error) {
+    if (error instanceof RefusedError && error.code === 'NOPERM') return undefined;
+    throw error;
+  }
+}
+
+export class Diagnostician {
+  readonly #context: Context;
+  /** Undefined once they were refused: each further refusal would stand in the ACL LOG. */
+  #events: readonly ClusterEvent[] | undefined = [];
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  async diagnose(
+    status: Status,
+    {
+      call = this.#context.call,
+      reaches,
+    }: Partial<Pick<Context, 'call'> & Pick<Observations, 'reaches'>> = {},
+  ): Promise<Diagnosis> {
+    const { cluster, world } = this.#context;
+    const known = this.#events;
+    if (known !== undefined) {
+      const fresh = await ifAllowed(cluster.events({ ...call, since: known.at(-1)?.number ?? 0 }));
+      this.#events = fresh && [...known, ...fresh].slice(-EVENTS_MAX);
+    }
+    const timeOfDay = (at: number): string => new Date(at).toTimeString().slice(0, 'hh:mm'.length);
+    return diagnose({ status, events: this.#events ?? [], reaches, now: world.wallMs(), timeOfDay });
+  }
+}

@@ -1,0 +1,38 @@
+/**
+ * The progress of the healing, as a line of the status page.
+ *
+ *     [#############.................]   45%  115 of 256 partitions settled  12.3 MiB copied  4.1 MiB/s  about 20 s
+ *
+ * The remaining time can only be estimated from several looks, which `pace` holds.
+ */
+import { lacksSlaves } from '../../status/diagnosis/availability.ts';
+import { isLed } from '../../status/diagnosis/machines.ts';
+import { bytesText, durationText } from '../../common/text/amounts.ts';
+import type { Status } from '../../common/message/admin.ts';
+import type { Pace } from '../../transfer/pace.ts';
+import { barText } from '../../transfer/progress.ts';
+
+/** Undefined if there is no progress to tell. */
+export function healingText(status: Status, pace?: Pace): string | undefined {
+  if (!isHealing(status)) return undefined;
+  const { healing, partitions } = status;
+  const settled = Math.max(0, partitions - healing.partitions);
+  const { copiedBytes, bytesPerSecond } = healing;
+  const parts = [
+    ...(partitions === 1
+      ? []
+      : [barText(settled / partitions), `${settled} of ${partitions} partitions settled`]),
+    ...(copiedBytes === undefined ? [] : [`${bytesText(copiedBytes)} copied`]),
+    ...(bytesPerSecond === undefined ? [] : [`${bytesText(bytesPerSecond)}/s`]),
+    ...(pace?.leftMs === undefined ? [] : [`about ${durationText(pace.leftMs)}`]),
+  ];
+  return parts.join('  ') || undefined;
+}
+
+/** Not before partitions have owners, and not while there is nowhere to copy them. */
+function isHealing(status: Status): boolean {
+  const { healing, state, lost } = status;
+  if (healing.partitions === 0 || !isLed(status) || (state === 'unavailable' && lost === undefined))
+    return false;
+  return !lacksSlaves(status) || (healing.copiedBytes ?? 0) > 0;
+}

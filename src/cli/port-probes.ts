@@ -1,0 +1,37 @@
+/** Whether a port of a server can be reached from here. Neither probe sends a password, and neither rejects. */
+import { lookup } from 'node:dns/promises';
+import { setTimeout as pause } from 'node:timers/promises';
+
+import { probePort } from '../common/io/link.ts';
+import { openUdp } from '../common/io/udp.ts';
+import { ECHO_REPLY, ECHO_REQUEST } from '../common/wire/echo.ts';
+import type { Probe, Reach } from '../status/diagnosis/observations.ts';
+
+/** Long enough for TCP to repeat a first packet that was lost. */
+const ANSWER_MS_MAX = 1_500;
+
+/** A few lost datagrams are no blocked port. */
+const REPEAT_MS = 100;
+
+export const reachOf = (probe: Probe): Promise<Reach> =>
+  probe.protocol === 'tcp' ? probePort(probe.host, probe.port, ANSWER_MS_MAX) : echoAt(probe);
+
+async function echoAt({ host, port }: Probe): Promise<Reach> {
+  const found = await lookup(host).catch(() => undefined);
+  if (found === undefined) return 'silent';
+  // Not connected, since a machine with several addresses may reply from another one.
+  const socket = openUdp(found.family);
+  let reach: Reach = 'silent';
+  socket.on('message', (bytes) => {
+    if (bytes.equals(ECHO_REPLY)) reach = 'open';
+  });
+  // What cannot be sent gets no reply, and that is the result.
+  socket.on('error', () => undefined);
+  const isSilent = (): boolean => reach === 'silent';
+  for (let waitedMs = 0; isSilent() && waitedMs < ANSWER_MS_MAX; waitedMs += REPEAT_MS) {
+    socket.send(ECHO_REQUEST, port, found.address);
+    await pause(REPEAT_MS);
+  }
+  socket.close();
+  return reach;
+}

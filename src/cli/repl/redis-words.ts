@@ -1,0 +1,51 @@
+/**
+ * What the command line knows about Redis commands: which may be sent again, which need a connection of their own, and
+ * which the prompt can complete. Most of it comes from the command registry, and from the table of `PIAZZA`.
+ */
+import { facts } from '../../redis/commands/facts.ts';
+import { piazzaSubcommandOf } from '../../redis/commands/piazza/subcommands.ts';
+import { commandOf, commands, subcommandOf } from '../../redis/commands/registry.ts';
+
+/** Their replies go on until the user has had enough. */
+const ENDLESS: readonly string[] = ['SUBSCRIBE', 'PSUBSCRIBE', 'SSUBSCRIBE', 'MONITOR'];
+
+/**
+ * These change the state of a connection. The client shares its connections, may reopen them, and needs them in RESP2.
+ */
+const NOT_HERE: ReadonlySet<string> = new Set([
+  ...ENDLESS, 'HELLO', 'SYNC', 'PSYNC', 'RESET', 'MULTI', 'WATCH', 'READONLY', 'READWRITE', 'SELECT', 'AUTH',
+]); // prettier-ignore
+
+/** Commands with one of these flags may do something twice if they are sent twice. */
+const ORDERS: readonly string[] = ['write', 'admin', 'pubsub'];
+
+/** Whether the command may be sent again when it is not known whether it was carried out. */
+export function isRead([first = '', second = '']: readonly string[]): boolean {
+  if (first.toUpperCase() === 'PIAZZA') return piazzaSubcommandOf(second)?.isIdempotent === true;
+  const command = commandOf(Buffer.from(first));
+  const spec = command && (subcommandOf(command, Buffer.from(second)) ?? command);
+  // A script may write, although Redis does not give it that flag.
+  return spec !== undefined && spec.kind !== 'write' && !ORDERS.some((flag) => spec.flags.includes(flag));
+}
+
+/** Also if Piazza lacks it: then the server says what to do instead. */
+export const isRedisWord = (word: string): boolean =>
+  word.toUpperCase() === 'PIAZZA' || facts.has(word.toLowerCase());
+
+export const isEndless = ([first = '']: readonly string[]): boolean => ENDLESS.includes(first.toUpperCase());
+
+/** Whether it matters in which database the command runs. */
+export function isInDatabase([first = '', second = '']: readonly string[]): boolean {
+  if (first.toUpperCase() === 'PIAZZA') return piazzaSubcommandOf(second)?.usesDatabase === true;
+  const kind = commandOf(Buffer.from(first))?.kind;
+  return kind === 'read' || kind === 'write' || kind === 'ring';
+}
+
+/** `CLIENT REPLY` is excluded, too, because it can switch replies off. */
+export const isForPrompt = (words: readonly string[]): boolean =>
+  !NOT_HERE.has((words[0] ?? '').toUpperCase()) &&
+  !(words[0]?.toUpperCase() === 'CLIENT' && words[1]?.toUpperCase() === 'REPLY');
+
+export const redisWords: readonly string[] = [...commands.map(({ name }) => name.toUpperCase()), 'PIAZZA']
+  .filter((word) => isForPrompt([word]))
+  .sort();

@@ -1,0 +1,36 @@
+/** Turns errors into an exit status and a message on standard error, for all commands alike. */
+import { PiazzaError, UsageError } from '../client/errors.ts';
+import { exit, type ExitStatus, type World } from './world.ts';
+
+/** The words are not a valid command. For this the parser throws a plain error, which looks like a bug. */
+export class Misuse extends Error {
+  override readonly name = 'Misuse';
+}
+
+/** Writes the message to standard error. A bug is thrown again, with its stack. */
+export function explain(error: unknown, { complain }: Pick<World, 'complain'>): ExitStatus {
+  if (error instanceof Misuse || error instanceof UsageError) {
+    complain(`piazza-client: ${error.message}`);
+    if (error instanceof Misuse) complain('piazza-client: --help lists all commands and options');
+    return exit.usage;
+  }
+  if (!(error instanceof PiazzaError)) throw error;
+  complain(`${error.code} ${error.message}`);
+  return statusOf(error);
+}
+
+export function statusOf(error: PiazzaError): ExitStatus {
+  switch (error.name) {
+    case 'RefusedError':
+      return exit.refused;
+    case 'UsageError':
+      return exit.usage;
+    case 'UnreachableError':
+    case 'TimeoutError':
+      return exit.unreachable;
+    default:
+      // If it was interrupted before anything was sent, the cluster was not reached. In all other cases the outcome is
+      // unknown.
+      return error.definite ? exit.unreachable : exit.uncertain;
+  }
+}

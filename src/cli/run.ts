@@ -1,0 +1,168 @@
+/**
+ * The command line: parses the words, runs one command, and returns its exit status.
+ *
+ * yargs parses the words and formats the help. The commands are in `commands/`, and `run-errors.ts` turns errors into a
+ * status. Nothing here ends the process.
+ */
+import yargs, { type Argv, type Options } from 'yargs';
+
+import { nearest } from '../common/config/nearest.ts';
+import { unknownVariables } from '../common/config/resolve.ts';
+import { PiazzaError } from '../client/errors.ts';
+import { commandNames, commands } from './commands/index.ts';
+import { COMPLETIONS_OPTION } from './commands/completion.ts';
+import type { Run } from './commands/command.ts';
+import { withServer } from './default-server.ts';
+import { groupedByTask } from './help.ts';
+import { clusterOf } from './log-in.ts';
+import { OPTIONS } from './options.ts';
+import { converse } from './repl/prompt.ts';
+import { runRedisCommand } from './repl/redis-command.ts';
+import { isRedisWord } from './repl/redis-words.ts';
+import { explain, Misuse } from './run-errors.ts';
+import { type Global, settingsOf } from './settings.ts';
+import { plainText, plainWord, shielded } from './shield.ts';
+import { exit, type ExitStatus, type World } from './world.ts';
+
+const HELP_COLUMNS_MAX = 100;
+
+/** Those that the next word belongs to. */
+const VALUED: ReadonlySet<string> = new Set(
+  Object.entries<Options>(OPTIONS).flatMap(([name, { requiresArg, alias }]) =>
+    requiresArg === true ? [`--${name}`, ...(typeof alias === 'string' ? [`-${alias}`] : [])] : [],
+  ),
+);
+
+export async function run(argv: readonly string[], world: World): Promise<ExitStatus> {
+  if (argv[0] === COMPLETIONS_OPTION) return complete(argv.slice(1), world);
+  for (const warning of unknownVariables(world.env)) world.complain(`piazza-client: ${warning}`);
+  return runCommand(argv, world, (global) => converse(global, world, runCommand));
+}
+
+/** Prints what the last of the words may become. Its parser cannot run a command, whatever the words are. */
+async function complete(words: readonly string[], world: World): Promise<ExitStatus> {
+  // Without candidates, the shell offers files.
+  if (VALUED.has(words.at(-2) ?? '')) return exit.done;
+  const argv = [COMPLETIONS_OPTION, ...words];
+  let printed = '';
+  await parserOf(() => Promise.resolve(), world, argv).parseAsync(argv, {}, (_error, _argv, output) => {
+    printed = output;
+  });
+  const isOption = words.at(-1)?.startsWith('-') === true;
+  // yargs offers options where a file belongs, and `--n` for `-n`.
+  const candidates = printed.split('\n').filter((line) => (isOption ? /^-(?!-\w(:|$))/ : /^\w/).test(line));
+  await world.out(candidates.map((candidate) => `${candidate}\n`).join(''));
+  return exit.done;
+}
+
+/** Runs the command that the words name, or `otherwise` if they name none. */
+export async function runCommand(
+  argv: readonly string[],
+  world: World,
+  otherwise: (global: Global) => Promise<ExitStatus>,
+): Promise<ExitStatus> {
+  let status: ExitStatus = exit.done;
+  let printed = '';
+  const perform: Run = async (global, body) => {
+    status = await inContext(global, world, body);
+  };
+  try {
+    const parser = parserOf(perform, world).command(
+      '$0 [words..]',
+      false,
+      (args) => args.positional('words', { type: 'string', array: true }),
+      async ({ words = [], ...global }) => {
+        const args = words.map((word) => Buffer.from(plainWord(word)));
+        if (args.length === 0) status = await otherwise(global);
+        else if (isRedisWord(String(args[0])))
+          await perform(global, (context) => runRedisCommand(args, context));
+        else throw unknownCommand(words);
+      },
+    );
+    await parser.parseAsync([...forParser(argv)], {}, (_error, _argv, output) => {
+      printed = output;
+    });
+  } catch (error) {
+    status = explain(error, world);
+  }
+  if (printed !== '') await world.out(`${groupedByTask(withoutWords(plainText(printed)))}\n`);
+  return status;
+}
+
+function forParser(argv: readonly string[]): readonly string[] {
+  // Alone, this asks for help, as with the servers.
+  if (argv.length === 1 && argv[0] === '-h') return ['--help'];
+  const at = argv.findIndex((word, index) => !word.startsWith('-') && !VALUED.has(argv[index - 1] ?? ''));
+  const name = argv[at] ?? '';
+  if (commandNames.includes(name) || !isRedisWord(name) || argv.slice(0, at).includes('--'))
+    return shielded(argv);
+  return [...shielded(argv.slice(0, at)), ...shielded(argv.slice(at), true)];
+}
+
+/** The positional `words` only catches other commands than ours, so the help must not show it. */
+const withoutWords = (help: string): string => help.replace(/Positionals:\n {2}words .*\n\n/, '');
+
+/** `argv`: to complete the options of a command, yargs parses these words a second time. */
+function parserOf(perform: Run, world: World, argv: readonly string[] = []): Argv<Global> {
+  const parser = yargs(argv)
+    .scriptName('piazza-client')
+    .usage(
+      '$0 [options] COMMAND\n\nTalk to a Piazza cluster. COMMAND is one of those below, or any Redis command: hset h a b\nWithout a command: an interactive prompt.',
+    )
+    .locale('en')
+    .wrap(Math.min(HELP_COLUMNS_MAX, world.terminal.columns()))
+    .parserConfiguration({
+      'camel-case-expansion': false,
+      'dot-notation': false,
+      'greedy-arrays': false,
+      'parse-numbers': false,
+      'parse-positional-numbers': false,
+      'short-option-groups': false,
+    })
+    .options(OPTIONS)
+    .epilogue(
+      'A value that looks like an option goes after --.\n' +
+        'Exit status: 0 done, 1 absent or refused, 2 wrong usage, 3 cluster not reached in time, 4 outcome unknown.',
+    )
+    .strict()
+    .exitProcess(false)
+    .help()
+    .version(world.version)
+    .fail((complaint: string | undefined, error: Error | undefined) => {
+      throw error instanceof PiazzaError || error instanceof Misuse ? error : asMisuse(complaint, error);
+    });
+  return commands.reduce<Argv<Global>>((built, command) => command(built, perform), parser);
+}
+
+/** yargs reports wrong usage as a complaint or as an error named YError. Any other error is a bug. */
+function asMisuse(complaint: string | undefined, error: Error | undefined): Error {
+  if (error !== undefined && error.name !== 'YError') return error;
+  const text = plainText(complaint ?? error?.message ?? 'wrong usage');
+  const hint = text.startsWith('Not enough non-option')
+    ? ' (a value that looks like an option goes after --)'
+    : '';
+  return new Misuse(text + hint);
+}
+
+function unknownCommand(words: readonly string[]): Misuse {
+  const word = plainWord(words[0] ?? '');
+  const near = nearest(word, commandNames);
+  return new Misuse(`unknown command "${word}"${near === undefined ? '' : `; did you mean ${near}?`}`);
+}
+
+async function inContext(
+  global: Parameters<Run>[0],
+  world: World,
+  body: Parameters<Run>[1],
+): Promise<ExitStatus> {
+  const given = await settingsOf(global, world);
+  const settings = global.isOffline === true ? given : await withServer(given, world);
+  const { database, timeoutMs, json } = settings;
+  const { signal } = world;
+  const cluster = await clusterOf(settings, world);
+  try {
+    return await body({ world, cluster, json, target: settings, database, call: { signal, timeoutMs } });
+  } finally {
+    await cluster.close();
+  }
+}

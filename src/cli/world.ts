@@ -1,0 +1,93 @@
+/**
+ * Everything that the command line can touch, as an interface, so that tests can replace it.
+ *
+ * Commands use only this and a `Cluster`: no process, console, clock or file system. `real-world.ts` has the real one.
+ */
+import type { KeptSource, Source, World as TransferWorld } from '../transfer/context.ts';
+import type { ConnectOptions, PiazzaClient } from '../client/client.ts';
+import type { Probe, Reach } from '../status/diagnosis/observations.ts';
+
+/** Exit statuses are part of the contract: scripts read them. */
+export const exit = {
+  done: 0,
+  /** The key does not exist, or the operation was refused: nothing was done. */
+  refused: 1,
+  usage: 2,
+  unreachable: 3,
+  /** It may or may not have taken effect. */
+  uncertain: 4,
+} as const;
+
+export type ExitStatus = (typeof exit)[keyof typeof exit];
+
+export type Cluster = Pick<
+  PiazzaClient,
+  | 'put'
+  | 'get'
+  | 'delete'
+  | 'status'
+  | 'where'
+  | 'keyRanges'
+  | 'ring'
+  | 'events'
+  | 'drain'
+  | 'forget'
+  | 'veto'
+  | 'forfeit'
+  | 'rescue'
+  | 'finishUpgrade'
+  | 'scan'
+  | 'command'
+  | 'close'
+>;
+
+export interface Terminal {
+  /** Standard output is a terminal. */
+  readonly out: boolean;
+  /** Standard error is a terminal. */
+  readonly err: boolean;
+  readonly color: boolean;
+  /** Whether a printed value is followed by a newline: at a terminal, and in the prompt, where more output follows. */
+  readonly newline: boolean;
+  columns(): number;
+  rows(): number;
+}
+
+/** The prompt's input, line by line, from a terminal or a pipe. */
+export interface Conversation {
+  /** Undefined at the end. A line from a pipe has its bytes as they are. */
+  next(prompt: string): Promise<string | Buffer | undefined>;
+  /** Calls back when the user wants to interrupt the running command. Returns a function that stops this. */
+  onInterrupt(callback: () => void): () => void;
+  close(): Promise<void>;
+}
+
+export interface ConversationOptions {
+  /** Completions for the typed text, and the part of it that they replace. */
+  complete(typed: string): readonly [readonly string[], string];
+  /** Whether a line may be written to the history. */
+  worthKeeping(line: string): boolean;
+}
+
+export interface World extends TransferWorld {
+  readonly version: string;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly terminal: Terminal;
+  /** Aborted when the program is asked to stop. */
+  readonly signal: AbortSignal;
+  connect(options: ConnectOptions): Promise<Cluster>;
+  /** Tries a port, for a second or two at most. */
+  reach(probe: Probe): Promise<Reach>;
+  /**
+   * Reads a small text file. Rejects with a `UsageError` if it cannot, or if the text is not UTF-8. With `latin1`, any bytes will do,
+   * and each becomes a character.
+   */
+  readText(path: string, encoding?: 'latin1'): Promise<string>;
+  /** Whether there is a file or a directory of exactly this name. */
+  exists?(path: string): boolean;
+  /** '-' is standard input. Rejects with a `UsageError` if it cannot be opened. */
+  openSource(path: string): Promise<Source>;
+  /** The same for what is read more than once. Standard input and pipes are kept in a temporary file meanwhile. */
+  keepSource(path: string): Promise<KeptSource>;
+  converse(given: ConversationOptions): Conversation;
+}

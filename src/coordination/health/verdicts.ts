@@ -1,0 +1,216 @@
+/**
+ * Decides which slaves are sick, and when they are well again (protocol U3).
+ *
+ *     sound ── a symptom has lasted ──► sick ── it has been well for a while, longer after each relapse ──► sound
+ *
+ * The verdict is in the slave's record. So every server knows it, and so does the next leader. A wrong one is never unsafe:
+ * it causes a leadership transfer, or some copying. What follows from it is in `avoidance.ts`.
+ */
+import type { SlaveId } from '../../common/ids.ts';
+import { type HealthReport, isSlowing, severityOf, type Sickness } from '../../common/message/health.ts';
+import { sicknessText } from '../../status/text/sickness-text.ts';
+import type { SlaveRecord, View } from '../../common/view.ts';
+import type { Heartbeat } from '../../common/wire/datagram.ts';
+import { slaveChange } from '../journal.ts';
+import { note, setRecord, settingsOf, type State } from '../state.ts';
+import { hearClock, isClockWrong } from './clocks.ts';
+import {
+  lagMsOf,
+  MEASURED,
+  type Measured,
+  noteBeat,
+  noteLag,
+  type Sicknesses,
+  type Signs,
+  signsOf,
+} from './signs.ts';
+import { type Observed, SLOW_LINK_MS, Symptoms } from './symptoms.ts';
+import type { Instant } from '../../common/time.ts';
+
+const JUDGED_EVERY_MS = 100;
+
+/** For how long a symptom must show. Writes stand still for the first two, and only get slower with the others. */
+const LASTING_MS: Readonly<Record<Measured, number>> = {
+  network: 300,
+  'disk-hung': 600,
+  udp: 2_000,
+  'disk-slow': 2_500,
+};
+
+/** For how long a slave must be well. That doubles with each relapse that comes soon after a recovery. */
+const WELL_MS = 3_000;
+const DOUBLED_MAX = 4;
+const RELAPSE_MS = 60_000;
+
+/** Lost packets show only in some of the probes, so a link's slow time is forgotten slowly. */
+const SLOW_LINK_DECAY = 1 / 8;
+
+/** An older report, or heartbeat, says nothing about now. */
+const FRESH_WINDOWS = 2;
+
+/** For so long after a lost heartbeat, the network may be losing reports, too. */
+const GAPS_MS = 3_000;
+
+export function onHealth(state: State, slave: SlaveId, report: HealthReport): void {
+  const record = state.view.slaves.get(slave);
+  if (record === undefined) return;
+  const signs = signsOf(state.sicknesses, record);
+  signs.report = report;
+  signs.reportedAt = state.now;
+  noteLag(signs, report.lagMs ?? 0, state.now);
+  hearClock(state, record, report);
+}
+
+/** To be called with the newest heartbeat of a slave that is alive. */
+export function hearSigns(state: State, beat: Heartbeat): void {
+  const record = state.view.slaves.get(beat.slave);
+  if (record !== undefined)
+    noteBeat(signsOf(state.sicknesses, record), beat, settingsOf(state).heartbeatMs, state.now);
+}
+
+/** To be called in every step. Heartbeats make sure that there are enough. */
+export function judgeSlaves(state: State): void {
+  const { sicknesses, now, view } = state;
+  if (now - sicknesses.judgedAt < JUDGED_EVERY_MS) return;
+  // This server may have stood still, and knows nothing of that time.
+  const passedMs = Math.min(now - sicknesses.judgedAt, view.settings.heartbeatMs);
+  sicknesses.judgedAt = now;
+  for (const slave of sicknesses.signs.keys()) if (!view.slaves.has(slave)) sicknesses.signs.delete(slave);
+  const alive = [...view.slaves.values()].filter(({ stage }) => stage !== 'dead');
+  const seen = alive.map((record) => ({ record, observed: observe(state, record) }));
+  const symptoms = new Symptoms(seen.map(({ observed }) => observed));
+  for (const { record, observed } of seen) {
+    const signs = signsOf(sicknesses, record);
+    signs.slowLinkMs = slowMsAfter(signs.slowLinkMs, symptoms.isAtSlowLink(observed), passedMs);
+    signs.linksMs = linksMsAfter(sicknesses, observed, symptoms.slowPeersOf(observed), passedMs);
+    const lasting = lastingOf(signs, (symptom) => symptoms.shows(observed, symptom), passedMs);
+    if (lasting !== undefined) convict(state, signs, lasting);
+    else if (signs.verdict !== undefined) recover(state, signs, symptoms.isWell(observed));
+    if (state.sessions.has(record.id) || signs.verdict !== undefined) publish(state, record);
+  }
+}
+
+const slowMsAfter = (ms: number, isSlow: boolean, passedMs: number): number =>
+  Math.max(
+    0,
+    Math.min(ms + (isSlow ? passedMs : -passedMs * SLOW_LINK_DECAY), SLOW_LINK_MS + JUDGED_EVERY_MS),
+  );
+
+/** A link with a culprit says nothing about its other end, now or later. */
+function linksMsAfter(
+  { signs }: Sicknesses,
+  one: Observed,
+  slow: readonly SlaveId[],
+  passedMs: number,
+): Signs['linksMs'] {
+  const next = [...new Set([...one.linksMs.keys(), ...slow])]
+    .filter((peer) => one.verdict !== 'network' && signs.get(peer)?.verdict !== 'network')
+    .map((peer) => [peer, slowMsAfter(one.linksMs.get(peer) ?? 0, slow.includes(peer), passedMs)] as const);
+  return new Map(next.filter(([, ms]) => ms > 0));
+}
+
+function observe({ sicknesses, now, view }: State, record: SlaveRecord): Observed {
+  const { heartbeatMs, windowMs } = view.settings;
+  const signs = signsOf(sicknesses, record);
+  const isBeating = now - signs.beatAt < FRESH_WINDOWS * windowMs;
+  const gaps = [signs.gapAt, signs.gapBeforeAt].filter((at) => now - at <= GAPS_MS).length;
+  return {
+    slave: record.id,
+    report: now - signs.reportedAt < FRESH_WINDOWS * windowMs ? signs.report : undefined,
+    isReporting: signs.report !== undefined,
+    overdueMs: isBeating && gaps === 0 ? overdueMsOf(signs, now) : 0,
+    weight: weightOf(view, record.id),
+    slowLinkMs: signs.slowLinkMs,
+    linksMs: signs.linksMs,
+    lagMs: lagMsOf(signs, heartbeatMs, now),
+    isBeating,
+    gaps,
+    isHung: isBeating && signs.isHung,
+    verdict: signs.verdict,
+  };
+}
+
+/** Only in `piazza-server`. In a ring, each end of a cut gives up just the partitions that it shares with the other. */
+function weightOf({ settings, configurations }: View, slave: SlaveId): number | undefined {
+  if (settings.membersMin === undefined) return undefined;
+  const place = configurations[0]?.members.findIndex((member) => member.slave === slave) ?? -1;
+  return place === 0 ? 2 : Number(place > 0);
+}
+
+const overdueMsOf = ({ report, reportedAt }: Signs, now: Instant): number =>
+  Math.max(0, now - reportedAt - (report?.nextMs ?? Infinity));
+
+/** Counts the time for each symptom, and returns the worst that shows and has lasted. */
+function lastingOf(
+  signs: Signs,
+  shows: (symptom: Measured) => boolean,
+  passedMs: number,
+): Measured | undefined {
+  let lasting: Measured | undefined;
+  for (const symptom of MEASURED) {
+    const before = signs.symptomsMs.get(symptom);
+    // The first look says nothing about the time before it.
+    const ms = shows(symptom) ? (before ?? -passedMs) + passedMs : (before ?? 0) - passedMs;
+    if (ms < 0) signs.symptomsMs.delete(symptom);
+    else signs.symptomsMs.set(symptom, Math.min(ms, LASTING_MS[symptom]));
+    if (ms >= LASTING_MS[symptom]) lasting = symptom;
+  }
+  return lasting;
+}
+
+function convict({ now }: State, signs: Signs, symptom: Measured): void {
+  if (signs.verdict === undefined)
+    signs.relapses = now - signs.recoveredAt < RELAPSE_MS ? signs.relapses + 1 : 0;
+  if (severityOf(symptom) > severityOf(signs.verdict)) signs.verdict = symptom;
+  signs.wellSince = undefined;
+}
+
+function recover({ now }: State, signs: Signs, isWell: boolean): void {
+  signs.wellSince = isWell ? (signs.wellSince ?? now) : undefined;
+  const wellMs = WELL_MS * 2 ** Math.min(signs.relapses, DOUBLED_MAX);
+  if (signs.wellSince === undefined || now - signs.wellSince < wellMs) return;
+  signs.verdict = undefined;
+  signs.recoveredAt = now;
+}
+
+/** The cause of a slave's death is known. It must show that it is well before it is trusted again. */
+export function declareSick(state: State, slave: SlaveId, symptom: Measured): void {
+  const record = state.view.slaves.get(slave);
+  if (record === undefined) return;
+  convict(state, signsOf(state.sicknesses, record), symptom);
+  publish(state, record);
+}
+
+/** Puts the worst of what is known of a slave into its record. */
+function publish(state: State, record: SlaveRecord): void {
+  const { id: slave } = record;
+  const sick = sicknessOf(state, record);
+  // Another record of it is on its way to the journal, and must be the last.
+  if (sick === record.sick || state.parting.has(slave) || state.stopping.get(slave) === 'released') return;
+  const changed = { ...record, sick };
+  setRecord(state, changed);
+  state.changes.push(slaveChange(changed));
+  if (isSlowing(sick) && !isSlowing(record.sick)) extendDeadlines(state);
+  if (sick === undefined) note(state, 'well', `${slave} is well again`, { slave });
+  // Damage has an event that says more.
+  else if (sick !== 'damaged')
+    note(state, 'sick', sicknessText(slave, sick), { level: 'warn', slave, why: sick });
+}
+
+/** Gateways wait for its failover as for a busy slave, although finding the cause has used up their time (U8). */
+function extendDeadlines(state: State): void {
+  state.busy.at = state.now;
+  state.effects.push({ kind: 'busy', slaves: [] });
+}
+
+/** What it has not reported to this server yet stays as it was. */
+function sicknessOf(state: State, record: SlaveRecord): Sickness | undefined {
+  const session = state.sessions.get(record.id);
+  const known: readonly (Sickness | false | undefined)[] = [
+    signsOf(state.sicknesses, record).verdict,
+    (session === undefined ? record.sick === 'damaged' : session.damaged !== undefined) && 'damaged',
+    (session?.report?.isLowOnSpace ?? record.sick === 'disk-full') && 'disk-full',
+    (isClockWrong(state, record) ?? record.sick === 'clock') && 'clock',
+  ];
+  return known.flatMap((one) => one || []).sort((a, b) => severityOf(b) - severityOf(a))[0];
+}

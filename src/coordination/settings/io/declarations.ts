@@ -1,0 +1,65 @@
+/** What this server's configuration says about users, and those of the servers that follow it (S4). */
+import { createHash } from 'node:crypto';
+
+import type { DeclaredUsers, FromServer } from '../../../common/message/servers.ts';
+import type { Declaration, Declarations } from '../declarers.ts';
+import type { LinkId } from '../../state.ts';
+
+type Server = Pick<Declaration, 'store' | 'name' | 'start'>;
+
+export type Told = Omit<FromServer & { readonly kind: 'declares' }, 'kind'>;
+
+const declarationOf = (server: Server, { users, isAdopted }: Told): Declaration => ({
+  ...server,
+  declared: users,
+  digest: users && digestOf(users),
+  isAdopted,
+});
+
+/** The order of lines and passwords makes no difference. */
+export function digestOf(declared: DeclaredUsers): string {
+  const parts = declared.kind === 'set' ? declared.words : declared.lines;
+  return createHash('sha256').update(parts.toSorted().join('\n')).digest('hex');
+}
+
+export class HeardDeclarations {
+  readonly #listed: number;
+  #own: Declaration;
+  /** A server of an earlier version follows, and declares nothing. */
+  readonly #following = new Map<LinkId, Server>();
+  readonly #heard = new Map<LinkId, Declaration>();
+
+  constructor(own: Server, declared: DeclaredUsers | undefined, listed: number) {
+    this.#own = declarationOf(own, { users: declared });
+    this.#listed = listed;
+  }
+
+  get own(): Told {
+    return { users: this.#own.declared, isAdopted: this.#own.isAdopted };
+  }
+
+  /** A server that was restarted may still have its old link. The newer one counts. */
+  get all(): Declarations {
+    const others = new Map([...this.#heard.values()].map((one) => [one.store, one]));
+    const hasEarlier = this.#following.size > this.#heard.size;
+    return { present: [this.#own, ...others.values()], listed: this.#listed, hasEarlier };
+  }
+
+  declare(told: Told): void {
+    this.#own = declarationOf(this.#own, told);
+  }
+
+  onServer(link: LinkId, server: Server): void {
+    this.#following.set(link, server);
+  }
+
+  heard(link: LinkId, told: Told): void {
+    const server = this.#following.get(link);
+    if (server !== undefined) this.#heard.set(link, declarationOf(server, told));
+  }
+
+  closed(link: LinkId): void {
+    this.#following.delete(link);
+    this.#heard.delete(link);
+  }
+}

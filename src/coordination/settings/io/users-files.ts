@@ -1,0 +1,238 @@
+/**
+ * The password file and the users file.
+ *
+ *     at the start, or a new password in the file ─► declared to the leader (`membership/declared-users.ts`)
+ *     ACL LOAD ─► all servers have the same file, and declare it ─► an order, which puts them in force
+ *     the users file says what is in force ─► declared, so that it is not taken for one that differs
+ */
+import { existsSync, readFileSync, renameSync, watchFile, writeFileSync } from 'node:fs';
+
+import { changedUsers, type UsersChange, type UsersRequest } from '../../../redis/users/change.ts';
+import { Mistake } from '../../../redis/users/rules.ts';
+import { DEFAULT_USER, shownLine } from '../../../redis/users/user.ts';
+import { isOpen, linesOf, type Users, usersIn } from '../../../redis/users/users.ts';
+import type { CoordinationConfig } from '../../../common/config/schema.ts';
+import type { Log } from '../../../common/io/log.ts';
+import { passwords } from '../../../redis/users/io/passwords.ts';
+import { isUtf8, linesIn, NOT_UTF8, plainBytes } from '../../../common/io/plain-text.ts';
+import { secretLinesOf } from '../../../common/io/secret-lines.ts';
+import { messageOf } from '../../../common/util/thrown.ts';
+import type { DeclaredUsers } from '../../../common/message/servers.ts';
+import type { Refusal } from '../../membership/order.ts';
+import { digestOf, type Told } from './declarations.ts';
+import { areSameUsers } from '../declared-users.ts';
+import { usersBy } from '../merged-users.ts';
+import type { Reply } from '../../../common/reply.ts';
+
+const LOOK_EVERY_MS = 1_000;
+const MODE = 0o600;
+
+const noFile =
+  'This Redis instance is not configured to use an ACL file. Start the coordination server with --users-file, ' +
+  'or use ACL SETUSER: its users are kept';
+
+const noSecret =
+  'a password protects nothing as long as anybody can pass for a server of the cluster: give all servers the same --secret-file first';
+
+const unreachable =
+  'not all servers can read the new users file now: bring them back, take them out of the list, or use ACL SETUSER. Nothing was changed';
+
+const differing = (servers: readonly string[]): string =>
+  `the users file is another, or invalid, at ${servers.join(', ')}: give all servers the same one. Nothing was changed`;
+
+export interface Declarer {
+  readonly declared: DeclaredUsers | undefined;
+  declare(told: Told): void;
+  /** Asks the other servers (`forwarded-requests.ts`). The replies are by their addresses. */
+  askToReread(step: 'DIGEST' | 'DECLARE'): Promise<ReadonlyMap<string, Reply | undefined>>;
+}
+
+interface UsersFilesDeps {
+  readonly declarer: Declarer;
+  readonly log: Log;
+  /** Resolves when the change is in force everywhere, or with the reason why it is not. */
+  readonly order: (change: UsersChange, by: string) => Promise<Refusal>;
+  readonly users: () => Users;
+}
+
+interface Files extends Partial<
+  Pick<CoordinationConfig, 'password' | 'passwordFile' | 'usersFile' | 'secretFile' | 'coordination'>
+> {
+  /** What `requirepass` and `user` say, at `piazza-server`. */
+  readonly usersChange?: DeclaredUsers | undefined;
+  /** Beside a users file it has no effect, as in Redis. */
+  readonly hasRequirepass?: boolean;
+  /** `acl-pubsub-default allchannels` */
+  readonly hasAllChannels?: boolean;
+}
+
+/** What the configuration says about users now. Throws an Error for a person. */
+export function declaredUsersOf(files: Files): DeclaredUsers | undefined {
+  const { password, passwordFile, usersFile, usersChange } = files;
+  if (usersFile !== undefined) return changeOf(usersFile, files);
+  if (passwordFile !== undefined) return passwordOf(passwordFile);
+  return password === undefined ? usersChange : passwordsAre([bytesOf(password)]);
+}
+
+/** As characters of one byte each: as clients send it. */
+const bytesOf = (text: string): string => Buffer.from(text, 'utf8').toString('latin1');
+
+function changeOf(usersFile: string, { hasRequirepass = false, hasAllChannels }: Files): DeclaredUsers {
+  const users = usersIn(linesIn(readFileSync(usersFile)).join('\n'), bytesOf(usersFile), {
+    hash: passwords.hash,
+    hasAllChannels,
+  });
+  // It quotes bytes of the file, and whoever shows an error encodes its text.
+  if (users instanceof Mistake) throw new Error(Buffer.from(users.text, 'latin1').toString('utf8'));
+  if (hasRequirepass && isOpen(users))
+    throw new Error(
+      `${usersFile} lets everybody in despite requirepass: give the user default its password there, or remove that line`,
+    );
+  return { kind: 'replace', lines: linesOf(users) };
+}
+
+const passwordsAre = (given: readonly string[]): DeclaredUsers => ({
+  kind: 'set',
+  name: DEFAULT_USER,
+  words: ['on', 'resetpass', ...given.map((password) => `#${passwords.hash(password)}`)],
+});
+
+function passwordOf(file: string): DeclaredUsers {
+  const { lines, marked } = secretLinesOf(file);
+  if (lines.length === 0) throw new Error(`${file} has no password in it`);
+  return passwordsAre(marked === undefined ? lines : [...lines, marked]);
+}
+
+/** It is answered when every server goes by the users as they are. */
+const NO_CHANGE: UsersChange = { kind: 'set', name: DEFAULT_USER, words: [] };
+
+const isInForce = (declared: DeclaredUsers, users: Users): boolean =>
+  areSameUsers(usersBy(declared, users, []), users);
+
+export class UsersFiles {
+  readonly #files: Files;
+  readonly #deps: UsersFilesDeps;
+  #parsed: { readonly bytes: Buffer; readonly users: DeclaredUsers } | undefined;
+
+  constructor(files: Files, deps: UsersFilesDeps) {
+    this.#files = files;
+    this.#deps = deps;
+    const { passwordFile, usersFile } = files;
+    this.#checkText(passwordFile ?? usersFile);
+    const watching = { interval: LOOK_EVERY_MS, persistent: false };
+    if (usersFile !== undefined) watchFile(usersFile, watching, () => this.adoptIfInForce());
+    else if (passwordFile !== undefined)
+      watchFile(passwordFile, watching, () => void this.#renew(passwordFile));
+  }
+
+  /** Carries out what a client has asked for. Resolves with the reason if that fails. */
+  async change(request: UsersRequest, by: string): Promise<Refusal> {
+    if (request.kind === 'set' && this.#wouldProtectNothing(request)) return noSecret;
+    if (request.kind === 'set' || request.kind === 'delete') return this.#deps.order(request, by);
+    const { usersFile } = this.#files;
+    if (usersFile === undefined) return noFile;
+    try {
+      if (request.kind === 'load') return await this.#load(changeOf(usersFile, this.#files), by);
+      save(usersFile, this.#deps.users());
+      this.adoptIfInForce();
+      return undefined;
+    } catch (error) {
+      return `${messageOf(error)}. Nothing was changed`;
+    }
+  }
+
+  async #load(users: DeclaredUsers, by: string): Promise<Refusal> {
+    const { declarer, order } = this.#deps;
+    const alike = ['', digestOf(users)];
+    const digests = await declarer.askToReread('DIGEST');
+    const others = [...digests].filter(
+      ([, digest]) => digest instanceof Buffer && !alike.includes(digest.toString()),
+    );
+    if (others.length > 0) return differing(others.map(([server]) => server));
+    // What is declared counts at the next start, so this is refused before.
+    const isNew = digestOf(users) !== (declarer.declared && digestOf(declarer.declared));
+    if (isNew && digests.size + 1 < (this.#files.coordination?.length ?? 0)) return unreachable;
+    declarer.declare({ users, isAdopted: true });
+    await declarer.askToReread('DECLARE');
+    return order(users, by);
+  }
+
+  /** Of what the configuration says now. Empty if it says nothing about users. */
+  get digest(): string {
+    const hasFile = this.#files.usersFile !== undefined;
+    const users = hasFile ? this.#usersFileNow() : this.#deps.declarer.declared;
+    if (users !== undefined) return digestOf(users);
+    return hasFile ? 'invalid' : '';
+  }
+
+  /** For ACL LOAD at another server. A file that cannot be used counts as it was. */
+  reread(): void {
+    const users = this.#usersFileNow();
+    if (users !== undefined) this.#deps.declarer.declare({ users, isAdopted: true });
+  }
+
+  /** After ACL SAVE at one server, the others may get the same file without reading it. */
+  adoptIfInForce(): void {
+    const { declarer, users } = this.#deps;
+    const found = this.#usersFileNow();
+    if (found === undefined || digestOf(found) === (declarer.declared && digestOf(declarer.declared))) return;
+    if (digestOf(found) === digestOf({ kind: 'replace', lines: linesOf(users()) }))
+      declarer.declare({ users: found, isAdopted: true });
+  }
+
+  /** Undefined while it cannot be used. ACL LOAD and the next start say why. */
+  #usersFileNow(): DeclaredUsers | undefined {
+    const { usersFile } = this.#files;
+    if (usersFile === undefined) return undefined;
+    try {
+      const bytes = readFileSync(usersFile);
+      if (this.#parsed?.bytes.equals(bytes) !== true)
+        this.#parsed = { bytes, users: changeOf(usersFile, this.#files) };
+      return this.#parsed.users;
+    } catch (error) {
+      this.#deps.log.debug(`the users file cannot be used now: ${messageOf(error)}`);
+      return undefined;
+    }
+  }
+
+  /** Whether the change makes clients log in, while anybody can pass for a server instead. */
+  #wouldProtectNothing(change: UsersChange): boolean {
+    const before = this.#deps.users();
+    const after = changedUsers(before, change);
+    return (
+      this.#files.secretFile === undefined && isOpen(before) && !(after instanceof Mistake) && !isOpen(after)
+    );
+  }
+
+  /** Names and passwords may consist of any bytes, but nobody can type those of another encoding. */
+  #checkText(file: string | undefined): void {
+    if (file === undefined || !existsSync(file) || isUtf8(plainBytes(readFileSync(file)))) return;
+    this.#deps.log.warn(`${file} ${NOT_UTF8}, or only those can log in whose program sends the same bytes`);
+  }
+
+  async #renew(file: string): Promise<void> {
+    const { log, order, declarer, users } = this.#deps;
+    try {
+      this.#checkText(file);
+      const declared = passwordOf(file);
+      declarer.declare({ users: declared });
+      const refusal = await order(NO_CHANGE, 'the password file');
+      if (refusal !== undefined) log.warn(`${file} has changed: ${refusal}`);
+      else if (isInForce(declared, users()))
+        log.info(`${file} has changed: its passwords are in force at every server`);
+      else log.info(`${file} has changed: all of that is in force when the other servers have the same file`);
+    } catch (error) {
+      log.warn(`${file} has changed, but the old password stays in force: ${messageOf(error)}`);
+    }
+  }
+}
+
+/** As a whole or not at all. */
+function save(file: string, users: Users): void {
+  const writeSet = `${file}.new`;
+  writeFileSync(writeSet, `${linesOf(users).map(shownLine).join('\n')}\n`, {
+    encoding: 'latin1',
+    mode: MODE,
+  });
+  renameSync(writeSet, file);
+}

@@ -1,0 +1,47 @@
+/** What the log says when the servers' configurations have been applied. It names users, and never a password. */
+import { differingText } from '../../status/text/users-text.ts';
+import { isOpen, type Users } from '../../redis/users/users.ts';
+import type { Declared } from './declared-users.ts';
+import { usersStatusOf } from './declarers.ts';
+
+export interface UsersNews {
+  readonly level: 'info' | 'warn';
+  readonly text: string;
+}
+
+const NAMES_MAX = 10;
+
+const listOf = (names: readonly string[]): string =>
+  names.slice(0, NAMES_MAX).join(', ') +
+  (names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : '');
+
+export function newsOfUsers(before: Declared, after: Declared): readonly UsersNews[] {
+  const status = usersStatusOf(after.declarers);
+  const news = [
+    ['info', changesText(before.all, after.all)],
+    ['warn', status && differingText(status)],
+    ['warn', leftoverText(before, after)],
+  ] as const;
+  return news.flatMap(([level, text]) => (text === undefined ? [] : [{ level, text }]));
+}
+
+function changesText(before: Users, after: Users): string | undefined {
+  const changed = [...after].flatMap(([name, { line }]) => (before.get(name)?.line === line ? [] : [name]));
+  const removed = [...before.keys()].filter((name) => !after.has(name));
+  const parts = [
+    ...(changed.length > 0 ? [`change user ${listOf(changed)}`] : []),
+    ...(removed.length > 0 ? [`delete user ${listOf(removed)}`] : []),
+  ];
+  return parts.length === 0 ? undefined : `the configuration: ${parts.join('; ')}`;
+}
+
+const isDeclared = ({ declarers }: Declared): boolean => (declarers?.configurations.length ?? 0) > 0;
+
+function leftoverText(before: Declared, after: Declared): string | undefined {
+  if (!isDeclared(before) || isDeclared(after) || (isOpen(after.all) && after.all.size === 1))
+    return undefined;
+  return (
+    `no configuration names a user or a password any more, so these users stay as they are: ${listOf([...after.all.keys()])}. ` +
+    'To end the password, send ACL SETUSER default nopass'
+  );
+}

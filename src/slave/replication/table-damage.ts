@@ -1,0 +1,73 @@
+/**
+ * Notes that a read of the tables has met damage (K2). From then on the slave stores no checkpoint, so its WAL stays.
+ *
+ * Whoever reads a table catches `BrokenStore` where nothing is half done, and calls this. It may be outside a step.
+ */
+import { BrokenStore } from '../../common/store/sealed.ts';
+import { TableScrub } from '../tables/table-scrub.ts';
+import type { Table } from '../tables/tables.ts';
+import type { Host, Replica } from './replica.ts';
+
+/** It is sent with each registration. */
+const WHY_LENGTH_MAX = 512;
+
+/** `table` undefined: it is not known which one is damaged, if any. The scrub finds that out. */
+export function noteDamage(host: Host, table: Table | undefined, why: string): void {
+  host.damage ??= {
+    why: why.slice(0, WHY_LENGTH_MAX),
+    isTold: false,
+    isSurveyed: false,
+    isSalvaged: false,
+    isFull: false,
+    irreplaceable: new Set(),
+  };
+  if (table === undefined || table.isDamaged) return;
+  table.isDamaged = true;
+  host.damage.isTold = false;
+}
+
+/** Nothing that a salvaged store holds or lacks is believed (K8). */
+export function noteSalvaged(host: Host, tables: readonly Table[], why: string): void {
+  for (const table of [undefined, ...tables]) noteDamage(host, table, why);
+  if (host.damage !== undefined) host.damage.isSalvaged = true;
+}
+
+export const isSalvaged = ({ damage }: Host): boolean => damage?.isSalvaged === true;
+
+/**
+ * Whether a follower takes no more entries, since no checkpoint frees its memory. It still takes those up to the first of a new
+ * epoch, or no owner could open with the list that replaces it (R13).
+ */
+export const isOutOfRoom = ({ log, configuration, role }: Replica, { damage }: Host): boolean =>
+  damage?.isFull === true && (role.kind === 'learner' || log.end.epoch === configuration.epoch);
+
+/** For what a read has thrown. Anything but damage is thrown again. */
+export function noteBroken(host: Host, table: Table | undefined, error: unknown): void {
+  if (!(error instanceof BrokenStore)) throw error;
+  noteDamage(host, table, error.message);
+}
+
+/** Undefined: the work has met damage, and that is noted. */
+export function unlessBroken<Result>(
+  host: Host,
+  table: Table | undefined,
+  work: () => Result,
+): Result | undefined {
+  try {
+    return work();
+  } catch (error) {
+    noteBroken(host, table, error);
+    return undefined;
+  }
+}
+
+/**
+ * Begins a pass of the scrub over the table, or goes on with it. `table.scrub` is undefined when it is over. Returns what is left of
+ * the budget.
+ */
+export function advanceScrub(table: Table, budget: number, host: Host): number {
+  const pass = (table.scrub ??= new TableScrub(table.id));
+  const left = unlessBroken(host, table, () => pass.advance(host.tables, table, budget, host.now));
+  if (left === undefined || pass.isDone) table.scrub = undefined;
+  return left ?? 0;
+}

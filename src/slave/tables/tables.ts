@@ -1,0 +1,395 @@
+/**
+ * Tables: what a slave holds of one partition, as it is committed.
+ *
+ *     a read:   memtables (committed, not yet in the store) ── miss ──► store
+ *     checkpoint: the memtable is frozen ──► one commit of the store ──► it is dropped
+ *     a wipe or a flush:   an empty table takes its place (`generations.ts`)
+ *
+ * Commits of the tables' store and of the log's store have no common order. They need none: what is checkpointed is durable
+ * in the log already, and the sum of a table in the store says which incarnation it is. Nor does this store need a journal:
+ * nobody waits for a checkpoint, and the log can bring back what it writes.
+ *
+ * Whether a partition belongs to `own` or to `previous` is not stored here. It follows from the configuration, so a
+ * promotion moves no data. Only committed effects enter a table; before that they are in the log. A later write of a
+ * key replaces an earlier one before either is stored.
+ *
+ * Invariants
+ *   1. The store holds exactly the effects up to `checkpointed`, and its sum (count, digest) describes that state.
+ *   2. The memtables hold the last effect on each key after `checkpointed` up to `applied`, and nothing else.
+ *   3. Only one checkpoint of a table is under way at a time, because a checkpoint reads what the one before it wrote.
+ *   4. While an earlier table may have left something under its id, the store is neither read nor written.
+ *   5. Of a damaged table, only intact records are believed: a miss and a range throw `BrokenStore`.
+ */
+import { DatabaseMap, UNSWAPPED } from '../../redis/keyspace/database-map.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import {
+  databaseOf,
+  DATABASES_MAX,
+  type Key,
+  keyBytes,
+  APPLIED_OFFSETS,
+  type Partition,
+  SWAPS,
+} from '../../common/ids.ts';
+import { invariant } from '../../common/invariant.ts';
+import type { TableDigest } from '../../common/message/control.ts';
+import { noteProgress } from '../../common/progress.ts';
+import type {
+  OrderedStore,
+  Prefetch,
+  RangeLimit,
+  StoredRecord,
+  TableStore,
+} from '../../common/store/ordered-store.ts';
+import { BrokenStore } from '../../common/store/sealed.ts';
+import { laterStamp, type Stamp, stamp } from '../../common/time.ts';
+import type { Effect } from '../../redis/keyspace/write-set.ts';
+import type { Counted } from './audit.ts';
+import { LOST, type Memtable } from './memtable.ts';
+import { heldIn, Memtables } from './memtables.ts';
+import { PagedKeys } from './paged-keys.ts';
+import { READS_AT_ONCE, readTogether } from '../../storage/prefetch/read-together.ts';
+import { decodeRecord, type StoredValue } from './record.ts';
+import { DedupTable } from '../log/dedup-table.ts';
+import { EffectReader, type Entry, isFlush, type Written } from '../log/entry.ts';
+import { type Position, START } from '../log/position.ts';
+import { patched } from '../log/patch.ts';
+import { dataKey, firstIdOf, type Span, type TableId } from '../log/store-layout.ts';
+import { DatabaseCounts } from '../../common/database-counts.ts';
+import type { StoredDedupEntries } from './long-dedup-entries.ts';
+import type { TableScrub } from './table-scrub.ts';
+
+/** What an earlier table may have left in the store. */
+export interface Leftovers {
+  readonly id: TableId;
+  /** About how many. */
+  records: number;
+  /** Whether no start would need it any more. */
+  isObsolete: boolean;
+}
+
+export interface Table {
+  readonly partition: Partition;
+  /** How often it was wiped before. */
+  readonly incarnation: number;
+  readonly id: TableId;
+  /** Caches tell it from the earlier tables of its partition by this. */
+  readonly cacheTag: number;
+  /** Of those tables, the oldest first. They share the list. */
+  readonly leftovers: Leftovers[];
+  /** Whether one of them has its id. */
+  hasLeftovers: boolean;
+  /** Whether the store may have records of it. */
+  isStored: boolean;
+  applied: Position;
+  checkpointed: Position;
+  /** The highest stamp among the applied entries: where the partition's clock stood. */
+  stamp: Stamp;
+  count: number;
+  /** What the gateways' writes were answered, as of `applied`. */
+  readonly dedupTable: DedupTable;
+  longDedupEntries: StoredDedupEntries;
+  /** Whether it may have collections on pages, or other hidden keys. */
+  hasPages: boolean;
+  readonly paged: PagedKeys;
+  /** As of `applied`. Undefined: its record is damaged. */
+  databaseMap: DatabaseMap | undefined;
+  /** How many records in the store have a time to live. */
+  expiring: number;
+  /** The part of both that is not in database 0. */
+  elsewhere: DatabaseCounts;
+  /** What the records in the store count for `maxmemory`. */
+  bytes: number;
+  digest: number;
+  readonly memtables: Memtables;
+  /** No key in the store expires before this, unless the memtables have it. Undefined: it is not known. */
+  nextExpiry: number | undefined;
+  /** No key in the memtables does. */
+  heldExpiry: number;
+  /** For each index of what expires: the memtables have all keys before this place (`expired.ts`). */
+  passed: Buffer[];
+  /** The checkpoint that is under way. */
+  checkpointing: { readonly isFirst: boolean } | undefined;
+  /** What the start has taken from its sum and totals, until the deferred check has counted the records (I16). */
+  assumed: Omit<Counted, 'paged'> | undefined;
+  /** The pass over it that is under way. */
+  scrub: TableScrub | undefined;
+  isDamaged: boolean;
+  /** The last checkpoint that the other members have made, too (`digests.ts`). */
+  agreed: TableDigest | undefined;
+  /** From this sequence number on, it holds exactly the effects up to its position. A full sync may bring later ones. */
+  exactFrom: number;
+}
+
+export const emptyTable = (
+  partition: Partition,
+  at: Position = START,
+  incarnation = 0,
+  id = firstIdOf(partition),
+): Table => ({
+  partition,
+  incarnation,
+  id,
+  cacheTag: incarnation,
+  leftovers: [],
+  hasLeftovers: false,
+  isStored: false,
+  applied: at,
+  checkpointed: at,
+  stamp: stamp(0),
+  count: 0,
+  dedupTable: new DedupTable(),
+  longDedupEntries: new Map(),
+  hasPages: false,
+  paged: new PagedKeys(),
+  databaseMap: UNSWAPPED,
+  expiring: 0,
+  elsewhere: new DatabaseCounts(),
+  bytes: 0,
+  digest: 0,
+  memtables: new Memtables(id),
+  nextExpiry: undefined,
+  heldExpiry: Infinity,
+  passed: [],
+  checkpointing: undefined,
+  assumed: undefined,
+  scrub: undefined,
+  isDamaged: false,
+  agreed: undefined,
+  exactFrom: Infinity,
+});
+
+/** To be called before anything is concluded from what the store does not have. */
+export function checkComplete({ isDamaged, partition }: Table): void {
+  if (isDamaged) throw new BrokenStore(`the table of partition ${partition} may lack records`);
+}
+
+function storedBytes(store: OrderedStore, table: Table, storeKey: Buffer): Buffer | undefined {
+  const bytes = table.hasLeftovers ? undefined : store.get(storeKey);
+  if (bytes === undefined) checkComplete(table);
+  return bytes;
+}
+
+/** Records of this table, or of its index, in the store. Damage may hide some. */
+export function storedRange(
+  store: OrderedStore,
+  table: Table,
+  { from, to }: Span,
+  limit: RangeLimit,
+): readonly StoredRecord[] {
+  checkComplete(table);
+  return table.hasLeftovers ? [] : store.range(from, to, limit);
+}
+
+/** The same, but all of them: what is listed may be deleted, copied or counted (I13). */
+export function completeRange(
+  store: TableStore,
+  table: Table,
+  { from, to }: Span,
+  limit: RangeLimit,
+): readonly StoredRecord[] {
+  checkComplete(table);
+  return table.hasLeftovers ? [] : store.checkedRange(from, to, limit);
+}
+
+/** The committed value, even if it has expired: this file does not know the time. */
+export function lookup(store: OrderedStore, table: Table, name: Key): StoredValue | undefined {
+  const held = table.memtables.get(name);
+  return held === undefined ? storedValue(store, table, name) : held.stored;
+}
+
+/** Of a key that no checkpoint under way changes. */
+function storedValue(store: OrderedStore, table: Table, name: Key): StoredValue | undefined {
+  if (table.count === 0 && !table.isDamaged) return undefined;
+  const storeKey = dataKey(table.id, name);
+  const bytes = storedBytes(store, table, storeKey);
+  return bytes === undefined ? undefined : decodeRecord(storeKey, bytes);
+}
+
+/** Begins to read what `lookup` needs. Undefined if that is in memory. */
+export const prefetchRecord = (store: TableStore, table: Table, name: Key): Prefetch | undefined =>
+  table.memtables.has(name) ? undefined : store.prefetch?.(dataKey(table.id, name));
+
+/** What was read before, and must be forgotten when it changes. */
+export interface Memory {
+  readonly records: { readonly isEmpty: boolean; forget(name: Key): void };
+  forget(name: Key): void;
+  forgetAt(bytes: Buffer, from: number, to: number): void;
+}
+
+/** What a patch changes. Undefined: damage has taken it. */
+export type BaseOf = (table: Table, name: Key) => Buffer | undefined;
+
+/** Applies an entry that is committed now. Its values are not copied. A flush in it is done already. */
+export function apply(table: Table, entry: Entry, memory: Memory, baseOf: BaseOf): void {
+  const { epoch, seq } = entry;
+  invariant(seq > table.applied.seq, () => `entry ${seq} is applied after ${table.applied.seq}`);
+  table.applied = { epoch, seq };
+  table.stamp = laterStamp(table.stamp, entry.stamp);
+  const effect = new EffectReader(entry);
+  if (isFlush(entry)) effect.next();
+  while (effect.next()) {
+    const written = effect.isPatch ? patchedBy(effect, baseOf(table, effect.key)) : effect;
+    // Only keys of database 0 are remembered. The same name elsewhere is forgotten for nothing, which does no harm.
+    memory.forgetAt(effect.buffer, effect.keyFrom, effect.keyTo);
+    hold(table, written, memory);
+  }
+  table.dedupTable.take(entry.buffer, effect.end, entry.offset + entry.length, entry.stamp);
+}
+
+function patchedBy(effect: EffectReader, base: Buffer | undefined): Written {
+  const { key, database, nameBuffer, keyFrom, keyTo, expiresAt } = effect;
+  const buffer = base === undefined ? LOST : patched(base, effect.buffer.subarray(effect.from, effect.to));
+  const value = { buffer, from: 0, to: buffer.length, isCollection: false, isDeleted: false, expiresAt };
+  return { key, database, nameBuffer, keyFrom, keyTo, ...value };
+}
+
+/** A part of a snapshot, and what belongs to all of it. */
+export interface Taken {
+  readonly records: readonly Effect[];
+  readonly dedupEntries: Buffer;
+  readonly stamp: Stamp;
+}
+
+/** Takes in a part of a snapshot. It is committed already, as of the applied position. */
+export function takeIn(table: Table, { records, dedupEntries, stamp: at }: Taken, memory: Memory): void {
+  for (const effect of records) {
+    noteProgress();
+    memory.forget(effect.key);
+    hold(table, writtenBy(effect), memory);
+  }
+  table.stamp = laterStamp(table.stamp, at);
+  table.dedupTable.takeWhole(dedupEntries, at);
+}
+
+function writtenBy(effect: Effect): Written {
+  const { key } = effect;
+  const nameBuffer = keyBytes(key);
+  const { value, isCollection, expiresAt } = effect.kind === 'put' ? effect : NO_VALUE;
+  return {
+    key,
+    database: databaseOf(key),
+    nameBuffer,
+    keyFrom: 0,
+    keyTo: nameBuffer.length,
+    isDeleted: effect.kind === 'delete',
+    buffer: value,
+    from: 0,
+    to: value.length,
+    isCollection,
+    expiresAt,
+  };
+}
+
+const NO_VALUE: StoredValue = { value: EMPTY, isCollection: false, expiresAt: 0 };
+
+/** Most effects need no text of their key. */
+function hold(table: Table, written: Written, { records }: Memory): void {
+  const before = table.memtables.active.put(written);
+  // The cache takes no key while a memtable has it.
+  if (before === 'nothing' && !records.isEmpty) records.forget(written.key);
+  if (written.isCollection || before !== 'other') table.paged.note(written);
+  if (written.database >= DATABASES_MAX) holdHidden(table, written);
+  const { isDeleted, expiresAt } = written;
+  if (!isDeleted && expiresAt > 0 && expiresAt < table.heldExpiry) table.heldExpiry = expiresAt;
+}
+
+function holdHidden(table: Table, written: Written): void {
+  table.hasPages ||= written.database !== APPLIED_OFFSETS;
+  if (written.database === SWAPS) table.databaseMap = mapIn(written);
+}
+
+const mapIn = ({ isDeleted, buffer, from, to }: Written): DatabaseMap =>
+  isDeleted ? UNSWAPPED : new DatabaseMap(Buffer.from(buffer.subarray(from, to)));
+
+/** @throws BrokenStore if it is not known in which database a key is. */
+export function databaseMapOf({ databaseMap, partition }: Table): DatabaseMap {
+  if (databaseMap === undefined)
+    throw new BrokenStore(`partition ${partition} has lost its map of databases`);
+  return databaseMap;
+}
+
+/** Of its last checkpoint. */
+export const digestOfTable = ({ checkpointed: { epoch, seq }, count, digest }: Table): TableDigest => ({
+  epoch,
+  seq,
+  count,
+  digest,
+});
+
+/** Whether a checkpoint would change anything. */
+export const isDirty = (table: Table): boolean =>
+  table.memtables.size > 0 || table.checkpointed.seq !== table.applied.seq;
+
+/** With a checkpoint under way as soon as it is merged. The keys of `memtables.unmerged` are not in them. */
+export function sumsOf(table: Table): Pick<Table, 'count' | 'expiring' | 'bytes' | 'elsewhere'> {
+  const { count, expiring, bytes, memtables } = table;
+  const { merged } = memtables;
+  if (merged === undefined) return { count, expiring, bytes, elsewhere: table.elsewhere };
+  const elsewhere = new DatabaseCounts();
+  elsewhere.add(table.elsewhere);
+  for (const [database, more] of merged.elsewhere) elsewhere.note(database, more.keys, more.expiring);
+  return {
+    count: count + merged.count,
+    expiring: expiring + merged.expiring,
+    bytes: bytes + merged.bytes,
+    elsewhere,
+  };
+}
+
+/** What a key of one of `memtables.unmerged` held before that one. */
+export function valueBefore(
+  store: OrderedStore,
+  table: Table,
+  memtable: Memtable,
+  name: Key,
+): StoredValue | undefined {
+  const { frozen } = table.memtables;
+  const held = memtable === frozen ? undefined : heldIn(frozen, name);
+  return held === undefined ? storedValue(store, table, name) : held.stored;
+}
+
+/** Of the next rows that are to be read from the disk together. */
+export const storeKeysOf = ({ id }: Table, memtable: Memtable, row: number): readonly Buffer[] =>
+  memtable.keysFrom(row, READS_AT_ONCE).map((name) => dataKey(id, name));
+
+/** A count for monitoring reads no more keys from the disk. */
+const COLD_KEYS_MAX = 8;
+
+export const isSlowToCount = (store: TableStore, replicas: readonly { readonly table: Table }[]): boolean =>
+  store.lacksIndex === true &&
+  replicas.reduce((sum, { table }) => sum + table.memtables.uncounted, 0) > COLD_KEYS_MAX;
+
+/** Looks up so many keys of each memtable that no count has seen yet. */
+export function countSome(store: TableStore, table: Table, rows: number): void {
+  const { frozen, unmerged } = table.memtables;
+  checkComplete(table);
+  const isStored = (name: Key): boolean =>
+    table.count > 0 && !table.hasLeftovers && store.has(dataKey(table.id, name));
+  for (const memtable of unmerged)
+    memtable.count(rows, (name) => {
+      const held = memtable === frozen ? undefined : heldIn(frozen, name);
+      return held === undefined ? isStored(name) : !held.isDeleted;
+    });
+}
+
+/**
+ * How many keys a table holds, including those that are not stored yet. Each key that is new since the last count is
+ * looked up. Adds to `elsewhere` how many are not in database 0.
+ */
+export function countKeys(store: TableStore, table: Table, elsewhere?: DatabaseCounts): number {
+  do {
+    if (store.isCold === true && store.lacksIndex === true)
+      for (const memtable of table.memtables.unmerged)
+        readTogether(store, storeKeysOf(table, memtable, memtable.counted));
+    countSome(store, table, READS_AT_ONCE);
+  } while (table.memtables.uncounted > 0);
+  const sums = sumsOf(table);
+  let { count } = sums;
+  elsewhere?.add(sums.elsewhere);
+  for (const { added, addedElsewhere } of table.memtables.unmerged) {
+    count += added;
+    elsewhere?.add(addedElsewhere);
+  }
+  return count;
+}

@@ -1,0 +1,187 @@
+/** Findings about servers that are down, refused, or keep dying. */
+import type { ClusterEvent } from '../../common/message/admin.ts';
+import { type ProcessReport, processReportsOf, replicasAt } from '../../common/message/process-reports.ts';
+import { forcedAtOf } from '../../common/view.ts';
+import type { Finding } from './finding.ts';
+import { isOneRedis } from './machines.ts';
+import { nameOf, type Observations, reachOf, recentEvents, whenText } from './observations.ts';
+
+/** So many deaths of one slave in an hour are no restart and no accident. */
+const FLAPPING_DEATHS = 3;
+
+const NEW_CLUSTER =
+  'If your keys are missing here, stop the clients, and see "a new cluster" in docs/troubleshooting.md';
+
+/** The events that say whether a slave is in the cluster. */
+const MEMBERSHIP = [
+  'registered',
+  'returned',
+  'refused',
+  'declared-dead',
+  'stepped-down',
+  'forgotten',
+  'drained',
+];
+
+/** The events of 0.1.0 have no cause, but these words. */
+const EARLIER_CAUSES = [
+  ['exited', /has exited/],
+  ['other-cluster', /belongs to another cluster/],
+  ['udp', /heartbeats? (do not|has) arrive|UDP/],
+] as const;
+
+const causeOf = (event: ClusterEvent | undefined): string | undefined =>
+  event && (event.cause ?? EARLIER_CAUSES.find(([, words]) => words.test(event.text))?.[0]);
+
+export function absenceFindings(seen: Observations): readonly Finding[] {
+  const latest = latestOf(seen.events);
+  const down = processReportsOf(seen.status).filter((report) => !report.isAlive && !isOnlySick(report));
+  return [
+    ...refused(seen),
+    ...down.map((report) => missing(report, latest.get(report.slave?.id ?? ''), seen)),
+  ];
+}
+
+/** A sick network may cut off its coordination server, while its slave is heard. That has a finding of its own. */
+const isOnlySick = ({ slave }: ProcessReport): boolean => slave?.sick === 'network' && slave.state !== 'dead';
+
+const latestOf = (events: readonly ClusterEvent[]): ReadonlyMap<string, ClusterEvent> =>
+  new Map(
+    events.flatMap((event) =>
+      event.slave !== undefined && MEMBERSHIP.includes(event.kind) ? [[event.slave, event] as const] : [],
+    ),
+  );
+
+/** `latest`: the last news of its slave. */
+function missing(report: ProcessReport, latest: ClusterEvent | undefined, seen: Observations): Finding {
+  const { server, slave } = report;
+  const last = slave?.state === 'dead' ? latest : undefined;
+  if (reachOf(report, seen) === 'open' || (server && server.state !== 'down')) return excluded(report, last);
+  if (slave === undefined && hasOnlyWholeMachines(seen)) return stranger(report, seen);
+  const successor = last && successorAfter(last, seen);
+  const who = successor === undefined ? nameOf(report) : `the master ${report.machine}`;
+  return {
+    level: 'error',
+    check: 'machines',
+    text: `${who} ${endText(last, seen)}${successor === undefined ? '' : `, and ${successor} took over`}`,
+    advice: `${diskAdvice(last)}${forcedAdvice(report, seen)}start ${nameOf(report)} again${hasEnded(last) ? '' : ', or mend its network'}${goneAdvice(report, seen)}`,
+    machine: report.machine,
+  };
+}
+
+const diskAdvice = (last: ClusterEvent | undefined): string =>
+  last?.cause === 'disk' ? 'read its log, and mend the disk. Then ' : '';
+
+/**
+ * What precedes the advice to start a machine. Voters that a forced quorum has given up may elect a leader by their old
+ * metadata log. Events cannot tell who they are: each new leader declares the dead anew. A directory that may hold the
+ * last replica of a partition stays; the slave of a `piazza-server` may be listed under another address.
+ */
+function forcedAdvice({ slave }: ProcessReport, seen: Observations): string {
+  const { epoch, lost = [] } = seen.status;
+  const forcedAt = forcedAtOf(epoch);
+  const isNeeded =
+    slave === undefined
+      ? lost.length > 0 && processReportsOf(seen.status).some((other) => other.server?.slave !== undefined)
+      : replicasAt(slave) > 0 || lost.some(({ slaves }) => slaves.includes(slave.id));
+  if (forcedAt === undefined || isNeeded) return '';
+  const isGivenUp = `it was already missing when the quorum was forced (${whenText(forcedAt, seen)}) and has not been back since`;
+  return `if ${isGivenUp}, first stop it, move its directory aside, and keep that. Then `;
+}
+
+/** Otherwise a slave may belong to a server that is listed under another address. */
+const hasOnlyWholeMachines = ({ status }: Observations): boolean =>
+  isOneRedis(status) && processReportsOf(status).every(({ server }) => server !== undefined);
+
+/** It was forgotten, or was down when the others founded the cluster, perhaps with emptied directories. */
+const stranger = (report: ProcessReport, seen: Observations): Finding => ({
+  level: 'error',
+  check: 'machines',
+  text: `machine ${report.machine} is in --servers, but has not joined this cluster`,
+  advice: `${forcedAdvice(report, seen)}start it, or take it out of --servers. ${NEW_CLUSTER}`,
+  machine: report.machine,
+});
+
+/** Otherwise it may only be cut off. */
+const hasEnded = (last: ClusterEvent | undefined): boolean =>
+  last?.kind === 'stepped-down' || causeOf(last) === 'exited' || causeOf(last) === 'disk';
+
+function endText(last: ClusterEvent | undefined, seen: Observations): string {
+  if (last?.kind === 'stepped-down') return `was stopped ${whenText(last.at, seen)}`;
+  if (last?.kind !== 'declared-dead') return last?.level === 'warn' ? `is down (${last.text})` : 'is down';
+  const when = whenText(last.since ?? last.at, seen);
+  if (last.cause === 'disk') return `died ${when}, because its disk failed`;
+  return hasEnded(last) ? `died ${when}` : `was declared dead ${when} (${last.why ?? last.text})`;
+}
+
+/** The slave that became the master of one Redis because of this death. */
+function successorAfter(death: ClusterEvent, { events, status }: Observations): string | undefined {
+  if (!isOneRedis(status)) return undefined;
+  const promotion = events.find(({ number, kind }) => number > death.number && kind === 'promoted');
+  return promotion?.previousOwner === death.slave ? Object.keys(promotion?.shares ?? {})[0] : undefined;
+}
+
+function goneAdvice({ server, slave }: ProcessReport, { status }: Observations): string {
+  if (slave === undefined) return '';
+  return server !== undefined && isOneRedis(status)
+    ? '. If it is gone for good, replace it (docs/operating.md)'
+    : `. If it is gone for good: piazza-client forget ${slave.id}`;
+}
+
+function excluded(report: ProcessReport, last: ClusterEvent | undefined): Finding {
+  const why = last?.level === 'warn' ? ` (${last.text})` : '';
+  const isUdp = causeOf(last) === 'udp';
+  return {
+    level: 'error',
+    check: isUdp ? 'udp' : 'machines',
+    text: `${nameOf(report)} runs, but is not part of the cluster${why}`,
+    advice: isUdp
+      ? 'allow UDP in both directions between it and the ports of the coordination servers'
+      : 'read its log: it is refused, stuck, or cut off from the others',
+    machine: report.machine,
+  };
+}
+
+/** Those that never got in, and so are not in the status. They may have given up since. */
+function refused(seen: Observations): readonly Finding[] {
+  const known = new Set(seen.status.slaves.map(({ id }) => id));
+  return [...latestOf(recentEvents(seen))]
+    .filter(([id, { kind, cause }]) => kind === 'refused' && (cause === 'clone' || !known.has(id)))
+    .map(([, event]) => refusal(event, seen));
+}
+
+/** If a listed machine has never joined, and one has other data, emptied machines may have founded this cluster without it. */
+function refusal(event: ClusterEvent, { status }: Observations): Finding {
+  const { text } = event;
+  const cause = causeOf(event);
+  const isNeverSeen = ({ server, slave }: ProcessReport): boolean =>
+    server?.state === 'down' && slave === undefined;
+  if (processReportsOf(status).some(isNeverSeen) && cause === 'other-cluster')
+    return {
+      level: 'error',
+      check: 'machines',
+      text: `this may be a new, empty cluster: ${text.replace(/\): .*/, ')')}`,
+      advice: `keep its directory. ${NEW_CLUSTER}`,
+    };
+  return {
+    level: 'warning',
+    check: cause === 'udp' ? 'udp' : 'machines',
+    text: `within the last hour, ${text}`,
+    advice: 'mend that, and start it again',
+  };
+}
+
+export function flappingFindings(seen: Observations): readonly Finding[] {
+  const deaths = recentEvents(seen).filter(({ kind, level }) => kind === 'declared-dead' && level === 'warn');
+  return processReportsOf(seen.status).flatMap((report) => {
+    const own = deaths.filter(({ slave }) => slave === report.slave?.id);
+    if (own.length < FLAPPING_DEATHS) return [];
+    return {
+      level: 'warning',
+      check: 'machines',
+      text: `${nameOf(report)} was declared dead ${own.length} times within an hour, last: ${own.at(-1)?.why ?? ''}`,
+      advice: 'read its log. If it only stalls or loses UDP datagrams, mend that or raise --failure-timeout',
+      machine: report.machine,
+    };
+  });
+}

@@ -1,0 +1,56 @@
+/** Findings about the archive of `piazza-archive`, if the cluster has one. */
+import type { ArchiveGap } from '../../common/message/archive.ts';
+import { durationText } from '../../common/text/amounts.ts';
+import type { Finding } from './finding.ts';
+import { type Observations, whenText } from './observations.ts';
+
+/** A new leader may know it only as of a minute ago. */
+const BEHIND_MS_MAX = 120_000;
+
+/** For so long a gap that is over is a warning. */
+const GAP_MS = 3_600_000;
+
+const warning = (text: string, advice: string): Finding => ({
+  level: 'warning',
+  check: 'archive',
+  text,
+  advice,
+});
+
+/** For the status, also when all is well. */
+export function archivedText({ status: { archive }, now }: Observations): string | undefined {
+  if (archive === undefined || archive.upTo === 0) return undefined;
+  return `archived up to ${durationText(Math.max(0, now - archive.upTo))} ago`;
+}
+
+export function archiveFindings(seen: Observations): readonly Finding[] {
+  const { archive } = seen.status;
+  if (archive === undefined) return [];
+  const { upTo, gap, reportedAt } = archive;
+  const end = upTo === 0 ? 'nothing is archived' : `the archive ends ${durationText(seen.now - upTo)} ago`;
+  if (seen.now - reportedAt > BEHIND_MS_MAX)
+    return [
+      warning(
+        `${end}, and piazza-archive was last heard ${whenText(reportedAt, seen)}`,
+        'start it again; if it is no longer wanted, run piazza-archive forget',
+      ),
+    ];
+  if (gap !== undefined && gap.to === undefined) return [gapFinding(gap, seen)];
+  const advice = 'the log of piazza-archive says what it waits for';
+  if (upTo === 0) return [{ ...warning('the first base backup is not archived yet', advice), level: 'note' }];
+  if (seen.now - upTo > BEHIND_MS_MAX) return [warning(end, advice)];
+  return gap?.to !== undefined && seen.now - gap.to < GAP_MS ? [gapFinding(gap, seen)] : [];
+}
+
+function gapFinding({ from, to }: ArchiveGap, seen: Observations): Finding {
+  const began = `a gap in the archive began ${whenText(from, seen)}`;
+  return to === undefined
+    ? warning(
+        `${began}: no later moment can be restored yet`,
+        'let piazza-archive finish its new base backup; its log says why the gap came',
+      )
+    : warning(
+        `${began}: the next ${durationText(to - from)} cannot be restored, but later moments can`,
+        'the log of piazza-archive says why. Keep it running while servers restart',
+      );
+}

@@ -1,0 +1,132 @@
+/** Findings about what absences mean for the data: replicas that are missing, and machines that must not be lost. */
+import { LOST_QUORUM } from '../../common/journal/forced-quorum.ts';
+import type { Status } from '../../common/message/admin.ts';
+import { isSlowing } from '../../common/message/health.ts';
+import { processReportsOf } from '../../common/message/process-reports.ts';
+import { counted } from '../../common/text/amounts.ts';
+import { forcedAtOf } from '../../common/view.ts';
+import { absenceFindings, flappingFindings } from './absences.ts';
+import { type Finding, listed } from './finding.ts';
+import { isOneRedis } from './machines.ts';
+import { nameOf, type Observations } from './observations.ts';
+import { STARTING } from './quorum.ts';
+
+/** With fewer, the loss of one leaves no majority. */
+const MACHINES_MIN = 3;
+
+/** A further attempt to copy that has not failed for so long gets on. */
+const RETRY_MS = 60_000;
+
+export function availabilityFindings(seen: Observations): readonly Finding[] {
+  const { status } = seen;
+  const found = [
+    ...absenceFindings(seen),
+    ...stalled(seen),
+    ...(unavailable(status) ?? withoutWrites(status) ?? replicas(status)),
+  ];
+  // Whatever was found so far is the reason why no machine may be lost.
+  return [...found, ...(found.length === 0 ? safety(status) : []), ...flappingFindings(seen)];
+}
+
+/** Whether there is nowhere to build the missing replicas. */
+export function lacksSlaves({ slaves, replicas: wanted }: Status): boolean {
+  const usable = slaves.filter(({ state, sick }) => state !== 'dead' && !isSlowing(sick));
+  return usable.length < (wanted === 'all' ? slaves.length : wanted);
+}
+
+/** Slaves that cannot reach each other are separated, and then cannot be given each other's partitions. */
+function stalled({ status, events, now }: Observations): readonly Finding[] {
+  const last = events.findLast(({ kind }) => ['not-copied', 'copied', 'healthy'].includes(kind));
+  if (status.state !== 'healing' || last?.kind !== 'not-copied') return [];
+  if (now - last.at > RETRY_MS && (status.healing.bytesPerSecond ?? 0) > 0) return [];
+  const ports = status.slaves.flatMap(({ state, peerAddress }) => (state === 'dead' ? [] : peerAddress));
+  const forced =
+    forcedAtOf(status.epoch) === undefined
+      ? ''
+      : '. A voter that force-quorum has given up needs its directory moved aside';
+  const advice = `see that the servers have free space, and reach each other by TCP at ${listed(ports)}${forced}`;
+  return [{ level: 'error', check: 'replicas', text: last.text, advice }];
+}
+
+function unavailable(status: Status): readonly Finding[] | undefined {
+  const { state, lost = [], partitions } = status;
+  if (state !== 'unavailable') return undefined;
+  const error = { level: 'error', check: 'replicas' } as const;
+  if (lost.length === 0) {
+    const advice = isOneRedis(status) ? 'start all machines' : 'start its slaves';
+    const text = 'the cluster serves no keys yet';
+    return [{ ...error, text, advice: `${advice}, and read their logs`, impact: STARTING }];
+  }
+  const refused = forcedAtOf(status.epoch) === undefined ? '' : `If they are refused, ${LOST_QUORUM}. `;
+  const holders = listed([...new Set(lost.flatMap((partition) => partition.slaves))]);
+  const where = partitions === 1 ? '' : ` in ${lost.length} of ${partitions} partitions`;
+  return [
+    {
+      ...error,
+      text: isOneRedis(status)
+        ? 'no live machine has all the data'
+        : `no live slave has the keys of ${counted(lost.length, 'partition', 'partitions')}`,
+      advice: `start one of those that had them: ${holders}. ${refused}If they are gone for good: piazza-client forfeit, and restore a backup`,
+      impact: { condition: 'unavailable', effect: `reads and writes fail with CLUSTERDOWN${where}` },
+    },
+  ];
+}
+
+function withoutWrites({
+  withoutWrites: count,
+  partitions,
+  healing,
+}: Status): readonly Finding[] | undefined {
+  if (count === undefined) return undefined;
+  const where = partitions === 1 ? '' : ` in ${count} of ${partitions} partitions`;
+  const copying = (healing.copiedBytes ?? 0) > 0 ? 'wait for the replica that is being copied, or ' : '';
+  return [
+    {
+      level: 'error',
+      check: 'replicas',
+      text: 'too few replicas are left to acknowledge a write (--min-replicas)',
+      advice: `${copying}bring back a machine that is down, sick or full, or add one`,
+      impact: { condition: 'read-only', effect: `writes fail with NOREPLICAS${where}; reads go on` },
+    },
+  ];
+}
+
+function replicas(status: Status): readonly Finding[] {
+  const { state, healing, replicas: wanted } = status;
+  if (state === 'healthy') return [];
+  const warning = { level: 'warning', check: 'replicas' } as const;
+  if (state === 'degraded' || lacksSlaves(status)) {
+    const text = `some keys have fewer replicas than they should (--replicas ${wanted})`;
+    const advice = 'bring back the machines that are down, sick or full, or add one; stop no other meanwhile';
+    return [{ ...warning, text, advice }];
+  }
+  const text = isOneRedis(status)
+    ? 'a replica is missing or catching up, or the master is changing'
+    : `${counted(healing.partitions, 'partition is', 'partitions are')} ${changeText(status)}`;
+  return [{ ...warning, text, advice: 'stop no machine until piazza-client status --watch says healthy' }];
+}
+
+/** Within its rejoin grace, a dead slave is waited for. */
+const changeText = ({ slaves, healing }: Status): string =>
+  slaves.some(({ state }) => state === 'dead') && (healing.copiedBytes ?? 0) === 0
+    ? 'short of a replica'
+    : 'being copied or changing owner';
+
+function safety(status: Status): readonly Finding[] {
+  const { safety: said, machines = [] } = status;
+  if (said === undefined || said.isSafe) return [];
+  const text = `not safe to lose a machine: ${said.why ?? ''}`;
+  // Whoever runs one machine has chosen that.
+  const level = machines.length > 1 ? 'warning' : 'note';
+  return [{ level, check: 'replicas', text, advice: safetyAdvice(status) }];
+}
+
+function safetyAdvice(status: Status): string {
+  const { machines = [], replicas: wanted } = status;
+  if (machines.length < MACHINES_MIN)
+    return 'to survive that, run three machines that all have the data: piazza-server --servers A,B,C';
+  const ailing = processReportsOf(status).filter(({ slave }) => (slave?.sick ?? slave?.damage) !== undefined);
+  if (ailing.length > 0) return `mend or replace ${listed(ailing.map(nameOf))}, and stop no other meanwhile`;
+  if (wanted === 1) return 'to survive that, keep each key on several machines: see --replicas';
+  return 'stop no machine until /safez answers ok. If that does not come, mend or add what is named here';
+}

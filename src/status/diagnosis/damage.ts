@@ -1,0 +1,50 @@
+/** Findings about data that is not what was written. */
+import type { Status } from '../../common/message/admin.ts';
+import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
+import { type Finding, listed } from './finding.ts';
+import { nameOf, type Observations, recentEvents, whenText } from './observations.ts';
+
+export const damageFindings = (seen: Observations): readonly Finding[] => [
+  ...processReportsOf(seen.status).flatMap((report) => damaged(report) ?? rebuilt(report, seen) ?? []),
+  ...diverged(seen.status),
+];
+
+function damaged(report: ProcessReport): Finding | undefined {
+  const { slave, machine } = report;
+  if (slave?.damage === undefined) return undefined;
+  const effect = 'writes to its keys, and reads of damaged ones, fail with DAMAGED';
+  return {
+    level: 'error',
+    check: 'damage',
+    text: `${nameOf(report)} has damaged data: ${slave.damage.why}`,
+    advice:
+      'it is rebuilt by itself from sound replicas: start the machines that are down. ' +
+      'If there are none, save what is intact with piazza-client backup --salvage (docs/troubleshooting.md)',
+    machine,
+    ...(slave.own.partitions > 0 && { impact: { condition: 'read-only', effect } }),
+  };
+}
+
+/** The repair may take only seconds, but its cause is still there. */
+function rebuilt(report: ProcessReport, seen: Observations): Finding | undefined {
+  const { slave, machine } = report;
+  const event = recentEvents(seen).findLast((one) => one.kind === 'rebuilding' && one.slave === slave?.id);
+  if (event === undefined) return undefined;
+  const isDone = report.isAlive && seen.status.state === 'healthy';
+  return {
+    level: 'warning',
+    check: 'damage',
+    text: `${nameOf(report)} found damaged data ${whenText(event.at, seen)}, and ${isDone ? 'was' : 'is being'} rebuilt from the others`,
+    advice: 'check its disk and its memory. When the cluster is healthy, delete damaged.1 in its directory',
+    machine,
+  };
+}
+
+function diverged({ diverged: partitions = [] }: Status): readonly Finding[] {
+  if (partitions.length === 0) return [];
+  const names = partitions.map(({ partition, slaves }) => `${partition} (${slaves.join(', ')})`);
+  const text = `replicas hold different data, and no majority says which is right, in partition ${listed(names)}`;
+  const advice =
+    'make a backup, then stop the replica that you trust less and empty its directory (docs/troubleshooting.md)';
+  return [{ level: 'error', check: 'damage', text, advice }];
+}

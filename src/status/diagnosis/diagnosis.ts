@@ -1,0 +1,77 @@
+/**
+ * From observations to findings. Status, `doctor`, dashboard and metrics all show what comes out here, so they cannot disagree.
+ * Nothing here asks a server or a clock.
+ */
+import { processReportsOf } from '../../common/message/process-reports.ts';
+import type { Status } from '../../common/message/admin.ts';
+import { wordingOf } from '../text/machine-words.ts';
+import { zonesIn } from '../text/machines-text.ts';
+import { archivedText, archiveFindings } from './archive.ts';
+import { availabilityFindings } from './availability.ts';
+import { errorFindings } from './client-errors.ts';
+import { damageFindings } from './damage.ts';
+import { type Finding, levels } from './finding.ts';
+import { guardFindings } from './guards.ts';
+import { type Headline, headlineOf } from './headline.ts';
+import { isLed } from './machines.ts';
+import { maintenanceFindings } from './maintenance.ts';
+import { networkFindings } from './network.ts';
+import type { Observations } from './observations.ts';
+import { quorumFindings } from './quorum.ts';
+import { resourceFindings } from './resources.ts';
+import { zoneFindings } from './zones.ts';
+import { sicknessFindings } from './sickness.ts';
+import { usersFindings } from './users.ts';
+
+/** A coordination server that is younger may not have heard everybody yet. */
+const YOUNG_MS = 10_000;
+
+export interface Diagnosis {
+  readonly headline: Headline;
+  /** The most urgent one is first. */
+  readonly findings: readonly Finding[];
+  /** How far the archive reaches, if there is one. */
+  readonly archived?: string;
+}
+
+/** These ask who is alive, or what holds what. Only a leader knows that. */
+const WITH_LEADER = [
+  damageFindings,
+  sicknessFindings,
+  availabilityFindings,
+  zoneFindings,
+  networkFindings,
+  resourceFindings,
+  archiveFindings,
+];
+
+const ALWAYS = [quorumFindings, guardFindings, maintenanceFindings, usersFindings, errorFindings];
+
+export function diagnose(seen: Observations): Diagnosis {
+  const { status } = seen;
+  const worded = wordingOf(status);
+  const findings = [...(isLed(status) ? WITH_LEADER : []), ...ALWAYS]
+    .flatMap((findingsOf) => findingsOf(seen))
+    .sort((a, b) => rankOf(a) - rankOf(b))
+    .map((finding) => ({ ...finding, text: worded(finding.text), advice: worded(finding.advice) }));
+  const archived = isLed(status) ? archivedText(seen) : undefined;
+  return { headline: headlineOf(status, findings), findings, ...(archived !== undefined && { archived }) };
+}
+
+/** What clients notice comes first, an outage before all else. */
+function rankOf({ level, impact }: Finding): number {
+  if (impact === undefined) return levels.indexOf(level);
+  return impact.condition === 'read-only' || impact.condition === 'degraded' ? -1 : -2;
+}
+
+/** Whether the cluster has just started, and what it lacks may come in a moment. */
+export function isStarting(status: Status): boolean {
+  const { coordination, state, safety, zoneSafety, machines = [] } = status;
+  if (coordination === undefined || coordination.uptimeMs >= YOUNG_MS) return false;
+  return (
+    state !== 'healthy' ||
+    (machines.length > 1 && safety?.isSafe === false) ||
+    (zonesIn(status).length > 2 && zoneSafety?.isSafe === false) ||
+    processReportsOf(status).some(({ isAlive, usage }) => isAlive && usage === undefined)
+  );
+}

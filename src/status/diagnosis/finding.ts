@@ -1,0 +1,70 @@
+/** What a diagnosis consists of. Programs read `level` and `check`, so these words must not change. */
+import type { ClusterState } from '../../common/message/admin.ts';
+
+/** `error`: it is wrong now. `warning`: it is about to be, or applications suffer. A `note` is worth knowing, and no fault. */
+export const levels = ['error', 'warning', 'note'] as const;
+
+export type Level = (typeof levels)[number];
+
+export const checks = [
+  'quorum',
+  'machines',
+  'replicas',
+  'zones',
+  'ports',
+  'udp',
+  'network',
+  'password',
+  'certificates',
+  'versions',
+  'clocks',
+  'disk',
+  'damage',
+  'fsync',
+  'memory',
+  'maxmemory',
+  'backups',
+  'archive',
+  'move',
+  'pause',
+  'users',
+  'crossslot',
+  'unknown-commands',
+  'errors',
+  'reports',
+] as const;
+
+export type Check = (typeof checks)[number];
+
+export type Condition = ClusterState | 'read-only' | 'starting' | 'unknown';
+
+/** What clients notice, in a word and in a sentence. */
+export interface Impact {
+  readonly condition: Condition;
+  readonly effect: string;
+}
+
+export interface Finding {
+  readonly level: Level;
+  readonly check: Check;
+  /** What is the matter. */
+  readonly text: string;
+  /** What to do. */
+  readonly advice: string;
+  /** The one that is to blame, as in `Status.machines`. */
+  readonly machine?: string;
+  /** Left out unless commands fail because of it. */
+  readonly impact?: Impact;
+}
+
+export const isProblem = ({ level }: Finding): boolean => level !== 'note';
+
+export const stopsWrites = (impact: Impact | undefined): boolean =>
+  impact?.condition === 'read-only' || impact?.condition === 'unavailable';
+
+const LISTED_MAX = 5;
+
+export function listed(items: readonly string[]): string {
+  const more = items.length - LISTED_MAX;
+  return `${items.slice(0, LISTED_MAX).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+}

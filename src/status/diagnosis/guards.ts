@@ -1,0 +1,67 @@
+/** Findings about what keeps strangers out: the password, and certificates. */
+import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
+import { counted } from '../../common/text/amounts.ts';
+import { type Finding, type Impact, listed } from './finding.ts';
+import { nameOf, type Observations } from './observations.ts';
+
+const DAY_MS = 86_400_000;
+
+/** Enough to order another certificate, also where that takes a person. */
+const NOTICE_MS = 30 * DAY_MS;
+
+const EXPIRED: Impact = { condition: 'degraded', effect: 'clients that check certificates cannot connect' };
+
+const SET_PASSWORD = 'start the servers with --password-file (or requirepass) and a --secret-file';
+
+export function guardFindings({ status, now }: Observations): readonly Finding[] {
+  const living = processReportsOf(status).filter(({ isAlive }) => isAlive);
+  return [...passwords(living), ...living.flatMap((report) => certificate(report, now)), ...unknown(living)];
+}
+
+function passwords(living: readonly ProcessReport[]): readonly Finding[] {
+  const namesOf = (isProtected: boolean): string =>
+    listed(
+      living
+        .filter(({ usage: { guards } = {} }) => guards?.isExposed === true && !guards.needsLogin)
+        .filter(({ usage }) => usage?.guards?.isProtected === isProtected)
+        .map(nameOf),
+    );
+  const open = namesOf(false);
+  const protectedOnly = namesOf(true);
+  if (open !== '') {
+    const text = `no password is set and protected mode is off: whoever reaches ${open} can read and change all data`;
+    const advice = `${SET_PASSWORD}, or listen only on 127.0.0.1`;
+    return [{ level: 'warning', check: 'password', text, advice }];
+  }
+  if (protectedOnly === '') return [];
+  const text = `no password is set, so protected mode refuses clients from other machines at ${protectedOnly}`;
+  return [{ level: 'note', check: 'password', text, advice: `to let them in, ${SET_PASSWORD}` }];
+}
+
+function certificate(report: ProcessReport, now: number): readonly Finding[] {
+  const expiresAt = report.usage?.guards?.certificateExpiresAt;
+  if (expiresAt === undefined || expiresAt - now > NOTICE_MS) return [];
+  const isOver = expiresAt <= now;
+  const days = counted(Math.ceil((expiresAt - now) / DAY_MS), 'day', 'days');
+  const when = isOver ? 'has expired' : `expires within ${days}`;
+  return [
+    {
+      level: isOver ? 'error' : 'warning',
+      check: 'certificates',
+      text: `the certificate of ${nameOf(report)} ${when}`,
+      advice:
+        'replace the files of its certificate and key, or clients refuse to connect. It needs no restart',
+      machine: report.machine,
+      ...(isOver && { impact: EXPIRED }),
+    },
+  ];
+}
+
+/** Of a server that reports nothing at all, `resources.ts` says so. */
+function unknown(living: readonly ProcessReport[]): readonly Finding[] {
+  const names = living.filter(({ usage }) => usage !== undefined && usage.guards === undefined).map(nameOf);
+  if (names.length === 0) return [];
+  const text = `password and certificate were not checked at ${listed(names)}`;
+  const advice = 'servers of an earlier version do not report them: check them by hand, or upgrade';
+  return [{ level: 'note', check: 'reports', text, advice }];
+}

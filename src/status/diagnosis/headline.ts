@@ -1,0 +1,54 @@
+/** The first line of every report: what clients notice. */
+import type { Status } from '../../common/message/admin.ts';
+import { waitingText } from '../../common/text/waiting-text.ts';
+import { lacksSlaves } from './availability.ts';
+import { type Finding, type Impact, isProblem, stopsWrites } from './finding.ts';
+import { isOneRedis } from './machines.ts';
+
+export interface Headline extends Impact {
+  readonly tone: 'good' | 'warn' | 'bad' | 'unknown';
+}
+
+/** Longer than a failover takes. */
+const STUCK_MS = 5_000;
+
+/** `findings`: the most urgent one is first. */
+export function headlineOf(status: Status, findings: readonly Finding[]): Headline {
+  const hasProblems = findings.some(isProblem);
+  const impact = worseOf(findings[0]?.impact, waitingImpact(status)) ?? usualImpact(status, hasProblems);
+  return { ...impact, tone: toneOf(impact, hasProblems) };
+}
+
+function worseOf(found: Impact | undefined, waiting: Impact | undefined): Impact | undefined {
+  if (found?.condition === 'degraded' && stopsWrites(waiting)) return waiting;
+  if (found?.condition === 'read-only' && waiting?.condition === 'unavailable') return waiting;
+  return found ?? waiting;
+}
+
+function toneOf(impact: Impact, hasProblems: boolean): Headline['tone'] {
+  if (stopsWrites(impact)) return 'bad';
+  const { condition } = impact;
+  if (condition === 'unknown' || condition === 'starting') return 'unknown';
+  return condition === 'healthy' && !hasProblems ? 'good' : 'warn';
+}
+
+function waitingImpact(status: Status): Impact | undefined {
+  const { waiting, partitions } = status;
+  const text = waitingText(waiting, partitions);
+  if (waiting === undefined || text === undefined) return undefined;
+  const what = waiting.partitions > 0 ? 'reads and writes' : 'writes';
+  if (waiting.sinceMs < STUCK_MS)
+    return { condition: 'healing', effect: isOneRedis(status) ? `${what} wait for a failover` : text };
+  const where =
+    partitions === 1 ? '' : ` in ${waiting.partitions || waiting.readOnly} of ${partitions} partitions`;
+  return { condition: waiting.partitions > 0 ? 'unavailable' : 'read-only', effect: `${what} fail${where}` };
+}
+
+function usualImpact(status: Status, hasProblems: boolean): Impact {
+  const { state } = status;
+  if (state === 'healthy' && !hasProblems)
+    return { condition: state, effect: 'every key has all its replicas' };
+  // The state is `healing` while a machine is waited for, although nothing can be rebuilt.
+  const condition = state === 'healing' && lacksSlaves(status) ? 'degraded' : state;
+  return { condition, effect: 'reads and writes go on' };
+}

@@ -1,0 +1,87 @@
+/** Findings about what an operator has left undone: upgrades, moves, pauses and backups. */
+import type { Status } from '../../common/message/admin.ts';
+import { processReportsOf } from '../../common/message/process-reports.ts';
+import { durationText } from '../../common/text/amounts.ts';
+import { upgradeText } from '../text/upgrade-text.ts';
+import { readOnlyText } from '../../common/move.ts';
+import { type Finding, listed } from './finding.ts';
+import { nameOf, type Observations } from './observations.ts';
+
+/** A nightly backup, and some time for it to finish. */
+const BACKUP_AGE_MS_MAX = 26 * 3_600_000;
+
+export const maintenanceFindings = (seen: Observations): readonly Finding[] => [
+  ...versions(seen.status),
+  ...moves(seen.status),
+  ...pauses(seen.status),
+  ...backups(seen),
+];
+
+function versions(status: Status): readonly Finding[] {
+  const running = processReportsOf(status).filter(({ isAlive }) => isAlive);
+  const all = [...new Set([status.coordination, ...running].flatMap((one) => one?.version ?? []))];
+  const advice = 'restart the others with the new version, one at a time, each when /safez answers ok';
+  if (all.length > 1) {
+    const whoRuns = (version: string): string =>
+      listed(running.filter((one) => one.version === version).map(nameOf)) || 'the coordination server';
+    const text = `several versions are running: ${all.map((one) => `${one} at ${whoRuns(one)}`).join('; ')}`;
+    return [{ level: 'warning', check: 'versions', text, advice }];
+  }
+  const { upgrading } = status;
+  if (upgrading === undefined) return [];
+  const text = upgradeText(upgrading);
+  return upgrading.length > 0
+    ? [
+        {
+          level: 'warning',
+          check: 'versions',
+          text,
+          advice: 'start those with the new version, or forget them',
+        },
+      ]
+    : [{ level: 'note', check: 'versions', text, advice: 'new features can be used after that' }];
+}
+
+function moves({ move }: Status): readonly Finding[] {
+  if (move === undefined) return [];
+  const advice =
+    move.stage === 'out'
+      ? 'if move-out has said "switch the applications now", do that. Otherwise wait, or run it again; to write here again, run piazza-client move-out --give-up'
+      : 'finish it with piazza-client move-in --dir SPOOL --cut-over, or delete what it has copied with piazza-client move-in --give-up';
+  const impact = { condition: 'read-only', effect: 'writes fail with READONLY; reads go on' } as const;
+  return [{ level: 'warning', check: 'move', text: readOnlyText(move), advice, impact }];
+}
+
+function pauses(status: Status): readonly Finding[] {
+  const found = processReportsOf(status).flatMap(({ isAlive, usage }) => (isAlive && usage?.pause) || []);
+  if (found.length === 0) return [];
+  const leftMs = Math.max(...found.map((pause) => pause.leftMs));
+  return [
+    {
+      level: 'warning',
+      check: 'pause',
+      text: `CLIENT PAUSE holds clients back for another ${durationText(leftMs)}`,
+      advice: 'if nobody needs that, send CLIENT UNPAUSE',
+      impact: found.some(({ isForAll }) => isForAll)
+        ? { condition: 'unavailable', effect: 'reads and writes wait' }
+        : { condition: 'read-only', effect: 'writes wait; reads go on' },
+    },
+  ];
+}
+
+function backups({ status, events, now }: Observations): readonly Finding[] {
+  const { lastBackupAt, slaves, coordination } = status;
+  if (lastBackupAt === undefined || slaves.every(({ own }) => own.keys === 0)) return [];
+  const advice =
+    'replicas do not undo a FLUSHALL: run piazza-client backup FILE every night, and keep the files elsewhere';
+  if (lastBackupAt > 0) {
+    const text = `the last backup was made ${durationText(now - lastBackupAt)} ago`;
+    return now - lastBackupAt > BACKUP_AGE_MS_MAX
+      ? [{ level: 'warning', check: 'backups', text, advice }]
+      : [];
+  }
+  // A new cluster has not seen its first night.
+  const ageMs = Math.max(now - (events[0]?.at ?? now), coordination?.uptimeMs ?? 0);
+  const level = ageMs > BACKUP_AGE_MS_MAX ? 'warning' : 'note';
+  return [{ level, check: 'backups', text: 'no backup has been made', advice }];
+}

@@ -1,0 +1,67 @@
+/**
+ * Findings about the ports of servers that are alive, as seen from where the doctor runs.
+ *
+ * A firewall may rightly hide ports from here, and so may a proxy or a container. So a port is only held against a server if
+ * the same kind of port can be reached elsewhere, or the same port by TCP.
+ */
+import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
+import { type Finding, listed } from './finding.ts';
+import { nameOf, type Observations, probeName, type Protocol, type Reach } from './observations.ts';
+
+export function networkFindings({ status, reaches }: Observations): readonly Finding[] {
+  const living = processReportsOf(status).filter(({ isAlive }) => isAlive);
+  const reachOf = (protocol: Protocol, address: string): Reach | undefined =>
+    reaches?.get(probeName(protocol, address));
+  const portsOf = (addressOf: (report: ProcessReport) => string | undefined): readonly Port[] =>
+    living.flatMap((report) => {
+      const address = addressOf(report) ?? '';
+      const reach = reachOf('tcp', address);
+      return reach === undefined ? [] : [{ name: nameOf(report), address, reach }];
+    });
+  const forClients = portsOf(({ slave }) => slave?.address);
+  const forSlaves = portsOf(({ slave }) => slave?.peerAddress);
+  const forServers = portsOf(({ server }) => server?.address);
+  const deaf = forServers.filter(
+    ({ address, reach }) => reach === 'open' && reachOf('udp', address) === 'silent',
+  );
+  return [
+    ...closed(forClients, 'clients', 'Sentinel and cluster clients are sent there'),
+    ...closed(forSlaves, 'other slaves', 'writes are replicated over it'),
+    ...closed(forServers, 'other servers', 'all servers need it when that one leads'),
+    ...hidden(forClients),
+    ...deaf.map(withoutUdp),
+  ];
+}
+
+interface Port {
+  readonly name: string;
+  readonly address: string;
+  readonly reach: Reach;
+}
+
+function closed(ports: readonly Port[], whom: string, why: string): readonly Finding[] {
+  if (!ports.some(({ reach }) => reach === 'open')) return [];
+  return ports
+    .filter(({ reach }) => reach !== 'open')
+    .map(({ name, address, reach }) => ({
+      level: 'warning',
+      check: 'ports',
+      text: `${name} is alive, but its port for ${whom}, ${address}, ${reach === 'refused' ? 'refuses connections' : 'does not answer'}`,
+      advice: `open that TCP port in the firewall, and check --bind and --advertise: ${why}`,
+    }));
+}
+
+function hidden(ports: readonly Port[]): readonly Finding[] {
+  if (ports.length === 0 || ports.some(({ reach }) => reach === 'open')) return [];
+  const text = `none of the addresses that the cluster names can be reached from here: ${listed(ports.map(({ address }) => address))}`;
+  const advice =
+    'behind a proxy that is normal; Sentinel and cluster clients need them. To check the ports, run this on one of the machines';
+  return [{ level: 'note', check: 'ports', text, advice }];
+}
+
+const withoutUdp = ({ name, address }: Port): Finding => ({
+  level: 'warning',
+  check: 'udp',
+  text: `${name} answers at ${address} by TCP, but not by UDP`,
+  advice: 'allow UDP to that port as well: without heartbeats it cannot lead',
+});

@@ -1,0 +1,71 @@
+/** What is known of a cluster, and which ports `piazza-client doctor` tries to know more. */
+import { type Address, isLoopback, parseRedisAddress } from '../../common/address.ts';
+import type { ClusterEvent, Status } from '../../common/message/admin.ts';
+import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
+import { durationText } from '../../common/text/amounts.ts';
+
+const HOUR_MS = 3_600_000;
+
+/** Of anything older, the time of day would leave the day open. */
+const TIME_OF_DAY_MS_MAX = 12 * HOUR_MS;
+
+export type Protocol = 'tcp' | 'udp';
+
+export interface Probe extends Address {
+  readonly protocol: Protocol;
+  /** As the status has it. */
+  readonly address: string;
+}
+
+/** `refused`: the machine is there, and nobody listens. `silent`: no answer, no route, or a name that does not resolve. */
+export type Reach = 'open' | 'refused' | 'silent';
+
+export interface Observations {
+  readonly status: Status;
+  /** Oldest first. None for a user who may not read them. */
+  readonly events: readonly ClusterEvent[];
+  /** By `probeName`. Only `doctor` tries ports. */
+  readonly reaches?: ReadonlyMap<string, Reach> | undefined;
+  /** Milliseconds since 1970. */
+  readonly now: number;
+  /** In the reader's time zone. */
+  readonly timeOfDay: (at: number) => string;
+}
+
+/** Those of the last hour. */
+export const recentEvents = ({ events, now }: Observations): readonly ClusterEvent[] =>
+  events.filter(({ at }) => now - at < HOUR_MS);
+
+export const whenText = (at: number, { now, timeOfDay }: Observations): string =>
+  now - at < TIME_OF_DAY_MS_MAX ? `at ${timeOfDay(at)}` : `${durationText(now - at)} ago`;
+
+/** Undefined if its port was not tried. */
+export const reachOf = ({ server, slave }: ProcessReport, { reaches }: Observations): Reach | undefined =>
+  reaches?.get(probeName('tcp', slave?.address ?? server?.address ?? ''));
+
+export const probeName = (protocol: Protocol, address: string): string => `${protocol} ${address}`;
+
+/**
+ * Only addresses that the status names. `isLocal`: the cluster was reached at a loopback address. If not, its own loopback
+ * addresses mean another machine than this one, and are left alone.
+ */
+export function probesOf(status: Status, isLocal: boolean): readonly Probe[] {
+  const probe = (protocol: Protocol, address: string | undefined): readonly Probe[] => {
+    const parsed = address === undefined ? undefined : parseRedisAddress(address);
+    if (address === undefined || parsed === undefined || (isLoopback(parsed.host) && !isLocal)) return [];
+    return [{ protocol, address, ...parsed }];
+  };
+  return processReportsOf(status).flatMap(({ server, slave, usage }) => [
+    ...probe('tcp', slave?.address),
+    ...probe('tcp', slave?.peerAddress),
+    ...probe('tcp', server?.address),
+    // A version that does not report its usage does not answer by UDP either.
+    ...probe('udp', usage && server?.address),
+  ]);
+}
+
+/** As an operator knows it: a `piazza-server` by its port for clients. */
+export function nameOf({ machine, server, slave }: ProcessReport): string {
+  if (server === undefined) return `slave ${slave?.id ?? machine}`;
+  return slave === undefined ? `coordination server ${server.address}` : `machine ${machine}`;
+}

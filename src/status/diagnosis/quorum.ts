@@ -1,0 +1,53 @@
+/** The finding of a cluster without a leader. Little else is known then. */
+import { type ProcessReport, processReportsOf, replicasAt } from '../../common/message/process-reports.ts';
+import { type Finding, type Impact, listed } from './finding.ts';
+import { isLed, isOneRedis } from './machines.ts';
+import { nameOf, type Observations, reachOf } from './observations.ts';
+
+const NOT_KNOWN: Impact = {
+  condition: 'unknown',
+  effect: 'nothing fails over, and it is not known whether commands succeed',
+};
+
+export const STARTING: Impact = { condition: 'starting', effect: 'commands wait, or fail' };
+
+export function quorumFindings(seen: Observations): readonly Finding[] {
+  const { status } = seen;
+  if (isLed(status)) return [];
+  const trouble = status.journal?.trouble;
+  if (trouble !== undefined) return [noQuorum(trouble, seen)];
+  const isNew = status.slaves.length === 0;
+  return [
+    {
+      level: 'error',
+      check: 'quorum',
+      text: isNew ? 'the cluster is starting' : 'no leader is elected yet',
+      advice: `wait a few seconds. If it lasts, ${isNew ? 'see that the first listed server runs' : 'see that this server lists the present machines (--servers)'}, and read the logs of the servers`,
+      impact: isNew ? STARTING : NOT_KNOWN,
+    },
+  ];
+}
+
+function noQuorum(trouble: string, seen: Observations): Finding {
+  const { status } = seen;
+  const isSilent = (report: ProcessReport): boolean =>
+    report.server?.state === 'down' || (reachOf(report, seen) ?? 'open') !== 'open';
+  const silent = processReportsOf(status).filter(isSilent);
+  const names = listed(silent.map(nameOf));
+  const why = isOneRedis(status) && status.slaves.length > 0 ? 'there is no quorum' : trouble;
+  return {
+    level: 'error',
+    check: 'quorum',
+    text: silent.length === 0 ? trouble : `${why} (no answer from ${names})`,
+    advice:
+      `start ${names || 'the machines that are down'}, or mend the network. If they run, this server's log says why they refuse it. ` +
+      `Only if they are gone for good${silent.length === 0 ? ', or most have lost their directories' : ''}: piazza-client force-quorum explains the way out`,
+    impact: status.slaves.length === 0 ? STARTING : impactWithout(silent),
+  };
+}
+
+/** Slaves go on without a leader, as long as they have all their replicas. */
+const impactWithout = (silent: readonly ProcessReport[]): Impact =>
+  silent.some(({ slave }) => slave !== undefined && replicasAt(slave) > 0)
+    ? { condition: 'unavailable', effect: 'commands fail here, and nothing fails over' }
+    : NOT_KNOWN;

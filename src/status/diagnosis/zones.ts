@@ -1,0 +1,29 @@
+/** Findings about zones, in a cluster that names any. */
+import type { Status } from '../../common/message/admin.ts';
+import { processReportsOf } from '../../common/message/process-reports.ts';
+import { zoneSafetyText, zonesIn } from '../text/machines-text.ts';
+import { type Finding, listed } from './finding.ts';
+import { nameOf, type Observations } from './observations.ts';
+
+export const zoneFindings = ({ status }: Observations): readonly Finding[] =>
+  status.zoneSafety === undefined ? [] : [...withoutZone(status), ...safety(status)];
+
+function withoutZone(status: Status): readonly Finding[] {
+  // The zone of a coordination server that is down may just be unknown.
+  const lacking = processReportsOf(status).filter(
+    ({ isAlive, slave, server }) => isAlive && (slave ?? server)?.zone === undefined,
+  );
+  if (lacking.length === 0) return [];
+  const text = `others have a zone, but not ${listed(lacking.map(nameOf))}`;
+  const advice = 'restart each with its --zone: without one, it counts as a zone by itself';
+  return [{ level: 'warning', check: 'zones', text, advice }];
+}
+
+function safety(status: Status): readonly Finding[] {
+  // What keeps a machine from being lost keeps its zone, too, and is a finding already.
+  if (status.safety?.isSafe !== true || status.zoneSafety?.isSafe !== false) return [];
+  // Whoever runs in one zone has chosen that.
+  const level = zonesIn(status).length > 1 ? 'warning' : 'note';
+  const advice = 'to survive that, have replicas in two zones or more, and coordination servers in three';
+  return [{ level, check: 'zones', text: zoneSafetyText(status) ?? '', advice }];
+}

@@ -1,0 +1,27 @@
+/** The voters of the metadata log (journal), in words for people. */
+import type { Keeping } from '../../common/message/admin.ts';
+
+/** How the coordination server and its directory are called. `address`: where it is, if there are several. */
+export const serverName = (address?: string): string =>
+  address === undefined ? 'the coordination server' : `coordination server ${address}`;
+
+export function keepingText({
+  leader,
+  keepers: voters,
+  away,
+  critical,
+  hasMachines,
+  trouble,
+}: Keeping): string {
+  const leads = leader === undefined ? '' : `${leader} leads; `;
+  const here = `the metadata log is kept by ${listed(voters)}`;
+  const gone = away === 0 ? '' : ` and ${away} more that cannot be reached`;
+  const what = hasMachines === true ? 'machine' : 'directory';
+  const warning = critical.length === 0 ? '' : `; do not lose the ${what} of ${listed(critical, 'or')} now`;
+  return trouble ?? `${leads}${here}${gone}${warning}`;
+}
+
+function listed(names: readonly string[], word = 'and'): string {
+  const [last = 'nobody', ...before] = [...names].reverse();
+  return before.length === 0 ? last : `${before.reverse().join(', ')} ${word} ${last}`;
+}

@@ -1,0 +1,15 @@
+/** Why a slave is sick, for people: in events, the status, `/safez` and the doctor's findings. */
+import type { Sickness } from '../../common/message/health.ts';
+
+export const SICKNESS_TEXTS: Readonly<Record<Sickness, string>> = {
+  udp: 'its heartbeats, or the answers to them, are lost (UDP)',
+  clock: 'its clock is contradicted by the others',
+  'disk-full': 'its disk is nearly full',
+  'disk-slow': 'its disk is far slower than the others',
+  damaged: 'its data is damaged',
+  network: 'its network loses packets',
+  'disk-hung': 'its disk hangs, or is full',
+};
+
+export const sicknessText = (slave: string, sickness: Sickness): string =>
+  `${slave} is sick: ${SICKNESS_TEXTS[sickness]}`;

@@ -1,0 +1,13 @@
+/** What status, log and `doctor` say about users that are not simply those of the configuration. */
+import type { UsersStatus } from '../../common/message/admin.ts';
+
+export function differingText({ groups }: UsersStatus): string | undefined {
+  if (groups.length <= 1) return undefined;
+  const sides = groups.map((names) => names.join(', ')).join(' | ');
+  return `the servers' configurations differ in users or passwords (${sides}): only what all allow is in force`;
+}
+
+export const overriddenText = ({ isOverridden }: UsersStatus): string | undefined =>
+  isOverridden
+    ? 'users or passwords were changed at run time: the configuration applies again once every server has restarted'
+    : undefined;

@@ -1,0 +1,87 @@
+/**
+ * Moves the files of a damaged store out of the way, so that an empty one can begin in its directory (I15).
+ *
+ *      DIR/data.mdb, log.0 … ─► DIR/damaged.new/ ─► DIR/damaged.1/
+ *
+ * They stay inside the directory, which may be a mount point. A move that a crash has cut short is finished by the next start.
+ */
+import { existsSync, mkdirSync, readdirSync, renameSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+
+import { CHECK_MARK_FILE } from './check-mark.ts';
+import { StoreFailure } from '../../../common/store/ordered-store.ts';
+import { BrokenStore } from '../../../common/store/sealed.ts';
+import { checkNotInUse } from '../../lmdb/io/directory-lock.ts';
+import { MARK_FILE } from '../../wal/io/mark-file.ts';
+import { syncDirectory } from '../../wal/io/segment-files.ts';
+
+/** A store that has this file is not used again. It holds the reason. */
+export const FAILED_FILE = 'FAILED';
+
+const FILES = new RegExp(
+  `^((data|lock)\\.mdb|(log|journal)\\.\\d+|${MARK_FILE}|${CHECK_MARK_FILE}|${FAILED_FILE})$`,
+);
+const UNFINISHED = 'damaged.new';
+const FOLDER = /^damaged\.(\d+)$/;
+
+/** A disk on which so many stores have failed one after the other needs a person. */
+const FOLDERS_MAX = 5;
+
+/** Whether a start has failed because a check has found damage. An error that nobody has foreseen proves none. */
+export function isDamage(error: unknown): error is Error {
+  if (!(error instanceof StoreFailure)) return error instanceof BrokenStore;
+  return error.reason === 'damaged' && (error.cause === undefined || isDamage(error.cause));
+}
+
+/** Oldest first. */
+const numbersIn = (dir: string): readonly number[] =>
+  (existsSync(dir) ? readdirSync(dir) : [])
+    .flatMap((name) => FOLDER.exec(name)?.[1] ?? [])
+    .map(Number)
+    .sort((one, other) => one - other);
+
+const folderOf = (dir: string, number: number): string => join(dir, `damaged.${number}`);
+
+export const hasSetAside = (dir: string): boolean => numbersIn(dir).length > 0;
+
+/** This process must not have the store open. Returns where the files are. Throws with a message for the user. */
+export function setAside(dir: string): string {
+  checkNotInUse(dir);
+  if (numbersIn(dir).length >= FOLDERS_MAX) {
+    throw new Error(
+      `the data in ${dir} was damaged ${FOLDERS_MAX + 1} times: replace the disk, or move the folders damaged.* away`,
+    );
+  }
+  mkdirSync(join(dir, UNFINISHED), { mode: 0o700 });
+  syncDirectory(dir);
+  return move(dir);
+}
+
+/** To be called before a store is opened. */
+export function finishSettingAside(dir: string): void {
+  if (!existsSync(join(dir, UNFINISHED))) return;
+  checkNotInUse(dir);
+  move(dir);
+}
+
+function move(dir: string): string {
+  const unfinished = join(dir, UNFINISHED);
+  for (const name of readdirSync(dir))
+    if (FILES.test(name)) renameSync(join(dir, name), join(unfinished, name));
+  syncDirectory(unfinished);
+  syncDirectory(dir);
+  const folder = folderOf(dir, (numbersIn(dir).at(-1) ?? 0) + 1);
+  renameSync(unfinished, folder);
+  syncDirectory(dir);
+  return folder;
+}
+
+/** Only when they cannot be the last copy of anything. `kept`: how many of the newest stay. Returns the others. */
+export async function deleteSetAside(dir: string, kept: number): Promise<readonly string[]> {
+  const folders = numbersIn(dir)
+    .slice(0, kept === 0 ? undefined : -kept)
+    .map((number) => folderOf(dir, number));
+  for (const folder of folders) await rm(folder, { recursive: true, force: true });
+  return folders;
+}

@@ -1,0 +1,191 @@
+/**
+ * Which keys the tables have, in memory: for each a hash of 96 bits, and the first four bytes of its value, which are a
+ * record's checksum. Reads from LMDB are held against it, so a damaged page can neither hide a key nor bring one back (I13).
+ * The scrub would find that too late: meanwhile a write spreads the miss to sound replicas.
+ *
+ *      slot   │ hash │ hash │ hash, never 0 │ head of the value │        open addressing, with linear probing
+ *
+ * The hash is multilinear with random factors, so clients cannot make keys collide. The slots are divided into shards that
+ * grow one by one, each in about a millisecond.
+ */
+import { STORE_KEY_BYTES_MAX } from '../../common/store/ordered-store.ts';
+
+const LANES = 3;
+const WORDS = 4;
+const SLOT_BYTES = 4 * WORDS;
+const SHARD_BITS = 8;
+const SLOTS_MIN = 16;
+const LOAD_MAX = 0.75;
+
+/** How much randomness an index needs. */
+export const FACTOR_BYTES = 4 * LANES * STORE_KEY_BYTES_MAX;
+
+interface Shard {
+  slots: Int32Array;
+  count: number;
+}
+
+/** Plain data, which another thread may have filled. */
+export type Shards = (Shard | undefined)[];
+
+/** A key between two positions, and the head of its value. Undefined: it is deleted. */
+interface KeyHead {
+  readonly bytes: Buffer;
+  readonly from: number;
+  readonly to: number;
+  readonly head: number | undefined;
+}
+
+/** So much of each value is noted. */
+export const HEAD_BYTES = 4;
+
+/** Of the value between these positions. */
+export function headOf(bytes: Buffer, from = 0, to = bytes.length): number {
+  if (to - from >= HEAD_BYTES) return bytes.readInt32LE(from);
+  return to === from ? 0 : bytes.readIntLE(from, to - from);
+}
+
+export class KeyIndex {
+  readonly #factors: Int32Array;
+  readonly #bytesMax: number;
+  #shards: Shards | undefined;
+  #bytes = SLOT_BYTES * SLOTS_MIN * 2 ** SHARD_BITS;
+  /** The hash of the key that was last looked for. */
+  readonly #hash = new Int32Array(LANES);
+
+  /** `random`: `FACTOR_BYTES` of them. An index that would outgrow `bytesMax` is dropped. `shards`: of one with the same `random`. */
+  constructor(random: Buffer, bytesMax: number, shards: Shards = []) {
+    this.#factors = Int32Array.from({ length: FACTOR_BYTES / 4 }, (_, index) =>
+      random.readInt32LE(4 * index),
+    );
+    this.#bytesMax = bytesMax;
+    this.#shards = shards;
+    for (const shard of shards)
+      this.#bytes += shard === undefined ? 0 : shard.slots.byteLength - SLOT_BYTES * SLOTS_MIN;
+    if (this.#bytes > bytesMax) this.drop();
+  }
+
+  get shards(): Shards | undefined {
+    return this.#shards;
+  }
+
+  /** Then it knows nothing any more. */
+  get isDropped(): boolean {
+    return this.#shards === undefined;
+  }
+
+  drop(): void {
+    this.#shards = undefined;
+  }
+
+  /** Whether a read has given what is noted here. `value` is undefined if it has found nothing. */
+  agrees(key: Buffer, value: Buffer | undefined): boolean {
+    return this.agreesAt(key, value && headOf(value), 0, key.length);
+  }
+
+  /** The same for the key between these positions, and the head of its value. */
+  agreesAt(bytes: Buffer, head: number | undefined, from: number, to: number): boolean {
+    if (this.#shards === undefined) return true;
+    const { slots } = this.#shardOf(bytes, from, to);
+    const at = this.#placeIn(slots);
+    return slots[at + 2] === 0 ? head === undefined : slots[at + 3] === head;
+  }
+
+  note({ bytes, head, from, to }: KeyHead): void {
+    if (head === undefined) this.delete(bytes, from, to);
+    else this.set(bytes, head, from, to);
+  }
+
+  /** The key is between these positions. */
+  set(bytes: Buffer, head: number, from = 0, to = bytes.length): void {
+    if (this.#shards === undefined) return;
+    const shard = this.#shardOf(bytes, from, to);
+    const { slots } = shard;
+    const at = this.#placeIn(slots);
+    slots[at + 3] = head;
+    if (slots[at + 2] !== 0) return;
+    for (let lane = 0; lane < LANES; lane += 1) slots[at + lane] = this.#hash[lane] ?? 0;
+    shard.count += 1;
+    if (shard.count > (LOAD_MAX * slots.length) / WORDS) this.#grow(shard);
+  }
+
+  delete(bytes: Buffer, from = 0, to = bytes.length): void {
+    if (this.#shards === undefined) return;
+    const shard = this.#shardOf(bytes, from, to);
+    const { slots } = shard;
+    const mask = slots.length - 1;
+    let gap = this.#placeIn(slots);
+    if (slots[gap + 2] === 0) return;
+    shard.count -= 1;
+    // Later slots move up if their search passes the gap.
+    for (let at = (gap + WORDS) & mask; slots[at + 2] !== 0; at = (at + WORDS) & mask) {
+      if (((at - homeOf(slots[at] ?? 0, mask)) & mask) < ((at - gap) & mask)) continue;
+      copySlot(slots, at, slots, gap);
+      gap = at;
+    }
+    slots[gap + 2] = 0;
+  }
+
+  #shardOf(bytes: Buffer, from: number, to: number): Shard {
+    const factors = this.#factors;
+    let a = 0;
+    let b = 0;
+    let c = 0;
+    for (let at = from, factor = 0; at < to; at += 1, factor += LANES) {
+      // A zero at the end counts, too.
+      const byte = (bytes[at] ?? 0) + 1;
+      a = (a + Math.imul(byte, factors[factor] ?? 0)) | 0;
+      b = (b + Math.imul(byte, factors[factor + 1] ?? 0)) | 0;
+      c = (c + Math.imul(byte, factors[factor + 2] ?? 0)) | 0;
+    }
+    this.#hash[0] = mixed(a);
+    this.#hash[1] = b;
+    this.#hash[2] = c || 1;
+    const shards = this.#shards ?? [];
+    return (shards[mixed(b) >>> (32 - SHARD_BITS)] ??= {
+      slots: new Int32Array(SLOTS_MIN * WORDS),
+      count: 0,
+    });
+  }
+
+  /** Where the key is, or the empty slot where it would be. */
+  #placeIn(slots: Int32Array): number {
+    const hash = this.#hash;
+    const mask = slots.length - 1;
+    let at = homeOf(hash[0] ?? 0, mask);
+    while (
+      slots[at + 2] !== 0 &&
+      (slots[at] !== hash[0] || slots[at + 1] !== hash[1] || slots[at + 2] !== hash[2])
+    )
+      at = (at + WORDS) & mask;
+    return at;
+  }
+
+  #grow(shard: Shard): void {
+    const { slots: old } = shard;
+    this.#bytes += (old.length / WORDS) * SLOT_BYTES;
+    if (this.#bytes > this.#bytesMax) return this.drop();
+    const slots = new Int32Array(2 * old.length);
+    const mask = slots.length - 1;
+    for (let from = 0; from < old.length; from += WORDS) {
+      if (old[from + 2] === 0) continue;
+      let at = homeOf(old[from] ?? 0, mask);
+      while (slots[at + 2] !== 0) at = (at + WORDS) & mask;
+      copySlot(old, from, slots, at);
+    }
+    shard.slots = slots;
+  }
+}
+
+const homeOf = (hash: number, mask: number): number => Math.imul(hash, WORDS) & mask;
+
+function copySlot(source: Int32Array, from: number, target: Int32Array, to: number): void {
+  for (let word = 0; word < WORDS; word += 1) target[to + word] = source[from + word] ?? 0;
+}
+
+/** The last step of MurmurHash3. Keys that count up would otherwise crowd together. */
+function mixed(hash: number): number {
+  const once = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
+  const twice = Math.imul(once ^ (once >>> 13), 0xc2b2ae35);
+  return twice ^ (twice >>> 16);
+}

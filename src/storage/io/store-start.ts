@@ -1,0 +1,64 @@
+/**
+ * What a store does with the files that it finds (I10, I11).
+ *
+ *      the tree has signposts        the log is in the segments, and must be whole
+ *      the tree has records          they are of an earlier version, or were written back, and are brought over
+ *      the tree is empty             a new store, unless the segments have records
+ */
+import { StoreFailure } from '../../common/store/ordered-store.ts';
+import type { Records } from '../wal/records.ts';
+import type { RecoveredStore } from '../wal/segments.ts';
+import type { EarlierLayout } from '../lmdb/io/earlier-layout.ts';
+import type { LmdbEnvironment } from '../lmdb/io/lmdb-environment.ts';
+import type { LogFinding } from '../wal/io/log-finding.ts';
+import type { SegmentLog } from '../wal/io/segment-log.ts';
+
+interface Parts {
+  readonly lmdb: LmdbEnvironment;
+  readonly earlier: EarlierLayout;
+  readonly log: SegmentLog;
+}
+
+/** Returns what is damaged, if the store can go on with that. Otherwise it throws. */
+export function startStore(parts: Parts, isSalvaging: boolean): string | undefined {
+  const { lmdb, earlier, log } = parts;
+  const records = earlier.records();
+  const finding = log.find();
+  const marked = markedTransactionOf(log, finding);
+  const isBehind = records === undefined && lmdb.file.transaction < marked;
+  if (records === undefined) {
+    log.resume(finding, (isSalvaging ? finding.salvaged() : undefined) ?? finding.whole());
+    log.begin();
+  } else {
+    const isUntouched = marked > 0 && marked === lmdb.file.transaction && !earlier.hasJournals;
+    bringOver(parts, finding, (isUntouched ? wholeIn(finding) : undefined) ?? records);
+  }
+  earlier.clear();
+  log.marks.noteTransaction(isBehind ? marked : lmdb.file.transaction);
+  return isBehind
+    ? `data.mdb ends with transaction ${lmdb.file.transaction}, but ${marked} was on disk`
+    : lmdb.damage;
+}
+
+/** 0 if an earlier version has run since, which has begun a later segment. */
+const markedTransactionOf = ({ marks: { found } }: SegmentLog, { lastNumber }: LogFinding): number =>
+  found?.log.number === lastNumber ? found.transaction : 0;
+
+/** What was written back is in the segments, too. Only there do its keys have checksums. */
+function wholeIn(finding: LogFinding): RecoveredStore | undefined {
+  try {
+    return finding.whole();
+  } catch (error) {
+    if (error instanceof StoreFailure) return undefined;
+    throw error;
+  }
+}
+
+function bringOver({ earlier, log }: Parts, finding: LogFinding, source: RecoveredStore | Records): void {
+  if ('chain' in source) log.resume(finding, source);
+  else if (source.all().next().done === true && finding.hasRecords)
+    throw new StoreFailure('data.mdb is empty, but the write-ahead log is not');
+  log.begin();
+  if (!('chain' in source)) log.bringOver(source);
+  earlier.leave();
+}

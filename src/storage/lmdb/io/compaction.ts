@@ -1,0 +1,125 @@
+/**
+ * Replaces the `data.mdb` of a closed store by a copy without its unused pages.
+ *
+ *     checked ─► copied to compacted/ ─► checked, flushed ─► renamed
+ *
+ * Invariant: after a crash at any point, the store opens with the same records.
+ */
+import {
+  chmodSync,
+  existsSync,
+  fsyncSync,
+  mkdirSync,
+  renameSync,
+  rmSync,
+  statfsSync,
+  statSync,
+} from 'node:fs';
+import { join } from 'node:path';
+
+import { open } from 'lmdb';
+
+import { bytesText } from '../../../common/text/amounts.ts';
+import { hasCheckMark, setCheckMark } from '../../integrity/io/check-mark.ts';
+import { checkNotInUse } from './directory-lock.ts';
+import { FullDisk } from '../../io/full-disk.ts';
+import { DATA, environmentOptions, LmdbEnvironment } from './lmdb-environment.ts';
+import { LmdbFile } from './lmdb-file.ts';
+import { checkDirectory } from './lmdb-header.ts';
+import { MarkFile } from '../../wal/io/mark-file.ts';
+import { syncDirectory } from '../../wal/io/segment-files.ts';
+import { spaceOf } from '../../../common/disk-space.ts';
+
+const FOLDER = 'compacted';
+const DATA_FILE = 'data.mdb';
+
+/** Keys of the tables begin with a letter. */
+const UNUSED_KEY = Buffer.from([0xff]);
+
+/** A file is left alone unless so much of it, and half, is unused. */
+const UNUSED_BYTES_MIN = 1 << 20;
+
+/** Others may write to the disk meanwhile. */
+const SPARE_BYTES = 128 << 20;
+
+/** To be called at each start, since a crash may have left a copy. */
+export function removeUnfinishedCopy(dir: string): void {
+  if (!existsSync(join(dir, FOLDER))) return;
+  checkNotInUse(dir);
+  rmSync(join(dir, FOLDER), { recursive: true });
+}
+
+/** Resolves with what it has done. If it rejects, the store is as it was. */
+export async function compact(dir: string): Promise<string> {
+  const path = join(dir, DATA_FILE);
+  if (!existsSync(path)) return `there is no ${DATA_FILE} yet`;
+  checkDirectory(dir);
+  const { size } = statSync(path);
+  const tablesBytes = reading(dir, (file) => file.tablesBytes);
+  const unusedBytes = size - tablesBytes;
+  if (unusedBytes < Math.max(UNUSED_BYTES_MIN, tablesBytes))
+    return `${DATA_FILE} is left as it is, since only ${bytesText(unusedBytes)} of ${bytesText(size)} are unused; flushed keys count until lazyfree_pending_objects is 0`;
+  if (hasCheckMark(dir)) throw new Error('its records must be checked first: restart it once more');
+  if (spaceOf(statfsSync(dir)).freeBytes < tablesBytes + SPARE_BYTES)
+    throw new Error(`the copy needs ${bytesText(tablesBytes + SPARE_BYTES)} of free space`);
+  // It checks all pages, and keeps other processes out.
+  const lmdb = new LmdbEnvironment(dir, new FullDisk(dir, () => undefined));
+  try {
+    await replace(dir, lmdb);
+  } finally {
+    await lmdb.close();
+  }
+  return `${DATA_FILE} has shrunk from ${bytesText(size)} to ${bytesText(statSync(path).size)}`;
+}
+
+async function replace(dir: string, lmdb: LmdbEnvironment): Promise<void> {
+  if (lmdb.damage !== undefined) {
+    setCheckMark(dir, true);
+    throw new Error(lmdb.damage);
+  }
+  // The copy has a later number (I10).
+  if (lmdb.file.transaction < (new MarkFile(dir).found?.transaction ?? 0))
+    throw new Error(`${DATA_FILE} may lack transactions`);
+  const folder = join(dir, FOLDER);
+  mkdirSync(folder, { mode: 0o700 });
+  try {
+    await lmdb.copyCompacted(folder);
+    chmodSync(join(folder, DATA_FILE), statSync(join(dir, DATA_FILE)).mode);
+    await finishCopy(folder);
+    renameSync(join(folder, DATA_FILE), join(dir, DATA_FILE));
+    syncDirectory(dir);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+/**
+ * A copy has only one meta page, and an empty free list. On that, `mdb_page_alloc` of the pinned version crashes if a transaction
+ * frees so many pages that their list needs pages of its own. A small transaction that changes nothing mends both.
+ */
+async function finishCopy(folder: string): Promise<void> {
+  const root = open({ ...environmentOptions(folder), noMetaSync: false });
+  try {
+    const tables = root.openDB<Buffer, Buffer>({ name: 'tables', ...DATA });
+    root.transactionSync(() => {
+      tables.putSync(UNUSED_KEY, UNUSED_KEY);
+      tables.removeSync(UNUSED_KEY);
+    });
+  } finally {
+    await root.close();
+  }
+  reading(folder, (file) => {
+    file.checkTables(file.checkRoots(), () => undefined);
+    if (file.meta.free.records === 0) throw new Error('the copy has no free list');
+    fsyncSync(file.fd);
+  });
+}
+
+function reading<Result>(dir: string, read: (file: LmdbFile) => Result): Result {
+  const file = new LmdbFile(dir);
+  try {
+    return read(file);
+  } finally {
+    file.close();
+  }
+}

@@ -1,0 +1,161 @@
+/**
+ * What versions before format 3 have written, and how it is brought over.
+ *
+ *     a tree of LMDB, and later commits in journal.0 and journal.1 ─► the log's segments ─► signposts in place of the tree
+ *
+ * The signposts are what those versions read first in a directory. They say that its data is of a later version, and stop.
+ * A store without a log is small. So it is written back when it is closed, and those versions can go on with it.
+ */
+import { closeSync, constants, existsSync, openSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { checksum } from '../../../common/util/checksum.ts';
+import { decodeCommits, GENERATION_BYTES, type StoredCommit } from '../../../common/store/commit-record.ts';
+import { checkFormat } from '../../format.ts';
+import { keyAbove, StoreFailure } from '../../../common/store/ordered-store.ts';
+import { keyOf, Records } from '../../wal/records.ts';
+import { seal } from '../../../common/store/sealed.ts';
+import type { LmdbEnvironment } from './lmdb-environment.ts';
+import { bytesOf } from '../../wal/io/segment-files.ts';
+import { keysInSteps } from './steps.ts';
+
+/** The format of a directory whose log is in segments. */
+const LAYOUT = 3;
+
+const LAYOUT_KEY = Buffer.from('layout');
+const MARK_KEY = Buffer.from('mark');
+const MARK_BYTES = 13 + GENERATION_BYTES;
+const JOURNALS = ['journal.0', 'journal.1'];
+
+/** The identity of a slave, and the head of a coordination server's journal. */
+const SIGNPOSTS = ['i', 'm'].map((name) => Buffer.from(name));
+
+/** Every key is between these. */
+const LOWEST = Buffer.from([0]);
+const HIGHEST = Buffer.alloc(9, 0xff);
+
+export class EarlierLayout {
+  readonly #dir: string;
+  readonly #lmdb: LmdbEnvironment;
+
+  constructor(dir: string, lmdb: LmdbEnvironment) {
+    this.#dir = dir;
+    this.#lmdb = lmdb;
+  }
+
+  /** All records in the order of their keys; undefined if they have been brought over. */
+  records(): Records | undefined {
+    const { data, meta } = this.#lmdb.earlier;
+    const layout = meta.get(LAYOUT_KEY);
+    // Unlike a signpost, that record has no checksum. A later layout changes both.
+    const isSignposted = SIGNPOSTS.some((key) => data.get(key)?.equals(seal({ format: LAYOUT })));
+    if (isSignposted && layout?.toString() !== `${LAYOUT}`)
+      throw new StoreFailure('the record that names the layout of data.mdb is damaged');
+    if (layout !== undefined) {
+      checkFormat(Number(layout.toString()), LAYOUT);
+      return undefined;
+    }
+    const records = new Records(undefined);
+    for (const [name, value] of data.entries(LOWEST, HIGHEST))
+      records.apply([{ kind: 'put', key: keyOf(name), value }]);
+    for (const { changes } of this.#laterCommits()) records.apply(changes);
+    return records;
+  }
+
+  /** To be called when all of it is on disk elsewhere. */
+  leave(): void {
+    const { data, meta } = this.#lmdb.earlier;
+    this.#lmdb.writeNow(() => {
+      for (const key of SIGNPOSTS) data.put(key, seal({ format: LAYOUT }));
+      meta.remove(MARK_KEY);
+      meta.put(LAYOUT_KEY, Buffer.from(`${LAYOUT}`));
+    });
+  }
+
+  /** Whether earlier versions can open the directory. */
+  get isLeft(): boolean {
+    return this.#lmdb.earlier.meta.get(LAYOUT_KEY) === undefined;
+  }
+
+  /** Whether an earlier version has run since `clear`. */
+  get hasJournals(): boolean {
+    return JOURNALS.some((name) => existsSync(join(this.#dir, name)));
+  }
+
+  /** The opposite of `leave`. Everything must still be known. */
+  writeBack(records: Records): void {
+    const { data, meta } = this.#lmdb.earlier;
+    this.#lmdb.writeNow(() => {
+      for (const key of SIGNPOSTS) data.remove(key);
+      for (const { key, value } of records.all()) data.put(key, value);
+      meta.put(MARK_KEY, emptyJournal());
+      meta.remove(LAYOUT_KEY);
+    });
+  }
+
+  /** Frees the space. A crash may have come between this and `leave`. */
+  clear(): void {
+    for (const name of JOURNALS) rmSync(join(this.#dir, name), { force: true });
+    const { data } = this.#lmdb.earlier;
+    const [first, second] = SIGNPOSTS as [Buffer, Buffer];
+    const spans = [
+      [LOWEST, first],
+      [keyAbove(first), second],
+      [keyAbove(second), HIGHEST],
+    ] as const;
+    for (const [from, to] of spans)
+      for (const keys of keysInSteps(data, from, to))
+        this.#lmdb.writeNow(() => {
+          for (const key of keys) data.remove(key);
+        });
+  }
+
+  /** Those that the tree does not have. */
+  #laterCommits(): readonly StoredCommit[] {
+    const mark = this.#mark();
+    if (mark === undefined) return [];
+    const runs = JOURNALS.map((name) => decodeCommits(this.#read(name), mark.generation));
+    const later: StoredCommit[] = [];
+    for (const commit of runs.sort((one, other) => firstOf(one) - firstOf(other)).flat()) {
+      const wanted = mark.applied + later.length + 1;
+      if (commit.sequence === wanted) later.push(commit);
+      // After a power failure, a journal written with 'os' may have gaps. It then ends at the first one.
+      if (commit.sequence <= wanted || !mark.isFlushed) continue;
+      throw new StoreFailure(
+        `commit ${wanted} is missing from the write-ahead log, although later ones are there`,
+      );
+    }
+    return later;
+  }
+
+  #read(name: string): Buffer {
+    const path = join(this.#dir, name);
+    if (!existsSync(path)) return Buffer.alloc(0);
+    const fd = openSync(path, constants.O_RDONLY);
+    try {
+      return bytesOf({ fd });
+    } finally {
+      closeSync(fd);
+    }
+  }
+
+  /** Up to which commit of the journal the tree has everything. */
+  #mark():
+    { readonly generation: Buffer; readonly applied: number; readonly isFlushed: boolean } | undefined {
+    const bytes = this.#lmdb.earlier.meta.get(MARK_KEY);
+    if (bytes === undefined) return undefined;
+    if (bytes.length !== MARK_BYTES || checksum(bytes.subarray(4)) !== bytes.readUInt32BE(0))
+      throw new StoreFailure('the record that ties the database to its write-ahead log is damaged');
+    return { isFlushed: bytes[4] === 1, applied: bytes.readDoubleBE(5), generation: bytes.subarray(13) };
+  }
+}
+
+/** The mark of a tree that has everything. */
+function emptyJournal(): Buffer {
+  const bytes = Buffer.alloc(MARK_BYTES);
+  bytes[4] = 1;
+  bytes.writeUInt32BE(checksum(bytes.subarray(4)), 0);
+  return bytes;
+}
+
+const firstOf = ([first]: readonly StoredCommit[]): number => first?.sequence ?? 0;

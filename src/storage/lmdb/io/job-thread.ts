@@ -1,0 +1,159 @@
+/**
+ * The thread that runs a store's jobs (`job-worker.ts`). It starts before the first one.
+ *
+ *     read: the plans go there ─► their results, and what was read ─► write: one transaction ─► what was written
+ */
+import { once } from 'node:events';
+import { existsSync, readFileSync } from 'node:fs';
+import { Worker } from 'node:worker_threads';
+
+import { startPrompt } from '../../../common/io/priority.ts';
+import { PROGRESS_CELLS, progressIn } from '../../../common/progress.ts';
+import type { Job } from '../../../common/store/ordered-store.ts';
+import { BrokenStore } from '../../../common/store/sealed.ts';
+import { Bug, invariant } from '../../../common/invariant.ts';
+import { codeOf, messageOf } from '../../../common/util/thrown.ts';
+import { checksum } from '../../../common/util/checksum.ts';
+import { ExitGuard } from './exit-guard.ts';
+
+/** As in `table-reads.ts`. */
+export interface Trust {
+  readonly hasIndex: boolean;
+  readonly isSuspect: boolean;
+}
+
+export type ToJobWorker =
+  | ({ readonly kind: 'read'; readonly plans: readonly unknown[] } & Trust)
+  | { readonly kind: 'write' }
+  | { readonly kind: 'close' };
+
+export interface JobWorkerData {
+  readonly kind: 'jobs';
+  readonly dir: string;
+  /** Of `data.mdb`. */
+  readonly fd: number;
+  readonly guard: Int32Array;
+  /** The cells of `common/progress.ts`. */
+  readonly progress: Uint32Array;
+}
+
+export interface JobAnswer {
+  /** See `key-heads.ts`. Of a read, it is empty without an index. */
+  readonly heads: Uint8Array;
+  readonly results?: readonly unknown[];
+  /** Memory that it needs no more. Here it is freed sooner. */
+  readonly garbage?: readonly ArrayBuffer[];
+}
+
+export interface JobFailure {
+  readonly failure: string;
+  readonly code: unknown;
+  readonly isDamage: boolean;
+}
+
+export class JobThread {
+  readonly #program: URL;
+  readonly #dir: string;
+  readonly #fd: number;
+  #worker: Worker | undefined;
+  #end: Bug | undefined;
+  #hasFailed = false;
+  #onAnswer: (answer: JobAnswer | JobFailure) => void = () => undefined;
+  #onEnd: (error: unknown) => void = () => undefined;
+
+  readonly #guard = new ExitGuard();
+  readonly #progress = new Uint32Array(new SharedArrayBuffer(PROGRESS_CELLS * Uint32Array.BYTES_PER_ELEMENT));
+  /** Of the program as it was at the start of the process. */
+  readonly #print: number | undefined;
+  /** Then it is never started. */
+  isOutdated = false;
+
+  constructor(program: URL, dir: string, fd: number) {
+    this.#program = program;
+    this.#dir = dir;
+    this.#fd = fd;
+    this.#print = printOf(program);
+  }
+
+  /** Undefined while a transaction is repeated for a full disk: that leads nowhere. */
+  get progress(): number | undefined {
+    return this.#hasFailed ? undefined : progressIn(this.#progress).progress;
+  }
+
+  /** Returns whether it runs. An upgrade may have replaced its program by one that expects other plans. */
+  start(): boolean {
+    if (this.#worker !== undefined) return true;
+    const print = printOf(this.#program);
+    if (print === undefined && existsSync(this.#program)) return false;
+    this.isOutdated = print === undefined || print !== this.#print;
+    if (!this.isOutdated) this.#worker = this.#started();
+    return !this.isOutdated;
+  }
+
+  read(jobs: readonly Job[], { hasIndex, isSuspect }: Trust): Promise<JobAnswer> {
+    const plans = jobs.map(({ plan }) => plan);
+    const memory = jobs.flatMap((job) => job.memory);
+    return this.#ask({ kind: 'read', plans, hasIndex, isSuspect }, memory);
+  }
+
+  /** If it fails, it can be repeated. */
+  write(): Promise<JobAnswer> {
+    return this.#ask({ kind: 'write' }, []);
+  }
+
+  async close(): Promise<void> {
+    const worker = this.#worker;
+    if (worker === undefined || this.#end !== undefined) return;
+    worker.ref();
+    worker.postMessage({ kind: 'close' } satisfies ToJobWorker);
+    await once(worker, 'exit');
+    process.off('exit', this.#guard.onExit);
+  }
+
+  async #ask(message: ToJobWorker, memory: readonly ArrayBuffer[]): Promise<JobAnswer> {
+    if (this.#end !== undefined) throw this.#end;
+    const worker = this.#worker;
+    invariant(worker !== undefined, 'the thread is started before its first job');
+    worker.ref();
+    const answer = await new Promise<JobAnswer | JobFailure>((resolve, reject) => {
+      this.#onAnswer = resolve;
+      this.#onEnd = reject;
+      worker.postMessage(message, memory);
+    });
+    worker.unref();
+    this.#hasFailed = 'failure' in answer;
+    if (!('failure' in answer)) return answer;
+    const { failure, code, isDamage } = answer;
+    throw isDamage ? new BrokenStore(failure) : Object.assign(new Error(failure), { code });
+  }
+
+  #started(): Worker {
+    const workerData: JobWorkerData = {
+      kind: 'jobs',
+      dir: this.#dir,
+      fd: this.#fd,
+      guard: this.#guard.cells,
+      progress: this.#progress,
+    };
+    const worker = startPrompt(() => new Worker(this.#program, { name: 'checkpoints', workerData }));
+    // That says nothing about the data, which a failure of the store would give up.
+    const end = (why: string): void =>
+      this.#onEnd((this.#end ??= new Bug(`the checkpoint thread has ended: ${why}`)));
+    worker.on('message', (answer: JobAnswer | JobFailure) => this.#onAnswer(answer));
+    worker.on('error', (error) => end(messageOf(error)));
+    worker.on('exit', (status) => end(`status ${status}`));
+    worker.unref();
+    process.on('exit', this.#guard.onExit);
+    return worker;
+  }
+}
+
+/** Undefined if it cannot be read at present. */
+function printOf(program: URL): number | undefined {
+  try {
+    return checksum(readFileSync(program));
+  } catch (error) {
+    if (codeOf(error) === undefined) throw error;
+    return undefined;
+  }
+}

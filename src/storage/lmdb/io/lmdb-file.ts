@@ -1,0 +1,176 @@
+/**
+ * LMDB's file, read by system calls and not through its map (I12). So damage gives a `BrokenStore`, and never a signal.
+ *
+ * It holds the version that the last finished transaction has left. LMDB overwrites none of its pages in the next one, so it
+ * needs no read transaction, provided that `refresh` is called between any two.
+ */
+import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { noteProgress } from '../../../common/progress.ts';
+import { roomFor } from '../../../common/util/short-copy.ts';
+import { SLICE_BYTES } from '../../../common/util/slices.ts';
+import { codeOf } from '../../../common/util/thrown.ts';
+import { FileCheck, type OnRecord } from '../../integrity/file-check.ts';
+import { damage, EMPTY_TREE, type Meta, META_PAGES, pagesOf, readMeta, type Tree } from '../meta.ts';
+import { type UnreadRecord, TreeReader, valueOf, type Version } from '../tree-reader.ts';
+
+export const TREE_NAMES = ['tables', 'data', 'meta'] as const;
+
+/** A longer free list is checked only at the start, since clients would wait for it. */
+const FREE_LIST_PAGES_MAX = 64;
+/** Its checksum is quicker. */
+const SUMMED_PAGES_MAX = 1_024;
+const SUMMED_RECORDS_MAX = 1_024;
+
+interface Current extends Version {
+  readonly fileBytes: number;
+  readonly trees: ReadonlyMap<string, Tree>;
+  readonly tables: TreeReader;
+}
+
+/** Each method throws `BrokenStore` for damage. */
+export class LmdbFile {
+  readonly #path: string;
+  readonly fd: number;
+  #current: Current;
+  #freeList: { readonly transaction: number; readonly checksum: number } | undefined;
+
+  /** `shared`: the descriptor of another thread, which closes it. `meta`: of an earlier version, which that thread holds. */
+  constructor(dir: string, shared?: number, meta?: Meta) {
+    this.#path = join(dir, 'data.mdb');
+    this.fd = shared ?? openSync(this.#path, 'r');
+    try {
+      this.#current = this.#readCurrent(meta);
+    } catch (error) {
+      if (shared === undefined) this.close();
+      throw error;
+    }
+  }
+
+  get tables(): TreeReader {
+    return this.#current.tables;
+  }
+
+  get meta(): Meta {
+    return this.#current.meta;
+  }
+
+  get transaction(): number {
+    return this.#current.meta.transaction;
+  }
+
+  get tablesBytes(): number {
+    const { trees, meta } = this.#current;
+    return pagesOf(trees.get('tables') ?? EMPTY_TREE) * meta.pageSize;
+  }
+
+  /** The size of the unused pages. */
+  get reusableBytes(): number {
+    const { trees, meta } = this.#current;
+    const used = [meta.main, meta.free, ...trees.values()].reduce(
+      (sum, tree) => sum + pagesOf(tree),
+      META_PAGES,
+    );
+    return Math.max(0, meta.lastPage + 1 - used) * meta.pageSize;
+  }
+
+  /** To be called after each transaction, before the next one begins. */
+  refresh(): void {
+    this.#current = this.#readCurrent();
+  }
+
+  /** Whether somebody has written since the last `refresh`. */
+  get isOutdated(): boolean {
+    return readMeta(this.#current.read).transaction !== this.transaction;
+  }
+
+  /** Checks all that LMDB reads when it opens the file. The check can go on with `checkTables`. */
+  checkRoots(): FileCheck {
+    const check = new FileCheck(this.#current, fstatSync(this.fd).size);
+    const trees = check.namedTrees();
+    check.checkTree(trees.get('data'));
+    check.checkTree(trees.get('meta'));
+    return check;
+  }
+
+  checkTables(check: FileCheck, onRecord: OnRecord): void {
+    check.checkTree(this.#current.trees.get('tables'), onRecord);
+    check.checkFreeList();
+  }
+
+  /**
+   * The first call after a transaction notes the checksum of the free list, and later ones compare it. LMDB believes that list, and
+   * on a damaged one it overwrites records, or never ends.
+   */
+  guardFreeList(): void {
+    const { meta, fileBytes } = this.#current;
+    if (pagesOf(meta.free) > SUMMED_PAGES_MAX || meta.free.records > SUMMED_RECORDS_MAX) return;
+    const checksum = new FileCheck(this.#current, fileBytes).checksumOfFreeList();
+    if (this.#freeList?.transaction === meta.transaction && this.#freeList.checksum !== checksum)
+      throw damage('its free list has changed by itself');
+    this.#freeList = { transaction: meta.transaction, checksum };
+  }
+
+  valueAt(found: UnreadRecord): Buffer {
+    return valueOf(this.#current, found);
+  }
+
+  checkName(): void {
+    if (statSync(this.#path, { throwIfNoEntry: false })?.ino !== fstatSync(this.fd).ino)
+      throw damage('it was deleted or replaced');
+  }
+
+  /** Checks what no read of the tables comes by. No transaction may be under way. */
+  checkRest(): void {
+    this.checkName();
+    const found = this.#readCurrent();
+    if (found.fileBytes < this.#current.fileBytes) throw damage('it has become shorter');
+    if (textOf(found) !== textOf(this.#current)) throw damage('its roots have changed by themselves');
+    const check = this.checkRoots();
+    if (pagesOf(found.meta.free) <= FREE_LIST_PAGES_MAX) check.checkFreeList();
+  }
+
+  close(): void {
+    closeSync(this.fd);
+  }
+
+  #readCurrent(meta?: Meta): Current {
+    const read = (position: number, length: number): Buffer => this.#read(position, length);
+    const version = { read, meta: meta ?? readMeta(read) };
+    const { size: fileBytes } = fstatSync(this.fd);
+    const trees = new FileCheck(version, fileBytes).namedTrees();
+    // A new file gets its trees one by one, and a later version may have more.
+    if (trees.size >= TREE_NAMES.length && !TREE_NAMES.every((name) => trees.has(name)))
+      throw damage('it has a tree with a wrong name');
+    return {
+      fileBytes,
+      trees,
+      tables: new TreeReader(version, trees.get('tables') ?? EMPTY_TREE),
+      ...version,
+    };
+  }
+
+  #read(position: number, length: number): Buffer {
+    const bytes = roomFor(length);
+    for (let at = 0; at < length;) {
+      const count = this.#readSome(bytes.subarray(at), position + at);
+      if (count === 0) throw damage(`it ends before byte ${position + length}`);
+      at += count;
+      noteProgress();
+    }
+    return bytes;
+  }
+
+  #readSome(into: Buffer, position: number): number {
+    try {
+      return readSync(this.fd, into, 0, Math.min(into.length, SLICE_BYTES), position);
+    } catch (error) {
+      // A bad sector, or a file system that has checksums of its own.
+      if (codeOf(error) === 'EIO') throw damage(`byte ${position} cannot be read (EIO)`);
+      throw error;
+    }
+  }
+}
+
+const textOf = ({ meta, trees }: Current): string => JSON.stringify([meta, ...trees]);

@@ -1,0 +1,58 @@
+/**
+ * Lets one transaction of LMDB follow the other. Each ends when its root is on disk.
+ *
+ * A transaction that finds no space is repeated later. But if LMDB cannot write the root itself, it refuses everything
+ * from then on, also reads, until the process ends (`MDB_PANIC`). Then this is the end, and its cause is what the system
+ * said about the root.
+ */
+import type { StoreFailure } from '../../../common/store/ordered-store.ts';
+import { type FullDisk, reasonBehind } from '../../io/full-disk.ts';
+import type { LmdbRoots } from './lmdb-roots.ts';
+import { failureOf } from '../../io/store-failures.ts';
+
+export class LmdbTurns {
+  readonly #roots: LmdbRoots;
+  readonly #disk: FullDisk;
+  readonly #isRefused: () => boolean;
+  #last: Promise<unknown> = Promise.resolve();
+  #end: StoreFailure | undefined;
+
+  /** `isRefused`: whether LMDB refuses everything. */
+  constructor(roots: LmdbRoots, disk: FullDisk, isRefused: () => boolean) {
+    this.#roots = roots;
+    this.#disk = disk;
+    this.#isRefused = isRefused;
+  }
+
+  /** Resolves when the transaction is on disk, which may be when a full disk has space again. */
+  async take(transact: () => Promise<unknown>): Promise<void> {
+    const turn = (): Promise<void> => {
+      const now = this.#last.then(() => this.#carryOut(transact));
+      this.#last = now.catch((error: unknown) => this.#look(error));
+      return now;
+    };
+    try {
+      await turn();
+    } catch (error) {
+      await this.#disk.retry(error, turn);
+    }
+  }
+
+  /** Why LMDB refuses everything, if it does. The transaction that met the reason may still be on its way here. */
+  async end(): Promise<StoreFailure | undefined> {
+    await this.#last;
+    return this.#end;
+  }
+
+  async #carryOut(transact: () => Promise<unknown>): Promise<void> {
+    // LMDB would never answer.
+    if (this.#end !== undefined) throw this.#end;
+    await transact();
+    await this.#roots.settle(this.#disk);
+  }
+
+  async #look(error: unknown): Promise<void> {
+    if (this.#end !== undefined || !this.#isRefused()) return;
+    this.#end = failureOf((await reasonBehind(error)) ?? error, 'the database could not write its root');
+  }
+}

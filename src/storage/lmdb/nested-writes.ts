@@ -1,0 +1,65 @@
+/**
+ * Writes one large transaction in nested ones. LMDB keeps a transaction's dirty pages in an ascending array and takes free pages in
+ * descending order, so each new page moves all others (`mdb_mid2l_insert`). A child has an array of its own, which is merged once.
+ *
+ *     transaction ─► a batch ─► a child for each of the next batches ─► the rest ─► commit
+ *
+ * A child cannot spill its parent's pages. So there are few, and if LMDB runs out of room all the same, the transaction is repeated
+ * without them. A child that fails ends the whole transaction.
+ */
+import { noteProgress } from '../../common/progress.ts';
+import type { WritableTree } from '../../common/store/ordered-store.ts';
+
+/** At 131,071 dirty pages, if none can be spilled. */
+const MDB_TXN_FULL = -30_788;
+
+export interface Nesting {
+  /** Of a batch. */
+  readonly changes: number;
+  readonly children: number;
+}
+
+export const NESTED: Nesting = { changes: 2_048, children: 14 };
+
+/** For where `malloc` may fail: the library does not notice that a child has not begun, and commits the parent in its place. */
+export const FLAT: Nesting = { ...NESTED, children: 0 };
+
+export interface Transactor {
+  /** Within a transaction, it runs a child. If `write` throws, nothing of it is committed. */
+  transact(write: () => void): void;
+  /** Without a value, the key is removed. */
+  change(key: Buffer, value?: Buffer): void;
+}
+
+/** `write` may be repeated. Its buffers must not change until the end. */
+export function writeNested(store: Transactor, write: (tree: WritableTree) => void, nesting: Nesting): void {
+  try {
+    store.transact(() => writeInBatches(store, write, nesting));
+  } catch (error) {
+    if (!(error instanceof Error && 'code' in error && error.code === MDB_TXN_FULL)) throw error;
+    store.transact(() => writeInBatches(store, write, FLAT));
+  }
+}
+
+function writeInBatches(store: Transactor, write: (tree: WritableTree) => void, nesting: Nesting): void {
+  let batch: (readonly [key: Buffer, value: Buffer | undefined])[] = [];
+  let written = 0;
+  const apply = (): void => {
+    for (const [key, value] of batch) {
+      noteProgress();
+      store.change(key, value);
+    }
+  };
+  const flush = (): void => {
+    if (written > 0 && written <= nesting.children) store.transact(apply);
+    else apply();
+    written += 1;
+    batch = [];
+  };
+  const add = (key: Buffer, value?: Buffer): void => {
+    if (batch.length === nesting.changes) flush();
+    batch.push([key, value]);
+  };
+  write({ put: add, remove: add });
+  flush();
+}

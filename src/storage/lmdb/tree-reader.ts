@@ -1,0 +1,251 @@
+/**
+ * Reads one version of a tree from LMDB's file without LMDB, which believes every byte and crashes on a wrong one. Each page
+ * on the way is checked (I12). The caller sees to it that no page of this version is overwritten meanwhile.
+ */
+import { noteProgress } from '../../common/progress.ts';
+import { BrokenStore } from '../../common/store/sealed.ts';
+import type { RangeLimit, StoredRecord } from '../../common/store/ordered-store.ts';
+import type { Meta, ReadAt, Tree } from './meta.ts';
+import {
+  checkOverflow,
+  checkPlace,
+  HEADER_BYTES,
+  type Overflow,
+  Page,
+  type PageRef,
+  type TreeKind,
+} from './page.ts';
+import { RangeProbe } from '../prefetch/range-probe.ts';
+import { ReadAhead } from '../prefetch/read-ahead.ts';
+
+/** So many checked branch pages are kept. Then all are forgotten. */
+const BRANCHES_MAX = 1_024;
+
+export interface Version {
+  readonly read: ReadAt;
+  readonly meta: Meta;
+}
+
+/** A record whose value has not been read yet. */
+export interface UnreadRecord {
+  readonly page: Page;
+  readonly index: number;
+}
+
+/** A part of the file, in bytes. */
+export interface Extent {
+  readonly position: number;
+  readonly length: number;
+}
+
+interface Search {
+  readonly from: Buffer;
+  readonly to: Buffer;
+  /** With this, damage is passed over. */
+  readonly onDamage?: (() => void) | undefined;
+}
+
+export class TreeReader {
+  readonly #version: Version;
+  readonly #tree: Tree;
+  readonly #kind: TreeKind;
+  readonly #branches = new Map<number, Page>();
+
+  constructor(version: Version, tree: Tree, kind: TreeKind = 'records') {
+    this.#version = version;
+    this.#tree = tree;
+    this.#kind = kind;
+  }
+
+  /** The record of a key, or if it has none, those of its page on both sides of it. `bytesMax`: of each value. */
+  deps(
+    key: Buffer,
+    bytesMax = Infinity,
+  ): { readonly value?: Buffer; readonly neighbours: readonly StoredRecord[] } {
+    if (this.#tree.depth === 0) return { neighbours: [] };
+    const page = this.#leafFor(key, false);
+    const index = page.indexFor(key);
+    if (index < page.count && page.compare(index, key) === 0)
+      return { value: valueOf(this.#version, { page, index }, bytesMax), neighbours: [] };
+    // A damaged key in a branch leads to the leaf beside the right one, whose keys then break its bounds.
+    const { low, high } = page.ref;
+    if (index === 0 && low !== undefined) this.#leafFor(low, true);
+    if (index === page.count && high !== undefined) this.#leafFor(high, false);
+    const neighbours = [index - 1, index]
+      .filter((at) => at >= 0 && at < page.count)
+      .map((at) => ({ key: page.keyAt(at), value: valueOf(this.#version, { page, index: at }, bytesMax) }));
+    return { neighbours };
+  }
+
+  /** The first pages on the way to a key's value for which `isAwaited` holds. It reads none of them. */
+  firstAwaited(key: Buffer, isAwaited: (extent: Extent) => boolean): Extent | undefined {
+    const awaited = (place: Overflow): Extent | undefined => {
+      const extent = this.#extentOf(place);
+      return isAwaited(extent) ? extent : undefined;
+    };
+    if (this.#tree.depth === 0) return undefined;
+    for (let ref = this.#root; ;) {
+      const extent = awaited({ number: ref.number, pages: 1 });
+      if (extent !== undefined || (ref.height === 1 && this.#tree.overflowPages === 0)) return extent;
+      const page = this.#page(ref);
+      if (page.isLeaf) {
+        const overflow = overflowOf(page, key);
+        return overflow && awaited(overflow);
+      }
+      ref = page.childAt(page.indexFor(key));
+    }
+  }
+
+  /** Asks for the pages that a read of this range will need, and yields each before it reads it (`read-ahead.ts`). */
+  *readAhead(search: Search, limit: RangeLimit, request: (extent: Extent) => void): IterableIterator<Extent> {
+    if (this.#tree.depth === 0) return;
+    const tree = {
+      page: (ref: PageRef) => this.#page(ref),
+      request: (place: Overflow) => request(this.#extentOf(place)),
+    };
+    for (const place of new ReadAhead(tree, search, limit).walk(this.#root)) yield this.#extentOf(place);
+  }
+
+  /** How many records of this range come before a page for which `isAwaited` holds (`range-probe.ts`). */
+  probe(search: Search, limit: RangeLimit, isAwaited: (extent: Extent) => boolean): number | undefined {
+    if (this.#tree.depth === 0) return undefined;
+    const tree = {
+      page: (ref: PageRef) => this.#page(ref),
+      isAwaited: (place: Overflow) => isAwaited(this.#extentOf(place)),
+    };
+    const probe = new RangeProbe(tree, search, limit);
+    probe.visit(this.#root);
+    return probe.cached;
+  }
+
+  #extentOf(place: Overflow): Extent {
+    const { meta } = this.#version;
+    checkPlace(place, meta);
+    return { position: place.number * meta.pageSize, length: place.pages * meta.pageSize };
+  }
+
+  *records(search: Search): IterableIterator<StoredRecord> {
+    let last: Buffer | undefined;
+    for (const found of this.#found(search)) {
+      const key = found.page.keyAt(found.index);
+      if (search.onDamage !== undefined && last !== undefined && key.compare(last) <= 0) continue;
+      const value = attempt(() => valueOf(this.#version, found), search);
+      if (value === undefined) continue;
+      last = key;
+      yield { key, value };
+    }
+  }
+
+  *keys(from: Buffer, to: Buffer): IterableIterator<Buffer> {
+    for (const { page, index } of this.#found({ from, to })) yield page.keyAt(index);
+  }
+
+  get #root(): PageRef {
+    return { number: this.#tree.root, height: this.#tree.depth };
+  }
+
+  /** `isBelow`: the one for the keys just below it. */
+  #leafFor(key: Buffer, isBelow: boolean): Page {
+    let page = this.#page(this.#root);
+    while (!page.isLeaf) {
+      const index = page.indexFor(key);
+      const isBound = isBelow && index > 0 && page.compare(index, key) === 0;
+      page = this.#page(page.childAt(isBound ? index - 1 : index));
+    }
+    return page;
+  }
+
+  #found(search: Search): Iterable<UnreadRecord> {
+    return this.#tree.depth === 0 || search.from.compare(search.to) >= 0
+      ? []
+      : this.#below(this.#root, search);
+  }
+
+  *#below(ref: PageRef, search: Search): IterableIterator<UnreadRecord> {
+    const page = attempt(() => this.#page(ref), search);
+    yield* page === undefined ? this.#remains(ref, search) : this.#within(page, search);
+  }
+
+  *#within(page: Page, search: Search): IterableIterator<UnreadRecord> {
+    const first = page.indexFor(search.from);
+    for (let index = first; index < page.count; index += 1) {
+      if ((page.isLeaf || index > first) && page.compare(index, search.to) >= 0) return;
+      if (page.isLeaf) yield { page, index };
+      else yield* this.#below(page.childAt(index), search);
+    }
+  }
+
+  /** What can be made out in a damaged page. Its keys are no guide any more. */
+  *#remains(ref: PageRef, search: Search): IterableIterator<UnreadRecord> {
+    const page = attempt(() => this.#unchecked(ref), search);
+    if (page === undefined) return;
+    const indexes = Array.from({ length: page.count }, (_, index) => index).filter((at) => page.isInside(at));
+    if (!page.isLeaf) {
+      for (const index of indexes)
+        yield* this.#below({ ...ref, number: page.childNumberAt(index), height: ref.height - 1 }, search);
+      return;
+    }
+    const isWithin = (index: number, { low, high }: Pick<PageRef, 'low' | 'high'>): boolean =>
+      (low === undefined || page.compare(index, low) >= 0) &&
+      (high === undefined || page.compare(index, high) < 0);
+    yield* indexes
+      .filter((index) => isWithin(index, ref) && isWithin(index, { low: search.from, high: search.to }))
+      .sort((one, other) => page.compare(one, page.keyAt(other)))
+      .map((index) => ({ page, index }));
+  }
+
+  #page(ref: PageRef): Page {
+    const known = this.#branches.get(ref.number);
+    if (known !== undefined && isSameRef(known.ref, ref)) return known;
+    const page = this.#unchecked(ref).checked(this.#version.meta);
+    if (page.isLeaf) return page;
+    if (this.#branches.size >= BRANCHES_MAX) this.#branches.clear();
+    this.#branches.set(ref.number, page);
+    return page;
+  }
+
+  #unchecked(ref: PageRef): Page {
+    const { read, meta } = this.#version;
+    noteProgress();
+    checkPlace({ number: ref.number, pages: 1 }, meta);
+    return new Page(read(ref.number * meta.pageSize, meta.pageSize), ref, this.#kind);
+  }
+}
+
+/** `bytesMax`: only the beginning is wanted. */
+export function valueOf({ read, meta }: Version, { page, index }: UnreadRecord, bytesMax = Infinity): Buffer {
+  const valueBytes = page.valueBytesAt(index);
+  const wanted = Math.min(valueBytes, bytesMax);
+  const overflow = page.overflowAt(index);
+  if (overflow === undefined) return page.bytes.subarray(page.keyEnd(index), page.keyEnd(index) + wanted);
+  checkPlace(overflow, meta);
+  const bytes = read(
+    overflow.number * meta.pageSize,
+    Math.min(HEADER_BYTES + wanted, overflow.pages * meta.pageSize),
+  );
+  checkOverflow(bytes, { valueBytes, ...overflow }, meta);
+  return bytes.subarray(HEADER_BYTES);
+}
+
+function overflowOf(leaf: Page, key: Buffer): Overflow | undefined {
+  const index = leaf.indexFor(key);
+  return index < leaf.count && leaf.compare(index, key) === 0 ? leaf.overflowAt(index) : undefined;
+}
+
+/** Undefined if damage was passed over. */
+function attempt<Result>(read: () => Result, { onDamage }: Search): Result | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (onDamage === undefined || !(error instanceof BrokenStore)) throw error;
+    onDamage();
+    return undefined;
+  }
+}
+
+/** A damaged page may refer to one that belongs elsewhere. */
+const isSameRef = (one: PageRef, other: PageRef): boolean =>
+  one.height === other.height && isSameBound(one.low, other.low) && isSameBound(one.high, other.high);
+
+const isSameBound = (one: Buffer | undefined, other: Buffer | undefined): boolean =>
+  one === undefined || other === undefined ? one === other : one.equals(other);

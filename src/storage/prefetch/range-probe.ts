@@ -1,0 +1,74 @@
+/**
+ * Finds out how much of a range is in the page cache, and asks the disk for about one limit's worth behind that. Unlike
+ * `read-ahead.ts` it goes on behind a missing page. Behind a checkpoint, one read can take longer than the failure timeout.
+ */
+import type { RangeLimit } from '../../common/store/ordered-store.ts';
+import type { Overflow, Page, PageRef } from '../lmdb/page.ts';
+
+export interface ProbedTree {
+  page(ref: PageRef): Page;
+  /** If so, the disk has been asked for them. */
+  isAwaited(pages: Overflow): boolean;
+}
+
+/** So many leaves are asked for while nothing is known of them, and a branch that is missing counts as so many. */
+const GUESSED_LEAVES = 32;
+
+export class RangeProbe {
+  /** The records before the first page that is missing. Undefined: none is missing within the limit. */
+  cached: number | undefined;
+  readonly #tree: ProbedTree;
+  readonly #from: Buffer;
+  readonly #to: Buffer;
+  readonly #limit: RangeLimit;
+  readonly #seen = { records: 0, bytes: 0 };
+  /** How many leaves a limit takes, if they are like the last one. */
+  #leaves = GUESSED_LEAVES;
+  /** How many more are asked for. Undefined while records are counted. */
+  #ahead: number | undefined;
+
+  constructor(
+    tree: ProbedTree,
+    { from, to }: { readonly from: Buffer; readonly to: Buffer },
+    limit: RangeLimit,
+  ) {
+    this.#tree = tree;
+    this.#from = from;
+    this.#to = to;
+    this.#limit = limit;
+  }
+
+  visit(ref: PageRef): void {
+    const isAwaited = this.#tree.isAwaited({ number: ref.number, pages: 1 });
+    if (isAwaited) this.#noteMissing();
+    if (this.#ahead !== undefined && (isAwaited || ref.height === 1)) {
+      this.#ahead -= ref.height === 1 ? 1 : GUESSED_LEAVES;
+      return;
+    }
+    const page = this.#tree.page(ref);
+    if (page.isLeaf) return this.#takeLeaf(page);
+    const last = page.indexFor(this.#to);
+    for (let index = page.indexFor(this.#from); index <= last && (this.#ahead ?? 1) > 0; index += 1)
+      this.visit(page.childAt(index));
+  }
+
+  #noteMissing(): void {
+    if (this.#ahead !== undefined) return;
+    this.cached = this.#seen.records;
+    this.#ahead = this.#leaves;
+  }
+
+  #takeLeaf(page: Page): void {
+    const seen = this.#seen;
+    const { records, bytes } = this.#limit;
+    this.#leaves = Math.ceil(Math.min(records / page.count, (2 * bytes) / page.bytes.length));
+    const end = page.indexFor(this.#to);
+    for (let index = page.indexFor(this.#from); index < end && seen.bytes <= 2 * bytes; index += 1) {
+      const overflow = page.overflowAt(index);
+      if (overflow !== undefined && this.#tree.isAwaited(overflow)) this.#noteMissing();
+      seen.records += 1;
+      seen.bytes += page.valueBytesAt(index);
+      if (seen.records >= records || seen.bytes > bytes) this.#ahead ??= this.#leaves;
+    }
+  }
+}

@@ -1,0 +1,25 @@
+/** Writes to a file until all of it is written. */
+import { writevSync } from 'node:fs';
+
+import { invariant } from '../../../common/invariant.ts';
+import { SLICE_BYTES, slicesOf } from '../../../common/util/slices.ts';
+
+export const bytesIn = (pieces: readonly Buffer[]): number =>
+  pieces.reduce((sum, { length }) => sum + length, 0);
+
+/** A write may stop early. Writing the rest then either succeeds or reports the reason, such as a full disk. */
+export function writeAll(fd: number, pieces: readonly Buffer[], position: number): number {
+  const total = bytesIn(pieces);
+  if (total > SLICE_BYTES) return writeSlices(fd, pieces, position);
+  const written = writevSync(fd, pieces, position);
+  if (written === total) return position + total;
+  const rest = Buffer.concat(pieces).subarray(written);
+  invariant(written > 0, 'a write that does not fail writes something');
+  return writeAll(fd, [rest], position + written);
+}
+
+function writeSlices(fd: number, pieces: readonly Buffer[], position: number): number {
+  let end = position;
+  for (const piece of pieces) for (const slice of slicesOf(piece)) end = writeAll(fd, [slice], end);
+  return end;
+}

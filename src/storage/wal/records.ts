@@ -1,0 +1,110 @@
+/**
+ * What a store knows without reading its files.
+ *
+ * There are two kinds of records. *Small* ones are in memory, and are read there. Those *of the log* are only for the next
+ * start: their keys begin with a letter of their own and rise, they are deleted from the front, and they can be read until a
+ * new one is put.
+ */
+import { invariant } from '../../common/invariant.ts';
+import type { Change } from '../../common/store/ordered-store.ts';
+import { SortedMap } from './sorted-map.ts';
+
+export type Put = Change & { readonly kind: 'put' };
+
+export const nameOf = (key: Buffer): string => key.toString('latin1');
+
+export const keyOf = (name: string): Buffer => Buffer.from(name, 'latin1');
+
+export class Records {
+  readonly #letter: string | undefined;
+  /** The small ones, and those of the log as long as they can be read. */
+  readonly #known = new SortedMap<Buffer>();
+  #isLogKnown = true;
+  /** The log: from the first key up to, but not including, the second. */
+  #log: readonly [string, string] = ['', ''];
+
+  /** `letter`: with which the keys of the log begin, if there is one. `log`: the part of it that is known to be elsewhere. */
+  constructor(letter: string | undefined, log: readonly [string, string] = ['', '']) {
+    this.#letter = letter;
+    this.#log = log;
+  }
+
+  get log(): readonly [string, string] {
+    return this.#log;
+  }
+
+  isOfLog(change: Change): change is Put {
+    return change.kind === 'put' && change.key[0] === this.#letter?.charCodeAt(0);
+  }
+
+  #isLogName(name: string): boolean {
+    return this.#letter !== undefined && name.startsWith(this.#letter);
+  }
+
+  get(name: string): Buffer | undefined {
+    return this.#known.get(name);
+  }
+
+  entries(from: string, to: string): IterableIterator<readonly [string, Buffer]> {
+    return this.#known.entries(from, to);
+  }
+
+  /** All that can be read. */
+  *all(): IterableIterator<Put> {
+    for (const [name, value] of this.#known) yield { kind: 'put', key: keyOf(name), value };
+  }
+
+  /** All small ones, for the head of a segment. */
+  *small(): IterableIterator<Put> {
+    for (const put of this.all()) if (!this.isOfLog(put)) yield put;
+  }
+
+  /** Otherwise each keeps the file in memory from which it was read. */
+  copySmall(): void {
+    for (const { key, value } of [...this.small()]) this.#known.set(nameOf(key), Buffer.from(value));
+  }
+
+  /** Deletes the records of the log before this one. */
+  dropLog(to: string): void {
+    const [first, end] = this.#log;
+    if (to <= first) return;
+    this.#log = [to, to > end ? to : end];
+    this.#known.deleteRange(this.#letter ?? to, to, () => undefined);
+  }
+
+  /** From now on, records of the log are only counted. */
+  forgetLog(): void {
+    if (!this.#isLogKnown) return;
+    this.#isLogKnown = false;
+    if (this.#letter !== undefined)
+      this.#known.deleteRange(this.#letter, after(this.#letter), () => undefined);
+  }
+
+  apply(changes: readonly Change[]): void {
+    for (const change of changes) {
+      if (change.kind === 'put') this.#put(nameOf(change.key), change.value);
+      else if (change.kind === 'delete') this.#known.delete(nameOf(change.key));
+      else this.#clear(nameOf(change.from), nameOf(change.to));
+    }
+  }
+
+  #put(name: string, value: Buffer): void {
+    if (this.#isLogName(name)) {
+      const [first, end] = this.#log;
+      invariant(name >= end, 'the log is written in the order of its keys');
+      this.#log = [first === end ? name : first, after(name)];
+      if (!this.#isLogKnown) return;
+    }
+    this.#known.set(name, value);
+  }
+
+  #clear(from: string, to: string): void {
+    if (from >= to) return;
+    if (!this.#isLogName(from)) return this.#known.deleteRange(from, to, () => undefined);
+    invariant(from <= this.#log[0], 'the log is deleted from the front');
+    this.dropLog(to);
+  }
+}
+
+/** The next name in order. */
+const after = (name: string): string => `${name}\0`;

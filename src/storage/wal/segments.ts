@@ -1,0 +1,142 @@
+/**
+ * The log of a store is cut into segments, each in a file of its own. This is how they are found again.
+ *
+ *      a segment     │ head: all small records │ commit │ commit │ … ░ what the file held before ░
+ *
+ *      the log       3 ◄── 4 ◄── 5          each head names the segment before it, and the last commit there that counts
+ *                           ◄── 6           6 began when the end of 4 was lost, and 5 with it
+ *
+ * A segment is needed as long as one of its records of the log is (`records.ts`). The others stay on the disk until their files
+ * are written again, so what is found may be older than the log, or beside it.
+ */
+import {
+  type StoredCommit,
+  decodeRun,
+  encodeCommit,
+  generationIn,
+} from '../../common/store/commit-record.ts';
+import { type Change, StoreFailure } from '../../common/store/ordered-store.ts';
+import { type Put, Records } from './records.ts';
+
+export interface Head {
+  /** Rises with each segment that is begun in a directory. */
+  readonly number: number;
+  /** The segment before this one, and the last commit there that counts. */
+  readonly previous: number;
+  readonly after: number;
+  /** Whether that commit was on disk when this segment was begun. */
+  readonly isBehindFlush: boolean;
+  /** The records of the log that earlier segments hold: from the first key up to, but not including, the second. */
+  readonly log: readonly [string, string];
+}
+
+export interface Segment extends Head {
+  /** The last commit whose changes are in the head. */
+  readonly sequence: number;
+  readonly records: readonly Change[];
+  readonly commits: readonly StoredCommit[];
+  /** Where it ends in its file. */
+  readonly length: number;
+}
+
+const HEAD_KEY = Buffer.from('head');
+
+/** `records`: all small ones, and those of the log that no earlier segment holds for sure. */
+export const encodeHead = (
+  head: Head,
+  records: readonly Put[],
+  { sequence, generation }: { readonly sequence: number; readonly generation: Buffer },
+): readonly Buffer[] =>
+  encodeCommit(
+    [{ kind: 'put', key: HEAD_KEY, value: Buffer.from(JSON.stringify(head)) }, ...records],
+    sequence,
+    generation,
+  );
+
+/** Undefined if the bytes do not begin with the head of a segment. */
+export function decodeSegment(bytes: Buffer): Segment | undefined {
+  const { commits: all, length } = decodeRun(bytes, generationIn(bytes));
+  const [first, ...commits] = all;
+  const [head, ...records] = first?.changes ?? [];
+  if (first === undefined || head?.kind !== 'put' || !head.key.equals(HEAD_KEY)) return undefined;
+  const { sequence } = first;
+  // Its checksum is right, so it is what `encodeHead` has written.
+  return { ...(JSON.parse(head.value.toString()) as Head), sequence, records, commits, length };
+}
+
+export const endOf = ({ commits, sequence }: Segment): number => commits.at(-1)?.sequence ?? sequence;
+
+/** What a store had when its last commit was written. */
+export interface RecoveredStore {
+  readonly records: Records;
+  /** The segments that are needed, oldest first. */
+  readonly chain: readonly Linked[];
+}
+
+export interface Linked extends Segment {
+  /** Its records of the log, and where the log ends with it. */
+  readonly ofLog: readonly Put[];
+  readonly logEnd: string;
+}
+
+/** Undefined: there is none. Throws a `StoreFailure` if a part is missing that was on disk. */
+export function findLog(
+  segments: readonly Segment[],
+  letter: string | undefined,
+): RecoveredStore | undefined {
+  const byNumber = new Map(segments.map((segment) => [segment.number, segment]));
+  for (const last of [...segments].sort((a, b) => b.number - a.number)) {
+    const { chain, isWhole } = chainTo(last, byNumber, letter);
+    if (isWhole) return read(chain, letter);
+    if (last.isBehindFlush)
+      throw new StoreFailure(
+        `commit ${last.after} is missing from the write-ahead log, although later ones are there`,
+      );
+  }
+  return undefined;
+}
+
+/** The last segment, and those before it as far back as there is no gap. */
+export function salvageLog(
+  segments: readonly Segment[],
+  letter: string | undefined,
+): RecoveredStore | undefined {
+  const byNumber = new Map(segments.map((segment) => [segment.number, segment]));
+  const last = byNumber.get(Math.max(...byNumber.keys()));
+  return last && read(chainTo(last, byNumber, letter).chain, letter);
+}
+
+function chainTo(
+  last: Segment,
+  byNumber: ReadonlyMap<number, Segment>,
+  letter: string | undefined,
+): { readonly chain: readonly Segment[]; readonly isWhole: boolean } {
+  // The log is deleted from the front, and only the last segment knows up to where.
+  const [first] = read([last], letter).records.log;
+  const chain = [last];
+  for (let next = last; next.log[0] < next.log[1] && first < next.log[1];) {
+    const before = byNumber.get(next.previous);
+    if (before === undefined || endOf(before) < next.after) return { chain, isWhole: false };
+    chain.unshift(before);
+    next = before;
+  }
+  return { chain, isWhole: true };
+}
+
+function read(chain: readonly Segment[], letter: string | undefined): RecoveredStore {
+  const records = new Records(letter, chain[0]?.log);
+  const linked = chain.map((segment, index): Linked => {
+    const next = chain[index + 1];
+    const isCounted = ({ sequence }: StoredCommit): boolean => sequence <= (next?.after ?? Infinity);
+    const changes = [
+      ...segment.records,
+      ...segment.commits.filter(isCounted).flatMap((commit) => commit.changes),
+    ];
+    const ofLog = changes.filter((change) => records.isOfLog(change));
+    if (next === undefined) records.dropLog(segment.log[0]);
+    // Small records are whole in the last head.
+    records.apply(next === undefined ? changes : ofLog);
+    return { ...segment, ofLog, logEnd: records.log[1] };
+  });
+  return { records, chain: linked };
+}

@@ -1,0 +1,91 @@
+import { expect } from 'chai';
+
+import { RefusedError } from '../../../src/client/errors.ts';
+import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
+import { encodeCollection } from '../../../src/redis/types/collection.ts';
+import { ExportOutput } from '../../../src/transfer/files/export-output.ts';
+import { partText } from '../../../src/transfer/files/ndjson.ts';
+import { mapCluster, status as healthy, stringWorld, told } from '../string-world.ts';
+import { Slaves, worldOf } from './backup-world.ts';
+
+const partOf = (texts: readonly (string | Buffer)[], goesOn?: true, scores: readonly number[] = []) => ({
+  key: Buffer.from('large'),
+  value: encodeCollection({
+    type: 'hash',
+    isOutgrown: true,
+    texts: texts.map((one) => Buffer.from(one)),
+    scores,
+  }),
+  isCollection: true,
+  expiresAtMs: undefined,
+  goesOn,
+});
+
+async function linesOf(parts: readonly ReturnType<typeof partOf>[]): Promise<readonly object[]> {
+  const written: Buffer[] = [];
+  const write = (bytes: Buffer) => Promise.resolve(void written.push(bytes));
+  const output = new ExportOutput({ write }, () => Promise.resolve());
+  for (const part of parts) await output.add([part]);
+  return written.map((line) => JSON.parse(line.toString()));
+}
+
+describe('export, from snapshots', () => {
+  it('has each key once, also in a pipe, if a snapshot ends meanwhile', async () => {
+    const slaves = new Slaves();
+    const names = ['{a}1', '{a}2', '{a}3', '{a}4'];
+    for (const name of names) slaves.put(name, 'v');
+    slaves.goneOnceAfter = '{a}2';
+    const { world, piped } = worldOf(slaves);
+    expect(await told(world, 'export', 'pipe')).to.include({ status: 0 });
+    expect(piped.map((line) => JSON.parse(line.toString()).key)).to.deep.equal(names);
+    expect(slaves.goneOnceAfter).to.equal(undefined);
+  });
+
+  it('goes on by scan if a slave refuses a page', async () => {
+    const slaves = new Slaves();
+    slaves.put('a', 'v');
+    await slaves.cluster.put('a', 'v');
+    slaves.onOpen = () => {
+      throw new RefusedError('ERR', 'a slave has too little free disk space for a backup');
+    };
+    const { command } = slaves.cluster;
+    slaves.cluster.command = (words) =>
+      words[2] === 'OPEN' || words[0] === 'FUNCTION' ? command(words) : Promise.resolve(undefined);
+    expect(await told(worldOf(slaves).world, 'export', 'f')).to.deep.include({
+      status: 0,
+      err: ['1 exported'],
+    });
+  });
+
+  it('joins the parts of a value, of which only some have fields that expire', async () => {
+    const [line] = await linesOf([partOf(['a', '1'], true), partOf(['b', '2'], undefined, [77])]);
+    expect(line).to.deep.include({ value: ['a', '1', 'b', '2'], fieldsExpireAt: [null, 77] });
+  });
+
+  it('gives each part a line above 32 MiB', async () => {
+    const parts = ['a', 'b', 'c'].map((field) => partOf([field, Buffer.alloc(11 << 20)], true));
+    const lines = await linesOf([...parts, partOf(['d', '4'])]);
+    expect(lines.map(({ part, goesOn, value }) => [part, goesOn, value]).join(' ')).to.equal(
+      '0,true, 1,true, 2,true, 3,,',
+    );
+  });
+});
+
+describe('import of a value in several lines', () => {
+  const [first, second] = [0, 1].map((index) => partText(partOf([`${index}`, 'v'], true), index));
+  for (const [what, lines, complaint] of [
+    ['the file ends in it', [first, second], 'the value of line 1 lacks its last parts'],
+    ['a line is missing', [second], 'line 1 has part 1 of a value'],
+    ['a part is cut short', [first.replace(/.{4}","goesOn/, '","goesOn')], 'line 1 has no valid'],
+  ] as const)
+    it(`fails if ${what}`, async () => {
+      const world = stringWorld(
+        mapCluster({ status: () => Promise.resolve({ ...healthy, level: FEATURE_VERSION }) }),
+      );
+      world.files.set('f', lines.join('\n'));
+      const { status, err } = await told(world, 'import', 'f');
+      expect([status, err.at(-1)].join())
+        .to.match(/^1,/)
+        .and.include(complaint);
+    });
+});

@@ -1,0 +1,128 @@
+/** The store of the tables: what goes into one transaction, and what must be on disk before it. The rest is the stores' contract. */
+import { expect } from 'chai';
+
+import type { LmdbTree } from '../../../../src/storage/lmdb/io/lmdb-environment.ts';
+import { LmdbTables, type TableParts } from '../../../../src/storage/lmdb/io/lmdb-tables.ts';
+import { FACTOR_BYTES, KeyIndex } from '../../../../src/storage/integrity/key-index.ts';
+import type { TreeReader } from '../../../../src/storage/lmdb/tree-reader.ts';
+import type { Change } from '../../../../src/common/store/ordered-store.ts';
+
+const put = (name: string): Change => ({ kind: 'put', key: Buffer.from(name), value: Buffer.from('value') });
+
+/** A tree that notes what is asked of it; its keys are `a` to `c` until they are removed. */
+class LmdbTablesDeps {
+  readonly did: string[] = [];
+  readonly keys = new Set(['a', 'b', 'c']);
+  hasFailed = false;
+  readonly tables = new LmdbTables(this.#parts(), {
+    reading: (read) => read(),
+    failed: (error) => {
+      this.hasFailed = true;
+      this.did.push(`failed: ${String(error)}`);
+    },
+    hasFailed: () => this.hasFailed,
+    isClosed: () => false,
+    logOnDisk: () => {
+      this.did.push('the log is on disk');
+      return Promise.resolve();
+    },
+    damaged: (why) => this.did.push(`damaged: ${why}`),
+    written: () => undefined,
+    settled: () => undefined,
+  });
+
+  #parts(): TableParts {
+    const tables = { keys: () => [...this.keys].map((name) => Buffer.from(name)) } as unknown as TreeReader; // As below.
+    return {
+      tree: this.#tree(),
+      file: { tables, refresh: () => undefined, checkRest: () => undefined, guardFreeList: () => undefined },
+      index: new KeyIndex(Buffer.alloc(FACTOR_BYTES, 'any'), 0),
+      isIntact: () => true,
+    };
+  }
+
+  #tree(): LmdbTree {
+    const tree = {
+      write: (puts: (tree: unknown) => void) => {
+        this.did.push('transaction');
+        puts(tree);
+        return Promise.resolve(true);
+      },
+      put: (key: Buffer) => this.did.push(`put ${key.toString()}`),
+      remove: (key: Buffer) => {
+        this.keys.delete(key.toString());
+        this.did.push(`remove ${key.toString()}`);
+      },
+    };
+    return tree as unknown as LmdbTree; // What the store uses of it.
+  }
+
+  commit(...changes: readonly Change[]): Promise<void> {
+    return new Promise((resolve) => {
+      this.tables.commit(changes, () => {
+        this.did.push('done');
+        resolve();
+      });
+    });
+  }
+}
+
+describe('the store of the tables', () => {
+  it('writes what a turn hands in with one transaction, when the log is on disk', async () => {
+    const dispatcher = new LmdbTablesDeps();
+    await Promise.all([dispatcher.commit(put('x')), dispatcher.commit(put('y'))]);
+    expect(dispatcher.did).to.deep.equal([
+      'the log is on disk',
+      'transaction',
+      'put x',
+      'put y',
+      'done',
+      'done',
+    ]);
+  });
+
+  it('takes out a range in steps, with nobody else in the same transaction', async () => {
+    const dispatcher = new LmdbTablesDeps();
+    const range: Change = { kind: 'delete-range', from: Buffer.from('a'), to: Buffer.from('z') };
+    await Promise.all([
+      dispatcher.commit(put('x')),
+      dispatcher.commit(range, put('b')),
+      dispatcher.commit(put('y')),
+    ]);
+    expect(dispatcher.did.filter((line) => line !== 'the log is on disk')).to.deep.equal([
+      'transaction',
+      'put x',
+      'done',
+      'transaction',
+      'remove a',
+      'remove b',
+      'remove c',
+      'transaction',
+      'put b',
+      'done',
+      'transaction',
+      'put y',
+      'done',
+    ]);
+  });
+
+  it('drops what waits, and all later commits, once it is damaged', async () => {
+    const dispatcher = new LmdbTablesDeps();
+    void dispatcher.commit(put('x'));
+    dispatcher.tables.noteDamage('a page');
+    dispatcher.tables.noteDamage('another page');
+    void dispatcher.commit(put('y'));
+    expect(dispatcher.tables.isDroppingCommits).to.equal(false);
+    await new Promise(setImmediate);
+    expect([dispatcher.did, dispatcher.tables.isDroppingCommits]).to.deep.equal([['damaged: a page'], true]);
+    expect(dispatcher.tables.isIdle).to.equal(true);
+  });
+
+  it('writes nothing any more once the store has failed', async () => {
+    const dispatcher = new LmdbTablesDeps();
+    dispatcher.hasFailed = true;
+    dispatcher.tables.commit([put('x')], () => dispatcher.did.push('done'));
+    await new Promise(setImmediate);
+    expect(dispatcher.did).to.deep.equal([]);
+  });
+});
