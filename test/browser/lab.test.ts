@@ -15,9 +15,12 @@ import { serveFolder } from '../support/folder-server.ts';
 import { hasTool } from '../support/processes/tools.ts';
 import { PAGES, serveWorldWith } from './planted.ts';
 
-const SEED = 22;
-/** Without this rule, this seed breaks an invariant after some seconds. */
+/** This seed draws a small cluster with few clients and many faults. */
+const SEED = 59;
+
+/** Without this rule, this world breaks an invariant within nine simulated seconds. */
 const BUG = 'shrinks-without-waiting';
+const BREAKING = 'seed=14&replication=successor&servers=1&slaves=4&partitions=8&kinds=pause,cut-off';
 
 describe('the laboratory', function () {
   this.timeout(60_000);
@@ -96,7 +99,7 @@ describe('the laboratory', function () {
     const folder = mkdtempSync(join(tmpdir(), 'piazza-lab-'));
     const broken = await serveWorldWith(BUG, folder);
     try {
-      const address = `http://127.0.0.1:${broken.port}/lab.html#seed=${SEED}&faults&find`;
+      const address = `http://127.0.0.1:${broken.port}/lab.html#${BREAKING}&faults&find`;
       const { page: found } = await openPage(browser, address);
       const notice = await found.getByRole('alert').innerText();
       const [, at] = /^Broken at (\d+\.\d+) s\. Bug: s\d goes on under epoch/.exec(notice) ?? [];
