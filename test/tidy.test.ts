@@ -245,8 +245,7 @@ describe('the house', () => {
     });
 
     // What no program reaches is not checked by use, only read by people.
-    it('are each reached by a program or the library', function () {
-      if (!doors.every((door) => known.has(door))) this.skip();
+    it('are each reached by a program or the library', () => {
       const reached = reachedFrom(doors, (file) => reachesOf(file, known));
       expect(sources.filter((file) => !reached.has(file))).to.deep.equal([]);
     });
@@ -282,8 +281,7 @@ describe('the house', () => {
     });
 
     // npm links each program by name; without the first line the system does not know what runs it.
-    it('that are programs begin with the line that starts them', function () {
-      if (!programs.every((program) => known.has(program))) this.skip();
+    it('that are programs begin with the line that starts them', () => {
       expect(
         programs.filter((program) => !textOf(program).startsWith('#!/usr/bin/env node\n')),
       ).to.deep.equal([]);
@@ -342,8 +340,7 @@ describe('the house', () => {
     });
 
     // A command that does not work is the first thing that a newcomer meets.
-    it('name only commands that exist', function () {
-      if (!existsSync('README.md')) this.skip();
+    it('name only commands that exist', () => {
       const scripts = Object.keys(packageJson.scripts);
       const programs = Object.keys(packageJson.bin);
       const [benchmarks, demos] = [namesFor('bench', 'test/benchmarks'), namesFor('demo', 'test/demos')];
