@@ -339,5 +339,5 @@ export default defineConfig(
 
   { files: ['**/*.js'], extends: [tseslint.configs.disableTypeChecked] },
   // A configuration file is read by its tool, which asks for a default export.
-  { files: ['*.js', 'test/support/reporter.ts'], rules: { 'no-restricted-syntax': 'off' } },
+  { files: ['*.js', 'test/runner/reporter.ts'], rules: { 'no-restricted-syntax': 'off' } },
 );

@@ -72,11 +72,7 @@ case $task in
     first build_programs
     exec node dist/coordination/main.js --with-slaves 3 "$@"
     ;;
-  test) build_and_run test/support/run-tests.ts "$@" ;;
-  browser)
-    first build_programs
-    exec mocha --config .mocharc.browser.json "$@"
-    ;;
+  test) build_and_run test/runner/run.ts "$@" ;;
   pictures) build_and_run test/browser/pictures.ts "$@" ;;
   sim) simulate dist/.simulation/simulation/run.js "$@" ;;
   lab) build_and_run test/simulation/lab/open.ts "$@" ;;

@@ -1,4 +1,4 @@
 /** Chain replication, against what every protocol promises. */
 import { replicationProtocolContract } from './replication-protocol.ts';
 
-replicationProtocolContract('chain', [1]);
+replicationProtocolContract('chain', [1], 'core');

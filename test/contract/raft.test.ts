@@ -1,4 +1,4 @@
 /** Raft, against what every protocol promises. */
 import { replicationProtocolContract } from './replication-protocol.ts';
 
-replicationProtocolContract('raft', [1]);
+replicationProtocolContract('raft', [1], 'core');

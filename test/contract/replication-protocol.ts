@@ -21,16 +21,22 @@ interface Chapter {
   readonly title: string;
   readonly kinds: readonly FaultKind[];
   readonly weather: Weather;
+  readonly isCore?: true;
 }
 
 const CHAPTERS: readonly Chapter[] = [
-  { title: 'slaves that die and come back', kinds: ['crash', 'crash-two'], weather: QUIET },
+  { title: 'slaves that die and come back', kinds: ['crash', 'crash-two'], weather: QUIET, isCore: true },
   {
     title: 'slaves that sleep longer than their promises',
     kinds: ['pause', 'sleep', 'hang'],
     weather: QUIET,
   },
-  { title: 'slaves that cannot reach each other', kinds: ['cut', 'cut-one-way', 'cut-off'], weather: QUIET },
+  {
+    title: 'slaves that cannot reach each other',
+    kinds: ['cut', 'cut-one-way', 'cut-off'],
+    weather: QUIET,
+    isCore: true,
+  },
   {
     title: 'a coordination server that dies in the middle of things',
     kinds: ['crash-coordination', 'pause-coordination', 'crash'],
@@ -54,15 +60,23 @@ const CHAPTERS: readonly Chapter[] = [
     kinds: ['crash', 'pause', 'break-link'],
     weather: WILD,
   },
-  { title: 'all of it together', kinds: ALL_FAULTS, weather: WILD },
+  { title: 'all of it together', kinds: ALL_FAULTS, weather: WILD, isCore: true },
 ];
 
 const TROUBLED_MS = 6_000;
 
-export function replicationProtocolContract(replication: Replication, seeds: readonly number[]): void {
+/** `npm test` runs the core chapters with three copies, and `npm run test:long` the rest. */
+type Part = 'core' | 'rest';
+
+export function replicationProtocolContract(
+  replication: Replication,
+  seeds: readonly number[],
+  part: Part,
+): void {
   describe(`${replication} keeps the replication contract`, () => {
-    for (const { title, kinds, weather } of CHAPTERS) {
+    for (const { title, kinds, weather, isCore } of CHAPTERS) {
       for (const replicas of traits[replication].isSelfGoverned ? [3] : [2, 3]) {
+        if (part !== (isCore && replicas === 3 ? 'core' : 'rest')) continue;
         it(`through ${title}, with ${replicas} copies`, () => {
           const choice = { replication, slaves: 4, replicas, weather, kinds, troubledMs: TROUBLED_MS };
           for (const seed of seeds) judge(attempt(planOf(seed, choice)), seed);
@@ -70,6 +84,7 @@ export function replicationProtocolContract(replication: Replication, seeds: rea
       }
     }
 
+    if (part === 'core') return;
     it('tells the same story twice from the same seed', () => {
       const plan = planOf(7, { replication, weather: WILD, troubledMs: TROUBLED_MS });
       expect(attempt(plan)).to.deep.equal(attempt(plan));

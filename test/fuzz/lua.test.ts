@@ -1,4 +1,4 @@
-/** `FC_RUNS=100000 FC_SEED=7 npm run unit -- --grep 'fed with anything'` goes on for longer. */
+/** `FC_RUNS=100000 FC_SEED=7 npx mocha --config .mocharc.system.json test/fuzz/lua.test.ts` goes on for longer. */
 import { expect } from 'chai';
 import fc from 'fast-check';
 

@@ -8,18 +8,23 @@
  *
  * The seed that has found a bug is kept in `found.json`, and tried first the next time. After a change of the product it
  * tells another story, but with the same faults and clients.
+ *
+ * `--sample [--commit HASH]` tries the few that CI tries for a commit (`sample.ts`), and writes no file.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 
+import { currentCommit } from '../runner/commit.ts';
 import type { Bug } from './bug.ts';
 import { bugs } from './bugs.ts';
-import { failureIn, type Search, search } from './search.ts';
+import { type Outcome, SAMPLE_MS, SAMPLE_SEARCH_MS, sampleOf, summaryOf } from './sample.ts';
+import { failureIn, type Search, search, Undecided } from './search.ts';
 import { Workshop } from './workshop.ts';
 
 const CHILDREN_MAX = 2;
 const SEEDS = 'test/planted/seeds.ts';
+const LAW_SETTINGS = 'test/support/law-settings.ts';
 const FOUND = join(import.meta.dirname, 'found.json');
 
 const { values } = parseArgs({
@@ -30,6 +35,8 @@ const { values } = parseArgs({
     /** For each bug. */
     minutes: { type: 'string', default: '4' },
     children: { type: 'string', default: '1' },
+    sample: { type: 'boolean', default: false },
+    commit: { type: 'string', default: currentCommit() },
     /** What was found is told in full, not by its first line. */
     story: { type: 'boolean', default: false },
   },
@@ -37,7 +44,14 @@ const { values } = parseArgs({
 
 const interrupted = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => interrupted.abort());
-const bounds = { ms: Number(values.minutes) * 60_000, signal: interrupted.signal };
+
+const stopped = new AbortController();
+interrupted.signal.addEventListener('abort', () => stopped.abort());
+if (values.sample) setTimeout(() => stopped.abort(), SAMPLE_MS).unref();
+const bounds = {
+  ms: values.sample ? SAMPLE_SEARCH_MS : Number(values.minutes) * 60_000,
+  signal: stopped.signal,
+};
 
 const workshop = new Workshop();
 
@@ -77,14 +91,16 @@ async function huntInWorlds(bug: Bug): Promise<Search> {
   sound.set(name, without);
   const { complaint } = await without;
   if (complaint !== undefined) throw new Error(`seed ${found.seed} fails without it, too: ${complaint}`);
-  remember(bug, found.seed);
+  if (!values.sample) remember(bug, found.seed);
   return found;
 }
 
 async function huntByTest(bug: Bug, test: string): Promise<Search> {
-  const without = await failureIn(await workshop.sound(test), bounds);
+  // With the fixed seed of the property tests, the verdict is the same each time.
+  const settings = await workshop.sound(LAW_SETTINGS);
+  const without = await failureIn([settings, await workshop.sound(test)], bounds);
   if (without !== undefined) throw new Error(`"${without}" fails without it, too`);
-  const complaint = await failureIn(await workshop.bundle(test, bug), bounds);
+  const complaint = await failureIn([settings, await workshop.bundle(test, bug)], bounds);
   checkNames(complaint);
   return { seed: undefined, complaint };
 }
@@ -98,21 +114,22 @@ function lineOf(complaint: string): string {
   return values.story ? complaint : (heading.endsWith(':') ? first : heading).trim().slice(0, 120);
 }
 
-/** Returns whether it was found. */
-async function hunt(bug: Bug): Promise<boolean> {
+async function hunt(bug: Bug): Promise<Outcome> {
   const began = performance.now();
   const tell = (by: string, what: string): void =>
     console.log(`${cells(bug.name, bug.rule, by, (performance.now() - began).toFixed(0))}  ${what}`);
   try {
+    stopped.signal.throwIfAborted();
     const { seed, complaint } = await (bug.test === undefined
       ? huntInWorlds(bug)
       : huntByTest(bug, bug.test));
     tell(`${seed ?? 'test'}`, complaint === undefined ? 'NOT FOUND' : lineOf(complaint));
-    return complaint !== undefined;
+    return complaint === undefined ? 'not found' : 'found';
   } catch (error) {
     if (interrupted.signal.aborted) throw error;
-    tell('-', `NOT FOUND: ${String(error)}`);
-    return false;
+    const outcome = error instanceof Undecided || stopped.signal.aborted ? 'undecided' : 'not found';
+    tell('-', `${outcome.toUpperCase()}: ${stopped.signal.aborted ? 'the time was over' : String(error)}`);
+    return outcome;
   }
 }
 
@@ -120,14 +137,22 @@ async function main(): Promise<number> {
   const { only } = values;
   const unknown = only?.filter((name) => !bugs.some((bug) => bug.name === name)) ?? [];
   if (unknown.length > 0) throw new Error(`no planted bug is called ${unknown.join(', ')}`);
-  const wanted = bugs.filter(({ name }) => only?.includes(name) ?? true);
+  const named = bugs.filter(({ name }) => only?.includes(name) ?? true);
+  const wanted = values.sample ? sampleOf(named, values.commit) : named;
   const left = [...wanted];
-  let found = 0;
+  const outcomes = new Map<string, Outcome>();
   const huntOn = async (): Promise<void> => {
-    for (let bug = left.shift(); bug !== undefined; bug = left.shift()) if (await hunt(bug)) found += 1;
+    for (let bug = left.shift(); bug !== undefined; bug = left.shift())
+      outcomes.set(bug.name, await hunt(bug));
   };
   console.log(`${cells('bug', 'rule', 'seed', 'ms')}  found by`);
   await Promise.all(Array.from({ length: Math.min(CHILDREN_MAX, Number(values.children)) }, huntOn));
+  if (values.sample) {
+    const { lines, hasFailed } = summaryOf(outcomes);
+    console.log(lines.join('\n'));
+    return hasFailed ? 1 : 0;
+  }
+  const found = [...outcomes.values()].filter((outcome) => outcome === 'found').length;
   console.log(`${found} found, ${wanted.length - found} not found`);
   return found === wanted.length ? 0 : 1;
 }

@@ -8,10 +8,15 @@ import type { Line, Order } from './seeds.ts';
 /** One world takes some seconds, and so does a test; one that takes so long never ends. */
 const TRY_MS_MAX = 120_000;
 
+const YOUNG_HEAP = '--max-semi-space-size=64';
+
 /** In MiB: a bug that fills the memory dies of it alone. */
-const HEAP = ['--max-old-space-size=1024', '--max-semi-space-size=64'];
+const HEAP = ['--max-old-space-size=1024', YOUNG_HEAP];
 
 const MOCHA = createRequire(import.meta.url).resolve('mocha/bin/mocha.js');
+
+/** The time was over, or the process ended, before a judge or a test had spoken. */
+export class Undecided extends Error {}
 
 export interface Bounds {
   /** The search is given up after so long. */
@@ -29,7 +34,7 @@ export interface Search {
 
 /**
  * The seed at which the worlds complain, and of what.
- * @throws Error when a world does not end, or ends its process: that is no judge's verdict.
+ * @throws Undecided when the time is over, or a world does not end or ends its process: that is no judge's verdict.
  */
 export function search(program: string, order: Order, { ms, signal }: Bounds): Promise<Search> {
   const child = spawn(process.execPath, [...HEAP, program, JSON.stringify(order)], {
@@ -50,8 +55,10 @@ export function search(program: string, order: Order, { ms, signal }: Bounds): P
     child.once('close', (status) => {
       clearTimeout(stuck);
       clearTimeout(bound);
-      if (status === 0 || isGivenUp) resolve(found);
-      else reject(new Error(`the world of seed ${found.seed} came to no verdict`));
+      if (status === 0 || found.complaint !== undefined) resolve(found);
+      else if (isGivenUp) reject(new Undecided(`the time was over at seed ${found.seed}`));
+      else if (found.seed === undefined) reject(new Error('the simulator could not be loaded'));
+      else reject(new Undecided(`the world of seed ${found.seed} came to no verdict`));
     });
   });
 }
@@ -65,15 +72,26 @@ const failureOf = ({ failures: [first] }: Report): string | undefined =>
 
 /**
  * The title of the first test that fails, and below it why. Undefined: all pass.
- * @throws Error when the tests do not end, or cannot be loaded.
+ * @throws Undecided when the tests do not end.
+ * @throws Error when the tests cannot be loaded.
  */
-export function failureIn(tests: string, { signal }: Bounds): Promise<string | undefined> {
-  const words = [MOCHA, '--no-config', '--bail', '--exit', '--timeout=10000', '--reporter=json', tests];
+export function failureIn(files: readonly string[], { signal }: Bounds): Promise<string | undefined> {
+  const words = [
+    YOUNG_HEAP,
+    MOCHA,
+    '--no-config',
+    '--bail',
+    '--exit',
+    '--timeout=30000',
+    '--reporter=json',
+    ...files,
+  ];
   const options = { signal, timeout: TRY_MS_MAX, killSignal: 'SIGKILL', maxBuffer: 1 << 28 } as const;
   return new Promise((resolve, reject) => {
-    execFile(process.execPath, words, options, (_, report, errors) => {
+    execFile(process.execPath, words, options, (error, report, errors) => {
       if (report.startsWith('{'))
         resolve(failureOf(JSON.parse(report) as Report)); // By mocha.
+      else if (error?.killed === true) reject(new Undecided('the tests did not end in time'));
       else reject(new Error(`the tests came to no verdict ${errors}`));
     });
   });

@@ -2,7 +2,7 @@
  * Tells how a suite went: every failure readably at the end, every skip by name, and the counts for whoever asked.
  *
  * With `--reporter-option verbose=true` each test is named as it ends (the system tests take seconds each).
- * With TEST_COUNTS=FILE the counts are left in FILE as JSON, for suites.ts; run-tests.ts then says the closing line;
+ * With TEST_REPORT=FILE a report is left in FILE as JSON, and the runner says the closing line;
  * without it the closing line is said here. A run whose process does not end by itself has left something
  * open (a socket, a timer, a child): that is said, and is a failure.
  */
@@ -12,21 +12,27 @@ import Mocha, { type MochaOptions, type Runner, type Test } from 'mocha';
 
 import { codeOf } from '../../src/common/util/thrown.ts';
 import { closingLine, type Counts } from './counts.ts';
-import { runningPrograms } from './processes/program.ts';
+import { runningPrograms } from '../support/processes/program.ts';
 
 /** A healthy run ends within milliseconds of its last test. */
 const ENDING_PATIENCE_MS = 10_000;
 
-const SLOWEST_SHOWN = 5;
-
 const REASON_LINES_MAX = 25;
+
+export interface Report {
+  readonly counts: Counts;
+  /** The time of each file in which a test passed, failed or was skipped. */
+  readonly msByFile: Readonly<Record<string, number>>;
+}
 
 export default class Reporter {
   readonly #failures: Test[] = [];
   readonly #complaints: string[] = [];
   readonly #skipped: string[] = [];
-  readonly #ran: { readonly title: string; readonly ms: number }[] = [];
+  readonly #msByFile: Record<string, number> = {};
   readonly #verbose: boolean;
+  #passes = 0;
+  #lastAt = performance.now();
 
   constructor(runner: Runner, options: MochaOptions) {
     const asked = (options.reporterOptions ?? {}) as Readonly<Record<string, unknown>>;
@@ -34,12 +40,19 @@ export default class Reporter {
     runner.on('pass', (test) => this.#passed(test));
     runner.on('fail', (test, error: unknown) => this.#failed(test, error));
     runner.on('pending', (test) => this.#skip(test));
+    for (const event of ['pass', 'fail', 'pending']) runner.on(event, (test: Test) => this.#charge(test));
     runner.once('end', () => this.#end());
+  }
+
+  #charge({ file = '' }: Test): void {
+    const now = performance.now();
+    this.#msByFile[file] = (this.#msByFile[file] ?? 0) + now - this.#lastAt;
+    this.#lastAt = now;
   }
 
   #passed(test: Test): void {
     const ms = test.duration ?? 0;
-    this.#ran.push({ title: titleOf(test), ms });
+    this.#passes += 1;
     if (this.#verbose) say(`  ✓ ${titleOf(test)} (${ms} ms)`);
   }
 
@@ -61,19 +74,18 @@ export default class Reporter {
     if (this.#failures.length > 0) Mocha.reporters.Base.list(this.#failures);
     for (const title of this.#skipped) say(`  skipped: ${title}`);
     this.#leaveCounts({
-      passed: this.#ran.length,
+      passed: this.#passes,
       failed: this.#failures.length,
       skipped: this.#skipped,
-      slowest: [...this.#ran].sort((a, b) => b.ms - a.ms).slice(0, SLOWEST_SHOWN),
       complaints: this.#complaints,
     });
     setTimeout(endByForce, ENDING_PATIENCE_MS).unref();
   }
 
   #leaveCounts(counts: Counts): void {
-    const file = process.env['TEST_COUNTS'];
+    const file = process.env['TEST_REPORT'];
     if (file === undefined) say(`\n${closingLine(counts)}`);
-    else writeFileSync(file, JSON.stringify(counts));
+    else writeFileSync(file, JSON.stringify({ counts, msByFile: this.#msByFile } satisfies Report));
   }
 }
 

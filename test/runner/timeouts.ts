@@ -1,7 +1,7 @@
 /** Mocha's timeouts only end what hangs. So on a busy machine they grow as our share of the processors shrinks. */
 import type { Suite } from 'mocha';
 
-import { slowness } from './slowness.ts';
+import { slowness } from '../support/slowness.ts';
 
 function stretch(suite: Suite, times: number): void {
   const hooks = ['_beforeAll', '_beforeEach', '_afterEach', '_afterAll'].flatMap((kind) => suite[kind]);

@@ -1,22 +1,21 @@
-/** How many tests passed, failed and were skipped: a value that is added up over suites and said in one line. */
+/** How many tests passed, failed and were skipped: a value that is added up over jobs and said in one line. */
 export interface Counts {
   readonly passed: number;
   readonly failed: number;
   /** Their titles. */
   readonly skipped: readonly string[];
-  /** The slowest first. */
-  readonly slowest: readonly { readonly title: string; readonly ms: number }[];
   /** What failed and why, in a few lines each. */
   readonly complaints: readonly string[];
 }
 
-export const noCounts: Counts = { passed: 0, failed: 0, skipped: [], slowest: [], complaints: [] };
+export const noCounts: Counts = { passed: 0, failed: 0, skipped: [], complaints: [] };
+
+export const failureOf = (what: string): Counts => ({ ...noCounts, failed: 1, complaints: [`  ✗ ${what}`] });
 
 export const sumOf = (a: Counts, b: Counts): Counts => ({
   passed: a.passed + b.passed,
   failed: a.failed + b.failed,
   skipped: [...a.skipped, ...b.skipped],
-  slowest: [...a.slowest, ...b.slowest].sort((x, y) => y.ms - x.ms),
   complaints: [...a.complaints, ...b.complaints],
 });
 

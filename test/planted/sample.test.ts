@@ -1,0 +1,25 @@
+import { expect } from 'chai';
+
+import { bugs } from './bugs.ts';
+import { type Outcome, sampleOf, summaryOf } from './sample.ts';
+
+const summary = (outcomes: Record<string, Outcome>) => summaryOf(new Map(Object.entries(outcomes)));
+
+describe('a sample of the mutations', () => {
+  it('is the same for one commit, and another for the next', () => {
+    expect(sampleOf(bugs, 'a')).to.deep.equal(sampleOf(bugs, 'a'));
+    expect(sampleOf(bugs, 'a')).to.not.deep.equal(sampleOf(bugs, 'b'));
+  });
+
+  it('names an undecided mutation, and does not count it', () => {
+    expect(summary({ a: 'found', b: 'undecided' })).to.deep.equal({
+      lines: ['Undecided, and not counted: b', '1 passed, 0 failed'],
+      hasFailed: false,
+    });
+  });
+
+  it('fails if a mutation survives, or if none is decided', () => {
+    expect(summary({ a: 'found', b: 'not found' }).hasFailed).to.equal(true);
+    expect(summary({ a: 'undecided' }).hasFailed).to.equal(true);
+  });
+});

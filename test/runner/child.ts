@@ -1,0 +1,65 @@
+/**
+ * Runs the process of a job within a bound, and ends whatever it leaves behind.
+ *
+ * Programs under test see no PIAZZA_ variable of the caller's: their settings come from the tests alone.
+ */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { availableParallelism, loadavg } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { guardGroup } from '../support/processes/session.ts';
+import type { Duration } from './durations.ts';
+import { startMeter } from './processor-meter.ts';
+
+/** The output is read to its end, unless something that the process has left behind holds the pipe open. */
+const LAST_WORDS_MS = 1_000;
+
+const LOOK_MS = 1_000;
+
+export interface ChildOptions {
+  /** After this time the process is stuck. On a busy machine the time counts by our share of the processors. */
+  readonly boundMs: number;
+  readonly env?: NodeJS.ProcessEnv;
+  /** Without this, the processor time is given as 0. */
+  readonly isMetered?: boolean;
+}
+
+export interface End extends Duration {
+  /** The exit status, or the name of the signal. */
+  readonly status: number | string;
+  readonly isStuck: boolean;
+  readonly output: string;
+}
+
+const withoutOurs = (environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv =>
+  Object.fromEntries(Object.entries(environment).filter(([name]) => !name.startsWith('PIAZZA_')));
+
+export async function runChild([program, ...args]: readonly string[], options: ChildOptions): Promise<End> {
+  const began = performance.now();
+  // Linux divides the processors among sessions first. In a session of its own, a job cannot crowd out the others.
+  const child = spawn(program, args, {
+    stdio: ['ignore', 'pipe', 'pipe'],
+    env: { ...withoutOurs(process.env), ...options.env },
+    detached: true,
+  });
+  guardGroup(child);
+  const stopMeter = options.isMetered && child.pid !== undefined ? startMeter(child.pid) : () => 0;
+
+  let output = '';
+  const streams = [child.stdout, child.stderr];
+  for (const stream of streams) stream.setEncoding('utf8').on('data', (text: string) => (output += text));
+  const closed = new Promise((resolve) => child.once('close', resolve));
+
+  let leftMs = options.boundMs;
+  const bound = setInterval(() => {
+    leftMs -= LOOK_MS * Math.min(1, availableParallelism() / loadavg()[0]);
+    if (leftMs <= 0) child.kill('SIGKILL');
+  }, LOOK_MS);
+  const [status, signal] = await once(child, 'exit').finally(() => clearInterval(bound));
+  const took = { seconds: (performance.now() - began) / 1_000, processorSeconds: stopMeter() };
+
+  await Promise.race([closed, sleep(LAST_WORDS_MS, undefined, { ref: false })]);
+  for (const stream of streams) stream.destroy();
+  return { status: status ?? signal, isStuck: leftMs <= 0, output, ...took };
+}

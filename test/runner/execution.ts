@@ -1,0 +1,90 @@
+/** Runs one job, and judges it. A file that cannot be loaded, dies, hangs or has no test is a failure, never a silence. */
+import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { bundle, bundlePathOf } from './bundle.ts';
+import { type ChildOptions, type End, runChild } from './child.ts';
+import { type Counts, countsIn, failureOf, noCounts, sumOf } from './counts.ts';
+import { record } from './durations.ts';
+import { isUnit } from './files.ts';
+import type { Job } from './jobs.ts';
+import type { Report } from './reporter.ts';
+
+const PRELOADS = ['test/runner/preload.ts', 'test/support/law-settings.ts', 'test/runner/timeouts.ts'];
+const REPORTER = 'test/runner/reporter.ts';
+
+/** For a test that sets no timeout of its own. */
+const TIMEOUT_MS = { unit: 30_000, system: 60_000 };
+
+/** Unit tests and simulations make much garbage that dies young. */
+const UNIT_HEAP = '--max-semi-space-size=64';
+
+export interface Options extends ChildOptions {
+  /** Only the tests whose titles match are run. */
+  readonly grep?: string | undefined;
+}
+
+export interface Result {
+  readonly counts: Counts;
+  readonly output: string;
+}
+
+export async function execute(job: Job, options: Options): Promise<Result> {
+  if (job.command !== undefined) {
+    const end = await runChild(['sh', '-c', job.command], options);
+    return { counts: judge(job, end, countsIn(end.output.split('\n'))), output: end.output };
+  }
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'piazza-tests-')));
+  const remove = (): void => rmSync(folder, { recursive: true, force: true });
+  process.once('exit', remove);
+  try {
+    await bundle([...PRELOADS, REPORTER, ...job.files], folder);
+    return await runBundles(job, folder, options);
+  } catch (error) {
+    return { counts: failureOf(`${job.name} could not be run: ${String(error)}`), output: '' };
+  } finally {
+    process.off('exit', remove);
+    remove();
+  }
+}
+
+async function runBundles(job: Job, folder: string, options: Options): Promise<Result> {
+  const path = join(folder, 'report.json');
+  const end = await runChild(mochaCommand(job, folder, options), { ...options, env: { TEST_REPORT: path } });
+  if (!existsSync(path)) return { counts: judge(job, end, undefined), output: end.output };
+  const report = JSON.parse(readFileSync(path, 'utf8')) as Report; // Written by our own reporter.
+  const msByFile = new Map(job.files.map((file) => [file, report.msByFile[bundlePathOf(file, folder)] ?? 0]));
+  const empty = options.grep === undefined ? job.files.filter((file) => msByFile.get(file) === 0) : [];
+  const counts = empty
+    .map((file) => failureOf(`${file} ran no test`))
+    .reduce(sumOf, judge(job, end, report.counts));
+  if (options.isMetered && counts.failed + counts.skipped.length === 0) record(end, msByFile);
+  return { counts, output: end.output };
+}
+
+function mochaCommand({ files }: Job, folder: string, { grep }: Options): readonly string[] {
+  const kind = files.every(isUnit) ? 'unit' : 'system';
+  return [
+    process.execPath,
+    ...(kind === 'unit' ? [UNIT_HEAP] : []),
+    'node_modules/mocha/bin/mocha.js',
+    '--no-config',
+    '--forbid-only',
+    `--timeout=${TIMEOUT_MS[kind]}`,
+    `--reporter=${bundlePathOf(REPORTER, folder)}`,
+    `--reporter-option=verbose=${kind === 'system'}`,
+    ...PRELOADS.map((file) => `--require=${bundlePathOf(file, folder)}`),
+    ...(grep === undefined ? [] : [`--grep=${grep}`]),
+    ...files.map((file) => bundlePathOf(file, folder)),
+  ];
+}
+
+/** Adds what went wrong with the process itself to what it told of its tests. */
+function judge({ name }: Job, { status, isStuck }: End, told: Counts | undefined): Counts {
+  const failing = (trouble: string): Counts => sumOf(told ?? noCounts, failureOf(`${name} ${trouble}`));
+  if (isStuck) return failing('did not end in time and was stopped');
+  if (told === undefined) return failing(`died before its end (status ${status})`);
+  if (status !== 0 && told.failed === 0) return failing(`ended with status ${status}, though no test failed`);
+  return told;
+}

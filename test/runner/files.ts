@@ -1,0 +1,42 @@
+/** The test files, their kinds, and which command runs each. A new file is found by its name, and needs no entry here. */
+import { filesBelow, textOf } from '../support/source-tree.ts';
+
+const below = (folder: string, names: readonly string[]): readonly string[] =>
+  names.map((name) => `test/${folder}/${name}.test.ts`);
+
+export const allFiles = filesBelow('test', '.test.ts');
+
+/** A unit test only computes. The others start processes, open ports and wait. */
+export const isUnit = (file: string): boolean => !/^test\/(system|browser|benchmarks)\//.test(file);
+
+/** These tests measure time, or take all processors. */
+export const runsAlone = (file: string): boolean => file.startsWith('test/system/alone/');
+
+export const sharesCluster = (file: string): boolean =>
+  !isUnit(file) && textOf(file).includes('/shared-cluster.ts') && textOf(file).includes('sharedCluster()');
+
+/** The system tests of `npm test`: each program, both modes and the dashboard. None may fail for lack of a tool. */
+export const smokeFiles: readonly string[] = [
+  ...below('system', ['new-user', 'parts/dashboard-pages', 'server/archived', 'server/machines']),
+  ...below('browser', ['dashboard']),
+];
+
+/** The simulations that take too long for `npm test`, beside those in a folder named `long`. */
+export const longSimulations: readonly string[] = below('simulation', [
+  'archiving',
+  'busy',
+  'lab/lab-world',
+  'leaving',
+  'moving',
+  'servers',
+  'sick/course',
+  'sick/onset',
+  'space-time',
+  'stepping-down',
+  'stranger',
+  'zones',
+]);
+
+/** `npm test` runs these files, and `npm run test:long` all others. */
+export const isUsual = (file: string): boolean =>
+  isUnit(file) ? !longSimulations.includes(file) && !file.includes('/long/') : smokeFiles.includes(file);

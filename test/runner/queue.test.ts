@@ -1,0 +1,46 @@
+import { expect } from 'chai';
+
+import type { Job } from './jobs.ts';
+import { runQueue } from './queue.ts';
+
+function job(name: string, seconds: number, load: number): Job {
+  return { name, files: [], isAlone: false, seconds, processorSeconds: seconds * load };
+}
+
+/** The names of the jobs that run on two processors after each start. Jobs end in the order in which they began. */
+async function companiesOf(jobs: readonly Job[], jobsMax = 8): Promise<readonly string[]> {
+  const running = new Set<string>();
+  const companies: string[] = [];
+  let last = Promise.resolve();
+  await runQueue(jobs, { processors: 2, jobsMax }, ({ name }) => {
+    companies.push([...running.add(name)].join(''));
+    last = last.then(() => new Promise(setImmediate)).then(() => void running.delete(name));
+    return last;
+  });
+  return companies;
+}
+
+describe('the queue of tests', () => {
+  const waiting = ['a', 'b', 'c', 'd', 'e'].map((name) => job(name, 10, 0.01));
+
+  it('gives each processor one busy job, the longest first', async () => {
+    expect(await companiesOf([job('c', 1, 1), job('a', 3, 1), job('b', 2, 1)])).to.deep.equal([
+      'a',
+      'ab',
+      'bc',
+    ]);
+  });
+
+  it('runs more jobs at once if they mostly wait, but leaves a reserve', async () => {
+    expect(await companiesOf(waiting)).to.deep.equal(['a', 'ab', 'abc', 'abcd', 'bcde']);
+  });
+
+  it('runs no more jobs than it is allowed', async () => {
+    expect(await companiesOf(waiting, 1)).to.deep.equal(['a', 'b', 'c', 'd', 'e']);
+  });
+
+  it('runs nothing beside a job that must be alone', async () => {
+    const alone = ['x', 'y'].map((name) => ({ ...job(name, 99, 0), isAlone: true }));
+    expect(await companiesOf([...alone, job('a', 1, 0)])).to.deep.equal(['a', 'x', 'y']);
+  });
+});

@@ -1,0 +1,47 @@
+/**
+ * The queue of jobs: the longest starts first, and those that must run alone come last.
+ *
+ * Each processor always has a job. Further jobs start only while the measured load of all leaves a reserve, because a
+ * real server that waits for a processor is declared dead.
+ */
+import type { Job } from './jobs.ts';
+
+/** The part of the processors that is given out when there are more jobs than processors. */
+const UTILIZATION_MAX = 0.7;
+
+/** A job that mostly waits still needs a processor whenever it starts servers. */
+const LOAD_MIN = 0.3;
+
+export interface Capacity {
+  readonly processors: number;
+  readonly jobsMax: number;
+}
+
+const loadOf = ({ seconds, processorSeconds }: Job): number => Math.max(LOAD_MIN, processorSeconds / seconds);
+
+function fits(jobs: readonly Job[], { processors, jobsMax }: Capacity): boolean {
+  if (jobs.length === 1) return true;
+  if (jobs.length > jobsMax || jobs.some(({ isAlone }) => isAlone)) return false;
+  const load = jobs.reduce((sum, job) => sum + loadOf(job), 0);
+  return jobs.length <= processors || load <= processors * UTILIZATION_MAX;
+}
+
+export async function runQueue(
+  jobs: readonly Job[],
+  capacity: Capacity,
+  run: (job: Job) => Promise<void>,
+): Promise<void> {
+  const waiting = new Set(
+    jobs.toSorted((a, b) => Number(a.isAlone) - Number(b.isAlone) || b.seconds - a.seconds),
+  );
+  const running = new Map<Job, Promise<Job>>();
+  while (waiting.size + running.size > 0) {
+    for (const job of waiting) {
+      if (!fits([...running.keys(), job], capacity)) continue;
+      waiting.delete(job);
+      const ended = run(job).then(() => job);
+      running.set(job, ended);
+    }
+    running.delete(await Promise.race(running.values()));
+  }
+}

@@ -1,0 +1,52 @@
+/** What a word on the runner's command line selects: a named set of tests, a folder or a file. */
+import { relative } from 'node:path';
+
+import { chanceOf, currentCommit } from './commit.ts';
+import { durationOf } from './durations.ts';
+import { allFiles, isUnit, isUsual } from './files.ts';
+import { commandJob, type Job, jobsOf } from './jobs.ts';
+
+/** `npm run quick` runs the unit files that take at most so long. */
+const QUICK_SECONDS_MAX = 1;
+
+/** So many seeds that no earlier commit has tried are part of `npm run test:long`. */
+const FRESH_SEEDS = 3;
+
+interface Selection {
+  readonly has: (file: string) => boolean;
+  /** Checks that are not test files. */
+  readonly commands?: () => readonly Job[];
+}
+
+const types = (): Job => commandJob('types', 'npm run --silent check && echo 1 passed, 0 failed');
+
+function freshSeeds(options: string): Job {
+  const words = `sim -- --seed ${chanceOf(currentCommit(), 'simulation') % 1_000_000_000} ${options}`;
+  return commandJob(`npm run ${words}`, `npm run --silent ${words}`);
+}
+
+const SETS: Readonly<Record<string, Selection>> = {
+  usual: { has: isUsual },
+  long: { has: (file) => !isUsual(file), commands: () => [freshSeeds(`--count ${FRESH_SEEDS}`)] },
+  unit: { has: isUnit },
+  quick: {
+    has: (file) => isUnit(file) && durationOf(file).seconds <= QUICK_SECONDS_MAX,
+    commands: () => [types(), freshSeeds('--troubled 10000')],
+  },
+};
+
+function selectionOf(word: string): Selection {
+  if (Object.hasOwn(SETS, word)) return SETS[word];
+  const path = relative('', word);
+  const has = (file: string): boolean => file === path || file.startsWith(`${path}/`);
+  if (allFiles.some(has)) return { has };
+  throw new Error(
+    `"${word}" is no test file, no folder of tests, and none of: ${Object.keys(SETS).join(', ')}`,
+  );
+}
+
+export function jobsFor(words: readonly string[]): readonly Job[] {
+  const selections = (words.length === 0 ? ['usual'] : words).map(selectionOf);
+  const files = allFiles.filter((file) => selections.some(({ has }) => has(file)));
+  return [...selections.flatMap(({ commands }) => commands?.() ?? []), ...jobsOf(files)];
+}

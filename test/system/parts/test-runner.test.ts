@@ -1,0 +1,51 @@
+/** The runner of the tests, with test files that go wrong in each way. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { expect } from 'chai';
+
+import { UNKNOWN } from '../../runner/durations.ts';
+import { execute, type Result } from '../../runner/execution.ts';
+
+const PASSING = `it('passes', () => {});`;
+
+describe('the runner of the tests', () => {
+  let dir: string;
+
+  before(() => void (dir = mkdtempSync('dist/.runner-')));
+  after(() => rmSync(dir, { recursive: true }));
+
+  /** Runs a file with this text in one batch with a file that passes. */
+  function run(text: string, boundMs = 50_000): Promise<Result> {
+    const files = ['good.ts', 'bad.ts'].map((name) => join(dir, name));
+    writeFileSync(files[0], PASSING);
+    writeFileSync(files[1], text);
+    return execute({ name: 'batch', files, isAlone: false, ...UNKNOWN }, { boundMs });
+  }
+
+  for (const [what, text, complaint] of [
+    ['has no test', `describe('nothing', () => {});`, 'bad.ts ran no test'],
+    ['cannot be bundled', `import './missing.ts';`, 'could not be run'],
+    ['ends its process with status 0', `it('exits', () => process.exit(0));`, 'died before its end'],
+    ['shuts out other tests', `it.only('is alone', () => {});`, 'died before its end'],
+  ]) {
+    it(`fails a file that ${what}`, async () => {
+      const { counts } = await run(text);
+      expect(counts.failed).to.equal(1);
+      expect(counts.complaints.join()).to.include(complaint);
+    });
+  }
+
+  it('stops and fails a file that hangs', async () => {
+    const { counts } = await run(`it('spins', () => { for (;;); });`, 1_000);
+    expect(counts.complaints.join()).to.include('did not end in time');
+  });
+
+  it('names the source line of a failure, and the title of a skipped test', async () => {
+    const { counts, output } = await run(
+      `it.skip('later');\n\nit('fails', () => { throw new Error('no'); });`,
+    );
+    expect(counts).to.deep.include({ passed: 1, failed: 1, skipped: ['later'] });
+    expect(output).to.include(`${dir}/bad.ts:3:`);
+  });
+});
