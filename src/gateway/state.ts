@@ -233,7 +233,7 @@ export interface Link<Sent = Forward, Name = LinkName> {
   outgoingCommands: number;
 }
 
-/** A link on which the slave also answers for its followers. Only reads are sent on it. */
+/** A link on which the slave also answers as a follower. Only reads are sent on it. */
 export type ReadLink = Link<Asked, SlaveId>;
 
 export type Effect =

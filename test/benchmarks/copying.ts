@@ -77,12 +77,12 @@ interface Copied {
 async function copy(cluster: ClusterProcesses): Promise<Copied> {
   const pidOf = (id: string): number => cluster.slave(id).pid;
   const before = usageOf(pidOf('s1'));
-  const client = await cluster.addSlave();
+  const newcomer = await cluster.addSlave();
   const start = performance.now();
   const secondsSince = (): number => (performance.now() - start) / 1_000;
   const isMember = async (): Promise<boolean> => {
     const { slaves } = await cluster.status();
-    const there = slaves.find(({ id }) => id === client);
+    const there = slaves.find(({ id }) => id === newcomer);
     return (
       there !== undefined && there.own.partitions + there.previous.partitions === Number(values.partitions)
     );
@@ -90,7 +90,7 @@ async function copy(cluster: ClusterProcesses): Promise<Copied> {
   await until('a member of everything', isMember, { withinMs: COPY_MS_MAX, now: () => cluster.story });
   const memberSeconds = secondsSince();
   const owner = difference(usageOf(pidOf('s1')), before);
-  const learner = usageOf(pidOf(client));
+  const learner = usageOf(pidOf(newcomer));
   await cluster.reach('healthy', ({ state }) => state === 'healthy', COPY_MS_MAX);
   return { memberSeconds, healthySeconds: secondsSince(), owner, learner };
 }

@@ -80,10 +80,10 @@ async function changes(
     }
   };
   const steady = (): Promise<void> => pause(Number(values.steady) * 1_000);
-  let client = '';
+  let newcomer = '';
   await during('before', steady);
   await during('join', async () => {
-    client = await cluster.addSlave();
+    newcomer = await cluster.addSlave();
     await cluster.reach(
       'healthy with four',
       ({ state, slaves }) => state === 'healthy' && slaves.every((slave) => slave.state === 'alive'),
@@ -93,7 +93,7 @@ async function changes(
   await during('after the join', steady);
   let why: string | undefined;
   await during('drain', async () => {
-    why = await drain(cluster, client);
+    why = await drain(cluster, newcomer);
   });
   if (why === undefined) await during('after the drain', steady);
   await load.stop();

@@ -85,7 +85,7 @@ function changesOf(size: Size, ring: number): readonly Moved[] {
   return moved;
 }
 
-/** A client's leave needs copies elsewhere only where others are left to make them on. */
+/** A newcomer's leave needs copies elsewhere only where others are left to make them on. */
 const missable = ({ slaves, replicas }: Size, held: number): number => (slaves >= replicas ? held : 0);
 
 const heldBy = ({ state }: PlannedCluster, name: string): number =>

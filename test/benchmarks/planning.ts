@@ -36,16 +36,16 @@ function main(): void {
     progress(`${what}: first plan ${cost.firstPlanMs.toFixed(1)} ms, all ${cost.totalMs.toFixed(0)} ms`);
   };
   for (let round = 0; round < Number(values.rounds); round += 1) {
-    const [client, victim, sleeper] = [
+    const [newcomer, victim, sleeper] = [
       `guest-${round}`,
       names[round * 3 + 1] ?? '',
       names[round * 3 + 2] ?? '',
     ];
-    note('join', cluster.join(client));
+    note('join', cluster.join(newcomer));
     note('restart', cluster.restart(sleeper));
     note('death', cluster.kill(victim));
     note('return', cluster.restart(victim));
-    note('drain', cluster.drain(client));
+    note('drain', cluster.drain(newcomer));
   }
   publish({
     name: 'planning',

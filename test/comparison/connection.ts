@@ -101,11 +101,11 @@ export class Connection {
   }
 
   #add(answer: Answer): void {
-    const deps = this.#open.at(-1);
-    (deps?.items ?? this.#answers).push(answer);
-    if (deps === undefined || deps.items.length < deps.count) return;
+    const parent = this.#open.at(-1);
+    (parent?.items ?? this.#answers).push(answer);
+    if (parent === undefined || parent.items.length < parent.count) return;
     this.#open.pop();
-    this.#add({ sign: deps.sign, items: deps.items });
+    this.#add({ sign: parent.sign, items: parent.items });
   }
 }
 

@@ -26,7 +26,7 @@ const { values } = parseArgs({
     'size-max': { type: 'string' },
     replication: { type: 'string' },
     story: { type: 'boolean', default: false },
-    pausable: { type: 'boolean', default: false },
+    patient: { type: 'boolean', default: false },
   },
 });
 
@@ -39,18 +39,18 @@ function numberOf(option: 'seed' | 'count' | 'seconds' | 'size' | 'size-max'): n
   return text === undefined ? undefined : Number(text);
 }
 
-const wishes = {
+const sceneOptions = {
   type: TYPES.find((type) => type === values.type),
   size: numberOf('size'),
   sizeMax: numberOf('size-max'),
 };
-if (wishes.type !== values.type) throw new Error(`--type takes one of ${TYPES.join(', ')}`);
+if (sceneOptions.type !== values.type) throw new Error(`--type takes one of ${TYPES.join(', ')}`);
 
 const setup: Setup = {
   killEvery: KILL_EVERY,
   coordination: [
     ...(values.replication === undefined ? [] : ['--replication', values.replication]),
-    ...(values.pausable ? ['--window', '3000', '--promise', '2500', '--request-timeout', '10000'] : []),
+    ...(values.patient ? ['--window', '3000', '--promise', '2500', '--request-timeout', '10000'] : []),
   ],
   ...(values.story ? { tell: (step) => console.log(`  ${step}`) } : {}),
 };
@@ -82,7 +82,7 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const)
   process.once(signal, () => void comparison.end().then(() => process.exit(130)));
 
 while (totals.seeds < count && performance.now() - began < seconds * 1_000) {
-  const scene = new Scene(first + totals.seeds, wishes);
+  const scene = new Scene(first + totals.seeds, sceneOptions);
   if (values.story) console.log(`seed ${scene.seed}: ${scene.title}`);
   const { compared, kills, difference } = await comparison.compare(scene);
   totals.seeds += 1;

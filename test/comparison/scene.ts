@@ -9,7 +9,7 @@ export const TYPES = ['zset', 'list', 'hash', 'set', 'string', 'stream'] as cons
 export type Type = (typeof TYPES)[number];
 
 /** What is not left to the seed. */
-export interface MembersRequests {
+export interface SceneOptions {
   readonly type?: Type | undefined;
   readonly size?: number | undefined;
   readonly sizeMax?: number | undefined;
@@ -39,17 +39,17 @@ export class Scene {
   readonly stranger: string;
   readonly #keyShape: Shape;
 
-  constructor(seed: number, wishes: MembersRequests = {}) {
+  constructor(seed: number, options: SceneOptions = {}) {
     const dice = new Dice(seed);
     this.seed = seed;
     this.dice = dice;
-    this.type = wishes.type ?? dice.pick([...TYPES, 'zset']);
+    this.type = options.type ?? dice.pick([...TYPES, 'zset']);
     ({
       members: this.members,
       values: this.values,
       size: this.size,
       elementBytes: this.elementBytes,
-    } = contentsOf(dice, this.type, wishes));
+    } = contentsOf(dice, this.type, options));
     this.scoring = scoringOf(dice);
     const keys = keyShapeOf(dice);
     this.#keyShape = keys;
@@ -146,24 +146,24 @@ export class Scene {
 type Contents = Pick<Scene, 'members' | 'values' | 'size' | 'elementBytes'>;
 
 /** For any size that is wished there are shapes that fit. */
-const bytesMaxOf = (wished = 0): number => Math.max(BYTES_MAX, wished * 20);
+const bytesMaxOf = (given = 0): number => Math.max(BYTES_MAX, given * 20);
 
 /** They are drawn until the size fits with the shapes: many elements are short, and long ones are few. */
-function contentsOf(dice: Dice, type: Type, { size: wished, sizeMax = Infinity }: MembersRequests): Contents {
-  const isBulky = sizeMax === Infinity && type !== 'string' && dice.oneIn(30) && wished === undefined;
-  const [bytesMin, bytesMax] = isBulky ? [BYTES_MAX, BULKY_BYTES_MAX] : [0, bytesMaxOf(wished)];
+function contentsOf(dice: Dice, type: Type, { size: given, sizeMax = Infinity }: SceneOptions): Contents {
+  const isBulky = sizeMax === Infinity && type !== 'string' && dice.oneIn(30) && given === undefined;
+  const [bytesMin, bytesMax] = isBulky ? [BYTES_MAX, BULKY_BYTES_MAX] : [0, bytesMaxOf(given)];
   for (;;) {
-    const contents = anyContentsOf(dice, type, wished);
+    const contents = anyContentsOf(dice, type, given);
     const bytes = contents.size * contents.elementBytes;
-    if (bytes > bytesMin && bytes <= bytesMax && contents.size <= (wished ?? sizeMax)) return contents;
+    if (bytes > bytesMin && bytes <= bytesMax && contents.size <= (given ?? sizeMax)) return contents;
   }
 }
 
-function anyContentsOf(dice: Dice, type: Type, wished: number | undefined): Contents {
+function anyContentsOf(dice: Dice, type: Type, given: number | undefined): Contents {
   const members = type === 'string' ? keyShapeOf(dice) : textShapeOf(dice);
   const values = textShapeOf(dice);
   const bytesAmong = (count: number): number =>
     members.bytes(count) + (['hash', 'string', 'stream'].includes(type) ? values.bytes(count) : 0);
-  const size = wished ?? sizeOf(dice, bytesAmong(10));
+  const size = given ?? sizeOf(dice, bytesAmong(10));
   return { members, values, size, elementBytes: bytesAmong(2 * size) };
 }

@@ -292,7 +292,7 @@ describe('a coordination server that restarts', () => {
 });
 
 describe('a view', () => {
-  it('is told to everybody who keeps a replica, as what is different', () => {
+  it('is told to everybody who keeps a copy, as what is different', () => {
     const { bench, owner, copy, other } = cast();
     bench.kill(copy);
     for (const name of [owner, other]) {

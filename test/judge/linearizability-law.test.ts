@@ -224,7 +224,7 @@ describe('the judge of linearizability, as a law,', function () {
             history.find(({ id, ended }) => id === operation.id && ended === failed.ended) ?? operation,
         );
         expect(isPossible(together)).to.equal(false);
-        expect(result.deps).to.deep.include(failed);
+        expect(result.nearby).to.deep.include(failed);
       }),
     );
   });

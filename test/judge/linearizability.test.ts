@@ -160,7 +160,7 @@ describe('the judge of linearizability', () => {
     if (result.verdict !== 'impossible') return;
     expect(result.states).to.deep.include({ k: 'v2' });
     expect(result.states).to.not.deep.include({ k: 'v1' });
-    expect(result.deps.map(({ id }) => id)).to.deep.equal([1, 2, 3, 4]);
+    expect(result.nearby.map(({ id }) => id)).to.deep.equal([1, 2, 3, 4]);
   });
 
   describe('with times to live', () => {

@@ -37,7 +37,7 @@ export interface Impossible {
   /** What the object may have held just before that answer; a few of them. */
   readonly states: readonly Contents[];
   /** The failed operation and those around it, in order of `began`. */
-  readonly deps: readonly Operation[];
+  readonly nearby: readonly Operation[];
 }
 
 export type Verdict =
@@ -156,7 +156,7 @@ function explained(operations: readonly Operation[], given: Settings, keys: read
     keys,
     failed,
     states: statesAfter(before, settings),
-    deps: depsOf(
+    nearby: nearbyOf(
       before.filter(({ id }) => id !== failed.id),
       failed,
     ),
@@ -182,7 +182,7 @@ const contentsOf = ({ keys }: Subject, { cells }: State): Contents =>
   );
 
 /** The latest before it, and whoever wrote what it says it saw. */
-function depsOf(before: readonly Operation[], failed: Operation): readonly Operation[] {
+function nearbyOf(before: readonly Operation[], failed: Operation): readonly Operation[] {
   const seen = new Set([failed.reply].flat().filter((part) => typeof part === 'string' && part !== 'OK'));
   const writers = before.filter(({ command }) => command.slice(1).some((word) => seen.has(word))).slice(-2);
   const latest = before

@@ -19,7 +19,7 @@ import { pause } from '../support/processes/program.ts';
 import type { Cluster } from './cluster.ts';
 import type { Heard, History } from './history.ts';
 import { codeOf, RespClient } from './resp-client.ts';
-import type { Vote } from './server.ts';
+import type { ServerSpec } from './server.ts';
 import type { Workload } from './workload.ts';
 
 type Ask = (command: readonly string[]) => Promise<Heard>;
@@ -86,7 +86,7 @@ export class Clients {
   constructor(plan: LoadPlan) {
     this.#plan = plan;
     const { seed, cluster } = plan;
-    const slaves = [...cluster.slaves.values()].map((slave) => slave.vote);
+    const slaves = [...cluster.slaves.values()].map((slave) => slave.spec);
     for (const [kind, count] of Object.entries(COUNTS))
       for (let number = 1; number <= count; number += 1) {
         const name = `${kind}-${number}`;
@@ -118,7 +118,7 @@ export class Clients {
   /** Reads every key that was ever used, through a gateway and at its owner; answers with what could not be read. */
   async readAll(): Promise<readonly string[]> {
     const { cluster, workload, seed } = this.#plan;
-    const slaves = [...cluster.slaves.values()].map((slave) => slave.vote);
+    const slaves = [...cluster.slaves.values()].map((slave) => slave.spec);
     const unread: string[] = [];
     const looks = [...workload.looks, ...STREAMS.map(lookAtStream)];
     const reader = async (number: number): Promise<void> => {
@@ -182,12 +182,12 @@ export class Clients {
 }
 
 /** All gateways. Each client begins with another one. */
-function gatewaysFrom({ gateways: votes }: Cluster, number: number): readonly Vote[] {
-  const first = number % votes.length;
-  return [...votes.slice(first), ...votes.slice(0, first)];
+function gatewaysFrom({ gateways: specs }: Cluster, number: number): readonly ServerSpec[] {
+  const first = number % specs.length;
+  return [...specs.slice(first), ...specs.slice(0, first)];
 }
 
-function gatewayClient(name: string, gateways: readonly Vote[]): Client {
+function gatewayClient(name: string, gateways: readonly ServerSpec[]): Client {
   const connection = new RespClient(gateways);
   return {
     name,
@@ -196,7 +196,7 @@ function gatewayClient(name: string, gateways: readonly Vote[]): Client {
   };
 }
 
-function cacheClient(name: string, gateways: readonly Vote[]): Client {
+function cacheClient(name: string, gateways: readonly ServerSpec[]): Client {
   let written = 0;
   const next = (random: Prng): readonly string[] =>
     written === 0 || below(random, 3) === 0
@@ -206,9 +206,9 @@ function cacheClient(name: string, gateways: readonly Vote[]): Client {
 }
 
 /** Knows slots by what it was told; goes anywhere with those of which it knows nothing. */
-function clusterClient(name: string, slaves: readonly Vote[], random: Prng): Client {
+function clusterClient(name: string, slaves: readonly ServerSpec[], random: Prng): Client {
   const addresses = slaves.map(addressOf);
-  const connections = new Map(slaves.map((vote) => [addressOf(vote), new RespClient([vote])]));
+  const connections = new Map(slaves.map((spec) => [addressOf(spec), new RespClient([spec])]));
   const owners = new Map<number, string>();
   const ask: Ask = async (command) => {
     const slot = slotOf(keysOf(command)[0] ?? '');
@@ -234,9 +234,9 @@ const unknownAddress = (to: string): Heard => {
   throw new Error(`a client was sent to ${to}, where there is no slave`);
 };
 
-const addressOf = ({ host, port }: Vote): string => `${host}:${port}`;
+const addressOf = ({ host, port }: ServerSpec): string => `${host}:${port}`;
 
-function libraryClient(name: string, contacts: readonly Vote[]): Client {
+function libraryClient(name: string, contacts: readonly ServerSpec[]): Client {
   const connecting = PiazzaClient.connect({
     addresses: contacts.map(addressOf),
     timeoutMs: PATIENCE_MS,
@@ -256,17 +256,17 @@ function libraryClient(name: string, contacts: readonly Vote[]): Client {
   return { name, ask, end: () => void connecting.then((client) => client.close()) };
 }
 
-function copyReader(name: string, slaves: readonly Vote[], random: Prng): Client {
-  const connections = slaves.map((vote) => ({
-    vote,
-    connection: new RespClient([{ ...vote, port: vote.readPort }], ['READONLY']),
+function copyReader(name: string, slaves: readonly ServerSpec[], random: Prng): Client {
+  const connections = slaves.map((spec) => ({
+    spec,
+    connection: new RespClient([{ ...spec, port: spec.readPort }], ['READONLY']),
   }));
   let reads = 0;
   let current = connections[0];
   const turn = (): string => {
     if (reads % COPY_READS === 0) current = connections[below(random, connections.length)];
     reads += 1;
-    return current?.vote.id ?? '';
+    return current?.spec.id ?? '';
   };
   const ask: Ask = (command) =>
     current?.connection.ask(command, PATIENCE_MS) ??

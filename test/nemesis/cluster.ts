@@ -1,4 +1,4 @@
-/** The cluster under attack: its servers on their votes, their network and disks, and how it says that it is. */
+/** The cluster under attack: its servers, their network and disks, and how it says that it is. */
 import { join } from 'node:path';
 
 import { decodeStatus, type Keeping, type Status } from '../../src/common/message/admin.ts';
@@ -8,10 +8,10 @@ import { Disk, type DiskKind } from './disk.ts';
 import type { World } from './fault.ts';
 import { Network } from './network.ts';
 import { RespClient } from './resp-client.ts';
-import { hasBoots, type VotePlan, votesOf } from './votes.ts';
-import { type End, type Vote, Server } from './server.ts';
+import { hasBoots, type ServersPlan, specsOf } from './server-specs.ts';
+import { type End, type ServerSpec, Server } from './server.ts';
 
-export interface ClusterPlan extends VotePlan {
+export interface ClusterPlan extends ServersPlan {
   /** What a server's data lie on; where nothing is said, in a plain directory. */
   readonly disks: ReadonlyMap<string, DiskKind>;
   finding(text: string): void;
@@ -32,7 +32,7 @@ export class Cluster implements World {
 
   private constructor(
     plan: ClusterPlan,
-    { votes, network, disks }: Pick<Cluster, 'network' | 'disks'> & { readonly votes: readonly Vote[] },
+    { specs, network, disks }: Pick<Cluster, 'network' | 'disks'> & { readonly specs: readonly ServerSpec[] },
   ) {
     this.dir = plan.dir;
     this.finding = plan.finding;
@@ -42,7 +42,7 @@ export class Cluster implements World {
     const ended = (server: Server, end: End): void =>
       plan.finding(`${server.id} ended by itself with ${end.status ?? end.signal ?? 'nothing'}`);
     const serversOf = (ids: readonly string[]): ReadonlyMap<string, Server> =>
-      new Map(votes.filter(({ id }) => ids.includes(id)).map((vote) => [vote.id, new Server(vote, ended)]));
+      new Map(specs.filter(({ id }) => ids.includes(id)).map((spec) => [spec.id, new Server(spec, ended)]));
     this.coordination = serversOf(plan.coordination);
     this.slaves = serversOf(plan.slaves);
   }
@@ -53,15 +53,15 @@ export class Cluster implements World {
     const disks = new Map<string, Disk>();
     for (const id of [...plan.coordination, ...plan.slaves])
       disks.set(id, await Disk.make(plan.disks.get(id) ?? 'plain', join(plan.dir, id)));
-    return new Cluster(plan, { network, disks, votes: await votesOf(plan, network, disks) });
+    return new Cluster(plan, { network, disks, specs: await specsOf(plan, network, disks) });
   }
 
   get servers(): readonly Server[] {
     return [...this.coordination.values(), ...this.slaves.values()];
   }
 
-  get gateways(): readonly Vote[] {
-    return this.servers.map(({ vote }) => vote).filter(({ program }) => program !== 'slave-server');
+  get gateways(): readonly ServerSpec[] {
+    return this.servers.map(({ spec }) => spec).filter(({ program }) => program !== 'slave-server');
   }
 
   start(): void {
@@ -69,9 +69,9 @@ export class Cluster implements World {
   }
 
   /** As this coordination server shows it: who does not lead asks the one that does. */
-  async #statusAt(vote: Vote): Promise<Status> {
-    const { id } = vote;
-    const client = new RespClient([vote]);
+  async #statusAt(spec: ServerSpec): Promise<Status> {
+    const { id } = spec;
+    const client = new RespClient([spec]);
     const heard = await client.ask(['PIAZZA', 'STATUS'], STATUS_MS);
     client.end();
     const status = heard.kind === 'answer' ? decodeStatus(String(heard.answer)) : undefined;
@@ -86,8 +86,8 @@ export class Cluster implements World {
    */
   async isWhole(withinMs: number): Promise<void> {
     const holds = async (): Promise<boolean> => {
-      for (const vote of this.gateways) {
-        const { state, slaves, journal } = await this.#statusAt(vote);
+      for (const spec of this.gateways) {
+        const { state, slaves, journal } = await this.#statusAt(spec);
         const alive = slaves.filter((slave) => slave.state === 'alive');
         if (state !== 'healthy' || alive.length !== this.slaves.size || !isSafe(journal)) return false;
       }

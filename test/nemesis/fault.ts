@@ -4,7 +4,7 @@ import type { Disk } from './disk.ts';
 import type { Network } from './network.ts';
 import type { RunPlan } from './plan.ts';
 import type { Shape, Strike } from './schedule.ts';
-import type { Vote, Server } from './server.ts';
+import type { ServerSpec, Server } from './server.ts';
 
 /** What this machine, and this run, has for making faults. */
 export interface FaultDeps {
@@ -26,7 +26,7 @@ export interface World {
   /** All of them. */
   readonly servers: readonly Server[];
   /** The ports that take any command. */
-  readonly gateways: readonly Vote[];
+  readonly gateways: readonly ServerSpec[];
   /** Undefined: all servers are on the loopback. */
   readonly network: Network | undefined;
   readonly disks: ReadonlyMap<string, Disk>;

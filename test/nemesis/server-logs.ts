@@ -11,9 +11,9 @@ export interface Said {
 
 /** Lines of the level `warn` and above, and lines that are no log lines at all, such as a stack. */
 export function trouble(servers: readonly Server[]): readonly Said[] {
-  return servers.flatMap(({ id, vote }) =>
-    existsSync(vote.logFile)
-      ? readFileSync(vote.logFile, 'utf8')
+  return servers.flatMap(({ id, spec }) =>
+    existsSync(spec.logFile)
+      ? readFileSync(spec.logFile, 'utf8')
           .split('\n')
           .flatMap((line) => saidIn(id, line))
       : [],

@@ -1,5 +1,5 @@
 /**
- * One server of the cluster under attack: started, killed and started again on the same vote and directory.
+ * One server of the cluster under attack: started, killed and started again with the same address and directory.
  *
  * All of them end with the process that started them. What a server prints goes to a file of its own, with a line for each start. Whoever ends it says so before; an end that
  * nobody asked for is told to `endedByItself`.
@@ -13,7 +13,7 @@ import { descendantsOf, isRunning, signalAll } from './process-tree.ts';
 
 const READY_POLL_MS = 50;
 
-export interface Vote {
+export interface ServerSpec {
   readonly id: string;
   readonly program: ProgramName;
   readonly options: readonly string[];
@@ -41,20 +41,20 @@ process.once('exit', () => {
 });
 
 export class Server {
-  readonly vote: Vote;
+  readonly spec: ServerSpec;
   readonly #endedByItself: (server: Server, end: End) => void;
   #process: ChildProcess | undefined;
   #ended: Promise<End> = Promise.resolve({ status: undefined, signal: undefined });
   #mayEnd = false;
   #environment: NodeJS.ProcessEnv = {};
 
-  constructor(vote: Vote, endedByItself: (server: Server, end: End) => void) {
-    this.vote = vote;
+  constructor(spec: ServerSpec, endedByItself: (server: Server, end: End) => void) {
+    this.spec = spec;
     this.#endedByItself = endedByItself;
   }
 
   get id(): string {
-    return this.vote.id;
+    return this.spec.id;
   }
 
   get isUp(): boolean {
@@ -79,7 +79,7 @@ export class Server {
 
   start(): void {
     if (this.#process !== undefined) throw new Error(`${this.id} runs already`);
-    const { program, options, dir, logFile, prefix, environment = {} } = this.vote;
+    const { program, options, dir, logFile, prefix, environment = {} } = this.spec;
     const [command = '', ...args] = [
       ...prefix,
       process.execPath,
@@ -122,7 +122,7 @@ export class Server {
       performance.now() < deadline;
       await pause(READY_POLL_MS)
     ) {
-      const [, said = ''] = readFileSync(this.vote.logFile, 'utf8').split(start);
+      const [, said = ''] = readFileSync(this.spec.logFile, 'utf8').split(start);
       if (!this.isUp || /^ready /m.test(said)) return;
     }
   }
@@ -163,9 +163,9 @@ export class Server {
 
   /** Everything below its directory, but not that: it may be where a disk is mounted. */
   empty(): void {
-    mkdirSync(this.vote.dir, { recursive: true });
-    for (const name of readdirSync(this.vote.dir))
-      rmSync(join(this.vote.dir, name), { recursive: true, force: true });
+    mkdirSync(this.spec.dir, { recursive: true });
+    for (const name of readdirSync(this.spec.dir))
+      rmSync(join(this.spec.dir, name), { recursive: true, force: true });
   }
 }
 

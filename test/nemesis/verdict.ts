@@ -59,12 +59,12 @@ export function verdictOn(
   };
 }
 
-function toldOrder({ keys, failed, states, deps }: Impossible): string {
+function toldOrder({ keys, failed, states, nearby }: Impossible): string {
   return [
     `${keys.join(' ')}: an answer that no order of the operations explains`,
     `  ${lineOf(failed)}`,
     `before it there may have been ${states.map((state) => JSON.stringify(state)).join(' or ')}; around it were`,
-    ...deps.map((operation) => `  ${lineOf(operation)}`),
+    ...nearby.map((operation) => `  ${lineOf(operation)}`),
   ].join('\n');
 }
 

@@ -21,13 +21,13 @@ const RECENT = 150;
 export function startCacheClients(workload: Workload, cluster: Cluster, bytes: number): void {
   const { world } = cluster;
   let written = 0;
-  const options = (): readonly string[] =>
+  const nextCommand = (): readonly string[] =>
     written === 0 || world.chance(40)
       ? ['SET', `cache${(written += 1)}`, VALUE, 'PX', '7200000']
       : ['EXISTS', `cache${world.between(Math.max(1, written - RECENT), written)}`];
   const goOn = (customer: Customer): void => {
     if (workload.isOver) return;
-    world.in(world.between(10, 150), () => customer.operate(options(), () => goOn(customer)));
+    world.in(world.between(10, 150), () => customer.operate(nextCommand(), () => goOn(customer)));
   };
   const order = (): void => {
     if (workload.isOver) return;

@@ -19,7 +19,7 @@ export interface Word {
   readonly unavailable: ReadonlySet<Partition>;
 }
 
-export interface CoordinationSurroundingsDeps {
+export interface CoordinationDeps {
   /** The voter in the directory of a slave, or of another server. */
   ask(link: number, question: Question): void;
   /** All other servers are told whether this one hears a leader, or leads. */

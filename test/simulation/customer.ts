@@ -43,7 +43,7 @@ const UNTIL_MS = 60_000;
 const STREAM_PERCENT = 20;
 const WITH_STREAMS: readonly Manner[] = ['gateway', 'direct', 'numbered'];
 
-interface CustomerOptions extends Asked {
+interface PendingCommand extends Asked {
   /** What is sent. */
   readonly words: readonly string[];
   readonly isNumbered: boolean;
@@ -61,7 +61,7 @@ export class Customer {
   #connection: Connection | undefined;
   #stream: StreamClient | undefined;
   #name = '';
-  #waiting: CustomerOptions | undefined;
+  #waiting: PendingCommand | undefined;
   #sent: Sent | undefined;
   #attempts = 0;
 
@@ -77,7 +77,7 @@ export class Customer {
     if (this.#manner === 'reader' && this.#cluster.world.chance(NEW_CONNECTION_PERCENT)) this.#leave();
     this.#cluster.world.in(this.#workload.thinkingMs(), () => {
       const stream = this.#streamInTurn();
-      const command = stream?.next() ?? this.#options();
+      const command = stream?.next() ?? this.#nextCommand();
       this.operate(command, (outcome) => {
         if (typeof outcome === 'object') stream?.hear(command, outcome.reply);
         this.next();
@@ -95,7 +95,7 @@ export class Customer {
     const asked = this.#workload.asked(command);
     const isNumbered = this.#manner === 'numbered' && !isRead(command);
     const sent = maybeScripted(command, asked.id);
-    const options: CustomerOptions = {
+    const pending: PendingCommand = {
       ...asked,
       words: isNumbered ? this.#numbered(asked, sent) : sent,
       isNumbered,
@@ -104,11 +104,11 @@ export class Customer {
         if (isSettled) return;
         isSettled = true;
         this.#waiting = undefined;
-        this.#workload.note(this.#name, options, outcome);
+        this.#workload.note(this.#name, pending, outcome);
         then(outcome);
       },
     };
-    this.#attempt(options);
+    this.#attempt(pending);
   }
 
   /** Each write has a writer of its own. It must not be that of a gateway, whose ids are small numbers here. */
@@ -118,27 +118,27 @@ export class Customer {
     return ['PIAZZA', 'ONCE', writer, '1', `${until}`, ...command];
   }
 
-  #options(): readonly string[] {
+  #nextCommand(): readonly string[] {
     const { choice } = this.#workload;
     if (this.#manner === 'copy' || this.#manner === 'reader') return choice.atFollower();
     return this.#manner.endsWith('-mortal') ? choice.mortal() : choice.next();
   }
 
-  #attempt(options: CustomerOptions): void {
-    this.#waiting = options;
-    this.#server ??= this.#find(options);
+  #attempt(pending: PendingCommand): void {
+    this.#waiting = pending;
+    this.#server ??= this.#find(pending);
     const server = this.#server;
     if (server?.isUp !== true) {
       // Another gateway may be there.
       if (this.#cluster.servers.length > 1 || this.#cluster.settings.partitions === 1) this.#leave();
-      return this.#again(options);
+      return this.#again(pending);
     }
     const connection = (this.#connection ??= this.#connect(server));
     const attempt = (this.#attempts += 1);
-    const sent = send(this.#cluster, server, connection, options);
+    const sent = send(this.#cluster, server, connection, pending);
     this.#sent = sent;
     const isStillWaiting = (): boolean =>
-      this.#waiting === options && this.#connection === connection && this.#attempts === attempt;
+      this.#waiting === pending && this.#connection === connection && this.#attempts === attempt;
     watch(this.#cluster, {
       server,
       connection,
@@ -146,26 +146,26 @@ export class Customer {
       giveUp: (isOwed) => {
         if (isOwed)
           this.#workload.unanswered.push(
-            `${options.command.join(' ')}, sent at ${sent.at.toFixed(1)} to ${nameOf(server)}`,
+            `${pending.command.join(' ')}, sent at ${sent.at.toFixed(1)} to ${nameOf(server)}`,
           );
-        this.#doubt(options);
+        this.#doubt(pending);
       },
     });
   }
 
   #hear(connection: Connection, reply: Reply): void {
-    const options = this.#waiting;
-    if (options === undefined || this.#connection !== connection) return;
-    this.#workload.hear(options, reply);
+    const pending = this.#waiting;
+    if (pending === undefined || this.#connection !== connection) return;
+    this.#workload.hear(pending, reply);
     const outcome = outcomeOf(reply);
     const copy = this.#copyThatAnswered(reply);
-    if (outcome === 'unknown' && options.isNumbered) return this.#doubt(options);
-    if (outcome !== 'refused') return options.settle(asReadAt(copy, outcome));
+    if (outcome === 'unknown' && pending.isNumbered) return this.#doubt(pending);
+    if (outcome !== 'refused') return pending.settle(asReadAt(copy, outcome));
     if (!this.#isAtGateway) this.#leave();
-    if (this.#manner === 'copy') return options.settle('refused');
+    if (this.#manner === 'copy') return pending.settle('refused');
     const named = movedTo(reply);
     if (named !== undefined) this.#server = this.#cluster.slaves.get(slaveId(named));
-    this.#again(options);
+    this.#again(pending);
   }
 
   /** Undefined: the answer is as strong as the owner's. */
@@ -176,20 +176,20 @@ export class Customer {
   }
 
   /** The write may or may not have been done. */
-  #doubt(options: CustomerOptions): void {
+  #doubt(pending: PendingCommand): void {
     this.#leave();
-    if (!options.isNumbered) return options.settle('unknown');
-    options.isDoubtful = true;
-    this.#again(options);
+    if (!pending.isNumbered) return pending.settle('unknown');
+    pending.isDoubtful = true;
+    this.#again(pending);
   }
 
   /** Asks again a little later, until its patience is over. */
-  #again(options: CustomerOptions): void {
+  #again(pending: PendingCommand): void {
     const { world } = this.#cluster;
-    if (world.now - options.began > RETRIES_MS)
-      return options.settle(options.isDoubtful ? 'unknown' : 'refused');
+    if (world.now - pending.began > RETRIES_MS)
+      return pending.settle(pending.isDoubtful ? 'unknown' : 'refused');
     world.in(world.between(5, 60), () => {
-      if (this.#waiting === options) this.#attempt(options);
+      if (this.#waiting === pending) this.#attempt(pending);
     });
   }
 
@@ -208,7 +208,7 @@ export class Customer {
     this.#server = undefined;
   }
 
-  #find({ command }: CustomerOptions): Server | undefined {
+  #find({ command }: PendingCommand): Server | undefined {
     const { slaves, world } = this.#cluster;
     if (this.#isAtGateway || (this.#manner === 'numbered' && world.chance(50))) return this.#cluster.gateway;
     if (this.#manner !== 'copy') return ownerInSomeView(this.#cluster, command);

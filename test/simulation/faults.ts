@@ -33,7 +33,7 @@ export function strike(cluster: Cluster, fault: Fault): void {
   if (DESTROYERS.has(fault.kind) && !canSpare(cluster, target)) return;
   const named = CHOICES[fault.kind] === undefined ? Number(other.id.slice(1)) : fault.other;
   cluster.say(`── ${textOf({ ...fault, slave: Number(target.id.slice(1)), other: named })}`);
-  io[fault.kind](cluster, { target, other, ms: fault.ms, number: fault.other });
+  injectors[fault.kind](cluster, { target, other, ms: fault.ms, number: fault.other });
 }
 
 interface Struck {
@@ -45,7 +45,7 @@ interface Struck {
 
 type Hand = (cluster: Cluster, struck: Struck) => void;
 
-const io: Readonly<Record<Exclude<FaultKind, ServerFaultKind>, Hand>> = {
+const injectors: Readonly<Record<Exclude<FaultKind, ServerFaultKind>, Hand>> = {
   crash: (cluster, { target, ms }) => crash(cluster, [target], ms),
   'crash-two': (cluster, { target, other, ms }) => crash(cluster, [target, other], ms),
   'crash-all': (cluster, { ms }) => {

@@ -39,7 +39,7 @@ interface ServerFault {
 /** What is done to one coordination server. `number`: chooses how. */
 type Hand = (cluster: Cluster, server: CoordinationProcess, ms: number, number: number) => void;
 
-const io: Readonly<Record<ServerFaultKind, Hand>> = {
+const injectors: Readonly<Record<ServerFaultKind, Hand>> = {
   'crash-server': crashServer,
   // Now and then together with its machine, whose clock stands still as well.
   'pause-server': (_, { process }, ms, number) => process.pause(ms, number % 3 === 0),
@@ -67,7 +67,7 @@ export function strikeServers(cluster: Cluster, fault: ServerFault): void {
   const { servers } = cluster;
   for (const place of isOfTwo(fault.other) ? [fault.slave, fault.slave + 1] : [fault.slave]) {
     const server = servers[(place - 1) % servers.length];
-    if (server !== undefined) io[fault.kind](cluster, server, fault.ms, fault.other);
+    if (server !== undefined) injectors[fault.kind](cluster, server, fault.ms, fault.other);
   }
 }
 

@@ -1,7 +1,7 @@
 /**
- * What lies between coordination servers. Each opens a link to every other one, and follows it there:
+ * What lies between coordination servers. Each opens a link to every other one, and greets it there:
  *
- *     C2 ── follows, hears a leader or none, answers ──► C
+ *     C2 ── greets, hears a leader or none, answers ──► C
  *        ◄── questions to its voter, what the leader says ──
  *
  * A link keeps its order. When it breaks, the two ends may hear of it at different times, and whoever has opened it makes a
@@ -18,11 +18,11 @@ import type { Cuts } from './weather.ts';
 import type { World } from './world.ts';
 
 interface ServerLink {
-  /** At the server that is followed. Slaves' links have other numbers. */
+  /** At the server that is dialled. Slaves' links have other numbers. */
   readonly number: number;
   readonly from: CoordinationProcess;
   readonly to: CoordinationProcess;
-  /** The start of the one that follows. */
+  /** The start of the one that dials. */
   readonly life: number;
   isOpenAtFrom: boolean;
   isOpenAtTo: boolean;
@@ -61,7 +61,7 @@ export class ServerNetwork {
     this.#options = options;
   }
 
-  /** A server has started: it follows all others from now on. */
+  /** A server has started: it connects to all others from now on. */
   started(from: CoordinationProcess): void {
     for (const to of this.#servers) if (to !== from) this.#dial(from, to);
   }
@@ -103,7 +103,7 @@ export class ServerNetwork {
         this.#carry(link, 'there', () => link.to.heardOf(link.number, isLed));
   }
 
-  /** The leader tells all who follow it. */
+  /** The leader tells all who are connected to it. */
   tellAll(to: CoordinationProcess): void {
     const { word } = to;
     if (word === undefined || this.#links.size === 0) return;
@@ -171,7 +171,7 @@ export class ServerNetwork {
     this.#world.in(this.#world.between(200, 2_500), () => this.#break(link));
   }
 
-  /** A server has ended, or hangs up on all who follow it. */
+  /** A server has ended, or hangs up on all who are connected to it. */
   ended(server: CoordinationProcess): void {
     for (const link of [...this.#links.values()])
       if (link.to === server || link.from === server) this.#break(link);

@@ -285,7 +285,7 @@ describe('an owner that is to be handed over', () => {
     expect(a.toldOf('fenced')[0]?.answers[0]?.adopted).to.deep.equal(configuration(4, 'ac'));
   });
 
-  it('does not wait for a follower that is being made', () => {
+  it('does not wait for a copy that is being made', () => {
     const [a, c] = cluster(configuration(3, 'a'), {}, 'ac') as [SlaveBench, SlaveBench];
     const { members } = configuration(4, 'ac');
     a.control({ kind: 'grow', epoch: epoch(4), partition: P, base: epoch(3), members, ownerNonce: 'a.1' });

@@ -136,7 +136,7 @@ describe("a peer's message", () => {
     expect(a.sent).to.deep.equal([]);
   });
 
-  it('that is to begin a follower needs a link too (W3)', () => {
+  it('that is to begin a copy needs a link too (W3)', () => {
     const bench = new SlaveBench('c');
     bench.register(configuration(3, 'a'));
     bench.from('a', {

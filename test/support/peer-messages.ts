@@ -52,7 +52,7 @@ const entriesOf = (list: fc.Arbitrary<readonly Proposal[]>): fc.Arbitrary<readon
   fc
     .tuple(list, fc.boolean())
     .map(([all, isTogether]) =>
-      isTogether ? encodeProposals(all) : all.flatMap((writeSet) => encodeProposals([writeSet])),
+      isTogether ? encodeProposals(all) : all.flatMap((proposal) => encodeProposals([proposal])),
     );
 
 const lists = <T>(item: fc.Arbitrary<T>): fc.Arbitrary<readonly T[]> => fc.array(item, { maxLength: 5 });
@@ -81,7 +81,7 @@ export const appends: fc.Arbitrary<PeerMessage & { kind: 'append' }> = fc.record
 const fromOne = partitions.chain((partition) =>
   fc.record({
     partition: fc.constant(partition),
-    entries: entriesOf(lists(proposals.map((writeSet) => ({ ...writeSet, partition })))),
+    entries: entriesOf(lists(proposals.map((proposal) => ({ ...proposal, partition })))),
   }),
 );
 

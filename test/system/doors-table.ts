@@ -17,7 +17,7 @@ export const ACCESSES = ['none', 'password', 'users', 'tls', 'certificates'] as 
 export type Access = (typeof ACCESSES)[number];
 
 /**
- * The columns. `wrong` has a wrong password, or a certificate of another authority. `client` may read other keys, and `monitor`
+ * The columns. `wrong` has a wrong password, or a certificate of another authority. `guest` may read other keys, and `monitor`
  * the status. `plain` has the right password, but does not use TLS.
  */
 export const IDENTITIES = ['nobody', 'wrong', 'guest', 'monitor', 'right', 'plain'] as const;
@@ -163,7 +163,7 @@ export const ROUTES: ReadonlyMap<string, GuardName> = new Map([
 ]);
 
 /**
- * The outcomes of `PIAZZA name` for nobody, client, monitor and the right identity. The second ones are those
+ * The outcomes of `PIAZZA name` for nobody, guest, monitor and the right identity. The second ones are those
  * at a slave, if they differ.
  */
 export const SUBCOMMANDS: ReadonlyMap<string, readonly [gateway: string, slave?: string]> = new Map([

@@ -1,6 +1,6 @@
 /**
  * What a server signs to prove that a store is its own (protocol I8): a slave when it registers, and when it greets another
- * slave, and a coordination server when it follows another one.
+ * slave, and a coordination server when it connects to another one.
  *
  * A claim names everything that the proof may be used for. So whoever hears it cannot use it elsewhere: not to another
  * slave, not for another start, and not with another address.

@@ -125,7 +125,7 @@ export interface Newcomer extends Member {
 
 /**
  * What the coordination server requests a partition whose members elect their owner. All fields left out: nothing, and
- * a replica that was begun is given up.
+ * a copy that was begun is given up.
  */
 export interface MembersRequest {
   readonly partition: Partition;

@@ -1,5 +1,5 @@
 /**
- * What coordination servers tell each other. Each opens a link to the peer port of all others, and follows them
+ * What coordination servers tell each other. Each opens a link to the peer port of all others, and greets them
  * there:
  *
  *     one that stands by ── attend, hears, errand ──► the leader
@@ -100,7 +100,7 @@ export interface InfoPart {
 
 export type ToServer =
   /**
-   * The answer to `attend` and `hears`. `store`: the server's own directory. `others`: who else follows it. `info`: what it says
+   * The answer to `attend` and `hears`. `store`: the server's own directory. `others`: who else is connected. `info`: what it says
    * of the cluster in INFO, if it leads.
    */
   | {

@@ -73,7 +73,7 @@ interface Known {
   cancelDeadline: (() => void) | undefined;
   /** What it has last registered as, whether it was accepted or not. */
   start: Identity | undefined;
-  /** When a server that follows has last said something. */
+  /** When another coordination server has last said something. */
   greetedAt: Instant | undefined;
 }
 

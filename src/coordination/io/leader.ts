@@ -2,7 +2,7 @@
  * Drives the leader election: finds the metadata log (journal), and moves the coordinator with it.
  *
  *     slaves register ─► `leading/leadership.ts` ─► the journal of this start is durable ─► the coordinator begins
- *     servers follow
+ *     servers connect
  *
  * Until then the coordinator shows what our own directory knows, and registrations wait, or are sent to the server that leads.
  */
@@ -90,7 +90,7 @@ export class Leader {
       hasLostJournal: directory.hasLostJournal,
       isWanted: () => this.#runner?.hasOrders === true,
       ask: (link, question) => links().ask(link, question),
-      io: {
+      callbacks: {
         leads: (source) => this.#lead(source),
         deposed: () => this.#stepAside(),
         hears: (isLed) => this.#peers.hears(isLed),

@@ -5,7 +5,7 @@
  *        ▲                                                            └─ another: it stays, and each says now and then
  *        └────────────── closed, or silent ◄──────────────────────────── that it is there
  *
- * Those in `--coordination` are dialled for ever. Others are met when they follow us, or when somebody tells of them, and
+ * Those in `--coordination` are dialled for ever. Others are met when they connect to us, or when somebody tells of them, and
  * forgotten when they are gone.
  */
 import { type Address, formatAddress } from '../../common/address.ts';
@@ -39,7 +39,7 @@ const PUBLISHED_BYTES_MAX = 4 << 20;
 const SERVERS_MAX = 64;
 
 export interface ServerEvents {
-  /** How we follow at this moment: the first messages on a link. */
+  /** How we greet a server at this moment: the first messages on a link. */
   greeting(): readonly FromServer[];
   /** What shows the others that we are there. */
   sign(): FromServer;
@@ -184,7 +184,7 @@ export class OtherServers {
     dialLink({ ...other.address, ...timeouts, secret, handler }).catch(() => this.#dialLater(name, other));
   }
 
-  /** Who was only met follows us again if it comes back. */
+  /** Who was only met connects to us again if it comes back. */
   #dialLater(name: string, other: Other): void {
     if (this.#others.get(name) !== other) return;
     if (other.isMet) this.#forget(other);

@@ -21,7 +21,7 @@ import type { LinkId, State } from '../state.ts';
 import type { ControlLinks } from './control-links.ts';
 import type { ListedServer } from './other-servers.ts';
 
-/** More servers than anybody starts. Beyond that, the one that followed first is forgotten. */
+/** More servers than anybody starts. Beyond that, the one that connected first is forgotten. */
 const REMEMBERED_MAX = 64;
 
 export type Asked = Question & { readonly kind: 'sure' };
@@ -41,7 +41,7 @@ interface RosterOptions {
   readonly usage: () => Usage | undefined;
 }
 
-/** A server as it was when it last followed. */
+/** A server as it was when it last connected. */
 interface Seen {
   readonly address: string;
   readonly host: string;
@@ -136,13 +136,13 @@ export class Roster {
     };
   }
 
-  /** Those that follow, by their names in the list if they have one, and those of the list that do not. */
+  /** The servers that are connected, by their names in the list if they have one, and those of the list that do not. */
   #others(view: View, question: Asked | undefined): readonly ServerContact[] {
     const missing = new Set(this.#options.listed());
     // A server may have called twice, by our name and by our address, and may close either link.
     const servers = this.#options.leadership.callers.all.filter(([, caller]) => isServer(caller));
     const links = new Map(servers.map(([link, { voter }]) => [voter?.store, link]));
-    const following = [...this.#seen].flatMap(
+    const connected = [...this.#seen].flatMap(
       ([store, { address, beside, zone, version }]): ServerContact[] => {
         const contact = this.#contactAt(links.get(store), question);
         if (contact === undefined) return [];
@@ -154,7 +154,7 @@ export class Roster {
         return [{ ...contact, address: name, state: 'standby', beside, zone, version }];
       },
     );
-    return [...following, ...[...missing].map((listed) => this.#down(listed, view))];
+    return [...connected, ...[...missing].map((listed) => this.#down(listed, view))];
   }
 
   #down({ address, store }: ListedServer, view: View): ServerContact {
@@ -163,7 +163,7 @@ export class Roster {
     return { address: formatAddress(address), state: 'down', host, beside, zone: seen?.zone, ...ABSENT };
   }
 
-  /** Of a server that has not followed since this one started. In the list of a piazza-server, it is one, too. */
+  /** Of a server that has not connected since this one started. In the list of a piazza-server, it is one, too. */
   #guessed(address: Address, { slaves }: View): Pick<Seen, 'host' | 'beside'> {
     const { host, port } = address;
     if (this.#options.beside === undefined) return { host: this.#hostNamed(host), beside: undefined };

@@ -8,14 +8,14 @@
 import type { StoreId } from '../../common/ids.ts';
 import { votersOf, type List } from '../../common/journal/votes.ts';
 import { type Caller, isServer } from './callers.ts';
-import type { Vote } from './voter-choice.ts';
+import type { Candidate } from './voter-choice.ts';
 
 export interface Presence {
   /** Who has votes. */
   readonly lists: readonly List[];
   /** The directories that could keep the journal now, our own among them. */
-  readonly votes: readonly Vote[];
-  /** The other coordination servers that follow. */
+  readonly candidates: readonly Candidate[];
+  /** The other coordination servers that are connected. */
   readonly servers: readonly Caller[];
   /** How many coordination servers the list names. */
   readonly listed: number;
@@ -36,11 +36,13 @@ export class AbsentVoters {
     return [...this.#left.values()];
   }
 
-  /** The votes that are kept for coordination servers. */
-  votesOf({ lists, votes, servers, listed }: Presence): readonly Vote[] {
-    const missing = listed - votes.filter((vote) => vote.isServer).length;
+  /** The absent coordination servers that stay candidates. */
+  keptCandidatesOf({ lists, candidates, servers, listed }: Presence): readonly Candidate[] {
+    const missing = listed - candidates.filter((candidate) => candidate.isServer).length;
     if (missing <= 0) return [];
-    const away = [...votersOf(lists)].filter((voter) => !votes.some((vote) => vote.voter === voter));
+    const away = [...votersOf(lists)].filter(
+      (voter) => !candidates.some((candidate) => candidate.voter === voter),
+    );
     const isReplaced = (voter: StoreId): boolean =>
       servers.some(({ name }) => name === this.#left.get(voter)?.name);
     const sure = away.filter((voter) => this.#wasServer(voter) && !isReplaced(voter));

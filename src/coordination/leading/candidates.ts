@@ -3,7 +3,7 @@ import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { votersOf, type List } from '../../common/journal/votes.ts';
 import type { View } from '../../common/view.ts';
 import type { Called } from './callers.ts';
-import type { Vote } from './voter-choice.ts';
+import type { Candidate } from './voter-choice.ts';
 
 /** The coordination server's own machine. */
 export const HERE = '';
@@ -18,31 +18,33 @@ interface Reign {
   readonly beside: ReadonlySet<SlaveId | undefined>;
 }
 
-export function candidatesOf(callers: readonly Called[], view: View, reign: Reign): readonly Vote[] {
-  const votes = new Map<StoreId, Vote>();
+export function candidatesOf(callers: readonly Called[], view: View, reign: Reign): readonly Candidate[] {
+  const candidates = new Map<StoreId, Candidate>();
   for (const called of callers) {
-    const vote = voteOf(called, view, reign);
-    if (vote !== undefined) votes.set(vote.voter, vote);
+    const candidate = candidateOf(called, view, reign);
+    if (candidate !== undefined) candidates.set(candidate.voter, candidate);
   }
   const { own: voter, zone } = reign;
-  votes.set(voter, { voter, machine: HERE, zone, isServer: true, isLeaving: false });
-  return [...votes.values()];
+  candidates.set(voter, { voter, machine: HERE, zone, isServer: true, isLeaving: false });
+  return [...candidates.values()];
 }
 
-function voteOf(
+function candidateOf(
   [, { registration, voter, machine, zone, clusterId }]: Called,
   { slaves, clusterId: ours }: View,
   { term, lists, beside }: Reign,
-): Vote | undefined {
+): Candidate | undefined {
   // One with a later term would refuse everything that we write.
   if (voter === undefined || voter.mark.term > term) return undefined;
-  const vote = { voter: voter.store, machine, zone, isServer: false };
+  const candidate = { voter: voter.store, machine, zone, isServer: false };
   if (registration === undefined)
-    return [undefined, ours].includes(clusterId) ? { ...vote, isServer: true, isLeaving: false } : undefined;
+    return [undefined, ours].includes(clusterId)
+      ? { ...candidate, isServer: true, isLeaving: false }
+      : undefined;
   const record = slaves.get(registration.slave);
   // It has left the cluster already.
-  if (record === undefined && votersOf(lists).has(voter.store)) return { ...vote, isLeaving: true };
-  // Whoever was refused has no vote, even if he names a slave that is here.
+  if (record === undefined && votersOf(lists).has(voter.store)) return { ...candidate, isLeaving: true };
+  // Whoever was refused is no candidate, even if he names a slave that is here.
   if (record?.store !== registration.store || record.stage === 'dead') return undefined;
-  return { ...vote, isLeaving: record.stage === 'draining' || beside.has(record.id) };
+  return { ...candidate, isLeaving: record.stage === 'draining' || beside.has(record.id) };
 }

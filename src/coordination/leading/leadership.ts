@@ -2,7 +2,7 @@
  * A node in the leader election: connects `leading.ts` with the voters of the metadata log (journal).
  *
  *     slaves register, ─► their voters ─► a majority is here, ─► the newest journal ─► `leads`
- *     servers follow       │                and hears no leader
+ *     servers connect      │                and hears no leader
  *                          └─ nobody knows a journal ─► a new cluster
  *
  * Several servers show each other whether they hear a leader (J9). One that leads, and hears no majority, steps aside (J10).
@@ -114,7 +114,7 @@ export interface LeadershipOptions {
   /** Whether somebody needs a cluster although there are no slaves yet. */
   readonly isWanted: () => boolean;
   readonly ask: (link: LinkId, question: Question) => void;
-  readonly io: Omit<LeadingCallbacks, 'isLed' | 'slackMs'> & {
+  readonly callbacks: Omit<LeadingCallbacks, 'isLed' | 'slackMs'> & {
     /** Tells all other servers whether this one hears a leader, or leads. */
     hears(isLed: boolean): void;
   };
@@ -142,13 +142,13 @@ export class Leadership {
 
   constructor(options: LeadershipOptions) {
     this.#options = options;
-    const { own, leader, io } = options;
+    const { own, leader, callbacks } = options;
     this.#foundsAt = after(options.startedAt, FOUNDING_MS);
     this.#heard = { term: 0, at: options.startedAt };
     this.#hearing = new Hearing(options.startedAt, options.chance, options.slackMs);
     this.#resigning = new Resigning(options.beside);
     this.#leading = new Leading(own, leader, {
-      ...io,
+      ...callbacks,
       isLed: (voter) => this.#callers.isLed(voter),
       slackMs: () => (options.slackMs?.() ?? 0) + this.#hearing.backoffMs,
     });
@@ -174,7 +174,7 @@ export class Leadership {
     this.#awaitCluster(now);
     const isWanted = this.#callers.registrations.length > 0 || this.#options.isWanted();
     if (isWanted && this.#mayFound && !this.#leading.isKnown && now >= this.#foundsAt) this.#leading.found();
-    this.#vote();
+    this.#nominate();
     if (this.mustResign(now)) this.resign(now);
     if (this.#leading.isLeading) this.#askAround(now);
     this.#go(now);
@@ -195,7 +195,7 @@ export class Leadership {
     const isLed = this.#hearsAny(now) || this.#hidesCluster || this.#resigning.isAbstaining(now);
     if (isLed === this.#isLed) return;
     this.#isLed = isLed;
-    this.#options.io.hears(isLed);
+    this.#options.callbacks.hears(isLed);
   }
 
   /** There are no others: nobody else can lead, so there is nobody to wait for. */
@@ -519,12 +519,12 @@ export class Leadership {
     this.#resigning.follow(view);
   }
 
-  #vote(): void {
+  #nominate(): void {
     const { own, most, zone } = this.#options;
     const view = this.#view;
     if (view === undefined) return;
     const { term, lists } = this.#leading;
-    const votes = candidatesOf(this.#callers.all, view, {
+    const candidates = candidatesOf(this.#callers.all, view, {
       own: own.store,
       zone,
       term,
@@ -532,10 +532,15 @@ export class Leadership {
       beside: this.#beside,
     });
     const servers = this.#callers.servers.map(([, caller]) => caller);
-    const kept = this.#absent.votesOf({ lists, votes, servers, listed: this.#options.company().servers });
+    const kept = this.#absent.keptCandidatesOf({
+      lists,
+      candidates,
+      servers,
+      listed: this.#options.company().servers,
+    });
     const { windowMs } = view.settings;
     const isReplicated = versionHas(featureVersionOf(view), 'replicated-journal');
-    this.#leading.vote({ votes: [...votes, ...kept], most: isReplicated ? most : 1, windowMs });
+    this.#leading.nominate({ candidates: [...candidates, ...kept], most: isReplicated ? most : 1, windowMs });
   }
 
   get #beside(): ReadonlySet<SlaveId | undefined> {

@@ -72,7 +72,7 @@ function noteRefusal(candidacy: Candidacy, voter: StoreId, now: Instant): void {
 export class Leading {
   readonly #own: Voter;
   readonly #leader: string;
-  readonly #io: LeadingCallbacks;
+  readonly #callbacks: LeadingCallbacks;
   readonly #contacts = new Map<StoreId, Contact>();
   #highest = 0;
   /** Who had the journal that is in our directory now. */
@@ -84,10 +84,10 @@ export class Leading {
   readonly #voterChange: VoterChange;
 
   /** `leader` names this start of the server. */
-  constructor(own: Voter, leader: string, io: LeadingCallbacks) {
+  constructor(own: Voter, leader: string, callbacks: LeadingCallbacks) {
     this.#own = own;
     this.#leader = leader;
-    this.#io = io;
+    this.#callbacks = callbacks;
     this.#voterChange = new VoterChange(own.store);
   }
 
@@ -145,7 +145,7 @@ export class Leading {
     if (this.#writer !== undefined) return this.#voterChange.go(this.#writer, now);
     if (this.#candidacy !== undefined && now < this.#candidacy.until) return;
     this.#candidacy = undefined;
-    const free = new Map([...this.#marks()].filter(([voter]) => this.#io.isLed?.(voter) !== true));
+    const free = new Map([...this.#marks()].filter(([voter]) => this.#callbacks.isLed?.(voter) !== true));
     if (newestOf(free) !== undefined) this.#stand(now, false);
   }
 
@@ -170,7 +170,7 @@ export class Leading {
     const asked = new Set(marks.keys());
     const candidacy: Candidacy = {
       term,
-      until: after(now, PATIENCE_MS + (this.#io.slackMs?.() ?? 0)),
+      until: after(now, PATIENCE_MS + (this.#callbacks.slackMs?.() ?? 0)),
       asked,
       possible: new Map(marks),
       marks: new Map(),
@@ -218,8 +218,8 @@ export class Leading {
     this.#writer?.surely(then);
   }
 
-  vote(request: VoterRequest): void {
-    this.#voterChange.vote(request);
+  nominate(request: VoterRequest): void {
+    this.#voterChange.nominate(request);
   }
 
   /** Of our own directory, and of those whom it knows. */
@@ -277,12 +277,12 @@ export class Leading {
     this.#writer = writer;
     for (const [voter, { mark, ask }] of this.#contacts) writer.opened(voter, mark, ask);
     // One of them may have supported somebody else meanwhile.
-    if (this.#writer === writer) this.#io.leads(source);
+    if (this.#writer === writer) this.#callbacks.leads(source);
   }
 
   #stepAside(writer: Writer): void {
     if (this.#writer !== writer) return;
     this.#writer = undefined;
-    this.#io.deposed();
+    this.#callbacks.deposed();
   }
 }

@@ -7,7 +7,7 @@
 import type { StoreId } from '../../common/ids.ts';
 import { areMajority, type List } from '../../common/journal/votes.ts';
 import { after, type Instant } from '../../common/time.ts';
-import { nextList, type Vote, wantedVoters } from './voter-choice.ts';
+import { nextList, type Candidate, wantedVoters } from './voter-choice.ts';
 import type { Writer } from './writer.ts';
 
 /** A voter that is silent for so many windows is replaced, or removed if nobody can replace it, unless its vote is kept (J15). */
@@ -15,7 +15,7 @@ const SILENT_WINDOWS = 2;
 
 export interface VoterRequest {
   /** Which directories could keep the journal, our own among them. */
-  readonly votes: readonly Vote[];
+  readonly candidates: readonly Candidate[];
   /** How many should. */
   readonly most: number;
   readonly windowMs: number;
@@ -38,7 +38,7 @@ export class VoterChange {
     this.#own = own;
   }
 
-  vote(request: VoterRequest): void {
+  nominate(request: VoterRequest): void {
     this.#request = request;
   }
 
@@ -49,11 +49,13 @@ export class VoterChange {
     if (list === undefined || !writer.isSettled) return;
     if (before !== undefined) return this.#finish(writer, list, before);
     if (this.#request === undefined) return;
-    this.#noteZones(list, this.#request.votes);
+    this.#noteZones(list, this.#request.candidates);
     const wanted = this.#wanted(list, this.#request, now);
     // Whoever is gone is replaced first: those who are here may be needed for it.
     const goneFirst = [...list].sort((a, b) => Number(this.#silent.has(b)) - Number(this.#silent.has(a)));
-    const servers = this.#request.votes.filter(({ isServer, voter }) => isServer && wanted.includes(voter));
+    const servers = this.#request.candidates.filter(
+      ({ isServer, voter }) => isServer && wanted.includes(voter),
+    );
     const away = servers.filter(({ isAway }) => isAway === true).map(({ voter }) => voter);
     const only = servers.length > 1 ? undefined : this.#own;
     const next = nextList(goneFirst, wanted, { only, away, zones: this.#zones });
@@ -62,9 +64,9 @@ export class VoterChange {
     writer.commit([], () => this.go(writer, now), [next, list]);
   }
 
-  #noteZones(list: List, votes: readonly Vote[]): void {
+  #noteZones(list: List, candidates: readonly Candidate[]): void {
     const zones = new Map([...this.#zones].filter(([voter]) => list.includes(voter)));
-    for (const { voter, zone } of votes)
+    for (const { voter, zone } of candidates)
       if (zone === undefined) zones.delete(voter);
       else zones.set(voter, zone);
     this.#zones = zones;
@@ -96,15 +98,16 @@ export class VoterChange {
   }
 
   /** A voter that is silent is awaited for a while. */
-  #wanted(list: List, { votes, most, windowMs }: VoterRequest, now: Instant): readonly StoreId[] {
-    const hasVote = (voter: StoreId): boolean => votes.some((vote) => vote.voter === voter);
+  #wanted(list: List, { candidates, most, windowMs }: VoterRequest, now: Instant): readonly StoreId[] {
+    const isCandidate = (voter: StoreId): boolean =>
+      candidates.some((candidate) => candidate.voter === voter);
     const isHere = (voter: StoreId): boolean =>
-      votes.some((vote) => vote.voter === voter && vote.isAway !== true);
+      candidates.some((candidate) => candidate.voter === voter && candidate.isAway !== true);
     const away = [...new Set(list)].filter((voter) => !isHere(voter));
     this.#silent = new Map(away.map((voter) => [voter, this.#silent.get(voter) ?? now]));
     const isAwaited = (voter: StoreId): boolean =>
-      !hasVote(voter) && now < after(this.#silent.get(voter) ?? now, SILENT_WINDOWS * windowMs);
+      !isCandidate(voter) && now < after(this.#silent.get(voter) ?? now, SILENT_WINDOWS * windowMs);
     const awaited = away.filter(isAwaited).map((voter) => ({ voter, zone: this.#zones.get(voter) }));
-    return wantedVoters({ own: this.#own, votes, now: new Set(list), most, awaited });
+    return wantedVoters({ own: this.#own, candidates, now: new Set(list), most, awaited });
   }
 }

@@ -19,7 +19,7 @@ import type { StoreId } from '../../common/ids.ts';
 import type { List } from '../../common/journal/votes.ts';
 
 /** A directory that can keep the journal. */
-export interface Vote {
+export interface Candidate {
   readonly voter: StoreId;
   readonly machine: string;
   readonly zone: string | undefined;
@@ -31,7 +31,7 @@ export interface Vote {
   readonly isAway?: boolean;
 }
 
-export type Voter = Pick<Vote, 'voter' | 'zone'>;
+export type Voter = Pick<Candidate, 'voter' | 'zone'>;
 
 /** With fewer zones, one of them has a majority however the votes are given. */
 const ZONES_MIN = 3;
@@ -42,37 +42,43 @@ const ZONE_VOTERS_MAX = 2;
 /** With so many machines, no two voters share one. */
 const MACHINES_MIN = 3;
 
-interface VotesOptions {
+interface VoterChoice {
   readonly own: StoreId;
   /** Who could keep it, ourselves among them. */
-  readonly votes: readonly Vote[];
+  readonly candidates: readonly Candidate[];
   /** Who keeps it now, and stays if it may. */
   readonly now: ReadonlySet<StoreId>;
   readonly most: number;
-  /** Voters without a vote that stay for now, since they may be back in a moment. */
+  /** Voters that are no candidates but stay for now, since they may be back in a moment. */
   readonly awaited?: readonly Voter[];
 }
 
-export function wantedVoters({ own, votes: all, now, most, awaited = [] }: VotesOptions): readonly StoreId[] {
-  const votes = all.filter(({ isLeaving }) => !isLeaving);
-  const here = votes.filter(({ isAway }) => isAway !== true);
+export function wantedVoters({
+  own,
+  candidates: all,
+  now,
+  most,
+  awaited = [],
+}: VoterChoice): readonly StoreId[] {
+  const candidates = all.filter(({ isLeaving }) => !isLeaving);
+  const here = candidates.filter(({ isAway }) => isAway !== true);
   // Where an absent server runs may be a guess. That must cost no server its vote.
-  const areSlavesApart = isSpread(votes);
+  const areSlavesApart = isSpread(candidates);
   const areServersApart = isSpread(here);
-  const needsMachine = ({ isServer, isAway }: Vote): boolean =>
+  const needsMachine = ({ isServer, isAway }: Candidate): boolean =>
     isServer ? areServersApart && isAway !== true : areSlavesApart;
   // Nor does an absent one make a third zone, unless its zone is known.
-  const known = [...here, ...[...votes, ...awaited].filter(({ zone }) => zone !== undefined)];
+  const known = [...here, ...[...candidates, ...awaited].filter(({ zone }) => zone !== undefined)];
   const hasZones = most >= ZONES_MIN && zoneCountOf(known) >= ZONES_MIN;
-  const chosen: Vote[] = votes.filter(({ voter }) => voter === own);
+  const chosen: Candidate[] = candidates.filter(({ voter }) => voter === own);
   while (chosen.length + awaited.length < most) {
     const machines = new Set(chosen.map(({ machine }) => machine));
     const voters = [...chosen, ...awaited];
-    const able = votes.filter(
-      (vote) =>
-        !chosen.includes(vote) &&
-        !(needsMachine(vote) && machines.has(vote.machine)) &&
-        !(hasZones && inZoneOf(vote, voters) >= ZONE_VOTERS_MAX),
+    const able = candidates.filter(
+      (candidate) =>
+        !chosen.includes(candidate) &&
+        !(needsMachine(candidate) && machines.has(candidate.machine)) &&
+        !(hasZones && inZoneOf(candidate, voters) >= ZONE_VOTERS_MAX),
     );
     const needsZone = hasZones && most - voters.length <= ZONES_MIN - zoneCountOf(voters);
     const best = bestOf(able, { voters, now, needsZone });
@@ -90,8 +96,8 @@ interface Choice {
   readonly needsZone: boolean;
 }
 
-function bestOf(able: readonly Vote[], { voters, now, needsZone }: Choice): Vote | undefined {
-  const byZone = (a: Vote, b: Vote): number => inZoneOf(a, voters) - inZoneOf(b, voters);
+function bestOf(able: readonly Candidate[], { voters, now, needsZone }: Choice): Candidate | undefined {
+  const byZone = (a: Candidate, b: Candidate): number => inZoneOf(a, voters) - inZoneOf(b, voters);
   const [best] = able.toSorted(
     (a, b) =>
       (needsZone ? byZone(a, b) : 0) ||
@@ -111,10 +117,10 @@ const zoneCountOf = (voters: readonly Voter[]): number => new Set(voters.map(zon
 const inZoneOf = (one: Voter, voters: readonly Voter[]): number =>
   voters.filter((other) => zoneOf(other) === zoneOf(one)).length;
 
-const isSpread = (votes: readonly Vote[]): boolean =>
-  new Set(votes.map(({ machine }) => machine)).size >= MACHINES_MIN;
+const isSpread = (candidates: readonly Candidate[]): boolean =>
+  new Set(candidates.map(({ machine }) => machine)).size >= MACHINES_MIN;
 
-const rankOf = ({ isServer, isAway }: Vote): number => (isServer ? (isAway === true ? 1 : 2) : 0);
+const rankOf = ({ isServer, isAway }: Candidate): number => (isServer ? (isAway === true ? 1 : 2) : 0);
 
 interface Servers {
   /** The only coordination server, if there is one. */
@@ -141,10 +147,10 @@ export function nextList(list: List, wanted: readonly StoreId[], servers: Server
   return haveSameVotes(list, next) ? undefined : next;
 }
 
-const votesOf = (list: List, voter: StoreId): number => list.filter((one) => one === voter).length;
+const keptCandidatesOf = (list: List, voter: StoreId): number => list.filter((one) => one === voter).length;
 
 const haveSameVotes = (a: List, b: List): boolean =>
-  a.length === b.length && a.every((voter) => votesOf(a, voter) === votesOf(b, voter));
+  a.length === b.length && a.every((voter) => keptCandidatesOf(a, voter) === keptCandidatesOf(b, voter));
 
 function withVotes(directories: readonly StoreId[], own: StoreId): List {
   const others = directories.filter((voter) => voter !== own);
@@ -166,7 +172,7 @@ function withOddVotes(directories: readonly StoreId[], before: List, { away, zon
       (a, b) =>
         isNew(a) - isNew(b) ||
         inZoneOf(a, voters) - inZoneOf(b, voters) ||
-        votesOf(before, b.voter) - votesOf(before, a.voter),
+        keptCandidatesOf(before, b.voter) - keptCandidatesOf(before, a.voter),
     );
   return second === undefined ? directories : [second.voter, ...directories];
 }

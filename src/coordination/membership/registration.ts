@@ -6,7 +6,7 @@
  *     a store opened with --salvage  refused unless it is the last live member of its partitions, failed or not
  *     an id in use by another store  refused while that one lives
  *     same store, same start         a reconnection
- *     same store, later start        a restart: an owner needs a new epoch, a replica goes on
+ *     same store, later start        a restart: an owner needs a new epoch, a follower goes on
  *     same store, earlier start      an old copy of the directory was put back: refused
  *     same store, while it is heard  a copy of a directory that is in use: refused
  *     another store, id free         a stranger without data

@@ -27,7 +27,7 @@ export const urgentFirst = <One extends { readonly urgency: Urgency }>(
 ): readonly One[] =>
   [...steps].sort((a, b) => Number(a.urgency === 'balance') - Number(b.urgency === 'balance'));
 
-/** Counts one more replica for these slaves, unless one of them has its most already. */
+/** Counts one more copy under way for these slaves, unless one of them has its most already. */
 export function reserve(busy: Map<SlaveId, number>, slaves: readonly SlaveId[], most: number): boolean {
   if (slaves.some((slave) => (busy.get(slave) ?? 0) >= most)) return false;
   for (const slave of slaves) busy.set(slave, (busy.get(slave) ?? 0) + 1);

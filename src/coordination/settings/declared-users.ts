@@ -40,10 +40,11 @@ export function settled({ all, declarers }: Declared, declarations: Declarations
     const users = closed(all, after);
     return users === all ? undefined : { all: users, declarers };
   }
-  const membersRequests = news.filter(
+  const changedDeclarations = news.filter(
     (one) => one.isAdopted !== true || knownStartOf(before, one) === undefined,
   );
-  const users = membersRequests.length === 0 ? all : usersAfter(all, { before, after, membersRequests });
+  const users =
+    changedDeclarations.length === 0 ? all : usersAfter(all, { before, after, changedDeclarations });
   const next = { ...after, named: namedAfter(users, after) };
   return { all: users, declarers: isHeld(next) && differs(users, next) ? next : withOverride(next, false) };
 }
@@ -93,12 +94,12 @@ const differs = (inForce: Users, declarers: Declarers): boolean =>
 interface Step {
   readonly before: Declarers;
   readonly after: Declarers;
-  readonly membersRequests: readonly Declaration[];
+  readonly changedDeclarations: readonly Declaration[];
 }
 
-function usersAfter(inForce: Users, { before, after, membersRequests }: Step): Users {
+function usersAfter(inForce: Users, { before, after, changedDeclarations }: Step): Users {
   if (!isHeld(after)) return byConfigurations(inForce, after);
-  const changed = membersRequests.flatMap((one) => (isChanged(before, one) ? (one.declared ?? []) : []));
+  const changed = changedDeclarations.flatMap((one) => (isChanged(before, one) ? (one.declared ?? []) : []));
   if (changed.length === 0) return closed(inForce, after);
   const [only, other] = after.configurations;
   if (other === undefined && !after.overridden.includes(only?.digest ?? ''))

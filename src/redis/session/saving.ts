@@ -24,7 +24,7 @@ export interface Saving {
   cancel(): Reply;
   rewrite(): Reply;
   /** `then` hears whether all that was wanted is written. */
-  beforeShutdown(options: LastDump, then: (isDone: boolean) => void): void;
+  beforeShutdown(lastDump: LastDump, then: (isDone: boolean) => void): void;
 }
 
 type Asker = Pausable & { readonly pending: number };

@@ -184,9 +184,9 @@ export class Saver implements Saving {
   }
 
   /** Of several machines, one without a majority could not stop if it waited for a dump. So there only SAVE does. */
-  beforeShutdown(options: LastDump, then: (isDone: boolean) => void): void {
-    this.#isNosave = options === 'nosave';
-    if (options === 'save' && !this.#deps.isFilling()) this.#saveLast(['stop', 'save'], then);
+  beforeShutdown(lastDump: LastDump, then: (isDone: boolean) => void): void {
+    this.#isNosave = lastDump === 'nosave';
+    if (lastDump === 'save' && !this.#deps.isFilling()) this.#saveLast(['stop', 'save'], then);
     else if (this.#deps.machines === 1 && this.needsLast && !this.#isNosave) this.#saveLast(['stop'], then);
     else then(true);
   }

@@ -38,21 +38,20 @@ export function renew(replicas: Iterable<Replica>, host: Host): ReadonlySet<Slav
     if (!needsLeases(replica, host)) continue;
     const lead = isOpen(replica) ? leadOf(replica, host) : 0;
     for (const peer of replica.peers.keys()) {
-      let membersRequests = ours.get(peer);
-      if (membersRequests === undefined)
-        ours.set(peer, (membersRequests = { answeredAt: NEVER, byPartition: [] }));
-      membersRequest(membersRequests, replica, lead, host.now);
+      let wanted = ours.get(peer);
+      if (wanted === undefined) ours.set(peer, (wanted = { answeredAt: NEVER, byPartition: [] }));
+      wantLease(wanted, replica, lead, host.now);
     }
   }
   const asked = new Set<SlaveId>();
-  for (const [peer, membersRequests] of ours) {
-    if (ask(peer, membersRequests, host)) asked.add(peer);
+  for (const [peer, wanted] of ours) {
+    if (ask(peer, wanted, host)) asked.add(peer);
     else ours.delete(peer);
   }
   return asked;
 }
 
-function membersRequest({ byPartition }: WantedLeases, replica: Replica, lead: number, now: Instant): void {
+function wantLease({ byPartition }: WantedLeases, replica: Replica, lead: number, now: Instant): void {
   const { partition, configuration } = replica;
   const before = byPartition[partition];
   if (before === undefined) {
@@ -78,24 +77,24 @@ function leadOf(replica: Replica, host: Host): number {
 }
 
 /** Returns false if we want nothing of this peer. */
-function ask(peer: SlaveId, membersRequests: WantedLeases, host: Host): boolean {
+function ask(peer: SlaveId, wanted: WantedLeases, host: Host): boolean {
   const { now: sentAt } = host;
-  if ((host.unanswered.get(peer)?.count ?? 0) >= UNANSWERED_MAX) membersRequests.answeredAt = NEVER;
-  const { answeredAt: after } = membersRequests;
+  if ((host.unanswered.get(peer)?.count ?? 0) >= UNANSWERED_MAX) wanted.answeredAt = NEVER;
+  const { answeredAt: after } = wanted;
   const items: RenewItem[] = [];
   let isAny = false;
-  for (const membersRequest of membersRequests.byPartition) {
-    if (membersRequest === undefined) continue;
-    if (membersRequest.meantAt === sentAt) isAny = true;
-    else if (membersRequest.epoch !== NONE) {
-      membersRequest.epoch = NONE;
-      membersRequest.changedAt = sentAt;
+  for (const lease of wanted.byPartition) {
+    if (lease === undefined) continue;
+    if (lease.meantAt === sentAt) isAny = true;
+    else if (lease.epoch !== NONE) {
+      lease.epoch = NONE;
+      lease.changedAt = sentAt;
     }
-    if (membersRequest.changedAt > after)
+    if (lease.changedAt > after)
       items.push({
-        partition: membersRequest.partition,
-        epoch: membersRequest.epoch,
-        lead: membersRequest.lead,
+        partition: lease.partition,
+        epoch: lease.epoch,
+        lead: lease.lead,
       });
   }
   if (!isAny) return false;
@@ -141,15 +140,14 @@ export function onRenewed(
   host: Host,
 ): void {
   host.unanswered.delete(from);
-  const membersRequests = host.rolls.ours.get(from);
-  if (membersRequests === undefined) return;
-  if (echo > membersRequests.answeredAt) membersRequests.answeredAt = instant(echo);
+  const wanted = host.rolls.ours.get(from);
+  if (wanted === undefined) return;
+  if (echo > wanted.answeredAt) wanted.answeredAt = instant(echo);
   const refused = new Set(items.map(({ partition }) => partition));
-  for (const membersRequest of membersRequests.byPartition) {
-    if (membersRequest === undefined || membersRequest.epoch === NONE || membersRequest.changedAt > echo)
-      continue;
-    if (refused.size > 0 && refused.has(membersRequest.partition)) continue;
-    const replica = find(membersRequest.partition);
-    if (replica?.configuration.epoch === membersRequest.epoch) hold(replica, from, echo, host);
+  for (const lease of wanted.byPartition) {
+    if (lease === undefined || lease.epoch === NONE || lease.changedAt > echo) continue;
+    if (refused.size > 0 && refused.has(lease.partition)) continue;
+    const replica = find(lease.partition);
+    if (replica?.configuration.epoch === lease.epoch) hold(replica, from, echo, host);
   }
 }

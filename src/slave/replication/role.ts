@@ -1,7 +1,7 @@
 /**
  * The role that a replica has in its partition. Each role has only the fields that mean something in it.
  *
- *     absent ──── copied to ────► learner ──── adopted ────► replica ◄──── configured ────► owner
+ *     absent ──── copied to ────► learner ──── adopted ───► follower ◄──── configured ────► owner
  *       ▲                                                     │                            │
  *       └───────────── a configuration without this slave ────┴────────────────────────────┘
  *

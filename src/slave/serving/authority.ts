@@ -74,12 +74,12 @@ export function mayReadHere(state: State, index: Partition, now: Instant, since 
 }
 
 /** Whether a request that is refused now may be answered after a round trip, because others can say what is missing. */
-export function isWorthAsking(state: State, index: Partition, options: Access, now: Instant): boolean {
+export function isWorthAsking(state: State, index: Partition, access: Access, now: Instant): boolean {
   const replica = state.replicas[index];
   if (replica === undefined) return false;
   const { role } = replica;
-  if (role.kind !== 'owner') return options.isRead && options.isReadOnly && isCaughtUp(replica);
-  return hasLapsed(replica, now) || (options.isRead && role.isEstablished && state.isRegistered);
+  if (role.kind !== 'owner') return access.isRead && access.isReadOnly && isCaughtUp(replica);
+  return hasLapsed(replica, now) || (access.isRead && role.isEstablished && state.isRegistered);
 }
 
 /** Whether it owns a partition that stays fenced until a member is back, or another slave can take its place (F9). */

@@ -52,7 +52,7 @@ export class WriteBatch {
   /** Undefined: there is no `maxmemory`. */
   eviction: { makeRoom(replica: Replica): 'room' | 'later' | 'full' } | undefined = undefined;
   readonly #state: State;
-  readonly #pendingEntry = new Map<Replica, PendingEntry>();
+  readonly #pendingEntries = new Map<Replica, PendingEntry>();
   readonly #proposals: Proposal[] = [];
   /** What this step logs, with the turns before this one. */
   #bytes: number;
@@ -69,7 +69,7 @@ export class WriteBatch {
   }
 
   pendingEntry(replica: Replica): PendingEntry {
-    let found = this.#pendingEntry.get(replica);
+    let found = this.#pendingEntries.get(replica);
     if (found === undefined) {
       found = {
         replica,
@@ -85,7 +85,7 @@ export class WriteBatch {
         isNeeded: false,
         drafted: 0,
       };
-      this.#pendingEntry.set(replica, found);
+      this.#pendingEntries.set(replica, found);
     }
     return found;
   }
@@ -223,7 +223,7 @@ export class WriteBatch {
 
   /** Proposes all entries: one record of the log, and one frame for each peer. */
   propose(): void {
-    for (const pendingEntry of this.#pendingEntry.values()) this.#writeSet(pendingEntry);
+    for (const pendingEntry of this.#pendingEntries.values()) this.#writeSet(pendingEntry);
     if (this.#proposals.length === 0) return;
     const { host, replicas } = this.#state;
     const entries = encodeProposals(this.#proposals);

@@ -100,7 +100,7 @@ class Bench {
       company: () => ({ place: this.#linkOf(name), servers: this.#names.length }),
       isWanted: () => false,
       ask: (link, question) => this.#ask(name, this.#names[link] ?? '', question),
-      io: {
+      callbacks: {
         leads: () => leadership.commit([], () => this.story.push(`${name} leads`)),
         deposed: () => this.story.push(`${name} steps aside`),
         hears: (isLed) => {

@@ -55,7 +55,7 @@ class Bench {
       chance: 0,
       isWanted: () => false,
       ask: (link, question) => this.#ask(link, question),
-      io: {
+      callbacks: {
         leads: (source) => {
           this.sources.push(source);
           this.leadership.commit([], () => undefined);
@@ -174,7 +174,7 @@ describe('a coordination server without a journal', () => {
     expect(bench.sources).to.deep.equal(['nobody']);
   });
 
-  it('founds none while it hears a leader that does not follow it yet', () => {
+  it('founds none while it hears a leader that has not connected to it yet', () => {
     const bench = new Bench(undefined, { isWanted: () => true });
     for (let now = 0; now < 5_000; now += 400) {
       bench.leadership.asked('R', { kind: 'sure', term: 1, number: 0 }, () => undefined, instant(now));

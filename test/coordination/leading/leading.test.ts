@@ -26,7 +26,7 @@ const journalOf = (names: string, term = 1): JournalPart => ({
   changes: [put('m', names)],
 });
 
-const vote = (name: string, more = {}) => ({
+const candidate = (name: string, more = {}) => ({
   voter: store(name),
   machine: name,
   zone: undefined,
@@ -149,7 +149,7 @@ describe('a server that looks for its journal', () => {
       chance: 0,
       isWanted: () => false,
       ask: (_link, { kind }) => asked.push(kind),
-      io: {
+      callbacks: {
         leads: () => undefined,
         deposed: () => undefined,
         hears: () => undefined,
@@ -179,7 +179,7 @@ describe('a server that looks for its journal', () => {
       chance: 0,
       isWanted: () => false,
       ask: (_link, { kind }) => asked.push(kind),
-      io: {
+      callbacks: {
         leads: () => leadership.commit([], () => undefined),
         deposed: () => undefined,
         hears: () => undefined,
@@ -212,10 +212,10 @@ describe('a server that looks for its journal', () => {
     const bench = new Bench(journalOf('Pab'));
     bench.open(bench.voter('a', journalOf('Pab')));
     bench.open(bench.voter('c'));
-    const votes = [vote('P'), vote('a', { isLeaving: true }), vote('c')];
+    const candidates = [candidate('P'), candidate('a', { isLeaving: true }), candidate('c')];
     for (let ms = 0; ms < 10_000; ms += 100) {
       bench.now = instant(ms);
-      bench.leading.vote({ votes, most: 3, windowMs: 500 });
+      bench.leading.nominate({ candidates, most: 3, windowMs: 500 });
       bench.leading.tick(bench.now);
       bench.arrive('Pac');
     }

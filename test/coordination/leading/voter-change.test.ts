@@ -54,7 +54,7 @@ class Bench {
 
   /** The lists of votes after ten seconds in which these are connected, and those answer. */
   listsWith(connected: string, answering: string): string {
-    const votes = [...connected].map((name) => ({
+    const candidates = [...connected].map((name) => ({
       voter: store(name),
       machine: name,
       zone: undefined,
@@ -62,7 +62,7 @@ class Bench {
       isLeaving: false,
     }));
     for (let now: Instant = instant(0); now < 10_000; now = instant(now + 100)) {
-      this.#voterChange.vote({ votes, most: 3, windowMs: WINDOW_MS });
+      this.#voterChange.nominate({ candidates, most: 3, windowMs: WINDOW_MS });
       this.#voterChange.go(this.writer, now);
       this.#arrive(answering);
     }

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 
 import { storeId, type StoreId } from '../../../src/common/ids.ts';
 import type { List } from '../../../src/common/journal/votes.ts';
-import { nextList, type Vote, wantedVoters } from '../../../src/coordination/leading/voter-choice.ts';
+import { nextList, type Candidate, wantedVoters } from '../../../src/coordination/leading/voter-choice.ts';
 import { ServerGroup } from '../../support/fakes/server-group.ts';
 
 /** More changes than any way from one set of five voters to another takes. */
@@ -12,7 +12,7 @@ const CHANGES_MAX = 12;
 
 const store = (number: number): StoreId => storeId(number.toString(16).padStart(32, '0'));
 
-const voteIn = (zone: string, number: number, isServer = true): Vote => ({
+const candidateIn = (zone: string, number: number, isServer = true): Candidate => ({
   voter: store(number),
   machine: `${number}`,
   zone,
@@ -22,24 +22,24 @@ const voteIn = (zone: string, number: number, isServer = true): Vote => ({
 
 interface Reign {
   readonly own: StoreId;
-  readonly all: readonly Vote[];
+  readonly all: readonly Candidate[];
   readonly most: number;
   /** The zone that has failed. */
   readonly down: string | undefined;
 }
 
-/** The votes when a leader has made all its changes. Absent servers with a vote keep their votes, and slaves do not. */
+/** The votes when a leader has made all its changes. Absent servers with a vote stay candidates, and slaves do not. */
 function settled(first: List, { own, all, most, down }: Reign): List {
   const zones = new Map(all.map(({ voter, zone = '' }) => [voter, zone]));
   let list = first;
   for (let change = 0; change < CHANGES_MAX; change += 1) {
     const now = new Set(list);
     const away = all.filter(({ zone, isServer, voter }) => zone === down && isServer && now.has(voter));
-    const votes = [
+    const candidates = [
       ...all.filter(({ zone }) => zone !== down),
       ...away.map((one) => ({ ...one, isAway: true })),
     ];
-    const wanted = wantedVoters({ own, votes, now, most });
+    const wanted = wantedVoters({ own, candidates, now, most });
     const next = nextList(list, wanted, {
       only: undefined,
       away: away.map(({ voter }) => voter),
@@ -59,7 +59,7 @@ const clusters = fc
   })
   .map((zones) => zones.flatMap((machines, zone) => machines.map((isServer) => ({ zone, isServer }))))
   .chain((machines) => fc.shuffledSubarray(machines, { minLength: machines.length }))
-  .map((machines) => machines.map(({ zone, isServer }, place) => voteIn(`z${zone}`, place, isServer)));
+  .map((machines) => machines.map(({ zone, isServer }, place) => candidateIn(`z${zone}`, place, isServer)));
 
 /** Who leads next, and which zone is down meanwhile. */
 const reigns = fc.array(fc.tuple(fc.nat(), fc.constantFrom(undefined, undefined, 'z0', 'z1', 'z2')), {
@@ -77,7 +77,7 @@ describe('the votes in three zones or more', () => {
           if (own === undefined) continue;
           list = settled(list ?? [own], { own, all, most, down });
           if (down !== undefined) continue;
-          const zones = list.map((voter) => all.find((vote) => vote.voter === voter)?.zone);
+          const zones = list.map((voter) => all.find((candidate) => candidate.voter === voter)?.zone);
           for (const zone of zones)
             expect(2 * zones.filter((one) => one === zone).length, zones.join()).to.be.below(zones.length);
         }
@@ -86,9 +86,9 @@ describe('the votes in three zones or more', () => {
   });
 
   it('count a voter that is awaited for its zone', () => {
-    const votes = [...'xxyz'].map((zone, place) => voteIn(zone, place));
+    const candidates = [...'xxyz'].map((zone, place) => candidateIn(zone, place));
     const awaited = [{ voter: store(9), zone: 'x' }];
-    const wanted = wantedVoters({ own: store(0), votes, now: new Set(), most: 5, awaited });
+    const wanted = wantedVoters({ own: store(0), candidates, now: new Set(), most: 5, awaited });
     expect(wanted).to.have.members([0, 2, 3, 9].map(store));
   });
 });

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { storeId, type StoreId } from '../../../src/common/ids.ts';
 import type { List } from '../../../src/common/journal/votes.ts';
-import { nextList, type Vote, wantedVoters } from '../../../src/coordination/leading/voter-choice.ts';
+import { nextList, type Candidate, wantedVoters } from '../../../src/coordination/leading/voter-choice.ts';
 
 const store = (name: string): StoreId => storeId(Buffer.from(name).toString('hex').padStart(32, '0'));
 const nameOf = (voter: StoreId): string => Buffer.from(voter, 'hex').toString().replaceAll('\0', '');
@@ -15,48 +15,50 @@ const namesOf = (voters: readonly StoreId[] | undefined): string | undefined => 
 const OWN = store('P');
 
 /** 'a1' is the directory of a slave on machine 1. */
-const vote = (text: string, more: Partial<Vote> = {}): Vote => {
+const candidate = (text: string, more: Partial<Candidate> = {}): Candidate => {
   const [name = '', machine = ''] = text;
   return { voter: store(name), machine, zone: undefined, isServer: false, isLeaving: false, ...more };
 };
 
-const wanted = (votes: readonly Vote[], now = '', most = 5): string | undefined =>
-  namesOf(wantedVoters({ own: OWN, votes, now: new Set(list(now)), most }));
+const wanted = (candidates: readonly Candidate[], now = '', most = 5): string | undefined =>
+  namesOf(wantedVoters({ own: OWN, candidates, now: new Set(list(now)), most }));
 
-const votesOf = (text: string): readonly Vote[] => text.split(' ').map((each) => vote(each));
+const candidatesOf = (text: string): readonly Candidate[] => text.split(' ').map((each) => candidate(each));
 
 describe('the voters that are wanted', () => {
   it('are all directories on one machine, at most five', () => {
-    expect(wanted(votesOf('P1 a1 b1'))).to.equal('Pab');
-    expect(wanted(votesOf('P1 a1 b1 c1 d1 e1 f1'))).to.equal('Pabcd');
+    expect(wanted(candidatesOf('P1 a1 b1'))).to.equal('Pab');
+    expect(wanted(candidatesOf('P1 a1 b1 c1 d1 e1 f1'))).to.equal('Pabcd');
   });
 
   it('are on different machines if there are three', () => {
-    expect(wanted(votesOf('P1 a1 b2 c2'))).to.equal('Pabc');
-    expect(wanted(votesOf('P1 a1 b2 c2 d3'))).to.equal('Pbd');
+    expect(wanted(candidatesOf('P1 a1 b2 c2'))).to.equal('Pabc');
+    expect(wanted(candidatesOf('P1 a1 b2 c2 d3'))).to.equal('Pbd');
   });
 
   it('are in different zones if possible', () => {
     const zoned = [
-      vote('P1', { zone: 'x' }),
-      vote('a2', { zone: 'x' }),
-      vote('b3', { zone: 'x' }),
-      vote('c4', { zone: 'y' }),
-      vote('d5', { zone: 'z' }),
+      candidate('P1', { zone: 'x' }),
+      candidate('a2', { zone: 'x' }),
+      candidate('b3', { zone: 'x' }),
+      candidate('c4', { zone: 'y' }),
+      candidate('d5', { zone: 'z' }),
     ];
     expect(wanted(zoned, '', 3)).to.equal('Pcd');
   });
 
   it('stay the same where others are no better', () => {
-    expect(wanted(votesOf('P1 a2 b3 c4 d5'), 'Pcd', 3)).to.equal('Pcd');
+    expect(wanted(candidatesOf('P1 a2 b3 c4 d5'), 'Pcd', 3)).to.equal('Pcd');
   });
 
   it('are none that leave', () => {
-    expect(wanted([...votesOf('P1 b3 c4'), vote('a2', { isLeaving: true })], 'Pab', 3)).to.equal('Pbc');
+    expect(wanted([...candidatesOf('P1 b3 c4'), candidate('a2', { isLeaving: true })], 'Pab', 3)).to.equal(
+      'Pbc',
+    );
   });
 
   it('are the own directory alone if one is enough', () => {
-    expect(wanted(votesOf('P1 a2 b3'), 'Pab', 1)).to.equal('P');
+    expect(wanted(candidatesOf('P1 a2 b3'), 'Pab', 1)).to.equal('P');
   });
 });
 

@@ -220,14 +220,14 @@ class History {
 
   #tick(server) {
     const { leading } = server;
-    const votes = [server, ...server.links.keys()].map(({ store }) => ({
+    const candidates = [server, ...server.links.keys()].map(({ store }) => ({
       voter: store,
       machine: store,
       zone: undefined,
       isServer: this.servers.some((one) => one.store === store),
       isLeaving: false,
     }));
-    leading.vote({ votes, most: 5, windowMs: 2 * WINDOW_MS });
+    leading.nominate({ candidates, most: 5, windowMs: 2 * WINDOW_MS });
     if (this.told.length === 0 && server === this.servers[0]) leading.found();
     leading.tick(this.now);
   }

@@ -230,20 +230,20 @@ function movesOf(options: { partitions: number; slaves: readonly number[]; rings
   for (const slaves of options.slaves) {
     for (let seed = 0; seed < options.rings; seed += 1) {
       const ring = ringOf(named(slaves, `r${seed}-`), 32);
-      const client = slaveId('guest');
+      const newcomer = slaveId('guest');
       const without = placementOf(ring, placing);
-      const withClient = placementOf(join(ring, client, 32), placing);
+      const withNewcomer = placementOf(join(ring, newcomer, 32), placing);
       sums.mean += options.partitions / (slaves + 1);
-      withClient.forEach((members, partition) => {
+      withNewcomer.forEach((members, partition) => {
         const before = without[partition] ?? [];
         sums.moved += members[0] === before[0] ? 0 : 1;
-        sums.held += members[0] === client ? 1 : 0;
+        sums.held += members[0] === newcomer ? 1 : 0;
         sums.copied += members.filter((member) => !before.includes(member)).length;
-        sums.memberships += members.includes(client) ? 1 : 0;
+        sums.memberships += members.includes(newcomer) ? 1 : 0;
       });
     }
   }
-  // A leave is the same change the other way round; what it must move is what the client held.
+  // A leave is the same change the other way round; what it must move is what the newcomer held.
   return {
     join: sums.moved / sums.mean,
     leave: sums.moved / sums.held,

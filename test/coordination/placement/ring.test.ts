@@ -107,7 +107,7 @@ describe('the ring', () => {
   });
 
   describe('with two slaves on one token', () => {
-    it('virtual nodes both, the smaller id first, whoever came first', () => {
+    it('keeps both virtual nodes, the smaller id first, whoever came first', () => {
       const token = tokenOf(low, 0);
       expect(tokenOf(high, 0), 'the names were chosen to collide').to.equal(token);
       for (const ring of [ringOf([low, high], 1), ringOf([high, low], 1)]) {

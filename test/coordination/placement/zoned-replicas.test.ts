@@ -144,14 +144,14 @@ describe('copies across zones', () => {
     for (const slaves of [4, 6, 9, 15]) {
       for (let seed = 0; seed < 8; seed += 1) {
         const zoned = dealt(slaves, 3, `r${seed}-`);
-        const client = slaveId('guest');
-        const withClient = new Map(zoned).set(client, 'zone-0');
+        const newcomer = slaveId('guest');
+        const withNewcomer = new Map(zoned).set(newcomer, 'zone-0');
         const ring = ringOf(zoned.keys(), 32);
         const options = { partitions: 256, replicas: 2, tokens: 32 };
         const before = placementOf(ring, options, zoned);
-        placementOf(join(ring, client, 32), options, withClient).forEach((members, partition) => {
+        placementOf(join(ring, newcomer, 32), options, withNewcomer).forEach((members, partition) => {
           sums.copied += members.filter((member) => before[partition]?.includes(member) === false).length;
-          sums.due += Number(members.includes(client));
+          sums.due += Number(members.includes(newcomer));
         });
       }
     }

@@ -22,8 +22,8 @@ import type { Intention, Situation, Step } from '../../../src/coordination/recon
 import { P, SETTINGS } from '../../support/fakes/slave-bench.ts';
 
 const NAMES = ['a', 'b', 'c', 'd', 'e'];
-/** More rounds than any sequence of these lengths needs once it is quiesced. */
-const QUIESCE_ROUNDS = 40;
+/** More rounds than any sequence of these lengths needs once nothing else happens. */
+const QUIET_ROUNDS = 40;
 
 interface Store {
   readonly member: Member;
@@ -294,7 +294,7 @@ describe('replicate(), carried out', () => {
           for (let count = 0; count < 3; count += 1) model.join();
           for (const one of moves) take(model, one);
           for (const slave of model.slaves) model.comeBack(slave);
-          for (let round = 0; round < QUIESCE_ROUNDS; round += 1) model.plan(true);
+          for (let round = 0; round < QUIET_ROUNDS; round += 1) model.plan(true);
           expect(model.steps()).to.deep.equal([]);
           const { members } = model.configuration;
           expect(members[0]?.slave).to.equal(model.target[0]);

@@ -184,7 +184,7 @@ function happen(ring: Ring, next: Event): void {
   }
 }
 
-describe('the DBSIZE, by law', () => {
+describe('DBSIZE, by law', () => {
   it('counts every key once, whatever is handed over meanwhile', () => {
     fc.assert(
       fc.property(fc.array(event, { maxLength: 80, size: 'max' }), (events) => {

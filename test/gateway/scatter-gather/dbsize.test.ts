@@ -17,7 +17,7 @@ const dbsize = (request: number, database = 0): Routed => ({
 /** What a partition says: so many keys in database 0, and twice as many in database 1. */
 const counts = (keys: number): string => `*2\r\n*2\r\n:0\r\n:${keys}\r\n*2\r\n:1\r\n:${2 * keys}`;
 
-describe('the DBSIZE (DBSIZE)', () => {
+describe('DBSIZE', () => {
   let world: World;
 
   beforeEach(() => {

@@ -24,7 +24,7 @@ const damage = (state: 'running' | 'stopped'): Fault => ({
   needs: nothing,
   strike: async (world, strike) => {
     const server = victimOf(world, strike);
-    const { dir } = server.vote;
+    const { dir } = server.spec;
     if (state === 'stopped') await server.kill();
     server.mayEnd();
     const asideBefore = setAsideIn(dir);

@@ -67,7 +67,7 @@ async function attached(server: Server, rule: string): Promise<ChildProcess> {
     'strace',
     [
       ...changingFlushes(
-        FOLDERS.map((folder) => join(server.vote.dir, folder)),
+        FOLDERS.map((folder) => join(server.spec.dir, folder)),
         rule,
       ),
       ...server.pids.flatMap((pid) => ['-p', `${pid}`]),
@@ -102,18 +102,18 @@ async function stopsItself({ finding, tell }: World, server: Server): Promise<vo
     return server.kill();
   }
   if (end.status !== 1) finding(`${server.id} ended with ${end.status ?? end.signal} when its disk failed`);
-  const lines = readFileSync(server.vote.logFile, 'utf8').split('\n');
+  const lines = readFileSync(server.spec.logFile, 'utf8').split('\n');
   const said = lines.findLast((line) => /EIO|I\/O|Input\/output/i.test(line));
   if (said === undefined) finding(`${server.id} did not say that its disk had failed`);
   else tell(`${server.id} stopped itself: ${said.slice(0, 200)}`);
 }
 
 /** In `piazza-server`, the part that meets the error first ends both. */
-const isSlaveFailed = ({ vote: { program, dir } }: Server): boolean =>
+const isSlaveFailed = ({ spec: { program, dir } }: Server): boolean =>
   program === 'slave-server' || existsSync(join(dir, 'piazza-server/slave/FAILED'));
 
 async function returnsEmpty({ finding }: World, slave: Server): Promise<void> {
-  const { program, dir } = slave.vote;
+  const { program, dir } = slave.spec;
   await startAgain([slave]);
   const own = program === 'slave-server' ? dir : join(dir, 'piazza-server/slave');
   if (existsSync(join(own, 'FAILED')) || !hasSetAside(own))

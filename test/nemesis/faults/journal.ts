@@ -11,7 +11,7 @@ const lost: Fault = {
     const server = victimOf(world, strike);
     await server.kill();
     // A slave has its data beside it, and they stay.
-    const { dir, program } = server.vote;
+    const { dir, program } = server.spec;
     const folder = program === 'piazza-server' ? 'piazza-server/coordination' : 'journal';
     if (world.slaves.has(server.id)) rmSync(join(dir, folder), { recursive: true, force: true });
     else server.empty();

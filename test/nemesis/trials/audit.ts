@@ -33,14 +33,14 @@ function refuseAny(where: string, wrong: Reading['wrong']): void {
 }
 
 /** One read of everything, in which an error is as good as the right answer. */
-export async function glance(ledger: Ledger, { id, vote }: Server): Promise<void> {
-  refuseAny(`through ${id}`, (await ledger.read(vote, ledger.entries, 'looks')).wrong);
+export async function glance(ledger: Ledger, { id, spec }: Server): Promise<void> {
+  refuseAny(`through ${id}`, (await ledger.read(spec, ledger.entries, 'looks')).wrong);
 }
 
 /** Every key must answer, and there must be no other. */
 export async function auditThrough(ledger: Ledger, server: Server): Promise<void> {
   await readAll(ledger, server, 'settles');
-  const [listed = null] = await insist(server.vote, [['KEYS', '*']]);
+  const [listed = null] = await insist(server.spec, [['KEYS', '*']]);
   const due = new Set(ledger.entries.filter(({ content }) => isPresent(content)).map(({ key }) => key));
   const keys = new Set(textsIn(listed));
   const odd = [...keys, ...due].filter((key) => keys.has(key) !== due.has(key));
@@ -52,9 +52,9 @@ export async function auditThrough(ledger: Ledger, server: Server): Promise<void
 export const auditReplica = (ledger: Ledger, server: Server): Promise<void> =>
   readAll(ledger, server, 'replica');
 
-async function readAll(ledger: Ledger, { id, vote }: Server, how: 'settles' | 'replica'): Promise<void> {
+async function readAll(ledger: Ledger, { id, spec }: Server, how: 'settles' | 'replica'): Promise<void> {
   const where = how === 'replica' ? `at the replica of ${id}` : `through ${id}`;
-  const address = how === 'replica' ? { host: vote.host, port: vote.readPort } : vote;
+  const address = how === 'replica' ? { host: spec.host, port: spec.readPort } : spec;
   const deadline = performance.now() + ANSWER_MS;
   for (let left = ledger.entries; ; await pause(AGAIN_MS)) {
     const { wrong, unanswered } = await ledger.read(address, left, how);

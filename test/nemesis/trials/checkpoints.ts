@@ -7,7 +7,7 @@ import type { Machines } from './machines.ts';
 
 export const TABLES = 'piazza-server/slave/data.mdb';
 
-export const bytesOf = ({ vote }: Server, file: string): Buffer => readFileSync(join(vote.dir, file));
+export const bytesOf = ({ spec }: Server, file: string): Buffer => readFileSync(join(spec.dir, file));
 
 /** Until every machine has these texts in its tables, and not only in its WAL. */
 export function untilCheckpointed(machines: Machines, texts: readonly string[]): Promise<void> {

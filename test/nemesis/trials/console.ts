@@ -39,7 +39,7 @@ const TOLD_MS = 30_000;
 /** The id of a slave, the address of a coordination server, and the words of the ring. */
 const OTHER_NAMES = /\S*(-6379|:16379)|\b(slave|standby|owner|partition)s?\b/i;
 
-const nameOf = ({ vote }: Server): string => `${vote.host}:${vote.port}`;
+const nameOf = ({ spec }: Server): string => `${spec.host}:${spec.port}`;
 
 /** The first lines of each: the word with what clients notice, the cause, and what to do. */
 function patternOf({ condition, effect, culprit, advice }: Situation, cast: Cast): RegExp {
@@ -54,7 +54,7 @@ function patternOf({ condition, effect, culprit, advice }: Situation, cast: Cast
 async function whyNotTold(situation: Situation, cast: Cast, page: Page): Promise<string | undefined> {
   const { machines, asked } = cast;
   // It also keeps the disks at work, so that a slow one is noticed.
-  const write = JSON.stringify(await ask(asked.vote, 'SET', 'probe', 'x'.repeat(10_000)));
+  const write = JSON.stringify(await ask(asked.spec, 'SET', 'probe', 'x'.repeat(10_000)));
   if (!new RegExp(situation.write).test(write)) return `a write gets ${write}`;
   const pattern = patternOf(situation, cast);
   const banner = (await page.locator('.middle strong, .banner').allInnerTexts()).reverse().join(' ');
@@ -78,8 +78,8 @@ async function inside(name: SituationName, room: Room<Report>): Promise<void> {
   const [master] = await machines.membersOf(KEY);
   const [replica, asked = replica] = machines.othersThan(master);
   const cast = { machines, master, replica, asked };
-  await insist(asked.vote, [['SET', KEY, '1000']]);
-  const { page } = await openPage(browser, `http://${asked.vote.host}:${HTTP_PORT}/`);
+  await insist(asked.spec, [['SET', KEY, '1000']]);
+  const { page } = await openPage(browser, `http://${asked.spec.host}:${HTTP_PORT}/`);
   await page.locator('.middle strong', { hasText: 'healthy' }).waitFor();
   await situation.cause(cast);
   const problem = await machines

@@ -100,7 +100,7 @@ export class DamageRound {
   }
 
   get #isSetAside(): boolean {
-    return setAsideIn(this.#plan.victim.vote.dir) !== this.#asideBefore;
+    return setAsideIn(this.#plan.victim.spec.dir) !== this.#asideBefore;
   }
 
   async #strike(): Promise<void> {
@@ -113,9 +113,9 @@ export class DamageRound {
       if (state === 'stopped') await machines.stop(victim);
       if (state === 'killed') await machines.kill(isAllAtOnce ? machines.servers : [victim]);
     });
-    this.#asideBefore = setAsideIn(victim.vote.dir);
-    this.damage = damageIn(victim.vote.dir, this.#random);
-    inflict(victim.vote.dir, this.damage);
+    this.#asideBefore = setAsideIn(victim.spec.dir);
+    this.damage = damageIn(victim.spec.dir, this.#random);
+    inflict(victim.spec.dir, this.damage);
     this.#damagedAt = Date.now();
     machines.tell(this.text);
     if (state === 'running') await this.#lookFirst();
@@ -163,7 +163,7 @@ export class DamageRound {
       if (this.#isSetAside) return undefined;
       const { slaves = [] } = (await machines.statusAt(victim)) ?? {};
       const { scrubbedAt = 0, damage } =
-        slaves.find(({ address }) => address.includes(victim.vote.host)) ?? {};
+        slaves.find(({ address }) => address.includes(victim.spec.host)) ?? {};
       if (scrubbedAt > this.#damagedAt) ends.add(scrubbedAt);
       return damage?.why ?? (ends.size < PASSES ? `${ends.size} passes have ended` : undefined);
     });
@@ -182,7 +182,7 @@ export class DamageRound {
     const write = async (): Promise<void> => {
       for (let turn = 0; !isOver; turn += 1) {
         const server = machines.servers[turn % machines.servers.length];
-        if (server?.isUp === true) await ledger.write(server.vote);
+        if (server?.isUp === true) await ledger.write(server.spec);
         await pause(WRITE_GAP_MS);
       }
     };

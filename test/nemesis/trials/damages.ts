@@ -85,7 +85,7 @@ const seedOf = (seed: number, round: number): number => Math.floor(prng(seed).ne
 async function begin({ machines, ledger }: Stage): Promise<void> {
   machines.start();
   await machines.untilSafe();
-  await ledger.fill(machines.othersThan()[0].vote);
+  await ledger.fill(machines.othersThan()[0].spec);
   const keys = ledger.entries.filter(({ content }) => isPresent(content)).map(({ key }) => key);
   await untilCheckpointed(machines, keys);
 }

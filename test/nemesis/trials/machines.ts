@@ -13,7 +13,7 @@ import { runTool, type ToolEnd } from '../../support/processes/tools.ts';
 import { Disk, type DiskKind } from '../disk.ts';
 import { delayableFlushes, prepareFlushes } from '../flushes.ts';
 import { Network } from '../network.ts';
-import { type End, type Vote, Server } from '../server.ts';
+import { type End, type ServerSpec, Server } from '../server.ts';
 import { messageOf } from './options.ts';
 import { ask, insist } from './pipeline.ts';
 
@@ -66,7 +66,7 @@ export class Machines {
     this.isRing = setup.options.includes('--partitions');
     this.#setup = setup;
     const ids = [...disks.keys()];
-    this.servers = ids.map((id) => new Server(this.#voteOf(id, ids), (one, end) => this.#onEnd(one, end)));
+    this.servers = ids.map((id) => new Server(this.#specOf(id, ids), (one, end) => this.#onEnd(one, end)));
   }
 
   /** They are not started. */
@@ -80,7 +80,7 @@ export class Machines {
     return new Machines(dir, setup, { network, disks });
   }
 
-  #voteOf(id: string, all: readonly string[]): Vote {
+  #specOf(id: string, all: readonly string[]): ServerSpec {
     const host = this.network.addressOf(id);
     const servers = all.map((one) => this.network.addressOf(one)).join(',');
     const secret = join(this.dir, 'secret');
@@ -109,7 +109,7 @@ export class Machines {
   /** A machine at a new address, which takes the place of that one in its `--servers`. Nobody starts it again. */
   spareFor({ id }: Server): Server {
     const all = this.servers.map((one) => (one.id === id ? SPARE : one.id));
-    return new Server(this.#voteOf(SPARE, all), (_, end) => this.tell(`the spare ends: ${endText(end)}`));
+    return new Server(this.#specOf(SPARE, all), (_, end) => this.tell(`the spare ends: ${endText(end)}`));
   }
 
   #onEnd(server: Server, end: End): void {
@@ -132,7 +132,7 @@ export class Machines {
 
   /** Those whose addresses occur in it, as in the id of a slave. */
   namedIn(text: string): readonly Server[] {
-    return this.servers.filter(({ vote }) => text.includes(vote.host));
+    return this.servers.filter(({ spec }) => text.includes(spec.host));
   }
 
   /** Those of them that do not run. */
@@ -170,9 +170,9 @@ export class Machines {
   /** Until `/safez` is content at each. */
   async untilSafe(withinMs = SAFE_MS): Promise<void> {
     const whyNot = async (): Promise<string | undefined> => {
-      for (const { id, vote } of this.servers) {
+      for (const { id, spec } of this.servers) {
         const signal = AbortSignal.timeout(PROBE_MS);
-        const response = await fetch(`http://${vote.host}:${HTTP_PORT}/safez`, { signal });
+        const response = await fetch(`http://${spec.host}:${HTTP_PORT}/safez`, { signal });
         const text = await response.text();
         if (!response.ok) return `${id} says: ${text.trim()}`;
       }
@@ -183,8 +183,8 @@ export class Machines {
   }
 
   /** Undefined if it gives none at this moment. */
-  async statusAt({ vote }: Server): Promise<Status | undefined> {
-    const heard = await ask(vote, 'PIAZZA', 'STATUS');
+  async statusAt({ spec }: Server): Promise<Status | undefined> {
+    const heard = await ask(spec, 'PIAZZA', 'STATUS');
     return heard.kind === 'answer' ? decodeStatus(String(heard.answer)) : undefined;
   }
 
@@ -198,7 +198,7 @@ export class Machines {
     let members: readonly Server[] = [];
     await this.until(`told who has ${key}`, async () => {
       const [asked] = this.othersThan(...this.servers.filter(({ isUp }) => !isUp));
-      const [answer] = await insist(asked.vote, [['PIAZZA', 'WHERE', key]]);
+      const [answer] = await insist(asked.spec, [['PIAZZA', 'WHERE', key]]);
       const { owner, copies = [] } = decodeWhere(String(answer)) ?? {};
       members = owner === undefined ? [] : [owner, ...copies].flatMap((id) => this.namedIn(id));
       return members[0]?.isUp === true ? undefined : String(answer);
@@ -207,8 +207,8 @@ export class Machines {
   }
 
   /** Runs `piazza-client`. */
-  client({ vote }: Server, ...words: readonly string[]): Promise<ToolEnd> {
-    const target = ['--connect', `${vote.host}:${vote.port}`];
+  client({ spec }: Server, ...words: readonly string[]): Promise<ToolEnd> {
+    const target = ['--connect', `${spec.host}:${spec.port}`];
     return runTool(process.execPath, [programFile('piazza-client'), ...target, ...words]);
   }
 

@@ -49,7 +49,7 @@ export class Observer {
   }
 
   async #lookAtMembers(): Promise<void> {
-    const heard = await ask(this.#at.vote, 'PIAZZA', 'KEYRANGE_READ');
+    const heard = await ask(this.#at.spec, 'PIAZZA', 'KEYRANGE_READ');
     const ranges = heard.kind === 'answer' ? decodeKeyRanges(String(heard.answer)) : undefined;
     if (ranges === undefined || ranges.some(({ owner }) => owner === undefined)) return;
     const members = ranges
@@ -69,7 +69,7 @@ export class Observer {
 
   /** One entry for each time that a slave was declared dead since this began. */
   async deaths(): Promise<readonly Server[]> {
-    const [answer] = await insist(this.#at.vote, [['PIAZZA', 'EVENTS']]);
+    const [answer] = await insist(this.#at.spec, [['PIAZZA', 'EVENTS']]);
     return (decodeEvents(String(answer)) ?? [])
       .filter(({ kind, at }) => kind === 'declared-dead' && at >= this.#since)
       .flatMap(({ slave = '' }) => this.#machines.namedIn(slave));

@@ -43,10 +43,10 @@ const sickening =
 
 /** A write in each scrub interval makes it store a checkpoint. Then a letter of the key changes, in all versions of its page. */
 async function damage({ machines, replica, asked }: Cast): Promise<void> {
-  const tables = join(replica.vote.dir, 'piazza-server', 'slave', 'data.mdb');
+  const tables = join(replica.spec.dir, 'piazza-server', 'slave', 'data.mdb');
   for (const text of [KEY, 'a-later-checkpoint'])
     await machines.until('in a checkpoint', async () => {
-      await insist(asked.vote, [['SET', 'filler', text === KEY ? 'first' : text]]);
+      await insist(asked.spec, [['SET', 'filler', text === KEY ? 'first' : text]]);
       return readFileSync(tables).includes(text) ? undefined : `${text} is not`;
     });
   const bytes = readFileSync(tables);
@@ -65,14 +65,14 @@ async function restartWithWrongClock({ machines, replica }: Cast): Promise<void>
 /** The archiver is away while more is written than the servers keep for it. */
 async function leaveGap({ machines, asked }: Cast): Promise<void> {
   const places = ['--to', join(machines.dir, 'archive'), '--dir', join(machines.dir, 'spool')];
-  const start = (): Program => startArchiver('--connect', `${asked.vote.host}:${asked.vote.port}`, ...places);
+  const start = (): Program => startArchiver('--connect', `${asked.spec.host}:${asked.spec.port}`, ...places);
   const first = start();
   await machines.until('archived', async () =>
     (await machines.statusAt(asked))?.archive?.upTo ? undefined : first.tail,
   );
   await first.kill();
   for (let left = 60; left > 0; left -= 1)
-    await insist(asked.vote, [['SET', 'large', `${left}`.repeat(500_000)]]);
+    await insist(asked.spec, [['SET', 'large', `${left}`.repeat(500_000)]]);
   start();
 }
 
@@ -141,7 +141,7 @@ export const situations = {
   },
   oom: {
     cause: ({ asked }) =>
-      insist(asked.vote, [
+      insist(asked.spec, [
         ['SET', 'large', 'x'.repeat(2_000_000)],
         ['CONFIG', 'SET', 'maxmemory', '1mb'],
       ]),
@@ -153,7 +153,7 @@ export const situations = {
   },
   move: {
     // The first step of `piazza-client move-out`.
-    cause: ({ asked }) => insist(asked.vote, [['PIAZZA', 'MOVE', 'FENCE', 'm1']]),
+    cause: ({ asked }) => insist(asked.spec, [['PIAZZA', 'MOVE', 'FENCE', 'm1']]),
     condition: 'read-only',
     effect: 'writes fail with READONLY; reads go on',
     culprit: 'clients may only read: the move m1 is copying the data out',

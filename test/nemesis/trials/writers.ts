@@ -34,8 +34,8 @@ export class Writers {
     );
   }
 
-  async #write({ id, vote }: Server, bytes: number): Promise<void> {
-    const client = new RespClient([vote]);
+  async #write({ id, spec }: Server, bytes: number): Promise<void> {
+    const client = new RespClient([spec]);
     const times: number[] = [];
     this.#times.push(times);
     for (let turn = 0; !this.#isOver; turn += 1) {
@@ -80,10 +80,10 @@ export class Writers {
   }
 
   /** Throws if an acknowledged write is not there. */
-  async audit({ vote }: Server): Promise<void> {
+  async audit({ spec }: Server): Promise<void> {
     const written = [...this.acknowledged];
     const found = await insist(
-      vote,
+      spec,
       written.map(([key]) => ['GET', key]),
     );
     const lost = written.filter(([, value], at) => found[at] !== value);

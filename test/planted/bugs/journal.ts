@@ -162,7 +162,7 @@ export const journal: readonly Bug[] = [
       },
       {
         file: LEADING,
-        find: '.filter(([voter]) => this.#io.isLed?.(voter) !== true)',
+        find: '.filter(([voter]) => this.#callbacks.isLed?.(voter) !== true)',
         replace: '',
       },
     ],
@@ -214,7 +214,7 @@ export const journal: readonly Bug[] = [
     leavesOut:
       'The vote of a server that is away goes to slaves: when it returns, two of three may be no majority.',
     worlds: { servers: 3, slaves: 3, kinds: ['crash-in-turn'], troubledMs: 3_000 },
-    edits: [{ file: LEADERSHIP, find: 'votes: [...votes, ...kept]', replace: 'votes' }],
+    edits: [{ file: LEADERSHIP, find: 'candidates: [...candidates, ...kept]', replace: 'candidates' }],
   },
   {
     name: 'leaders-word-without-a-question',

@@ -85,9 +85,9 @@ describe('a script', () => {
     let time = 0;
     const hurried = new Interpreter({ clock: () => (time += 10), log: () => undefined });
     expect(run('while true do end', {}, { scripts: hurried.within(200) }).reply).to.equal(`${end} ${LIMIT}`);
-    const pausable = new Interpreter({ clock: () => 0, log: () => undefined }).within(200);
+    const untimed = new Interpreter({ clock: () => 0, log: () => undefined }).within(200);
     const hoard = "local t = {} for i = 1, 99 do t[i] = ('x'):rep(60000000 + i) end";
-    expect(run(hoard, {}, { scripts: pausable }).reply).to.equal('ERR the script takes too much memory');
+    expect(run(hoard, {}, { scripts: untimed }).reply).to.equal('ERR the script takes too much memory');
   });
 
   it('has its time whatever else runs on the machine', () => {

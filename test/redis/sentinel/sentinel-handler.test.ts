@@ -16,7 +16,7 @@ const ADDRESS = 'SENTINEL GET-MASTER-ADDR-BY-NAME mymaster';
 describe('the Sentinel port', () => {
   let topology: Topology | undefined;
   let clock: HandClock;
-  let dispatcher: SentinelHandler;
+  let handler: SentinelHandler;
   let client: DispatcherClient;
   let listener: DispatcherClient;
   let failovers: ((reply: Reply) => void)[];
@@ -24,7 +24,7 @@ describe('the Sentinel port', () => {
   function open(users = openUsers, isTrusted = true): void {
     clock = new HandClock();
     failovers = [];
-    dispatcher = new SentinelHandler({
+    handler = new SentinelHandler({
       clock,
       accounts: accountsOf(users),
       names: ['mymaster'],
@@ -34,13 +34,13 @@ describe('the Sentinel port', () => {
       mayFailOver: () => isTrusted,
       failover: (_, then) => void failovers.push(then),
     });
-    [client, listener] = [new DispatcherClient(dispatcher), new DispatcherClient(dispatcher, { id: 8 })];
+    [client, listener] = [new DispatcherClient(handler), new DispatcherClient(handler, { id: 8 })];
     listener.say('SUBSCRIBE +switch-master');
   }
 
   function becomes(next: Topology | undefined): void {
     topology = next;
-    dispatcher.refresh();
+    handler.refresh();
   }
 
   beforeEach(() => {
@@ -102,7 +102,7 @@ describe('the Sentinel port', () => {
     client.say(ADDRESS);
     expect([client, listener].map(({ connection }) => connection.isClosing)).to.deep.equal([false, false]);
     clock.ring();
-    const late = new DispatcherClient(dispatcher, { id: 9 });
+    const late = new DispatcherClient(handler, { id: 9 });
     expect([...client.heard(), ...late.say('PSUBSCRIBE *')]).to.deep.equal([]);
     for (const { connection } of [client, listener, late]) expect(connection.isClosing).to.equal(true);
   });

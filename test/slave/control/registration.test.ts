@@ -25,7 +25,7 @@ const PARTICULARS: Particulars = {
 };
 
 describe('a registration', () => {
-  it('tells the highest epoch that was persisted to, and every configuration that was adopted', () => {
+  it('tells the highest epoch that was persisted, and every configuration that was adopted', () => {
     const [a] = cluster(configuration(3, 'ab'), {}, 'ab') as [SlaveBench, SlaveBench];
     a.fence(9);
     expect(registrationOf(a.state, PARTICULARS)).to.deep.include({

@@ -33,61 +33,60 @@ function taken(bytes: Buffer, into = new DedupTable()): DedupTable {
 }
 
 describe('dedup entries of gateways', () => {
-  let dedupEntries: DedupTable;
+  let dedupTable: DedupTable;
 
   beforeEach(() => {
-    dedupEntries = new DedupTable();
+    dedupTable = new DedupTable();
   });
 
   it('know a write that comes again, and what it was answered', () => {
     const replies: readonly Reply[] = [OK, 7, undefined, Buffer.from('old'), NO_LIST, [1, Buffer.from('x')]];
     for (const [place, reply] of replies.entries()) {
-      expect(dedupEntries.judge(once(place + 1, place))).to.deep.equal(NEW);
-      dedupEntries.note(once(place + 1, place), reply, NOW);
+      expect(dedupTable.judge(once(place + 1, place))).to.deep.equal(NEW);
+      dedupTable.note(once(place + 1, place), reply, NOW);
     }
-    const copy = taken(dedupEntries.encode());
+    const copy = taken(dedupTable.encode());
     for (const [place, reply] of replies.entries()) {
-      expect(dedupEntries.judge(once(place + 1))).to.deep.equal(done(reply));
+      expect(dedupTable.judge(once(place + 1))).to.deep.equal(done(reply));
       expect(copy.judge(once(place + 1))).to.deep.equal(done(reply));
     }
   });
 
   it('refuse a write if the one before it on its link was not done (E1)', () => {
-    dedupEntries.note(once(4), OK, NOW);
-    expect(dedupEntries.judge(once(9, 6))).to.deep.equal(REFUSED);
-    expect(dedupEntries.judge(once(9, 4))).to.deep.equal(NEW);
-    expect(dedupEntries.judge(once(9)), 'the first since RESUME').to.deep.equal(NEW);
+    dedupTable.note(once(4), OK, NOW);
+    expect(dedupTable.judge(once(9, 6))).to.deep.equal(REFUSED);
+    expect(dedupTable.judge(once(9, 4))).to.deep.equal(NEW);
+    expect(dedupTable.judge(once(9)), 'the first since RESUME').to.deep.equal(NEW);
   });
 
   it('call everything done that comes before a write that was done', () => {
-    dedupEntries.note(once(4), OK, NOW);
-    expect(dedupEntries.judge(once(3)).kind).to.equal('done');
+    dedupTable.note(once(4), OK, NOW);
+    expect(dedupTable.judge(once(3)).kind).to.equal('done');
   });
 
   it('begin anew for a newer start of the gateway, and refuse the older one (E5)', () => {
-    dedupEntries.note(once(4), OK, NOW);
-    expect(dedupEntries.judge(once(1, 0, { start: 2 }))).to.deep.equal(NEW);
-    expect(dedupEntries.judge(once(2, 1, { start: 2 }))).to.deep.equal(REFUSED);
-    dedupEntries.note(once(1, 0, { start: 2 }), OK, NOW);
-    expect(dedupEntries.judge(once(4))).to.deep.equal(REFUSED);
-    expect(dedupEntries.judge(once(4, 0, { writer: OTHER })), 'another gateway').to.deep.equal(NEW);
+    dedupTable.note(once(4), OK, NOW);
+    expect(dedupTable.judge(once(1, 0, { start: 2 }))).to.deep.equal(NEW);
+    expect(dedupTable.judge(once(2, 1, { start: 2 }))).to.deep.equal(REFUSED);
+    dedupTable.note(once(1, 0, { start: 2 }), OK, NOW);
+    expect(dedupTable.judge(once(4))).to.deep.equal(REFUSED);
+    expect(dedupTable.judge(once(4, 0, { writer: OTHER })), 'another gateway').to.deep.equal(NEW);
   });
 
   it('leave long answers out', () => {
-    dedupEntries.note(once(1), Buffer.alloc(5_000), NOW);
-    expect(dedupEntries.judge(once(1))).to.deep.equal(LOST);
-    expect(taken(dedupEntries.encode()).judge(once(1))).to.deep.equal(LOST);
+    dedupTable.note(once(1), Buffer.alloc(5_000), NOW);
+    expect(dedupTable.judge(once(1))).to.deep.equal(LOST);
+    expect(taken(dedupTable.encode()).judge(once(1))).to.deep.equal(LOST);
   });
 
   it('keep the last 512 answers at least, and forget all when nobody asks any more', () => {
-    for (let number = 1; number <= 5_000; number += 1)
-      dedupEntries.note(once(number, number - 1), number, NOW);
-    expect(dedupEntries.judge(once(4_489))).to.deep.equal(done(4_489));
-    expect(dedupEntries.judge(once(1))).to.deep.equal(LOST);
-    dedupEntries.takeUnlogged();
-    dedupEntries.forgetIdle(stamp(NOW + 1), 0);
-    expect(dedupEntries.judge(once(5_000))).to.deep.equal(LOST);
-    expect(dedupEntries.encode().length, 'one mark instead of the answers').to.equal(30);
+    for (let number = 1; number <= 5_000; number += 1) dedupTable.note(once(number, number - 1), number, NOW);
+    expect(dedupTable.judge(once(4_489))).to.deep.equal(done(4_489));
+    expect(dedupTable.judge(once(1))).to.deep.equal(LOST);
+    dedupTable.takeUnlogged();
+    dedupTable.forgetIdle(stamp(NOW + 1), 0);
+    expect(dedupTable.judge(once(5_000))).to.deep.equal(LOST);
+    expect(dedupTable.encode().length, 'one mark instead of the answers').to.equal(30);
   });
 
   describe('whose answers have taken something away (E10)', () => {
@@ -95,20 +94,20 @@ describe('dedup entries of gateways', () => {
     const value = (name: string, length = 60_000): Buffer => Buffer.alloc(length, name);
 
     /** Takes in what the next entry says, as a copy does. */
-    const follow = (copy: DedupTable): DedupTable => taken(dedupEntries.takeUnlogged().encode(), copy);
+    const follow = (copy: DedupTable): DedupTable => taken(dedupTable.takeUnlogged().encode(), copy);
 
     it('keep them whatever their size, until the gateway has heard them, here and at the copies', () => {
       const copy = new DedupTable();
       for (const number of [1, 2, 3]) {
-        dedupEntries.note(once(number, 0, hears), value(`${number}`), NOW, true);
+        dedupTable.note(once(number, 0, hears), value(`${number}`), NOW, true);
         follow(copy);
       }
-      for (const known of [dedupEntries, copy, dedupEntries.copy()])
+      for (const known of [dedupTable, copy, dedupTable.copy()])
         expect(known.judge(once(2))).to.deep.equal(done(value('2')));
-      expect(dedupEntries.hear(once(0), 2, NOW)).to.equal(true);
-      expect(dedupEntries.hear(once(0), 2, NOW), 'nothing is left to forget').to.equal(false);
+      expect(dedupTable.hear(once(0), 2, NOW)).to.equal(true);
+      expect(dedupTable.hear(once(0), 2, NOW), 'nothing is left to forget').to.equal(false);
       follow(copy);
-      for (const known of [dedupEntries, copy, dedupEntries.copy()]) {
+      for (const known of [dedupTable, copy, dedupTable.copy()]) {
         expect(known.judge(once(2))).to.deep.equal(LOST);
         expect(known.judge(once(3))).to.deep.equal(done(value('3')));
         expect(known.kept.replyCaches).to.be.within(60_000, 61_000);
@@ -117,102 +116,101 @@ describe('dedup entries of gateways', () => {
 
     it('keep short ones, too, however many are on their way', () => {
       for (let number = 1; number <= 3_000; number += 1)
-        dedupEntries.note(once(number, 0, hears), value('x', 10), NOW, true);
+        dedupTable.note(once(number, 0, hears), value('x', 10), NOW, true);
       const copy = follow(new DedupTable());
-      for (const known of [dedupEntries, copy])
+      for (const known of [dedupTable, copy])
         expect(known.judge(once(1))).to.deep.equal(done(value('x', 10)));
     });
 
     it('keep them at each length around what 16 bits can say, and far above', () => {
       const lengths = [65_521, 65_522, 65_523, 65_524, 65_525, 65_526, 1 << 20];
-      for (const length of lengths) dedupEntries.note(once(length, 0, hears), value('a', length), NOW, true);
-      for (const known of [follow(new DedupTable()), dedupEntries.copy()])
+      for (const length of lengths) dedupTable.note(once(length, 0, hears), value('a', length), NOW, true);
+      for (const known of [follow(new DedupTable()), dedupTable.copy()])
         for (const length of lengths)
           expect(known.judge(once(length))).to.deep.equal(done(value('a', length)));
     });
 
     it('are no dedup entries if a long answer is cut off anywhere in its head or at its end', () => {
-      dedupEntries.note(onceOfClient({ writer: OTHER, number: 1 }), value('a', 70_000), NOW, true);
-      const bytes = dedupEntries.encode();
+      dedupTable.note(onceOfClient({ writer: OTHER, number: 1 }), value('a', 70_000), NOW, true);
+      const bytes = dedupTable.encode();
       for (const end of [29, 30, 31, 33, 34, bytes.length - 1])
         expect(areDedupEntries(bytes.subarray(0, end), 0, end), `at ${end}`).to.equal(false);
     });
 
     it('log what is left once more only when as much is forgotten', () => {
-      for (const number of [1, 2, 3])
-        dedupEntries.note(once(number, 0, hears), value('a', 1 << 20), NOW, true);
-      dedupEntries.takeUnlogged();
-      expect([1, 2, 3].map((number) => dedupEntries.hear(once(0), number, NOW))).to.deep.equal([
+      for (const number of [1, 2, 3]) dedupTable.note(once(number, 0, hears), value('a', 1 << 20), NOW, true);
+      dedupTable.takeUnlogged();
+      expect([1, 2, 3].map((number) => dedupTable.hear(once(0), number, NOW))).to.deep.equal([
         false,
         true,
         true,
       ]);
-      expect(dedupEntries.kept.longReplyCaches).to.equal(0);
+      expect(dedupTable.kept.longReplyCaches).to.equal(0);
     });
 
     it('reach a learner with the last part of a snapshot, though the log has brought later ones', () => {
-      dedupEntries.note(once(1, 0, hears), value('a', 70_000), NOW, true);
-      dedupEntries.takeUnlogged();
-      const learner = taken(dedupEntries.encodeShort());
-      expect(dedupEntries.encodeShort().length).to.be.below(100);
-      dedupEntries.note(once(2, 0, hears), value('b'), NOW, true);
+      dedupTable.note(once(1, 0, hears), value('a', 70_000), NOW, true);
+      dedupTable.takeUnlogged();
+      const learner = taken(dedupTable.encodeShort());
+      expect(dedupTable.encodeShort().length).to.be.below(100);
+      dedupTable.note(once(2, 0, hears), value('b'), NOW, true);
       follow(learner);
-      learner.takeWhole(dedupEntries.encode(), NOW);
+      learner.takeWhole(dedupTable.encode(), NOW);
       expect(learner.judge(once(1))).to.deep.equal(done(value('a', 70_000)));
       expect(learner.judge(once(2))).to.deep.equal(done(value('b')));
-      expect(learner.kept).to.deep.equal(dedupEntries.kept);
+      expect(learner.kept).to.deep.equal(dedupTable.kept);
     });
 
     it('do not give them to a newer start of the gateway, or let an older one forget them', () => {
-      dedupEntries.note(once(5, 0, hears), value('old'), NOW, true);
+      dedupTable.note(once(5, 0, hears), value('old'), NOW, true);
       const copy = follow(new DedupTable());
       const newer = { ...hears, start: 2 };
-      dedupEntries.note(once(5, 0, newer), value('not taken'), NOW);
-      dedupEntries.note(once(6, 0, newer), value('new'), NOW, true);
+      dedupTable.note(once(5, 0, newer), value('not taken'), NOW);
+      dedupTable.note(once(6, 0, newer), value('new'), NOW, true);
       follow(copy);
-      expect(dedupEntries.hear(once(0), 6, NOW)).to.equal(false);
-      for (const known of [dedupEntries, copy]) {
+      expect(dedupTable.hear(once(0), 6, NOW)).to.equal(false);
+      for (const known of [dedupTable, copy]) {
         expect(known.judge(once(5, 0, newer))).to.deep.equal(LOST);
         expect(known.judge(once(6, 0, newer))).to.deep.equal(done(value('new')));
       }
     });
 
     it('know the next ones, though a copy has not forgotten an idle reply cache yet', () => {
-      dedupEntries.note(once(1, 0, hears), value('a'), NOW, true);
+      dedupTable.note(once(1, 0, hears), value('a'), NOW, true);
       const copy = follow(new DedupTable());
       const later = stamp(NOW + 200_000);
-      dedupEntries.forgetIdle(later, 30_000);
-      expect(dedupEntries.kept.replyCaches).to.equal(0);
-      dedupEntries.note(once(2, 0, hears), value('b'), later, true);
+      dedupTable.forgetIdle(later, 30_000);
+      expect(dedupTable.kept.replyCaches).to.equal(0);
+      dedupTable.note(once(2, 0, hears), value('b'), later, true);
       expect(follow(copy).judge(once(2))).to.deep.equal(done(value('b')));
     });
 
     it('keep short ones only for gateways that do not say what they have heard', () => {
-      dedupEntries.note(once(1), value('a'), NOW, true);
-      dedupEntries.note(once(2), value('b', 10), NOW, true);
-      expect(dedupEntries.judge(once(1))).to.deep.equal(LOST);
-      expect(dedupEntries.judge(once(2))).to.deep.equal(done(value('b', 10)));
-      expect(dedupEntries.kept.replyCaches).to.equal(0);
+      dedupTable.note(once(1), value('a'), NOW, true);
+      dedupTable.note(once(2), value('b', 10), NOW, true);
+      expect(dedupTable.judge(once(1))).to.deep.equal(LOST);
+      expect(dedupTable.judge(once(2))).to.deep.equal(done(value('b', 10)));
+      expect(dedupTable.kept.replyCaches).to.equal(0);
     });
 
     it('keep the last one of a client that numbers its writes, until its next write', () => {
       const own = (number: number): Once => onceOfClient({ writer: OTHER, number });
-      dedupEntries.note(own(1), value('a'), NOW, true);
+      dedupTable.note(own(1), value('a'), NOW, true);
       const copy = follow(new DedupTable());
       expect(copy.judge(own(1))).to.deep.equal(done(value('a')));
-      dedupEntries.note(own(2), OK, NOW);
-      expect([dedupEntries.kept.clients, follow(copy).kept.clients]).to.deep.equal([0, 0]);
+      dedupTable.note(own(2), OK, NOW);
+      expect([dedupTable.kept.clients, follow(copy).kept.clients]).to.deep.equal([0, 0]);
     });
 
     it('have room for 16 MiB for each gateway', () => {
       let number = 0;
       const one = value('x');
-      while (dedupEntries.canKeep(once(number, 0, hears), costToKeep(once(number), one.length + 24)))
-        dedupEntries.note(once((number += 1), 0, hears), one, NOW, true);
+      while (dedupTable.canKeep(once(number, 0, hears), costToKeep(once(number), one.length + 24)))
+        dedupTable.note(once((number += 1), 0, hears), one, NOW, true);
       expect(number).to.equal(Math.floor((16 << 20) / 60_300));
-      expect(dedupEntries.canKeep(once(1, 0, { writer: OTHER }), 60_000), 'another gateway').to.equal(true);
-      dedupEntries.hear(once(0), 10, NOW);
-      expect(dedupEntries.canKeep(once(number), 500_000)).to.equal(true);
+      expect(dedupTable.canKeep(once(1, 0, { writer: OTHER }), 60_000), 'another gateway').to.equal(true);
+      dedupTable.hear(once(0), 10, NOW);
+      expect(dedupTable.canKeep(once(number), 500_000)).to.equal(true);
     });
   });
 
@@ -243,8 +241,8 @@ describe('dedup entries of gateways', () => {
   });
 
   it('are told from all other bytes without harm', () => {
-    dedupEntries.note(once(1), 7, NOW);
-    const bytes = dedupEntries.encode();
+    dedupTable.note(once(1), 7, NOW);
+    const bytes = dedupTable.encode();
     for (let length = 1; length < bytes.length; length += 1)
       expect(areDedupEntries(bytes, 0, length), `${length} bytes`).to.equal(false);
     fc.assert(

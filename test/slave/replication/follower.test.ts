@@ -51,7 +51,7 @@ class Copy {
 }
 
 /** One that was probed and brought level to these entries, durably. */
-function levelled(found: readonly Entry[] = []): Copy {
+function caughtUp(found: readonly Entry[] = []): Copy {
   const copy = new Copy();
   copy.probe();
   copy.bench.persist();
@@ -63,7 +63,7 @@ function levelled(found: readonly Entry[] = []): Copy {
 
 describe('a follower that is probed', () => {
   it('tells where it stands when all that it has is durable', () => {
-    const copy = levelled(entries('3 3'));
+    const copy = caughtUp(entries('3 3'));
     copy.append(entry(3, 3, 3));
     copy.probe(2);
     expect(copy.bench.sentOf('position')).to.deep.equal([]);
@@ -74,7 +74,7 @@ describe('a follower that is probed', () => {
   });
 
   it('adopts the configuration that the probe tells, durably, before it answers', () => {
-    const copy = levelled();
+    const copy = caughtUp();
     copy.probe(2, 5);
     expect(copy.bench.replica.configuration.epoch).to.equal(5);
     expect(copy.bench.sentOf('position')).to.deep.equal([]);
@@ -84,7 +84,7 @@ describe('a follower that is probed', () => {
   });
 
   it('refuses one older than its fence (N2)', () => {
-    const copy = levelled();
+    const copy = caughtUp();
     copy.bench.fence(6);
     copy.bench.persist();
     copy.probe(2, 5);
@@ -94,7 +94,7 @@ describe('a follower that is probed', () => {
   });
 
   it('refuses one from who is not its owner, or that names another store of its own (N3)', () => {
-    const copy = levelled();
+    const copy = caughtUp();
     copy.bench.open('c');
     const item = { partition: P, configuration: configuration(5, 'ab'), stamp: stamp(0) };
     copy.bench.from('c', { kind: 'probe', sentAt: 2, items: [item] });
@@ -104,7 +104,7 @@ describe('a follower that is probed', () => {
   });
 
   it('takes no append until it is caught up again', () => {
-    const copy = levelled();
+    const copy = caughtUp();
     copy.probe(2);
     copy.append(entry(1, 3, 0));
     expect(copy.acks).to.deep.equal(['gap 0']);
@@ -112,9 +112,9 @@ describe('a follower that is probed', () => {
   });
 });
 
-describe('a follower that is levelled', () => {
+describe('a follower that catches up', () => {
   it('takes what it lacks, loses what it has too much, and says so when that is durable (F6)', () => {
-    const copy = levelled(entries('1 1 1'));
+    const copy = caughtUp(entries('1 1 1'));
     copy.probe(2);
     copy.bench.persist();
     copy.level([entry(2, 2, 1)]);
@@ -126,7 +126,7 @@ describe('a follower that is levelled', () => {
   });
 
   it('loses a tail that never became history, though nothing is sent in its stead', () => {
-    const copy = levelled(entries('1 1 1'));
+    const copy = caughtUp(entries('1 1 1'));
     copy.probe(2);
     copy.bench.persist();
     copy.level([], { end: { epoch: epoch(1), seq: 1 } });
@@ -136,8 +136,8 @@ describe('a follower that is levelled', () => {
     expect(copy.bench.restart().replica.log.end.seq).to.equal(1);
   });
 
-  it('is caught up only with the last message of a level that came in several', () => {
-    const copy = levelled();
+  it('is caught up only with the last message of a catch-up that came in several', () => {
+    const copy = caughtUp();
     copy.probe(2);
     copy.bench.persist();
     copy.level(entries('3 3'), { end: undefined });
@@ -148,7 +148,7 @@ describe('a follower that is levelled', () => {
   });
 
   it('reports a gap while no level answers its position, though nothing is written', () => {
-    const copy = levelled(entries('3'));
+    const copy = caughtUp(entries('3'));
     const patience = 4 * copy.bench.state.host.leaseMs;
     copy.probe(2);
     copy.bench.persist();
@@ -166,14 +166,14 @@ describe('a follower that is levelled', () => {
   });
 
   it('cuts nothing for a level that comes twice', () => {
-    const copy = levelled(entries('3'));
+    const copy = caughtUp(entries('3'));
     copy.append(entry(2, 3, 3));
     copy.level([], { end: { epoch: epoch(3), seq: 1 } });
     expect(copy.end).to.equal('3.2');
   });
 
   it('cuts nothing for an old level that comes behind a probe that came twice', () => {
-    const copy = levelled(entries('3'));
+    const copy = caughtUp(entries('3'));
     const { rounds } = copy.bench.picture;
     copy.append(entry(2, 3, 3));
     copy.bench.persist();
@@ -195,7 +195,7 @@ describe('a follower that is levelled', () => {
   });
 
   it('takes no level whose entries do not reach its log', () => {
-    const copy = levelled(entries('3'));
+    const copy = caughtUp(entries('3'));
     copy.probe(2);
     copy.bench.persist();
     copy.level([entry(5, 3, 3)]);
@@ -206,7 +206,7 @@ describe('a follower that is levelled', () => {
 
 describe('a follower that is sent a write', () => {
   it('acknowledges it when it is durable, and that is a promise too (P3)', () => {
-    const copy = levelled();
+    const copy = caughtUp();
     copy.bench.replica.given.clear();
     copy.append(entry(1, 3, 0));
     expect(copy.acks).to.deep.equal([]);
@@ -218,7 +218,7 @@ describe('a follower that is sent a write', () => {
   });
 
   it('answers one that it has already as if it were new', () => {
-    const copy = levelled();
+    const copy = caughtUp();
     copy.append(entry(1, 3, 0));
     copy.bench.persist();
     copy.append(entry(1, 3, 0));
@@ -228,13 +228,13 @@ describe('a follower that is sent a write', () => {
   });
 
   it('says that there is a gap, and what it durably has', () => {
-    const copy = levelled(entries('3'));
+    const copy = caughtUp(entries('3'));
     copy.append(entry(3, 3, 3));
     expect(copy.acks).to.deep.equal(['gap 1']);
   });
 
   it('takes none from who is not the owner, nor under another epoch', () => {
-    const copy = levelled();
+    const copy = caughtUp();
     copy.bench.open('c');
     copy.append(entry(1, 3, 0), { from: 'c' });
     copy.append(entry(1, 2, 0), { number: 2 });
@@ -243,7 +243,7 @@ describe('a follower that is sent a write', () => {
   });
 
   it('takes none once it is fenced, and does not acknowledge what becomes durable behind the fence', () => {
-    const copy = levelled();
+    const copy = caughtUp();
     copy.append(entry(1, 3, 0));
     copy.bench.fence(6);
     copy.append(entry(2, 3, 3));
@@ -253,7 +253,7 @@ describe('a follower that is sent a write', () => {
   });
 
   it('applies only what the owner calls history, and only what is durable here', () => {
-    const copy = levelled();
+    const copy = caughtUp();
     copy.append(entry(1, 3, 0, [put(K1, 'x')]), { committed: 1 });
     expect(copy.bench.replica.committed).to.equal(0);
     copy.bench.persist();
@@ -262,7 +262,7 @@ describe('a follower that is sent a write', () => {
   });
 
   it('applies what was committed before its own disk had it, without being told again', () => {
-    const copy = levelled();
+    const copy = caughtUp();
     copy.append(entry(1, 3, 0, [put(K1, 'x')]));
     copy.bench.from('a', { kind: 'commit', items: [{ partition: P, epoch: epoch(3), committed: 1 }] });
     expect(copy.bench.replica.table.applied.seq).to.equal(0);
@@ -271,7 +271,7 @@ describe('a follower that is sent a write', () => {
   });
 
   it('does not believe a commit of another epoch, or beyond its own disk', () => {
-    const copy = levelled(entries('3'));
+    const copy = caughtUp(entries('3'));
     const commit = (number: number, committed: number): PeerMessage => ({
       kind: 'commit',
       items: [{ partition: P, epoch: epoch(number), committed }],
@@ -290,7 +290,7 @@ describe('a follower that is asked for its log', () => {
   };
 
   it('gives what lies behind a place', () => {
-    const copy = levelled(entries('3 3 3'));
+    const copy = caughtUp(entries('3 3 3'));
     fetch(copy, 1);
     const { item } = copy.bench.lastSent('fetched');
     expect(item.entries.map(({ seq }) => seq)).to.deep.equal([2, 3]);
@@ -298,14 +298,14 @@ describe('a follower that is asked for its log', () => {
   });
 
   it('gives what it has if it does not reach back so far', () => {
-    const copy = levelled(entries('3 3 3'));
+    const copy = caughtUp(entries('3 3 3'));
     copy.bench.replica.log.dropUpTo(2);
     fetch(copy, 1);
     expect(copy.bench.lastSent('fetched').item.entries.map(({ seq }) => seq)).to.deep.equal([3]);
   });
 
   it('gives nothing to who is not its owner, or under another epoch', () => {
-    const copy = levelled(entries('3'));
+    const copy = caughtUp(entries('3'));
     fetch(copy, 0, 2);
     copy.bench.fence(6);
     fetch(copy, 0);

@@ -22,7 +22,7 @@ import { type Progress, progressOf } from '../../../src/slave/replication/progre
 import { newOwner } from '../../../src/slave/replication/role.ts';
 
 /** A replica with a log of these epochs, of which so much is history. */
-class HistoryDeps {
+class HistoryBench {
   readonly bench = new SlaveBench('a');
   readonly replica = this.bench.replica;
   readonly host = this.bench.state.host;
@@ -79,58 +79,56 @@ class HistoryDeps {
 
 describe('advancing', () => {
   it('applies in order, up to what is there, and never goes back', () => {
-    const dispatcher = new HistoryDeps('3 3');
-    dispatcher.replica.log.append(entry(3, 3, 3, [put(K1, 'x')]));
-    dispatcher.replica.log.append(entry(4, 3, 3, [remove(K1), put(K2, 'y')]));
-    advance(dispatcher.replica, 99, dispatcher.host);
-    expect(dispatcher.replica.committed).to.equal(4);
-    expect(dispatcher.replica.table.applied).to.deep.equal({ epoch: 3, seq: 4 });
+    const bench = new HistoryBench('3 3');
+    bench.replica.log.append(entry(3, 3, 3, [put(K1, 'x')]));
+    bench.replica.log.append(entry(4, 3, 3, [remove(K1), put(K2, 'y')]));
+    advance(bench.replica, 99, bench.host);
+    expect(bench.replica.committed).to.equal(4);
+    expect(bench.replica.table.applied).to.deep.equal({ epoch: 3, seq: 4 });
     expect(
-      [K1, K2].map((name) =>
-        lookup(dispatcher.host.tables, dispatcher.replica.table, name)?.value.toString(),
-      ),
+      [K1, K2].map((name) => lookup(bench.host.tables, bench.replica.table, name)?.value.toString()),
     ).to.deep.equal([undefined, 'y']);
-    advance(dispatcher.replica, 1, dispatcher.host);
-    expect(dispatcher.replica.committed).to.equal(4);
+    advance(bench.replica, 1, bench.host);
+    expect(bench.replica.committed).to.equal(4);
   });
 
   it('answers those whose entry it reaches, in order, and leaves the others', () => {
-    const dispatcher = new HistoryDeps('3 3 3');
-    for (const seq of [1, 1, 2, 3]) dispatcher.wait(seq);
-    advance(dispatcher.replica, 2, dispatcher.host);
-    expect(dispatcher.answers.map(([ticket]) => ticket)).to.deep.equal([1, 2, 3]);
+    const bench = new HistoryBench('3 3 3');
+    for (const seq of [1, 1, 2, 3]) bench.wait(seq);
+    advance(bench.replica, 2, bench.host);
+    expect(bench.answers.map(([ticket]) => ticket)).to.deep.equal([1, 2, 3]);
   });
 
   it('forgets what was prepared, but not what was prepared on top of it', () => {
-    const dispatcher = new HistoryDeps('3');
-    const { replica } = dispatcher;
+    const bench = new HistoryBench('3');
+    const { replica } = bench;
     for (const seq of [2, 3]) replica.log.append(entry(seq, 3, 3, [put(K1, `${seq}`)]));
     replica.prepared.effectsAt(3).set(K1, put(K1, '3'));
-    advance(replica, 2, dispatcher.host);
+    advance(replica, 2, bench.host);
     expect(replica.prepared.has(K1)).to.equal(true);
-    advance(replica, 3, dispatcher.host);
+    advance(replica, 3, bench.host);
     expect(replica.prepared.has(K1)).to.equal(false);
   });
 
   it('runs a read that waited only now', () => {
-    const dispatcher = new HistoryDeps('3');
+    const bench = new HistoryBench('3');
     const read = (): Reply => 'ready'.length;
-    dispatcher.wait(1, { read, isLogged: false });
-    advance(dispatcher.replica, 1, dispatcher.host);
-    expect(dispatcher.answers).to.deep.equal([[1, '5']]);
+    bench.wait(1, { read, isLogged: false });
+    advance(bench.replica, 1, bench.host);
+    expect(bench.answers).to.deep.equal([[1, '5']]);
   });
 
   it('tells a write that it happened, whoever the authority is now; but nothing of state without authority (P4)', () => {
-    const dispatcher = new HistoryDeps('3');
-    dispatcher.wait(1);
-    dispatcher.wait(1, { isLogged: false });
-    dispatcher.replica.authorityUntil = NEVER;
-    dispatcher.meet(progressOf(member('b'), dispatcher.host.now));
-    advance(dispatcher.replica, 1, dispatcher.host);
-    expect(dispatcher.answers, 'its leases may be renewed').to.deep.equal([[1, '1']]);
-    dispatcher.replica.fence = epoch(4);
-    giveUpLate(dispatcher.replica, dispatcher.host);
-    expect(dispatcher.answers).to.deep.equal([
+    const bench = new HistoryBench('3');
+    bench.wait(1);
+    bench.wait(1, { isLogged: false });
+    bench.replica.authorityUntil = NEVER;
+    bench.meet(progressOf(member('b'), bench.host.now));
+    advance(bench.replica, 1, bench.host);
+    expect(bench.answers, 'its leases may be renewed').to.deep.equal([[1, '1']]);
+    bench.replica.fence = epoch(4);
+    giveUpLate(bench.replica, bench.host);
+    expect(bench.answers).to.deep.equal([
       [1, '1'],
       [2, 'TRYAGAIN'],
     ]);
@@ -139,120 +137,120 @@ describe('advancing', () => {
 
 describe('cutting', () => {
   it('leaves a mark that outlives a restart', () => {
-    const dispatcher = new HistoryDeps('1 2 2');
-    cutAfter(dispatcher.replica, 1, dispatcher.host);
-    expect(dispatcher.end).to.equal('1.1');
-    expect(dispatcher.replica.durable).to.equal(1);
-    expect(dispatcher.logged).to.deep.equal(['cut 1.1']);
+    const bench = new HistoryBench('1 2 2');
+    cutAfter(bench.replica, 1, bench.host);
+    expect(bench.end).to.equal('1.1');
+    expect(bench.replica.durable).to.equal(1);
+    expect(bench.logged).to.deep.equal(['cut 1.1']);
   });
 
   it('never touches history', () => {
-    const dispatcher = new HistoryDeps('3 3 3', 2);
+    const bench = new HistoryBench('3 3 3', 2);
     expect(() => {
-      cutAfter(dispatcher.replica, 1, dispatcher.host);
+      cutAfter(bench.replica, 1, bench.host);
     }).to.throw(Bug, '1 is history up to 2 and must not be cut');
-    cutAfter(dispatcher.replica, 2, dispatcher.host);
-    expect(dispatcher.end).to.equal('3.2');
+    cutAfter(bench.replica, 2, bench.host);
+    expect(bench.end).to.equal('3.2');
   });
 
   it('does nothing behind the end', () => {
-    const dispatcher = new HistoryDeps('3');
-    cutAfter(dispatcher.replica, 1, dispatcher.host);
-    expect(dispatcher.logged).to.deep.equal([]);
+    const bench = new HistoryBench('3');
+    cutAfter(bench.replica, 1, bench.host);
+    expect(bench.logged).to.deep.equal([]);
   });
 
   it('answers those who waited for what is gone: uncertain if it was logged', () => {
-    const dispatcher = new HistoryDeps('3 3');
-    dispatcher.wait(1);
-    dispatcher.wait(2);
-    dispatcher.wait(2, { isLogged: false });
-    cutAfter(dispatcher.replica, 1, dispatcher.host);
-    expect(dispatcher.answers).to.deep.equal([
+    const bench = new HistoryBench('3 3');
+    bench.wait(1);
+    bench.wait(2);
+    bench.wait(2, { isLogged: false });
+    cutAfter(bench.replica, 1, bench.host);
+    expect(bench.answers).to.deep.equal([
       [2, 'UNCERTAIN'],
       [3, 'TRYAGAIN'],
     ]);
-    expect(dispatcher.replica.waiting.length).to.equal(1);
+    expect(bench.replica.waiting.length).to.equal(1);
   });
 
   it('forgets what was prepared', () => {
-    const dispatcher = new HistoryDeps('3 3');
-    dispatcher.replica.prepared.effectsAt(2).set(K1, put(K1, '2'));
-    cutAfter(dispatcher.replica, 1, dispatcher.host);
-    expect(dispatcher.replica.prepared.isEmpty).to.equal(true);
+    const bench = new HistoryBench('3 3');
+    bench.replica.prepared.effectsAt(2).set(K1, put(K1, '2'));
+    cutAfter(bench.replica, 1, bench.host);
+    expect(bench.replica.prepared.isEmpty).to.equal(true);
   });
 });
 
 describe('merging', () => {
   it('passes over what is there and takes what follows', () => {
-    const dispatcher = new HistoryDeps('2 2');
-    expect(merge(dispatcher.replica, entries('2 2 2'), dispatcher.host)).to.equal(true);
-    expect(dispatcher.end).to.equal('2.3');
-    expect(dispatcher.logged).to.deep.equal(['2.3']);
+    const bench = new HistoryBench('2 2');
+    expect(merge(bench.replica, entries('2 2 2'), bench.host)).to.equal(true);
+    expect(bench.end).to.equal('2.3');
+    expect(bench.logged).to.deep.equal(['2.3']);
   });
 
   it('cuts off what contradicts, once, before it takes the other', () => {
-    const dispatcher = new HistoryDeps('1 2 2 2');
-    expect(merge(dispatcher.replica, [entry(2, 3, 1), entry(3, 3, 3)], dispatcher.host)).to.equal(true);
-    expect(dispatcher.end).to.equal('3.3');
-    expect(dispatcher.logged).to.deep.equal(['cut 1.1', '3.2', '3.3']);
+    const bench = new HistoryBench('1 2 2 2');
+    expect(merge(bench.replica, [entry(2, 3, 1), entry(3, 3, 3)], bench.host)).to.equal(true);
+    expect(bench.end).to.equal('3.3');
+    expect(bench.logged).to.deep.equal(['cut 1.1', '3.2', '3.3']);
   });
 
   it('refuses a gap, and entries of another history', () => {
-    const dispatcher = new HistoryDeps('2 2');
-    expect(merge(dispatcher.replica, [entry(4, 2, 2)], dispatcher.host)).to.equal(false);
-    expect(merge(dispatcher.replica, [entry(3, 3, 1)], dispatcher.host)).to.equal(false);
-    expect(dispatcher.end).to.equal('2.2');
+    const bench = new HistoryBench('2 2');
+    expect(merge(bench.replica, [entry(4, 2, 2)], bench.host)).to.equal(false);
+    expect(merge(bench.replica, [entry(3, 3, 1)], bench.host)).to.equal(false);
+    expect(bench.end).to.equal('2.2');
   });
 
   it('refuses what contradicts what is only in the table', () => {
-    const dispatcher = new HistoryDeps('2 2 2', 3);
-    dispatcher.replica.log.dropUpTo(2);
-    expect(merge(dispatcher.replica, [entry(2, 3, 2)], dispatcher.host)).to.equal(false);
-    expect(dispatcher.end).to.equal('2.3');
+    const bench = new HistoryBench('2 2 2', 3);
+    bench.replica.log.dropUpTo(2);
+    expect(merge(bench.replica, [entry(2, 3, 2)], bench.host)).to.equal(false);
+    expect(bench.end).to.equal('2.3');
   });
 
   it('never contradicts history', () => {
-    const dispatcher = new HistoryDeps('2 2', 2);
-    expect(() => merge(dispatcher.replica, [entry(2, 3, 2)], dispatcher.host)).to.throw(Bug);
+    const bench = new HistoryBench('2 2', 2);
+    expect(() => merge(bench.replica, [entry(2, 3, 2)], bench.host)).to.throw(Bug);
   });
 });
 
 describe('giving up', () => {
   it('ends a wait at its deadline: uncertain for what was logged, a definite no for what was not (W2)', () => {
-    const dispatcher = new HistoryDeps('3');
-    dispatcher.meet(progressOf(member('b'), dispatcher.host.now));
-    dispatcher.wait(1);
-    dispatcher.wait(1, { isLogged: false });
-    dispatcher.wait(1, { at: after(dispatcher.host.now, 1_000) });
-    dispatcher.host.now = after(dispatcher.host.now, dispatcher.host.requestTimeoutMs - 1);
-    giveUpLate(dispatcher.replica, dispatcher.host);
-    expect(dispatcher.answers).to.deep.equal([]);
-    dispatcher.host.now = after(dispatcher.host.now, 1);
-    giveUpLate(dispatcher.replica, dispatcher.host);
-    expect(dispatcher.answers).to.deep.equal([
+    const bench = new HistoryBench('3');
+    bench.meet(progressOf(member('b'), bench.host.now));
+    bench.wait(1);
+    bench.wait(1, { isLogged: false });
+    bench.wait(1, { at: after(bench.host.now, 1_000) });
+    bench.host.now = after(bench.host.now, bench.host.requestTimeoutMs - 1);
+    giveUpLate(bench.replica, bench.host);
+    expect(bench.answers).to.deep.equal([]);
+    bench.host.now = after(bench.host.now, 1);
+    giveUpLate(bench.replica, bench.host);
+    expect(bench.answers).to.deep.equal([
       [1, 'UNCERTAIN'],
       [2, 'CLUSTERDOWN'],
     ]);
-    expect(dispatcher.replica.waiting.length).to.equal(1);
+    expect(bench.replica.waiting.length).to.equal(1);
   });
 
   it('gives more time to members that are slow, and still promise to go on with it', () => {
-    const dispatcher = new HistoryDeps('3');
-    const copy = progressOf(member('b'), dispatcher.host.now);
-    dispatcher.meet(copy);
-    dispatcher.wait(1);
-    dispatcher.host.now = after(dispatcher.host.now, 4 * dispatcher.host.requestTimeoutMs - 1);
-    copy.confirmedAt = dispatcher.host.now;
-    giveUpLate(dispatcher.replica, dispatcher.host);
-    expect(dispatcher.answers).to.deep.equal([]);
-    dispatcher.host.now = after(dispatcher.host.now, 1);
-    giveUpLate(dispatcher.replica, dispatcher.host);
-    expect(dispatcher.answers).to.deep.equal([[1, 'UNCERTAIN']]);
+    const bench = new HistoryBench('3');
+    const copy = progressOf(member('b'), bench.host.now);
+    bench.meet(copy);
+    bench.wait(1);
+    bench.host.now = after(bench.host.now, 4 * bench.host.requestTimeoutMs - 1);
+    copy.confirmedAt = bench.host.now;
+    giveUpLate(bench.replica, bench.host);
+    expect(bench.answers).to.deep.equal([]);
+    bench.host.now = after(bench.host.now, 1);
+    giveUpLate(bench.replica, bench.host);
+    expect(bench.answers).to.deep.equal([[1, 'UNCERTAIN']]);
   });
 
   const vain: readonly (readonly [
     cause: UncertainCause,
-    change: (dispatcher: HistoryDeps, copy: Progress) => void,
+    change: (bench: HistoryBench, copy: Progress) => void,
   ])[] = [
     ['copy-silent', () => undefined],
     ['copy-slow', ({ host }, copy) => (copy.confirmedAt = host.now)],
@@ -261,21 +259,21 @@ describe('giving up', () => {
   ];
   for (const [cause, change] of vain) {
     it(`says what a write has waited for in vain: ${cause}`, () => {
-      const dispatcher = new HistoryDeps('3');
-      const copy = progressOf(member('b'), dispatcher.host.now);
-      dispatcher.meet(copy);
-      dispatcher.wait(1);
-      dispatcher.host.now = after(dispatcher.host.now, 4 * dispatcher.host.requestTimeoutMs);
-      change(dispatcher, copy);
-      giveUpLate(dispatcher.replica, dispatcher.host);
-      expect(dispatcher.host.out.answers.map(({ reply }) => reply)).to.deep.equal([uncertain(cause)]);
+      const bench = new HistoryBench('3');
+      const copy = progressOf(member('b'), bench.host.now);
+      bench.meet(copy);
+      bench.wait(1);
+      bench.host.now = after(bench.host.now, 4 * bench.host.requestTimeoutMs);
+      change(bench, copy);
+      giveUpLate(bench.replica, bench.host);
+      expect(bench.host.out.answers.map(({ reply }) => reply)).to.deep.equal([uncertain(cause)]);
     });
   }
 
   it('keeps those in order who wait for what is left', () => {
-    const dispatcher = new HistoryDeps('3 3 3');
-    for (const seq of [1, 3, 2, 3]) dispatcher.wait(seq);
-    giveUpBeyond(dispatcher.replica, 2, dispatcher.host);
-    expect([...dispatcher.replica.waiting].map(({ ticket }) => ticket)).to.deep.equal([1, 3]);
+    const bench = new HistoryBench('3 3 3');
+    for (const seq of [1, 3, 2, 3]) bench.wait(seq);
+    giveUpBeyond(bench.replica, 2, bench.host);
+    expect([...bench.replica.waiting].map(({ ticket }) => ticket)).to.deep.equal([1, 3]);
   });
 });

@@ -34,7 +34,7 @@ describe('news of keys', () => {
     exchange([a, b]);
   };
 
-  it('are told by who owns them and by who holds a follower, when all hold them', () => {
+  it('are told by their owner and by a follower, when all hold them', () => {
     a.ask(`SET ${K1} 1`, `INCR ${K1}`, `SET ${K2} x EX 10`);
     a.persist();
     expect(newsOf(a), 'the copy lacks it still').to.deep.equal([]);

@@ -19,7 +19,7 @@ import {
   WALL_AT_START,
 } from '../../support/fakes/slave-bench.ts';
 
-/** An owner and its follower, level, and no promise younger than this moment. */
+/** An owner and its follower, in sync, and no lease younger than this moment. */
 function pair(): readonly [SlaveBench, SlaveBench] {
   const benches = cluster(configuration(3, 'ab'), {}, 'ab') as [SlaveBench, SlaveBench];
   for (const bench of benches) bench.wait(1_000);

@@ -21,18 +21,18 @@ const REMOVAL = [{ kind: 'delete', key: K1 }] as const;
 
 /** A partition that keeps as much for a gateway as it may. */
 function fullDedupEntries(): DedupTable {
-  const dedupEntries = new DedupTable();
+  const dedupTable = new DedupTable();
   const once = (number: number): Once => ({ ...GATEWAY, number });
   for (
     let number = 1;
-    dedupEntries.canKeep(once(number), costToKeep(once(number), VALUE.length));
+    dedupTable.canKeep(once(number), costToKeep(once(number), VALUE.length));
     number += 1
   ) {
-    expect(dedupEntries.kept.replyCaches, 'each answer is kept').to.be.at.least((number - 1) * VALUE.length);
-    dedupEntries.note(once(number), VALUE, stamp(WALL_AT_START), true);
+    expect(dedupTable.kept.replyCaches, 'each answer is kept').to.be.at.least((number - 1) * VALUE.length);
+    dedupTable.note(once(number), VALUE, stamp(WALL_AT_START), true);
   }
-  dedupEntries.takeUnlogged();
-  return dedupEntries;
+  dedupTable.takeUnlogged();
+  return dedupTable;
 }
 
 describe('a long answer that has taken something away', () => {

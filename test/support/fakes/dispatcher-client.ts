@@ -18,7 +18,7 @@ interface Connection extends DispatcherConnection {
   accept(args: readonly Buffer[], size: number): void;
 }
 
-interface DeskClientDeps {
+interface CommandHandler {
   opened(connection: Connection): void;
   commands(connection: Connection, requests: readonly Request[]): void;
   closed(connection: Connection): void;
@@ -38,7 +38,7 @@ interface Answer {
 
 export class DispatcherClient {
   readonly connection: Connection;
-  readonly #dispatcher: DeskClientDeps;
+  readonly #dispatcher: CommandHandler;
   /** Answers in their order; undefined: one that is owed. */
   readonly #answers: Answer[] = [];
   #batch: readonly Request[] = [];
@@ -50,7 +50,7 @@ export class DispatcherClient {
   #isLast = false;
 
   constructor(
-    dispatcher: DeskClientDeps,
+    dispatcher: CommandHandler,
     { id = 7, isForReads = false, isFromServer = true, remoteAddress = '127.0.0.1:50000' } = {},
   ) {
     const push = (bytes: Buffer): void => void this.#answers.push({ text: shown(bytes) });

@@ -45,7 +45,7 @@ export class LinkSlave {
   heartbeatKey = '';
   /** How long it takes to open a partition of which it has become the owner. */
   opensAfterMs = 0;
-  /** The highest epoch it has persisted to. */
+  /** The highest epoch that this slave has persisted. */
   persisted = epoch(0);
   /** The port of the coordination server. Undefined: it has not joined, or has ended. */
   #server: number | undefined;

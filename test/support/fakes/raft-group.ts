@@ -93,10 +93,10 @@ export class RaftGroup {
   }
 
   submit(
-    options: Omit<MembersRequest, 'partition' | 'epoch'>,
+    request: Omit<MembersRequest, 'partition' | 'epoch'>,
     number: number = this.owner.replica.configuration.epoch,
   ): void {
-    const partitions = [{ partition: P, epoch: epoch(number), ...options }];
+    const partitions = [{ partition: P, epoch: epoch(number), ...request }];
     this.owner.control({ kind: 'wish', partitions });
     this.talk();
   }

@@ -151,7 +151,7 @@ export class ServerGroup {
       company: () => company,
       isWanted: () => true,
       ask: (link, question) => this.#ask(link, question),
-      io: {
+      callbacks: {
         leads: (source) => {
           this.reigns.push(`${name}: ${source}`);
           server.commit([], () => server.follow(VIEW));
@@ -173,7 +173,7 @@ export class ServerGroup {
       if (from === name) this.#carry(link, () => this.#servers.get(to)?.heard(link, isLed, this.#now));
   }
 
-  /** Servers follow each other. Slaves go to the leader, or else to the first server that is there. */
+  /** Servers connect to each other. Slaves go to the leader, or else to the first server that is there. */
   #connect(): void {
     const up = [...this.#servers.keys()].sort();
     for (const from of up) for (const to of up) if (from !== to) this.#open({ from, to });

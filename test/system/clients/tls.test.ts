@@ -246,9 +246,9 @@ describe('a cluster with a certificate', function () {
     ];
     expect((await run(process.execPath, own)).stdout).to.equal('private private');
     if (spawnSync('/usr/bin/python3', ['-c', 'import redis.cluster']).status === 0) {
-      const deps = `'${HOST}', ${port}, ssl=True, ssl_ca_certs='${cert}', username='app', password='${PASSWORD}'`;
+      const parameters = `'${HOST}', ${port}, ssl=True, ssl_ca_certs='${cert}', username='app', password='${PASSWORD}'`;
       const reads = ['redis.Redis', 'redis.cluster.RedisCluster'].map(
-        (kind) => `print(${kind}(${deps}).get('a'))`,
+        (kind) => `print(${kind}(${parameters}).get('a'))`,
       );
       const python = await run('/usr/bin/python3', ['-c', `import redis.cluster; ${reads.join('; ')}`]);
       expect(python.stdout).to.equal("b'private private'\n".repeat(2));

@@ -23,8 +23,8 @@ describe('a slave beside others', () => {
       // Heartbeats come in another interval than usual here, so their thread is started again.
       await slave.line('ready ');
       const tasks = `/proc/${slave.process.pid}/task`;
-      const pausable = readdirSync(tasks).filter((task) => policyOf(`${tasks}/${task}`) === BATCH);
-      expect(pausable).to.deep.equal([`${slave.process.pid}`]);
+      const batched = readdirSync(tasks).filter((task) => policyOf(`${tasks}/${task}`) === BATCH);
+      expect(batched).to.deep.equal([`${slave.process.pid}`]);
     } finally {
       slave.kill('SIGKILL');
       await slave.ended;

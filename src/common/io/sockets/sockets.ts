@@ -16,8 +16,8 @@ let fast: Sockets | undefined;
 let epoll: Epoll | undefined;
 
 /** `auto`: the fastest that work on this machine. */
-export async function socketsOf(options: 'auto' | 'net'): Promise<Sockets> {
-  if (options === 'net') return netSockets;
+export async function socketsOf(choice: 'auto' | 'net'): Promise<Sockets> {
+  if (choice === 'net') return netSockets;
   opening ??= openFast();
   await opening;
   return fast ?? netSockets;

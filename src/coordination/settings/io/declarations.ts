@@ -1,4 +1,4 @@
-/** What this server's configuration says about users, and those of the servers that follow it (S4). */
+/** What this server's configuration says about users, and those of the servers that are connected to it (S4). */
 import { createHash } from 'node:crypto';
 
 import type { DeclaredUsers, FromServer } from '../../../common/message/servers.ts';
@@ -25,8 +25,8 @@ export function digestOf(declared: DeclaredUsers): string {
 export class HeardDeclarations {
   readonly #listed: number;
   #own: Declaration;
-  /** A server of an earlier version follows, and declares nothing. */
-  readonly #following = new Map<LinkId, Server>();
+  /** A server of an earlier version connects, and declares nothing. */
+  readonly #connected = new Map<LinkId, Server>();
   readonly #heard = new Map<LinkId, Declaration>();
 
   constructor(own: Server, declared: DeclaredUsers | undefined, listed: number) {
@@ -41,7 +41,7 @@ export class HeardDeclarations {
   /** A server that was restarted may still have its old link. The newer one counts. */
   get all(): Declarations {
     const others = new Map([...this.#heard.values()].map((one) => [one.store, one]));
-    const hasEarlier = this.#following.size > this.#heard.size;
+    const hasEarlier = this.#connected.size > this.#heard.size;
     return { present: [this.#own, ...others.values()], listed: this.#listed, hasEarlier };
   }
 
@@ -50,16 +50,16 @@ export class HeardDeclarations {
   }
 
   onServer(link: LinkId, server: Server): void {
-    this.#following.set(link, server);
+    this.#connected.set(link, server);
   }
 
   heard(link: LinkId, told: Told): void {
-    const server = this.#following.get(link);
+    const server = this.#connected.get(link);
     if (server !== undefined) this.#heard.set(link, declarationOf(server, told));
   }
 
   closed(link: LinkId): void {
-    this.#following.delete(link);
+    this.#connected.delete(link);
     this.#heard.delete(link);
   }
 }

@@ -229,10 +229,10 @@ export class UsersFiles {
 
 /** As a whole or not at all. */
 function save(file: string, users: Users): void {
-  const writeSet = `${file}.new`;
-  writeFileSync(writeSet, `${linesOf(users).map(shownLine).join('\n')}\n`, {
+  const temporary = `${file}.new`;
+  writeFileSync(temporary, `${linesOf(users).map(shownLine).join('\n')}\n`, {
     encoding: 'latin1',
     mode: MODE,
   });
-  renameSync(writeSet, file);
+  renameSync(temporary, file);
 }

@@ -65,9 +65,9 @@ export class Lab {
   }
 
   /** Starts a run, and shows it at this time. */
-  async open(options: Setup, deeds: readonly Deed[] = [], at = START_MS): Promise<void> {
+  async open(wanted: Setup, deeds: readonly Deed[] = [], at = START_MS): Promise<void> {
     const isWanted = this.#begin();
-    const setup = sane(options);
+    const setup = sane(wanted);
     // With another replication, the same command is worth comparing.
     const isSame = setup.seed === this.setup.seed && setup.copies === this.setup.copies;
     this.trails = isSame && setup.replication !== this.setup.replication ? this.trails.slice(0, 1) : [];

@@ -56,7 +56,7 @@ export async function serveSentinel(options: SentinelPortOptions): Promise<Senti
   });
   accounts.replace(password === undefined ? openUsers : usersWith(password));
   const process = new ProcessInfo({ version: packageVersion(), role: 'sentinel' });
-  const dispatcher = new SentinelHandler({
+  const handler = new SentinelHandler({
     names,
     topology,
     failover,
@@ -72,10 +72,10 @@ export async function serveSentinel(options: SentinelPortOptions): Promise<Senti
     sockets,
     encryption,
     log,
-    handler: dispatcher,
+    handler,
     limits: LIMITS,
   });
-  return { port: server.port, close: () => server.close(), refresh: () => dispatcher.refresh() };
+  return { port: server.port, close: () => server.close(), refresh: () => handler.refresh() };
 }
 
 function usersWith(password: string): Users {

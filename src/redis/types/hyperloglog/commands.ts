@@ -20,7 +20,7 @@ import {
   raise,
   rankAt,
   setRank,
-  staleReplicaOf,
+  staleCopyOf,
 } from './encoding.ts';
 import { estimateOf, observationOf, REGISTERS } from './registers.ts';
 
@@ -37,7 +37,7 @@ const pfadd: Write = (args, writeSet) => {
   const before = existing?.value ?? EMPTY_HYPERLOGLOG;
   const raised = (isDense(before) ? denseWith : sparseWith)(before, args.slice(2));
   if (raised === undefined && existing !== undefined) return 0;
-  writeSet.edit(key(name), raised ?? staleReplicaOf(before), existing?.expiresAt);
+  writeSet.edit(key(name), raised ?? staleCopyOf(before), existing?.expiresAt);
   return 1;
 };
 
@@ -46,7 +46,7 @@ function denseWith(before: Buffer, elements: readonly Buffer[]): Buffer | undefi
   let value: Buffer | undefined;
   for (const element of elements) {
     const { index, rank } = observationOf(element);
-    if (rank > rankAt(value ?? before, index)) setRank((value ??= staleReplicaOf(before)), index, rank);
+    if (rank > rankAt(value ?? before, index)) setRank((value ??= staleCopyOf(before)), index, rank);
   }
   return value;
 }

@@ -66,7 +66,7 @@ export function setRank(value: Buffer, index: number, rank: number): void {
 }
 
 /** A copy that may be changed: its cached count is stale. */
-export function staleReplicaOf(value: Buffer, length = value.length): Buffer {
+export function staleCopyOf(value: Buffer, length = value.length): Buffer {
   const copy = Buffer.concat([value], length);
   copy[HEAD_BYTES - 1] = (copy[HEAD_BYTES - 1] ?? 0) | STALE;
   return copy;
@@ -118,8 +118,8 @@ function mergeSparse(registers: Uint8Array, value: Buffer): Uint8Array {
 export function encoded(before: Buffer, registers: Uint8Array, mayBeSparse: boolean): Buffer {
   const head = before.subarray(0, HEAD_BYTES);
   const runs = mayBeSparse ? runsOf(registers) : undefined;
-  if (runs !== undefined) return staleReplicaOf(Buffer.concat([head, Buffer.from(runs)]));
-  const value = staleReplicaOf(head, DENSE_BYTES);
+  if (runs !== undefined) return staleCopyOf(Buffer.concat([head, Buffer.from(runs)]));
+  const value = staleCopyOf(head, DENSE_BYTES);
   value[ENCODING_AT] = DENSE;
   for (let index = 0; index < REGISTERS; index += 1) setRank(value, index, registers[index] ?? 0);
   return value;

@@ -156,8 +156,8 @@ function listenToOthers(replica: Replica, host: Host): void {
 /** Asks whether the others would support this member. Nothing changes if they would not (R4). */
 function tryOut(replica: Replica, host: Host): void {
   const members = ownerFirst(replacedBy(replica) ?? replica.configuration, host.self.slave);
-  const membersRequest = { members, voters: members, released: NOBODY, grow: undefined };
-  begin(replica, { epoch: epochAfter(replica), isTrial: true, ...membersRequest }, host);
+  const proposal = { members, voters: members, released: NOBODY, grow: undefined };
+  begin(replica, { epoch: epochAfter(replica), isTrial: true, ...proposal }, host);
   count(replica, host.self.slave, host);
 }
 
@@ -172,7 +172,7 @@ export const ownerFirst = (
 /** Asks the others to support this member, under a new epoch and with these members. */
 export function stand(
   replica: Replica,
-  membersRequest: Pick<Candidacy, 'members' | 'voters' | 'released' | 'grow'>,
+  proposal: Pick<Candidacy, 'members' | 'voters' | 'released' | 'grow'>,
   host: Host,
 ): void {
   const number = nextEpoch(replica);
@@ -182,16 +182,16 @@ export function stand(
     if (candidacy?.epoch === number && !candidacy.isTrial) count(replica, slave, host);
   });
   replica.standing.supported = { epoch: number, slave };
-  begin(replica, { epoch: number, isTrial: false, ...membersRequest }, host);
+  begin(replica, { epoch: number, isTrial: false, ...proposal }, host);
 }
 
 function begin(
   replica: Replica,
-  membersRequest: Omit<Candidacy, 'supporters' | 'since' | 'askedAt'>,
+  proposal: Omit<Candidacy, 'supporters' | 'since' | 'askedAt'>,
   host: Host,
 ): void {
   const { now } = host;
-  const candidacy = { ...membersRequest, supporters: new Set<SlaveId>(), since: now, askedAt: now };
+  const candidacy = { ...proposal, supporters: new Set<SlaveId>(), since: now, askedAt: now };
   replica.standing.candidacy = candidacy;
   ask(replica, candidacy, host);
 }

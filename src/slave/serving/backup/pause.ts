@@ -27,10 +27,10 @@ export const PAUSE_MS = 200;
 /** Whether new writes must wait, whatever their partition. */
 export const isPaused = ({ pauses }: State): boolean => pauses.size > 0;
 
-export function onSnapshotRequest(state: State, options: SnapshotRequest): void {
-  if (options.kind === 'checkpoint') checkpointSome(replicasAmong(state, options.partitions), state.host);
-  else if (options.kind === 'pause') begin(state, options.name, options.partitions);
-  else end(state, options.name);
+export function onSnapshotRequest(state: State, request: SnapshotRequest): void {
+  if (request.kind === 'checkpoint') checkpointSome(replicasAmong(state, request.partitions), state.host);
+  else if (request.kind === 'pause') begin(state, request.name, request.partitions);
+  else end(state, request.name);
 }
 
 /** The effect `paused` says what becomes of it. */

@@ -82,7 +82,7 @@ export interface SnapshotHost {
   wall(): Stamp;
   isAwake(): boolean;
   /** Hands a request to the machine. */
-  submit(options: SnapshotRequest): void;
+  submit(request: SnapshotRequest): void;
   /** Makes the machine renew its leases. */
   tellUse(now: Instant): void;
   /** Runs `then` when others have confirmed the partitions of which this slave is not sure. `since`: when it was asked. */

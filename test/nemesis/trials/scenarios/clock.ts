@@ -35,9 +35,9 @@ function untilAllHoldData(machines: Machines, at: Server): Promise<void> {
   });
 }
 
-async function auditTimes({ vote }: Server, name: string): Promise<void> {
+async function auditTimes({ spec }: Server, name: string): Promise<void> {
   const found = await insist(
-    vote,
+    spec,
     [...SESSIONS, 'lock'].map((key) => ['EXISTS', key]),
   );
   const gone = found.filter((count) => count !== 1).length;
@@ -45,16 +45,16 @@ async function auditTimes({ vote }: Server, name: string): Promise<void> {
   const at = `${Math.floor(Date.now() / 1_000) + 600}`;
   const timed = keysOf(`timed:${name}`, SOME);
   await insist(
-    vote,
+    spec,
     timed.map((key) => ['SET', key, '1', 'EXAT', at]),
   );
   for (const left of await insist(
-    vote,
+    spec,
     timed.map((key) => ['TTL', key]),
   ))
     demand(Math.abs(Number(left) - 600) * 1_000 < OFF_MS_MAX, `EXAT in 600 s gives a TTL of ${left}`);
   for (const id of await insist(
-    vote,
+    spec,
     keysOf('stream', SOME).map((key) => ['XADD', key, '*', 'a', '1']),
   ))
     demand(
@@ -63,14 +63,14 @@ async function auditTimes({ vote }: Server, name: string): Promise<void> {
     );
 }
 
-async function auditSweep(machines: Machines, { vote }: Server): Promise<void> {
-  const [before] = await insist(vote, [['DBSIZE']]);
+async function auditSweep(machines: Machines, { spec }: Server): Promise<void> {
+  const [before] = await insist(spec, [['DBSIZE']]);
   await insist(
-    vote,
+    spec,
     keysOf('brief').map((key) => ['SET', key, '1', 'PX', '100']),
   );
   const whyNot = async (): Promise<string | undefined> => {
-    const [heard] = await askAll(vote, [['DBSIZE']]);
+    const [heard] = await askAll(spec, [['DBSIZE']]);
     return heard?.kind === 'answer' && heard.answer === before
       ? undefined
       : `DBSIZE is ${JSON.stringify(heard)}, and was ${before}`;
@@ -78,8 +78,8 @@ async function auditSweep(machines: Machines, { vote }: Server): Promise<void> {
   await machines.until('swept', whyNot, SWEPT_MS);
 }
 
-async function auditTime({ vote }: Server): Promise<void> {
-  const [time] = await insist(vote, [['TIME']]);
+async function auditTime({ spec }: Server): Promise<void> {
+  const [time] = await insist(spec, [['TIME']]);
   const offS = Number(String(time).split(',')[0]) - Date.now() / 1_000;
   demand(Math.abs(offS) < 60, `TIME is off by ${Math.round(offS)} s`);
 }
@@ -93,7 +93,7 @@ const clock = (name: string, seconds: number): Scenario => ({
     const [first, victim = machines.othersThan(first)[0]] = await machines.membersOf('lock');
     const lives = (at: number): string => `${at % 2 === 0 ? HOUR_S / 2 : 30 * DAY_S}`;
     await insist(
-      first.vote,
+      first.spec,
       [...SESSIONS, 'lock'].map((key, at) => ['SET', key, '1', 'EX', lives(at)]),
     );
     const restart = async (environment: NodeJS.ProcessEnv): Promise<void> => {

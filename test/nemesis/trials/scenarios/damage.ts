@@ -34,7 +34,7 @@ const NOTICED_MS = 60_000;
 /** Returns the master of `KEY` and its followers. All have started since the checkpoint, so no cache has the keys. */
 async function withColdKeys(machines: Machines): Promise<readonly [Server, Server]> {
   await insist(
-    machines.othersThan()[0].vote,
+    machines.othersThan()[0].spec,
     KEYS.map((key) => ['SET', key, BALANCE]),
   );
   await untilCheckpointed(machines, KEYS);
@@ -47,7 +47,7 @@ async function withColdKeys(machines: Machines): Promise<readonly [Server, Serve
 
 function damage(machines: Machines, server: Server, one: Damage): void {
   machines.tell(`${server.id}: ${damageText(one)}`);
-  inflict(server.vote.dir, one);
+  inflict(server.spec.dir, one);
 }
 
 /** All of them, since pages that are no longer in use have the same bytes. */
@@ -93,8 +93,8 @@ function demandBalances(answers: readonly Answer[], where: string): void {
 
 const READS = KEYS.map((key) => ['GET', key]);
 
-const auditBalances = async ({ id, vote }: Server): Promise<void> =>
-  demandBalances(await insist(vote, READS), `through ${id}`);
+const auditBalances = async ({ id, spec }: Server): Promise<void> =>
+  demandBalances(await insist(spec, READS), `through ${id}`);
 
 const walThenRestart: Scenario = {
   name: 'wal-bit-and-restart-of-all',
@@ -110,7 +110,7 @@ const walThenRestart: Scenario = {
     const tables = bytesOf(victim, TABLES);
     const fresh = [...writers.acknowledged.keys()].filter((key) => !tables.includes(key));
     const key = fresh[Math.floor(fresh.length / 10)];
-    const segments = filesIn(victim.vote.dir).filter((file) => file.startsWith(`${SLAVE}/log.`));
+    const segments = filesIn(victim.spec.dir).filter((file) => file.startsWith(`${SLAVE}/log.`));
     const file = segments.find((one) => key !== undefined && bytesOf(victim, one).includes(key));
     if (key === undefined || file === undefined) throw new Error('no write is in the WAL alone: try again');
     damage(machines, victim, flipAt(bytesOf(victim, file).indexOf(key), 0, file));
@@ -131,13 +131,13 @@ const keyName: Scenario = {
   play: async (machines) => {
     const [master, follower] = await withColdKeys(machines);
     for (const at of placesOf(master, KEY)) damage(machines, master, flipAt(at + KEY.length - 1, 6));
-    const read = await ask(follower.vote, 'GET', KEY);
+    const read = await ask(follower.spec, 'GET', KEY);
     demand(read.kind !== 'answer' || read.answer === BALANCE, `GET gives ${JSON.stringify(read)}`);
-    const raised = await ask(follower.vote, 'INCRBY', KEY, '5');
+    const raised = await ask(follower.spec, 'INCRBY', KEY, '5');
     demand(raised.kind !== 'answer' || raised.answer === 1_000_005, `INCRBY gives ${JSON.stringify(raised)}`);
     await machines.untilSafe();
     await machines.kill([master]);
-    const [balance] = await insist(follower.vote, [['GET', KEY]]);
+    const [balance] = await insist(follower.spec, [['GET', KEY]]);
     const due = { answer: ['1000005'], refused: [BALANCE], unknown: [BALANCE, '1000005'] }[raised.kind];
     demand(due.includes(String(balance)), `after a failover the balance is ${balance}`);
     return `GET: ${read.kind}; INCRBY: ${raised.kind}; after a failover the balance is ${balance}`;
@@ -162,8 +162,8 @@ const leafCount = (
 });
 
 const leafCounts = [
-  leafCount('reads', async (_, { vote }) => {
-    const answers = (await askAll(vote, READS)).flatMap((one) => (one.kind === 'answer' ? [one.answer] : []));
+  leafCount('reads', async (_, { spec }) => {
+    const answers = (await askAll(spec, READS)).flatMap((one) => (one.kind === 'answer' ? [one.answer] : []));
     demandBalances(answers, 'right after the damage');
     return `${answers.length} right values, ${KEYS.length - answers.length} errors`;
   }),
@@ -178,7 +178,7 @@ const leafCounts = [
   }),
   leafCount('rebuild', async (machines, follower) => {
     await machines.kill([follower]);
-    rmSync(join(follower.vote.dir, SLAVE), { recursive: true });
+    rmSync(join(follower.spec.dir, SLAVE), { recursive: true });
     machines.start();
     await machines.untilSafe();
     await withMaster(machines, follower, () => auditBalances(follower));
@@ -194,16 +194,16 @@ const walHead: Scenario = {
     const deleted = KEYS.slice(0, 101);
     await machines.stop(victim);
     // A start may have begun another segment. None is to be readable.
-    for (const file of filesIn(victim.vote.dir).filter((one) => one.startsWith(`${SLAVE}/log.`)))
+    for (const file of filesIn(victim.spec.dir).filter((one) => one.startsWith(`${SLAVE}/log.`)))
       damage(machines, victim, flipAt(50, 0, file));
     await insist(
-      master.vote,
+      master.spec,
       deleted.map((key) => ['DEL', key]),
     );
     machines.start();
     await machines.untilSafe();
     await withMaster(machines, victim, async () => {
-      const found = await insist(victim.vote, READS);
+      const found = await insist(victim.spec, READS);
       const back = found.slice(0, deleted.length).filter((answer) => answer !== null);
       demand(back.length === 0, `${back.length} of ${deleted.length} deleted keys are back`);
       demandBalances(found.slice(deleted.length), `at ${victim.id}`);
@@ -220,7 +220,7 @@ const unreadValue: Scenario = {
     flipValue(machines, victim);
     const began = performance.now();
     const whyNot = async (): Promise<string | undefined> =>
-      setAsideIn(victim.vote.dir) === '' ? 'nothing is set aside' : undefined;
+      setAsideIn(victim.spec.dir) === '' ? 'nothing is set aside' : undefined;
     await machines.until('noticed', whyNot, NOTICED_MS);
     const noticedMs = performance.now() - began;
     await machines.untilSafe();
@@ -240,7 +240,7 @@ const valueThenDeath: Scenario = {
     const began = performance.now();
     const [heir] = await machines.membersOf(KEY);
     await auditBalances(third);
-    await insist(third.vote, [['SET', KEY, BALANCE]]);
+    await insist(third.spec, [['SET', KEY, BALANCE]]);
     const tookMs = performance.now() - began;
     machines.start();
     await machines.untilSafe();

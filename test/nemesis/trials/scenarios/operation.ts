@@ -24,9 +24,9 @@ const clone: Scenario = {
   play: async (machines) => {
     const [master] = await machines.membersOf('key');
     const [other] = machines.othersThan(master);
-    await insist(other.vote, [['SET', 'key', 'value']]);
+    await insist(other.spec, [['SET', 'key', 'value']]);
     const spare = machines.spareFor(master);
-    cpSync(master.vote.dir, spare.vote.dir, { recursive: true });
+    cpSync(master.spec.dir, spare.spec.dir, { recursive: true });
     const ends: string[] = [];
     for (let starts = 1; starts <= CLONE_STARTS; starts += 1) {
       spare.start();
@@ -35,7 +35,7 @@ const clone: Scenario = {
       ends.push(end === undefined ? 'keeps trying' : `ends with ${endText(end)}`);
       const { slaves = [] } = (await machines.statusAt(other)) ?? {};
       demand(
-        !slaves.some(({ address }) => address.includes(spare.vote.host)),
+        !slaves.some(({ address }) => address.includes(spare.spec.host)),
         `the clone was accepted at its start ${starts}`,
       );
       demand(
@@ -57,7 +57,7 @@ const spares: Scenario = {
   setup: { count: 5 },
   play: async (machines) => {
     const [master, ...followers] = await machines.membersOf('key');
-    await insist(master.vote, [['SET', 'key', 'value']]);
+    await insist(master.spec, [['SET', 'key', 'value']]);
     await machines.kill(followers);
     const began = performance.now();
     const whyNot = async (): Promise<string | undefined> => {
@@ -65,7 +65,7 @@ const spares: Scenario = {
       return living.length >= 2 ? undefined : 'there is one replica';
     };
     await machines.until('on two machines', whyNot, SECOND_REPLICA_MS);
-    await insist(master.vote, [['SET', 'key', 'other']]);
+    await insist(master.spec, [['SET', 'key', 'other']]);
     return `a second replica, and a write, after ${secondsText(performance.now() - began)}`;
   },
 };
@@ -77,8 +77,8 @@ const LOAD_MS = 120_000;
 
 async function untilLoaded(machines: Machines): Promise<number> {
   const whyNot = async (): Promise<undefined> => {
-    for (const { vote } of machines.servers)
-      await (await fetch(`http://${vote.host}:${HTTP_PORT}/healthz`)).text();
+    for (const { spec } of machines.servers)
+      await (await fetch(`http://${spec.host}:${HTTP_PORT}/healthz`)).text();
   };
   await machines.until('loaded', whyNot, LOAD_MS);
   return performance.now();
@@ -101,7 +101,7 @@ const starved: Scenario = {
       .then((at) => machines.untilSafe().then(() => at))
       .finally(() => hogs.stop());
     const [loadMs, formMs] = [loadedAt - began, performance.now() - loadedAt];
-    const [events] = await insist(machines.othersThan()[0].vote, [['PIAZZA', 'EVENTS']]);
+    const [events] = await insist(machines.othersThan()[0].spec, [['PIAZZA', 'EVENTS']]);
     const deaths = decodeEvents(String(events))?.filter(({ kind }) => kind === 'declared-dead') ?? [];
     demand(deaths.length === 0, `living slaves were declared dead ${deaths.length} times`);
     return `beside ${HOGS} busy loops, loaded in ${secondsText(loadMs)} and safe ${secondsText(formMs)} later`;
@@ -137,7 +137,7 @@ async function killDuringBackup(machines: Machines): Promise<string> {
   await machines.kill([master]);
   const dumped = await backup;
   demand(!isLate && bytes >= dueBytes, 'the backup was over before the kill');
-  for (const { vote } of survivors) await insist(vote, [['SET', 'key', 'afterwards']]);
+  for (const { spec } of survivors) await insist(spec, [['SET', 'key', 'afterwards']]);
   await writers.stop();
   const pauseMs = writers.pauseBetween(killedAt, performance.now());
   demand(!writers.failures.some(({ why }) => why === NO_ANSWER), 'a client of a survivor got no answer');
@@ -158,10 +158,10 @@ async function killDuringBackup(machines: Machines): Promise<string> {
 const deathsInBackup: Scenario = {
   name: 'masters-die-during-backups',
   play: async (machines) => {
-    const [{ vote }] = await machines.membersOf('key');
+    const [{ spec }] = await machines.membersOf('key');
     for (let at = 0; at < LARGE.length; at += BATCH)
       await insist(
-        vote,
+        spec,
         LARGE.slice(at, at + BATCH).map((key) => ['SET', key, BACKUP_VALUE]),
       );
     const seen: string[] = [];

@@ -38,18 +38,18 @@ const lastDisk: Scenario = {
     const [down] = machines.othersThan(master);
     const [stalled] = machines.othersThan(master, down);
     await machines.kill([down]);
-    await insist(master.vote, [['SET', 'key', 'on two disks']]);
+    await insist(master.spec, [['SET', 'key', 'on two disks']]);
     const heal = delayFlushes(machines.dir, stalled.id, STALL_MS);
     const codes = new Set<string>();
     for (const end = performance.now() + 2 * SICK_MS; performance.now() < end; await pause(100)) {
       const began = performance.now();
-      const heard = await ask(master.vote, 'SET', 'key', 'other');
+      const heard = await ask(master.spec, 'SET', 'key', 'other');
       const isEarly = performance.now() - began < STALL_MS / 2;
       demand(heard.kind !== 'answer' || !isEarly, 'SET says OK before a second disk can have it');
       codes.add(heard.kind === 'answer' ? 'a late OK' : (/^[A-Z]{3,}/.exec(heard.why)?.[0] ?? heard.why));
     }
     heal();
-    await insist(master.vote, [['SET', 'key', 'on two disks again']]);
+    await insist(master.spec, [['SET', 'key', 'on two disks again']]);
     return `SET gets ${[...codes].join(', ')}, and OK when the disk is back`;
   },
 };

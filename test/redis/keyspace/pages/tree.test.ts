@@ -16,7 +16,7 @@ import { below, prng } from '../../../../src/common/util/prng.ts';
 const SORTED = { width: 2, isSorted: true };
 const LISTED = { width: 1, isSorted: false };
 
-class ReplyCache implements Pages {
+class MemoryPages implements Pages {
   readonly pages = new Map<PageId, Buffer>();
   readonly abandoned: PageId[] = [];
   #count = 0;
@@ -58,20 +58,20 @@ class ReplyCache implements Pages {
 const text = (word: string | number): Buffer => Buffer.from(String(word), 'latin1');
 
 /** As the next command finds it. */
-function reopened(replyCache: ReplyCache, tree: Tree, form: typeof SORTED): Tree {
+function reopened(store: MemoryPages, tree: Tree, form: typeof SORTED): Tree {
   tree.save();
-  return new Tree(replyCache, form, tree.root, tree.size);
+  return new Tree(store, form, tree.root, tree.size);
 }
 
 describe('a tree of pages', () => {
   it('holds what a map holds, in the order of its keys', () => {
     const random = prng(1);
-    const replyCache = new ReplyCache();
+    const store = new MemoryPages();
     const wanted = new Map<string, string>();
     const inOrder = (): [string, string][] => [...wanted].sort(([a], [b]) => (a < b ? -1 : 1));
     for (let number = 0; number < 2_000; number += 1) wanted.set(`${number}`, 'v'.repeat(number % 50));
     let tree = Tree.plant(
-      replyCache,
+      store,
       SORTED,
       inOrder().map((element) => element.map(text)),
     );
@@ -88,7 +88,7 @@ describe('a tree of pages', () => {
         for (const [key] of inOrder().slice(from, to)) wanted.delete(key);
         tree.cut(from, to);
       }
-      if (step % 7 === 0) tree = reopened(replyCache, tree, SORTED);
+      if (step % 7 === 0) tree = reopened(store, tree, SORTED);
       expect(tree.get(text(name))?.toString('latin1')).to.equal(wanted.get(name));
       if (step % 500 > 0) continue;
       const held = tree.slice(0, tree.size).map((element) => element.map((part) => part.toString('latin1')));
@@ -98,15 +98,15 @@ describe('a tree of pages', () => {
     }
     tree.cut(0, tree.size);
     tree.save();
-    replyCache.sweep(...replyCache.abandoned);
-    expect([...replyCache.pages.keys()], 'all pages but the root are gone').to.deep.equal([tree.root]);
+    store.sweep(...store.abandoned);
+    expect([...store.pages.keys()], 'all pages but the root are gone').to.deep.equal([tree.root]);
   });
 
   it('holds what a list holds', () => {
     const random = prng(2);
-    const replyCache = new ReplyCache();
+    const store = new MemoryPages();
     const wanted: string[] = [];
-    let tree = Tree.plant(replyCache, LISTED);
+    let tree = Tree.plant(store, LISTED);
     for (let step = 0; step < 6_000; step += 1) {
       const word = String(step);
       const kind = below(random, 10);
@@ -128,7 +128,7 @@ describe('a tree of pages', () => {
         tree.cut(place, place + count);
         wanted.splice(place, count);
       }
-      if (step % 5 === 0) tree = reopened(replyCache, tree, LISTED);
+      if (step % 5 === 0) tree = reopened(store, tree, LISTED);
       expect(tree.size).to.equal(wanted.length);
       const shown = tree.slice(place, place + 3).map(([part]) => part?.toString('latin1'));
       expect(shown).to.deep.equal(wanted.slice(place, place + 3));
@@ -138,10 +138,10 @@ describe('a tree of pages', () => {
 
   it('loses any of its elements, wherever they are', () => {
     const random = prng(3);
-    const replyCache = new ReplyCache();
+    const store = new MemoryPages();
     let left = Array.from({ length: 9_000 }, (_, index) => String(index)).sort();
     let tree = Tree.plant(
-      replyCache,
+      store,
       SORTED,
       left.map((name) => [text(name), text('v'.repeat(Number(name) % 30))]),
     );
@@ -154,42 +154,42 @@ describe('a tree of pages', () => {
       );
       for (const name of left.filter((_, place) => isGone[place])) tree.delete(text(name));
       left = left.filter((_, place) => isGone[place] !== true);
-      tree = reopened(replyCache, tree, SORTED);
+      tree = reopened(store, tree, SORTED);
       expect(tree.slice(0, tree.size).map(([name]) => name?.toString('latin1'))).to.deep.equal(left);
       expect(left.map((name) => tree.placeOf(text(name)))).to.deep.equal([...left.keys()]);
     }
-    replyCache.sweep(...replyCache.abandoned);
-    expect([...replyCache.pages.keys()]).to.deep.equal([tree.root]);
+    store.sweep(...store.abandoned);
+    expect([...store.pages.keys()]).to.deep.equal([tree.root]);
   });
 
   it('needs few pages for a change, and fills those to which nobody comes back', () => {
-    const replyCache = new ReplyCache();
-    let tree = Tree.plant(replyCache, LISTED);
+    const store = new MemoryPages();
+    let tree = Tree.plant(store, LISTED);
     for (let index = 0; index < 50_000; index += 1) tree.insert(index, [text(`job ${index}`)]);
-    tree = reopened(replyCache, tree, LISTED);
-    const bytes = [...replyCache.pages.values()].reduce((sum, page) => sum + page.length, 0);
-    expect(bytes / replyCache.pages.size).to.be.greaterThan(0.9 * PAGE_BYTES_MAX);
-    replyCache.reads = 0;
+    tree = reopened(store, tree, LISTED);
+    const bytes = [...store.pages.values()].reduce((sum, page) => sum + page.length, 0);
+    expect(bytes / store.pages.size).to.be.greaterThan(0.9 * PAGE_BYTES_MAX);
+    store.reads = 0;
     tree.cut(0, 1);
     tree.insert(tree.size, [text('the last one')]);
-    expect(replyCache.reads).to.be.lessThan(8);
+    expect(store.reads).to.be.lessThan(8);
   });
 
   it('abandons what is below a page without reading it', () => {
-    const replyCache = new ReplyCache();
-    let tree = Tree.plant(replyCache, LISTED);
+    const store = new MemoryPages();
+    let tree = Tree.plant(store, LISTED);
     for (let index = 0; index < 50_000; index += 1) tree.insert(index, [text(index)]);
-    tree = reopened(replyCache, tree, LISTED);
-    replyCache.reads = 0;
+    tree = reopened(store, tree, LISTED);
+    store.reads = 0;
     tree.cut(10, 49_990);
     tree.save();
-    expect(replyCache.reads).to.be.lessThan(10);
+    expect(store.reads).to.be.lessThan(10);
     expect(tree.slice(0, 20).map(([part]) => Number(part))).to.deep.equal([
       ...Array.from({ length: 10 }, (_, index) => index),
       ...Array.from({ length: 10 }, (_, index) => 49_990 + index),
     ]);
-    replyCache.sweep(...replyCache.abandoned);
-    expect(replyCache.pages.size).to.be.lessThan(5);
+    store.sweep(...store.abandoned);
+    expect(store.pages.size).to.be.lessThan(5);
   });
 
   it('writes a page as its description says', () => {
@@ -228,10 +228,10 @@ describe('a tree of keys that are long, alike or empty', () => {
           const beginning = 'a'.repeat(beginnings[below(random, beginnings.length)] ?? 0);
           return below(random, 50) === 0 ? beginning : beginning + String(number).padStart(3, '0');
         };
-        const replyCache = new ReplyCache();
+        const store = new MemoryPages();
         const wanted = new Set(Array.from({ length: planted }, (_, step) => nameOf(step)));
         let tree = Tree.plant(
-          replyCache,
+          store,
           KEYS,
           [...wanted].sort().map((name) => [text(name)]),
         );
@@ -245,37 +245,35 @@ describe('a tree of keys that are long, alike or empty', () => {
             for (const [key] of gone) wanted.delete(key?.toString('latin1') ?? '');
             tree.cut(from, from + gone.length);
           }
-          if (below(random, 10) === 0) tree = reopened(replyCache, tree, KEYS);
+          if (below(random, 10) === 0) tree = reopened(store, tree, KEYS);
         }
-        tree = reopened(replyCache, tree, KEYS);
+        tree = reopened(store, tree, KEYS);
         const inOrder = [...wanted].sort();
         expect(keysOf(tree).join()).to.equal(inOrder.join());
         expect(inOrder.map((name) => tree.placeOf(text(name)))).to.deep.equal([...inOrder.keys()]);
-        expect(heightOf(replyCache.read(tree.root))).to.be.at.most(4);
+        expect(heightOf(store.read(tree.root))).to.be.at.most(4);
         expect(inOrder.every((name) => tree.delete(text(name)))).to.equal(true);
         tree.save();
-        replyCache.sweep(...replyCache.abandoned);
-        expect([...replyCache.pages.keys()]).to.deep.equal([tree.root]);
+        store.sweep(...store.abandoned);
+        expect([...store.pages.keys()]).to.deep.equal([tree.root]);
       }),
     );
   });
 
   it('has pages of at most two lows if each is a megabyte', () => {
-    const replyCache = new ReplyCache();
+    const store = new MemoryPages();
     const names = Array.from({ length: 20 }, (_, number) => 'a'.repeat(1 << 20) + String(10 + number));
     const tree = reopened(
-      replyCache,
+      store,
       Tree.plant(
-        replyCache,
+        store,
         KEYS,
         names.map((name) => [text(name)]),
       ),
       KEYS,
     );
     expect(names.map((name) => tree.placeOf(text(name)))).to.deep.equal([...names.keys()]);
-    expect(heightOf(replyCache.read(tree.root))).to.be.at.most(4);
-    expect(Math.max(...[...replyCache.pages.values()].map(({ length }) => length))).to.be.below(
-      2.1 * 2 ** 20,
-    );
+    expect(heightOf(store.read(tree.root))).to.be.at.most(4);
+    expect(Math.max(...[...store.pages.values()].map(({ length }) => length))).to.be.below(2.1 * 2 ** 20);
   });
 });

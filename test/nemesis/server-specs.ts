@@ -11,9 +11,9 @@ import { delayableFlushes, prepareFlushes } from './flushes.ts';
 import type { Network } from './network.ts';
 import type { RunPlan } from './plan.ts';
 import { scrubOptionsOf } from './scrub.ts';
-import type { Vote } from './server.ts';
+import type { ServerSpec } from './server.ts';
 
-export interface VotePlan extends Pick<
+export interface ServersPlan extends Pick<
   RunPlan,
   'program' | 'partitions' | 'replicas' | 'replication' | 'durability' | 'maxmemory'
 > {
@@ -29,7 +29,8 @@ export interface VotePlan extends Pick<
 }
 
 /** Whether slaves must notice that their power was lost. Without a network there is no room either, in which alone it can be. */
-export const hasBoots = ({ durability, hasNetwork }: VotePlan): boolean => durability === 'os' && hasNetwork;
+export const hasBoots = ({ durability, hasNetwork }: ServersPlan): boolean =>
+  durability === 'os' && hasNetwork;
 
 interface Ports {
   readonly port: number;
@@ -44,13 +45,13 @@ const OWN_PORTS: Ports = { port: 7_000, peerPort: 17_000 };
 /** Of `piazza-server`. The others follow from the first, so each machine has an address of its own, on the loopback too. */
 const MACHINE_PORTS = { port: 1_379, readPort: 11_381 };
 
-type Place = Pick<Vote, 'id' | 'program' | 'host' | 'port' | 'readPort' | 'options'>;
+type Place = Pick<ServerSpec, 'id' | 'program' | 'host' | 'port' | 'readPort' | 'options'>;
 
-export async function votesOf(
-  plan: VotePlan,
+export async function specsOf(
+  plan: ServersPlan,
   network: Network | undefined,
   disks: ReadonlyMap<string, Disk>,
-): Promise<readonly Vote[]> {
+): Promise<readonly ServerSpec[]> {
   const logs = join(plan.dir, 'logs');
   mkdirSync(logs, { recursive: true });
   const secret = join(plan.dir, 'secret');
@@ -58,7 +59,7 @@ export async function votesOf(
   const places =
     plan.program === 'piazza-server' ? machinesOf(plan, network) : await serversOf(plan, network);
   if (plan.hasSlowFlushes) await prepareFlushes(plan.dir);
-  const scrubs = new Map<Vote['program'], readonly string[]>();
+  const scrubs = new Map<ServerSpec['program'], readonly string[]>();
   for (const program of new Set(plan.isScrubbedOften ? places.map((place) => place.program) : []))
     scrubs.set(program, await scrubOptionsOf(program, SCRUB_INTERVAL_MS));
   return places.map(({ options, ...place }) => ({
@@ -84,7 +85,7 @@ export async function votesOf(
   }));
 }
 
-const shapeOf = ({ replicas, replication, partitions, maxmemory }: VotePlan): readonly string[] => [
+const shapeOf = ({ replicas, replication, partitions, maxmemory }: ServersPlan): readonly string[] => [
   '--replicas',
   `${replicas}`,
   '--replication',
@@ -94,7 +95,7 @@ const shapeOf = ({ replicas, replication, partitions, maxmemory }: VotePlan): re
   ...(maxmemory === undefined ? [] : ['--maxmemory', maxmemory, '--maxmemory-policy', 'volatile-lru']),
 ];
 
-function machinesOf(plan: VotePlan, network: Network | undefined): readonly Place[] {
+function machinesOf(plan: ServersPlan, network: Network | undefined): readonly Place[] {
   const hostOf = (id: string): string =>
     network?.addressOf(id) ?? `127.255.${process.pid % 256}.${1 + plan.slaves.indexOf(id)}`;
   const servers = ['--servers', plan.slaves.map(hostOf).join(',')];
@@ -107,14 +108,14 @@ function machinesOf(plan: VotePlan, network: Network | undefined): readonly Plac
   }));
 }
 
-async function serversOf(plan: VotePlan, network: Network | undefined): Promise<readonly Place[]> {
+async function serversOf(plan: ServersPlan, network: Network | undefined): Promise<readonly Place[]> {
   const ports = new Map<string, Ports>();
   for (const id of [...plan.coordination, ...plan.slaves])
     ports.set(id, network === undefined ? { port: await freePort(), peerPort: await freePort() } : OWN_PORTS);
   const portsOf = (id: string): Ports => ports.get(id) ?? OWN_PORTS;
   const hostOf = (id: string): string => network?.addressOf(id) ?? LOOPBACK;
   const all = plan.coordination.flatMap((id) => ['--coordination', `${hostOf(id)}:${portsOf(id).peerPort}`]);
-  const place = (program: Vote['program'], id: string, options: readonly string[]): Place => {
+  const place = (program: ServerSpec['program'], id: string, options: readonly string[]): Place => {
     const { port, peerPort } = portsOf(id);
     return {
       id,
