@@ -22,7 +22,7 @@ export interface Writer {
 const MARGIN_MS = 30_000;
 
 /** With the margin on both sides, this is what a server accepts. */
-const PATIENCE_MS_MAX = 60_000;
+const RETRY_MS_MAX = 60_000;
 
 export class Numbering {
   readonly #newId: () => string;
@@ -78,7 +78,7 @@ export class Numbering {
     { now, timeoutMs }: { now: number; timeoutMs: number },
   ): Words {
     const aheadMs = typeof this.#aheadMs === 'number' ? this.#aheadMs : 0;
-    const until = Math.ceil(now + aheadMs + Math.min(timeoutMs, PATIENCE_MS_MAX) + MARGIN_MS);
+    const until = Math.ceil(now + aheadMs + Math.min(timeoutMs, RETRY_MS_MAX) + MARGIN_MS);
     return ['PIAZZA', 'ONCE', id, `${number}`, `${until}`, ...words];
   }
 }

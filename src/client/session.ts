@@ -90,13 +90,13 @@ export interface State {
 }
 
 /** How long to wait for a connection, so that a host that swallows packets leaves time for other contact points. */
-const CONNECT_PATIENCE_MS = 1_000;
+const CONNECT_TIMEOUT_MS = 1_000;
 
 /**
  * How long a server may be silent, if another one can be asked: longer than most failovers. The next one gets twice as long, for
  * answers that take their time.
  */
-const ANSWER_PATIENCE_MS = 2_000;
+const ANSWER_TIMEOUT_MS = 2_000;
 
 /** MOVED answers that are followed at once: one for an outdated contact point, one for a change of the view. */
 const SWIFT_HOPS_MAX = 2;
@@ -149,7 +149,7 @@ const isCurrent = ({ stage, attempt }: State, spoken: number): boolean =>
 function onSent(state: State, now: Instant): readonly Effect[] {
   const { stage } = state;
   invariant(stage.kind === 'trying', 'only what is tried can be sent');
-  state.stage = { ...stage, sent: true, until: patienceForAnswer(state, now) };
+  state.stage = { ...stage, sent: true, until: answerDeadline(state, now) };
   return [];
 }
 
@@ -265,8 +265,8 @@ function tryAt(state: State, to: Address, now: Instant): readonly Effect[] {
   const { deadline } = state.config;
   if (now >= deadline) return finish(state, state.last);
   state.attempt += 1;
-  const patienceMs = Math.min(CONNECT_PATIENCE_MS, (deadline - now) / 2);
-  state.stage = { kind: 'trying', to, sent: false, until: after(now, patienceMs) };
+  const timeoutMs = Math.min(CONNECT_TIMEOUT_MS, (deadline - now) / 2);
+  state.stage = { kind: 'trying', to, sent: false, until: after(now, timeoutMs) };
   return [{ kind: 'attempt', attempt: state.attempt, to }];
 }
 
@@ -287,10 +287,10 @@ function waitFor(state: State, to: Address | undefined, now: Instant): readonly 
  * How long to wait for an answer. A read can be sent to another server, so a silent one gets half of the remaining
  * time at most. A write that is not numbered can only wait.
  */
-function patienceForAnswer({ config, hops, silences }: State, now: Instant): Instant {
+function answerDeadline({ config, hops, silences }: State, now: Instant): Instant {
   const elsewhere = config.contacts.length > 1 || hops > 0;
   if (config.manner === 'write' || !elsewhere) return config.deadline;
-  return after(now, Math.min((config.deadline - now) / 2, ANSWER_PATIENCE_MS * 2 ** silences));
+  return after(now, Math.min((config.deadline - now) / 2, ANSWER_TIMEOUT_MS * 2 ** silences));
 }
 
 function abandon({ stage, attempt }: State, suspect: boolean): readonly Effect[] {

@@ -106,6 +106,7 @@ export interface ClusterSettings {
   readonly tokens: number;
   readonly replication: Replication;
   readonly heartbeatMs: number;
+  /** The failure timeout, by the name that it has on the wire and on disk. */
   readonly windowMs: number;
   readonly promiseMs: number;
   readonly requestTimeoutMs: number;

@@ -36,7 +36,7 @@ import {
 } from './state.ts';
 
 /** A follower gets half of a command's time to answer. The other half is left for the owner, long enough for a failover. */
-const PATIENCE_SHARE = 0.5;
+const FOLLOWER_TIME_SHARE = 0.5;
 
 /** How long to wait before a follower that refused or was gone is tried again. A failover mostly takes less. */
 const REST_MS = 1_000;
@@ -113,7 +113,7 @@ interface Question {
 
 function ask(state: State, link: ReadLink, { reader, forward }: Question, now: Instant): void {
   invariant(!forward.write, 'a follower is asked nothing but reads');
-  const until = after(now, state.config.requestTimeoutMs * PATIENCE_SHARE);
+  const until = after(now, state.config.requestTimeoutMs * FOLLOWER_TIME_SHARE);
   if (link.outgoingCommands === 0) state.touchedReads.push(link);
   for (const text of textsFor(link, forward.scripts, state.config.largeBytes))
     put(link, text, { reader, forward: undefined, until });

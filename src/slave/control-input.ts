@@ -85,7 +85,7 @@ const hearing: Hearing = {
   irreplaceable: (state, { partitions }) => onIrreplaceable(state, partitions),
   diverged: (state, { partition }) => onDiverged(state, partition),
   rebuild: onRebuild,
-  buried: onBuried,
+  buried: onDeclaredDead,
   drain(state) {
     state.isLeaving = true;
   },
@@ -101,7 +101,7 @@ const hearing: Hearing = {
 };
 
 /** The cluster does not have this slave any more. */
-function onBuried(state: State): void {
+function onDeclaredDead(state: State): void {
   state.extra.push({ kind: 'buried' });
   state.isRegistered = false;
 }
@@ -155,7 +155,7 @@ function onRegistered(state: State, { clusterId, view, tendsDamage = false }: Of
   tellDamageAgain(state);
   state.host.leaseMs = settings.promiseMs;
   state.host.requestTimeoutMs = settings.requestTimeoutMs;
-  state.host.busy.windowMs = settings.windowMs;
+  state.host.busy.failureTimeoutMs = settings.windowMs;
   state.host.minCopies = replicasMinOf(settings);
   // Before any answer to a fence, so that a wrong clock is known before this slave is made an owner (U7).
   reportHealth(state);

@@ -58,7 +58,7 @@ describe('a slave that falls silent', () => {
     expect(bench.stageOf(copy)).to.equal('alive');
   });
 
-  it('is told that it was buried, and nothing that it says counts until it registers afresh', () => {
+  it('is told that it was declared dead, and nothing that it says counts until it registers afresh', () => {
     const { bench, owner, copy } = cast('ab');
     bench.beating.delete(copy);
     bench.wait(2 * SETTINGS.windowMs);
@@ -173,7 +173,7 @@ describe('a heartbeat', () => {
     });
   }
 
-  it('of a slave that was buried is told to register afresh', () => {
+  it('of a slave that was declared dead is told to register afresh', () => {
     const { bench, copy } = cast();
     bench.kill(copy);
     expect(heartbeat(bench, copy)).to.equal('register-afresh');

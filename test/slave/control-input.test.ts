@@ -314,7 +314,7 @@ describe('an owner that is to be handed over', () => {
   });
 });
 
-describe('a slave that is turned away or buried', () => {
+describe('a slave that is turned away or declared dead', () => {
   it('says why, and whether asking again is of use', () => {
     const bench = new SlaveBench('a');
     bench.control({ kind: 'refused', why: 'because', isFinal: true });

@@ -19,7 +19,7 @@ import { type Stamp, stamp } from '../time.ts';
 const STEP_MS = 1_000;
 
 /** How long a step ahead must last, and for how long the time before a step back is remembered. */
-const PATIENCE_MS = 60_000;
+const SETTLING_MS = 60_000;
 
 /** How far the wall clock is ahead of the monotonic one, and since when by the latter. */
 interface Lead {
@@ -82,4 +82,4 @@ const isSame = (known: Lead | undefined, { ms }: Lead): boolean =>
   known !== undefined && Math.abs(known.ms - ms) <= STEP_MS;
 
 const isRecent = (known: Lead | undefined, { since }: Lead): boolean =>
-  known !== undefined && since - known.since < PATIENCE_MS;
+  known !== undefined && since - known.since < SETTLING_MS;

@@ -56,16 +56,16 @@ function leadsSession(): boolean {
 const USUAL = 0;
 const BATCH = 3;
 
-let isPatient = false;
+let isBatchPolicy = false;
 
 /** This thread lets others finish from now on. Those that run already go on as they are. */
 export function letOthersFinish(): void {
-  isPatient = setPolicy(BATCH);
+  isBatchPolicy = setPolicy(BATCH);
 }
 
 /** Starts a thread or a process that lets nobody finish. It would take the policy over from this thread. */
 export function startPrompt<Started>(start: () => Started): Started {
-  if (!isPatient) return start();
+  if (!isBatchPolicy) return start();
   setPolicy(USUAL);
   try {
     return start();

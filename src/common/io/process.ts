@@ -37,7 +37,7 @@ import { watchLateness } from '../clocks/io/thread-lateness.ts';
  * How long a graceful stop may take: longer than children get (5 s), and less than the 10 s after which containers are
  * killed.
  */
-const STOP_PATIENCE_MS = 8_000;
+const STOP_TIMEOUT_MS = 8_000;
 
 /**
  * A second signal ends the program only when it has had this long to stop. One press of Ctrl-C may arrive twice: the
@@ -53,7 +53,7 @@ const STOP_MS_MIN = 2_000;
 const IGNORED_SIGNALS = ['SIGHUP', 'SIGUSR1', 'SIGUSR2'] as const;
 
 /** How long a stop may take after the parent has ended: enough to close the store. */
-const ORPHAN_PATIENCE_MS = 1_000;
+const ORPHAN_STOP_MS = 1_000;
 
 /** The number of an inherited pipe. It closes when the process that started this one ends, for whatever reason. */
 export const PARENT_FD_VARIABLE = 'PIAZZA_PARENT_FD';
@@ -95,7 +95,7 @@ class Life {
   readonly #name: string;
   readonly #log: Log;
   readonly #start: ProgramOptions['start'];
-  readonly #patienceMs: number;
+  readonly #timeoutMs: number;
   readonly #inheritance: Inheritance;
   #parentFd: number | undefined;
   #running: Running | undefined;
@@ -106,7 +106,7 @@ class Life {
     this.#inheritance = inheritance;
     this.#name = name;
     this.#log = log;
-    this.#patienceMs = STOP_PATIENCE_MS + stopMs;
+    this.#timeoutMs = STOP_TIMEOUT_MS + stopMs;
     this.#start = start;
   }
 
@@ -131,7 +131,7 @@ class Life {
     tuneCollector();
 
     const ending: Ending = {
-      end: (why, status = 0) => this.#stop(why, status, this.#patienceMs),
+      end: (why, status = 0) => this.#stop(why, status, this.#timeoutMs),
       fail: (line) => this.#fail(line),
       restart: (why) => this.#restart(why),
     };
@@ -157,7 +157,7 @@ class Life {
 
   #onSignal(signal: 'SIGTERM' | 'SIGINT'): void {
     if (this.#stopping === undefined) {
-      this.#stop(signal, 0, this.#patienceMs);
+      this.#stop(signal, 0, this.#timeoutMs);
       return;
     }
     if (this.#isHurried) return;
@@ -171,14 +171,14 @@ class Life {
     );
   }
 
-  #stop(why: string, status: number, patienceMs: number): void {
+  #stop(why: string, status: number, timeoutMs: number): void {
     if (this.#stopping !== undefined) return;
     this.#stopping = { why, status, since: now() };
     this.#log.info(`${this.#name} is stopping: ${why}`);
     setTimeout(() => {
-      this.#log.error(`${this.#name} did not stop within ${patienceMs} ms and exits now`);
+      this.#log.error(`${this.#name} did not stop within ${timeoutMs} ms and exits now`);
       process.exit(1);
-    }, patienceMs);
+    }, timeoutMs);
     // If the program is still starting, it is stopped as soon as it has started.
     if (this.#running !== undefined) this.#finish(this.#running, this.#stopping);
   }
@@ -228,7 +228,7 @@ class Life {
     this.#parentFd = Number(text);
     pipe
       .on('error', () => undefined)
-      .on('close', () => this.#stop('the process that started it has exited', 0, ORPHAN_PATIENCE_MS))
+      .on('close', () => this.#stop('the process that started it has exited', 0, ORPHAN_STOP_MS))
       .resume()
       .unref();
   }

@@ -10,7 +10,7 @@ import type { SlaveId } from '../../common/ids.ts';
 import type { ToSlave } from '../../common/message/control.ts';
 import { after, type Instant, later } from '../../common/time.ts';
 import type { Heartbeat } from '../../common/wire/datagram.ts';
-import { patienceMsOf, say, sendTo, settingsOf, type State } from '../state.ts';
+import { answerTimeoutMsOf, say, sendTo, settingsOf, type State } from '../state.ts';
 
 /** To be called with the newest heartbeat of a slave that is alive. */
 export function hearBusy(state: State, { slave, isBusy = false, suspect = 0 }: Heartbeat): void {
@@ -40,7 +40,7 @@ function tellBusy(state: State): void {
 
 /** A member that is left out for being slow must be sent everything again. It answers when its turn has ended. */
 function extendFences(state: State, busy: SlaveId): void {
-  const until = after(state.now, patienceMsOf(state));
+  const until = after(state.now, answerTimeoutMsOf(state));
   for (const round of state.fences.values()) {
     if (round.answers.has(busy) || !round.intention.ask.some(({ slave }) => slave === busy)) continue;
     round.until = later(round.until, until);

@@ -81,7 +81,7 @@ export function onHeartbeat(state: State, { heartbeat, from, now }: Input & { ki
   heed(state, effects);
   if (complaintsText(state) !== complained) {
     state.mustPlan = true;
-    buryCutOff(state);
+    declareCutOffDead(state);
   }
   const isStranger = effects.some(({ kind }) => kind === 'stranger');
   if (!isStranger && sequence % ANSWERED_ONE_IN !== 1) return;
@@ -91,12 +91,12 @@ export function onHeartbeat(state: State, { heartbeat, from, now }: Input & { ki
 }
 
 /** A slave that has not found a new leader needs no further window if most others have not heard it for one (J11). */
-function buryCutOff(state: State): void {
+function declareCutOffDead(state: State): void {
   const heard = [...complaints(state.tally, state.now).values()];
   const alive = tallied(state.tally);
   for (const slave of alive.filter((one) => !state.sessions.has(one))) {
     const count = heard.filter((peers) => peers.has(slave)).length;
-    if (count >= 2 && 2 * count > alive.length) buryUnheard(state, slave, 'window');
+    if (count >= 2 && 2 * count > alive.length) declareUnheardDead(state, slave, 'window');
   }
 }
 
@@ -119,7 +119,7 @@ export function heed(state: State, effects: readonly TallyEffect[]): void {
         noteSeldom(state, 'heard', `${effect.slave} is responding again`, { slave: effect.slave });
         break;
       case 'dead':
-        buryUnheard(state, effect.slave, effect.why);
+        declareUnheardDead(state, effect.slave, effect.why);
         break;
       case 'stranger':
         break;
@@ -137,7 +137,7 @@ function noteSuspicion(state: State, slave: SlaveId): void {
   noteSeldom(state, 'suspected', text, { slave });
 }
 
-function buryUnheard(state: State, slave: SlaveId, why: 'window' | 'stuck' | 'refused'): void {
+function declareUnheardDead(state: State, slave: SlaveId, why: 'window' | 'stuck' | 'refused'): void {
   const session = state.sessions.get(slave);
   // It sends heartbeats when it is welcomed. That waits for the journal, which may take a while.
   if (why === 'window' && session?.link !== undefined && !session.isWelcome)
@@ -156,7 +156,7 @@ function buryUnheard(state: State, slave: SlaveId, why: 'window' | 'stuck' | 're
     stuck: { why: 'it sends heartbeats, but its main loop or its disk is stuck' },
     refused: { why: 'its process has exited', cause: 'exited' },
   };
-  bury(state, slave, { silentMs, ...deaths[why] });
+  declareDead(state, slave, { silentMs, ...deaths[why] });
   if (state.now < state.planFrom && areAllAccountedFor(state)) state.planFrom = state.now;
 }
 
@@ -186,7 +186,7 @@ interface Death {
 }
 
 /** Declares a slave dead. Its partitions fail over, and if it is heard again, it must register again. */
-export function bury(state: State, slave: SlaveId, { why, cause, silentMs = 0 }: Death): void {
+export function declareDead(state: State, slave: SlaveId, { why, cause, silentMs = 0 }: Death): void {
   if (!isAlive(state, slave)) return;
   changeStage(state, slave, 'died');
   stepTally(state.tally, { kind: 'withdrawn', slave });

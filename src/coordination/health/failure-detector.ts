@@ -15,10 +15,10 @@
 import { after, type Instant } from '../../common/time.ts';
 
 /** The two settings of the cluster with these names. */
-export interface Patience {
+export interface HeartbeatTiming {
   /** The time between two heartbeats. */
   readonly heartbeatMs: number;
-  /** The length of a window. At least two heartbeats fit into it, so that one may be lost. */
+  /** The length of a window, which is the failure timeout. At least two heartbeats fit into it, so that one may be lost. */
   readonly windowMs: number;
 }
 
@@ -56,12 +56,12 @@ export function counts(beat: Beat, heard: Heard): boolean {
  * When a silence becomes a suspicion: after half a window, but not before two heartbeats in a row are missing, since a
  * single one may have been lost.
  */
-export const suspicionAt = (quietSince: Instant, { windowMs, heartbeatMs }: Patience): Instant =>
+export const suspicionAt = (quietSince: Instant, { windowMs, heartbeatMs }: HeartbeatTiming): Instant =>
   after(quietSince, Math.max(windowMs / 2, BEATS_MISSED * heartbeatMs));
 
 /** Two heartbeats, and half an interval in case the third is late. */
 const BEATS_MISSED = 2.5;
 
 /** Whether something that was due at `due` is noticed so late that this server must have been asleep. */
-export const hasSlept = (due: Instant, now: Instant, { heartbeatMs }: Patience): boolean =>
+export const hasSlept = (due: Instant, now: Instant, { heartbeatMs }: HeartbeatTiming): boolean =>
   now > after(due, heartbeatMs);

@@ -33,9 +33,9 @@ import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { invariant, unreachable } from '../../common/invariant.ts';
 import { after, type Instant, later, LONG_AGO } from '../../common/time.ts';
 import { type Lateness, slackOf } from '../../common/clocks/lateness.ts';
-import { type Beat, counts, hasSlept, isNew, type Patience, suspicionAt } from './failure-detector.ts';
+import { type Beat, counts, hasSlept, isNew, type HeartbeatTiming, suspicionAt } from './failure-detector.ts';
 
-export type Config = Patience;
+export type Config = HeartbeatTiming;
 
 /** One start of a slave, with its store. Heartbeats of other starts do not count for it. */
 export interface Identity {

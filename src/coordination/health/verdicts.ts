@@ -46,7 +46,7 @@ const RELAPSE_MS = 60_000;
 const SLOW_LINK_DECAY = 1 / 8;
 
 /** An older report, or heartbeat, says nothing about now. */
-const FRESH_WINDOWS = 2;
+const FRESH_TIMEOUTS = 2;
 
 /** For so long after a lost heartbeat, the network may be losing reports, too. */
 const GAPS_MS = 3_000;
@@ -112,11 +112,11 @@ function linksMsAfter(
 function observe({ sicknesses, now, view }: State, record: SlaveRecord): Observed {
   const { heartbeatMs, windowMs } = view.settings;
   const signs = signsOf(sicknesses, record);
-  const isBeating = now - signs.beatAt < FRESH_WINDOWS * windowMs;
+  const isBeating = now - signs.beatAt < FRESH_TIMEOUTS * windowMs;
   const gaps = [signs.gapAt, signs.gapBeforeAt].filter((at) => now - at <= GAPS_MS).length;
   return {
     slave: record.id,
-    report: now - signs.reportedAt < FRESH_WINDOWS * windowMs ? signs.report : undefined,
+    report: now - signs.reportedAt < FRESH_TIMEOUTS * windowMs ? signs.report : undefined,
     isReporting: signs.report !== undefined,
     overdueMs: isBeating && gaps === 0 ? overdueMsOf(signs, now) : 0,
     weight: weightOf(view, record.id),

@@ -36,7 +36,7 @@ import type { Accounts } from '../../redis/users/accounts.ts';
 import type { UsersRequest } from '../../redis/users/change.ts';
 import { linesOf, usersFrom } from '../../redis/users/users.ts';
 import type { Refusal, SharedOrder } from '../membership/order.ts';
-import { patienceMsOf } from '../state.ts';
+import { answerTimeoutMsOf } from '../state.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
 import {
   crossSlotForwardedRequestOf,
@@ -177,7 +177,7 @@ export class Front {
 
   get #slackMs(): number {
     const { state } = this.#options.runner;
-    return patienceMsOf(state) - state.view.settings.windowMs;
+    return answerTimeoutMsOf(state) - state.view.settings.windowMs;
   }
 
   /** Answers `PIAZZA …`, or has the leader answer it. */

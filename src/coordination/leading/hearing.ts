@@ -55,9 +55,9 @@ export class Hearing {
   }
 
   /** A server shows that it leads. */
-  heard(server: string, now: Instant, windowMs: number): void {
+  heard(server: string, now: Instant, failureTimeoutMs: number): void {
     if (this.#heard?.server !== server || !this.#heard.isLeader) this.changedAt = now;
-    this.#heard = { server, until: after(now, windowMs), isLeader: true };
+    this.#heard = { server, until: after(now, failureTimeoutMs), isLeader: true };
   }
 
   /** `term`: the highest that this server has voted in. `hasLeader`: it leads, or hears who does. */

@@ -34,7 +34,7 @@ import { Resigning } from './resigning.ts';
 const FOUNDING_MS = 1_000;
 
 /** While slaves of a cluster come, no new one begins. */
-const PATIENCE_MS = 60_000;
+const BOOTSTRAP_DELAY_MS = 60_000;
 
 /** What a leader says without a change of the journal. Before that, it must be sure that nobody else leads (J8). */
 export const needsQuorumCheck = (message: ToSlave): boolean =>
@@ -49,10 +49,10 @@ interface Parting {
 }
 
 /** Before a cluster says otherwise. */
-const WINDOW_MS = 1_000;
+const FAILURE_TIMEOUT_MS = 1_000;
 
-/** A leader that no majority has answered for so many windows steps aside (J10). */
-const UNHEARD_WINDOWS = 2;
+/** A leader that no majority has answered for so many failure timeouts steps aside (J10). */
+const UNHEARD_TIMEOUTS = 2;
 
 /** How often to look for the journal, and whether other directories should keep it. */
 const LOOK_EVERY_MS = 400;
@@ -70,8 +70,8 @@ const SPREAD_MS = 2_000;
 /** Links with numbers that are close together get shares that are not. */
 const GOLDEN = 0.618_034;
 
-/** A leader shows itself whenever it looks. So servers wait for longer than that, however short the window of the slaves is. */
-const WINDOW_MS_MIN = 2.5 * LOOK_EVERY_MS;
+/** A leader shows itself whenever it looks. So servers wait for longer than that, however short the failure timeout of the slaves is. */
+const FAILURE_TIMEOUT_MS_MIN = 2.5 * LOOK_EVERY_MS;
 
 /** For so long a server without a journal lets one lead that has come with it, and perhaps with new options (J14). */
 const DEFERENCE_MS = 3_000;
@@ -249,8 +249,8 @@ export class Leadership {
     return !this.#options.own.mark.isWhole && this.#callers.members.length > 0;
   }
 
-  get #windowMs(): number {
-    return Math.max(WINDOW_MS_MIN, this.#view?.settings.windowMs ?? WINDOW_MS);
+  get #failureTimeoutMs(): number {
+    return Math.max(FAILURE_TIMEOUT_MS_MIN, this.#view?.settings.windowMs ?? FAILURE_TIMEOUT_MS);
   }
 
   /** Whether it leads and is heard, or hears another leader. */
@@ -258,15 +258,15 @@ export class Leadership {
     return this.isHeard(now) || this.#hearing.whom(now) !== undefined;
   }
 
-  /** Whether it leads, and a majority has answered within the last window. */
+  /** Whether it leads, and a majority has answered within the last failure timeout. */
   isHeard(now: Instant): boolean {
     const { isLeading, term } = this.#leading;
     const { term: known, at } = this.#heard;
     return isLeading && (!this.#hasOthers || term !== known || now < this.#answersDue(at, 1));
   }
 
-  #answersDue(askedAt: Instant, windows: number): Instant {
-    return after(askedAt, windows * (this.#windowMs + (this.#options.slackMs?.() ?? 0)));
+  #answersDue(askedAt: Instant, timeouts: number): Instant {
+    return after(askedAt, timeouts * (this.#failureTimeoutMs + (this.#options.slackMs?.() ?? 0)));
   }
 
   /** Shows all others that it leads, and makes sure that a majority hears that. */
@@ -284,7 +284,7 @@ export class Leadership {
     for (const [link, { voter }] of this.#callers.servers)
       if (voter !== undefined && !voters.has(voter.store))
         this.#options.ask(link, { kind: 'sure', term, number: 0 });
-    if (now > this.#answersDue(this.#heard.at, UNHEARD_WINDOWS)) this.#leading.stepDown();
+    if (now > this.#answersDue(this.#heard.at, UNHEARD_TIMEOUTS)) this.#leading.stepDown();
   }
 
   /**
@@ -295,7 +295,7 @@ export class Leadership {
     const { members, servers } = this.#callers;
     const isHere = members.length > 0 || servers.some(([, { clusterId }]) => clusterId !== undefined);
     const isElsewhere = servers.some(([, { isLed }]) => isLed) || this.#hearing.whom(now) !== undefined;
-    const ms = isHere ? PATIENCE_MS : isElsewhere ? FOUNDING_MS : 0;
+    const ms = isHere ? BOOTSTRAP_DELAY_MS : isElsewhere ? FOUNDING_MS : 0;
     if (ms > 0 && after(now, ms) > this.#foundsAt) this.#foundsAt = after(now, ms);
   }
 
@@ -415,7 +415,8 @@ export class Leadership {
       if (this.isHeard(now) || this.#resigning.isAbstaining(now) || (whom !== undefined && whom !== server))
         return answer({ kind: 'supported', term, isGiven: false, mark: own.durable });
       this.#hearing.supported(server, now);
-    } else if (kind !== 'fetch' && term >= own.mark.term) this.#hearing.heard(server, now, this.#windowMs);
+    } else if (kind !== 'fetch' && term >= own.mark.term)
+      this.#hearing.heard(server, now, this.#failureTimeoutMs);
     own.hear(question, answer);
     if (term > this.#leading.term) this.#leading.stepDown();
     this.#go(now);
@@ -538,9 +539,13 @@ export class Leadership {
       servers,
       listed: this.#options.company().servers,
     });
-    const { windowMs } = view.settings;
+    const { windowMs: failureTimeoutMs } = view.settings;
     const isReplicated = versionHas(featureVersionOf(view), 'replicated-journal');
-    this.#leading.nominate({ candidates: [...candidates, ...kept], most: isReplicated ? most : 1, windowMs });
+    this.#leading.nominate({
+      candidates: [...candidates, ...kept],
+      most: isReplicated ? most : 1,
+      failureTimeoutMs,
+    });
   }
 
   get #beside(): ReadonlySet<SlaveId | undefined> {

@@ -25,7 +25,7 @@ import { VoterChange, type VoterRequest } from './voter-change.ts';
 import { type Ask, Writer } from './writer.ts';
 
 /** After this time without enough answers it is tried again. */
-const PATIENCE_MS = 1_000;
+const ELECTION_TIMEOUT_MS = 1_000;
 
 /** A forced quorum skips so many terms: more than the voters that it gives up can have used meanwhile (J13). */
 const FORCED_TERMS = 2 ** 24;
@@ -170,7 +170,7 @@ export class Leading {
     const asked = new Set(marks.keys());
     const candidacy: Candidacy = {
       term,
-      until: after(now, PATIENCE_MS + (this.#callbacks.slackMs?.() ?? 0)),
+      until: after(now, ELECTION_TIMEOUT_MS + (this.#callbacks.slackMs?.() ?? 0)),
       asked,
       possible: new Map(marks),
       marks: new Map(),

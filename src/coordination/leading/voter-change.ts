@@ -10,15 +10,15 @@ import { after, type Instant } from '../../common/time.ts';
 import { nextList, type Candidate, wantedVoters } from './voter-choice.ts';
 import type { Writer } from './writer.ts';
 
-/** A voter that is silent for so many windows is replaced, or removed if nobody can replace it, unless its vote is kept (J15). */
-const SILENT_WINDOWS = 2;
+/** A voter that is silent for so many failure timeouts is replaced, or removed if nobody can replace it, unless its vote is kept (J15). */
+const SILENT_TIMEOUTS = 2;
 
 export interface VoterRequest {
   /** Which directories could keep the journal, our own among them. */
   readonly candidates: readonly Candidate[];
   /** How many should. */
   readonly most: number;
-  readonly windowMs: number;
+  readonly failureTimeoutMs: number;
 }
 
 export class VoterChange {
@@ -83,7 +83,7 @@ export class VoterChange {
    * hears nobody takes all others for dead, or the journal is lost together with a newcomer.
    */
   #areThere(writer: Writer, [list, next]: readonly [List, List], now: Instant): boolean {
-    const freshMs = (this.#request?.windowMs ?? 0) / 2;
+    const freshMs = (this.#request?.failureTimeoutMs ?? 0) / 2;
     if (this.#poll === undefined || now > after(this.#poll.at, freshMs)) {
       this.#poll = { number: writer.asked + 1, at: now };
       writer.surely(() => undefined);
@@ -98,7 +98,11 @@ export class VoterChange {
   }
 
   /** A voter that is silent is awaited for a while. */
-  #wanted(list: List, { candidates, most, windowMs }: VoterRequest, now: Instant): readonly StoreId[] {
+  #wanted(
+    list: List,
+    { candidates, most, failureTimeoutMs }: VoterRequest,
+    now: Instant,
+  ): readonly StoreId[] {
     const isCandidate = (voter: StoreId): boolean =>
       candidates.some((candidate) => candidate.voter === voter);
     const isHere = (voter: StoreId): boolean =>
@@ -106,7 +110,7 @@ export class VoterChange {
     const away = [...new Set(list)].filter((voter) => !isHere(voter));
     this.#silent = new Map(away.map((voter) => [voter, this.#silent.get(voter) ?? now]));
     const isAwaited = (voter: StoreId): boolean =>
-      !isCandidate(voter) && now < after(this.#silent.get(voter) ?? now, SILENT_WINDOWS * windowMs);
+      !isCandidate(voter) && now < after(this.#silent.get(voter) ?? now, SILENT_TIMEOUTS * failureTimeoutMs);
     const awaited = away.filter(isAwaited).map((voter) => ({ voter, zone: this.#zones.get(voter) }));
     return wantedVoters({ own: this.#own, candidates, now: new Set(list), most, awaited });
   }

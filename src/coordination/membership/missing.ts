@@ -2,7 +2,7 @@
  * Slaves that do not come back to a coordination server that has just begun.
  *
  * One that returns in the same start as before shows that the cluster has been running without us. Then whoever is missing may
- * have died meanwhile, and is dialled: a refused connection proves it, which is quicker than a window. After a start of the
+ * have died meanwhile, and is dialled: a refused connection proves it, which is quicker than a failure timeout. After a start of the
  * whole cluster everybody is refused, because all are still starting.
  */
 import { isFounded } from '../../common/view.ts';

@@ -54,8 +54,8 @@ import { signsOf } from '../health/signs.ts';
 import { declareSick } from '../health/verdicts.ts';
 import { forgetClock } from '../health/clocks.ts';
 
-/** After the first slave has registered, wait at most this many windows for others. */
-const GATHERING_WINDOWS_MAX = 5;
+/** After the first slave has registered, wait at most this many failure timeouts for others. */
+const GATHERING_TIMEOUTS_MAX = 5;
 
 interface Refusal {
   readonly why: string;
@@ -217,14 +217,14 @@ function noteRegistered(state: State, { slave, host, port, pid }: Registration, 
 }
 
 /**
- * The slaves of a starting cluster register one after another. So planning waits one window for the next one, up to a
+ * The slaves of a starting cluster register one after another. So planning waits one failure timeout for the next one, up to a
  * limit. Otherwise the first slave would be given everything, and most of it would then be copied to the others.
  */
 function gather(state: State, slave: SlaveId): void {
   const { windowMs } = settingsOf(state);
   const others = [...state.view.slaves.keys()].filter((id) => id !== slave);
   const isFirst = others.every((id) => !state.sessions.has(id));
-  if (isFirst) state.gatherBy = after(state.now, GATHERING_WINDOWS_MAX * windowMs);
+  if (isFirst) state.gatherBy = after(state.now, GATHERING_TIMEOUTS_MAX * windowMs);
   if (!isFirst && state.now >= state.planFrom) return;
   const areAllKnown = isFounded(state.view) || state.grace.policy.hasOneSlave === true;
   const isComplete = areAllKnown && others.every((id) => state.sessions.has(id));

@@ -19,7 +19,7 @@ export const NO_FOLLOWER = 'NOGOODSLAVE No suitable replica to promote';
 const GAP_MS = 1_000;
 
 /** A transfer that has not begun by then is given up. */
-const PATIENCE_MS = 10_000;
+const BEGIN_TIMEOUT_MS = 10_000;
 
 const ONLY = partition(0);
 
@@ -50,7 +50,8 @@ export function withTransfer(state: State, target: Placement): Placement {
 /** Undefined if no transfer is under way. */
 function successorOf(state: State): SlaveId | undefined {
   const { transfer, now } = state;
-  if (transfer === undefined || transfer.isOver || now >= after(transfer.at, PATIENCE_MS)) return undefined;
+  if (transfer === undefined || transfer.isOver || now >= after(transfer.at, BEGIN_TIMEOUT_MS))
+    return undefined;
   const [owner, ...followers] = membersOf(state);
   const { from, to } = transfer;
   return owner === from && followers.includes(to) && isFit(state, to) ? to : undefined;

@@ -24,7 +24,7 @@ import {
   type HeardAnswer,
   isAlive,
   nextNumber,
-  patienceMsOf,
+  answerTimeoutMsOf,
   sendTo,
   type State,
 } from '../state.ts';
@@ -48,8 +48,8 @@ export function startFences(state: State, steps: readonly (Step & { kind: 'fence
     const intention = { kind: 'fence', epoch: number, ask, want, without } as const;
     state.intentions.set(partition, intention);
     state.grows.delete(partition);
-    // Every member has a whole window to answer before it is left out.
-    const until = after(state.now, patienceMsOf(state));
+    // Every member has a whole failure timeout to answer before it is left out.
+    const until = after(state.now, answerTimeoutMsOf(state));
     // The partition is closed from here on, until the owner of the new configuration reports that it is open.
     close(state, partition);
     state.serving.delete(partition);
@@ -102,8 +102,8 @@ function endQuiesce(state: State, rounds: readonly FenceRound[]): void {
   const slaves = new Set<SlaveId>();
   for (const round of rounds) {
     round.isQuiesced = false;
-    // The others hear of the fence only now, so their window begins here.
-    round.until = after(state.now, patienceMsOf(state));
+    // The others hear of the fence only now, so their failure timeout begins here.
+    round.until = after(state.now, answerTimeoutMsOf(state));
     for (const { slave } of round.intention.ask) slaves.add(slave);
   }
   for (const slave of slaves) askFence(state, slave);
@@ -193,7 +193,7 @@ function leasesEnd(answers: ReadonlyMap<SlaveId, HeardAnswer>): Instant {
 
 /**
  * A member that was to be left out stays if there would be too few without it, and it has answered. If it is still cut off or
- * sick, the next fence follows, but not before a window is over.
+ * sick, the next fence follows, but not before a failure timeout is over.
  */
 function bestResultOf(state: State, partition: Partition, round: FenceRound): Configuration | undefined {
   const result = resultOf(state, partition, round);
@@ -228,6 +228,6 @@ function effectiveOf(journaled: Configuration, answers: ReadonlyMap<SlaveId, Hea
 /** This attempt has failed. The planner finds the intention and tries again under a new number. */
 function giveUp(state: State, partition: Partition): void {
   state.fences.delete(partition);
-  state.resting.set(partition, after(state.now, patienceMsOf(state)));
+  state.resting.set(partition, after(state.now, answerTimeoutMsOf(state)));
   state.mustPlan = true;
 }

@@ -10,7 +10,7 @@ import { sentence } from '../words.ts';
 
 /** Something comes at least once in each heartbeat window. */
 const SILENT_MS = 3_000;
-const SILENT_WINDOWS = 3;
+const SILENT_TIMEOUTS = 3;
 const RETRY_MS = 1_000;
 /** A recording has megabytes, and the link may be slow. No other attempt begins meanwhile. */
 const RECORDING_MS_MAX = 30_000;
@@ -84,9 +84,9 @@ export class Live {
 
   #check(): void {
     if (document.hidden) return;
-    const windowMs = this.film.latest?.settings.windowMs ?? 0;
+    const failureTimeoutMs = this.film.latest?.settings.windowMs ?? 0;
     const silentMs = performance.now() - this.#heardAt;
-    if (silentMs < Math.max(SILENT_MS, SILENT_WINDOWS * windowMs)) return;
+    if (silentMs < Math.max(SILENT_MS, SILENT_TIMEOUTS * failureTimeoutMs)) return;
     if (this.#loading !== undefined) return;
     this.#lose(this.trouble ?? UNREACHABLE);
     void this.#open();

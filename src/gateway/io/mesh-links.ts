@@ -22,7 +22,7 @@ import { decodeReply } from '../../redis/protocol/scanner.ts';
 import { encodeCommand } from '../../redis/protocol/writer.ts';
 import { meshGreetingOf, notThatServer, WELCOME } from '../../redis/pubsub/accepted-link.ts';
 import { frameIn, wordsOfFrame } from '../../redis/pubsub/frames.ts';
-import { GATEWAY_PATIENCE_MS, type Link } from '../../redis/pubsub/mesh.ts';
+import { GATEWAY_TIMEOUT_MS, type Link } from '../../redis/pubsub/mesh.ts';
 import { PubSub, type PubSubOptions } from '../../redis/pubsub/pubsub.ts';
 import { dialListOf, type DialAddress } from '../dial-list.ts';
 import { SlaveConnections } from './slave-connections.ts';
@@ -142,9 +142,9 @@ export class MeshLinks {
     for (const name of this.#earlier) if (!places.delete(name)) this.#earlier.delete(name);
     places.delete(this.#name);
     const slaveMs = (this.#view?.settings.scriptTimeLimitMs ?? SCRIPT_TIME_LIMIT_MS) + SLAVE_SLACK_MS;
-    const patienceOf = (name: string): number => (this.#gateways.has(name) ? GATEWAY_PATIENCE_MS : slaveMs);
+    const timeoutMsOf = (name: string): number => (this.#gateways.has(name) ? GATEWAY_TIMEOUT_MS : slaveMs);
     this.#connections.follow(places);
-    this.pubsub.mesh.follow(new Map([...places.keys()].map((name) => [name, patienceOf(name)])));
+    this.pubsub.mesh.follow(new Map([...places.keys()].map((name) => [name, timeoutMsOf(name)])));
   }
 
   #onOpened(peer: string, answer: Buffer): void {

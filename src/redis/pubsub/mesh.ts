@@ -36,7 +36,7 @@ export const TICK_MS = 100;
  * How long a peer may be silent that is not on our list: a gateway, as a slave meets it. Gateways run no long scripts, and
  * answers to scripts that publish wait for this, so it is shorter than a request may take.
  */
-export const GATEWAY_PATIENCE_MS = 2_000;
+export const GATEWAY_TIMEOUT_MS = 2_000;
 
 /** Such a peer dials again at once if it lives. */
 const REDIAL_MS_MAX = 500;
@@ -437,11 +437,11 @@ export class Mesh {
 
   #onTick(peer: Peer): void {
     peer.silentMs = isAwaited(peer) ? peer.silentMs + TICK_MS : 0;
-    const unlisted = peer.links.length === 0 ? REDIAL_MS_MAX : GATEWAY_PATIENCE_MS;
-    const patienceMs = this.#events.isBusy(peer.name)
+    const unlisted = peer.links.length === 0 ? REDIAL_MS_MAX : GATEWAY_TIMEOUT_MS;
+    const timeoutMs = this.#events.isBusy(peer.name)
       ? BUSY_WAIT_MS_MAX
       : (this.#listed.get(peer.name) ?? unlisted);
-    if (peer.silentMs > patienceMs) this.#drop(peer, `it has not answered for ${patienceMs} ms`);
+    if (peer.silentMs > timeoutMs) this.#drop(peer, `it has not answered for ${timeoutMs} ms`);
   }
 
   #drop(peer: Peer, why: string): void {

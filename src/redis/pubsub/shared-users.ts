@@ -7,7 +7,7 @@ import type { Clock } from '../../common/runner.ts';
 import { type Item, itemOf, numberIn } from './frames.ts';
 
 /** Usually the leader's own message comes within this time. */
-const PATIENCE_MS = 500;
+const LEADER_WAIT_MS = 500;
 
 export class SharedUsers {
   onLearned: (lines: readonly string[]) => void = () => undefined;
@@ -56,14 +56,14 @@ export class SharedUsers {
   #announceLater(): void {
     if (this.#isAnnouncing) return;
     this.#isAnnouncing = true;
-    this.#after(PATIENCE_MS, () => {
+    this.#after(LEADER_WAIT_MS, () => {
       this.#isAnnouncing = false;
       this.#announce();
     });
   }
 
   #await(version: number): void {
-    if (this.#awaited === undefined) this.#after(PATIENCE_MS, () => this.#ask());
+    if (this.#awaited === undefined) this.#after(LEADER_WAIT_MS, () => this.#ask());
     this.#awaited = Math.max(version, this.#awaited ?? 0);
   }
 

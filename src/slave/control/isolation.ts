@@ -24,20 +24,20 @@ export interface Signs {
   /** When any peer was last heard. */
   readonly heardAt: Instant;
   /** How long heartbeats may remain unanswered before the peers are asked. Several looks fit into it. */
-  readonly windowMs: number;
+  readonly failureTimeoutMs: number;
 }
 
 /** To be called with each heartbeat. `ask`: the caller must now ask all peers for a sign of life. */
 export function look(company: Company, signs: Signs): 'company' | 'ask' | 'alone' {
-  const { now, answeredAt, heardAt, windowMs } = signs;
-  const isLate = now - company.lookedAt >= windowMs;
+  const { now, answeredAt, heardAt, failureTimeoutMs } = signs;
+  const isLate = now - company.lookedAt >= failureTimeoutMs;
   company.lookedAt = now;
-  if (now - answeredAt < windowMs) {
+  if (now - answeredAt < failureTimeoutMs) {
     company.askedAt = undefined;
     return 'company';
   }
   const { askedAt } = company;
   if (askedAt === undefined || isLate || heardAt >= askedAt) company.askedAt = now;
-  else if (now - askedAt >= windowMs / 2) return 'alone';
+  else if (now - askedAt >= failureTimeoutMs / 2) return 'alone';
   return 'ask';
 }

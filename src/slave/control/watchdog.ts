@@ -6,7 +6,7 @@
  *     late, and nothing is noted      it hangs: the loop counter stands still, and the slave is declared dead
  *
  * Long work leaves much garbage, and the collector notes no progress. So a loop may pause for as long as it has lately been busy.
- * An ordinary command has earned no such credit, and a hang in it is found within a window.
+ * An ordinary command has earned no such credit, and a hang in it is found within a failure timeout.
  */
 
 /** What is seen of the process at one moment. */

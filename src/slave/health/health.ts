@@ -13,7 +13,7 @@ export interface Health {
   reportedAt: Instant;
   /** Whether the view names a sick slave that is alive. */
   isAnySick: boolean;
-  /** The first and the last sign of the latest failover (`patience.ts`). */
+  /** The first and the last sign of the latest failover (`deadlines.ts`). */
   troubleSince: Instant;
   troubleAt: Instant;
 }

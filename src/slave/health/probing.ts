@@ -14,7 +14,7 @@ import type { View } from '../../common/view.ts';
 import type { PingItem } from '../peers/messages.ts';
 import type { State } from '../state.ts';
 import { LinkProbes } from './link-probes.ts';
-import { extendDeadlines, hasRoomElsewhere } from './patience.ts';
+import { extendDeadlines, hasRoomElsewhere } from './deadlines.ts';
 
 /** Probes go on for so long after the last client. */
 const IN_USE_MS = 3_000;

@@ -134,12 +134,12 @@ export class ControlLink {
     if (this.#link === undefined) return;
     this.#link.send(encodeControl(this.#events.registration()));
     this.#cancelTimeout?.();
-    this.#cancelTimeout = afterSlack(this.#patienceMs, () =>
+    this.#cancelTimeout = afterSlack(this.#timeoutMs, () =>
       this.#link?.destroy('no answer to the registration'),
     );
   }
 
-  get #patienceMs(): number {
+  get #timeoutMs(): number {
     const lost = this.#lost;
     const isRecent =
       lost !== undefined && this.#servers.length > 1 && now() < after(lost.at, REGISTRATION_MS_MAX);
@@ -163,13 +163,13 @@ export class ControlLink {
   }
 
   /**
-   * Asks another server if this one has been silent for a window. `answeredAt`: when it last answered a heartbeat. One that
+   * Asks another server if this one has been silent for a failure timeout. `answeredAt`: when it last answered a heartbeat. One that
    * has never done so may be out of their reach.
    */
-  lookElsewhere(answeredAt: Instant, windowMs: number): void {
+  lookElsewhere(answeredAt: Instant, failureTimeoutMs: number): void {
     const isAnswering = answeredAt > this.#registeredAt;
     if (this.#servers.length < 2 || !this.#isRegistered || !isAnswering) return;
-    if (this.#trial === 'none' && now() > after(answeredAt, windowMs + slackMs())) this.#askAnother();
+    if (this.#trial === 'none' && now() > after(answeredAt, failureTimeoutMs + slackMs())) this.#askAnother();
   }
 
   #askAnother(): void {

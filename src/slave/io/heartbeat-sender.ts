@@ -41,14 +41,14 @@ export interface SenderOptions {
 export interface HeartbeatSender {
   /** What the next heartbeats say. The sender itself counts the turns of the loop and measures its lag. */
   readonly counters: HeartbeatCounters;
-  /** Resolves when the worker runs, which on a busy machine may take longer than a window. */
+  /** Resolves when the worker runs, which on a busy machine may take longer than a failure timeout. */
   readonly started: Promise<void>;
   /** Says who sends. Nothing is sent before this and `retarget` were called. */
   identify(identity: HeartbeatIdentity): void;
   setPace(pace: Pace): void;
   /** Says to which coordination server. */
   retarget(target: Address): void;
-  /** The peers that have not answered for a window. Heartbeats name as many of them as fit. */
+  /** The peers that have not answered for a failure timeout. Heartbeats name as many of them as fit. */
   setUnheard(unheard: readonly SlaveId[]): void;
   stop(): Promise<void>;
 }

@@ -2,7 +2,7 @@
  * The slave's pulse: the heartbeats to the coordination server that it is registered with, and what they say.
  *
  * It begins with the first registration. It goes on when the control link is gone, because the slave is still alive.
- * The worker runs before the slave registers, since its start takes longer than a window on a busy machine.
+ * The worker runs before the slave registers, since its start takes longer than a failure timeout on a busy machine.
  */
 import type { Address } from '../../common/address.ts';
 import { SCRIPT_TIME_LIMIT_MS } from '../../common/busy.ts';
@@ -41,8 +41,8 @@ const LOOKS_FOR_ELECTIONS = 4;
 /** For the work of a turn that has no limit of its own, such as a command on many millions of elements. */
 const TURN_MS_BESIDE = 25_000;
 
-/** A few lost datagrams do not explain so many windows without an answer. */
-const UNANSWERED_WINDOWS = 3;
+/** A few lost datagrams do not explain so many failure timeouts without an answer. */
+const UNANSWERED_TIMEOUTS = 3;
 
 const paceOf = ({
   heartbeatMs,
@@ -61,7 +61,7 @@ export class Pulse {
   readonly #options: PulseOptions;
   #sender: HeartbeatSender | undefined;
   #registeredAt = now();
-  #windowMs = Infinity;
+  #failureTimeoutMs = Infinity;
   readonly #loopDelay = new LoopDelay();
 
   constructor(options: PulseOptions) {
@@ -82,7 +82,7 @@ export class Pulse {
 
   /** Adds what the state machine cannot measure. */
   completed(report: HealthReport): HealthReport {
-    const isUnanswered = now() > after(this.answeredAt, UNANSWERED_WINDOWS * this.#windowMs);
+    const isUnanswered = now() > after(this.answeredAt, UNANSWERED_TIMEOUTS * this.#failureTimeoutMs);
     return { isUnanswered, lagMs: this.#loopDelay.take(report.links.length > 0), ...report };
   }
 
@@ -96,13 +96,13 @@ export class Pulse {
   follow(server: Address, { clusterId, heartbeatKey: key = '', view }: Welcome): void {
     const { self, nonce } = this.#options;
     this.#registeredAt = now();
-    this.#windowMs = view.settings.windowMs;
+    this.#failureTimeoutMs = view.settings.windowMs;
     this.#sender?.setPace(paceOf(view.settings));
     this.#sender?.identify({ clusterId, ...self, bootNonce: nonce, key });
     this.#sender?.retarget(server);
   }
 
-  /** The main loop is at work, however long its turn takes. On a busy machine that may be a whole window. */
+  /** The main loop is at work, however long its turn takes. On a busy machine that may be a whole failure timeout. */
   turned(): void {
     this.#sender?.counters.turn();
   }

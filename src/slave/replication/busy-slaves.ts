@@ -11,7 +11,7 @@ export class BusySlaves {
   /** When any was last busy. */
   at = LONG_AGO;
   /** How long a notice holds. Those of a slave that stays busy follow each other sooner. */
-  windowMs = 0;
+  failureTimeoutMs = 0;
   readonly #each = new Map<SlaveId, Instant>();
 
   note(slave: SlaveId, at: Instant): void {
@@ -37,6 +37,6 @@ export class BusySlaves {
   /** A time at which the silence between these two would prove something, put off while either of them is busy. */
   silenceEnd(end: Instant, one: SlaveId, other: SlaveId): Instant {
     const at = later(this.#each.get(one) ?? LONG_AGO, this.#each.get(other) ?? LONG_AGO);
-    return extended(end, after(at, this.windowMs));
+    return extended(end, after(at, this.failureTimeoutMs));
   }
 }

@@ -40,8 +40,8 @@ export function giveUpParked(state: State): void {
   const { host, parked } = state;
   for (const [replica, waiting] of parked) {
     const left = waiting.filter(({ request, isUnsure }) => {
-      const patienceMs = host.requestTimeoutMs * (isUnsure ? ASKING_SHARE : 1);
-      if (host.now < host.busy.deadlineOf(request.at, patienceMs)) return true;
+      const timeoutMs = host.requestTimeoutMs * (isUnsure ? ASKING_SHARE : 1);
+      if (host.now < host.busy.deadlineOf(request.at, timeoutMs)) return true;
       host.out.answer(request.ticket, CLUSTERDOWN);
       return false;
     });

@@ -18,18 +18,18 @@ import { repliesTo } from '../../redis/commands/reply-size.ts';
 /** A key, and the fingerprint of what it held. */
 export interface Watched {
   readonly key: Key;
-  readonly print: string;
+  readonly fingerprint: string;
 }
 
 /** Returns different texts for different entries, and one of its own if there is no entry. */
 export type Fingerprint = (entry: Entry | undefined) => string;
 
 /** SWAPDB changes a key that is in either database, even if both have the same value. */
-export function printIn(data: Data, key: Key, printOf: Fingerprint): string {
+export function fingerprintIn(data: Data, key: Key, fingerprintOf: Fingerprint): string {
   const entry = data.entry(key);
-  const print = printOf(entry);
+  const fingerprint = fingerprintOf(entry);
   const stored = data.databaseMap.stored(databaseOf(key));
-  return entry === undefined || stored === databaseOf(key) ? print : `${stored} ${print}`;
+  return entry === undefined || stored === databaseOf(key) ? fingerprint : `${stored} ${fingerprint}`;
 }
 
 /**
@@ -37,10 +37,12 @@ export function printIn(data: Data, key: Key, printOf: Fingerprint): string {
  * done.
  */
 export const transactionOf =
-  (commands: readonly Queued[], watched: readonly Watched[] | undefined, printOf: Fingerprint): Write =>
+  (commands: readonly Queued[], watched: readonly Watched[] | undefined, fingerprintOf: Fingerprint): Write =>
   (_, writeSet) => {
     const isLate = writeSet.timer();
-    const isAsItWas = watched?.every(({ key, print }) => printIn(writeSet, key, printOf) === print) ?? false;
+    const isAsItWas =
+      watched?.every(({ key, fingerprint }) => fingerprintIn(writeSet, key, fingerprintOf) === fingerprint) ??
+      false;
     return isAsItWas ? repliesTo(commands, (command) => runInTime(writeSet, command, isLate)) : NO_LIST;
   };
 

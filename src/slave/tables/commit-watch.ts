@@ -90,13 +90,13 @@ export class CommitWatch {
     return `a commit has waited ${waitedMs} ms for the disk, which has ${bytesText(this.#bytesAhead)} to write`;
   }
 
-  /** Whether a commit of the log has taken a whole window longer than the writing may take. */
-  isHung(now: Instant, windowMs: number): boolean {
+  /** Whether a commit of the log has taken a whole failure timeout longer than the writing may take. */
+  isHung(now: Instant, failureTimeoutMs: number): boolean {
     const since = this.#since.at(0);
     if (since === undefined) return false;
     const progressAt = sooner(this.#progressAt, after(since, PROGRESS_MS_MAX));
     const from = later(since, later(this.#freedAt, progressAt));
-    return now - from > windowMs + this.#bytesAhead / BYTES_PER_MS_MIN;
+    return now - from > failureTimeoutMs + this.#bytesAhead / BYTES_PER_MS_MIN;
   }
 }
 

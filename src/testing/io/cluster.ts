@@ -12,7 +12,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { listen } from '../../common/io/listen.ts';
 import { codeOf, messageOf } from '../../common/util/thrown.ts';
 import { HOST } from '../plan.ts';
-import { PATIENCE_MS, type ServerLocation, type Server, type Servers } from './servers.ts';
+import { WAIT_MS_MAX, type ServerLocation, type Server, type Servers } from './servers.ts';
 
 /** All ports stay below 32,768, where those begin that systems give to outgoing connections. */
 const FIRST_PORT = 20_000;
@@ -83,7 +83,7 @@ export class Cluster {
   /** Waits until all living machines pass this probe, and name the same one of them. */
   async #masterWhen(probe: string): Promise<ServerLocation> {
     const living = [...this.#alive.keys()];
-    for (const end = performance.now() + PATIENCE_MS; ; await pause(LOOK_MS)) {
+    for (const end = performance.now() + WAIT_MS_MAX; ; await pause(LOOK_MS)) {
       try {
         await Promise.all(living.map((place) => pass(place, probe)));
         const named = await Promise.all(living.map(masterPortAt));
@@ -92,7 +92,7 @@ export class Cluster {
         throw new Error(`the machines name the ports ${named.join(', ')} as the master`);
       } catch (error) {
         if (performance.now() < end) continue;
-        const why = `Piazza was not ready within ${PATIENCE_MS} ms: ${messageOf(error)}`;
+        const why = `Piazza was not ready within ${WAIT_MS_MAX} ms: ${messageOf(error)}`;
         throw new Error(why, { cause: error });
       }
     }

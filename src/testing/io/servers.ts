@@ -11,10 +11,10 @@ import { HOST, type Plan } from '../plan.ts';
 const PROGRAM = fileURLToPath(new URL('../../server/main.js', import.meta.url));
 
 /** Any wait takes a second or two. This leaves room for a machine that runs many test suites at once. */
-export const PATIENCE_MS = 60_000;
+export const WAIT_MS_MAX = 60_000;
 
 /** Where test suites take all processors, a server that stalls makes commands wait instead of fail. */
-const DEFAULTS = ['--request-timeout', `${PATIENCE_MS}`, '--save', ''];
+const DEFAULTS = ['--request-timeout', `${WAIT_MS_MAX}`, '--save', ''];
 
 /** So much of the end of a log is kept, to explain a failure. */
 const LOG_CHARACTERS_MAX = 2_000;
@@ -111,7 +111,7 @@ function watched(child: ChildProcess, onCrash: (error: Error) => void): Server {
   });
   const closed = new Promise((resolve) => child.once('close', resolve));
   const ready = new Promise<number>((resolve, reject) => {
-    setTimeout(() => reject(failure(`was not ready within ${PATIENCE_MS} ms`)), PATIENCE_MS);
+    setTimeout(() => reject(failure(`was not ready within ${WAIT_MS_MAX} ms`)), WAIT_MS_MAX);
     child.stdout?.setEncoding('utf8').on('data', (text: string) => {
       printed = (printed + text).slice(-LOG_CHARACTERS_MAX);
       const port = /^ready port=(\d+) /m.exec(printed)?.[1];

@@ -57,7 +57,7 @@ type MoveApiDeps = Pick<Context, 'cluster' | 'call'> & {
 };
 
 /** A failover takes less, and so does a restart. */
-const PATIENCE_MS = 60_000;
+const RETRY_MS_MAX = 60_000;
 const PAUSE_MS = 200;
 
 /** How many partitions are asked at once. */
@@ -190,12 +190,12 @@ export class MoveApi {
   }
 
   hasKeys(): Promise<boolean> {
-    return hasKeys(this.#deps, (question) => this.#patiently(question));
+    return hasKeys(this.#deps, (question) => this.#withRetries(question));
   }
 
   async hasFunctions(): Promise<boolean> {
     const { cluster, call } = this.#deps;
-    const libraries = await this.#patiently(() =>
+    const libraries = await this.#withRetries(() =>
       cluster.command(['FUNCTION', 'LIST'], { ...call, purpose: 'read' }),
     );
     return isList(libraries) && libraries.length > 0;
@@ -238,7 +238,7 @@ export class MoveApi {
     const { step, id, previous } = change;
     const words = ['MOVE', step.toUpperCase(), id, ...(previous === undefined ? [] : [previous])];
     const isAllowed = async (): Promise<boolean> => typeof moveAfter(await this.state(), change) !== 'string';
-    const reply = await this.#patiently(
+    const reply = await this.#withRetries(
       () => this.#send(words),
       // If the step fits, then the leader has changed, or a server has not confirmed it in time.
       async (error) => isPassing(error) || (error.code === 'ERR' && (await isAllowed())),
@@ -250,7 +250,7 @@ export class MoveApi {
   }
 
   #ask(words: Words): Promise<Reply> {
-    return this.#patiently(() => this.#send(words));
+    return this.#withRetries(() => this.#send(words));
   }
 
   #send(words: Words): Promise<Reply> {
@@ -259,12 +259,12 @@ export class MoveApi {
     return cluster.command(['PIAZZA', ...words], { ...call, database: 0, purpose: 'read' });
   }
 
-  async #patiently<T>(
+  async #withRetries<T>(
     attempt: () => Promise<T>,
     mayPass: (error: PiazzaError) => boolean | Promise<boolean> = isPassing,
   ): Promise<T> {
     const { world, call } = this.#deps;
-    for (const until = world.monotonicMs() + PATIENCE_MS; ; await world.sleep(PAUSE_MS, call.signal)) {
+    for (const until = world.monotonicMs() + RETRY_MS_MAX; ; await world.sleep(PAUSE_MS, call.signal)) {
       try {
         return await attempt();
       } catch (error) {

@@ -117,9 +117,9 @@ export class Sources {
   /** Signal and timeout are only for the opening, so that a wrong address shows soon. */
   static async open(endpoint: Endpoint, { signal, timeoutMs }: Context['call']): Promise<Sources> {
     const masters = await mastersAt({ ...endpoint, timeoutMs }, signal);
-    const patient = { timeoutMs: endpoint.timeoutMs };
+    const timeout = { timeoutMs: endpoint.timeoutMs };
     return new Sources(
-      masters.map((master) => ({ ...master, endpoint: { ...master.endpoint, ...patient } })),
+      masters.map((master) => ({ ...master, endpoint: { ...master.endpoint, ...timeout } })),
     );
   }
 

@@ -14,7 +14,7 @@ import { addTo } from '../../common/util/add-to.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { KeyRecord } from '../../common/key-record.ts';
 import type { Context } from '../context.ts';
-import { Patience } from './patience.ts';
+import { Backoff } from './backoff.ts';
 import { pagesOf } from './snapshot-pages.ts';
 import type { SnapshotWords } from './snapshot-words.ts';
 import type { Plan } from './snapshots.ts';
@@ -82,12 +82,12 @@ export class ExactSnapshots {
 
   /** Returns when all slaves have written what they can without holding anything back. */
   async #openAll(): Promise<void> {
-    const patience = new Patience(this.#context);
+    const backoff = new Backoff(this.#context);
     for (;;) {
       const { owned, awaited } = await this.#owners();
       if (awaited === undefined && (await this.#openThese(owned))) return;
       await this.#closeAll();
-      await patience.pause(awaited ?? 0);
+      await backoff.pause(awaited ?? 0);
     }
   }
 
@@ -119,11 +119,11 @@ export class ExactSnapshots {
   }
 
   async #checkpoint({ first, name }: Share): Promise<boolean> {
-    const patience = new Patience(this.#context);
+    const backoff = new Backoff(this.#context);
     for (;;) {
       const said = await this.#words.say('FILL', first, name);
       if (said !== 'WAIT') return said === 'FILLED';
-      await patience.awaitCheckpoint(first);
+      await backoff.awaitCheckpoint(first);
       await this.#words.renew();
     }
   }

@@ -12,7 +12,7 @@ import { AnswerError, PiazzaError, RefusedError, TimeoutError } from '../../clie
 import { recordsOf } from '../../client/scan-page.ts';
 import type { Words } from '../../client/words.ts';
 import type { Context } from '../context.ts';
-import { Patience } from './patience.ts';
+import { Backoff } from './backoff.ts';
 import { Throttle } from './throttle.ts';
 
 const SNAPSHOT = [admin.word, admin.snapshot] as const;
@@ -70,14 +70,14 @@ export class SnapshotWords {
   /** A page, when the slave is ready and the rate allows it. Undefined: the snapshot is gone, or has not this partition. */
   async read(index: number, name: Buffer, from: Words, database: number): Promise<Page | undefined> {
     this.#open.set(name, index);
-    const patience = new Patience(this.#context);
+    const backoff = new Backoff(this.#context);
     for (;;) {
       await this.renew();
       const reply = await this.#readRested(index, name, from, database).catch(waitingIfLate);
       if (!(reply instanceof Simple)) return this.#throttled(pageOf(reply) ?? strange('READ'));
       if (reply.text === 'GONE') return undefined;
-      if (reply.text === 'AGAIN') patience.renew();
-      await (reply === LATE ? patience.pause(index) : patience.awaitCheckpoint(index));
+      if (reply.text === 'AGAIN') backoff.renew();
+      await (reply === LATE ? backoff.pause(index) : backoff.awaitCheckpoint(index));
     }
   }
 

@@ -12,7 +12,7 @@ import type { KeyRecord } from '../../common/key-record.ts';
 import type { Context } from '../context.ts';
 import type { RecordBatch } from '../pipeline.ts';
 import type { LostPartitions } from './lost-partitions.ts';
-import { Patience } from './patience.ts';
+import { Backoff } from './backoff.ts';
 import { pagesOf, TornSnapshot } from './snapshot-pages.ts';
 import type { SnapshotWords } from './snapshot-words.ts';
 
@@ -38,7 +38,7 @@ export interface Plan {
 
 export class Snapshots {
   readonly #context: Context;
-  readonly #patience: Patience;
+  readonly #backoff: Backoff;
   readonly #plan: Plan;
   /** The partitions that are not done, each with how often it was torn. */
   readonly #left: Map<number, number>;
@@ -47,7 +47,7 @@ export class Snapshots {
 
   constructor(context: Context, plan: Plan) {
     this.#context = context;
-    this.#patience = new Patience(context);
+    this.#backoff = new Backoff(context);
     this.#plan = plan;
     this.#left = new Map(Array.from({ length: plan.partitions }, (_, index) => [index, 0]));
   }
@@ -61,7 +61,7 @@ export class Snapshots {
       for (const group of groupsOf(owners, this.#left)) yield* this.#group(group);
       const [next] = this.#left.keys();
       if (next === undefined) return;
-      await this.#patience.pause(next);
+      await this.#backoff.pause(next);
     }
   }
 
@@ -104,7 +104,7 @@ export class Snapshots {
       this.#left.set(index, tries);
       yield 'torn';
     }
-    this.#patience.renew();
+    this.#backoff.renew();
   }
 
   #noteLastKey(index: number, records: readonly KeyRecord[]): void {

@@ -20,7 +20,7 @@ const READ: readonly Effect[] = [{ kind: 'read-socket-first' }];
 
 describe('the heartbeat tally', () => {
   describe('of a silent slave', () => {
-    it('suspects it when two beats are missing and buries it after a window, once', () => {
+    it('suspects it when two beats are missing and declares it dead after a window, once', () => {
       const scene = settled(s1);
       expect(scene.look(1_090)).to.deep.equal([suspect(s1)]);
       expect(scene.look(1_200)).to.deep.equal([dead(s1)]);
@@ -35,13 +35,13 @@ describe('the heartbeat tally', () => {
       expect([...scene.look(1_200), ...scene.look(1_600)]).to.deep.equal([suspect(s1)]);
     });
 
-    it('does not suspect one whose loop has a long turn, and buries it when that lasts a window', () => {
+    it('does not suspect one whose loop has a long turn, and declares it dead when that lasts a window', () => {
       const scene = settled(s1);
       for (const at of [700, 950]) expect(scene.beat(s1, at, { loopCounter: 1 })).to.deep.equal([]);
       expect(scene.look(1_200)).to.deep.equal([dead(s1, 'stuck')]);
     });
 
-    it('buries only the silent one', () => {
+    it('declares only the silent one dead', () => {
       const scene = settled(s1, s2);
       scene.beat(s2, 1_150);
       expect(scene.look(1_200)).to.deep.equal([dead(s1)]);
@@ -110,7 +110,7 @@ describe('the heartbeat tally', () => {
       expect(wakeAt(scene.state), 'the silence is counted from now').to.equal(60_500);
     });
 
-    it('buries nobody who beats, however often it sleeps', () => {
+    it('declares nobody dead who beats, however often it sleeps', () => {
       const scene = settled(s1, s2);
       for (let at = 2_000; at < 100_000; at += 7_000) {
         expect(scene.tick(at)).to.deep.equal([]);
@@ -139,7 +139,7 @@ describe('the heartbeat tally', () => {
   });
 
   describe('of beats that do not count', () => {
-    it('buries a slave whose main loop has not turned since the window before', () => {
+    it('declares a slave dead whose main loop has not turned since the window before', () => {
       const scene = settled(s1);
       const stuck = { loopCounter: 1 };
       scene.beat(s1, 700, stuck);
@@ -156,7 +156,7 @@ describe('the heartbeat tally', () => {
       expect(scene.look(1_200)).to.deep.equal([]);
     });
 
-    it('buries a slave whose commit hangs', () => {
+    it('declares a slave dead whose commit hangs', () => {
       const scene = settled(s1);
       scene.beat(s1, 1_100, { commitHung: true });
       expect(scene.look(1_200)).to.deep.equal([dead(s1, 'stuck')]);
@@ -181,7 +181,7 @@ describe('the heartbeat tally', () => {
       ...change,
     });
 
-    it('reports a beat from a slave that it buried, and does not revive it', () => {
+    it('reports a beat from a slave that it declared dead, and does not revive it', () => {
       const scene = settled(s1);
       scene.look(1_200);
       expect(scene.beat(s1, 1_300)).to.deep.equal([stranger(s1)]);
@@ -237,7 +237,7 @@ describe('the heartbeat tally', () => {
       expect(scene.enrol(s1, 700)).to.deep.equal([back(s1)]);
     });
 
-    it('buries at once whose link has closed and whose peer port refuses', () => {
+    it('declares a slave dead at once whose link has closed and whose peer port refuses', () => {
       const scene = settled(s1);
       scene.feed({ kind: 'link-closed', slave: s1 });
       expect(scene.feed({ kind: 'refused', slave: s1 })).to.deep.equal([
@@ -246,7 +246,7 @@ describe('the heartbeat tally', () => {
       expect(scene.feed({ kind: 'refused', slave: s1 })).to.deep.equal([]);
     });
 
-    it('does not bury by a refusal who has enrolled again meanwhile', () => {
+    it('does not declare a slave dead by a refusal if it has enrolled again meanwhile', () => {
       const scene = settled(s1);
       scene.feed({ kind: 'link-closed', slave: s1 });
       scene.enrol(s1, 700, 'reboot');
@@ -329,9 +329,9 @@ describe('the heartbeat tally', () => {
           }
           scene.look(start + 290);
           scene.look(start + 310);
-          const buried = scene.look(start + 600).filter(({ kind }) => kind === 'dead');
+          const deaths = scene.look(start + 600).filter(({ kind }) => kind === 'dead');
           const expected = [...living].filter((slave) => beats[slave as 's1' | 's2'] === 0);
-          expect(buried).to.have.deep.members(expected.map((slave) => dead(slave)));
+          expect(deaths).to.have.deep.members(expected.map((slave) => dead(slave)));
           for (const slave of expected) living.delete(slave);
         });
         expect(tallied(scene.state)).to.deep.equal([...living]);

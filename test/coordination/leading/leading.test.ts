@@ -186,7 +186,7 @@ describe('a server that looks for its journal', () => {
       },
     });
     const slaves = new Map([['a', { id: 'a', store: store('a'), stage: 'alive' }]]);
-    leadership.follow({ clusterId: 'ours', slaves, settings: { windowMs: 500 } } as never);
+    leadership.follow({ clusterId: 'ours', slaves, settings: { failureTimeoutMs: 500 } } as never);
     const mark = { term: 0, at: BEGINNING, lists: [], isWhole: false };
     const voter = { store: store('y'), proof: '', mark };
     const registration = { slave: 'a', store: store('x'), clusterId: 'ours', keeper: voter };
@@ -215,7 +215,7 @@ describe('a server that looks for its journal', () => {
     const candidates = [candidate('P'), candidate('a', { isLeaving: true }), candidate('c')];
     for (let ms = 0; ms < 10_000; ms += 100) {
       bench.now = instant(ms);
-      bench.leading.nominate({ candidates, most: 3, windowMs: 500 });
+      bench.leading.nominate({ candidates, most: 3, failureTimeoutMs: 500 });
       bench.leading.tick(bench.now);
       bench.arrive('Pac');
     }

@@ -62,7 +62,7 @@ class Bench {
       isLeaving: false,
     }));
     for (let now: Instant = instant(0); now < 10_000; now = instant(now + 100)) {
-      this.#voterChange.nominate({ candidates, most: 3, windowMs: WINDOW_MS });
+      this.#voterChange.nominate({ candidates, most: 3, failureTimeoutMs: WINDOW_MS });
       this.#voterChange.go(this.writer, now);
       this.#arrive(answering);
     }

@@ -227,7 +227,7 @@ class History {
       isServer: this.servers.some((one) => one.store === store),
       isLeaving: false,
     }));
-    leading.nominate({ candidates, most: 5, windowMs: 2 * WINDOW_MS });
+    leading.nominate({ candidates, most: 5, failureTimeoutMs: 2 * WINDOW_MS });
     if (this.told.length === 0 && server === this.servers[0]) leading.found();
     leading.tick(this.now);
   }

@@ -189,8 +189,8 @@ export const journal: readonly Bug[] = [
     edits: [
       {
         file: LEADERSHIP,
-        find: '(this.#windowMs + (this.#options.slackMs?.() ?? 0))',
-        replace: 'this.#windowMs',
+        find: '(this.#failureTimeoutMs + (this.#options.slackMs?.() ?? 0))',
+        replace: 'this.#failureTimeoutMs',
       },
     ],
   },
@@ -203,7 +203,7 @@ export const journal: readonly Bug[] = [
     edits: [
       {
         file: LEADERSHIP,
-        find: '    if (now > this.#answersDue(this.#heard.at, UNHEARD_WINDOWS)) this.#leading.stepDown();\n',
+        find: '    if (now > this.#answersDue(this.#heard.at, UNHEARD_TIMEOUTS)) this.#leading.stepDown();\n',
         replace: '',
       },
     ],

@@ -166,7 +166,7 @@ export const sickness: readonly Bug[] = [
     test: PROBING,
     edits: [
       {
-        file: 'src/slave/health/patience.ts',
+        file: 'src/slave/health/deadlines.ts',
         find: 'now < after(health.troubleSince, requestTimeoutMs)',
         replace: 'true',
       },

@@ -28,11 +28,11 @@ class Run {
   readonly subscribers: Subscriber[] = [];
   readonly published: Published[] = [];
   readonly #random: Prng;
-  readonly #patienceMs: number;
+  readonly #timeoutMs: number;
 
-  constructor(seed: number, patienceMs: number) {
+  constructor(seed: number, timeoutMs: number) {
     this.#random = prng(seed);
-    this.#patienceMs = patienceMs;
+    this.#timeoutMs = timeoutMs;
     for (let count = 0; count < 3; count += 1) this.world.start();
   }
 
@@ -40,7 +40,7 @@ class Run {
     const all = moves.flatMap(([weight, move]) => Array.from({ length: weight }, () => move));
     for (let step = 0; step < STEPS; step += 1) this.#any(all)?.();
     this.world.breakLinks();
-    this.world.connect(this.#patienceMs);
+    this.world.connect(this.#timeoutMs);
     this.world.pass(1_000);
   }
 
@@ -56,7 +56,7 @@ class Run {
   ] as const;
 
   readonly grave = [
-    [2, () => this.world.inform(this.#server, this.#patienceMs)],
+    [2, () => this.world.inform(this.#server, this.#timeoutMs)],
     [1, () => this.#server.pubsub.mesh.follow(new Map())],
     [1, () => below(this.#random, 4) === 0 && this.#restart()],
   ] as const;
@@ -155,8 +155,8 @@ function check(run: Run): void {
 describe('the mesh, by law', () => {
   it('leaves no subscriber connected with a gap, whatever fails', () => {
     fc.assert(
-      fc.property(fc.nat(), fc.constantFrom(200, 1_000), (seed, patienceMs) => {
-        const run = new Run(seed, patienceMs);
+      fc.property(fc.nat(), fc.constantFrom(200, 1_000), (seed, timeoutMs) => {
+        const run = new Run(seed, timeoutMs);
         run.go([...run.usual, ...run.grave]);
         check(run);
       }),

@@ -163,9 +163,9 @@ export class World {
   }
 
   /** Tells it who lives. */
-  inform(server: Server, patienceMs: number): void {
+  inform(server: Server, timeoutMs: number): void {
     const others = this.living.filter((other) => other !== server);
-    server.pubsub.mesh.follow(new Map(others.map(({ name }) => [name, patienceMs])));
+    server.pubsub.mesh.follow(new Map(others.map(({ name }) => [name, timeoutMs])));
   }
 
   dial(from: Server, to: Server): void {
@@ -176,8 +176,8 @@ export class World {
   }
 
   /** All that live know each other, and have links. */
-  connect(patienceMs = 10_000): void {
-    for (const server of this.living) this.inform(server, patienceMs);
+  connect(timeoutMs = 10_000): void {
+    for (const server of this.living) this.inform(server, timeoutMs);
     for (const from of this.living) for (const to of this.living) if (from !== to) this.dial(from, to);
     this.settle();
   }

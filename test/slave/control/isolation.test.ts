@@ -17,7 +17,7 @@ class Watch {
   look(afterMs = LOOK_MS): string {
     this.now += afterMs;
     const [now, answeredAt, heardAt] = [instant(this.now), instant(this.answeredAt), instant(this.heardAt)];
-    return look(this.#company, { now, answeredAt, heardAt, windowMs: WINDOW_MS });
+    return look(this.#company, { now, answeredAt, heardAt, failureTimeoutMs: WINDOW_MS });
   }
 }
 

@@ -149,10 +149,10 @@ describe('a follower that catches up', () => {
 
   it('reports a gap while no level answers its position, though nothing is written', () => {
     const copy = caughtUp(entries('3'));
-    const patience = 4 * copy.bench.state.host.leaseMs;
+    const waitMs = 4 * copy.bench.state.host.leaseMs;
     copy.probe(2);
     copy.bench.persist();
-    copy.bench.wait(patience);
+    copy.bench.wait(waitMs);
     copy.bench.tick();
     expect(copy.acks).to.deep.equal([]);
     copy.bench.wait(1);
@@ -160,7 +160,7 @@ describe('a follower that catches up', () => {
     expect(copy.acks).to.deep.equal(['gap 1']);
     copy.level([]);
     copy.bench.persist();
-    copy.bench.wait(patience + 1);
+    copy.bench.wait(waitMs + 1);
     copy.bench.tick();
     expect(copy.acks).to.deep.equal(['gap 1', '1']);
   });

@@ -18,9 +18,12 @@ const queued = (line: string): Queued => {
   return { ...checked, args };
 };
 
-const printOf = (entry: Entry | undefined): string => entry?.value.toString() ?? 'nothing';
+const fingerprintOf = (entry: Entry | undefined): string => entry?.value.toString() ?? 'nothing';
 
-const watched = (name: string, print: string): Watched => ({ key: key(Buffer.from(name)), print });
+const watched = (name: string, fingerprint: string): Watched => ({
+  key: key(Buffer.from(name)),
+  fingerprint,
+});
 
 function run(
   before: string,
@@ -29,7 +32,7 @@ function run(
 ): readonly [string, readonly string[]] {
   const model = expectTalk(before);
   const writeSet = new WriteSet(model);
-  const reply = transactionOf(lines.map(queued), watches, printOf)([], writeSet);
+  const reply = transactionOf(lines.map(queued), watches, fingerprintOf)([], writeSet);
   const told = writeSet.effects.map((effect) => `${effect.kind} ${effect.key}`);
   return [textOf(reply), told];
 }
@@ -50,7 +53,11 @@ describe('a transaction', () => {
 
   it('is refused as a whole if one of its commands meets a limit', () => {
     const writeSet = new WriteSet(expectTalk('SET a 1 → OK'));
-    const write = transactionOf(['DEL a', 'SADD s x', 'SRANDMEMBER s -99999999'].map(queued), [], printOf);
+    const write = transactionOf(
+      ['DEL a', 'SADD s x', 'SRANDMEMBER s -99999999'].map(queued),
+      [],
+      fingerprintOf,
+    );
     expect(textOf(runOn(writeSet, { kind: 'write', write }, []))).to.match(/^LIMIT /);
     expect(writeSet.effects).to.deep.equal([]);
   });
@@ -58,7 +65,7 @@ describe('a transaction', () => {
   it('reads no further, and does nothing, when its reply is too large', () => {
     const writeSet = new WriteSet(expectTalk('SETRANGE a 16777215 x → 16777216'));
     const write = (gets: number): Write =>
-      transactionOf([...Array<string>(gets).fill('GET a'), 'DEL a'].map(queued), [], printOf);
+      transactionOf([...Array<string>(gets).fill('GET a'), 'DEL a'].map(queued), [], fingerprintOf);
     expect(runOn(writeSet, { kind: 'write', write: write(33) }, [])).to.equal(replyTooLarge);
     expect(writeSet.effects).to.deep.equal([]);
     expect(runOn(writeSet, { kind: 'write', write: write(32) }, [])).to.have.length(33);

@@ -39,7 +39,7 @@ export class SlaveDispatcher {
       ...dispatcherOptionsOf(new HandClock()),
       allowFlush,
       isAlone: () => false,
-      printOf: (entry) => entry?.value.toString() ?? '',
+      fingerprintOf: (entry) => entry?.value.toString() ?? '',
     });
     this.client = new DispatcherClient(this.commands.dispatcher);
   }

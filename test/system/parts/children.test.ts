@@ -57,7 +57,7 @@ describe('supervised slaves', function () {
       isWanted: () => isWanted,
       writeLine: (line) => lines.push(line),
       slaveMain: fileURLToPath(new URL('../../support/fakes/fake-slave.ts', import.meta.url)),
-      stopPatienceMs: 500,
+      stopTimeoutMs: 500,
     });
     families.push(family);
     return family;

@@ -127,7 +127,7 @@ describe('the coordination server', function () {
     await until(isHealthy(status));
   });
 
-  it('buries at once whose process is gone, without waiting for the failure timeout', async () => {
+  it('declares a slave dead at once whose process is gone, without waiting for the failure timeout', async () => {
     const { server, peerPort, status } = await started({ window: 2_000 });
     const [s1, s2] = [slave('s1'), slave('s2')];
     await Promise.all([s1.join(peerPort), s2.join(peerPort)]);

@@ -25,7 +25,7 @@ import { afterDeath, newborn } from '../restart-policy.ts';
 import { LineCutter, prefixedLine, readyPortOf } from './output.ts';
 
 /** How long slaves may take to stop before they are killed. It is shorter than the time that this process is given. */
-const STOP_PATIENCE_MS = 5_000;
+const STOP_TIMEOUT_MS = 5_000;
 
 /** The first descriptor after standard input, output and error. */
 const PARENT_FD = 3;
@@ -51,7 +51,7 @@ export interface SuperviseOptions {
   /** The slave's program. Default: the one that was built with this one. */
   readonly slaveMain?: string;
   /** How long a slave may take to stop. Default: 5 s. */
-  readonly stopPatienceMs?: number;
+  readonly stopTimeoutMs?: number;
 }
 
 export interface Slaves {
@@ -128,12 +128,12 @@ class Nanny {
     clearTimeout(this.#restart);
     const child = this.#child;
     if (child === undefined) return Promise.resolve();
-    const { log, stopPatienceMs = STOP_PATIENCE_MS } = this.#options;
+    const { log, stopTimeoutMs = STOP_TIMEOUT_MS } = this.#options;
     child.kill('SIGTERM');
     const kill = setTimeout(() => {
-      log.warn(`${this.id} did not stop within ${stopPatienceMs} ms and was killed`);
+      log.warn(`${this.id} did not stop within ${stopTimeoutMs} ms and was killed`);
       child.kill('SIGKILL');
-    }, stopPatienceMs);
+    }, stopTimeoutMs);
     return new Promise((resolve) => {
       this.#stopped = () => {
         clearTimeout(kill);

@@ -24,9 +24,9 @@ function replicasIn(view: View): number {
   return members.length === 0 ? 0 : replicasWith(view.settings.replication, Math.min(...members));
 }
 
-export function wait([, wanted = EMPTY, patience = EMPTY]: readonly Buffer[], view: View): Reply {
+export function wait([, wanted = EMPTY, timeoutWord = EMPTY]: readonly Buffer[], view: View): Reply {
   const copies = integerOf(wanted);
-  const timeout = integerOf(patience);
+  const timeout = integerOf(timeoutWord);
   if (copies === undefined || timeout === undefined) return notAnInteger;
   return timeout < 0 ? badTimeout : replicasIn(view);
 }

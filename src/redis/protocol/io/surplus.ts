@@ -20,7 +20,7 @@ interface SurplusDeps {
 export class Surplus implements RespHandler {
   readonly #deps: SurplusDeps;
   #isAdmitted = false;
-  #patience: NodeJS.Timeout | undefined;
+  #timer: NodeJS.Timeout | undefined;
 
   constructor(deps: SurplusDeps) {
     this.#deps = deps;
@@ -28,7 +28,7 @@ export class Surplus implements RespHandler {
 
   opened(connection: RespConnection): void {
     // A server would have spoken by then.
-    this.#patience = setTimeout(() => {
+    this.#timer = setTimeout(() => {
       this.#deps.onRefused();
       connection.destroy();
     }, HANDSHAKE_MS_MAX);
@@ -37,7 +37,7 @@ export class Surplus implements RespHandler {
   commands(connection: RespConnection, commands: readonly Request[]): void {
     const { handler, isServer, onRefused } = this.#deps;
     if (this.#isAdmitted) return handler.commands(connection, commands);
-    clearTimeout(this.#patience);
+    clearTimeout(this.#timer);
     if (isServer(connection, commands[0])) {
       this.#isAdmitted = true;
       handler.opened(connection);
@@ -57,7 +57,7 @@ export class Surplus implements RespHandler {
   }
 
   closed(connection: RespConnection): void {
-    clearTimeout(this.#patience);
+    clearTimeout(this.#timer);
     if (this.#isAdmitted) this.#deps.handler.closed(connection);
   }
 }

@@ -240,24 +240,24 @@ export class SavedFiles {
   /** What another store has written may be the last copy of data that this one lacks. */
   async #own(): Promise<readonly string[]> {
     const text = await unlessAbsent(readFile(join(this.#places.home, 'saved'), 'utf8'));
-    const [store, ...prints] = text?.split('\n') ?? [];
-    return store === this.#store ? prints : [];
+    const [store, ...fingerprints] = text?.split('\n') ?? [];
+    return store === this.#store ? fingerprints : [];
   }
 
   async #isOwn(path: string): Promise<boolean> {
-    const print = await printOf(path);
-    return print !== undefined && (await this.#own()).includes(print);
+    const fingerprint = await fingerprintOf(path);
+    return fingerprint !== undefined && (await this.#own()).includes(fingerprint);
   }
 
   async #list(): Promise<void> {
     const { home } = this.#places;
     const own = await this.#own();
     const named = await Promise.all(
-      [this.#dump, this.#single, join(this.#folder, this.#baseName)].map(printOf),
+      [this.#dump, this.#single, join(this.#folder, this.#baseName)].map(fingerprintOf),
     );
     const lines = [
       this.#store,
-      await printOf(this.temporary),
+      await fingerprintOf(this.temporary),
       ...new Set(own.filter((one) => named.includes(one))),
     ];
     await writeFile(join(home, 'saved.new'), lines.join('\n'), { flush: true });
@@ -279,12 +279,14 @@ async function keptNameOf(path: string): Promise<{ readonly kept: string; readon
 /** A dump may have no checksum, so its time counts, too. */
 async function identityOf(path: string): Promise<string> {
   const found = await lstat(path, { bigint: true });
-  const print = found.isSymbolicLink() ? undefined : await printOf(path);
-  return print === undefined ? `${found.ino}` : `${print} ${Math.round(Number(found.mtimeNs) / 1e6)}`;
+  const fingerprint = found.isSymbolicLink() ? undefined : await fingerprintOf(path);
+  return fingerprint === undefined
+    ? `${found.ino}`
+    : `${fingerprint} ${Math.round(Number(found.mtimeNs) / 1e6)}`;
 }
 
 /** Its length and its last bytes, which in a dump are the checksum. */
-async function printOf(path: string): Promise<string | undefined> {
+async function fingerprintOf(path: string): Promise<string | undefined> {
   const ends = await endsOf(path);
   return ends && `${ends.size} ${ends.last.toString('hex')}`;
 }

@@ -1,4 +1,4 @@
-/** A slave that has heard nobody for a window sends its clients elsewhere (P6). `isolation.ts` says when that is. */
+/** A slave that has heard nobody for a failure timeout sends its clients elsewhere (P6). `isolation.ts` says when that is. */
 import { now } from '../../../common/io/clock.ts';
 import type { Log } from '../../../common/io/log.ts';
 import type { Instant } from '../../../common/time.ts';
@@ -26,9 +26,14 @@ export class IsolationWatch {
   }
 
   /** To be called with each heartbeat. */
-  look(windowMs: number): void {
+  look(failureTimeoutMs: number): void {
     const { state, log, pulse, peers, clients } = this.#watched;
-    const signs = { now: now(), answeredAt: pulse.answeredAt, heardAt: peers.heardAt, windowMs };
+    const signs = {
+      now: now(),
+      answeredAt: pulse.answeredAt,
+      heardAt: peers.heardAt,
+      failureTimeoutMs,
+    };
     const found = look(this.#company, signs);
     if (found === 'ask') peers.ask();
     this.isAlone = found === 'alone' && hasOthers(state);

@@ -78,7 +78,7 @@ describe('the clients of three machines', () => {
   const idsIn = (list: string): readonly number[] =>
     [...list.matchAll(/\bid=(\d+)/g)].map(([, id]) => Number(id));
 
-  function bury({ server }: Machine): void {
+  function declareDead({ server }: Machine): void {
     server.isAlive = false;
     for (const one of world.living) world.inform(one, 10_000);
   }
@@ -112,7 +112,7 @@ describe('the clients of three machines', () => {
     expect(ask(admin, 'INFO clients')).to.match(counts);
     expect(askWithoutThird('INFO')).to.match(counts);
     expect(ask(admin, 'INFO', c), 'it is not waited for again').to.match(counts);
-    bury(c);
+    declareDead(c);
     expect(ask(admin, 'INFO')).to.include('connected_clients:2 ');
   });
 
@@ -157,7 +157,7 @@ describe('the clients of three machines', () => {
 
   it('are paused at a machine that starts meanwhile, for the rest of the time', () => {
     ask(admin, 'CLIENT PAUSE 9000 WRITE');
-    bury(c);
+    declareDead(c);
     const again = start();
     world.connect();
     const writer = at(again, 3);
@@ -168,7 +168,7 @@ describe('the clients of three machines', () => {
 
   it('are not paused again by a machine that has missed the end of the pause', () => {
     ask(admin, 'CLIENT PAUSE 9000 WRITE');
-    bury(c);
+    declareDead(c);
     expect(ask(admin, 'CLIENT UNPAUSE')).to.equal('+OK');
     c.server.isAlive = true;
     world.connect();
@@ -200,7 +200,7 @@ describe('the clients of three machines', () => {
 
     it('the answer comes when it is declared dead', () => {
       expect(ask(admin, 'CLIENT PAUSE 10 WRITE', c)).to.equal('');
-      bury(c);
+      declareDead(c);
       expect(ask(admin, [])).to.equal('+OK');
     });
 
@@ -241,7 +241,7 @@ describe('the clients of three machines', () => {
 
     it('the fast path is open again when the monitor has left, or its machine', () => {
       const { connection } = at(b, 2);
-      for (const end of [(one: DispatcherClient) => one.leave(), () => bury(c)]) {
+      for (const end of [(one: DispatcherClient) => one.leave(), () => declareDead(c)]) {
         const monitor = at(c, 3);
         ask(monitor, 'MONITOR');
         expect(b.dispatcher.passing(connection)).to.equal(undefined);
@@ -288,7 +288,7 @@ describe('the clients of three machines', () => {
     });
 
     it('the target is disconnected when invalidations may be lost', () => {
-      bury(a);
+      declareDead(a);
       expect(target.connection.isClosing).to.equal(true);
     });
   });

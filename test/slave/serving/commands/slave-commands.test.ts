@@ -48,7 +48,7 @@ describe('commands at a slave', () => {
       ...dispatcherOptionsOf(new HandClock()),
       allowFlush: true,
       isAlone: () => isAlone,
-      printOf: (entry) => entry?.value.toString() ?? '',
+      fingerprintOf: (entry) => entry?.value.toString() ?? '',
     });
     client = new DispatcherClient(slave.dispatcher);
   });

@@ -3,7 +3,7 @@ import { RefusedError } from '../../client/errors.ts';
 import type { Context } from '../context.ts';
 
 /** A failover takes less. */
-const PATIENCE_MS = 30_000;
+const RETRY_MS_MAX = 30_000;
 
 /** A snapshot waits for up to two checkpoints. In a large store, each reads and writes tens of thousands of scattered pages. */
 const CHECKPOINTS_MS = 600_000;
@@ -11,7 +11,7 @@ const CHECKPOINTS_MS = 600_000;
 const PAUSE_FIRST_MS = 5;
 const PAUSE_MAX_MS = 200;
 
-export class Patience {
+export class Backoff {
   readonly #context: Context;
   #pauseMs = PAUSE_FIRST_MS;
   /** Of the first pause since something has come. */
@@ -33,7 +33,7 @@ export class Patience {
   async pause(index: number): Promise<void> {
     const nowMs = this.#context.world.monotonicMs();
     this.#sinceMs ??= nowMs;
-    if (nowMs - Math.max(this.#sinceMs, this.#answeredMs) > PATIENCE_MS) throw notShown(index, PATIENCE_MS);
+    if (nowMs - Math.max(this.#sinceMs, this.#answeredMs) > RETRY_MS_MAX) throw notShown(index, RETRY_MS_MAX);
     await this.#sleep();
   }
 
