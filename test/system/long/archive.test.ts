@@ -198,21 +198,18 @@ describeWith(redis8(), 'an archive in a directory', function (redis) {
 describeWith(redis8(), 'an archive of format 1', function (redis) {
   this.timeout(60_000);
 
-  it('gives what a backup of its last moment holds, with a key and without', async () => {
-    const dir = mkdtempSync(join(tmpdir(), 'piazza-archive-'));
-    await toolOutput('tar', [
-      '-xzf',
-      join(import.meta.dirname, '../../fixtures/archive-1.tar.gz'),
-      '-C',
-      dir,
-    ]);
-    const expected = await digestOfDump(redis, join(dir, 'backup.rdb'));
-    for (const [name, ...options] of [['plain'], ['encrypted', '--key-file', join(dir, 'key')]]) {
-      await archiveOutput('dump', join(dir, `${name}.rdb`), '--from', join(dir, name), ...options);
-      expect(await digestOfDump(redis, join(dir, `${name}.rdb`)), name).to.equal(expected);
-    }
-    rmSync(dir, { recursive: true });
-  });
+  // Commit 84a97c79 wrote the second, with all types in its base backup and in its log.
+  for (const fixture of ['archive-1.tar.gz', 'archive-1-0.2.0.tar.gz'])
+    it(`gives what a backup of its last moment holds, with a key and without: ${fixture}`, async () => {
+      const dir = mkdtempSync(join(tmpdir(), 'piazza-archive-'));
+      await toolOutput('tar', ['-xzf', join(import.meta.dirname, '../../fixtures', fixture), '-C', dir]);
+      const expected = await digestOfDump(redis, join(dir, 'backup.rdb'));
+      for (const [name, ...options] of [['plain'], ['encrypted', '--key-file', join(dir, 'key')]]) {
+        await archiveOutput('dump', join(dir, `${name}.rdb`), '--from', join(dir, name), ...options);
+        expect(await digestOfDump(redis, join(dir, `${name}.rdb`)), name).to.equal(expected);
+      }
+      rmSync(dir, { recursive: true });
+    });
 });
 
 describeWith(minio(), 'an archive of a ring in S3', function (program) {

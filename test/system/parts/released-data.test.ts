@@ -18,6 +18,10 @@
  *
  *     format-8-server    one `piazza-server` with all types, in one record and on pages
  *     format-8-moving    one `piazza-server` during `move-in`, the spool, and a dump of the source at the spool's end
+ *
+ * Commit 84a97c79 has format 11, too:
+ *
+ *     format-11-0.2.0    one `piazza-server` with all types: in LMDB, only in the WAL, and changed in the WAL
  */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -245,6 +249,16 @@ async function checkPatched(redis: Redis): Promise<void> {
   expect(await redis.get('bits')).to.equal(`${'x'.repeat(9_000)}patched`.padEnd(20_000, 'x'));
 }
 
+/** The collections `changed:…` are in the tables, and the removal of their first elements is only in the log. */
+async function checkChanged(redis: Redis): Promise<void> {
+  await redis.select(5);
+  await checkPages(redis, 'changed', 100);
+}
+
+async function checkLastDatabase(redis: Redis): Promise<void> {
+  for (const prefix of ['stored', 'logged']) await checkFarDatabase(redis, prefix, 4_095);
+}
+
 /** What each archive has besides the strings. */
 const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)[]>> = {
   'format-4.tar.gz': [checkDatabase],
@@ -256,6 +270,14 @@ const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)
   'format-9.tar.gz': [checkLevel5, checkCollections, checkDatabase],
   'format-10.tar.gz': [checkLevel6, checkLevel5, checkCollections, checkDatabase],
   'format-11.tar.gz': [checkPatched],
+  'format-11-0.2.0.tar.gz': [
+    checkPatched,
+    checkLevel5,
+    checkCollections,
+    checkChanged,
+    checkLastDatabase,
+    checkDatabase,
+  ],
 };
 
 /** Answers are kept for two minutes. So the servers' clock goes on from when the cluster was killed, if the archive says that. */
