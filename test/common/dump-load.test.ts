@@ -1,7 +1,7 @@
 /** Whose files a new cluster takes. */
 import { expect } from 'chai';
 
-import { type Age, type DumpLoad, loadAfter, newestOf } from '../../src/common/dump-load.ts';
+import { type Age, type DumpLoad, loadAfter, loaderOf } from '../../src/common/dump-load.ts';
 
 const aged = (savedAt: number, id?: string, offset = 0): Age => ({
   savedAt,
@@ -19,87 +19,62 @@ function offered(ages: Record<string, Age | undefined>): DumpLoad {
 
 describe('the offers of several machines', () => {
   it('let only the newest go on, whoever came first (S3)', () => {
-    const load = offered({ a: aged(1), b: aged(2), c: undefined });
+    const load = offered({ a: aged(1, 'x', 1), b: aged(2, 'x', 2), c: undefined });
     const mayLoad = ['a', 'b', 'c'].map((by) => loadAfter(load, { by, stage: 'loading' })?.by);
     expect(mayLoad).to.deep.equal([undefined, 'b', undefined]);
   });
 
   it('go by the offset within one history, and are undecided between two, since one may be of a deposed master', () => {
-    expect(newestOf(offered({ a: aged(9, 'x', 1), b: aged(2, 'x', 5) }))).to.equal('b');
-    expect(newestOf(offered({ a: aged(9, 'x', 9), b: aged(2, 'y', 5) }))).to.equal(undefined);
-    expect(newestOf(offered({ a: aged(9), b: aged(2, 'y', 5) }))).to.equal(undefined);
-    expect(newestOf(offered({ a: aged(1), b: aged(2, 'y', 5) }))).to.equal(undefined);
+    expect(loaderOf(offered({ a: aged(9, 'x', 1), b: aged(2, 'x', 5) }))).to.equal('b');
+    expect(loaderOf(offered({ a: aged(9, 'x', 9), b: aged(2, 'y', 5) }))).to.equal(undefined);
+    expect(loaderOf(offered({ a: aged(9), b: aged(2, 'y', 5) }))).to.equal(undefined);
+    expect(loaderOf(offered({ a: aged(1), b: aged(2, 'y', 5) }))).to.equal(undefined);
   });
 
   it('go by the offset also if the dumps have the same size and end', () => {
     expect(
-      newestOf(offered({ a: { ...aged(1, 'x', 1), print: 7 }, b: { ...aged(1, 'x', 9), print: 7 } })),
+      loaderOf(offered({ a: { ...aged(1, 'x', 1), print: 7 }, b: { ...aged(1, 'x', 9), print: 7 } })),
     ).to.equal('b');
   });
 
-  it('never prefer the files of a Redis that has had no key, unless its master has deleted them', () => {
-    const full = { ...aged(1, 'x', 1), bytes: 100 };
-    const blank = { ...aged(9), bytes: 0 };
-    expect(newestOf(offered({ a: blank, b: { ...aged(1), bytes: 100 } }))).to.equal('b');
-    for (const a of [blank, { ...aged(0), bytes: 0 }])
-      expect(newestOf(offered({ a, b: full })), 'it may be the master of that').to.equal(undefined);
-    expect(newestOf(offered({ a: { ...aged(9, 'x', 2), bytes: 0 }, b: full }))).to.equal('a');
+  it('are undecided whatever their times, sizes and ends say', () => {
+    const a = { ...aged(1), bytes: 100, digest: 'one' };
+    for (const other of [{}, { savedAt: 9e9 }, { bytes: 9e9 }, { bytes: 0 }, { isRewritten: true }])
+      expect(loaderOf(offered({ a, b: { ...a, digest: 'other', ...other } }))).to.equal(undefined);
+    expect(loaderOf(offered({ a: aged(1), b: aged(1) })), 'without digests').to.equal(undefined);
   });
 
-  it('do not prefer append-only data to an empty dump, which may be of their emptied master', () => {
-    const stale = { ...aged(1), bytes: 100, commands: { print: 1, tail: [2], isRepeated: false } };
-    expect(newestOf(offered({ a: { ...aged(9), bytes: 0 }, b: stale }))).to.equal(undefined);
-    expect(newestOf(offered({ a: { ...aged(9), bytes: 0, isRewritten: true }, b: stale }))).to.equal('b');
+  it('take the only files, or one of those with the same content', () => {
+    expect(loaderOf(offered({ a: undefined, b: aged(1) }))).to.equal('b');
+    for (const same of [{ digest: 'one' }, { bytes: 0 }, { history: { id: 'x', offset: 1 } }])
+      expect(loaderOf(offered({ a: { ...aged(1), ...same }, b: { ...aged(2), ...same } }))).to.equal('b');
   });
 
-  describe('of append-only data', () => {
-    const run = (first: number): number[] => Array.from({ length: 16 }, (_, at) => 2 * (first + at));
-    const ending = (tail: readonly number[], print = tail.length, isRepeated = false) => ({
-      commands: { tail, print, isRepeated },
-    });
-    const covers = [aged(1).print];
-    const winner = (later: Partial<Age>, earlier: Partial<Age> = ending(run(1))) =>
-      newestOf(
-        offered({ a: { ...aged(1), bytes: 100, ...earlier }, b: { ...aged(9), bytes: 100, ...later } }),
-      );
+  it('take an empty dump with a higher offset, and are undecided at the same offset, where FLUSHALL saves it', () => {
+    const b = { ...aged(9, 'x', 1), bytes: 100 };
+    expect(loaderOf(offered({ a: { ...aged(1, 'x', 2), bytes: 0 }, b }))).to.equal('a');
+    expect(loaderOf(offered({ a: { ...aged(1, 'x', 1), bytes: 0 }, b }))).to.equal(undefined);
+  });
 
-    it('prefer later commands only if they continue the earlier ones', () => {
-      expect(winner({ bytes: 10, ...ending(run(1)) })).to.equal('b');
-      expect(winner({ bytes: 10, covers, ...ending(run(5)) })).to.equal('b');
-      expect(winner(ending(run(5), 1))).to.equal(undefined);
-      expect(winner({ covers, ...ending([...run(5).slice(1), 7], 1) }), 'an expiry').to.equal(undefined);
-      expect(winner({ isRewritten: true })).to.equal(undefined);
-      expect(winner({}), 'a dump').to.equal(undefined);
-      expect(winner(ending(run(1)), { isRewritten: true })).to.equal(undefined);
-    });
-
-    it('take few shared commands for proof only if the sizes fit, and not all are deletions', () => {
-      expect(winner(ending([8]), ending([2, 8]))).to.equal('b');
-      expect(winner({ changedAt: 5_000, ...ending([8]) }, ending([2, 8]))).to.equal(undefined);
-      expect(winner({ bytes: 49, ...ending([8]) }, ending([2, 8]))).to.equal(undefined);
-      expect(winner({ covers, ...ending([8, 4]) }, ending([8]))).to.equal('b');
-      expect(winner({ covers, ...ending([8, 7]) }, ending([8]))).to.equal(undefined);
-      expect(winner(ending([2, 7]), ending([7]))).to.equal(undefined);
-    });
-
-    it('take no run of deletions for proof, and none that has come before', () => {
-      const deletions = run(1).map((one) => one + 1);
-      expect(winner(ending(deletions, 1), ending(deletions, 2))).to.equal(undefined);
-      expect(winner({ covers, ...ending(run(5), 1) }, ending(run(1), 2, true))).to.equal(undefined);
-    });
-
-    it('take the commands of a health check for proof only if all before them are the same', () => {
-      const probes = run(0).map((one) => one % 4);
-      expect(winner(ending(probes, 1), ending(probes, 1))).to.equal('b');
-      expect(winner({ covers, ...ending(probes, 1) }, ending(probes, 2))).to.equal(undefined);
-    });
+  it("follow the operator's choice against a proof, if it names one machine with files", () => {
+    const load = offered({ a: aged(1, 'x', 1), b: aged(1, 'x', 2), c: undefined });
+    const loaderWith = (...names: readonly string[]) =>
+      loaderOf({ ...load, offers: load.offers?.map((offer, at) => ({ ...offer, loadFrom: names[at] })) });
+    expect([loaderWith(), loaderWith('a'), loaderWith('a', 'a')]).to.deep.equal(['b', 'a', 'a']);
+    for (const names of [['a', 'b'], ['c'], ['misspelt']]) expect(loaderWith(...names)).to.equal(undefined);
   });
 
   it('can be taken back until one is loaded', () => {
     const back = { by: 'b', stage: 'claimed', offers: [{ by: 'b' }] } as const;
-    const load = offered({ a: aged(1), b: aged(2) });
-    expect(newestOf(loadAfter(load, back) as DumpLoad)).to.equal('a');
+    const load = offered({ a: aged(1, 'x', 1), b: aged(2, 'x', 2) });
+    expect(loaderOf(loadAfter(load, back) as DumpLoad)).to.equal('a');
     expect(loadAfter(loadAfter(load, { by: 'b', stage: 'loading' }), back)).to.equal(undefined);
+  });
+
+  it('name the files that are loaded in the end, if the loader starts again with others', () => {
+    const again = { by: 'a', stage: 'loading', offers: [{ by: 'a', age: aged(2) }] } as const;
+    const loading = loadAfter(offered({ a: aged(1) }), { by: 'a', stage: 'loading' });
+    expect(loadAfter(loading, again)).to.deep.equal(again);
   });
 
   it('are not taken by a cluster that has saved a dump of its own', () => {

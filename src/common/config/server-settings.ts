@@ -74,6 +74,15 @@ export const serverSettings = {
     what: 'directory for the data, which is kept in its folder piazza-server',
     why: 'Never restore an old version of it: the cluster would take it for current.',
   },
+  loadFrom: {
+    kind: 'text',
+    form: 'name',
+    isOptional: true,
+    option: 'load-from',
+    group: 'Storage',
+    what: 'the machine whose dump or append-only files a new cluster loads, by its name in the log',
+    why: 'Needed only if nothing proves which files are the newest. A cluster that has data loads none.',
+  },
   durability,
   ...maxmemorySettings,
   partitions: {

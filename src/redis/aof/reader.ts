@@ -23,11 +23,6 @@ export class AofReader {
     this.#limits = limits;
   }
 
-  /** The offset of the MULTI that the last command belongs to, if any. */
-  get transactionAt(): number | undefined {
-    return this.#multiAt;
-  }
-
   /** MULTI and EXEC are not given. @throws DumpError */
   *push(chunk: Buffer): Generator<AofItem> {
     if (this.#pushed === 0 && chunk.length > 0) this.#open(chunk);

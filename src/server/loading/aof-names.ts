@@ -7,5 +7,3 @@ export const MANIFEST_ENDING = '.manifest';
 /** A base or an increment. Redis 7 takes the single file of an earlier version as its base, under the same name. */
 export const isPartOf = (appendfilename: string, name: string): boolean =>
   name.startsWith(appendfilename) && ENDING.test(name.slice(appendfilename.length));
-
-export const isBase = (path: string): boolean => /\.base\.\w+$/.test(path);

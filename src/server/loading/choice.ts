@@ -2,11 +2,19 @@
  * What a machine does next while a new cluster chooses among the files of its machines (protocol S3). It does not know what
  * those are, or how they are loaded.
  */
-import { type Age, type DumpLoad, isAppendOnly, newestOf, type Offer } from '../../common/dump-load.ts';
+import {
+  type Age,
+  chosenIn,
+  type DumpLoad,
+  isAsNew,
+  isEmpty,
+  loaderOf,
+  type Offer,
+} from '../../common/dump-load.ts';
 import { bytesText, durationText } from '../../common/text/amounts.ts';
 
-/** How long files that show no sign of replicas wait for the offers of other machines. */
-export const ALONE_MS = 3_000;
+/** Machines that are started together have made their offers within this time. */
+export const START_MS = 3_000;
 
 export type Choice =
   | { readonly kind: 'load' }
@@ -26,42 +34,69 @@ export function choiceOf(load: DumpLoad, { id, machines, waitedMs }: Chooser): C
   const { by, stage, offers } = load;
   if (stage !== 'claimed' || offers === undefined)
     return { kind: by === id && stage !== 'over' ? 'load' : 'leave' };
-  const holders = offers.filter(({ age }) => age !== undefined);
-  const hasReplicas = holders.length > 1 || holders.some(({ age }) => age?.history !== undefined);
-  if (offers.length < machines && waitedMs < ALONE_MS) return { kind: 'wait' };
-  if (offers.length < machines && hasReplicas) {
-    const why = `only ${offers.length} of ${machines} machines have started, and another may have newer files: start all of --servers`;
-    return { kind: 'wait', why };
+  const loader = loaderOf(load);
+  const isComplete = offers.length >= machines;
+  if (isComplete && loader === id) return { kind: 'load' };
+  if (waitedMs < START_MS) return { kind: 'wait' };
+  if (!isComplete && needsProof(offers)) {
+    const missing = `only ${offers.length} of ${machines} machines have started, and another may have newer files`;
+    return asking(`${missing}: start all of --servers, or choose`, offers);
   }
-  const newest = newestOf(load);
-  return newest === id ? { kind: 'load' } : waitingFor(newest, holders, waitedMs);
+  if (loader === undefined) return asking(doubtAbout(offers), offers);
+  return loader === id
+    ? { kind: 'load' }
+    : { kind: 'wait', why: `${loader} is to load its files: start it if it is down` };
 }
 
-function waitingFor(newest: string | undefined, holders: readonly Offer[], waitedMs: number): Choice {
-  // A machine may still be looking for the commands of another among its own.
-  if (waitedMs < ALONE_MS) return { kind: 'wait' };
-  if (newest !== undefined)
-    return { kind: 'wait', why: `${newest} has the newest files: start it if it is down` };
-  const latest = Math.max(...holders.map(({ age }) => age?.savedAt ?? 0));
-  const names = holders.map((holder) => described(holder, latest)).join(', ');
-  const why = `the files of ${names} disagree on which is the newest: keep those that Redis would load at the master, or a replica's if it saves none. Move the others away, and restart their machines`;
-  return { kind: 'wait', why };
+const needsProof = (offers: readonly Offer[]): boolean =>
+  chosenIn(offers).length === 0 && offers.some(({ age }) => age !== undefined);
+
+function doubtAbout(offers: readonly Offer[]): string {
+  const chosen = chosenIn(offers);
+  if (chosen.length === 0) return 'nothing proves which files are the newest';
+  const options = offers.flatMap(({ by, loadFrom }) =>
+    loadFrom === undefined ? [] : `${by} names ${loadFrom}`,
+  );
+  return `--load-from must name one running machine with files, but ${options.join(', and ')}`;
 }
 
-/** What an operator needs to choose. */
-function described({ by, age }: Offer, latest: number): string {
-  if (age === undefined) return by;
-  const { savedAt, bytes, history } = age;
+const asking = (doubt: string, offers: readonly Offer[]): Choice => ({
+  kind: 'wait',
+  why:
+    `${doubt}. ${offersText(offers)}. ` +
+    'To choose, restart one machine with --load-from NAME, usually with the name of the last master',
+});
+
+/** What an operator needs to know of the machines to choose. */
+export function offersText(offers: readonly Offer[]): string {
+  const latest = Math.max(...offers.map(({ age }) => age?.savedAt ?? 0));
+  return offers.map((offer) => offerText(offer, latest)).join('; ');
+}
+
+function offerText({ by, age }: Offer, latest: number): string {
+  if (age === undefined) return `${by} has no files`;
+  const { savedAt, bytes, history, isRewritten } = age;
   const facts = [
-    kindOf(age),
     latest - savedAt < 1_000 ? 'written last' : `written ${durationText(latest - savedAt)} earlier`,
     ...(bytes === undefined ? [] : [bytes === 0 ? 'no keys' : bytesText(bytes)]),
     ...(history === undefined ? [] : [`offset ${history.offset} of ${history.id.slice(0, 8)}`]),
   ];
-  return `${by} (${facts.join(', ')})`;
+  return `${by} has ${isRewritten === true ? 'append-only files' : 'a dump'} (${facts.join(', ')})`;
 }
 
-function kindOf(age: Age): string {
-  if (age.isRewritten === true) return 'append-only, with keys of unknown age';
-  return isAppendOnly(age) ? 'append-only' : 'a dump';
+export const loadedOfferOf = (load: DumpLoad | undefined): Offer | undefined =>
+  load?.offers?.find(({ by }) => by === load.by);
+
+/** Whether a machine may join without its files: a proof or the operator must say that they are not needed. */
+export function mayJoin(load: DumpLoad | undefined, own: Offer & { readonly age: Age }): boolean {
+  const loaded = loadedOfferOf(load);
+  if (loaded?.age === undefined) return isEmpty(own.age) && own.age.history === undefined;
+  if (own.loadFrom === loaded.by) return true;
+  return isAsNew(loaded.age, own.age) || wasConsidered(load?.offers ?? [], own);
 }
+
+/** Whether these very files were on offer when the cluster decided. */
+const wasConsidered = (offers: readonly Offer[], own: Offer & { readonly age: Age }): boolean =>
+  offers.some(
+    ({ by, age }) => by === own.by && age?.print === own.age.print && age.savedAt === own.age.savedAt,
+  );

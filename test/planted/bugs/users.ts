@@ -10,7 +10,7 @@ export const users: readonly Bug[] = [
     rule: 'S3',
     leavesOut: 'The dump of a replica is loaded although that of its master is newer.',
     test: 'test/common/dump-load.test.ts',
-    edits: [{ file: 'src/common/dump-load.ts', find: 'newestOf(load) !== by', replace: 'load.by !== by' }],
+    edits: [{ file: 'src/common/dump-load.ts', find: 'loaderOf(load) !== by', replace: 'load.by !== by' }],
   },
   {
     name: 'absent-configuration-is-forgotten',

@@ -5,36 +5,30 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { isBlank } from '../../../src/common/dump-load.ts';
-import { ageOf } from '../../../src/server/loading/io/age.ts';
-import { checkAppendOnly } from '../../../src/server/loading/io/append-only.ts';
-import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
+import { ageOf, digestOf } from '../../../src/server/loading/io/age.ts';
 
 describe('append-only files', () => {
   let dir: string;
   before(() => (dir = mkdtempSync(join(tmpdir(), 'piazza-age-'))));
   after(() => rmSync(dir, { recursive: true }));
 
-  async function areBlank(rewrite: number): Promise<boolean> {
-    const paths = ['base', 'incr'].map((kind) => join(dir, `appendonly.aof.${rewrite}.${kind}.aof`));
-    for (const path of paths) writeFileSync(path, '');
-    return isBlank((await ageOf(paths, true)).age);
+  function written(...texts: readonly string[]): readonly string[] {
+    return texts.map((text, at) => {
+      const path = join(dir, `appendonly.aof.${at}.incr.aof`);
+      writeFileSync(path, text);
+      return path;
+    });
   }
 
-  it('without a byte are of an unused Redis only before their first rewrite, which may follow a FLUSHALL', async () => {
-    expect([await areBlank(1), await areBlank(2)]).to.deep.equal([true, false]);
+  it('without a byte are empty', async () => {
+    expect((await ageOf(written('', ''), true)).age).to.include({ bytes: 0 });
   });
 
-  async function commandsIn(lines: readonly string[], cutBytes: number): Promise<number | undefined> {
-    const path = join(dir, 'appendonly.aof');
-    const bytes = Buffer.concat(lines.map((line) => encodeCommand(line.split(' '))));
-    writeFileSync(path, bytes.subarray(0, bytes.length - cutBytes));
-    const options = { databases: 16, mayBeCut: true, realNameOf: (name) => name };
-    return (await checkAppendOnly(path, options)).history.commands?.tail.length;
-  }
-
-  it('do not count a transaction that is cut off among their commands', async () => {
-    const lines = ['SET a 1', 'MULTI', 'SET b 1', 'EXEC', 'MULTI', 'SET c 1', 'SET d 1', 'EXEC'];
-    expect([await commandsIn(lines, 0), await commandsIn(lines, 5)]).to.deep.equal([4, 2]);
+  it('have the same digest only if every byte is the same', async () => {
+    const end = 'x'.repeat(100_000);
+    const digestWith = (middle: string): Promise<string> => digestOf(written(end + middle + end, end));
+    expect(await digestWith('a'))
+      .to.equal(await digestWith('a'))
+      .and.not.to.equal(await digestWith('b'));
   });
 });

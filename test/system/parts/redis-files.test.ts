@@ -88,7 +88,7 @@ describe('append-only files beside a Redis', () => {
     expect(await refusal()).to.equal(undefined);
   });
 
-  it('tell whether their Redis has had a key, and whether their time is that of a command', async () => {
+  it('tell whether they have keys or commands', async () => {
     const ageWith = async (base: string, commands: string) => {
       const paths = [join(folder, base), join(folder, 'a.1.incr.aof')] as const;
       writeFileSync(paths[0], dumpWith('ctime', '2000'));
@@ -97,7 +97,7 @@ describe('append-only files beside a Redis', () => {
     };
     expect(await ageWith('a.1.base.rdb', '')).to.include({ bytes: 0 });
     expect(await ageWith('a.2.base.rdb', '')).to.include({ isRewritten: true });
-    expect(await ageWith('a.2.base.rdb', DEL)).not.to.have.property('isRewritten');
+    expect(await ageWith('a.2.base.rdb', DEL)).not.to.include({ bytes: 0 });
     expect((await ageOf([join(folder, 'a.2.base.rdb')], false)).age, 'a dump').to.include({ bytes: 0 });
   });
 

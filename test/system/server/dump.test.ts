@@ -23,6 +23,12 @@ const dumpAt = ({ dir }: PiazzaServer): string => join(dir, 'dump.rdb');
 const ask = ({ host, port }: PiazzaServer, command: string): Promise<string> =>
   askOnce({ host, port }, command);
 
+const nameOf = ({ host, port }: PiazzaServer): string => `${host}-${port}`;
+
+function choose(at: PiazzaServer, chosen: PiazzaServer): void {
+  at.args = [...at.args, '--load-from', nameOf(chosen)];
+}
+
 async function failureOf(server: PiazzaServer): Promise<string> {
   await server.start().catch(() => undefined);
   expect((await server.program.ended).status).to.equal(1);
@@ -59,6 +65,7 @@ describe('the files of a Redis in the directory', () => {
     servers = piazzaServers(3);
     const [other, loader, late] = servers as [PiazzaServer, PiazzaServer, PiazzaServer];
     writeFileSync(dumpAt(loader), dumpOf(40_000, 'first'));
+    choose(loader, loader);
     const killed = loader.start().catch(() => 'killed');
     await other.start();
     await until('loading', () => loader.program.errors.some((line) => line.includes('clients get LOADING')));
@@ -73,6 +80,8 @@ describe('the files of a Redis in the directory', () => {
     expect([await ask(other, 'DBSIZE'), await ask(other, 'GET k1')]).to.deep.equal([':500', '$6 second']);
 
     await ask(other, 'FLUSHALL');
+    expect(await failureOf(late)).to.include(`start with --load-from ${nameOf(loader)}`);
+    choose(late, loader);
     await late.start();
     expect(await ask(late, 'DBSIZE')).to.equal(':0');
     expect(late.program.errors.join()).to.include('is not loaded');
@@ -86,6 +95,29 @@ describe('the files of a Redis in the directory', () => {
     await Promise.all([first.start(), second.start()]);
     await until('written', async () => (await ask(first, 'SET w 1')) === '+OK');
     expect(await late.start().catch(String)).to.include('has been in use without it');
+  });
+
+  it('are not loaded without a proof, until the operator chooses from the log', async () => {
+    servers = piazzaServers(3);
+    const [master, stale, bare] = servers as [PiazzaServer, PiazzaServer, PiazzaServer];
+    writeFileSync(dumpAt(master), dumpOf(1, 'new', { ctime: '1000' }));
+    writeFileSync(dumpAt(stale), dumpOf(9, 'old', { ctime: '2000' }));
+    const stopped = master.start().catch(() => 'stopped');
+    const others = [stale.start(), bare.start()];
+    await until('asking', () => master.program.errors.join().includes('nothing proves'));
+    for (const one of servers) expect(master.program.errors.join()).to.include(`${nameOf(one)} has `);
+    expect(await ask(bare, 'GET k0')).to.match(/^-LOADING/);
+    expect([await master.stop(), await stopped]).to.deep.equal([0, 'stopped']);
+    choose(master, master);
+    await Promise.all([master.start(), ...others]);
+    expect([await ask(stale, 'DBSIZE'), await ask(stale, 'GET k0')]).to.deep.equal([':1', '$3 new']);
+  });
+
+  it('are loaded if all machines have the same', async () => {
+    servers = piazzaServers(3);
+    for (const server of servers) writeFileSync(dumpAt(server), dumpOf(1, 'same'));
+    await Promise.all(servers.map((server) => server.start()));
+    await until('loaded', async () => (await ask(servers[0], 'GET k0')) === '$4 same');
   });
 
   it('of a master and its replicas wait for each other, and the one that has come furthest is loaded', async () => {

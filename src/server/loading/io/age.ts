@@ -1,11 +1,12 @@
-/** How new the files of a Redis are, as far as their first bytes and their times tell. */
+/** What the files of a Redis tell about their age and their content. */
+import { createHash } from 'node:crypto';
+import { createReadStream } from 'node:fs';
 import { open } from 'node:fs/promises';
 
 import { newSkimmingReader } from '../../../transfer/files/dump-file.ts';
 import type { Age } from '../../../common/dump-load.ts';
 import { checksum } from '../../../common/util/checksum.ts';
 import { DumpError } from '../../../redis/rdb/dump-error.ts';
-import { isBase } from '../aof-names.ts';
 
 const END_BYTES = 4_096;
 
@@ -31,36 +32,38 @@ export async function ageOf(paths: readonly string[], isAppendOnly: boolean): Pr
   const { about, hasKeys } = skim(files[0]?.first);
   const changedAt = Math.floor(files.reduce((latest, { mtimeMs }) => Math.max(latest, mtimeMs), 0));
   const hasCommands = isAppendOnly && !hasOnlyDump(files);
+  const isEmpty = !hasKeys && (files.length === 0 || !hasCommands);
   const ours = hasCommands ? undefined : numberIn(about.get('piazza-time'));
   const seconds = isAppendOnly ? undefined : numberIn(about.get('ctime'));
   const age = {
     savedAt: ours ?? (seconds === undefined ? changedAt : Math.min(seconds * 1_000, Number.MAX_SAFE_INTEGER)),
     changedAt,
     print: files.reduce((sum, { size, last }) => checksum(last, checksum(Buffer.from(`${size}`), sum)), 0),
-    bytes: files.reduce((sum, { size }) => sum + size, 0),
-    ...(ours === undefined && (isAppendOnly ? ofAppendOnly(all, hasKeys) : ofDump(about, hasKeys))),
+    bytes: isEmpty ? 0 : files.reduce((sum, { size }) => sum + size, 0),
+    // The base of append-only data may be a replica's dump, but later commands can be of another master.
+    ...(isAppendOnly ? { isRewritten: true } : historyIn(about)),
   };
   return { age, isOurs: ours !== undefined };
 }
 
-const numberIn = (text = ''): number | undefined => (/^\d{1,15}$/.test(text) ? Number(text) : undefined);
-
-function ofDump(about: ReadonlyMap<string, string>, hasKeys: boolean): Partial<Age> {
-  const id = about.get('repl-id');
-  const offset = numberIn(about.get('repl-offset'));
-  return {
-    ...(!hasKeys && { bytes: 0 }),
-    ...(id !== undefined && offset !== undefined && { history: { id, offset } }),
-  };
+/** Reads the files from end to end. */
+export async function digestOf(paths: readonly string[]): Promise<string> {
+  const all = createHash('sha256');
+  for (const path of paths) {
+    const one = createHash('sha256');
+    // Without an encoding, a stream brings Buffers.
+    for await (const chunk of createReadStream(path) as AsyncIterable<Buffer>) one.update(chunk);
+    all.update(one.digest());
+  }
+  return all.digest('hex');
 }
 
-function ofAppendOnly(all: readonly Ends[], hasKeys: boolean): Partial<Age> {
-  const files = all.filter(({ size }) => size > 0);
-  const last = files.at(-1);
-  if (last !== undefined && !hasOnlyDump(files) && !isBase(last.path)) return {};
-  // A later base without keys may follow a FLUSHALL.
-  const isFirst = all.some(({ path }) => /\.1\.base\.\w+$/.test(path));
-  return { isRewritten: true, bytes: !hasKeys && isFirst ? 0 : undefined };
+const numberIn = (text = ''): number | undefined => (/^\d{1,15}$/.test(text) ? Number(text) : undefined);
+
+function historyIn(about: ReadonlyMap<string, string>): Pick<Age, 'history'> {
+  const id = about.get('repl-id');
+  const offset = numberIn(about.get('repl-offset'));
+  return id === undefined || offset === undefined ? {} : { history: { id, offset } };
 }
 
 /** Redis before 7 appends its commands to the dump in its only file. A dump ends with 0xff and a checksum, a command with CRLF. */

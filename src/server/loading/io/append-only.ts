@@ -12,8 +12,6 @@ import { partsIn } from '../../../redis/aof/manifest.ts';
 import { type AofItem, AofReader } from '../../../redis/aof/reader.ts';
 import { DumpError } from '../../../redis/rdb/dump-error.ts';
 import type { RedisSettings } from '../../config/redis-settings.ts';
-import { isBase } from '../aof-names.ts';
-import { CommandHistory } from '../command-history.ts';
 import { Replay, type ReplayOptions, type Step } from '../replay.ts';
 
 export interface AofPart {
@@ -25,8 +23,6 @@ export interface AofPart {
 /** Files that have passed the check. */
 export interface CheckedAof {
   readonly parts: readonly AofPart[];
-  /** Without the commands of a base. */
-  readonly history: CommandHistory;
   readonly realNameOf: ReplayOptions['realNameOf'];
   /** Says what is left out at the end, if anything is. */
   readonly warning: string | undefined;
@@ -65,7 +61,6 @@ export function appendOnlyIn(
 /** `path`: what `appendOnlyIn` has found. Rejects with a message for the user. */
 export async function checkAppendOnly(path: string, options: CheckOptions): Promise<CheckedAof> {
   const replay = new Replay({ sha1, ...options });
-  const history = new CommandHistory();
   const paths = pathsOf(path);
   const sizes = sizesIn(paths);
   const parts: AofPart[] = [];
@@ -73,7 +68,7 @@ export async function checkAppendOnly(path: string, options: CheckOptions): Prom
   for (const part of paths) {
     const size = sizeOf(part);
     if (size === undefined) throw refusal(part, 'is in the manifest, but does not exist');
-    const deps = { replay, databases: options.databases, history: isBase(part) ? undefined : history };
+    const deps = { replay, databases: options.databases };
     const bytes = await checkPart({ path: part, bytes: size }, deps);
     parts.push({ path: part, bytes });
     if (bytes === size) continue;
@@ -86,7 +81,7 @@ export async function checkAppendOnly(path: string, options: CheckOptions): Prom
     if (sizesIn(pathsOf(path)) !== sizes)
       throw refusal(path, 'has changed since it was checked: start again when Redis has stopped');
   };
-  return { parts, history, warning, checkUnchanged, realNameOf: options.realNameOf };
+  return { parts, warning, checkUnchanged, realNameOf: options.realNameOf };
 }
 
 const sizesIn = (paths: readonly string[]): string => paths.map((path) => `${path} ${sizeOf(path)}`).join();
@@ -112,19 +107,15 @@ function pathsOf(path: string): readonly string[] {
 interface PartCheck {
   readonly replay: Replay;
   readonly databases: number;
-  readonly history: CommandHistory | undefined;
 }
 
 /** Returns how many of its bytes count. */
-async function checkPart(part: AofPart, { replay, databases, history }: PartCheck): Promise<number> {
+async function checkPart(part: AofPart, { replay, databases }: PartCheck): Promise<number> {
   const reader = new AofReader(LIMITS);
   const libraries = new DumpedLibraries();
   const misfits = new Misfits();
   const check = (record: AofItem): void => {
-    if ('args' in record) {
-      history?.add(record.args, reader.transactionAt);
-      return void stepsAt(part, replay, record);
-    }
+    if ('args' in record) return void stepsAt(part, replay, record);
     const why = libraries.refusalOf(record);
     const kind = record.database >= databases ? MISSING : why === undefined ? misfitOf(record) : BAD_LIBRARY;
     if (kind !== undefined && record.goesOn !== true) misfits.add(kind, record.key, why);
@@ -133,7 +124,6 @@ async function checkPart(part: AofPart, { replay, databases, history }: PartChec
   try {
     for await (const chunk of chunksOf(part)) for (const item of reader.push(chunk)) check(item);
     const bytes = reader.end();
-    history?.endFile(bytes);
     if (misfits.count > 0) throw refusal(part.path, `has what Piazza cannot hold: ${misfits.text}`);
     return bytes;
   } catch (error) {

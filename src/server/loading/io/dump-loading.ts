@@ -7,20 +7,13 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 
-import {
-  type Age,
-  type DumpLoad,
-  isAsNew,
-  isBlank,
-  isLoadingAt,
-  loadAfter,
-} from '../../../common/dump-load.ts';
+import { type Age, type DumpLoad, isLoadingAt, loadAfter } from '../../../common/dump-load.ts';
 import { now } from '../../../common/io/clock.ts';
 import type { Log } from '../../../common/io/log.ts';
 import { counted } from '../../../common/text/amounts.ts';
 import type { OwnClient } from '../../io/own-client.ts';
-import { choiceOf } from '../choice.ts';
-import { ageOf, type FilesAge } from './age.ts';
+import { choiceOf, loadedOfferOf, mayJoin, offersText } from '../choice.ts';
+import { ageOf, digestOf, type FilesAge } from './age.ts';
 import type { CheckedAof } from './append-only.ts';
 import type { RedisFiles } from './redis-files.ts';
 import { replayAppendOnly, tidyReplay } from './replayer.ts';
@@ -54,7 +47,7 @@ export interface Loading {
  */
 export async function loadDump(loading: Loading): Promise<boolean> {
   const { id, files, known } = loading;
-  const own = await ageOfPending(files);
+  const own = await ageOfPending(loading);
   const isDue = files.arePending || isLoadingAt(known(), id);
   const isLoaded = isDue && (await new Load(loading, own?.age).run());
   if (!isLoaded && own !== undefined) refuseNewer(loading, own);
@@ -66,25 +59,28 @@ export async function loadDump(loading: Loading): Promise<boolean> {
   return isLoaded;
 }
 
-async function ageOfPending({ path, appendOnly, arePending }: RedisFiles): Promise<FilesAge | undefined> {
+async function ageOfPending({ files, machines }: Loading): Promise<FilesAge | undefined> {
+  const { path, appendOnly, arePending } = files;
   if (!arePending || path === undefined) return undefined;
-  const found = await ageOf(appendOnly?.parts.map((part) => part.path) ?? [path], appendOnly !== undefined);
-  if (appendOnly === undefined || found.isOurs) return found;
-  const { commands } = appendOnly.history;
-  return {
-    ...found,
-    age: { ...(commands === undefined ? { isRewritten: true } : { commands }), ...found.age },
-  };
+  const paths = appendOnly?.parts.map((part) => part.path) ?? [path];
+  const found = await ageOf(paths, appendOnly !== undefined);
+  return machines === 1 ? found : { ...found, age: { ...found.age, digest: await digestOf(paths) } };
 }
+
+const claimOf = ({ id: by, files: { loadFrom } }: Loading, age: Age | undefined): DumpLoad => ({
+  by,
+  stage: 'claimed',
+  offers: [{ by, ...(age && { age }), ...(loadFrom !== undefined && { loadFrom }) }],
+});
 
 /** The others may wait for this, now or later. */
 function offerNothing(loading: Loading): void {
-  const { id, known, watch, signal } = loading;
+  const { known, watch, signal } = loading;
   let isOffering = false;
   const look = (): void => {
     if (isOffering || known()?.stage !== 'claimed') return;
     isOffering = true;
-    enter(loading, { by: id, stage: 'claimed', offers: [{ by: id }] }).catch((error: unknown) => {
+    enter(loading, claimOf(loading, undefined)).catch((error: unknown) => {
       if (!signal.aborted) throw error;
     });
   };
@@ -93,17 +89,20 @@ function offerNothing(loading: Loading): void {
 }
 
 /** A machine that comes late must not join as if nothing were lost. */
-function refuseNewer({ files, home, known }: Loading, { age, isOurs }: FilesAge): void {
-  const load = known();
-  const loaded = load?.offers?.find(({ by }) => by === load.by)?.age;
-  if (isOurs || (loaded === undefined ? isBlank(age) : isAsNew(loaded, age))) return;
-  const why =
+function refuseNewer({ id, files, home, known }: Loading, { age, isOurs }: FilesAge): void {
+  const own = { by: id, age, loadFrom: files.loadFrom };
+  if (isOurs || mayJoin(known(), own)) return;
+  const loaded = loadedOfferOf(known());
+  const [why, toJoin] =
     loaded === undefined
-      ? 'is not loaded, since the cluster has been in use without it'
-      : `may be newer than the files of ${load?.by}, which the cluster has taken`;
+      ? ['is not loaded, since the cluster has been in use without it', 'move it out of its directory']
+      : [
+          `may be newer than the files that the cluster has taken: ${offersText([loaded, own])}`,
+          `start with --load-from ${loaded.by}`,
+        ];
   throw new Error(
     `${files.path} ${why}. To begin anew with it, stop all machines, remove ` +
-      `${home} on each, move the dumps and append-only files of the others away, and start them together. To join without its data, move it out of its directory`,
+      `${home} on each, and start them with --load-from ${id}. To join without its data, ${toJoin}`,
   );
 }
 
@@ -135,9 +134,8 @@ async function enter({ order, known, signal, log }: Loading, next: DumpLoad): Pr
 
 class Load {
   readonly #loading: Loading;
-  #age: Age | undefined;
+  readonly #age: Age | undefined;
   readonly #client: OwnClient;
-  readonly #compared = new Set<number>();
   #explained: string | undefined;
 
   constructor(loading: Loading, age: Age | undefined) {
@@ -152,44 +150,16 @@ class Load {
     const { id, known, machines, signal } = loading;
     // Clients of a cluster that has data must not hear LOADING, not even for a moment.
     if (known() === undefined && (await this.#client.hasData())) return false;
-    await this.#offer();
+    await enter(loading, claimOf(loading, this.#age));
     for (const since = now(); ; await pause(LOOK_MS, undefined, { signal })) {
       const load = known();
-      if (load === undefined || (await this.#compare(load))) continue;
+      if (load === undefined) continue;
       const choice = choiceOf(load, { id, machines, waitedMs: now() - since });
       if (choice.kind === 'leave') return false;
       if (choice.kind === 'wait') this.#explain(choice.why);
       const isLoaded = choice.kind === 'load' ? await this.#load(load.stage === 'loading') : undefined;
       if (isLoaded !== undefined) return isLoaded;
     }
-  }
-
-  async #offer(): Promise<void> {
-    const { id: by } = this.#loading;
-    await enter(this.#loading, {
-      by,
-      stage: 'claimed',
-      offers: [{ by, ...(this.#age && { age: this.#age }) }],
-    });
-  }
-
-  /** Looks for the last commands of new offers among its own. Resolves with whether it has offered again for that. */
-  async #compare({ stage, offers = [] }: DumpLoad): Promise<boolean> {
-    const age = this.#age;
-    const history = this.#loading.files.appendOnly?.history;
-    if (age === undefined || history === undefined || stage !== 'claimed') return false;
-    const others = offers
-      .flatMap((offer) => offer.age ?? [])
-      .filter(({ print }) => !this.#compared.has(print));
-    for (const { print } of others) this.#compared.add(print);
-    const covered = others.filter(
-      ({ print, commands }) =>
-        print !== age.print && commands !== undefined && history.continues(commands.tail),
-    );
-    if (covered.length === 0) return false;
-    this.#age = { ...age, covers: [...(age.covers ?? []), ...covered.map(({ print }) => print)] };
-    await this.#offer();
-    return true;
   }
 
   #explain(why: string | undefined): void {
@@ -207,7 +177,7 @@ class Load {
     const path = mayLoad && files.arePending ? files.path : undefined;
     if (path !== undefined) {
       files.appendOnly?.checkUnchanged();
-      if (!(await enter(loading, { by, stage: 'loading' }))) return undefined;
+      if (!(await enter(loading, { ...claimOf(loading, this.#age), stage: 'loading' }))) return undefined;
       loading.log.info(`loading ${path}: clients get LOADING meanwhile`);
       const said = await (files.appendOnly === undefined
         ? this.#restore(path)

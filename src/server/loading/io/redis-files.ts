@@ -27,6 +27,8 @@ export interface FoundFiles {
   readonly print: number | undefined;
   /** Append-only data that the settings leave out. */
   readonly ignored: string | undefined;
+  /** The machine whose files the operator has chosen. */
+  readonly loadFrom: string | undefined;
 }
 
 export interface RedisFiles extends FoundFiles {
@@ -59,10 +61,10 @@ export async function findRedisFiles(setup: Setup, home: string): Promise<FoundF
   const [logged, ignored] = isLogged ? [log, undefined] : [undefined, log];
   const path = logged ?? dump;
   if (!isNew && path !== undefined) await refuseLaterFiles(path, path === logged, home);
-  if (!isNew || logged === undefined)
-    return { dir, isNew, path, ignored, appendOnly: undefined, print: undefined };
+  const found = { dir, isNew, path, ignored, loadFrom: config.loadFrom };
+  if (!isNew || logged === undefined) return { ...found, appendOnly: undefined, print: undefined };
   const appendOnly = await check(logged, setup);
-  return { dir, isNew, path, ignored, appendOnly, print: await printOfFiles(logged) };
+  return { ...found, appendOnly, print: await printOfFiles(logged) };
 }
 
 function check(path: string, { config, redis }: Setup): Promise<CheckedAof> {
