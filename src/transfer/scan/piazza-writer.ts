@@ -1,8 +1,7 @@
 /** Writes into a Piazza that is moving in: in batches, one after the other in each partition. */
-import { invariant } from '../../common/invariant.ts';
 import { partitionOfKey } from '../../common/slot.ts';
-import { addTo } from '../../common/util/add-to.ts';
-import { runsOf } from '../../redis/types/restore-commands.ts';
+import { BatchWriter } from '../apply/batch-writer.ts';
+import { partOf } from '../apply/dump-passes.ts';
 import type { MoveApi } from '../cluster/move-api.ts';
 import { type KeyCommand, notStored, type Writer } from './store-destination.ts';
 
@@ -10,9 +9,8 @@ export class PiazzaWriter implements Writer {
   readonly dialect = 'piazza';
   readonly #api: MoveApi;
   readonly #id: string;
-  readonly #source: string;
-  /** The last batch of each partition. The mover bounds how many wait. */
-  readonly #last = new Map<number, Promise<void>>();
+  /** The mover bounds how many commands wait here. */
+  readonly #batches: BatchWriter<KeyCommand>;
 
   /**
    * Afterwards no batch of an earlier writer can be done, since each partition has a new applied offset. Writers beside it need another
@@ -27,21 +25,22 @@ export class PiazzaWriter implements Writer {
   private constructor(api: MoveApi, id: string, source: string) {
     this.#api = api;
     this.#id = id;
-    this.#source = source;
+    this.#batches = new BatchWriter({
+      api,
+      id,
+      source,
+      onRefused(command, error, { database = 0 }) {
+        throw notStored(database, command, error);
+      },
+    });
   }
 
   async send(database: number, commands: readonly KeyCommand[]): Promise<void> {
-    const byPartition = new Map<number, KeyCommand[]>();
-    for (const command of commands)
-      addTo(byPartition, partitionOfKey(command.key, this.#api.partitions), command);
-    await Promise.all(
-      Array.from(byPartition, ([partition, own]) => {
-        const before = this.#last.get(partition) ?? Promise.resolve();
-        const sent = before.then(() => this.#sendInRuns(database, partition, own));
-        this.#last.set(partition, sent);
-        return sent;
-      }),
-    );
+    for (const command of commands) {
+      const words = command.words.map((word) => (typeof word === 'string' ? Buffer.from(word) : word));
+      this.#batches.add(partitionOfKey(command.key, this.#api.partitions), partOf(words, database), command);
+    }
+    await this.#batches.untilCommitted();
   }
 
   restoreFunctions(dump: Buffer): Promise<void> {
@@ -51,31 +50,5 @@ export class PiazzaWriter implements Writer {
   /** It evicts nothing during a move. */
   check(): Promise<void> {
     return Promise.resolve();
-  }
-
-  async #sendInRuns(database: number, partition: number, commands: readonly KeyCommand[]): Promise<void> {
-    let from = 0;
-    for (const { length } of runsOf(commands.map(({ words }) => words))) {
-      await this.#sendBatch(database, partition, commands.slice(from, from + length));
-      from += length;
-    }
-  }
-
-  async #sendBatch(database: number, partition: number, commands: readonly KeyCommand[]): Promise<void> {
-    const batch = commands.map(({ words }) => ({ database, words }));
-    const written = await this.#api.write({
-      id: this.#id,
-      source: this.#source,
-      partition,
-      commands: batch,
-    });
-    if (written.kind === 'done') return;
-    const culprit = commands[written.kind === 'failed' ? written.index : 0];
-    invariant(culprit, 'a batch fails at one of its commands');
-    if (written.kind === 'failed') throw notStored(database, culprit, written.error);
-    if (commands.length === 1) throw notStored(database, culprit, `LIMIT ${written.error}`);
-    const half = Math.ceil(commands.length / 2);
-    await this.#sendBatch(database, partition, commands.slice(0, half));
-    await this.#sendBatch(database, partition, commands.slice(half));
   }
 }

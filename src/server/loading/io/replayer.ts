@@ -2,9 +2,9 @@
  * Stores checked append-only files in an empty cluster, as a move (`common/move.ts`): so no key expires meanwhile, and a batch is
  * done once, also through a failover.
  *
- *     files ─► `replay.ts` ─► a window of commands, by partition ─► PIAZZA APPLY, while the next window is read
+ *     files ─► `replay.ts` ─► `batch-writer.ts` ─► PIAZZA APPLY, while the next commands are read
  *
- * Invariant: a partition gets its commands in the order of the files, and at most two windows are in memory.
+ * Invariant: a partition gets its commands in the order of the files.
  */
 import { isLibraryNotFound } from '../../../redis/scripting/libraries.ts';
 import { LIMITS } from '../../../transfer/files/dump-file.ts';
@@ -12,12 +12,12 @@ import type { Context } from '../../../transfer/context.ts';
 import { RefusedError } from '../../../client/errors.ts';
 import { commandText } from '../../../transfer/apply/apply-error.ts';
 import { repeatable } from '../../../transfer/apply/applier.ts';
+import { BatchWriter } from '../../../transfer/apply/batch-writer.ts';
 import { partOf } from '../../../transfer/apply/dump-passes.ts';
 import { numberSetting } from '../../../transfer/cluster/number-setting.ts';
 import { commandsOf } from '../../../transfer/apply/record-commands.ts';
 import { newMoveId, MoveApi } from '../../../transfer/cluster/move-api.ts';
 import { key } from '../../../common/ids.ts';
-import { invariant } from '../../../common/invariant.ts';
 import type { Log } from '../../../common/io/log.ts';
 import { SeldomLine } from '../../../common/io/seldom-line.ts';
 import { isUnderWay } from '../../../common/move.ts';
@@ -27,24 +27,16 @@ import { type AofItem, AofReader } from '../../../redis/aof/reader.ts';
 import type { Part } from '../../../redis/commands/part.ts';
 import { DumpError } from '../../../redis/rdb/dump-error.ts';
 import type { DumpRecord } from '../../../redis/rdb/reader.ts';
-import type { Unpacked } from '../../../redis/session/transactions/packed-commands.ts';
 import { failsInRedis, Replay, type Step } from '../replay.ts';
 import { type AofPart, type CheckedAof, chunksOf, refusal, refusalAt, sha1, stepsAt } from './append-only.ts';
 
 const ID_PREFIX = 'aof-';
 
-/** Of a window, for each partition up to so many. */
-const COMMANDS_MAX = 1_000;
-const BYTES_MAX = 1 << 20;
-const PARTITIONS_MAX = 16;
-
-interface Queued extends Omit<Part, 'database'>, Unpacked {
+interface FilePosition {
   readonly path: string;
   /** Undefined within a dump. */
   readonly offset: number | undefined;
 }
-
-type FilePosition = Pick<Queued, 'path' | 'offset'>;
 
 /** Undoes a replay that was interrupted. Returns true if there is one that had come to its end. */
 export async function tidyReplay(context: Context): Promise<boolean> {
@@ -83,15 +75,18 @@ class Replayer {
   readonly #api: MoveApi;
   readonly #id: string;
   readonly #skipped: SeldomLine;
-  #window = new Map<number, Queued[]>();
-  /** The share of a window for one partition that is filled. */
-  #load = 0;
-  #sent: Promise<unknown> = Promise.resolve();
+  readonly #batches: BatchWriter<FilePosition>;
 
   constructor(api: MoveApi, id: string, skipped: SeldomLine) {
     this.#api = api;
     this.#id = id;
     this.#skipped = skipped;
+    this.#batches = new BatchWriter({
+      api,
+      id,
+      source: '',
+      onRefused: (...refused) => this.#passOver(...refused),
+    });
   }
 
   async store(part: AofPart, replay: Replay): Promise<void> {
@@ -106,9 +101,8 @@ class Replayer {
     }
   }
 
-  async drain(): Promise<void> {
-    await this.#send();
-    await this.#sent;
+  drain(): Promise<void> {
+    return this.#batches.untilCommitted();
   }
 
   *#stepsOf(record: DumpRecord): Generator<Step> {
@@ -130,58 +124,31 @@ class Replayer {
         if (waiting !== undefined) await waiting;
       }
     }
+    await this.#batches.untilRoom();
   }
 
   /** Returns a promise only if it must wait: one for each command would cost as much as to read it. */
   #takeOne(step: Step, place: FilePosition): Promise<void> | undefined {
     if (step.kind === 'function') return this.#changeFunctions(step.args, place);
-    const { spec, args, database = 0 } = step.command;
-    const command = { spec, args, words: args, database, path: place.path, offset: place.offset };
-    if (step.kind === 'flush') return this.#flush(command);
-    const queue = this.#window.get(step.partition) ?? [];
-    this.#window.set(step.partition, queue);
-    queue.push(command);
-    this.#load += Math.max(1 / COMMANDS_MAX, args.reduce((sum, word) => sum + word.length, 0) / BYTES_MAX);
-    return this.#load < Math.min(this.#api.partitions, PARTITIONS_MAX) ? undefined : this.#send();
+    if (step.kind === 'flush') return this.#flush(step.command, place);
+    this.#batches.add(step.partition, step.command, place);
+    return this.#batches.isFull ? this.#batches.untilRoom() : undefined;
   }
 
-  /** Resolves when the window before is stored, and this one is on its way. */
-  async #send(): Promise<void> {
-    const window = [...this.#window];
-    this.#window = new Map<number, Queued[]>();
-    this.#load = 0;
-    await this.#sent;
-    this.#sent = Promise.all(window.map(([partition, commands]) => this.#write(partition, commands)));
-    // The next window hears of a failure.
-    this.#sent.catch(() => undefined);
-  }
-
-  async #write(partition: number, commands: readonly Queued[]): Promise<void> {
-    if (commands.length === 0) return;
-    const answer = await this.#api.write({ id: this.#id, partition, commands });
-    if (answer.kind === 'done') return;
-    const isHalved = answer.kind === 'too-large' && commands.length > 1;
-    const at = answer.kind === 'failed' ? answer.index : commands.length >> 1;
-    if (!isHalved) this.#passOver(commands[at], answer.error);
-    await this.#write(partition, commands.slice(0, at));
-    await this.#write(partition, commands.slice(isHalved ? at : at + 1));
-  }
-
-  /** Throws unless Redis passes over it, too. */
-  #passOver(command: Queued | undefined, error: string): void {
-    invariant(command !== undefined, 'only a command of the batch can fail');
-    const { path, offset } = command;
+  /** Throws unless Redis passes over the refused command, too. */
+  #passOver({ path, offset }: FilePosition, error: string, command: Part): void {
     const why = `${commandText(command)}: ${error}`;
     if (offset === undefined) throw refusal(path, `has a key that cannot be stored: ${why}`);
     if (!failsInRedis(error)) throw refusalAt(path, offset, why);
     this.#skipped.warn(`the command at offset ${offset} of ${path} fails, and is passed over: ${why}`);
   }
 
-  async #flush(command: Queued): Promise<void> {
+  /** A flush must be alone in its batch. */
+  async #flush(command: Part, place: FilePosition): Promise<void> {
     await this.drain();
     for (let partition = 0; partition < this.#api.partitions; partition += 1)
-      this.#window.set(partition, [command]);
-    await this.#send();
+      this.#batches.add(partition, command, place);
+    await this.drain();
   }
 
   /** They do not depend on the data, nor the data on them. */
