@@ -75,7 +75,7 @@ export class Comparison {
     }
   }
 
-  async compare(scene: Scene): Promise<Outcome> {
+  async compare(scene: Scene, steps = play): Promise<Outcome> {
     const { dice } = scene;
     const [protocol, isAtOwner] = [dice.pick(['2', '3']), dice.oneIn(3)];
     this.#steps = [];
@@ -85,7 +85,7 @@ export class Comparison {
       const port = isAtOwner ? (await this.#cluster.where('key')).owner.port : this.#cluster.ports.port;
       await this.#withPair(port, protocol, async (pair) => {
         await pair.pipeline([['FLUSHALL'], ['DBSIZE']]);
-        await play(scene, pair);
+        await steps(scene, pair);
       });
       const { killEvery } = this.#setup;
       if (killEvery !== undefined && dice.oneIn(killEvery)) await this.#killOwner(scene);
@@ -93,11 +93,11 @@ export class Comparison {
       return this.#totals;
     } catch (error) {
       const where = `in RESP${protocol} at the ${isAtOwner ? 'owner' : 'gateway'}`;
-      const steps = this.#steps.slice(-STEPS_SHOWN).map((step) => `  ${step}`);
+      const last = this.#steps.slice(-STEPS_SHOWN).map((step) => `  ${step}`);
       const account = [
         `seed ${scene.seed}, ${where}: ${scene.title}`,
         `the last of ${this.#steps.length} steps:`,
-        ...steps,
+        ...last,
       ];
       const why = error instanceof Error ? error.message : String(error);
       return { ...this.#totals, difference: [...account, why, ...this.#troubleInLogs()].join('\n') };

@@ -18,19 +18,9 @@ const [WORDS_SHOWN, CHARACTERS_SHOWN, ERROR_CHARACTERS_SHOWN] = [12, 32, 300];
 
 export function differenceIn(command: Command, ours: Answer, theirs: Answer): string | undefined {
   const [name = ''] = command;
-  if (name.startsWith('SORT') && isOnlyEmptyRefused(ours, theirs)) return undefined;
   const where = partingOf(settled(name, ours), settled(name, theirs));
   return where && `${shownCommand(command)}\n${where}`;
 }
-
-/** Redis 7 sorts the empty string as 0, and so does Piazza. Redis 8 and Valkey 9 refuse it. */
-const isOnlyEmptyRefused = (ours: Answer, theirs: Answer): boolean =>
-  theirs === "-ERR One or more scores can't be converted into double" &&
-  typeof ours !== 'string' &&
-  ours.items.includes('$') &&
-  ours.items.every((item) => typeof item === 'string' && (!item.startsWith('$') || isScore(item.slice(1))));
-
-const isScore = (text: string): boolean => !Number.isNaN(Number(text.replace(/^[-+]?inf$/i, '0')));
 
 function settled(name: string, answer: Answer): Answer {
   // It repeats the key, and in Piazza only as far as that is UTF-8.

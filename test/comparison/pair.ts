@@ -1,13 +1,14 @@
 /** A connection to Piazza and one to Redis. What is sent to both must be answered alike; otherwise this throws. */
 import type { Answer, Connection } from './connection.ts';
 import { differenceIn, shownAnswer, shownCommand } from './difference.ts';
+import { forOracle, ORACLE_CALL } from './empty-weights.ts';
 import type { Command } from './scene.ts';
 
 /** Its arguments are commands, each behind the number of its words. */
 const CALLING = `local answers, at = {}, 1
 while at <= #ARGV do
   local last = at + ARGV[at]
-  answers[#answers + 1] = redis.pcall(unpack(ARGV, at + 1, last))
+  answers[#answers + 1] = call(unpack(ARGV, at + 1, last))
   at = last + 1
 end
 return answers`;
@@ -43,7 +44,12 @@ export class Pair {
 
   async script(commands: readonly Command[]): Promise<void> {
     const words = commands.flatMap((command) => [`${command.length}`, ...command]);
-    const [[ours], [theirs]] = await this.#send('a script', commands, [['EVAL', CALLING, '0', ...words]]);
+    const scriptWith = (call: string): Command => ['EVAL', `${call}\n${CALLING}`, '0', ...words];
+    this.begin('a script', commands);
+    const [ours, theirs] = await Promise.all([
+      this.ours.ask(scriptWith('local call = redis.pcall')),
+      this.theirs.ask(scriptWith(ORACLE_CALL)),
+    ]);
     this.#expectParts('EVAL', commands, ours, theirs);
   }
 
@@ -65,7 +71,7 @@ export class Pair {
     sent: readonly Command[],
   ): Promise<[readonly Answer[], readonly Answer[]]> {
     this.begin(what, commands);
-    return Promise.all([this.ours.pipeline(sent), this.theirs.pipeline(sent)]);
+    return Promise.all([this.ours.pipeline(sent), this.theirs.pipeline(sent.map(forOracle))]);
   }
 
   #expectEach(commands: readonly Command[], ours: readonly Answer[], theirs: readonly Answer[]): void {

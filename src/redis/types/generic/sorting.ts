@@ -151,7 +151,7 @@ const sort: Write = (args, writeSet) => {
 };
 
 const remark =
-  'all keys in one partition, including those of `BY` and `GET`; it may run for three fifths of `--lease`';
+  'all keys in one partition, including those of `BY` and `GET`; it may run for three fifths of `--lease`; an empty weight is 0, as in Redis 7';
 
 export const sorting: readonly Row[] = [
   write('sort', sort, 'Sort the elements of a list, a set or a sorted set, to read or to store them', {
