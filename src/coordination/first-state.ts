@@ -40,7 +40,7 @@ export function init(journal: Journal, { now, wall }: Timed, policy: Policy = QU
     intentions: new Map(journal.intentions),
     start: journal.start,
     level,
-    upgrade: { servers: [], since: isFounded(view) ? now : undefined },
+    upgrade: { servers: [], since: isFounded(view) ? now : undefined, isFinishing: false, orders: new Map() },
     absentServers: [],
     failedStores: new Set(journal.failedStores),
     sessions: new Map(),

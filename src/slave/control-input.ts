@@ -77,6 +77,8 @@ const hearing: Hearing = {
   'functions-done': () => undefined,
   // It is for whoever tells this machine the time (`common/clocks/cluster-wall.ts`).
   clock: () => undefined,
+  // The format is part of the store's identity (`io/store-identity.ts`).
+  'store-format': () => undefined,
 
   // Whether this slave is in the cluster, and stays there.
   refused(state, message) {

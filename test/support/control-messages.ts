@@ -104,6 +104,7 @@ export const fromSlaves: fc.Arbitrary<FromSlave> = fc.oneof(
   fc.record({ ...kind('vetoing'), isOn: fc.boolean() }),
   fc.record({ ...kind('cross-slot'), command: phrases, client: phrases }),
   fc.record(kind('hand-over')),
+  fc.record(kind('format-stored')),
   fc.record(kind('step-down')),
   fc.record(kind('leaving')),
   fc.record({
@@ -172,6 +173,7 @@ export const toSlaves: fc.Arbitrary<ToSlave> = fc.oneof(
   fc.record({ ...kind('diverged'), partition: partitions }),
   fc.record(kind('rebuild')),
   fc.record(kind('buried')),
+  fc.record({ ...kind('store-format'), format: safe }),
   fc.record({ ...kind('clock'), wallMs: fc.integer() }),
   fc.record({ ...kind('busy'), slaves: fc.array(slaves, { maxLength: 5 }) }),
   fc.record({ ...kind('quarantine'), slave: slaves, command: fc.nat() }),

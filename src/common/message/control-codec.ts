@@ -176,7 +176,7 @@ const membersRequest = record<MembersRequest>({
   leads: optional(slave),
 });
 
-const program = record<Program>({ version: phrase, protocol: count, level });
+const program = record<Program>({ version: phrase, protocol: count, level, confirmsFormat: optional(flag) });
 const voter = record<VoterClaim>({ store, mark, proof: phrase });
 
 /** Of a partition, in one message. */
@@ -287,6 +287,7 @@ const fromSlave = union<FromSlave>({
     isUnanswered: optional(flag),
   },
   vetoing: { isOn: flag },
+  'format-stored': {},
   'users-heard': { version: count },
   'login-refused': { who: phrase },
   'cross-slot': { command: phrase, client: phrase },
@@ -325,6 +326,7 @@ const toSlave = union<ToSlave>({
     leader: optional(phrase),
     isStale: optional(flag),
   },
+  'store-format': { format: count },
   clock: { wallMs: optional(wallMs) },
   view: {
     epoch,

@@ -62,6 +62,8 @@ export const TYPES = {
   drained: FROM_SERVER,
   usage: TO_SERVER,
   health: TO_SERVER,
+  'store-format': FROM_SERVER,
+  'format-stored': TO_SERVER,
   clock: FROM_SERVER,
 } as const satisfies Record<FromSlave['kind'] | FromServer['kind'], typeof TO_SERVER> &
   Record<ToSlave['kind'] | ToServer['kind'], typeof FROM_SERVER>;

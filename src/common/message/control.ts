@@ -38,6 +38,8 @@ export interface Program {
   readonly protocol: number;
   /** What it can (`common/feature-version.ts`). */
   readonly level?: number;
+  /** Whether the slave answers `store-format`. Version 0.2.0 does not. */
+  readonly confirmsFormat?: boolean | undefined;
 }
 
 /** A slave's tables are damaged, and its WAL can still be followed (K2). */
@@ -218,6 +220,8 @@ export type FromSlave =
   | ({ readonly kind: 'cross-slot' } & CrossSlot)
   /** The slave goes by the users and the functions of this version. */
   | { readonly kind: 'users-heard'; readonly version: number }
+  /** The answer to `store-format`: the format is durable. */
+  | { readonly kind: 'format-stored' }
   /** The slave is going to stop, and asks to hand over its partitions first. */
   | { readonly kind: 'hand-over' }
   /** The slave is going to stop for a while, and asks that its partitions go on without it (F8). It keeps its data. */
@@ -258,6 +262,8 @@ export type ToSlave =
     }
   /** The time of the other slaves, which contradicts this one's clock. Left out: that clock is believed (U7). */
   | { readonly kind: 'clock'; readonly wallMs?: number | undefined }
+  /** The feature version is about to rise, so the slave is to mark its directory with this format. */
+  | { readonly kind: 'store-format'; readonly format: number }
   | ({ readonly kind: 'view' } & ViewChange)
   | { readonly kind: 'fence'; readonly epoch: Epoch; readonly partitions: readonly Partition[] }
   /**

@@ -35,6 +35,7 @@ const partitionsIn: { readonly [K in FromSlave['kind']]: (message: Of<K>) => rea
   usage: none,
   health: none,
   vetoing: none,
+  'format-stored': none,
   'users-heard': none,
   'login-refused': none,
   'cross-slot': none,

@@ -1,9 +1,12 @@
 /**
  * The end of an upgrade: the feature version of the cluster rises when all its servers can do what is new (`common/feature-version.ts`).
  *
- *     the last earlier program is gone ─► ten minutes, or an order ─► durable ─► announced, and the new forms are used
+ *     the last earlier program is gone ─► ten minutes, or an order ─► slaves store the format ─► durable ─► announced
  *
- * Until then one can go back. From then on earlier programs are refused (`versions.ts`), and the format of the journal keeps
+ * The format comes first because an owner's entry in a new form may reach a follower before the announcement does. Killed at that
+ * moment, the follower would leave a directory that an earlier version opens, and takes for damaged.
+ *
+ * Until the format is stored one can go back. From then on earlier programs are refused (`versions.ts`), and the format of the journal keeps
  * them from leading. Nobody goes back from a new cluster, so that begins with what its slaves can.
  */
 import { isFounded } from '../../common/view.ts';
@@ -11,10 +14,13 @@ import type { SlaveId } from '../../common/ids.ts';
 import { FEATURE_VERSION, featureVersionOf } from '../../common/feature-version.ts';
 import { after } from '../../common/time.ts';
 import { headChangeOf } from '../reconfiguration/results.ts';
-import { note, type State } from '../state.ts';
+import { note, sendTo, type State } from '../state.ts';
 
 /** For so long all servers have been upgraded. Whoever finds a fault in the new version can go back meanwhile. */
 const UPGRADE_MS = 600_000;
+
+/** An order waits so long for the slaves' disks. Its answer then names those slaves, and the upgrade goes on waiting. */
+const ANSWER_MS = 3_000;
 
 /**
  * Who has yet to be upgraded. A slave that has not registered with this server may be of any version. In a cluster that is still
@@ -32,9 +38,40 @@ export function laggardsOf({ view, sessions, upgrade }: State): readonly string[
 export function lookForLaggards(state: State): void {
   if (state.level >= FEATURE_VERSION) return;
   const { upgrade, now } = state;
-  if (laggardsOf(state).length > 0) upgrade.since = now;
-  else if (state.sessions.size === 0 || now < state.planFrom) return;
-  else if (upgrade.since === undefined || now >= after(upgrade.since, UPGRADE_MS)) rise(state);
+  const laggards = laggardsOf(state);
+  if (laggards.length > 0) {
+    upgrade.since = now;
+    upgrade.isFinishing = false;
+    return answerOrders(state, `these must be upgraded first: ${laggards.join(', ')}`);
+  }
+  upgrade.isFinishing ||= isDue(state);
+  if (upgrade.isFinishing) riseWhenStored(state);
+}
+
+const isDue = ({ sessions, now, planFrom, upgrade: { since } }: State): boolean =>
+  sessions.size > 0 && now >= planFrom && (since === undefined || now >= after(since, UPGRADE_MS));
+
+function riseWhenStored(state: State): void {
+  const awaited = [...state.sessions.values()].filter(
+    ({ program, nextFormat }) => program?.confirmsFormat === true && nextFormat !== 'stored',
+  );
+  if (awaited.length === 0 || !isFounded(state.view)) {
+    rise(state);
+    return answerOrders(state, undefined);
+  }
+  for (const session of awaited.filter(
+    ({ isWelcome, nextFormat }) => isWelcome && nextFormat === undefined,
+  )) {
+    session.nextFormat = 'asked';
+    sendTo(state, session.slave, { kind: 'store-format', format: FEATURE_VERSION });
+  }
+  const names = awaited.map(({ slave }) => slave).join(', ');
+  answerOrders(state, `the upgrade finishes when these have stored the new format: ${names}`, state.now);
+}
+
+export function onFormatStored({ sessions }: State, slave: SlaveId): void {
+  const session = sessions.get(slave);
+  if (session?.nextFormat === 'asked') session.nextFormat = 'stored';
 }
 
 function rise(state: State): void {
@@ -49,10 +86,16 @@ function rise(state: State): void {
 
 /** An operator does not want to wait. The order is answered when that is durable. */
 export function finishUpgrade(state: State, request: number): void {
-  const laggards = laggardsOf(state);
-  const isDone = state.level >= FEATURE_VERSION;
-  const refusal =
-    isDone || laggards.length === 0 ? undefined : `these must be upgraded first: ${laggards.join(', ')}`;
-  if (!isDone && refusal === undefined) rise(state);
-  state.continuations.push(() => state.effects.push({ kind: 'order-answer', request, refusal }));
+  state.upgrade.orders.set(request, after(state.now, ANSWER_MS));
+  if (state.level >= FEATURE_VERSION) answerOrders(state, undefined);
+  else state.upgrade.isFinishing = true;
+}
+
+/** Answers the orders whose deadline is at most `latest`, as soon as this step is durable. */
+function answerOrders(state: State, refusal: string | undefined, latest = Infinity): void {
+  for (const [request, deadline] of state.upgrade.orders) {
+    if (deadline > latest) continue;
+    state.upgrade.orders.delete(request);
+    state.continuations.push(() => state.effects.push({ kind: 'order-answer', request, refusal }));
+  }
 }

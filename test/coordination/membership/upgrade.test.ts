@@ -25,6 +25,20 @@ function pass(bench: CoordinatorBench, ms: number): void {
   bench.wait(100);
 }
 
+/** An operator has ordered the end of the upgrade. Of two slaves that confirm formats, only `a` has done so. */
+function halfStored(): CoordinatorBench {
+  const { bench } = founded('ab');
+  for (const name of 'ab') {
+    bench.reboot(name);
+    bench.register(name, { program: { ...NEW.program, confirmsFormat: true } });
+    bench.wait(100);
+  }
+  bench.order({ kind: 'upgrade' });
+  bench.says('a', { kind: 'format-stored' });
+  bench.persist();
+  return bench;
+}
+
 const featureVersionNow = (bench: CoordinatorBench): number => featureVersionOf(bench.state.view);
 
 describe('the feature version of a cluster', () => {
@@ -99,6 +113,25 @@ describe('the feature version of a cluster', () => {
     expect(finish()).to.equal('these must be upgraded first: coordination server c:7100');
     bench.feed({ kind: 'earlier-servers', names: [] });
     expect([finish(), featureVersionNow(bench), finish()]).to.deep.equal(['done', FEATURE_VERSION, 'done']);
+  });
+
+  it('rises only when all slaves have stored its format, since a patch may overtake the view', () => {
+    const bench = halfStored();
+    expect(bench.sent('b', 'store-format').map(({ format }) => format)).to.deep.equal([FEATURE_VERSION]);
+    expect([featureVersionNow(bench), bench.of('order-answer')]).to.deep.equal([1, []]);
+    bench.says('b', { kind: 'format-stored' });
+    bench.persist();
+    expect(featureVersionNow(bench)).to.equal(FEATURE_VERSION);
+    expect(bench.of('order-answer').map(({ refusal }) => refusal)).to.deep.equal([undefined]);
+  });
+
+  it('names a slave that does not store the format, and rises when that one is dead', () => {
+    const bench = halfStored();
+    bench.wait(3_100);
+    expect(bench.of('order-answer')[0]?.refusal).to.match(/stored the new format: b$/);
+    bench.kill('b');
+    bench.persist();
+    expect(featureVersionNow(bench)).to.equal(FEATURE_VERSION);
   });
 
   it('keeps away a slave of an earlier version that was dead all the time, and says what to do', () => {
