@@ -13,7 +13,14 @@ import { uncertainCauses } from '../../src/common/fault.ts';
 import { FEATURE_VERSION } from '../../src/common/feature-version.ts';
 import { PiazzaClient } from '../../src/client/index.ts';
 import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
-import { earlierRelease, laterRelease } from '../support/processes/other-releases.ts';
+import {
+  buildOf,
+  describeWithRelease,
+  PRESENT_BUILD,
+  RELEASE_0_1,
+  useBuild,
+} from '../support/processes/earlier-builds.ts';
+import { laterRelease } from '../support/processes/other-releases.ts';
 import { Load } from '../support/clients/load.ts';
 import { Program, until } from '../support/processes/program.ts';
 import { isWhole } from '../support/wholeness.ts';
@@ -24,30 +31,29 @@ const KEYS = 400;
 /** What is tried is whether servers understand each other, and not how much they can do. */
 const THINK_MS = 25;
 
-describe('a cluster of several versions', function () {
+describeWithRelease(RELEASE_0_1, 'a cluster of several versions', function () {
   this.timeout(120_000);
-  const present = process.env['TEST_DIST'];
   let dir: string;
   let earlier: string;
   let cluster: ClusterProcesses;
   before(async () => {
     dir = mkdtempSync(join(tmpdir(), 'piazza-release-'));
-    earlier = await earlierRelease(join(dir, 'earlier'));
-    use(earlier);
+    earlier = await buildOf(RELEASE_0_1);
+    useBuild(earlier);
     cluster = await ClusterProcesses.start({
       slaves: 2,
       coordination: ['--partitions', `${PARTITIONS}`],
       slave: ['--drain-timeout', '30000'],
     });
   });
-  afterEach(() => use(present));
+  afterEach(() => useBuild(PRESENT_BUILD));
   after(async () => {
     await cluster.end();
     rmSync(dir, { recursive: true });
   });
 
   it('takes no slave that has skipped a version, and both sides say who is too old', async () => {
-    use(await laterRelease(join(dir, 'later-2'), 2));
+    useBuild(await laterRelease(join(dir, 'later-2'), 2));
     const place = ['--dir', join(dir, 's3'), '--coordination', `${HOST}:${cluster.ports.peerPort}`];
     const newcomer = new Program('slave-server', ['--id', 's3', ...place]);
     try {
@@ -69,11 +75,11 @@ describe('a cluster of several versions', function () {
       await load.fill();
       load.start();
       queue.start();
-      use(await laterRelease(join(dir, 'later-1'), 1));
+      useBuild(await laterRelease(join(dir, 'later-1'), 1));
       const away = [await restartCoordination(cluster)];
       for (const id of cluster.ids) await restartSlave(cluster, id);
       expect(await versionsIn(cluster)).to.deep.equal(['later-1']);
-      use(earlier);
+      useBuild(earlier);
       for (const id of cluster.ids) await restartSlave(cluster, id);
       away.push(await restartCoordination(cluster));
       await load.stop();
@@ -96,11 +102,11 @@ describe('a cluster of several versions', function () {
   });
 
   it('uses what is new when all are upgraded and an operator says so, and takes no earlier version then', async () => {
-    use(present);
+    useBuild(PRESENT_BUILD);
     await restartCoordination(cluster);
     for (const id of cluster.ids) await restartSlave(cluster, id);
     await cluster.reach('healthy', isWhole(cluster.ids.length));
-    expect(await cluster.status()).to.deep.include({ level: FEATURE_VERSION - 1, upgrading: [] });
+    expect(await cluster.status()).to.deep.include({ level: RELEASE_0_1.featureVersion, upgrading: [] });
     const client = await PiazzaClient.connect({ addresses: [`${HOST}:${cluster.ports.port}`] });
     // Only the second change is logged as a patch.
     const long = 'x'.repeat(2_000);
@@ -113,10 +119,8 @@ describe('a cluster of several versions', function () {
     expect(await cluster.status())
       .to.include({ level: FEATURE_VERSION })
       .and.not.to.have.property('upgrading');
-    use(earlier);
-    // Not killed: a slave stores the new format a moment after the operator has the answer.
-    cluster.slave('s2').signal('SIGTERM');
-    expect(await cluster.slave('s2').ended).to.include({ status: 0 });
+    useBuild(earlier);
+    await cluster.kill('s2');
     const place = [
       '--dir',
       cluster.location('s2').dir,
@@ -178,12 +182,6 @@ class Queue {
     const taken = await this.#client.command(['LPOP', 'queue'], { timeoutMs: 30_000 });
     expect(String(taken as Buffer).trim()).to.equal(`job ${job}`);
   }
-}
-
-/** Programs are taken from there from now on. */
-function use(dist: string | undefined): void {
-  if (dist === undefined) delete process.env['TEST_DIST'];
-  else process.env['TEST_DIST'] = dist;
 }
 
 /** Returns from when until when the gateway was away. */

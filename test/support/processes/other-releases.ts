@@ -1,5 +1,5 @@
 /**
- * Other releases, built from the present sources. An earlier one does not know the present level. In a later one the version of
+ * Later releases, built from the present sources (`earlier-builds.ts` has the real earlier ones). In such a release the version of
  * the protocol is higher, and all that has the same form in every version has grown: there are more fields at the end, and kinds
  * of messages that nobody knows yet.
  */
@@ -10,7 +10,6 @@ import { build } from 'esbuild';
 
 import { programOptions } from '../../../build/programs.ts';
 import { pack } from '../../../src/common/wire/plain-msgpack.ts';
-import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import { type Edit, planted } from '../../planted/bug.ts';
 
 const laterKind = (type: number): string =>
@@ -49,16 +48,6 @@ export const laterRelease = (dir: string, ahead: number): Promise<string> =>
       replace: `${find} ${added}`,
     })),
   );
-
-/** The release before the present level. */
-export const earlierRelease = (dir: string): Promise<string> =>
-  release(dir, 'earlier', [
-    {
-      file: 'src/common/feature-version.ts',
-      find: `FEATURE_VERSION = ${FEATURE_VERSION};`,
-      replace: `FEATURE_VERSION = ${FEATURE_VERSION - 1};`,
-    },
-  ]);
 
 async function release(dir: string, version: string, edits: readonly Edit[]): Promise<string> {
   const dist = join(dir, 'dist');
