@@ -1,0 +1,40 @@
+/** The registration of a slave's process: the state machine's part, with its store, ports and program, and signed. */
+import { FEATURE_VERSION } from '../../common/feature-version.ts';
+import type { Prove } from '../../common/io/store-key.ts';
+import { registrationClaim } from '../../common/message/claims.ts';
+import type { Registration } from '../../common/message/control.ts';
+import { PROTOCOL } from '../../common/wire/protocol.ts';
+import { registrationOf } from '../control/registration.ts';
+import type { State } from '../state.ts';
+import type { JournalCopy } from './journal-copy.ts';
+import type { SlaveOptions } from './running-slave.ts';
+import type { Taken } from './store-identity.ts';
+
+interface Registrant {
+  readonly taken: Taken;
+  readonly ports: Pick<Registration, 'port' | 'peerPort' | 'readPort'>;
+  readonly journal: JournalCopy | undefined;
+  readonly prove: Prove;
+}
+
+export function signedRegistrationOf(
+  state: State,
+  { config, version }: SlaveOptions,
+  { taken, ports, journal, prove }: Registrant,
+): Registration {
+  const { identity, isSameKernelBoot } = taken;
+  const unsigned = registrationOf(state, {
+    clusterId: identity.clusterId,
+    boot: { count: identity.boots, nonce: state.config.nonce },
+    kernelBoot: identity.kernelBoot,
+    isSameKernelBoot,
+    durability: config.storage === 'memory' ? 'memory' : config.durability,
+    host: config.advertise,
+    ...ports,
+    pid: process.pid,
+    program: { version, protocol: PROTOCOL, level: FEATURE_VERSION, confirmsFormat: true },
+    zone: config.zone,
+  });
+  const registration = { ...unsigned, keeper: journal?.claimFor(unsigned) };
+  return { ...registration, proof: prove(registrationClaim(registration)).toString('base64') };
+}
