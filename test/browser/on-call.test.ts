@@ -7,7 +7,10 @@ import { needs } from '../nemesis/faults/clock.ts';
 import { noRoomReason } from '../nemesis/room.ts';
 import { SITUATION_NAMES } from '../nemesis/trials/situations.ts';
 import { CHROMIUM } from '../support/browser.ts';
+import { bundledProgram } from '../support/processes/bundled-program.ts';
 import { hasTool, runTool } from '../support/processes/tools.ts';
+
+const trial = await bundledProgram('test/nemesis/trials/console.ts');
 
 const BOUND_MS = 120_000;
 
@@ -21,7 +24,7 @@ describe('somebody on call', function () {
 
   for (const name of SITUATION_NAMES)
     it(`is told the same by dashboard, status and doctor: ${name}`, async () => {
-      const words = ['--import', 'tsx', 'test/nemesis/trials/console.ts', '--situations', name];
+      const words = [trial, '--situations', name];
       const { status, out, err } = await runTool(process.execPath, words, { withinMs: BOUND_MS });
       expect(status, out + err).to.equal(0);
       expect(out).to.include('1 of 1 situations are right');

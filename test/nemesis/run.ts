@@ -12,7 +12,6 @@
  */
 import { spawn } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 
 import { clearLeftovers, clearRun, runDirOf } from './leftovers.ts';
 import { planOf, type RunPlan } from './plan.ts';
@@ -38,7 +37,7 @@ async function outside(plan: RunPlan): Promise<number> {
   const dir = runDirOf(process.pid);
   mkdirSync(dir);
   const noRoom = noRoomReason();
-  const self = [process.execPath, '--import', 'tsx', fileURLToPath(import.meta.url)];
+  const self = [process.execPath, ...process.execArgv, process.argv[1]];
   const again = [...self, ...process.argv.slice(2), '--seed', `${plan.seed}`];
   const [command = '', ...args] = noRoom === undefined ? inRoom(again) : again;
   const child = spawn(command, args, {

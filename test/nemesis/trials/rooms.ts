@@ -71,7 +71,7 @@ const open = new Set<ChildProcess>();
 async function perform<Task, Report>(task: Task, hear: (report: Report) => void): Promise<void> {
   const dir = join(runDirOf(process.pid), `${(rooms += 1)}`);
   mkdirSync(dir, { recursive: true });
-  const [command = '', ...args] = inRoom([process.execPath, '--import', 'tsx', ...process.argv.slice(1)]);
+  const [command = '', ...args] = inRoom([process.execPath, ...process.execArgv, ...process.argv.slice(1)]);
   const child = spawn(command, args, {
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     env: { ...process.env, [TASK]: JSON.stringify({ task, dir }) },

@@ -15,9 +15,10 @@ import { expect } from 'chai';
 
 import { openDiskStore } from '../../../src/storage/io/disk-store.ts';
 import type { Durability } from '../../../src/storage/lmdb/io/lmdb-environment.ts';
+import { bundledProgram } from '../../support/processes/bundled-program.ts';
 import { canTrace } from '../../support/processes/tools.ts';
 
-const child = new URL('./store-child.ts', import.meta.url).pathname;
+const child = await bundledProgram('test/system/parts/store-child.ts');
 const DELAY_MS = 200;
 /** So long that a commit that waited for it cannot be taken for one that a busy machine held up. */
 const NOT_WAITED_FOR_MS = 1_000;
@@ -33,13 +34,7 @@ async function linesOf(command: ChildProcess, most = Infinity): Promise<readonly
   return lines;
 }
 
-const node = (dir: string, ...words: readonly string[]): readonly string[] => [
-  '--import',
-  'tsx',
-  child,
-  dir,
-  ...words,
-];
+const node = (dir: string, ...words: readonly string[]): readonly string[] => [child, dir, ...words];
 
 describe('what a store on disk calls done', () => {
   let dir: string;
