@@ -57,6 +57,9 @@ export const WALL_AT_START = 1_700_000_000_000;
 /** Longer than any table waits to be filled. */
 export const FILL_MS = 8_500;
 
+/** With the usual 64 MiB, each new bench would cause a full garbage collection. */
+const CACHE_BYTES = 1 << 20;
+
 export const storeOf = (name: string): Member['store'] =>
   storeId(Buffer.from(name).toString('hex').padStart(32, '0'));
 
@@ -173,6 +176,7 @@ export class SlaveBench {
       logKeepBytes,
       ...backlog,
       copyRate,
+      cacheBytes: CACHE_BYTES,
       scripts: interpreter(() => this.now + (this.#looks += this.lookMs)),
     };
     this.state = init(config, tables, { now: instant(now), wall: stamp(WALL_AT_START + now) });
