@@ -35,7 +35,6 @@ const CHAPTERS: readonly Chapter[] = [
     title: 'slaves that cannot reach each other',
     kinds: ['cut', 'cut-one-way', 'cut-off'],
     weather: QUIET,
-    isCore: true,
   },
   {
     title: 'a coordination server that dies in the middle of things',

@@ -5,7 +5,7 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 
-import { allFiles, isUnit } from './files.ts';
+import { allFiles, isUnit, isUsual } from './files.ts';
 
 export interface Duration {
   readonly seconds: number;
@@ -16,7 +16,7 @@ export interface Duration {
 const TABLE = 'test/runner/durations.json';
 
 /** Most unit files take about so long. The table has only those that take more than `SMALL_SECONDS_MAX`. */
-const SMALL: Duration = { seconds: 0.15, processorSeconds: 0.15 };
+const SMALL: Duration = { seconds: 0.1, processorSeconds: 0.1 };
 const SMALL_SECONDS_MAX = 0.5;
 
 /** Anything else that was never measured starts early, and gets a whole processor. */
@@ -28,9 +28,11 @@ const readTable = (): Table => JSON.parse(readFileSync(TABLE, 'utf8')) as Table;
 
 const table = readTable();
 
+const isLikelySmall = (file: string): boolean => isUnit(file) && isUsual(file);
+
 export function durationOf(file: string): Duration {
   const row = table[file];
-  if (row === undefined) return isUnit(file) ? SMALL : UNKNOWN;
+  if (row === undefined) return isLikelySmall(file) ? SMALL : UNKNOWN;
   return { seconds: row[0], processorSeconds: row[1] };
 }
 
@@ -44,7 +46,8 @@ export function record(took: Duration, msByFile: ReadonlyMap<string, number>): v
     const processorSeconds = rounded((took.processorSeconds * ms) / totalMs);
     // A unit test never waits, so a busy machine need not spoil its figure.
     const seconds = isUnit(file) ? processorSeconds : rounded((took.seconds * ms) / totalMs);
-    rows[file] = isUnit(file) && seconds <= SMALL_SECONDS_MAX ? undefined : [seconds, processorSeconds];
+    rows[file] =
+      isLikelySmall(file) && seconds <= SMALL_SECONDS_MAX ? undefined : [seconds, processorSeconds];
   }
   const lines = allFiles.flatMap((file) => (rows[file] ? [`  "${file}": [${rows[file].join(', ')}]`] : []));
   writeFileSync(TABLE, `{\n${lines.join(',\n')}\n}\n`);

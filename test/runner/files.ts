@@ -9,8 +9,14 @@ export const allFiles = filesBelow('test', '.test.ts');
 /** A unit test only computes. The others start processes, open ports and wait. */
 export const isUnit = (file: string): boolean => !/^test\/(system|browser|benchmarks)\//.test(file);
 
-/** These tests measure time, or take all processors. */
-export const runsAlone = (file: string): boolean => file.startsWith('test/system/alone/');
+/** These files need all processors to keep up, like those in `test/system/alone`. */
+export const demandingFiles: readonly string[] = [
+  ...below('browser', ['lab', 'on-call']),
+  ...below('system', ['long/move-by-scan']),
+];
+
+export const runsAlone = (file: string): boolean =>
+  file.startsWith('test/system/alone/') || demandingFiles.includes(file);
 
 export const sharesCluster = (file: string): boolean =>
   !isUnit(file) && textOf(file).includes('/shared-cluster.ts') && textOf(file).includes('sharedCluster()');
@@ -21,22 +27,36 @@ export const smokeFiles: readonly string[] = [
   ...below('browser', ['dashboard']),
 ];
 
-/** The simulations that take too long for `npm test`, beside those in a folder named `long`. */
-export const longSimulations: readonly string[] = below('simulation', [
-  'archiving',
-  'busy',
-  'lab/lab-world',
-  'leaving',
-  'moving',
-  'servers',
-  'sick/course',
-  'sick/onset',
-  'space-time',
-  'stepping-down',
-  'stranger',
-  'zones',
-]);
+/** The unit tests and simulations that take too long for `npm test`, beside those in a folder named `long`. */
+export const longUnitFiles: readonly string[] = [
+  ...below('cli', ['commands/backup']),
+  ...below('coordination', ['leading/writer']),
+  ...below('gateway', ['direct/direct']),
+  ...below('judge', ['linearizability-law']),
+  ...below('redis', [
+    'commands/large-values',
+    'keyspace/opened',
+    'lua/budget',
+    'lua/script',
+    'types/gathering',
+  ]),
+  ...below('simulation', [
+    'archiving',
+    'busy',
+    'lab/lab-world',
+    'leaving',
+    'moving',
+    'servers',
+    'sick/course',
+    'sick/onset',
+    'space-time',
+    'stepping-down',
+    'stranger',
+    'zones',
+  ]),
+  ...below('transfer', ['apply/applier', 'load/large-collection', 'load/restoring']),
+];
 
 /** `npm test` runs these files, and `npm run test:long` all others. */
 export const isUsual = (file: string): boolean =>
-  isUnit(file) ? !longSimulations.includes(file) && !file.includes('/long/') : smokeFiles.includes(file);
+  isUnit(file) ? !longUnitFiles.includes(file) && !file.includes('/long/') : smokeFiles.includes(file);

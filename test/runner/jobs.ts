@@ -8,7 +8,7 @@ import { type Duration, durationOf, UNKNOWN } from './durations.ts';
 import { isUnit, runsAlone, sharesCluster } from './files.ts';
 
 /** Long enough to pay for a process, and short enough to keep all processors busy until the end. */
-const BATCH_SECONDS_MAX = 25;
+const BATCH_SECONDS_MAX = 40;
 
 export interface Job extends Duration {
   readonly name: string;

@@ -8,6 +8,7 @@
  *     npm test -- --jobs 1                   at most so many processes of tests at a time
  *     npm test -- --record test              writes the time of each file that passes to `durations.json` (Linux)
  *
+ * TEST_RECORD=1 does the same as `--record`, also for `.ci/run`.
  * With PIAZZA_CI=1 a skipped test is a failure: whoever sets it has installed every foreign tool.
  */
 import { availableParallelism } from 'node:os';
@@ -31,7 +32,7 @@ const { values, positionals } = parseArgs({
   options: {
     grep: { type: 'string', short: 'g' },
     jobs: { type: 'string', default: `${JOBS_MAX}` },
-    record: { type: 'boolean', default: false },
+    record: { type: 'boolean', default: process.env['TEST_RECORD'] === '1' },
     verbose: { type: 'boolean', default: false },
   },
 });
@@ -70,7 +71,7 @@ function close(): void {
   if (positionals.length === 0) {
     const left = allFiles.length - fileCount;
     console.log(
-      `Left out: ${left} files of system, browser and long simulation tests. Run them with: npm run test:long`,
+      `Left out: ${left} files of system, browser and slow unit tests. Run them with: npm run test:long`,
     );
   }
   if (total.skipped.length > 0)
