@@ -54,6 +54,7 @@ import type { Observer } from './observer.ts';
 import { Sentinels } from './sentinels.ts';
 import { UsersFiles } from '../settings/io/users-files.ts';
 import type { UsersRecord } from '../journal.ts';
+import type { DatasetState } from '../../redis/session/dataset-state.ts';
 
 /** The cluster as clients see it. */
 export interface Shown {
@@ -71,6 +72,7 @@ interface FrontOptions {
   readonly secret: ClusterSecret | undefined;
   readonly encryption: ClientTls | undefined;
   readonly accounts: Accounts;
+  readonly dataset: DatasetState;
   readonly scripts: Interpreter;
   readonly peerPort: number;
   /** Where the gateway listens. */
@@ -166,7 +168,7 @@ export class Front {
   }
 
   get dump(): DumpLoad | undefined {
-    return this.#options.accounts.dump;
+    return this.#options.dataset.dump;
   }
 
   /** Undefined while they are not known. */
@@ -284,6 +286,7 @@ export class Front {
         secret,
         log,
         accounts,
+        dataset: this.#options.dataset,
         scripts,
         name: { id, start },
         port: at,

@@ -10,7 +10,7 @@
  *
  * The answer to an order says only whether it is accepted. The work then goes on by itself, and the status shows it.
  */
-import { type DumpLoad, loadAfter } from '../../common/dump-load.ts';
+import { loadAfter } from '../../common/dump-load.ts';
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import { unreachable } from '../../common/invariant.ts';
 import { replicasMinOf, type SlaveRecord } from '../../common/view.ts';
@@ -31,14 +31,14 @@ import {
   type State,
   changeStage,
 } from '../state.ts';
-import { maxmemoryText } from '../settings/maxmemory.ts';
 import { orderTransfer } from './transfer.ts';
 import { finishUpgrade } from './upgrade.ts';
-import { librariesText, noteRefusedLogin, orderUsers, usersText } from '../settings/users.ts';
+import { noteRefusedLogin } from '../settings/users.ts';
 import type { ArchiveReport } from '../../common/message/archive.ts';
 import { noteArchive, noteBackup } from '../reporting/backups.ts';
 import { noteCrossSlot } from '../reporting/cross-slots.ts';
 import { orderVeto } from './veto.ts';
+import { changeText, orderSetting } from '../settings/orders.ts';
 
 /** What the gateway passes on. */
 export function onGateway(
@@ -55,7 +55,7 @@ function onOrder(state: State, { request, order, by }: Input & { kind: 'order' }
   // Machines try steps that the cluster may be past, which is nobody's order.
   const isVoid = order.kind === 'dump' && loadAfter(state.users.dump, order.change) === undefined;
   if (by !== undefined && !isVoid) note(state, 'ordered', `${by}: ${textOf(order)}`);
-  if ('change' in order) return orderUsers(state, request, order);
+  if ('change' in order) return orderSetting(state, request, order);
   if (order.kind === 'upgrade') return finishUpgrade(state, request);
   const refusal = order.kind === 'veto' ? orderVeto(state, request, order) : carryOut(state, order);
   // The slave must hear of a veto before the order is answered.
@@ -72,27 +72,6 @@ function onReport(state: State, request: number, report: ArchiveReport): void {
   const { cluster = state.view.clusterId, ...rest } = report;
   if (cluster === state.view.clusterId) noteArchive(state, rest);
   state.effects.push({ kind: 'order-answer', request, refusal: undefined });
-}
-
-/** Without passwords, which are in it only as hashes. */
-function changeText(order: SharedOrder): string {
-  switch (order.kind) {
-    case 'users':
-      return usersText(order.change);
-    case 'functions':
-      return librariesText(order.change);
-    case 'maxmemory':
-      return maxmemoryText(order.change);
-    case 'move':
-      return `${order.change.step.toUpperCase()} of the move ${order.change.id}`;
-    case 'dump':
-      return dumpText(order.change);
-  }
-}
-
-function dumpText({ stage, offers }: DumpLoad): string {
-  if (offers === undefined) return `set the stage of the dump to "${stage}"`;
-  return offers[0]?.age === undefined ? 'has no files of a Redis' : 'offers the files of a Redis';
 }
 
 function textOf(order: Order): string {

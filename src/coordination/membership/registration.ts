@@ -31,7 +31,7 @@ import { endGraces, noteReturn } from './grace.ts';
 import { lookForMissing } from './missing.ts';
 import { expectBeat, isMute, isNews, isUnreached } from './newcomers.ts';
 import { transferLeadership } from './operator.ts';
-import { tellUsers } from '../settings/users.ts';
+import { tellSettings } from '../settings/shared-record.ts';
 import { strangenessOf } from './versions.ts';
 import { headChangeOf } from '../reconfiguration/results.ts';
 import {
@@ -437,7 +437,7 @@ function welcome(state: State, link: LinkId, message: Registration): boolean {
   const session = state.sessions.get(slave);
   if (session?.link !== link) return false;
   session.isWelcome = true;
-  tellUsers(state, slave);
+  tellSettings(state, slave);
   sendTo(state, slave, {
     kind: 'registered',
     clusterId: state.view.clusterId,

@@ -4,8 +4,9 @@
  * A server restarts whenever its machine does, which must not undo what an operator has set. But an option with another value
  * than before is a new request. So the journal has the options, too.
  */
-import { versionHas } from '../../common/feature-version.ts';
+import { supports, versionHas } from '../../common/feature-version.ts';
 import {
+  changedMaxmemory,
   isLrm,
   isSameMaxmemory,
   type Maxmemory,
@@ -14,6 +15,16 @@ import {
 } from '../../common/maxmemory.ts';
 import { linesOf, openUsers } from '../../redis/users/users.ts';
 import type { UsersRecord } from '../journal.ts';
+import type { Shared } from '../membership/order.ts';
+import type { State } from '../state.ts';
+import { tooEarly } from './too-early.ts';
+
+export function withMaxmemory({ view }: State, shared: Shared, change: MaxmemoryChange): Shared | string {
+  const changed = changedMaxmemory(shared.maxmemory ?? NO_MAXMEMORY, change);
+  if (!supports(view, 'eviction')) return tooEarly('maxmemory needs');
+  if (isLrm(changed.policy) && !supports(view, 'lrm-policies')) return tooEarly(`${changed.policy} needs`);
+  return { ...shared, maxmemory: changed };
+}
 
 /** The record after a start with these options. */
 export function withMaxmemoryOptions(

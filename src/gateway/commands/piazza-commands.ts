@@ -51,7 +51,7 @@ interface Router extends Pick<GatewayHost, 'admin'> {
   changeLibraries(connection: Connection, args: readonly Buffer[]): void;
 }
 
-type Options = Pick<DispatcherOptions, 'clock' | 'accounts'> & { readonly partitions: number };
+type Options = Pick<DispatcherOptions, 'clock' | 'dataset'> & { readonly partitions: number };
 
 export class PiazzaCommands {
   readonly #router: Router;
@@ -155,7 +155,7 @@ export class PiazzaCommands {
   #changeLibraries(connection: Connection, [name = EMPTY, word, ...rest]: readonly Buffer[]): void {
     const id = textOf(word);
     const args = [name, ...rest];
-    const { move } = this.#options.accounts;
+    const { move } = this.#options.dataset;
     const checked = checkCommand(args);
     if (checked instanceof Failure) return connection.reply(checked);
     if (!isLibrariesChange(checked.spec, args)) return connection.reply(syntaxError);

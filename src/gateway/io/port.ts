@@ -26,6 +26,7 @@ import type { Instant } from '../../common/time.ts';
 import type { ClusterSettings, View } from '../../common/view.ts';
 import type { GatewayName } from '../greeting.ts';
 import type { Clock } from '../../common/runner.ts';
+import type { DatasetState } from '../../redis/session/dataset-state.ts';
 
 export interface GatewayCallbacks {
   /**
@@ -112,6 +113,8 @@ export interface GatewayOptions {
   readonly configuration: Settings;
   /** Shared with other dispatchers of the process. */
   readonly accounts: Accounts;
+  /** Shared with other dispatchers of the process. */
+  readonly dataset: DatasetState;
   /** Those of the process, if others of it know scripts, too. */
   readonly scripts?: Interpreter;
   /** That of the process. Left out: messages reach only the gateway's own clients. */

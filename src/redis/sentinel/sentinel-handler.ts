@@ -27,6 +27,7 @@ import { bulk } from './descriptions.ts';
 import { Sentinel, type SentinelOptions } from './sentinel.ts';
 import { sentinelInfo } from './sentinel-info.ts';
 import type { Topology } from './topology.ts';
+import { DatasetState } from '../session/dataset-state.ts';
 
 /** Longer than a failover takes, also if the leader has died with the master. */
 export const FAILOVER_WAIT_MS = 2_000;
@@ -99,7 +100,7 @@ export class SentinelHandler {
     const { clock, accounts } = options;
     this.accounts = accounts;
     this.#options = options;
-    this.#aclGuard = new AclGuard(accounts, clock, (session) => this.standingOf(session));
+    this.#aclGuard = new AclGuard(accounts, new DatasetState(), clock, (session) => this.standingOf(session));
     this.#subscribers = new Subscribers({
       nowMs: () => clock.wall(),
       after: (ms, then) => clock.after(ms, then),

@@ -19,6 +19,7 @@ import { describe } from './client/client-line.ts';
 import type { Pausable } from './client/client-pause.ts';
 import type { Session, Standing } from './session.ts';
 import type { Transaction } from './transactions/transaction.ts';
+import type { DatasetState } from './dataset-state.ts';
 
 interface GuardedClient {
   readonly connection: Session & Pausable;
@@ -29,13 +30,20 @@ const loading = new Failure('LOADING Redis is loading the dataset in memory');
 
 export class AclGuard {
   readonly #accounts: Accounts;
+  readonly #dataset: DatasetState;
   readonly #clock: Clock;
   readonly #standingOf: (session: Session) => Standing;
   /** Connections whose next log-in has waited, or is waiting. */
   readonly #braked = new Set<Session>();
 
-  constructor(accounts: Accounts, clock: Clock, standingOf: (session: Session) => Standing) {
+  constructor(
+    accounts: Accounts,
+    dataset: DatasetState,
+    clock: Clock,
+    standingOf: (session: Session) => Standing,
+  ) {
     this.#accounts = accounts;
+    this.#dataset = dataset;
     this.#clock = clock;
     this.#standingOf = standingOf;
   }
@@ -77,7 +85,7 @@ export class AclGuard {
     const { user } = client.connection;
     const denial = this.denialOf(client, spec, args);
     if (denial !== undefined) return denial;
-    const { isLoading, move } = this.#accounts;
+    const { isLoading, move } = this.#dataset;
     if ((!isLoading && move === undefined) || user === SERVER) return undefined;
     const { flags } = specIn(spec, args);
     if (isLoading && !flags.includes('loading')) return loading;
@@ -93,7 +101,7 @@ export class AclGuard {
   /** The same for `PIAZZA word …`. */
   refusalOfOurs(client: GuardedClient, word: Buffer, args: readonly Buffer[]): Failure | undefined {
     const { user } = client.connection;
-    const isFree = user?.mayDoAll === true && !this.#accounts.isLoading && this.#accounts.move === undefined;
+    const isFree = user?.mayDoAll === true && !this.#dataset.isLoading && this.#dataset.move === undefined;
     // Whether a greeting does come from a server is checked where it is handled.
     if (isFree || piazzaSubcommandOf(word)?.isGreeting === true) return undefined;
     if (user === undefined) return this.#accounts.whyNobody();

@@ -63,6 +63,7 @@ import { SlowLog } from './info/slow-log.ts';
 import type { Standalone } from './standalone.ts';
 import { Queueing } from './transactions/queueing.ts';
 import type { Queued } from './transactions/transaction.ts';
+import type { DatasetState } from './dataset-state.ts';
 
 export type { Client, DispatcherConnection, DispatcherOptions, Finish, RoleCommands } from './role.ts';
 
@@ -76,6 +77,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   readonly pubsub: PubSub;
   readonly subscribers: Subscribers;
   readonly accounts: Accounts;
+  readonly dataset: DatasetState;
   readonly scripts: ScriptBook;
   readonly #role: RoleCommands<C>;
   readonly #options: DispatcherOptions;
@@ -94,16 +96,17 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   };
 
   constructor(role: RoleCommands<C>, options: DispatcherOptions) {
-    const { version, configuration, clock, random, accounts, scripts } = options;
+    const { version, configuration, clock, random, accounts, dataset, scripts } = options;
     this.version = version;
     this.settings = configuration;
     configuration.follow(({ percentiles }) => (this.figures.percentiles = percentiles));
     this.accounts = accounts;
+    this.dataset = dataset;
     this.scripts = scripts.book;
     this.#role = role;
     this.#options = options;
     this.scanBook = new ScanBook(1 + Math.floor(random() * 2 ** 31));
-    this.#aclGuard = new AclGuard(accounts, clock, (session) => this.standingOf(session));
+    this.#aclGuard = new AclGuard(accounts, dataset, clock, (session) => this.standingOf(session));
     this.pause = new ClientPause(clock, scripts);
     this.#resting = new RestingClients(scripts.rest, clock);
     this.pubsub = options.pubsub ?? pubsubAlone(clock);
@@ -168,7 +171,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     const sections = this.#options.info(this.#commands, [
       ['Server', [['availability_zone', this.settings.zone]]],
       clients,
-      ['Persistence', [['loading', Number(this.accounts.isLoading)], ...(this.saving?.info ?? [])]],
+      ['Persistence', [['loading', Number(this.dataset.isLoading)], ...(this.saving?.info ?? [])]],
       ...this.subscribers.info(),
       ...this.figures.info(),
       ...dispatcherSections(this, [...this.sessions()]),
@@ -269,7 +272,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     if (
       !isPlain(connection) ||
       this.pause.isOn ||
-      this.accounts.isLoading ||
+      this.dataset.isLoading ||
       (!this.accounts.names.arePlainOnesReal && user !== SERVER) ||
       this.subscribers.noticesReads
     )

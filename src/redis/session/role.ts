@@ -17,6 +17,7 @@ import type { Settings } from './config/settings.ts';
 import type { Stoppable, StoppingClient } from './shutdown.ts';
 import type { Standalone } from './standalone.ts';
 import type { OwnerStep, Transaction } from './transactions/transaction.ts';
+import type { DatasetState } from './dataset-state.ts';
 
 export interface DispatcherConnection extends Spectator, BlockingClient, LinkConnection, StoppingClient {
   /** Whether the next command may be handled now: the connection has not ended and is not held back. */
@@ -106,6 +107,8 @@ export interface DispatcherOptions extends Pick<Stoppable, 'shutDown' | 'saving'
   readonly clock: Clock;
   /** Shared by all dispatchers of the process. */
   readonly accounts: Accounts;
+  /** Shared by all dispatchers of the process. */
+  readonly dataset: DatasetState;
   /** Shared by all dispatchers of the process. */
   readonly scripts: Interpreter;
   /** Shared by all dispatchers of the process. Left out: there are no other servers. */

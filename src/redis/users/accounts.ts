@@ -10,10 +10,8 @@
 import { hostIn, isLocal } from '../../common/address.ts';
 import { CommandNames, type Renames } from '../commands/command-names.ts';
 import type { CommandSpec } from '../commands/registry.ts';
-import { type DumpLoad, isLoading } from '../../common/dump-load.ts';
 import { quoted } from '../../common/text/quoted.ts';
 import { Failure } from '../../common/reply.ts';
-import { isUnderWay, type Move } from '../../common/move.ts';
 import { AccessLog, type Refused } from './access-log.ts';
 import { type Denial, denialOf, refusalOfPatterns } from './permission.ts';
 import { LoginBrake } from './login-brake.ts';
@@ -88,14 +86,6 @@ export class Accounts {
   #heard = 0;
   /** Of those who have logged in before that. */
   readonly #earlyLogins = new WeakMap<AclClient, Login>();
-  /** What the cluster has said last. */
-  dump: DumpLoad | undefined;
-  /** Called when it has said that again. */
-  onDump = (): void => undefined;
-  /** Only while it is under way. Clients may not write then. */
-  move: Move | undefined;
-  /** This machine has found a dump, and the cluster has not decided on it yet. */
-  isDumpPending = false;
   /** The hash of the password of this process' own client. */
   #ownPassword: string | undefined;
 
@@ -148,18 +138,6 @@ export class Accounts {
 
   get isKnown(): boolean {
     return this.#isKnown;
-  }
-
-  /** Takes what the cluster says with its users. */
-  learn({ dump, move }: { readonly dump?: DumpLoad | undefined; readonly move?: Move | undefined }): void {
-    this.dump = dump;
-    this.move = isUnderWay(move) ? move : undefined;
-    this.onDump();
-  }
-
-  /** Whether clients get LOADING. */
-  get isLoading(): boolean {
-    return this.isDumpPending || isLoading(this.dump);
   }
 
   /** Lets a client of this process log in as a server, whatever the users are. Returns its name. */

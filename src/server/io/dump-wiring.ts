@@ -20,9 +20,9 @@ interface Started extends Pick<Loading, 'home' | 'files' | 'machines' | 'signal'
 /** To be called before the first command of a client is read. */
 export function keepClientsOut(started: Started): void {
   const { slave, coordination, files, saves } = started;
-  const { accounts } = slave.clients;
-  accounts.dump ??= coordination.dump;
-  accounts.isDumpPending = files.arePending;
+  const { dataset } = slave.clients;
+  dataset.dump ??= coordination.dump;
+  dataset.isDumpPending = files.arePending;
   saves.attach({
     clients: slave.clients,
     order: () => orderOf(started),
@@ -34,21 +34,21 @@ export function keepClientsOut(started: Started): void {
 /** Resolves when the cluster answers, and this machine has nothing to load. Rejects with a message for the user. */
 export async function untilLoaded(started: Started): Promise<void> {
   const { config, slave, coordination, saves, ...rest } = started;
-  const { accounts, forDumps } = slave.clients;
+  const { dataset, forDumps } = slave.clients;
   await slave.served;
   let changes = forDumps.changes();
   const isLoaded = await loadDump({
     ...rest,
     id: config.id,
     mayFlush: config.allowFlush === 'yes',
-    known: () => accounts.dump,
-    watch: (then) => void (accounts.onDump = then),
+    known: () => dataset.dump,
+    watch: (then) => void (dataset.onDump = then),
     order: (load) => coordination.changeDump(load),
     onFilled: () => void (changes = forDumps.changes()),
     client: () => clientOf(started, rest.signal),
   });
   await saves.begin({ isNew: rest.files.isNew, wasPending: rest.files.arePending, isLoaded, changes });
-  accounts.isDumpPending = false;
+  dataset.isDumpPending = false;
 }
 
 /**
@@ -56,7 +56,7 @@ export async function untilLoaded(started: Started): Promise<void> {
  * the order is refused, the next dump repeats it.
  */
 async function endLoading({ config, slave, coordination, machines, log }: Started): Promise<void> {
-  if (machines === 1 || slave.clients.accounts.dump !== undefined) return;
+  if (machines === 1 || slave.clients.dataset.dump !== undefined) return;
   const refusal = await coordination.changeDump({ by: config.id, stage: 'over' });
   if (refusal !== undefined) log.debug(`the cluster has not noted that it takes no dump: ${refusal}`);
 }

@@ -14,6 +14,7 @@ import { ClientServer } from './client-server.ts';
 import type { JournalCopy } from './journal-copy.ts';
 import type { SlaveOptions } from './running-slave.ts';
 import type { Taken } from './store-identity.ts';
+import { DatasetState } from '../../redis/session/dataset-state.ts';
 
 /** What a starting slave finds in its directory. */
 export interface OpenedDirectory {
@@ -61,6 +62,7 @@ export function clientServerOf(
     saving,
     sentinelNames: config.sentinelName,
     scripts: state.config.scripts,
+    dataset: new DatasetState(),
     accounts: new Accounts({
       passwords,
       isProtected: config.protectedMode === 'yes',

@@ -39,7 +39,7 @@ export interface RunningSlave extends Running {
   /** Resolves when it knows who owns the partitions. */
   readonly served: Promise<void>;
   /** For what only `piazza-server` offers them. */
-  readonly clients: Pick<Dispatcher<never>, 'settings' | 'accounts'> & {
+  readonly clients: Pick<Dispatcher<never>, 'settings' | 'accounts' | 'dataset'> & {
     readonly server: RespServer;
     readonly forDumps: ForDumps;
     /** Redis' `proto-max-bulk-len`, for strings that grow here. */

@@ -5,6 +5,7 @@ import type { Clock } from '../../../src/common/runner.ts';
 import type { DispatcherOptions } from '../../../src/redis/session/dispatcher.ts';
 import { Interpreter } from '../../../src/redis/scripting/interpreter.ts';
 import { Settings } from '../../../src/redis/session/config/settings.ts';
+import { DatasetState } from '../../../src/redis/session/dataset-state.ts';
 
 /** There is only the user `default`, and no password. */
 export function openAccounts(): Accounts {
@@ -25,6 +26,7 @@ export const dispatcherOptionsOf = (clock: Clock): DispatcherOptions => ({
   configuration: new Settings(),
   clock,
   accounts: openAccounts(),
+  dataset: new DatasetState(),
   random: () => 0,
   scripts: interpreter(),
   info: (_, own) => own,

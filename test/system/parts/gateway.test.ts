@@ -15,6 +15,7 @@ import { serveGateway } from '../../../src/gateway/io/gateway-server.ts';
 import { openAccounts } from '../../support/fakes/dispatcher-options.ts';
 import { settings } from '../../support/fakes/gateway-world.ts';
 import { until } from '../../support/processes/program.ts';
+import { DatasetState } from '../../../src/redis/session/dataset-state.ts';
 
 const PARTITIONS = 4;
 const REQUEST_TIMEOUT_MS = 600;
@@ -151,6 +152,7 @@ describe('gateway, over sockets', () => {
       version: '0.0.0',
       configuration: new Settings(),
       accounts: openAccounts(),
+      dataset: new DatasetState(),
       callbacks: {
         admin: (args) => (String(args[1]) === 'STATUS' ? Buffer.from('{"state":"healthy"}') : undefined),
         info: () => [],

@@ -76,8 +76,8 @@ export class Saves {
       machines,
       changes: () => this.#source?.clients.forDumps.changes() ?? 0,
       isFilling: () => {
-        const accounts = this.#source?.clients.accounts;
-        return accounts === undefined || accounts.isLoading || keepsExpired(accounts.move);
+        const dataset = this.#source?.clients.dataset;
+        return dataset === undefined || dataset.isLoading || keepsExpired(dataset.move);
       },
       write: (targets, isLast, then) => {
         const stopping = new AbortController();

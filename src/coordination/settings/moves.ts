@@ -1,0 +1,22 @@
+/** The stage of a move into or out of the cluster: how an order changes it (T1). */
+import { versionHas, featureVersionOf } from '../../common/feature-version.ts';
+import { moveAfter, type MoveChange } from '../../common/move.ts';
+import type { State } from '../state.ts';
+import type { Shared } from '../membership/order.ts';
+import { tooEarly } from './too-early.ts';
+
+/** A step that is repeated is journaled and confirmed again: the first time may have ended without confirmation. */
+export function withMove({ view }: State, shared: Shared, change: MoveChange): Shared | string {
+  if (!versionHas(featureVersionOf(view), 'moves')) return tooEarly('a move needs');
+  const move = moveAfter(shared.move, change);
+  return typeof move === 'string' ? move : { ...shared, move };
+}
+
+/**
+ * Where members elect their owner, one that is only cut off from this server could be elected without knowing of the move. It would
+ * take writes, and let keys expire (T1).
+ */
+export const isFirstStage = ({ move }: Shared): boolean =>
+  move?.stage === 'checking' || move?.stage === 'out';
+
+export const moveText = ({ step, id }: MoveChange): string => `${step.toUpperCase()} of the move ${id}`;

@@ -1,0 +1,102 @@
+/**
+ * An order changes a setting that all servers share, and is answered when the change is in force everywhere (S1, L9).
+ *
+ *     order ─► the change is durable ─► sent to the gateway here, and to all slaves ─► all have heard ─► answered
+ *                                                                                      └─► 2 s ─► it names the others
+ */
+import { after } from '../../common/time.ts';
+import type { SlaveId } from '../../common/ids.ts';
+import { hasMember } from '../../common/view.ts';
+import { traits } from '../../common/replication.ts';
+import type { State } from '../state.ts';
+import { type Shared, type SharedOrder, unconfirmedText } from '../membership/order.ts';
+import { librariesText, withLibraries } from './functions.ts';
+import { dumpText, withDump } from './loading.ts';
+import { maxmemoryText, withMaxmemory } from './maxmemory.ts';
+import { isFirstStage, moveText, withMove } from './moves.ts';
+import { publish, sharedOf } from './shared-record.ts';
+import { usersText, withDeclarers, withUsers } from './users.ts';
+
+const ANSWER_MS = 2_000;
+
+export function orderSetting(state: State, request: number, order: SharedOrder): void {
+  const { users } = state;
+  const changed = changedBy(state, order);
+  if (changed === undefined || typeof changed === 'string') {
+    state.effects.push({ kind: 'order-answer', request, refusal: changed });
+    return;
+  }
+  const shared = order.kind === 'users' ? withDeclarers(state, changed, order.change) : changed;
+  publish(state, shared, (record) => {
+    const slaves = [...state.view.slaves.values()];
+    users.orders.set(request, {
+      kind: order.kind,
+      version: record.version,
+      until: after(state.now, ANSWER_MS),
+      unheard: new Set(slaves.map(({ id }) => id)),
+      needsDeadMembers:
+        order.kind === 'move' &&
+        isFirstStage(changed) &&
+        traits[state.view.settings.replication].isSelfGoverned,
+    });
+    answerThose(state);
+  });
+}
+
+/** What all servers go by when the order is carried out, or why it is refused. Undefined: they do already. */
+function changedBy(state: State, order: SharedOrder): Shared | string | undefined {
+  const shared = sharedOf(state);
+  switch (order.kind) {
+    case 'users':
+      return withUsers(state, shared, order.change);
+    case 'functions':
+      return withLibraries(state, shared, order.change);
+    case 'maxmemory':
+      return withMaxmemory(state, shared, order.change);
+    case 'move':
+      return withMove(state, shared, order.change);
+    case 'dump':
+      return withDump(shared, order.change);
+  }
+}
+
+/** The change in words, without passwords or their hashes. */
+export function changeText(order: SharedOrder): string {
+  switch (order.kind) {
+    case 'users':
+      return usersText(order.change);
+    case 'functions':
+      return librariesText(order.change);
+    case 'maxmemory':
+      return maxmemoryText(order.change);
+    case 'move':
+      return moveText(order.change);
+    case 'dump':
+      return dumpText(order.change);
+  }
+}
+
+/** The slave goes by the users of this version. */
+export function onUsersHeard(state: State, slave: SlaveId, version: number): void {
+  for (const order of state.users.orders.values()) if (order.version <= version) order.unheard.delete(slave);
+  answerThose(state);
+}
+
+/** Answers the orders that are in force everywhere, or whose time is over. To be called on each tick, too. */
+export function answerThose(state: State): void {
+  for (const [request, { kind, unheard, until, needsDeadMembers }] of state.users.orders) {
+    const silent = [...unheard].filter((id) => mustConfirm(state, id, needsDeadMembers));
+    if (silent.length > 0 && state.now < until) continue;
+    state.users.orders.delete(request);
+    const refusal = silent.length === 0 ? undefined : unconfirmedText(kind, 'slaves', silent);
+    state.effects.push({ kind: 'order-answer', request, refusal });
+  }
+}
+
+function mustConfirm({ view }: State, slave: SlaveId, needsDeadMembers: boolean): boolean {
+  const record = view.slaves.get(slave);
+  if (record?.stage !== 'dead') return record !== undefined;
+  return (
+    needsDeadMembers && view.configurations.some((one) => hasMember(one, { slave, store: record.store }))
+  );
+}
