@@ -118,6 +118,14 @@ export interface ClusterSettings {
   readonly scriptTimeLimitMs?: number | undefined;
 }
 
+/**
+ * Whether the cluster is in symmetric mode: three `piazza-server`s or more, with two replicas in force for every write (F9).
+ * Each machine is slave, coordination server and gateway at once, so failures are judged by machine. On the wire and on disk,
+ * only the presence of `membersMin` tells the mode.
+ */
+export const isSymmetric = ({ membersMin }: Pick<ClusterSettings, 'membersMin'>): boolean =>
+  membersMin !== undefined;
+
 /** How many members a partition needs to acknowledge a write. */
 export const replicasMinOf = ({ minCopies, membersMin = 1 }: ClusterSettings): number =>
   Math.max(minCopies, membersMin);

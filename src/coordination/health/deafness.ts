@@ -11,7 +11,7 @@
  */
 import type { SlaveId } from '../../common/ids.ts';
 import { after } from '../../common/time.ts';
-import type { Configuration, SlaveRecord } from '../../common/view.ts';
+import { type Configuration, type SlaveRecord, isSymmetric } from '../../common/view.ts';
 import type { Heartbeat } from '../../common/wire/datagram.ts';
 import { settingsOf, type State, traitsOf } from '../state.ts';
 import { signsOf } from './signs.ts';
@@ -79,9 +79,7 @@ const isSilent = (state: State, record: SlaveRecord): boolean =>
   silentMsOf(state, record) >= settingsOf(state).windowMs / 2;
 
 const isSilentWithMost = (state: State, record: SlaveRecord): boolean =>
-  settingsOf(state).membersMin !== undefined &&
-  isSilent(state, record) &&
-  areMost(state, (one) => isSilent(state, one));
+  isSymmetric(settingsOf(state)) && isSilent(state, record) && areMost(state, (one) => isSilent(state, one));
 
 /** A death leaves no gap between two heartbeats. */
 const areBeatsLost = (state: State, withinMs: number): boolean =>
@@ -115,7 +113,7 @@ function holdsUpNobody(state: State, { id, sick }: SlaveRecord): boolean {
 }
 
 const areMostMissing = (state: State): boolean =>
-  settingsOf(state).membersMin !== undefined &&
+  isSymmetric(settingsOf(state)) &&
   state.now < after(state.startedAt, FINDING_MS) &&
   areMost(state, ({ id }) => !state.sessions.has(id));
 

@@ -9,7 +9,7 @@
 import type { SlaveId } from '../../common/ids.ts';
 import { type HealthReport, isSlowing, severityOf, type Sickness } from '../../common/message/health.ts';
 import { sicknessText } from '../../status/text/sickness-text.ts';
-import type { SlaveRecord, View } from '../../common/view.ts';
+import { type SlaveRecord, type View, isSymmetric } from '../../common/view.ts';
 import type { Heartbeat } from '../../common/wire/datagram.ts';
 import { slaveChange } from '../journal.ts';
 import { note, setRecord, settingsOf, type State } from '../state.ts';
@@ -130,9 +130,9 @@ function observe({ sicknesses, now, view }: State, record: SlaveRecord): Observe
   };
 }
 
-/** Only in `piazza-server`. In a ring, each end of a cut gives up just the partitions that it shares with the other. */
+/** Slaves have weights only in symmetric mode. In a ring, each end of a cut gives up just the partitions that it shares with the other. */
 function weightOf({ settings, configurations }: View, slave: SlaveId): number | undefined {
-  if (settings.membersMin === undefined) return undefined;
+  if (!isSymmetric(settings)) return undefined;
   const place = configurations[0]?.members.findIndex((member) => member.slave === slave) ?? -1;
   return place === 0 ? 2 : Number(place > 0);
 }

@@ -30,7 +30,7 @@ import { LaterFormat } from '../../storage/format.ts';
 import { type Change, type OrderedStore, StoreFailure } from '../../common/store/ordered-store.ts';
 import { type Replication, REPLICATIONS, traits } from '../../common/replication.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
-import { forcedEpochAfter, type ClusterSettings } from '../../common/view.ts';
+import { forcedEpochAfter, type ClusterSettings, isSymmetric } from '../../common/view.ts';
 import { FEATURE_VERSION } from '../../common/feature-version.ts';
 import { isSameMaxmemory, type Maxmemory, NO_MAXMEMORY } from '../../common/maxmemory.ts';
 import { optionsAt, withMaxmemoryOptions } from '../settings/maxmemory.ts';
@@ -139,7 +139,7 @@ export function journalOfStart(
   const heartbeatSecret = known?.heartbeatSecret ?? randomBytes(SECRET_BYTES).toString('hex');
   const isMet = keepsMembersMin(known, isForced);
   // A single machine has been joined by others, and one of those leads first (J14).
-  const hasGrown = current.settings.replicas === 1 && config.membersMin !== undefined;
+  const hasGrown = current.settings.replicas === 1 && isSymmetric(config);
   const replicas = hasGrown ? wanted.replicas : current.settings.replicas;
   const settings = withMembersMin({ ...current.settings, replicas }, { wanted: config.membersMin, isMet });
   const started = startedAt(beyondLostEpochs(current, isForced), wallNow());
@@ -161,7 +161,7 @@ function beyondLostEpochs(journal: Journal, isForced: boolean): Journal {
 }
 
 const keepsMembersMin = (known: Journal | undefined, isForced: boolean): boolean =>
-  known === undefined || (known.settings.membersMin !== undefined && !isForced);
+  known === undefined || (isSymmetric(known.settings) && !isForced);
 
 /** Different for all options that change the cluster. */
 export function markOfOptions(config: CoordinationConfig, declared: DeclaredUsers | undefined): string {

@@ -18,7 +18,7 @@ import { isLostEpoch, LOST_QUORUM } from '../../common/journal/forced-quorum.ts'
 import type { EventCause } from '../../common/message/admin.ts';
 import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
 import type { FromSlave, Registration } from '../../common/message/control.ts';
-import { forcedAtOf, isFounded, type SlaveRecord, wireOf } from '../../common/view.ts';
+import { forcedAtOf, isFounded, type SlaveRecord, wireOf, isSymmetric } from '../../common/view.ts';
 import { MEMBERS_MAX } from '../../common/wire/sound.ts';
 import { onGrown, orderGrow } from '../reconfiguration/director.ts';
 import { askFence } from '../reconfiguration/fencing.ts';
@@ -177,7 +177,7 @@ function admit(state: State, link: LinkId, message: Registration): void {
   expectBeat(state.newcomers, message, before);
   if (before === undefined) state.unused.add(message.slave);
   // A new machine takes the place of a dead one at once.
-  if (before === undefined && settingsOf(state).membersMin !== undefined) endGraces(state.grace);
+  if (before === undefined && isSymmetric(settingsOf(state))) endGraces(state.grace);
   if (before !== undefined && (isStart || before.stage === 'dead'))
     noteReturn(state.grace, message.slave, state.now);
   if (isStart) state.stopping.delete(message.slave);

@@ -5,7 +5,7 @@
  * another store, is not waited for.
  */
 import { after } from '../../common/time.ts';
-import { type Configuration, hasMember, type Member, sameMember } from '../../common/view.ts';
+import { type Configuration, hasMember, type Member, sameMember, isSymmetric } from '../../common/view.ts';
 import { type FenceRound, isAlive, isAvailable, settingsOf, type State } from '../state.ts';
 import { unableToLearn } from './learners.ts';
 
@@ -52,7 +52,7 @@ function isInDoubt(state: State, round: FenceRound, result: Configuration): bool
   const session = only === undefined || second !== undefined ? undefined : state.sessions.get(only);
   if (session?.rebootedAt === undefined) return false;
   const missing = removedBy(state, round, result).length;
-  const waitMs = missing > 1 && settingsOf(state).membersMin !== undefined ? SLOW_BOOT_MS : SECOND_ANSWER_MS;
+  const waitMs = missing > 1 && isSymmetric(settingsOf(state)) ? SLOW_BOOT_MS : SECOND_ANSWER_MS;
   return missing > 0 && state.now < after(session.rebootedAt, waitMs);
 }
 

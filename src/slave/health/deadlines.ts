@@ -2,12 +2,12 @@
  * While a sick machine is found and replaced, requests wait instead of failing (protocol U8).
  *
  * That takes longer than after a death: the symptom must last, and a sick leader must be replaced first. So from the first sign
- * of it, deadlines are put off as for a busy slave (B2), but only for one `--request-timeout`. This is for `piazza-server`
- * with three machines or more, whose clients have no other server to go to.
+ * of it, deadlines are put off as for a busy slave (B2), but only for one `--request-timeout`. This is for symmetric
+ * mode, whose clients have no other server to go to.
  */
 import { isSlowing } from '../../common/message/health.ts';
 import { after, NEVER } from '../../common/time.ts';
-import type { View } from '../../common/view.ts';
+import { type View, isSymmetric } from '../../common/view.ts';
 import type { State } from '../state.ts';
 
 /** A leadership transfer takes far less, and the request timeout more. */
@@ -31,7 +31,7 @@ export const hasRoomElsewhere = ({ host }: State, { slaves }: View): boolean =>
 /** To be called on each tick. */
 export function extendDeadlines(state: State): void {
   const { health, host, view } = state;
-  if (view?.settings.membersMin === undefined) return;
+  if (view === undefined || !isSymmetric(view.settings)) return;
   const { now, requestTimeoutMs } = host;
   if (!isFailingOver(state, view)) return;
   // Signs that come and go are one failover, or no request would ever be overdue.

@@ -10,7 +10,7 @@
 import { epoch, partition, type SlaveId } from '../../common/ids.ts';
 import { isBlocking, type LinkDelay } from '../../common/message/health.ts';
 import { after, FOREVER, type Instant, later, NEVER, stamp } from '../../common/time.ts';
-import type { View } from '../../common/view.ts';
+import { type View, isSymmetric } from '../../common/view.ts';
 import type { PingItem } from '../peers/messages.ts';
 import type { State } from '../state.ts';
 import { LinkProbes } from './link-probes.ts';
@@ -59,7 +59,7 @@ export function noteView(state: State, view: View): void {
   const own = view.slaves.get(state.host.self.slave);
   state.host.isSick = own?.sick !== undefined;
   // Clients of a ring reach an owner by themselves, whatever the coordination server thinks of it.
-  const needsGateways = view.settings.membersMin !== undefined;
+  const needsGateways = isSymmetric(view.settings);
   const unwell = records.filter(({ sick, stage }) => isBlocking(sick) || (needsGateways && stage === 'dead'));
   state.host.unwell = new Set(unwell.map(({ id }) => id));
   state.host.dead = new Set(records.flatMap(({ id, stage }) => (stage === 'dead' ? id : [])));
