@@ -94,12 +94,10 @@ const unreachable = ({ host, advertise }: SlaveConfig): string =>
 
 /** What does not fit together. */
 export function findingsOf(config: ServerConfig, { coordination, slave }: Parts): Findings {
-  const found = [coordinationFindings(coordination), slaveFindings(slave)];
+  const found = [coordinationFindings(coordination, '--bind'), slaveFindings(slave, '--bind')];
   const highest = PORT_MAX - DISTANCES.reads;
   const tooHigh = serversOf(config).filter(({ port }) => port < 1 || port > highest);
-  const all = (kind: keyof Findings): readonly string[] => [
-    ...new Set(found.flatMap((one) => one[kind].map((text) => text.replaceAll('--host', '--bind')))),
-  ];
+  const all = (kind: keyof Findings): readonly string[] => [...new Set(found.flatMap((one) => one[kind]))];
   return {
     complaints: [
       ...tooHigh.map(({ host }) => `the port of ${host} in --servers must be from 1 to ${highest}`),

@@ -12,7 +12,7 @@ import { portsOf } from './value.ts';
 interface Relation<Config> {
   readonly kind: 'complaint' | 'warning';
   readonly holds: (config: Config) => boolean;
-  readonly otherwise: (config: Config) => string;
+  readonly otherwise: (config: Config, hostOption: string) => string;
 }
 
 /** Whoever joins a cluster is given its data, so that takes a secret as soon as other machines can reach it. */
@@ -20,8 +20,8 @@ const mustHaveSecret: Relation<CoordinationConfig | SlaveConfig> = {
   kind: 'complaint',
   holds: ({ host, secretFile, protectedMode }) =>
     isLoopback(host) || secretFile !== undefined || protectedMode === 'no',
-  otherwise: ({ host }) =>
-    `--host ${host} opens this server to other machines, and anyone there could join the cluster: ` +
+  otherwise: ({ host }, hostOption) =>
+    `${hostOption} ${host} opens this server to other machines, and anyone there could join the cluster: ` +
     'give all servers the same --secret-file ("openssl rand -base64 32" makes a secret), or set --protected-mode no',
 };
 
@@ -171,15 +171,20 @@ const slaveRelations: readonly Relation<SlaveConfig>[] = [
   },
 ];
 
-export const coordinationFindings = (config: CoordinationConfig): Findings =>
-  findings(coordinationRelations, config);
+export const coordinationFindings = (config: CoordinationConfig, hostOption = '--host'): Findings =>
+  findings(coordinationRelations, config, hostOption);
 
-export const slaveFindings = (config: SlaveConfig): Findings => findings(slaveRelations, config);
+export const slaveFindings = (config: SlaveConfig, hostOption = '--host'): Findings =>
+  findings(slaveRelations, config, hostOption);
 
-function findings<Config>(relations: readonly Relation<Config>[], config: Config): Findings {
+function findings<Config>(
+  relations: readonly Relation<Config>[],
+  config: Config,
+  hostOption: string,
+): Findings {
   const broken = relations.filter(({ holds }) => !holds(config));
   const ofKind = (wanted: Relation<Config>['kind']): readonly string[] =>
-    broken.filter(({ kind }) => kind === wanted).map(({ otherwise }) => otherwise(config));
+    broken.filter(({ kind }) => kind === wanted).map(({ otherwise }) => otherwise(config, hostOption));
   return { complaints: ofKind('complaint'), warnings: ofKind('warning') };
 }
 

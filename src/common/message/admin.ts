@@ -46,6 +46,7 @@ import { type DatabaseCount, databaseCounts } from './database-count.ts';
 import { type UncertainCount, uncertainCounts } from './uncertain-count.ts';
 import { type Usage, usage } from './usage.ts';
 import { type Sickness, SICKNESSES } from './health.ts';
+import type { PhrasePart } from '../text/phrase.ts';
 
 export type ClusterState = 'healthy' | 'healing' | 'degraded' | 'unavailable';
 
@@ -170,6 +171,8 @@ export interface Safety {
   readonly isSafe: boolean;
   /** Why not. */
   readonly why?: string;
+  /** The fields from which `why` is rendered. Left out by earlier versions. */
+  readonly parts?: readonly PhrasePart[];
 }
 
 /** How the users in force relate to the coordination servers' configurations. */
@@ -298,6 +301,10 @@ export interface ClusterEvent {
   readonly kind: string;
   /** A sentence for people. */
   readonly text: string;
+  /** The fields from which `text` is rendered. Left out for a plain text, and by earlier versions. */
+  readonly parts?: readonly PhrasePart[];
+  /** What a finding quotes of a long text: the gist of a refusal, or the command and client of a CROSSSLOT. */
+  readonly brief?: string;
   /** Left out if the event does not concern a particular slave. */
   readonly slave?: string;
   /** The reason, for a slave that was declared dead. */
@@ -400,7 +407,10 @@ const server = record<ServerStatus>({
   zone: optional(phrase),
   usage: optional(usage),
 });
-const safety = record<Safety>({ isSafe: flag, why: optional(phrase) });
+const parts = optional(
+  all(record<PhrasePart>({ text: phrase, isName: optional(flag), oneRedis: optional(phrase) })),
+);
+const safety = record<Safety>({ isSafe: flag, why: optional(phrase), parts });
 const machine = record<MachineStatus>({
   address: phrase,
   servers: all(server),
@@ -476,6 +486,8 @@ const event = record<ClusterEvent>({
   level: oneOf('info', 'warn'),
   kind: phrase,
   text: phrase,
+  parts,
+  brief: optional(phrase),
   slave: optional(phrase),
   why: optional(phrase),
   cause: optional(phrase),

@@ -2,6 +2,7 @@
 import { serverName } from '../../status/text/keeping-text.ts';
 import { isStopped } from '../membership/stepping-down.ts';
 import { type Input, note, type State } from '../state.ts';
+import { named, phrase } from '../../common/text/phrase.ts';
 
 /** `addresses`: of all that cannot be reached now. */
 export function onAbsentServers(
@@ -13,10 +14,12 @@ export function onAbsentServers(
   for (const address of addresses.filter((one) => !before.includes(one))) {
     const slave = beside?.get(address);
     if (slave !== undefined && isStopped(state, slave))
-      note(state, 'server-down', `${serverName(address)} was stopped`);
+      note(state, 'server-down', phrase`${named(serverName(address))} was stopped`);
     else
-      note(state, 'server-down', `${serverName(address)} is down, or cannot be reached`, { level: 'warn' });
+      note(state, 'server-down', phrase`${named(serverName(address))} is down, or cannot be reached`, {
+        level: 'warn',
+      });
   }
   for (const address of before.filter((one) => !addresses.includes(one)))
-    note(state, 'server-up', `${serverName(address)} is up again`);
+    note(state, 'server-up', phrase`${named(serverName(address))} is up again`);
 }

@@ -21,12 +21,12 @@ import {
   type Damaged,
   type LinkId,
   note,
-  partitionsText,
   sendTo,
   type Session,
   type State,
   traitsOf,
 } from '../state.ts';
+import { named, partitionsPhrase, phrase } from '../../common/text/phrase.ts';
 
 /** How bad a member is for a partition. Damage elsewhere leaves its table readable, but it stores no more checkpoints. */
 const HARM = { none: 0, elsewhere: 1, here: 2 } as const;
@@ -34,9 +34,12 @@ const HARM = { none: 0, elsewhere: 1, here: 2 } as const;
 export function onDamaged(state: State, slave: SlaveId, { partitions, why }: DamageReport): void {
   const session = state.sessions.get(slave);
   if (session === undefined) return;
-  const where = partitions.length === 0 ? '' : ` in ${partitionsText(partitions.length)}`;
+  const where = partitions.length === 0 ? '' : phrase` in ${partitionsPhrase(partitions.length)}`;
   if (session.damaged === undefined)
-    note(state, 'damaged', `${slave} has damaged data${where}: ${why}`, { level: 'warn', slave });
+    note(state, 'damaged', phrase`${named(slave)} has damaged data${where}: ${why}`, {
+      level: 'warn',
+      slave,
+    });
   // The slave has forgotten what it was told if it has just registered, so that is said again.
   session.damaged = { partitions: new Set(partitions), why, irreplaceable: undefined };
   state.mustPlan = true;
@@ -92,9 +95,14 @@ function sendAway(state: State, session: Session): void {
   state.failedStores.add(store);
   // Its log will not be there to be the best one, so it must not stand in for the answer of another member (F10).
   for (const { answers } of state.fences.values()) answers.delete(slave);
-  note(state, 'rebuilding', `${slave} sets its damaged data aside, and is rebuilt from other replicas`, {
-    slave,
-  });
+  note(
+    state,
+    'rebuilding',
+    phrase`${named(slave)} sets its damaged data aside, and is rebuilt from other replicas`,
+    {
+      slave,
+    },
+  );
   // Without a link, it hears of it when it registers again.
   if (link === undefined) return void state.changes.push(headChangeOf(state));
   orderRebuild(state, link);

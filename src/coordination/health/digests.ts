@@ -11,6 +11,7 @@ import type { PartitionDigests, TableDigest } from '../../common/message/control
 import { addTo } from '../../common/util/add-to.ts';
 import { hasMember } from '../../common/view.ts';
 import { configurationAt, note, sendTo, type State } from '../state.ts';
+import { joined, named, phrase } from '../../common/text/phrase.ts';
 
 export function onDigests(state: State, slave: SlaveId, items: readonly PartitionDigests[]): void {
   const session = state.sessions.get(slave);
@@ -47,6 +48,6 @@ function groupsAt(state: State, partition: Partition, at: TableDigest): readonly
 function noteDiverged(state: State, partition: Partition, slaves: readonly SlaveId[]): void {
   if (state.diverged.has(partition)) return;
   state.diverged.set(partition, slaves);
-  const text = `the replicas of partition ${partition} hold different data, and no majority says which is right: ${slaves.join(', ')}`;
+  const text = phrase`the replicas of partition ${partition} hold different data, and no majority says which is right: ${joined(slaves.map(named))}`;
   note(state, 'diverged', text, { level: 'warn' });
 }

@@ -35,6 +35,7 @@ import { declareSick, hearSigns } from './verdicts.ts';
 import { isHeardByTcpOnly, isSpared, wasWindowLost } from './deafness.ts';
 import { signsOf } from './signs.ts';
 import type { SlaveRecord } from '../../common/view.ts';
+import { named, phrase } from '../../common/text/phrase.ts';
 
 export function onLinkClosed(state: State, link: LinkId): void {
   state.newcomers.dialled.delete(link);
@@ -116,7 +117,9 @@ export function heed(state: State, effects: readonly TallyEffect[]): void {
         break;
       case 'back':
         changeStage(state, effect.slave, 'heard');
-        noteSeldom(state, 'heard', `${effect.slave} is responding again`, { slave: effect.slave });
+        noteSeldom(state, 'heard', phrase`${named(effect.slave)} is responding again`, {
+          slave: effect.slave,
+        });
         break;
       case 'dead':
         declareUnheardDead(state, effect.slave, effect.why);
@@ -133,7 +136,7 @@ export function heed(state: State, effects: readonly TallyEffect[]): void {
 }
 
 function noteSuspicion(state: State, slave: SlaveId): void {
-  const text = `${slave} is suspect: its heartbeats have stopped, or its connection is closed`;
+  const text = phrase`${named(slave)} is suspect: its heartbeats have stopped, or its connection is closed`;
   noteSeldom(state, 'suspected', text, { slave });
 }
 
@@ -198,7 +201,7 @@ export function declareDead(state: State, slave: SlaveId, { why, cause, silentMs
   state.stopping.delete(slave);
   (stopping === undefined ? noteDeath : noteStop)(state.grace, slave, state.now);
   if (stopping === 'released') return;
-  note(state, 'declared-dead', `${slave} declared dead: ${why}`, {
+  note(state, 'declared-dead', phrase`${named(slave)} declared dead: ${why}`, {
     level: stopping === undefined ? 'warn' : 'info',
     slave,
     why,

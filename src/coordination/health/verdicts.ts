@@ -8,7 +8,7 @@
  */
 import type { SlaveId } from '../../common/ids.ts';
 import { type HealthReport, isSlowing, severityOf, type Sickness } from '../../common/message/health.ts';
-import { sicknessText } from '../../status/text/sickness-text.ts';
+import { sicknessPhrase } from '../../status/text/sickness-text.ts';
 import { type SlaveRecord, type View, isSymmetric } from '../../common/view.ts';
 import type { Heartbeat } from '../../common/wire/datagram.ts';
 import { slaveChange } from '../journal.ts';
@@ -26,6 +26,7 @@ import {
 } from './signs.ts';
 import { type Observed, SLOW_LINK_MS, Symptoms } from './symptoms.ts';
 import type { Instant } from '../../common/time.ts';
+import { named, phrase } from '../../common/text/phrase.ts';
 
 const JUDGED_EVERY_MS = 100;
 
@@ -191,10 +192,10 @@ function publish(state: State, record: SlaveRecord): void {
   setRecord(state, changed);
   state.changes.push(slaveChange(changed));
   if (isSlowing(sick) && !isSlowing(record.sick)) extendDeadlines(state);
-  if (sick === undefined) note(state, 'well', `${slave} is well again`, { slave });
+  if (sick === undefined) note(state, 'well', phrase`${named(slave)} is well again`, { slave });
   // Damage has an event that says more.
   else if (sick !== 'damaged')
-    note(state, 'sick', sicknessText(slave, sick), { level: 'warn', slave, why: sick });
+    note(state, 'sick', sicknessPhrase(named(slave), sick), { level: 'warn', slave, why: sick });
 }
 
 /** Gateways wait for its failover as for a busy slave, although finding the cause has used up their time (U8). */

@@ -31,7 +31,6 @@ import { NO_MAXMEMORY } from '../../common/maxmemory.ts';
 import { moveChangeIn } from '../../common/move.ts';
 import { diagnose, type Diagnosis } from '../../status/diagnosis/diagnosis.ts';
 import { unpainted } from '../../status/text/paint.ts';
-import { wordingOf } from '../../status/text/machine-words.ts';
 import { statusText } from '../../status/text/status-text.ts';
 import { fault } from '../../common/fault.ts';
 import { eventsSince } from '../reporting/event-log.ts';
@@ -44,6 +43,7 @@ import type { CoordinatorRunner } from './coordinator-runner.ts';
 import { CROSS_SLOT, TRANSFER } from './forwarded-requests.ts';
 import type { Leader } from './leader.ts';
 import { PROBE, type Probe, Probes } from './probes.ts';
+import { partsOf, ringText } from '../../common/text/phrase.ts';
 
 export class Observer {
   readonly #runner: CoordinatorRunner;
@@ -60,7 +60,7 @@ export class Observer {
   constructor(runner: CoordinatorRunner, leader: Leader) {
     this.#runner = runner;
     this.#leader = leader;
-    this.#probes = new Probes(runner, leader);
+    this.#probes = new Probes(runner, leader, () => this.status());
     this.#status = new Kept(() => statusOf(runner.state));
   }
 
@@ -86,7 +86,9 @@ export class Observer {
     const hasZones = machines.some((machine) => zonesAt(state.view, machine).length > 0);
     const safetyBy = (whyNot: typeof whyNotZoneSafe): Safety => {
       const why = this.#leader.isLeading ? whyNot(state, contacts) : 'no coordination server leads';
-      return why === undefined ? { isSafe: true } : { isSafe: false, why };
+      return why === undefined
+        ? { isSafe: true }
+        : { isSafe: false, why: ringText(why), parts: partsOf(why) };
     };
     return {
       slaves: slaves.map((slave) => {
@@ -123,8 +125,7 @@ export class Observer {
   /** Why the probe fails; undefined if it succeeds. */
   async whyNot(probe: Probe): Promise<string | undefined> {
     if (!this.#isServing) return 'starting: not all ports are open yet';
-    const why = await this.#probes.whyNot(probe);
-    return why && wordingOf(this.status(), true)(why);
+    return this.#probes.whyNot(probe);
   }
 
   /** Answers `PIAZZA …`, and what only servers say (`forwarded-requests.ts`). `args` begin with that word. `by`: who asks. */

@@ -13,12 +13,16 @@ import { now } from '../../common/io/clock.ts';
 import { Failure, OK, type Reply } from '../../common/reply.ts';
 import { after } from '../../common/time.ts';
 import { isFounded } from '../../common/view.ts';
-import { whyNotReady, whyNotSafe } from '../reporting/probes.ts';
+import { downText, whyNotReady, whyNotSafe } from '../reporting/probes.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
 import { inTime } from './in-time.ts';
 import type { Leader } from './leader.ts';
 import type { Asked } from './roster.ts';
 import type { Leading } from './standby.ts';
+import type { Status } from '../../common/message/admin.ts';
+import { wordingOf } from '../../status/text/machine-words.ts';
+import { isOneRedis } from '../../status/diagnosis/machines.ts';
+import type { Phrase } from '../../common/text/phrase.ts';
 
 /** Who has not answered by then does not count. Health checks often give up after a second. */
 const ANSWERS_MS_MAX = 800;
@@ -39,11 +43,13 @@ export const PROBE = 'PROBE';
 export class Probes {
   readonly #runner: CoordinatorRunner;
   readonly #leader: Leader;
+  readonly #status: () => Status;
   readonly #last = new Map<Probe, Promise<Verdict>>();
   /** Those of them that have not begun. */
   readonly #waiting = new Set<Probe>();
 
-  constructor(runner: CoordinatorRunner, leader: Leader) {
+  constructor(runner: CoordinatorRunner, leader: Leader, status: () => Status) {
+    this.#status = status;
     this.#runner = runner;
     this.#leader = leader;
   }
@@ -78,8 +84,19 @@ export class Probes {
   }
 
   async #decide(probe: Probe, asker: StoreId): Promise<Verdict> {
+    const why = await this.#reasonAgainst(probe, asker);
+    if (why === undefined) return undefined;
+    const status = this.#status();
+    const worded = wordingOf(status);
+    if (probe !== 'safe' || !this.#leader.isLeading || !isOneRedis(status)) return worded(why);
+    // Unlike the status, a probe has no other line that says who is down.
+    const { state } = this.#runner;
+    return worded(why) + downText(state, this.#leader.roster.contacts(state), worded);
+  }
+
+  async #reasonAgainst(probe: Probe, asker: StoreId): Promise<Phrase | undefined> {
     const { roster } = this.#leader;
-    const decide = (question?: Asked): Verdict =>
+    const decide = (question?: Asked): Phrase | undefined =>
       this.#whyNoLeader ??
       DECISIONS[probe](this.#runner.state, roster.contacts(this.#runner.state, question), asker);
     // If it fails even though everybody answers, there is nothing to wait for.

@@ -21,6 +21,7 @@ import { newsOfUsers } from '../settings/users-news.ts';
 import { HeardDeclarations } from '../settings/io/declarations.ts';
 import { declaredUsersOf } from '../settings/io/users-files.ts';
 import { withAbsentGone } from '../settings/declarers.ts';
+import { ringText } from '../../common/text/phrase.ts';
 
 interface Options {
   readonly config: CoordinationConfig;
@@ -93,7 +94,7 @@ export class StartJournals {
     const before = declaredIn(journal);
     const next = settled(before, this.declarations.all);
     if (next === undefined) return journal;
-    for (const { level, text } of newsOfUsers(before, next)) this.#options.log[level](text);
+    for (const { level, text } of newsOfUsers(before, next)) this.#options.log[level](ringText(text));
     const version = (journal.users?.version ?? 0) + 1;
     const users = { ...journal.users, version, lines: linesOf(next.all), declarers: next.declarers };
     return { ...journal, users };

@@ -9,6 +9,7 @@ import type { FromSlave, Registration } from '../../common/message/control.ts';
 import { hasMember, type Member, sameMember } from '../../common/view.ts';
 import { namedIn } from '../reconfiguration/holders.ts';
 import { configurationAt, type LinkId, noteSeldom, settingsOf, type State } from '../state.ts';
+import { named, phrase } from '../../common/text/phrase.ts';
 
 type Of<K extends FromSlave['kind']> = Extract<FromSlave, { readonly kind: K }>;
 
@@ -57,7 +58,7 @@ export function isPossible(state: State, link: LinkId, message: FromSlave): bool
   const odd = read(message).find((partition) => partition >= partitions);
   if (odd === undefined) return true;
   const slave = message.kind === 'register' ? message.slave : state.links.get(link);
-  const text = `${slave ?? 'an unknown slave'} was cut off: it spoke of partition ${odd}, but there are ${partitions}`;
+  const text = phrase`${named(slave ?? 'an unknown slave')} was cut off: it spoke of partition ${odd}, but there are ${partitions}`;
   noteSeldom(state, 'refused', text, { level: 'warn', ...(slave && { slave }) });
   state.effects.push({ kind: 'close-link', link });
   return false;

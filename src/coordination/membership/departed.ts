@@ -14,6 +14,7 @@ import { MEMBERS_MAX } from '../../common/wire/sound.ts';
 import { isAwaitedBack } from './grace.ts';
 import { part } from './operator.ts';
 import { holdersNow, note, type State } from '../state.ts';
+import { joined, named, phrase } from '../../common/text/phrase.ts';
 
 const UNUSED_MS = 60_000;
 const LONG_GONE_MS = 24 * 3_600_000;
@@ -54,10 +55,10 @@ const diedAt = ({ grace, startedAt }: State, slave: SlaveId): Instant =>
 function strike(state: State, slaves: readonly SlaveId[]): void {
   if (slaves.length === 0) return;
   for (const slave of slaves) part(state, slave, () => undefined);
-  const named = slaves.slice(0, NAMED_MAX).join(', ');
+  const names = joined(slaves.slice(0, NAMED_MAX).map(named));
   const more = slaves.length > NAMED_MAX ? ` and ${slaves.length - NAMED_MAX} more` : '';
   const what = slaves.length === 1 ? '1 dead slave' : `${slaves.length} dead slaves`;
   state.continuations.push(() =>
-    note(state, 'forgotten', `forgot ${what} whose data is not needed: ${named}${more}`),
+    note(state, 'forgotten', phrase`forgot ${what} whose data is not needed: ${names}${more}`),
   );
 }

@@ -17,14 +17,13 @@ import { replicasMinOf, type SlaveRecord } from '../../common/view.ts';
 import { forfeit } from '../reconfiguration/director.ts';
 import { forgetGrace } from './grace.ts';
 import { slaveChange, slaveGone } from '../journal.ts';
-import type { Order, Refusal, SharedOrder } from './order.ts';
+import type { Order, SharedOrder } from './order.ts';
 import {
   holdersNow,
   type Input,
   isAvailable,
   note,
   noteSeldom,
-  partitionsText,
   removeSlave,
   sendTo,
   settingsOf,
@@ -39,6 +38,7 @@ import { noteArchive, noteBackup } from '../reporting/backups.ts';
 import { noteCrossSlot } from '../reporting/cross-slots.ts';
 import { orderVeto } from './veto.ts';
 import { changeText, orderSetting } from '../settings/orders.ts';
+import { named, partitionsPhrase, type Phrase, phrase, ringText } from '../../common/text/phrase.ts';
 
 /** What the gateway passes on. */
 export function onGateway(
@@ -54,17 +54,18 @@ function onOrder(state: State, { request, order, by }: Input & { kind: 'order' }
   if (order.kind === 'archived' && order.report !== undefined) return onReport(state, request, order.report);
   // Machines try steps that the cluster may be past, which is nobody's order.
   const isVoid = order.kind === 'dump' && loadAfter(state.users.dump, order.change) === undefined;
-  if (by !== undefined && !isVoid) note(state, 'ordered', `${by}: ${textOf(order)}`);
+  if (by !== undefined && !isVoid) note(state, 'ordered', phrase`${named(by)}: ${textOf(order)}`);
   if ('change' in order) return orderSetting(state, request, order);
   if (order.kind === 'upgrade') return finishUpgrade(state, request);
   const refusal = order.kind === 'veto' ? orderVeto(state, request, order) : carryOut(state, order);
   // The slave must hear of a veto before the order is answered.
   if (order.kind === 'veto' && refusal === undefined) return;
-  const answer = (): unknown => state.effects.push({ kind: 'order-answer', request, refusal });
+  const answer = (): unknown =>
+    state.effects.push({ kind: 'order-answer', request, refusal: refusal && ringText(refusal) });
   // What is done is durable, and shows in the status, before anybody hears of it.
   if (refusal === undefined) return void state.continuations.push(answer);
   answer();
-  noteSeldom(state, 'refused', `${order.kind} refused: ${refusal}`);
+  noteSeldom(state, 'refused', phrase`${order.kind} refused: ${refusal}`);
 }
 
 /** Reports come too often for an event or a commit each. */
@@ -74,11 +75,11 @@ function onReport(state: State, request: number, report: ArchiveReport): void {
   state.effects.push({ kind: 'order-answer', request, refusal: undefined });
 }
 
-function textOf(order: Order): string {
+function textOf(order: Order): Phrase {
   if ('change' in order) return changeText(order);
   switch (order.kind) {
     case 'forfeit':
-      return `forfeit ${partitionsText(order.partitions.length)}`;
+      return phrase`forfeit ${partitionsPhrase(order.partitions.length)}`;
     case 'upgrade':
       return 'finish the upgrade';
     case 'transfer':
@@ -88,16 +89,19 @@ function textOf(order: Order): string {
     case 'archived':
       return 'forget the archive';
     case 'veto':
-      return `veto ${order.slave} ${order.isOn ? 'on' : 'off'}`;
+      return phrase`veto ${named(order.slave)} ${order.isOn ? 'on' : 'off'}`;
     case 'drain':
     case 'forget':
-      return `${order.kind} ${order.slave}`;
+      return phrase`${order.kind} ${named(order.slave)}`;
     default:
       return unreachable(order);
   }
 }
 
-function carryOut(state: State, order: Exclude<Order, SharedOrder | { kind: 'veto' | 'upgrade' }>): Refusal {
+function carryOut(
+  state: State,
+  order: Exclude<Order, SharedOrder | { kind: 'veto' | 'upgrade' }>,
+): Phrase | undefined {
   switch (order.kind) {
     case 'drain':
       return drain(state, order.slave);
@@ -119,11 +123,11 @@ function carryOut(state: State, order: Exclude<Order, SharedOrder | { kind: 'vet
 /** A slave asks to leave, and is told if it must stay. */
 export function transferLeadership(state: State, slave: SlaveId): void {
   const why = drain(state, slave);
-  if (why !== undefined) sendTo(state, slave, { kind: 'drain-refused', why });
+  if (why !== undefined) sendTo(state, slave, { kind: 'drain-refused', why: ringText(why) });
 }
 
 /** Makes a slave hand over everything and leave. */
-function drain(state: State, slave: SlaveId): Refusal {
+function drain(state: State, slave: SlaveId): Phrase | undefined {
   const record = state.view.slaves.get(slave);
   if (record === undefined) return `there is no slave ${slave}`;
   if (record.stage === 'draining') return undefined;
@@ -132,23 +136,25 @@ function drain(state: State, slave: SlaveId): Refusal {
   changeStage(state, slave, 'asked');
   journalRecord(state, slave);
   sendTo(state, slave, { kind: 'drain' });
-  const text = `${slave} is leaving: it moves ${partitionsText(heldBy(state, slave))} to other slaves first`;
+  const text = phrase`${named(slave)} is leaving: it moves ${partitionsPhrase(heldBy(state, slave))} to other slaves first`;
   note(state, 'draining', text, { slave });
   return undefined;
 }
 
-function refusalToDrain(state: State, { id, stage }: SlaveRecord): Refusal {
-  if (stage === 'dead') return `${id} is dead and cannot be drained. If it will not return, forget it`;
+function refusalToDrain(state: State, { id, stage }: SlaveRecord): Phrase | undefined {
+  if (stage === 'dead')
+    return phrase`${named(id)} is dead and cannot be drained. If it will not return, forget it`;
   const lost = [...state.lost].filter(([, slaves]) => slaves.includes(id)).length;
   if (lost > 0)
-    return `${id} may hold the last replica of ${partitionsText(lost)}: bring back the other slaves that held them first`;
+    return phrase`${named(id)} may hold the last replica of ${partitionsPhrase(lost)}: bring back the other slaves that held them first`;
   const staying = [...state.view.slaves.values()].filter(
     (other) => other.id !== id && other.stage !== 'dead' && other.stage !== 'draining',
   ).length;
-  if (staying === 0) return `${id} is the only slave left: there is no other to move its data to`;
+  if (staying === 0)
+    return phrase`${named(id)} is the only slave left: there is no other to move its data to`;
   const minCopies = replicasMinOf(settingsOf(state));
   if (staying < minCopies)
-    return `--min-replicas ${minCopies} needs ${minCopies} slaves for every write, and without ${id} only ${staying} would be left`;
+    return phrase`--min-replicas ${minCopies} needs ${minCopies} slaves for every write, and without ${named(id)} only ${staying} would be left`;
   return undefined;
 }
 
@@ -166,20 +172,20 @@ export function partIfEmpty(state: State, { id }: SlaveRecord): void {
   if (state.parting.has(id) || holdersNow(state).has(id)) return;
   part(state, id, () => {
     sendTo(state, id, { kind: 'drained' });
-    note(state, 'drained', `${id} is drained and has left`, { slave: id });
+    note(state, 'drained', phrase`${named(id)} is drained and has left`, { slave: id });
   });
 }
 
 /** Removes a dead slave that will not return. */
-function forget(state: State, slave: SlaveId): Refusal {
+function forget(state: State, slave: SlaveId): Phrase | undefined {
   const record = state.view.slaves.get(slave);
   if (record === undefined) return `there is no slave ${slave}`;
-  if (record.stage !== 'dead') return `${slave} is ${record.stage}, not dead: drain it instead`;
+  if (record.stage !== 'dead') return phrase`${named(slave)} is ${record.stage}, not dead: drain it instead`;
   if (holdersNow(state).has(slave))
-    return `${slave} may hold the last replica of ${partitionsText(Math.max(heldBy(state, slave), 1))}: start it again, or forfeit what is lost first`;
+    return phrase`${named(slave)} may hold the last replica of ${partitionsPhrase(Math.max(heldBy(state, slave), 1))}: start it again, or forfeit what is lost first`;
   if (!state.parting.has(slave))
     part(state, slave, () => {
-      note(state, 'forgotten', `${slave} is forgotten`, { slave });
+      note(state, 'forgotten', phrase`${named(slave)} is forgotten`, { slave });
     });
   return undefined;
 }
@@ -188,7 +194,7 @@ function forget(state: State, slave: SlaveId): Refusal {
  * Gives up data that no slave can bring back. Old members may be alive but cut off, so the operator must have stopped
  * them (N5).
  */
-function forfeitLost(state: State, partitions: readonly Partition[]): Refusal {
+function forfeitLost(state: State, partitions: readonly Partition[]): Phrase | undefined {
   // If a new configuration is on its way to the journal, the partition is no longer lost.
   const served = partitions.filter(
     (partition) => !state.lost.has(partition) || state.concluding.has(partition),

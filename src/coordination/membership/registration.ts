@@ -53,6 +53,7 @@ import { after, type Instant } from '../../common/time.ts';
 import { signsOf } from '../health/signs.ts';
 import { declareSick } from '../health/verdicts.ts';
 import { forgetClock } from '../health/clocks.ts';
+import { named, phrase, variants } from '../../common/text/phrase.ts';
 
 /** After the first slave has registered, wait at most this many failure timeouts for others. */
 const GATHERING_TIMEOUTS_MAX = 5;
@@ -66,6 +67,8 @@ interface Refusal {
   /** The directory must never be used. */
   readonly isStale?: true;
   readonly cause?: EventCause;
+  /** The reason without its advice. */
+  readonly brief?: string;
 }
 
 export function onRegister(state: State, link: LinkId, message: Registration): void {
@@ -199,20 +202,22 @@ function refuse(state: State, link: LinkId, message: Registration, refusal: Refu
   // It has not heard the order. The codec has checked the store's form.
   if (damaged !== undefined && !isSalvaged && state.failedStores.has(store as StoreId))
     return orderRebuild(state, link);
-  const { needsHelp, cause, ...told } = refusal;
+  const { needsHelp, cause, brief, ...told } = refusal;
   const { why, isFinal } = told;
   state.effects.push({ kind: 'send', link, message: { kind: 'refused', ...told } });
-  const about = { level: 'warn', slave, ...(cause && { cause }) } as const;
+  const about = { level: 'warn', slave, ...(cause && { cause }), ...(brief && { brief }) } as const;
   // A clone has the id of a slave that is well.
   const who = cause === 'clone' ? `${message.host}:${message.port}` : slave;
-  if (isFinal) noteSeldom(state, 'refused', `${who} refused: ${why}`, about);
+  if (isFinal) noteSeldom(state, 'refused', phrase`${named(who)} refused: ${why}`, about);
   else if (needsHelp && isNews(state.newcomers, slave, why))
-    note(state, 'refused', `${slave} refused for now: ${why}`, about);
+    note(state, 'refused', phrase`${named(slave)} refused for now: ${why}`, about);
 }
 
 function noteRegistered(state: State, { slave, host, port, pid }: Registration, isReturn: boolean): void {
-  const where = `${slave} registered (${host}:${port}, pid ${pid})`;
-  if (isReturn) note(state, 'returned', `${where}: it has returned`, { slave });
+  // For one Redis, the address is the name already.
+  const address = variants(`${host}:${port}, `, '');
+  const where = phrase`${named(slave)} registered (${address}pid ${pid})`;
+  if (isReturn) note(state, 'returned', phrase`${where}: it has returned`, { slave });
   else note(state, 'registered', where, { slave });
 }
 
@@ -238,8 +243,10 @@ function refusalOf(state: State, message: Registration): Refusal | undefined {
   if (strangeness !== undefined) return { why: strangeness, isFinal: false, needsHelp: true };
   if (state.parting.has(message.slave)) return { why: 'it is still leaving the cluster', isFinal: false };
   if (message.clusterId !== undefined && message.clusterId !== state.view.clusterId) {
+    const brief = `its data belongs to another cluster (${message.clusterId})`;
     return {
-      why: `its data belongs to another cluster (${message.clusterId}): check --coordination. If the coordination server has lost its directory, do not empty this one: see docs/troubleshooting.md. For a new slave, choose another directory with --dir`,
+      brief,
+      why: `${brief}: check --coordination. If the coordination server has lost its directory, do not empty this one: see docs/troubleshooting.md. For a new slave, choose another directory with --dir`,
       isFinal: true,
       cause: 'other-cluster',
     };
@@ -471,5 +478,5 @@ export function onFailed(state: State, slave: SlaveId, { why }: FromSlave & { ki
   if (store === undefined) return;
   state.failedStores.add(store);
   state.changes.push(headChangeOf(state));
-  note(state, 'disk-failed', `the disk of ${slave} failed: ${why}`, { level: 'warn', slave });
+  note(state, 'disk-failed', phrase`the disk of ${named(slave)} failed: ${why}`, { level: 'warn', slave });
 }

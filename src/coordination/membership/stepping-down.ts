@@ -19,6 +19,7 @@ import { isAwaited } from '../reconfiguration/fencing.ts';
 import { namedIn } from '../reconfiguration/holders.ts';
 import { configurationAt, isAlive, note, sendTo, settingsOf, type State, traitsOf } from '../state.ts';
 import { unableToLearn } from '../reconfiguration/learners.ts';
+import { named, phrase } from '../../common/text/phrase.ts';
 
 export function onStepDown(state: State, slave: SlaveId): void {
   state.stopping.set(slave, 'asked');
@@ -117,7 +118,7 @@ function release(state: State, record: SlaveRecord): void {
   const { id: slave } = record;
   state.stopping.set(slave, 'released');
   state.changes.push(slaveChange({ ...record, stage: 'dead' }));
-  note(state, 'stepped-down', `${slave} has stepped down to stop; it keeps its data`, { slave });
+  note(state, 'stepped-down', phrase`${named(slave)} has stepped down to stop; it keeps its data`, { slave });
   state.continuations.push(() => {
     if (state.stopping.get(slave) === 'released') sendTo(state, slave, { kind: 'stepped-down' });
   });

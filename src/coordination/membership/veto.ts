@@ -11,15 +11,20 @@ import type { SlaveId } from '../../common/ids.ts';
 import { after } from '../../common/time.ts';
 import { note, sendTo, settingsOf, type State, traitsOf } from '../state.ts';
 import type { Order, Refusal } from './order.ts';
+import { named, type Phrase, phrase } from '../../common/text/phrase.ts';
 
 const ANSWER_MS = 2_000;
 
 /** Tells the slave. Returns why that cannot be done. */
-export function orderVeto(state: State, request: number, { slave, isOn }: Order & { kind: 'veto' }): Refusal {
+export function orderVeto(
+  state: State,
+  request: number,
+  { slave, isOn }: Order & { kind: 'veto' },
+): Phrase | undefined {
   if (!traitsOf(state).isVotedOn)
     return `with --replication ${settingsOf(state).replication}, slaves do not vote on writes`;
   if (!state.view.slaves.has(slave)) return `there is no slave ${slave}`;
-  if (!isReachable(state, slave)) return `${slave} cannot be reached`;
+  if (!isReachable(state, slave)) return phrase`${named(slave)} cannot be reached`;
   sendTo(state, slave, { kind: 'veto', isOn });
   state.vetoes.set(request, { slave, isOn, until: after(state.now, ANSWER_MS) });
   return undefined;
@@ -32,7 +37,9 @@ export function onVetoing(state: State, slave: SlaveId, isOn: boolean): void {
   for (const [request, veto] of state.vetoes) {
     if (veto.slave !== slave || veto.isOn !== isOn) continue;
     answer(state, request, undefined);
-    const text = isOn ? `${slave} vetoes all writes from now on` : `${slave} no longer vetoes writes`;
+    const text = isOn
+      ? phrase`${named(slave)} vetoes all writes from now on`
+      : phrase`${named(slave)} no longer vetoes writes`;
     note(state, 'veto', text, { slave });
   }
 }

@@ -24,7 +24,6 @@ import {
   nextLife,
   nextNumber,
   note,
-  partitionsText,
   sendTo,
   settingsOf,
   type State,
@@ -37,6 +36,7 @@ import { avoidedIn } from '../health/avoidance.ts';
 import { suspicionOf } from '../health/suspicion.ts';
 import { severityIn } from '../health/severity.ts';
 import { unableToLearn } from './learners.ts';
+import { joined, named, partitionsPhrase, phrase, variants } from '../../common/text/phrase.ts';
 
 /**
  * A plan looks at every partition. Up to this number it is cheap enough for every step; beyond, plans are made less
@@ -153,11 +153,13 @@ function noteLost(state: State, steps: readonly Step[]): void {
     close(state, partition);
   }
   const slaves = [...new Set([...lost.values()].flat())].sort();
+  const data =
+    lost.size === 1 ? variants('data of 1 partition', 'the data') : `data of ${lost.size} partitions`;
   if (lost.size > 0)
     note(
       state,
       'lost',
-      `no live slave has all data of ${partitionsText(lost.size)}; these could bring it back: ${slaves.join(', ')}`,
+      phrase`no live slave has all ${data}; these could bring it back: ${joined(slaves.map(named))}`,
       { level: 'warn' },
     );
   else note(state, 'found-again', 'every partition has a live, complete replica again');
@@ -174,7 +176,9 @@ export function forfeit(state: State, partitions: readonly Partition[]): void {
   const what = isEmpty
     ? 'their old data is given up, and they start again empty'
     : 'what only dead slaves held of them is given up';
-  note(state, 'forfeited', `${partitionsText(partitions.length)} forfeited: ${what}`, { level: 'warn' });
+  note(state, 'forfeited', phrase`${partitionsPhrase(partitions.length)} forfeited: ${what}`, {
+    level: 'warn',
+  });
 }
 
 /**
@@ -204,7 +208,7 @@ function found(state: State, steps: readonly (Step & { kind: 'found' })[]): void
     state,
     new Map(steps.map(({ partition, members }) => [partition, configurationOf(state, number, members)])),
   );
-  note(state, 'founded', `first owners chosen for ${partitionsText(steps.length)}`);
+  note(state, 'founded', phrase`first owners chosen for ${partitionsPhrase(steps.length)}`);
 }
 
 const configurationOf = (state: State, number: Epoch, members: readonly Member[]): Configuration => ({

@@ -14,8 +14,9 @@ const EACH_HOUR_MAX = 10;
 const EACH_DAY_MAX = 30;
 
 export function noteCrossSlot(state: State, { command, client }: CrossSlot): void {
+  const brief = `${command} of ${client}`;
   const text =
-    `CROSSSLOT: ${command} of ${client} was refused, because its keys, or those of its transaction, are in different partitions. ` +
+    `CROSSSLOT: ${brief} was refused, because its keys, or those of its transaction, are in different partitions. ` +
     'Give keys that are used together the same {tag}, or use piazza-server, which by default has all keys in one partition';
   const today = state.chronicle.events.filter(
     ({ kind, at }) => kind === 'cross-slot' && state.wall - at < DAY_MS,
@@ -23,5 +24,5 @@ export function noteCrossSlot(state: State, { command, client }: CrossSlot): voi
   const lately = today.filter(({ at }) => state.wall - at < HOUR_MS);
   if (today.length >= EACH_DAY_MAX || lately.length >= EACH_HOUR_MAX) return;
   if (today.some((event) => withoutPorts(event.text) === withoutPorts(text))) return;
-  note(state, 'cross-slot', text, { level: 'warn' });
+  note(state, 'cross-slot', text, { level: 'warn', brief });
 }

@@ -8,7 +8,6 @@
  *
  * Only who is heard counts, for replicas and for votes. How fresh that knowledge is, is up to the caller (`io/probes.ts`).
  */
-import { counted } from '../../common/text/amounts.ts';
 import { isLoading } from '../../common/dump-load.ts';
 import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
 import { isBlocking } from '../../common/message/health.ts';
@@ -16,7 +15,7 @@ import { areMajority } from '../../common/journal/votes.ts';
 import { type Configuration, replicasMinOf } from '../../common/view.ts';
 import { complaints } from '../health/heartbeat-tally.ts';
 import { isAwaited } from '../reconfiguration/fencing.ts';
-import { isAlive, partitionsText, settingsOf, type State, traitsOf } from '../state.ts';
+import { isAlive, settingsOf, type State, traitsOf } from '../state.ts';
 import {
   type Contact,
   type Contacts,
@@ -28,7 +27,19 @@ import {
   zonesAt,
 } from './machines.ts';
 import { healthOf, newsOf, wantedReplicas } from './status.ts';
-import { sicknessText } from '../../status/text/sickness-text.ts';
+import { sicknessPhrase } from '../../status/text/sickness-text.ts';
+import { serverName } from '../../status/text/keeping-text.ts';
+import {
+  joined,
+  named,
+  namedSlave,
+  partitionsPhrase,
+  partsOf,
+  type Phrase,
+  phrase,
+  ringText,
+  variants,
+} from '../../common/text/phrase.ts';
 
 /** Others that are down are only counted. */
 const DOWN_SHOWN_MAX = 4;
@@ -36,7 +47,7 @@ const DOWN_SHOWN_MAX = 4;
 const NO_QUORUM = 'the metadata log would have no quorum';
 
 /** `asker`: the directory of the coordination server that was probed. */
-export function whyNotReady(state: State, contacts: Contacts, asker: StoreId): string | undefined {
+export function whyNotReady(state: State, contacts: Contacts, asker: StoreId): Phrase | undefined {
   const beside = contacts.servers.find(({ voter }) => voter === asker)?.beside;
   const voters = votersAmong(everybodyIn(contacts).filter(({ isHeard }) => isHeard));
   return (
@@ -52,16 +63,16 @@ export function whyNotReady(state: State, contacts: Contacts, asker: StoreId): s
  * Its clients' commands may not reach the owner, and no other machine must be stopped beside it. If no other is sound, clients need
  * this one.
  */
-function whyCutOff({ view }: State, slave: SlaveId): string | undefined {
+function whyCutOff({ view }: State, slave: SlaveId): Phrase | undefined {
   const sick = view.slaves.get(slave)?.sick;
   const isAnySound = [...view.slaves.values()].some(
     (one) => one.stage !== 'dead' && (one.sick === undefined || !isBlocking(one.sick)),
   );
-  return sick && isBlocking(sick) && isAnySound ? `slave ${sicknessText(slave, sick)}` : undefined;
+  return sick && isBlocking(sick) && isAnySound ? sicknessPhrase(namedSlave(slave), sick) : undefined;
 }
 
 /** Without an `asker`, this is about the cluster alone. */
-export function whyNotSafe(state: State, contacts: Contacts, asker?: StoreId): string | undefined {
+export function whyNotSafe(state: State, contacts: Contacts, asker?: StoreId): Phrase | undefined {
   const machines = machinesOf(state.view, contacts);
   const own = machines.find(({ servers }) => asker && servers.some(({ voter }) => voter === asker));
   const why =
@@ -73,11 +84,11 @@ export function whyNotSafe(state: State, contacts: Contacts, asker?: StoreId): s
     firstOf(own?.slaves ?? [], (slave) => whyIncomplete(state, slave)) ??
     whyUnsettled(state) ??
     whyNeeded(state, contacts, machines.map(domainOf));
-  return why && `${why}${downText(state, contacts)}`;
+  return why && phrase`${why}${downPhrase(state, contacts)}`;
 }
 
 /** The same for the loss of all machines of any one zone (Z4). */
-export function whyNotZoneSafe(state: State, contacts: Contacts): string | undefined {
+export function whyNotZoneSafe(state: State, contacts: Contacts): Phrase | undefined {
   const machines = machinesOf(state.view, contacts);
   const zones = zoneDomainsOf(state.view, machines);
   const why =
@@ -90,28 +101,32 @@ export function whyNotZoneSafe(state: State, contacts: Contacts): string | undef
     whyNeeded(state, contacts, zones);
   if (why === undefined) return undefined;
   const needsThird =
-    why.endsWith(NO_QUORUM) && zones.filter(({ servers }) => servers.length > 0).length === 2;
-  return `${why}${needsThird ? '; add a coordination server in a third zone' : ''}${downText(state, contacts)}`;
+    partsOf(why).at(-1)?.text === NO_QUORUM && zones.filter(({ servers }) => servers.length > 0).length === 2;
+  return phrase`${why}${needsThird ? '; add a coordination server in a third zone' : ''}${downPhrase(state, contacts)}`;
 }
 
-function whyInSeveralZones({ view }: State, machine: Machine): string | undefined {
+function whyInSeveralZones({ view }: State, machine: Machine): Phrase | undefined {
   const zones = zonesAt(view, machine);
   return zones.length > 1
     ? `machine ${machine.address} has programs of the zones ${zones.join(', ')}`
     : undefined;
 }
 
-function whyUnavailable(state: State): string | undefined {
+function whyUnavailable(state: State): Phrase | undefined {
   const { dump } = state.users;
-  if (dump !== undefined && isLoading(dump)) return `loading: clients wait for the dump of ${dump.by}`;
+  if (dump !== undefined && isLoading(dump))
+    return phrase`loading: clients wait for the dump of ${named(dump.by)}`;
   if (healthOf(state) !== 'unavailable') return undefined;
   return `unavailable: ${state.view.slaves.size === 0 ? 'no slave has joined yet' : newsOf(state, 'unavailable')}`;
 }
 
-const whyDamaged = ({ sessions }: State): string | undefined =>
-  firstOf(sessions.values(), ({ slave, damaged }) => damaged && `slave ${slave} has damaged data`);
+const whyDamaged = ({ sessions }: State): Phrase | undefined =>
+  firstOf(
+    sessions.values(),
+    ({ slave, damaged }) => damaged && phrase`${namedSlave(slave)} has damaged data`,
+  );
 
-function whyNoSecond(state: State, machines: readonly Machine[]): string | undefined {
+function whyNoSecond(state: State, machines: readonly Machine[]): Phrase | undefined {
   const hasOneReplica = wantedReplicas(state) === 1 || state.view.slaves.size === 1;
   const reasons = [
     ...(machines.length === 1 ? ['everything runs on one machine'] : []),
@@ -120,46 +135,51 @@ function whyNoSecond(state: State, machines: readonly Machine[]): string | undef
   return reasons.join(', and ') || undefined;
 }
 
-const whySick = ({ view }: State): string | undefined =>
+const whySick = ({ view }: State): Phrase | undefined =>
   firstOf(view.slaves.values(), ({ id, stage, sick }) =>
-    sick === undefined || stage === 'dead' ? undefined : `slave ${sicknessText(id, sick)}`,
+    sick === undefined || stage === 'dead' ? undefined : sicknessPhrase(namedSlave(id), sick),
   );
 
 /** Somebody is just coming or going, and the cluster has not drawn its conclusions yet. */
-function whyInDoubt(state: State, contacts: Contacts): string | undefined {
+function whyInDoubt(state: State, contacts: Contacts): Phrase | undefined {
   const running = contacts.servers.filter((server) => server.state !== 'down');
   const alive = [...state.view.slaves.keys()].filter((slave) => isAlive(state, slave));
   const slaves = new Set([...alive, ...running.flatMap(({ beside }) => beside ?? [])]);
   return (
     firstOf(slaves, (slave) => whyAbsent(state, contacts, slave) ?? whyBehind(state, slave)) ??
     firstOf(running, ({ address, isHeard }) =>
-      isHeard ? undefined : `coordination server ${address} does not answer`,
+      isHeard ? undefined : phrase`${named(serverName(address))} does not answer`,
     ) ??
     firstOf(
       complaints(state.tally, state.now),
-      ([by, peers]) => `slave ${by} cannot reach ${[...peers].join(', ')}`,
+      ([by, peers]) => phrase`${namedSlave(by)} cannot reach ${joined([...peers].map(named))}`,
     )
   );
 }
 
-function whyAbsent(state: State, contacts: Contacts, slave: SlaveId): string | undefined {
+function whyAbsent(state: State, contacts: Contacts, slave: SlaveId): Phrase | undefined {
   const session = state.sessions.get(slave);
-  if (session?.isWelcome !== true) return `slave ${slave} is not registered`;
-  if (session.report?.isStopping === true || state.stopping.has(slave)) return `slave ${slave} is stopping`;
-  return contacts.slaves.get(slave)?.isHeard === true ? undefined : `slave ${slave} does not answer`;
+  if (session?.isWelcome !== true) return phrase`${namedSlave(slave)} is not registered`;
+  if (session.report?.isStopping === true || state.stopping.has(slave))
+    return phrase`${namedSlave(slave)} is stopping`;
+  return contacts.slaves.get(slave)?.isHeard === true
+    ? undefined
+    : phrase`${namedSlave(slave)} does not answer`;
 }
 
 /** A slave that restarts quickly is still a member. Only its own report says that this start is in sync. */
-function whyBehind({ view, sessions }: State, slave: SlaveId): string | undefined {
+function whyBehind({ view, sessions }: State, slave: SlaveId): Phrase | undefined {
   const stage = view.slaves.get(slave)?.stage;
-  if (stage === 'draining' || stage === 'suspect') return `slave ${slave} is ${stage}`;
+  if (stage === 'draining' || stage === 'suspect') return phrase`${namedSlave(slave)} is ${stage}`;
   const report = sessions.get(slave)?.report;
-  if (report === undefined) return `slave ${slave} has not reported yet what it holds`;
+  if (report === undefined) return phrase`${namedSlave(slave)} has not reported yet what it holds`;
   const { outOfSync = 0 } = report;
-  return outOfSync === 0 ? undefined : `slave ${slave} has not caught up on ${partitionsText(outOfSync)}`;
+  return outOfSync === 0
+    ? undefined
+    : phrase`${namedSlave(slave)} has not caught up on ${partitionsPhrase(outOfSync)}`;
 }
 
-function whyIncomplete(state: State, slave: SlaveId): string | undefined {
+function whyIncomplete(state: State, slave: SlaveId): Phrase | undefined {
   const lacking = state.view.configurations.filter(
     (configuration, index) =>
       state.target[index]?.includes(slave) === true &&
@@ -167,30 +187,32 @@ function whyIncomplete(state: State, slave: SlaveId): string | undefined {
   );
   const stage = state.view.slaves.get(slave)?.stage;
   if (stage !== 'dead' && lacking.length > 0)
-    return `slave ${slave} still lacks ${partitionsText(lacking.length)}`;
-  return stage === 'alive' ? undefined : `slave ${slave} is ${stage}`;
+    return phrase`${namedSlave(slave)} still lacks ${partitionsPhrase(lacking.length)}`;
+  return stage === 'alive' ? undefined : phrase`${namedSlave(slave)} is ${stage ?? 'gone'}`;
 }
 
-function whyUnsettled(state: State): string | undefined {
+function whyUnsettled(state: State): Phrase | undefined {
   const { configurations } = state.view;
   const wanted = wantedReplicas(state);
   const closed = configurations.filter((configuration, index) => !isOpen(state, configuration, index)).length;
-  if (closed > 0) return `${counted(closed, 'partition is', 'partitions are')} changing owner or members`;
+  if (closed > 0)
+    return phrase`${partitionsPhrase(closed)} ${closed === 1 ? 'is' : 'are'} changing owner or members`;
   const short = configurations.filter((one, index) => holdersOf(state, one, index).length < wanted).length;
-  if (short > 0) return `${counted(short, 'partition has', 'partitions have')} fewer than ${wanted} replicas`;
+  if (short > 0)
+    return phrase`${partitionsPhrase(short)} ${short === 1 ? 'has' : 'have'} fewer than ${wanted} replicas`;
   return undefined;
 }
 
 /** What the cluster would lack without one of these. */
-function whyNeeded(state: State, contacts: Contacts, domains: readonly FailureDomain[]): string | undefined {
+function whyNeeded(state: State, contacts: Contacts, domains: readonly FailureDomain[]): Phrase | undefined {
   const losses = lossesOf(state, domains);
   return firstOf(domains, (domain) => {
     const lost = losses.get(domain);
     const lack =
       lost === undefined
         ? (lackOfSlaves(state, domain) ?? lackOfLeader(contacts, domain))
-        : `${partitionsText(lost)} would be lost`;
-    return lack && `without ${domain.name}, ${lack}`;
+        : phrase`${partitionsPhrase(lost)} would be lost`;
+    return lack && phrase`without ${domain.name}, ${lack}`;
   });
 }
 
@@ -216,7 +238,7 @@ function lossesOf(
   return losses;
 }
 
-function lackOfSlaves(state: State, { slaves }: FailureDomain): string | undefined {
+function lackOfSlaves(state: State, { slaves }: FailureDomain): Phrase | undefined {
   const left = [...state.view.slaves.keys()].filter(
     (slave) => isAlive(state, slave) && !slaves.includes(slave),
   );
@@ -225,7 +247,7 @@ function lackOfSlaves(state: State, { slaves }: FailureDomain): string | undefin
     : undefined;
 }
 
-function lackOfLeader({ servers, slaves, lists }: Contacts, lost: FailureDomain): string | undefined {
+function lackOfLeader({ servers, slaves, lists }: Contacts, lost: FailureDomain): Phrase | undefined {
   const others = servers.filter((server) => server.isHeard && !lost.servers.includes(server));
   if (others.length === 0) return 'no coordination server would be left';
   const left = [...slaves].flatMap(([slave, contact]) => (lost.slaves.includes(slave) ? [] : [contact]));
@@ -233,16 +255,20 @@ function lackOfLeader({ servers, slaves, lists }: Contacts, lost: FailureDomain)
   return areMajority(lists, (voter) => voters.has(voter)) ? undefined : NO_QUORUM;
 }
 
-/** The likely cause of whatever is the matter. */
-function downText({ view }: State, { servers }: Contacts): string {
+/** The likely cause of whatever is the matter. Programs that `worded` gives one name are listed once. */
+export function downText({ view }: State, { servers }: Contacts, worded = ringText): string {
   const down = [
-    ...servers.flatMap(({ address, state }) => (state === 'down' ? [`coordination server ${address}`] : [])),
-    ...[...view.slaves.values()].flatMap(({ id, stage }) => (stage === 'dead' ? [`slave ${id}`] : [])),
+    ...servers.flatMap(({ address, state }) => (state === 'down' ? [named(serverName(address))] : [])),
+    ...[...view.slaves.values()].flatMap(({ id, stage }) => (stage === 'dead' ? [namedSlave(id)] : [])),
   ];
   if (down.length === 0) return '';
+  const shown = new Set(down.slice(0, DOWN_SHOWN_MAX).map(worded));
   const more = down.length - DOWN_SHOWN_MAX;
-  return ` (down: ${down.slice(0, DOWN_SHOWN_MAX).join(', ')}${more > 0 ? ` and ${more} more` : ''})`;
+  return ` (down: ${[...shown].join(', ')}${more > 0 ? ` and ${more} more` : ''})`;
 }
+
+/** The status of one Redis says in other lines who is down. */
+const downPhrase = (state: State, contacts: Contacts): Phrase => variants(downText(state, contacts), '');
 
 /** The live members that have all data of the partition at this index of the configurations. */
 function holdersOf(state: State, { members }: Configuration, index: number): readonly SlaveId[] {
@@ -264,7 +290,7 @@ const everybodyIn = ({ servers, slaves }: Contacts): readonly Contact[] => [...s
 const votersAmong = (contacts: readonly Contact[]): ReadonlySet<StoreId> =>
   new Set(contacts.flatMap(({ voter }) => voter ?? []));
 
-function firstOf<Item>(items: Iterable<Item>, whyOf: (item: Item) => string | undefined): string | undefined {
+function firstOf<Item>(items: Iterable<Item>, whyOf: (item: Item) => Phrase | undefined): Phrase | undefined {
   for (const item of items) {
     const why = whyOf(item);
     if (why !== undefined) return why;

@@ -12,7 +12,8 @@ import { unreachable } from '../../common/invariant.ts';
 import type { Instant } from '../../common/time.ts';
 import { type Configuration, type Member, sameMember } from '../../common/view.ts';
 import type { Sum, SumKind } from './sums.ts';
-import { configurationAt, isAlive, note, partitionsText, type State, traitsOf } from '../state.ts';
+import { configurationAt, isAlive, note, type State, traitsOf } from '../state.ts';
+import { joined, named, partitionsPhrase, type Phrase, phrase, variants } from '../../common/text/phrase.ts';
 
 /** A sum is reported when nothing has been added to it for this long. */
 const QUIET_MS = 500;
@@ -115,7 +116,7 @@ export function tellSums(state: State, isSettled: boolean): void {
     copying.delete(slave);
     const tookMs = episode.lastAt - episode.since;
     if (episode.partitions === 0) continue;
-    const text = `${partitionsText(episode.partitions)} copied to ${slave} in ${(tookMs / 1_000).toFixed(1)} s`;
+    const text = phrase`${partitionsPhrase(episode.partitions)} ${variants('copied', 'was copied')} to ${named(slave)} in ${(tookMs / 1_000).toFixed(1)} s`;
     note(state, 'copied', text, { slave });
   }
 }
@@ -142,18 +143,18 @@ function learnersOf({ intentions, membersRequests }: State): ReadonlySet<SlaveId
   return learners;
 }
 
-function textOf({ kind, partitions, bySlave, why }: Sum): string {
-  const count = partitionsText(partitions);
-  const shares = [...bySlave].sort().map(([slave, share]) => `${slave} ${share}`);
+function textOf({ kind, partitions, bySlave, why }: Sum): Phrase {
+  const count = partitionsPhrase(partitions);
+  const shares = [...bySlave].sort().map(([slave, share]) => phrase`${named(slave)} ${share}`);
   switch (kind) {
     case 'fenced':
-      return `${count} ${partitions === 1 ? 'is' : 'are'} failing over to the remaining replicas (epoch ${why})`;
+      return phrase`${count} ${partitions === 1 ? 'is' : 'are'} failing over to the remaining replicas (epoch ${why})`;
     case 'promoted':
-      return `${count} failed over to new owners: ${shares.join(', ')}`;
+      return phrase`${count} failed over to new owners: ${joined(shares)}`;
     case 'handed-over':
-      return `leadership of ${count} transferred to new owners: ${shares.join(', ')}`;
+      return phrase`leadership of ${count} transferred to new owners: ${joined(shares)}`;
     case 'not-copied':
-      return `${count} could not be copied yet (${shares.join(', ')}): ${why}`;
+      return phrase`${count} could not be copied yet (${joined(shares)}): ${why}`;
     default:
       return unreachable(kind);
   }

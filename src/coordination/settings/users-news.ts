@@ -1,12 +1,13 @@
 /** What the log says when the servers' configurations have been applied. It names users, and never a password. */
-import { differingText } from '../../status/text/users-text.ts';
+import { differingPhrase } from '../../status/text/users-text.ts';
 import { isOpen, type Users } from '../../redis/users/users.ts';
 import type { Declared } from './declared-users.ts';
 import { usersStatusOf } from './declarers.ts';
+import type { Phrase } from '../../common/text/phrase.ts';
 
 export interface UsersNews {
   readonly level: 'info' | 'warn';
-  readonly text: string;
+  readonly text: Phrase;
 }
 
 const NAMES_MAX = 10;
@@ -19,7 +20,7 @@ export function newsOfUsers(before: Declared, after: Declared): readonly UsersNe
   const status = usersStatusOf(after.declarers);
   const news = [
     ['info', changesText(before.all, after.all)],
-    ['warn', status && differingText(status)],
+    ['warn', status && differingPhrase(status)],
     ['warn', leftoverText(before, after)],
   ] as const;
   return news.flatMap(([level, text]) => (text === undefined ? [] : [{ level, text }]));

@@ -9,6 +9,7 @@ import type { Declarations } from './declarers.ts';
 import { newsOfUsers } from './users-news.ts';
 import { publish, sharedOf } from './shared-record.ts';
 import { tooEarly } from './too-early.ts';
+import { named, phrase } from '../../common/text/phrase.ts';
 
 /** A part of a users file might let nobody in. So ACL LOAD needs the same file everywhere, also at a server that is away. */
 export function withUsers(
@@ -65,4 +66,4 @@ export function usersText(change: UsersChange): string {
 
 /** `where`: the server that the client was connected to. */
 export const noteRefusedLogin = (state: State, where: string, who: string): void =>
-  noteSeldom(state, 'login-refused', `${where} refused to log in ${who}`, { level: 'warn' });
+  noteSeldom(state, 'login-refused', phrase`${named(where)} refused to log in ${who}`, { level: 'warn' });

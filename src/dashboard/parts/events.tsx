@@ -6,6 +6,7 @@ import { timeOfDay } from '../io/clock.ts';
 import { type Incident, incidentsOf } from '../incidents.ts';
 import { canRebuild, isOpen, type Scene } from '../scene.ts';
 import { listed, seconds } from '../words.ts';
+import { joined, named, type Phrase, phrase, ringText } from '../../common/text/phrase.ts';
 
 interface EventsProps {
   /** Newest first. */
@@ -36,7 +37,7 @@ export function Incidents({
   start,
   onReplay,
   clock = timeOfDay,
-  worded = String,
+  worded = ringText,
 }: IncidentsProps) {
   const incidents = incidentsOf(events).filter(({ since }) => since >= start);
   if (incidents.length === 0) return undefined;
@@ -83,7 +84,7 @@ interface CardProps {
 function Card({ incident, clock, scene, worded, onReplay }: CardProps) {
   const { since, deaths, newOwners, end } = incident;
   const names = listed(
-    deaths.map(({ slave }) => worded(slave)),
+    deaths.map(({ slave }) => worded(named(slave))),
     'and',
   );
   const causes = [...new Set(deaths.map(({ why }) => why))];
@@ -101,7 +102,7 @@ function Card({ incident, clock, scene, worded, onReplay }: CardProps) {
           <Step after={newOwners && newOwners.at - since}>
             {newOwners === undefined ? 'Failover in progress' : 'Failover done'}
             {newOwners === undefined ? undefined : (
-              <small>{worded(sharesText(newOwners.shares, scene))}</small>
+              <small>{worded(sharesPhrase(newOwners.shares, scene))}</small>
             )}
           </Step>
         )}
@@ -141,8 +142,9 @@ function Step({
 
 const SHARES_SHOWN = 6;
 
-function sharesText(shares: Shares, { settings }: Scene): string {
-  if (settings.partitions === 1) return `${Object.keys(shares).join(', then ')} took over`;
+function sharesPhrase(shares: Shares, { settings }: Scene): Phrase {
+  if (settings.partitions === 1)
+    return phrase`${joined(Object.keys(shares).map(named), ', then ')} took over`;
   const all = Object.entries(shares).sort(([, a], [, b]) => b - a);
   const shown = all
     .slice(0, SHARES_SHOWN)

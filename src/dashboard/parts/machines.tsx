@@ -6,7 +6,6 @@ import { type ProcessReport, processReportsOf } from '../../common/message/proce
 import type { Usage } from '../../common/message/usage.ts';
 import { bytesText, durationText } from '../../common/text/amounts.ts';
 import { keepingText } from '../../status/text/keeping-text.ts';
-import { wordingOf } from '../../status/text/machine-words.ts';
 import { safetyText, zoneSafetyText } from '../../status/text/machines-text.ts';
 import { hueOf, type Theme } from '../hues.ts';
 import { dateAndTime } from '../io/clock.ts';
@@ -94,7 +93,7 @@ function Facts({ status }: { readonly status: Status }) {
 export function Safety({ status }: { readonly status: Status }) {
   if (!isLed(status)) return undefined;
   const line = (text: string | undefined, safety: Status['safety']) =>
-    text && <p class={safety?.isSafe === true ? 'safe' : 'unsafe'}>{sentence(wordingOf(status)(text))}</p>;
+    text && <p class={safety?.isSafe === true ? 'safe' : 'unsafe'}>{sentence(text)}</p>;
   return (
     <>
       {line(safetyText(status), status.safety)}

@@ -5,6 +5,7 @@ import type { Wording } from '../../status/text/machine-words.ts';
 import type { Film } from '../film.ts';
 import { type Playing, SPANS } from '../io/playing.ts';
 import { seconds } from '../words.ts';
+import { named } from '../../common/text/phrase.ts';
 
 export interface TimelineProps {
   readonly film: Film;
@@ -44,7 +45,7 @@ export function Timeline({ film, playing, worded }: TimelineProps) {
             class={part(death.at) > LATE ? 'late' : ''}
             style={{ left: percent(death.at) }}
           >
-            {isCrowded(deaths, index, span) ? '' : `${worded(death.slave ?? '')} died`}
+            {isCrowded(deaths, index, span) ? '' : `${worded(named(death.slave ?? ''))} died`}
           </b>
         ))}
       </div>

@@ -46,11 +46,17 @@ const notHere = (name: string): Failure =>
 export const asksForDump = (name: string): boolean =>
   name === 'save' || name === 'bgsave' || name === 'bgrewriteaof';
 
+const SCHEDULED: ReadonlyMap<string, Simple> = new Map([
+  ['Background saving started', new Simple('Background saving scheduled')],
+  [
+    'Background append only file rewriting started',
+    new Simple('Background append only file rewriting scheduled'),
+  ],
+]);
+
 /** Within a transaction, Redis says of a dump that it is scheduled. It begins behind the transaction here, too. */
 export const asQueued = (name: string, reply: Reply): Reply =>
-  asksForDump(name) && reply instanceof Simple
-    ? new Simple(reply.text.replace('started', 'scheduled'))
-    : reply;
+  asksForDump(name) && reply instanceof Simple ? (SCHEDULED.get(reply.text) ?? reply) : reply;
 
 /** Holds the client back and returns true if it has commands without an answer. */
 export function awaitsAnswers(client: Asker, clock: Clock): boolean {

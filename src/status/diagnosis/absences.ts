@@ -1,10 +1,21 @@
 /** Findings about servers that are down, refused, or keep dying. */
 import type { ClusterEvent } from '../../common/message/admin.ts';
-import { type ProcessReport, processReportsOf, replicasAt } from '../../common/message/process-reports.ts';
+import { replicasAt } from '../../common/message/process-reports.ts';
 import { forcedAtOf } from '../../common/view.ts';
 import type { Finding } from './finding.ts';
 import { isOneRedis } from './machines.ts';
-import { nameOf, type Observations, reachOf, recentEvents, whenText } from './observations.ts';
+import {
+  nameOf,
+  type Observations,
+  reachOf,
+  recentEvents,
+  whenText,
+  type NamedReport,
+  namedReportsOf,
+  quotedEvent,
+} from './observations.ts';
+import { wordingOf } from '../text/machine-words.ts';
+import { named } from '../../common/text/phrase.ts';
 
 /** So many deaths of one slave in an hour are no restart and no accident. */
 const FLAPPING_DEATHS = 3;
@@ -35,7 +46,7 @@ const causeOf = (event: ClusterEvent | undefined): string | undefined =>
 
 export function absenceFindings(seen: Observations): readonly Finding[] {
   const latest = latestOf(seen.events);
-  const down = processReportsOf(seen.status).filter((report) => !report.isAlive && !isOnlySick(report));
+  const down = namedReportsOf(seen.status).filter((report) => !report.isAlive && !isOnlySick(report));
   return [
     ...refused(seen),
     ...down.map((report) => missing(report, latest.get(report.slave?.id ?? ''), seen)),
@@ -43,7 +54,7 @@ export function absenceFindings(seen: Observations): readonly Finding[] {
 }
 
 /** A sick network may cut off its coordination server, while its slave is heard. That has a finding of its own. */
-const isOnlySick = ({ slave }: ProcessReport): boolean => slave?.sick === 'network' && slave.state !== 'dead';
+const isOnlySick = ({ slave }: NamedReport): boolean => slave?.sick === 'network' && slave.state !== 'dead';
 
 const latestOf = (events: readonly ClusterEvent[]): ReadonlyMap<string, ClusterEvent> =>
   new Map(
@@ -53,10 +64,11 @@ const latestOf = (events: readonly ClusterEvent[]): ReadonlyMap<string, ClusterE
   );
 
 /** `latest`: the last news of its slave. */
-function missing(report: ProcessReport, latest: ClusterEvent | undefined, seen: Observations): Finding {
+function missing(report: NamedReport, latest: ClusterEvent | undefined, seen: Observations): Finding {
   const { server, slave } = report;
   const last = slave?.state === 'dead' ? latest : undefined;
-  if (reachOf(report, seen) === 'open' || (server && server.state !== 'down')) return excluded(report, last);
+  if (reachOf(report, seen) === 'open' || (server && server.state !== 'down'))
+    return excluded(report, last, seen);
   if (slave === undefined && hasOnlyWholeMachines(seen)) return stranger(report, seen);
   const successor = last && successorAfter(last, seen);
   const who = successor === undefined ? nameOf(report) : `the master ${report.machine}`;
@@ -77,12 +89,12 @@ const diskAdvice = (last: ClusterEvent | undefined): string =>
  * metadata log. Events cannot tell who they are: each new leader declares the dead anew. A directory that may hold the
  * last replica of a partition stays; the slave of a `piazza-server` may be listed under another address.
  */
-function forcedAdvice({ slave }: ProcessReport, seen: Observations): string {
+function forcedAdvice({ slave }: NamedReport, seen: Observations): string {
   const { epoch, lost = [] } = seen.status;
   const forcedAt = forcedAtOf(epoch);
   const isNeeded =
     slave === undefined
-      ? lost.length > 0 && processReportsOf(seen.status).some((other) => other.server?.slave !== undefined)
+      ? lost.length > 0 && namedReportsOf(seen.status).some((other) => other.server?.slave !== undefined)
       : replicasAt(slave) > 0 || lost.some(({ slaves }) => slaves.includes(slave.id));
   if (forcedAt === undefined || isNeeded) return '';
   const isGivenUp = `it was already missing when the quorum was forced (${whenText(forcedAt, seen)}) and has not been back since`;
@@ -91,10 +103,10 @@ function forcedAdvice({ slave }: ProcessReport, seen: Observations): string {
 
 /** Otherwise a slave may belong to a server that is listed under another address. */
 const hasOnlyWholeMachines = ({ status }: Observations): boolean =>
-  isOneRedis(status) && processReportsOf(status).every(({ server }) => server !== undefined);
+  isOneRedis(status) && namedReportsOf(status).every(({ server }) => server !== undefined);
 
 /** It was forgotten, or was down when the others founded the cluster, perhaps with emptied directories. */
-const stranger = (report: ProcessReport, seen: Observations): Finding => ({
+const stranger = (report: NamedReport, seen: Observations): Finding => ({
   level: 'error',
   check: 'machines',
   text: `machine ${report.machine} is in --servers, but has not joined this cluster`,
@@ -108,28 +120,32 @@ const hasEnded = (last: ClusterEvent | undefined): boolean =>
 
 function endText(last: ClusterEvent | undefined, seen: Observations): string {
   if (last?.kind === 'stepped-down') return `was stopped ${whenText(last.at, seen)}`;
-  if (last?.kind !== 'declared-dead') return last?.level === 'warn' ? `is down (${last.text})` : 'is down';
+  if (last?.kind !== 'declared-dead')
+    return last?.level === 'warn' ? `is down (${quotedEvent(last, seen.status)})` : 'is down';
   const when = whenText(last.since ?? last.at, seen);
   if (last.cause === 'disk') return `died ${when}, because its disk failed`;
-  return hasEnded(last) ? `died ${when}` : `was declared dead ${when} (${last.why ?? last.text})`;
+  return hasEnded(last)
+    ? `died ${when}`
+    : `was declared dead ${when} (${last.why ?? quotedEvent(last, seen.status)})`;
 }
 
 /** The slave that became the master of one Redis because of this death. */
 function successorAfter(death: ClusterEvent, { events, status }: Observations): string | undefined {
   if (!isOneRedis(status)) return undefined;
   const promotion = events.find(({ number, kind }) => number > death.number && kind === 'promoted');
-  return promotion?.previousOwner === death.slave ? Object.keys(promotion?.shares ?? {})[0] : undefined;
+  const [successor] = promotion?.previousOwner === death.slave ? Object.keys(promotion?.shares ?? {}) : [];
+  return successor && wordingOf(status)(named(successor));
 }
 
-function goneAdvice({ server, slave }: ProcessReport, { status }: Observations): string {
+function goneAdvice({ server, slave }: NamedReport, { status }: Observations): string {
   if (slave === undefined) return '';
   return server !== undefined && isOneRedis(status)
     ? '. If it is gone for good, replace it (docs/operating.md)'
     : `. If it is gone for good: piazza-client forget ${slave.id}`;
 }
 
-function excluded(report: ProcessReport, last: ClusterEvent | undefined): Finding {
-  const why = last?.level === 'warn' ? ` (${last.text})` : '';
+function excluded(report: NamedReport, last: ClusterEvent | undefined, seen: Observations): Finding {
+  const why = last?.level === 'warn' ? ` (${quotedEvent(last, seen.status)})` : '';
   const isUdp = causeOf(last) === 'udp';
   return {
     level: 'error',
@@ -152,15 +168,16 @@ function refused(seen: Observations): readonly Finding[] {
 
 /** If a listed machine has never joined, and one has other data, emptied machines may have founded this cluster without it. */
 function refusal(event: ClusterEvent, { status }: Observations): Finding {
-  const { text } = event;
+  const { slave = '', brief } = event;
+  const text = quotedEvent(event, status);
   const cause = causeOf(event);
-  const isNeverSeen = ({ server, slave }: ProcessReport): boolean =>
+  const isNeverSeen = ({ server, slave }: NamedReport): boolean =>
     server?.state === 'down' && slave === undefined;
-  if (processReportsOf(status).some(isNeverSeen) && cause === 'other-cluster')
+  if (namedReportsOf(status).some(isNeverSeen) && cause === 'other-cluster')
     return {
       level: 'error',
       check: 'machines',
-      text: `this may be a new, empty cluster: ${text.replace(/\): .*/, ')')}`,
+      text: `this may be a new, empty cluster: ${brief === undefined ? text : `${slave} refused: ${brief}`}`,
       advice: `keep its directory. ${NEW_CLUSTER}`,
     };
   return {
@@ -173,7 +190,7 @@ function refusal(event: ClusterEvent, { status }: Observations): Finding {
 
 export function flappingFindings(seen: Observations): readonly Finding[] {
   const deaths = recentEvents(seen).filter(({ kind, level }) => kind === 'declared-dead' && level === 'warn');
-  return processReportsOf(seen.status).flatMap((report) => {
+  return namedReportsOf(seen.status).flatMap((report) => {
     const own = deaths.filter(({ slave }) => slave === report.slave?.id);
     if (own.length < FLAPPING_DEATHS) return [];
     return {

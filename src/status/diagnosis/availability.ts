@@ -2,14 +2,16 @@
 import { LOST_QUORUM } from '../../common/journal/forced-quorum.ts';
 import type { Status } from '../../common/message/admin.ts';
 import { isSlowing } from '../../common/message/health.ts';
-import { processReportsOf } from '../../common/message/process-reports.ts';
 import { counted } from '../../common/text/amounts.ts';
 import { forcedAtOf } from '../../common/view.ts';
 import { absenceFindings, flappingFindings } from './absences.ts';
 import { type Finding, listed } from './finding.ts';
 import { isOneRedis } from './machines.ts';
-import { nameOf, type Observations } from './observations.ts';
+import { nameOf, type Observations, namedReportsOf, quotedEvent } from './observations.ts';
 import { STARTING } from './quorum.ts';
+import { wordingOf } from '../text/machine-words.ts';
+import { safetyText } from '../text/machines-text.ts';
+import { named } from '../../common/text/phrase.ts';
 
 /** With fewer, the loss of one leaves no majority. */
 const MACHINES_MIN = 3;
@@ -45,7 +47,7 @@ function stalled({ status, events, now }: Observations): readonly Finding[] {
       ? ''
       : '. A voter that force-quorum has given up needs its directory moved aside';
   const advice = `see that the servers have free space, and reach each other by TCP at ${listed(ports)}${forced}`;
-  return [{ level: 'error', check: 'replicas', text: last.text, advice }];
+  return [{ level: 'error', check: 'replicas', text: quotedEvent(last, status), advice }];
 }
 
 function unavailable(status: Status): readonly Finding[] | undefined {
@@ -58,7 +60,9 @@ function unavailable(status: Status): readonly Finding[] | undefined {
     return [{ ...error, text, advice: `${advice}, and read their logs`, impact: STARTING }];
   }
   const refused = forcedAtOf(status.epoch) === undefined ? '' : `If they are refused, ${LOST_QUORUM}. `;
-  const holders = listed([...new Set(lost.flatMap((partition) => partition.slaves))]);
+  const holders = listed(
+    [...new Set(lost.flatMap((partition) => partition.slaves))].map(named).map(wordingOf(status)),
+  );
   const where = partitions === 1 ? '' : ` in ${lost.length} of ${partitions} partitions`;
   return [
     {
@@ -115,7 +119,7 @@ const changeText = ({ slaves, healing }: Status): string =>
 function safety(status: Status): readonly Finding[] {
   const { safety: said, machines = [] } = status;
   if (said === undefined || said.isSafe) return [];
-  const text = `not safe to lose a machine: ${said.why ?? ''}`;
+  const text = safetyText(status) ?? '';
   // Whoever runs one machine has chosen that.
   const level = machines.length > 1 ? 'warning' : 'note';
   return [{ level, check: 'replicas', text, advice: safetyAdvice(status) }];
@@ -125,7 +129,7 @@ function safetyAdvice(status: Status): string {
   const { machines = [], replicas: wanted } = status;
   if (machines.length < MACHINES_MIN)
     return 'to survive that, run three machines that all have the data: piazza-server --servers A,B,C';
-  const ailing = processReportsOf(status).filter(({ slave }) => (slave?.sick ?? slave?.damage) !== undefined);
+  const ailing = namedReportsOf(status).filter(({ slave }) => (slave?.sick ?? slave?.damage) !== undefined);
   if (ailing.length > 0) return `mend or replace ${listed(ailing.map(nameOf))}, and stop no other meanwhile`;
   if (wanted === 1) return 'to survive that, keep each key on several machines: see --replicas';
   return 'stop no machine until /safez answers ok. If that does not come, mend or add what is named here';

@@ -48,7 +48,7 @@ export function errorFindings({ status, events }: Observations): readonly Findin
     ...usages.flatMap((usage) => usage.errors),
     { name: 'ERR', count: -totalOf(unknown) },
   ]);
-  const example = events.findLast(({ kind }) => kind === 'cross-slot')?.text;
+  const example = events.findLast(({ kind }) => kind === 'cross-slot')?.brief;
   return [
     ...errors.filter(({ name }) => name === 'CROSSSLOT').map(({ count }) => crossSlot(count, example)),
     ...(unknown.length === 0 ? [] : [unknownCommands(unknown)]),
@@ -58,9 +58,8 @@ export function errorFindings({ status, events }: Observations): readonly Findin
   ];
 }
 
-/** `event`: the text of the latest one, which names a command and a client. */
-function crossSlot(count: number, event: string | undefined): Finding {
-  const example = /^CROSSSLOT: (.+) was refused/.exec(event ?? '')?.[1];
+/** `example`: the command and the client of the latest refusal. */
+function crossSlot(count: number, example: string | undefined): Finding {
   return {
     level: 'warning',
     check: 'crossslot',

@@ -1,15 +1,23 @@
 /** Findings about data that is not what was written. */
 import type { Status } from '../../common/message/admin.ts';
-import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
 import { type Finding, listed } from './finding.ts';
-import { nameOf, type Observations, recentEvents, whenText } from './observations.ts';
+import {
+  nameOf,
+  type Observations,
+  recentEvents,
+  whenText,
+  type NamedReport,
+  namedReportsOf,
+} from './observations.ts';
+import { wordingOf } from '../text/machine-words.ts';
+import { joined, named } from '../../common/text/phrase.ts';
 
 export const damageFindings = (seen: Observations): readonly Finding[] => [
-  ...processReportsOf(seen.status).flatMap((report) => damaged(report) ?? rebuilt(report, seen) ?? []),
+  ...namedReportsOf(seen.status).flatMap((report) => damaged(report) ?? rebuilt(report, seen) ?? []),
   ...diverged(seen.status),
 ];
 
-function damaged(report: ProcessReport): Finding | undefined {
+function damaged(report: NamedReport): Finding | undefined {
   const { slave, machine } = report;
   if (slave?.damage === undefined) return undefined;
   const effect = 'writes to its keys, and reads of damaged ones, fail with DAMAGED';
@@ -26,7 +34,7 @@ function damaged(report: ProcessReport): Finding | undefined {
 }
 
 /** The repair may take only seconds, but its cause is still there. */
-function rebuilt(report: ProcessReport, seen: Observations): Finding | undefined {
+function rebuilt(report: NamedReport, seen: Observations): Finding | undefined {
   const { slave, machine } = report;
   const event = recentEvents(seen).findLast((one) => one.kind === 'rebuilding' && one.slave === slave?.id);
   if (event === undefined) return undefined;
@@ -40,9 +48,13 @@ function rebuilt(report: ProcessReport, seen: Observations): Finding | undefined
   };
 }
 
-function diverged({ diverged: partitions = [] }: Status): readonly Finding[] {
+function diverged(status: Status): readonly Finding[] {
+  const { diverged: partitions = [] } = status;
   if (partitions.length === 0) return [];
-  const names = partitions.map(({ partition, slaves }) => `${partition} (${slaves.join(', ')})`);
+  const worded = wordingOf(status);
+  const names = partitions.map(
+    ({ partition, slaves }) => `${partition} (${worded(joined(slaves.map(named)))})`,
+  );
   const text = `replicas hold different data, and no majority says which is right, in partition ${listed(names)}`;
   const advice =
     'make a backup, then stop the replica that you trust less and empty its directory (docs/troubleshooting.md)';

@@ -4,7 +4,6 @@
  */
 import { processReportsOf } from '../../common/message/process-reports.ts';
 import type { Status } from '../../common/message/admin.ts';
-import { wordingOf } from '../text/machine-words.ts';
 import { zonesIn } from '../text/machines-text.ts';
 import { archivedText, archiveFindings } from './archive.ts';
 import { availabilityFindings } from './availability.ts';
@@ -49,11 +48,9 @@ const ALWAYS = [quorumFindings, guardFindings, maintenanceFindings, usersFinding
 
 export function diagnose(seen: Observations): Diagnosis {
   const { status } = seen;
-  const worded = wordingOf(status);
   const findings = [...(isLed(status) ? WITH_LEADER : []), ...ALWAYS]
     .flatMap((findingsOf) => findingsOf(seen))
-    .sort((a, b) => rankOf(a) - rankOf(b))
-    .map((finding) => ({ ...finding, text: worded(finding.text), advice: worded(finding.advice) }));
+    .sort((a, b) => rankOf(a) - rankOf(b));
   const archived = isLed(status) ? archivedText(seen) : undefined;
   return { headline: headlineOf(status, findings), findings, ...(archived !== undefined && { archived }) };
 }

@@ -1,8 +1,7 @@
 /** Findings about what keeps strangers out: the password, and certificates. */
-import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
 import { counted } from '../../common/text/amounts.ts';
 import { type Finding, type Impact, listed } from './finding.ts';
-import { nameOf, type Observations } from './observations.ts';
+import { nameOf, type Observations, type NamedReport, namedReportsOf } from './observations.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -14,11 +13,11 @@ const EXPIRED: Impact = { condition: 'degraded', effect: 'clients that check cer
 const SET_PASSWORD = 'start the servers with --password-file (or requirepass) and a --secret-file';
 
 export function guardFindings({ status, now }: Observations): readonly Finding[] {
-  const living = processReportsOf(status).filter(({ isAlive }) => isAlive);
+  const living = namedReportsOf(status).filter(({ isAlive }) => isAlive);
   return [...passwords(living), ...living.flatMap((report) => certificate(report, now)), ...unknown(living)];
 }
 
-function passwords(living: readonly ProcessReport[]): readonly Finding[] {
+function passwords(living: readonly NamedReport[]): readonly Finding[] {
   const namesOf = (isProtected: boolean): string =>
     listed(
       living
@@ -38,7 +37,7 @@ function passwords(living: readonly ProcessReport[]): readonly Finding[] {
   return [{ level: 'note', check: 'password', text, advice: `to let them in, ${SET_PASSWORD}` }];
 }
 
-function certificate(report: ProcessReport, now: number): readonly Finding[] {
+function certificate(report: NamedReport, now: number): readonly Finding[] {
   const expiresAt = report.usage?.guards?.certificateExpiresAt;
   if (expiresAt === undefined || expiresAt - now > NOTICE_MS) return [];
   const isOver = expiresAt <= now;
@@ -58,7 +57,7 @@ function certificate(report: ProcessReport, now: number): readonly Finding[] {
 }
 
 /** Of a server that reports nothing at all, `resources.ts` says so. */
-function unknown(living: readonly ProcessReport[]): readonly Finding[] {
+function unknown(living: readonly NamedReport[]): readonly Finding[] {
   const names = living.filter(({ usage }) => usage !== undefined && usage.guards === undefined).map(nameOf);
   if (names.length === 0) return [];
   const text = `password and certificate were not checked at ${listed(names)}`;

@@ -1,11 +1,11 @@
 /** Findings about what an operator has left undone: upgrades, moves, pauses and backups. */
 import type { Status } from '../../common/message/admin.ts';
-import { processReportsOf } from '../../common/message/process-reports.ts';
 import { durationText } from '../../common/text/amounts.ts';
-import { upgradeText } from '../text/upgrade-text.ts';
+import { upgradePhrase } from '../text/upgrade-text.ts';
 import { readOnlyText } from '../../common/move.ts';
 import { type Finding, listed } from './finding.ts';
-import { nameOf, type Observations } from './observations.ts';
+import { nameOf, type Observations, namedReportsOf } from './observations.ts';
+import { wordingOf } from '../text/machine-words.ts';
 
 /** A nightly backup, and some time for it to finish. */
 const BACKUP_AGE_MS_MAX = 26 * 3_600_000;
@@ -18,7 +18,7 @@ export const maintenanceFindings = (seen: Observations): readonly Finding[] => [
 ];
 
 function versions(status: Status): readonly Finding[] {
-  const running = processReportsOf(status).filter(({ isAlive }) => isAlive);
+  const running = namedReportsOf(status).filter(({ isAlive }) => isAlive);
   const all = [...new Set([status.coordination, ...running].flatMap((one) => one?.version ?? []))];
   const advice = 'restart the others with the new version, one at a time, each when /safez answers ok';
   if (all.length > 1) {
@@ -29,7 +29,7 @@ function versions(status: Status): readonly Finding[] {
   }
   const { upgrading } = status;
   if (upgrading === undefined) return [];
-  const text = upgradeText(upgrading);
+  const text = wordingOf(status)(upgradePhrase(upgrading));
   return upgrading.length > 0
     ? [
         {
@@ -53,7 +53,7 @@ function moves({ move }: Status): readonly Finding[] {
 }
 
 function pauses(status: Status): readonly Finding[] {
-  const found = processReportsOf(status).flatMap(({ isAlive, usage }) => (isAlive && usage?.pause) || []);
+  const found = namedReportsOf(status).flatMap(({ isAlive, usage }) => (isAlive && usage?.pause) || []);
   if (found.length === 0) return [];
   const leftMs = Math.max(...found.map((pause) => pause.leftMs));
   return [

@@ -4,15 +4,22 @@
  * A firewall may rightly hide ports from here, and so may a proxy or a container. So a port is only held against a server if
  * the same kind of port can be reached elsewhere, or the same port by TCP.
  */
-import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
 import { type Finding, listed } from './finding.ts';
-import { nameOf, type Observations, probeName, type Protocol, type Reach } from './observations.ts';
+import {
+  nameOf,
+  type Observations,
+  probeName,
+  type Protocol,
+  type Reach,
+  type NamedReport,
+  namedReportsOf,
+} from './observations.ts';
 
 export function networkFindings({ status, reaches }: Observations): readonly Finding[] {
-  const living = processReportsOf(status).filter(({ isAlive }) => isAlive);
+  const living = namedReportsOf(status).filter(({ isAlive }) => isAlive);
   const reachOf = (protocol: Protocol, address: string): Reach | undefined =>
     reaches?.get(probeName(protocol, address));
-  const portsOf = (addressOf: (report: ProcessReport) => string | undefined): readonly Port[] =>
+  const portsOf = (addressOf: (report: NamedReport) => string | undefined): readonly Port[] =>
     living.flatMap((report) => {
       const address = addressOf(report) ?? '';
       const reach = reachOf('tcp', address);

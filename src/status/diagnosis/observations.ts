@@ -3,6 +3,8 @@ import { type Address, isLoopback, parseRedisAddress } from '../../common/addres
 import type { ClusterEvent, Status } from '../../common/message/admin.ts';
 import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
 import { durationText } from '../../common/text/amounts.ts';
+import { phraseOf, wordingOf } from '../text/machine-words.ts';
+import { named } from '../../common/text/phrase.ts';
 
 const HOUR_MS = 3_600_000;
 
@@ -64,8 +66,22 @@ export function probesOf(status: Status, isLocal: boolean): readonly Probe[] {
   ]);
 }
 
-/** As an operator knows it: a `piazza-server` by its port for clients. */
-export function nameOf({ machine, server, slave }: ProcessReport): string {
+export interface NamedReport extends ProcessReport {
+  /** The process as an operator knows it: a `piazza-server` by its port for clients. */
+  readonly name: string;
+}
+
+export function namedReportsOf(status: Status): readonly NamedReport[] {
+  const worded = wordingOf(status);
+  return processReportsOf(status).map((report) => ({ name: worded(named(ringNameOf(report))), ...report }));
+}
+
+export const nameOf = ({ name }: NamedReport): string => name;
+
+export const quotedEvent = (event: ClusterEvent, status: Status): string =>
+  wordingOf(status)(phraseOf(event));
+
+function ringNameOf({ machine, server, slave }: ProcessReport): string {
   if (server === undefined) return `slave ${slave?.id ?? machine}`;
   return slave === undefined ? `coordination server ${server.address}` : `machine ${machine}`;
 }

@@ -1,8 +1,8 @@
 /** The finding of a cluster without a leader. Little else is known then. */
-import { type ProcessReport, processReportsOf, replicasAt } from '../../common/message/process-reports.ts';
+import { replicasAt } from '../../common/message/process-reports.ts';
 import { type Finding, type Impact, listed } from './finding.ts';
 import { isLed, isOneRedis } from './machines.ts';
-import { nameOf, type Observations, reachOf } from './observations.ts';
+import { nameOf, type Observations, reachOf, type NamedReport, namedReportsOf } from './observations.ts';
 
 const NOT_KNOWN: Impact = {
   condition: 'unknown',
@@ -30,9 +30,9 @@ export function quorumFindings(seen: Observations): readonly Finding[] {
 
 function noQuorum(trouble: string, seen: Observations): Finding {
   const { status } = seen;
-  const isSilent = (report: ProcessReport): boolean =>
+  const isSilent = (report: NamedReport): boolean =>
     report.server?.state === 'down' || (reachOf(report, seen) ?? 'open') !== 'open';
-  const silent = processReportsOf(status).filter(isSilent);
+  const silent = namedReportsOf(status).filter(isSilent);
   const names = listed(silent.map(nameOf));
   const why = isOneRedis(status) && status.slaves.length > 0 ? 'there is no quorum' : trouble;
   return {
@@ -47,7 +47,7 @@ function noQuorum(trouble: string, seen: Observations): Finding {
 }
 
 /** Slaves go on without a leader, as long as they have all their replicas. */
-const impactWithout = (silent: readonly ProcessReport[]): Impact =>
+const impactWithout = (silent: readonly NamedReport[]): Impact =>
   silent.some(({ slave }) => slave !== undefined && replicasAt(slave) > 0)
     ? { condition: 'unavailable', effect: 'commands fail here, and nothing fails over' }
     : NOT_KNOWN;

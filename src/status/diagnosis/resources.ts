@@ -1,10 +1,9 @@
 /** Findings about what each process reports of its machine: disk, fsync, memory, `maxmemory` and clock. */
 import { BOUNDS_MS } from '../../common/histogram.ts';
 import type { Status } from '../../common/message/admin.ts';
-import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
 import { bytesText, durationText } from '../../common/text/amounts.ts';
 import { type Finding, type Impact, listed } from './finding.ts';
-import { nameOf, type Observations } from './observations.ts';
+import { nameOf, type Observations, type NamedReport, namedReportsOf } from './observations.ts';
 
 const MIB = 1_048_576;
 
@@ -25,7 +24,7 @@ const MEMORY_SHARE_MAX = 0.9;
 const CLOCK_OFFSET_MS_MAX = 1_000;
 
 export function resourceFindings({ status }: Observations): readonly Finding[] {
-  const living = processReportsOf(status).filter(({ isAlive }) => isAlive);
+  const living = namedReportsOf(status).filter(({ isAlive }) => isAlive);
   return [
     ...living.flatMap((report) =>
       [disk, fsync, memory, maxmemory]
@@ -42,7 +41,7 @@ const refusing = (code: string, { partitions }: Status): Impact => ({
   effect: `${partitions === 1 ? 'writes' : 'some writes'} fail with ${code}; reads and deletes go on`,
 });
 
-function disk(report: ProcessReport, status: Status): Finding | undefined {
+function disk(report: NamedReport, status: Status): Finding | undefined {
   const { disk: space, dataBytes = 0 } = report.usage ?? {};
   const free = space && `${bytesText(space.freeBytes)} of ${bytesText(space.totalBytes)} free`;
   const advice = 'free space on that disk, enlarge it, or delete keys';
@@ -65,7 +64,7 @@ function disk(report: ProcessReport, status: Status): Finding | undefined {
   return { level: 'warning', check: 'disk', text, advice };
 }
 
-function fsync(report: ProcessReport): Finding | undefined {
+function fsync(report: NamedReport): Finding | undefined {
   const { fsyncMs = 0, fsyncDurations } = report.usage ?? {};
   const slow = fsyncDurations?.counts.slice(BOUNDS_MS.indexOf(FSYNC_MS_MAX) + 1) ?? [];
   if (fsyncMs < FSYNC_MS_MAX || slow.reduce((sum, count) => sum + count, 0) < SLOW_FSYNCS_MIN)
@@ -78,7 +77,7 @@ function fsync(report: ProcessReport): Finding | undefined {
   };
 }
 
-function memory(report: ProcessReport): Finding | undefined {
+function memory(report: NamedReport): Finding | undefined {
   const { memoryBytes = 0, memoryLimitBytes = 0 } = report.usage ?? {};
   if (memoryLimitBytes === 0 || memoryBytes < MEMORY_SHARE_MAX * memoryLimitBytes) return undefined;
   return {
@@ -89,7 +88,7 @@ function memory(report: ProcessReport): Finding | undefined {
   };
 }
 
-function maxmemory(report: ProcessReport, status: Status): Finding | undefined {
+function maxmemory(report: NamedReport, status: Status): Finding | undefined {
   const { isOutOfMemory = false, usedBytes = 0 } = report.usage ?? {};
   if (!isOutOfMemory || report.slave?.own.partitions === 0) return undefined;
   return {
@@ -103,8 +102,8 @@ function maxmemory(report: ProcessReport, status: Status): Finding | undefined {
 }
 
 /** Offsets are from the leader's clock, which may be the wrong one. So each is compared with the median. */
-function clocks(living: readonly ProcessReport[]): readonly Finding[] {
-  const offsetOf = ({ server, usage }: ProcessReport): number | undefined =>
+function clocks(living: readonly NamedReport[]): readonly Finding[] {
+  const offsetOf = ({ server, usage }: NamedReport): number | undefined =>
     server?.state === 'leads' ? 0 : usage?.clockOffsetMs;
   const offsets = living.flatMap((report) => offsetOf(report) ?? []).sort((a, b) => a - b);
   const [first = 0, second = 0] = offsets;
@@ -137,7 +136,7 @@ const clockFinding = (text: string): Finding => ({
 });
 
 /** Silence must not pass for health. */
-function unreported(living: readonly ProcessReport[]): readonly Finding[] {
+function unreported(living: readonly NamedReport[]): readonly Finding[] {
   const names = living.filter(({ usage }) => usage === undefined).map(nameOf);
   if (names.length === 0) return [];
   const text = `disk, clock, errors, password and certificate were not checked at ${listed(names)}`;

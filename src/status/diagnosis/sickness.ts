@@ -1,10 +1,9 @@
 /** Findings about machines that the cluster has found to be sick. Damaged data and a full disk have their own. */
 import type { Sickness } from '../../common/message/health.ts';
 import type { SlaveStatus } from '../../common/message/admin.ts';
-import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
 import { sicknessText } from '../text/sickness-text.ts';
 import type { Check, Finding } from './finding.ts';
-import { nameOf, type Observations } from './observations.ts';
+import { nameOf, type Observations, type NamedReport, namedReportsOf } from './observations.ts';
 
 const RETURNS = 'The others go on without it, and it returns by itself when it is well';
 
@@ -17,7 +16,7 @@ const ADVICE: Readonly<Record<Exclude<Sickness, 'damaged' | 'disk-full'>, readon
 };
 
 export function sicknessFindings({ status }: Observations): readonly Finding[] {
-  return processReportsOf(status).flatMap((report) => {
+  return namedReportsOf(status).flatMap((report) => {
     if (holdsUpWrites(report.slave, status.slaves)) return hungFinding(report);
     const sick = report.slave?.sick;
     if (sick === undefined || sick === 'damaged' || sick === 'disk-full') return [];
@@ -40,7 +39,7 @@ function holdsUpWrites(slave: SlaveStatus | undefined, all: readonly SlaveStatus
   return slave.own.partitions > 0 || (slave.previous.partitions > 0 && areMostHung);
 }
 
-const hungFinding = (report: ProcessReport): Finding => ({
+const hungFinding = (report: NamedReport): Finding => ({
   level: 'error',
   check: 'disk',
   text: sicknessText(nameOf(report), 'disk-hung'),

@@ -1,16 +1,15 @@
 /** Findings about zones, in a cluster that names any. */
 import type { Status } from '../../common/message/admin.ts';
-import { processReportsOf } from '../../common/message/process-reports.ts';
 import { zoneSafetyText, zonesIn } from '../text/machines-text.ts';
 import { type Finding, listed } from './finding.ts';
-import { nameOf, type Observations } from './observations.ts';
+import { nameOf, type Observations, namedReportsOf } from './observations.ts';
 
 export const zoneFindings = ({ status }: Observations): readonly Finding[] =>
   status.zoneSafety === undefined ? [] : [...withoutZone(status), ...safety(status)];
 
 function withoutZone(status: Status): readonly Finding[] {
   // The zone of a coordination server that is down may just be unknown.
-  const lacking = processReportsOf(status).filter(
+  const lacking = namedReportsOf(status).filter(
     ({ isAlive, slave, server }) => isAlive && (slave ?? server)?.zone === undefined,
   );
   if (lacking.length === 0) return [];

@@ -1,52 +1,45 @@
 /**
- * Says for one Redis what servers have said in the words of the ring. A machine has one name: its address for clients.
+ * Renders phrases and events for people. One Redis knows a machine by one name: its address for clients.
  *
  *     slave 10.0.0.1-6379, coordination server 10.0.0.1:16379   ──►   10.0.0.1:6379
  *
- * This is done where a text is shown, so JSON keeps the ids, and events of any age and version are covered.
+ * Rendering happens where a text is shown, so logs and JSON keep the ids.
  */
 import { isOneRedis } from '../diagnosis/machines.ts';
 import type { ClusterEvent, Status } from '../../common/message/admin.ts';
 import { processReportsOf } from '../../common/message/process-reports.ts';
+import { serverName } from './keeping-text.ts';
+import { joined, named, partsOf, type Phrase, phrase, ringText } from '../../common/text/phrase.ts';
 
-export type Wording = (text: string) => string;
+export type Wording = (said: Phrase) => string;
 
-/** An id or an address, perhaps with what it is. Both have a port, which tells them from other words. */
-const NAME = /(slave |coordination server )?([\w.:[\]-]*[-:]\d+(?:-[\da-f]{8})?)(?![\w-])( leads)?/g;
-
-/** It names each machine twice. */
-const DOWN_LIST = / \(down: ([^)]*)\)$/;
-
-/** A ring keeps its words. `isAlone`: no other line says who is down. */
-export function wordingOf(status: Status | undefined, isAlone = false): Wording {
-  if (status === undefined || !isOneRedis(status)) return (text) => text;
-  const names = namesIn(status);
-  const rename = (
-    whole: string,
-    kind: string | undefined,
-    name: string,
-    leads: string | undefined,
-  ): string => {
-    // An address by itself means that port, which somebody may have to open.
-    const isPort = name.includes(':') && kind === undefined && leads === undefined;
-    const machine = isPort ? undefined : names.get(name);
-    return machine === undefined ? whole : `${machine}${leads ?? ''}`;
-  };
-  return (text) =>
-    text
-      .replaceAll(NAME, rename)
-      .replace(DOWN_LIST, (_, all: string) =>
-        isAlone ? ` (down: ${[...new Set(all.split(', '))].join(', ')})` : '',
-      )
-      .replaceAll(/\b(?:(all )data of )?1 partition\b/g, '$1the data');
+/** A ring keeps its words. */
+export function wordingOf(status: Status | undefined): Wording {
+  if (status === undefined || !isOneRedis(status)) return ringText;
+  const machines = machinesByName(status);
+  return (said) =>
+    partsOf(said)
+      .map(({ text, isName, oneRedis }) => (isName === true ? machines.get(text) : oneRedis) ?? text)
+      .join('');
 }
 
-const namesIn = (status: Status): ReadonlyMap<string, string> =>
+const machinesByName = (status: Status): ReadonlyMap<string, string> =>
   new Map(
     processReportsOf(status).flatMap(({ machine, server, slave }) => {
-      const name = slave?.address ?? machine;
-      return [slave?.id, server?.address].flatMap((other) => (other === undefined ? [] : [[other, name]]));
+      const names = [
+        ...(slave === undefined ? [] : [slave.id, `slave ${slave.id}`]),
+        ...(server === undefined ? [] : [serverName(server.address)]),
+      ];
+      return names.map((name) => [name, slave?.address ?? machine]);
     }),
+  );
+
+/** An event of an earlier version has no parts, and only its slave is known to be a name. */
+export const phraseOf = ({ parts, text, slave }: ClusterEvent): Phrase =>
+  parts ??
+  joined(
+    text.split(' ').map((word) => (word === slave ? named(word) : word)),
+    ' ',
   );
 
 /** The same events, with texts for people. */
@@ -56,7 +49,7 @@ export function wordedEvents(
 ): readonly ClusterEvent[] {
   if (status === undefined || !isOneRedis(status)) return events;
   const worded = wordingOf(status);
-  return events.map((event) => ({ ...event, text: worded(textOf(event)) }));
+  return events.map((event) => ({ ...event, text: worded(oneRedisPhraseOf(event)) }));
 }
 
 const TEXTS: ReadonlyMap<string, string> = new Map([
@@ -69,11 +62,11 @@ const TEXTS: ReadonlyMap<string, string> = new Map([
   ['found-again', 'a live machine has all the data again'],
 ]);
 
-function textOf({ kind, text, slave = '', shares = {}, previousOwner = 'the master' }: ClusterEvent): string {
+function oneRedisPhraseOf(event: ClusterEvent): Phrase {
+  const { kind, slave = '', shares = {}, previousOwner = 'the master' } = event;
   if (kind === 'promoted' || kind === 'handed-over')
-    return `${Object.keys(shares).join(', then ')} took over from ${previousOwner}`;
-  if (kind === 'copied') return text.replace(' copied ', ' was copied ');
-  // Its address is its name already.
-  if (kind === 'registered' || kind === 'returned') return text.replace(/\(\S+, pid/, '(pid');
-  return kind === 'copying' ? `a sync of ${slave} has begun` : (TEXTS.get(kind) ?? text);
+    return phrase`${joined(Object.keys(shares).map(named), ', then ')} took over from ${named(previousOwner)}`;
+  return kind === 'copying'
+    ? phrase`a sync of ${named(slave)} has begun`
+    : (TEXTS.get(kind) ?? phraseOf(event));
 }

@@ -1,16 +1,20 @@
 /** What a status says about the loss of a machine or a zone. */
-import type { Status } from '../../common/message/admin.ts';
+import type { Safety, Status } from '../../common/message/admin.ts';
+import { wordingOf } from './machine-words.ts';
 
 /** Whether it is safe to lose a machine. Undefined: the server is of an earlier version, and does not say. */
-export function safetyText({ safety }: Status): string | undefined {
-  if (safety === undefined) return undefined;
-  return safety.isSafe ? 'safe to lose any one machine' : `not safe to lose a machine: ${safety.why}`;
-}
+export const safetyText = (status: Status): string | undefined => lossText(status, status.safety, 'machine');
 
 /** The same for a zone. Undefined also if none is named. */
-export function zoneSafetyText({ zoneSafety }: Status): string | undefined {
-  if (zoneSafety === undefined) return undefined;
-  return zoneSafety.isSafe ? 'safe to lose any one zone' : `not safe to lose a zone: ${zoneSafety.why}`;
+export const zoneSafetyText = (status: Status): string | undefined =>
+  lossText(status, status.zoneSafety, 'zone');
+
+function lossText(status: Status, safety: Safety | undefined, what: string): string | undefined {
+  if (safety === undefined) return undefined;
+  const { isSafe, parts, why = '' } = safety;
+  return isSafe
+    ? `safe to lose any one ${what}`
+    : `not safe to lose a ${what}: ${wordingOf(status)(parts ?? why)}`;
 }
 
 /** The zones that the programs of a cluster, or of some machines, name. */

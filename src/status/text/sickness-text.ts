@@ -1,5 +1,6 @@
 /** Why a slave is sick, for people: in events, the status, `/safez` and the doctor's findings. */
 import type { Sickness } from '../../common/message/health.ts';
+import { type Phrase, phrase, ringText } from '../../common/text/phrase.ts';
 
 export const SICKNESS_TEXTS: Readonly<Record<Sickness, string>> = {
   udp: 'its heartbeats, or the answers to them, are lost (UDP)',
@@ -11,5 +12,8 @@ export const SICKNESS_TEXTS: Readonly<Record<Sickness, string>> = {
   'disk-hung': 'its disk hangs, or is full',
 };
 
-export const sicknessText = (slave: string, sickness: Sickness): string =>
-  `${slave} is sick: ${SICKNESS_TEXTS[sickness]}`;
+export const sicknessPhrase = (who: Phrase, sickness: Sickness): Phrase =>
+  phrase`${who} is sick: ${SICKNESS_TEXTS[sickness]}`;
+
+export const sicknessText = (who: string, sickness: Sickness): string =>
+  ringText(sicknessPhrase(who, sickness));

@@ -10,7 +10,7 @@ import { wordingOf } from './machine-words.ts';
 import { safetyText, zoneSafetyText } from './machines-text.ts';
 import type { Color, Paint } from './paint.ts';
 import { isMixed, statusTables, versionText } from './status-tables.ts';
-import { upgradeText } from './upgrade-text.ts';
+import { upgradePhrase } from './upgrade-text.ts';
 import { waitingText } from '../../common/text/waiting-text.ts';
 
 /** Lost partitions beyond this number are only counted. */
@@ -21,10 +21,9 @@ type Detail = readonly [text: string | undefined, color: Color];
 
 /** `progress`: a line about the progress of the healing. */
 export function statusText(status: Status, diagnosis: Diagnosis, paint: Paint, progress?: string): string {
-  const worded = wordingOf(status);
   const said = new Set(diagnosis.findings.filter(isProblem).map(({ text }) => text));
   const details = detailsOf(status, diagnosis).flatMap(([text, color]) =>
-    text === undefined || said.has(worded(text)) ? [] : paint(worded(text), color),
+    text === undefined || said.has(text) ? [] : paint(text, color),
   );
   const lines = [...briefLines(diagnosis, paint), ...details, ...(progress === undefined ? [] : [progress])];
   return `${lines.join('\n')}\n\n${statusTables(status, paint)}`;
@@ -42,7 +41,7 @@ function detailsOf(status: Status, { archived }: Diagnosis): readonly Detail[] {
     [isRing ? journal && keepingText(journal) : undefined, 'dim'],
     [archived, 'dim'],
     [versionText(status), 'dim'],
-    [upgrading && upgradeText(upgrading), 'yellow'],
+    [upgrading && wordingOf(status)(upgradePhrase(upgrading)), 'yellow'],
   ];
 }
 

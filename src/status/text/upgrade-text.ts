@@ -1,5 +1,8 @@
-/** Says how far an upgrade is. `waitingFor`: the servers that have not come with the new version yet. */
-export const upgradeText = (waitingFor: readonly string[]): string =>
+/** Says how far an upgrade is. */
+import { joined, named, type Phrase, phrase } from '../../common/text/phrase.ts';
+
+/** `waitingFor`: the servers that have not come with the new version yet. */
+export const upgradePhrase = (waitingFor: readonly string[]): Phrase =>
   waitingFor.length > 0
-    ? `the upgrade is not finished: it waits for ${waitingFor.join(', ')}, and you can go back`
+    ? phrase`the upgrade is not finished: it waits for ${joined(waitingFor.map(named))}, and you can go back`
     : 'all servers are upgraded: you can go back within ten minutes, or until piazza-client upgrade --finish';

@@ -9,6 +9,7 @@ import type { Contacts, ServerContact } from '../../../src/coordination/reportin
 import { whyNotReady, whyNotSafe, whyNotZoneSafe } from '../../../src/coordination/reporting/probes.ts';
 import { type CoordinatorBench, founded, obey } from '../../support/fakes/coordinator-bench.ts';
 import { SETTINGS, storeOf } from '../../support/fakes/slave-bench.ts';
+import { ringText } from '../../../src/common/text/phrase.ts';
 
 /** Of the coordination server of a machine. */
 const directoryOf = (name: string): StoreId => storeOf(name.toUpperCase());
@@ -77,10 +78,10 @@ function contactsOf({ state }: CoordinatorBench, circumstances: Circumstances): 
 }
 
 const safe = (bench: CoordinatorBench, circumstances: Circumstances = {}, at = 'a'): string =>
-  whyNotSafe(bench.state, contactsOf(bench, circumstances), directoryOf(at)) ?? 'ok';
+  ringText(whyNotSafe(bench.state, contactsOf(bench, circumstances), directoryOf(at)) ?? 'ok');
 
 const ready = (bench: CoordinatorBench, circumstances: Circumstances = {}, at = 'a'): string =>
-  whyNotReady(bench.state, contactsOf(bench, circumstances), directoryOf(at)) ?? 'ok';
+  ringText(whyNotReady(bench.state, contactsOf(bench, circumstances), directoryOf(at)) ?? 'ok');
 
 const apart = (name: string): string => name;
 
@@ -244,7 +245,7 @@ describe('whether a machine is ready', () => {
 
 describe('whether it is safe to lose a zone', () => {
   const zoneSafe = (bench: CoordinatorBench, circumstances: Circumstances): string =>
-    whyNotZoneSafe(bench.state, contactsOf(bench, circumstances)) ?? 'ok';
+    ringText(whyNotZoneSafe(bench.state, contactsOf(bench, circumstances)) ?? 'ok');
 
   it('is so with a replica and a vote in each of three zones, also if one of them has no name', () => {
     for (const zones of ['xyz', 'xy ']) expect(zoneSafe(cluster().bench, { zones })).to.equal('ok');

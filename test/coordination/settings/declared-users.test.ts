@@ -15,6 +15,7 @@ import {
 import { newsOfUsers } from '../../../src/coordination/settings/users-news.ts';
 import { changedUsers } from '../../../src/redis/users/change.ts';
 import { isOpen, linesOf, openUsers, type Users, usersFrom } from '../../../src/redis/users/users.ts';
+import { ringText } from '../../../src/common/text/phrase.ts';
 
 type File = DeclaredUsers | undefined;
 
@@ -61,7 +62,7 @@ class Machines {
   /** What each new leader does, and the leader whenever a server comes or goes. */
   elect(): this {
     const next = settled(this.state, this.declarations);
-    if (next !== undefined) this.log.push(...newsOfUsers(this.state, next).map(({ text }) => text));
+    if (next !== undefined) this.log.push(...newsOfUsers(this.state, next).map(({ text }) => ringText(text)));
     this.state = next ?? this.state;
     return this;
   }

@@ -312,11 +312,12 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
           kind: 'refused',
           slave: 'd',
           cause: 'other-cluster',
-          text: 'd is refused: its data belongs to another cluster (1): so',
+          text: 'd refused: its data belongs to another cluster (1): so',
+          brief: 'its data belongs to another cluster (1)',
         },
       ],
     },
-    /^error machines: this may be a new, empty cluster: d is refused: .* \(1\) → keep its directory/,
+    /^error machines: this may be a new, empty cluster: d refused: .* \(1\) → keep its directory/,
     /^error machines: .*c:/,
   ],
   'a silent archiver': [
@@ -341,7 +342,7 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
     {
       a: errors('CROSSSLOT', 200),
       b: errors('CROSSSLOT', 3),
-      events: [{ kind: 'cross-slot', text: 'CROSSSLOT: MSET of 10.0.0.9:4000 was refused, because …' }],
+      events: [{ kind: 'cross-slot', brief: 'MSET of 10.0.0.9:4000' }],
     },
     /^warning crossslot: 203 commands were refused with CROSSSLOT, such as MSET of 10.0.0.9:4000 → .*\{tag\}/,
   ],

@@ -3,20 +3,46 @@ import { expect } from 'chai';
 import type { ClusterEvent } from '../../../src/common/message/admin.ts';
 import { wordedEvents, wordingOf } from '../../../src/status/text/machine-words.ts';
 import { statusOf } from '../diagnosis/scenes.ts';
+import {
+  joined,
+  named,
+  namedSlave,
+  partitionsPhrase,
+  partsOf,
+  phrase,
+  ringText,
+} from '../../../src/common/text/phrase.ts';
 
 describe('the words for one Redis', () => {
   const worded = wordingOf(statusOf());
 
   it('have one name for a slave and its coordination server', () => {
-    expect(worded('slave a-6379: coordination server b:16379, c:16379 leads c-6379.')).to.equal(
-      'a:6379: b:6379, c:6379 leads c:6379.',
-    );
+    const said = phrase`${namedSlave('a-6379')}: ${joined(['coordination server b:16379', 'c-6379'].map(named))}.`;
+    expect(worded(said)).to.equal('a:6379: b:6379, c:6379.');
   });
 
-  it('leave other names, and a ring, as they are', () => {
-    const text = 'slave s1 at a:6379, the port a:16379, client aa-6379, a-63790, a-6379-x, 11 partitions';
-    expect(worded(text)).to.equal(text);
-    expect(wordingOf(statusOf({ status: { partitions: 2 } }))('slave a-6379')).to.equal('slave a-6379');
+  it('leave other names, plain texts, and a ring, as they are', () => {
+    const others = joined(['slave s1', 'a:16379', 'aa-6379', 'a-63790', 'a-6379-x'].map(named));
+    const said = phrase`${others}, the user a-6379, ${partitionsPhrase(11)}`;
+    expect(worded(said)).to.equal(ringText(said));
+    expect(wordingOf(statusOf({ status: { partitions: 2 } }))(namedSlave('a-6379'))).to.equal('slave a-6379');
+  });
+
+  it('render an event from its parts, and name the slave of one that has none', () => {
+    const said = phrase`${named('a-6379')} has damaged data in ${partitionsPhrase(1)}`;
+    const earlier: ClusterEvent = {
+      number: 1,
+      at: 1,
+      level: 'warn',
+      kind: 'damaged',
+      slave: 'a-6379',
+      text: ringText(said),
+    };
+    const events = wordedEvents([{ ...earlier, parts: partsOf(said) }, earlier], statusOf());
+    expect(events.map(({ text }) => text)).to.deep.equal([
+      'a:6379 has damaged data in the data',
+      'a:6379 has damaged data in 1 partition',
+    ]);
   });
 
   it('tell a failover by its machines, also one that an earlier version has noted', () => {

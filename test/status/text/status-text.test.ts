@@ -7,6 +7,7 @@ import { unpainted } from '../../../src/status/text/paint.ts';
 import { statusLine, statusText } from '../../../src/status/text/status-text.ts';
 import { status as unreported } from '../../cli/string-world.ts';
 import { DOWN, NOW, statusOf } from '../diagnosis/scenes.ts';
+import { namedSlave, partsOf, phrase, ringText, variants } from '../../../src/common/text/phrase.ts';
 
 const status = { ...unreported, slaves: unreported.slaves.map((slave) => ({ ...slave, commands: 1 })) };
 
@@ -25,7 +26,8 @@ describe('the status page', () => {
   });
 
   it('has one table for one Redis, and one name for each machine', () => {
-    const safety = { isSafe: false, why: 'slave c-6379 is suspect (down: coordination server b:16379)' };
+    const why = phrase`${namedSlave('c-6379')} is suspect${variants(' (down: coordination server b:16379)', '')}`;
+    const safety = { isSafe: false, why: ringText(why), parts: partsOf(why) };
     expect(pageOf(statusOf({ b: DOWN, status: { safety } })))
       .to.match(/^a:6379 +master +5 +3 .* leader\nb:6379 +down +- +- +- +-\nc:6379 +replica +5 /m)
       .and.contain('\nnot safe to lose a machine: c:6379 is suspect\n')

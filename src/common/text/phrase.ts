@@ -1,0 +1,48 @@
+/**
+ * A message whose names are fields, so that it can be rendered in the words of the ring or of one Redis.
+ *
+ *     phrase`${named(slave)} is well again`   ──►   [{ text: '10.0.0.1-6379', isName: true }, { text: ' is well again' }]
+ *
+ * The names of machines are not known here (`status/text/machine-words.ts`).
+ */
+export interface PhrasePart {
+  /** The words of the ring. */
+  readonly text: string;
+  /** Whether the whole text names a slave or a coordination server. */
+  readonly isName?: boolean;
+  /** The words of one Redis, if they differ. */
+  readonly oneRedis?: string;
+}
+
+/** A string reads the same everywhere. */
+export type Phrase = string | readonly PhrasePart[];
+
+export function partsOf(said: Phrase): readonly PhrasePart[] {
+  if (typeof said !== 'string') return said;
+  return said === '' ? [] : [{ text: said }];
+}
+
+export const phrase = (texts: TemplateStringsArray, ...fields: readonly (Phrase | number)[]): Phrase =>
+  texts.flatMap((text, index) => {
+    const field = fields[index] ?? '';
+    return [...partsOf(text), ...partsOf(typeof field === 'number' ? String(field) : field)];
+  });
+
+/** `name`: a slave's id, `slave ID`, or `coordination server ADDRESS`. */
+export const named = (name: string): Phrase => [{ text: name, isName: true }];
+
+export const namedSlave = (id: string): Phrase => named(`slave ${id}`);
+
+export const variants = (ring: string, oneRedis: string): Phrase => [{ text: ring, oneRedis }];
+
+export const partitionsPhrase = (count: number): Phrase =>
+  count === 1 ? variants('1 partition', 'the data') : `${count} partitions`;
+
+export const joined = (items: readonly Phrase[], separator = ', '): Phrase =>
+  items.flatMap((item, index) => [...partsOf(index === 0 ? '' : separator), ...partsOf(item)]);
+
+/** The words of the ring, which logs and JSON have. */
+export const ringText = (said: Phrase): string =>
+  partsOf(said)
+    .map(({ text }) => text)
+    .join('');
