@@ -21,7 +21,7 @@ import { after, type Instant, later, NEVER, LONG_AGO } from '../../common/time.t
 import type { View } from '../../common/view.ts';
 import type { Partition } from '../../common/ids.ts';
 import { clusterIn, featureVersionIn, historyIn, type Journal, type UsersRecord } from '../journal.ts';
-import { isAlone, needsQuorumCheck, Leadership } from '../leading/leadership.ts';
+import { needsQuorumCheck, Leadership } from '../leading/leadership.ts';
 import type { Source } from '../leading/leading.ts';
 import type { SharedOrder } from '../membership/order.ts';
 import { Kept } from '../reporting/kept.ts';
@@ -40,6 +40,7 @@ import { TroubleWarning } from './trouble-warning.ts';
 import type { Declarer } from '../settings/io/users-files.ts';
 import type { Users } from '../../redis/users/users.ts';
 import { slackMs } from '../../common/clocks/io/thread-lateness.ts';
+import { isAlone } from '../leading/company.ts';
 
 /** A slave that gets no answer for 5 s tries elsewhere, and does not know why (`slave/io/control-link.ts`). */
 const ANSWER_MS = 4_000;

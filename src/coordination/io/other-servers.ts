@@ -26,7 +26,7 @@ import {
 import type { ToSlave } from '../../common/message/control.ts';
 import { type FromServer, SIGN_EVERY_MS, SILENCE_MS, type ToServer } from '../../common/message/servers.ts';
 import { after, FOREVER, type Instant, NEVER } from '../../common/time.ts';
-import { ALONE, type Company } from '../leading/leadership.ts';
+import { ALONE, type Company } from '../leading/company.ts';
 import { slackMs } from '../../common/clocks/io/thread-lateness.ts';
 
 const REDIAL = { firstMs: 100, maxMs: 500 };

@@ -32,7 +32,7 @@ import type { Usage } from '../../common/message/usage.ts';
 import { PROTOCOL } from '../../common/wire/protocol.ts';
 import { MEMBERS_MAX } from '../../common/wire/sound.ts';
 import { meshNameOfGateway } from '../../gateway/io/mesh-links.ts';
-import type { Company, Leadership } from '../leading/leadership.ts';
+import type { Leadership } from '../leading/leadership.ts';
 import { TOO_OLD } from '../membership/versions.ts';
 import type { LinkId } from '../state.ts';
 import { Standbys, type StandbysOptions, type OtherGateway } from './standbys.ts';
@@ -44,6 +44,7 @@ import type { Declarations } from '../settings/declarers.ts';
 import { rereadForwardedRequestOf } from './forwarded-requests.ts';
 import type { Reply } from '../../common/reply.ts';
 import { noteSlackElsewhere, ownSlackMs } from '../../common/clocks/io/thread-lateness.ts';
+import type { Company } from '../leading/company.ts';
 
 export interface PeersOptions {
   readonly own: OwnDirectory;

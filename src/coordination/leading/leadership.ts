@@ -29,6 +29,7 @@ import { Hearing } from './hearing.ts';
 import { keepingOf, troubleOf } from './keeping.ts';
 import { type LeadingCallbacks, Leading } from './leading.ts';
 import { Resigning } from './resigning.ts';
+import { type Company, isAlone } from './company.ts';
 
 /** A slave that is running finds a server within that time (`slave/io/control-link.ts`). */
 const FOUNDING_MS = 1_000;
@@ -75,20 +76,6 @@ const FAILURE_TIMEOUT_MS_MIN = 2.5 * LOOK_EVERY_MS;
 
 /** For so long a server without a journal lets one lead that has come with it, and perhaps with new options (J14). */
 const DEFERENCE_MS = 3_000;
-
-/** This server among all coordination servers. */
-export interface Company {
-  /** 0: the first one, which alone begins a new cluster. One that is not in the list comes behind the last. */
-  readonly place: number;
-  /** How many the list names. */
-  readonly servers: number;
-  /** The name of our link to the first one. */
-  readonly first?: string;
-}
-
-export const ALONE: Company = { place: 0, servers: 1 };
-
-export const isAlone = ({ place, servers }: Company): boolean => place === 0 && servers === 1;
 
 export interface LeadershipOptions {
   readonly own: Voter;
@@ -533,12 +520,8 @@ export class Leadership {
       beside: this.#beside,
     });
     const servers = this.#callers.servers.map(([, caller]) => caller);
-    const kept = this.#absent.keptCandidatesOf({
-      lists,
-      candidates,
-      servers,
-      listed: this.#options.company().servers,
-    });
+    const listed = this.#options.company().servers;
+    const kept = this.#absent.keptCandidatesOf({ lists, candidates, servers, listed });
     const { windowMs: failureTimeoutMs } = view.settings;
     const isReplicated = versionHas(featureVersionOf(view), 'replicated-journal');
     this.#leading.nominate({

@@ -8,8 +8,9 @@ import { createMemoryStore, type MemoryStore } from '../../../src/storage/memory
 import { instant } from '../../../src/common/time.ts';
 import type { SlaveRecord, View } from '../../../src/common/view.ts';
 import { OtherServers } from '../../../src/coordination/io/other-servers.ts';
-import { ALONE, Leadership, type LeadershipOptions } from '../../../src/coordination/leading/leadership.ts';
+import { Leadership, type LeadershipOptions } from '../../../src/coordination/leading/leadership.ts';
 import type { Source } from '../../../src/coordination/leading/leading.ts';
+import { ALONE } from '../../../src/coordination/leading/company.ts';
 
 const OURS = 'our cluster';
 

@@ -7,8 +7,9 @@ import { decodeAnswer, encodeKeeping } from '../../../src/common/journal/keeping
 import { BEGINNING } from '../../../src/common/journal/votes.ts';
 import { createMemoryStore } from '../../../src/storage/memory/memory-store.ts';
 import { instant } from '../../../src/common/time.ts';
-import { ALONE, Leadership } from '../../../src/coordination/leading/leadership.ts';
+import { Leadership } from '../../../src/coordination/leading/leadership.ts';
 import { Leading, type Source } from '../../../src/coordination/leading/leading.ts';
+import { ALONE } from '../../../src/coordination/leading/company.ts';
 
 const store = (name: string): StoreId => storeId(Buffer.from(name).toString('hex').padStart(32, '0'));
 const put = (key: string, value: string) =>
