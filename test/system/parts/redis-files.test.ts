@@ -21,7 +21,7 @@ import {
   forgetStop,
   noteLoaded,
   noteStop,
-  printOfFiles,
+  fingerprintOfFiles,
   refuseLaterFiles,
 } from '../../../src/server/loading/io/later-files.ts';
 
@@ -79,7 +79,7 @@ describe('append-only files beside a Redis', () => {
     writeFileSync(log, '');
     utimesSync(log, 2_000, 2_000);
     expect(await refusal()).to.include(`a Redis has written ${manifest} after`);
-    noteLoaded(dir, await printOfFiles(manifest));
+    noteLoaded(dir, await fingerprintOfFiles(manifest));
     expect(await refusal(), 'a copy of those that were loaded').to.equal(undefined);
     appendFileSync(join(folder, 'a.1.incr.aof'), DEL);
     expect(await refusal()).to.include('a Redis has written');

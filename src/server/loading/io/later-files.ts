@@ -33,12 +33,12 @@ export async function refuseLaterFiles(path: string, isAppendOnly: boolean, home
 }
 
 /** For `noteLoaded`. Append-only files may stay for good, and a copy gives them a new time. */
-export async function printOfFiles(path: string): Promise<number | undefined> {
+export async function fingerprintOfFiles(path: string): Promise<number | undefined> {
   return (await ageIfReadable(path, true))?.age.print;
 }
 
-export const noteLoaded = (home: string, print: number): void =>
-  writeFileSync(join(home, LOADED), `${print}`, { flush: true });
+export const noteLoaded = (home: string, fingerprint: number): void =>
+  writeFileSync(join(home, LOADED), `${fingerprint}`, { flush: true });
 
 /** A copy of the volume gives the store's files a new time, too. */
 export const noteStop = (home: string, log: Pick<Log, 'warn'>): Promise<void> =>

@@ -11,7 +11,7 @@ import { join, resolve } from 'node:path';
 import { CommandNames } from '../../../redis/commands/command-names.ts';
 import type { Setup } from '../../config/setup.ts';
 import { appendOnlyIn, checkAppendOnly, type CheckedAof } from './append-only.ts';
-import { forgetStop, noteLoaded, printOfFiles, refuseLaterFiles } from './later-files.ts';
+import { forgetStop, noteLoaded, fingerprintOfFiles, refuseLaterFiles } from './later-files.ts';
 
 const MARK = 'dump-pending';
 
@@ -24,7 +24,7 @@ export interface FoundFiles {
   /** Set if that is append-only data, and the machine is new. */
   readonly appendOnly: CheckedAof | undefined;
   /** Of that data, likewise. */
-  readonly print: number | undefined;
+  readonly fingerprint: number | undefined;
   /** Append-only data that the settings leave out. */
   readonly ignored: string | undefined;
   /** The machine whose files the operator has chosen. */
@@ -62,9 +62,9 @@ export async function findRedisFiles(setup: Setup, home: string): Promise<FoundF
   const path = logged ?? dump;
   if (!isNew && path !== undefined) await refuseLaterFiles(path, path === logged, home);
   const found = { dir, isNew, path, ignored, loadFrom: config.loadFrom };
-  if (!isNew || logged === undefined) return { ...found, appendOnly: undefined, print: undefined };
+  if (!isNew || logged === undefined) return { ...found, appendOnly: undefined, fingerprint: undefined };
   const appendOnly = await check(logged, setup);
-  return { ...found, appendOnly, print: await printOfFiles(logged) };
+  return { ...found, appendOnly, fingerprint: await fingerprintOfFiles(logged) };
 }
 
 function check(path: string, { config, redis }: Setup): Promise<CheckedAof> {
@@ -88,7 +88,7 @@ export function redisFilesOf(found: FoundFiles, home: string): RedisFiles {
   }
   const settle = (): void => {
     if (!existsSync(mark)) return;
-    if (found.print !== undefined) noteLoaded(home, found.print);
+    if (found.fingerprint !== undefined) noteLoaded(home, found.fingerprint);
     rmSync(mark);
     flush(home);
   };
