@@ -43,7 +43,7 @@ import { InlineFlush } from '../wal/inline-flush.ts';
 import { socketReads } from '../../common/io/sockets/socket.ts';
 import { FullDisk, reasonBehind, soon } from './full-disk.ts';
 import { LmdbEnvironment, type Durability } from '../lmdb/io/lmdb-environment.ts';
-import { LmdbTables, type Voter } from '../lmdb/io/lmdb-tables.ts';
+import { LmdbTables, type ParentStore } from '../lmdb/io/lmdb-tables.ts';
 import { SegmentLog } from '../wal/io/segment-log.ts';
 import { failureOf, openingFailureOf } from './store-failures.ts';
 import { startStore } from './store-start.ts';
@@ -191,7 +191,7 @@ export class DiskStore implements DurableStore {
     const thread = program && new JobThread(program, dir, lmdb.file.fd);
     this.tables = new LmdbTables(
       { dir, tree: lmdb.tables, file: lmdb.file, index, isIntact, thread, checkedBytesMax },
-      this.#voter(),
+      this.#parent(),
     );
     let log: SegmentLog | undefined;
     try {
@@ -308,7 +308,7 @@ export class DiskStore implements DurableStore {
     }
   }
 
-  #voter(): Voter {
+  #parent(): ParentStore {
     return {
       reading: (read) => {
         this.#checkUsable();

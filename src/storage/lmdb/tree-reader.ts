@@ -58,7 +58,7 @@ export class TreeReader {
   }
 
   /** The record of a key, or if it has none, those of its page on both sides of it. `bytesMax`: of each value. */
-  deps(
+  lookup(
     key: Buffer,
     bytesMax = Infinity,
   ): { readonly value?: Buffer; readonly neighbours: readonly StoredRecord[] } {

@@ -84,7 +84,7 @@ export class TableReads {
 
   /** In a snapshot of the map. Its old pages were checked when they were changed, and it shares the others with the file. */
   getIn(view: Pick<LmdbTree, 'get'>, key: Buffer): Buffer | undefined {
-    if (this.isSuspect) this.#reader.deps(key, 0);
+    if (this.isSuspect) this.#reader.lookup(key, 0);
     return this.#mapped(view, key) ?? this.#missOfSnapshot(key);
   }
 
@@ -124,7 +124,7 @@ export class TableReads {
   #checkBound(bound: Buffer): void {
     const { index } = this.#sources;
     if (index.isDropped) return void this.#unmapped(this.#reader, bound);
-    const { value, neighbours } = this.#reader.deps(bound, HEAD_BYTES);
+    const { value, neighbours } = this.#reader.lookup(bound, HEAD_BYTES);
     for (const one of [{ key: bound, value }, ...neighbours]) this.#hold(one.key, one.value);
   }
 
@@ -176,7 +176,7 @@ export class TableReads {
 
   #unmapped(reader: TreeReader, key: Buffer): Buffer | undefined {
     const { index, isIntact } = this.#sources;
-    return index.isDropped ? checkedMiss(reader, key, isIntact) : reader.deps(key).value;
+    return index.isDropped ? checkedMiss(reader, key, isIntact) : reader.lookup(key).value;
   }
 
   /** The index is ahead of a snapshot. If it has a key that the snapshot lacks, the key must be there now. */
@@ -199,7 +199,7 @@ export function mappedGet(tree: Pick<LmdbTree, 'get'>, key: Buffer, reader: Tree
   try {
     return tree.get(key);
   } catch (error) {
-    throw explained(error, () => reader.deps(key));
+    throw explained(error, () => reader.lookup(key));
   }
 }
 
@@ -209,7 +209,7 @@ export function checkedMiss(
   key: Buffer,
   isIntact: Sources['isIntact'],
 ): Buffer | undefined {
-  const { value, neighbours } = reader.deps(key);
+  const { value, neighbours } = reader.lookup(key);
   if (neighbours.every(isIntact)) return value;
   throw damage(`a record beside ${key.toString('hex', 0, SHOWN_BYTES)} does not match its checksum`);
 }

@@ -64,7 +64,7 @@ export class JobThread {
   readonly #guard = new ExitGuard();
   readonly #progress = new Uint32Array(new SharedArrayBuffer(PROGRESS_CELLS * Uint32Array.BYTES_PER_ELEMENT));
   /** Of the program as it was at the start of the process. */
-  readonly #print: number | undefined;
+  readonly #fingerprint: number | undefined;
   /** Then it is never started. */
   isOutdated = false;
 
@@ -72,7 +72,7 @@ export class JobThread {
     this.#program = program;
     this.#dir = dir;
     this.#fd = fd;
-    this.#print = printOf(program);
+    this.#fingerprint = fingerprintOf(program);
   }
 
   /** Undefined while a transaction is repeated for a full disk: that leads nowhere. */
@@ -83,9 +83,9 @@ export class JobThread {
   /** Returns whether it runs. An upgrade may have replaced its program by one that expects other plans. */
   start(): boolean {
     if (this.#worker !== undefined) return true;
-    const print = printOf(this.#program);
-    if (print === undefined && existsSync(this.#program)) return false;
-    this.isOutdated = print === undefined || print !== this.#print;
+    const fingerprint = fingerprintOf(this.#program);
+    if (fingerprint === undefined && existsSync(this.#program)) return false;
+    this.isOutdated = fingerprint === undefined || fingerprint !== this.#fingerprint;
     if (!this.isOutdated) this.#worker = this.#started();
     return !this.isOutdated;
   }
@@ -149,7 +149,7 @@ export class JobThread {
 }
 
 /** Undefined if it cannot be read at present. */
-function printOf(program: URL): number | undefined {
+function fingerprintOf(program: URL): number | undefined {
   try {
     return checksum(readFileSync(program));
   } catch (error) {

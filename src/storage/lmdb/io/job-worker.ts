@@ -83,14 +83,14 @@ class Jobs {
     prefetcher.noteDiskReads();
     if (!prefetcher.isCold) return;
     const { tables } = this.#file;
-    readTogether({ prefetch: (key) => prefetcher.start(key), get: (key) => tables.deps(key, 0) }, keys());
+    readTogether({ prefetch: (key) => prefetcher.start(key), get: (key) => tables.lookup(key, 0) }, keys());
   }
 
   write(): JobAnswer {
     const heads = new KeyHeads();
     const change = (key: Buffer, value?: Buffer): void => {
       this.#guard.check();
-      if (this.#isSuspect) this.#file.tables.deps(key, 0);
+      if (this.#isSuspect) this.#file.tables.lookup(key, 0);
       if (value === undefined) this.#tree.removeSync(key);
       else this.#tree.putSync(key, value);
       heads.add(key, value);

@@ -63,7 +63,7 @@ interface Range {
 }
 
 /** The store that this one is part of. If one fails, both do. */
-export interface Voter {
+export interface ParentStore {
   /** Runs a read. If the store has failed, or this read fails, it throws the `StoreFailure`. A `BrokenStore` passes. */
   reading<Result>(read: () => Result): Result;
   failed(error: unknown): void;
@@ -113,7 +113,7 @@ export class LmdbTables implements TableStore {
   readonly #file: TableParts['file'];
   readonly #reads: TableReads;
   readonly #thread: JobThread | undefined;
-  readonly #voter: Voter;
+  readonly #parent: ParentStore;
   readonly #waiting = new Deque<Waiting>();
   /** Those of open snapshots. */
   readonly #views = new Set<LmdbView>();
@@ -124,19 +124,19 @@ export class LmdbTables implements TableStore {
   #mustCheck = false;
   #damage: string | undefined;
 
-  constructor(parts: TableParts, voter: Voter) {
+  constructor(parts: TableParts, parent: ParentStore) {
     this.mark = new CheckMark(parts.dir);
     this.#checkedBytesMax = parts.checkedBytesMax;
     this.#tree = parts.tree;
     this.#file = parts.file;
     this.#reads = new TableReads(parts);
     this.#thread = parts.thread;
-    this.#voter = voter;
+    this.#parent = parent;
     this.#prefetcher = new Prefetcher(parts.file, (read) => this.#ifSound(read));
     this.#moving = new MovingSnapshots({
       dir: parts.dir,
       view: () => this.#mappedSnapshot(),
-      isStoreClosed: () => voter.isClosed(),
+      isStoreClosed: () => parent.isClosed(),
     });
   }
 
@@ -196,7 +196,7 @@ export class LmdbTables implements TableStore {
     void this.deferredCheck?.stop();
     this.rememberDamage();
     this.#waiting.clear();
-    this.#voter.damaged(why);
+    this.#parent.damaged(why);
   }
 
   get(key: Buffer): Buffer | undefined {
@@ -224,7 +224,7 @@ export class LmdbTables implements TableStore {
 
   /** What goes wrong is reported to its owner, and the read that follows throws it. */
   #ifSound<Result>(read: () => Result): Result | undefined {
-    if (this.#damage !== undefined || this.#voter.isClosed() || this.#voter.hasFailed()) return undefined;
+    if (this.#damage !== undefined || this.#parent.isClosed() || this.#parent.hasFailed()) return undefined;
     try {
       return this.#reading(read);
     } catch (error) {
@@ -270,7 +270,7 @@ export class LmdbTables implements TableStore {
   }
 
   #mappedSnapshot(): StoreSnapshot {
-    const view = this.#voter.reading(() => this.#tree.view());
+    const view = this.#parent.reading(() => this.#tree.view());
     this.#views.add(view);
     const reading = <Result>(read: () => Result): Result => {
       invariant(this.#views.has(view), 'a snapshot that was closed is not read');
@@ -335,7 +335,7 @@ export class LmdbTables implements TableStore {
 
   #reading<Result>(read: () => Result): Result {
     try {
-      return this.#voter.reading(read);
+      return this.#parent.reading(read);
     } catch (error) {
       if (error instanceof BrokenStore) this.noteDamage(error.message);
       throw error;
@@ -343,7 +343,7 @@ export class LmdbTables implements TableStore {
   }
 
   commit(all: readonly TableChange[], done: () => void): void {
-    if (this.#voter.hasFailed() || this.#damage !== undefined) return;
+    if (this.#parent.hasFailed() || this.#damage !== undefined) return;
     const job = this.runsJobs && all.length === 1 && all[0]?.kind === 'job' ? all[0] : undefined;
     const changes = job === undefined ? checkedChanges(all) : [];
     this.#waiting.push({ changes, job, done, isAlone: job?.isAlone ?? changes.some(isRange) });
@@ -353,23 +353,23 @@ export class LmdbTables implements TableStore {
     setImmediate(() => {
       this.#work().catch((error: unknown) => {
         if (error instanceof Bug) throw error;
-        this.#voter.failed(error);
+        this.#parent.failed(error);
       });
     });
   }
 
   async #work(): Promise<void> {
     for (let group = this.#take(); group.length > 0; group = this.#take()) {
-      await this.#voter.logOnDisk();
+      await this.#parent.logOnDisk();
       if (!(await this.#writeGroup(group))) break;
       for (const { done } of group) {
-        if (this.#voter.hasFailed()) return;
+        if (this.#parent.hasFailed()) return;
         done();
       }
-      this.#voter.settled();
+      this.#parent.settled();
     }
     this.#isWorking = false;
-    this.#voter.settled();
+    this.#parent.settled();
   }
 
   /** Returns false if damage is in the way. */
@@ -430,7 +430,7 @@ export class LmdbTables implements TableStore {
     this.mark.endWrite();
     this.#file.refresh();
     this.#reads.settle();
-    this.#voter.written();
+    this.#parent.written();
     this.deferredCheck?.noteWritten(written);
     this.guardFreeList();
     if (this.#mustCheck) this.checkFile();

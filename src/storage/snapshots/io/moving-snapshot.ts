@@ -49,7 +49,7 @@ export class MovingSnapshot implements LongSnapshot {
   #images: ImageFile | undefined;
   /** The newest version, and the keys of the commits up to it that nothing is being done about yet. */
   #next: { readonly view: StoreSnapshot; readonly changed: readonly Uint8Array[] } | undefined;
-  #backlogSizeBytes = 0;
+  #backlogBytes = 0;
   #isClosed = false;
 
   constructor(source: SnapshotSource) {
@@ -71,10 +71,10 @@ export class MovingSnapshot implements LongSnapshot {
 
   /** `heads`: the keys of the transaction that has just ended. */
   follow(heads: Uint8Array): void {
-    if (this.#isOver || this.#backlogSizeBytes > BACKLOG_BYTES_MAX) return;
+    if (this.#isOver || this.#backlogBytes > BACKLOG_BYTES_MAX) return;
     const before = this.#next;
     this.#next = { view: this.#source.view(), changed: [...(before?.changed ?? []), heads] };
-    this.#backlogSizeBytes += heads.length;
+    this.#backlogBytes += heads.length;
     before?.view.close();
     if (before === undefined) this.settled = this.settled.then(() => this.#moveOn());
   }
@@ -112,7 +112,7 @@ export class MovingSnapshot implements LongSnapshot {
     if (next === undefined) return;
     this.#next = undefined;
     // Once a commit was left out, no later version may count.
-    if (this.#backlogSizeBytes <= BACKLOG_BYTES_MAX) this.#backlogSizeBytes = 0;
+    if (this.#backlogBytes <= BACKLOG_BYTES_MAX) this.#backlogBytes = 0;
     let unused = next.view;
     try {
       for (const heads of next.changed) await this.#saveImages(new KeyHeadReader(heads));

@@ -10,7 +10,7 @@ import type { Change } from '../../../../src/common/store/ordered-store.ts';
 const put = (name: string): Change => ({ kind: 'put', key: Buffer.from(name), value: Buffer.from('value') });
 
 /** A tree that notes what is asked of it; its keys are `a` to `c` until they are removed. */
-class LmdbTablesDeps {
+class Bench {
   readonly did: string[] = [];
   readonly keys = new Set(['a', 'b', 'c']);
   hasFailed = false;
@@ -69,27 +69,16 @@ class LmdbTablesDeps {
 
 describe('the store of the tables', () => {
   it('writes what a turn hands in with one transaction, when the log is on disk', async () => {
-    const dispatcher = new LmdbTablesDeps();
-    await Promise.all([dispatcher.commit(put('x')), dispatcher.commit(put('y'))]);
-    expect(dispatcher.did).to.deep.equal([
-      'the log is on disk',
-      'transaction',
-      'put x',
-      'put y',
-      'done',
-      'done',
-    ]);
+    const bench = new Bench();
+    await Promise.all([bench.commit(put('x')), bench.commit(put('y'))]);
+    expect(bench.did).to.deep.equal(['the log is on disk', 'transaction', 'put x', 'put y', 'done', 'done']);
   });
 
   it('takes out a range in steps, with nobody else in the same transaction', async () => {
-    const dispatcher = new LmdbTablesDeps();
+    const bench = new Bench();
     const range: Change = { kind: 'delete-range', from: Buffer.from('a'), to: Buffer.from('z') };
-    await Promise.all([
-      dispatcher.commit(put('x')),
-      dispatcher.commit(range, put('b')),
-      dispatcher.commit(put('y')),
-    ]);
-    expect(dispatcher.did.filter((line) => line !== 'the log is on disk')).to.deep.equal([
+    await Promise.all([bench.commit(put('x')), bench.commit(range, put('b')), bench.commit(put('y'))]);
+    expect(bench.did.filter((line) => line !== 'the log is on disk')).to.deep.equal([
       'transaction',
       'put x',
       'done',
@@ -107,22 +96,22 @@ describe('the store of the tables', () => {
   });
 
   it('drops what waits, and all later commits, once it is damaged', async () => {
-    const dispatcher = new LmdbTablesDeps();
-    void dispatcher.commit(put('x'));
-    dispatcher.tables.noteDamage('a page');
-    dispatcher.tables.noteDamage('another page');
-    void dispatcher.commit(put('y'));
-    expect(dispatcher.tables.isDroppingCommits).to.equal(false);
+    const bench = new Bench();
+    void bench.commit(put('x'));
+    bench.tables.noteDamage('a page');
+    bench.tables.noteDamage('another page');
+    void bench.commit(put('y'));
+    expect(bench.tables.isDroppingCommits).to.equal(false);
     await new Promise(setImmediate);
-    expect([dispatcher.did, dispatcher.tables.isDroppingCommits]).to.deep.equal([['damaged: a page'], true]);
-    expect(dispatcher.tables.isIdle).to.equal(true);
+    expect([bench.did, bench.tables.isDroppingCommits]).to.deep.equal([['damaged: a page'], true]);
+    expect(bench.tables.isIdle).to.equal(true);
   });
 
   it('writes nothing any more once the store has failed', async () => {
-    const dispatcher = new LmdbTablesDeps();
-    dispatcher.hasFailed = true;
-    dispatcher.tables.commit([put('x')], () => dispatcher.did.push('done'));
+    const bench = new Bench();
+    bench.hasFailed = true;
+    bench.tables.commit([put('x')], () => bench.did.push('done'));
     await new Promise(setImmediate);
-    expect(dispatcher.did).to.deep.equal([]);
+    expect(bench.did).to.deep.equal([]);
   });
 });
