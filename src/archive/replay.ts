@@ -5,7 +5,6 @@
  */
 import { type Key, partition as partitionAt } from '../common/ids.ts';
 import type { Checksum } from '../common/message/archive.ts';
-import type { StoreSnapshot, WritableTree } from '../common/store/ordered-store.ts';
 import { Deque } from '../common/util/deque.ts';
 import { EMPTY } from '../common/util/empty.ts';
 import { effectsOf, type Entry, isFlush } from '../slave/log/entry.ts';
@@ -23,6 +22,7 @@ import {
   timeOfEntry,
   type Track,
 } from './objects.ts';
+import type { StoreSnapshot, WritableTree } from '../storage/table-store.ts';
 
 export type Scratch = Pick<StoreSnapshot, 'get' | 'range'> & WritableTree;
 

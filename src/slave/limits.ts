@@ -25,6 +25,12 @@ export interface Limits {
   readonly parkedRequests: number;
   /** A step takes so many keys into checkpoints, which is some milliseconds of work. */
   readonly checkpointKeys: number;
+  /** A checkpoint up to this size into a small store is merged in the main thread. */
+  readonly inPlace: { readonly keys: number; readonly bytes: number };
+  /** In a larger store, each key changes a page of its own, and the pages of a transaction are in memory until it ends. */
+  readonly smallStoreBytes: number;
+  /** One transaction deletes this much of an obsolete table. A checkpoint waits for at most one. */
+  readonly clearingSlice: { readonly keys: number; readonly bytes: number };
   /** A slice of the scrub reads so many small records, or so many KiB, which is a millisecond or two of work. */
   readonly scrubRecords: number;
   /** A damaged slave makes no checkpoints. It takes no more entries when so much waits for one, in memtables and in the log. */
@@ -46,6 +52,9 @@ export const LIMITS: Limits = {
   waitingKeys: 24_576,
   parkedRequests: 10_000,
   checkpointKeys: 2_048,
+  inPlace: { keys: 2_048, bytes: 4 << 20 },
+  smallStoreBytes: 64 << 20,
+  clearingSlice: { keys: 8_192, bytes: 16 << 20 },
   scrubRecords: 1_024,
   damagedBytes: 128 << 20,
   recordBytes: RECORD_BYTES_MAX,

@@ -1,7 +1,7 @@
 /**
  * The scrub: a slave reads all its tables again and again, so that damage is found before the data is needed (K1).
  *
- *     a pass is due ─► each table in turn, a slice at a time (`storage/table-scrub.ts`) ─► rest until the next interval
+ *     a pass is due ─► each table in turn, a slice at a time (`tables/table-scrub.ts`) ─► rest until the next interval
  *
  * Little data is read once in each interval. With more, one pass follows the other, and the rests between slices keep it to a
  * small share of the loop's time. A slice that is slow, because its pages come from the disk, makes the next ones smaller.

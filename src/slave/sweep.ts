@@ -7,7 +7,6 @@
 import { ABANDONED, databaseOf, hashOfNote, isFieldNote, type Key, keyIn, nameOf } from '../common/ids.ts';
 import { noteProgress } from '../common/progress.ts';
 import { keepsExpired } from '../common/move.ts';
-import type { TableStore } from '../common/store/ordered-store.ts';
 import { prefetchRecord, type Table } from './tables/tables.ts';
 import { stamp, type Stamp } from '../common/time.ts';
 import { WriteSet } from '../redis/keyspace/write-set.ts';
@@ -20,6 +19,7 @@ import { WriteBatch } from './serving/write-batch.ts';
 import { type State, URGENT_TICK_MS } from './state.ts';
 import { costOfKey, expiredKeys, nextExpiryOf } from './tables/expired.ts';
 import { LONG_AGO, pageKey } from '../redis/keyspace/pages/write-set-pages.ts';
+import type { TableStore } from '../storage/table-store.ts';
 
 /** The most keys that one sweep removes. That takes some milliseconds. */
 const BUDGET = 2_048;
@@ -129,7 +129,7 @@ function removeFrom(state: State, batch: WriteBatch, replica: Replica, budget: n
 
 /** Those that can be removed without the disk. It begins to read some of the others. */
 function inMemory(store: TableStore, table: Table, keys: readonly Key[]): readonly Key[] {
-  if (store.isCold !== true) return keys;
+  if (!store.isCold) return keys;
   const found: Key[] = [];
   let awaited = 0;
   for (const key of keys) {

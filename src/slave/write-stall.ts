@@ -16,7 +16,7 @@ const PAGE_BYTES = 4_096;
 
 /** Those behind checkpoints that are under way. A learner has flow control instead, which leaves other partitions alone. */
 export function waitingKeysOf(replicas: readonly Replica[], host: Host): number {
-  if (takesManyKeys(host.tables)) return 0;
+  if (takesManyKeys(host.tables, host.limits)) return 0;
   return replicas
     .filter((replica) => replica.table.checkpointing !== undefined && isMember(replica))
     .reduce((sum, { table }) => sum + table.memtables.active.size, 0);
@@ -27,7 +27,7 @@ export const hasTooManyKeys = (host: Host, keys = host.waitingKeys): boolean =>
 
 /** Whether its next checkpoint would be too large if it grew further. */
 export const hasFullMemtable = ({ table }: Replica, host: Host): boolean =>
-  hasTooManyKeys(host, table.memtables.active.size) && !takesManyKeys(host.tables);
+  hasTooManyKeys(host, table.memtables.active.size) && !takesManyKeys(host.tables, host.limits);
 
 export const isStalled = (state: State): boolean =>
   (state.host.heldBytes > scaledToMemory(BEHIND_BYTES) || hasTooManyKeys(state.host)) &&
@@ -40,6 +40,6 @@ export function stallBytesOf(state: State): number {
   const sizes = replicasOf(state).map(({ table }) =>
     table.checkpointing === undefined ? 0 : table.memtables.size,
   );
-  const pagesBytes = takesManyKeys(host.tables) ? 0 : PAGE_BYTES * Math.max(0, ...sizes);
+  const pagesBytes = takesManyKeys(host.tables, host.limits) ? 0 : PAGE_BYTES * Math.max(0, ...sizes);
   return Math.max(scaledToMemory(BEHIND_BYTES), host.heldBytes, pagesBytes);
 }

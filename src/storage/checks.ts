@@ -6,8 +6,8 @@ import {
   type RangeLimit,
   STORE_KEY_BYTES_MAX,
   type StoredRecord,
-  type TableChange,
 } from '../common/store/ordered-store.ts';
+import type { TableChange } from './table-store.ts';
 
 /** The first records of an iteration in key order, up to the limit. */
 export function takeStored(all: Iterable<StoredRecord>, limit: RangeLimit): readonly StoredRecord[] {

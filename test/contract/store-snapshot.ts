@@ -4,8 +4,9 @@
  */
 import { expect } from 'chai';
 
-import { prng, below } from '../../src/common/util/prng.ts';
-import type { Change, RangeLimit, StoreSnapshot, TableStore } from '../../src/common/store/ordered-store.ts';
+import { below, prng } from '../../src/common/util/prng.ts';
+import type { Change, RangeLimit } from '../../src/common/store/ordered-store.ts';
+import type { StoreSnapshot, TableStore } from '../../src/storage/table-store.ts';
 
 export interface SnapshotsUnderTest {
   readonly store: TableStore;

@@ -1,10 +1,10 @@
 /** What a fault is: why it cannot be had here, if so; how it strikes; and how it is healed. */
-import type { Durability } from '../../src/storage/lmdb/io/lmdb-environment.ts';
 import type { Disk } from './disk.ts';
 import type { Network } from './network.ts';
 import type { RunPlan } from './plan.ts';
 import type { Shape, Strike } from './schedule.ts';
 import type { ServerSpec, Server } from './server.ts';
+import type { Durability } from '../../src/storage/wal/group-commit.ts';
 
 /** What this machine, and this run, has for making faults. */
 export interface FaultDeps {

@@ -3,8 +3,8 @@ import { parseArgs } from 'node:util';
 
 import { memoryValueOf } from '../../src/common/maxmemory.ts';
 import { below, prng } from '../../src/common/util/prng.ts';
-import type { Durability } from '../../src/storage/lmdb/io/lmdb-environment.ts';
 import { type Replication, REPLICATIONS, traits } from '../../src/common/replication.ts';
+import type { Durability } from '../../src/storage/wal/group-commit.ts';
 
 const PROGRAMS = ['coordination-server', 'piazza-server'] as const;
 

@@ -10,8 +10,9 @@
  * The damage ends when the record is replaced or deleted.
  */
 import { takeRecords } from '../../src/storage/checks.ts';
-import type { OrderedStore, StoredRecord, TableStore } from '../../src/common/store/ordered-store.ts';
+import type { OrderedStore, StoredRecord } from '../../src/common/store/ordered-store.ts';
 import { BrokenStore } from '../../src/common/store/sealed.ts';
+import type { TableStore } from '../../src/storage/table-store.ts';
 
 const EVERYTHING = { records: 1_000_000, bytes: 1 << 30 };
 
@@ -39,6 +40,7 @@ export const isStillIn = (store: Reader, { key, value }: DamagedRecord): boolean
 export function damagedTables(store: TableStore, watch: DamageWatch): TableStore {
   const reader = new DamagedReader(store, watch);
   return {
+    ...store,
     get isDroppingCommits() {
       return watch.isDroppingCommits?.() === true;
     },

@@ -1,5 +1,5 @@
 /** The commits of one start of a simulated slave, on their way to its directory. They are timed as in production. */
-import type { Change, TableStore } from '../../src/common/store/ordered-store.ts';
+import type { Change } from '../../src/common/store/ordered-store.ts';
 import { LOG_LETTER } from '../../src/slave/log/store-layout.ts';
 import type { StoreName } from '../../src/slave/state.ts';
 import { CommitWatch, costOf } from '../../src/slave/tables/commit-watch.ts';
@@ -7,6 +7,7 @@ import { damagedTables } from './damaged-tables.ts';
 import type { Directory } from './disk.ts';
 import type { Process } from './process.ts';
 import type { Happening, SlaveStepsDeps } from './slave-steps.ts';
+import type { TableStore } from '../../src/storage/table-store.ts';
 
 export interface Committing {
   readonly process: Process;

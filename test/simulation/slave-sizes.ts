@@ -22,6 +22,7 @@ export const COPY_PARTS: readonly Pick<Config, 'copyPart'>[] = [
 export const SLAVE_LIMITS: readonly Limits[] = [
   LIMITS,
   {
+    ...LIMITS,
     entryBytes: 40,
     messageBytes: 300,
     catchUpBytes: 300,

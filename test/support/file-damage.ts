@@ -8,15 +8,11 @@ import { cpSync, readdirSync, rmSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 
 import type { DiskStore } from '../../src/storage/io/disk-store.ts';
-import {
-  type Change,
-  StoreFailure,
-  type StoredRecord,
-  type StoreSnapshot,
-} from '../../src/common/store/ordered-store.ts';
+import { type Change, type StoredRecord, StoreFailure } from '../../src/common/store/ordered-store.ts';
 import { BrokenStore } from '../../src/common/store/sealed.ts';
-import { below, type Prng, prng } from '../../src/common/util/prng.ts';
+import { below, prng, type Prng } from '../../src/common/util/prng.ts';
 import { commit, EVERYTHING, flipAt, isIntact, openAt, overwrite, put } from './damaged-stores.ts';
+import type { StoreSnapshot } from '../../src/storage/table-store.ts';
 
 const PAGE_BYTES = 4_096;
 

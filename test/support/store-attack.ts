@@ -9,11 +9,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { below, type Prng, prng } from '../../src/common/util/prng.ts';
-import type { Durability } from '../../src/storage/lmdb/io/lmdb-environment.ts';
+import { below, prng, type Prng } from '../../src/common/util/prng.ts';
 import { type DiskStore, openDiskStore } from '../../src/storage/io/disk-store.ts';
 import type { Change, OrderedStore } from '../../src/common/store/ordered-store.ts';
 import { ForgetfulDisk } from './fakes/forgetful-disk.ts';
+import type { Durability } from '../../src/storage/wal/group-commit.ts';
 
 const LIVES = 4;
 const COMMITS_MAX = 120;

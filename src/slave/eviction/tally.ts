@@ -9,7 +9,6 @@
  */
 import { ABANDONED, databaseOf, isHidden, type Key } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
-import type { TableStore } from '../../common/store/ordered-store.ts';
 import { READS_AT_ONCE, readTogether } from '../../storage/prefetch/read-together.ts';
 import { weightOf } from '../../redis/keyspace/weight.ts';
 import { databaseSpan } from '../log/store-layout.ts';
@@ -17,6 +16,7 @@ import { isOpen, type Replica } from '../replication/replica.ts';
 import type { Role } from '../replication/role.ts';
 import { keyOfRecord, type StoredValue } from '../tables/record.ts';
 import { lookup, storedRange, storeKeysOf, sumsOf, valueBefore } from '../tables/tables.ts';
+import type { TableStore } from '../../storage/table-store.ts';
 
 /** Of more abandoned pages than this, the sweep alone knows. */
 const ABANDONED_MAX = 65_536;
@@ -58,8 +58,7 @@ export class Tally {
       this.abandoned.add(keyOfRecord(record));
     for (const memtable of table.memtables.unmerged)
       for (let row = 0; row < memtable.size; row += 1) {
-        if (row % READS_AT_ONCE === 0 && store.isCold === true)
-          readTogether(store, storeKeysOf(table, memtable, row));
+        if (row % READS_AT_ONCE === 0 && store.isCold) readTogether(store, storeKeysOf(table, memtable, row));
         const key = memtable.keyAt(row);
         this.#replace(key, valueBefore(store, table, memtable, key), memtable.storedAt(row));
       }

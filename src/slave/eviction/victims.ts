@@ -84,7 +84,7 @@ export class Victims {
 
   #isOnDisk({ tally, key }: Victim): boolean {
     const { tables } = this.#host;
-    return tables.isCold === true && prefetchRecord(tables, tally.replica.table, key) !== undefined;
+    return tables.isCold && prefetchRecord(tables, tally.replica.table, key) !== undefined;
   }
 
   #isStillFit({ tally, key, rank }: Victim): boolean {
@@ -112,7 +112,7 @@ export class Victims {
       if (done === true) this.#walk = undefined;
       else {
         sampled += this.#consider(this.#walk.tally, sample.keys);
-        budget.left -= sample.cost + (this.#host.tables.isCold === true ? DISK_COST : 0);
+        budget.left -= sample.cost + (this.#host.tables.isCold ? DISK_COST : 0);
       }
     }
     this.#pool.sort((a, b) => b.rank - a.rank);

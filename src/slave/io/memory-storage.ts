@@ -5,34 +5,31 @@
  */
 import type { DurableStore } from '../../storage/io/durable-store.ts';
 import { createMemoryStore } from '../../storage/memory/memory-store.ts';
-import type { TableStore } from '../../common/store/ordered-store.ts';
+import type { TableStore } from '../../storage/table-store.ts';
 
 export function openMemoryStorage(): DurableStore {
   const log = quick();
   const flush = (): Promise<void> => new Promise((resolve) => log.commit([], resolve));
-  return { ...log, tables: quick(), flush, close: flush };
+  return {
+    get: (key) => log.get(key),
+    range: (from, to, limit) => log.range(from, to, limit),
+    commit: (changes, done) => log.commit(changes, done),
+    tables: quick(),
+    flush,
+    close: flush,
+  };
 }
 
 function quick(): TableStore {
-  const store = createMemoryStore();
   let scheduled = false;
   const completeAll = (): void => {
     scheduled = false;
     // A `done` may hand in more. That is completed on the next turn.
     for (let left = store.pending; left > 0; left -= 1) store.completeNext();
   };
-  return {
-    get: (key) => store.get(key),
-    has: (key) => store.has(key),
-    range: (from, to, limit) => store.range(from, to, limit),
-    checkedRange: (from, to, limit) => store.checkedRange(from, to, limit),
-    salvageRange: (from, to, limit) => store.salvageRange(from, to, limit),
-    snapshot: () => store.snapshot(),
-    commit: (changes, done) => {
-      store.commit(changes, done);
-      if (scheduled) return;
-      scheduled = true;
-      setImmediate(completeAll);
-    },
-  };
+  const store = createMemoryStore(() => {
+    if (!scheduled) setImmediate(completeAll);
+    scheduled = true;
+  });
+  return store;
 }

@@ -9,16 +9,16 @@
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { randomBytes } from 'node:crypto';
 
 import type { SlaveConfig } from '../../common/config/schema.ts';
-import { type SlaveId, type StoreId, slaveId } from '../../common/ids.ts';
+import { slaveId, type SlaveId, type StoreId } from '../../common/ids.ts';
 import { FEATURE_VERSION } from '../../common/feature-version.ts';
 import { kernelBootId } from '../../common/io/clock.ts';
 import { newStoreKey } from '../../common/io/store-key.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import type { DurableStore } from '../../storage/io/durable-store.ts';
 import { type DiskStoreOptions, openDiskStore } from '../../storage/io/disk-store.ts';
-import { syncDirectory } from '../../storage/wal/io/segment-files.ts';
 import { FAILED_FILE } from '../../storage/integrity/io/set-aside.ts';
 import { checkFormat } from '../../storage/format.ts';
 import { type OrderedStore, StoreFailure } from '../../common/store/ordered-store.ts';
@@ -28,7 +28,7 @@ import { isIntactRecord } from '../tables/record.ts';
 import { openMemoryStorage } from './memory-storage.ts';
 import type { SlaveOptions } from './running-slave.ts';
 import { seedMemtables } from '../tables/memtable.ts';
-import { randomBytes } from 'node:crypto';
+import { syncDirectory } from '../../storage/io/node-files.ts';
 
 export interface Identity {
   /** The feature version of its cluster. Undefined in stores from before there were formats. */

@@ -16,10 +16,10 @@
  *     d │ u16 table │ u16 0x4000 + database │ u16 slot │ key
  *     y │ u16 table │ f64 at │ u16 database │ key
  *
- * A table's id is its partition, with its generation in the top two bits (`storage/generations.ts`).
+ * A table's id is its partition, with its generation in the top two bits (`tables/generations.ts`).
  *
  * A key of more than 1,024 bytes stands there as its first 993 bytes and the SHA-256 of all. That is one byte more than any other key
- * has. The rest of its name is in the record (`storage/record.ts`), and is the value in the index.
+ * has. The rest of its name is in the record (`tables/record.ts`), and is the value in the index.
  */
 import { codeOf, databaseOfCode } from './database-codes.ts';
 import { checksum } from '../../common/util/checksum.ts';

@@ -31,7 +31,8 @@ function startCheckpoint(replica: Replica, host: Host, then: Continuation = () =
     clearLeftovers(replica, leftovers, later);
     then(later);
   };
-  host.checkpoints.push({ replica, checkpoint: new Checkpoint(host.tables, replica.table), then: stored });
+  const checkpoint = new Checkpoint(host.tables, replica.table, host.limits);
+  host.checkpoints.push({ replica, checkpoint, then: stored });
 }
 
 /** Goes on with the checkpoints that have begun, the oldest first, for as many keys as a step may take. */
@@ -60,7 +61,7 @@ function abandon(table: Table, { isFirst }: Pick<Checkpoint, 'isFirst'>, damage:
 
 /** Abandons the checkpoints whose commits the store has dropped (I13). Until it says so, one of them may still be written. */
 export function abandonDropped(replicas: readonly Replica[], { damage, tables }: Host): void {
-  if (damage === undefined || tables.isDroppingCommits !== true) return;
+  if (damage === undefined || !tables.isDroppingCommits) return;
   for (const { table } of replicas)
     if (table.checkpointing !== undefined) abandon(table, table.checkpointing, damage);
 }

@@ -1,8 +1,7 @@
 /**
- * Frees the space of tables that were wiped or flushed (`storage/generations.ts`). One commit is under way at a time, so checkpoints
+ * Frees the space of tables that were wiped or flushed (`tables/generations.ts`). One commit is under way at a time, so checkpoints
  * get their turn in between. A damaged slave deletes nothing (K2).
  */
-import { IN_PLACE } from '../tables/checkpoint.ts';
 import { clearingJob, deletionsOf, type Slice } from '../tables/clearing.ts';
 import type { Leftovers } from '../tables/tables.ts';
 import type { Continuation, Host, Replica } from './replica.ts';
@@ -24,7 +23,7 @@ export const leftoverRecordsOf = (replicas: readonly (Replica | undefined)[]): n
     .reduce((sum, { records }) => sum + Math.max(1, records), 0);
 
 function clearNext(host: Host): void {
-  const { obsolete, tables, out } = host;
+  const { obsolete, tables, out, limits } = host;
   // Checkpoints wait for one that is in the place of its partition's table. Else the smallest goes first, so that its id is free.
   obsolete.sort((a, b) => a.leftovers.records - b.leftovers.records);
   const next = obsolete.find(({ replica, leftovers }) => replica.table.id === leftovers.id) ?? obsolete[0];
@@ -40,8 +39,11 @@ function clearNext(host: Host): void {
     ({ isLast } = slice);
     leftovers.records -= slice.records;
   };
-  const isForThread = (tables.bytes ?? 0) > IN_PLACE.bytes && tables.startJobs?.() === true;
-  out.writeTables(isForThread ? [clearingJob(leftovers.id, onResult)] : deletionsOf(leftovers.id), then);
+  const isForThread = tables.bytes > limits.inPlace.bytes && tables.startJobs();
+  out.writeTables(
+    isForThread ? [clearingJob(leftovers.id, onResult, limits)] : deletionsOf(leftovers.id),
+    then,
+  );
 }
 
 function noteCleared(replica: Replica, leftovers: Leftovers, host: Host): void {

@@ -137,7 +137,7 @@ export class PartitionReadView implements ReadView {
   baseOf(key: Key): Buffer | undefined {
     const { prepared, table } = this.#replica;
     const { host } = this.#state;
-    const isInMemory = host.tables.isLarge !== true || prepared.has(key) || table.memtables.has(key);
+    const isInMemory = !host.tables.isLarge || prepared.has(key) || table.memtables.has(key);
     if (!isInMemory || !this.supports('patches')) return undefined;
     return unlessBroken(host, table, () => this.find(key))?.value;
   }

@@ -1,12 +1,13 @@
 /** Checks and counts records, in any order: at a start, or for a large store in a thread after it (I5, I16). */
 import { DatabaseCounts } from '../../common/database-counts.ts';
 import type { Key, Partition } from '../../common/ids.ts';
-import type { Audit, StoredRecord } from '../../common/store/ordered-store.ts';
+import type { StoredRecord } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { weightOf } from '../../redis/keyspace/weight.ts';
 import { databaseOfData, isDataKey, type TableId, tableOfKey } from '../log/store-layout.ts';
 import { hasHiddenKeys, PagedKeys } from './paged-keys.ts';
 import { decodeRecord, digestOf, isIntactRecord, keyOfRecord } from './record.ts';
+import type { Audit } from '../../storage/table-store.ts';
 
 /** The records of one table. */
 export class TableAudit {

@@ -11,9 +11,10 @@
 import type { Key } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { scaledToMemory } from '../../common/memory-limit.ts';
-import type { Change, Job, TableChange, TableStore } from '../../common/store/ordered-store.ts';
+import type { Change } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { isLongKey, SHORT_KEY_BYTES_MAX } from '../../redis/commands/limits.ts';
+import { type Limits, LIMITS } from '../limits.ts';
 import { asStored, mayBelongTo } from '../log/store-layout.ts';
 import { storeLongDedupEntries } from './long-dedup-entries.ts';
 import { type Memtable, NO_ROW } from './memtable.ts';
@@ -21,21 +22,19 @@ import { buffersOf, BYTES_A_KEY, type Difference, memoryOf, Merge, type Plan } f
 import { pack, packedBytesOf } from './packed-rows.ts';
 import type { TableScrub } from './table-scrub.ts';
 import { sumsOf, type Table } from './tables.ts';
+import type { Job, TableChange, TableStore } from '../../storage/table-store.ts';
 
 /** What it costs to pack a key, as a share of merging it. */
 const PACKING_COST = 1 / 4;
 
-/** Each key of a larger store changes a page of its own, and the pages of a transaction are in memory until it ends. */
-const SMALL_STORE_BYTES = 64 << 20;
-
-export const IN_PLACE = { keys: 2_048, bytes: 4 << 20 };
-
 /** Whether a checkpoint may have many keys, since it takes neither this thread nor much memory. */
-export const takesManyKeys = ({ runsJobs = false, bytes = 0 }: TableStore): boolean =>
-  runsJobs && bytes <= scaledToMemory(SMALL_STORE_BYTES);
+export const takesManyKeys = ({ runsJobs, bytes }: TableStore, limits: Limits): boolean =>
+  runsJobs && bytes <= scaledToMemory(limits.smallStoreBytes);
 
-const isForThread = (store: TableStore, { size, bytes }: Memtable): boolean =>
-  (size > IN_PLACE.keys || bytes > IN_PLACE.bytes || !takesManyKeys(store)) && store.startJobs?.() === true;
+function isForThread(store: TableStore, { size, bytes }: Memtable, limits: Limits): boolean {
+  const isSmall = size <= limits.inPlace.keys && bytes <= limits.inPlace.bytes;
+  return !(isSmall && takesManyKeys(store, limits)) && store.startJobs();
+}
 
 export class Checkpoint {
   readonly table: Table;
@@ -46,6 +45,7 @@ export class Checkpoint {
   /** Then the store has nothing of this table, and is not asked. */
   readonly isFirst: boolean;
   readonly #store: TableStore;
+  readonly #limits: Limits;
   /** It is told of the changes. One that begins later has passed nothing before this checkpoint is over. */
   readonly #scrub: TableScrub | undefined;
   readonly #frozen: Memtable;
@@ -56,7 +56,7 @@ export class Checkpoint {
   #packed = 0;
   #merge: Merge | undefined;
 
-  constructor(store: TableStore, table: Table) {
+  constructor(store: TableStore, table: Table, limits = LIMITS) {
     invariant(table.memtables.frozen === undefined, 'one checkpoint of a table at a time');
     invariant(!table.hasLeftovers, 'a table is checkpointed when nothing of an earlier one is there');
     const { id, applied: checkpointed, stamp, count, digest, incarnation, expiring, bytes } = table;
@@ -65,12 +65,13 @@ export class Checkpoint {
     this.table = table;
     this.isFirst = !table.isStored;
     this.#store = store;
+    this.#limits = limits;
     this.#scrub = table.scrub;
     this.#frozen = table.memtables.freeze();
     this.#plan = {
       id,
       sum: { checkpointed, stamp, count, digest, incarnation },
-      totals: store.isLarge === true ? { expiring, bytes, elsewhere: table.elsewhere.list } : undefined,
+      totals: store.isLarge ? { expiring, bytes, elsewhere: table.elsewhere.list } : undefined,
       dedupEntries: table.dedupTable.encodeShort(),
       others: others.flatMap((one) =>
         one.kind === 'delete-range'
@@ -93,7 +94,8 @@ export class Checkpoint {
   advance(keys = Infinity): number {
     const left = this.#packSome(keys);
     if (this.#packed < this.#frozen.size) return left;
-    if (this.#merge !== undefined || !isForThread(this.#store, this.#frozen)) return this.#mergeSome(left);
+    if (this.#merge !== undefined || !isForThread(this.#store, this.#frozen, this.#limits))
+      return this.#mergeSome(left);
     this.changes.push(this.#job());
     return left;
   }

@@ -1,12 +1,5 @@
 /** Deletes the records of an obsolete table, a slice at a time. In a large store that is a job for its thread. */
-import {
-  type Change,
-  type Job,
-  keyAbove,
-  type ReadableTree,
-  type Work,
-  type WritableTree,
-} from '../../common/store/ordered-store.ts';
+import { type Change, keyAbove } from '../../common/store/ordered-store.ts';
 import {
   dataSpan,
   expirySpans,
@@ -17,13 +10,13 @@ import {
   type TableId,
   totalsKey,
 } from '../log/store-layout.ts';
+import { type Limits, LIMITS } from '../limits.ts';
 import { longDedupEntriesSpan } from './long-dedup-entries.ts';
-
-/** A checkpoint waits for at most one slice. */
-const SLICE = { keys: 8_192, bytes: 16 << 20 };
+import type { Job, ReadableTree, Work, WritableTree } from '../../storage/table-store.ts';
 
 export interface ClearingPlan {
   readonly clears: TableId;
+  readonly slice: Limits['clearingSlice'];
 }
 
 const spanOf = (key: Buffer): Span => ({ from: key, to: keyAbove(key) });
@@ -46,11 +39,15 @@ export interface Slice {
   isLast: boolean;
 }
 
-export const clearingJob = (id: TableId, onResult: (slice: Slice) => void): Job => ({
+export const clearingJob = (
+  id: TableId,
+  onResult: (slice: Slice) => void,
+  { clearingSlice } = LIMITS,
+): Job => ({
   kind: 'job',
-  plan: { clears: id } satisfies ClearingPlan,
+  plan: { clears: id, slice: clearingSlice } satisfies ClearingPlan,
   memory: [],
-  keys: SLICE.keys,
+  keys: clearingSlice.keys,
   bytes: 0,
   isAlone: true,
   mayChange: (key) => isOfTable(key, id),
@@ -59,18 +56,19 @@ export const clearingJob = (id: TableId, onResult: (slice: Slice) => void): Job 
 
 export class Clearing implements Work {
   readonly result: Slice = { records: 0, isLast: false };
-  readonly #id: TableId;
+  readonly #plan: ClearingPlan;
   readonly #keys: Buffer[] = [];
 
-  constructor({ clears }: ClearingPlan) {
-    this.#id = clears;
+  constructor(plan: ClearingPlan) {
+    this.#plan = plan;
   }
 
   read(tree: ReadableTree): void {
+    const { clears, slice } = this.#plan;
     let bytes = 0;
-    for (const { from, to } of spansOf(this.#id))
+    for (const { from, to } of spansOf(clears))
       for (const key of tree.keys(from, to)) {
-        if (this.#keys.length === SLICE.keys || bytes > SLICE.bytes) return;
+        if (this.#keys.length === slice.keys || bytes > slice.bytes) return;
         this.#keys.push(key);
         if (isDataKey(key)) this.result.records += 1;
         bytes += tree.get(key)?.length ?? 0;

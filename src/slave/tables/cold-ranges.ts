@@ -1,7 +1,8 @@
 /** Keeps a reader that goes through a whole table, as the scrub and a backup do, from waiting for the disk in the main thread. */
-import type { RangeLimit, TableStore } from '../../common/store/ordered-store.ts';
+import type { RangeLimit } from '../../common/store/ordered-store.ts';
 import type { Instant } from '../../common/time.ts';
 import type { Span } from '../log/store-layout.ts';
+import type { TableStore } from '../../storage/table-store.ts';
 
 /** After both it waits for the disk after all, since a small cache may drop pages before they are read. */
 const MISSES_MAX = 16;
@@ -13,7 +14,7 @@ export class ColdRanges {
 
   /** The limit, cut to what is in memory. Undefined: nothing is yet, so the reader should come again. */
   limitFor(store: TableStore, { from, to }: Span, limit: RangeLimit, now: Instant): RangeLimit | undefined {
-    const cached = store.prefetchRange?.(from, to, limit) ?? limit.records;
+    const cached = store.prefetchRange(from, to, limit) ?? limit.records;
     if (cached === 0 && this.#mayMiss(now)) return undefined;
     this.#misses = undefined;
     return cached === 0 ? limit : { records: cached, bytes: limit.bytes };

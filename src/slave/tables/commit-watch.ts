@@ -8,9 +8,9 @@ import { emptyHistogram, observe } from '../../common/histogram.ts';
 import { scaledToMemory } from '../../common/memory-limit.ts';
 import { bytesText } from '../../common/text/amounts.ts';
 import { Deque } from '../../common/util/deque.ts';
-import type { TableChange } from '../../common/store/ordered-store.ts';
 import { after, type Instant, later, LONG_AGO, sooner } from '../../common/time.ts';
 import type { StoreName } from '../state.ts';
+import type { TableChange } from '../../storage/table-store.ts';
 
 /** A disk that writes less than this (16 MiB a second) does not work. */
 export const BYTES_PER_MS_MIN = 16 * 1_024;

@@ -11,17 +11,17 @@ import { databaseOf, type Key, SLOTS } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { slotOf } from '../../common/slot.ts';
-import type { ReadableTree, Work, WritableTree } from '../../common/store/ordered-store.ts';
 import { READS_AT_ONCE } from '../../storage/prefetch/read-together.ts';
 import { isLongKey } from '../../redis/commands/limits.ts';
 import { weightOf } from '../../redis/keyspace/weight.ts';
 import { codeOf } from '../log/database-codes.ts';
-import { dataKey, expiryKey, restOfName, sumKey, totalsKey, type TableId } from '../log/store-layout.ts';
+import { dataKey, expiryKey, restOfName, sumKey, type TableId, totalsKey } from '../log/store-layout.ts';
 import { packedEnd, packedKey, packedRecord } from './packed-rows.ts';
 import { checkRecord, digestOf, expiryOf, sealedRecord, valueIn } from './record.ts';
-import { type Correction, noCorrection, correctIndexEntry, correctRecord } from './table-scrub.ts';
+import { correctIndexEntry, type Correction, correctRecord, noCorrection } from './table-scrub.ts';
 import { encodeSum, type TableSum } from './table-sum.ts';
 import { encodeTotals, type Totals } from './table-totals.ts';
+import type { ReadableTree, Work, WritableTree } from '../../storage/table-store.ts';
 
 /** Plain data, since it is sent to another thread. */
 export interface Plan {

@@ -1,10 +1,10 @@
 /** The pages of a collection lie anywhere on disk. When a command reads two neighbours, their further siblings are fetched together. */
 import { databaseOf, type Key, nameOf, PAGES } from '../../common/ids.ts';
-import type { TableStore } from '../../common/store/ordered-store.ts';
 import { pageKey } from '../../redis/keyspace/pages/write-set-pages.ts';
 import { heightOf, idsBelow, type PageId } from '../../redis/keyspace/pages/page.ts';
 import type { StoredValue } from './record.ts';
 import { prefetchRecord, type Table } from './tables.ts';
+import type { TableStore } from '../../storage/table-store.ts';
 
 const NOWHERE = -2;
 
@@ -20,7 +20,7 @@ export class PageReadAhead {
 
   /** To be told of each record that is read. */
   note(table: Table, key: Key, stored: StoredValue | undefined): void {
-    if (stored === undefined || databaseOf(key) !== PAGES || this.#store.isCold !== true) return;
+    if (stored === undefined || databaseOf(key) !== PAGES || !this.#store.isCold) return;
     if (heightOf(stored.value) === 1) {
       this.#siblings = idsBelow(stored.value);
       this.#last = NOWHERE;

@@ -5,11 +5,12 @@
  * keys of its own accord is not checked, since the totals would say nothing then. Where the reader's order is not that
  * of the store, it reads all the rest itself.
  */
-import { keyAbove, type StoredRecord, type StoreSnapshot } from '../../common/store/ordered-store.ts';
+import { keyAbove, type StoredRecord } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
-import { dataSpan, sumKey, type TableId, partitionOfTable } from '../log/store-layout.ts';
+import { dataSpan, partitionOfTable, sumKey, type TableId } from '../log/store-layout.ts';
 import { checkRecord, digestOf } from './record.ts';
 import { decodeSum } from './table-sum.ts';
+import type { StoreSnapshot } from '../../storage/table-store.ts';
 
 /** So much of the hidden records is read at once. That takes as long as a page of the backup. */
 const SLICE = { records: 4_096, bytes: 4 << 20 };

@@ -6,12 +6,12 @@ import {
   keyAbove,
   type RangeLimit,
   type StoredRecord,
-  type TableStore,
 } from '../../common/store/ordered-store.ts';
 import type { Memtables } from './memtables.ts';
 import { decodeRecord, keyOfRecord, type StoredValue } from './record.ts';
 import { dataSpan, placeInTable, type Span } from '../log/store-layout.ts';
 import { completeRange, type Table } from './tables.ts';
+import type { TableStore } from '../../storage/table-store.ts';
 
 /** What a part of a snapshot may have. */
 export interface PartLimit extends RangeLimit {

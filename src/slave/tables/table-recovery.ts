@@ -2,12 +2,7 @@
 import { DATABASE_MAP_KEY, DatabaseMap } from '../../redis/keyspace/database-map.ts';
 import type { Partition } from '../../common/ids.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
-import {
-  keyAbove,
-  type OrderedStore,
-  type StoredRecord,
-  type TableStore,
-} from '../../common/store/ordered-store.ts';
+import { keyAbove, type OrderedStore, type StoredRecord } from '../../common/store/ordered-store.ts';
 import { type AllCounted, checkSum, TableAudit } from './audit.ts';
 import { decodeRecord } from './record.ts';
 import { START } from '../log/position.ts';
@@ -24,7 +19,8 @@ import { decodeTotals, type Totals } from './table-totals.ts';
 import { DatabaseCounts } from '../../common/database-counts.ts';
 import { recoverLongDedupEntries } from './long-dedup-entries.ts';
 import { decodeSum, SUM_BYTES, type TableSum } from './table-sum.ts';
-import { type Table, emptyTable } from './tables.ts';
+import { emptyTable, type Table } from './tables.ts';
+import type { TableStore } from '../../storage/table-store.ts';
 
 const PART = { records: 4_096, bytes: 4 << 20 };
 

@@ -8,12 +8,7 @@
  *
  * Invariant: while no checkpoint is under way, the totals are those of what the store should hold before the cursor.
  */
-import {
-  keyAbove,
-  type RangeLimit,
-  type StoredRecord,
-  type TableStore,
-} from '../../common/store/ordered-store.ts';
+import { keyAbove, type RangeLimit, type StoredRecord } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import type { Instant } from '../../common/time.ts';
 import { checksum } from '../../common/util/checksum.ts';
@@ -22,17 +17,18 @@ import {
   dataSpan,
   expiryKey,
   expirySpans,
-  tableOfKey,
+  partitionOfTable,
   restOfName,
   type Span,
   sumKey,
   type TableId,
-  partitionOfTable,
+  tableOfKey,
 } from '../log/store-layout.ts';
 import { ColdRanges } from './cold-ranges.ts';
 import { checkLongDedupEntry, longDedupEntriesSpan } from './long-dedup-entries.ts';
 import { checkRecord, digestOf, expiryOf, keyOfRecord } from './record.ts';
 import { decodeSum } from './table-sum.ts';
+import type { TableStore } from '../../storage/table-store.ts';
 
 /** What a table says that its store holds. */
 export interface Expected {

@@ -23,26 +23,20 @@
 import { DatabaseMap, UNSWAPPED } from '../../redis/keyspace/database-map.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import {
+  APPLIED_OFFSETS,
   databaseOf,
   DATABASES_MAX,
   type Key,
   keyBytes,
-  APPLIED_OFFSETS,
   type Partition,
   SWAPS,
 } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import type { TableDigest } from '../../common/message/control.ts';
 import { noteProgress } from '../../common/progress.ts';
-import type {
-  OrderedStore,
-  Prefetch,
-  RangeLimit,
-  StoredRecord,
-  TableStore,
-} from '../../common/store/ordered-store.ts';
+import type { OrderedStore, RangeLimit, StoredRecord } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
-import { laterStamp, type Stamp, stamp } from '../../common/time.ts';
+import { laterStamp, stamp, type Stamp } from '../../common/time.ts';
 import type { Effect } from '../../redis/keyspace/write-set.ts';
 import type { Counted } from './audit.ts';
 import { LOST, type Memtable } from './memtable.ts';
@@ -58,6 +52,7 @@ import { dataKey, firstIdOf, type Span, type TableId } from '../log/store-layout
 import { DatabaseCounts } from '../../common/database-counts.ts';
 import type { StoredDedupEntries } from './long-dedup-entries.ts';
 import type { TableScrub } from './table-scrub.ts';
+import type { Prefetch, TableStore } from '../../storage/table-store.ts';
 
 /** What an earlier table may have left in the store. */
 export interface Leftovers {
@@ -208,7 +203,7 @@ function storedValue(store: OrderedStore, table: Table, name: Key): StoredValue 
 
 /** Begins to read what `lookup` needs. Undefined if that is in memory. */
 export const prefetchRecord = (store: TableStore, table: Table, name: Key): Prefetch | undefined =>
-  table.memtables.has(name) ? undefined : store.prefetch?.(dataKey(table.id, name));
+  table.memtables.has(name) ? undefined : store.prefetch(dataKey(table.id, name));
 
 /** What was read before, and must be forgotten when it changes. */
 export interface Memory {
@@ -357,8 +352,7 @@ export const storeKeysOf = ({ id }: Table, memtable: Memtable, row: number): rea
 const COLD_KEYS_MAX = 8;
 
 export const isSlowToCount = (store: TableStore, replicas: readonly { readonly table: Table }[]): boolean =>
-  store.lacksIndex === true &&
-  replicas.reduce((sum, { table }) => sum + table.memtables.uncounted, 0) > COLD_KEYS_MAX;
+  store.lacksIndex && replicas.reduce((sum, { table }) => sum + table.memtables.uncounted, 0) > COLD_KEYS_MAX;
 
 /** Looks up so many keys of each memtable that no count has seen yet. */
 export function countSome(store: TableStore, table: Table, rows: number): void {
@@ -379,7 +373,7 @@ export function countSome(store: TableStore, table: Table, rows: number): void {
  */
 export function countKeys(store: TableStore, table: Table, elsewhere?: DatabaseCounts): number {
   do {
-    if (store.isCold === true && store.lacksIndex === true)
+    if (store.isCold && store.lacksIndex)
       for (const memtable of table.memtables.unmerged)
         readTogether(store, storeKeysOf(table, memtable, memtable.counted));
     countSome(store, table, READS_AT_ONCE);

@@ -1,5 +1,6 @@
 /** The store that a program opens and closes, on disk or in memory. Machines only read it, as an `OrderedStore`. */
-import type { OrderedStore, TableStore } from '../../common/store/ordered-store.ts';
+import type { OrderedStore } from '../../common/store/ordered-store.ts';
+import type { TableStore } from '../table-store.ts';
 
 export interface DurableStore extends OrderedStore {
   /** The second store, for a slave's tables. Other programs leave it empty. */

@@ -8,7 +8,7 @@
  * without them. A child that fails ends the whole transaction.
  */
 import { noteProgress } from '../../common/progress.ts';
-import type { WritableTree } from '../../common/store/ordered-store.ts';
+import type { WritableTree } from '../table-store.ts';
 
 /** At 131,071 dirty pages, if none can be spilled. */
 const MDB_TXN_FULL = -30_788;

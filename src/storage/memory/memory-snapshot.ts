@@ -5,8 +5,9 @@
  * changed since.
  */
 import { invariant } from '../../common/invariant.ts';
+import type { RangeLimit, StoredRecord } from '../../common/store/ordered-store.ts';
 import { checkBounds, takeRecords } from '../checks.ts';
-import type { RangeLimit, StoredRecord, StoreSnapshot } from '../../common/store/ordered-store.ts';
+import type { StoreSnapshot } from '../table-store.ts';
 import { SortedMap } from '../wal/sorted-map.ts';
 
 /** `value` undefined: the key was not there. */

@@ -12,20 +12,13 @@
  *   1. Reads see exactly the completed commits.
  *   2. Commits are completed in the order in which they were made.
  */
-import { Deque } from '../../common/util/deque.ts';
 import { invariant, unreachable } from '../../common/invariant.ts';
+import type { Change, RangeLimit, StoredRecord } from '../../common/store/ordered-store.ts';
+import { Deque } from '../../common/util/deque.ts';
 import { checkBounds, checkedChanges, takeRecords } from '../checks.ts';
-import { MemorySnapshot } from './memory-snapshot.ts';
-import type {
-  Change,
-  RangeLimit,
-  SalvagedRange,
-  StoredRecord,
-  StoreSnapshot,
-  TableChange,
-  TableStore,
-} from '../../common/store/ordered-store.ts';
+import type { SalvagedRange, StoreSnapshot, TableChange, TableStore } from '../table-store.ts';
 import { SortedMap } from '../wal/sorted-map.ts';
+import { MemorySnapshot } from './memory-snapshot.ts';
 
 export interface MemoryStore extends TableStore {
   /** The number of commits that are not durable yet. */
@@ -47,15 +40,35 @@ interface Pending {
   readonly done: () => void;
 }
 
-export const createMemoryStore = (): MemoryStore => new Store(new SortedMap());
+const nothing = (): undefined => undefined;
+
+/** `onCommit` is called when one more commit is pending. */
+export const createMemoryStore = (onCommit: () => void = nothing): MemoryStore =>
+  new Store(new SortedMap(), onCommit);
 
 class Store implements MemoryStore {
+  // A store in memory has no threads, and never waits for a disk.
+  readonly isDroppingCommits = false;
+  readonly runsJobs = false;
+  readonly jobProgress = undefined;
+  readonly isLarge = false;
+  readonly deferredCheck = undefined;
+  readonly bytes = 0;
+  readonly isCold = false;
+  readonly lacksIndex = false;
+  readonly startJobs = (): boolean => false;
+  readonly prefetch = nothing;
+  readonly prefetchRange = nothing;
+  readonly prefetchScan = nothing;
+  readonly longSnapshot = nothing;
+  readonly #onCommit: () => void;
   readonly #records: SortedMap<Buffer>;
   readonly #pending = new Deque<Pending>();
   readonly #snapshots = new Set<MemorySnapshot>();
   #dead = false;
 
-  constructor(records: SortedMap<Buffer>) {
+  constructor(records: SortedMap<Buffer>, onCommit: () => void) {
+    this.#onCommit = onCommit;
     this.#records = records;
   }
 
@@ -100,6 +113,7 @@ class Store implements MemoryStore {
   commit(changes: readonly TableChange[], done: () => void): void {
     this.#checkAlive();
     this.#pending.push({ changes: checkedChanges(changes).map(copyOf), done });
+    this.#onCommit();
   }
 
   completeNext(): void {
@@ -120,7 +134,7 @@ class Store implements MemoryStore {
     if (isTorn) this.#tear(this.#pending.at(0)?.changes ?? []);
     this.#dead = true;
     this.#pending.clear();
-    return new Store(this.#records);
+    return new Store(this.#records, this.#onCommit);
   }
 
   #tear(changes: readonly Change[]): void {

@@ -4,7 +4,7 @@
  *      f64 number of the segment │ f64 sequence of the commit
  *
  * It is written only after the flush, so it may be behind the truth, but never ahead. It stands in a file of its own
- * (`io/mark-file.ts`), and in the first commit after the flush. There it is the deletion of an empty range, which earlier
+ * (`mark-file.ts`), and in the first commit after the flush. There it is the deletion of an empty range, which earlier
  * versions pass over.
  */
 import { EMPTY } from '../../common/util/empty.ts';

@@ -12,7 +12,7 @@ export const files: readonly Bug[] = [
     test: LOG_TEST,
     edits: [
       {
-        file: 'src/storage/wal/io/segment-log.ts',
+        file: 'src/storage/wal/segment-log.ts',
         find: '    this.marks.noteLog(this.#flushed);\n',
         replace: '',
       },
@@ -25,7 +25,7 @@ export const files: readonly Bug[] = [
     test: LOG_TEST,
     edits: [
       {
-        file: 'src/storage/wal/io/log-finding.ts',
+        file: 'src/storage/wal/log-finding.ts',
         find: 'if (later !== undefined) this.#marks.push(later);',
         replace: '',
       },
@@ -36,7 +36,7 @@ export const files: readonly Bug[] = [
     rule: 'I11',
     leavesOut: 'A store without data.mdb is new, whatever its log holds.',
     test: LOG_TEST,
-    edits: [{ file: 'src/storage/io/store-start.ts', find: '&& finding.hasRecords', replace: '&& false' }],
+    edits: [{ file: 'src/storage/store-start.ts', find: '&& finding.hasRecords', replace: '&& false' }],
   },
   {
     name: 'pages-not-checked',
@@ -58,7 +58,7 @@ export const files: readonly Bug[] = [
     test: TABLES_TEST,
     edits: [
       {
-        file: 'src/storage/integrity/io/table-reads.ts',
+        file: 'src/storage/integrity/table-reads.ts',
         find: 'if (this.#sources.index.agrees(key, value)) return;',
         replace: 'if (value === undefined || this.#sources.index.agrees(key, value)) return;',
       },
@@ -71,8 +71,8 @@ export const files: readonly Bug[] = [
     test: LOG_TEST,
     edits: [
       {
-        file: 'src/storage/integrity/io/file-watch.ts',
-        find: 'await this.#segments.isDamaged(part)',
+        file: 'src/storage/integrity/file-watch.ts',
+        find: 'yield* this.#segments.isDamaged(part)',
         replace: 'false',
       },
     ],
@@ -97,7 +97,7 @@ export const files: readonly Bug[] = [
     rule: 'I13',
     leavesOut: 'A damaged key that has left a range is not missed.',
     test: 'test/system/parts/damaged-tables.test.ts',
-    edits: [{ file: 'src/storage/integrity/io/table-reads.ts', find: 'this.#checkBound(to);', replace: '' }],
+    edits: [{ file: 'src/storage/integrity/table-reads.ts', find: 'this.#checkBound(to);', replace: '' }],
   },
   {
     name: 'last-copy-deleted',

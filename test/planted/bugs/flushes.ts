@@ -1,8 +1,8 @@
 /** Flushes that failed or never came, and are believed. The store itself is attacked, without a cluster. */
 import type { Bug } from '../bug.ts';
 
-const STORE = 'src/storage/io/disk-store.ts';
-const LOG = 'src/storage/wal/io/segment-log.ts';
+const STORE = 'src/storage/wal/group-commit.ts';
+const LOG = 'src/storage/wal/segment-log.ts';
 
 export const flushes: readonly Bug[] = [
   {
@@ -40,9 +40,9 @@ export const flushes: readonly Bug[] = [
     isOfStore: true,
     edits: [
       {
-        file: 'src/storage/lmdb/io/lmdb-roots.ts',
-        find: '      this.#write(roots);\n      await',
-        replace: '      await',
+        file: 'src/storage/lmdb/lmdb-roots.ts',
+        find: '      this.#write(roots);\n      return',
+        replace: '      return',
       },
     ],
   },

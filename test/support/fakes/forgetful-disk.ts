@@ -10,9 +10,9 @@
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { basename, join } from 'node:path';
-import timers from 'node:timers/promises';
 
 import { below, type Prng } from '../../../src/common/util/prng.ts';
+import { nodeLoop } from '../../../src/storage/io/node-platform.ts';
 
 const PAGE_BYTES = 4_096;
 const ROOT_PAGES: readonly number[] = [0, 1];
@@ -33,7 +33,7 @@ interface File {
 type DirectWrite = [fd: number, bytes: Buffer, from: number, length: number, position: number];
 
 const real = { ...fs };
-const realPause = timers.setTimeout;
+const realAfter = nodeLoop.after;
 
 const noSpace = (): Error => Object.assign(new Error('ENOSPC: no space left on device'), { code: 'ENOSPC' });
 
@@ -64,7 +64,9 @@ export class ForgetfulDisk {
         return fd;
       },
       writevSync: (fd: number, pieces: readonly Buffer[], position: number) =>
-        this.#write(fd, pieces, position),
+        this.#files.has(this.#paths.get(fd) ?? '')
+          ? this.#write(fd, pieces, position)
+          : real.writevSync(fd, pieces, position),
       write: (...call: [...DirectWrite, (error: unknown, bytes?: number) => void]) => {
         if (!this.#direct.has(call[0])) return real.write(...call);
         setImmediate(() => {
@@ -89,16 +91,14 @@ export class ForgetfulDisk {
         if (error !== null) throw error;
       },
     });
-    const pause = (ms: number, ...rest: [unknown, object]): Promise<unknown> =>
-      realPause(ms / HASTE, ...rest);
-    Object.assign(timers, { setTimeout: pause });
+    nodeLoop.after = (ms, ...rest) => realAfter(ms / HASTE, ...rest);
     syncBuiltinESMExports();
   }
 
   end(): void {
     const { openSync, write, writeSync, writevSync, fdatasync, fdatasyncSync } = real;
     Object.assign(fs, { openSync, write, writeSync, writevSync, fdatasync, fdatasyncSync });
-    Object.assign(timers, { setTimeout: realPause });
+    nodeLoop.after = realAfter;
     syncBuiltinESMExports();
   }
 

@@ -10,8 +10,7 @@ import { expect } from 'chai';
 import { key, type Key, keyIn, slot } from '../../../src/common/ids.ts';
 import type { Reply } from '../../../src/common/reply.ts';
 import type { DiskStore, DiskStoreOptions } from '../../../src/storage/io/disk-store.ts';
-import type { Job } from '../../../src/common/store/ordered-store.ts';
-import type { MovingSnapshot } from '../../../src/storage/snapshots/io/moving-snapshot.ts';
+import type { MovingSnapshot } from '../../../src/storage/snapshots/moving-snapshot.ts';
 import { stamp } from '../../../src/common/time.ts';
 import { timeOf } from '../../../src/redis/keyspace/time.ts';
 import { dataKey, expiryKey } from '../../../src/slave/log/store-layout.ts';
@@ -32,6 +31,7 @@ import { P } from '../../support/fakes/slave-bench.ts';
 import { until } from '../../support/processes/program.ts';
 import { SmallDisk } from '../../support/processes/small-disk.ts';
 import { runTool } from '../../support/processes/tools.ts';
+import type { Job } from '../../../src/storage/table-store.ts';
 
 const jobProgram = pathToFileURL(resolve('dist/slave/io/store/checkpoint-worker.js'));
 

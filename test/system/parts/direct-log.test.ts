@@ -1,12 +1,15 @@
 /** Direct writes leave a file as ordinary ones would, whatever their lengths. */
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { DirectLog } from '../../../src/storage/wal/io/direct-log.ts';
-import { below, type Prng, prng } from '../../../src/common/util/prng.ts';
+import { DirectLog } from '../../../src/storage/wal/direct-log.ts';
+import { below, prng, type Prng } from '../../../src/common/util/prng.ts';
+import { filesIn, openFile } from '../../../src/storage/io/node-files.ts';
+import { storageLimits } from '../../../src/storage/limits.ts';
+import { promiseOf } from '../../../src/storage/io/promises.ts';
 
 /** Around a block, a step of growth, and the most that is staged. */
 const BOUNDS = [0, 0, 4_096, 256 << 10, (1 << 20) - 4_096, (1 << 20) - 2_048, 1 << 20];
@@ -22,9 +25,9 @@ describe('a log that is written directly', () => {
   after(() => rmSync(dir, { recursive: true }));
 
   it('has all that was written when it is flushed, also in a file that is begun again', async function () {
-    const log = DirectLog.open() ?? this.skip();
+    const log = DirectLog.open(filesIn(dir), storageLimits().direct) ?? this.skip();
     const [random, path] = [prng(1), join(dir, 'log')];
-    const file = { fd: openSync(path, 'w+') };
+    const file = openFile(path, 'w+');
     let written: Buffer[] = [];
     for (let [round, end] = [0, 0]; round < 120; round += 1) {
       if (end > 1 << 20) [written, end] = [[], 0];
@@ -34,12 +37,12 @@ describe('a log that is written directly', () => {
         end = log.write(file, [piece], end);
       }
       if (below(random, 2) === 0) log.flushNow(file);
-      else await log.flush(file);
+      else await promiseOf(log.flush(file));
       expect(readFileSync(path).subarray(0, end).equals(Buffer.concat(written)), `round ${round}`).to.equal(
         true,
       );
     }
     log.close();
-    closeSync(file.fd);
+    file.close();
   }).timeout(30_000);
 });

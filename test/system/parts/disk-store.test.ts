@@ -7,16 +7,17 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { openDiskStore, type DiskStore, type DiskStoreOptions } from '../../../src/storage/io/disk-store.ts';
-import { FullDisk } from '../../../src/storage/io/full-disk.ts';
+import { type DiskStore, type DiskStoreOptions, openDiskStore } from '../../../src/storage/io/disk-store.ts';
+import { FullDisk } from '../../../src/storage/full-disk.ts';
 import { leaveToEarlier } from '../../../src/storage/io/downgrade.ts';
 import { LmdbEnvironment } from '../../../src/storage/lmdb/io/lmdb-environment.ts';
-import { StoreFailure, type Change, type OrderedStore } from '../../../src/common/store/ordered-store.ts';
+import { type Change, type OrderedStore, StoreFailure } from '../../../src/common/store/ordered-store.ts';
 import { openMemoryStorage } from '../../../src/slave/io/memory-storage.ts';
 import { orderedStoreContract, type StoreUnderTest } from '../../contract/ordered-store.ts';
 import { storeSnapshotContract } from '../../contract/store-snapshot.ts';
 import { until } from '../../support/processes/program.ts';
 import { SmallDisk } from '../../support/processes/small-disk.ts';
+import { platformIn } from '../../../src/storage/io/node-platform.ts';
 
 const put = (key: string, value: string | Buffer): Change => ({
   kind: 'put',
@@ -268,7 +269,7 @@ describe('a store on disk', () => {
     const store = openStore({ durability: 'fsync' });
     await commit(store, put('m', 'journal'), put('z', 'last'));
     await store.close();
-    const lmdb = new LmdbEnvironment(dir, new FullDisk(dir, () => undefined));
+    const lmdb = new LmdbEnvironment(dir, new FullDisk(platformIn(dir)));
     const { data } = lmdb.earlier;
     expect(['i', 'm', 'z'].map((key) => data.get(Buffer.from(key))?.toString())).to.deep.equal([
       undefined,
@@ -289,7 +290,7 @@ describe('a store on disk', () => {
     await commit(store, { kind: 'delete-range', from: Buffer.from('l'), to: Buffer.from('l105') });
     await store.close();
     for (const times of [1, 2]) await leaveToEarlier(dir, 'l').catch(() => expect.fail(`failed, ${times}`));
-    const lmdb = new LmdbEnvironment(dir, new FullDisk(dir, () => undefined));
+    const lmdb = new LmdbEnvironment(dir, new FullDisk(platformIn(dir)));
     const left = [...lmdb.earlier.data.entries(Buffer.from('a'), Buffer.from('z'))];
     expect(left.map(([name]) => name)).to.deep.equal(['i', ...names.slice(5)]);
     expect(left[0]?.[1].toString()).to.equal('up to l139');

@@ -4,7 +4,7 @@
  * strace changes what the kernel answers to the calls of the child process. Where it is missing, or not
  * allowed to trace, the tests that need it are skipped by name.
  */
-import { spawn, type ChildProcess } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,9 +14,9 @@ import { createInterface } from 'node:readline';
 import { expect } from 'chai';
 
 import { openDiskStore } from '../../../src/storage/io/disk-store.ts';
-import type { Durability } from '../../../src/storage/lmdb/io/lmdb-environment.ts';
 import { bundledProgram } from '../../support/processes/bundled-program.ts';
 import { canTrace } from '../../support/processes/tools.ts';
+import type { Durability } from '../../../src/storage/wal/group-commit.ts';
 
 const child = await bundledProgram('test/system/parts/store-child.ts');
 const DELAY_MS = 200;

@@ -18,7 +18,7 @@ import fc from 'fast-check';
 import type { DiskStore } from '../../../src/storage/io/disk-store.ts';
 import { takeStored } from '../../../src/storage/checks.ts';
 import type { Change, StoredRecord } from '../../../src/common/store/ordered-store.ts';
-import type { MovingSnapshot } from '../../../src/storage/snapshots/io/moving-snapshot.ts';
+import type { MovingSnapshot } from '../../../src/storage/snapshots/moving-snapshot.ts';
 import { commit, EVERYTHING, flipAt, openAt, put } from '../../support/damaged-stores.ts';
 import { SmallDisk } from '../../support/processes/small-disk.ts';
 
@@ -40,6 +40,10 @@ const round = fc.record({
   from: place,
   limit: fc.record({ records: fc.nat(30), bytes: fc.nat(400) }),
 });
+
+async function caughtUp(snapshot: MovingSnapshot): Promise<void> {
+  while (!snapshot.isIdle) await new Promise(setImmediate);
+}
 
 describe('a long snapshot', () => {
   let dir: string;
@@ -76,7 +80,7 @@ describe('a long snapshot', () => {
       for (const { changes, waits, from, limit } of rounds) {
         await commit(store.tables, changes);
         for (const [snapshot, records] of earlier === undefined ? [own] : [own, earlier]) {
-          if (waits) await snapshot.settled;
+          if (waits) await caughtUp(snapshot);
           const rest = records.filter(({ key }) => key.compare(keyAt(from)) >= 0);
           expect(snapshot.range(keyAt(from), EVERYTHING[1], limit)).to.deep.equal(takeStored(rest, limit));
           expect(snapshot.range(...EVERYTHING)).to.deep.equal(records);
@@ -96,7 +100,7 @@ describe('a long snapshot', () => {
       await commit(store.tables, [...puts(100, 'first'), put(nameAt(77), 'first-77!')]);
       const snapshot = begin();
       await commit(store.tables, puts(100, 'later'));
-      await snapshot.settled;
+      await caughtUp(snapshot);
       const path = imagesPath();
       flipAt(path, readFileSync(path).indexOf(text) + 1);
 
@@ -111,7 +115,7 @@ describe('a long snapshot', () => {
       await commit(store.tables, puts(7, 'first'));
       const snapshot = begin();
       await commit(store.tables, [{ kind: 'delete-range', from: keyAt(0), to: keyAt(7) }]);
-      await snapshot.settled;
+      await caughtUp(snapshot);
       const bytes = readFileSync(imagesPath());
       bytes.write(letter, bytes.indexOf(nameAt(3)));
       writeFileSync(imagesPath(), bytes, { flag: 'r+' });
@@ -127,7 +131,7 @@ describe('a long snapshot', () => {
     const snapshot = begin();
     for (let first = 0; first < 40; first += 1) {
       await commit(store.tables, puts(250, 'later'.repeat(40), 40, first));
-      await snapshot.settled;
+      await caughtUp(snapshot);
     }
     expect(statSync(join(dir, 'data.mdb')).size).to.be.below(3 * size);
     expect(snapshot.range(...EVERYTHING).filter(({ value }) => value.includes('first'))).to.have.length(
@@ -140,7 +144,7 @@ describe('a long snapshot', () => {
     await commit(store.tables, puts(2, 'first'));
     const snapshot = begin((key) => key.equals(keyAt(1)));
     await commit(store.tables, puts(2, 'later'));
-    await snapshot.settled;
+    await caughtUp(snapshot);
     expect([0, 1].map((at) => snapshot.get(keyAt(at))?.toString('latin1', 4))).to.deep.equal([
       'later',
       'first',
@@ -151,7 +155,7 @@ describe('a long snapshot', () => {
     await commit(store.tables, puts(2, 'first', 30_001));
     const snapshot = begin();
     await commit(store.tables, puts(30_000, 'later', 1, 1));
-    await snapshot.settled;
+    await caughtUp(snapshot);
     const read = (): readonly string[] =>
       [0, 1]
         .flatMap((at) => snapshot.range(keyAt(at), EVERYTHING[1], { records: 2, bytes: 99 }))
@@ -165,7 +169,7 @@ describe('a long snapshot', () => {
   it('passes large new values in several attempts', async () => {
     const snapshot = begin();
     await commit(store.tables, puts(20, 'v'.repeat(1 << 20)));
-    await snapshot.settled;
+    await caughtUp(snapshot);
     const attempts = [1, 2, 3].map(() =>
       snapshot.attempt(() => snapshot.range(EVERYTHING[0], EVERYTHING[1], { records: 1, bytes: 0 })),
     );
@@ -177,7 +181,7 @@ describe('a long snapshot', () => {
     await commit(store.tables, puts(5_000, 'first'));
     store.tables.commit(puts(5_000, 'later'), () => undefined);
     await store.close();
-    await snapshot.settled;
+    await caughtUp(snapshot);
     expect(snapshot.failure).to.equal(undefined);
   });
 
@@ -195,13 +199,13 @@ describe('a long snapshot', () => {
         return true;
       });
       if (hasFile) await commit(store.tables, puts(1, 'later'));
-      await snapshot.settled;
+      await caughtUp(snapshot);
       fills = true;
       await commit(store.tables, puts(5_000, 'later'));
-      await snapshot.settled;
+      await caughtUp(snapshot);
       expect(snapshot.failure).to.be.a('string');
       snapshot.close();
-      await snapshot.settled;
+      await caughtUp(snapshot);
       disk.free();
       await commit(store.tables, puts(1, 'again'));
       expect(store.tables.get(keyAt(0))?.toString('latin1', 4)).to.equal('again');

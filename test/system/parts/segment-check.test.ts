@@ -1,14 +1,16 @@
 /** The check of a segment file that is in use (I14). */
-import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { expect } from 'chai';
 
 import { encodeCommit, RecordCheck } from '../../../src/common/store/commit-record.ts';
-import { SegmentCheck } from '../../../src/storage/wal/io/segment-check.ts';
-import type { SegmentFile } from '../../../src/storage/wal/io/segment-files.ts';
+import { SegmentCheck } from '../../../src/storage/wal/segment-check.ts';
 import { put } from '../../support/damaged-stores.ts';
+import { openFile } from '../../../src/storage/io/node-files.ts';
+import { promiseOf } from '../../../src/storage/io/promises.ts';
+import { nodeLoop } from '../../../src/storage/io/node-platform.ts';
 
 const segmentOf = (...texts: readonly string[]): Buffer =>
   Buffer.concat(
@@ -40,12 +42,11 @@ describe('the check of a segment', () => {
     const dir = mkdtempSync(join(tmpdir(), 'piazza-segment-check-'));
     const bytes = segmentOf('x'.repeat(1 << 20));
     writeFileSync(join(dir, 'log.0'), bytes);
-    const fd = openSync(join(dir, 'log.0'), 'r');
+    const file = openFile(join(dir, 'log.0'), 'r');
     let turns = 0;
-    // The check needs only the descriptor.
-    const part = { file: { fd } as SegmentFile, length: bytes.length, isNeeded: () => (turns += 1) > 0 };
-    const isDamaged = await new SegmentCheck().isDamaged(part);
-    closeSync(fd);
+    const part = { file, length: bytes.length, isNeeded: () => (turns += 1) > 0 };
+    const isDamaged = await promiseOf(new SegmentCheck(nodeLoop).isDamaged(part));
+    file.close();
     rmSync(dir, { recursive: true });
     expect(isDamaged).to.equal(false);
     expect(turns).to.be.at.least(8);

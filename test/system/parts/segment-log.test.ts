@@ -5,7 +5,10 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { SegmentLog } from '../../../src/storage/wal/io/segment-log.ts';
+import { SegmentLog } from '../../../src/storage/wal/segment-log.ts';
+import { storageLimits } from '../../../src/storage/limits.ts';
+import { platformIn } from '../../../src/storage/io/node-platform.ts';
+import { promiseOf } from '../../../src/storage/io/promises.ts';
 
 describe('a log that is written again after a flush has failed', () => {
   let dir: string;
@@ -13,7 +16,8 @@ describe('a log that is written again after a flush has failed', () => {
 
   beforeEach(() => {
     dir = mkdtempSync(join(tmpdir(), 'piazza-segment-log-'));
-    log = new SegmentLog({ dir, letter: 'L', segmentBytes: 1_024, isReserved: false });
+    const limits = { ...storageLimits(), segmentBytes: 1_024 };
+    log = new SegmentLog({ platform: platformIn(dir), limits, letter: 'L', isReserved: false });
     log.begin();
   });
 
@@ -32,7 +36,7 @@ describe('a log that is written again after a flush has failed', () => {
     expect(names, 'the second commit has begun a segment').to.have.length(2);
     const contents = (): readonly Buffer[] => names.map((name) => readFileSync(join(dir, name)));
     const before = contents();
-    const written = log.writeAgain([]);
+    const written = promiseOf(log.writeAgain([]));
     const meanwhile = contents();
     await written;
     expect(meanwhile).to.deep.equal(before);

@@ -11,7 +11,7 @@ import {
   isDamage,
   setAside,
 } from '../../../src/storage/integrity/io/set-aside.ts';
-import { openingFailureOf } from '../../../src/storage/io/store-failures.ts';
+import { openingFailureOf } from '../../../src/storage/store-failures.ts';
 import { BrokenStore } from '../../../src/common/store/sealed.ts';
 import { flipAt, openAt, placeOf } from '../../support/damaged-stores.ts';
 import { slaveScene } from './slave-scene.ts';

@@ -1,17 +1,19 @@
 /** The files of the replication backlog (`log/backlog.ts`), in the directory of the store. */
-import { closeSync, existsSync, openSync, readdirSync, readSync, rm, rmSync, statfsSync } from 'node:fs';
+import { existsSync, readdirSync, rm, rmSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 
 import type { Log } from '../../../common/io/log.ts';
 import { SeldomLine } from '../../../common/io/seldom-line.ts';
 import { checkNotInUse } from '../../../storage/lmdb/io/directory-lock.ts';
-import { writeAll } from '../../../storage/wal/io/whole-writes.ts';
+import { writeAll } from '../../../storage/whole-writes.ts';
 import { spaceOf } from '../../../common/disk-space.ts';
 import { allocate } from '../../../common/util/large-buffers.ts';
 import { slicesOf } from '../../../common/util/slices.ts';
 import { codeOf, messageOf } from '../../../common/util/thrown.ts';
 import type { BacklogFiles } from '../../log/backlog.ts';
 import { reserveOf } from '../disk-space.ts';
+import type { OpenFile } from '../../../storage/platform.ts';
+import { openFile } from '../../../storage/io/node-files.ts';
 
 const NAME = /^backlog\.\d+$/;
 
@@ -46,15 +48,15 @@ export class BacklogOnDisk implements BacklogFiles {
 
   write(file: number, position: number, pieces: readonly Buffer[]): boolean {
     return (
-      this.#with(file, position === 0 ? 'w' : 'r+', (fd) => writeAll(fd, pieces, position)) !== undefined
+      this.#with(file, position === 0 ? 'w' : 'r+', (open) => writeAll(open, pieces, position)) !== undefined
     );
   }
 
   read(file: number, position: number, length: number): Buffer | undefined {
-    return this.#with(file, 'r', (fd) => {
+    return this.#with(file, 'r', (open) => {
       const bytes = allocate(length);
       let done = 0;
-      for (const slice of slicesOf(bytes)) done += readSync(fd, slice, 0, slice.length, position + done);
+      for (const slice of slicesOf(bytes)) done += open.readNow(slice, position + done);
       return done === length ? bytes : undefined;
     });
   }
@@ -63,13 +65,13 @@ export class BacklogOnDisk implements BacklogFiles {
     rm(this.#pathOf(file), { force: true }, (error) => error && this.#warn(error));
   }
 
-  #with<Result>(file: number, flags: string, use: (fd: number) => Result): Result | undefined {
+  #with<Result>(file: number, flags: string, use: (open: OpenFile) => Result): Result | undefined {
     return this.#attempt(() => {
-      const fd = openSync(this.#pathOf(file), flags, 0o600);
+      const open = openFile(this.#pathOf(file), flags);
       try {
-        return use(fd);
+        return use(open);
       } finally {
-        closeSync(fd);
+        open.close();
       }
     });
   }

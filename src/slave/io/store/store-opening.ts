@@ -9,7 +9,7 @@
 import { compact, removeUnfinishedCopy } from '../../../storage/lmdb/io/compaction.ts';
 import type { DurableStore } from '../../../storage/io/durable-store.ts';
 import { finishSettingAside, isDamage, setAside } from '../../../storage/integrity/io/set-aside.ts';
-import { openingFailureOf } from '../../../storage/io/store-failures.ts';
+import { openingFailureOf } from '../../../storage/store-failures.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import type { State } from '../../state.ts';
 import { removeEarlierBacklog } from './backlog-files.ts';

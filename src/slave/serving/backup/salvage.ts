@@ -9,12 +9,7 @@
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure } from '../../../common/reply.ts';
 import { takeStored } from '../../../storage/checks.ts';
-import {
-  keyAbove,
-  type RangeLimit,
-  type StoredRecord,
-  type TableStore,
-} from '../../../common/store/ordered-store.ts';
+import { keyAbove, type RangeLimit, type StoredRecord } from '../../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../../common/store/sealed.ts';
 import type { Entry } from '../../../redis/keyspace/write-set.ts';
 import { isLargeEntry } from '../../../redis/keyspace/pages/large.ts';
@@ -23,6 +18,7 @@ import { restOfName, type Span } from '../../log/store-layout.ts';
 import { decodeRecord, encodeRecord, isIntact, keyOfRecord } from '../../tables/record.ts';
 import type { Table } from '../../tables/tables.ts';
 import { storedPageAt } from '../scan.ts';
+import type { TableStore } from '../../../storage/table-store.ts';
 
 const ONE = { records: 1, bytes: 0 };
 

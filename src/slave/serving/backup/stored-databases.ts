@@ -1,16 +1,16 @@
 /** Which databases of a partition have keys in a snapshot, and where they were stored at its moment. */
 import { DATABASE_MAP_KEY, DatabaseMap } from '../../../redis/keyspace/database-map.ts';
 import { noteProgress } from '../../../common/progress.ts';
-import type { StoreSnapshot } from '../../../common/store/ordered-store.ts';
 import {
   databaseOfData,
   databaseSpan,
   dataKey,
   type Span,
-  visibleSpans,
   type TableId,
+  visibleSpans,
 } from '../../log/store-layout.ts';
 import { checkRecord, decodeRecord } from '../../tables/record.ts';
+import type { StoreSnapshot } from '../../../storage/table-store.ts';
 
 type Store = Pick<StoreSnapshot, 'get' | 'range'>;
 

@@ -1,7 +1,6 @@
 /** The store's snapshot for a backup, and which of its records the reader may still ask for. */
 import type { Partition } from '../../../common/ids.ts';
 import { type Reply, Simple } from '../../../common/reply.ts';
-import type { LongSnapshot, TableStore } from '../../../common/store/ordered-store.ts';
 import type { Instant } from '../../../common/time.ts';
 import { echoing } from '../../../redis/commands/errors.ts';
 import { isDataKey, sumKey, type TableId, tableOfKey } from '../../log/store-layout.ts';
@@ -10,6 +9,7 @@ import { ColdRanges } from '../../tables/cold-ranges.ts';
 import { SnapshotCheck } from '../../tables/snapshot-check.ts';
 import { GONE, storedPageOf, type StoredPart, type StoredPlace } from '../scan.ts';
 import { StoredDatabases } from './stored-databases.ts';
+import type { LongSnapshot, TableStore } from '../../../storage/table-store.ts';
 
 /** Some of the page is made. It is to be asked for again without a pause, or writers could add keys faster than it passes them. */
 const AGAIN = new Simple('AGAIN');
@@ -31,7 +31,7 @@ export class StoredSnapshot {
 
   constructor(tables: TableStore, parts: Iterable<{ readonly replica: Replica }>) {
     this.#ids = new Map(Array.from(parts, ({ replica }) => [replica.partition, replica.table.id]));
-    const store = tables.longSnapshot?.((key) => this.#isNeeded(key)) ?? lasting(tables);
+    const store = tables.longSnapshot((key) => this.#isNeeded(key)) ?? lasting(tables);
     this.store = store;
     this.#tables = tables;
     this.#checks = new Map(Array.from(this.#ids.values(), (one) => [one, new SnapshotCheck(store, one)]));

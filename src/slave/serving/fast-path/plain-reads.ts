@@ -211,7 +211,7 @@ export class PlainReads {
     const name = this.#words.bytes.toString('latin1', from, to) as Key; // Any bytes can be a key.
     const replica = this.#replicaFor(slotOf(name));
     if (replica === undefined) return NONE;
-    if (tables.isCold === true && prefetch(this.#state, name) !== undefined) return NONE;
+    if (tables.isCold && prefetch(this.#state, name) !== undefined) return NONE;
     try {
       const entry = cache.keep(replica.table, name, lookup(tables, replica.table, name));
       return entry === NONE ? NONE : this.#checked(entry, replica);

@@ -9,7 +9,6 @@
  */
 import type { Key } from '../../../common/ids.ts';
 import type { Clock } from '../../../common/runner.ts';
-import type { Prefetch } from '../../../common/store/ordered-store.ts';
 import { after, type Instant } from '../../../common/time.ts';
 import type { Request } from '../../../redis/protocol/request.ts';
 import type { ColdClient } from '../../../redis/session/local-slave.ts';
@@ -18,6 +17,7 @@ import { mayRun } from '../../../redis/users/rights.ts';
 import { isCounting } from './cold-counts.ts';
 import { type ReadingCommand, readingCommandOf } from './cold-keys.ts';
 import { type Scan, scanOf } from './cold-scans.ts';
+import type { Prefetch } from '../../../storage/table-store.ts';
 
 /** Well below the timeout of a request, since a gateway's link may be what waits. */
 export const WAIT_MS_MAX = 1_000;

@@ -1,5 +1,4 @@
 /** Without an index of keys, a count looks up each key of the memtables. That is done a slice at a time while its client waits. */
-import type { Prefetch } from '../../../common/store/ordered-store.ts';
 import { READS_AT_ONCE } from '../../../storage/prefetch/read-together.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { isWord } from '../../../redis/commands/parse/word.ts';
@@ -7,6 +6,7 @@ import { unlessBroken } from '../../replication/table-damage.ts';
 import type { Replica } from '../../replication/replica.ts';
 import { replicasOf, type State } from '../../state.ts';
 import { countSome, isSlowToCount, storeKeysOf } from '../../tables/tables.ts';
+import type { Prefetch } from '../../../storage/table-store.ts';
 
 const COUNTING = ['dbsize', 'flushall', 'flushdb', 'flush', 'databases'];
 
@@ -33,7 +33,7 @@ export function prefetchCounts(state: State): Prefetch | undefined {
       unlessBroken(host, table, () => countSome(host.tables, table, READS_AT_ONCE));
     const next = slices.next();
     slice = next.done === true ? [] : next.value;
-    open = slice.flatMap(nextKeysOf).flatMap((key) => host.tables.prefetch?.(key) ?? []);
+    open = slice.flatMap(nextKeysOf).flatMap((key) => host.tables.prefetch(key) ?? []);
     return next.done === true;
   };
   return isDone() ? undefined : { isDone };

@@ -2,7 +2,6 @@
 import { DATABASES_MAX, type Key, keysIn } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { partitionOf, slotOf } from '../../../common/slot.ts';
-import type { Prefetch } from '../../../common/store/ordered-store.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { checkCommand, keysOf } from '../../../redis/commands/check.ts';
 import { isWord } from '../../../redis/commands/parse/word.ts';
@@ -11,6 +10,7 @@ import { carriedIn } from '../../../redis/commands/piazza/elsewhere.ts';
 import type { CommandSpec } from '../../../redis/commands/registry.ts';
 import { prefetchRecord } from '../../tables/tables.ts';
 import type { State } from '../../state.ts';
+import type { Prefetch } from '../../../storage/table-store.ts';
 
 const OVERWRITING: ReadonlySet<string> = new Set(['mset', 'setex', 'psetex']);
 

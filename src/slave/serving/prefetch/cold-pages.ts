@@ -5,7 +5,6 @@
 import type { Key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { partitionOf, slotOf } from '../../../common/slot.ts';
-import type { Prefetch } from '../../../common/store/ordered-store.ts';
 import type { Prng } from '../../../common/util/prng.ts';
 import { slotOfKeys } from '../../../redis/commands/check.ts';
 import { type Run, runOf } from '../../../redis/commands/registry.ts';
@@ -19,6 +18,7 @@ import { prefetchRecord } from '../../tables/tables.ts';
 import { PartitionReadView } from '../read-view.ts';
 import { runInPart } from '../long-answers.ts';
 import type { ReadingCommand } from './cold-keys.ts';
+import type { Prefetch } from '../../../storage/table-store.ts';
 
 /** A dry run is repeated for each page that it waits for. So it takes no long command, and reads only so many records. */
 const WORDS_MAX = 256;

@@ -1,7 +1,7 @@
 /** Which pages of the store a SCAN is going to read, also in the words of a gateway. A wrong guess costs only time. */
 import { Failure } from '../../../common/reply.ts';
 import { partitionOf } from '../../../common/slot.ts';
-import { keyAbove, type Prefetch } from '../../../common/store/ordered-store.ts';
+import { keyAbove } from '../../../common/store/ordered-store.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { noView } from '../../../redis/commands/errors.ts';
 import { KEY_BYTES_MAX } from '../../../redis/commands/limits.ts';
@@ -14,6 +14,7 @@ import type { State } from '../../state.ts';
 import { keysPageIn, pageIn } from '../commands/whole-partitions.ts';
 import { before, type KeysPage, limitOfPage, type Page, placeOf } from '../scan.ts';
 import { carriedOf } from './cold-keys.ts';
+import type { Prefetch } from '../../../storage/table-store.ts';
 
 export interface Scan {
   readonly name: 'scan' | 'keyspart' | 'scanpart';
@@ -50,7 +51,7 @@ export function prefetchScan(state: State, book: ScanBook, scan: Scan): Prefetch
   if (after instanceof Failure) return undefined;
   const { from, to } = databaseSpan(id, database);
   const start = after === undefined ? from : keyAbove(placeInTable(id, after));
-  return state.host.tables.prefetchScan?.(start, to, limitOfPage(page.count));
+  return state.host.tables.prefetchScan(start, to, limitOfPage(page.count));
 }
 
 function firstPageOf(

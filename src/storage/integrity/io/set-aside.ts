@@ -9,12 +9,12 @@ import { existsSync, mkdirSync, readdirSync, renameSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { CHECK_MARK_FILE } from './check-mark.ts';
 import { StoreFailure } from '../../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../../common/store/sealed.ts';
+import { syncDirectory } from '../../io/node-files.ts';
 import { checkNotInUse } from '../../lmdb/io/directory-lock.ts';
-import { MARK_FILE } from '../../wal/io/mark-file.ts';
-import { syncDirectory } from '../../wal/io/segment-files.ts';
+import { MARK_FILE } from '../../wal/mark-file.ts';
+import { CHECK_MARK_FILE } from '../check-mark.ts';
 
 /** A store that has this file is not used again. It holds the reason. */
 export const FAILED_FILE = 'FAILED';

@@ -19,16 +19,17 @@ import { join } from 'node:path';
 
 import { open } from 'lmdb';
 
+import { spaceOf } from '../../../common/disk-space.ts';
 import { bytesText } from '../../../common/text/amounts.ts';
-import { hasCheckMark, setCheckMark } from '../../integrity/io/check-mark.ts';
+import { FullDisk } from '../../full-disk.ts';
+import { hasCheckMark, setCheckMark } from '../../integrity/check-mark.ts';
+import { filesIn, syncDirectory } from '../../io/node-files.ts';
+import { platformIn } from '../../io/node-platform.ts';
+import { MarkFile } from '../../wal/mark-file.ts';
 import { checkNotInUse } from './directory-lock.ts';
-import { FullDisk } from '../../io/full-disk.ts';
 import { DATA, environmentOptions, LmdbEnvironment } from './lmdb-environment.ts';
 import { LmdbFile } from './lmdb-file.ts';
 import { checkDirectory } from './lmdb-header.ts';
-import { MarkFile } from '../../wal/io/mark-file.ts';
-import { syncDirectory } from '../../wal/io/segment-files.ts';
-import { spaceOf } from '../../../common/disk-space.ts';
 
 const FOLDER = 'compacted';
 const DATA_FILE = 'data.mdb';
@@ -59,11 +60,11 @@ export async function compact(dir: string): Promise<string> {
   const unusedBytes = size - tablesBytes;
   if (unusedBytes < Math.max(UNUSED_BYTES_MIN, tablesBytes))
     return `${DATA_FILE} is left as it is, since only ${bytesText(unusedBytes)} of ${bytesText(size)} are unused; flushed keys count until lazyfree_pending_objects is 0`;
-  if (hasCheckMark(dir)) throw new Error('its records must be checked first: restart it once more');
+  if (hasCheckMark(filesIn(dir))) throw new Error('its records must be checked first: restart it once more');
   if (spaceOf(statfsSync(dir)).freeBytes < tablesBytes + SPARE_BYTES)
     throw new Error(`the copy needs ${bytesText(tablesBytes + SPARE_BYTES)} of free space`);
   // It checks all pages, and keeps other processes out.
-  const lmdb = new LmdbEnvironment(dir, new FullDisk(dir, () => undefined));
+  const lmdb = new LmdbEnvironment(dir, new FullDisk(platformIn(dir)));
   try {
     await replace(dir, lmdb);
   } finally {
@@ -74,11 +75,11 @@ export async function compact(dir: string): Promise<string> {
 
 async function replace(dir: string, lmdb: LmdbEnvironment): Promise<void> {
   if (lmdb.damage !== undefined) {
-    setCheckMark(dir, true);
+    setCheckMark(filesIn(dir), true);
     throw new Error(lmdb.damage);
   }
   // The copy has a later number (I10).
-  if (lmdb.file.transaction < (new MarkFile(dir).found?.transaction ?? 0))
+  if (lmdb.file.transaction < (new MarkFile(filesIn(dir)).found?.transaction ?? 0))
     throw new Error(`${DATA_FILE} may lack transactions`);
   const folder = join(dir, FOLDER);
   mkdirSync(folder, { mode: 0o700 });

@@ -6,18 +6,19 @@
  * The signposts are what those versions read first in a directory. They say that its data is of a later version, and stop.
  * A store without a log is small. So it is written back when it is closed, and those versions can go on with it.
  */
-import { closeSync, constants, existsSync, openSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { checksum } from '../../../common/util/checksum.ts';
 import { decodeCommits, GENERATION_BYTES, type StoredCommit } from '../../../common/store/commit-record.ts';
-import { checkFormat } from '../../format.ts';
 import { keyAbove, StoreFailure } from '../../../common/store/ordered-store.ts';
-import { keyOf, Records } from '../../wal/records.ts';
 import { seal } from '../../../common/store/sealed.ts';
+import { checksum } from '../../../common/util/checksum.ts';
+import { checkFormat } from '../../format.ts';
+import { storageLimits } from '../../limits.ts';
+import { keyOf, Records } from '../../wal/records.ts';
+import type { EarlierRecords } from '../lmdb.ts';
+import { keysInSteps } from '../steps.ts';
 import type { LmdbEnvironment } from './lmdb-environment.ts';
-import { bytesOf } from '../../wal/io/segment-files.ts';
-import { keysInSteps } from './steps.ts';
 
 /** The format of a directory whose log is in segments. */
 const LAYOUT = 3;
@@ -34,7 +35,7 @@ const SIGNPOSTS = ['i', 'm'].map((name) => Buffer.from(name));
 const LOWEST = Buffer.from([0]);
 const HIGHEST = Buffer.alloc(9, 0xff);
 
-export class EarlierLayout {
+export class EarlierLayout implements EarlierRecords {
   readonly #dir: string;
   readonly #lmdb: LmdbEnvironment;
 
@@ -104,7 +105,7 @@ export class EarlierLayout {
       [keyAbove(second), HIGHEST],
     ] as const;
     for (const [from, to] of spans)
-      for (const keys of keysInSteps(data, from, to))
+      for (const keys of keysInSteps(() => data.keys(from, to, storageLimits().transactionChanges)))
         this.#lmdb.writeNow(() => {
           for (const key of keys) data.remove(key);
         });
@@ -130,13 +131,7 @@ export class EarlierLayout {
 
   #read(name: string): Buffer {
     const path = join(this.#dir, name);
-    if (!existsSync(path)) return Buffer.alloc(0);
-    const fd = openSync(path, constants.O_RDONLY);
-    try {
-      return bytesOf({ fd });
-    } finally {
-      closeSync(fd);
-    }
+    return existsSync(path) ? readFileSync(path) : Buffer.alloc(0);
   }
 
   /** Up to which commit of the journal the tree has everything. */

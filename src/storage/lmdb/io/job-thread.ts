@@ -7,20 +7,17 @@ import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 
+import { Bug, invariant } from '../../../common/invariant.ts';
 import { startPrompt } from '../../../common/io/priority.ts';
 import { PROGRESS_CELLS, progressIn } from '../../../common/progress.ts';
-import type { Job } from '../../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../../common/store/sealed.ts';
-import { Bug, invariant } from '../../../common/invariant.ts';
-import { codeOf, messageOf } from '../../../common/util/thrown.ts';
 import { checksum } from '../../../common/util/checksum.ts';
+import { codeOf, messageOf } from '../../../common/util/thrown.ts';
+import { awaited } from '../../io/promises.ts';
+import type { Job } from '../../table-store.ts';
+import type { Task } from '../../task.ts';
+import type { JobAnswer, JobRunner, Trust } from '../lmdb.ts';
 import { ExitGuard } from './exit-guard.ts';
-
-/** As in `table-reads.ts`. */
-export interface Trust {
-  readonly hasIndex: boolean;
-  readonly isSuspect: boolean;
-}
 
 export type ToJobWorker =
   | ({ readonly kind: 'read'; readonly plans: readonly unknown[] } & Trust)
@@ -37,21 +34,13 @@ export interface JobWorkerData {
   readonly progress: Uint32Array;
 }
 
-export interface JobAnswer {
-  /** See `key-heads.ts`. Of a read, it is empty without an index. */
-  readonly heads: Uint8Array;
-  readonly results?: readonly unknown[];
-  /** Memory that it needs no more. Here it is freed sooner. */
-  readonly garbage?: readonly ArrayBuffer[];
-}
-
 export interface JobFailure {
   readonly failure: string;
   readonly code: unknown;
   readonly isDamage: boolean;
 }
 
-export class JobThread {
+export class JobThread implements JobRunner {
   readonly #program: URL;
   readonly #dir: string;
   readonly #fd: number;
@@ -65,7 +54,6 @@ export class JobThread {
   readonly #progress = new Uint32Array(new SharedArrayBuffer(PROGRESS_CELLS * Uint32Array.BYTES_PER_ELEMENT));
   /** Of the program as it was at the start of the process. */
   readonly #fingerprint: number | undefined;
-  /** Then it is never started. */
   isOutdated = false;
 
   constructor(program: URL, dir: string, fd: number) {
@@ -75,7 +63,6 @@ export class JobThread {
     this.#fingerprint = fingerprintOf(program);
   }
 
-  /** Undefined while a transaction is repeated for a full disk: that leads nowhere. */
   get progress(): number | undefined {
     return this.#hasFailed ? undefined : progressIn(this.#progress).progress;
   }
@@ -90,23 +77,22 @@ export class JobThread {
     return !this.isOutdated;
   }
 
-  read(jobs: readonly Job[], { hasIndex, isSuspect }: Trust): Promise<JobAnswer> {
+  read(jobs: readonly Job[], { hasIndex, isSuspect }: Trust): Task<JobAnswer> {
     const plans = jobs.map(({ plan }) => plan);
     const memory = jobs.flatMap((job) => job.memory);
-    return this.#ask({ kind: 'read', plans, hasIndex, isSuspect }, memory);
+    return awaited(() => this.#ask({ kind: 'read', plans, hasIndex, isSuspect }, memory));
   }
 
-  /** If it fails, it can be repeated. */
-  write(): Promise<JobAnswer> {
-    return this.#ask({ kind: 'write' }, []);
+  write(): Task<JobAnswer> {
+    return awaited(() => this.#ask({ kind: 'write' }, []));
   }
 
-  async close(): Promise<void> {
+  *close(): Task {
     const worker = this.#worker;
     if (worker === undefined || this.#end !== undefined) return;
     worker.ref();
     worker.postMessage({ kind: 'close' } satisfies ToJobWorker);
-    await once(worker, 'exit');
+    yield* awaited(() => once(worker, 'exit'));
     process.off('exit', this.#guard.onExit);
   }
 

@@ -18,20 +18,27 @@
  * kernel. So an entry of another process means that this process is alive; it disappears even after a kill -9.
  */
 import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
 
 import { type Database, open, type RootDatabase, type RootDatabaseOptionsWithPath } from 'lmdb';
 
 import { hasMemoryLimit } from '../../../common/io/resources.ts';
+import { noteProgress } from '../../../common/progress.ts';
+import type { Change, StoreFailure } from '../../../common/store/ordered-store.ts';
+import { BrokenStore } from '../../../common/store/sealed.ts';
 import { copyOfPart } from '../../../common/util/short-copy.ts';
 import { SLICE_BYTES } from '../../../common/util/slices.ts';
-import type { StoreFailure } from '../../../common/store/ordered-store.ts';
-import { BrokenStore } from '../../../common/store/sealed.ts';
+import type { FullDisk } from '../../full-disk.ts';
+import { openFile } from '../../io/node-files.ts';
+import { promiseOf } from '../../io/promises.ts';
+import type { Task } from '../../task.ts';
+import { LmdbRoots } from '../lmdb-roots.ts';
+import type { LmdbView, MappedTree, OpeningCheck } from '../lmdb.ts';
+import { withReason } from './commit-errors.ts';
 import { inUse } from './directory-lock.ts';
-import type { FullDisk } from '../../io/full-disk.ts';
 import { LmdbFile, type TREE_NAMES } from './lmdb-file.ts';
 import { checkDirectory } from './lmdb-header.ts';
-import { checkBeforeOpening, type OpeningCheck } from './lmdb-opening.ts';
-import { LmdbRoots } from './lmdb-roots.ts';
+import { checkBeforeOpening } from './lmdb-opening.ts';
 import { LmdbTurns } from './lmdb-turns.ts';
 
 /**
@@ -45,8 +52,6 @@ const READ_AHEAD = { noReadAhead: hasMemoryLimit };
  * some (`mdb_ovpage_free`). Then `mdb_freelist_save` aborts. A list that is read again is written whole.
  */
 export const FREE_LIST = { maxFreeSpaceToRetain: 0 };
-
-export type Durability = 'fsync' | 'os';
 
 export const DATA = { keyEncoding: 'binary', encoding: 'binary' } as const;
 const LOWEST_KEY = Buffer.from([0]);
@@ -67,13 +72,8 @@ export const environmentOptions = (dir: string): RootDatabaseOptionsWithPath => 
   ...DATA,
 });
 
-/** What a tree held at one moment. */
-export interface LmdbView extends Pick<LmdbTree, 'get' | 'entries'> {
-  close(): void;
-}
-
 /** One tree of the environment. */
-export class LmdbTree {
+export class LmdbTree implements MappedTree {
   readonly #db: Database<Buffer, Buffer>;
   readonly #turns: LmdbTurns;
 
@@ -113,27 +113,28 @@ export class LmdbTree {
     return [...this.#db.getKeys({ start: startOf(from), end: to, limit })];
   }
 
-  /**
-   * Runs one transaction. Resolves when it is on disk, which may be when a full disk has space again. The buffers must
-   * not change until then.
-   */
-  write(puts: (tree: this) => void): Promise<void> {
-    return this.#turns.take(() =>
-      this.#db.batch(() => {
-        puts(this);
-      }),
-    );
+  /** The buffers must not change until it ends. */
+  *write(changes: readonly Change[]): Task {
+    yield* this.#turns.take(() => withReason(this.#db.batch(() => this.#apply(changes))));
   }
 
-  /** The same for a transaction that another thread runs. */
-  writeElsewhere(transact: () => Promise<void>): Promise<void> {
+  writeElsewhere<Result>(transact: () => Task<Result>): Task<Result> {
     return this.#turns.take(async () => {
-      await transact();
+      const result = await promiseOf(transact());
       this.#db.resetReadTxn();
+      return result;
     });
   }
 
-  // The promises of these two calls are ignored, because `write` returns the promise of the whole transaction.
+  #apply(changes: readonly Change[]): void {
+    for (const change of changes) {
+      noteProgress();
+      if (change.kind === 'put') this.put(change.key, change.value);
+      else if (change.kind === 'delete') this.remove(change.key);
+    }
+  }
+
+  // The promises of these two calls are ignored, because the whole transaction has one.
 
   put(key: Buffer, value: Buffer): void {
     void this.#db.put(key, value);
@@ -164,7 +165,7 @@ export class LmdbEnvironment {
     checkDirectory(dir);
     ({ damage: this.damage, isDeferred: this.isUnchecked } = checkBeforeOpening(dir, check));
     this.#root = open(environmentOptions(dir));
-    this.#roots = new LmdbRoots(dir);
+    this.#roots = new LmdbRoots(openFile(join(dir, 'data.mdb'), 'r+'));
     this.#turns = new LmdbTurns(this.#roots, disk, () => this.#isRefused);
     try {
       this.#checkReaders(dir, 0);

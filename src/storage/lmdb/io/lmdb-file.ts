@@ -12,8 +12,9 @@ import { roomFor } from '../../../common/util/short-copy.ts';
 import { SLICE_BYTES } from '../../../common/util/slices.ts';
 import { codeOf } from '../../../common/util/thrown.ts';
 import { FileCheck, type OnRecord } from '../../integrity/file-check.ts';
+import type { CheckedFile } from '../lmdb.ts';
 import { damage, EMPTY_TREE, type Meta, META_PAGES, pagesOf, readMeta, type Tree } from '../meta.ts';
-import { type UnreadRecord, TreeReader, valueOf, type Version } from '../tree-reader.ts';
+import { TreeReader, type UnreadRecord, valueOf, type Version } from '../tree-reader.ts';
 
 export const TREE_NAMES = ['tables', 'data', 'meta'] as const;
 
@@ -30,7 +31,7 @@ interface Current extends Version {
 }
 
 /** Each method throws `BrokenStore` for damage. */
-export class LmdbFile {
+export class LmdbFile implements CheckedFile {
   readonly #path: string;
   readonly fd: number;
   #current: Current;

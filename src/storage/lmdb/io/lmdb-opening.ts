@@ -2,19 +2,12 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { hasCheckMark } from '../../integrity/io/check-mark.ts';
-import { headOf, type KeyIndex } from '../../integrity/key-index.ts';
-import type { FileCheck } from '../../integrity/file-check.ts';
 import { BrokenStore } from '../../../common/store/sealed.ts';
+import type { FileCheck } from '../../integrity/file-check.ts';
+import { headOf, type KeyIndex } from '../../integrity/key-index.ts';
+import type { OpeningCheck } from '../lmdb.ts';
 import { inUse } from './directory-lock.ts';
 import { LmdbFile } from './lmdb-file.ts';
-
-export interface OpeningCheck {
-  /** It gets all keys of the tables, or is dropped. */
-  readonly index?: KeyIndex;
-  /** Larger tables are not read. */
-  readonly checkedBytesMax?: number;
-}
 
 export interface Opening {
   /** What is wrong with the pages of the tables or with the free list. LMDB can open the file all the same. */
@@ -31,7 +24,7 @@ export function checkBeforeOpening(
   const file = new LmdbFile(dir);
   try {
     const check = file.checkRoots();
-    const isDeferred = file.tablesBytes > checkedBytesMax && !hasCheckMark(dir);
+    const isDeferred = file.tablesBytes > checkedBytesMax;
     const damage = damageIn(() => (isDeferred ? check.checkFreeList() : checkTables(file, check, index)));
     if (file.isOutdated) throw inUse(dir);
     if (isDeferred || damage !== undefined) index?.drop();

@@ -6,9 +6,11 @@
  * said about the root.
  */
 import type { StoreFailure } from '../../../common/store/ordered-store.ts';
-import { type FullDisk, reasonBehind } from '../../io/full-disk.ts';
-import type { LmdbRoots } from './lmdb-roots.ts';
-import { failureOf } from '../../io/store-failures.ts';
+import type { FullDisk } from '../../full-disk.ts';
+import { awaited, promiseOf } from '../../io/promises.ts';
+import { failureOf } from '../../store-failures.ts';
+import type { Task } from '../../task.ts';
+import type { LmdbRoots } from '../lmdb-roots.ts';
 
 export class LmdbTurns {
   readonly #roots: LmdbRoots;
@@ -24,18 +26,14 @@ export class LmdbTurns {
     this.#isRefused = isRefused;
   }
 
-  /** Resolves when the transaction is on disk, which may be when a full disk has space again. */
-  async take(transact: () => Promise<unknown>): Promise<void> {
-    const turn = (): Promise<void> => {
+  /** Ends when the transaction is on disk, which may be when a full disk has space again. */
+  take<Result>(transact: () => Promise<Result>): Task<Result> {
+    const turn = (): Promise<Result> => {
       const now = this.#last.then(() => this.#carryOut(transact));
       this.#last = now.catch((error: unknown) => this.#look(error));
       return now;
     };
-    try {
-      await turn();
-    } catch (error) {
-      await this.#disk.retry(error, turn);
-    }
+    return this.#disk.attempt(() => awaited(turn));
   }
 
   /** Why LMDB refuses everything, if it does. The transaction that met the reason may still be on its way here. */
@@ -44,15 +42,16 @@ export class LmdbTurns {
     return this.#end;
   }
 
-  async #carryOut(transact: () => Promise<unknown>): Promise<void> {
+  async #carryOut<Result>(transact: () => Promise<Result>): Promise<Result> {
     // LMDB would never answer.
     if (this.#end !== undefined) throw this.#end;
-    await transact();
-    await this.#roots.settle(this.#disk);
+    const result = await transact();
+    await promiseOf(this.#roots.settle(this.#disk));
+    return result;
   }
 
-  async #look(error: unknown): Promise<void> {
+  #look(error: unknown): void {
     if (this.#end !== undefined || !this.#isRefused()) return;
-    this.#end = failureOf((await reasonBehind(error)) ?? error, 'the database could not write its root');
+    this.#end = failureOf(error, 'the database could not write its root');
   }
 }

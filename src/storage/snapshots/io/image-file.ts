@@ -14,13 +14,16 @@ import { promisify } from 'node:util';
 import { open, type RootDatabase } from 'lmdb';
 
 import { scaledToMemory } from '../../../common/memory-limit.ts';
+import type { RangeLimit, StoredRecord } from '../../../common/store/ordered-store.ts';
 import { checksum } from '../../../common/util/checksum.ts';
 import { takeStored } from '../../checks.ts';
-import { reasonBehind } from '../../io/full-disk.ts';
+import { FACTOR_BYTES, KeyIndex } from '../../integrity/key-index.ts';
+import { awaited } from '../../io/promises.ts';
+import { withReason } from '../../lmdb/io/commit-errors.ts';
 import { DATA, FREE_LIST, startOf } from '../../lmdb/io/lmdb-environment.ts';
 import { checkSpace } from '../../lmdb/io/lmdb-header.ts';
-import { FACTOR_BYTES, KeyIndex } from '../../integrity/key-index.ts';
-import type { RangeLimit, StoredRecord } from '../../../common/store/ordered-store.ts';
+import type { Task } from '../../task.ts';
+import type { Images } from '../moving-snapshot.ts';
 
 const NAME = 'before-images';
 
@@ -58,7 +61,7 @@ function unsealed(key: Buffer, bytes: Buffer): StoredRecord {
   return image;
 }
 
-export class ImageFile {
+export class ImageFile implements Images {
   readonly #db: RootDatabase<Buffer, Buffer>;
   /** Whoever closes the last descriptor waits until the file's blocks are freed. That must not be the main thread. */
   readonly #lastFd: number;
@@ -117,20 +120,16 @@ export class ImageFile {
     return unsealed(key, bytes).value;
   }
 
-  /** Resolves when reads see them. */
-  async add(images: readonly StoredRecord[]): Promise<void> {
-    try {
-      await this.#db.batch(() => {
-        for (const image of images) void this.#db.put(image.key, sealed(image));
-      });
-    } catch (error) {
-      throw (await reasonBehind(error)) ?? error;
-    }
+  *add(images: readonly StoredRecord[]): Task {
+    const putAll = (): void => {
+      for (const image of images) void this.#db.put(image.key, sealed(image));
+    };
+    yield* awaited(() => withReason(this.#db.batch(putAll)));
     for (const { key } of images) this.#index.set(key, 0);
   }
 
-  async close(): Promise<void> {
-    await this.#db.close();
-    await promisify(close)(this.#lastFd);
+  *close(): Task {
+    yield* awaited(() => this.#db.close());
+    yield* awaited(() => promisify(close)(this.#lastFd));
   }
 }

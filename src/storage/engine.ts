@@ -1,0 +1,281 @@
+/**
+ * The storage engine: a write-ahead log (WAL) in files of its own, and an LMDB tree for a slave's tables.
+ *
+ *      commit ─► the WAL ─► done                                         (`wal/group-commit.ts`)
+ *      tables.commit ─► the WAL is flushed ─► one transaction ─► done    (`lmdb/lmdb-tables.ts`)
+ *
+ * With LMDB alone, a commit waits for the disk twice and changes threads three times, and there is no safe mode without
+ * these waits (`lmdb/io/lmdb-environment.ts`).
+ *
+ * A full disk is waited for. Damage that a read finds in the tables stops only their commits. Any other error is final: it is
+ * reported once, later commits are ignored, and reads throw. This file knows neither what the records mean, nor whether its disk
+ * is real.
+ */
+import { Bug, invariant } from '../common/invariant.ts';
+import type {
+  Change,
+  OrderedStore,
+  RangeLimit,
+  StoredRecord,
+  StoreFailure,
+} from '../common/store/ordered-store.ts';
+import { BrokenStore } from '../common/store/sealed.ts';
+import { checkBounds, checkChange, takeRecords } from './checks.ts';
+import { FullDisk } from './full-disk.ts';
+import { hasCheckMark } from './integrity/check-mark.ts';
+import { FileWatch, type Watched } from './integrity/file-watch.ts';
+import { FACTOR_BYTES, KeyIndex } from './integrity/key-index.ts';
+import type { StorageLimits } from './limits.ts';
+import { LmdbTables, type ParentStore } from './lmdb/lmdb-tables.ts';
+import type { Lmdb, OpeningCheck } from './lmdb/lmdb.ts';
+import type { Platform } from './platform.ts';
+import { failureOf } from './store-failures.ts';
+import { startStore } from './store-start.ts';
+import { runTask, type Task, until } from './task.ts';
+import { DirectLog } from './wal/direct-log.ts';
+import { type Durability, GroupCommit } from './wal/group-commit.ts';
+import { nameOf } from './wal/records.ts';
+import { SegmentLog } from './wal/segment-log.ts';
+
+export interface EngineOptions {
+  readonly durability: Durability;
+  /** Keys that begin with this letter are a log, which is read only at the start (`wal/records.ts`). */
+  readonly logLetter?: string | undefined;
+  /** Whether the space for two segments is taken from the start. So a store of small records goes on when others have filled the disk. */
+  readonly isReserved?: boolean;
+  /** Whether the log is written past the page cache, with 'fsync' and where that can be. */
+  readonly isDirect?: boolean;
+  /**
+   * Whether commits must wait, because their effects pile up somewhere else. It is called again after tables have been
+   * written, and every few milliseconds.
+   */
+  readonly isBehind?: (() => boolean) | undefined;
+  /** Whether a record of the tables matches its checksum. It is asked only when there is no index of keys. */
+  readonly isIntact?: (record: StoredRecord) => boolean;
+  /** Called when a deferred check is over without a damaged page. `trouble`: why it was given up. */
+  readonly onChecked?: (trouble: string | undefined) => void;
+  /** The pause between two runs of `checkFiles`. By default, it does not run by itself. */
+  readonly checkEveryMs?: number;
+  /** Whether a log that lacks something is read as far as it goes. The next start takes it for whole. */
+  readonly isSalvaging?: boolean;
+  /** Called when writes begin to wait for space on the disk, and when they go on. */
+  readonly onFull?: (isFull: boolean) => void;
+  /** Called once, in a later turn, when a read or a check finds a damaged file. The store goes on as far as it can. */
+  readonly onDamage?: (why: string) => void;
+  /** Called when a check finds records of the log damaged. If all present ones are deleted within seconds, that does no harm. */
+  readonly onLogDamage?: (why: string) => void;
+  /** Called once. The store does nothing afterwards. */
+  readonly onFailure: (error: StoreFailure) => void;
+}
+
+/** What the engine runs on. */
+export interface EngineParts {
+  readonly platform: Platform;
+  readonly limits: StorageLimits;
+  readonly openLmdb: (disk: FullDisk, check: OpeningCheck) => Lmdb;
+}
+
+function openLog({ platform, limits }: EngineParts, options: EngineOptions): SegmentLog {
+  const { logLetter: letter, isReserved = false, isDirect = false, durability } = options;
+  const writer =
+    isDirect && durability === 'fsync' ? DirectLog.open(platform.files, limits.direct) : undefined;
+  return new SegmentLog({ platform, limits, letter, isReserved, writer });
+}
+
+export class StorageEngine implements OrderedStore {
+  readonly tables: LmdbTables;
+  readonly #options: EngineOptions;
+  readonly #platform: Platform;
+  readonly #lmdb: Lmdb;
+  readonly #log: SegmentLog;
+  readonly #commits: GroupCommit;
+  readonly #watch: FileWatch;
+  #failure: StoreFailure | undefined;
+  /** Set once `close` has begun. Lets it look again whether it can go on. */
+  #wakeClose: (() => void) | undefined;
+  #isClosed = false;
+  #hasToldDamage = false;
+
+  /** Opens the store, or creates it. Throws if the directory cannot be used, is damaged, or is not one of Piazza. */
+  constructor(parts: EngineParts, options: EngineOptions) {
+    const { platform, limits } = parts;
+    const { isIntact = () => true, isSalvaging = false } = options;
+    this.#options = options;
+    this.#platform = platform;
+    const disk = new FullDisk(platform, options.onFull);
+    const random = platform.randomBytes(FACTOR_BYTES);
+    const index = new KeyIndex(random, limits.indexBytesMax);
+    const checkedBytesMax = hasCheckMark(platform.files) ? Infinity : limits.checkedBytesMax;
+    const lmdb = (this.#lmdb = parts.openLmdb(disk, { index, checkedBytesMax }));
+    this.tables = new LmdbTables({ platform, limits, lmdb, index, isIntact }, this.#asParent());
+    let log: SegmentLog | undefined;
+    try {
+      log = this.#log = openLog(parts, options);
+      const damage = startStore({ lmdb, log }, isSalvaging);
+      if (damage === undefined)
+        this.tables.beginDeferredCheck(random, (trouble) => options.onChecked?.(trouble));
+      else this.tables.noteDamage(damage);
+      this.tables.guardFreeList();
+    } catch (error) {
+      log?.close();
+      runTask(lmdb.close());
+      throw error;
+    }
+    this.#commits = new GroupCommit(log, {
+      loop: platform.loop,
+      disk,
+      limits,
+      durability: options.durability,
+      isBehind: () => this.#wakeClose === undefined && options.isBehind?.() === true,
+      isDiskIdle: () => this.tables.isIdle,
+      failed: (error) => void this.#fail(error),
+    });
+    this.#watch = new FileWatch(this.#watched(), platform.loop, options.checkEveryMs);
+  }
+
+  get(key: Buffer): Buffer | undefined {
+    this.#checkUsable();
+    return this.#log.records.get(nameOf(key));
+  }
+
+  range(from: Buffer, to: Buffer, limit: RangeLimit): readonly StoredRecord[] {
+    this.#checkUsable();
+    checkBounds(from, to);
+    return from.compare(to) >= 0
+      ? []
+      : takeRecords(this.#log.records.entries(nameOf(from), nameOf(to)), limit);
+  }
+
+  commit(changes: readonly Change[], done: () => void): void {
+    invariant(!this.#isClosed, 'a store that is closed takes no commits');
+    if (this.#failure !== undefined) return;
+    changes.forEach(checkChange);
+    this.#commits.commit(changes, done);
+  }
+
+  /** Ends when all earlier commits are on disk, whatever the durability is. */
+  *flush(): Task {
+    yield* until((resolve) => this.commit([], () => this.#platform.loop.soon(resolve)));
+    yield* this.#commits.onDisk();
+  }
+
+  /** Checks what a scrub of the tables does not see. Damage that it cannot mend goes to `onDamage`. */
+  checkFiles(): Task {
+    return this.#watch.check();
+  }
+
+  /** The space in LMDB's file. Undefined: the store has failed, or is closed. */
+  get space(): Pick<Lmdb['file'], 'tablesBytes' | 'reusableBytes'> | undefined {
+    return this.#failure !== undefined || this.#isClosed ? undefined : this.#lmdb.file;
+  }
+
+  /** The size of the WAL's files. */
+  get logBytes(): number {
+    return this.#log.sizeBytes;
+  }
+
+  /** Ends when all commits are done, and the directory is free for the next process. */
+  *close(): Task {
+    if (this.#isClosed) return;
+    this.tables.mark.beginClose();
+    this.#watch.stop();
+    let isLogged = false;
+    this.commit([], () => {
+      isLogged = true;
+      this.#wakeClose?.();
+    });
+    yield* this.#closeWhen(() => isLogged);
+    this.#isClosed = true;
+    yield* this.#closeWhen(() => this.tables.isIdle);
+    yield* this.#commits.onDisk();
+    // A store that has failed is not closed: its last write may never return. The process ends soon anyway.
+    if (this.#failure !== undefined) return;
+    yield* this.#watch.idle();
+    this.tables.guardFreeList();
+    if (this.#options.logLetter === undefined && this.tables.damage === undefined) this.#writeBack();
+    this.#log.close();
+    yield* this.tables.close();
+    yield* this.#lmdb.close();
+  }
+
+  *#closeWhen(isReady: () => boolean): Task {
+    while (this.#failure === undefined && !isReady())
+      yield* until((resolve) => (this.#wakeClose = () => this.#platform.loop.soon(resolve)));
+  }
+
+  /** For an operator who wants to go back to an earlier version. */
+  #writeBack(): void {
+    try {
+      this.#lmdb.earlier.writeBack(this.#log.records);
+      this.#log.marks.noteTransaction(this.#lmdb.file.transaction);
+    } catch {
+      // The disk is full. Everything is in the log, too.
+    }
+  }
+
+  #asParent(): ParentStore {
+    return {
+      reading: (read) => this.#reading(read),
+      failed: (error) => void this.#fail(error),
+      hasFailed: () => this.#failure !== undefined,
+      isClosed: () => this.#isClosed,
+      damaged: (why) => this.#tellDamage(why),
+      written: () => this.#log.marks.noteTransaction(this.#lmdb.file.transaction),
+      logOnDisk: () => this.#logOnDisk(),
+      settled: () => (this.#isClosed ? this.#wakeClose?.() : this.#commits.resume()),
+    };
+  }
+
+  *#logOnDisk(): Task {
+    yield* this.#commits.onDisk();
+    if (this.#failure !== undefined) throw this.#failure;
+  }
+
+  #watched(): Watched {
+    return {
+      log: this.#log,
+      checkTables: () => this.tables.checkFile(),
+      checkName: () => this.tables.checkName(),
+      flush: () => this.flush(),
+      logDamaged: (why) => this.#options.onLogDamage?.(why),
+      damaged: (why) => this.#tellDamage(why),
+      failed: (error) => void this.#fail(error),
+    };
+  }
+
+  #tellDamage(why: string): void {
+    if (!this.#hasToldDamage) this.#platform.loop.nextTurn(() => this.#options.onDamage?.(why));
+    this.#hasToldDamage = true;
+  }
+
+  #checkUsable(): void {
+    if (this.#failure !== undefined) throw this.#failure;
+    invariant(!this.#isClosed, 'a store that is closed is not read');
+  }
+
+  /** After it has failed to write its root page, LMDB refuses reads, too. */
+  #reading<Result>(read: () => Result): Result {
+    this.#checkUsable();
+    try {
+      return read();
+    } catch (error) {
+      if (error instanceof Bug || error instanceof BrokenStore) throw error;
+      throw this.#fail(error, this.#lmdb.panic());
+    }
+  }
+
+  /** `reason` finds out what the failure comes from, if that is known only later. */
+  #fail(cause: unknown, reason?: Task<unknown>): StoreFailure {
+    if (this.#failure !== undefined) return this.#failure;
+    const what = `the store in ${this.#platform.files.dir} failed`;
+    const failure = failureOf(cause, what);
+    this.#failure = failure;
+    this.#watch.stop();
+    this.#commits.stop();
+    this.#wakeClose?.();
+    const report = (found: unknown): void => this.#options.onFailure(failureOf(found ?? failure, what));
+    if (reason === undefined) report(failure);
+    else runTask(reason, report, report);
+    return failure;
+  }
+}

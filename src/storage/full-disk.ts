@@ -1,0 +1,104 @@
+/**
+ * What a store does when its disk is full: it waits, and writes when there is space again.
+ *
+ * A full disk is not a broken one, so nobody needs to give up a store because of another program's log file. Whoever
+ * repeats work here writes everything again that no good flush has covered: NFS and thin volumes may say only with a flush
+ * that there was no space, and have dropped it by then (fsync(2), ENOSPC).
+ */
+import { pause, type Platform } from './platform.ts';
+import type { Task } from './task.ts';
+
+/** `ENOSPC`, and `EDQUOT` on Linux and on macOS and BSD. */
+const FULL_NUMBERS = [28, 122, 69];
+
+/** Node names the errors of the system, LMDB gives their numbers. */
+const FULL_CODES: readonly unknown[] = ['ENOSPC', 'EDQUOT', ...FULL_NUMBERS];
+
+/** LMDB says this, "input/output error", also when the disk took only the first part of a write because it is full. */
+const SHORT_WRITE_CODE = 5;
+
+const LOOK_MS = 250;
+
+/** With less than this, another try is not worth it. */
+const FREE_BYTES_MIN = 1_048_576;
+
+/** It is tried after this time in any case: a quota has space of its own. */
+const LOOKS_MAX = 40;
+
+/**
+ * A thin volume says that it has space when it has none. So each try that fails is followed by a longer pause, up to this
+ * one. LMDB prints a line for each.
+ */
+const PAUSE_MS_MAX = 4_000;
+
+export class FullDisk {
+  readonly #platform: Platform;
+  readonly #onChange: (isFull: boolean) => void;
+  #waiting = 0;
+
+  /** `onChange`: called when something begins to wait, and when nothing waits any more. */
+  constructor(platform: Platform, onChange: (isFull: boolean) => void = () => undefined) {
+    this.#platform = platform;
+    this.#onChange = onChange;
+  }
+
+  /** Does work that can be repeated as it is. */
+  *attempt<Result>(work: () => Task<Result>): Task<Result> {
+    try {
+      return yield* work();
+    } catch (error) {
+      return yield* this.retry(error, work);
+    }
+  }
+
+  /** Repeats work that has failed, until there is space for it. Throws the first error that has another reason. */
+  *retry<Result>(error: unknown, work: () => Task<Result>): Task<Result> {
+    yield* this.#checkIsFull(error);
+    this.#waiting += 1;
+    if (this.#waiting === 1) this.#onChange(true);
+    try {
+      return yield* this.#repeat(work);
+    } finally {
+      this.#waiting -= 1;
+      if (this.#waiting === 0) this.#onChange(false);
+    }
+  }
+
+  *#repeat<Result>(work: () => Task<Result>): Task<Result> {
+    for (let pauseMs = LOOK_MS; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX)) {
+      yield* pause(this.#platform.loop, pauseMs);
+      yield* this.#space();
+      try {
+        return yield* work();
+      } catch (error) {
+        yield* this.#checkIsFull(error);
+      }
+    }
+  }
+
+  *#space(): Task {
+    for (let looks = 0; looks < LOOKS_MAX; looks += 1) {
+      if (yield* this.#hasSpace()) return;
+      yield* pause(this.#platform.loop, LOOK_MS);
+    }
+  }
+
+  *#hasSpace(): Task<boolean> {
+    return (yield* this.#platform.files.freeBytes()) >= FREE_BYTES_MIN;
+  }
+
+  /** Throws the error unless it says that the disk is full. */
+  *#checkIsFull(error: unknown): Task {
+    if (saysFull(error)) return;
+    if (hasCode(error, [SHORT_WRITE_CODE]) && !(yield* this.#hasSpace())) return;
+    throw error;
+  }
+}
+
+/** libuv has no name for EDQUOT: the `code` of such an error is "Unknown system error", and its `errno` the negative number. */
+export const saysFull = (error: unknown): boolean =>
+  hasCode(error, FULL_CODES) ||
+  (error instanceof Error && 'errno' in error && FULL_NUMBERS.some((number) => error.errno === -number));
+
+const hasCode = (error: unknown, codes: readonly unknown[]): boolean =>
+  error instanceof Error && 'code' in error && codes.includes(error.code);

@@ -1,0 +1,134 @@
+/**
+ * The check that a start leaves out for large tables. A thread does it while the store is in use (I16).
+ *
+ *     the version at the start is held ─► its pages, records and keys are read ─► the index catches up ─► over
+ *                 └── too much was written meanwhile ──────────────────────────── without an index ────► over
+ *
+ * Invariant: the index that it hands over has every transaction that has ended, and none is under way then.
+ */
+import { Deque } from '../../common/util/deque.ts';
+import type { CheckedFile, RunningCheck, StartCheck } from '../lmdb/lmdb.ts';
+import { pause } from '../platform.ts';
+import type { DeferredCheck } from '../table-store.ts';
+import { runTask, type Task } from '../task.ts';
+import { inSlices, type Pacing } from './in-slices.ts';
+import { KeyIndex } from './key-index.ts';
+import type { CheckAnswer } from './table-check.ts';
+
+/** LMDB reuses no page while the version is held. The file may grow by so much, or by a tenth. */
+const GROWTH_BYTES_MAX = 2 * 2 ** 30;
+
+/** Free pages count as growth, or each restart would add as much again. But a large value may fit into none of them. */
+const GROWTH_BYTES_MIN = 128 << 20;
+
+const WRITING_PAUSE_MS = 2;
+
+export interface CheckOptions extends Pacing {
+  readonly start: StartCheck;
+  /** The random factors of the index. */
+  readonly random: Buffer;
+  /** `trouble`: why it was given up. */
+  readonly onOver: (trouble: string | undefined) => void;
+}
+
+export interface Checked {
+  readonly file: Pick<CheckedFile, 'meta' | 'reusableBytes'>;
+  /** Keeps the file's present version from being overwritten. */
+  readonly view: { close(): void };
+  isWriting(): boolean;
+  damaged(why: string): void;
+  /** From now on LMDB may read the tables. */
+  checked(index: KeyIndex | undefined): void;
+}
+
+export class BackgroundCheck implements DeferredCheck {
+  isOver = false;
+  #audit: unknown;
+  readonly #options: CheckOptions;
+  readonly #tables: Checked;
+  readonly #lastPageMax: number;
+  /** What was written since that version (`key-heads.ts`). */
+  readonly #backlog = new Deque<Uint8Array>();
+  #backlogBytes = 0;
+  readonly #thread: RunningCheck;
+  #isReading = true;
+
+  constructor(options: CheckOptions, tables: Checked) {
+    const { start, random, limits } = options;
+    const { meta, reusableBytes } = tables.file;
+    this.#options = options;
+    this.#tables = tables;
+    const growthBytes = Math.max(GROWTH_BYTES_MAX, (meta.lastPage * meta.pageSize) / 10) - reusableBytes;
+    this.#lastPageMax = meta.lastPage + Math.max(GROWTH_BYTES_MIN, growthBytes) / meta.pageSize;
+    this.#thread = start({ random, indexBytesMax: limits.indexBytesMax }, (answer) => this.#onAnswer(answer));
+  }
+
+  takeAudit(): unknown {
+    const audit = this.#audit;
+    this.#audit = undefined;
+    return audit;
+  }
+
+  /** A transaction has ended. */
+  noteWritten(heads: () => Uint8Array): void {
+    if (this.isOver) return;
+    // A copy, since they may lie in a larger buffer.
+    const copy = new Uint8Array(heads());
+    this.#backlog.push(copy);
+    this.#backlogBytes += copy.length;
+    const hasGrown = this.#isReading && this.#tables.file.meta.lastPage > this.#lastPageMax;
+    if (hasGrown || this.#backlogBytes > this.#options.limits.checkBacklogBytesMax)
+      this.#giveUp('too much was written meanwhile');
+  }
+
+  /** Ends when the thread uses the file no more. */
+  *stop(): Task {
+    this.#end();
+    yield* this.#thread.stop();
+  }
+
+  #onAnswer(answer: CheckAnswer): void {
+    if (this.isOver) return;
+    if (answer.kind === 'failed') return this.#giveUp(answer.why);
+    if (answer.kind === 'damaged') return this.#tables.damaged(answer.why);
+    this.#release();
+    this.#audit = answer.audit;
+    const { random, limits } = this.#options;
+    if (answer.shards === undefined) this.#finish(undefined);
+    else runTask(this.#catchUp(new KeyIndex(random, limits.indexBytesMax, answer.shards)));
+  }
+
+  *#catchUp(index: KeyIndex): Task {
+    while (!this.isOver) {
+      const heads = this.#backlog.shift();
+      this.#backlogBytes -= heads?.length ?? 0;
+      if (heads !== undefined) yield* inSlices(this.#options, heads, (one) => index.note(one));
+      else if (this.#tables.isWriting())
+        yield* pause(this.#options.platform.loop, WRITING_PAUSE_MS, 'background');
+      else this.#finish(index);
+    }
+  }
+
+  #giveUp(why: string): void {
+    if (this.isOver) return;
+    runTask(this.#thread.stop());
+    this.#finish(undefined, why);
+  }
+
+  #finish(index: KeyIndex | undefined, trouble?: string): void {
+    this.#end();
+    this.#tables.checked(index);
+    this.#options.onOver(trouble);
+  }
+
+  #end(): void {
+    this.isOver = true;
+    this.#backlog.clear();
+    this.#release();
+  }
+
+  #release(): void {
+    if (this.#isReading) this.#tables.view.close();
+    this.#isReading = false;
+  }
+}

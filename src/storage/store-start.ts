@@ -1,0 +1,63 @@
+/**
+ * What a store does with the files that it finds (I10, I11).
+ *
+ *      the tree has signposts        the log is in the segments, and must be whole
+ *      the tree has records          they are of an earlier version, or were written back, and are brought over
+ *      the tree is empty             a new store, unless the segments have records
+ */
+import { StoreFailure } from '../common/store/ordered-store.ts';
+import type { Lmdb } from './lmdb/lmdb.ts';
+import type { LogFinding } from './wal/log-finding.ts';
+import type { Records } from './wal/records.ts';
+import type { SegmentLog } from './wal/segment-log.ts';
+import type { RecoveredStore } from './wal/segments.ts';
+
+interface Parts {
+  readonly lmdb: Lmdb;
+  readonly log: SegmentLog;
+}
+
+/** Returns what is damaged, if the store can go on with that. Otherwise it throws. */
+export function startStore(parts: Parts, isSalvaging: boolean): string | undefined {
+  const { lmdb, log } = parts;
+  const { earlier } = lmdb;
+  const records = earlier.records();
+  const finding = log.find();
+  const marked = markedTransactionOf(log, finding);
+  const isBehind = records === undefined && lmdb.file.transaction < marked;
+  if (records === undefined) {
+    log.resume(finding, (isSalvaging ? finding.salvaged() : undefined) ?? finding.whole());
+    log.begin();
+  } else {
+    const isUntouched = marked > 0 && marked === lmdb.file.transaction && !earlier.hasJournals;
+    bringOver(parts, finding, (isUntouched ? wholeIn(finding) : undefined) ?? records);
+  }
+  earlier.clear();
+  log.marks.noteTransaction(isBehind ? marked : lmdb.file.transaction);
+  return isBehind
+    ? `data.mdb ends with transaction ${lmdb.file.transaction}, but ${marked} was on disk`
+    : lmdb.damage;
+}
+
+/** 0 if an earlier version has run since, which has begun a later segment. */
+const markedTransactionOf = ({ marks: { found } }: SegmentLog, { lastNumber }: LogFinding): number =>
+  found?.log.number === lastNumber ? found.transaction : 0;
+
+/** What was written back is in the segments, too. Only there do its keys have checksums. */
+function wholeIn(finding: LogFinding): RecoveredStore | undefined {
+  try {
+    return finding.whole();
+  } catch (error) {
+    if (error instanceof StoreFailure) return undefined;
+    throw error;
+  }
+}
+
+function bringOver({ lmdb, log }: Parts, finding: LogFinding, source: RecoveredStore | Records): void {
+  if ('chain' in source) log.resume(finding, source);
+  else if (source.all().next().done === true && finding.hasRecords)
+    throw new StoreFailure('data.mdb is empty, but the write-ahead log is not');
+  log.begin();
+  if (!('chain' in source)) log.bringOver(source);
+  lmdb.earlier.leave();
+}

@@ -1,0 +1,55 @@
+/**
+ * Tasks: work that waits for a disk, a thread or a timer. A task is a generator, and `yield*` stands where `await` would.
+ *
+ * A promise goes on in a queue that only the runtime can run. A task goes on within the callback that it has waited for, so the
+ * simulation can run it one event at a time. Unlike an async function, a task does nothing until it is run or delegated to.
+ */
+
+/** Begins something, and calls one of the two when that has ended. Only the first call counts. */
+type Wait<Result> = (resolve: (result: Result) => void, reject: (error: unknown) => void) => void;
+
+export type Task<Result = void> = Generator<Wait<unknown>, Result, unknown>;
+
+export function* until<Result = void>(wait: Wait<Result>): Task<Result> {
+  return (yield wait) as Result; // `runTask` sends back what `resolve` was given.
+}
+
+function rethrow(error: unknown): never {
+  throw error;
+}
+
+/** Runs the task up to its first wait. Without `onError`, its error is thrown out of the callback in which it happens. */
+export function runTask<Result>(
+  task: Task<Result>,
+  onError: (error: unknown) => void = rethrow,
+  onResult: (result: Result) => void = () => undefined,
+): void {
+  const resume = (value: unknown, isError: boolean): void => {
+    let step: IteratorResult<Wait<unknown>, Result>;
+    try {
+      step = isError ? task.throw(value) : task.next(value);
+    } catch (error) {
+      return onError(error);
+    }
+    if (step.done === true) onResult(step.value);
+    else begin(step.value, resume);
+  };
+  resume(undefined, false);
+}
+
+function begin(wait: Wait<unknown>, resume: (value: unknown, isError: boolean) => void): void {
+  let ends = 0;
+  const end = (value: unknown, isError: boolean): void => {
+    ends += 1;
+    if (ends === 1) resume(value, isError);
+  };
+  try {
+    wait(
+      (result) => end(result, false),
+      (error) => end(error, true),
+    );
+  } catch (error) {
+    if (ends > 0) throw error;
+    end(error, true);
+  }
+}

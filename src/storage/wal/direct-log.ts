@@ -1,0 +1,181 @@
+/**
+ * Writes and flushes a short append to the log with one call, past the page cache: `O_DIRECT | O_DSYNC`, see open(2). That takes a
+ * third of the processor time of `write` and `fdatasync`.
+ *
+ *     write ─► staged behind the beginning of its block ─► flush ─► whole blocks, padded with zeros
+ *
+ * Whatever it cannot do goes the usual way: long appends, and file systems that refuse it. Only for a log whose commits count after
+ * their flush, since a staged write is not with the system yet.
+ *
+ * Invariant: the memory holds the file's bytes from `#start` up to `#end`, as they are after the next flush.
+ */
+import { invariant } from '../../common/invariant.ts';
+import { codeOf } from '../../common/util/thrown.ts';
+import type { DirectLimits } from '../limits.ts';
+import type { DirectFile, Files, OpenFile } from '../platform.ts';
+import type { Task } from '../task.ts';
+import { bytesIn } from '../whole-writes.ts';
+import { type LogWriter, writePieces } from './segment-files.ts';
+
+const PASSING: readonly unknown[] = ['EMFILE', 'ENFILE', 'ENOMEM'];
+
+const roundedUp = (bytes: number, unit: number): number => Math.ceil(bytes / unit) * unit;
+
+/** Any other error is thrown again. */
+function asSystemError(error: unknown): Error {
+  if (error instanceof Error && codeOf(error) !== undefined) return error;
+  throw error;
+}
+
+interface WriteTarget {
+  readonly file: OpenFile;
+  readonly direct: DirectFile;
+  /** At least. */
+  size: number;
+}
+
+export class DirectLog implements LogWriter {
+  readonly #memory: Buffer;
+  readonly #limits: DirectLimits;
+  /** Those with writes that wait for `fdatasync`. */
+  readonly #buffered = new Set<OpenFile>();
+  #target: WriteTarget | undefined;
+  #start = 0;
+  #end = 0;
+  #isStaged = false;
+  #isFlushing = false;
+  #isRefused = false;
+
+  /** Undefined where the system cannot. */
+  static open(files: Files, limits: DirectLimits): DirectLog | undefined {
+    const memory = files.alignedMemory(limits.stagedBytesMax + limits.growthBytes, limits.blockBytes);
+    return memory && new DirectLog(memory, limits);
+  }
+
+  private constructor(memory: Buffer, limits: DirectLimits) {
+    this.#memory = memory;
+    this.#limits = limits;
+  }
+
+  write(file: OpenFile, pieces: readonly Buffer[], position: number): number {
+    invariant(!this.#isFlushing, 'a log that is written directly is flushed after each append');
+    const { stagedBytesMax, blockBytes } = this.#limits;
+    const end = position + bytesIn(pieces);
+    const isNext = this.#target?.file === file && position === this.#end;
+    const isShort = end - position <= stagedBytesMax - blockBytes;
+    if (!isNext || !isShort || end - this.#start > stagedBytesMax) this.#spill();
+    if (!isShort || this.#buffered.has(file) || !this.#aimAt(file, position)) {
+      invariant(this.#target === undefined, 'no padding of a direct write covers an ordinary one');
+      this.#buffered.add(file);
+      return writePieces(file, pieces, position);
+    }
+    for (const piece of pieces) this.#end += piece.copy(this.#memory, this.#end - this.#start);
+    this.#isStaged = true;
+    return end;
+  }
+
+  *flush(file: OpenFile): Task {
+    const target = this.#stagedFor(file);
+    if (target !== undefined && this.#isWritten(target, yield* this.#write(target))) return;
+    this.#buffered.delete(file);
+    yield* file.flush();
+  }
+
+  flushNow(file: OpenFile): void {
+    const target = this.#stagedFor(file);
+    if (target !== undefined && this.#isWritten(target, this.#writeNow(target))) return;
+    this.#buffered.delete(file);
+    file.flushNow();
+  }
+
+  close(): void {
+    const target = this.#target;
+    this.#target = undefined;
+    this.#isStaged = false;
+    target?.direct.close();
+  }
+
+  #stagedFor(file: OpenFile): WriteTarget | undefined {
+    return this.#isStaged && this.#target?.file === file ? this.#target : undefined;
+  }
+
+  *#write(target: WriteTarget): Task<number | Error> {
+    this.#isFlushing = true;
+    try {
+      return yield* target.direct.write(this.#memory, this.#pad(target), this.#start);
+    } catch (error) {
+      return asSystemError(error);
+    } finally {
+      this.#isFlushing = false;
+    }
+  }
+
+  #writeNow(target: WriteTarget): number | Error {
+    try {
+      return target.direct.writeNow(this.#memory, this.#pad(target), this.#start);
+    } catch (error) {
+      return asSystemError(error);
+    }
+  }
+
+  /** Returns how much is to be written. */
+  #pad({ size }: WriteTarget): number {
+    const { growthBytes, blockBytes } = this.#limits;
+    const length = roundedUp(this.#end, this.#end > size ? growthBytes : blockBytes) - this.#start;
+    this.#memory.fill(0, this.#end - this.#start, length);
+    return length;
+  }
+
+  /** False: it has gone the usual way, which also tells why a write was short. @throws the system's error. */
+  #isWritten(target: WriteTarget, written: number | Error): boolean {
+    if (typeof written === 'number' && this.#start + written >= this.#end) {
+      const start = this.#end - (this.#end % this.#limits.blockBytes);
+      target.size = Math.max(target.size, this.#start + written);
+      this.#memory.copyWithin(0, start - this.#start, this.#end - this.#start);
+      this.#start = start;
+      this.#isStaged = false;
+      return true;
+    }
+    if (typeof written !== 'number' && codeOf(written) !== 'EINVAL') {
+      this.close();
+      throw written;
+    }
+    this.#isRefused ||= typeof written !== 'number';
+    this.#spill();
+    return false;
+  }
+
+  /** Hands what is staged to the system, and forgets the file. */
+  #spill(): void {
+    const file = this.#isStaged ? this.#target?.file : undefined;
+    this.close();
+    if (file === undefined) return;
+    this.#buffered.add(file);
+    writePieces(file, [this.#memory.subarray(0, this.#end - this.#start)], this.#start);
+  }
+
+  /** Returns whether the next write can be staged. */
+  #aimAt(file: OpenFile, position: number): boolean {
+    if (this.#target !== undefined) return true;
+    const kept = position % this.#limits.blockBytes;
+    if (this.#isRefused || file.readNow(this.#memory.subarray(0, kept), position - kept) < kept) return false;
+    const size = file.size();
+    const direct = this.#opened(file);
+    if (direct !== undefined) {
+      this.#target = { file, direct, size };
+      this.#start = position - kept;
+      this.#end = position;
+    }
+    return direct !== undefined;
+  }
+
+  #opened(file: OpenFile): DirectFile | undefined {
+    try {
+      return file.openDirect();
+    } catch (error) {
+      if (codeOf(error) === undefined) throw error;
+      this.#isRefused = !PASSING.includes(codeOf(error));
+      return undefined;
+    }
+  }
+}

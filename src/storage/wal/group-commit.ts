@@ -1,0 +1,219 @@
+/**
+ * Group commit: all commits that arrive while the disk is busy are written to the WAL together.
+ *
+ *      commit ─► waiting ─► the log (`segment-log.ts`) ─► done          'os':    written
+ *                (a turn)       │                                       'fsync': written and flushed
+ *                               └ flushed soon, also with 'os'
+ *
+ * While the disk is full, commits wait. This may show only when the log is flushed, and then any record since the last good
+ * flush may be lost. So all of them are written again. Until then, they are in memory: at most `unflushedBytesMax`, and one
+ * group of commits.
+ */
+import type { Change } from '../../common/store/ordered-store.ts';
+import type { FullDisk } from '../full-disk.ts';
+import type { StorageLimits } from '../limits.ts';
+import type { EventLoop } from '../platform.ts';
+import { runTask, type Task, until } from '../task.ts';
+import { InlineFlush } from './inline-flush.ts';
+import type { SegmentLog } from './segment-log.ts';
+
+/**
+ * 'fsync': a commit is done when it is on disk. 'os': it is done when the operating system has it. It then survives a
+ * crash of the process, but not of the machine.
+ */
+export type Durability = 'fsync' | 'os';
+
+export interface GroupCommitOptions {
+  readonly loop: EventLoop;
+  readonly disk: FullDisk;
+  readonly limits: StorageLimits;
+  readonly durability: Durability;
+  /** Whether commits must wait, because their effects pile up somewhere else. */
+  isBehind(): boolean;
+  /** Whether nothing else of the store uses the disk. */
+  isDiskIdle(): boolean;
+  failed(error: unknown): void;
+}
+
+/** More is never flushed in the main thread. */
+const INLINE_BYTES_MAX = 64 * 1_024;
+
+/** With 'os', the log is flushed after this time at the latest. */
+const FLUSH_DELAY_MS = 250;
+
+const STALL_LOOK_MS = 20;
+
+interface Waiting {
+  readonly changes: readonly Change[];
+  readonly done: () => void;
+}
+
+const changesOf = ({ changes }: Waiting): readonly Change[] => changes;
+
+export class GroupCommit {
+  readonly #log: SegmentLog;
+  readonly #options: GroupCommitOptions;
+  readonly #inline = new InlineFlush();
+  #waiting: Waiting[] = [];
+  /** Written, or refused by the disk, and not done. Later commits wait for them. */
+  #pending: readonly Waiting[] | undefined;
+  #refusal: { readonly error: unknown } | undefined;
+  #isScheduled = false;
+  /** Whether commits were already written in this turn of the event loop. */
+  #hasWritten = false;
+  #isFlushing = false;
+  #mustFlush = false;
+  #cancelFlushTimer: (() => void) | undefined;
+  #cancelStallTimer: (() => void) | undefined;
+  /** The tasks that wait until the log is on disk. */
+  readonly #onFlushed: (() => void)[] = [];
+  #isStopped = false;
+
+  constructor(log: SegmentLog, options: GroupCommitOptions) {
+    this.#log = log;
+    this.#options = options;
+  }
+
+  commit(changes: readonly Change[], done: () => void): void {
+    this.#waiting.push({ changes, done });
+    this.#schedule();
+  }
+
+  /** To be called when `isBehind` may have become false. */
+  resume(): void {
+    if (this.#waiting.length > 0) this.#schedule();
+  }
+
+  /** Ends when everything that is done is on disk, or after `stop`. */
+  *onDisk(): Task {
+    if (this.#isStopped || this.#log.isFlushed) return;
+    yield* until((resolve) => {
+      this.#onFlushed.push(resolve);
+      this.#flush();
+    });
+  }
+
+  /** After a failure, nothing more is written or reported. */
+  stop(): void {
+    this.#isStopped = true;
+    this.#waiting = [];
+    this.#cancelFlushTimer?.();
+    this.#wake(this.#onFlushed.length);
+  }
+
+  #wake(count: number): void {
+    if (count > 0) for (const then of this.#onFlushed.splice(0, count)) this.#options.loop.soon(then);
+  }
+
+  /**
+   * The first commits of a turn of the event loop are written at the end of the current callback, so that they do not
+   * wait needlessly. Further ones are written in the next turn. Otherwise, a caller that commits again from `done`
+   * could keep the loop from its sockets and timers.
+   */
+  #schedule(): void {
+    if (this.#isScheduled || this.#pending !== undefined || this.#isStopped) return;
+    this.#isScheduled = true;
+    const { loop } = this.#options;
+    const write = (): void => {
+      this.#isScheduled = false;
+      this.#write();
+    };
+    if (this.#hasWritten) return loop.nextTurn(write);
+    this.#hasWritten = true;
+    // The loop need not go round for this alone.
+    loop.nextTurn(() => (this.#hasWritten = false), 'background');
+    loop.soon(write);
+  }
+
+  #write(): void {
+    if (this.#isStopped || this.#pending !== undefined || this.#waiting.length === 0) return;
+    if (this.#mustWait()) return;
+    const { durability, limits, loop } = this.#options;
+    const group = this.#waiting;
+    this.#waiting = [];
+    this.#pending = group;
+    try {
+      this.#log.append(group.map(changesOf));
+    } catch (error) {
+      this.#refusal = { error };
+    }
+    if (this.#refusal !== undefined || durability === 'fsync') return this.#flush();
+    this.#settle(group);
+    if (this.#log.unflushedBytes >= limits.unflushedBytes) this.#flush();
+    // The timer does not keep the process running, since the system has everything.
+    else this.#cancelFlushTimer ??= loop.after(FLUSH_DELAY_MS, () => this.#flush(), 'background');
+  }
+
+  /** The next flush, or the tables, go on when there is room again. */
+  #mustWait(): boolean {
+    const isMuch = this.#log.unflushedBytes > this.#options.limits.unflushedBytesMax;
+    if (isMuch) this.#flush();
+    if (isMuch || !this.#options.isBehind()) return isMuch;
+    // What has piled up may also be dropped.
+    this.#cancelStallTimer?.();
+    this.#cancelStallTimer = this.#options.loop.after(STALL_LOOK_MS, () => this.#schedule(), 'background');
+    return true;
+  }
+
+  #settle(group: readonly Waiting[]): void {
+    this.#pending = undefined;
+    for (const { changes, done } of group) {
+      if (this.#isStopped) return;
+      this.#log.apply(changes);
+      done();
+    }
+  }
+
+  #flush(): void {
+    this.#cancelFlushTimer?.();
+    this.#cancelFlushTimer = undefined;
+    this.#mustFlush = true;
+    if (this.#isFlushing || this.#isStopped) return;
+    this.#isFlushing = true;
+    runTask(this.#flushAll(), (error) => this.#options.failed(error));
+  }
+
+  /** Flushes the log until nobody wants it any more, and writes again what a full disk has not taken. */
+  *#flushAll(): Task {
+    // Only the first may block, or the sockets would never have their turn.
+    for (let mayBlock = true; this.#mustFlush; mayBlock = false) {
+      this.#mustFlush = false;
+      const waiters = this.#onFlushed.length;
+      const group = yield* this.#toDisk(mayBlock);
+      if (this.#isStopped) return;
+      if (group !== undefined) this.#settle(group);
+      this.#wake(waiters);
+      // These commits have already waited for the whole flush, so they are written without waiting for another turn.
+      this.#write();
+    }
+    this.#isFlushing = false;
+  }
+
+  /** Returns the commits that are done now, if any were waiting for it. */
+  *#toDisk(mayBlock: boolean): Task<readonly Waiting[] | undefined> {
+    const group = this.#pending;
+    try {
+      if (this.#refusal !== undefined) throw this.#refusal.error;
+      yield* this.#flushLog(mayBlock);
+      return group;
+    } catch (error) {
+      // Others may have come, and been refused, too.
+      const all = (this.#pending ??= []);
+      this.#refusal = undefined;
+      yield* this.#options.disk.retry(error, () => this.#log.writeAgain(all.map(changesOf)));
+      return all;
+    }
+  }
+
+  *#flushLog(mayBlock: boolean): Task {
+    const { loop } = this.#options;
+    const isShort =
+      this.#pending !== undefined &&
+      this.#log.unflushedBytes <= INLINE_BYTES_MAX &&
+      this.#options.isDiskIdle();
+    const began = loop.now();
+    if (this.#inline.begin(loop.socketReads()) && mayBlock && isShort) this.#log.flushNow();
+    else yield* this.#log.flush();
+    this.#inline.end(loop.now() - began);
+  }
+}

@@ -1,0 +1,70 @@
+/** Finds the log in a directory's segment files, and tells a damaged one from one that a crash has torn (I9 to I11). */
+import { StoreFailure } from '../../common/store/ordered-store.ts';
+import { codeOf } from '../../common/util/thrown.ts';
+import type { OpenFile } from '../platform.ts';
+import { endsBefore, type FlushMark, flushMarksBehind } from './flush-mark.ts';
+import { bytesOf } from './segment-files.ts';
+import { decodeSegment, endOf, findLog, type RecoveredStore, salvageLog, type Segment } from './segments.ts';
+
+export class LogFinding {
+  /** By the numbers of their segments. */
+  readonly files = new Map<number, OpenFile>();
+  readonly #segments: Segment[] = [];
+  readonly #marks: FlushMark[];
+  readonly #letter: string | undefined;
+
+  /** `mark`: that of the directory's own file. */
+  constructor(files: readonly OpenFile[], mark: FlushMark | undefined, letter: string | undefined) {
+    this.#letter = letter;
+    this.#marks = mark === undefined ? [] : [mark];
+    for (const file of files) {
+      const bytes = contentOf(file);
+      const segment = decodeSegment(bytes);
+      const later = flushMarksBehind(bytes, segment?.length ?? 0).at(-1);
+      if (later !== undefined) this.#marks.push(later);
+      if (segment === undefined) continue;
+      this.files.set(segment.number, file);
+      this.#segments.push(segment);
+    }
+  }
+
+  /** No segment has had a higher number. */
+  get lastNumber(): number {
+    return Math.max(0, ...this.files.keys(), ...this.#marks.map(({ number }) => number));
+  }
+
+  /** Whether any segment holds a record. */
+  get hasRecords(): boolean {
+    return this.salvaged()?.records.all().next().done === false;
+  }
+
+  /** Throws a `StoreFailure` if a part is missing that was on disk. */
+  whole(): RecoveredStore {
+    const found = findLog(this.#segments, this.#letter);
+    const last = found?.chain.at(-1);
+    if (found === undefined || last === undefined)
+      throw new StoreFailure('the write-ahead log has no readable segment');
+    const end = { number: last.number, sequence: endOf(last) };
+    const beyond = this.#marks.find((mark) => endsBefore(end, mark));
+    if (beyond === undefined) return found;
+    throw new StoreFailure(
+      `the write-ahead log can be read up to commit ${end.sequence} in segment ${end.number}, ` +
+        `but commit ${beyond.sequence} in segment ${beyond.number} was on disk`,
+    );
+  }
+
+  /** Its end, as far back as it can be read. */
+  salvaged(): RecoveredStore | undefined {
+    return salvageLog(this.#segments, this.#letter);
+  }
+}
+
+function contentOf(file: OpenFile): Buffer {
+  try {
+    return bytesOf(file);
+  } catch (error) {
+    // A bad sector, or a file system that has checksums of its own.
+    if (codeOf(error) === 'EIO') throw new StoreFailure('a file of the write-ahead log cannot be read (EIO)');
+    throw error;
+  }
+}

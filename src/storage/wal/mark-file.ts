@@ -1,0 +1,82 @@
+/**
+ * The file `flushed`: up to where the log and the tables of a store were on disk (I10).
+ *
+ *      u32 checksum │ flush mark (`flush-mark.ts`) │ f64 last transaction of LMDB
+ *
+ * It is overwritten in place, and never flushed. So it costs one system call, and is exact unless the power fails. A file
+ * that is missing or invalid says nothing. Earlier versions leave it as it is.
+ */
+import { checksum } from '../../common/util/checksum.ts';
+import { saysFull } from '../full-disk.ts';
+import type { Files, OpenFile } from '../platform.ts';
+import { FLUSH_MARK_BYTES, type FlushMark, flushMarkAt, putFlushMark } from './flush-mark.ts';
+import { bytesOf } from './segment-files.ts';
+
+export const MARK_FILE = 'flushed';
+
+const LOG_AT = 4;
+const TRANSACTION_AT = LOG_AT + FLUSH_MARK_BYTES;
+const BYTES = TRANSACTION_AT + 8;
+
+export interface Marks {
+  readonly log: FlushMark;
+  readonly transaction: number;
+}
+
+export class MarkFile {
+  /** What the last process has left. */
+  readonly found: Marks | undefined;
+  readonly #files: Files;
+  readonly #bytes = Buffer.alloc(BYTES);
+  readonly #summed = this.#bytes.subarray(LOG_AT);
+  #file: OpenFile | undefined;
+
+  constructor(files: Files) {
+    this.#files = files;
+    this.found = marksIn(files);
+  }
+
+  noteLog(mark: FlushMark): void {
+    putFlushMark(this.#bytes, LOG_AT, mark);
+    this.#write();
+  }
+
+  noteTransaction(transaction: number): void {
+    this.#bytes.writeDoubleBE(transaction, TRANSACTION_AT);
+    this.#write();
+  }
+
+  /** Writes the file again, also if somebody has deleted it. */
+  renew(): void {
+    if (this.#file?.isLost() === true) this.close();
+    this.#write();
+  }
+
+  close(): void {
+    this.#file?.close();
+    this.#file = undefined;
+  }
+
+  #write(): void {
+    this.#bytes.writeUInt32BE(checksum(this.#summed), 0);
+    try {
+      this.#file ??= this.#files.open(MARK_FILE);
+      this.#file.write([this.#bytes], 0);
+    } catch (error) {
+      // The old mark is still true, and the next flush tries again.
+      if (!saysFull(error)) throw error;
+    }
+  }
+}
+
+function marksIn(files: Files): Marks | undefined {
+  if (!files.has(MARK_FILE)) return undefined;
+  const file = files.open(MARK_FILE);
+  try {
+    const bytes = bytesOf(file).subarray(0, BYTES);
+    if (bytes.length < BYTES || checksum(bytes.subarray(LOG_AT)) !== bytes.readUInt32BE(0)) return undefined;
+    return { log: flushMarkAt(bytes, LOG_AT), transaction: bytes.readDoubleBE(TRANSACTION_AT) };
+  } finally {
+    file.close();
+  }
+}

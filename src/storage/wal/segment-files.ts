@@ -1,0 +1,119 @@
+/**
+ * The files of a store's log: `log.0`, `log.1`, … Each holds a segment (`segments.ts`), or waits for the next one.
+ *
+ * They are written from their start again and again, and never renamed. Overwriting existing blocks needs no changes in the
+ * file system's own journal, so a flush is quick.
+ */
+import type { Files, OpenFile } from '../platform.ts';
+import type { Task } from '../task.ts';
+import { writeAll } from '../whole-writes.ts';
+
+/** Buffers in one writev. The kernel accepts 1,024. */
+const PIECES_MAX = 512;
+
+/** A file that has become so many times longer than usual is shortened before it is written again. */
+const GROWTH_MAX = 4;
+
+const NAME = /^log\.(\d+)$/;
+
+export class SegmentFiles {
+  readonly #files: Files;
+  readonly #usualBytes: number;
+  readonly #all: OpenFile[] = [];
+  #next = 0;
+
+  constructor(files: Files, usualBytes: number) {
+    this.#files = files;
+    this.#usualBytes = usualBytes;
+    for (const name of files.names()) {
+      const number = NAME.exec(name)?.[1];
+      if (number === undefined) continue;
+      this.#open(name);
+      this.#next = Math.max(this.#next, Number(number) + 1);
+    }
+  }
+
+  get all(): readonly OpenFile[] {
+    return this.#all;
+  }
+
+  get sizeBytes(): number {
+    return this.#all.reduce((sum, file) => sum + file.size(), 0);
+  }
+
+  #open(name: string): OpenFile {
+    const file = this.#files.open(name);
+    this.#all.push(file);
+    return file;
+  }
+
+  /** A new one. `isReserved`: it has its usual size from the start, so that a full disk has room for it. */
+  make(isReserved: boolean): OpenFile {
+    const file = this.#open(`log.${this.#next}`);
+    this.#next += 1;
+    if (isReserved) lengthen(file, this.#usualBytes);
+    // Without this, a power failure could remove the file's name and so everything in it.
+    this.#files.flushNames();
+    return file;
+  }
+
+  /** To be called before a file is written from its start again. */
+  shorten(file: OpenFile): void {
+    if (file.size() > GROWTH_MAX * this.#usualBytes) file.truncate(this.#usualBytes);
+  }
+
+  close(): void {
+    for (const file of this.#all) file.close();
+  }
+}
+
+/** Returns where they end. Throws the system's error, and then a part may be there. */
+export function writePieces(file: OpenFile, pieces: readonly Buffer[], position: number): number {
+  let end = position;
+  for (let at = 0; at < pieces.length; at += PIECES_MAX)
+    end = writeAll(file, pieces.slice(at, at + PIECES_MAX), end);
+  return end;
+}
+
+/** How appends reach the disk. */
+export interface LogWriter {
+  /** As `writePieces`. */
+  write(file: OpenFile, pieces: readonly Buffer[], position: number): number;
+  flush(file: OpenFile): Task;
+  flushNow(file: OpenFile): void;
+  close(): void;
+}
+
+/** Through the page cache. */
+export const bufferedWriter: LogWriter = {
+  write: writePieces,
+  flush: (file) => file.flush(),
+  flushNow: (file) => file.flushNow(),
+  close: () => undefined,
+};
+
+/** The whole file. */
+export function bytesOf(file: OpenFile): Buffer {
+  const bytes = Buffer.alloc(file.size());
+  let at = 0;
+  while (at < bytes.length) {
+    const read = file.readNow(bytes.subarray(at), at);
+    if (read === 0) break;
+    at += read;
+  }
+  return bytes.subarray(0, at);
+}
+
+/** With zeros, and not with a hole, which takes no space. Some file systems take it only when the file is flushed. */
+function lengthen(file: OpenFile, bytes: number): void {
+  const size = file.size();
+  if (size >= bytes) return;
+  try {
+    writeAll(file, [Buffer.alloc(bytes - size)], size);
+    file.flushNow();
+  } catch (error) {
+    // The next start tries again.
+    file.truncate(size);
+    throw error;
+  }
+}

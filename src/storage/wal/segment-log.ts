@@ -1,0 +1,394 @@
+/**
+ * The log of a store on disk: where each commit is written, once.
+ *
+ *      append ─► the last segment ─► it is full: a new one begins, in a file that is free
+ *      flush ──► all of that is on disk ─► files that only have deleted records of the log are free
+ *
+ * After an error, a new segment gets everything again that may not be on disk. What segments hold, and how they are found again,
+ * is in `segments.ts`. This file does not know who waits for a commit.
+ *
+ * Invariants
+ *   1. A file is free only when everything that is needed is elsewhere, and on disk there unless nothing ever was.
+ *   2. After an error, nothing is appended or flushed before `writeAgain`.
+ *   3. A flush is marked before anybody hears of it, and never before it has ended (`flush-mark.ts`).
+ */
+import { invariant } from '../../common/invariant.ts';
+import { encodeCommit, GENERATION_BYTES } from '../../common/store/commit-record.ts';
+import type { Change } from '../../common/store/ordered-store.ts';
+import { addAll } from '../../common/util/add-to.ts';
+import type { StorageLimits } from '../limits.ts';
+import type { OpenFile, Platform } from '../platform.ts';
+import type { Task } from '../task.ts';
+import { bytesIn } from '../whole-writes.ts';
+import { changeOfFlushMark, type FlushMark } from './flush-mark.ts';
+import { LogFinding } from './log-finding.ts';
+import { MarkFile } from './mark-file.ts';
+import { nameOf, type Put, Records } from './records.ts';
+import type { Part } from './segment-check.ts';
+import { bufferedWriter, type LogWriter, SegmentFiles } from './segment-files.ts';
+import { encodeHead, endOf, type Head, type Linked, type RecoveredStore } from './segments.ts';
+
+export interface SegmentLogOptions {
+  readonly platform: Platform;
+  readonly limits: StorageLimits;
+  /** The first letter of the keys of the log, if there is one (`records.ts`). */
+  readonly letter: string | undefined;
+  /** Whether the space for two segments is taken from the start, which is enough for small records. */
+  readonly isReserved: boolean;
+  readonly writer?: LogWriter | undefined;
+}
+
+type Commit = readonly Change[];
+
+/** A segment that is in use. */
+interface Live {
+  readonly number: number;
+  readonly file: OpenFile;
+  /** The last commit before its own. */
+  readonly after: number;
+  /** Whether what its head holds is in the segments before it, too. */
+  readonly isOnward: boolean;
+  /** Where the log ends with it. It is not needed when the log begins there. */
+  logEnd: string;
+  /** How much of it has been written, and how much is on disk. */
+  length: number;
+  flushedLength: number;
+}
+
+/** A record of the log that may not be on disk. */
+interface Young {
+  readonly sequence: number;
+  readonly put: Put;
+}
+
+/** A flush, and what is on disk with it. */
+interface Flush {
+  readonly files: readonly OpenFile[];
+  readonly lengths: readonly (readonly [Live, number])[];
+  readonly sequence: number;
+  /** The last segment. */
+  readonly number: number;
+  readonly logStart: string;
+  readonly bytes: number;
+}
+
+/** A segment is at least so many times larger than its head. */
+const HEADS = 2;
+const RESERVED = 2;
+
+/** How much is brought over in a commit. */
+const BROUGHT_BYTES = 1_048_576;
+
+export class SegmentLog {
+  readonly marks: MarkFile;
+  readonly #options: SegmentLogOptions;
+  readonly #files: SegmentFiles;
+  readonly #writer: LogWriter;
+  #records: Records;
+  #free: OpenFile[];
+  /** Oldest first. The last one is written. */
+  readonly #live: Live[] = [];
+  /** What is in these is written again elsewhere, but that is not on disk yet. */
+  readonly #outdated: Live[] = [];
+  /** Nothing more is appended to this one. */
+  #ended: Live | undefined;
+  #number = 0;
+  #generation: Buffer = Buffer.alloc(GENERATION_BYTES);
+  #position = 0;
+  #headBytes = 0;
+  /** The last commits that were appended, and applied. */
+  #sequence = 0;
+  #applied = 0;
+  #flushed: FlushMark = { sequence: 0, number: 0 };
+  /** Whether a commit says so. */
+  #isFlushNoted = true;
+  #young: Young[] = [];
+  /** Oldest first. */
+  readonly #unflushed = new Set<OpenFile>();
+  #writtenBytes = 0;
+  #flushedBytes = 0;
+
+  /** Nothing is read before `find`, and nothing written before `begin`. */
+  constructor(options: SegmentLogOptions) {
+    this.#options = options;
+    this.#writer = options.writer ?? bufferedWriter;
+    this.#records = new Records(options.letter);
+    this.marks = new MarkFile(options.platform.files);
+    this.#files = new SegmentFiles(options.platform.files, options.limits.segmentBytes);
+    this.#free = [...this.#files.all];
+  }
+
+  /** Everything that was applied. */
+  get records(): Records {
+    return this.#records;
+  }
+
+  /** Whether everything that was applied is on disk. */
+  get isFlushed(): boolean {
+    return this.#flushed.sequence >= this.#applied;
+  }
+
+  get unflushedBytes(): number {
+    return this.#writtenBytes - this.#flushedBytes;
+  }
+
+  get sizeBytes(): number {
+    return this.#files.sizeBytes;
+  }
+
+  /** Reads the files. What they hold counts only with `resume`. */
+  find(): LogFinding {
+    const finding = new LogFinding(this.#files.all, this.marks.found?.log, this.#options.letter);
+    this.#number = finding.lastNumber;
+    return finding;
+  }
+
+  /** Goes on with a log that was found. */
+  resume({ files }: LogFinding, found: RecoveredStore | undefined): void {
+    const last = found?.chain.at(-1);
+    if (found === undefined || last === undefined) return;
+    this.#records = found.records;
+    this.#records.copySmall();
+    this.#sequence = this.#applied = endOf(last);
+    this.#flushed = { sequence: this.#sequence, number: last.number };
+    for (const { number, sequence: after, logEnd, length } of found.chain) {
+      const file = files.get(number);
+      if (file !== undefined)
+        this.#live.push({ number, file, after, isOnward: false, logEnd, length, flushedLength: length });
+    }
+    const used = new Set(this.#live.map(({ file }) => file));
+    this.#free = this.#files.all.filter((file) => !used.has(file));
+    this.#merge(found.chain);
+  }
+
+  /** Records of the last segments count as young, as long as there are not many. */
+  #merge(chain: readonly Linked[]): void {
+    let bytes = 0;
+    for (const { ofLog, after, previous } of chain.toReversed()) {
+      bytes += bytesIn(ofLog.map(({ value }) => value));
+      if (bytes > this.#options.limits.mergedBytes) return;
+      this.#young = [...ofLog.map((put) => ({ sequence: this.#sequence, put })), ...this.#young];
+      this.#flushed = { sequence: after, number: previous };
+    }
+  }
+
+  /** Begins the segment of this start. Everything that was found is on disk then. */
+  begin(): void {
+    for (const { file } of this.#live) this.#writer.flushNow(file);
+    if (this.#options.isReserved)
+      while (this.#files.all.length < RESERVED) this.#free.push(this.#files.make(true));
+    this.#beginAgain();
+    this.flushNow();
+  }
+
+  /** Takes over what an earlier version had. It is on disk then. */
+  bringOver(records: Records): void {
+    let changes: Put[] = [];
+    const write = (): void => {
+      this.append([changes]);
+      this.#applied += 1;
+      this.#records.apply(changes);
+      this.#last.logEnd = this.#records.log[1];
+      changes = [];
+    };
+    let bytes = 0;
+    for (const put of records.small()) {
+      changes.push(put);
+      bytes += put.key.length + put.value.length;
+      if (bytes < BROUGHT_BYTES) continue;
+      write();
+      bytes = 0;
+    }
+    write();
+    this.flushNow();
+  }
+
+  /** Throws the system's error if the disk does not take them. Then none of them counts. */
+  append(commits: readonly Commit[]): void {
+    let pieces = this.#encode(commits);
+    const limit = Math.max(this.#options.limits.segmentBytes, HEADS * this.#headBytes);
+    const isFull = this.#position > this.#headBytes && this.#position + bytesIn(pieces) > limit;
+    if (isFull || this.#ended === this.#last) {
+      this.#beginSegment({ previous: this.#last.number, after: this.#sequence }, [], true);
+      pieces = this.#encode(commits);
+    }
+    this.#write(pieces);
+    this.#sequence += commits.length;
+    this.#isFlushNoted = true;
+  }
+
+  #encode(commits: readonly Commit[]): readonly Buffer[] {
+    const pieces: Buffer[] = [];
+    let sequence = this.#sequence;
+    for (const changes of commits) {
+      const isFirst = sequence === this.#sequence && !this.#isFlushNoted;
+      const all = isFirst ? [changeOfFlushMark(this.#flushed), ...changes] : changes;
+      addAll(pieces, encodeCommit(all, (sequence += 1), this.#generation));
+    }
+    return pieces;
+  }
+
+  /** The next commit that was appended counts from now on, also for readers. */
+  apply(changes: Commit): void {
+    this.#applied += 1;
+    for (const change of changes) {
+      if (!this.#records.isOfLog(change)) continue;
+      this.#records.forgetLog();
+      if (this.#applied > this.#flushed.sequence) this.#young.push({ sequence: this.#applied, put: change });
+    }
+    this.#records.apply(changes);
+    this.#last.logEnd = this.#records.log[1];
+  }
+
+  /** Ends when everything that was appended before is on disk. Wait for this before the next call. */
+  *flush(): Task {
+    const flush = this.#startFlush();
+    for (const file of flush.files) yield* this.#writer.flush(file);
+    this.#endFlush(flush);
+  }
+
+  flushNow(): void {
+    const flush = this.#startFlush();
+    for (const file of flush.files) this.#writer.flushNow(file);
+    this.#endFlush(flush);
+  }
+
+  /**
+   * After an error: writes everything that may not be on disk into a new segment, and then these commits. Ends when all of
+   * that is on disk.
+   */
+  *writeAgain(commits: readonly Commit[]): Task {
+    this.#sequence = this.#applied;
+    this.#beginAgain();
+    try {
+      this.append(commits);
+      yield* this.flush();
+    } catch (error) {
+      // Nothing counts that only these segments have.
+      for (const { file } of this.#live.splice(this.#keptLength)) this.#free.push(file);
+      throw error;
+    }
+  }
+
+  /** What the next start would read. */
+  get parts(): readonly (Part & { readonly isLost: boolean })[] {
+    return this.#live.map((live) => ({
+      file: live.file,
+      length: live.flushedLength,
+      isLost: live.file.isLost(),
+      isNeeded: () => this.#live.includes(live),
+    }));
+  }
+
+  /** The next commit begins a new segment. */
+  endSegment(): void {
+    this.#ended = this.#last;
+  }
+
+  close(): void {
+    this.#writer.close();
+    this.#files.close();
+    this.marks.close();
+  }
+
+  get #last(): Live {
+    const last = this.#live.at(-1);
+    invariant(last, 'a segment has begun');
+    return last;
+  }
+
+  /** How many segments are known to be on disk. */
+  get #keptLength(): number {
+    return this.#live.findLastIndex(({ number }) => number <= this.#flushed.number) + 1;
+  }
+
+  #beginAgain(): void {
+    for (const live of this.#live.splice(this.#keptLength)) {
+      const isEmpty = live.isOnward && live.after === this.#sequence;
+      if (isEmpty) this.#free.push(live.file);
+      else this.#outdated.push(live);
+    }
+    this.#unflushed.clear();
+    const { sequence: after, number: previous } = this.#flushed;
+    this.#beginSegment({ previous, after }, this.#young, false);
+  }
+
+  #beginSegment(place: Pick<Head, 'previous' | 'after'>, young: readonly Young[], isOnward: boolean): void {
+    const [logStart, logEnd] = this.#records.log;
+    const puts = young.map(({ put }) => put).filter(({ key }) => nameOf(key) >= logStart);
+    const [first] = puts;
+    const youngStart = first === undefined ? logEnd : nameOf(first.key);
+    const head: Head = {
+      ...place,
+      number: (this.#number += 1),
+      isBehindFlush: place.after === this.#flushed.sequence,
+      log: [logStart, this.#live.length === 0 ? logStart : youngStart],
+    };
+    this.#generation = this.#options.platform.randomBytes(GENERATION_BYTES);
+    const about = { sequence: this.#sequence, generation: this.#generation };
+    const pieces = encodeHead(head, [...this.#records.small(), ...puts], about);
+    this.#free = this.#free.filter((free) => !free.isLost());
+    const file = this.#free.shift() ?? this.#files.make(false);
+    this.#live.push({
+      number: head.number,
+      file,
+      after: this.#sequence,
+      isOnward,
+      logEnd,
+      length: 0,
+      flushedLength: 0,
+    });
+    this.#position = 0;
+    try {
+      this.#files.shorten(file);
+      this.#write(pieces);
+    } catch (error) {
+      this.#live.pop();
+      this.#unflushed.delete(file);
+      this.#free.push(file);
+      throw error;
+    }
+    this.#headBytes = this.#position;
+  }
+
+  #write(pieces: readonly Buffer[]): void {
+    const { file } = this.#last;
+    this.#unflushed.add(file);
+    const end = this.#writer.write(file, pieces, this.#position);
+    this.#writtenBytes += end - this.#position;
+    this.#position = this.#last.length = end;
+  }
+
+  #startFlush(): Flush {
+    const files = [...this.#unflushed];
+    const written = this.#live.filter(({ file }) => this.#unflushed.has(file));
+    this.#unflushed.clear();
+    const [logStart] = this.#records.log;
+    return {
+      files,
+      lengths: written.map((live) => [live, live.length]),
+      sequence: this.#sequence,
+      number: this.#last.number,
+      logStart,
+      bytes: this.#writtenBytes,
+    };
+  }
+
+  #endFlush({ sequence, number, logStart, bytes, lengths }: Flush): void {
+    for (const [live, length] of lengths) live.flushedLength = length;
+    this.#flushed = { sequence, number };
+    this.marks.noteLog(this.#flushed);
+    this.#isFlushNoted = false;
+    this.#flushedBytes = bytes;
+    this.#young = this.#young.filter((young) => young.sequence > sequence);
+    addAll(
+      this.#free,
+      this.#outdated.splice(0).map(({ file }) => file),
+    );
+    for (let [oldest] = this.#live; oldest !== undefined; [oldest] = this.#live) {
+      if (oldest.number >= number || oldest.logEnd > logStart) return;
+      this.#free.push(oldest.file);
+      this.#live.shift();
+    }
+  }
+}
