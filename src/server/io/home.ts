@@ -8,7 +8,7 @@
  *     coordination/   slave/
  */
 import { createHash, randomBytes } from 'node:crypto';
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 
@@ -17,6 +17,7 @@ import type { ServerConfig } from '../../common/config/schema.ts';
 import { isName } from '../../common/ids.ts';
 import { codeOf, messageOf } from '../../common/util/thrown.ts';
 import { type Machine, serversOf } from '../parts.ts';
+import { makeDirectory } from '../../storage/io/node-files.ts';
 
 const HOST_CHARACTERS_MAX = 40;
 const HASH_DIGITS = 8;
@@ -27,7 +28,7 @@ export const homeOf = ({ dir }: ServerConfig): string => resolve(dir, 'piazza-se
 export function settle(config: ServerConfig, entry: Address | undefined): Machine {
   const home = homeOf(config);
   try {
-    mkdirSync(home, { recursive: true, mode: 0o700 });
+    makeDirectory(home, 0o700);
     const own = entry ?? { host: hostname(), port: config.port };
     const name = (): string => uniqueNameOf(own, serversOf(config));
     const found = kept(join(home, 'id'), name);

@@ -7,6 +7,7 @@ import {
   fstatSync,
   fsyncSync,
   ftruncateSync,
+  mkdirSync,
   openSync,
   read,
   readdirSync,
@@ -18,10 +19,11 @@ import {
   writevSync,
 } from 'node:fs';
 import { statfs } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 
 import { spaceOf } from '../../common/disk-space.ts';
 import { native } from '../../common/io/native.ts';
+import { codeOf } from '../../common/util/thrown.ts';
 import type { DirectFile, Files, OpenFile } from '../platform.ts';
 import { type Task, until } from '../task.ts';
 import { awaited } from './promises.ts';
@@ -72,6 +74,19 @@ function alignedMemory(length: number, blockBytes: number): Buffer | undefined {
   if (koffi === undefined) return undefined;
   const bytes = Buffer.alloc(length + blockBytes);
   return bytes.subarray(blockBytes - Number(koffi.address(bytes) % BigInt(blockBytes)));
+}
+
+/** Creates a directory and its missing parents, so that a power failure cannot take them away with all that is in them. */
+export function makeDirectory(dir: string, mode = 0o777): void {
+  const first = mkdirSync(dir, { recursive: true, mode });
+  if (first === undefined) return;
+  for (let made = resolve(dir); made.startsWith(resolve(first)); made = dirname(made))
+    try {
+      syncDirectory(dirname(made));
+    } catch (error) {
+      // A parent that may be written to but not read cannot be opened for a flush.
+      if (codeOf(error) !== 'EACCES') throw error;
+    }
 }
 
 /** Makes the names in a directory durable. Windows refuses the call (EPERM). */

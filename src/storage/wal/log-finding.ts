@@ -1,4 +1,5 @@
 /** Finds the log in a directory's segment files, and tells a damaged one from one that a crash has torn (I9 to I11). */
+import { commitBytesOf } from '../../common/store/commit-record.ts';
 import { StoreFailure } from '../../common/store/ordered-store.ts';
 import { codeOf } from '../../common/util/thrown.ts';
 import type { OpenFile } from '../platform.ts';
@@ -6,9 +7,18 @@ import { endsBefore, type FlushMark, flushMarksBehind } from './flush-mark.ts';
 import { bytesOf } from './segment-files.ts';
 import { decodeSegment, endOf, findLog, type RecoveredStore, salvageLog, type Segment } from './segments.ts';
 
+/** Bytes of a segment file, as they were read. */
+export interface Tail {
+  readonly file: OpenFile;
+  readonly position: number;
+  readonly bytes: Buffer;
+}
+
 export class LogFinding {
   /** By the numbers of their segments. */
   readonly files = new Map<number, OpenFile>();
+  /** By the same numbers: what lies behind the flush mark, and so may be only in the page cache. */
+  readonly tails = new Map<number, Tail>();
   readonly #segments: Segment[] = [];
   readonly #marks: FlushMark[];
   readonly #letter: string | undefined;
@@ -25,6 +35,9 @@ export class LogFinding {
       if (segment === undefined) continue;
       this.files.set(segment.number, file);
       this.#segments.push(segment);
+      const position = markedLengthOf(segment, mark);
+      if (position < segment.length)
+        this.tails.set(segment.number, { file, position, bytes: bytes.subarray(position, segment.length) });
     }
   }
 
@@ -57,6 +70,13 @@ export class LogFinding {
   salvaged(): RecoveredStore | undefined {
     return salvageLog(this.#segments, this.#letter);
   }
+}
+
+/** How much of a segment of the log was on disk, according to this mark. */
+function markedLengthOf({ number, commits, length }: Segment, mark: FlushMark | undefined): number {
+  if (mark === undefined || number > mark.number) return 0;
+  const later = number === mark.number ? commits.filter(({ sequence }) => sequence > mark.sequence) : [];
+  return later.reduce((rest, { changes }) => rest - commitBytesOf(changes), length);
 }
 
 function contentOf(file: OpenFile): Buffer {

@@ -19,9 +19,9 @@ import { addAll } from '../../common/util/add-to.ts';
 import type { StorageLimits } from '../limits.ts';
 import type { OpenFile, Platform } from '../platform.ts';
 import type { Task } from '../task.ts';
-import { bytesIn } from '../whole-writes.ts';
+import { bytesIn, writeAll } from '../whole-writes.ts';
 import { changeOfFlushMark, type FlushMark } from './flush-mark.ts';
-import { LogFinding } from './log-finding.ts';
+import { LogFinding, type Tail } from './log-finding.ts';
 import { MarkFile } from './mark-file.ts';
 import { nameOf, type Put, Records } from './records.ts';
 import type { Part } from './segment-check.ts';
@@ -103,6 +103,8 @@ export class SegmentLog {
   /** Whether a commit says so. */
   #isFlushNoted = true;
   #young: Young[] = [];
+  /** What the start has found behind the flush mark. */
+  #tails: Tail[] = [];
   /** Oldest first. */
   readonly #unflushed = new Set<OpenFile>();
   #writtenBytes = 0;
@@ -144,7 +146,7 @@ export class SegmentLog {
   }
 
   /** Goes on with a log that was found. */
-  resume({ files }: LogFinding, found: RecoveredStore | undefined): void {
+  resume({ files, tails }: LogFinding, found: RecoveredStore | undefined): void {
     const last = found?.chain.at(-1);
     if (found === undefined || last === undefined) return;
     this.#records = found.records;
@@ -158,6 +160,7 @@ export class SegmentLog {
     }
     const used = new Set(this.#live.map(({ file }) => file));
     this.#free = this.#files.all.filter((file) => !used.has(file));
+    this.#tails = found.chain.flatMap(({ number }) => tails.get(number) ?? []);
     this.#merge(found.chain);
   }
 
@@ -174,6 +177,9 @@ export class SegmentLog {
 
   /** Begins the segment of this start. Everything that was found is on disk then. */
   begin(): void {
+    // The last process may have ended after a failed flush, whose pages pass for clean, or before it had flushed a new name (I3).
+    for (const { file, bytes, position } of this.#tails.splice(0)) writeAll(file, [bytes], position);
+    this.#options.platform.files.flushNames();
     for (const { file } of this.#live) this.#writer.flushNow(file);
     if (this.#options.isReserved)
       while (this.#files.all.length < RESERVED) this.#free.push(this.#files.make(true));

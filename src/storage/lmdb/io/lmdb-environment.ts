@@ -17,7 +17,6 @@
  * Only one process may use a directory. LMDB has a table of its readers in a file, which it protects with locks of the
  * kernel. So an entry of another process means that this process is alive; it disappears even after a kill -9.
  */
-import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { type Database, open, type RootDatabase, type RootDatabaseOptionsWithPath } from 'lmdb';
@@ -29,7 +28,7 @@ import { BrokenStore } from '../../../common/store/sealed.ts';
 import { copyOfPart } from '../../../common/util/short-copy.ts';
 import { SLICE_BYTES } from '../../../common/util/slices.ts';
 import type { FullDisk } from '../../full-disk.ts';
-import { openFile } from '../../io/node-files.ts';
+import { makeDirectory, openFile } from '../../io/node-files.ts';
 import { promiseOf } from '../../io/promises.ts';
 import type { Task } from '../../task.ts';
 import { LmdbRoots } from '../lmdb-roots.ts';
@@ -161,7 +160,7 @@ export class LmdbEnvironment {
 
   /** Throws `StoreFailure` if the directory is in use or holds something else, and `BrokenStore` if its roots are damaged. */
   constructor(dir: string, disk: FullDisk, check: OpeningCheck = {}) {
-    mkdirSync(dir, { recursive: true });
+    makeDirectory(dir);
     checkDirectory(dir);
     ({ damage: this.damage, isDeferred: this.isUnchecked } = checkBeforeOpening(dir, check));
     this.#root = open(environmentOptions(dir));
