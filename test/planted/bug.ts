@@ -21,7 +21,7 @@ export interface Bug {
   readonly leavesOut: string;
   /** The worlds in which it is hunted; what is left out is as each seed draws it. */
   readonly worlds?: Choice;
-  /** It shows in an attack on the store alone, and not in a simulated cluster. */
+  /** Whether it is hunted in simulations of one store alone, and not of a cluster. */
   readonly isOfStore?: true;
   /** The test that must fail with it, where simulated worlds show it too seldom. */
   readonly test?: string;

@@ -6,6 +6,7 @@ import { busy } from './bugs/busy.ts';
 import { clients } from './bugs/clients.ts';
 import { damage } from './bugs/damage.ts';
 import { direct } from './bugs/direct.ts';
+import { engine } from './bugs/engine.ts';
 import { eviction } from './bugs/eviction.ts';
 import { fences } from './bugs/fences.ts';
 import { fields } from './bugs/fields.ts';
@@ -47,6 +48,7 @@ export const bugs: readonly Bug[] = [
   ...stores,
   ...damage,
   ...flushes,
+  ...engine,
   ...files,
   ...reads,
   ...chain,

@@ -6,8 +6,8 @@
  */
 import { planOf } from '../simulation/plan.ts';
 import { attempt, complaintOf } from '../simulation/trial.ts';
-import { attackStore } from '../support/store-attack.ts';
 import type { Bug } from './bug.ts';
+import { tryStore } from '../simulation/storage/trial.ts';
 
 export interface Order extends Pick<Bug, 'worlds' | 'isOfStore'> {
   readonly seeds: readonly number[];
@@ -20,9 +20,11 @@ export interface Line {
 
 const { seeds, worlds, isOfStore } = JSON.parse(process.argv[2] ?? '') as Order; // Written by search.ts.
 
-async function complaintAbout(seed: number): Promise<string | undefined> {
+function complaintAbout(seed: number): string | undefined {
   try {
-    return isOfStore ? await attackStore(seed) : complaintOf(attempt(planOf(seed, worlds)));
+    if (!isOfStore) return complaintOf(attempt(planOf(seed, worlds)));
+    tryStore(seed);
+    return undefined;
   } catch (error) {
     return String(error);
   }
@@ -32,7 +34,7 @@ const say = (line: Line): void => void process.stdout.write(`${JSON.stringify(li
 
 for (const seed of seeds) {
   say({ seed });
-  const complaint = await complaintAbout(seed);
+  const complaint = complaintAbout(seed);
   if (complaint === undefined) continue;
   say({ seed, complaint });
   break;

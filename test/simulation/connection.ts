@@ -8,11 +8,13 @@
  */
 import type { Reply } from '../../src/common/reply.ts';
 import type { Ticket } from '../../src/redis/protocol/answer-queue.ts';
+import type { Request } from '../../src/redis/protocol/request.ts';
 import { decodeReply } from '../../src/redis/protocol/scanner.ts';
-import { encodeReply } from '../../src/redis/protocol/writer.ts';
+import { encodeCommand, encodeReply } from '../../src/redis/protocol/writer.ts';
 import type { DispatcherConnection } from '../../src/redis/session/dispatcher.ts';
 import type { Frame } from './packet-loss.ts';
 import type { World } from './world.ts';
+import type { Process } from './process.ts';
 
 interface Owed {
   isKnown: boolean;
@@ -61,10 +63,6 @@ export class Connection implements DispatcherConnection {
   isHeldBack = false;
   /** When it was last let go, by the world's clock. */
   letGoAt = 0;
-  /** Commands that have come and were not taken yet. At a slave's own port, clients that wait send nothing more. */
-  readonly waiting: (readonly Buffer[])[] = [];
-  /** Its server goes on with them. */
-  goOn: () => void = nothing;
   /** The command that its server has in hand, and who is shown the answer to it. */
   inHand: readonly Buffer[] = [];
   answered: (args: readonly Buffer[], reply: Reply, cameAt: number, isRaw?: boolean) => void = () =>
@@ -81,6 +79,9 @@ export class Connection implements DispatcherConnection {
   delayOf: (isAnswer: boolean, frame: Frame) => number = () => 0;
   readonly #world: World;
   readonly #heard: Hearing;
+  /** Commands that have come and were not taken yet, and who takes them. */
+  readonly #waiting: Request[] = [];
+  #server: { readonly process: Process; readonly handle: (request: Request) => void } | undefined;
   readonly #owed: Owed[] = [];
   readonly #arrivals: [number, number] = [0, 0];
   readonly #stuck: [boolean, boolean] = [false, false];
@@ -101,6 +102,23 @@ export class Connection implements DispatcherConnection {
     return this.#owed.length === 0;
   }
 
+  /** A command has come. If `handle` holds the connection back without taking it, it gets the same one again later. */
+  receive(args: readonly Buffer[], process: Process, handle: (request: Request) => void): void {
+    this.#server = { process, handle };
+    this.#waiting.push({ args, raw: encodeCommand(args) });
+    this.#takeWaiting();
+  }
+
+  #takeWaiting(): void {
+    const { process, handle } = this.#server;
+    while (this.#waiting.length > 0 && this.isOpen && !this.isHeldBack) {
+      if (process.isPaused) return process.to(() => this.#takeWaiting());
+      const { nextAnswer } = this;
+      handle(this.#waiting[0]);
+      if (this.nextAnswer > nextAnswer || !this.isHeldBack) this.#waiting.shift();
+    }
+  }
+
   holdBack(): void {
     this.isHeldBack = true;
   }
@@ -109,7 +127,7 @@ export class Connection implements DispatcherConnection {
     if (!this.isHeldBack) return;
     this.isHeldBack = false;
     this.letGoAt = this.#world.now;
-    this.goOn();
+    this.#server?.process.in(0, () => this.#takeWaiting());
   }
 
   /** What nobody has asked for is on its way at once. */

@@ -2,8 +2,9 @@
  * What happened in a run, counted: a suite of runs in which something never happened has not tested it.
  */
 import { type Replication, traits } from '../../src/common/replication.ts';
+import { newStorageCounts, type StorageCounts } from './storage/counts.ts';
 
-export interface Coverage {
+export interface Coverage extends StorageCounts {
   /** Partitions whose owner is another one than before. */
   failovers: number;
   fencesAnswered: number;
@@ -76,6 +77,7 @@ export interface Coverage {
 }
 
 export const newCoverage = (): Coverage => ({
+  ...newStorageCounts(),
   failovers: 0,
   fencesAnswered: 0,
   fencesThatWaited: 0,

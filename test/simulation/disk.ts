@@ -2,16 +2,19 @@
  * A slave's directory: its two stores, and who it says that it is. It outlives the process, and may be
  * slow, fail, be wiped, be damaged while nobody looks, or be put back as it was some time ago.
  */
-import { invariant } from '../../src/common/invariant.ts';
-import { type StoreId, storeId } from '../../src/common/ids.ts';
+import { storeId, type StoreId } from '../../src/common/ids.ts';
 import { createMemoryStore, type MemoryStore } from '../../src/storage/memory/memory-store.ts';
-import type { Change, OrderedStore } from '../../src/common/store/ordered-store.ts';
+import type { OrderedStore, StoredRecord } from '../../src/common/store/ordered-store.ts';
+import { tableOfKey, totalsKey } from '../../src/slave/log/store-layout.ts';
 import type { StoreName } from '../../src/slave/state.ts';
-import { type DamagedRecord, isStillIn, RECORD_DAMAGES } from './damaged-tables.ts';
 import type { World } from './world.ts';
+import { type DamagedRecord, isStillIn, RECORD_DAMAGES } from './storage/damaged-record.ts';
+import { SimulatedStore } from './storage/store.ts';
+import { allOf, commitNow, storeWith } from './storage/records.ts';
+import { CHECK_MARK_FILE } from '../../src/storage/integrity/check-mark.ts';
 
-const EVERYTHING = { records: 1_000_000, bytes: 1 << 30 };
-const [LOWEST, HIGHEST] = [Buffer.from([0]), Buffer.from([0xff])];
+/** In so many of a hundred crashes, the machine goes on with its page cache. */
+const KILL_PERCENT = 25;
 
 export interface Damaged {
   readonly store: StoreName;
@@ -40,17 +43,19 @@ export class Directory {
   isHeld = false;
   /** What was damaged while nobody looked. */
   damaged: Damaged | undefined;
-  /** What its slave reads wrong of the tables, though they hold it right (`damaged-tables.ts`). */
+  /** What its slave reads wrong of the tables, though they hold it right (`storage/damaged-record.ts`). */
   damagedRecord: DamagedRecord | undefined;
-  log: MemoryStore = createMemoryStore();
-  tables: MemoryStore = createMemoryStore();
+  data: SimulatedStore;
   /** The copy of the coordination server's journal. It lies beside the data, and outlives it unless it is lost itself. */
   journal: JournalDisk;
   /** An old copy is put back anew for each start, until it is let in or turned away: that it was started twice before anybody saw it cannot be told (I2). */
   #bootsWhenCopied: number | undefined;
+  readonly #world: World;
   readonly #names: StoreNames;
 
-  constructor(names: StoreNames, store = nextName(names)) {
+  constructor(world: World, names: StoreNames, store = nextName(names)) {
+    this.#world = world;
+    this.data = new SimulatedStore(world);
     this.#names = names;
     this.store = store;
     this.journal = new JournalDisk(nextName(names));
@@ -67,28 +72,46 @@ export class Directory {
     this.#bootsWhenCopied = undefined;
   }
 
+  /** What is surely durable of the log. */
+  get log(): MemoryStore {
+    return this.data.log.durable;
+  }
+
+  get tables(): MemoryStore {
+    return this.data.lmdb.records;
+  }
+
   storeOf(name: StoreName): MemoryStore {
     return name === 'log' ? this.log : this.tables;
   }
 
-  /** How long a commit takes: the tables' store is the slower one, for its commits are transactions of a tree. */
-  commitMs(name: StoreName, world: World): number {
-    const stalledUntil = name === 'log' ? this.fullUntil : Math.max(this.fullUntil, this.tablesStallUntil);
-    const stallMs = Math.max(0, stalledUntil - world.now);
-    const usual = stallMs + (name === 'log' ? world.between(1, 40) / 10 : world.between(1, 60));
+  /** How long a flush takes: one of LMDB's pages is the slower one. */
+  flushMs(work: 'log' | 'pages'): number {
+    const world = this.#world;
+    const stallMs = Math.max(0, this.tablesStallUntil - world.now);
+    const usual = work === 'log' ? world.between(1, 40) / 10 : stallMs + world.between(1, 60);
     return this.slowUntil > world.now ? usual + world.between(50, 900) : usual;
   }
 
-  /** The log waits for space. */
-  isStuck(world: World): boolean {
-    return this.fullUntil > world.now && this.log.pending > 0;
+  /** How long a commit of the journal takes, which waits while the disk is full. */
+  journalMs(): number {
+    return Math.max(0, this.fullUntil - this.#world.now) + this.flushMs('log');
   }
 
-  /** The machine loses power: what was not durable is lost, suffix by suffix, each store for itself. */
-  crash(world: World): void {
-    const unsaidOf = ({ pending }: MemoryStore): number => (this.isHeld ? 0 : world.between(0, pending));
-    this.log = this.log.crash(unsaidOf(this.log));
-    this.tables = this.tables.crash(unsaidOf(this.tables), world.chance(50));
+  get isFull(): boolean {
+    return this.fullUntil > this.#world.now;
+  }
+
+  /** The log waits for space. */
+  get isStuck(): boolean {
+    return this.isFull && this.data.log.pendingCount > 0;
+  }
+
+  /** The process ends, mostly with a power loss. */
+  crash(): void {
+    const world = this.#world;
+    if (this.isHeld) this.data.volume.losePower(0);
+    else if (!world.chance(KILL_PERCENT)) this.data.volume.losePower();
     this.journal.crash(world, this.isHeld);
     this.isHeld = false;
     this.boots = this.#bootsWhenCopied ?? this.boots;
@@ -96,13 +119,12 @@ export class Directory {
 
   /** What a backup of it would hold now: the durable part, under the same name. */
   copy(): Directory {
-    const copy = new Directory(this.#names, this.store);
+    const copy = new Directory(this.#world, this.#names, this.store);
     copy.boots = this.boots;
     copy.clusterId = this.clusterId;
     copy.#bootsWhenCopied = this.boots;
     copy.damaged = this.damaged;
-    copyInto(copy.log, this.log);
-    copyInto(copy.tables, this.tables);
+    copy.data = this.#restored();
     return copy;
   }
 
@@ -111,12 +133,12 @@ export class Directory {
     const clone = this.copy();
     clone.#bootsWhenCopied = undefined;
     clone.journal = new JournalDisk(this.journal.store);
-    copyInto(clone.journal.disk, this.journal.disk);
+    clone.journal.disk = storeWith(allOf(this.journal.disk));
     return clone;
   }
 
   wiped(): Directory {
-    const wiped = new Directory(this.#names);
+    const wiped = new Directory(this.#world, this.#names);
     wiped.journal = this.journal;
     return wiped;
   }
@@ -127,21 +149,24 @@ export class Directory {
   }
 
   /** Flips a byte somewhere in the values of a store that nobody has open. */
-  damage(world: World): void {
+  damage(): void {
+    const world = this.#world;
     const name = world.chance(50) ? 'log' : 'tables';
     const store = this.storeOf(name);
-    const records = store.range(LOWEST, HIGHEST, EVERYTHING).filter(({ value }) => value.length > 0);
+    const records = neededIn(store).filter(({ value }) => value.length > 0);
     if (records.length === 0) return;
     const { key, value } = world.pick(records);
     const damaged = withFlippedBit(value, world);
     commitNow(store, [{ kind: 'put', key, value: damaged }]);
     this.damaged = { store: name, key, value: damaged };
+    this.data = this.#restored();
   }
 
   /** Damages one record of the tables, if there is any. Only those with a checksum are changed. */
-  damageTable(world: World): DamagedRecord | undefined {
+  damageTable(): DamagedRecord | undefined {
+    const world = this.#world;
     const how = world.pick(RECORD_DAMAGES);
-    const all = this.tables.range(LOWEST, HIGHEST, EVERYTHING);
+    const all = neededIn(this.tables);
     const records = how === 'changed' ? all.filter(({ value }) => value.length > 0) : all;
     if (records.length === 0) return undefined;
     const { key, value } = world.pick(records);
@@ -149,10 +174,22 @@ export class Directory {
     return this.damagedRecord;
   }
 
+  /** The same records in new files. If one of them has a flipped byte, the next start does not defer its check. */
+  #restored(): SimulatedStore {
+    const data = new SimulatedStore(this.#world, allOf(this.log), allOf(this.tables));
+    if (this.damaged !== undefined) data.volume.inodeOf(CHECK_MARK_FILE);
+    data.volume.flushNames();
+    return data;
+  }
+
   get hasDamagedTable(): boolean {
     return this.damagedRecord !== undefined && isStillIn(this.tables, this.damagedRecord);
   }
 }
+
+/** A table's totals are left out: a start that finds them damaged counts the records instead. */
+const neededIn = (store: MemoryStore): readonly StoredRecord[] =>
+  allOf(store).filter(({ key }) => !key.equals(totalsKey(tableOfKey(key))));
 
 function withFlippedBit(value: Buffer, world: World): Buffer {
   const flipped = Buffer.from(value);
@@ -191,17 +228,4 @@ export function nextName(names: StoreNames): StoreId {
   names.given += 1;
   // Slaves tell gateways apart by the first digits.
   return storeId(names.given.toString(16).padStart(16, '0').repeat(2));
-}
-
-function copyInto(target: MemoryStore, source: MemoryStore): void {
-  commitNow(
-    target,
-    source.range(LOWEST, HIGHEST, EVERYTHING).map(({ key, value }) => ({ kind: 'put', key, value }) as const),
-  );
-}
-
-function commitNow(store: MemoryStore, changes: readonly Change[]): void {
-  invariant(store.pending === 0, 'nobody else writes to it');
-  store.commit(changes, () => undefined);
-  store.completeNext();
 }

@@ -46,7 +46,8 @@ interface Struck {
 type Hand = (cluster: Cluster, struck: Struck) => void;
 
 const injectors: Readonly<Record<Exclude<FaultKind, ServerFaultKind>, Hand>> = {
-  crash: (cluster, { target, ms }) => crash(cluster, [target], ms),
+  crash: (cluster, { target, ms }) =>
+    ms % 3 === 0 ? crash(cluster, [target], ms) : crashInSystemCall(cluster, target, ms),
   'crash-two': (cluster, { target, other, ms }) => crash(cluster, [target, other], ms),
   'crash-all': (cluster, { ms }) => {
     crash(cluster, [...cluster.slaves.values()], ms);
@@ -159,7 +160,7 @@ const injectors: Readonly<Record<Exclude<FaultKind, ServerFaultKind>, Hand>> = {
     }),
   'flipped-byte': (cluster, { target, ms }) =>
     replaced(cluster, target, ms, () => {
-      target.directory.damage(cluster.world);
+      target.directory.damage();
       return target.directory;
     }),
   'wall-jump': (_, { target, ms }) => target.process.clock.jump(ms % 2 === 0 ? ms : -ms),
@@ -208,6 +209,23 @@ function crash(cluster: Cluster, targets: readonly SlaveProcess[], ms: number): 
     strikeDown(cluster, target);
     cluster.world.in(cluster.world.between(20, 20 + ms), () => cluster.startSlave(target));
   }
+}
+
+/** A slave that makes too few calls crashes after this time. */
+const SYSTEM_CALL_MS_MAX = 100;
+
+function crashInSystemCall(cluster: Cluster, target: SlaveProcess, ms: number): void {
+  const { world, coverage } = cluster;
+  const { kernel } = target.store;
+  const end = (): void => {
+    kernel.crashAfter(Infinity, end);
+    if (kernel.isAlive && !cluster.isAtPeace) crash(cluster, [target], ms);
+  };
+  kernel.crashAfter(world.between(0, 20), () => {
+    coverage.crashesInSystemCalls += 1;
+    end();
+  });
+  world.in(SYSTEM_CALL_MS_MAX, end);
 }
 
 const STEP_DOWN_MS_MAX = 5_000;

@@ -11,7 +11,7 @@ import { OK } from '../../src/common/reply.ts';
 import { traits } from '../../src/common/replication.ts';
 import type { ClusterSettings, View } from '../../src/common/view.ts';
 import { type Happening, type Performers, Runner } from '../../src/common/runner.ts';
-import { RequestParser } from '../../src/redis/protocol/request.ts';
+import { type Request, RequestParser } from '../../src/redis/protocol/request.ts';
 import { decodeReply } from '../../src/redis/protocol/scanner.ts';
 import { encodeCommand, encodeReply } from '../../src/redis/protocol/writer.ts';
 import type { Users } from '../../src/redis/users/users.ts';
@@ -211,7 +211,6 @@ export class GatewayDispatcher {
   /** A client connects; `heard` hears its answers. */
   accept(heard: Hearing): Connection {
     const connection = new Connection((this.#accepted += 1), this.process.world, heard);
-    connection.goOn = () => this.process.in(0, () => this.#takeWaiting(connection));
     this.#connections.add(connection);
     this.#commands.dispatcher.opened(connection);
     return connection;
@@ -225,26 +224,14 @@ export class GatewayDispatcher {
 
   /** A command comes in on one of its connections. */
   take(connection: Connection, args: readonly Buffer[]): void {
-    connection.waiting.push(args);
-    this.#takeWaiting(connection);
+    connection.receive(args, this.process, (request) => this.#handle(connection, request));
   }
 
-  #takeWaiting(connection: Connection): void {
-    const { waiting } = connection;
-    for (let [args] = waiting; args !== undefined && !connection.isHeldBack; [args] = waiting) {
-      if (!connection.isOpen) return;
-      if (this.process.isPaused) return this.process.to(() => this.#takeWaiting(connection));
-      const { nextAnswer } = connection;
-      this.#handle(connection, args);
-      if (connection.nextAnswer > nextAnswer) waiting.shift();
-    }
-  }
-
-  #handle(connection: Connection, args: readonly Buffer[]): void {
-    const raw = encodeCommand(args);
+  #handle(connection: Connection, request: Request): void {
+    const { args, raw } = request;
     const handle = (): void => {
       if (this.#inPlace !== undefined && takeInPlace(this.#inPlace, connection, raw)) return;
-      this.#commands.dispatcher.commands(connection, [{ args, raw }]);
+      this.#commands.dispatcher.commands(connection, [request]);
     };
     if (this.#within === undefined) handle();
     else this.#within.serve(connection, args, handle);

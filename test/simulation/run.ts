@@ -5,6 +5,7 @@
  *
  * `--shiviz FILE [--partition 13] [--from 3500 --to 6000]` draws a run as a space-time diagram (`space-time.ts`).
  * `--sick [--sickness slow-disk,clone]` makes one machine after the other sick, in place of the usual faults (`sick/course.ts`).
+ * `--store` tries the storage engine alone, on a disk that fails much more often (`storage/trial.ts`).
  * `--sequel power-failure` says what follows damage there, and `--turns 2` how many sicknesses a run has.
  * `--troubled 20000` makes the trouble last for so many milliseconds, for more seeds in the same time.
  * `--story` tells each run; `--shrink` looks for a shorter plan that fails too, and tells that one; `--twice`
@@ -23,6 +24,7 @@ import { sickPlanOf } from './sick/plan.ts';
 import { type Frame, SpaceTime } from './space-time.ts';
 import { storyOf } from './story.ts';
 import { attempt, complaintOf, type Outcome } from './trial.ts';
+import { runStoreTrials } from './storage/run.ts';
 
 const { values } = parseArgs({
   options: {
@@ -40,6 +42,7 @@ const { values } = parseArgs({
     faults: { type: 'string' },
     turns: { type: 'string', default: '4' },
     sick: { type: 'boolean', default: false },
+    store: { type: 'boolean', default: false },
     sickness: { type: 'string' },
     sequel: { type: 'string' },
     troubled: { type: 'string' },
@@ -152,6 +155,14 @@ function watcherText(): string {
   return values.troubled === undefined ? 'lab --' : `sim -- --story --troubled ${values.troubled}`;
 }
 
+function* seeds(): Generator<number> {
+  const began = performance.now();
+  const secondsMax = numberOf(values.seconds);
+  const isOver = (done: number): boolean =>
+    secondsMax === undefined ? done >= Number(values.count) : performance.now() - began >= secondsMax * 1_000;
+  for (let done = 0; !isOver(done); done += 1) yield Number(values.seed) + done;
+}
+
 function main(): void {
   const sum: Sum = {
     coverage: newCoverage(),
@@ -162,11 +173,8 @@ function main(): void {
     events: 0,
   };
   const began = performance.now();
-  const secondsMax = numberOf(values.seconds);
   const first = Number(values.seed);
-  const isOver = (done: number): boolean =>
-    secondsMax === undefined ? done >= Number(values.count) : performance.now() - began >= secondsMax * 1_000;
-  for (let done = 0; !isOver(done); done += 1) run(first + done, sum);
+  for (const seed of seeds()) run(seed, sum);
   const seconds = (performance.now() - began) / 1_000;
   for (const [name, count] of countsOf(sum)) console.log(`${String(count).padStart(9)} ${name}`);
   const missing = missingIn(sum);
@@ -186,4 +194,5 @@ function main(): void {
   process.exitCode = sum.failed.length + missing.length > 0 ? 1 : 0;
 }
 
-main();
+if (values.store) process.exitCode = runStoreTrials(seeds(), values.story) ? 0 : 1;
+else main();

@@ -31,6 +31,10 @@ export const SLAVE_LIMITS: readonly Limits[] = [
     nearlyCaughtUpEntries: 4,
     parkedRequests: 30,
     checkpointKeys: 2,
+    waitingKeys: 48,
+    inPlace: { keys: 2, bytes: 200 },
+    smallStoreBytes: 20_000,
+    clearingSlice: { keys: 16, bytes: 2_000 },
     scrubRecords: 20,
     damagedBytes: 4_000,
     recordBytes: 0,
@@ -44,8 +48,10 @@ export const SCRUB_INTERVALS_MS = [1_000, 4_000, 10_000];
 
 /** With the lower ones and a slow disk, a partition would take a few writes a second. Where its service is judged, it must not. */
 export function unthrottled(limits: Limits): Limits {
-  const { unsettledBytes, streamBytes, parkedRequests, stepBytes } = LIMITS;
-  return limits === LIMITS ? limits : { ...limits, unsettledBytes, streamBytes, parkedRequests, stepBytes };
+  const { unsettledBytes, streamBytes, parkedRequests, stepBytes, waitingKeys } = LIMITS;
+  return limits === LIMITS
+    ? limits
+    : { ...limits, unsettledBytes, streamBytes, parkedRequests, stepBytes, waitingKeys };
 }
 
 /** A backlog that overflows at once, soon or never, on a disk that fails now and then. It takes no chance from the world. */

@@ -8,6 +8,7 @@ import type { PeerMessage } from '../../src/slave/peers/messages.ts';
 import { checkInvariants, step } from '../../src/slave/slave.ts';
 import type { Effect, Input, State } from '../../src/slave/state.ts';
 import type { Given } from './lease-invariants.ts';
+import type { StorageCounts } from './storage/counts.ts';
 
 export type Happening = Untimed<Input>;
 
@@ -37,6 +38,7 @@ export function observedStep(state: State, input: Input): readonly (Effect | Ste
 
 /** What a slave's shell does with what the machine wants. */
 export interface SlaveStepsDeps {
+  readonly counts: StorageCounts;
   send(to: SlaveId, message: PeerMessage): void;
   tell(message: FromSlave): void;
   viewChanged(view: View): void;

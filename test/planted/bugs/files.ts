@@ -1,4 +1,4 @@
-/** Damaged files that are believed. The simulation has no files, so tests of the real store find these. */
+/** Damaged files that are believed. The simulation damages records and not files, so tests of the real store find these. */
 import type { Bug } from '../bug.ts';
 
 const LOG_TEST = 'test/system/parts/damaged-log.test.ts';

@@ -1,4 +1,4 @@
-/** Flushes that failed or never came, and are believed. The store itself is attacked, without a cluster. */
+/** Flushes that failed or never came, and are believed. The store is simulated, without a cluster. */
 import type { Bug } from '../bug.ts';
 
 const STORE = 'src/storage/wal/group-commit.ts';
@@ -50,7 +50,7 @@ export const flushes: readonly Bug[] = [
     name: 'segment-overwritten-too-soon',
     rule: 'I9',
     leavesOut: 'A file is written from its start before what it held is on disk elsewhere.',
-    test: 'test/system/parts/segment-log.test.ts',
+    isOfStore: true,
     edits: [{ file: LOG, find: 'if (isEmpty) this.#free', replace: 'if (isEmpty || true) this.#free' }],
   },
   {

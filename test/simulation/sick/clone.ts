@@ -63,6 +63,7 @@ export class Clone {
       rebuilt: admitted,
       drained: admitted,
       steppedDown: admitted,
+      counts: this.#cluster.coverage,
       send: nothing,
       beats: nothing,
       answered: nothing,

@@ -62,9 +62,9 @@ export const ONSETS: Readonly<Record<SicknessKind, (one: Case) => Onset>> = {
   },
   'lost-wal-end': (one) => {
     const { world } = one.cluster;
-    const { commits } = one.sick.slave;
-    commits.onFalseFlush = () => world.in(world.between(2, LAST_MOMENTS_MS), () => failPower(one));
-    return { expected: 'safety', end: () => void (commits.onFalseFlush = undefined) };
+    const { store } = one.sick.slave;
+    store.onFalseFlush = () => world.in(world.between(2, LAST_MOMENTS_MS), () => failPower(one));
+    return { expected: 'safety', end: () => void (store.onFalseFlush = undefined) };
   },
   'slow-disk': ({ sick }) => ({ expected: 'service', end: slowDisks(sick.processes) }),
   'hanging-disk': ({ cluster, sick, ms }) => {
@@ -111,7 +111,7 @@ function restart({ cluster: { world } }: Case, machine: Machine, meanwhile?: () 
 }
 
 function damageTable({ cluster, sick, note }: Case): void {
-  const damaged = sick.slave.directory.damageTable(cluster.world);
+  const damaged = sick.slave.directory.damageTable();
   if (damaged === undefined) return;
   note(`${damaged.how}-record`);
   cluster.say(`── it is ${JSON.stringify(damaged.key.toString('latin1'))}`);

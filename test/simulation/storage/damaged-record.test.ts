@@ -1,9 +1,11 @@
 /** What a simulated slave reads of a damaged record. */
 import { expect } from 'chai';
 
-import { createMemoryStore } from '../../src/storage/memory/memory-store.ts';
-import { BrokenStore } from '../../src/common/store/sealed.ts';
-import { type DamagedRecord, damagedTables } from './damaged-tables.ts';
+import { BrokenStore } from '../../../src/common/store/sealed.ts';
+import { takeStored } from '../../../src/storage/checks.ts';
+import { createMemoryStore } from '../../../src/storage/memory/memory-store.ts';
+import { type DamagedRecord, recordsAsRead, valueAsRead } from './damaged-record.ts';
+import { allOf } from './records.ts';
 
 const bytes = (text: string): Buffer => Buffer.from(text);
 
@@ -16,10 +18,9 @@ function damaged(how: DamagedRecord['how']) {
   };
   ['a', 'b', 'c'].forEach(put);
   const record = { how, key: bytes('b'), value: store.get(bytes('b')) ?? bytes(''), wrong: bytes('?') };
-  const tables = damagedTables(store, { damaged: () => record, found: () => undefined });
+  const tables = { get: (key: Buffer) => valueAsRead(store.get(key), record) };
   const first = (records: number): string =>
-    tables
-      .range(bytes('a'), bytes('z'), { records, bytes: 100 })
+    takeStored(recordsAsRead(allOf(store), record), { records, bytes: 100 })
       .map(({ value }) => value.toString())
       .join('');
   return { tables, first, put };
