@@ -16,6 +16,7 @@ import { dataKey, dataSpan, type TableId } from '../../src/slave/log/store-layou
 import { lookup } from '../../src/slave/tables/tables.ts';
 import { checkFieldNotes, checkPages } from './page-invariants.ts';
 import type { SlaveProcess } from './slave.ts';
+import { checkGenerations } from './table-invariants.ts';
 
 const EVERYTHING = { records: 1_000_000, bytes: 1 << 30 };
 
@@ -32,6 +33,7 @@ export class ContentInvariants {
 
   /** A member's table has been filled further. */
   checkFilled({ id, directory }: SlaveProcess, { partition, role, table }: Replica): void {
+    checkGenerations(directory.tables, table);
     if (role.kind === 'learner' || role.kind === 'absent' || table.checkpointed.seq === 0) return;
     const unsettled = this.#unsettled.get(tableName(directory.store, partition, table.incarnation)) ?? 0;
     if (table.checkpointed.seq < unsettled) return;

@@ -47,7 +47,7 @@ type Hand = (cluster: Cluster, struck: Struck) => void;
 
 const injectors: Readonly<Record<Exclude<FaultKind, ServerFaultKind>, Hand>> = {
   crash: (cluster, { target, ms }) =>
-    ms % 3 === 0 ? crash(cluster, [target], ms) : crashInSystemCall(cluster, target, ms),
+    ms % 2 === 0 ? crash(cluster, [target], ms) : crashInSystemCall(cluster, target, ms),
   'crash-two': (cluster, { target, other, ms }) => crash(cluster, [target, other], ms),
   'crash-all': (cluster, { ms }) => {
     crash(cluster, [...cluster.slaves.values()], ms);

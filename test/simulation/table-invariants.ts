@@ -3,8 +3,10 @@
  *
  *     no orphans          a table that has records has its sum
  *     whole checkpoints   records are written only together with their table's sum
+ *     nothing forgotten   each stored table is its partition's present one, or waits to be cleared
  */
-import { dataSpan, isDataKey, sumKey, tableOfKey } from '../../src/slave/log/store-layout.ts';
+import type { Table } from '../../src/slave/tables/tables.ts';
+import { dataSpan, isDataKey, sumKey, tableIdsOf, tableOfKey } from '../../src/slave/log/store-layout.ts';
 import type { Reader } from './storage/records.ts';
 import type { Change } from '../../src/common/store/ordered-store.ts';
 import { invariant } from '../../src/common/invariant.ts';
@@ -24,4 +26,13 @@ export function checkSums(tables: Reader, changes: readonly Change[]): void {
       () => `table ${id} has records without their sum`,
     );
   }
+}
+
+export function checkGenerations(tables: Reader, table: Table): void {
+  const known = [table, ...table.leftovers].map(({ id }) => id);
+  for (const id of tableIdsOf(table.partition))
+    invariant(
+      known.includes(id) || tables.get(sumKey(id)) === undefined,
+      () => `table ${id} counts as cleared, and is stored`,
+    );
 }

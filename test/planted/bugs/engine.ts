@@ -30,7 +30,15 @@ export const engine: readonly Bug[] = [
     rule: 'I17',
     leavesOut:
       'A clearing shares a transaction with a checkpoint of its table, and leaves those records without their sum.',
-    worlds: { ...COPYING, kinds: ['stalled-tables', 'stalled-tables', 'drain', 'join', 'rush'] },
+    worlds: {
+      ...COPYING,
+      slaves: 3,
+      replicas: 2,
+      everyMs: 400,
+      troubledMs: 20_000,
+      clients: ['direct', 'direct'],
+      kinds: ['stalled-tables', 'stalled-tables', 'cut-off', 'pause'],
+    },
     edits: [{ file: 'src/slave/tables/clearing.ts', find: '  isAlone: true,\n', replace: '' }],
   },
   {

@@ -125,6 +125,7 @@ class SimulatedFile implements OpenFile {
   /** A disk that fails may take the first sectors, and report the error only to the next call. */
   #accepted(bytes: Buffer, position: number): Buffer {
     this.#call();
+    if (position === 0 && this.#name.startsWith('log.')) this.#kernel.conditions.onSegment?.();
     const code = this.#kernel.conditions.errorOf('write');
     if (code === undefined) return bytes;
     const { world, sectorBytes } = this.#volume;

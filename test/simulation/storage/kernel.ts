@@ -14,6 +14,8 @@ export interface DiskConditions {
   after(work: DiskWork, then: () => void): void;
   /** The error code with which this call fails. */
   errorOf(call: 'write' | 'flush'): 'ENOSPC' | 'EIO' | undefined;
+  /** A file of the WAL is about to be written from its start. */
+  onSegment?(): void;
   freeBytes(): number;
   socketReads(): number;
 }

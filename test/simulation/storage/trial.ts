@@ -50,6 +50,7 @@ class StoreTrial implements DiskConditions {
   readonly #tables = new CommitHistory('the tree');
   /** A store without a log is that of a coordination server. */
   readonly #hasLog: boolean;
+  #kernel: Kernel;
   #workload: StoreWorkload | undefined;
   /** With 'os', what is done survives a kill, unless a flush fails or the power does. */
   #survivor = 0;
@@ -82,6 +83,11 @@ class StoreTrial implements DiskConditions {
     return code;
   }
 
+  /** Most can go wrong when a file is reused, so many crashes come right then. */
+  onSegment(): void {
+    if (this.#world.chance(10)) this.#crashWithin(3);
+  }
+
   /** A thin volume claims to have space. */
   freeBytes(): number {
     return this.#world.chance(this.#trouble.percent) ? 0 : 1e9;
@@ -94,11 +100,8 @@ class StoreTrial implements DiskConditions {
   live(): void {
     const world = this.#world;
     this.#process.begin();
-    const kernel = new Kernel(this.#process, this.#store.volume, this);
-    kernel.crashAfter(world.between(0, world.pick([30, 100, 300, 300, 3_000])), () => {
-      this.#counts.crashesInSystemCalls += 1;
-      this.#end('a crash in a system call');
-    });
+    const kernel = (this.#kernel = new Kernel(this.#process, this.#store.volume, this));
+    this.#crashWithin(world.pick([20, 300, 3_000, 3_000]));
     this.#diskMs = world.pick([1, 20]);
     this.#trouble = { code: world.chance(10) ? 'EIO' : 'ENOSPC', percent: world.chance(10) ? 20 : 0 };
     const engine = this.#start(kernel);
@@ -107,11 +110,22 @@ class StoreTrial implements DiskConditions {
     if (kernel.isAlive) this.#end('the process ends');
   }
 
+  #crashWithin(calls: number): void {
+    this.#kernel.crashAfter(this.#world.between(0, calls), () => {
+      this.#counts.crashesInSystemCalls += 1;
+      this.#end('a crash in a system call');
+    });
+  }
+
   #start(kernel: Kernel): StorageEngine | undefined {
     const world = this.#world;
     const options = this.#drawOptions();
     const drawn = drawSizes(world);
-    const sizes = { ...drawn, limits: { ...drawn.limits, transactionChanges: world.pick([3, 64]) } };
+    const lower = {
+      transactionChanges: world.pick([3, 64]),
+      segmentBytes: world.pick([1 << 10, 1 << 12, 1 << 14]),
+    };
+    const sizes = { ...drawn, limits: { ...drawn.limits, ...lower } };
     const { log, lmdb } = this.#store;
     this.#say(`starts with ${JSON.stringify({ ...options, ...sizes })}`);
     const nothing = (): undefined => undefined;
