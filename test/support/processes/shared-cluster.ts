@@ -3,9 +3,10 @@
  *
  * The first test that asks for it starts it, and it ends after the last test of the run.
  */
-import { after } from 'mocha';
+import { Redis } from 'ioredis';
+import { after, before } from 'mocha';
 
-import { ClusterProcesses } from './cluster-processes.ts';
+import { ClusterProcesses, HOST } from './cluster-processes.ts';
 
 /**
  * Promises that outlast the stalls of a machine on which clients, servers and tests share two processors: a slave whose
@@ -19,8 +20,19 @@ let started: Promise<ClusterProcesses> | undefined;
 export const sharedCluster = (): Promise<ClusterProcesses> =>
   (started ??= ClusterProcesses.start({
     slaves: 3,
-    coordination: ['--partitions', '32', ...PATIENT],
+    coordination: ['--partitions', '32', '--allow-flush', 'yes', ...PATIENT],
     slave: ['--durability', 'os'],
   }));
+
+async function deleteKeys(): Promise<void> {
+  if (started === undefined) return;
+  const gateway = new Redis((await started).ports.port, HOST);
+  await gateway.flushall().finally(() => gateway.disconnect());
+}
+
+// A test that scans all keys must not meet the many thousands that an earlier suite has written.
+before(function () {
+  for (const suite of this.test.parent.suites) suite.afterAll(deleteKeys);
+});
 
 after(async () => (await started)?.end());
