@@ -12,7 +12,7 @@ export const isUnit = (file: string): boolean => !/^test\/(system|browser|benchm
 /** These files need all processors to keep up, like those in `test/system/alone`. */
 export const demandingFiles: readonly string[] = [
   ...below('browser', ['lab', 'on-call']),
-  ...below('system', ['long/move-by-scan']),
+  ...below('system', ['long/move-by-scan', 'nemesis']),
 ];
 
 export const runsAlone = (file: string): boolean =>

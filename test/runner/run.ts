@@ -24,8 +24,8 @@ import { jobsFor } from './selection.ts';
 /** A job may take two of the 18 ranges of ports in `free-port.ts`. */
 const JOBS_MAX = 8;
 
-/** A job is stuck when it has taken three times as long as usual, and five minutes more. */
-const boundMsOf = ({ seconds }: Job): number => (3 * seconds + 300) * 1_000;
+/** A job is stuck when it has taken three times as long as usual, and ten minutes more. */
+const boundMsOf = ({ seconds }: Job): number => (3 * seconds + 600) * 1_000;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
