@@ -37,7 +37,7 @@ export const engine: readonly Bug[] = [
       everyMs: 400,
       troubledMs: 20_000,
       clients: ['direct', 'direct'],
-      kinds: ['stalled-tables', 'stalled-tables', 'cut-off', 'pause'],
+      kinds: ['stalled-tables', 'stalled-tables', 'full-disk', 'full-disk', 'pause', 'drain'],
     },
     edits: [{ file: 'src/slave/tables/clearing.ts', find: '  isAlone: true,\n', replace: '' }],
   },
