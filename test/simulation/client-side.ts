@@ -18,7 +18,7 @@ import type { Outcome } from './workload.ts';
 export type Server = SlaveProcess | GatewayDispatcher;
 
 /** Longer than the gateway and a slave may take with a request, together with a little; in trouble, and in peace. */
-const PATIENCE_MS = 13_500;
+const CLIENT_TIMEOUT_MS = 13_500;
 export const QUIET_PATIENCE_MS = 4_500;
 
 /** How often a client looks whether its connection is still there. */
@@ -155,7 +155,7 @@ export function watch(cluster: Cluster, { server, connection, first, giveUp }: W
     const takenAt = isStandalone(server) ? Math.max(sent.at, connection.letGoAt) : sent.at;
     const since = Math.max(takenAt, ...Array.from(cluster.slaves.values(), ({ saidBusyAt }) => saidBusyAt));
     const waitedMs = Math.min(world.now - since, isSlave(server) ? Infinity : server.sinceLeaderChangeMs);
-    if (!isBroken && waitedMs < PATIENCE_MS) return world.in(LOOK_MS, look);
+    if (!isBroken && waitedMs < CLIENT_TIMEOUT_MS) return world.in(LOOK_MS, look);
     giveUp(!isBroken && !sent.isToPaused && process.pauses === sent.pauses && !connection.isStuck);
   };
   world.in(LOOK_MS, look);

@@ -28,10 +28,10 @@ const FAULTS: readonly FaultKind[] = [
 ];
 
 const TROUBLED_MS = 8_000;
-const PATIENCE_MS = 30_000;
+const CLIENT_TIMEOUT_MS = 30_000;
 
 function until({ world }: Cluster, isOver: () => boolean): void {
-  world.runUntil(world.now + PATIENCE_MS, isOver);
+  world.runUntil(world.now + CLIENT_TIMEOUT_MS, isOver);
   expect(isOver(), isOver.toString()).to.equal(true);
 }
 

@@ -18,7 +18,7 @@ const SETTINGS = {
   ...USUAL_PACE,
 };
 
-const PATIENCE_MS = 10_000;
+const CLIENT_TIMEOUT_MS = 10_000;
 
 export class OneRedis {
   readonly cluster: Cluster;
@@ -44,7 +44,7 @@ export class OneRedis {
 
   until(isOver: () => boolean): void {
     const { world } = this.cluster;
-    world.runUntil(world.now + PATIENCE_MS, isOver);
+    world.runUntil(world.now + CLIENT_TIMEOUT_MS, isOver);
     invariant(isOver(), () => `it has not happened: ${isOver.toString()}`);
   }
 

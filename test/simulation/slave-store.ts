@@ -78,11 +78,11 @@ export class SlaveStore implements DiskConditions {
   }
 
   /** A disk that is only slow now and then, or whose process stood still, is not taken for one that hangs. */
-  isHung(windowMs: number): boolean {
+  isHung(failureTimeoutMs: number): boolean {
     const { directory, process } = this.#slave;
     if (process.diskDelayMs === 0) return directory.isStuck;
     this.watch.noteProgress(this.engine.tables.jobProgress, process.clock.monotonic());
-    return this.watch.isHung(process.clock.monotonic(), windowMs);
+    return this.watch.isHung(process.clock.monotonic(), failureTimeoutMs);
   }
 
   after(work: DiskWork, then: () => void): void {

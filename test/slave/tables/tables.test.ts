@@ -34,7 +34,7 @@ import { K1, K2, K3, P } from '../../support/fakes/slave-bench.ts';
 const LIMIT = { records: 100, bytes: 1 << 20 };
 
 /** A table and its store; `write` is one entry. */
-class TablesDeps {
+class TablesBench {
   readonly store: MemoryStore = createMemoryStore();
   readonly table: Table = emptyTable(P);
   readonly cache = new AnswerCache(8_192);
@@ -76,11 +76,11 @@ const partOf = (...records: readonly Effect[]): Taken => ({
 });
 
 /** One with all three keys on the disk. */
-function stored(): TablesDeps {
-  const dispatcher = new TablesDeps();
-  dispatcher.write(put(K1, 'one'), put(K2, 'two'), put(K3, 'three', 500));
-  dispatcher.fill();
-  return dispatcher;
+function stored(): TablesBench {
+  const bench = new TablesBench();
+  bench.write(put(K1, 'one'), put(K2, 'two'), put(K3, 'three', 500));
+  bench.fill();
+  return bench;
 }
 
 function recordOf(index: Table['partition'], name: Key, value: string): Change {
@@ -92,180 +92,180 @@ function recordOf(index: Table['partition'], name: Key, value: string): Change {
   };
 }
 
-const namesIn = (dispatcher: TablesDeps, after?: Buffer, limit = LIMIT): readonly string[] =>
-  snapshotPart(dispatcher.store, dispatcher.table, after, limit).records.map(({ key }) => key);
+const namesIn = (bench: TablesBench, after?: Buffer, limit = LIMIT): readonly string[] =>
+  snapshotPart(bench.store, bench.table, after, limit).records.map(({ key }) => key);
 
 describe('a table', () => {
   it('gives the later of two writes before either is stored, and stores it once', () => {
-    const dispatcher = new TablesDeps();
-    dispatcher.write(put(K1, 'old'));
-    dispatcher.write(put(K1, 'new'));
-    expect(dispatcher.read(K1)).to.equal('new');
-    dispatcher.fill();
-    expect(dispatcher.read(K1)).to.equal('new');
-    expect(countKeys(dispatcher.store, dispatcher.table)).to.equal(1);
+    const bench = new TablesBench();
+    bench.write(put(K1, 'old'));
+    bench.write(put(K1, 'new'));
+    expect(bench.read(K1)).to.equal('new');
+    bench.fill();
+    expect(bench.read(K1)).to.equal('new');
+    expect(countKeys(bench.store, bench.table)).to.equal(1);
   });
 
   it('takes its entries in order and only once', () => {
-    const dispatcher = new TablesDeps();
-    dispatcher.write(put(K1, 'one'));
+    const bench = new TablesBench();
+    bench.write(put(K1, 'one'));
     expect(() => {
-      apply(dispatcher.table, entry(1, 3, 3), dispatcher.cache);
+      apply(bench.table, entry(1, 3, 3), bench.cache);
     }).to.throw(Bug, 'entry 1 is applied after 1');
   });
 
   it('remembers the highest stamp, whatever the last one was', () => {
-    const { table, cache } = new TablesDeps();
+    const { table, cache } = new TablesBench();
     apply(table, { ...entry(1, 3, 3), stamp: stamp(90) }, cache);
     apply(table, { ...entry(2, 3, 3), stamp: stamp(80) }, cache);
     expect(table.stamp).to.equal(90);
   });
 
   it('hides a deleted key while the disk still holds it', () => {
-    const dispatcher = stored();
-    dispatcher.write(remove(K1));
-    dispatcher.begin();
-    expect(dispatcher.read(K1)).to.equal(undefined);
-    expect(namesIn(dispatcher)).to.not.include(K1);
+    const bench = stored();
+    bench.write(remove(K1));
+    bench.begin();
+    expect(bench.read(K1)).to.equal(undefined);
+    expect(namesIn(bench)).to.not.include(K1);
   });
 
   it('keeps, behind a checkpoint under way, what was written since it began', () => {
-    const dispatcher = new TablesDeps();
-    dispatcher.write(put(K1, 'first'), put(K2, 'two'));
-    dispatcher.begin();
-    dispatcher.write(put(K1, 'second'));
-    dispatcher.store.completeNext();
-    expect([...dispatcher.table.memtables.values()].map((held) => held.key)).to.deep.equal([K1]);
-    expect(dispatcher.read(K1)).to.equal('second');
-    expect(dispatcher.table.checkpointed.seq).to.equal(1);
-    expect(isDirty(dispatcher.table)).to.equal(true);
+    const bench = new TablesBench();
+    bench.write(put(K1, 'first'), put(K2, 'two'));
+    bench.begin();
+    bench.write(put(K1, 'second'));
+    bench.store.completeNext();
+    expect([...bench.table.memtables.values()].map((held) => held.key)).to.deep.equal([K1]);
+    expect(bench.read(K1)).to.equal('second');
+    expect(bench.table.checkpointed.seq).to.equal(1);
+    expect(isDirty(bench.table)).to.equal(true);
   });
 
   it('has one checkpoint under way at a time', () => {
-    const dispatcher = new TablesDeps();
-    dispatcher.write(put(K1, 'one'));
-    dispatcher.begin();
-    expect(() => dispatcher.begin()).to.throw(Bug);
+    const bench = new TablesBench();
+    bench.write(put(K1, 'one'));
+    bench.begin();
+    expect(() => bench.begin()).to.throw(Bug);
   });
 
   it('is clean when all that was applied is stored, also when an entry changed nothing', () => {
-    const dispatcher = stored();
-    expect(isDirty(dispatcher.table)).to.equal(false);
-    dispatcher.write();
-    expect(isDirty(dispatcher.table)).to.equal(true);
-    dispatcher.fill();
-    expect(recoverTable(dispatcher.store, P, 0).applied).to.deep.equal({ epoch: 3, seq: 2 });
+    const bench = stored();
+    expect(isDirty(bench.table)).to.equal(false);
+    bench.write();
+    expect(isDirty(bench.table)).to.equal(true);
+    bench.fill();
+    expect(recoverTable(bench.store, P, 0).applied).to.deep.equal({ epoch: 3, seq: 2 });
   });
 
   it('takes in the records of a snapshot without moving its place in the log', () => {
     const table = emptyTable(P, { epoch: epoch(3), seq: 40 });
-    takeIn(table, partOf(put(K1, 'one')), new TablesDeps().cache);
+    takeIn(table, partOf(put(K1, 'one')), new TablesBench().cache);
     expect(table.applied).to.deep.equal({ epoch: 3, seq: 40 });
     expect(lookup(createMemoryStore(), table, K1)?.value.toString()).to.equal('one');
   });
 
   it('knows what it holds in memory to the byte, also when a key was written again during a checkpoint', () => {
-    const dispatcher = new TablesDeps();
-    dispatcher.write(put(K1, 'one'), put(K2, 'two'));
-    dispatcher.begin();
-    dispatcher.write(put(K1, 'longer'));
-    dispatcher.store.completeNext();
-    const { bytes } = dispatcher.table.memtables;
-    const fresh = new TablesDeps();
+    const bench = new TablesBench();
+    bench.write(put(K1, 'one'), put(K2, 'two'));
+    bench.begin();
+    bench.write(put(K1, 'longer'));
+    bench.store.completeNext();
+    const { bytes } = bench.table.memtables;
+    const fresh = new TablesBench();
     fresh.write(put(K1, 'longer'));
     expect(bytes).to.equal(fresh.table.memtables.bytes);
-    dispatcher.fill();
-    expect(dispatcher.table.memtables.bytes).to.equal(0);
+    bench.fill();
+    expect(bench.table.memtables.bytes).to.equal(0);
   });
 
   it('stores what it held when a checkpoint began, although keys change between its slices', () => {
-    const dispatcher = new TablesDeps();
-    dispatcher.write(put(K1, 'one'), put(K2, 'two'));
-    const begun = new Checkpoint(dispatcher.store, dispatcher.table);
+    const bench = new TablesBench();
+    bench.write(put(K1, 'one'), put(K2, 'two'));
+    const begun = new Checkpoint(bench.store, bench.table);
     begun.advance(1);
     expect(begun.isComplete).to.equal(false);
-    dispatcher.write(put(K1, 'later'), remove(K2), put(K3, 'new'));
+    bench.write(put(K1, 'later'), remove(K2), put(K3, 'new'));
     begun.advance();
-    dispatcher.commit(...begun.changes);
-    const recovered = recoverTable(dispatcher.store, P, 0);
-    const values = [K1, K2, K3].map((name) => lookup(dispatcher.store, recovered, name)?.value.toString());
+    bench.commit(...begun.changes);
+    const recovered = recoverTable(bench.store, P, 0);
+    const values = [K1, K2, K3].map((name) => lookup(bench.store, recovered, name)?.value.toString());
     expect([recovered.checkpointed.seq, ...values]).to.deep.equal([1, 'one', 'two', undefined]);
   });
 
   it('keeps its count while keys that it has counted come and go', () => {
-    const dispatcher = stored();
+    const bench = stored();
     const counts = [[remove(K1)], [put(K1, 'back')], [remove(K1), remove(K2)], [remove(K2)]].map(
       (effects) => {
-        dispatcher.write(...effects);
-        return countKeys(dispatcher.store, dispatcher.table);
+        bench.write(...effects);
+        return countKeys(bench.store, bench.table);
       },
     );
     expect(counts).to.deep.equal([2, 3, 1, 1]);
   });
 
   it('counts its keys also while a checkpoint is already visible and not yet reported', () => {
-    const dispatcher = new TablesDeps();
-    dispatcher.write(put(K1, 'one'), put(K2, 'two'));
-    const begun = new Checkpoint(dispatcher.store, dispatcher.table);
+    const bench = new TablesBench();
+    bench.write(put(K1, 'one'), put(K2, 'two'));
+    const begun = new Checkpoint(bench.store, bench.table);
     begun.advance();
-    dispatcher.commit(...begun.changes);
-    expect(countKeys(dispatcher.store, dispatcher.table)).to.equal(2);
+    bench.commit(...begun.changes);
+    expect(countKeys(bench.store, bench.table)).to.equal(2);
     begun.finish();
-    expect(countKeys(dispatcher.store, dispatcher.table)).to.equal(2);
+    expect(countKeys(bench.store, bench.table)).to.equal(2);
   });
 
   it('is gone from the store when it was wiped, and others are not', () => {
-    const dispatcher = stored();
+    const bench = stored();
     const other = partition(1);
-    dispatcher.commit(recordOf(other, K1, 'x'));
-    dispatcher.commit(...deletionsOf(dispatcher.table.id));
-    expect(recoverTable(dispatcher.store, P, 0)).to.deep.equal(emptyTable(P));
-    expect(expiredKeys(dispatcher.store, emptyTable(P), stamp(1_000), 10)).to.deep.equal([]);
-    expect(dispatcher.store.get(dataKey(other, K1))).to.not.equal(undefined);
+    bench.commit(recordOf(other, K1, 'x'));
+    bench.commit(...deletionsOf(bench.table.id));
+    expect(recoverTable(bench.store, P, 0)).to.deep.equal(emptyTable(P));
+    expect(expiredKeys(bench.store, emptyTable(P), stamp(1_000), 10)).to.deep.equal([]);
+    expect(bench.store.get(dataKey(other, K1))).to.not.equal(undefined);
   });
 });
 
 describe('the index of what expires', () => {
   it('tells the keys whose time is over, the longest over first, up to so many', () => {
-    const dispatcher = new TablesDeps();
-    dispatcher.write(put(K1, 'one', 300), put(K2, 'two', 100), put(K3, 'three', 200));
-    dispatcher.fill();
-    expect(expiredKeys(dispatcher.store, dispatcher.table, stamp(250), 10)).to.deep.equal([K2, K3]);
-    expect(expiredKeys(dispatcher.store, dispatcher.table, stamp(250), 1)).to.deep.equal([K2]);
+    const bench = new TablesBench();
+    bench.write(put(K1, 'one', 300), put(K2, 'two', 100), put(K3, 'three', 200));
+    bench.fill();
+    expect(expiredKeys(bench.store, bench.table, stamp(250), 10)).to.deep.equal([K2, K3]);
+    expect(expiredKeys(bench.store, bench.table, stamp(250), 1)).to.deep.equal([K2]);
   });
 
   it('hears of a key that is on its way to the store while nothing was to come', () => {
-    const dispatcher = new TablesDeps();
-    dispatcher.write(put(K1, 'for good'));
-    dispatcher.fill();
-    expect(expiredKeys(dispatcher.store, dispatcher.table, stamp(50), 10)).to.deep.equal([]);
-    dispatcher.write(put(K2, 'not for long', 100));
-    dispatcher.begin();
-    expect(expiredKeys(dispatcher.store, dispatcher.table, stamp(150), 10)).to.deep.equal([K2]);
-    dispatcher.store.completeNext();
-    expect(expiredKeys(dispatcher.store, dispatcher.table, stamp(150), 10)).to.deep.equal([K2]);
+    const bench = new TablesBench();
+    bench.write(put(K1, 'for good'));
+    bench.fill();
+    expect(expiredKeys(bench.store, bench.table, stamp(50), 10)).to.deep.equal([]);
+    bench.write(put(K2, 'not for long', 100));
+    bench.begin();
+    expect(expiredKeys(bench.store, bench.table, stamp(150), 10)).to.deep.equal([K2]);
+    bench.store.completeNext();
+    expect(expiredKeys(bench.store, bench.table, stamp(150), 10)).to.deep.equal([K2]);
   });
 
   it('forgets the time of a key that was written again', () => {
-    const dispatcher = stored();
-    dispatcher.write(put(K3, 'for good'));
-    dispatcher.fill();
-    expect(expiredKeys(dispatcher.store, dispatcher.table, stamp(10_000), 10)).to.deep.equal([]);
+    const bench = stored();
+    bench.write(put(K3, 'for good'));
+    bench.fill();
+    expect(expiredKeys(bench.store, bench.table, stamp(10_000), 10)).to.deep.equal([]);
   });
 });
 
 describe('a part of a snapshot', () => {
   it('has the keys of both memtables in the order of the store, over many slots and databases', () => {
-    const dispatcher = new TablesDeps();
+    const bench = new TablesBench();
     const nameAt = (at: number): Key =>
       keyIn([0, 0, 1, 300][at % 4], key(Buffer.from(at % 5 ? `k${at}` : `{a}${at}`)));
     const names = Array.from({ length: 1_500 }, (_, at) => nameAt(at));
-    dispatcher.write(...names.slice(0, 1_000).map((name) => put(name, 'frozen')));
-    dispatcher.begin();
-    dispatcher.write(...names.slice(500).map((name) => put(name, 'active')));
+    bench.write(...names.slice(0, 1_000).map((name) => put(name, 'frozen')));
+    bench.begin();
+    bench.write(...names.slice(500).map((name) => put(name, 'active')));
     const found: Key[] = [];
     for (let after: Buffer | undefined; found.length === 0 || after !== undefined;) {
-      const part = snapshotPart(dispatcher.store, dispatcher.table, after, LIMIT);
+      const part = snapshotPart(bench.store, bench.table, after, LIMIT);
       found.push(...part.records.map((record) => record.key));
       after = part.next;
     }
@@ -273,30 +273,30 @@ describe('a part of a snapshot', () => {
   });
 
   it('merges what is stored with what is not yet, in the order of the store', () => {
-    const dispatcher = new TablesDeps();
+    const bench = new TablesBench();
     const names = ['f', 'j', 'g', 'n', 'b'].map((text) => key(Buffer.from(text)));
-    dispatcher.write(...names.slice(0, 3).map((name) => put(name, 'stored')));
-    dispatcher.fill();
-    dispatcher.write(...names.slice(3).map((name) => put(name, 'fresh')));
-    const { records, next } = snapshotPart(dispatcher.store, dispatcher.table, undefined, LIMIT);
+    bench.write(...names.slice(0, 3).map((name) => put(name, 'stored')));
+    bench.fill();
+    bench.write(...names.slice(3).map((name) => put(name, 'fresh')));
+    const { records, next } = snapshotPart(bench.store, bench.table, undefined, LIMIT);
     const inOrder = [...names].sort((a, b) => Buffer.compare(dataKey(P, a), dataKey(P, b)));
     expect(records.map(({ key }) => key)).to.deep.equal(inOrder);
     expect(next).to.equal(undefined);
   });
 
   it('goes on behind the last stored record of the one before', () => {
-    const dispatcher = stored();
-    const first = snapshotPart(dispatcher.store, dispatcher.table, undefined, { records: 2, bytes: 1 << 20 });
+    const bench = stored();
+    const first = snapshotPart(bench.store, bench.table, undefined, { records: 2, bytes: 1 << 20 });
     expect(first.records).to.have.length(2);
-    const rest = snapshotPart(dispatcher.store, dispatcher.table, first.next, LIMIT);
+    const rest = snapshotPart(bench.store, bench.table, first.next, LIMIT);
     expect(rest.records).to.have.length(1);
     expect(rest.next).to.equal(undefined);
   });
 
   it('ends early when its bytes are enough', () => {
-    const dispatcher = stored();
+    const bench = stored();
     expect(
-      snapshotPart(dispatcher.store, dispatcher.table, undefined, { records: 100, bytes: 1 }).records,
+      snapshotPart(bench.store, bench.table, undefined, { records: 100, bytes: 1 }).records,
     ).to.have.length(1);
   });
 });
@@ -311,7 +311,7 @@ describe('a table that was wiped in a store without generations', () => {
     expect(countKeys(store, table)).to.equal(0);
     expect(snapshotPart(store, table, undefined, LIMIT).records).to.deep.equal([]);
     expect(expiredKeys(store, table, stamp(10_000), 10)).to.deep.equal([]);
-    takeIn(table, partOf(put(K1, 'new')), new TablesDeps().cache);
+    takeIn(table, partOf(put(K1, 'new')), new TablesBench().cache);
     expect(lookup(store, table, K1)?.value.toString()).to.equal('new');
     expect(countKeys(store, table)).to.equal(1);
   });
@@ -319,7 +319,7 @@ describe('a table that was wiped in a store without generations', () => {
   it('is not filled before what the one before left is cleared', () => {
     const { store, table: before } = stored();
     const table = wiped(before, { epoch: epoch(5), seq: 9 });
-    takeIn(table, partOf(put(K1, 'new')), new TablesDeps().cache);
+    takeIn(table, partOf(put(K1, 'new')), new TablesBench().cache);
     expect(() => new Checkpoint(store, table)).to.throw(Bug);
   });
 
@@ -334,17 +334,17 @@ describe('a table that was wiped in a store without generations', () => {
 
   it('is empty after a restart, and what lies there is not believed, cleared in part or not at all', () => {
     for (const gone of [[], [K1], [K1, K2, K3]]) {
-      const dispatcher = stored();
-      dispatcher.commit(...gone.map((name) => ({ kind: 'delete', key: dataKey(P, name) }) as const));
-      const table = recoverTable(dispatcher.store, P, 1);
+      const bench = stored();
+      bench.commit(...gone.map((name) => ({ kind: 'delete', key: dataKey(P, name) }) as const));
+      const table = recoverTable(bench.store, P, 1);
       expect(table).to.deep.include({ count: 0, hasLeftovers: true, isStored: false, incarnation: 1 });
-      expect(lookup(dispatcher.store, table, K1)).to.equal(undefined);
+      expect(lookup(bench.store, table, K1)).to.equal(undefined);
     }
   });
 });
 
 describe('a table that was down', () => {
-  const broken: readonly (readonly [string, (dispatcher: TablesDeps) => Change])[] = [
+  const broken: readonly (readonly [string, (bench: TablesBench) => Change])[] = [
     ['a record is missing', () => ({ kind: 'delete', key: dataKey(P, K1) })],
     ['a record is one too many', () => recordOf(P, key(Buffer.from('n')), 'x')],
     ['a record is an old one', () => recordOf(P, K1, 'old')],
@@ -362,20 +362,20 @@ describe('a table that was down', () => {
   ];
   for (const [what, damage] of broken) {
     it(`is broken when ${what} (I5)`, () => {
-      const dispatcher = stored();
-      dispatcher.commit(damage(dispatcher));
-      expect(() => recoverTable(dispatcher.store, P, 0)).to.throw(BrokenStore);
+      const bench = stored();
+      bench.commit(damage(bench));
+      expect(() => recoverTable(bench.store, P, 0)).to.throw(BrokenStore);
     });
   }
 
   it('is broken when nobody swore to it (I5)', () => {
-    const dispatcher = stored();
-    dispatcher.commit({
+    const bench = stored();
+    bench.commit({
       kind: 'put',
       key: sumKey(P),
-      value: encodeSum({ ...dispatcher.table, incarnation: 1 }),
+      value: encodeSum({ ...bench.table, incarnation: 1 }),
     });
-    expect(() => recoverTable(dispatcher.store, P, 0)).to.throw(BrokenStore, 'never recorded');
+    expect(() => recoverTable(bench.store, P, 0)).to.throw(BrokenStore, 'never recorded');
   });
 
   it('is empty and at its start when nothing was ever stored', () => {

@@ -43,7 +43,6 @@ const store: DiskStore = openDiskStore({
   dir,
   durability: durability === 'os' ? 'os' : 'fsync',
   isDirect: durability === 'direct',
-  drainBytes: 256 * 1_024,
   onFailure: (error) => {
     // A line for the operator that names no reason is no help.
     say(error.message.includes('commitError') ? 'failed without a reason' : `failed ${error.name}`);

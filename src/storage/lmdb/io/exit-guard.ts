@@ -8,7 +8,7 @@ const WRITING = 0;
 const EXITING = 1;
 
 /** Only a disk that hangs needs longer. */
-const PATIENCE_MS = 3_000;
+const EXIT_TIMEOUT_MS = 3_000;
 
 export class Exiting extends Error {
   override readonly name = 'Exiting';
@@ -42,7 +42,7 @@ export class ExitGuard {
   /** In the main thread, when the process exits. */
   readonly onExit = (): void => {
     Atomics.store(this.cells, EXITING, 1);
-    if (Atomics.wait(this.cells, WRITING, 1, PATIENCE_MS) === 'timed-out')
+    if (Atomics.wait(this.cells, WRITING, 1, EXIT_TIMEOUT_MS) === 'timed-out')
       process.kill(process.pid, 'SIGKILL');
   };
 }
