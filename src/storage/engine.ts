@@ -153,10 +153,10 @@ export class StorageEngine implements OrderedStore {
     this.#commits.commit(changes, done);
   }
 
-  /** Ends when all earlier commits are on disk, whatever the durability is. */
+  /** Ends when all earlier commits are on disk, whatever the durability is. If the store fails, it throws or never ends. */
   *flush(): Task {
     yield* until((resolve) => this.commit([], () => this.#platform.loop.soon(resolve)));
-    yield* this.#commits.onDisk();
+    yield* this.#logOnDisk();
   }
 
   /** Checks what a scrub of the tables does not see. Damage that it cannot mend goes to `onDamage`. */
@@ -174,9 +174,8 @@ export class StorageEngine implements OrderedStore {
     return this.#log.sizeBytes;
   }
 
-  /** Ends when all commits are done, and the directory is free for the next process. */
+  /** To be called once. Ends when all commits are done, and the directory is free for the next process. */
   *close(): Task {
-    if (this.#isClosed) return;
     this.tables.mark.beginClose();
     this.#watch.stop();
     let isLogged = false;

@@ -10,6 +10,8 @@ export interface StorageLimits {
   readonly unflushedBytes: number;
   /** If more than this is not on disk, new commits wait, because the disk is slower than the writers. */
   readonly unflushedBytesMax: number;
+  /** After a start, this many flushes must have been fast before one may block the main thread. */
+  readonly fastFlushesMin: number;
   readonly direct: DirectLimits;
   /** A transaction takes no more commits when it has this many changes, which take about a millisecond to prepare. */
   readonly transactionChanges: number;
@@ -44,6 +46,7 @@ export const storageLimits = (): StorageLimits => ({
   mergedBytes: 4 << 20,
   unflushedBytes: 8 << 20,
   unflushedBytesMax: 32 << 20,
+  fastFlushesMin: 100,
   direct: { blockBytes: 4_096, growthBytes: 256 << 10, stagedBytesMax: 1 << 20 },
   transactionChanges: 2_048,
   transactionBytes: 8 << 20,

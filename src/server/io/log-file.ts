@@ -2,11 +2,12 @@
  * The log of `piazza-server`, for each of its threads. As in Redis, a `logfile` is opened anew for each line. So logrotate need
  * only rename it, and lines of both threads do not mix.
  */
-import { appendFileSync, mkdirSync } from 'node:fs';
+import { appendFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 
 import { createLog, type Log, type LogLevel, writeToStandardError } from '../../common/io/log.ts';
 import { messageOf } from '../../common/util/thrown.ts';
+import { makeDirectory } from '../../storage/io/node-files.ts';
 
 export interface LogSettings {
   readonly logFormat: 'text' | 'json';
@@ -44,7 +45,7 @@ export function logOf({ logFormat: format, logLevel: level, logFile }: LogSettin
 export function logFileComplaint({ logFile }: LogSettings): string | undefined {
   if (logFile === undefined) return undefined;
   try {
-    mkdirSync(dirname(logFile), { recursive: true });
+    makeDirectory(dirname(logFile));
     append(logFile, '');
     return undefined;
   } catch (error) {

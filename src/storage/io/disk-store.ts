@@ -50,6 +50,7 @@ export class DiskStore implements DurableStore {
   readonly tables: LmdbTables;
   readonly #options: DiskStoreOptions;
   readonly #engine: StorageEngine;
+  #closed: Promise<void> | undefined;
 
   constructor(options: DiskStoreOptions) {
     const { dir, jobProgram } = options;
@@ -82,7 +83,7 @@ export class DiskStore implements DurableStore {
   }
 
   close(): Promise<void> {
-    return promiseOf(this.#engine.close());
+    return (this.#closed ??= promiseOf(this.#engine.close()));
   }
 
   checkFiles(): Promise<void> {

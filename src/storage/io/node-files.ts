@@ -84,8 +84,8 @@ export function makeDirectory(dir: string, mode = 0o777): void {
     try {
       syncDirectory(dirname(made));
     } catch (error) {
-      // A parent that may be written to but not read cannot be opened for a flush.
-      if (codeOf(error) !== 'EACCES') throw error;
+      // A parent that may be written to but not read cannot be opened for a flush, and some file systems have none.
+      if (codeOf(error) !== 'EACCES' && codeOf(error) !== 'EINVAL') throw error;
     }
 }
 

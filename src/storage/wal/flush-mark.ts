@@ -7,10 +7,10 @@
  * (`mark-file.ts`), and in the first commit after the flush. There it is the deletion of an empty range, which earlier
  * versions pass over.
  */
+import { generationIn, intactCommitsBehind, type StoredCommit } from '../../common/store/commit-record.ts';
+import type { Change } from '../../common/store/ordered-store.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { roomFor } from '../../common/util/short-copy.ts';
-import { generationIn, intactCommitsBehind } from '../../common/store/commit-record.ts';
-import type { Change } from '../../common/store/ordered-store.ts';
 
 export interface FlushMark {
   readonly number: number;
@@ -39,7 +39,10 @@ export function changeOfFlushMark(mark: FlushMark): Change {
 
 /** The marks in the intact commits of a file from this position on, whatever lies between them. */
 export const flushMarksBehind = (bytes: Buffer, position: number): readonly FlushMark[] =>
-  intactCommitsBehind(bytes, position, generationIn(bytes)).flatMap(({ changes: [first] }) =>
+  flushMarksIn(intactCommitsBehind(bytes, position, generationIn(bytes)));
+
+export const flushMarksIn = (commits: readonly StoredCommit[]): readonly FlushMark[] =>
+  commits.flatMap(({ changes: [first] }) =>
     first?.kind === 'delete-range' && isFlushMark(first.from, first.to)
       ? [flushMarkAt(first.from, TAG.length)]
       : [],

@@ -53,7 +53,7 @@ const changesOf = ({ changes }: Waiting): readonly Change[] => changes;
 export class GroupCommit {
   readonly #log: SegmentLog;
   readonly #options: GroupCommitOptions;
-  readonly #inline = new InlineFlush();
+  readonly #inline: InlineFlush;
   #waiting: Waiting[] = [];
   /** Written, or refused by the disk, and not done. Later commits wait for them. */
   #pending: readonly Waiting[] | undefined;
@@ -72,6 +72,7 @@ export class GroupCommit {
   constructor(log: SegmentLog, options: GroupCommitOptions) {
     this.#log = log;
     this.#options = options;
+    this.#inline = new InlineFlush(options.limits.fastFlushesMin);
   }
 
   commit(changes: readonly Change[], done: () => void): void {

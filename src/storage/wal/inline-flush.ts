@@ -13,15 +13,18 @@ const FAST_MS = 2;
 /** After a slow flush, so many must be fast for each millisecond that it took. */
 const FLUSHES_A_MS = 10;
 
-/** So many at the start, and after others have wanted anything. */
-const FLUSHES_AT_FIRST = 100;
+/** This many flushes must be fast after others have wanted anything. */
 const FLUSHES_AFTER_OTHERS = 4;
 
 export class InlineFlush {
   /** How many more must be fast, with nobody else there. */
-  #missing = FLUSHES_AT_FIRST;
+  #missing: number;
   #reads = 0;
   #isAlone = false;
+
+  constructor(fastFlushesMin: number) {
+    this.#missing = fastFlushesMin;
+  }
 
   /** A flush begins. `reads`: how often the process has read from a socket so far. Returns whether it may block. */
   begin(reads: number): boolean {

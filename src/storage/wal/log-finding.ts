@@ -1,9 +1,10 @@
 /** Finds the log in a directory's segment files, and tells a damaged one from one that a crash has torn (I9 to I11). */
+import { invariant } from '../../common/invariant.ts';
 import { commitBytesOf } from '../../common/store/commit-record.ts';
 import { StoreFailure } from '../../common/store/ordered-store.ts';
 import { codeOf } from '../../common/util/thrown.ts';
 import type { OpenFile } from '../platform.ts';
-import { endsBefore, type FlushMark, flushMarksBehind } from './flush-mark.ts';
+import { endsBefore, type FlushMark, flushMarksBehind, flushMarksIn } from './flush-mark.ts';
 import { bytesOf } from './segment-files.ts';
 import { decodeSegment, endOf, findLog, type RecoveredStore, salvageLog, type Segment } from './segments.ts';
 
@@ -17,8 +18,7 @@ export interface Tail {
 export class LogFinding {
   /** By the numbers of their segments. */
   readonly files = new Map<number, OpenFile>();
-  /** By the same numbers: what lies behind the flush mark, and so may be only in the page cache. */
-  readonly tails = new Map<number, Tail>();
+  readonly #contents = new Map<number, Buffer>();
   readonly #segments: Segment[] = [];
   readonly #marks: FlushMark[];
   readonly #letter: string | undefined;
@@ -35,9 +35,7 @@ export class LogFinding {
       if (segment === undefined) continue;
       this.files.set(segment.number, file);
       this.#segments.push(segment);
-      const position = markedLengthOf(segment, mark);
-      if (position < segment.length)
-        this.tails.set(segment.number, { file, position, bytes: bytes.subarray(position, segment.length) });
+      this.#contents.set(segment.number, bytes);
     }
   }
 
@@ -66,6 +64,18 @@ export class LogFinding {
     );
   }
 
+  /** What lies behind the latest flush mark in these segments, and so may be only in the page cache. */
+  tailsOf(chain: readonly Segment[]): readonly Tail[] {
+    const marks = [...this.#marks, ...chain.flatMap(({ commits }) => flushMarksIn(commits).slice(-1))];
+    return chain.flatMap((segment) => {
+      const position = Math.max(0, ...marks.map((mark) => markedLengthOf(segment, mark)));
+      const file = this.files.get(segment.number);
+      const bytes = this.#contents.get(segment.number)?.subarray(position, segment.length);
+      invariant(file !== undefined && bytes !== undefined, 'the log consists of segments that were found');
+      return bytes.length === 0 ? [] : [{ file, position, bytes }];
+    });
+  }
+
   /** Its end, as far back as it can be read. */
   salvaged(): RecoveredStore | undefined {
     return salvageLog(this.#segments, this.#letter);
@@ -73,8 +83,8 @@ export class LogFinding {
 }
 
 /** How much of a segment of the log was on disk, according to this mark. */
-function markedLengthOf({ number, commits, length }: Segment, mark: FlushMark | undefined): number {
-  if (mark === undefined || number > mark.number) return 0;
+function markedLengthOf({ number, commits, length }: Segment, mark: FlushMark): number {
+  if (number > mark.number) return 0;
   const later = number === mark.number ? commits.filter(({ sequence }) => sequence > mark.sequence) : [];
   return later.reduce((rest, { changes }) => rest - commitBytesOf(changes), length);
 }

@@ -146,7 +146,7 @@ export class SegmentLog {
   }
 
   /** Goes on with a log that was found. */
-  resume({ files, tails }: LogFinding, found: RecoveredStore | undefined): void {
+  resume(finding: LogFinding, found: RecoveredStore | undefined): void {
     const last = found?.chain.at(-1);
     if (found === undefined || last === undefined) return;
     this.#records = found.records;
@@ -154,13 +154,13 @@ export class SegmentLog {
     this.#sequence = this.#applied = endOf(last);
     this.#flushed = { sequence: this.#sequence, number: last.number };
     for (const { number, sequence: after, logEnd, length } of found.chain) {
-      const file = files.get(number);
+      const file = finding.files.get(number);
       if (file !== undefined)
         this.#live.push({ number, file, after, isOnward: false, logEnd, length, flushedLength: length });
     }
     const used = new Set(this.#live.map(({ file }) => file));
     this.#free = this.#files.all.filter((file) => !used.has(file));
-    this.#tails = found.chain.flatMap(({ number }) => tails.get(number) ?? []);
+    this.#tails = [...finding.tailsOf(found.chain)];
     this.#merge(found.chain);
   }
 

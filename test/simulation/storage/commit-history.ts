@@ -38,7 +38,8 @@ export class CommitHistory {
   /** Checks what a start has found, which is durable from then on. `mayTearRanges`: a range is deleted in steps. */
   recovered(found: readonly StoredRecord[], mayTearRanges = false): void {
     const differences = (): readonly Buffer[] => differingKeys(allOf(this.durable), found);
-    const isTorn = (key: Buffer): boolean => mayTearRanges && isInRange(key, this.#pending[0]?.[0]);
+    const isTorn = (key: Buffer): boolean =>
+      mayTearRanges && isInRange(key, this.#pending[0]?.[0]) && !found.some((one) => one.key.equals(key));
     const names = differences()
       .slice(0, 3)
       .map((key) => JSON.stringify(nameOf(key)));

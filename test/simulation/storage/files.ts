@@ -20,7 +20,11 @@ export function filesOn(volume: Volume, kernel: Kernel): Files {
     dir: 'a simulated directory',
     names: () => [...volume.names.keys()],
     has: (name) => volume.names.has(name),
-    open: (name) => new SimulatedFile(volume, name, kernel),
+    open(name) {
+      const code = volume.names.has(name) ? undefined : kernel.conditions.errorOf('write');
+      if (code !== undefined) throw systemError(code);
+      return new SimulatedFile(volume, name, kernel);
+    },
     remove: (name) => void volume.names.delete(name),
     flushNames() {
       kernel.call();
@@ -80,15 +84,14 @@ class SimulatedFile implements OpenFile {
     this.#inode.truncate(size);
   }
 
-  /** What is written after the call is not part of the flush. */
   *flush(): Task {
-    const { dirtySectors, size } = this.#inode;
+    const end = this.#inode.beginFlush();
     yield* this.#kernel.waitFor(this.#name === LMDB_FILE ? 'root' : 'log');
-    this.#persist(dirtySectors, size);
+    this.#persist(end);
   }
 
   flushNow(): void {
-    this.#persist(this.#inode.dirtySectors, this.#inode.size);
+    this.#persist(this.#inode.beginFlush());
   }
 
   openDirect(): DirectFile {
@@ -112,7 +115,7 @@ class SimulatedFile implements OpenFile {
     const bytes = this.#accepted(memory.subarray(0, length), position);
     const sectors = this.#inode.write(bytes, position);
     return () => {
-      this.#persist(sectors, position + bytes.length);
+      this.#persist(() => this.#inode.flush(sectors, position + bytes.length));
       return bytes.length;
     };
   }
@@ -135,14 +138,14 @@ class SimulatedFile implements OpenFile {
     return bytes.subarray(0, length);
   }
 
-  #persist(sectors: readonly number[], size: number): void {
+  #persist(end: () => void): void {
     this.#call();
-    const code = sectors.length > 0 ? this.#kernel.conditions.errorOf('flush') : undefined;
+    const code = this.#kernel.conditions.errorOf('flush');
     if (code !== undefined) {
       this.#inode.failFlush();
       throw systemError(code);
     }
-    this.#inode.flush(sectors, size);
+    end();
     this.#call();
   }
 

@@ -57,6 +57,27 @@ export class Inode {
     this.#durableSize = Math.min(this.size, Math.max(size, this.#durableSize));
   }
 
+  /** The returned function ends the flush. What is written meanwhile is no part of it, not even within one of its sectors. */
+  beginFlush(): () => void {
+    const { size, dirtySectors } = this;
+    const contents = dirtySectors.map((sector) => Buffer.from(this.#cached(sector)));
+    return () => {
+      dirtySectors.forEach((sector, at) => {
+        if (this.#dirty.has(sector)) contents[at].copy(this.#medium, sector * this.#sectorBytes);
+      });
+      this.flush(
+        dirtySectors.filter((sector, at) => contents[at].equals(this.#cached(sector))),
+        size,
+      );
+    };
+  }
+
+  /** The kernel forgets some clean sectors, so reads show what the medium has. */
+  evict(): void {
+    for (let sector = 0; sector * this.#sectorBytes < this.size; sector += 1)
+      if (!this.#dirty.has(sector) && this.#world.chance(50)) this.#copy(sector, this.#medium, this.#cache);
+  }
+
   /** Reads go on showing what was dropped, unless the kernel has evicted it. */
   failFlush(): void {
     this.#writeBack(this.#world.pick([0, 50, 90]));
@@ -72,6 +93,10 @@ export class Inode {
     if (this.#world.chance(percent)) this.#durableSize = this.size;
     this.size = this.#durableSize;
     this.#medium.fill(0, this.size).copy(this.#cache);
+  }
+
+  #cached(sector: number): Buffer {
+    return this.#cache.subarray(sector * this.#sectorBytes, (sector + 1) * this.#sectorBytes);
   }
 
   #soil(from: number, to: number): readonly number[] {

@@ -25,6 +25,7 @@ export function drawSizes(world: World): StoreSizes {
       mergedBytes: world.pick([0, 2_000, usual.mergedBytes]),
       unflushedBytes,
       unflushedBytesMax: 4 * unflushedBytes,
+      fastFlushesMin: 3,
       direct: {
         blockBytes,
         growthBytes: blockBytes * world.pick([1, 4]),

@@ -198,6 +198,7 @@ class StoreTrial implements DiskConditions {
     this.#survivor = this.#workload?.logDone ?? 0;
     this.#hasDropped ||= isPowerLost;
     if (isPowerLost) this.#store.volume.losePower();
+    else if (this.#world.chance(20)) for (const file of this.#store.volume.names.values()) file.evict();
     this.#say(`── ${why}${isPowerLost ? ', and the power fails' : ''}; commit ${this.#survivor} was done`);
   }
 

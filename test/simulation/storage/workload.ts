@@ -3,7 +3,8 @@
  * reads and long snapshots. Every read is held against a model.
  */
 import { invariant } from '../../../src/common/invariant.ts';
-import type { Change, StoredRecord } from '../../../src/common/store/ordered-store.ts';
+import { type Change, type StoredRecord, StoreFailure } from '../../../src/common/store/ordered-store.ts';
+import { messageOf } from '../../../src/common/util/thrown.ts';
 import type { EngineOptions, StorageEngine } from '../../../src/storage/engine.ts';
 import type { MemoryStore } from '../../../src/storage/memory/memory-store.ts';
 import type {
@@ -130,8 +131,8 @@ export class StoreWorkload {
   #flush(): void {
     const { engine, log } = this.#parts;
     const number = log.durableCount + log.pendingCount;
-    // A flush also ends when the store fails.
-    runTask(engine.flush(), undefined, () => engine.space !== undefined && log.confirm(number));
+    const onError = (error: unknown): void => invariant(error instanceof StoreFailure, messageOf(error));
+    runTask(engine.flush(), onError, () => log.confirm(number));
   }
 
   #rewrite(group: number): void {

@@ -1,10 +1,11 @@
 import { expect } from 'chai';
 
+import { storageLimits } from '../../../src/storage/limits.ts';
 import { InlineFlush } from '../../../src/storage/wal/inline-flush.ts';
 
 /** `flush` returns how many of so many flushes may block. */
 function disk() {
-  const policy = new InlineFlush();
+  const policy = new InlineFlush(storageLimits().fastFlushesMin);
   let allReads = 0;
   return (count: number, { reads = 2, tookMs = 0.3 } = {}): number => {
     let inline = 0;
