@@ -5,6 +5,8 @@ import type { Partition, SlaveId } from '../common/ids.ts';
 import { invariant } from '../common/invariant.ts';
 import { Deque } from '../common/util/deque.ts';
 import type { Change } from '../common/store/ordered-store.ts';
+import { named, partsOf, type Phrase, phrase, ringText } from '../common/text/phrase.ts';
+import { serverName } from '../status/text/keeping-text.ts';
 import { type Instant, LONG_AGO } from '../common/time.ts';
 import { MEMBERS_MAX } from '../common/wire/sound.ts';
 import { isFounded, type Configuration, type SlaveRecord, type Stage } from '../common/view.ts';
@@ -117,13 +119,15 @@ function awaitSlaves(state: State, { silent }: Journal): void {
 
 function startedChronicle(journal: Journal, wall: Timed['wall']): State['chronicle'] {
   const chronicle = chronicleOf(journal.events);
-  add(chronicle, { at: wall, level: 'info', kind: 'started', text: startText(journal) });
+  const said = startPhrase(journal);
+  add(chronicle, { at: wall, level: 'info', kind: 'started', text: ringText(said), parts: partsOf(said) });
   return chronicle;
 }
 
-function startText({ server, lastNumber }: Journal): string {
-  const who = server === undefined ? 'the coordination server has started' : `${server} leads`;
-  return `${who}; its metadata log ends at epoch ${lastNumber}`;
+function startPhrase({ server, lastNumber }: Journal): Phrase {
+  const who =
+    server === undefined ? 'the coordination server has started' : phrase`${named(serverName(server))} leads`;
+  return phrase`${who}; its metadata log ends at epoch ${lastNumber}`;
 }
 
 function usersOf({ users = { version: 0, lines: linesOf(openUsers) } }: Journal): State['users'] {

@@ -19,4 +19,13 @@ describe('a coordinator that takes over from a silent leader', () => {
     };
     expect([deadAfter(0.9), deadAfter(1), deadAfter(2)]).to.deep.equal([[], ['a'], ['b']]);
   });
+
+  it('marks its address as a name in its first event', () => {
+    const { journal, state } = running('ab');
+    const { chronicle } = init({ ...journal, server: 'a:16379' }, state);
+    expect(chronicle.events.at(-1)?.parts).to.deep.include({
+      text: 'coordination server a:16379',
+      isName: true,
+    });
+  });
 });

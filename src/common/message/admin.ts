@@ -208,6 +208,8 @@ export interface Status {
   readonly level?: number;
   /** While an upgrade is not finished: the servers that it waits for. */
   readonly upgrading?: readonly string[];
+  /** Set while slaves store the new format, which ends the way back. */
+  readonly isUpgradeFinal?: boolean;
   /** Both are left out by servers of earlier versions. */
   readonly machines?: readonly MachineStatus[];
   readonly safety?: Safety;
@@ -446,6 +448,7 @@ const status = record<Status>({
   ),
   level: optional(count),
   upgrading: optional(all(phrase)),
+  isUpgradeFinal: optional(flag),
   machines: optional(all(machine)),
   safety: optional(safety),
   zoneSafety: optional(safety),

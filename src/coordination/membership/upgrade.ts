@@ -12,6 +12,7 @@
 import { isFounded } from '../../common/view.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import { FEATURE_VERSION, featureVersionOf } from '../../common/feature-version.ts';
+import type { Status } from '../../common/message/admin.ts';
 import { after } from '../../common/time.ts';
 import { headChangeOf } from '../reconfiguration/results.ts';
 import { note, sendTo, type State } from '../state.ts';
@@ -26,12 +27,17 @@ const ANSWER_MS = 3_000;
  * Who has yet to be upgraded. A slave that has not registered with this server may be of any version. In a cluster that is still
  * to be founded it has no data, and can be refused when it comes.
  */
-export function laggardsOf({ view, sessions, upgrade }: State): readonly string[] {
+function laggardsOf({ view, sessions, upgrade }: State): readonly string[] {
   const isAwaited = isFounded(view);
   const isOld = (id: SlaveId): boolean =>
     (isAwaited || sessions.has(id)) && featureVersionOf(sessions.get(id)?.program) < FEATURE_VERSION;
   const slaves = [...view.slaves.values()].filter(({ id, stage }) => stage !== 'dead' && isOld(id));
   return [...slaves.map(({ id }) => id), ...upgrade.servers];
+}
+
+export function upgradeStatusOf(state: State): Pick<Status, 'upgrading' | 'isUpgradeFinal'> {
+  const isUpgradeFinal = [...state.sessions.values()].some(({ nextFormat }) => nextFormat !== undefined);
+  return { upgrading: laggardsOf(state), ...(isUpgradeFinal && { isUpgradeFinal }) };
 }
 
 /** To be called in each step, before anything is planned: the first partitions are given out at the right feature version. */

@@ -33,7 +33,7 @@ import { isRead } from './outages.ts';
 import { perSecond } from './reported-sum.ts';
 import { isAwaited } from '../reconfiguration/fencing.ts';
 import { ringOf } from '../placement/ring.ts';
-import { laggardsOf } from '../membership/upgrade.ts';
+import { upgradeStatusOf } from '../membership/upgrade.ts';
 import { settingsOf, type State, traitsOf } from '../state.ts';
 import { usersStatusOf } from '../settings/declarers.ts';
 
@@ -129,7 +129,7 @@ export function statusOf(state: State): Status {
     ...(maxmemory !== undefined && maxmemory.bytes > 0 && { maxmemory }),
     ...(isUnderWay(move) && { move }),
     ...(users && { users }),
-    ...(featureVersionOf(view) < FEATURE_VERSION && isFounded(view) && { upgrading: laggardsOf(state) }),
+    ...(featureVersionOf(view) < FEATURE_VERSION && isFounded(view) && upgradeStatusOf(state)),
     ...(state.diverged.size > 0 && {
       diverged: [...state.diverged].map(([partition, slaves]) => ({ partition, slaves })),
     }),

@@ -8,6 +8,6 @@ export function withDump(shared: Shared, change: DumpLoad): Shared | string {
 }
 
 export function dumpText({ stage, offers }: DumpLoad): string {
-  if (offers === undefined) return `set the stage of the dump to "${stage}"`;
+  if (stage !== 'claimed' || offers === undefined) return `set the stage of the dump to "${stage}"`;
   return offers[0]?.age === undefined ? 'has no files of a Redis' : 'offers the files of a Redis';
 }

@@ -29,7 +29,7 @@ function versions(status: Status): readonly Finding[] {
   }
   const { upgrading } = status;
   if (upgrading === undefined) return [];
-  const text = wordingOf(status)(upgradePhrase(upgrading));
+  const text = wordingOf(status)(upgradePhrase(status));
   return upgrading.length > 0
     ? [
         {

@@ -41,7 +41,7 @@ function detailsOf(status: Status, { archived }: Diagnosis): readonly Detail[] {
     [isRing ? journal && keepingText(journal) : undefined, 'dim'],
     [archived, 'dim'],
     [versionText(status), 'dim'],
-    [upgrading && wordingOf(status)(upgradePhrase(upgrading)), 'yellow'],
+    [upgrading && wordingOf(status)(upgradePhrase(status)), 'yellow'],
   ];
 }
 

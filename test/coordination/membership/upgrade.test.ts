@@ -4,6 +4,7 @@ import { expect } from 'chai';
 import { FEATURE_VERSION, featureVersionOf } from '../../../src/common/feature-version.ts';
 import { PROTOCOL } from '../../../src/common/wire/protocol.ts';
 import { statusOf } from '../../../src/coordination/reporting/status.ts';
+import { upgradePhrase } from '../../../src/status/text/upgrade-text.ts';
 import { CoordinatorBench, founded } from '../../support/fakes/coordinator-bench.ts';
 
 const NEW = { program: { version: '0.6.0', protocol: PROTOCOL, level: FEATURE_VERSION } };
@@ -160,5 +161,9 @@ describe('the feature version of a cluster', () => {
     next.register('a');
     next.persist();
     expect(next.sent('a', 'registered')).to.have.length(1);
+  });
+
+  it('promises no way back while slaves store its format', () => {
+    expect(upgradePhrase(statusOf(halfStored().state))).to.include('you cannot go back');
   });
 });
