@@ -21,14 +21,20 @@ export interface Age {
   readonly changedAt: number;
   /** A checksum of the files' sizes and ends, by which a machine recognizes its own files. */
   readonly print: number;
-  /** The SHA-256 of the files. Version 0.2.0 and a cluster's only machine leave it out. */
+  /** The SHA-256 of the files. A machine's first offer and version 0.2.0 leave it out. */
   readonly digest?: string | undefined;
   /** The replication id and offset. Only the dump of a replica, or of a master with replicas, has them. */
   readonly history?: { readonly id: string; readonly offset: number } | undefined;
-  /** The size of the files, or 0 if they have neither keys nor commands. */
+  /** The size of the files, if they have content. Version 0.2.0 takes 0 to mean that their Redis has never had a key. */
   readonly bytes?: number | undefined;
+  /** Marks files with neither keys nor commands whose `bytes` must not be 0, since they may follow a FLUSHALL. */
+  readonly isEmptied?: boolean | undefined;
   /** Marks all append-only data. Under this name the mark also keeps version 0.2.0 from choosing by time. */
   readonly isRewritten?: boolean | undefined;
+  /** Only version 0.2.0 writes and reads these two. Without them it would choose among append-only files by time. */
+  readonly commands?:
+    { readonly print: number; readonly tail: readonly number[]; readonly isRepeated: boolean } | undefined;
+  readonly covers?: readonly number[] | undefined;
 }
 
 export interface Offer {
@@ -49,6 +55,7 @@ export interface DumpLoad {
 
 const NAME_MAX = 256;
 const OFFERS_MAX = 256;
+const TAIL_MAX = 16;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 
@@ -59,7 +66,10 @@ const age = record<Age>({
   history: optional(record({ id: text(NAME_MAX), offset: count })),
   bytes: optional(count),
   digest: optional(text(NAME_MAX)),
+  isEmptied: optional(flag),
   isRewritten: optional(flag),
+  commands: optional(record({ print: count, tail: list(count, TAIL_MAX), isRepeated: flag })),
+  covers: optional(list(count, OFFERS_MAX)),
 });
 
 const offer = record<Offer>({ by: text(NAME_MAX), age: optional(age), loadFrom: optional(text(NAME_MAX)) });
@@ -91,7 +101,10 @@ export function isAsNew(a: Age, b: Age): boolean {
 const haveSameContent = (a: Age, b: Age): boolean =>
   (a.digest !== undefined && a.digest === b.digest) || (isEmpty(a) && isEmpty(b));
 
-export const isEmpty = ({ bytes }: Age): boolean => bytes === 0;
+export const isEmpty = ({ bytes, isEmptied }: Age): boolean => bytes === 0 || isEmptied === true;
+
+export const loadedOfferOf = (load: DumpLoad | undefined): Offer | undefined =>
+  load?.offers?.find(({ by }) => by === load.by);
 
 /** The machines that `--load-from` names at any machine. */
 export const chosenIn = (offers: readonly Offer[]): readonly string[] => [
@@ -107,7 +120,7 @@ export function loaderOf({ by: first, offers = [] }: DumpLoad): string | undefin
   const newest = holders.filter((one) =>
     holders.every((other) => one === other || isAsNew(one.age, other.age)),
   );
-  // All of these have the same data. A leader of version 0.2.0 admits only the one that was saved last.
+  // All of these have the same data. Among different dumps with one offset, version 0.2.0 also takes the last.
   return newest.sort((a, b) => b.age.savedAt - a.age.savedAt || b.age.changedAt - a.age.changedAt)[0]?.by;
 }
 
@@ -125,8 +138,11 @@ export function loadAfter(load: DumpLoad | undefined, next: DumpLoad): DumpLoad 
 function afterStepOfLoader(load: DumpLoad, next: DumpLoad): DumpLoad | undefined {
   const { by, stage } = next;
   if (load.by !== by || LOAD_STAGES.indexOf(stage) < LOAD_STAGES.indexOf(load.stage)) return undefined;
-  const renewed = stage === 'loading' ? withOffer(load, next) : undefined;
-  return { ...(renewed ?? load), stage };
+  const renewed = loadedOfferOf(next)?.age;
+  if (stage !== 'loading' || renewed === undefined) return { ...load, stage };
+  const chosen = loadedOfferOf(load)?.age;
+  // The other offers have lost against the chosen files, which says nothing about files that may be older.
+  return chosen !== undefined && isAsNew(renewed, chosen) ? withOffer(load, next) : next;
 }
 
 function withOffer(load: DumpLoad, { by, offers: own }: DumpLoad): DumpLoad | undefined {

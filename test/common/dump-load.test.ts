@@ -1,7 +1,7 @@
 /** Whose files a new cluster takes. */
 import { expect } from 'chai';
 
-import { type Age, type DumpLoad, loadAfter, loaderOf } from '../../src/common/dump-load.ts';
+import { type Age, type DumpLoad, dumpLoad, loadAfter, loaderOf } from '../../src/common/dump-load.ts';
 
 const aged = (savedAt: number, id?: string, offset = 0): Age => ({
   savedAt,
@@ -46,7 +46,12 @@ describe('the offers of several machines', () => {
 
   it('take the only files, or one of those with the same content', () => {
     expect(loaderOf(offered({ a: undefined, b: aged(1) }))).to.equal('b');
-    for (const same of [{ digest: 'one' }, { bytes: 0 }, { history: { id: 'x', offset: 1 } }])
+    for (const same of [
+      { digest: 'one' },
+      { bytes: 0 },
+      { isEmptied: true },
+      { history: { id: 'x', offset: 1 } },
+    ])
       expect(loaderOf(offered({ a: { ...aged(1), ...same }, b: { ...aged(2), ...same } }))).to.equal('b');
   });
 
@@ -82,5 +87,12 @@ describe('the offers of several machines', () => {
     expect(loadAfter(saved, { by: 'a', stage: 'claimed', offers: [{ by: 'a', age: aged(1) }] })).to.equal(
       undefined,
     );
+  });
+
+  it('keep the fields by which version 0.2.0 compares append-only files', () => {
+    const load = offered({
+      a: { ...aged(1), commands: { print: 1, tail: [2], isRepeated: false }, covers: [3] },
+    });
+    expect(dumpLoad(load)).to.deep.equal(load);
   });
 });

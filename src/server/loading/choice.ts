@@ -8,6 +8,7 @@ import {
   type DumpLoad,
   isAsNew,
   isEmpty,
+  loadedOfferOf,
   loaderOf,
   type Offer,
 } from '../../common/dump-load.ts';
@@ -53,11 +54,21 @@ const needsProof = (offers: readonly Offer[]): boolean =>
 
 function doubtAbout(offers: readonly Offer[]): string {
   const chosen = chosenIn(offers);
-  if (chosen.length === 0) return 'nothing proves which files are the newest';
+  if (chosen.length === 0) return lackOfProofIn(offers);
   const options = offers.flatMap(({ by, loadFrom }) =>
     loadFrom === undefined ? [] : `${by} names ${loadFrom}`,
   );
   return `--load-from must name one running machine with files, but ${options.join(', and ')}`;
+}
+
+function lackOfProofIn(offers: readonly Offer[]): string {
+  const doubt = 'nothing proves which files are the newest';
+  const unread = offers
+    .filter(({ age }) => age !== undefined && age.digest === undefined)
+    .map(({ by }) => by);
+  return unread.length === 0
+    ? doubt
+    : `${doubt}, but ${unread.join(' and ')} may still be computing a checksum`;
 }
 
 const asking = (doubt: string, offers: readonly Offer[]): Choice => ({
@@ -78,14 +89,12 @@ function offerText({ by, age }: Offer, latest: number): string {
   const { savedAt, bytes, history, isRewritten } = age;
   const facts = [
     latest - savedAt < 1_000 ? 'written last' : `written ${durationText(latest - savedAt)} earlier`,
-    ...(bytes === undefined ? [] : [bytes === 0 ? 'no keys' : bytesText(bytes)]),
+    ...(isEmpty(age) ? ['no keys'] : []),
+    ...(bytes === undefined || bytes === 0 ? [] : [bytesText(bytes)]),
     ...(history === undefined ? [] : [`offset ${history.offset} of ${history.id.slice(0, 8)}`]),
   ];
   return `${by} has ${isRewritten === true ? 'append-only files' : 'a dump'} (${facts.join(', ')})`;
 }
-
-export const loadedOfferOf = (load: DumpLoad | undefined): Offer | undefined =>
-  load?.offers?.find(({ by }) => by === load.by);
 
 /** Whether a machine may join without its files: a proof or the operator must say that they are not needed. */
 export function mayJoin(load: DumpLoad | undefined, own: Offer & { readonly age: Age }): boolean {
@@ -98,5 +107,9 @@ export function mayJoin(load: DumpLoad | undefined, own: Offer & { readonly age:
 /** Whether these very files were on offer when the cluster decided. */
 const wasConsidered = (offers: readonly Offer[], own: Offer & { readonly age: Age }): boolean =>
   offers.some(
-    ({ by, age }) => by === own.by && age?.print === own.age.print && age.savedAt === own.age.savedAt,
+    ({ by, age }) =>
+      by === own.by &&
+      age?.print === own.age.print &&
+      age.savedAt === own.age.savedAt &&
+      (age.digest === undefined || age.digest === own.age.digest),
   );

@@ -1,7 +1,7 @@
 /** How long a machine with files of a Redis waits for the others. */
 import { expect } from 'chai';
 
-import type { Offer } from '../../../src/common/dump-load.ts';
+import { loadAfter, type Offer } from '../../../src/common/dump-load.ts';
 import { choiceOf, mayJoin, START_MS } from '../../../src/server/loading/choice.ts';
 
 const age = { savedAt: 5, changedAt: 5, print: 1, digest: 'one' };
@@ -47,5 +47,17 @@ describe('a machine with files of a Redis', () => {
     expect(mayJoin(load, { by: 'c', age })).to.equal(true);
     expect(mayJoin(load, { by: 'c', age: other })).to.equal(false);
     expect(mayJoin(load, { by: 'c', age: other, loadFrom: 'a' })).to.equal(true);
+  });
+
+  it('does not join for having been on offer, if the loader has started again with older files', () => {
+    const at = (by: string, offset: number) => ({
+      by,
+      age: { ...age, digest: `${offset}`, history: { id: `${by}'s`, offset } },
+    });
+    const load = { by: 'a', stage: 'loading', offers: [at('a', 9), at('b', 5)] } as const;
+    const joins = [9, 1].map((offset) =>
+      mayJoin(loadAfter(load, { ...load, offers: [at('a', offset)] }), at('b', 5)),
+    );
+    expect(joins).to.deep.equal([true, false]);
   });
 });

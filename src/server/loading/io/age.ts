@@ -9,6 +9,7 @@ import { checksum } from '../../../common/util/checksum.ts';
 import { DumpError } from '../../../redis/rdb/dump-error.ts';
 
 const END_BYTES = 4_096;
+const FIRST_BASE = /\.1\.base\.\w+$/;
 
 export interface FilesAge {
   readonly age: Age;
@@ -34,16 +35,32 @@ export async function ageOf(paths: readonly string[], isAppendOnly: boolean): Pr
   const hasCommands = isAppendOnly && !hasOnlyDump(files);
   const isEmpty = !hasKeys && (files.length === 0 || !hasCommands);
   const ours = hasCommands ? undefined : numberIn(about.get('piazza-time'));
+  const isOurs = ours !== undefined;
   const seconds = isAppendOnly ? undefined : numberIn(about.get('ctime'));
   const age = {
     savedAt: ours ?? (seconds === undefined ? changedAt : Math.min(seconds * 1_000, Number.MAX_SAFE_INTEGER)),
     changedAt,
     print: files.reduce((sum, { size, last }) => checksum(last, checksum(Buffer.from(`${size}`), sum)), 0),
-    bytes: isEmpty ? 0 : files.reduce((sum, { size }) => sum + size, 0),
+    ...sizeOf(files, mayFollowFlush(paths, { isAppendOnly, isOurs }), isEmpty),
     // The base of append-only data may be a replica's dump, but later commands can be of another master.
     ...(isAppendOnly ? { isRewritten: true } : historyIn(about)),
   };
-  return { age, isOurs: ours !== undefined };
+  return { age, isOurs };
+}
+
+/** Version 0.2.0 lets any other files win over a size of 0. These are the empty files for which it does not report that size. */
+const mayFollowFlush = (
+  paths: readonly string[],
+  kind: { readonly isAppendOnly: boolean; readonly isOurs: boolean },
+): boolean => kind.isOurs || (kind.isAppendOnly && !paths.some((path) => FIRST_BASE.test(path)));
+
+function sizeOf(
+  files: readonly Ends[],
+  mayBeFlushed: boolean,
+  isEmpty: boolean,
+): Pick<Age, 'bytes' | 'isEmptied'> {
+  if (!isEmpty) return { bytes: files.reduce((sum, { size }) => sum + size, 0) };
+  return mayBeFlushed ? { isEmptied: true } : { bytes: 0 };
 }
 
 /** Reads the files from end to end. */

@@ -2,17 +2,17 @@
  * Loads the files of a Redis into a new cluster, before clients are served. `common/dump-load.ts` has the stages and what holds at each.
  *
  *     the cluster has data, or has decided ─► the files are left alone
- *     else ─► offer ─► the newest? ─► still no data? ─► loading ─► restore or replay ─► over
- *                                                          ▲ a start after a kill, or after files that could not be loaded
+ *     else ─► offer ─► digest ─► the newest? ─► still no data? ─► loading ─► restore or replay ─► over
+ *                                                                    ▲ a start after a kill, or after files that could not be loaded
  */
 import { setTimeout as pause } from 'node:timers/promises';
 
-import { type Age, type DumpLoad, isLoadingAt, loadAfter } from '../../../common/dump-load.ts';
+import { type Age, type DumpLoad, isLoadingAt, loadAfter, loadedOfferOf } from '../../../common/dump-load.ts';
 import { now } from '../../../common/io/clock.ts';
 import type { Log } from '../../../common/io/log.ts';
 import { counted } from '../../../common/text/amounts.ts';
 import type { OwnClient } from '../../io/own-client.ts';
-import { choiceOf, loadedOfferOf, mayJoin, offersText } from '../choice.ts';
+import { choiceOf, mayJoin, offersText, START_MS } from '../choice.ts';
 import { ageOf, digestOf, type FilesAge } from './age.ts';
 import type { CheckedAof } from './append-only.ts';
 import type { RedisFiles } from './redis-files.ts';
@@ -20,6 +20,9 @@ import { replayAppendOnly, tidyReplay } from './replayer.ts';
 
 const AGAIN_MS = 200;
 const LOOK_MS = 20;
+
+const ONE_VERSION =
+  'Different versions of Piazza may never agree: if the machines have several, restart all with one';
 
 export interface Loading {
   /** The name of this machine's slave, and its folder. */
@@ -47,24 +50,40 @@ export interface Loading {
  */
 export async function loadDump(loading: Loading): Promise<boolean> {
   const { id, files, known } = loading;
-  const own = await ageOfPending(loading);
+  const found = await ageOfPending(files);
   const isDue = files.arePending || isLoadingAt(known(), id);
-  const isLoaded = isDue && (await new Load(loading, own?.age).run());
+  // The claim precedes the digest, which takes long: until the claim, a client of another machine can write, and nothing is loaded.
+  const takesPart = isDue && (await claim(loading, found?.age));
+  const own = found && (await withDigest(found, files));
+  const isLoaded = takesPart && (await new Load(loading, own?.age).run());
   if (!isLoaded && own !== undefined) refuseNewer(loading, own);
   if (!isLoaded) sayWhyNot(loading);
-  if (files.isNew && files.ignored !== undefined)
-    loading.log.warn(`${files.ignored} is not loaded, as in Redis without "appendonly yes"`);
+  warnOfIgnored(loading);
   if (!isDue) offerNothing(loading);
   files.settle();
   return isLoaded;
 }
 
-async function ageOfPending({ files, machines }: Loading): Promise<FilesAge | undefined> {
-  const { path, appendOnly, arePending } = files;
-  if (!arePending || path === undefined) return undefined;
-  const paths = appendOnly?.parts.map((part) => part.path) ?? [path];
-  const found = await ageOf(paths, appendOnly !== undefined);
-  return machines === 1 ? found : { ...found, age: { ...found.age, digest: await digestOf(paths) } };
+function warnOfIgnored({ files, log }: Loading): void {
+  if (files.isNew && files.ignored !== undefined)
+    log.warn(`${files.ignored} is not loaded, as in Redis without "appendonly yes"`);
+}
+
+const pathsOf = ({ path, appendOnly }: RedisFiles): readonly string[] =>
+  appendOnly?.parts.map((part) => part.path) ?? (path === undefined ? [] : [path]);
+
+const ageOfPending = async (files: RedisFiles): Promise<FilesAge | undefined> =>
+  files.arePending ? ageOf(pathsOf(files), files.appendOnly !== undefined) : undefined;
+
+async function withDigest(found: FilesAge, files: RedisFiles): Promise<FilesAge> {
+  return { ...found, age: { ...found.age, digest: await digestOf(pathsOf(files)) } };
+}
+
+/** Keeps the clients of all machines out. False: the cluster has data, so they must not hear LOADING even for a moment. */
+async function claim(loading: Loading, age: Age | undefined): Promise<boolean> {
+  if (loading.known() === undefined && (await loading.client().hasData())) return false;
+  await enter(loading, claimOf(loading, age));
+  return true;
 }
 
 const claimOf = ({ id: by, files: { loadFrom } }: Loading, age: Age | undefined): DumpLoad => ({
@@ -80,12 +99,34 @@ function offerNothing(loading: Loading): void {
   const look = (): void => {
     if (isOffering || known()?.stage !== 'claimed') return;
     isOffering = true;
-    enter(loading, claimOf(loading, undefined)).catch((error: unknown) => {
+    awaitChoice(loading).catch((error: unknown) => {
       if (!signal.aborted) throw error;
     });
   };
   watch(look);
   look();
+}
+
+/** A machine without files explains the wait too, since those with files may be of a version that does not. */
+async function awaitChoice(loading: Loading): Promise<void> {
+  const { id, known, machines, signal, log } = loading;
+  const explain = newExplainer(log);
+  await enter(loading, claimOf(loading, undefined));
+  const since = now();
+  for (let load = known(); load?.stage === 'claimed'; load = known()) {
+    const choice = choiceOf(load, { id, machines, waitedMs: now() - since });
+    if (choice.kind === 'wait') explain(choice.why);
+    await pause(AGAIN_MS, undefined, { signal });
+  }
+}
+
+/** Logs the reason for a wait whenever it changes. */
+function newExplainer(log: Log): (why: string | undefined) => void {
+  let explained: string | undefined;
+  return (why) => {
+    if (why !== undefined && why !== explained) log.warn(`nothing is loaded yet: ${why}. ${ONE_VERSION}`);
+    explained = why;
+  };
 }
 
 /** A machine that comes late must not join as if nothing were lost. */
@@ -123,11 +164,14 @@ function sayWhyNot({ id, files, known, log }: Loading): void {
 
 /** Orders it until it is in force everywhere. False: the cluster has gone another way. */
 async function enter({ order, known, signal, log }: Loading, next: DumpLoad): Promise<boolean> {
-  for (;;) {
+  const explain = newExplainer(log);
+  for (const since = now(); ;) {
     if (known() !== undefined && loadAfter(known(), next) === undefined) return false;
     const refusal = await order(next);
     if (refusal === undefined) return true;
     log.debug(`the dump waits for the cluster: ${refusal}`);
+    if (known()?.stage === 'claimed' && now() - since >= START_MS)
+      explain(`the step to "${next.stage}" is refused: ${refusal}`);
     await pause(AGAIN_MS, undefined, { signal });
   }
 }
@@ -136,7 +180,6 @@ class Load {
   readonly #loading: Loading;
   readonly #age: Age | undefined;
   readonly #client: OwnClient;
-  #explained: string | undefined;
 
   constructor(loading: Loading, age: Age | undefined) {
     this.#loading = loading;
@@ -148,23 +191,17 @@ class Load {
   async run(): Promise<boolean> {
     const loading = this.#loading;
     const { id, known, machines, signal } = loading;
-    // Clients of a cluster that has data must not hear LOADING, not even for a moment.
-    if (known() === undefined && (await this.#client.hasData())) return false;
+    const explain = newExplainer(loading.log);
     await enter(loading, claimOf(loading, this.#age));
     for (const since = now(); ; await pause(LOOK_MS, undefined, { signal })) {
       const load = known();
       if (load === undefined) continue;
       const choice = choiceOf(load, { id, machines, waitedMs: now() - since });
       if (choice.kind === 'leave') return false;
-      if (choice.kind === 'wait') this.#explain(choice.why);
+      if (choice.kind === 'wait') explain(choice.why);
       const isLoaded = choice.kind === 'load' ? await this.#load(load.stage === 'loading') : undefined;
       if (isLoaded !== undefined) return isLoaded;
     }
-  }
-
-  #explain(why: string | undefined): void {
-    if (why !== undefined && why !== this.#explained) this.#loading.log.warn(`nothing is loaded yet: ${why}`);
-    this.#explained = why;
   }
 
   /** Undefined: a newer offer has come in between. */
