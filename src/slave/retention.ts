@@ -33,7 +33,7 @@ export function noteArchived({ archived }: State, positions: readonly LogPositio
 }
 
 const backlogBytesMax = ({ config, host }: State): number =>
-  config.backlogSizeBytes || Math.max(BACKLOG_BYTES_MIN, BACKLOG_SHARE * (host.tables.bytes ?? 0));
+  config.backlogSizeBytes || Math.max(BACKLOG_BYTES_MIN, BACKLOG_SHARE * host.tables.bytes);
 
 export function trimLog(state: State, replicas: readonly Replica[]): void {
   const { records, config, host, archived } = state;

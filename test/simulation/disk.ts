@@ -5,6 +5,7 @@
 import { storeId, type StoreId } from '../../src/common/ids.ts';
 import { createMemoryStore, type MemoryStore } from '../../src/storage/memory/memory-store.ts';
 import type { OrderedStore, StoredRecord } from '../../src/common/store/ordered-store.ts';
+import { Voter } from '../../src/common/journal/voter.ts';
 import { tableOfKey, totalsKey } from '../../src/slave/log/store-layout.ts';
 import type { StoreName } from '../../src/slave/state.ts';
 import type { World } from './world.ts';
@@ -12,6 +13,7 @@ import { type DamagedRecord, isStillIn, RECORD_DAMAGES } from './storage/damaged
 import { SimulatedStore } from './storage/store.ts';
 import { allOf, commitNow, storeWith } from './storage/records.ts';
 import { CHECK_MARK_FILE } from '../../src/storage/integrity/check-mark.ts';
+import type { Process } from './process.ts';
 
 /** In so many of a hundred crashes, the machine goes on with its page cache. */
 const KILL_PERCENT = 25;
@@ -96,6 +98,15 @@ export class Directory {
   /** How long a commit of the journal takes, which waits while the disk is full. */
   journalMs(): number {
     return Math.max(0, this.fullUntil - this.#world.now) + this.flushMs('log');
+  }
+
+  /** The voter that this process runs on the copy of the journal. */
+  openVoter(process: Process): Voter {
+    const soon = (then: () => void): void =>
+      process.in(this.journalMs() + process.diskDelayMs, () => {
+        if (!this.isHeld) then();
+      });
+    return new Voter(this.journal.store, timed(this.journal.disk, soon));
   }
 
   get isFull(): boolean {

@@ -77,6 +77,17 @@ export class SlaveStore implements DiskConditions {
     else this.#commitToLog(changes, done);
   }
 
+  /** After the slave's recovery: unless that has met damage, the next start may defer its check again. */
+  confirmStart(): void {
+    this.rememberDamage();
+    this.engine.tables.mark.remove();
+  }
+
+  /** If the slave knows of damage, its next start checks all records. */
+  rememberDamage(): void {
+    if (this.#slave.state.host.damage !== undefined) this.engine.tables.rememberDamage();
+  }
+
   /** A disk that is only slow now and then, or whose process stood still, is not taken for one that hangs. */
   isHung(failureTimeoutMs: number): boolean {
     const { directory, process } = this.#slave;

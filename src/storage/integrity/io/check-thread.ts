@@ -26,7 +26,11 @@ export function checkInThread(program: URL, dir: string, file: LmdbFile): StartC
     worker.on('message', onAnswer);
     worker.on('error', (error) => onAnswer({ kind: 'failed', why: messageOf(error) }));
     worker.unref();
-    return { stop: () => awaited(async () => void (await worker.terminate())) };
+    return {
+      *stop() {
+        yield* awaited(() => worker.terminate());
+      },
+    };
   };
 }
 
