@@ -92,7 +92,7 @@ interface PartitionRecord {
 
 /** What to do when the journal in the coordination server's directory cannot be used. */
 export const OTHER_REPLICAS =
-  'Start this server with an empty directory, and it recovers the metadata log from the other voters. If there are none, restore a backup into a new cluster. Never put an old version of the directory back';
+  'Start this server with an empty directory, and it recovers the metadata log from the other voters. With piazza-server, move only its folder "coordination" aside, and keep the rest. If too few voters are left, use piazza-client force-quorum; if there are none, restore a backup into a new cluster. Never put an old version of the directory back';
 
 /** A version that does not know the feature version must not lead. */
 const formatOf = (level: number): number => level + 1;
