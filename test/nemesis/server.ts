@@ -10,6 +10,7 @@ import { join } from 'node:path';
 
 import { pause, type ProgramName, programFile, until } from '../support/processes/program.ts';
 import { descendantsOf, isRunning, signalAll } from './process-tree.ts';
+import { programEnvironment } from '../support/processes/environment.ts';
 
 const READY_POLL_MS = 50;
 
@@ -93,7 +94,7 @@ export class Server {
     const log = openSync(logFile, 'a');
     const child = spawn(command, args, {
       stdio: ['ignore', log, log],
-      env: { ...withoutOurs(process.env), ...joined(environment, this.#environment) },
+      env: { ...programEnvironment(process.env), ...joined(environment, this.#environment) },
     });
     writeSync(log, `=== started as process ${child.pid ?? 'none'}\n`);
     closeSync(log);
@@ -174,7 +175,3 @@ function joined(some: NodeJS.ProcessEnv, more: NodeJS.ProcessEnv): NodeJS.Proces
   const libraries = [some, more].flatMap((one) => one['LD_PRELOAD'] ?? []);
   return { ...some, ...more, ...(libraries.length > 0 && { LD_PRELOAD: libraries.join(' ') }) };
 }
-
-/** Settings of whoever starts the run are not the run's. */
-const withoutOurs = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv =>
-  Object.fromEntries(Object.entries(env).filter(([name]) => !name.startsWith('PIAZZA_')));

@@ -64,8 +64,10 @@ function remember({ name }: Bug, seed: number): void {
   writeFileSync(FOUND, `${JSON.stringify(inOrder, undefined, 2)}\n`);
 }
 
-function seedsFor({ name }: Bug): readonly number[] {
-  const all = Array.from({ length: Number(values.seeds) }, (_, index) => Number(values.first) + index);
+function seedsFor({ name, isOfStore }: Bug): readonly number[] {
+  // A seed of a store alone is short, and finds less.
+  const length = Number(values.seeds) * (isOfStore ? 10 : 1);
+  const all = Array.from({ length }, (_, index) => Number(values.first) + index);
   const last = lastSeeds()[name];
   return last === undefined ? all : [...new Set([last, ...all])];
 }

@@ -32,8 +32,13 @@ export interface End extends Duration {
   readonly output: string;
 }
 
+/** npm's `--ignore-scripts` is meant for the runner's own build. A job that inherited it would skip its builds, too. */
 const withoutOurs = (environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv =>
-  Object.fromEntries(Object.entries(environment).filter(([name]) => !name.startsWith('PIAZZA_')));
+  Object.fromEntries(
+    Object.entries(environment).filter(
+      ([name]) => !name.startsWith('PIAZZA_') && name !== 'npm_config_ignore_scripts',
+    ),
+  );
 
 export async function runChild([program, ...args]: readonly string[], options: ChildOptions): Promise<End> {
   const began = performance.now();

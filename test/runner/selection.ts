@@ -11,6 +11,7 @@ const QUICK_SECONDS_MAX = 1;
 
 /** So many seeds that no earlier commit has tried are part of `npm run test:long`. */
 const FRESH_SEEDS = 3;
+const FRESH_STORE_SEEDS = 100;
 
 interface Selection {
   readonly has: (file: string) => boolean;
@@ -27,7 +28,13 @@ function freshSeeds(options: string): Job {
 
 const SETS: Readonly<Record<string, Selection>> = {
   usual: { has: isUsual },
-  long: { has: (file) => !isUsual(file), commands: () => [freshSeeds(`--count ${FRESH_SEEDS}`)] },
+  long: {
+    has: (file) => !isUsual(file),
+    commands: () => [
+      freshSeeds(`--count ${FRESH_SEEDS}`),
+      freshSeeds(`--store --count ${FRESH_STORE_SEEDS}`),
+    ],
+  },
   unit: { has: isUnit },
   quick: {
     has: (file) => isUnit(file) && durationOf(file).seconds <= QUICK_SECONDS_MAX,

@@ -11,6 +11,7 @@ import packageJson from '../../../package.json' with { type: 'json' };
 import { LineCutter } from '../../../src/coordination/children/io/output.ts';
 import { slowness } from '../slowness.ts';
 import { guardGroup } from './session.ts';
+import { programEnvironment } from './environment.ts';
 
 export type ProgramName = keyof typeof packageJson.bin;
 
@@ -61,7 +62,7 @@ export class Program {
     const [command = '', ...words] = [...prefix, process.execPath, programFile(name), ...args];
     const child = spawn(command, words, {
       stdio: ['ignore', 'pipe', 'pipe'],
-      env: withoutOurs(env),
+      env: programEnvironment(env),
       detached,
     });
     if (detached) guardGroup(child);
@@ -139,10 +140,6 @@ function collect(stream: NodeJS.ReadableStream | null, lines: string[], news: ()
   stream?.setEncoding('utf8');
   stream?.on('data', (text: string) => cutter.push(text));
 }
-
-/** Settings of whoever runs the tests are not the tests'. */
-const withoutOurs = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv =>
-  Object.fromEntries(Object.entries(env).filter(([name]) => !name.startsWith('PIAZZA_')));
 
 /** Waits until it holds; what it throws meanwhile counts as no. `now` says how things are when patience ends. */
 export async function until(
