@@ -1,7 +1,7 @@
 /**
  * The password file and the users file.
  *
- *     at the start, or a new password in the file ─► declared to the leader (`membership/declared-users.ts`)
+ *     at the start, or a new password in the file ─► declared to the leader (`settings/declared-users.ts`)
  *     ACL LOAD ─► all servers have the same file, and declare it ─► an order, which puts them in force
  *     the users file says what is in force ─► declared, so that it is not taken for one that differs
  */
