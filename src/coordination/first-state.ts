@@ -6,7 +6,6 @@ import { invariant } from '../common/invariant.ts';
 import { Deque } from '../common/util/deque.ts';
 import type { Change } from '../common/store/ordered-store.ts';
 import { named, partsOf, type Phrase, phrase, ringText } from '../common/text/phrase.ts';
-import { serverName } from '../status/text/keeping-text.ts';
 import { type Instant, LONG_AGO } from '../common/time.ts';
 import { MEMBERS_MAX } from '../common/wire/sound.ts';
 import { isFounded, type Configuration, type SlaveRecord, type Stage } from '../common/view.ts';
@@ -125,8 +124,7 @@ function startedChronicle(journal: Journal, wall: Timed['wall']): State['chronic
 }
 
 function startPhrase({ server, lastNumber }: Journal): Phrase {
-  const who =
-    server === undefined ? 'the coordination server has started' : phrase`${named(serverName(server))} leads`;
+  const who = server === undefined ? 'the coordination server has started' : phrase`${named(server)} leads`;
   return phrase`${who}; its metadata log ends at epoch ${lastNumber}`;
 }
 

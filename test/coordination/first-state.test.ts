@@ -22,7 +22,7 @@ describe('a coordinator that takes over from a silent leader', () => {
 
   it('marks its address as a name in its first event', () => {
     const { journal, state } = running('ab');
-    const { chronicle } = init({ ...journal, server: 'a:16379' }, state);
+    const { chronicle } = init({ ...journal, server: 'coordination server a:16379' }, state);
     expect(chronicle.events.at(-1)?.parts).to.deep.include({
       text: 'coordination server a:16379',
       isName: true,
