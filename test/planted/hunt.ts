@@ -97,10 +97,16 @@ async function huntInWorlds(bug: Bug): Promise<Search> {
   return found;
 }
 
+/** By test file: what fails with the product as it is. */
+const soundTests = new Map<string, Promise<string | undefined>>();
+
 async function huntByTest(bug: Bug, test: string): Promise<Search> {
   // With the fixed seed of the property tests, the verdict is the same each time.
   const settings = await workshop.sound(LAW_SETTINGS);
-  const without = await failureIn([settings, await workshop.sound(test)], bounds);
+  const run =
+    soundTests.get(test) ?? workshop.sound(test).then((path) => failureIn([settings, path], bounds));
+  soundTests.set(test, run);
+  const without = await run;
   if (without !== undefined) throw new Error(`"${without}" fails without it, too`);
   const complaint = await failureIn([settings, await workshop.bundle(test, bug)], bounds);
   checkNames(complaint);

@@ -35,12 +35,12 @@ export const moves: readonly Bug[] = [
       {
         file: 'src/redis/keyspace/write-set.ts',
         find: 'isPast(expiresAt, this.expiredUpTo)',
-        replace: '!isMark(name) && isPast(expiresAt, this.now)',
+        replace: '!isAppliedOffset(name) && isPast(expiresAt, this.now)',
       },
       {
         file: 'src/redis/keyspace/write-set.ts',
         find: 'import { type Key, keyIn }',
-        replace: 'import { isMark, type Key, keyIn }',
+        replace: 'import { isAppliedOffset, type Key, keyIn }',
       },
     ],
   },
