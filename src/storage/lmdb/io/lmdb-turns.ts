@@ -30,7 +30,11 @@ export class LmdbTurns {
   take<Result>(transact: () => Promise<Result>): Task<Result> {
     const turn = (): Promise<Result> => {
       const now = this.#last.then(() => this.#carryOut(transact));
-      this.#last = now.catch((error: unknown) => this.#look(error));
+      // The result is not kept, since it may hold the buffers of a checkpoint.
+      this.#last = now.then(
+        () => undefined,
+        (error: unknown) => this.#look(error),
+      );
       return now;
     };
     return this.#disk.attempt(() => awaited(turn));
