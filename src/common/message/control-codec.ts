@@ -176,7 +176,7 @@ const membersRequest = record<MembersRequest>({
   leads: optional(slave),
 });
 
-const program = record<Program>({ version: phrase, protocol: count, level, confirmsFormat: optional(flag) });
+const program = record<Program>({ version: phrase, protocol: count, level, format: optional(count) });
 const voter = record<VoterClaim>({ store, mark, proof: phrase });
 
 /** Of a partition, in one message. */

@@ -38,8 +38,8 @@ export interface Program {
   readonly protocol: number;
   /** What it can (`common/feature-version.ts`). */
   readonly level?: number;
-  /** Whether the slave answers `store-format`. Version 0.2.0 does not. */
-  readonly confirmsFormat?: boolean | undefined;
+  /** The format of the slave's store. Version 0.2.0 leaves it out, and does not answer `store-format`. */
+  readonly format?: number | undefined;
 }
 
 /** A slave's tables are damaged, and its WAL can still be followed (K2). */

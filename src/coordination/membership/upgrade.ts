@@ -36,7 +36,10 @@ function laggardsOf({ view, sessions, upgrade }: State): readonly string[] {
 }
 
 export function upgradeStatusOf(state: State): Pick<Status, 'upgrading' | 'isUpgradeFinal'> {
-  const isUpgradeFinal = [...state.sessions.values()].some(({ nextFormat }) => nextFormat !== undefined);
+  // An earlier leader may have asked for the format.
+  const isUpgradeFinal = [...state.sessions.values()].some(
+    ({ nextFormat, program }) => nextFormat !== undefined || (program?.format ?? 1) > state.level,
+  );
   return { upgrading: laggardsOf(state), ...(isUpgradeFinal && { isUpgradeFinal }) };
 }
 
@@ -59,7 +62,7 @@ const isDue = ({ sessions, now, planFrom, upgrade: { since } }: State): boolean 
 
 function riseWhenStored(state: State): void {
   const awaited = [...state.sessions.values()].filter(
-    ({ program, nextFormat }) => program?.confirmsFormat === true && nextFormat !== 'stored',
+    ({ program, nextFormat }) => program?.format !== undefined && nextFormat !== 'stored',
   );
   if (awaited.length === 0 || !isFounded(state.view)) {
     rise(state);

@@ -32,7 +32,7 @@ export function signedRegistrationOf(
     host: config.advertise,
     ...ports,
     pid: process.pid,
-    program: { version, protocol: PROTOCOL, level: FEATURE_VERSION, confirmsFormat: true },
+    program: { version, protocol: PROTOCOL, level: FEATURE_VERSION, format: identity.format ?? 1 },
     zone: config.zone,
   });
   const registration = { ...unsigned, keeper: journal?.claimFor(unsigned) };

@@ -31,7 +31,7 @@ function halfStored(): CoordinatorBench {
   const { bench } = founded('ab');
   for (const name of 'ab') {
     bench.reboot(name);
-    bench.register(name, { program: { ...NEW.program, confirmsFormat: true } });
+    bench.register(name, { program: { ...NEW.program, format: 1 } });
     bench.wait(100);
   }
   bench.order({ kind: 'upgrade' });
@@ -124,6 +124,16 @@ describe('the feature version of a cluster', () => {
     bench.persist();
     expect(featureVersionNow(bench)).to.equal(FEATURE_VERSION);
     expect(bench.of('order-answer').map(({ refusal }) => refusal)).to.deep.equal([undefined]);
+  });
+
+  it('promises no way back if a slave has stored the format for an earlier leader', () => {
+    const { bench } = founded('ab');
+    const isFinalWith = (format: number): boolean => {
+      bench.reboot('a');
+      bench.register('a', { program: { ...NEW.program, format } });
+      return statusOf(bench.state).isUpgradeFinal === true;
+    };
+    expect([isFinalWith(1), isFinalWith(FEATURE_VERSION)]).to.deep.equal([false, true]);
   });
 
   it('names a slave that does not store the format, and rises when that one is dead', () => {
