@@ -36,7 +36,8 @@ describe('functions in a cluster', function () {
   }
 
   before(async () => {
-    cluster = await ClusterProcesses.start({ slaves: 3 });
+    // A slave that starts late counts as returned. By default it gets its partitions back after the cluster is healthy.
+    cluster = await ClusterProcesses.start({ slaves: 3, coordination: ['--failback-delay', '0'] });
   });
 
   after(async () => {

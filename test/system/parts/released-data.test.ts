@@ -354,7 +354,9 @@ describe('data of a released version', function () {
       expect(await redis.set('a', 1).catch(String)).to.contain('READONLY');
 
       const source = await startServer(program, '--dir', join(dir, 'source'));
-      const words = ['--dir', join(dir, 'spool'), '--from', `redis://127.0.0.1:${source.port}`, '--cut-over'];
+      const from = ['--from', `redis://127.0.0.1:${source.port}`];
+      // The comparison of both sides takes half of the default pause, and more beside other tests.
+      const words = ['--dir', join(dir, 'spool'), ...from, '--cut-over', '--pause', '20'];
       const { status, out, err } = await runClient(redis.options.port ?? 0, 'move-in', ...words).finally(() =>
         source.stop(),
       );
