@@ -114,9 +114,9 @@ export const chosenIn = (offers: readonly Offer[]): readonly string[] => [
 /** The machine that is to go on. Undefined if neither the operator nor a proof names exactly one with files. */
 export function loaderOf({ by: first, offers = [] }: DumpLoad): string | undefined {
   const holders = offers.flatMap(({ by, age }) => (age === undefined ? [] : [{ by, age }]));
-  if (holders.length === 0) return first;
   const chosen = chosenIn(offers);
   if (chosen.length > 0) return holders.find(({ by }) => chosen.every((name) => name === by))?.by;
+  if (holders.length === 0) return first;
   const newest = holders.filter((one) =>
     holders.every((other) => one === other || isAsNew(one.age, other.age)),
   );

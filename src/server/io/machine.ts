@@ -92,7 +92,7 @@ export async function startMachine(setup: Setup, { log, ending }: MachineDeps): 
   service.started();
   writeProbeFile(parts.coordination.host, httpPort, config.tlsCert !== undefined, log);
   const loaded = untilLoaded(started).catch((error: unknown) => onLoadFailure(error, signal, ending));
-  const mayLoad = files.arePending || isLoadingAt(coordination.dump, machine.id);
+  const mayLoad = files.areExpected || isLoadingAt(coordination.dump, machine.id);
   // With several machines, commands wait for the others.
   const served = config.servers.length > 1 && !mayLoad ? Promise.resolve() : loaded;
   void served.then(() => {

@@ -1,5 +1,5 @@
 /** What a machine orders and logs while a new cluster chooses its files, against a leader that the test plays. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -11,8 +11,14 @@ import { digestOf } from '../../../src/server/loading/io/age.ts';
 import { loadDump, type Loading } from '../../../src/server/loading/io/dump-loading.ts';
 
 /** `admits`: the leader's verdict on an order. */
-function started(path: string | undefined, admits: (next: DumpLoad) => boolean, first?: DumpLoad) {
+function started(
+  path: string | undefined,
+  admits: (next: DumpLoad) => boolean,
+  { first, loadFrom, machines = 1 }: { first?: DumpLoad; loadFrom?: string; machines?: number } = {},
+) {
   let load = first;
+  const arePending = path !== undefined;
+  const areExpected = arePending || loadFrom !== undefined;
   const warnings: string[] = [];
   let onWarning = (): void => undefined;
   const warned = new Promise<void>((resolve) => (onWarning = resolve));
@@ -22,8 +28,9 @@ function started(path: string | undefined, admits: (next: DumpLoad) => boolean, 
   };
   const done = loadDump({
     id: 'a',
-    machines: 1,
-    files: { path, arePending: path !== undefined, settle: () => undefined },
+    machines,
+    home: 'HOME',
+    files: { path, arePending, areExpected, loadFrom, settle: () => undefined },
     known: () => load,
     watch: () => undefined,
     order: (next: DumpLoad) => {
@@ -40,7 +47,8 @@ function started(path: string | undefined, admits: (next: DumpLoad) => boolean, 
     signal: new AbortController().signal,
     log: createLog({ format: 'text', level: 'warn', write }),
   } as unknown as Loading);
-  return { done, warned, warnings, known: () => load, end: () => (load = { by: 'b', stage: 'over' }) };
+  const hear = (next: DumpLoad): void => void (load = loadAfter(load, next));
+  return { done, warned, warnings, hear, known: () => load, end: () => (load = { by: 'b', stage: 'over' }) };
 }
 
 describe('a machine of a new cluster', () => {
@@ -64,10 +72,43 @@ describe('a machine of a new cluster', () => {
   it('logs the way out if the leader refuses it, or the loader does not begin', async () => {
     const offers = [{ by: 'b', age: { savedAt: 1, changedAt: 1, print: 1 } }];
     const refused = started(path, ({ stage }) => stage === 'claimed');
-    const bare = started(undefined, () => true, { by: 'b', stage: 'claimed', offers });
+    const bare = started(undefined, () => true, { first: { by: 'b', stage: 'claimed', offers } });
     await Promise.all([refused.done, bare.warned]);
     bare.end();
     expect(refused.warnings.join()).to.match(/is refused: not you.*restart all with one/);
     expect(bare.warnings.join()).to.match(/b is to load.*restart all with one/);
   });
+
+  it('keeps clients out until the machine of --load-from has come, also without files of its own', async () => {
+    const { done, warned, hear, known } = started(undefined, () => true, { loadFrom: 'c', machines: 3 });
+    await warned;
+    expect(known()?.stage).to.equal('claimed');
+    hear({ by: 'c', stage: 'claimed', offers: [{ by: 'c', age: { savedAt: 1, changedAt: 1, print: 1 } }] });
+    hear({ by: 'c', stage: 'loading' });
+    expect([await done, known()?.by]).to.deep.equal([false, 'c']);
+  });
+
+  it('does not pass over a --load-from that has changed since loading began', async () => {
+    const offers = ['a', 'b'].map((by) => ({ by, age: { savedAt: 1, changedAt: 1, print: 1 } }));
+    const loader = started(path, () => true, { first: { by: 'a', stage: 'loading', offers }, loadFrom: 'b' });
+    expect(await loader.done.catch(String)).to.match(/--load-from b comes too late.*files of a.*remove HOME/);
+    const other = started(undefined, () => true, {
+      first: { by: 'b', stage: 'over', offers },
+      loadFrom: 'a',
+    });
+    await other.done;
+    expect(other.warnings.join()).to.contain('--load-from a comes too late');
+  });
+
+  for (const chosen of ['a', 'b']) {
+    it(`stops if its dump is saved again during the wait, and ${chosen} is chosen`, async () => {
+      const { done, warned, hear } = started(path, () => true, { machines: 2 });
+      await warned;
+      appendFileSync(path, ' and more');
+      const age = { savedAt: 1, changedAt: 1, print: 1 };
+      hear({ by: 'b', stage: 'claimed', offers: [{ by: 'b', age, loadFrom: chosen }] });
+      if (chosen === 'b') hear({ by: 'b', stage: 'loading' });
+      expect(await done.catch(String)).to.contain('dump.rdb has changed since this start');
+    });
+  }
 });

@@ -51,12 +51,15 @@ export interface Loading {
 export async function loadDump(loading: Loading): Promise<boolean> {
   const { id, files, known } = loading;
   const found = await ageOfPending(files);
-  const isDue = files.arePending || isLoadingAt(known(), id);
+  const isDue = files.areExpected || isLoadingAt(known(), id);
   // The claim precedes the digest, which takes long: until the claim, a client of another machine can write, and nothing is loaded.
   const takesPart = isDue && (await claim(loading, found?.age));
   const own = found && (await withDigest(found, files));
   const isLoaded = takesPart && (await new Load(loading, own?.age).run());
-  if (!isLoaded && own !== undefined) refuseNewer(loading, own);
+  if (!isLoaded && own !== undefined) {
+    await refuseChanged(files, own.age);
+    refuseNewer(loading, own);
+  }
   if (!isLoaded) sayWhyNot(loading);
   warnOfIgnored(loading);
   if (!isDue) offerNothing(loading);
@@ -64,9 +67,24 @@ export async function loadDump(loading: Loading): Promise<boolean> {
   return isLoaded;
 }
 
-function warnOfIgnored({ files, log }: Loading): void {
+function warnOfIgnored(loading: Loading): void {
+  const { files, log } = loading;
+  const overruled = overruledChoiceOf(loading);
+  if (overruled !== undefined) log.warn(overruled);
   if (files.isNew && files.ignored !== undefined)
     log.warn(`${files.ignored} is not loaded, as in Redis without "appendonly yes"`);
+}
+
+/** Explains a `--load-from` that names another machine than the one whose files the cluster has taken. */
+function overruledChoiceOf({ files: { loadFrom }, home, known }: Loading): string | undefined {
+  const load = known();
+  if (loadFrom === undefined || load?.stage === 'claimed') return undefined;
+  const taken = loadedOfferOf(load)?.by;
+  if (taken === undefined || taken === loadFrom) return undefined;
+  return (
+    `--load-from ${loadFrom} comes too late, since the cluster has taken the files of ${taken}. To keep those, leave the option ` +
+    `out. To begin anew, which deletes all that the cluster has, stop all machines, and remove ${home} on each`
+  );
 }
 
 const pathsOf = ({ path, appendOnly }: RedisFiles): readonly string[] =>
@@ -127,6 +145,15 @@ function newExplainer(log: Log): (why: string | undefined) => void {
     if (why !== undefined && why !== explained) log.warn(`nothing is loaded yet: ${why}. ${ONE_VERSION}`);
     explained = why;
   };
+}
+
+/** The wait for the other machines may be long, and a Redis that still runs may save meanwhile. */
+async function refuseChanged(files: RedisFiles, offered: Age | undefined): Promise<void> {
+  const present = (await ageOfPending(files))?.age;
+  if (present?.print === offered?.print && present?.changedAt === offered?.changedAt) return;
+  throw new Error(
+    `${files.path} has changed since this start: stop the Redis that writes it, and start again`,
+  );
 }
 
 /** A machine that comes late must not join as if nothing were lost. */
@@ -208,12 +235,15 @@ class Load {
   async #load(wasInterrupted: boolean): Promise<boolean | undefined> {
     const loading = this.#loading;
     const { id: by, files } = loading;
+    const overruled = overruledChoiceOf(loading);
+    if (overruled !== undefined) throw new Error(overruled);
     const mayLoad = await (wasInterrupted
       ? this.#undo()
       : this.#client.hasData().then((hasData) => !hasData));
     const path = mayLoad && files.arePending ? files.path : undefined;
     if (path !== undefined) {
       files.appendOnly?.checkUnchanged();
+      await refuseChanged(files, this.#age);
       if (!(await enter(loading, { ...claimOf(loading, this.#age), stage: 'loading' }))) return undefined;
       loading.log.info(`loading ${path}: clients get LOADING meanwhile`);
       const said = await (files.appendOnly === undefined

@@ -34,6 +34,8 @@ export interface FoundFiles {
 export interface RedisFiles extends FoundFiles {
   /** Whether there is something to load, and the machine is new. */
   readonly arePending: boolean;
+  /** Whether the machine is new, and knows of files: its own, or those that `--load-from` names. Its clients must then wait. */
+  readonly areExpected: boolean;
   /** To be called when they count no more. */
   settle(): void;
 }
@@ -92,7 +94,9 @@ export function redisFilesOf(found: FoundFiles, home: string): RedisFiles {
     rmSync(mark);
     flush(home);
   };
-  return { ...found, arePending: found.path !== undefined && found.isNew, settle };
+  const arePending = found.isNew && found.path !== undefined;
+  const areExpected = arePending || (found.isNew && found.loadFrom !== undefined);
+  return { ...found, arePending, areExpected, settle };
 }
 
 function flush(folder: string): void {
