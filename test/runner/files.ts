@@ -21,7 +21,7 @@ export const sharesCluster = (file: string): boolean =>
 /** The system tests of `npm test`: each program, both modes and the dashboard. None may fail for lack of a tool. */
 export const smokeFiles: readonly string[] = [
   ...below('system', ['new-user', 'parts/dashboard-pages', 'server/archived', 'server/machines']),
-  ...below('browser', ['dashboard']),
+  ...below('browser', ['machines']),
 ];
 
 /** The unit tests and simulations that take too long for `npm test`, beside those in a folder named `long`. */
