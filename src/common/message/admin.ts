@@ -223,6 +223,8 @@ export interface Status {
   readonly archive?: ArchiveStatus;
   /** Left out if there is no bound, and by earlier versions. */
   readonly maxmemory?: Maxmemory;
+  /** Only while clients get LOADING: a new cluster chooses among the files of a Redis, or loads them. */
+  readonly dump?: 'choosing' | 'loading';
   /** Only while a move is under way. Clients may not write then. */
   readonly move?: Move;
   /** Left out while the users are those that all configurations declare. */
@@ -456,6 +458,7 @@ const status = record<Status>({
   lastBackupAt: optional(count),
   archive: optional(archiveStatusShape),
   maxmemory: optional(maxmemory),
+  dump: optional(oneOf('choosing', 'loading')),
   move: optional(move),
   users: optional(record<UsersStatus>({ groups: all(all(phrase)), isOverridden: flag })),
 });

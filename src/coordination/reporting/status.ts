@@ -26,6 +26,7 @@ import {
   type View,
 } from '../../common/view.ts';
 import type { Waiting } from '../../common/text/waiting-text.ts';
+import { isLoading } from '../../common/dump-load.ts';
 import { isUnderWay } from '../../common/move.ts';
 import { signsOf } from '../health/signs.ts';
 import { compareNames } from './machines.ts';
@@ -110,7 +111,7 @@ export function statusOf(state: State): Status {
   const { view, lost } = state;
   const { replication, replicas, partitions } = settingsOf(state);
   const held = heldOf(view);
-  const { move, maxmemory, declarers } = state.users.durable;
+  const { dump, move, maxmemory, declarers } = state.users.durable;
   const users = usersStatusOf(declarers);
   return {
     epoch: view.epoch,
@@ -127,6 +128,7 @@ export function statusOf(state: State): Status {
     lastBackupAt: state.lastBackupAt,
     ...(state.archive && { archive: state.archive }),
     ...(maxmemory !== undefined && maxmemory.bytes > 0 && { maxmemory }),
+    ...(isLoading(dump) && { dump: dump?.stage === 'claimed' ? 'choosing' : 'loading' }),
     ...(isUnderWay(move) && { move }),
     ...(users && { users }),
     ...(featureVersionOf(view) < FEATURE_VERSION && isFounded(view) && upgradeStatusOf(state)),

@@ -118,7 +118,8 @@ const changeText = ({ slaves, healing }: Status): string =>
 
 function safety(status: Status): readonly Finding[] {
   const { safety: said, machines = [] } = status;
-  if (said === undefined || said.isSafe) return [];
+  // A dump has a finding of its own, whose advice may be to restart a machine.
+  if (said === undefined || said.isSafe || status.dump !== undefined) return [];
   const text = safetyText(status) ?? '';
   // Whoever runs one machine has chosen that.
   const level = machines.length > 1 ? 'warning' : 'note';

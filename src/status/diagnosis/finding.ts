@@ -25,6 +25,7 @@ export const checks = [
   'maxmemory',
   'backups',
   'archive',
+  'loading',
   'move',
   'pause',
   'users',

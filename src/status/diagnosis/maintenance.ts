@@ -1,4 +1,4 @@
-/** Findings about what an operator has left undone: upgrades, moves, pauses and backups. */
+/** Findings about what an operator has left undone: upgrades, dumps, moves, pauses and backups. */
 import type { Status } from '../../common/message/admin.ts';
 import { durationText } from '../../common/text/amounts.ts';
 import { upgradePhrase } from '../text/upgrade-text.ts';
@@ -12,6 +12,7 @@ const BACKUP_AGE_MS_MAX = 26 * 3_600_000;
 
 export const maintenanceFindings = (seen: Observations): readonly Finding[] => [
   ...versions(seen.status),
+  ...dumps(seen.status),
   ...moves(seen.status),
   ...pauses(seen.status),
   ...backups(seen),
@@ -40,6 +41,24 @@ function versions(status: Status): readonly Finding[] {
         },
       ]
     : [{ level: 'note', check: 'versions', text, advice: 'new features can be used after that' }];
+}
+
+const DUMP_STAGES = {
+  choosing: {
+    text: 'the machines have not yet chosen whose files of a Redis they load',
+    advice:
+      'start all machines. If this lasts, their logs show what each has: restart one with --load-from NAME',
+  },
+  loading: {
+    text: 'the files of a Redis are being loaded',
+    advice: 'wait. If the machine that loads them has stopped, its log says why',
+  },
+};
+
+function dumps({ dump }: Status): readonly Finding[] {
+  if (dump === undefined) return [];
+  const impact = { condition: 'unavailable', effect: 'reads and writes fail with LOADING' } as const;
+  return [{ level: 'warning', check: 'loading', ...DUMP_STAGES[dump], impact }];
 }
 
 function moves({ move }: Status): readonly Finding[] {

@@ -248,6 +248,10 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
     { c: { slave: { version: '1.1.0' } } },
     /^warning versions: .*1\.0\.0 at machine a:6379, machine b:6379; 1\.1\.0 at machine c:6379/,
   ],
+  'files of a Redis among which nobody has chosen': [
+    { status: { dump: 'choosing', ...unsafe('loading') } },
+    /^warning loading: the machines have not yet chosen .* → .*--load-from NAME$/,
+  ],
   'a move in': [
     { status: { move: { id: 'm', stage: 'in' } } },
     /^warning move: clients may only read: the move m/,

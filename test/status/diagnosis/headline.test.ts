@@ -39,6 +39,7 @@ const headlines: Readonly<Record<string, readonly [Scene, RegExp]>> = {
     { b: DAMAGED, status: { move: { id: 'm', stage: 'in' } } },
     /^bad read-only: writes fail with READONLY/,
   ],
+  'a dump is being loaded': [{ status: { dump: 'loading' } }, /^bad unavailable: .* fail with LOADING/],
   'writes are paused': [
     { a: { usage: { pause: { leftMs: 60_000, isForAll: false } } } },
     /^bad read-only: writes wait; reads go on/,
