@@ -118,6 +118,8 @@ export type Input =
       readonly slackMs?: number | undefined;
       readonly busyAt?: Instant | undefined;
     }
+  /** Commands that have never been sent get the answer that they would get at the end of their time. */
+  | { readonly kind: 'withdraw' }
   /** The gateway is closing. Every unanswered command gets the answer that it would get at the end of its time. */
   | { readonly kind: 'stop'; readonly now: Instant };
 
@@ -168,6 +170,8 @@ function dispatch(state: State, input: Input): void {
       return onView(state, input);
     case 'tick':
       return onTick(state, input);
+    case 'withdraw':
+      return onWithdraw(state);
     case 'stop':
       return onStop(state, input.now);
     default:
@@ -286,6 +290,10 @@ function onClientClosed(state: State, client: number, isStillReading: boolean): 
     sweep(state, lane.waiting, isTheirs);
   }
   if (!isStillReading) forgetReaders(state, client);
+}
+
+function onWithdraw(state: State): void {
+  for (const lane of state.troubled) sweep(state, lane.waiting, () => true);
 }
 
 /** Gives up the commands that match. The others keep their order. */

@@ -411,6 +411,17 @@ describe('gateway', () => {
     expect(world.sentTo('s1')).to.deep.equal(['resume 0', 'set12']);
   });
 
+  it('withdraws the commands that wait for an owner, and serves later ones', () => {
+    const world = new World();
+    world.commands(1, set(10, 0));
+    world.feed({ kind: 'withdraw' });
+    expect(world.answers.get(10)).to.match(/^-CLUSTERDOWN/);
+    world.commands(1, set(11, 0));
+    world.view(viewOf(['s1', 's2', 's1', 's2']));
+    world.open('s1');
+    expect(world.sentTo('s1')).to.deep.equal(['resume 0', 'set11']);
+  });
+
   it('refuses what would be too much, with nothing done', () => {
     const world = quietWorld({ commandsMax: 2 });
     world.commands(1, get(10, 0), get(11, 0), get(12, 0));

@@ -241,6 +241,7 @@ const fromSlave = union<FromSlave>({
     program: optional(program),
     isLeaving: flag,
     isLosingPackets: optional(flag),
+    expectsDump: optional(flag),
     registeredForMs: optional(count),
     isSalvaged: optional(flag),
     zone,

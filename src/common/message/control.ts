@@ -77,6 +77,8 @@ export interface Registration {
   readonly isLeaving: boolean;
   /** The last leader has said so. If that ran on the same machine, its verdict may not have reached the others (U6). */
   readonly isLosingPackets?: boolean | undefined;
+  /** The slave's machine is new, and has the files of a Redis, or waits for those of another (S3). */
+  readonly expectsDump?: boolean | undefined;
   /** How long ago this start was first registered, with any leader. */
   readonly registeredForMs?: number | undefined;
   /** Its store was opened with `--salvage`, and may lack acknowledged writes (K8). */

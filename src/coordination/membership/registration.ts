@@ -52,6 +52,7 @@ import {
 import { after, type Instant } from '../../common/time.ts';
 import { signsOf } from '../health/signs.ts';
 import { declareSick } from '../health/verdicts.ts';
+import { claimForDump } from '../settings/loading.ts';
 import { forgetClock } from '../health/clocks.ts';
 import { named, phrase, variants } from '../../common/text/phrase.ts';
 
@@ -191,6 +192,7 @@ function admit(state: State, link: LinkId, message: Registration): void {
   forgetClock(state, record);
   if (isStart) doubt(state, message);
   state.changes.push(slaveChange(record));
+  if (message.expectsDump === true) claimForDump(state, message.slave);
   if (message.isLosingPackets === true) declareSick(state, message.slave, 'network');
   state.continuations.push(() => {
     if (welcome(state, link, message)) noteRegistered(state, message, before?.stage === 'dead');

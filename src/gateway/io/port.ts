@@ -164,6 +164,8 @@ export interface Gateway {
   changed(changes: readonly KeyChange[]): void;
   /** The `accounts` have changed. */
   usersChanged(): void;
+  /** Refuses the commands that still wait for their first owner. */
+  withdraw(): void;
   updateView(view: View, unavailable: ReadonlySet<Partition>): void;
   /** Answers all open commands, within little more than a second, and closes all of its own connections. */
   close(): Promise<void>;

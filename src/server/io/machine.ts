@@ -75,6 +75,7 @@ export async function startMachine(setup: Setup, { log, ending }: MachineDeps): 
     saving: saves.saver,
     home: machine.entry && { ...machine.entry, port: machine.entry.port + DISTANCES.coordination },
     isOnlyMachine: config.servers.length <= 1,
+    expectsDump: files.areExpected,
   }).catch((error: unknown) => {
     if (!(error instanceof OtherSlave)) throw error;
     correctId(home, error.slave);

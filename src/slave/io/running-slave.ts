@@ -20,6 +20,8 @@ export interface SlaveOptions {
   readonly saving?: Saving;
   /** Whether it is known that the cluster has no other slave. */
   readonly isOnlyMachine?: boolean;
+  /** Whether a new cluster must keep its clients out, since the files of a Redis are to be loaded. */
+  readonly expectsDump?: boolean;
   /** Its entry in the list of coordination servers, if there is a list. */
   readonly home?: Address | undefined;
 }

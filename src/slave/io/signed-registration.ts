@@ -19,7 +19,7 @@ interface Registrant {
 
 export function signedRegistrationOf(
   state: State,
-  { config, version }: SlaveOptions,
+  { config, version, expectsDump }: SlaveOptions,
   { taken, ports, journal, prove }: Registrant,
 ): Registration {
   const { identity, isSameKernelBoot } = taken;
@@ -35,6 +35,6 @@ export function signedRegistrationOf(
     program: { version, protocol: PROTOCOL, level: FEATURE_VERSION, format: identity.format ?? 1 },
     zone: config.zone,
   });
-  const registration = { ...unsigned, keeper: journal?.claimFor(unsigned) };
+  const registration = { ...unsigned, expectsDump, keeper: journal?.claimFor(unsigned) };
   return { ...registration, proof: prove(registrationClaim(registration)).toString('base64') };
 }

@@ -91,7 +91,9 @@ describe('a machine of a new cluster', () => {
   it('does not pass over a --load-from that has changed since loading began', async () => {
     const offers = ['a', 'b'].map((by) => ({ by, age: { savedAt: 1, changedAt: 1, print: 1 } }));
     const loader = started(path, () => true, { first: { by: 'a', stage: 'loading', offers }, loadFrom: 'b' });
-    expect(await loader.done.catch(String)).to.match(/--load-from b comes too late.*files of a.*remove HOME/);
+    expect(await loader.done.catch(String)).to.match(
+      /--load-from b comes too late.*files of a.*deletes.*HOME/,
+    );
     const other = started(undefined, () => true, {
       first: { by: 'b', stage: 'over', offers },
       loadFrom: 'a',

@@ -113,6 +113,25 @@ describe('the files of a Redis in the directory', () => {
     expect([await ask(stale, 'DBSIZE'), await ask(stale, 'GET k0')]).to.deep.equal([':1', '$3 new']);
   });
 
+  it('are loaded although an application already writes at a machine without files', async () => {
+    // The founding waits one failure timeout for the next slave, which must be enough for the holder's start.
+    servers = piazzaServers(3, ['--failure-timeout', '4000']);
+    const [bare, holder, last] = servers as [PiazzaServer, PiazzaServer, PiazzaServer];
+    writeFileSync(dumpAt(holder), dumpOf(1, '5'));
+    await bare.start();
+    const answers: string[] = [];
+    const counting = until('counted', async () => {
+      answers.unshift(await ask(bare, 'INCR k0'));
+      return answers[0].startsWith(':');
+    });
+    // From now on the application's commands wait at the gateway, and no longer at the port.
+    await until('refused', () => answers.length > 0);
+    const loaded = holder.start();
+    await until('claimed', () => answers.some((answer) => /^(-LOADING|:)/.test(answer)));
+    await Promise.all([loaded, last.start(), counting]);
+    expect(answers[0]).to.equal(':6');
+  });
+
   it('are loaded if all machines have the same', async () => {
     servers = piazzaServers(3);
     for (const server of servers) writeFileSync(dumpAt(server), dumpOf(1, 'same'));

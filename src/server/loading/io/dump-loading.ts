@@ -82,10 +82,14 @@ function overruledChoiceOf({ files: { loadFrom }, home, known }: Loading): strin
   const taken = loadedOfferOf(load)?.by;
   if (taken === undefined || taken === loadFrom) return undefined;
   return (
-    `--load-from ${loadFrom} comes too late, since the cluster has taken the files of ${taken}. To keep those, leave the option ` +
-    `out. To begin anew, which deletes all that the cluster has, stop all machines, and remove ${home} on each`
+    `--load-from ${loadFrom} comes too late, since the cluster has taken the files of ${taken}. ` +
+    `To keep those, leave the option out. ${anewText(home, loadFrom)}`
   );
 }
+
+const anewText = (home: string, chosen: string): string =>
+  'To begin anew, which deletes all that clients have written to the cluster, make a backup, stop all machines, remove ' +
+  `the folder of each (here ${home}), and start them with --load-from ${chosen}`;
 
 const pathsOf = ({ path, appendOnly }: RedisFiles): readonly string[] =>
   appendOnly?.parts.map((part) => part.path) ?? (path === undefined ? [] : [path]);
@@ -168,10 +172,7 @@ function refuseNewer({ id, files, home, known }: Loading, { age, isOurs }: Files
           `may be newer than the files that the cluster has taken: ${offersText([loaded, own])}`,
           `start with --load-from ${loaded.by}`,
         ];
-  throw new Error(
-    `${files.path} ${why}. To begin anew with it, stop all machines, remove ` +
-      `${home} on each, and start them with --load-from ${id}. To join without its data, ${toJoin}`,
-  );
+  throw new Error(`${files.path} ${why}. To join without its data, ${toJoin}. ${anewText(home, id)}`);
 }
 
 function sayWhyNot({ id, files, known, log }: Loading): void {
