@@ -38,7 +38,8 @@ function laggardsOf({ view, sessions, upgrade }: State): readonly string[] {
 export function upgradeStatusOf(state: State): Pick<Status, 'upgrading' | 'isUpgradeFinal'> {
   // An earlier leader may have asked for the format.
   const isUpgradeFinal = [...state.sessions.values()].some(
-    ({ nextFormat, program }) => nextFormat !== undefined || (program?.format ?? 1) > state.level,
+    ({ nextFormat, program }) =>
+      nextFormat !== undefined || (program?.format ?? 1) > Math.max(1, state.level),
   );
   return { upgrading: laggardsOf(state), ...(isUpgradeFinal && { isUpgradeFinal }) };
 }
