@@ -92,7 +92,14 @@ export class AclGuard {
     return move !== undefined && flags.includes('write') ? readOnlyDuring(move) : undefined;
   }
 
-  /** The same for a command that Redis has and Piazza does not. */
+  /** Spoils the client's transaction if it has a command that would not be queued now. */
+  reviewQueued(client: GuardedClient): void {
+    const { transaction } = client;
+    if (transaction.queued.some(({ spec, args }) => this.refusalOf(client, spec, args) !== undefined))
+      transaction.spoil();
+  }
+
+  /** The error if the client's user may not run a command that Redis has and Piazza does not. */
   refusalOfAbsent(client: GuardedClient, args: readonly Buffer[]): Failure | undefined {
     const { user } = client.connection;
     return this.#errorFor(client, user && denialOfAbsent(user, args));

@@ -304,7 +304,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   }
 
   #review(client: C): void {
-    const { connection, transaction } = client;
+    const { connection } = client;
     const before = connection.user;
     const user = this.#aclGuard.userNow(connection);
     if (before !== undefined && (user === undefined || !this.subscribers.isFit(connection, user))) {
@@ -312,9 +312,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
       return connection.closeAfterReplies();
     }
     connection.user = user;
-    const isRefused = ({ spec, args }: Queued): boolean =>
-      this.#aclGuard.refusalOf(client, spec, args) !== undefined;
-    if (user?.line !== before?.line && transaction.queued.some(isRefused)) transaction.spoil();
+    if (user?.line !== before?.line) this.#aclGuard.reviewQueued(client);
   }
 
   closed(connection: C['connection']): void {
@@ -360,6 +358,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     if (denial !== undefined) refuse(client, denial);
     if (denial !== undefined || this.#aclGuard.brakes(client, spec, args)) return true;
     const { connection, transaction } = client;
+    if (this.dataset.isLoading && spec.name === 'exec') this.#aclGuard.reviewQueued(client);
     if (asksForDump(spec.name) && awaitsAnswers(connection, this.#options.clock)) return true;
     if (this.pause.holds(connection, spec, args, transaction.queued)) return true;
     return this.subscribers.holds(client, spec) || this.#others?.holds(client, { spec, args }) === true;

@@ -22,6 +22,16 @@ function scene(rules: string): Readonly<Record<'admin' | 'app', DispatcherClient
 
 const isGone = ({ connection }: DispatcherClient): boolean => connection.isClosing;
 
+describe('a client of a server that begins to load a dump', () => {
+  it('cannot end a transaction that it has queued before', () => {
+    const guarded = new GuardedDispatcher();
+    const client = guarded.connect();
+    client.say('MULTI', 'SET a 1');
+    guarded.dispatcher.dataset.learn({ dump: { by: 'a', stage: 'claimed' } });
+    expect(client.say('EXEC')[0]).to.match(/^-EXECABORT/);
+  });
+});
+
 describe('a client that must log in', () => {
   it('can do nothing else before', () => {
     const client = new GuardedDispatcher(usersFrom([LOCKED])).connect();
