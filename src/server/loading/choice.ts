@@ -58,7 +58,7 @@ function doubtAbout(offers: readonly Offer[]): string {
   const options = offers.flatMap(({ by, loadFrom }) =>
     loadFrom === undefined ? [] : `${by} names ${loadFrom}`,
   );
-  return `--load-from must name one running machine with files, but ${options.join(', and ')}`;
+  return `--load-from must name one running machine with files, or be left out, but ${options.join(', and ')}`;
 }
 
 function lackOfProofIn(offers: readonly Offer[]): string {

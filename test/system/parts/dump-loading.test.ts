@@ -80,12 +80,23 @@ describe('a machine of a new cluster', () => {
   });
 
   it('keeps clients out until the machine of --load-from has come, also without files of its own', async () => {
-    const { done, warned, hear, known } = started(undefined, () => true, { loadFrom: 'c', machines: 3 });
+    const first = { by: 'b', stage: 'claimed', offers: [] } as const;
+    const { done, warned, hear, known } = started(undefined, () => true, {
+      first,
+      loadFrom: 'c',
+      machines: 3,
+    });
     await warned;
     expect(known()?.stage).to.equal('claimed');
     hear({ by: 'c', stage: 'claimed', offers: [{ by: 'c', age: { savedAt: 1, changedAt: 1, print: 1 } }] });
     hear({ by: 'c', stage: 'loading' });
     expect([await done, known()?.by]).to.deep.equal([false, 'c']);
+  });
+
+  it('does not stop an empty cluster for --load-from, if it has no files itself', async () => {
+    const { done, known, warnings } = started(undefined, () => true, { loadFrom: 'c', machines: 3 });
+    expect([await done, known()]).to.deep.equal([false, undefined]);
+    expect(warnings.join()).to.contain('--load-from has no effect');
   });
 
   it('does not pass over a --load-from that has changed since loading began', async () => {
@@ -110,7 +121,7 @@ describe('a machine of a new cluster', () => {
       const age = { savedAt: 1, changedAt: 1, print: 1 };
       hear({ by: 'b', stage: 'claimed', offers: [{ by: 'b', age, loadFrom: chosen }] });
       if (chosen === 'b') hear({ by: 'b', stage: 'loading' });
-      expect(await done.catch(String)).to.contain('dump.rdb has changed since this start');
+      expect(await done.catch(String)).to.contain('dump.rdb has changed or gone since this start');
     });
   }
 });

@@ -5,6 +5,7 @@
  *     else ─► offer ─► digest ─► the newest? ─► still no data? ─► loading ─► restore or replay ─► over
  *                                                                    ▲ a start after a kill, or after files that could not be loaded
  */
+import { existsSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { type Age, type DumpLoad, isLoadingAt, loadAfter, loadedOfferOf } from '../../../common/dump-load.ts';
@@ -51,7 +52,9 @@ export interface Loading {
 export async function loadDump(loading: Loading): Promise<boolean> {
   const { id, files, known } = loading;
   const found = await ageOfPending(files);
-  const isDue = files.areExpected || isLoadingAt(known(), id);
+  // A machine without files never begins a claim, which would stop a cluster that is merely empty just now.
+  const awaitsOther = files.areExpected && known()?.stage === 'claimed';
+  const isDue = files.arePending || awaitsOther || isLoadingAt(known(), id);
   // The claim precedes the digest, which takes long: until the claim, a client of another machine can write, and nothing is loaded.
   const takesPart = isDue && (await claim(loading, found?.age));
   const own = found && (await withDigest(found, files));
@@ -153,10 +156,10 @@ function newExplainer(log: Log): (why: string | undefined) => void {
 
 /** The wait for the other machines may be long, and a Redis that still runs may save meanwhile. */
 async function refuseChanged(files: RedisFiles, offered: Age | undefined): Promise<void> {
-  const present = (await ageOfPending(files))?.age;
+  const present = pathsOf(files).every(existsSync) ? (await ageOfPending(files))?.age : undefined;
   if (present?.print === offered?.print && present?.changedAt === offered?.changedAt) return;
   throw new Error(
-    `${files.path} has changed since this start: stop the Redis that writes it, and start again`,
+    `${files.path} has changed or gone since this start: stop any Redis that writes it, and start again`,
   );
 }
 
@@ -177,7 +180,11 @@ function refuseNewer({ id, files, home, known }: Loading, { age, isOurs }: Files
 
 function sayWhyNot({ id, files, known, log }: Loading): void {
   const { path } = files;
-  if (path === undefined) return;
+  if (path === undefined) {
+    if (files.areExpected && loadedOfferOf(known()) === undefined)
+      log.warn('--load-from has no effect, since the cluster has begun without the files of a Redis');
+    return;
+  }
   if (!files.arePending)
     return log.info(
       `${path} is not read, since this machine has been started before and has its data in the store`,
