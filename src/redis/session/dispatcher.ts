@@ -442,7 +442,9 @@ export class Dispatcher<C extends Client> implements SessionDeps {
 
   #blocks(client: C, spec: CommandSpec, args: readonly Buffer[]): boolean {
     const denial = (kept: readonly Buffer[]): Failure | undefined =>
-      this.#aclGuard.denialOf(client, spec, kept);
+      this.dataset.isLoading
+        ? this.#aclGuard.refusalOf(client, spec, kept)
+        : this.#aclGuard.denialOf(client, spec, kept);
     return block(client, { spec, args, denial }, this.blocked, this.#role);
   }
 

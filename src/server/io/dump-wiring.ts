@@ -22,7 +22,7 @@ export function keepClientsOut(started: Started): void {
   const { slave, coordination, files, saves } = started;
   const { dataset } = slave.clients;
   dataset.dump ??= coordination.dump;
-  dataset.isDumpPending = files.areExpected;
+  dataset.isDumpPending = files.arePending;
   saves.attach({
     clients: slave.clients,
     order: () => orderOf(started),

@@ -46,8 +46,11 @@ export function choiceOf(load: DumpLoad, { id, machines, waitedMs }: Chooser): C
   if (loader === undefined) return asking(doubtAbout(offers), offers);
   return loader === id
     ? { kind: 'load' }
-    : { kind: 'wait', why: `${loader} is to load its files: start it if it is down` };
+    : { kind: 'wait', why: `${loader} is to load its files: start it if it is down. ${IF_GONE}` };
 }
+
+const IF_GONE =
+  'If it is gone for good, begin anew: stop all machines, and remove their folders piazza-server';
 
 const needsProof = (offers: readonly Offer[]): boolean =>
   chosenIn(offers).length === 0 && offers.some(({ age }) => age !== undefined);

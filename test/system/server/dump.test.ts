@@ -126,8 +126,10 @@ describe('the files of a Redis in the directory', () => {
     });
     // From now on the application's commands wait at the gateway, and no longer at the port.
     await until('refused', () => answers.length > 0);
+    const popped = ask(bare, 'BLPOP queue 0');
     const loaded = holder.start();
     await until('claimed', () => answers.some((answer) => /^(-LOADING|:)/.test(answer)));
+    expect(await popped, 'a blocked client').to.match(/^-LOADING/);
     await Promise.all([loaded, last.start(), counting]);
     expect(answers[0]).to.equal(':6');
   });

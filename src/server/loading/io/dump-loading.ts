@@ -182,7 +182,7 @@ function sayWhyNot({ id, files, known, log }: Loading): void {
   const { path } = files;
   if (path === undefined) {
     if (files.areExpected && loadedOfferOf(known()) === undefined)
-      log.warn('--load-from has no effect, since the cluster has begun without the files of a Redis');
+      log.warn('--load-from has no effect so far, since the cluster has begun without the files of a Redis');
     return;
   }
   if (!files.arePending)

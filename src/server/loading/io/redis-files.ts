@@ -34,7 +34,7 @@ export interface FoundFiles {
 export interface RedisFiles extends FoundFiles {
   /** Whether there is something to load, and the machine is new. */
   readonly arePending: boolean;
-  /** Whether the machine is new, and knows of files: its own, or those that `--load-from` names. Its clients must then wait. */
+  /** Whether the machine is new, and knows of files: its own, or those that `--load-from` names. */
   readonly areExpected: boolean;
   /** To be called when they count no more. */
   settle(): void;
