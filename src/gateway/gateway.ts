@@ -148,7 +148,16 @@ export function wakeAt({ deadlineAt, retryAt, tellAt }: State): Instant | undefi
   return tellAt === undefined ? due : earlier(due, tellAt);
 }
 
+type ReadLinkInput = Extract<
+  Input,
+  { readonly kind: 'read-link-opened' | 'read-link-closed' | 'read-replies' }
+>;
+
+const isOfReadLink = (input: Input): input is ReadLinkInput =>
+  input.kind === 'read-replies' || input.kind === 'read-link-opened' || input.kind === 'read-link-closed';
+
 function dispatch(state: State, input: Input): void {
+  if (isOfReadLink(input)) return dispatchReadLink(state, input);
   switch (input.kind) {
     case 'commands':
       return onCommands(state, input.client, input.commands, input.now);
@@ -160,12 +169,6 @@ function dispatch(state: State, input: Input): void {
       return onLinkOpened(state, input.slave, input.now);
     case 'link-closed':
       return onLinkClosed(state, input);
-    case 'read-link-opened':
-      return onReadLinkOpened(state, input.slave);
-    case 'read-link-closed':
-      return breakReadLink(state, input.slave, input.now);
-    case 'read-replies':
-      return onReadReplies(state, input.slave, input.replies, input.now);
     case 'view':
       return onView(state, input);
     case 'tick':
@@ -174,6 +177,19 @@ function dispatch(state: State, input: Input): void {
       return onWithdraw(state);
     case 'stop':
       return onStop(state, input.now);
+    default:
+      return unreachable(input);
+  }
+}
+
+function dispatchReadLink(state: State, input: ReadLinkInput): void {
+  switch (input.kind) {
+    case 'read-link-opened':
+      return onReadLinkOpened(state, input.slave);
+    case 'read-link-closed':
+      return breakReadLink(state, input.slave, input.now);
+    case 'read-replies':
+      return onReadReplies(state, input.slave, input.replies, input.now);
     default:
       return unreachable(input);
   }

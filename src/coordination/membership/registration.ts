@@ -192,7 +192,7 @@ function admit(state: State, link: LinkId, message: Registration): void {
   forgetClock(state, record);
   if (isStart) doubt(state, message);
   state.changes.push(slaveChange(record));
-  if (message.expectsDump === true) claimForDump(state, message.slave);
+  claimForDump(state, message);
   if (message.isLosingPackets === true) declareSick(state, message.slave, 'network');
   state.continuations.push(() => {
     if (welcome(state, link, message)) noteRegistered(state, message, before?.stage === 'dead');

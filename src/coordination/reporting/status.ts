@@ -26,7 +26,7 @@ import {
   type View,
 } from '../../common/view.ts';
 import type { Waiting } from '../../common/text/waiting-text.ts';
-import { isLoading } from '../../common/dump-load.ts';
+import type { DumpLoad } from '../../common/dump-load.ts';
 import { isUnderWay } from '../../common/move.ts';
 import { signsOf } from '../health/signs.ts';
 import { compareNames } from './machines.ts';
@@ -107,6 +107,11 @@ function isAsWanted(members: readonly Member[], wanted: readonly string[]): bool
 const inOrder = ({ slaves }: View): readonly SlaveRecord[] =>
   [...slaves.values()].sort((a, b) => compareNames(a.id, b.id));
 
+function dumpStatusOf(load: DumpLoad | undefined): Pick<Status, 'dump'> {
+  if (load === undefined || load.stage === 'over') return {};
+  return { dump: load.stage === 'claimed' ? 'choosing' : 'loading' };
+}
+
 export function statusOf(state: State): Status {
   const { view, lost } = state;
   const { replication, replicas, partitions } = settingsOf(state);
@@ -128,7 +133,7 @@ export function statusOf(state: State): Status {
     lastBackupAt: state.lastBackupAt,
     ...(state.archive && { archive: state.archive }),
     ...(maxmemory !== undefined && maxmemory.bytes > 0 && { maxmemory }),
-    ...(isLoading(dump) && { dump: dump?.stage === 'claimed' ? 'choosing' : 'loading' }),
+    ...dumpStatusOf(dump),
     ...(isUnderWay(move) && { move }),
     ...(users && { users }),
     ...(featureVersionOf(view) < FEATURE_VERSION && isFounded(view) && upgradeStatusOf(state)),

@@ -1,6 +1,6 @@
 /** The stage of loading the files of a Redis: how a machine's order changes it. */
 import { type DumpLoad, loadAfter } from '../../common/dump-load.ts';
-import type { SlaveId } from '../../common/ids.ts';
+import type { Registration } from '../../common/message/control.ts';
 import { isFounded } from '../../common/view.ts';
 import type { Shared } from '../membership/order.ts';
 import type { State } from '../state.ts';
@@ -10,8 +10,8 @@ import { publish, sharedOf } from './shared-record.ts';
  * Claims a cluster that is still to be founded for a slave that expects a dump. The machine's own claim comes only after the founding,
  * when a client of a machine without files may have written already.
  */
-export function claimForDump(state: State, slave: SlaveId): void {
-  if (isFounded(state.view) || state.users.dump !== undefined) return;
+export function claimForDump(state: State, { slave, expectsDump }: Registration): void {
+  if (expectsDump !== true || isFounded(state.view) || state.users.dump !== undefined) return;
   publish(state, { ...sharedOf(state), dump: { by: slave, stage: 'claimed', offers: [] } });
 }
 

@@ -50,11 +50,9 @@ export interface Loading {
  * the user if clients must not be served.
  */
 export async function loadDump(loading: Loading): Promise<boolean> {
-  const { id, files, known } = loading;
+  const { files } = loading;
   const found = await ageOfPending(files);
-  // A machine without files never begins a claim, which would stop a cluster that is merely empty just now.
-  const awaitsOther = files.areExpected && known()?.stage === 'claimed';
-  const isDue = files.arePending || awaitsOther || isLoadingAt(known(), id);
+  const isDue = isConcerned(loading);
   // The claim precedes the digest, which takes long: until the claim, a client of another machine can write, and nothing is loaded.
   const takesPart = isDue && (await claim(loading, found?.age));
   const own = found && (await withDigest(found, files));
@@ -69,6 +67,10 @@ export async function loadDump(loading: Loading): Promise<boolean> {
   files.settle();
   return isLoaded;
 }
+
+/** A machine without files never begins a claim, which would stop a cluster that is merely empty just now. */
+const isConcerned = ({ id, files, known }: Loading): boolean =>
+  files.arePending || (files.areExpected && known()?.stage === 'claimed') || isLoadingAt(known(), id);
 
 function warnOfIgnored(loading: Loading): void {
   const { files, log } = loading;
@@ -243,8 +245,6 @@ class Load {
   async #load(wasInterrupted: boolean): Promise<boolean | undefined> {
     const loading = this.#loading;
     const { id: by, files } = loading;
-    const overruled = overruledChoiceOf(loading);
-    if (overruled !== undefined) throw new Error(overruled);
     const mayLoad = await (wasInterrupted
       ? this.#undo()
       : this.#client.hasData().then((hasData) => !hasData));
@@ -267,6 +267,8 @@ class Load {
   /** Whatever the cluster has is from an earlier start. False: that had come to its end. */
   async #undo(): Promise<boolean> {
     const { files, home, mayFlush } = this.#loading;
+    const overruled = overruledChoiceOf(this.#loading);
+    if (overruled !== undefined) throw new Error(overruled);
     // It waits until the cluster answers.
     await this.#client.hasData();
     if (await this.#client.withContext(tidyReplay)) return false;
