@@ -12,15 +12,13 @@ import { copyFile, mkdir, readFile } from 'node:fs/promises';
 
 import { build } from 'esbuild';
 
-import { commonJsOptions, programOptions } from './programs.ts';
+import { buildPrograms } from './programs.ts';
 import { forBrowsers, worldOptions } from './world.ts';
 
 const TARGET = 'dist/dashboard';
 
 await mkdir(TARGET, { recursive: true });
-await Promise.all(
-  [programOptions('dist'), commonJsOptions('dist'), worldOptions(TARGET)].map((one) => build(one)),
-);
+await Promise.all([buildPrograms('dist'), build(worldOptions(TARGET))]);
 const world = await readFile(`${TARGET}/world.js`);
 await Promise.all([
   ...['index.html', 'lab.html'].map((name) => copyFile(`src/dashboard/page/${name}`, `${TARGET}/${name}`)),

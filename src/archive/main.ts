@@ -1,6 +1,5 @@
-#!/usr/bin/env node
 /** The executable `piazza-archive`: continuous backup, and recovery to any second. */
 import { main } from '../cli/real-world.ts';
 import { runCommandLine } from './io/command-line.ts';
 
-await main('piazza-archive', runCommandLine);
+void main('piazza-archive', runCommandLine);

@@ -1,4 +1,3 @@
-#!/usr/bin/env node
 /** The executable `coordination-server`: reads the settings, opens the log and runs the server. */
 import { loadConfig } from '../common/config/io/command-line.ts';
 import { createLog } from '../common/io/log.ts';

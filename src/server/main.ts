@@ -1,4 +1,3 @@
-#!/usr/bin/env node
 /** The executable `piazza-server`: reads the settings, and runs a coordination server and a slave in one process. */
 import { endWith } from '../common/config/io/command-line.ts';
 import { hideSecretArguments, runProgram } from '../common/io/process.ts';
@@ -19,26 +18,29 @@ const { setup, input } = outcome;
 const { config, redis, passedOver, warnings } = setup;
 const complaint = logFileComplaint(config);
 if (complaint !== undefined) endWith(name, { kind: 'complaints', complaints: [complaint] });
-if (isDaemonWanted(redis) && !isDaemon) process.exit(await daemonize(input));
+if (isDaemonWanted(redis) && !isDaemon) void daemonize(input).then((status) => process.exit(status));
+else serve();
 
-const log = logOf(config);
-if (passedOver.size > 0)
-  log.info(`these directives have no effect here: ${[...passedOver.keys()].join(' ')}`);
-for (const warning of warnings) log.warn(warning);
+function serve(): void {
+  const log = logOf(config);
+  if (passedOver.size > 0)
+    log.info(`these directives have no effect here: ${[...passedOver.keys()].join(' ')}`);
+  for (const warning of warnings) log.warn(warning);
 
-runProgram({
-  name,
-  log,
-  stopMs: config.drainTimeoutMs,
-  inheritance: { input, env: isDaemon ? DAEMON_ENV : undefined },
-  start: (ending) => {
-    const fail = (why: string): never => {
-      announceFailure(setup, why);
-      return ending.fail(why);
-    };
-    return startMachine(setup, { log, ending: { ...ending, fail } }).catch((error: unknown) => {
-      announceFailure(setup, messageOf(error));
-      throw error;
-    });
-  },
-});
+  runProgram({
+    name,
+    log,
+    stopMs: config.drainTimeoutMs,
+    inheritance: { input, env: isDaemon ? DAEMON_ENV : undefined },
+    start: (ending) => {
+      const fail = (why: string): never => {
+        announceFailure(setup, why);
+        return ending.fail(why);
+      };
+      return startMachine(setup, { log, ending: { ...ending, fail } }).catch((error: unknown) => {
+        announceFailure(setup, messageOf(error));
+        throw error;
+      });
+    },
+  });
+}

@@ -1,4 +1,3 @@
-#!/usr/bin/env node
 /** `slave-server`: reads the settings, and starts a slave. */
 import { packageVersion } from '../common/io/version.ts';
 
@@ -9,24 +8,26 @@ import { downgrade } from './io/downgrade.ts';
 import { unreachableComplaint } from './io/own-address.ts';
 import { startSlave } from './io/slave-start.ts';
 
-const argv = process.argv.slice(2);
-const config = loadConfig('slave-server', argv, process.env);
-const complaint = await unreachableComplaint(config, argv);
-if (complaint !== undefined) {
-  writeAll(2, `slave-server: ${complaint}\n`);
-  process.exit(2);
+async function main(argv: readonly string[]): Promise<void> {
+  const config = loadConfig('slave-server', argv, process.env);
+  const complaint = await unreachableComplaint(config, argv);
+  if (complaint !== undefined) {
+    writeAll(2, `slave-server: ${complaint}\n`);
+    process.exit(2);
+  }
+  if (config.downgrade === 'yes') {
+    const refusal = await downgrade(config);
+    if (refusal === undefined) writeAll(1, `earlier versions can open ${config.dir}\n`);
+    else writeAll(2, `slave-server: ${refusal}\n`);
+    process.exit(refusal === undefined ? 0 : 1);
+  }
+  const log = createLog({ format: config.logFormat, level: config.logLevel, name: config.id });
+  runProgram({
+    name: 'slave-server',
+    log,
+    stopMs: config.drainTimeoutMs,
+    start: (ending) => startSlave({ config, version: packageVersion(), log, ending }),
+  });
 }
-if (config.downgrade === 'yes') {
-  const refusal = await downgrade(config);
-  if (refusal === undefined) writeAll(1, `earlier versions can open ${config.dir}\n`);
-  else writeAll(2, `slave-server: ${refusal}\n`);
-  process.exit(refusal === undefined ? 0 : 1);
-}
-const log = createLog({ format: config.logFormat, level: config.logLevel, name: config.id });
 
-runProgram({
-  name: 'slave-server',
-  log,
-  stopMs: config.drainTimeoutMs,
-  start: (ending) => startSlave({ config, version: packageVersion(), log, ending }),
-});
+void main(process.argv.slice(2));

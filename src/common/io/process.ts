@@ -24,7 +24,7 @@ import { Bug } from '../invariant.ts';
 import { messageOf } from '../util/thrown.ts';
 import type { Instant } from '../time.ts';
 import { now } from './clock.ts';
-import { tuneCollector } from './garbage.ts';
+import { prepareLargeBuffers, tuneCollector } from './garbage.ts';
 import { type Log, oneLine, writeAll } from './log.ts';
 import { skipExitHandlers } from './native.ts';
 import { letOthersFinish, raisePriority } from './priority.ts';
@@ -128,7 +128,7 @@ class Life {
     raisePriority();
     watchLateness();
     limitMemoryTo(memoryLimitBytes);
-    tuneCollector();
+    prepareLargeBuffers();
 
     const ending: Ending = {
       end: (why, status = 0) => this.#stop(why, status, this.#timeoutMs),
@@ -143,6 +143,7 @@ class Life {
 
   #onStarted(running: Running): void {
     this.#running = running;
+    tuneCollector();
     letOthersFinish();
     if (this.#stopping !== undefined) this.#finish(running, this.#stopping);
   }

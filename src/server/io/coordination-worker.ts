@@ -112,11 +112,9 @@ limitMemoryTo(memoryLimitBytes);
 watchLateness();
 collectRegularly();
 const log = logOf(config);
-try {
-  serve(
-    await startCoordinationServer(config, { log, ending, beside, figuresBeside, accessLogBeside: { note } }),
-  );
-} catch (error) {
-  if (error instanceof Bug) throw error;
-  fail(messageOf(error));
-}
+void startCoordinationServer(config, { log, ending, beside, figuresBeside, accessLogBeside: { note } })
+  .then(serve)
+  .catch((error: unknown) => {
+    if (error instanceof Bug) throw error;
+    fail(messageOf(error));
+  });

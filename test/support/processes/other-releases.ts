@@ -6,9 +6,7 @@
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-import { build } from 'esbuild';
-
-import { programOptions } from '../../../build/programs.ts';
+import { buildPrograms } from '../../../build/programs.ts';
 import { pack } from '../../../src/common/wire/plain-msgpack.ts';
 import { type Edit, planted } from '../../planted/bug.ts';
 
@@ -51,11 +49,9 @@ export const laterRelease = (dir: string, ahead: number): Promise<string> =>
 
 async function release(dir: string, version: string, edits: readonly Edit[]): Promise<string> {
   const dist = join(dir, 'dist');
-  await build(
-    programOptions(
-      dist,
-      planted({ edits }, (file) => readFileSync(file, 'utf8')),
-    ),
+  await buildPrograms(
+    dist,
+    planted({ edits }, (file) => readFileSync(file, 'utf8')),
   );
   cpSync('dist/dashboard', join(dist, 'dashboard'), { recursive: true });
   symlinkSync(resolve('node_modules'), join(dir, 'node_modules'));

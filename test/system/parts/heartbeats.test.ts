@@ -9,7 +9,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { expect } from 'chai';
 import { build } from 'esbuild';
 
-import { programOptions } from '../../../build/programs.ts';
+import { moduleOptions } from '../../../build/programs.ts';
 import { reachOf } from '../../../src/cli/port-probes.ts';
 import type { Address } from '../../../src/common/address.ts';
 import { slaveId, storeId } from '../../../src/common/ids.ts';
@@ -23,7 +23,7 @@ import type * as senders from '../../../src/slave/io/heartbeat-sender.ts';
 
 // As it is built: the sender starts a worker thread, and those read no TypeScript.
 await build({
-  ...programOptions('dist'),
+  ...moduleOptions('dist'),
   entryPoints: { 'test/heartbeat-sender': 'src/slave/io/heartbeat-sender.ts' },
 });
 const { startHeartbeats } = (await import(

@@ -4,13 +4,16 @@
  * So code that runs often only counts in a plain number. What is not known is left out. prom-client would show it as 0, and
  * cannot show a histogram that another process has counted, so it only adds the metrics of Node.js.
  */
+import { createRequire } from 'node:module';
 import { setTimeout as pause } from 'node:timers/promises';
 
-import { collectDefaultMetrics, Registry } from 'prom-client';
+import type * as PromClient from 'prom-client';
 
 import { BOUNDS_MS, countOf, type Histogram } from '../../../common/histogram.ts';
 
 const PREFIX = 'piazza_';
+
+const CONTENT_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
 
 /**
  * The event loop's delay is measured in each of its turns that is at least this long after the last one. It has no value
@@ -42,26 +45,29 @@ export interface Metrics {
 
 /** Adds the metrics of the process and its event loop to those that `collect` has. */
 export function createMetrics(collect: () => Promise<string>): Metrics {
-  const registry = new Registry();
-  let firstLook: Promise<void> | undefined;
+  let firstLook: Promise<PromClient.Registry> | undefined;
   let rendering: Promise<string> | undefined;
   const render = async (): Promise<string> => {
-    firstLook ??= watchProcess(registry);
-    await firstLook;
+    const registry = await (firstLook ??= watchProcess());
     const ofNode = await registry.metrics();
     return (await collect()) + ofNode;
   };
   return {
-    contentType: registry.contentType,
+    contentType: CONTENT_TYPE,
     // Anybody may ask, so those who do at the same time share the work.
     text: () => (rendering ??= render().finally(() => (rendering = undefined))),
   };
 }
 
-/** Watching the event loop wakes the process 100 times a second, so it begins when somebody asks. */
-async function watchProcess(register: Registry): Promise<void> {
+/** The library takes long to load, and watching the event loop wakes the process 100 times a second. So both wait until somebody asks. */
+async function watchProcess(): Promise<PromClient.Registry> {
+  const { collectDefaultMetrics, Registry } = createRequire(import.meta.url)(
+    'prom-client',
+  ) as typeof PromClient;
+  const register = new Registry();
   collectDefaultMetrics({ register, prefix: PREFIX });
   for (let turn = 0; turn < FIRST_TURNS; turn += 1) await pause(MEASURED_EVERY_MS);
+  return register;
 }
 
 /** With 0 for those of `expected` that have not happened, since Prometheus sees no increase in the first value of a series. */
