@@ -1,11 +1,12 @@
-/** The servers that `everyday.ts` compares. All flush every write to the disk. */
+/** The servers that `everyday.ts`, `latency.ts` and `costs.ts` compare. All flush every write to the disk. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 
 import { HOST } from '../support/processes/cluster-processes.ts';
 import { removeAll, startPiazzaServers } from '../support/processes/piazza-servers.ts';
+import { processorMsOf } from '../support/processes/processor-time.ts';
 import { Program, until } from '../support/processes/program.ts';
 import { startServer, valkey9 } from '../support/processes/real-redis.ts';
 import { toolOutput } from '../support/processes/tools.ts';
@@ -18,8 +19,40 @@ export interface Contender {
   stop(): Promise<void>;
 }
 
-/** Builds a commit of this repository with the present packages. Returns the place of its programs. */
+const RING_PARTITIONS = 256;
+
+export const processorMsAt = ({ pids }: Contender): number =>
+  pids.reduce((sum, pid) => sum + processorMsOf(pid), 0);
+
+interface Field {
+  /** `server` or `ring`. */
+  readonly shape: string;
+  /** Each is `valkey`, a commit, or a folder of built programs. */
+  readonly beside: readonly string[];
+  readonly replicas?: number;
+}
+
+/** Runs `use` with the present build first, and then those beside it. */
+export async function withContenders<Result>(
+  { shape, beside, replicas }: Field,
+  use: (contenders: readonly Contender[]) => Promise<Result>,
+): Promise<Result> {
+  const contenders: Contender[] = [];
+  try {
+    for (const name of ['dist', ...beside])
+      contenders.push(await (name === 'valkey' ? startValkey() : startShape(shape, buildOf(name), replicas)));
+    return await use(contenders);
+  } finally {
+    await Promise.all(contenders.map((one) => one.stop()));
+  }
+}
+
+export const startShape = (shape: string, dist: string, replicas = 3): Promise<Contender> =>
+  shape === 'ring' ? startGateway(dist, RING_PARTITIONS) : startMaster(dist, replicas);
+
+/** Builds a commit of this repository with the present packages. Returns the place of its programs, which may also be given. */
 export function buildOf(commit: string): string {
+  if (existsSync(join(commit, 'server/main.js'))) return commit;
   const dir = mkdtempSync(join(tmpdir(), 'piazza-commit-'));
   process.once('exit', () => rmSync(dir, { recursive: true, force: true }));
   execFileSync('tar', ['-x', '-C', dir], {
@@ -31,7 +64,7 @@ export function buildOf(commit: string): string {
 }
 
 /** The gateway of `npm start`. */
-export async function startGateway(dist: string, partitions: number): Promise<Contender> {
+async function startGateway(dist: string, partitions: number): Promise<Contender> {
   const dir = mkdtempSync(join(tmpdir(), 'piazza-everyday-'));
   const options = ['--port', '0', '--with-slaves', '3', '--partitions', `${partitions}`];
   process.env['TEST_DIST'] = dist;
@@ -49,7 +82,7 @@ export async function startGateway(dist: string, partitions: number): Promise<Co
 }
 
 /** The master of three machines. */
-export async function startMaster(dist = 'dist', replicas = 2): Promise<Contender> {
+async function startMaster(dist: string, replicas: number): Promise<Contender> {
   process.env['TEST_DIST'] = dist;
   const servers = await startPiazzaServers(3, ['--replicas', `${replicas}`]);
   delete process.env['TEST_DIST'];
@@ -66,7 +99,7 @@ export async function startMaster(dist = 'dist', replicas = 2): Promise<Contende
 }
 
 /** With a replica, for which no write waits. */
-export async function startValkey(): Promise<Contender> {
+async function startValkey(): Promise<Contender> {
   const { program } = valkey9();
   if (program === undefined) throw new Error('this needs Valkey 9, on the PATH or in VALKEY_9_SERVER');
   const durable = ['--appendonly', 'yes', '--appendfsync', 'always', '--repl-diskless-sync-delay', '0'];

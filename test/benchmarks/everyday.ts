@@ -2,18 +2,17 @@
  * What a user measures at the port that he was given: `redis-benchmark` and a queue, beside Valkey or an earlier commit.
  *
  *   npm run bench -- everyday [--shape server|ring] [--replicas 3] [--beside dcd115b2] [--beside valkey]
- *                             [--rounds 7] [--seconds 1] [--only 'GET|Bull']
+ *                             [--rounds 7] [--warming 2] [--seconds 1] [--only 'GET|Bull']
  *
  *     server   three `piazza-server`, at the master
  *     ring     the gateway of `npm start`, with two replicas
  *
- * They take turns in each work. The first two rounds warm up, and show how much fills the seconds. Of the others the median of each round's ratio is shown.
+ * They take turns in each work. The first rounds warm up, and show how much fills the seconds. Of the others the median of each round's ratio is shown.
  * µs: the processor time of all servers for one command or job. The mean is the geometric one, without the queue.
  */
 import { parseArgs } from 'node:util';
 
-import { processorMsOf } from '../support/processes/processor-time.ts';
-import { buildOf, type Contender, startGateway, startMaster, startValkey } from './everyday-contenders.ts';
+import { type Contender, processorMsAt, withContenders } from './everyday-contenders.ts';
 import { type Work, works as allWorks } from './everyday-works.ts';
 import { machineFacts, progress, publish, spreadOf, table } from './report.ts';
 
@@ -23,13 +22,13 @@ const { values } = parseArgs({
     replicas: { type: 'string', default: '3' },
     beside: { type: 'string', multiple: true, default: ['valkey'] },
     rounds: { type: 'string', default: '7' },
+    warming: { type: 'string', default: '2' },
     seconds: { type: 'string', default: '1' },
     only: { type: 'string', default: '' },
   },
 });
 
-const WARMING_ROUNDS = 2;
-const RING_PARTITIONS = 256;
+const WARMING_ROUNDS = Number(values.warming);
 const SIDES = ['now', ...values.beside];
 
 interface Figures {
@@ -44,10 +43,9 @@ type Round = readonly Figures[];
 const works = allWorks.filter(({ name }) => new RegExp(values.only).test(name));
 
 async function figuresOf(work: Work, at: Contender, count: number): Promise<Figures> {
-  const usedMs = (): number => at.pids.reduce((sum, pid) => sum + processorMsOf(pid), 0);
-  const before = usedMs();
+  const before = processorMsAt(at);
   const { perSecond, p999 = NaN } = await work.run(at, count);
-  return { rate: perSecond, micros: (1_000 * (usedMs() - before)) / count, p999 };
+  return { rate: perSecond, micros: (1_000 * (processorMsAt(at) - before)) / count, p999 };
 }
 
 /** What takes elements must find them, so it does no more than its share of what has brought them. */
@@ -110,23 +108,13 @@ function tableOf(all: readonly Round[][]): string {
   ]);
 }
 
-function start(shape: string, dist: string | undefined): Promise<Contender> {
-  if (dist === undefined) return startValkey();
-  return shape === 'ring' ? startGateway(dist, RING_PARTITIONS) : startMaster(dist, Number(values.replicas));
-}
-
 const facts = { ...machineFacts(), beside: values.beside.join(', ') };
-const builds = ['dist', ...values.beside.map((name) => (name === 'valkey' ? undefined : buildOf(name)))];
 const data: Record<string, Round[][]> = {};
-for (const shape of values.shape) {
-  const contenders: Contender[] = [];
-  try {
-    for (const dist of builds) contenders.push(await start(shape, dist));
-    data[shape] = await measure(contenders);
-  } finally {
-    await Promise.all(contenders.map((one) => one.stop()));
-  }
-}
+for (const shape of values.shape)
+  data[shape] = await withContenders(
+    { shape, beside: values.beside, replicas: Number(values.replicas) },
+    measure,
+  );
 const text = Object.entries(data)
   .map(([shape, rounds]) => `## ${shape}\n\n${tableOf(rounds)}`)
   .join('\n\n');
