@@ -6,7 +6,7 @@
  * Broken, whatever is under way in either direction is lost, and both ends hear of it. Each answer is shown to
  * whoever judges it in the moment that the server gives it, which may be before it can leave.
  */
-import type { Reply } from '../../src/common/reply.ts';
+import { Listing, type Reply } from '../../src/common/reply.ts';
 import type { Ticket } from '../../src/redis/protocol/answer-queue.ts';
 import type { Request } from '../../src/redis/protocol/request.ts';
 import { decodeReply } from '../../src/redis/protocol/scanner.ts';
@@ -169,7 +169,9 @@ export class Connection implements DispatcherConnection {
 
   #flush(): void {
     for (let [first] = this.#owed; first?.isKnown === true; [first] = this.#owed) {
-      const { reply, raw, protocol } = first;
+      const { raw, protocol } = first;
+      const reply =
+        first.reply instanceof Listing ? decodeReply(encodeReply(first.reply, protocol)) : first.reply;
       this.#owed.shift();
       this.written?.(raw ?? encodeReply(reply, protocol));
       this.#later(

@@ -12,11 +12,13 @@ import { flat } from '../../common/util/add-to.ts';
 import {
   Double,
   Failure,
+  isList,
+  type Listing,
   Members,
   NO_LIST,
   OK,
   Pairs,
-  Push,
+  type Push,
   type Reply,
   Rows,
   Simple,
@@ -52,7 +54,7 @@ export function valueOf(run: Run, reply: Reply): Value {
   return valueOfRare(run, reply);
 }
 
-type Rare = bigint | Double | Pairs | Members | Rows | Push | readonly Reply[];
+type Rare = bigint | Double | Pairs | Members | Rows | Push | Listing | readonly Reply[];
 
 function valueOfRare(run: Run, reply: Rare): Value {
   if (typeof reply === 'bigint') return Number(reply);
@@ -61,7 +63,7 @@ function valueOfRare(run: Run, reply: Rare): Value {
   if (reply instanceof Pairs) return valueOfPairs(run, reply);
   if (reply instanceof Members && run.protocol === 3) return valueOfSet(run, reply);
   if (reply instanceof Rows) return valueOfList(run, run.protocol === 3 ? reply.rows : flat(reply.rows));
-  return valueOfList(run, reply instanceof Push || reply instanceof Members ? reply.elements : reply);
+  return valueOfList(run, isList(reply) ? reply : reply.elements);
 }
 
 function valueOfSet(run: Run, { elements }: Members): Table {

@@ -24,7 +24,7 @@ export const partFrom = (from: number, limits: Pick<AnswerPart, 'elements' | 'by
 });
 
 /** The places that are listed, by default all. */
-interface Places {
+export interface Places {
   readonly from?: number;
   /** Not included. */
   readonly to?: number;

@@ -53,7 +53,7 @@ const PLACE_WORDS = 4;
 const BUCKET_WORDS = 4 * PLACE_WORDS;
 
 /** Up to this length, a loop is faster than a call of `copy`. */
-const LOOP_BYTES_MAX = 64;
+const LOOP_BYTES_MAX = 32;
 
 const LF = 0x0a;
 

@@ -7,7 +7,7 @@ import { epoch, key, partition, slaveId, storeId } from '../../../src/common/ids
 import { invariant } from '../../../src/common/invariant.ts';
 import { createMemoryStore, type MemoryStore } from '../../../src/storage/memory/memory-store.ts';
 import type { FromSlave, ToSlave } from '../../../src/common/message/control.ts';
-import { Failure, type Reply, Simple } from '../../../src/common/reply.ts';
+import { Failure, Listing, type Reply, Simple } from '../../../src/common/reply.ts';
 import { slotOf } from '../../../src/common/slot.ts';
 import { instant, stamp } from '../../../src/common/time.ts';
 import type {
@@ -371,6 +371,7 @@ export function textOf(reply: Reply): string {
   if (reply instanceof Simple) return reply.text;
   if (Buffer.isBuffer(reply)) return reply.toString();
   if (reply === undefined) return '(absent)';
+  if (reply instanceof Listing) return textOf(reply.elements);
   return Array.isArray(reply) ? reply.map(textOf).join(' ') : JSON.stringify(reply);
 }
 

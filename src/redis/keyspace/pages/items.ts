@@ -34,6 +34,13 @@ export const asOnePage = (record: Packed): Visited => ({
   },
 });
 
+/** Neighbours on a page. `to` is not included. */
+export interface Run {
+  readonly page: Packed;
+  readonly from: number;
+  readonly to: number;
+}
+
 export type ItemAt<Item> = (elements: Packed, place: number) => Item;
 
 /** The places that these ends mean, as `Array.slice` takes them. */
@@ -44,13 +51,16 @@ export function boundsOf(length: number, from = 0, to = length): readonly [from:
 
 export class ItemsOn<Item> implements Items<Item> {
   readonly length: number;
+  readonly itemAt: ItemAt<Item>;
+  /** So many bytes of an element's first text come before its name. */
+  readonly prefixBytes: number;
   readonly #elements: Visited;
-  readonly #itemAt: ItemAt<Item>;
 
-  constructor(elements: Visited, itemAt: ItemAt<Item>) {
+  constructor(elements: Visited, itemAt: ItemAt<Item>, prefixBytes = 0) {
+    this.prefixBytes = prefixBytes;
     this.length = elements.size;
     this.#elements = elements;
-    this.#itemAt = itemAt;
+    this.itemAt = itemAt;
   }
 
   at(index: number): Item | undefined {
@@ -65,7 +75,7 @@ export class ItemsOn<Item> implements Items<Item> {
     let isWeighed = false;
     this.#elements.visit({ from, to }, (elements, start, end) => {
       gathering.add(elements.startOf(end) - elements.startOf(start));
-      for (let place = start; place < end; place += 1) found.push(this.#itemAt(elements, place));
+      for (let place = start; place < end; place += 1) found.push(this.itemAt(elements, place));
       if (isWeighed || gathering.bytes < UNWEIGHED_BYTES_MAX) return true;
       isWeighed = true;
       if (isHeavier(this.#elements, { from, to }, answerBytesMax())) throw TOO_LONG_AN_ANSWER;
@@ -74,12 +84,24 @@ export class ItemsOn<Item> implements Items<Item> {
     return found;
   }
 
+  /** The pages of a span, and the bytes that its elements take there. It stops beyond `bytesMax`. */
+  runsOf(span: Span, bytesMax: number): { readonly runs: readonly Run[]; readonly bytes: number } {
+    const runs: Run[] = [];
+    let bytes = 0;
+    this.#elements.visit(span, (page, from, to) => {
+      runs.push({ page, from, to });
+      bytes += page.startOf(to) - page.startOf(from);
+      return bytes <= bytesMax;
+    });
+    return { runs, bytes };
+  }
+
   every(goesOn: (item: Item) => boolean): boolean {
     let isGoingOn = true;
     this.#elements.visit({ from: 0, to: this.length }, (elements, start, end) => {
       for (let place = start; place < end && isGoingOn; place += 1) {
         noteProgress();
-        isGoingOn = goesOn(this.#itemAt(elements, place));
+        isGoingOn = goesOn(this.itemAt(elements, place));
       }
       return isGoingOn;
     });

@@ -8,7 +8,7 @@ import { checksum } from '../../../common/util/checksum.ts';
 import { putBytes, roomFor } from '../../../common/util/short-copy.ts';
 import type { Element, Packed } from '../packed.ts';
 
-const CHECKSUM_BYTES = 4;
+export const CHECKSUM_BYTES = 4;
 
 /** The first text of an element with this name. */
 export function namedKey(name: Buffer): Buffer {

@@ -14,7 +14,7 @@ import { read, type Row, write } from '../../commands/row.ts';
 import { isWord } from '../../commands/parse/word.ts';
 import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
-import { listed } from '../answer-part.ts';
+import { listing, namesBy, type Shape, writeArrayHeader, writeName, writeValue } from '../listing.ts';
 import { scanOf } from '../element-scan.ts';
 import { chosenFrom, fitsTwice, oneOf, outOfRange, wantedOf } from '../random-choice.ts';
 import { type Field, Hash } from './hash.ts';
@@ -58,14 +58,28 @@ const hstrlen: Read = (args, data) => {
 
 const hlen: Read = (args, data) => hashOf(args, data).size;
 
-const fieldsIn = (args: readonly Buffer[], data: Data): readonly Field[] =>
-  listed(hashOf(args, data).fields, data.answerPart);
+const fieldsAs =
+  (shape: Shape<Field>): Read =>
+  (args, data) =>
+    listing(hashOf(args, data).fields, data.answerPart, shape);
 
-const hgetall: Read = (args, data) => new Pairs(fieldsIn(args, data));
+const hgetall = fieldsAs({
+  replyOf: (fields) => new Pairs(fields),
+  writeHeader: ({ writer, protocol }, count) =>
+    protocol === 3 ? writer.writeHeader('%', count) : writer.writeHeader('*', 2 * count),
+  writeElement(to, page, place) {
+    writeName(to, page, place);
+    writeValue(to, page, place);
+  },
+});
 
-const hkeys: Read = (args, data) => fieldsIn(args, data).map(([field]) => field);
+const hkeys = fieldsAs(namesBy(([field]) => field));
 
-const hvals: Read = (args, data) => fieldsIn(args, data).map(([, value]) => value);
+const hvals = fieldsAs({
+  replyOf: (fields) => fields.map(([, value]) => value),
+  writeHeader: writeArrayHeader,
+  writeElement: writeValue,
+});
 
 const hscan: Read = (args, data) =>
   scanOf(

@@ -15,7 +15,7 @@ import {
   partOn,
   type Scan,
 } from '../../keyspace/pages/items.ts';
-import { namedKey, nameIn } from '../../keyspace/pages/names.ts';
+import { CHECKSUM_BYTES, namedKey, nameIn } from '../../keyspace/pages/names.ts';
 import { HEAD_BYTES, lengthAt } from '../../keyspace/record.ts';
 import { hashType, outgrows } from './type.ts';
 
@@ -40,7 +40,7 @@ export class Hash implements Elements {
     const { form } = this.held;
     return form instanceof Packed
       ? new ItemsOn(asOnePage(form), inRecord)
-      : new ItemsOn(form.elements, onPage);
+      : new ItemsOn(form.elements, onPage, CHECKSUM_BYTES);
   }
 
   /** Some fields with their values, by and by all of them. */

@@ -7,7 +7,7 @@ import { read, type Row, write } from '../../commands/row.ts';
 import type { Write } from '../../keyspace/write-set.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { boundsOf } from '../../keyspace/pages/items.ts';
-import { listed } from '../answer-part.ts';
+import { listing, namesBy } from '../listing.ts';
 import { type End, List } from './list.ts';
 import { placesOf, type Search } from './search.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
@@ -44,12 +44,14 @@ function endsOf(args: readonly Buffer[]): readonly [from: number, to: number | u
   return [Number(first), Number(last) + 1 || undefined];
 }
 
+const asTexts = namesBy<Buffer>((text) => text);
+
 const lrange: Read = (args, data) => {
   const ends = endsOf(args);
   if (ends instanceof Failure) return ends;
   const { texts } = listOf(args, data);
   const [from, to] = boundsOf(texts.length, ...ends);
-  return listed(texts, data.answerPart, { from, to });
+  return listing(texts, data.answerPart, asTexts, { from, to });
 };
 
 /** `LPOS key element [RANK rank] [COUNT count] [MAXLEN length]` */

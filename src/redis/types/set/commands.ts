@@ -6,7 +6,7 @@ import { read, type Row, write } from '../../commands/row.ts';
 import type { Write } from '../../keyspace/write-set.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { scanOf } from '../element-scan.ts';
-import { listed } from '../answer-part.ts';
+import { listing, type Shape, writeName } from '../listing.ts';
 import { chosenFrom, oneOf, wantedOf } from '../random-choice.ts';
 import { MemberSet } from './member-set.ts';
 import { countOf, notPositive } from '../../commands/parse/count.ts';
@@ -15,7 +15,13 @@ import { setCombining } from './combining.ts';
 const setOf = (args: readonly Buffer[], data: Data): MemberSet =>
   data.open(key(argument(args, 1)), MemberSet);
 
-const smembers: Read = (args, data) => new Members(listed(setOf(args, data).members, data.answerPart));
+const asSet: Shape<Buffer> = {
+  replyOf: (members) => new Members(members),
+  writeHeader: ({ writer, protocol }, count) => writer.writeHeader(protocol === 3 ? '~' : '*', count),
+  writeElement: writeName,
+};
+
+const smembers: Read = (args, data) => listing(setOf(args, data).members, data.answerPart, asSet);
 
 const scard: Read = (args, data) => setOf(args, data).size;
 

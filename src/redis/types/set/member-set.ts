@@ -12,7 +12,7 @@ import {
   partOn,
   type Scan,
 } from '../../keyspace/pages/items.ts';
-import { namedKey, nameIn } from '../../keyspace/pages/names.ts';
+import { CHECKSUM_BYTES, namedKey, nameIn } from '../../keyspace/pages/names.ts';
 import { outgrows, setType } from './type.ts';
 
 /** A new set. No member may come twice. */
@@ -42,7 +42,7 @@ export class MemberSet implements Elements {
     const { form } = this.#held;
     return form instanceof Packed
       ? new ItemsOn(asOnePage(form), inRecord)
-      : new ItemsOn(form.elements, onPage);
+      : new ItemsOn(form.elements, onPage, CHECKSUM_BYTES);
   }
 
   /** Some members, by and by all of them. */

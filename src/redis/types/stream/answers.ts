@@ -1,7 +1,10 @@
 /** The replies and errors that several commands on streams share. */
 import { fault } from '../../../common/fault.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
 import { echoing, textOf } from '../../commands/errors.ts';
+import { Packed } from '../../keyspace/packed.ts';
+import { type Shape, writeArrayHeader } from '../listing.ts';
 import { type Id, idText } from './id.ts';
 import { decodeFields, idIn, NAME_BYTES_MAX, type StreamRow } from './layout.ts';
 
@@ -9,6 +12,27 @@ import { decodeFields, idIn, NAME_BYTES_MAX, type StreamRow } from './layout.ts'
 export const entryReply = (id: Id, fields: Buffer): Reply => [idText(id), decodeFields(fields)];
 
 export const rowReply = ([key, fields]: StreamRow): Reply => entryReply(idIn(key), fields);
+
+const FIELDS = { headBytes: 0, fixedBytes: 0, width: 1 } as const;
+const NO_FIELDS = Packed.empty(EMPTY, FIELDS);
+
+/** None if they are damaged. */
+const fieldsAt = (page: Packed, place: number): Packed => Packed.of(page.valueAt(place), FIELDS) ?? NO_FIELDS;
+
+/** The answer of XRANGE. */
+export const asEntries: Shape<StreamRow> = {
+  replyOf: (rows) => rows.map(rowReply),
+  writeHeader: writeArrayHeader,
+  writeElement({ writer, protocol }, page, place) {
+    writer.writeHeader('*', 2);
+    writer.write(idText(idIn(page.textAt(place))), protocol);
+    const fields = fieldsAt(page, place);
+    writer.writeHeader('*', fields.size);
+    for (let at = 0; at < fields.size; at += 1)
+      writer.writePart(fields.bytes, fields.textStartAt(at), fields.textEndAt(at));
+  },
+  framesAt: (page, place) => 3 + fieldsAt(page, place).size,
+};
 
 /** A reply is a bigint only if it must be. */
 export function countReply(count: bigint): number | bigint {

@@ -12,8 +12,8 @@ import { argument, type Read } from '../../keyspace/data.ts';
 import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { bytesOfElement } from '../../keyspace/packed.ts';
 import type { Time } from '../../keyspace/time.ts';
-import { listed } from '../answer-part.ts';
-import { noSuchKey, rowReply } from './answers.ts';
+import { listing } from '../listing.ts';
+import { asEntries, noSuchKey } from './answers.ts';
 import {
   hasSameTime,
   type Id,
@@ -175,7 +175,7 @@ const rangeOf =
     const high = stream.placeBehind(end);
     const from = isReversed ? items.length - high : low;
     const to = from + Math.min(count, high - low);
-    return listed(items, data.answerPart, { from, to, isReversed }).map(rowReply);
+    return listing(items, data.answerPart, asEntries, { from, to, isReversed });
   };
 
 const negativeAdded = new Failure('ERR entries_added must be positive');

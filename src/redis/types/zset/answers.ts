@@ -4,6 +4,8 @@ import { noteProgress } from '../../../common/progress.ts';
 import { Double, type Reply, Rows } from '../../../common/reply.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
 import { argument, type Data } from '../../keyspace/data.ts';
+import { namesBy, type Shape, writeName } from '../listing.ts';
+import { scoreAt, scoreIn } from './ranks.ts';
 import { collectionOfScored, type Scored, SortedSet } from './sorted-set.ts';
 
 /** That whose key is the first argument. */
@@ -15,8 +17,25 @@ export function rowOf({ member, score }: Scored): readonly [Buffer, Double] {
   return [member, new Double(score)];
 }
 
+const withoutScores = namesBy<Scored>(({ member }) => member);
+
+const withScores: Shape<Scored> = {
+  replyOf: (members) => new Rows(members.map(rowOf)),
+  writeHeader: ({ writer, protocol }, count) => writer.writeHeader('*', protocol === 3 ? count : 2 * count),
+  writeElement(to, page, place) {
+    const { writer, protocol, prefixBytes } = to;
+    if (protocol === 3) writer.writeHeader('*', 2);
+    writeName(to, page, place);
+    // On a page the score is the prefix of its member, and in a record it is in the fixed bytes.
+    const score = prefixBytes > 0 ? scoreIn(page.bytes, page.textStartAt(place)) : scoreAt(page, place);
+    writer.write(new Double(score), protocol);
+  },
+};
+
+export const shapeOf = (hasScores: boolean): Shape<Scored> => (hasScores ? withScores : withoutScores);
+
 export const answerOf = (members: readonly Scored[], hasScores: boolean): Reply =>
-  hasScores ? new Rows(members.map(rowOf)) : members.map(({ member }) => member);
+  shapeOf(hasScores).replyOf(members);
 
 export const scoreAnswer = (score: number | undefined): Reply =>
   score === undefined ? undefined : new Double(score);

@@ -3,7 +3,7 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import { putBytes, roomFor } from '../../../common/util/short-copy.ts';
 import type { Packed } from '../../keyspace/packed.ts';
 
-const SCORE_BYTES = 8;
+export const SCORE_BYTES = 8;
 
 export function rankOf(score: number, member = EMPTY): Buffer {
   const bytes = roomFor(SCORE_BYTES + member.length);
@@ -20,8 +20,9 @@ export const scoreAt = (record: Packed, place: number): number =>
 
 const turned = Buffer.alloc(SCORE_BYTES);
 
-export function scoreIn(rank: Buffer): number {
-  for (let at = 0; at < SCORE_BYTES; at += 1) turned[at] = rank[at] ?? 0;
+/** `from`: where the rank begins in these bytes. */
+export function scoreIn(rank: Buffer, from = 0): number {
+  for (let at = 0; at < SCORE_BYTES; at += 1) turned[at] = rank[from + at] ?? 0;
   turn(turned, (turned[0] ?? 0) < 0x80);
   // An earlier version has stored a zero with a sign as bytes that are no number.
   return turned.readDoubleBE() || 0;

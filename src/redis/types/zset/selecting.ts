@@ -4,8 +4,9 @@ import { Failure } from '../../../common/reply.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import type { Write } from '../../keyspace/write-set.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
-import { answerOf, store } from './answers.ts';
+import { shapeOf, store } from './answers.ts';
 import { listed } from '../answer-part.ts';
+import { listing } from '../listing.ts';
 import { type By, rangeOf, type Stretch } from './ranges.ts';
 import { SortedSet } from './sorted-set.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
@@ -75,7 +76,7 @@ const reader =
     const found = select(args.slice(1), data, form);
     return found instanceof Failure
       ? found
-      : answerOf(listed(found.items, data.answerPart, found), found.hasScores);
+      : listing(found.items, data.answerPart, shapeOf(found.hasScores), found);
   };
 
 const zrangestore: Write = (args, writeSet) => {

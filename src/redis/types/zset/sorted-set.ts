@@ -15,7 +15,7 @@ import {
 } from '../../keyspace/pages/items.ts';
 import { listedTreeOf } from '../../keyspace/pages/large.ts';
 import { namedKey, nameIn } from '../../keyspace/pages/names.ts';
-import { memberIn, rankOf, rankWith, scoreAt, scoreIn } from './ranks.ts';
+import { memberIn, rankOf, rankWith, SCORE_BYTES, scoreAt, scoreIn } from './ranks.ts';
 import { removeRanks } from './trimming.ts';
 import { outgrows, sortedSetType } from './type.ts';
 
@@ -70,7 +70,7 @@ export class SortedSet implements Elements {
     const { form } = this.#held;
     return form instanceof Packed
       ? new ItemsOn(asOnePage(form), inRecord)
-      : new ItemsOn(listedTreeOf(form), byRank);
+      : new ItemsOn(listedTreeOf(form), byRank, SCORE_BYTES);
   }
 
   /** Some members, by and by all of them. */
