@@ -21,17 +21,22 @@ const REST_FACTOR = 30;
 const REST_MS_MIN = 100;
 const REST_MS_MAX = 2_000;
 
+/** While the event loop is loaded, rests are so many times as long. The search for the extent of known damage does not yield. */
+const YIELD_FACTOR = 5;
+
 /** After a slice that has taken longer, the next one is half as large, down to this share of the usual one. */
 const SLOW_SLICE_MS = 10;
 const SHARE_MIN = 1 / 16;
 
 /** To be called at the beginning of each step. The time since the last slice began is the most that it can have taken. */
-export function timeSlice({ scrub, host: { now } }: State): void {
+export function timeSlice({ scrub, host: { now, damage } }: State): void {
   if (scrub.slicedAt === undefined) return;
   const tookMs = now - scrub.slicedAt;
   scrub.slicedAt = undefined;
   scrub.share = tookMs > SLOW_SLICE_MS ? Math.max(SHARE_MIN, scrub.share / 2) : Math.min(1, scrub.share * 2);
-  scrub.dueAt = after(now, Math.min(REST_MS_MAX, Math.max(REST_MS_MIN, REST_FACTOR * tookMs)));
+  const restMs = Math.max(REST_MS_MIN, REST_FACTOR * tookMs);
+  const factor = scrub.isYielding && damage === undefined ? YIELD_FACTOR : 1;
+  scrub.dueAt = after(now, Math.min(REST_MS_MAX, factor * restMs));
 }
 
 /** When a tick has something to do. During a checkpoint of the table, the end of the checkpoint wakes the scrub instead. */

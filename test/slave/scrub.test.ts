@@ -84,6 +84,16 @@ describe('the scrub', () => {
     expect(bench.state.scrub.share).to.equal(1 / 4);
   });
 
+  it('rests five times as long while the event loop is loaded', () => {
+    const bench = alone(...manyNames(200).map((name) => `SET ${name} x`));
+    withSlicesOf(bench, 40);
+    bench.wait(SCRUB_MS);
+    bench.feed({ kind: 'tick', isLoaded: true });
+    bench.wait(1);
+    bench.tick();
+    expect(bench.state.scrub.dueAt - bench.now).to.equal(500);
+  });
+
   it('comes to an end although each tick finds a checkpoint under way', () => {
     const bench = alone(...manyNames(50).map((name) => `SET ${name} x`));
     withSlicesOf(bench, 20);
