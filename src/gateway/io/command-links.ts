@@ -23,6 +23,7 @@ export class CommandLinks {
 
   constructor(greeting: readonly string[], secret: ClusterSecret | undefined, events: LinkEvents) {
     this.#usual = new SlaveConnections(greeting, secret, {
+      isBusy: true,
       opened: (slave) => events.opened(slave),
       replies: (slave, replies) => events.replies(slave, replies),
       progressed: (slave) => events.replies(slave, []),

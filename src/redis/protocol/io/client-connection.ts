@@ -199,6 +199,9 @@ const REASONS: Readonly<Record<string, string>> = {
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: UNKNOWN_AUTHORITY,
 };
 
+/** For the name of an error of the system, such as `ECONNRESET`. */
+export const reasonOfCode = (code: string): string => REASONS[code] ?? code;
+
 /** An error of OpenSSL has a phrase of its own, without numbers around it. */
 export const reasonOf = (error: Error & { readonly reason?: string }): string =>
   REASONS[codeOf(error) ?? ''] ?? error.reason ?? messageOf(error);

@@ -1,0 +1,76 @@
+/** A `ClientConnection` without TLS, login and progress of long commands, on the fastest sockets of this process. */
+import { createConnection, type Socket } from 'node:net';
+
+import type { ClientSocket } from '../../common/io/sockets/socket.ts';
+import { takeOver } from '../../common/io/sockets/sockets.ts';
+import { copyOfPart } from '../../common/util/short-copy.ts';
+import type { Input } from '../../common/wire/in-place.ts';
+import {
+  type ClientHandler,
+  type ClientOptions,
+  reasonOf,
+  reasonOfCode,
+} from '../../redis/protocol/io/client-connection.ts';
+import { ReplyScanner } from '../../redis/protocol/scanner.ts';
+
+export class BusyConnection {
+  readonly #dialled: Socket;
+  readonly #handler: ClientHandler;
+  readonly #scanner = new ReplyScanner();
+  #socket: ClientSocket | undefined;
+  #isClosed = false;
+
+  constructor({ host, port, keepAliveMs }: ClientOptions, handler: ClientHandler) {
+    this.#handler = handler;
+    this.#dialled = createConnection({
+      host,
+      port,
+      noDelay: true,
+      keepAlive: true,
+      keepAliveInitialDelay: keepAliveMs,
+    })
+      .on('error', (error: Error) => this.#onDialError(error))
+      .on('connect', () => this.#onConnected());
+  }
+
+  /** Only after `opened`. The bytes leave at the end of a turn of the sockets, and otherwise at once. */
+  send(bytes: Buffer): void {
+    this.#socket?.write([bytes]);
+  }
+
+  close(why: string): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    (this.#socket ?? this.#dialled).destroy();
+    this.#handler.closed(why);
+  }
+
+  #onDialError(error: Error): void {
+    if (this.#socket === undefined) this.close(reasonOf(error));
+  }
+
+  #onConnected(): void {
+    this.#socket = takeOver(this.#dialled);
+    this.#socket.open({
+      received: (input) => this.#receive(input),
+      ended: () => this.close('the server closed the connection'),
+      drained: () => undefined,
+      finished: () => undefined,
+      closed: (code) => this.close(code === undefined ? 'the connection was closed' : reasonOfCode(code)),
+    });
+    this.#handler.opened();
+  }
+
+  #receive({ bytes, at, end }: Input): void {
+    if (this.#isClosed) return;
+    this.#scanner.push(
+      this.#socket?.keepsInput === true ? bytes.subarray(at, end) : copyOfPart(bytes, at, end),
+    );
+    const replies: Buffer[] = [];
+    let next = this.#scanner.next();
+    for (; next?.kind === 'reply'; next = this.#scanner.next()) replies.push(next.raw);
+    if (replies.length > 0) this.#handler.replies(replies);
+    else if (next === undefined) this.#handler.progressed?.();
+    if (next !== undefined) this.close(next.why);
+  }
+}
