@@ -37,7 +37,7 @@ import {
   wakeAt,
 } from '../../src/gateway/gateway.ts';
 import { type Instant, later, LONG_AGO } from '../../src/common/time.ts';
-import { dispatcherOptionsOf } from '../support/fakes/dispatcher-options.ts';
+import { dispatcherOptionsIn } from './dispatcher-options.ts';
 import { Connection, type Hearing } from './connection.ts';
 import { takeInPlace } from './in-place.ts';
 import { clockOf, type Process } from './process.ts';
@@ -296,7 +296,7 @@ export class GatewayDispatcher {
     };
     const { partitions } = this.#settings;
     return new GatewayCommands(host, {
-      ...dispatcherOptionsOf(clockOf(this.process)),
+      ...dispatcherOptionsIn(this.process),
       partitions,
       allowFlush: this.isStandalone,
       isStandalone: this.isStandalone,

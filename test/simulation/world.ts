@@ -15,6 +15,7 @@ interface Happening {
 }
 
 export class World {
+  readonly seed: number;
   readonly random: Prng;
   readonly #heap: Happening[] = [];
   #now = 0;
@@ -23,6 +24,7 @@ export class World {
   happened = 0;
 
   constructor(seed: number) {
+    this.seed = seed;
     this.random = prng(seed);
   }
 

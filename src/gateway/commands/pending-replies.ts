@@ -1,14 +1,16 @@
 /** The commands that wait for a slave's reply. Passes each reply on to its ticket, and counts the errors among them. */
-import type { UncertainReason } from '../../common/fault.ts';
+import { causeOf, type UncertainReason } from '../../common/fault.ts';
 import { Numbered } from '../../common/util/numbered.ts';
-import { NO_LIST } from '../../common/reply.ts';
+import { Failure, NO_LIST } from '../../common/reply.ts';
 import type { Ticket } from '../../redis/protocol/answer-queue.ts';
 import type { GatewayHost } from './gateway-host.ts';
 import { causeIn, codeOf, isError, namingCause } from '../refusal.ts';
 import type { Forward } from '../state.ts';
+import { after } from './tickets.ts';
 import { publicCodeOf } from '../../common/text/error-codes.ts';
 
-export type Answer = Pick<Forward, 'request' | 'raw' | 'reply'> & Partial<Pick<Forward, 'lane'>>;
+export type Answer = Pick<Forward, 'request' | 'client' | 'write' | 'raw' | 'reply'> &
+  Partial<Pick<Forward, 'lane'>>;
 
 const BULK = 0x24;
 const LIST = 0x2a;
@@ -38,6 +40,15 @@ export class PendingReplies {
   #fail(ticket: Ticket, raw: Buffer, lane: Answer['lane']): void {
     this.count(publicCodeOf(codeOf(raw)), causeIn(raw), lane);
     ticket.answerRaw(namingCause(raw));
+  }
+
+  /** For the ticket of a flush. Whatever its outcome, clients that cache must forget all keys. */
+  flushing(ticket: Ticket, tracking: { forgetAll(): void }): Ticket {
+    return after((reply) => {
+      const cause = reply instanceof Failure ? causeOf(reply.text) : undefined;
+      if (cause !== undefined) this.count(`UNCERTAIN ${cause}`, cause);
+      tracking.forgetAll();
+    }, ticket);
   }
 
   count(code: string, cause: UncertainReason | undefined, lane?: Answer['lane']): void {

@@ -2,6 +2,7 @@
 import type { Slot } from '../../common/ids.ts';
 import type { Failure, Reply } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
+import type { WaveLimits } from '../../common/wave.ts';
 import type { CommandSpec } from '../commands/registry.ts';
 import type { Request } from '../protocol/request.ts';
 import type { AcceptedLink, LinkConnection } from '../pubsub/accepted-link.ts';
@@ -105,6 +106,8 @@ export interface DispatcherOptions extends Pick<Stoppable, 'shutDown' | 'saving'
   /** Shared by all dispatchers of the process. */
   readonly configuration: Settings;
   readonly clock: Clock;
+  /** Left out: those of a server. */
+  readonly waveLimits?: WaveLimits | undefined;
   /** Shared by all dispatchers of the process. */
   readonly accounts: Accounts;
   /** Shared by all dispatchers of the process. */

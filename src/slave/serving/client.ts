@@ -7,6 +7,7 @@ import type { Answering } from '../../redis/session/local-slave.ts';
 import { Transaction } from '../../redis/session/transactions/transaction.ts';
 import type { User } from '../../redis/users/rights.ts';
 import { OWN_CLIENT, SERVER } from '../../redis/users/user.ts';
+import { Writer } from '../../common/wave.ts';
 import type { LinkLane, LinkOrder, Ordered } from './link-order.ts';
 import { LinkScripts } from './link-scripts.ts';
 import { type Line, Pending } from './pending.ts';
@@ -28,6 +29,7 @@ export class Client<Connection extends Answering = Answering> {
   /** For a gateway's link only. */
   order: LinkOrder<InFlight> | undefined;
   readonly pending = new Pending();
+  readonly writer = new Writer();
   /** What is run when it has none. */
   afterwards: (() => void)[] = [];
   readonly transaction: Transaction;

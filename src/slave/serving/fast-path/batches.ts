@@ -1,15 +1,14 @@
 /**
  * When clients' commands are fed to the machine. An entry of the log costs more than ten commands, and one that follows closely on
- * another would wait for the same disks anyway. So with one partition, writes gather while an entry is open.
+ * another would wait for the same disks anyway. So with one partition, writes gather while an entry is open. Clients that write
+ * again at once also wait for each other (`common/wave.ts`).
  *
- * Invariant: they are fed in the order in which they came: with the next answers, or after `HELD_MS_MAX`.
+ * Invariant: commands are fed in the order in which they came: with the next answers, after `HELD_MS_MAX`, or with their wave.
  */
-import type { Clock } from '../../../common/runner.ts';
+import type { Instant } from '../../../common/time.ts';
+import { Wave, WAVE_WRITES_MAX, type WaveOptions, type Writer } from '../../../common/wave.ts';
 import type { State } from '../../state.ts';
 import type { Request } from '../request.ts';
-
-/** So many commands are worth an entry of their own. */
-const HELD_MAX = 128;
 
 /** Where a commit takes longer, as between regions, several entries should be under way. */
 const HELD_MS_MAX = 4;
@@ -24,45 +23,66 @@ export interface BatchHost {
 
 export class Batches {
   readonly #host: BatchHost;
-  readonly #clock: Pick<Clock, 'after'> | undefined;
+  readonly #clock: WaveOptions['clock'] | undefined;
+  readonly #wave: Wave | undefined;
   #gathered: Request[] = [];
+  /** Whether all that is gathered belongs to the wave. */
+  #isWaveOnly = true;
   #isFeeding = false;
   #hasTimer = false;
 
-  /** Without a clock, nothing is held. */
-  constructor(host: BatchHost, clock: Pick<Clock, 'after'> | undefined) {
+  /** Without options, nothing is held. */
+  constructor(host: BatchHost, options: WaveOptions | undefined) {
     this.#host = host;
-    this.#clock = clock;
+    this.#clock = options?.clock;
+    this.#wave = options && new Wave(options, () => this.#feed(false));
   }
 
-  add(request: Request): void {
+  /** `writer` is that of its client. If it is given for a write, `answered` must follow. */
+  add(request: Request, writer?: Writer): void {
     this.#gathered.push(request);
-    if (this.#isFeeding) return;
-    if (this.#clock === undefined || !this.#mayHold(request)) return this.#feed(false);
+    const isWrite = writer !== undefined && request.run.kind === 'write';
+    if (!isWrite || this.#wave?.arrive(writer, request.at) !== true) this.#isWaveOnly = false;
+    if (this.#isFeeding || this.#awaitsWave(request.at)) return;
+    if (this.#clock === undefined || !this.#awaitsEntry(request)) return this.#feed(false);
     if (this.#hasTimer) return;
     this.#hasTimer = true;
-    this.#clock.after(HELD_MS_MAX, () => {
+    const clock = this.#clock;
+    clock.after(HELD_MS_MAX, () => {
       this.#hasTimer = false;
-      this.#feed(false);
+      if (!this.#awaitsWave(clock.now())) this.#feed(false);
     });
   }
 
   /** The machine has given answers. */
-  goOn(): void {
-    this.#feed(true);
+  goOn(now: Instant): void {
+    if (!this.#awaitsWave(now)) this.#feed(true);
+  }
+
+  answered(writer: Writer, now: Instant): void {
+    this.#wave?.answered(writer, now);
   }
 
   /** Returns those that are not fed yet, and forgets them. */
   take(): readonly Request[] {
     const requests = this.#gathered;
     this.#gathered = [];
+    this.#isWaveOnly = true;
+    this.#wave?.release();
     return requests;
   }
 
-  #mayHold({ run, isBehind }: Request): boolean {
-    const { replicas, view } = this.#host.state;
-    const isOpen = view?.settings.partitions === 1 && (replicas[0]?.waiting.length ?? 0) > 0;
-    return isOpen && this.#gathered.length < HELD_MAX && (run.kind === 'write' || isBehind);
+  get #hasRoom(): boolean {
+    return this.#host.state.view?.settings.partitions === 1 && this.#gathered.length < WAVE_WRITES_MAX;
+  }
+
+  #awaitsWave(now: Instant): boolean {
+    return this.#isWaveOnly && this.#hasRoom && this.#wave?.mustWait(now) === true;
+  }
+
+  #awaitsEntry({ run, isBehind }: Request): boolean {
+    const isOpen = (this.#host.state.replicas[0]?.waiting.length ?? 0) > 0;
+    return isOpen && this.#hasRoom && (run.kind === 'write' || isBehind);
   }
 
   #feed(isDue: boolean): void {

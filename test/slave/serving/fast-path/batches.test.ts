@@ -10,7 +10,7 @@ function scene(partitions = 1) {
   const [owner] = cluster(configuration(3, 'ab'), { settings: { ...SETTINGS, partitions } });
   owner.run('SET f 0');
   const [clock, turns] = [new HandClock(), []];
-  const batches = new Batches({ state: owner.state, feedSoon: (take) => turns.push(take) }, clock);
+  const batches = new Batches({ state: owner.state, feedSoon: (take) => turns.push(take) }, { clock });
   const add = (line: string): void => batches.add(owner.request(line));
   add('SET f 1');
   add('SET f 2');
@@ -23,9 +23,9 @@ describe('writes behind an open entry', () => {
   const both = ['SET f 1', 'SET f 2'];
 
   it('are fed together when it is answered', () => {
-    const { batches, fed } = scene();
+    const { batches, clock, fed } = scene();
     expect(fed()).to.deep.equal([]);
-    batches.goOn();
+    batches.goOn(clock.now());
     expect(fed()).to.deep.equal(both);
   });
 
