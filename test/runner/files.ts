@@ -20,7 +20,13 @@ export const sharesCluster = (file: string): boolean =>
 
 /** The system tests of `npm test`: each program, both modes and the dashboard. None may fail for lack of a tool. */
 export const smokeFiles: readonly string[] = [
-  ...below('system', ['new-user', 'parts/dashboard-pages', 'server/archived', 'server/machines']),
+  ...below('system', [
+    'new-user',
+    'parts/costs',
+    'parts/dashboard-pages',
+    'server/archived',
+    'server/machines',
+  ]),
   ...below('browser', ['machines']),
 ];
 

@@ -1,0 +1,83 @@
+/**
+ * What everyday commands cost at an owner and its two followers, in counts. They are the same on every machine, so a regression
+ * fails on the day on which it is made. `npm run bench -- costs` has those of real servers.
+ *
+ * Commands come 50 at a time. V8's optimizers are off, since they remove allocations at a moment that varies. That is why this
+ * file needs a process of its own.
+ */
+import { setFlagsFromString } from 'node:v8';
+
+import { expect } from 'chai';
+
+import { below, prng } from '../../../src/common/util/prng.ts';
+import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
+import { CountedSlaves } from '../../support/costs/counted-slaves.ts';
+import { watchHeap } from '../../support/costs/heap.ts';
+
+const BATCH = 50;
+const WARMING_BATCHES = 20;
+const MEASURED_BATCHES = 10;
+
+/** Bytes for each command. */
+type Costs = Readonly<Record<'allocated' | 'logged' | 'sent', number>>;
+
+/** A cost may be this far above its figure. The figures are of Node 20, and Node 24 allocates up to 35 % more. */
+const MARGINS: Costs = {
+  allocated: process.version.startsWith('v20.') ? 1.04 : 1.45,
+  logged: 1.02,
+  sent: 1.02,
+};
+
+/** In this order: some read what those before them have written. `#` is a random number. Lower a figure when its cost falls. */
+const FIGURES: Readonly<Record<string, Costs>> = {
+  'SET key:# VALUE': { allocated: 5_380, logged: 287, sent: 194 },
+  'GET key:#': { allocated: 437, logged: 0, sent: 0 },
+  'INCR counter:#': { allocated: 6_399, logged: 111, sent: 77 },
+  'MSET {m}:# VALUE {m}:# VALUE': { allocated: 8_577, logged: 571, sent: 383 },
+  'LPUSH list VALUE': { allocated: 15_022, logged: 279, sent: 189 },
+  'LRANGE list 0 99': { allocated: 28_345, logged: 0, sent: 0 },
+  'RPOP list': { allocated: 14_672, logged: 40, sent: 29 },
+  'SADD set element:#': { allocated: 15_347, logged: 1_279, sent: 855 },
+  'HSET hash element:# VALUE': { allocated: 18_744, logged: 2_279, sent: 1_522 },
+  'HGET hash element:#': { allocated: 9_330, logged: 0, sent: 0 },
+  'ZADD ranking # element:#:#': { allocated: 28_407, logged: 3_722, sent: 2_484 },
+  'ZREVRANGE ranking 0 9 WITHSCORES': { allocated: 13_592, logged: 0, sent: 0 },
+  'ZPOPMIN ranking': { allocated: 22_593, logged: 618, sent: 415 },
+};
+
+describe('what a command costs', function () {
+  this.timeout(60_000);
+  const random = prng(1);
+  let slaves: CountedSlaves;
+  let allocated: () => number;
+
+  before(() => {
+    setFlagsFromString('--no-turbofan --no-maglev');
+    slaves = new CountedSlaves();
+    allocated = watchHeap();
+  });
+
+  function batchOf(line: string): Buffer {
+    const number = (): string => `${below(random, 10_000)}`.padStart(12, '0');
+    const words = (): string[] => line.replaceAll('#', number).replaceAll('VALUE', 'x'.repeat(64)).split(' ');
+    return Buffer.concat(Array.from({ length: BATCH }, () => encodeCommand(words())));
+  }
+
+  for (const [line, figures] of Object.entries(FIGURES))
+    it(line, () => {
+      for (let done = 0; done < WARMING_BATCHES; done += 1) slaves.run(batchOf(line));
+      const batches = Array.from({ length: MEASURED_BATCHES }, () => batchOf(line));
+      const before = { ...slaves.sums, allocated: allocated() };
+      const replies = batches.flatMap((batch) => slaves.run(batch));
+      const after = { ...slaves.sums, allocated: allocated() };
+      expect(Buffer.concat(replies).toString('latin1'))
+        .to.match(/^[+:$*]/)
+        .and.not.match(/^-/m);
+      const commits = (after.commits - before.commits) / MEASURED_BATCHES;
+      expect(commits, 'commits of a batch').to.equal(figures.logged > 0 ? 3 : 0);
+      for (const [name, margin] of Object.entries(MARGINS)) {
+        const cost = (after[name] - before[name]) / (BATCH * MEASURED_BATCHES);
+        expect(cost, name).to.be.at.most(figures[name] * margin);
+      }
+    });
+});
