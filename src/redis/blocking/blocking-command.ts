@@ -5,7 +5,7 @@
 import { isLostPartition, refusalIn } from '../../common/fault.ts';
 import { type Key, keysIn } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
-import { Failure, NO_LIST, type Reply } from '../../common/reply.ts';
+import { Failure, Listing, NO_LIST, type Reply } from '../../common/reply.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { keysOf } from '../commands/check.ts';
 import { inDatabase } from '../commands/database.ts';
@@ -185,7 +185,10 @@ class BlockingCommand implements BlockedRequest {
     // Keys of several partitions are refused, as for the command itself.
     this.#send(
       { spec: { ...spec, splits: undefined }, args: [word, ...args] },
-      { answer: hear, answerRaw: (raw) => hear(decodeReply(raw)) },
+      {
+        answer: (reply) => hear(reply instanceof Listing ? reply.elements : reply),
+        answerRaw: (raw) => hear(decodeReply(raw)),
+      },
     );
   };
 }

@@ -12,6 +12,8 @@ import { facts } from '../../../src/redis/commands/facts.ts';
 import { commandOf, commands, type CommandSpec } from '../../../src/redis/commands/registry.ts';
 import type { Ticket } from '../../../src/redis/protocol/answer-queue.ts';
 import { HandClock } from '../../support/fakes/hand-clock.ts';
+import { ServingScene } from '../../support/fakes/serving-scene.ts';
+import { K1 } from '../../support/fakes/slave-bench.ts';
 
 class Scene {
   readonly blocked = new BlockedClients(new HandClock());
@@ -122,5 +124,13 @@ describe('block', () => {
     scene.answer(NO_LIST);
     scene.change('s', 'xadd');
     expect(scene.answer(NO_LIST)).to.deep.equal(['XREAD BLOCK 0 STREAMS s 7']);
+  });
+});
+
+describe('XREAD with $ at a slave', () => {
+  it('waits, although the stream has an entry', () => {
+    const scene = new ServingScene();
+    expect(scene.say(`XADD ${K1} 5-1 f v`)).to.deep.equal(['$3 5-1']);
+    expect(scene.say(`XREAD BLOCK 0 STREAMS ${K1} $`)).to.deep.equal([]);
   });
 });
