@@ -1,43 +1,42 @@
 /**
  * Group commit for clients that write again as soon as they are answered. Left alone, they fall into several groups, and each group
- * costs a commit at every replica. So the writes of such clients wait until most of them are back, and leave as one *wave*.
+ * costs a commit at every replica. So the writes of such clients wait for each other, and leave as one *wave*.
  *
- *     arrive ─► held ─► nine tenths are back, or the others are overdue ─► release ─► away ─► answered ─► arrive …
+ *     arrive ─► held ─► all that are expected are back, or the deadline ─► release ─► away ─► answered ─► arrive …
  *
- * A client is a member only after many prompt returns in a row. So independent clients never wait, and nobody waits for them, or
- * for the clients of a slow slave. The caller keeps the commands; this only says when they go.
+ * A client is a member after many prompt returns, so independent clients are neither held nor expected. A member is expected only if
+ * its last round trip would bring it back before the deadline, so nobody waits for the clients of a slow slave. The caller keeps the
+ * commands; this only says when they go.
  *
- * Invariant: while `mustWait` has said yes and nothing is released, a timer is set. It ends within `ROUND_TRIP_MS_MAX`.
+ * Invariants
+ *   1. No write is held for longer than its client's last write took, apart from the lateness of a timer.
+ *   2. While `mustWait` has said yes and nothing is released, a timer is set.
  */
 import type { Clock } from './runner.ts';
-import { type Instant, LONG_AGO } from './time.ts';
+import { after, FOREVER, type Instant, LONG_AGO } from './time.ts';
 
 export interface WaveLimits {
   /** Fewer clients save too little to wait for each other. */
   readonly membersMin: number;
   /** A prompt return adds one to a client's score, up to twice this. From this score on, it is a member. */
   readonly memberScore: number;
-  /** A client is late if it is not back within so many times the latency of the quick writes. */
+  /** A return is prompt if the time from one write to the next is at most so many times what the first one took. */
   readonly roundTripFactor: number;
 }
 
-const WAVE_LIMITS: WaveLimits = { membersMin: 8, memberScore: 8, roundTripFactor: 4 };
+const WAVE_LIMITS: WaveLimits = { membersMin: 8, memberScore: 8, roundTripFactor: 2.5 };
 
 /** So many writes are worth a commit of their own. */
 export const WAVE_WRITES_MAX = 128;
 
-const RETURNED_SHARE = 0.9;
+/** No write is held for longer. */
+const HELD_MS_MAX = 20;
 
-/** A client is also late after this time. */
-const ROUND_TRIP_MS_MAX = 40;
+/** Further members are not expected back. So many clients fill their commits without waiting. */
+const AWAY_MAX = 4 * WAVE_WRITES_MAX;
 
 /** What a late return takes from a client's score. */
 const LATE_PENALTY = 3;
-
-/** Each write moves the estimate of the quick writes' latency by one of these factors. So it settles where a sixth are quicker. */
-const RISE = 1 + 1 / 128;
-const FALL = 1 - 5 / 128;
-const QUICK_MS_MIN = 0.05;
 
 export interface WaveOptions {
   readonly clock: Pick<Clock, 'now' | 'after'>;
@@ -49,87 +48,108 @@ export class Writer {
   /** How many of them are not answered. */
   open = 0;
   isHeld = false;
+  /** Whether the present wave waits for it. */
+  isExpected = false;
   score = 0;
   sentAt = LONG_AGO;
+  /** From the last write that was sent on to its answer, and from the one before that to the arrival of the last. */
+  tookMs = 0;
+  roundTripMs = 0;
 }
 
 export class Wave {
   readonly #clock: WaveOptions['clock'];
   readonly #limits: WaveLimits;
-  readonly #onOverdue: () => void;
+  readonly #onDeadline: () => void;
   #held: Writer[] = [];
-  /** The members that were released and are not back, the earliest first. */
+  /** The members that were released and are not back. */
   readonly #away = new Set<Writer>();
-  #releasedAt = LONG_AGO;
-  #quickMs = 1;
+  /** The earliest among the held writes. */
+  #deadline = FOREVER;
+  /** How many of those that are away should be back by then. Undefined: they must be counted. */
+  #expected: number | undefined;
   #cancelTimer: (() => void) | undefined;
 
-  /** `onOverdue` must send the held writes on, and so lead to `release`. */
-  constructor({ clock, waveLimits = WAVE_LIMITS }: WaveOptions, onOverdue: () => void) {
-    this.#limits = waveLimits;
+  /** `onDeadline` must send the held writes on, and so lead to `release`. */
+  constructor({ clock, waveLimits = WAVE_LIMITS }: WaveOptions, onDeadline: () => void) {
     this.#clock = clock;
-    this.#onOverdue = onOverdue;
-  }
-
-  get #roundTripMsMax(): number {
-    return Math.min(ROUND_TRIP_MS_MAX, this.#limits.roundTripFactor * this.#quickMs);
+    this.#limits = waveLimits;
+    this.#onDeadline = onDeadline;
   }
 
   /** Notes a write. Returns whether it belongs to the wave. */
   arrive(writer: Writer, now: Instant): boolean {
     writer.open += 1;
     if (writer.open > 1) return writer.isHeld;
-    const { sentAt, score } = writer;
-    const { memberScore } = this.#limits;
-    const isPrompt = now - sentAt <= this.#roundTripMsMax;
-    if (score >= memberScore) this.#away.delete(writer);
-    writer.score = isPrompt ? Math.min(2 * memberScore, score + 1) : Math.max(0, score - LATE_PENALTY);
+    const { memberScore, roundTripFactor } = this.#limits;
+    const { score, tookMs } = writer;
+    const wasAway = score >= memberScore && this.#away.delete(writer);
+    if (wasAway && writer.isExpected && this.#expected !== undefined) this.#expected -= 1;
+    writer.roundTripMs = now - writer.sentAt;
     writer.sentAt = now;
+    const isPrompt = writer.roundTripMs <= roundTripFactor * tookMs;
+    writer.score = isPrompt ? Math.min(2 * memberScore, score + 1) : Math.max(0, score - LATE_PENALTY);
     writer.isHeld = writer.score >= memberScore;
-    if (writer.isHeld) this.#held.push(writer);
+    if (writer.isHeld) this.#hold(writer, after(now, Math.min(HELD_MS_MAX, tookMs)));
     return writer.isHeld;
+  }
+
+  #hold(writer: Writer, deadline: Instant): void {
+    this.#held.push(writer);
+    if (deadline >= this.#deadline) return;
+    this.#deadline = deadline;
+    this.#expected = undefined;
   }
 
   /** Whether the held writes should wait for more members. */
   mustWait(now: Instant): boolean {
     const held = this.#held.length;
-    if (held === 0) return false;
-    this.#forgetOverdue(now);
-    const members = held + this.#away.size;
-    if (members < this.#limits.membersMin || held >= RETURNED_SHARE * members) return false;
-    this.#cancelTimer ??= this.#clock.after(Math.ceil(this.#releasedAt + this.#roundTripMsMax - now), () => {
+    if (held === 0 || now >= this.#deadline) return false;
+    if (this.#expected === undefined) this.#stopTimer();
+    this.#expected ??= this.#countExpected(now);
+    if (this.#expected === 0 || held + this.#expected < this.#limits.membersMin) return false;
+    this.#cancelTimer ??= this.#clock.after(Math.ceil(this.#deadline - now), () => {
       this.#cancelTimer = undefined;
-      this.#onOverdue();
+      this.#onDeadline();
     });
     return true;
+  }
+
+  /** Also forgets those that have been away for two of their round trips. */
+  #countExpected(now: Instant): number {
+    let count = 0;
+    for (const writer of this.#away) {
+      const { sentAt, roundTripMs } = writer;
+      const isGone = now - sentAt > 2 * Math.min(roundTripMs, 2 * HELD_MS_MAX);
+      if (isGone) this.#away.delete(writer);
+      writer.isExpected = !isGone && sentAt + roundTripMs <= this.#deadline;
+      count += Number(writer.isExpected);
+    }
+    return count;
+  }
+
+  #stopTimer(): void {
+    this.#cancelTimer?.();
+    this.#cancelTimer = undefined;
   }
 
   /** To be called whenever writes are sent on. The held ones must be among them. */
   release(): void {
     if (this.#held.length === 0) return;
-    this.#cancelTimer?.();
-    this.#cancelTimer = undefined;
-    this.#releasedAt = this.#clock.now();
-    this.#forgetOverdue(this.#releasedAt);
+    this.#stopTimer();
+    const now = this.#clock.now();
     for (const writer of this.#held) {
       writer.isHeld = false;
-      writer.sentAt = this.#releasedAt;
-      this.#away.add(writer);
+      writer.sentAt = now;
+      if (this.#away.size < AWAY_MAX) this.#away.add(writer);
     }
     this.#held = [];
-  }
-
-  #forgetOverdue(now: Instant): void {
-    for (const writer of this.#away) {
-      if (now - writer.sentAt < this.#roundTripMsMax) return;
-      this.#away.delete(writer);
-    }
+    this.#deadline = FOREVER;
+    this.#expected = undefined;
   }
 
   answered(writer: Writer, now: Instant): void {
     writer.open -= 1;
-    if (writer.open > 0) return;
-    const quickMs = this.#quickMs * (now - writer.sentAt < this.#quickMs ? FALL : RISE);
-    this.#quickMs = Math.min(ROUND_TRIP_MS_MAX, Math.max(QUICK_MS_MIN, quickMs));
+    if (writer.open === 0) writer.tookMs = now - writer.sentAt;
   }
 }

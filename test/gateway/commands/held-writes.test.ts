@@ -98,7 +98,26 @@ describe('writes at the gateway', () => {
     world.runUntil(1_500);
     const ofQuick = fed.filter(({ client }) => client < 30);
     expect(ofQuick.length).to.be.at.least((30 * 1_000) / 3.4);
-    expect(longestHold(fed.filter(({ client }) => client >= 30))).to.equal(0);
+    expect(longestHold(ofQuick)).to.be.below(3);
+  });
+
+  it('of a few quick clients do not take on the pace of many slow ones', () => {
+    const { world, fed, crowd } = scene();
+    crowd(10, 60, { takesMs: 25, thinksMs: () => world.random.next() });
+    world.at(400, () => crowd(0, 5, { takesMs: 1, thinksMs: () => 0.2 }));
+    world.runUntil(1_500);
+    const ofQuick = fed.filter(({ client }) => client < 5);
+    expect(ofQuick.length).to.be.at.least((0.85 * 5 * 1_000) / 1.2);
+    expect(longestHold(ofQuick)).to.be.below(2);
+  });
+
+  it('are not held for clients that write at a steady pace of their own', () => {
+    const { world, fed, crowd } = scene();
+    for (let client = 0; client < 50; client += 1)
+      world.at(client / 3, () => crowd(client, 1, { takesMs: 5, thinksMs: () => 11 }));
+    crowd(50, 1, { takesMs: 5, thinksMs: () => 0.2 });
+    world.runUntil(1_500);
+    expect(longestHold(fed)).to.equal(0);
   });
 
   it('wait once, and briefly, for members that have fallen silent', () => {
@@ -106,8 +125,8 @@ describe('writes at the gateway', () => {
     crowd(0, 25, prompt);
     crowd(25, 25, { ...prompt, writes: 250 });
     world.runUntil(1_500);
-    expect(longestHold(fed)).to.be.within(3.5, 9);
-    expect(longestHold(fed.filter(({ at }) => at > 1_000))).to.be.below(3.5);
+    expect(longestHold(fed)).to.be.within(1.5, 3);
+    expect(longestHold(fed.filter(({ at }) => at > 1_000))).to.be.below(1.5);
   });
 
   it('stay before what a refusal of an earlier one brings', () => {

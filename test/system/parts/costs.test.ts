@@ -30,19 +30,19 @@ const MARGINS: Costs = {
 
 /** In this order: some read what those before them have written. `#` is a random number. Lower a figure when its cost falls. */
 const FIGURES: Readonly<Record<string, Costs>> = {
-  'SET key:# VALUE': { allocated: 5_380, logged: 287, sent: 194 },
+  'SET key:# VALUE': { allocated: 5_387, logged: 287, sent: 194 },
   'GET key:#': { allocated: 437, logged: 0, sent: 0 },
-  'INCR counter:#': { allocated: 6_399, logged: 111, sent: 77 },
-  'MSET {m}:# VALUE {m}:# VALUE': { allocated: 8_577, logged: 571, sent: 383 },
-  'LPUSH list VALUE': { allocated: 15_022, logged: 279, sent: 189 },
+  'INCR counter:#': { allocated: 6_406, logged: 111, sent: 77 },
+  'MSET {m}:# VALUE {m}:# VALUE': { allocated: 8_584, logged: 571, sent: 383 },
+  'LPUSH list VALUE': { allocated: 15_029, logged: 279, sent: 189 },
   'LRANGE list 0 99': { allocated: 28_345, logged: 0, sent: 0 },
-  'RPOP list': { allocated: 14_672, logged: 40, sent: 29 },
-  'SADD set element:#': { allocated: 15_347, logged: 1_279, sent: 855 },
-  'HSET hash element:# VALUE': { allocated: 18_744, logged: 2_279, sent: 1_522 },
+  'RPOP list': { allocated: 14_682, logged: 40, sent: 29 },
+  'SADD set element:#': { allocated: 15_354, logged: 1_279, sent: 855 },
+  'HSET hash element:# VALUE': { allocated: 18_748, logged: 2_279, sent: 1_522 },
   'HGET hash element:#': { allocated: 9_330, logged: 0, sent: 0 },
-  'ZADD ranking # element:#:#': { allocated: 28_407, logged: 3_722, sent: 2_484 },
+  'ZADD ranking # element:#:#': { allocated: 28_415, logged: 3_722, sent: 2_484 },
   'ZREVRANGE ranking 0 9 WITHSCORES': { allocated: 13_592, logged: 0, sent: 0 },
-  'ZPOPMIN ranking': { allocated: 22_593, logged: 618, sent: 415 },
+  'ZPOPMIN ranking': { allocated: 22_599, logged: 618, sent: 415 },
 };
 
 describe('what a command costs', function () {
