@@ -1,4 +1,4 @@
-/** A `ClientConnection` without TLS, login and progress of long commands, on the fastest sockets of this process. */
+/** A `ClientConnection` without TLS and login, on the fastest sockets of this process. */
 import { createConnection, type Socket } from 'node:net';
 
 import type { ClientSocket } from '../../common/io/sockets/socket.ts';
@@ -11,7 +11,11 @@ import {
   reasonOf,
   reasonOfCode,
 } from '../../redis/protocol/io/client-connection.ts';
+import { LongWrites } from '../../redis/protocol/io/long-writes.ts';
 import { ReplyScanner } from '../../redis/protocol/scanner.ts';
+
+/** The replies to all clients come over one link, so it may bring 2 MiB in a turn, as a socket of Node may. */
+const READS_PER_TURN = 32;
 
 export class BusyConnection {
   readonly #dialled: Socket;
@@ -19,6 +23,14 @@ export class BusyConnection {
   readonly #scanner = new ReplyScanner();
   #socket: ClientSocket | undefined;
   #isClosed = false;
+  #onDrained: (() => void) | undefined;
+  readonly #output = new LongWrites({
+    write: (bytes, then) => {
+      this.#onDrained = then;
+      this.#socket?.write([bytes]);
+    },
+    progressed: () => this.#handler.progressed?.(),
+  });
 
   constructor({ host, port, keepAliveMs }: ClientOptions, handler: ClientHandler) {
     this.#handler = handler;
@@ -35,7 +47,7 @@ export class BusyConnection {
 
   /** Only after `opened`. The bytes leave at the end of a turn of the sockets, and otherwise at once. */
   send(bytes: Buffer): void {
-    this.#socket?.write([bytes]);
+    this.#output.send(bytes);
   }
 
   close(why: string): void {
@@ -52,13 +64,21 @@ export class BusyConnection {
   #onConnected(): void {
     this.#socket = takeOver(this.#dialled);
     this.#socket.open({
+      readsPerTurn: READS_PER_TURN,
       received: (input) => this.#receive(input),
       ended: () => this.close('the server closed the connection'),
-      drained: () => undefined,
+      drained: () => this.#drained(),
       finished: () => undefined,
       closed: (code) => this.close(code === undefined ? 'the connection was closed' : reasonOfCode(code)),
     });
     this.#handler.opened();
+  }
+
+  /** A socket may report that within a write. */
+  #drained(): void {
+    const then = this.#onDrained;
+    this.#onDrained = undefined;
+    if (then !== undefined) setImmediate(() => this.#isClosed || then());
   }
 
   #receive({ bytes, at, end }: Input): void {

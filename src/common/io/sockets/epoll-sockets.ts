@@ -145,12 +145,18 @@ class EpollSocket implements PlainSocket, Watched {
     else if ((isReadyFor & GONE) !== 0) this.destroy();
   }
 
-  #read(): void {
+  #read(readsLeft = this.#events?.readsPerTurn ?? 1): void {
     const length = this.#epoll.system.receive(this.file, this.#input);
     if (length === LATER) return;
     if (length === BROKEN) return this.#fail();
     socketReads.count += 1;
-    if (length > 0) return this.#events?.received({ bytes: this.#input, at: 0, end: length });
+    if (length === 0) return this.#onInputEnded();
+    this.#events?.received({ bytes: this.#input, at: 0, end: length });
+    if (readsLeft > 1 && length === INPUT_BYTES && !this.#isClosed && !this.#isPaused)
+      this.#read(readsLeft - 1);
+  }
+
+  #onInputEnded(): void {
     this.#hasInputEnded = true;
     this.#updateWanted();
     this.#events?.ended();

@@ -15,6 +15,8 @@ export const socketReads = { count: 0 };
 
 /** What becomes of a socket. Nothing is called after `closed`. */
 export interface SocketEvents {
+  /** How often it may be read in one turn, while each read fills the buffer. Left out: once. */
+  readonly readsPerTurn?: number;
   /** The bytes are valid only during the call, unless `keepsInput` is true. */
   received(input: Input): void;
   /** The client sends no more. */

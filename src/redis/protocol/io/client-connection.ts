@@ -14,11 +14,10 @@ import { createConnection, type Socket } from 'node:net';
 import { connect as connectSecurely, type ConnectionOptions } from 'node:tls';
 
 import { addAll } from '../../../common/util/add-to.ts';
-import { Deque } from '../../../common/util/deque.ts';
-import { SLICE_BYTES, slicesOf } from '../../../common/util/slices.ts';
 import { codeOf, messageOf } from '../../../common/util/thrown.ts';
 import { ReplyScanner, SIGN } from '../scanner.ts';
 import { encodeCommand } from '../writer.ts';
+import { LongWrites } from './long-writes.ts';
 
 const NO_AUTH = Buffer.from('-NOAUTH ');
 const WRONG_PASSWORD = Buffer.from('-WRONGPASS ');
@@ -66,9 +65,10 @@ export class ClientConnection {
   readonly #scanner = new ReplyScanner();
   #isClosed = false;
   #isCorked = false;
-  /** What waits for the slice that is being written. Undefined if there is none. */
-  #behind: Deque<Buffer> | undefined;
-  #behindBytes = 0;
+  readonly #output = new LongWrites({
+    write: (bytes, then) => this.#write(bytes, then),
+    progressed: () => this.#handler.progressed?.(),
+  });
   #isLoggingIn: boolean;
   /** Why the server has refused the log-in. */
   #refusal: Buffer | undefined;
@@ -92,37 +92,15 @@ export class ClientConnection {
 
   /** The bytes passed to `send` that the operating system has not taken yet. */
   get waitingBytes(): number {
-    return this.#socket.writableLength + this.#behindBytes;
+    return this.#socket.writableLength + this.#output.waitingBytes;
   }
 
   get receivedBytes(): number {
     return this.#socket.bytesRead;
   }
 
-  /** What is long is written in slices, so that it is known whether the server reads it. */
   send(bytes: Buffer): void {
-    if (this.#behind === undefined && bytes.length <= SLICE_BYTES) return this.#write(bytes);
-    const isFirst = this.#behind === undefined;
-    this.#behind ??= new Deque();
-    for (const slice of slicesOf(bytes)) this.#behind.push(slice);
-    this.#behindBytes += bytes.length;
-    if (isFirst) this.#writeBehind(this.#behind);
-  }
-
-  /** Writes up to the next whole slice, and goes on when the system has taken that. */
-  #writeBehind(behind: Deque<Buffer>): void {
-    for (let next = behind.shift(); next !== undefined; next = behind.shift()) {
-      this.#behindBytes -= next.length;
-      if (next.length === SLICE_BYTES) return this.#write(next, () => this.#onWritten(behind));
-      this.#write(next);
-    }
-    this.#behind = undefined;
-  }
-
-  #onWritten(behind: Deque<Buffer>): void {
-    if (this.#isClosed || this.#socket.destroyed) return;
-    this.#writeBehind(behind);
-    this.#handler.progressed?.();
+    this.#output.send(bytes);
   }
 
   #write(bytes: Buffer, then?: () => void): void {
@@ -131,7 +109,11 @@ export class ClientConnection {
       this.#socket.cork();
       process.nextTick(() => this.flush());
     }
-    this.#socket.write(bytes, then);
+    this.#socket.write(bytes, then && (() => this.#onWritten(then)));
+  }
+
+  #onWritten(then: () => void): void {
+    if (!this.#isClosed && !this.#socket.destroyed) then();
   }
 
   /** Writes at once what was sent in this turn. */

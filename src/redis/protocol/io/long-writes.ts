@@ -1,0 +1,46 @@
+/** What is long is written to a socket in slices, so that it is known whether the other side reads it. */
+import { Deque } from '../../../common/util/deque.ts';
+import { SLICE_BYTES, slicesOf } from '../../../common/util/slices.ts';
+
+export interface Sink {
+  /** `then` is called when the system has taken the bytes, unless the connection has ended. */
+  write(bytes: Buffer, then?: () => void): void;
+  /** The system has taken a slice. */
+  progressed(): void;
+}
+
+export class LongWrites {
+  /** Of what has not been written to the sink yet. */
+  waitingBytes = 0;
+  readonly #sink: Sink;
+  /** What waits for the slice that is being written. Undefined if there is none. */
+  #behind: Deque<Buffer> | undefined;
+
+  constructor(sink: Sink) {
+    this.#sink = sink;
+  }
+
+  send(bytes: Buffer): void {
+    if (this.#behind === undefined && bytes.length <= SLICE_BYTES) return this.#sink.write(bytes);
+    const isFirst = this.#behind === undefined;
+    this.#behind ??= new Deque();
+    for (const slice of slicesOf(bytes)) this.#behind.push(slice);
+    this.waitingBytes += bytes.length;
+    if (isFirst) this.#writeBehind(this.#behind);
+  }
+
+  /** Writes up to the next whole slice, and goes on when the system has taken that. */
+  #writeBehind(behind: Deque<Buffer>): void {
+    for (let next = behind.shift(); next !== undefined; next = behind.shift()) {
+      this.waitingBytes -= next.length;
+      if (next.length === SLICE_BYTES) return this.#sink.write(next, () => this.#onWritten(behind));
+      this.#sink.write(next);
+    }
+    this.#behind = undefined;
+  }
+
+  #onWritten(behind: Deque<Buffer>): void {
+    this.#writeBehind(behind);
+    this.#sink.progressed();
+  }
+}
