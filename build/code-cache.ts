@@ -6,7 +6,7 @@
  * V8 checks its version, its flags and the length of the source. Any other mismatch can crash it. So a cache begins with a checksum
  * of the bundle, of the bytecode, and of the build of Node that made it. If that differs, the bundle is loaded as any other module.
  */
-import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { setFlagsFromString } from 'node:v8';
 import { Script } from 'node:vm';
@@ -39,11 +39,19 @@ export function writeCodeCache(bundle: string): void {
   writeFileSync(cacheOf(bundle), Buffer.concat([checksum, bytecode]));
 }
 
+/** Empty if it cannot be read, since a start needs none. */
+function cacheIn(file: string): Buffer {
+  try {
+    return readFileSync(file);
+  } catch {
+    return Buffer.alloc(0);
+  }
+}
+
 /** Undefined if the bundle has no cache, or one that is damaged or was made for another bundle or another Node. */
 export function cachedScriptOf(bundle: string): Script | undefined {
-  if (!existsSync(cacheOf(bundle))) return undefined;
+  const cache = cacheIn(cacheOf(bundle));
   const source = readFileSync(bundle);
-  const cache = readFileSync(cacheOf(bundle));
   const cachedData = cache.subarray(CHECKSUM_BYTES);
   if (cachedData.length === 0 || cache.readUInt32LE() !== checksumOf(source, cachedData)) return undefined;
   return new Script(wrapped(source), { filename: bundle, cachedData });

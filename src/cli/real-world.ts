@@ -29,6 +29,8 @@ export async function main(
   name: string,
   run: (argv: readonly string[], world: World) => Promise<number>,
 ): Promise<void> {
+  // If the command never settles, Node ends for lack of work. That must not look like success.
+  process.exitCode = 1;
   // The reader has closed our output (`export - | head`). That is not an error.
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE') process.stderr.write(`${name}: standard output: ${error.message}\n`);

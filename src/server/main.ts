@@ -30,6 +30,7 @@ function serve(): void {
   runProgram({
     name,
     log,
+    tunesCollector: true,
     stopMs: config.drainTimeoutMs,
     inheritance: { input, env: isDaemon ? DAEMON_ENV : undefined },
     start: (ending) => {

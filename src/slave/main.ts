@@ -9,6 +9,8 @@ import { unreachableComplaint } from './io/own-address.ts';
 import { startSlave } from './io/slave-start.ts';
 
 async function main(argv: readonly string[]): Promise<void> {
+  // If a step never settles, Node ends for lack of work. That must not look like success.
+  process.exitCode = 1;
   const config = loadConfig('slave-server', argv, process.env);
   const complaint = await unreachableComplaint(config, argv);
   if (complaint !== undefined) {

@@ -80,6 +80,8 @@ export interface ProgramOptions {
   readonly stopMs?: number;
   /** What a start in the same process needs again. */
   readonly inheritance?: Inheritance;
+  /** Whether `start` calls `tuneCollector` itself, after it has started a thread from a code cache. */
+  readonly tunesCollector?: boolean;
   /** If this rejects, the error's message is logged and the exit status is 1. */
   readonly start: (ending: Ending) => Promise<Running>;
 }
@@ -97,12 +99,14 @@ class Life {
   readonly #start: ProgramOptions['start'];
   readonly #timeoutMs: number;
   readonly #inheritance: Inheritance;
+  readonly #tunesCollector: boolean;
   #parentFd: number | undefined;
   #running: Running | undefined;
   #stopping: { readonly why: string; readonly status: number; readonly since: Instant } | undefined;
   #isHurried = false;
 
-  constructor({ name, log, start, stopMs = 0, inheritance = {} }: ProgramOptions) {
+  constructor({ name, log, start, stopMs = 0, inheritance = {}, tunesCollector = false }: ProgramOptions) {
+    this.#tunesCollector = tunesCollector;
     this.#inheritance = inheritance;
     this.#name = name;
     this.#log = log;
@@ -129,6 +133,7 @@ class Life {
     watchLateness();
     limitMemoryTo(memoryLimitBytes);
     prepareLargeBuffers();
+    if (!this.#tunesCollector) tuneCollector();
 
     const ending: Ending = {
       end: (why, status = 0) => this.#stop(why, status, this.#timeoutMs),
@@ -143,7 +148,6 @@ class Life {
 
   #onStarted(running: Running): void {
     this.#running = running;
-    tuneCollector();
     letOthersFinish();
     if (this.#stopping !== undefined) this.#finish(running, this.#stopping);
   }

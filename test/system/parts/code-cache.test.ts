@@ -34,6 +34,11 @@ describe('the code cache', () => {
     expect(await toolOutput(process.execPath, ['-e', script])).to.equal('false\n');
   });
 
+  it('runs a program where Node may not require ES modules', async () => {
+    const words = ['--no-experimental-require-module', 'dist/client/main.js', '--help'];
+    expect(await toolOutput(process.execPath, words)).to.include('piazza-client');
+  });
+
   it('runs its bundle, also under flags for which it was not made', async () => {
     expect([await run(), await run('--max-old-space-size=200')]).to.deep.equal([
       'main.cjs one',

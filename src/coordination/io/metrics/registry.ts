@@ -10,6 +10,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type * as PromClient from 'prom-client';
 
 import { BOUNDS_MS, countOf, type Histogram } from '../../../common/histogram.ts';
+import { messageOf } from '../../../common/util/thrown.ts';
 
 const PREFIX = 'piazza_';
 
@@ -47,9 +48,13 @@ export interface Metrics {
 export function createMetrics(collect: () => Promise<string>): Metrics {
   let firstLook: Promise<PromClient.Registry> | undefined;
   let rendering: Promise<string> | undefined;
+  // The package may be unreadable for the moment, as while it is installed anew. The next scrape tries again.
+  const missing = (error: unknown): string => {
+    firstLook = undefined;
+    return `# The metrics of Node.js are missing: ${escaped(messageOf(error))}\n`;
+  };
   const render = async (): Promise<string> => {
-    const registry = await (firstLook ??= watchProcess());
-    const ofNode = await registry.metrics();
+    const ofNode = await (firstLook ??= watchProcess()).then((registry) => registry.metrics(), missing);
     return (await collect()) + ofNode;
   };
   return {
