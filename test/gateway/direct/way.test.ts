@@ -1,7 +1,7 @@
 /** Which way a client's commands take at a gateway that stands for one Redis, if the slaves answer when they are told to. */
 import { expect } from 'chai';
 
-import { fault } from '../../../src/common/fault.ts';
+import { fault, uncertain } from '../../../src/common/fault.ts';
 import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import { OK } from '../../../src/common/reply.ts';
 import { GatewayCommands } from '../../../src/gateway/commands/gateway-commands.ts';
@@ -95,6 +95,14 @@ describe('the way of commands', () => {
     direct[1].answer(REFUSAL);
     endTurn();
     expect([direct.length, kinds()]).to.deep.equal([2, ['numbered', 'numbered']]);
+  });
+
+  it('ends at the slave if that does not know the outcome of a write', () => {
+    const unknown = uncertain('slave-stopped');
+    client.say('SET k 1');
+    direct[0].answer(unknown);
+    expect(endTurn()).to.deep.equal([`-${unknown.text}`]);
+    expect(kinds()).to.deep.equal([]);
   });
 
   it('ends with the refusal if the slave has done a later write', () => {

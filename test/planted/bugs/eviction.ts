@@ -20,7 +20,7 @@ export const eviction: readonly Bug[] = [
       {
         file: EVICTION,
         find: 'import { Share }',
-        replace: "import { hold, writtenBy } from '../storage/tables.ts';\nimport { Share }",
+        replace: "import { hold, writtenBy } from '../tables/tables.ts';\nimport { Share }",
       },
       { file: 'src/slave/tables/tables.ts', find: 'function hold(', replace: 'export function hold(' },
       {

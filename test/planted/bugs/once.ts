@@ -24,7 +24,7 @@ export const once: readonly Bug[] = [
     name: 'known-write-sought-in-history-only',
     rule: 'E2',
     leavesOut: 'A write that is logged and not committed yet counts as new when it comes again.',
-    worlds: RESENDING,
+    test: 'test/slave/serving/commands/slave-commands.test.ts',
     edits: [
       {
         file: REQUESTS,
@@ -106,6 +106,7 @@ export const once: readonly Bug[] = [
     name: 'own-write-done-again',
     rule: 'O1',
     leavesOut: 'The partition does not ask whether it has done a write that its client has numbered.',
+    test: 'test/slave/serving/commands/slave-commands.test.ts',
     edits: [
       {
         file: KNOWN,
@@ -142,6 +143,7 @@ export const once: readonly Bug[] = [
     name: 'writers-forgotten-early',
     rule: 'O2',
     leavesOut: 'A partition forgets clients while their writes may still come again.',
+    test: 'test/slave/log/dedup-table.test.ts',
     edits: [
       {
         file: ACCOUNTS,

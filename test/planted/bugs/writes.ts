@@ -13,6 +13,7 @@ export const writes: readonly Bug[] = [
     rule: 'W1',
     leavesOut:
       'A turn fills several entries, and all of its writes are answered when the first one is committed.',
+    test: 'test/slave/serving/requests.test.ts',
     edits: [
       {
         file: 'src/slave/serving/write-batch.ts',
@@ -147,7 +148,7 @@ export const writes: readonly Bug[] = [
     name: 'nothing-to-do-answered-at-once',
     rule: 'W1',
     leavesOut: 'A command that changes nothing is answered at once, though what it saw is only prepared.',
-    worlds: RESENDING,
+    test: 'test/slave/serving/requests.test.ts',
     edits: [
       {
         file: 'src/slave/serving/requests.ts',
@@ -235,6 +236,16 @@ export const writes: readonly Bug[] = [
         find: '  queue(state, lane.returned, forward);\n',
         replace: '  lane.waiting.push(forward);\n',
       },
+    ],
+  },
+  {
+    name: 'held-write-overtaken',
+    rule: 'W2',
+    leavesOut:
+      "A read goes to the gateway's machine while an earlier write of its client waits for its wave.",
+    test: 'test/gateway/commands/held-writes.test.ts',
+    edits: [
+      { file: 'src/gateway/commands/held-writes.ts', find: 'if (!isBehind) return', replace: 'return' },
     ],
   },
   {

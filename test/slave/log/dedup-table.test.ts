@@ -5,6 +5,7 @@ import fc from 'fast-check';
 import { uncertain } from '../../../src/common/fault.ts';
 import { NO_LIST, OK, type Reply } from '../../../src/common/reply.ts';
 import { stamp } from '../../../src/common/time.ts';
+import { UNTIL_MS_MAX } from '../../../src/redis/commands/piazza/once.ts';
 import { areDedupEntries, type WriterId } from '../../../src/slave/log/dedup-lines.ts';
 import { DedupTable, costToKeep, type Once, onceOfClient } from '../../../src/slave/log/dedup-table.ts';
 
@@ -87,6 +88,16 @@ describe('dedup entries of gateways', () => {
     dedupTable.forgetIdle(stamp(NOW + 1), 0);
     expect(dedupTable.judge(once(5_000))).to.deep.equal(LOST);
     expect(dedupTable.encode().length, 'one mark instead of the answers').to.equal(30);
+  });
+
+  it("remember a client's write for as long as it may come again (O2)", () => {
+    const own = onceOfClient({ writer: OTHER, number: 1 });
+    dedupTable.note(own, 7, NOW);
+    dedupTable.takeUnlogged();
+    dedupTable.forgetIdle(stamp(NOW + UNTIL_MS_MAX), 0);
+    expect(dedupTable.judge(own)).to.deep.equal(done(7));
+    dedupTable.forgetIdle(stamp(NOW + UNTIL_MS_MAX + 1), 0);
+    expect(dedupTable.judge(own)).to.deep.equal(NEW);
   });
 
   describe('whose answers have taken something away (E10)', () => {
