@@ -50,7 +50,7 @@ import { newMerge } from './scatter-gather/merge.ts';
 import { expireOverdue } from './overdue.ts';
 import { breakReadLink, enterOrAsk, forgetReaders, onReadLinkOpened, onReadReplies } from './readers.ts';
 import { failure, TOO_MANY } from './refusal.ts';
-import type { Routed } from './route.ts';
+import { isWrite, type Routed } from './route.ts';
 import { askAside, askOwner } from './snapshots.ts';
 import {
   type Config,
@@ -211,8 +211,7 @@ function onCommands(state: State, client: number, commands: readonly Routed[], n
   state.deadlineAt ??= deadline;
   for (const command of commands) {
     const room = state.config.commandsMax - state.live;
-    if (room < (command.kind === 'split' ? command.parts.length : 1))
-      refuseMore(state, command.request, client);
+    if (room < (command.kind === 'split' ? command.parts.length : 1)) refuseMore(state, command, client);
     else admit(state, command, { client, deadline, now });
   }
 }
@@ -276,9 +275,9 @@ function lostAmong(
   return parts.find(({ partition }) => state.unavailable.has(partition))?.partition;
 }
 
-function refuseMore(state: State, request: number, client: number): void {
+function refuseMore(state: State, command: Routed, client: number): void {
   const refused = newForward(
-    { request, client, write: false, deadline: instant(0), bytes: EMPTY },
+    { request: command.request, client, write: isWrite(command), deadline: instant(0), bytes: EMPTY },
     undefined,
     undefined,
   );

@@ -75,6 +75,8 @@ export type Routed =
       readonly bytes: Buffer;
     };
 
+export const isWrite = (routed: Routed): boolean => 'write' in routed && routed.write;
+
 /** The same for a command that names these scripts. */
 export const naming = (scripts: readonly NamedText[], routed: Routed | Failure): Routed | Failure =>
   routed instanceof Failure || routed.kind !== 'single' ? routed : { scripts, ...routed };

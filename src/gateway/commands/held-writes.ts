@@ -4,12 +4,10 @@
  * Invariant: a client's inputs reach the machine in the order in which they came.
  */
 import { Wave, WAVE_WRITES_MAX, type WaveOptions, Writer } from '../../common/wave.ts';
-import type { Routed } from '../route.ts';
+import { isWrite } from '../route.ts';
 import type { GatewayHost } from './gateway-host.ts';
 
 type Input = Parameters<GatewayHost['feed']>[0];
-
-const isWrite = (command: Routed): boolean => 'write' in command && command.write;
 
 export class HeldWrites {
   readonly #host: Pick<GatewayHost, 'feed'>;

@@ -28,6 +28,7 @@ export class BusyConnection {
     write: (bytes, then) => {
       this.#onDrained = then;
       this.#socket?.write([bytes]);
+      if (this.#socket?.waitingBytes === 0) this.#drained();
     },
     progressed: () => this.#handler.progressed?.(),
   });

@@ -8,6 +8,7 @@
 import { Socket } from 'node:net';
 
 import { invariant } from '../../invariant.ts';
+import { addAll } from '../../util/add-to.ts';
 import type { Epoll, Watched } from './epoll.ts';
 import { addressOf, fileOf, NetSocket, openServer } from './net-sockets.ts';
 import {
@@ -31,7 +32,8 @@ const ACCEPTED_MAX = 100;
 /** How long to wait when no client can be accepted, for instance because the machine has too many files open. */
 const FULL_MS = 100;
 
-const NOTHING: readonly Buffer[] = [];
+/** Nothing is ever added to it. */
+const NOTHING: Buffer[] = [];
 
 export function epollSockets(epoll: Epoll): Sockets {
   const input = Buffer.alloc(INPUT_BYTES);
@@ -111,7 +113,7 @@ class EpollSocket implements PlainSocket, Watched {
   readonly file: number;
   #events: SocketEvents | undefined;
   /** Written and not sent yet. */
-  #waiting: readonly Buffer[] = NOTHING;
+  #waiting: Buffer[] = NOTHING;
   /** Whether it is sent at the end of this turn. */
   #isDue = false;
   /** Whether the system takes no more at the moment. */
@@ -165,7 +167,8 @@ class EpollSocket implements PlainSocket, Watched {
 
   write(pieces: readonly Buffer[]): void {
     if (this.#isClosed || this.#output !== 'open') return;
-    this.#waiting = this.#waiting.length === 0 ? pieces : [...this.#waiting, ...pieces];
+    if (this.#waiting.length === 0) this.#waiting = pieces.slice();
+    else addAll(this.#waiting, pieces);
     for (const { length } of pieces) this.waitingBytes += length;
     this.#sendSoon();
   }
@@ -203,7 +206,7 @@ class EpollSocket implements PlainSocket, Watched {
     else this.#events?.drained();
   }
 
-  #onFull(rest: readonly Buffer[]): void {
+  #onFull(rest: Buffer[]): void {
     this.#waiting = rest;
     this.#isFull = true;
     this.#updateWanted();

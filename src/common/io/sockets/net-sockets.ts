@@ -79,7 +79,7 @@ export class NetSocket implements PlainSocket {
       .on('data', (chunk: Buffer) => {
         socketReads.count += 1;
         events.received({ bytes: chunk, at: 0, end: chunk.length });
-        if (chunk.length >= FULL_READ_BYTES && events.readsPerTurn === undefined) this.#letOthers();
+        if (chunk.length >= FULL_READ_BYTES) this.#letOthers();
       })
       .on('end', () => this.#events?.ended())
       .on('drain', () => {

@@ -15,13 +15,13 @@ export const socketReads = { count: 0 };
 
 /** What becomes of a socket. Nothing is called after `closed`. */
 export interface SocketEvents {
-  /** How often it may be read in one turn, while each read fills the buffer. Left out: once. */
+  /** How often an epoll socket may be read in one turn, while each read fills the buffer. Left out: once. */
   readonly readsPerTurn?: number;
   /** The bytes are valid only during the call, unless `keepsInput` is true. */
   received(input: Input): void;
   /** The client sends no more. */
   ended(): void;
-  /** The system has taken everything that was written. */
+  /** The system has taken everything that was written. It may not be called if a write has left no `waitingBytes`. */
   drained(): void;
   /** Everything was sent, and our side of the connection has ended. */
   finished(): void;

@@ -32,6 +32,8 @@ async function openFast(): Promise<void> {
   fast = epollSockets(opened);
 }
 
+export const hasEpollSockets = (): boolean => fast !== undefined;
+
 /** A connection that Node has just opened, on the fastest sockets that this process has opened before. */
 export const takeOver = (socket: Socket): ClientSocket => (fast ?? netSockets).takeOver(socket);
 
