@@ -185,8 +185,8 @@ export function onAppend(
       if (replica.role.kind === 'learner')
         ackAsLearner(replica, from, { ...durable, committed: item.committed }, host);
       else ackDurable(replica, from, durable, host);
-      // With `raft`, the notice of the commit may have come before the entry.
-      if (learning === undefined && item.committed >= durable.seq) applyCommitted(replica, from, item, host);
+      // A learner gets entries that were committed long ago. With `raft`, a follower may, too.
+      if (item.committed >= durable.seq) applyCommitted(replica, from, item, host);
     }
   });
 }

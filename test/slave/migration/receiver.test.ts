@@ -201,6 +201,13 @@ describe('a learner', () => {
     expect(learner.bench.replica.given.size).to.equal(0);
   });
 
+  it('applies committed entries when they are durable, or it would begin as a follower with old values', () => {
+    const learner = new Learner().begin().persist().part(0, 'old', { isLast: true }).persist();
+    learner.append(41, 'x', 42).append(42, 'y', 42).append(43, 'uncommitted', 42);
+    expect(learner.read(K1)).to.equal('old');
+    expect(learner.persist().read(K1)).to.equal('y');
+  });
+
   it('tells of a gap in the log', () => {
     const learner = new Learner().begin().persist().append(43, 'x', 40);
     expect(learner.bench.lastSent('ack').items[0]).to.include({ seq: 40, isGap: true });

@@ -206,7 +206,11 @@ describe('a learner', () => {
     const { members } = configuration(4, 'ac');
     a.control({ kind: 'grow', epoch: epoch(4), partition: P, base: epoch(3), members, ownerNonce: 'a.1' });
     a.run(`SET ${K1} one`);
-    exchange([a, c], (_from, { message }) => message.kind === 'probe');
+    exchange([a, c], (_from, { message }) => {
+      // As if the entry had been sent before it was committed.
+      if (message.kind === 'append') for (const item of message.items) item.committed = 0;
+      return message.kind === 'probe';
+    });
     c.announce(configuration(4, 'ac'));
     expect(c.picture).to.include({ role: 'follower', committed: 0 });
     expect(lookup(c.tables, c.replica.table, K1)?.value.toString(), 'from the snapshot').to.equal('one');
