@@ -35,6 +35,8 @@ const { values } = parseArgs({
     /** For each bug. */
     minutes: { type: 'string', default: '4' },
     children: { type: 'string', default: '1' },
+    /** Also those that name a test are hunted in simulations. */
+    'by-seeds': { type: 'boolean', default: false },
     sample: { type: 'boolean', default: false },
     commit: { type: 'string', default: currentCommit() },
     /** What was found is told in full, not by its first line. */
@@ -128,7 +130,7 @@ async function hunt(bug: Bug): Promise<Outcome> {
     console.log(`${cells(bug.name, bug.rule, by, (performance.now() - began).toFixed(0))}  ${what}`);
   try {
     stopped.signal.throwIfAborted();
-    const { seed, complaint } = await (bug.test === undefined
+    const { seed, complaint } = await (bug.test === undefined || values['by-seeds']
       ? huntInWorlds(bug)
       : huntByTest(bug, bug.test));
     tell(`${seed ?? 'test'}`, complaint === undefined ? 'NOT FOUND' : lineOf(complaint));

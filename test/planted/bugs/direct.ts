@@ -56,6 +56,7 @@ export const direct: readonly Bug[] = [
     name: 'uncertain-direct-write-forwarded',
     rule: 'E11',
     leavesOut: 'A direct write is sent again although it may have been done.',
+    worlds: { ...AHEAD, kinds: ['cut', 'cut-off', 'pause', 'slow-link', 'slow-disk', 'rush'] },
     test: 'test/gateway/direct/way.test.ts',
     edits: [
       {

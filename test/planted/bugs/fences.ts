@@ -166,6 +166,7 @@ export const fences: readonly Bug[] = [
     rule: 'F1',
     leavesOut: 'A slave that has just started says that it promised nobody: it has only forgotten.',
     worlds: { ...CRASHES, pace: LONG_LEASES, kinds: ['crash-behind', 'crash', 'cut-off'] },
+    test: 'test/slave/replication/hard-state.test.ts',
     edits: [
       {
         file: HARD_STATE,

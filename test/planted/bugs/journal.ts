@@ -72,6 +72,7 @@ export const journal: readonly Bug[] = [
     rule: 'J3',
     leavesOut: 'A keeper supports whoever asks, also under a term that it has given to another server.',
     worlds: RIVALS,
+    test: 'test/common/journal/voter.test.ts',
     edits: [
       {
         file: VOTER,

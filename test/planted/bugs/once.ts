@@ -24,6 +24,7 @@ export const once: readonly Bug[] = [
     name: 'known-write-sought-in-history-only',
     rule: 'E2',
     leavesOut: 'A write that is logged and not committed yet counts as new when it comes again.',
+    worlds: RESENDING,
     test: 'test/slave/serving/commands/slave-commands.test.ts',
     edits: [
       {

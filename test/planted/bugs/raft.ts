@@ -36,6 +36,7 @@ const bugs: readonly Bug[] = [
     rule: 'R1',
     leavesOut: 'A candidate is supported whatever it lacks.',
     worlds: CUTS,
+    test: 'test/slave/replication/raft/elections.test.ts',
     edits: [
       {
         file: ELECTIONS,
@@ -62,6 +63,7 @@ const bugs: readonly Bug[] = [
     rule: 'R2',
     leavesOut: 'A member that has heard from the owner again goes on with its election.',
     worlds: CUTS,
+    test: 'test/slave/replication/raft/elections.test.ts',
     edits: [
       { file: ELECTIONS, find: 'if (!isBound(replica, host.self.slave, released, host))\n', replace: '\n' },
     ],
@@ -110,6 +112,7 @@ const bugs: readonly Bug[] = [
     name: 'a-minority-commits',
     rule: 'R8',
     leavesOut: 'One member too few is enough.',
+    test: 'test/slave/replication/raft/raft.test.ts',
     edits: [{ file: RAFT, find: ')], needed + 1);', replace: ')], Math.max(1, needed));' }],
   },
   {

@@ -12,6 +12,7 @@ export const reads: readonly Bug[] = [
     leavesOut:
       "A partition's clock follows the wall clock of its owner back, and what has expired is not removed: it reappears.",
     worlds: { ...CRASHES, kinds: ['wall-jump', 'wall-slip', 'crash', 'drain'], clients: MORTALS },
+    test: 'test/slave/replication/leases.test.ts',
     edits: [
       {
         file: REPLICA,
@@ -31,6 +32,7 @@ export const reads: readonly Bug[] = [
     leavesOut:
       'An instant that a client names is compared with a clock that was wrong once, and so ahead for ever.',
     worlds: { kinds: ['wall-slip', 'crash'] },
+    test: 'test/redis/keyspace/time.test.ts',
     edits: [
       {
         file: 'src/redis/keyspace/time.ts',

@@ -153,6 +153,7 @@ export const stores: readonly Bug[] = [
     leavesOut:
       'A flushed table is cleared before the next is stored, so a start finds nothing that its WAL continues.',
     worlds: { ...CRASHES, partitions: 2 },
+    test: 'test/slave/serving/commands/flush.test.ts',
     edits: [
       {
         file: 'src/slave/replication/checkpointer.ts',

@@ -30,6 +30,7 @@ const bugs: readonly Bug[] = [
     name: 'counts-a-vote-on-another-request',
     rule: 'V2',
     leavesOut: 'A vote that comes late is counted for a later request.',
+    test: 'test/slave/replication/two-phase/voting.test.ts',
     edits: [
       {
         file: VOTING,
@@ -67,6 +68,7 @@ const bugs: readonly Bug[] = [
     name: 'two-phase-relies-on-the-owner-alone',
     rule: 'V5',
     leavesOut: 'A copy answers strong reads on the lease of the owner, and the others go on without both.',
+    test: 'test/slave/replication/two-phase/two-phase.test.ts',
     edits: [
       {
         file: 'src/slave/replication/two-phase/two-phase.ts',

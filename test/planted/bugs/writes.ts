@@ -148,6 +148,7 @@ export const writes: readonly Bug[] = [
     name: 'nothing-to-do-answered-at-once',
     rule: 'W1',
     leavesOut: 'A command that changes nothing is answered at once, though what it saw is only prepared.',
+    worlds: RESENDING,
     test: 'test/slave/serving/requests.test.ts',
     edits: [
       {
@@ -194,6 +195,7 @@ export const writes: readonly Bug[] = [
     rule: 'W3',
     leavesOut:
       'Behind a broken link the owner goes on where it was: what was lost with the old one is never asked for.',
+    test: 'test/slave/replication/owner.test.ts',
     edits: [
       {
         file: OWNER,

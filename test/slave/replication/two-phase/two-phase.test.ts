@@ -1,8 +1,10 @@
 /** What an owner answers when all members vote. */
 import { expect } from 'chai';
 
-import { threeSlaves } from '../../../support/fakes/chain-bench.ts';
-import { exchange, K1 } from '../../../support/fakes/slave-bench.ts';
+import { instant } from '../../../../src/common/time.ts';
+import { mayReadHere } from '../../../../src/slave/serving/authority.ts';
+import { renewLeases, threeSlaves } from '../../../support/fakes/chain-bench.ts';
+import { exchange, K1, P } from '../../../support/fakes/slave-bench.ts';
 
 describe('an owner in two phases', () => {
   it('answers whoever reads an expired key as soon as all members have removed it', () => {
@@ -15,5 +17,19 @@ describe('an owner in two phases', () => {
     expect([a.replica.log.end.seq, a.answers.has(ticket)]).to.deep.equal([2, false]);
     exchange(slaves);
     expect(a.answers.get(ticket)).to.equal('0');
+  });
+});
+
+describe('a follower in two phases', () => {
+  it("answers reads on the leases of all other members, and not on the owner's alone (V5)", () => {
+    const slaves = threeSlaves('two-phase');
+    const [a, b] = slaves;
+    const mayRead = (): boolean => mayReadHere(b.state, P, instant(b.now));
+    for (const slave of slaves) slave.wait(10_000);
+    renewLeases([a, b]);
+    expect(b.replica.peers.get(a.name).heldUntil).to.be.above(b.now);
+    expect(mayRead()).to.equal(false);
+    renewLeases(slaves);
+    expect(mayRead()).to.equal(true);
   });
 });
