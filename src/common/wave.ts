@@ -26,13 +26,13 @@ export interface WaveLimits {
 
 const WAVE_LIMITS: WaveLimits = { membersMin: 8, memberScore: 8, roundTripFactor: 2.5 };
 
-/** So many writes are worth a commit of their own. */
+/** A wave with this many writes is released at once, since they are worth a commit of their own. */
 export const WAVE_WRITES_MAX = 128;
 
 /** No write is held for longer. */
 const HELD_MS_MAX = 20;
 
-/** Further members are not expected back. So many clients fill their commits without waiting. */
+/** A wave expects at most this many members back. More clients fill their commits without waiting. */
 const AWAY_MAX = 4 * WAVE_WRITES_MAX;
 
 /** What a late return takes from a client's score. */

@@ -75,7 +75,7 @@ export class BusyConnection {
     this.#handler.opened();
   }
 
-  /** A socket may report that within a write. */
+  /** The next slice is written in a later turn, since a socket may report that it has drained during a write. */
   #drained(): void {
     const then = this.#onDrained;
     this.#onDrained = undefined;

@@ -23,7 +23,7 @@ type Listed = Pairs | Members | Rows | readonly Reply[];
 export interface Target {
   readonly writer: ListingWriter;
   readonly protocol: Protocol;
-  /** So many bytes of an element's first text come before its name. */
+  /** The length of the checksum or score that a page stores before each field or member. 0 if there is none. */
   readonly prefixBytes: number;
 }
 

@@ -52,7 +52,7 @@ export function boundsOf(length: number, from = 0, to = length): readonly [from:
 export class ItemsOn<Item> implements Items<Item> {
   readonly length: number;
   readonly itemAt: ItemAt<Item>;
-  /** So many bytes of an element's first text come before its name. */
+  /** The length of the checksum or score that a page stores before each field or member. 0 if there is none. */
   readonly prefixBytes: number;
   readonly #elements: Visited;
 

@@ -10,7 +10,7 @@ export interface Sink {
 }
 
 export class LongWrites {
-  /** Of what has not been written to the sink yet. */
+  /** The bytes passed to `send` that have not been written to the sink yet. */
   waitingBytes = 0;
   readonly #sink: Sink;
   /** What waits for the slice that is being written. Undefined if there is none. */
