@@ -50,6 +50,18 @@ describe('the proxy for the pages of the leader', () => {
     expect((await get('/nothing')).status).to.equal(404);
   });
 
+  it('answers a burst of more requests than the leader has room for', async () => {
+    const opened = Array.from({ length: 200 }, () =>
+      leader.answer(['open', JSON.stringify({ method: 'GET', url: '/nothing', headers: {} })]),
+    );
+    const statuses = opened.map(async (opening) => {
+      const { id, status } = JSON.parse(String(await opening));
+      await leader.answer(['close', id]);
+      return status;
+    });
+    expect(new Set(await Promise.all(statuses))).to.deep.equal(new Set([404]));
+  });
+
   it('refuses more streams than the leader has room for, and closes those whose visitors leave', async () => {
     const leaving = new AbortController();
     const opened = await Promise.all(

@@ -21,12 +21,17 @@ import { duplexPair } from 'node:stream';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
+import { inTime } from '../in-time.ts';
 import type { Route } from './server.ts';
 
 export const PAGE = 'PAGE';
 
-/** Half of them may be streams of the dashboard. More are refused. */
+/** Half of them may be streams of the dashboard. More requests wait for a place. */
 const OPEN_MAX = 64;
+
+/** Beyond these a request is refused. As many connections may be open at a standby. */
+const WAITING_MAX = 2_048;
+const WAIT_MS_MAX = 3_000;
 
 /** The link also carries the journal, which must not wait behind a large page. */
 const PART_BYTES_MAX = 64 * 1024;
@@ -58,6 +63,8 @@ interface OpenPage {
 export class ProxiedPages {
   readonly #server: Server;
   readonly #open = new Map<string, OpenPage>();
+  /** Each tries again to open its page. */
+  readonly #waiting = new Set<() => void>();
 
   constructor(route: Route) {
     this.#server = createServer((asked, response) => void route(asked, response));
@@ -79,7 +86,7 @@ export class ProxiedPages {
   }
 
   async #begin(id: string, { method, url: path, headers }: PageRequest): Promise<Reply> {
-    if (this.#open.size >= OPEN_MAX) throw new Error('too many are open');
+    while (this.#open.size >= OPEN_MAX) await this.#untilOneCloses();
     const [near, far] = duplexPair();
     const idle = setTimeout(() => this.#close(id), IDLE_MS_MAX).unref();
     const page: OpenPage = { idle, destroy: () => [near, far].forEach((end) => end.destroy()) };
@@ -105,6 +112,15 @@ export class ProxiedPages {
     return Buffer.from(JSON.stringify(head));
   }
 
+  async #untilOneCloses(): Promise<void> {
+    if (this.#waiting.size >= WAITING_MAX) throw new Error('too many are open');
+    let wake = (): void => undefined;
+    const closed = new Promise<true>((resolve) => this.#waiting.add((wake = () => resolve(true))));
+    const hasClosed = await inTime(closed, WAIT_MS_MAX);
+    this.#waiting.delete(wake);
+    if (hasClosed === undefined) throw new Error('too many are open');
+  }
+
   async #read(id: string): Promise<Reply> {
     const page = this.#open.get(id);
     if (page?.parts === undefined) throw new Error('it is closed');
@@ -115,9 +131,12 @@ export class ProxiedPages {
 
   #close(id: string): void {
     const page = this.#open.get(id);
+    if (page === undefined) return;
     this.#open.delete(id);
-    clearTimeout(page?.idle);
-    page?.destroy();
+    clearTimeout(page.idle);
+    page.destroy();
+    const [wake] = this.#waiting;
+    if (wake !== undefined && this.#waiting.delete(wake)) wake();
   }
 }
 
