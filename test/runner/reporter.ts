@@ -7,6 +7,7 @@
  * open (a socket, a timer, a child): that is said, and is a failure.
  */
 import { writeFileSync, writeSync } from 'node:fs';
+import { inspect } from 'node:util';
 
 import Mocha, { type MochaOptions, type Runner, type Test } from 'mocha';
 
@@ -17,6 +18,7 @@ import { runningPrograms } from '../support/processes/program.ts';
 /** A healthy run ends within milliseconds of its last test. */
 const ENDING_PATIENCE_MS = 10_000;
 
+const SIDE_LENGTH_MAX = 600;
 const REASON_LINES_MAX = 25;
 
 export interface Report {
@@ -105,8 +107,18 @@ function endByForce(): void {
 function complaintOf(test: Test, error: unknown): string {
   const reason = error instanceof Error ? error.message : String(error);
   const running = codeOf(error) === 'ERR_MOCHA_TIMEOUT' ? runningPrograms() : [];
-  const lines = [...reason.split('\n'), ...running].slice(0, REASON_LINES_MAX);
+  const lines = [...reason.split('\n'), ...sidesOf(error), ...running].slice(0, REASON_LINES_MAX);
   return [`  ✗ ${titleOf(test)}`, ...lines.map((line) => `    ${line}`)].join('\n');
+}
+
+/** The message of a failed comparison abbreviates both sides, often to `[ Array(1) ]`. */
+function sidesOf(error: unknown): readonly string[] {
+  const { showDiff, actual, expected } = Object(error) as Record<string, unknown>;
+  const textOf = (side: unknown): string =>
+    inspect(side, { depth: 4, breakLength: Infinity, compact: true }).slice(0, SIDE_LENGTH_MAX);
+  return showDiff === true && typeof actual === 'object'
+    ? [`actual:   ${textOf(actual)}`, `expected: ${textOf(expected)}`]
+    : [];
 }
 
 const titleOf = (test: Test): string => test.titlePath().join(' › ');
