@@ -1,5 +1,6 @@
 /** The executable `coordination-server`: reads the settings, opens the log and runs the server. */
 import { loadConfig } from '../common/config/io/command-line.ts';
+import { tuneCollector } from '../common/io/garbage.ts';
 import { createLog } from '../common/io/log.ts';
 import { hideSecretArguments, runProgram } from '../common/io/process.ts';
 import { startCoordinationServer } from './io/coordination-server.ts';
@@ -8,6 +9,7 @@ const name = 'coordination-server';
 const config = loadConfig(name, process.argv.slice(2), process.env);
 hideSecretArguments();
 const log = createLog({ format: config.logFormat, level: config.logLevel });
+tuneCollector();
 
 runProgram({
   name,

@@ -30,7 +30,6 @@ function serve(): void {
   runProgram({
     name,
     log,
-    tunesCollector: true,
     stopMs: config.drainTimeoutMs,
     inheritance: { input, env: isDaemon ? DAEMON_ENV : undefined },
     start: (ending) => {

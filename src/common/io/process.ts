@@ -24,7 +24,7 @@ import { Bug } from '../invariant.ts';
 import { messageOf } from '../util/thrown.ts';
 import type { Instant } from '../time.ts';
 import { now } from './clock.ts';
-import { prepareLargeBuffers, tuneCollector } from './garbage.ts';
+import { prepareLargeBuffers } from './garbage.ts';
 import { type Log, oneLine, writeAll } from './log.ts';
 import { skipExitHandlers } from './native.ts';
 import { letOthersFinish, raisePriority } from './priority.ts';
@@ -80,8 +80,6 @@ export interface ProgramOptions {
   readonly stopMs?: number;
   /** What a start in the same process needs again. */
   readonly inheritance?: Inheritance;
-  /** Whether `start` calls `tuneCollector` itself, after it has started a thread from a code cache. */
-  readonly tunesCollector?: boolean;
   /** If this rejects, the error's message is logged and the exit status is 1. */
   readonly start: (ending: Ending) => Promise<Running>;
 }
@@ -99,14 +97,12 @@ class Life {
   readonly #start: ProgramOptions['start'];
   readonly #timeoutMs: number;
   readonly #inheritance: Inheritance;
-  readonly #tunesCollector: boolean;
   #parentFd: number | undefined;
   #running: Running | undefined;
   #stopping: { readonly why: string; readonly status: number; readonly since: Instant } | undefined;
   #isHurried = false;
 
-  constructor({ name, log, start, stopMs = 0, inheritance = {}, tunesCollector = false }: ProgramOptions) {
-    this.#tunesCollector = tunesCollector;
+  constructor({ name, log, start, stopMs = 0, inheritance = {} }: ProgramOptions) {
     this.#inheritance = inheritance;
     this.#name = name;
     this.#log = log;
@@ -133,7 +129,6 @@ class Life {
     watchLateness();
     limitMemoryTo(memoryLimitBytes);
     prepareLargeBuffers();
-    if (!this.#tunesCollector) tuneCollector();
 
     const ending: Ending = {
       end: (why, status = 0) => this.#stop(why, status, this.#timeoutMs),

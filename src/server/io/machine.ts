@@ -11,7 +11,6 @@ import { isLoadingAt } from '../../common/dump-load.ts';
 import type { Findings } from '../../common/config/relations.ts';
 import { slaveId } from '../../common/ids.ts';
 import { Bug } from '../../common/invariant.ts';
-import { tuneCollector } from '../../common/io/garbage.ts';
 import type { Log } from '../../common/io/log.ts';
 import { type Ending, type Running, say } from '../../common/io/process.ts';
 import { packageVersion } from '../../common/io/version.ts';
@@ -65,7 +64,6 @@ export async function startMachine(setup: Setup, { log, ending }: MachineDeps): 
   const saves = new Saves({ places: { ...redis, home, dir: files.dir }, redis, machines, log });
   const beside = slaveId(machine.id);
   const coordination = await CoordinationThread.start({ config: parts.coordination, beside }, ending);
-  tuneCollector();
   const { peerPort, httpPort, sentinelPort = 0 } = coordination.ports;
   const own = { host: dialHost(parts.coordination.host), port: peerPort };
   const slave = await startSlave({

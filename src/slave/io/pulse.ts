@@ -17,14 +17,18 @@ import type { HealthReport } from '../../common/message/health.ts';
 import { LoopDelay } from '../health/io/loop-delay.ts';
 
 export interface PulseOptions {
-  readonly self: Member;
-  readonly nonce: string;
   /** Called once for each heartbeat. */
   readonly onTurn: () => void;
   /** The server that gets our heartbeats does not know this slave, which should register again. */
   readonly onUnknown: () => void;
   /** The worker has ended, so this slave sends no heartbeats. */
   readonly onFailure: (error: Error) => void;
+}
+
+/** The slave, and its present start. */
+interface Sender {
+  readonly self: Member;
+  readonly nonce: string;
 }
 
 /** What a heartbeat says besides "I am here". */
@@ -58,20 +62,22 @@ const paceOf = ({
 const FIRST_PACE = paceOf({ heartbeatMs: 200, replication: 'successor' });
 
 export class Pulse {
-  readonly #options: PulseOptions;
   #sender: HeartbeatSender | undefined;
   #registeredAt = now();
   #failureTimeoutMs = Infinity;
   readonly #loopDelay = new LoopDelay();
 
   constructor(options: PulseOptions) {
-    this.#options = options;
-    const { onTurn, onUnknown, onFailure } = options;
-    this.#sender = startHeartbeats({ pace: FIRST_PACE, onTurn, onUnknown, onFailure });
+    this.#sender = startHeartbeats({ pace: FIRST_PACE, ...options });
   }
 
   async started(): Promise<void> {
     await this.#sender?.started;
+  }
+
+  /** The store is open. The time that this took does not count as silence of the coordination server. */
+  begin(): void {
+    this.#registeredAt = now();
   }
 
   /** When a coordination server of this cluster last answered a heartbeat or a registration. */
@@ -93,8 +99,11 @@ export class Pulse {
   }
 
   /** Sends the heartbeats to this server from now on. */
-  follow(server: Address, { clusterId, heartbeatKey: key = '', view }: Welcome): void {
-    const { self, nonce } = this.#options;
+  follow(
+    server: Address,
+    { clusterId, heartbeatKey: key = '', view }: Welcome,
+    { self, nonce }: Sender,
+  ): void {
     this.#registeredAt = now();
     this.#failureTimeoutMs = view.settings.windowMs;
     this.#sender?.setPace(paceOf(view.settings));

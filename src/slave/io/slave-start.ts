@@ -2,8 +2,10 @@
 import { randomBytes } from 'node:crypto';
 
 import { secretIn } from '../../common/io/cluster-secret.ts';
+import { tuneCollector } from '../../common/io/garbage.ts';
 import { hasAddressLimit } from '../../common/io/resources.ts';
 import { JournalCopy } from './journal-copy.ts';
+import { Pulse } from './pulse.ts';
 import type { RunningSlave, SlaveOptions } from './running-slave.ts';
 import { SlaveProcess } from './slave-process.ts';
 import { failureLine } from './store-identity.ts';
@@ -22,6 +24,14 @@ export async function startSlave(options: SlaveOptions): Promise<RunningSlave> {
       'the address space is limited (ulimit -v, LimitAS): a store maps several times its size, and the server ends with SIGSEGV at that limit. Limit its memory instead (MemoryMax)',
     );
   const started: { slave?: SlaveProcess } = {};
+  const pulse = new Pulse({
+    onTurn: () => started.slave?.lookAround(),
+    onUnknown: () => started.slave?.registerAfresh(),
+    onFailure: (error) =>
+      ending.fail(`this slave can no longer send heartbeats: ${error.message}. Start it again`),
+  });
+  await pulse.started();
+  tuneCollector();
   const events: Opening['events'] = {
     onFailure: (error) => {
       if (started.slave === undefined) ending.fail(failureLine(options, error));
@@ -50,7 +60,7 @@ export async function startSlave(options: SlaveOptions): Promise<RunningSlave> {
     config.storage === 'memory'
       ? undefined
       : await JournalCopy.open(config.dir, { log, onFailure: (error) => started.slave?.fail(error) });
-  const slave = new SlaveProcess(options, { store, taken, state, secret, journal });
+  const slave = new SlaveProcess(options, { store, taken, state, secret, journal }, pulse);
   started.slave = slave;
   await slave.start();
   return slave;
