@@ -11,7 +11,12 @@ import { isUnit } from './files.ts';
 import type { Job } from './jobs.ts';
 import type { Report } from './reporter.ts';
 
-const PRELOADS = ['test/runner/preload.ts', 'test/support/law-settings.ts', 'test/runner/timeouts.ts'];
+const PRELOADS = [
+  'test/support/cloud-guard.ts',
+  'test/runner/preload.ts',
+  'test/support/law-settings.ts',
+  'test/runner/timeouts.ts',
+];
 const REPORTER = 'test/runner/reporter.ts';
 
 /** For a test that sets no timeout of its own. */
