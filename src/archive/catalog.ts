@@ -37,9 +37,15 @@ export class Catalog {
   readonly segments = new SegmentTree();
   readonly bases: Base[] = [];
   readonly parts = new Map<number, Parts>();
+  /** How many objects are in a storage class that cannot be read at once, and one such class. */
+  cold: { readonly count: number; readonly storageClass: string } | undefined;
 
   get isEmpty(): boolean {
-    return this.segments.size + this.bases.length + this.parts.size === 0;
+    return this.segments.size + this.bases.length + this.parts.size === 0 && this.cold === undefined;
+  }
+
+  noteCold(storageClass: string): void {
+    this.cold = { count: (this.cold?.count ?? 0) + 1, storageClass };
   }
 
   /** Oldest first. */

@@ -93,8 +93,24 @@ archive:
   # The URL of another S3 server than that of AWS.
   endpoint: ''
   region: ''
-  # A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+  # `virtual` for a server that wants the bucket in the host's name.
+  addressingStyle: ''
+  # Credentials: a Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, a service account, or the node's role.
   existingSecret: ''
+  serviceAccount:
+    # An account that exists, as for EKS Pod Identity.
+    name: ''
+    # Without a name, the chart makes an account with these, such as { eks.amazonaws.com/role-arn: arn:aws:iam::… }.
+    annotations: {}
+  useNodeRole: false
+  # A Secret whose `ca.crt` has the authority that signs the certificate of the S3 server.
+  caSecret: ''
+  # Further variables, such as { HTTPS_PROXY: 'http://proxy:3128' }.
+  env: {}
+  # Replays the whole archive on a volume of its own, which needs room for twice the data. An empty schedule: never.
+  verify:
+    schedule: '0 4 * * 0'
+    size: 20Gi
   # A Secret whose `key` encrypts the archive. Keep a copy outside the cluster.
   keySecret: ''
   # For the spool, which has up to 1 GiB. If its node is lost, or to drop a spool, delete the claim and the pod, and upgrade.

@@ -23,6 +23,12 @@ export const decodeAbout = decoderOf(
   record<About>({ format: integer(1, Infinity), cluster: text(256), key: optional(text(256)) }),
 );
 
+interface CatalogOptions {
+  /** Hears of names that are not those of objects. */
+  readonly onOther?: (name: string) => Promise<void>;
+  readonly withCold?: boolean;
+}
+
 export class Archive {
   readonly bucket: Bucket;
   readonly key: ArchiveKey | undefined;
@@ -66,18 +72,25 @@ export class Archive {
       );
   }
 
-  /** Manifests are listed first, and written last. So none is found without its other objects. `onOther` hears of other names. */
-  async catalog(onOther?: (name: string) => Promise<void>): Promise<Catalog> {
+  /**
+   * Manifests are listed first, and written last. So none is found without its other objects. Cold objects restore nothing, and
+   * are left out unless they are asked for.
+   */
+  async catalog({ onOther, withCold = false }: CatalogOptions = {}): Promise<Catalog> {
     const catalog = new Catalog();
     for (const folder of [FOLDERS.base, FOLDERS.part, FOLDERS.log])
-      for await (const name of this.bucket.list(folder)) if (!enter(catalog, name)) await onOther?.(name);
+      for await (const { name, coldClass } of this.bucket.list(folder)) {
+        if (coldClass !== undefined) catalog.noteCold(coldClass);
+        if ((withCold || coldClass === undefined) && !enter(catalog, name)) await onOther?.(name);
+      }
     return catalog;
   }
 
-  /** Among those from this time on. */
+  /** Among those from this time on that can be read. */
   async newestSegment(from: number): Promise<Segment | undefined> {
     let newest: Segment | undefined;
-    for await (const name of this.bucket.list(FOLDERS.log, logFrom(from))) newest = segmentIn(name) ?? newest;
+    for await (const { name, coldClass } of this.bucket.list(FOLDERS.log, logFrom(from)))
+      if (coldClass === undefined) newest = segmentIn(name) ?? newest;
     return newest;
   }
 

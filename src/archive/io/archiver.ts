@@ -4,7 +4,7 @@
  *     recorder ─► spool ─► upload ─► bucket ◄─ base backups and retention (`upkeep.ts`) ─► a report to the cluster
  */
 import type { Log } from '../../common/io/log.ts';
-import type { ArchiveView } from '../../common/message/archive.ts';
+import { type ArchiveView, TROUBLE_LENGTH_MAX } from '../../common/message/archive.ts';
 import { durationText } from '../../common/text/amounts.ts';
 import { RefusedError } from '../../client/errors.ts';
 import { textsOf } from '../../transfer/cluster/dumped-libraries.ts';
@@ -24,6 +24,7 @@ import { type Schedule, Upkeep } from './upkeep.ts';
 const UPLOAD_LOOK_MS = 50;
 const REPORT_MS = 1_000;
 const SETTINGS_MS = 5_000;
+const BUCKET_RULES_MS = 300_000;
 
 /** Unchanged settings are repeated, since a replay may come from another archiver's branch, which has seen other ones. */
 const REPEAT_MS_MIN = 30_000;
@@ -60,6 +61,9 @@ export class Archiver {
   #settings: Settings | undefined;
   /** What this user may not read. */
   readonly #refused = new Set<string>();
+  /** What is wrong with the bucket's settings. */
+  #troubles: readonly string[] = [];
+  #uploadMs = 0;
 
   constructor(deps: ArchiverDeps) {
     this.#deps = deps;
@@ -77,7 +81,11 @@ export class Archiver {
     this.#isBehind = before !== undefined;
     const view = await this.#firstView(before);
     const resumed = await this.#resume(view, before !== undefined);
-    const recorder = new Recorder({ ...this.#deps, key: archive.key }, view, resumed);
+    const recorder = new Recorder(
+      { ...this.#deps, key: archive.key, uploadMs: () => this.#uploadMs },
+      view,
+      resumed,
+    );
     const upkeep = new Upkeep({
       ...this.#deps,
       recorder,
@@ -90,6 +98,7 @@ export class Archiver {
     this.#recorder = recorder;
     loops.start(SETTINGS, () => this.#readSettings(recorder));
     loops.start('looking through the archive', () => upkeep.step());
+    loops.start("reading the bucket's settings", () => this.#checkBucket());
     loops.start('reporting to the cluster', () => this.#report(view.cluster, upkeep));
     const from = resumed === undefined ? '' : `, from ${new Date(resumed.segment.complete).toISOString()} on`;
     const how = archive.key === undefined ? 'unencrypted' : 'encrypted';
@@ -101,7 +110,7 @@ export class Archiver {
     const { gateways, spool, loops, log } = this.#deps;
     const recorder = this.#recorder;
     const upTo = gateways.now();
-    if (recorder !== undefined) recorder.wantedUpTo = upTo;
+    recorder?.hurry(upTo);
     const isUploaded = (): boolean =>
       recorder === undefined ? spool.waiting.length === 0 : (this.#uploaded?.complete ?? 0) >= upTo;
     for (let leftMs = STOP_MS; leftMs > 0 && !isUploaded(); leftMs -= UPLOAD_LOOK_MS)
@@ -179,7 +188,7 @@ export class Archiver {
   }
 
   async #upload(cluster: string, onLoss?: () => void): Promise<number> {
-    const { spool, archive, log } = this.#deps;
+    const { spool, archive, gateways, log } = this.#deps;
     const segment = spool.waiting[0]?.segment;
     if (segment === undefined) return UPLOAD_LOOK_MS;
     if (!this.#isClaimed) await archive.claim(cluster, false);
@@ -187,7 +196,9 @@ export class Archiver {
     const name = segmentName(segment);
     const bytes = await spool.read(segment);
     if (bytes !== undefined && isIntact(name, bytes)) {
+      const beganAt = gateways.monotonicMs();
       await archive.bucket.put(name, bytes);
+      this.#uploadMs = gateways.monotonicMs() - beganAt;
       this.#uploaded = segment;
     } else {
       log.warn(`the spool has lost ${name}, so the archive may have a gap`);
@@ -213,12 +224,21 @@ export class Archiver {
         `the clocks went back by ${durationText(aheadMs)}: for twice as long, times in the archive are ahead`,
       );
     this.#isAhead = isAhead;
+    const trouble = [...upkeep.troubles, ...this.#troubles][0]?.slice(0, TROUBLE_LENGTH_MAX);
     await gateways.say(
       'report',
       'REPORT',
-      JSON.stringify({ cluster, upTo: Math.max(0, upTo - aheadMs), gap }),
+      JSON.stringify({ cluster, upTo: Math.max(0, upTo - aheadMs), gap, trouble }),
     );
     return REPORT_MS;
+  }
+
+  async #checkBucket(): Promise<number> {
+    const { archive, keepMs, baseEveryMs, log } = this.#deps;
+    const troubles = (await archive.bucket.troubles?.(keepMs + baseEveryMs)) ?? [];
+    for (const line of troubles) if (!this.#troubles.includes(line)) log.warn(line);
+    this.#troubles = troubles;
+    return Math.min(BUCKET_RULES_MS, keepMs);
   }
 
   async #readSettings(recorder: Recorder): Promise<number> {

@@ -8,6 +8,14 @@ export interface Bucket {
   put(name: string, bytes: Buffer): Promise<void>;
   /** It need not be there. */
   remove(name: string): Promise<void>;
-  /** The names below a folder, which ends in a slash, in order; only those behind `after`. */
-  list(folder: string, after?: string): AsyncIterable<string>;
+  /** The objects below a folder, which ends in a slash, in order; only those behind `after`. */
+  list(folder: string, after?: string): AsyncIterable<Listed>;
+  /** What in its settings harms an archive that needs each object for so long. Left out if it has no settings. */
+  troubles?(neededMs: number): Promise<readonly string[]>;
+}
+
+export interface Listed {
+  readonly name: string;
+  /** Its storage class, if it cannot be read from there without being restored. */
+  readonly coldClass?: string | undefined;
 }

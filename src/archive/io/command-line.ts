@@ -107,7 +107,7 @@ const parserOf = (world: World): Argv =>
       return twice === undefined || `--${twice} can be given only once`;
     })
     .epilogue(
-      'S3 needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or the file of AWS_SHARED_CREDENTIALS_FILE.\n' +
+      'S3 is reached as by the tools of AWS: with their variables, profiles or roles, and through HTTPS_PROXY.\n' +
         'Exit status: 0 done, 1 refused or something is wrong with the archive, 2 wrong usage, 3 cluster not reached.',
     )
     .demandCommand(1, 'name a command')

@@ -6,7 +6,7 @@ import { dirname, join, resolve } from 'node:path';
 import { codeOf, messageOf } from '../../common/util/thrown.ts';
 import { FOLDER_MODE, syncFolder, UNFINISHED, withFile } from '../../transfer/spool/files.ts';
 import { ArchiveError } from '../error.ts';
-import type { Bucket } from './bucket.ts';
+import type { Bucket, Listed } from './bucket.ts';
 import { ABOUT } from './names.ts';
 
 /** An unfinished file of this age was left by a crash. */
@@ -49,13 +49,13 @@ export class Directory implements Bucket {
     });
   }
 
-  async *list(folder: string, after = ''): AsyncGenerator<string> {
+  async *list(folder: string, after = ''): AsyncGenerator<Listed> {
     const path = join(this.place, folder);
     const found = await this.#work(() => unless(['ENOENT'], readdir(path, { withFileTypes: true })));
     const names = found?.map((one) => `${folder}${one.name}${one.isDirectory() ? '/' : ''}`) ?? [];
     for (const name of names.sort()) {
       if (name.endsWith('/') && (name > after || after.startsWith(name))) yield* this.list(name, after);
-      else if (name > after) yield name;
+      else if (name > after) yield { name };
     }
   }
 

@@ -56,6 +56,7 @@ export async function changes(
 ): Promise<readonly string[]> {
   const catalog = await catalogOf(reader);
   const { segments } = catalog;
+  if (segments.size === 0) throw new ArchiveError(missingIn(catalog)[0] ?? 'the archive has no log yet');
   const end = Math.min(until, segments.at(segments.size - 1).cutAt);
   const from = since ?? Math.floor((end - CHANGES_MS) / 1_000) * 1_000;
   const wanted = segmentsWithin(segments, { from, to: until });

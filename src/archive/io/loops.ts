@@ -17,8 +17,8 @@ export class Loops {
   readonly #log: Log;
   readonly #ending = new AbortController();
   readonly #running = new Set<Promise<void>>();
-  /** By task: when its failure was last said. */
-  readonly #failing = new Map<string, number>();
+  /** By task: its failure, and when that was last said. */
+  readonly #failing = new Map<string, { readonly why: string; readonly saidAt: number }>();
   #failure: { readonly error: unknown } | undefined;
 
   constructor(world: World, log: Log) {
@@ -54,6 +54,11 @@ export class Loops {
     }
   }
 
+  /** Undefined unless the task's last attempt has failed. */
+  failureOf(task: string): string | undefined {
+    return this.#failing.get(task)?.why;
+  }
+
   sleep(ms: number): Promise<void> {
     return this.#world.sleep(ms, this.signal);
   }
@@ -78,8 +83,8 @@ export class Loops {
 
   #warn(task: string, error: Error): void {
     const now = this.#world.monotonicMs();
-    if (now - (this.#failing.get(task) ?? -Infinity) < REMIND_MS) return;
-    this.#failing.set(task, now);
+    if (now - (this.#failing.get(task)?.saidAt ?? -Infinity) < REMIND_MS) return;
+    this.#failing.set(task, { why: error.message, saidAt: now });
     const code = error instanceof PiazzaError ? `${error.code} ` : '';
     this.#log.warn(`${task} fails, and is tried again: ${code}${error.message}`);
   }

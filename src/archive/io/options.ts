@@ -1,19 +1,21 @@
 /** The options of `piazza-archive`, and what they name. Those for reaching the cluster are the client's. */
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 
 import { OPTIONS, valued } from '../../cli/options.ts';
 import { UsageError } from '../../client/errors.ts';
 import { memoryValueOf } from '../../common/maxmemory.ts';
+import { plainBytes } from '../../common/io/plain-text.ts';
 import { secretLinesOf } from '../../common/io/secret-lines.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import type { World } from '../../transfer/context.ts';
 import { Archive } from './archive.ts';
 import type { Bucket } from './bucket.ts';
-import { type Env, variableIn } from './credentials.ts';
 import { Directory } from './directory.ts';
 import { type ArchiveKey, keyOf } from './envelope.ts';
-import { S3Bucket } from './s3.ts';
+import { S3Bucket } from './s3/bucket.ts';
+import { ADDRESSING_STYLES, type S3Options } from './s3/calls.ts';
+import { type Env, profileOf, variableIn } from './s3/profile.ts';
 
 const KEY_LENGTH_MIN = 32;
 const SPOOL_BYTES_MIN = 1 << 20;
@@ -33,6 +35,11 @@ export const BUCKET_OPTIONS = {
   ),
   endpoint: valued('the URL of another S3 server than that of AWS (AWS_ENDPOINT_URL)'),
   region: { ...valued('the region of the bucket (AWS_REGION)'), defaultDescription: 'us-east-1' },
+  'addressing-style': {
+    ...valued("where the bucket's name stands: path, virtual (in the host's name), or auto"),
+    defaultDescription: 'auto',
+  },
+  'ca-bundle': valued('a PEM file with the authorities that sign the certificate of S3 (AWS_CA_BUNDLE)'),
 } as const;
 
 export const SCRATCH = {
@@ -66,11 +73,38 @@ function bucketAt(place: string, words: BucketWords, { env, signal, sleep, compl
     throw new UsageError(
       `an archive is at s3://BUCKET/PREFIX or in a directory, not at ${JSON.stringify(place)}`,
     );
-  const region = words.region ?? variableIn(env, 'AWS_REGION', 'AWS_DEFAULT_REGION') ?? 'us-east-1';
-  if (!/^[\w-]+$/.test(region)) throw new UsageError(`${JSON.stringify(region)} is no region`);
-  const endpoint = endpointIn(words.endpoint ?? variableIn(env, 'AWS_ENDPOINT_URL_S3', 'AWS_ENDPOINT_URL'));
   const prefix = folders.map((folder) => `${folder}/`).join('');
-  return new S3Bucket({ bucket, prefix, endpoint, region, env, signal, sleep, complain });
+  return new S3Bucket({ bucket, prefix, ...serverOf(words, env), env, signal, sleep, complain });
+}
+
+type S3Server = Pick<S3Options, 'region' | 'endpoint' | 'addressingStyle' | 'ca'>;
+
+/** As in the tools of AWS, an option goes before a variable, and that before the profile. */
+function serverOf(words: BucketWords, env: Env): S3Server {
+  const profile = profileOf(env);
+  const setting = (option: keyof BucketWords, name: string, ...variables: readonly string[]) =>
+    words[option] ?? variableIn(env, ...variables) ?? profile.get(name);
+  const region = setting('region', 'region', 'AWS_REGION', 'AWS_DEFAULT_REGION') ?? 'us-east-1';
+  if (!/^[\w-]+$/.test(region)) throw new UsageError(`${JSON.stringify(region)} is no region`);
+  const style = setting('addressing-style', 'addressing_style') ?? 'auto';
+  const addressingStyle = ADDRESSING_STYLES.find((one) => one === style);
+  if (addressingStyle === undefined) throw new UsageError('--addressing-style must be path, virtual or auto');
+  const endpoint = endpointIn(setting('endpoint', 'endpoint_url', 'AWS_ENDPOINT_URL_S3', 'AWS_ENDPOINT_URL'));
+  if (addressingStyle === 'virtual' && /^\[|^[\d.]+$/.test(endpoint?.hostname ?? ''))
+    throw new UsageError('--addressing-style virtual needs an endpoint with a name, not an IP address');
+  const bundle = setting('ca-bundle', 'ca_bundle', 'AWS_CA_BUNDLE');
+  return { region, endpoint, addressingStyle, ca: bundle === undefined ? undefined : authoritiesIn(bundle) };
+}
+
+function authoritiesIn(file: string): Buffer {
+  let text: Buffer;
+  try {
+    text = plainBytes(readFileSync(file));
+  } catch (error) {
+    throw new UsageError(`the CA bundle cannot be read: ${messageOf(error)}`);
+  }
+  if (text.includes('-----BEGIN CERTIFICATE-----')) return text;
+  throw new UsageError(`the CA bundle ${file} has no certificate in PEM form`);
 }
 
 function endpointIn(text: string | undefined): URL | undefined {

@@ -3,6 +3,9 @@
  *
  *     a task for each slave ─► the follower ─► a segment, each second or 8 MiB ─► sealed ─► the spool
  *
+ * While segments wait for the bucket, they are cut less often and grow larger. Otherwise a bucket that takes over a second for
+ * each would fall behind for ever.
+ *
  * While the spool is full, nothing is asked for. The slaves then keep what they can, and beyond that there is a gap (A6).
  */
 import type { Log } from '../../common/io/log.ts';
@@ -38,6 +41,9 @@ const SEGMENT_MS = 1_000;
 const IDLE_SEGMENT_MS = 10_000;
 const SEGMENT_BYTES = 8 << 20;
 
+/** While segments wait, the next one grows up to so many times as large. */
+const GROWTH_MAX = 4;
+
 /** So many segments may wait in memory for the spool. */
 const UNWRITTEN_MAX = 2;
 
@@ -56,6 +62,8 @@ export interface RecorderDeps {
   readonly key: ArchiveKey | undefined;
   readonly loops: Loops;
   readonly log: Log;
+  /** How long the last upload of a segment has taken. */
+  uploadMs(): number;
 }
 
 /** The last segment of an earlier start. */
@@ -83,6 +91,7 @@ export class Recorder {
   /** Until a segment is complete up to this time, the cluster does not count as idle. */
   wantedUpTo = 0;
   readonly #deps: RecorderDeps;
+  #isHurried = false;
   #view: ArchiveView;
   #last: Segment | undefined;
   #lastCutMs = 0;
@@ -118,6 +127,12 @@ export class Recorder {
     this.#deps.gateways.beginAt(this.#last?.cutAt ?? 0);
     loops.start(VIEW, () => this.#refreshView());
     loops.start('writing the spool', () => this.#write());
+  }
+
+  /** The archiver stops, so the spool is to have everything up to this time at once. */
+  hurry(upTo: number): void {
+    this.wantedUpTo = upTo;
+    this.#isHurried = true;
   }
 
   /** Whether settings wait for a segment. */
@@ -222,7 +237,7 @@ export class Recorder {
       const hasMore = follower.onAnswer(await this.#deps.gateways.ask(taskOf(slave), slave, question));
       if (follower !== this.follower) return false;
       if (follower.gap !== undefined) this.#beginAnew(follower.gap);
-      else if (follower.bytes >= SEGMENT_BYTES) this.cut();
+      else if (follower.bytes >= SEGMENT_BYTES * Math.min(GROWTH_MAX, this.#waiting)) this.cut();
       return hasMore;
     } catch (error) {
       follower.onFailure(slave, question);
@@ -245,7 +260,19 @@ export class Recorder {
     const { complete } = this.#last;
     if (follower.bytes === 0 && completeOf(follower.tracks) <= complete) return false;
     const isIdle = follower.bytes === 0 && complete >= this.wantedUpTo;
-    return this.#deps.gateways.monotonicMs() - this.#lastCutMs >= (isIdle ? IDLE_SEGMENT_MS : SEGMENT_MS);
+    const longestMs = Math.max(IDLE_SEGMENT_MS, 2 * this.#deps.uploadMs());
+    const everyMs = isIdle ? longestMs : Math.min(longestMs, SEGMENT_MS * this.#waiting + this.#lagMs);
+    return this.#deps.gateways.monotonicMs() - this.#lastCutMs >= everyMs;
+  }
+
+  /** The segments in the spool, but at least one. */
+  get #waiting(): number {
+    return this.#isHurried ? 1 : Math.max(1, this.#deps.spool.waiting.length);
+  }
+
+  /** With a segment behind the one that is being uploaded, the next is not needed for the time of an upload. */
+  get #lagMs(): number {
+    return this.#waiting > 1 ? this.#deps.uploadMs() : 0;
   }
 
   async #write(): Promise<number> {

@@ -1,5 +1,6 @@
 /** What the commands that read an archive share: its catalog, which base backups serve a time, and a replay from one. */
 import { AbortedError } from '../../client/errors.ts';
+import { counted } from '../../common/text/amounts.ts';
 import type { World } from '../../transfer/context.ts';
 import { barText, Progress } from '../../transfer/progress.ts';
 import type { Catalog, Usable } from '../catalog.ts';
@@ -33,6 +34,14 @@ export async function catalogOf({ archive, world }: Reader): Promise<Catalog> {
   return catalog;
 }
 
+/** A line if some objects cannot be read. */
+export const coldIn = ({ cold }: Catalog): readonly string[] =>
+  cold === undefined
+    ? []
+    : [
+        `${counted(cold.count, 'object is', 'objects are')} in the storage class ${cold.storageClass}, and count as missing until they are restored from there`,
+      ];
+
 /** A line for each object that is needed and not there. */
 export function missingIn(catalog: Catalog): readonly string[] {
   const parts = catalog.bases.flatMap((base) => {
@@ -48,7 +57,7 @@ export function missingIn(catalog: Catalog): readonly string[] {
     .map(
       ({ id, before }) => `the segment ${idText(id)} is missing in log/, shortly before ${timeText(before)}`,
     );
-  return [...parts, ...segments];
+  return [...coldIn(catalog), ...parts, ...segments];
 }
 
 /**

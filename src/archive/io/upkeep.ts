@@ -13,6 +13,7 @@ import type { Segment } from '../segment-tree.ts';
 import { BaseBackup, type BaseDeps } from './base-backup.ts';
 import { Directory } from './directory.ts';
 import { baseName, partName, segmentName } from './names.ts';
+import { coldIn } from './restoring.ts';
 
 const WAIT_MS = 100;
 
@@ -22,6 +23,8 @@ const LOOK_MS_EACH = 5;
 const LOOK_MS_MAX = 3_600_000;
 
 const DELETED_AT_ONCE = 16;
+
+const RETENTION = 'retention';
 
 /** As many base backups as the window should have stay at any age, up to this number. */
 const KEPT_BASES_MAX = 7;
@@ -55,6 +58,7 @@ export class Upkeep {
   #abandoned = 0;
   #hasPruned = false;
   #roomDueAt = 0;
+  #cold: readonly string[] = [];
 
   constructor(deps: UpkeepDeps) {
     this.#deps = deps;
@@ -64,6 +68,12 @@ export class Upkeep {
   doubt(): void {
     this.#doubts += 1;
     this.#seen = undefined;
+  }
+
+  /** What the operator should know, although the log is archived. */
+  get troubles(): readonly string[] {
+    const failure = this.#deps.loops.failureOf(RETENTION);
+    return failure === undefined ? this.#cold : [...this.#cold, `retention frees no space: ${failure}`];
   }
 
   report(): ArchiveReport {
@@ -109,6 +119,7 @@ export class Upkeep {
       this.#deps.log.warn('the archive has a gap: objects were deleted, which "list" names');
     this.#seen = { follower, hasBase };
     this.#intervals = catalog.intervals();
+    this.#cold = coldIn(catalog);
     this.#upTo = 0;
   }
 
@@ -126,7 +137,7 @@ export class Upkeep {
     const { archive, recorder } = this.#deps;
     try {
       await archive.claim(recorder.follower.cluster, false);
-      return await archive.catalog((name) => this.#sweep(name));
+      return await archive.catalog({ onOther: (name) => this.#sweep(name) });
     } catch (error) {
       this.#seen = undefined;
       throw error;
@@ -146,15 +157,17 @@ export class Upkeep {
       this.#abandoned = 0;
       return deps.gateways.use('recording the backup', reportDone);
     }
-    await this.#removeAll(backup.orphans.values(), (name) => name);
+    // A locked bucket keeps them, and retention finds them later.
+    await deps.loops.attempt(RETENTION, () => this.#removeAll(backup.orphans.values(), (name) => name));
     await deps.loops.sleep(Math.min(BACK_OFF_MS_MAX, BACK_OFF_MS * this.#abandoned));
     this.#abandoned += 1;
   }
 
   async #prune(catalog: Catalog): Promise<void> {
-    const prune = (): Promise<void> => this.#removeExpired(catalog);
-    const isDone =
-      catalog.segments.size === 0 || (await this.#deps.loops.attempt('retention', prune)) !== undefined;
+    const { archive, loops } = this.#deps;
+    const prune = async (): Promise<void> =>
+      this.#removeExpired(catalog.cold === undefined ? catalog : await archive.catalog({ withCold: true }));
+    const isDone = catalog.segments.size === 0 || (await loops.attempt(RETENTION, prune)) !== undefined;
     this.#hasPruned ||= isDone;
   }
 

@@ -101,7 +101,11 @@ export interface ArchiveReport {
   readonly upTo: number;
   /** The last one. */
   readonly gap?: ArchiveGap | undefined;
+  /** What is wrong with the bucket, although it takes the log. */
+  readonly trouble?: string | undefined;
 }
+
+export const TROUBLE_LENGTH_MAX = 500;
 
 export interface ArchiveStatus extends Omit<ArchiveReport, 'cluster'> {
   /** When an archiver has last reported. After a change of leader, both times may be a minute too old at first. */
@@ -151,15 +155,20 @@ const logAnswer = record<LogAnswer>({
 const instant = integer(0, 253_402_300_799_999);
 const gap = optional(record<ArchiveGap>({ from: instant, to: optional(instant) }));
 
-export const archiveStatusShape = record<ArchiveStatus>({ upTo: instant, gap, reportedAt: instant });
+const trouble = optional(text(TROUBLE_LENGTH_MAX));
 
-const decodeReport = decoderOf(record<ArchiveReport>({ cluster: optional(name), upTo: instant, gap }));
+export const archiveStatusShape = record<ArchiveStatus>({ upTo: instant, gap, trouble, reportedAt: instant });
+
+const decodeReport = decoderOf(
+  record<ArchiveReport>({ cluster: optional(name), upTo: instant, gap, trouble }),
+);
 
 export const decodeArchiveReport = (json: string): ArchiveReport | undefined => {
   const found = decodeReport(json);
   if (found === undefined) return undefined;
   const { cluster, upTo } = found;
-  return { cluster, upTo, gap: found.gap && { from: found.gap.from, to: found.gap.to } };
+  const said = found.trouble === undefined ? {} : { trouble: found.trouble.replaceAll(/\p{C}/gu, ' ') };
+  return { cluster, upTo, gap: found.gap && { from: found.gap.from, to: found.gap.to }, ...said };
 };
 
 export const decodeArchiveView = decoderOf(

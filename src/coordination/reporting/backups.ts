@@ -43,7 +43,8 @@ function merged(before: ArchiveStatus | undefined, report: ArchiveReport, now: n
     .flatMap((one) => one ?? [])
     .filter(({ from, to }) => to !== undefined || upTo <= from + COVERED_MS)
     .sort((a, b) => b.from - a.from);
-  return { upTo, reportedAt: now, ...(gap && { gap }) };
+  const { trouble } = report;
+  return { upTo, reportedAt: now, ...(gap && { gap }), ...(trouble !== undefined && { trouble }) };
 }
 
 const gapText = ({ from, to }: ArchiveGap): string =>

@@ -24,6 +24,12 @@ export function archivedText({ status: { archive }, now }: Observations): string
 }
 
 export function archiveFindings(seen: Observations): readonly Finding[] {
+  const trouble = seen.status.archive?.trouble;
+  const ofBucket = trouble === undefined ? [] : [warning(trouble, 'see "Buckets" in docs/operating.md')];
+  return [...reachFindings(seen), ...ofBucket];
+}
+
+function reachFindings(seen: Observations): readonly Finding[] {
   const { archive } = seen.status;
   if (archive === undefined) return [];
   const { upTo, gap, reportedAt } = archive;

@@ -2,14 +2,20 @@
  * Three `piazza-server` are archived to S3 while BullMQ and counters run, through kills of master and archiver and a minute without
  * the bucket. Then all machines and the archiver are lost at once.
  *
- *   npm run nemesis -- archive [--minutes 10] [--dumps 20] [--s3 minio|PATH/weed]
+ *   npm run nemesis -- archive [--minutes 10] [--dumps 20] [--s3 minio|mock|PATH/weed] [--locked] [--keep 7d]
+ *
+ * The mock has a role that expires every minute, and uploads of two seconds. `--locked` has it refuse to replace or delete an
+ * object, and gives MinIO versions and Object Lock. With a short `--keep`, retention must free space, or the status say why not.
  *
  * A dump of any moment must have what was acknowledged a second before, nothing that was sent a second later, and no half
- * transaction. A new cluster is restored as the manual says, and may lack the last two seconds.
+ * transaction. A new cluster is restored as the manual says, and may lack the last two seconds, and three uploads.
  */
+import '../../support/cloud-guard.ts';
+
+import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 
@@ -18,13 +24,15 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import { withDump } from '../../support/archive/contents.ts';
+import { MockAws } from '../../support/archive/mock-aws.ts';
 import {
   archiveOutput,
   BUCKET,
+  CREDENTIALS,
   intervalsOf,
   minio,
   S3Server,
-  startArchiver,
+  startArchiverWith,
   untilArchived,
 } from '../../support/archive/programs.ts';
 import { memoryOf } from '../../support/processes/memory.ts';
@@ -32,31 +40,44 @@ import { removeAll, startPiazzaServers } from '../../support/processes/piazza-se
 import { pause, programFile, until } from '../../support/processes/program.ts';
 import { redis8 } from '../../support/processes/real-redis.ts';
 import { toolOutput } from '../../support/processes/tools.ts';
+import { withoutRoute } from '../room.ts';
 
 const { values } = parseArgs({
   options: {
     minutes: { type: 'string', default: '10' },
     dumps: { type: 'string', default: '20' },
     s3: { type: 'string', default: minio().program ?? 'minio' },
+    locked: { type: 'boolean', default: false },
+    keep: { type: 'string' },
   },
 });
 
+// The archiver asks AWS' chain for its role, so nothing outside may be within reach.
+if (values.s3 === 'mock' && Object.keys(networkInterfaces()).some((name) => name !== 'lo')) {
+  const [command, ...words] = withoutRoute([process.execPath, ...process.execArgv, ...process.argv.slice(1)]);
+  process.exit(spawnSync(command, words, { stdio: 'inherit' }).status ?? 1);
+}
+
 const OUTAGE_MS = 60_000;
 const SLACK_MS = 1_000;
-const LOST_MS_MAX = 2_000;
+const UPLOAD_MS = values.s3 === 'mock' ? 2_000 : 0;
+const LOST_MS_MAX = 2_000 + 3 * UPLOAD_MS;
 
 /** When each write of a writer was sent, and when it was acknowledged, if it was. */
 type Writes = { readonly sentAt: number; doneAt?: number }[];
 
 const dir = mkdtempSync(join(tmpdir(), 'piazza-archive-'));
-const s3 = new S3Server(values.s3);
+const slow = { roleMs: 60_000, putMs: UPLOAD_MS, lockMs: values.locked ? Infinity : 0 };
+const s3 = values.s3 === 'mock' ? Object.assign(new MockAws(), slow) : new S3Server(values.s3, values.locked);
 const [servers] = await Promise.all([startPiazzaServers(3), s3.start()]);
 const sentinels = servers.map(({ host, sentinelPort: port }) => ({ host, port }));
 const connection = { name: 'mymaster', sentinels, autoResendUnfulfilledCommands: true };
 const place = [`s3://${BUCKET}/shop`, '--endpoint', s3.endpoint, '--key-file', join(dir, 'key')];
 const addresses = servers.map(({ host, port }) => `${host}:${port}`).join();
-const start = () =>
-  startArchiver('--connect', addresses, '--dir', join(dir, 'spool'), '--base-every', '3m', '--to', ...place);
+const credentials = s3 instanceof MockAws ? s3.environmentFor('web identity', dir) : CREDENTIALS;
+const schedule = values.keep === undefined ? ['--base-every=3m'] : ['--base-every=1m', '--keep', values.keep];
+const options = ['--connect', addresses, '--dir', join(dir, 'spool'), ...schedule, '--to', ...place];
+const start = () => startArchiverWith(credentials, ...options);
 const ignore = (): undefined => undefined;
 
 writeFileSync(join(dir, 'key'), randomBytes(32).toString('base64'), { mode: 0o600 });
@@ -143,6 +164,7 @@ const counts = keepWriting(5, count);
 const jobs = keepWriting(40, (number) => queue.add('job', { number }, { jobId: `job-${number}` }));
 await trouble(began + 60_000 * Number(values.minutes));
 
+const { trouble: ofBucket } = JSON.parse(String(await redis.call('PIAZZA', 'STATUS'))).archive;
 const lostAt = Date.now();
 await Promise.all([archiver.kill(), removeAll(servers)]);
 isOver = true;
@@ -154,8 +176,14 @@ const file = join(dir, 'dump.rdb');
 const intervals = await intervalsOf(['--from', ...place]);
 expect(intervals, 'no gap').to.have.length(1);
 console.log(await archiveOutput('verify', '--from', ...place));
+const first = Math.max(began, intervals[0].from);
+console.log(`retention has dropped the first ${first - began} ms; the status says: ${ofBucket ?? 'nothing'}`);
+if (values.keep !== undefined) {
+  expect(ofBucket !== undefined, 'the status says that no space is freed').to.equal(values.locked);
+  expect(values.locked || first > began, 'retention has deleted something').to.equal(true);
+}
 for (let left = Number(values.dumps); left > 0; left -= 1) {
-  const at = Math.floor(began + Math.random() * (intervals[0].to - began));
+  const at = Math.floor(first + Math.random() * (intervals[0].to - first));
   await archiveOutput('dump', file, '--at', new Date(at).toISOString(), '--from', ...place);
   await withDump(redis8().program ?? 'redis-server', file, (one) => check(one, at - SLACK_MS, at + SLACK_MS));
 }

@@ -1,5 +1,6 @@
 /** `piazza-archive` and the S3 servers that it is tried with, as real processes on loopback. */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -21,8 +22,10 @@ export const runArchive = (...args: readonly string[]): Promise<ToolEnd> =>
     withinMs: 600_000,
   });
 
-export const startArchiver = (...args: readonly string[]): Program =>
-  new Program('piazza-archive', ['run', ...args], { ...process.env, ...CREDENTIALS });
+export const startArchiverWith = (credentials: object, ...args: readonly string[]): Program =>
+  new Program('piazza-archive', ['run', ...args], { ...process.env, ...credentials });
+
+export const startArchiver = (...args: readonly string[]): Program => startArchiverWith(CREDENTIALS, ...args);
 
 /** Resolves with its output. */
 export async function archiveOutput(...args: readonly string[]): Promise<string> {
@@ -60,15 +63,21 @@ export function minio(): LaterServer {
 
 export const BUCKET = 'backups';
 
+const LOCK =
+  '<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled>' +
+  '<Rule><DefaultRetention><Mode>COMPLIANCE</Mode><Days>1</Days></DefaultRetention></Rule></ObjectLockConfiguration>';
+
 export class S3Server {
   readonly #dir = mkdtempSync(join(tmpdir(), 'piazza-s3-'));
   readonly #program: string;
   #ports: number[] = [];
   #child: ChildProcess | undefined;
+  readonly #isLocked: boolean;
 
-  /** MinIO's `minio`, or SeaweedFS' `weed`. */
-  constructor(program: string) {
+  /** MinIO's `minio`, or SeaweedFS' `weed`. `isLocked`: the bucket keeps versions, and Object Lock holds each for a day. */
+  constructor(program: string, isLocked = false) {
     this.#program = program;
+    this.#isLocked = isLocked;
     process.once('exit', () => this.#child?.kill('SIGKILL'));
   }
 
@@ -87,11 +96,17 @@ export class S3Server {
     await until(
       'a bucket',
       async () => {
-        const { status } = await client.fetch(`${this.endpoint}/${BUCKET}`, { method: 'PUT' });
+        const headers = this.#isLocked ? { 'x-amz-bucket-object-lock-enabled': 'true' } : {};
+        const { status } = await client.fetch(`${this.endpoint}/${BUCKET}`, { method: 'PUT', headers });
         return status === 200 || status === 409;
       },
       { withinMs: 90_000 },
     );
+    if (!this.#isLocked) return;
+    const headers = { 'content-md5': createHash('md5').update(LOCK).digest('base64') };
+    const url = `${this.endpoint}/${BUCKET}?object-lock`;
+    const response = await client.fetch(url, { method: 'PUT', headers, body: LOCK });
+    if (!response.ok) throw new Error(`no Object Lock: ${await response.text()}`);
   }
 
   async kill(): Promise<void> {

@@ -99,6 +99,19 @@ describe('the Helm chart', () => {
     expect(rules).to.deep.equal(['ScheduleAnyway', 'DoNotSchedule', undefined]);
   });
 
+  it('gives the archiver and its job that verifies a service account, a CA and a proxy', async () => {
+    const text = await rendered(
+      'a',
+      '--set=archive.to=s3://backups/shop,archive.caSecret=ca,archive.env.HTTPS_PROXY=http://proxy:3128',
+      '--set-json=archive.serviceAccount.annotations={"eks.amazonaws.com/role-arn":"arn:aws:iam::1:role/a"}',
+    );
+    const parts = text.split('\n---');
+    const pods = parts.filter((part) => part.includes('serviceAccountName: "a-piazza-archive"'));
+    expect(pods.map((part) => /^kind: (\w+)/m.exec(part)[1])).to.have.members(['Deployment', 'CronJob']);
+    for (const pod of pods) expect(pod).to.include('AWS_CA_BUNDLE').and.include('http://proxy:3128');
+    expect(parts.find((part) => part.includes('kind: ServiceAccount'))).to.include('arn:aws:iam::1:role/a');
+  });
+
   it('makes no claim for backups if there is one', async () => {
     expect(await rendered('a', '--set=backup.enabled=true,backup.existingClaim=mine'))
       .to.include('claimName: "mine"')

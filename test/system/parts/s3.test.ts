@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 
 import { expect } from 'chai';
 
-import { S3Bucket } from '../../../src/archive/io/s3.ts';
+import { S3Bucket } from '../../../src/archive/io/s3/bucket.ts';
 import { CREDENTIALS } from '../../support/archive/programs.ts';
 
 type Answer = readonly [status: number, body: string, headers?: object];
@@ -45,7 +45,7 @@ describe('a bucket of S3', () => {
     [answers, asked] = [[...given], []];
     const names: string[] = [];
     try {
-      for await (const name of bucket.list('log/')) names.push(name);
+      for await (const { name } of bucket.list('log/')) names.push(name);
       return names;
     } catch (error) {
       return error.message;

@@ -1,0 +1,143 @@
+/**
+ * A prefix in a bucket of S3, by four calls of its API: PutObject, GetObject, DeleteObject and ListObjectsV2.
+ *
+ * What the API's reference says, and this relies on:
+ *   - A list is in the order of the keys' bytes, except in directory buckets, and goes on by a token while `IsTruncated`. Its status
+ *     may be 200 though its XML is broken.
+ *   - A missing object is `NoSuchKey` only for those who may list the whole bucket; others may get `AccessDenied`.
+ *   - In a bucket with versions, DeleteObject only adds a marker, and says so.
+ */
+import { ArchiveError } from '../../error.ts';
+import type { Bucket, Listed } from '../bucket.ts';
+import { type BucketRules, COLD_CLASSES, troublesOf } from './bucket-rules.ts';
+import { type Call, Calls, type S3Options } from './calls.ts';
+import { elementsOf, textOf } from './xml.ts';
+
+/** Lists have been seen to take two minutes behind many delete markers. */
+const LIST_SILENCE_MS = 300_000;
+
+/** Has a list say which cold objects can be read for now. */
+const WITH_RESTORE_STATUS = { 'x-amz-optional-object-attributes': 'RestoreStatus' };
+
+interface Page {
+  readonly objects: readonly Listed[];
+  readonly token: string | undefined;
+}
+
+const isRefusal = (error: unknown): boolean => error instanceof ArchiveError && error.kind === 'refused';
+
+export class S3Bucket implements Bucket {
+  readonly place: string;
+  readonly #prefix: string;
+  readonly #calls: Calls;
+  #hasLeftMarker = false;
+
+  constructor(options: S3Options) {
+    this.#calls = new Calls(options);
+    this.#prefix = options.prefix;
+    this.place = this.#calls.place;
+  }
+
+  async get(name: string): Promise<Buffer | undefined> {
+    try {
+      return await this.#calls.make({ method: 'GET', key: this.#prefix + name }, ({ body }) => body);
+    } catch (error) {
+      if (isRefusal(error) && (await this.#isUnlisted(name))) return undefined;
+      throw error;
+    }
+  }
+
+  /** False if that cannot be told. */
+  async #isUnlisted(name: string): Promise<boolean> {
+    try {
+      for await (const found of this.list(name)) if (found.name === name) return false;
+      return true;
+    } catch (error) {
+      if (isRefusal(error)) return false;
+      throw error;
+    }
+  }
+
+  /** A locked bucket refuses an object that it has already, as after a lost answer or a restart. */
+  async put(name: string, body: Buffer): Promise<void> {
+    try {
+      await this.#calls.make({ method: 'PUT', key: this.#prefix + name, body }, () => true);
+    } catch (error) {
+      if (!isRefusal(error)) throw error;
+      // The refusal of the PUT says more than a failure of this.
+      const stored = await this.get(name).catch(() => undefined);
+      if (stored?.equals(body) !== true) throw error;
+    }
+  }
+
+  async remove(name: string): Promise<void> {
+    const isMarker = await this.#calls.make(
+      { method: 'DELETE', key: this.#prefix + name },
+      ({ headers }) => headers['x-amz-delete-marker'] === 'true',
+    );
+    this.#hasLeftMarker ||= isMarker === true;
+  }
+
+  async *list(folder: string, after = ''): AsyncGenerator<Listed> {
+    const prefix = this.#prefix;
+    let from: Call['query'] = after === '' ? {} : { 'start-after': prefix + after };
+    for (let last = ''; from !== undefined;) {
+      const page = await this.#page(prefix + folder, from);
+      for (const { name: key, coldClass } of page.objects) {
+        if (!key.startsWith(prefix + folder) || Buffer.from(key).compare(Buffer.from(last)) <= 0)
+          throw new ArchiveError(`${this.place} lists other objects than were asked for, or out of order`);
+        last = key;
+        if (key > prefix + after) yield { name: key.slice(prefix.length), coldClass };
+      }
+      from = page.token === undefined ? undefined : { 'continuation-token': page.token };
+    }
+  }
+
+  async #page(prefix: string, from: Readonly<Record<string, string>>): Promise<Page> {
+    const query = { 'list-type': '2', prefix, ...from };
+    const page = await this.#calls.make(
+      { method: 'GET', key: '', query, headers: WITH_RESTORE_STATUS, silenceMs: LIST_SILENCE_MS },
+      ({ body }) => pageIn(body.toString().trimEnd()),
+    );
+    if (page === undefined || (page.token !== undefined && page.token === from['continuation-token']))
+      throw new ArchiveError(`${this.place} gives a list that does not go on`);
+    return page;
+  }
+
+  async troubles(neededMs: number): Promise<readonly string[]> {
+    const [versioning = '', lifecycle, lock] = await Promise.all(
+      ['versioning', 'lifecycle', 'object-lock'].map((name) => this.#setting(name)),
+    );
+    const isVersioned = this.#hasLeftMarker || textOf('Status', versioning) === 'Enabled';
+    const rules: BucketRules = { isVersioned, lifecycle, lock };
+    return troublesOf(rules, { prefix: this.#prefix, neededMs });
+  }
+
+  /** Undefined if the bucket has none, does not know the question, or refuses it: an archiver needs no right to ask. */
+  async #setting(name: string): Promise<string | undefined> {
+    try {
+      const call = { method: 'GET', key: '', query: { [name]: '' } } as const;
+      return await this.#calls.make(call, ({ body }) => body.toString());
+    } catch (error) {
+      if (isRefusal(error)) return undefined;
+      throw error;
+    }
+  }
+}
+
+function pageIn(xml: string): Page | undefined {
+  const isTruncated = textOf('IsTruncated', xml);
+  const token = textOf('NextContinuationToken', xml);
+  if (!/<\/ListBucket(V2)?Result>$/.test(xml)) return undefined;
+  const objects = elementsOf('Contents', xml).map(listedIn);
+  // Contents that were not understood must not pass for none.
+  if (objects.length !== elementsOf('Key', xml).length) return undefined;
+  if (isTruncated === 'false') return { objects, token: undefined };
+  return isTruncated === 'true' && token !== undefined ? { objects, token } : undefined;
+}
+
+function listedIn(contents: string): Listed {
+  const storageClass = textOf('StorageClass', contents) ?? '';
+  const isCold = COLD_CLASSES.includes(storageClass) && textOf('RestoreExpiryDate', contents) === undefined;
+  return { name: textOf('Key', contents) ?? '', coldClass: isCold ? storageClass : undefined };
+}

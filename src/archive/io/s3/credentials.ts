@@ -1,0 +1,118 @@
+/**
+ * Credentials for S3. Fixed keys come from the environment, or from the profile, which is read for each request. Everything else
+ * is left to AWS' own chain, which also renews it: roles of a profile, SSO, `credential_process`, web identity, container, instance.
+ */
+import { Readable } from 'node:stream';
+
+import type { defaultProvider } from '@aws-sdk/credential-provider-node';
+
+import { oneLine } from '../../../common/io/log.ts';
+import { messageOf } from '../../../common/util/thrown.ts';
+import { ArchiveError } from '../../error.ts';
+import type { Http } from './http.ts';
+import { type Env, profileOf, variableIn } from './profile.ts';
+
+export interface Keys {
+  readonly accessKeyId: string;
+  readonly secretAccessKey: string;
+  readonly sessionToken?: string;
+}
+
+interface CredentialsDeps {
+  /** AWS' chain reads `process.env` itself. */
+  readonly env: Env;
+  readonly region: string;
+  /** For STS and SSO. The endpoints of containers and instances are local, and the chain calls them directly. */
+  readonly http: Http;
+  complain(line: string): void;
+}
+
+/** What AWS' clients hand to their request handler. */
+interface SdkRequest {
+  readonly method: string;
+  readonly protocol: string;
+  readonly hostname: string;
+  readonly port?: number;
+  readonly path: string;
+  readonly query?: Record<string, string>;
+  readonly headers: Record<string, string>;
+  readonly body?: string | Uint8Array;
+}
+
+const SILENCE_MS = 20_000;
+
+const NONE_FOUND = 'Could not load credentials from any providers';
+const ADVICE =
+  'give this machine, task or pod a role, or set AWS_PROFILE, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY';
+
+export class Credentials {
+  readonly #deps: CredentialsDeps;
+  #chain: Promise<ReturnType<typeof defaultProvider>> | undefined;
+
+  constructor(deps: CredentialsDeps) {
+    this.#deps = deps;
+  }
+
+  async keys(): Promise<Keys> {
+    const { env } = this.#deps;
+    return keysOf((name) => variableIn(env, name.toUpperCase())) ?? keysOfProfile(env) ?? this.#fromChain();
+  }
+
+  /** S3 has refused them. After one failed renewal, the chain would go on giving the old ones for a minute or more. */
+  forget(): void {
+    this.#chain = undefined;
+  }
+
+  async #fromChain(): Promise<Keys> {
+    try {
+      const chain = await (this.#chain ??= this.#newChain());
+      const { accessKeyId, secretAccessKey, sessionToken } = await chain();
+      return { accessKeyId, secretAccessKey, ...(sessionToken !== undefined && { sessionToken }) };
+    } catch (error) {
+      this.forget();
+      const why = oneLine(messageOf(error));
+      throw new ArchiveError(`no credentials for S3: ${why.includes(NONE_FOUND) ? ADVICE : why}`);
+    }
+  }
+
+  /** The library takes long to load, and fixed keys do not need it. */
+  async #newChain(): Promise<ReturnType<typeof defaultProvider>> {
+    const { region, http } = this.#deps;
+    const library = await import('@aws-sdk/credential-provider-node');
+    const quiet = (): undefined => undefined;
+    const warn = (line: unknown): void => this.#deps.complain(oneLine(String(line)));
+    const requestHandler = { handle: (request: SdkRequest) => relay(http, request) };
+    return library.defaultProvider({
+      ignoreCache: true,
+      parentClientConfig: { region, requestHandler },
+      logger: { debug: quiet, info: quiet, error: quiet, warn },
+    });
+  }
+}
+
+async function relay(http: Http, request: SdkRequest): Promise<{ readonly response: object }> {
+  const { method, protocol, hostname, port, path, query, headers } = request;
+  const url = new URL(`${protocol}//${hostname}${port === undefined ? '' : `:${port}`}${path}`);
+  url.search = new URLSearchParams(query).toString();
+  const body = request.body === undefined ? undefined : Buffer.from(request.body);
+  const answer = await http.send({ method, url, headers, body, silenceMs: SILENCE_MS });
+  return {
+    response: { statusCode: answer.status, headers: answer.headers, body: Readable.from([answer.body]) },
+  };
+}
+
+/** The keys of a profile with a role only serve to assume that. */
+function keysOfProfile(env: Env): Keys | undefined {
+  const profile = profileOf(env);
+  return profile.has('role_arn') ? undefined : keysOf((name) => profile.get(name));
+}
+
+function keysOf(valueOf: (name: string) => string | undefined): Keys | undefined {
+  const accessKeyId = valueOf('aws_access_key_id');
+  const secretAccessKey = valueOf('aws_secret_access_key');
+  const sessionToken = valueOf('aws_session_token');
+  if (accessKeyId === undefined || secretAccessKey === undefined) return undefined;
+  if (!/^[!-~]+$/.test(accessKeyId + (sessionToken ?? '')))
+    throw new ArchiveError('the access key or session token for S3 has blanks or other odd characters');
+  return { accessKeyId, secretAccessKey, ...(sessionToken !== undefined && { sessionToken }) };
+}

@@ -1,0 +1,112 @@
+/** Requests to S3 and STS: through the proxy of `HTTPS_PROXY` or `HTTP_PROXY` unless `NO_PROXY` names the host, and with a private CA. */
+import { Agent, type IncomingHttpHeaders, type IncomingMessage, request } from 'node:http';
+import { Agent as SecureAgent, request as requestSecurely } from 'node:https';
+
+import { HttpProxyAgent } from 'http-proxy-agent';
+import { HttpsProxyAgent } from 'https-proxy-agent';
+import { getProxyForUrl } from 'proxy-from-env';
+
+import { oneLine } from '../../../common/io/log.ts';
+import { codeOf, messageOf } from '../../../common/util/thrown.ts';
+
+export const SILENT = 'no answer in time';
+
+/** Below the five seconds after which many servers close an idle connection. */
+const POOL = { keepAlive: true, timeout: 4_000 };
+
+const NO_TLS = 'it does not speak TLS: try http://';
+const UNTRUSTED = 'its certificate is of an unknown authority: name that in AWS_CA_BUNDLE or --ca-bundle';
+
+/** For failures that do not say what to do. */
+const HINTS: Readonly<Record<string, string>> = {
+  EPROTO: NO_TLS,
+  ERR_SSL_WRONG_VERSION_NUMBER: NO_TLS,
+  ERR_SSL_PACKET_LENGTH_TOO_LONG: NO_TLS,
+  DEPTH_ZERO_SELF_SIGNED_CERT: UNTRUSTED,
+  SELF_SIGNED_CERT_IN_CHAIN: UNTRUSTED,
+  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: UNTRUSTED,
+  UNABLE_TO_VERIFY_LEAF_SIGNATURE: UNTRUSTED,
+};
+
+export interface HttpRequest {
+  readonly method: string;
+  readonly url: URL;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body?: Buffer | undefined;
+  /** The server may be silent for so long. */
+  readonly silenceMs: number;
+}
+
+export interface HttpResponse {
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  readonly body: Buffer;
+}
+
+export class Http {
+  readonly #signal: AbortSignal;
+  readonly #trust: { readonly ca?: Buffer };
+  /** By protocol and proxy. */
+  readonly #agents = new Map<string, Agent>();
+
+  /** `ca`: the authorities that take the place of the usual ones. */
+  constructor(signal: AbortSignal, ca?: Buffer) {
+    this.#signal = signal;
+    this.#trust = ca === undefined ? {} : { ca };
+  }
+
+  /** Rejects with a reason for the operator unless the whole response has come. Redirections are not followed. */
+  async send(asked: HttpRequest): Promise<HttpResponse> {
+    const ending = new AbortController();
+    const end = (): void => ending.abort(new Error(this.#signal.aborted ? 'interrupted' : SILENT));
+    const timer = setTimeout(end, asked.silenceMs);
+    const proxy = getProxyForUrl(asked.url.href);
+    this.#signal.addEventListener('abort', end);
+    if (this.#signal.aborted) end();
+    try {
+      const response = await this.#open(asked, proxy, ending.signal);
+      const chunks: Buffer[] = [];
+      for await (const chunk of response) {
+        chunks.push(chunk as Buffer); // No encoding is set.
+        timer.refresh();
+      }
+      return { status: response.statusCode ?? 0, headers: response.headers, body: Buffer.concat(chunks) };
+    } catch (error) {
+      const why = reasonOf(ending.signal.aborted ? ending.signal.reason : error);
+      throw new Error(proxy === '' ? why : `through the proxy, ${why}`, { cause: error });
+    } finally {
+      clearTimeout(timer);
+      this.#signal.removeEventListener('abort', end);
+    }
+  }
+
+  #open({ method, url, headers, body }: HttpRequest, proxy: string, signal: AbortSignal) {
+    const isSecure = url.protocol === 'https:';
+    const options = { method, headers, signal, agent: this.#agentFor(isSecure, proxy), ...this.#trust };
+    return new Promise<IncomingMessage>((resolve, reject) => {
+      // A request that waits for the proxy's tunnel has no socket yet, and would not notice.
+      signal.addEventListener('abort', () => reject(new Error('aborted')));
+      (isSecure ? requestSecurely : request)(url, options, resolve).on('error', reject).end(body);
+    });
+  }
+
+  #agentFor(isSecure: boolean, proxy: string): Agent {
+    const name = `${String(isSecure)} ${proxy}`;
+    const agent = this.#agents.get(name) ?? this.#newAgent(isSecure, proxy);
+    this.#agents.set(name, agent);
+    return agent;
+  }
+
+  #newAgent(isSecure: boolean, proxy: string): Agent {
+    if (proxy === '') return isSecure ? new SecureAgent(POOL) : new Agent(POOL);
+    // The text may hold a password, so it is not shown.
+    if (!/^https?:\/\//i.test(proxy) || !URL.canParse(proxy))
+      throw new Error('which must be a URL such as http://proxy.example.com:3128');
+    const options = { ...POOL, ...this.#trust };
+    return isSecure ? new HttpsProxyAgent(proxy, options) : new HttpProxyAgent(proxy, options);
+  }
+}
+
+/** A name with several addresses fails with an error that has a code, but no message. */
+const reasonOf = (error: unknown): string =>
+  HINTS[codeOf(error) ?? ''] ?? (oneLine(messageOf(error)) || (codeOf(error) ?? 'it failed'));

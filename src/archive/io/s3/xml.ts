@@ -1,0 +1,17 @@
+/** Reads the answers of S3, which are XML without attributes in their inner elements. */
+
+const ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" };
+
+/** What is inside each element of this name. */
+export const elementsOf = (name: string, xml: string): readonly string[] =>
+  Array.from(xml.matchAll(new RegExp(`<${name}>(.*?)</${name}>`, 'gs')), ([, inside = '']) => inside);
+
+/** Of the first element of this name, which has no others inside. */
+export const textOf = (name: string, xml: string): string | undefined =>
+  new RegExp(`<${name}>([^<]*)</${name}>`)
+    .exec(xml)?.[1]
+    ?.replaceAll(/&(?:#(x[\da-f]{1,5}|\d{1,6})|(\w+));/gi, (all, code?: string, word?: string) =>
+      code === undefined
+        ? (ENTITIES[word ?? ''] ?? all)
+        : String.fromCodePoint(Number(code.replace(/x/i, '0x'))),
+    );

@@ -1,0 +1,25 @@
+import { expect } from 'chai';
+
+import { noRoomReason, withoutRoute } from '../../nemesis/room.ts';
+import { ROLES } from '../../support/archive/mock-aws.ts';
+import { toolOutput } from '../../support/processes/tools.ts';
+
+describe('a role of AWS', () => {
+  let results: Record<string, { error?: string }>;
+
+  before(async function () {
+    if (noRoomReason() !== undefined) this.skip();
+    const program = [process.execPath, '--import', 'tsx', 'test/support/archive/using-roles.ts'];
+    const [command, ...words] = withoutRoute(program);
+    results = JSON.parse(await toolOutput(command, words));
+  });
+
+  for (const role of ROLES)
+    it(`is taken from the ${role}, kept, and renewed when it has expired`, () => {
+      expect(results[role]).to.deep.equal({ objects: 3, issued: [1, 2] });
+    });
+
+  it('is asked for if there is none', () => {
+    expect(results['none'].error).to.include('no credentials for S3: give this machine, task or pod a role');
+  });
+});
