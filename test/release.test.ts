@@ -7,9 +7,10 @@ import { PROTOCOL } from '../src/common/wire/protocol.ts';
 import { FORMAT as SPOOL } from '../src/transfer/spool/records.ts';
 import { textOf } from './support/source-tree.ts';
 
-/** Add a row for each minor version, and change none. */
+/** Add a row for each minor version and each kind of pre-release, and change none. */
 const FORMATS: Readonly<Record<string, object>> = {
   '0.2': { featureVersion: 7, protocol: 2, archive: 1, spool: 'piazza spool 2' },
+  '0.3.0-alpha': { featureVersion: 8, protocol: 2, archive: 1, spool: 'piazza spool 2' },
 };
 
 describe('this release', () => {

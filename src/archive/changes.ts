@@ -1,5 +1,6 @@
 /** How many keys were written and deleted in each second, so that the moment of a mistake can be found. */
 import { DATABASES_MAX, SWAPS } from '../common/ids.ts';
+import { DatabaseMap, UNSWAPPED } from '../redis/keyspace/database-map.ts';
 import { EffectReader, type Entry, isFlush } from '../slave/log/entry.ts';
 import type { Interval } from './catalog.ts';
 import { entriesIn, framesIn } from './entries.ts';
@@ -14,7 +15,7 @@ export interface Row {
   written: number;
   /** Also by expiry and eviction. */
   deleted: number;
-  /** Partitions that were emptied at once. Their keys are not counted. */
+  /** Partitions or databases that were emptied at once. Their keys are not counted. */
   flushed: number;
   /** By SWAPDB. */
   swaps: number;
@@ -43,8 +44,12 @@ export function segmentsWithin(tree: SegmentTree, { from, to }: Interval): reado
   return found.reverse();
 }
 
+const emptyRow = (at: number): Row => ({ at, written: 0, deleted: 0, flushed: 0, swaps: 0 });
+
 export class Changes {
   readonly #rows = new Map<number, Row>();
+  /** The last one in the log. Only a single partition has one. */
+  #map = UNSWAPPED;
 
   get rows(): readonly Row[] {
     const isAny = (row: Row): boolean => row.written + row.deleted + row.flushed + row.swaps > 0;
@@ -56,26 +61,36 @@ export class Changes {
       let time = 0;
       for (const entry of entriesIn(bytes)) {
         time = Math.max(time, timeOfEntry(entry, frame));
-        if (time > from && time <= to) count(this.#rowOf(time), entry);
+        // Those before the time may have discarded a database.
+        if (time <= to) this.#count(time > from ? this.#rowOf(time) : emptyRow(0), entry);
       }
     }
   }
 
   #rowOf(time: number): Row {
     const at = Math.floor((time - 1) / SECOND_MS) * SECOND_MS;
-    const row = this.#rows.get(at) ?? { at, written: 0, deleted: 0, flushed: 0, swaps: 0 };
+    const row = this.#rows.get(at) ?? emptyRow(at);
     this.#rows.set(at, row);
     return row;
   }
-}
 
-function count(row: Row, entry: Entry): void {
-  const hasFlushed = isFlush(entry);
-  if (hasFlushed) row.flushed += 1;
-  for (const effect = new EffectReader(entry); effect.next();) {
-    if (effect.database === SWAPS && !hasFlushed) row.swaps += 1;
-    if (effect.database >= DATABASES_MAX) continue;
-    if (effect.isDeleted) row.deleted += 1;
-    else row.written += 1;
+  #count(row: Row, entry: Entry): void {
+    const hasFlushed = isFlush(entry);
+    if (hasFlushed) row.flushed += 1;
+    for (const effect = new EffectReader(entry); effect.next();) {
+      if (effect.database === SWAPS && !hasFlushed) this.#countMap(row, effect);
+      if (effect.database >= DATABASES_MAX || this.#map.isDiscarded(effect.database)) continue;
+      if (effect.isDeleted) row.deleted += 1;
+      else row.written += 1;
+    }
+  }
+
+  /** The map also changes when the keys of a discarded database are gone, which is no news. */
+  #countMap(row: Row, { isDeleted, buffer, from, to }: EffectReader): void {
+    const before = this.#map;
+    this.#map = isDeleted ? UNSWAPPED : new DatabaseMap(Buffer.from(buffer.subarray(from, to)));
+    const { discarded } = this.#map;
+    if (discarded.some((database) => !before.isDiscarded(database))) row.flushed += 1;
+    else if (discarded.length === before.discarded.length) row.swaps += 1;
   }
 }

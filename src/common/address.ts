@@ -80,3 +80,6 @@ interface Ends {
 /** Names a connection by its two ends. They stay the same when it is encrypted. */
 export const endsOf = ({ remoteAddress, remotePort, localAddress, localPort }: Ends): string =>
   [remoteAddress, remotePort, localAddress, localPort].join(' ');
+
+/** Begins the word of a gateway's greeting that has the nonce of the slave which it means. Earlier versions ignore it. */
+export const MEANT_FOR = 'FOR=';

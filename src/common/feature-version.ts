@@ -10,7 +10,7 @@
 import { isFounded, type View } from './view.ts';
 
 /** What this version can. */
-export const FEATURE_VERSION = 7;
+export const FEATURE_VERSION = 8;
 
 /** The feature version that brings each feature. At feature version 0 one directory keeps the journal. */
 const FEATURE_VERSIONS = {
@@ -74,6 +74,9 @@ const FEATURE_VERSIONS = {
   'table-generations': 7,
   /** A small change of a long string is logged as a patch. */
   patches: 7,
+
+  /** FLUSHDB discards a stored database, whose keys the sweep deletes later. */
+  'discarded-databases': 8,
 } as const;
 
 export type Feature = keyof typeof FEATURE_VERSIONS;

@@ -24,6 +24,12 @@ import { noSicknesses } from './health/signs.ts';
 /** Stages from the journal that stay as they are until the slave registers again. */
 const KEPT_STAGES: ReadonlySet<Stage> = new Set(['dead', 'draining']);
 
+const epochsIn = (journal: Journal): Pick<State, 'lostEpochs' | 'intentions' | 'removals'> => ({
+  lostEpochs: journal.lostEpochs,
+  intentions: new Map(journal.intentions),
+  removals: new Map(journal.removals),
+});
+
 export function init(journal: Journal, { now, wall }: Timed, policy: Policy = QUIET_POLICY): State {
   const { clusterId, settings, configurations, level, lastNumber } = journal;
   invariant(configurations.length === settings.partitions, 'each partition has a configuration');
@@ -36,9 +42,9 @@ export function init(journal: Journal, { now, wall }: Timed, policy: Policy = QU
     view,
     announced: view,
     lastNumber,
-    lostEpochs: journal.lostEpochs,
+    ...epochsIn(journal),
     durableNumber: lastNumber,
-    intentions: new Map(journal.intentions),
+    givenUp: new Set(),
     start: journal.start,
     level,
     upgrade: { servers: [], since: isFounded(view) ? now : undefined, isFinishing: false, orders: new Map() },

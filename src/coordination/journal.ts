@@ -2,7 +2,7 @@
  * The metadata log (journal): what must be durable before anyone is told of it, as records of an ordered store.
  *
  *     m              the format, which tells the feature version of the cluster, its id, settings, the last number given out, stores whose disk failed
- *     p │ u16        a partition: its configuration, and its intention, if there is one (N1)
+ *     p │ u16        a partition: its configuration, its intention, if there is one (N1), and the members that it has removed (N6)
  *     s │ id         a slave: its store, its last start, its addresses
  *     e │ u48        an event, by its number; only the newest are kept
  *     b              when the last backup finished; earlier versions copy this record without reading it
@@ -24,6 +24,7 @@ import type { Stamp } from '../common/time.ts';
 import type { ClusterSettings, Configuration, SlaveRecord } from '../common/view.ts';
 import type { Maxmemory } from '../common/maxmemory.ts';
 import type { Move } from '../common/move.ts';
+import type { Removals } from './reconfiguration/removals.ts';
 import type { Intention } from './reconfiguration/situation.ts';
 import type { Declarers } from './settings/declarers.ts';
 import type { EpochHistory, LostEpochs } from '../common/journal/forced-quorum.ts';
@@ -47,6 +48,7 @@ export interface Journal {
   readonly slaves: readonly SlaveRecord[];
   readonly configurations: readonly Configuration[];
   readonly intentions: readonly (readonly [Partition, Intention])[];
+  readonly removals?: readonly (readonly [Partition, Removals])[];
   /** Oldest first, without gaps. */
   readonly events: readonly ClusterEvent[];
   /** In hex. Undefined in journals from before heartbeats were signed. */
@@ -88,6 +90,8 @@ type Head = Pick<
 interface PartitionRecord {
   readonly configuration: Configuration;
   readonly intention?: Intention | undefined;
+  /** Earlier versions drop it. */
+  readonly removals?: Removals | undefined;
 }
 
 /** What to do when the journal in the coordination server's directory cannot be used. */
@@ -170,17 +174,6 @@ export function readJournal(store: OrderedStore): Journal | undefined {
   const head = headIn(store);
   if (head === undefined) return undefined;
   checkFormat(formatOf(head.level), formatOf(FEATURE_VERSION));
-  const configurations: Configuration[] = [];
-  const intentions: (readonly [Partition, Intention])[] = [];
-  for (let index = 0; index < head.settings.partitions; index += 1) {
-    const record = store.get(partitionKey(index));
-    const { configuration, intention } =
-      record === undefined
-        ? { configuration: UNFOUNDED, intention: undefined }
-        : (unseal(record, `partition ${index} in the metadata log`) as PartitionRecord);
-    configurations.push(configuration);
-    if (intention !== undefined) intentions.push([index as Partition, intention]); // Below `partitions`.
-  }
   const slaves = store
     .range(Buffer.from('s'), Buffer.from('t'), LIMIT)
     .map(({ key, value }) => unseal(value, `slave ${key.toString()} in the metadata log`) as SlaveRecord);
@@ -194,14 +187,34 @@ export function readJournal(store: OrderedStore): Journal | undefined {
   return {
     ...head,
     slaves,
-    configurations,
-    intentions,
+    ...partitionsIn(store, head.settings.partitions),
     events,
     ...(secret && { heartbeatSecret: unseal(secret, 'the secret for heartbeats') as string }),
     ...(users && { users: unseal(users, 'the users') as UsersRecord }),
     ...(backup && { lastBackupAt: unseal(backup, 'the time of the last backup') as number }),
     ...(archive && { archive: unseal(archive, 'the status of the archive') as ArchiveStatus }),
   };
+}
+
+function partitionsIn(
+  store: OrderedStore,
+  count: number,
+): Pick<Journal, 'configurations' | 'intentions' | 'removals'> {
+  const configurations: Configuration[] = [];
+  const intentions: (readonly [Partition, Intention])[] = [];
+  const removals: (readonly [Partition, Removals])[] = [];
+  for (let index = 0; index < count; index += 1) {
+    const bytes = store.get(partitionKey(index));
+    const record: PartitionRecord =
+      bytes === undefined
+        ? { configuration: UNFOUNDED }
+        : (unseal(bytes, `partition ${index} in the metadata log`) as PartitionRecord);
+    const partition = index as Partition; // Below `partitions`.
+    configurations.push(record.configuration);
+    if (record.intention !== undefined) intentions.push([partition, record.intention]);
+    if (record.removals !== undefined) removals.push([partition, record.removals]);
+  }
+  return { configurations, intentions, ...(removals.length > 0 && { removals }) };
 }
 
 export const headChange = (head: Head): Change => ({

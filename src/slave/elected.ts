@@ -20,7 +20,8 @@ export function spreadElected(state: State): void {
   if (items.length === 0) return;
   host.out.elected = [];
   see(state, items);
-  if (isRegistered) host.out.tell({ kind: 'elected', items });
+  const held = items.map((item) => ({ ...item, committed: state.replicas[item.partition]?.log.end.seq }));
+  if (isRegistered) host.out.tell({ kind: 'elected', items: held });
   for (const slave of links.keys()) host.out.send(slave, { kind: 'elected', items });
 }
 

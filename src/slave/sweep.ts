@@ -1,5 +1,6 @@
 /**
- * The sweep: an owner removes keys and fields that have expired and that nobody asks for, and the pages of collections that are gone.
+ * The sweep: an owner removes keys and fields that have expired and that nobody asks for, the pages of collections that are gone, and
+ * the keys of discarded databases.
  *
  * One budget serves all partitions of a slave, in turn. While a sweep uses it up the next one follows soon, so a single partition
  * keeps up with its writers, and clients are served in between. A removal is a write like any other (W4).
@@ -10,6 +11,8 @@ import { keepsExpired } from '../common/move.ts';
 import { prefetchRecord, type Table } from './tables/tables.ts';
 import { stamp, type Stamp } from '../common/time.ts';
 import { WriteSet } from '../redis/keyspace/write-set.ts';
+import { clearDiscarded } from './discarded.ts';
+import { hasDiscarded } from './replication/discarded-databases.ts';
 import { isHeldBack } from './migration/sender.ts';
 import { unlessBroken } from './replication/table-damage.ts';
 import { isAuthority, isOpen, type Replica, stampNow } from './replication/replica.ts';
@@ -51,6 +54,7 @@ export function sweepWithin(state: State): number {
   if (host.damage !== undefined) return least;
   for (const replica of replicas) {
     if (replica === undefined || !isOpen(replica)) continue;
+    if (hasDiscarded(replica)) least = 0;
     least = Math.min(least, nextExpiryOf(replica.table) - dueBefore(state, stampNow(replica, host)));
   }
   return Math.max(pauseOf(state), least);
@@ -75,11 +79,11 @@ export function sweepSome(state: State, replicas: readonly Replica[]): void {
   sweep.isBehind = left <= 0 || (sweep.isBehind && ready.length < due.length);
 }
 
-/** The partitions that may have expired keys, and that this slave may write to. */
+/** The partitions that may have expired or discarded keys, and that this slave may write to. */
 function dueAmong(state: State, replicas: readonly Replica[]): readonly Replica[] {
   const { host } = state;
   const hasExpired = (replica: Replica): boolean =>
-    dueBefore(state, stampNow(replica, host)) > nextExpiryOf(replica.table);
+    hasDiscarded(replica) || dueBefore(state, stampNow(replica, host)) > nextExpiryOf(replica.table);
   const due = replicas.filter((replica) => isOpen(replica) && hasExpired(replica) && !isHeldBack(replica));
   const owned = due.filter((replica) => isAuthority(replica, host.now));
   // Removing a key needs leases, like any write.
@@ -98,6 +102,14 @@ const inTurn = (replicas: readonly Replica[], last: number): readonly Replica[] 
 
 /** Returns how much of the budget that takes. */
 function removeFrom(state: State, batch: WriteBatch, replica: Replica, budget: number): number {
+  const cost = removeExpired(state, batch, replica, budget);
+  if (!hasDiscarded(replica)) return cost;
+  clearDiscarded(state, batch, replica, Math.max(BUDGET / 2, budget - cost));
+  state.sweep.logged.set(replica.partition, batch.seqOf(batch.pendingEntry(replica)));
+  return budget;
+}
+
+function removeExpired(state: State, batch: WriteBatch, replica: Replica, budget: number): number {
   const { host, sweep } = state;
   const due = expiredKeys(host.tables, replica.table, dueBefore(state, stampNow(replica, host)), budget);
   const all = removesPagesOnly(state) ? due.filter(isAbandoned) : due;

@@ -17,6 +17,7 @@ import { isVoterProven, isRegistrationProven } from '../../src/common/message/cl
 import type { FromSlave, ToSlave } from '../../src/common/message/control.ts';
 import type { Heartbeat } from '../../src/common/wire/datagram.ts';
 import type { CoordinationProcess } from './coordination.ts';
+import type { Names } from './names.ts';
 import { bytesIn } from './packet-loss.ts';
 import { isProven } from './signatures.ts';
 import type { SlaveProcess } from './slave.ts';
@@ -66,6 +67,8 @@ export class ControlNetwork {
   weather: Weather = QUIET;
   /** A slave keeps a silent server while the others say that it leads, as in production. Otherwise links break more often. */
   asksFirst = false;
+  /** Undefined: servers have addresses. */
+  names: Names | undefined;
   /** The server in a slave's own process, which it asks first when it has lost the leader. */
   readonly beside = new Map<SlaveProcess, CoordinationProcess>();
   readonly #world: World;
@@ -125,7 +128,11 @@ export class ControlNetwork {
   connect(slave: SlaveProcess): void {
     if (!slave.isUp || this.#ofSlave.has(slave)) return;
     const server = this.#next(slave);
-    if (!server.isUp || !this.#cuts.joins(slave.id, server.name)) {
+    if (
+      this.names?.knows(slave, server.name) === false ||
+      !server.isUp ||
+      !this.#cuts.joins(slave.id, server.name)
+    ) {
       const { life } = slave.process;
       this.#world.in(this.#world.between(50, 150), () => {
         if (slave.process.life === life) this.connect(slave);

@@ -143,8 +143,7 @@ export class Directory {
   clone(): Directory {
     const clone = this.copy();
     clone.#bootsWhenCopied = undefined;
-    clone.journal = new JournalDisk(this.journal.store);
-    clone.journal.disk = storeWith(allOf(this.journal.disk));
+    clone.journal = this.journal.clone();
     return clone;
   }
 
@@ -216,6 +215,12 @@ export class JournalDisk {
 
   constructor(store: StoreId) {
     this.store = store;
+  }
+
+  clone(): JournalDisk {
+    const clone = new JournalDisk(this.store);
+    clone.disk = storeWith(allOf(this.disk));
+    return clone;
   }
 
   crash(world: World, isHeld: boolean): void {

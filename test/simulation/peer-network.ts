@@ -14,6 +14,7 @@ import { encodePeer } from '../../src/slave/peers/codec.ts';
 import { GRACE_MS } from '../../src/slave/peers/data-watch.ts';
 import { isAboutLeases, type PeerMessage } from '../../src/slave/peers/messages.ts';
 import type { SlaveProcess } from './slave.ts';
+import type { Names } from './names.ts';
 import type { Onlooker } from './onlooker.ts';
 import { bytesIn } from './packet-loss.ts';
 import { isProven } from './signatures.ts';
@@ -53,6 +54,8 @@ interface Lag {
 }
 
 export class PeerNetwork {
+  /** Undefined: slaves have addresses. */
+  names: Names | undefined;
   weather: Weather = QUIET;
   readonly #world: World;
   readonly #slaves: ReadonlyMap<SlaveId, SlaveProcess>;
@@ -108,7 +111,8 @@ export class PeerNetwork {
   connect(): void {
     const nodes = [...this.#slaves.values()];
     for (const a of nodes) {
-      for (const b of nodes) if (a.id < b.id && this.#mayConnect(a, b)) this.#open(a, b);
+      for (const b of nodes)
+        if (a.id < b.id && this.#mayConnect(a, b) && this.names?.knows(a, b.id) !== false) this.#open(a, b);
     }
   }
 

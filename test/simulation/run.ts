@@ -6,6 +6,7 @@
  * `--shiviz FILE [--partition 13] [--from 3500 --to 6000]` draws a run as a space-time diagram (`space-time.ts`).
  * `--sick [--sickness slow-disk,clone]` makes one machine after the other sick, in place of the usual faults (`sick/course.ts`).
  * `--store` tries the storage engine alone, on a disk that fails much more often (`storage/trial.ts`).
+ * `--reverts` puts machines back to snapshots, while DNS is slow (`reverts.ts`).
  * `--sequel power-failure` says what follows damage there, and `--turns 2` how many sicknesses a run has.
  * `--troubled 20000` makes the trouble last for so many milliseconds, for more seeds in the same time.
  * `--story` tells each run; `--shrink` looks for a shorter plan that fails too, and tells that one; `--twice`
@@ -18,6 +19,7 @@ import { parseArgs } from 'node:util';
 import { REPLICATIONS } from '../../src/common/replication.ts';
 import { addCoverage, type Coverage, neverHappened, newCoverage } from './coverage.ts';
 import { type Choice, faultsNamed, type Plan, planOf } from './plan.ts';
+import { runRevertTrials } from './reverts.ts';
 import { shrunk } from './shrink.ts';
 import { SEQUELS, sicknessesNamed, type Situation, SITUATIONS } from './sick/kinds.ts';
 import { sickPlanOf } from './sick/plan.ts';
@@ -33,6 +35,7 @@ const { values } = parseArgs({
     seconds: { type: 'string' },
     story: { type: 'boolean', default: false },
     shrink: { type: 'boolean', default: false },
+    reverts: { type: 'boolean', default: false },
     twice: { type: 'boolean', default: false },
     servers: { type: 'string' },
     slaves: { type: 'string' },
@@ -195,4 +198,11 @@ function main(): void {
 }
 
 if (values.store) process.exitCode = runStoreTrials(seeds(), values.story) ? 0 : 1;
+else if (values.reverts)
+  process.exitCode = runRevertTrials(
+    seeds(),
+    REPLICATIONS.filter((one) => (values.replication ?? one) === one),
+  )
+    ? 0
+    : 1;
 else main();

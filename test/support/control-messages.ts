@@ -117,6 +117,7 @@ export const fromSlaves: fc.Arbitrary<FromSlave> = fc.oneof(
     ),
   }),
   fc.record({ ...kind('damaged'), partitions: lists(partitions), why: phrases }),
+  fc.record(kind('other-history')),
   fc.record({ ...kind('failed'), why: phrases }),
 );
 

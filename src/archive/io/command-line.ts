@@ -11,6 +11,7 @@ import { PiazzaError, UsageError } from '../../client/errors.ts';
 import { counted } from '../../common/text/amounts.ts';
 import { ArchiveError } from '../error.ts';
 import { dump, type DumpOptions } from './dump.ts';
+import { extract } from './extract.ts';
 import { changes, list, verify } from './inspecting.ts';
 import {
   archiveAt,
@@ -164,6 +165,21 @@ function withCommands(parser: Argv, world: World, verdict: Verdict): Argv {
       },
     )
     .command(
+      'extract <directory> <file>',
+      "Write a backup of the keys in a stopped server's directory, without a cluster or an archive",
+      (args) =>
+        args
+          .positional('directory', { type: 'string', demandOption: true })
+          .positional('file', { type: 'string', demandOption: true })
+          .options({ for: DUMP_OPTIONS.for, dir: SCRATCH }),
+      (words) =>
+        extractAndReport(world, plainWord(words.directory), {
+          path: plainWord(words.file),
+          dir: words.dir,
+          family: words.for,
+        }),
+    )
+    .command(
       'verify',
       "Replay the whole archive, and compare it with the cluster's digests",
       { ...READ_OPTIONS, ...VERIFY_OPTIONS },
@@ -181,6 +197,11 @@ async function dumpAndReport(reader: Reader, options: DumpOptions): Promise<read
   if (json && options.path !== '-') await world.out(`${JSON.stringify({ keys, bytes, at: timeText(at) })}\n`);
   else world.complain(`${counted(keys, 'key', 'keys')} in ${bytes} bytes, as of ${timeText(at)}`);
   return doubts;
+}
+
+async function extractAndReport(world: World, from: string, options: Omit<DumpOptions, 'at'>): Promise<void> {
+  const { keys, bytes } = await extract({ world, signal: world.signal }, from, options);
+  world.complain(`${counted(keys, 'key', 'keys')} in ${bytes} bytes, without users and functions`);
 }
 
 function explain(error: unknown, world: World): ExitStatus {

@@ -1,31 +1,14 @@
 /** `piazza-archive dump`: replays the archive up to a time, and reads the result as a backup reads a slave's snapshot. */
-import { partition } from '../../common/ids.ts';
-import { Failure } from '../../common/reply.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
-import { stamp } from '../../common/time.ts';
 import type { Family } from '../../redis/rdb/opening.ts';
-import { USERS_FIELD } from '../../redis/rdb/users-field.ts';
-import { placeIn } from '../../slave/serving/backup/snapshots.ts';
-import { StoredDatabases } from '../../slave/serving/backup/stored-databases.ts';
-import { badPlace, storedPageOf } from '../../slave/serving/scan.ts';
-import { aboutOf } from '../../transfer/backup.ts';
 import type { Sink } from '../../transfer/context.ts';
-import { BackupOutput, type Made } from '../../transfer/files/backup-output.ts';
-import { pagesOf } from '../../transfer/snapshot/snapshot-pages.ts';
-import { pageOf, type SnapshotWords } from '../../transfer/snapshot/snapshot-words.ts';
+import type { Made } from '../../transfer/files/backup-output.ts';
 import { ArchiveError } from '../error.ts';
 import type { Replay, Scratch } from '../replay.ts';
 import { baseName } from './names.ts';
-import {
-  basesFor,
-  catalogOf,
-  differencesOf,
-  Meter,
-  missingIn,
-  type Reader,
-  replayInto,
-} from './restoring.ts';
+import { basesFor, catalogOf, differencesOf, missingIn, type Reader, replayInto } from './restoring.ts';
 import { withScratch } from './scratch.ts';
+import { writeTables } from './tables-dump.ts';
 import { timeText } from './times.ts';
 
 export interface DumpOptions {
@@ -92,55 +75,16 @@ function doubtsOf(replay: Replay, { at }: DumpOptions): readonly string[] {
   return [...differencesOf(replay), line];
 }
 
-async function write(
+function write(
   reader: Reader,
   sink: Sink,
-  replayed: Replayed,
+  { store, replay, at }: Replayed,
   family: Family | undefined,
 ): Promise<Made> {
-  const { tables, settings } = replayed.replay;
+  const { tables, settings } = replay;
   const complain = (line: string): void => reader.world.complain(line);
   if (settings.users === undefined) complain('the dump is without users: the archiver might not read them');
   if (settings.libraries === undefined)
     complain('the dump is without functions: the archiver might not read them');
-  const users = settings.users === undefined ? {} : { [USERS_FIELD]: Buffer.from(settings.users, 'latin1') };
-  const about = { ...aboutOf(replayed.at, tables.length), ...users };
-  const libraries = settings.libraries?.map((text) => Buffer.from(text, 'latin1')) ?? [];
-  const deps = { onWritten: () => Promise.resolve(), complain };
-  const output = new BackupOutput(sink, (writer) => writer.begin(about, libraries), deps, family);
-  const meter = new Meter(reader, 'dump');
-  const records = tables.reduce((sum, { count }) => sum + count, 0);
-  try {
-    for (const [index, table] of tables.entries()) {
-      const words = pagesIn(replayed, table);
-      for await (const page of pagesOf({ words, index, partitions: tables.length, name: Buffer.alloc(0) })) {
-        await output.add(page);
-        await output.keep();
-        meter.show(output.keys / Math.max(1, records), `${output.keys} keys`);
-      }
-    }
-    return await output.end();
-  } finally {
-    meter.end();
-    await output.close();
-  }
-}
-
-function pagesIn({ store, replay }: Replayed, table: Replay['tables'][number]): Pick<SnapshotWords, 'read'> {
-  const { id, aheadMs } = table;
-  const part = { store, id, databases: new StoredDatabases(store, id), check: undefined };
-  // The archive's time may be ahead of the partition's. What has expired since this entry is dropped by whoever loads it.
-  const time = { now: stamp(table.stamp), aheadMs };
-  return {
-    read(index, _, from, database) {
-      const words = from.map((word) => Buffer.from(word));
-      const place = placeIn(words, partition(index), replay.tables.length);
-      const reply = place === undefined ? badPlace : storedPageOf({ ...part, database, time }, place);
-      const page = pageOf(reply);
-      if (page !== undefined) return Promise.resolve(page);
-      throw new ArchiveError(
-        `partition ${index} cannot be read: ${reply instanceof Failure ? reply.text : 'no page'}`,
-      );
-    },
-  };
+  return writeTables(reader, sink, { store, tables, at, family, ...settings });
 }

@@ -24,6 +24,9 @@ export interface Reader {
   readonly json: boolean;
 }
 
+/** Who sees the progress, and may interrupt it. */
+export type Onlooker = Pick<Reader, 'world' | 'signal'>;
+
 export async function catalogOf({ archive, world }: Reader): Promise<Catalog> {
   const about = await archive.about();
   const catalog = await archive.catalog();
@@ -87,12 +90,12 @@ export function basesFor(
 
 /** Shows how far a long work is: as a bar at a terminal, and otherwise in lines. */
 export class Meter {
-  readonly #reader: Reader;
+  readonly #reader: Onlooker;
   readonly #name: string;
   readonly #bar: Progress;
   #saidMs: number;
 
-  constructor(reader: Reader, name: string) {
+  constructor(reader: Onlooker, name: string) {
     this.#reader = reader;
     this.#name = name;
     this.#bar = new Progress(name, reader.world);

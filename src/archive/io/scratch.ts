@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { open, type RootDatabase } from 'lmdb';
 
 import { takeStored } from '../../storage/checks.ts';
-import { DATA, FREE_LIST } from '../../storage/lmdb/io/lmdb-environment.ts';
+import { DATA, FREE_LIST, SMALL_PAGES } from '../../storage/lmdb/io/lmdb-environment.ts';
 import type { RangeLimit, StoredRecord } from '../../common/store/ordered-store.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import { orUsage } from '../../transfer/files/files.ts';
@@ -24,6 +24,7 @@ export class DiskScratch implements Scratch {
       noSync: true,
       overlappingSync: false,
       ...FREE_LIST,
+      ...SMALL_PAGES,
       ...DATA,
     });
   }

@@ -5,27 +5,50 @@ import { totalmem } from 'node:os';
 import type { Usage } from '../message/usage.ts';
 import { type Space, spaceOf } from '../disk-space.ts';
 
-/** All of the machine, or what its container has. V8 sizes the heap of each thread by the same figure. */
-export const memoryLimitBytes = Math.min(totalmem(), process.constrainedMemory() || Infinity);
+/** Node.js itself reserves about so much address space, with half a gigabyte for the code of each thread. */
+const RESERVED_BYTES = 4.5 * 2 ** 30;
+const MAP_BYTES_MIN = 256 << 20;
+
+/** All of the machine, or what its container has. */
+export const memoryLimitBytes = Math.min(
+  totalmem(),
+  hardLimitV1() ?? (process.constrainedMemory() || Infinity),
+);
 
 export const hasMemoryLimit = memoryLimitBytes < totalmem();
 
 /** Undefined if this is not Linux, or no descriptor is left. */
-function procText(path: string): string | undefined {
+function systemText(path: string): string | undefined {
   try {
-    return readFileSync(`/proc/${path}`, 'latin1');
+    return readFileSync(path, 'latin1');
   } catch {
     return undefined;
   }
 }
 
-/** By `ulimit -v`, or systemd's `LimitAS`. */
-export const hasAddressLimit = (): boolean => /^Max address space +\d/m.test(procText('self/limits') ?? '');
+/** Under cgroup v1, Node.js reports the soft limit, which Docker's `--memory-reservation` sets, and which ends no process. */
+export function hardLimitV1(read = systemText): number | undefined {
+  const group = /^\d+:(?:[^:]*,)?memory(?:,[^:]*)?:(.*)$/m.exec(read('/proc/self/cgroup') ?? '')?.[1];
+  if (group === undefined) return undefined;
+  // A container has its own group mounted as the root.
+  const stat = read(`/sys/fs/cgroup/memory${group}/memory.stat`) ?? read('/sys/fs/cgroup/memory/memory.stat');
+  return Number(/^hierarchical_memory_limit (\d+)$/m.exec(stat ?? '')?.[1]) || undefined;
+}
+
+/**
+ * How large a store may become under `ulimit -v`, or systemd's `LimitAS`; undefined without such a limit. It gets half of what is
+ * left, since threads and large values need address space, too.
+ */
+export function mapBytesMax(): number | undefined {
+  const limit = /^Max address space +(\d+)/m.exec(systemText('/proc/self/limits') ?? '')?.[1];
+  if (limit === undefined) return undefined;
+  return Math.max(MAP_BYTES_MIN, Math.floor((Number(limit) - RESERVED_BYTES) / 2 ** 21) * 2 ** 20);
+}
 
 /** Whether `malloc` can fail for a few megabytes. Linux usually grants them, and kills a process later (proc(5), `overcommit_memory`). */
 export function mayRefuseMemory(): boolean {
-  const limits = procText('self/limits');
-  const isLenient = /^[01]$/m.test(procText('sys/vm/overcommit_memory') ?? '');
+  const limits = systemText('/proc/self/limits');
+  const isLenient = /^[01]$/m.test(systemText('/proc/sys/vm/overcommit_memory') ?? '');
   return !isLenient || limits === undefined || /^Max (data size|address space) +\d/m.test(limits);
 }
 

@@ -35,6 +35,7 @@
  * The decoders accept any text, and return undefined if it is not valid. They keep fields that they do not know, so
  * older clients can read the replies of newer servers.
  */
+import { type Hold, holds } from './holds.ts';
 import type { Waiting } from '../text/waiting-text.ts';
 import { flag, list, number, oneOf, optional, record, REFUSED, type Shape, text } from '../wire/shape.ts';
 import { type Maxmemory, maxmemory } from '../maxmemory.ts';
@@ -195,6 +196,8 @@ export interface Status {
   readonly healing: Healing;
   /** Left out by servers of earlier versions. */
   readonly waiting?: Waiting;
+  /** Left out if no failover waits for missing members. */
+  readonly holds?: readonly Hold[];
   /** How many open partitions have too few replicas to acknowledge a write. Left out if none has. */
   readonly withoutWrites?: number;
   /** Present and not empty if `state` is `unavailable`, unless no partition has been created yet. */
@@ -325,7 +328,7 @@ export interface ClusterEvent {
 }
 
 /** Programs rely on these words, too. */
-export type EventCause = 'exited' | 'udp' | 'disk' | 'other-cluster' | 'clone';
+export type EventCause = 'exited' | 'udp' | 'disk' | 'other-cluster' | 'clone' | 'other-history';
 
 export type Shares = Readonly<Record<string, number>>;
 
@@ -432,6 +435,7 @@ const status = record<Status>({
     copiedBytes: optional(count),
     bytesPerSecond: optional(count),
   }),
+  holds: optional(holds),
   waiting: optional(record<Waiting>({ partitions: count, readOnly: count, sinceMs: count })),
   withoutWrites: optional(count),
   lost: optional(all(record<LostPartition>({ partition: count, slaves: all(phrase) }))),

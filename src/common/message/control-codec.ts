@@ -46,6 +46,7 @@ import type {
   AdoptedConfiguration,
   DamageReport,
   FenceAnswer,
+  HeldPartition,
   FromSlave,
   VoterClaim,
   LogEnd,
@@ -115,6 +116,7 @@ const configuration = such(
   isSound,
 );
 const adopted = record<AdoptedConfiguration>({ partition, configuration });
+const held = record<HeldPartition>({ partition, configuration, committed: optional(seq) });
 const logEnd = record<LogEnd>({ epoch, seq });
 
 const slaveRecord = record<SlaveRecord>({
@@ -166,6 +168,7 @@ const fenceAnswer = record<FenceAnswer>({
   adopted: configuration,
   promised: perSlave(record<FenceAnswer['promised'][number]>({ slave, ms })),
   promisedAllMs: ms,
+  hasCaughtUp: optional(flag),
 });
 
 const membersRequest = record<MembersRequest>({
@@ -246,7 +249,8 @@ const fromSlave = union<FromSlave>({
     isSalvaged: optional(flag),
     zone,
     epoch,
-    adopted: perPartition(adopted),
+    adopted: perPartition(held),
+    former: optional(perPartition(held)),
     damaged: optional(record<DamageReport>(damage)),
     keeper: optional(voter),
     proof: optional(phrase),
@@ -255,7 +259,7 @@ const fromSlave = union<FromSlave>({
   outdated: { partition, epoch },
   serving: { items: perPartition(record({ partition, epoch })) },
   grown: { partition, configuration },
-  elected: { items: perPartition(adopted) },
+  elected: { items: perPartition(held) },
   'grow-dropped': { partition, epoch, why: phrase },
   confirm: { askedAt, partitions: perPartition(partition) },
   unfit: { partition, epoch, slave },
@@ -299,6 +303,7 @@ const fromSlave = union<FromSlave>({
   leaving: {},
   digests: { items: perPartition(record<PartitionDigests>({ partition, digests })) },
   damaged: damage,
+  'other-history': {},
   failed: { why: phrase },
 });
 
@@ -326,6 +331,7 @@ const toSlave = union<ToSlave>({
     isFinal: flag,
     leader: optional(phrase),
     isStale: optional(flag),
+    hasOtherHistory: optional(flag),
   },
   'store-format': { format: count },
   clock: { wallMs: optional(wallMs) },

@@ -62,6 +62,7 @@ export const TYPES = {
   drained: FROM_SERVER,
   usage: TO_SERVER,
   health: TO_SERVER,
+  'other-history': TO_SERVER,
   'store-format': FROM_SERVER,
   'format-stored': TO_SERVER,
   clock: FROM_SERVER,

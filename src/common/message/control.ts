@@ -88,7 +88,9 @@ export interface Registration {
   /** The highest epoch recorded in this store (N4). */
   readonly epoch: Epoch;
   /** The configurations that it has adopted. They may reveal a grow that the journal has not heard of. */
-  readonly adopted: readonly AdoptedConfiguration[];
+  readonly adopted: readonly HeldPartition[];
+  /** Those that it has left, as by stepping down, and whose data it still has (N6). */
+  readonly former?: readonly HeldPartition[] | undefined;
   /** Undefined if it knows of no damage. */
   readonly damaged?: DamageReport | undefined;
   /** Its copy of the coordination server's journal, or the place for one. Undefined if it has none. */
@@ -110,6 +112,11 @@ export interface AdoptedConfiguration {
   readonly configuration: Configuration;
 }
 
+export interface HeldPartition extends AdoptedConfiguration {
+  /** Up to where it knows the log to be committed; after an election, where that ends (N6). Left out by earlier versions. */
+  readonly committed?: number | undefined;
+}
+
 export interface FenceAnswer {
   readonly partition: Partition;
   /** The durable end of the slave's log. */
@@ -120,6 +127,8 @@ export interface FenceAnswer {
   readonly promised: readonly { readonly slave: SlaveId; readonly ms: number }[];
   /** The slave has forgotten which leases it gave before it started. Any slave may hold one, for this long. */
   readonly promisedAllMs: number;
+  /** It has been in sync with an owner since it started, so its log lacks nothing that a reboot took (F10). */
+  readonly hasCaughtUp?: boolean | undefined;
 }
 
 export interface Newcomer extends Member {
@@ -193,7 +202,7 @@ export type FromSlave =
   /** The owner has durably adopted the larger list of members (G2). */
   | ({ readonly kind: 'grown' } & AdoptedConfiguration)
   /** The members of these partitions have elected this slave, and it has opened them. */
-  | { readonly kind: 'elected'; readonly items: readonly AdoptedConfiguration[] }
+  | { readonly kind: 'elected'; readonly items: readonly HeldPartition[] }
   /** The grow of this epoch was never adopted, and never will be. */
   | {
       readonly kind: 'grow-dropped';
@@ -233,6 +242,8 @@ export type FromSlave =
   | { readonly kind: 'digests'; readonly items: readonly PartitionDigests[] }
   /** It replaces what the slave has said before. */
   | ({ readonly kind: 'damaged' } & DamageReport)
+  /** It has committed entries that its owner lacks, and ends (N6). */
+  | { readonly kind: 'other-history' }
   /** Its disk has failed, so the data in this store must not be trusted again (I3). */
   | { readonly kind: 'failed'; readonly why: string };
 
@@ -261,6 +272,8 @@ export type ToSlave =
       readonly leader?: string | undefined;
       /** Its directory is an old or a second copy of a store, and must never be used (I2). */
       readonly isStale?: boolean | undefined;
+      /** Its directory has writes that the cluster lacks, and must be kept as it is (N6). */
+      readonly hasOtherHistory?: boolean | undefined;
     }
   /** The time of the other slaves, which contradicts this one's clock. Left out: that clock is believed (U7). */
   | { readonly kind: 'clock'; readonly wallMs?: number | undefined }

@@ -1,7 +1,8 @@
 /** What a process reports of itself every few seconds, for operators. No decision of the cluster depends on it. */
 import { type Histogram, histogram } from '../histogram.ts';
 import type { Space } from '../disk-space.ts';
-import { flag, integer, list, number, optional, record, text } from '../wire/shape.ts';
+import { NAME_TROUBLES, type NameTrouble } from '../name-cache.ts';
+import { flag, integer, list, number, oneOf, optional, record, text } from '../wire/shape.ts';
 
 export const USAGE_EVERY_MS = 2_000;
 
@@ -30,6 +31,11 @@ export interface Guards {
   readonly certificateExpiresAt?: number | undefined;
 }
 
+export interface TroubledName {
+  readonly name: string;
+  readonly trouble: NameTrouble;
+}
+
 export interface PauseState {
   /** 0: there is no pause. */
   readonly leftMs: number;
@@ -56,6 +62,8 @@ export interface Usage {
   readonly pause?: PauseState | undefined;
   /** Left out by servers of earlier versions. */
   readonly guards?: Guards | undefined;
+  /** The host names of its peers for which DNS does not work. Left out if there are none. */
+  readonly dns?: readonly TroubledName[] | undefined;
   /** The file system of its directory. Left out if it has none, or cannot read it. */
   readonly disk?: Space | undefined;
   /** What its keys take in the store, replicas included. Left out without a disk. This and what follows is only a slave's. */
@@ -110,6 +118,9 @@ export const usage = record<Usage>({
   unknownCommands: namedCounts,
   pause: optional(record<PauseState>({ leftMs: count, isForAll: flag })),
   guards: optional(guards),
+  dns: optional(
+    list(record<TroubledName>({ name: text(1_024), trouble: oneOf(...NAME_TROUBLES) }), NAMES_MAX),
+  ),
   disk: optional(record<Space>({ totalBytes: bytes, freeBytes: bytes })),
   dataBytes: optional(bytes),
   usedBytes: optional(bytes),

@@ -19,10 +19,10 @@ import { noteLate } from '../../common/clocks/lateness.ts';
 import { noteDeath, noteStop } from '../membership/grace.ts';
 import { areAllAccountedFor } from '../membership/missing.ts';
 import { hearBeat } from '../membership/newcomers.ts';
-import { expectHeartbeats } from '../membership/registration.ts';
 import {
   type Input,
   isAlive,
+  type Session,
   type LinkId,
   note,
   noteSeldom,
@@ -186,6 +186,12 @@ interface Death {
   readonly cause?: EventCause;
   /** For how long it has not been heard. */
   readonly silentMs?: number;
+}
+
+/** Its window begins now. */
+export function expectHeartbeats(state: State, { slave, store, nonce: bootNonce }: Session): void {
+  stepTally(state.tally, { kind: 'enrolled', slave, store, bootNonce, now: state.now });
+  stepTally(state.tally, { kind: 'link-opened', slave });
 }
 
 /** Declares a slave dead. Its partitions fail over, and if it is heard again, it must register again. */

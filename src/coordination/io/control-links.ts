@@ -31,7 +31,7 @@ import {
 } from '../../common/message/control-codec.ts';
 import type { FromSlave, Registration, ToSlave, Welcome } from '../../common/message/control.ts';
 import { type FromServer, SILENCE_MS, type ToServer } from '../../common/message/servers.ts';
-import type { StoreId } from '../../common/ids.ts';
+import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { now } from '../../common/io/clock.ts';
 import { after, type Instant } from '../../common/time.ts';
 import type { Identity } from '../health/heartbeat-tally.ts';
@@ -93,6 +93,8 @@ export class ControlLinks {
   #isOver = false;
   #lastId = 0;
   #unregistered = 0;
+  /** Where the last accepted registration of each slave came from. */
+  readonly origins = new Map<SlaveId, string | undefined>();
   #malformed = 0;
   #turnedAway = 0;
 
@@ -161,6 +163,7 @@ export class ControlLinks {
   #welcome(known: Known, message: Welcome): void {
     const heartbeatKey = known.start && this.#keyOf(known.start).toString('hex');
     known.link.send(encodeControl({ ...message, heartbeatKey }));
+    if (known.start !== undefined) this.origins.set(known.start.slave, known.link.remoteAddress);
     this.#forgetDeadline(known);
   }
 

@@ -149,6 +149,10 @@ export class Front {
   }
 
   /** Of our own coordinator, or of the server that leads. */
+  get slaves(): Iterable<{ readonly host: string }> {
+    return this.#shown.view.slaves.values();
+  }
+
   show(shown: Shown): void {
     const isAlike = isServedAlike(this.#shown.view.settings, shown.view.settings);
     this.#shown = shown;

@@ -13,6 +13,7 @@ import type { RemoteInfo, Socket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 
+import { addressToBind } from '../../common/io/names.ts';
 import { type Address, ANY_IPV6_HOST } from '../../common/address.ts';
 import { contentOf, isSignedWith, signed } from '../../common/io/signed-datagram.ts';
 import { openUdp } from '../../common/io/udp.ts';
@@ -68,7 +69,7 @@ const RECEIVE_BUFFER_BYTES = 1_048_576;
 export async function listenForHeartbeats(options: ListenerOptions): Promise<HeartbeatListener> {
   // The same address that TCP is bound to under this name. Left to themselves, UDP and TCP may pick different ones.
   const isIpv6Only = options.host === ANY_IPV6_HOST;
-  const { address: host, family } = await lookup(isIpv6Only ? '::' : options.host);
+  const { address: host, family } = await lookup(isIpv6Only ? '::' : await addressToBind(options.host));
   const socket = openUdp(family, isIpv6Only);
   const counts = { arrived: 0, malformed: 0, forged: 0 };
   let isOpen = true;

@@ -5,17 +5,18 @@
  * slave with a loopback address must have connected over the loopback, and it cannot share a cluster with slaves on
  * other machines. The result is a message for the user, or nothing if all is well.
  */
-import { lookup } from 'node:dns/promises';
-import { networkInterfaces } from 'node:os';
-
 import { formatAddress, isLoopback } from '../../common/address.ts';
-import { dialLink } from '../../common/io/link.ts';
+import { dialLink, isGone, probePort } from '../../common/io/link.ts';
+import { addressesOf, isName, isOwnAddress, names, plainAddress } from '../../common/io/names.ts';
 import type { Registration } from '../../common/message/control.ts';
 import { codeOf, messageOf } from '../../common/util/thrown.ts';
 import type { SlaveRecord } from '../../common/view.ts';
 
 /** Long enough to survive the loss of a first packet, and well below the time that a slave waits for its answer. */
 const DIAL_MS = 2_000;
+
+/** A process that has exited refuses a connection at once. If there is no answer for this long, the window decides. */
+const PROBE_MS = 200;
 
 interface Newcomer {
   readonly newcomer: Pick<Registration, 'slave' | 'host' | 'port' | 'peerPort'>;
@@ -32,7 +33,7 @@ export async function troubleReaching({ newcomer, others, from }: Newcomer): Pro
     const reason = isLoopback(from) ? await elsewhereOf(others) : `it connected from ${from}`;
     if (reason !== undefined)
       return `${host} can only be reached from the same machine, but ${reason}. ${REMEDY}`;
-  } else if (!isOurs(from)) {
+  } else if (!isOwnAddress(from)) {
     const hidden = others.find((other) => isLoopback(other.host));
     if (hidden !== undefined)
       return (
@@ -53,7 +54,7 @@ const REMEDY =
 async function troubleAt(host: string, port: number, who: string): Promise<string | undefined> {
   try {
     const handler = { frames: () => undefined, closed: () => undefined };
-    const link = await dialLink({ host, port, timeoutMs: DIAL_MS, handler: () => handler });
+    const link = await dialLink({ host, port, timeoutMs: DIAL_MS, isProbe: true, handler: () => handler });
     link.destroy();
     return undefined;
   } catch (error) {
@@ -74,17 +75,26 @@ const WORDS: Readonly<Record<string, string>> = {
 /** Names a slave on another machine, if there is one. */
 async function elsewhereOf(others: Newcomer['others']): Promise<string | undefined> {
   for (const { id, host } of others) {
-    const address = await lookup(host).then(
-      (found) => found.address,
-      () => undefined,
-    );
-    if (address !== undefined && !isOurs(address)) return `${id} is on another machine (${host})`;
+    const [address] = await addressesOf(host);
+    if (address !== undefined && !isOwnAddress(address)) return `${id} is on another machine (${host})`;
   }
   return undefined;
 }
 
-const isOurs = (address: string): boolean =>
-  isLoopback(address) ||
-  Object.values(networkInterfaces())
-    .flat()
-    .some((own) => own?.address === address.replace(/^::ffff:/i, '').replace(/%.*$/, ''));
+/**
+ * Whether a slave's process has certainly ended. `from`: where its last control link came from. A name may lead to an address that
+ * the process does not have, or no longer has, and a refusal there proves nothing (I18).
+ */
+export async function hasEnded({ host, peerPort }: SlaveRecord, from: string | undefined): Promise<boolean> {
+  if (!isName(host)) return isGone(host, peerPort, PROBE_MS);
+  const known = await addressesOf(host);
+  const own = known.filter((address) => from !== undefined && plainAddress(address) === plainAddress(from));
+  const addresses = own.length > 0 || names.troubleOf(host) !== undefined ? own : known;
+  // It need not listen at the address from which it dials.
+  const others = known.filter((address) => !addresses.includes(address));
+  const proofs = await Promise.all([
+    ...addresses.map((address) => isGone(address, peerPort, PROBE_MS)),
+    ...others.map(async (address) => (await probePort(address, peerPort, PROBE_MS)) !== 'open'),
+  ]);
+  return addresses.length > 0 && proofs.every(Boolean);
+}

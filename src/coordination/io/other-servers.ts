@@ -8,6 +8,7 @@
  * Those in `--coordination` are dialled for ever. Others are met when they connect to us, or when somebody tells of them, and
  * forgotten when they are gone.
  */
+import { isName } from '../../common/io/names.ts';
 import { type Address, formatAddress } from '../../common/address.ts';
 import { now } from '../../common/io/clock.ts';
 import { type ClusterSecret, HANDSHAKE_MS_MAX } from '../../common/io/cluster-secret.ts';
@@ -268,9 +269,14 @@ export class OtherServers {
 
   /** We have called ourselves. */
   #onSelf(other: Other): void {
-    this.#forget(other);
     const name = formatAddress(other.address);
     const place = this.#options.servers.findIndex((address) => formatAddress(address) === name);
+    // The name of another server may have led to an address that this one has taken over.
+    if (place >= 0 && this.#place >= 0 && place !== this.#place && isName(other.address.host)) {
+      other.store = undefined;
+      return other.link?.destroy('its name leads to this server');
+    }
+    this.#forget(other);
     if (this.#place < 0) this.#place = place;
   }
 

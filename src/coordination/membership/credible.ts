@@ -23,7 +23,11 @@ const none = (): readonly Partition[] => [];
 
 /** The partitions that a message is about. */
 const partitionsIn: { readonly [K in FromSlave['kind']]: (message: Of<K>) => readonly Partition[] } = {
-  register: ({ adopted, damaged }) => [...each(adopted), ...(damaged?.partitions ?? [])],
+  register: ({ adopted, former = [], damaged }) => [
+    ...each(adopted),
+    ...each(former),
+    ...(damaged?.partitions ?? []),
+  ],
   fenced: ({ answers }) => each(answers),
   outdated: one,
   serving: ({ items }) => each(items),
@@ -48,6 +52,7 @@ const partitionsIn: { readonly [K in FromSlave['kind']]: (message: Of<K>) => rea
   digests: ({ items }) => each(items),
   damaged: ({ partitions }) => partitions,
   failed: none,
+  'other-history': none,
 };
 
 /** Returns false if the message cannot come from a slave of this cluster. Then its link is closed. */

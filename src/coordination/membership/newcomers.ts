@@ -32,9 +32,16 @@ export interface Newcomers {
   readonly unheard: Map<SlaveId, Unheard>;
   /** Why each slave was last refused. The reason is reported once, however often the slave tries. */
   readonly told: Map<SlaveId, string>;
+  /** Known slaves that have tried to register at the address of another. */
+  readonly movers: Set<SlaveId>;
 }
 
-export const noNewcomers = (): Newcomers => ({ dialled: new Map(), unheard: new Map(), told: new Map() });
+export const noNewcomers = (): Newcomers => ({
+  dialled: new Map(),
+  unheard: new Map(),
+  told: new Map(),
+  movers: new Set(),
+});
 
 /** Whether it must be dialled first. The same start at the same address has been reached before. */
 export const isUnreached = (

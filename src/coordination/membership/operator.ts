@@ -11,7 +11,8 @@
  * The answer to an order says only whether it is accepted. The work then goes on by itself, and the status shows it.
  */
 import { loadAfter } from '../../common/dump-load.ts';
-import type { Partition, SlaveId } from '../../common/ids.ts';
+import { type Partition, partition as partitionAt, type SlaveId } from '../../common/ids.ts';
+import { namedIn } from '../reconfiguration/holders.ts';
 import { unreachable } from '../../common/invariant.ts';
 import { replicasMinOf, type SlaveRecord } from '../../common/view.ts';
 import { forfeit } from '../reconfiguration/director.ts';
@@ -181,13 +182,39 @@ function forget(state: State, slave: SlaveId): Phrase | undefined {
   const record = state.view.slaves.get(slave);
   if (record === undefined) return `there is no slave ${slave}`;
   if (record.stage !== 'dead') return phrase`${named(slave)} is ${record.stage}, not dead: drain it instead`;
-  if (holdersNow(state).has(slave))
-    return phrase`${named(slave)} may hold the last replica of ${partitionsPhrase(Math.max(heldBy(state, slave), 1))}: start it again, or forfeit what is lost first`;
+  if (holdersNow(state).has(slave)) return giveUp(state, slave);
   if (!state.parting.has(slave))
     part(state, slave, () => {
       note(state, 'forgotten', phrase`${named(slave)} is forgotten`, { slave });
     });
   return undefined;
+}
+
+/** A dead member can be forgotten if each of its partitions has a live one, whose failover only waits for it (F11). */
+function giveUp(state: State, slave: SlaveId): Phrase | undefined {
+  const its = state.view.configurations.flatMap(({ members }, index) => {
+    const partition = partitionAt(index);
+    const intention = state.intentions.get(partition);
+    const all = [...members, ...(intention === undefined ? [] : namedIn(intention))];
+    return all.some((member) => member.slave === slave) ? [partition] : [];
+  });
+  const lost = its.filter((partition) => state.lost.has(partition)).length;
+  if (lost > 0)
+    return phrase`${named(slave)} may hold the last replica of ${partitionsPhrase(lost)}: start it again, or forfeit what is lost first`;
+  if (its.some((partition) => state.fences.get(partition)?.hold === undefined))
+    return phrase`${named(slave)} may hold the last replica of ${partitionsPhrase(its.length)}: try again when the failover has ended`;
+  state.givenUp.add(slave);
+  return undefined;
+}
+
+/** On each tick. One that has returned meanwhile stays. */
+export function forgetGivenUp(state: State): void {
+  for (const slave of state.givenUp) {
+    const isDead = state.view.slaves.get(slave)?.stage === 'dead';
+    if (isDead && holdersNow(state).has(slave)) continue;
+    state.givenUp.delete(slave);
+    if (isDead) forget(state, slave);
+  }
 }
 
 /**

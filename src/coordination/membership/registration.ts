@@ -9,23 +9,25 @@
  *     same store, later start        a restart: an owner needs a new epoch, a follower goes on
  *     same store, earlier start      an old copy of the directory was put back: refused
  *     same store, while it is heard  a copy of a directory that is in use: refused
+ *     a second history               refused, and its directory is kept (`other-history.ts`)
  *     another store, id free         a stranger without data
  *     a program two versions away    refused until the others are upgraded
  *
  * A slave that is not known to be reachable at its address is dialled first (`newcomers.ts`).
  */
 import { isLostEpoch, LOST_QUORUM } from '../../common/journal/forced-quorum.ts';
-import type { EventCause } from '../../common/message/admin.ts';
 import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
 import type { FromSlave, Registration } from '../../common/message/control.ts';
 import { forcedAtOf, isFounded, type SlaveRecord, wireOf, isSymmetric } from '../../common/view.ts';
 import { MEMBERS_MAX } from '../../common/wire/sound.ts';
 import { onGrown, orderGrow } from '../reconfiguration/director.ts';
 import { askFence } from '../reconfiguration/fencing.ts';
-import { step as stepTally } from '../health/heartbeat-tally.ts';
+import { expectHeartbeats } from '../health/failure-detection.ts';
 import { OTHER_REPLICAS, slaveChange } from '../journal.ts';
 import { canJudgeJournal } from './credible.ts';
 import { onDamaged, orderRebuild, refusalOfSalvaged } from '../health/damaged-slaves.ts';
+import { OTHER_HISTORY_REFUSAL, claimsOf, renumberFences, verdictOnHistory } from './other-history.ts';
+import { type Refusal, refusalOfIdentity } from './identities.ts';
 import { next } from './stages.ts';
 import { endGraces, noteReturn } from './grace.ts';
 import { lookForMissing } from './missing.ts';
@@ -38,19 +40,16 @@ import {
   configurationAt,
   holdersNow,
   type Input,
-  isAlive,
   type LinkId,
   note,
   noteSeldom,
   sendTo,
-  type Session,
   setRecord,
   settingsOf,
   type State,
   traitsOf,
 } from '../state.ts';
 import { after, type Instant } from '../../common/time.ts';
-import { signsOf } from '../health/signs.ts';
 import { declareSick } from '../health/verdicts.ts';
 import { claimForDump } from '../settings/loading.ts';
 import { forgetClock } from '../health/clocks.ts';
@@ -59,21 +58,11 @@ import { named, phrase, variants } from '../../common/text/phrase.ts';
 /** After the first slave has registered, wait at most this many failure timeouts for others. */
 const GATHERING_TIMEOUTS_MAX = 5;
 
-interface Refusal {
-  readonly why: string;
-  /** Trying again will not help. */
-  readonly isFinal: boolean;
-  /** It will not pass until an operator acts. */
-  readonly needsHelp?: true;
-  /** The directory must never be used. */
-  readonly isStale?: true;
-  readonly cause?: EventCause;
-  /** The reason without its advice. */
-  readonly brief?: string;
-}
-
 export function onRegister(state: State, link: LinkId, message: Registration): void {
   const isAhead = message.clusterId === state.view.clusterId && message.epoch > state.lastNumber;
+  // The epochs of another history say nothing about this journal.
+  const ofHistory = refusalOfLostEpoch(state, message) ?? refusalOfHistory(state, message, isAhead);
+  if (ofHistory !== undefined) return refuse(state, link, message, ofHistory);
   if (isAhead && !canJudgeJournal(state, message))
     return refuse(state, link, message, tooFarAhead(state, message));
   if (isAhead && isOfIdleForcedQuorum(state, message)) return refuse(state, link, message, IDLE_FORCED);
@@ -86,7 +75,7 @@ export function onRegister(state: State, link: LinkId, message: Registration): v
 }
 
 function accept(state: State, link: LinkId, message: Registration): void {
-  const refusal = refusalOfAny(state, message);
+  const refusal = refusalOf(state, message);
   if (refusal !== undefined) return refuse(state, link, message, refusal);
   // It had handed everything over and was removed, but has not been told yet.
   if (message.isLeaving && !state.view.slaves.has(message.slave) && !isNeeded(state, message))
@@ -120,8 +109,15 @@ const isNeeded = (state: State, { adopted, slave }: Registration): boolean =>
       epoch > configurationAt(state, partition).epoch && members.some((member) => member.slave === slave),
   );
 
-const refusalOfAny = (state: State, message: Registration): Refusal | undefined =>
-  refusalOfLostEpoch(state, message) ?? refusalOf(state, message);
+/** One that is ahead of a journal which nobody confirms is left to N4. */
+function refusalOfHistory(state: State, message: Registration, isAhead = false): Refusal | undefined {
+  const verdict = verdictOnHistory(state, message);
+  if (verdict === 'other') return { ...OTHER_HISTORY_REFUSAL, cause: 'other-history' };
+  if (verdict === undefined || (isAhead && isOldCopy(state, message))) return undefined;
+  const why =
+    'it has data that this metadata log does not know of, and waits for the members of those partitions';
+  return { why, isFinal: false, needsHelp: true };
+}
 
 /** It may have data that this journal does not know of (N4). It must stop, since it may still serve with its old members. */
 function refusalOfLostEpoch(
@@ -168,7 +164,7 @@ export function onDialled(state: State, { link, trouble }: Input & { kind: 'dial
   const refusal =
     trouble === undefined
       ? // Check again: another slave may have registered meanwhile.
-        refusalOf(state, message)
+        (refusalOfHistory(state, message) ?? refusalOf(state, message))
       : { why: trouble, isFinal: false, needsHelp: true as const };
   if (refusal === undefined) admit(state, link, message);
   else refuse(state, link, message, refusal);
@@ -188,6 +184,7 @@ function admit(state: State, link: LinkId, message: Registration): void {
   lookForMissing(state, message);
   setRecord(state, record);
   open(state, link, message, isStart);
+  renumberFences(state, message);
   if (message.damaged !== undefined) onDamaged(state, message.slave, message.damaged);
   forgetClock(state, record);
   if (isStart) doubt(state, message);
@@ -271,8 +268,7 @@ function refusalOf(state: State, message: Registration): Refusal | undefined {
     };
   }
   if (known === undefined) return refusalOfAnother(state);
-  if (known.store !== store) return refusalOfStranger(state, known, message);
-  return refusalOfBoot(known, message) ?? refusalOfClone(state, known, message);
+  return refusalOfIdentity(state, known, message);
 }
 
 function refusalOfStore(
@@ -298,52 +294,6 @@ function refusalOfAnother({ view }: State): Refusal | undefined {
       'forget dead slaves that will not return (piazza-client forget ID)',
     isFinal: false,
     needsHelp: true,
-  };
-}
-
-function refusalOfBoot(known: SlaveRecord, { boot }: Registration): Refusal | undefined {
-  const isReconnection = boot.count === known.boot.count && boot.nonce === known.boot.nonce;
-  if (isReconnection || boot.count > known.boot.count) return undefined;
-  return {
-    why: 'its directory was restored from an old version, which may lack newer writes: choose an empty directory with --dir',
-    isFinal: true,
-    isStale: true,
-  };
-}
-
-/** A later start at another address has moved, or is a clone. It is a clone if the earlier start outlives its first attempt. */
-function refusalOfClone(
-  state: State,
-  known: SlaveRecord,
-  { boot, host, port }: Registration,
-): Refusal | undefined {
-  const session = state.sessions.get(known.id);
-  const isElsewhere = boot.nonce !== known.boot.nonce && (host !== known.host || port !== known.port);
-  if (!isElsewhere || session?.link === undefined) return undefined;
-  const where = `${known.host}:${known.port}`;
-  if (session.rival?.nonce !== boot.nonce) session.rival = { nonce: boot.nonce, since: state.now };
-  if (signsOf(state.sicknesses, known).beatAt < after(session.rival.since, settingsOf(state).windowMs))
-    return { why: `its store may still be in use at ${where}`, isFinal: false };
-  const why = `its directory is a copy of the one in use at ${where}: choose an empty directory with --dir`;
-  return { why, isFinal: true, isStale: true, cause: 'clone' };
-}
-
-function refusalOfStranger(
-  state: State,
-  known: SlaveRecord,
-  { slave, host, port }: Registration,
-): Refusal | undefined {
-  if (!isAlive(state, slave)) return undefined;
-  const isConnected = state.sessions.get(slave)?.link !== undefined;
-  // At the same address it has taken the other's place, and that link only looks open.
-  if (isConnected && (host !== known.host || port !== known.port))
-    return {
-      why: `the id ${slave} is in use by the slave at ${known.host}:${known.port}: choose another with --id`,
-      isFinal: true,
-    };
-  return {
-    why: `the id ${slave} still belongs to another slave, which may yet return`,
-    isFinal: false,
   };
 }
 
@@ -395,6 +345,8 @@ function open(state: State, link: LinkId, message: Registration, isStart: boolea
     store: store as StoreId, // As above.
     nonce: boot.nonce,
     program,
+    claims: claimsOf(state, message),
+    keepsAll: message.durability === 'fsync' && message.isSalvaged !== true,
     since: before?.nonce === boot.nonce ? before.since : state.now,
     report: before?.nonce === boot.nonce ? before.report : undefined,
     damaged: before?.nonce === boot.nonce ? before.damaged : undefined,
@@ -415,12 +367,6 @@ function rebootOf(state: State, message: Registration, isStart: boolean): Instan
   return registeredForMs === undefined
     ? state.sessions.get(slave)?.rebootedAt
     : after(state.now, -registeredForMs);
-}
-
-/** Its window begins now. */
-export function expectHeartbeats(state: State, { slave, store, nonce: bootNonce }: Session): void {
-  stepTally(state.tally, { kind: 'enrolled', slave, store, bootNonce, now: state.now });
-  stepTally(state.tally, { kind: 'link-opened', slave });
 }
 
 /**

@@ -10,7 +10,10 @@ import type { SlaveReport } from '../../common/message/control.ts';
 const PER_SLAVE_MAX = { heal: 32, leave: 16, balance: 1 };
 
 /** Partitions that have no more than this together are copied at the same time. */
-const TOGETHER_BYTES = 1 << 20;
+export const TOGETHER_BYTES = 1 << 20;
+
+/** Even empty ones take an entry in the journal and a message each. */
+const TOGETHER_MAX = 128;
 
 type Urgency = 'heal' | 'balance';
 
@@ -19,7 +22,7 @@ export function mostReplicas(urgency: Urgency, isForLeaving: boolean, report?: S
   const usual = PER_SLAVE_MAX[urgency === 'balance' && isForLeaving ? 'leave' : urgency];
   if (report?.ownBytes === undefined) return usual;
   const together = Math.floor((TOGETHER_BYTES * report.ownPartitions) / Math.max(1, report.ownBytes));
-  return Math.max(usual, Math.min(PER_SLAVE_MAX.heal, together));
+  return Math.max(usual, Math.min(TOGETHER_MAX, together));
 }
 
 export const urgentFirst = <One extends { readonly urgency: Urgency }>(

@@ -4,6 +4,7 @@
  * They stay members, and are asked when they register again. One that an operator has forgotten, or that has come back with
  * another store, is not waited for.
  */
+import { type Hold, HOLDS_MAX } from '../../common/message/holds.ts';
 import { after } from '../../common/time.ts';
 import { type Configuration, hasMember, type Member, sameMember, isSymmetric } from '../../common/view.ts';
 import { type FenceRound, isAlive, isAvailable, settingsOf, type State } from '../state.ts';
@@ -14,12 +15,30 @@ const SECOND_ANSWER_MS = 15_000;
 /** With F9, the wait for one of two missing members covers a slow boot, too. One death alone never causes that wait. */
 const SLOW_BOOT_MS = 600_000;
 
-export const mustStayFenced = (state: State, round: FenceRound, result: Configuration): boolean =>
-  isTooFew(state, round, result) || isInDoubt(state, round, result) || isAllDamaged(state, round, result);
+/** Why the fence must not end with this result; undefined if it may. */
+export function holdOf(state: State, round: FenceRound, result: Configuration): FenceRound['hold'] {
+  const missing = removedBy(state, round, result).map(({ slave }) => slave);
+  const who = { missing, present: result.members.map(({ slave }) => slave) };
+  if (isAllDamaged(state, round, result)) return { reason: 'damaged', ...who };
+  if (isTooFew(state, round, result)) return { reason: 'too-few', ...who };
+  const leftMs = Math.ceil(doubtLeftMs(state, round, result));
+  return leftMs > 0 ? { reason: 'rebooted', ...who, leftMs } : undefined;
+}
+
+/** For the status: those of all partitions, where equal ones count together. */
+export function holdsOf({ fences }: State): readonly Hold[] {
+  const holds = new Map<string, Hold>();
+  for (const { hold } of fences.values()) {
+    if (hold === undefined) continue;
+    const name = [hold.reason, ...hold.missing.toSorted(), '', ...hold.present.toSorted()].join();
+    holds.set(name, { ...hold, partitions: (holds.get(name)?.partitions ?? 0) + 1 });
+  }
+  return [...holds.values()].slice(0, HOLDS_MAX);
+}
 
 /** Those that would be removed, and could return with their data. */
 const removedBy = (
-  { view, failedStores }: State,
+  { view, failedStores, givenUp }: State,
   { intention }: FenceRound,
   result: Configuration,
 ): readonly Member[] =>
@@ -27,7 +46,8 @@ const removedBy = (
     (member) =>
       !hasMember(result, member) &&
       view.slaves.get(member.slave)?.store === member.store &&
-      !failedStores.has(member.store),
+      !failedStores.has(member.store) &&
+      !givenUp.has(member.slave),
   );
 
 /** Whether the partition would have too few members to take writes, and nobody to add (F9). */
@@ -44,16 +64,17 @@ export function isTooFew(state: State, round: FenceRound, result: Configuration)
 }
 
 /**
- * Whether the only answer is from a machine that has lost power, while other members may still be starting. Its WAL may have
- * lost its last commit, which looks like a torn write (F10).
+ * For how long to wait yet if the only answer is from a machine that has lost power, while other members may still be starting. Its
+ * WAL may have lost its last commit, which looks like a torn write, unless it has caught up with an owner since (F10).
  */
-function isInDoubt(state: State, round: FenceRound, result: Configuration): boolean {
-  const [only, second] = round.answers.keys();
-  const session = only === undefined || second !== undefined ? undefined : state.sessions.get(only);
-  if (session?.rebootedAt === undefined) return false;
+function doubtLeftMs(state: State, round: FenceRound, result: Configuration): number {
+  const [only, second] = round.answers;
+  const isInDoubt = only !== undefined && second === undefined && only[1].answer.hasCaughtUp !== true;
+  const rebootedAt = isInDoubt ? state.sessions.get(only[0])?.rebootedAt : undefined;
   const missing = removedBy(state, round, result).length;
+  if (rebootedAt === undefined || missing === 0) return 0;
   const waitMs = missing > 1 && isSymmetric(settingsOf(state)) ? SLOW_BOOT_MS : SECOND_ANSWER_MS;
-  return missing > 0 && state.now < after(session.rebootedAt, waitMs);
+  return after(rebootedAt, waitMs) - state.now;
 }
 
 /** Whether only damaged members would be left, from which no other can be rebuilt, while one that is missing may be sound (F10). */

@@ -31,7 +31,10 @@ import {
 import { sumFenced } from '../reporting/summary.ts';
 import { isBlocking } from '../../common/message/health.ts';
 import { avoidedIn } from '../health/avoidance.ts';
-import { isTooFew, mustStayFenced } from './fence-holds.ts';
+import { holdOf, isTooFew } from './fence-holds.ts';
+import type { Removal } from './removals.ts';
+import { expelOtherHistories } from '../membership/other-history.ts';
+import { invariant } from '../../common/invariant.ts';
 
 /** How long an owner may finish its writes before a leadership transfer. */
 const QUIESCE_FIRST_MS = 250;
@@ -134,10 +137,39 @@ export function concludeFences(state: State): void {
     if (isWaiting(state, round) || round.answers.size === 0) continue;
     if (state.now < leasesEnd(round.answers)) continue;
     const result = bestResultOf(state, partition, round);
+    round.hold = result && holdOf(state, round, result);
     if (result === undefined) giveUp(state, partition);
-    else if (!mustStayFenced(state, round, result)) results.set(partition, result);
+    else if (round.hold === undefined) results.set(partition, result);
   }
-  conclude(state, results);
+  concludeWithRemovals(state, results);
+}
+
+function concludeWithRemovals(state: State, results: ReadonlyMap<Partition, Configuration>): void {
+  if (results.size === 0) return;
+  const removed = new Map(
+    [...results].map(([partition, result]) => [partition, removalsBy(state, partition, result)]),
+  );
+  conclude(state, results, removed);
+  expelOtherHistories(state, new Set(results.keys()));
+}
+
+/** What the journal keeps of the members that this result of a fence removes (N6). */
+function removalsBy(state: State, partition: Partition, result: Configuration): readonly Removal[] {
+  const round = state.fences.get(partition);
+  invariant(round, 'it is the result of a fence');
+  // What only a removed member knows is not part of this history.
+  const staying = new Map(
+    [...round.answers].filter(([slave]) => result.members.some((one) => one.slave === slave)),
+  );
+  const { epoch: known, members } = effectiveOf(configurationAt(state, partition), staying);
+  const ends = result.members
+    .filter(({ slave }) => state.sessions.get(slave)?.keepsAll === true)
+    .flatMap(({ slave }) => round.answers.get(slave)?.answer.end.seq ?? []);
+  const before = { epoch: result.epoch, known, size: members.length };
+  const endSeq = ends.length === 0 ? undefined : Math.max(...ends);
+  const stores = new Set([...round.intention.ask, ...members].map(({ store }) => store));
+  for (const { store } of result.members) stores.delete(store);
+  return Array.from(stores, (store) => ({ store, ...before, endSeq }));
 }
 
 function isQuiesceOver({ now, tally }: State, { quiescedUntil, intention }: FenceRound): boolean {

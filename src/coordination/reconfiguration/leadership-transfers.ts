@@ -10,6 +10,7 @@
  */
 import type { SlaveId } from '../../common/ids.ts';
 import { after } from '../../common/time.ts';
+import { TOGETHER_BYTES } from './copying-limits.ts';
 import type { Step } from './situation.ts';
 import { settingsOf, type State } from '../state.ts';
 import { severityIn } from '../health/severity.ts';
@@ -37,7 +38,15 @@ export function nextBatch(state: State, due: readonly Fence[]): readonly Fence[]
   const leaving = ofSick.length > 0 ? ofSick : quick.filter(({ ask }) => isAnyLeaving(state, ask));
   const hurried = state.stopping.size > 0 || ofSick.length > 0 ? ONE_IN.stopping : ONE_IN.leaving;
   const [batch, oneIn] = leaving.length > 0 ? [leaving, hurried] : [quick, ONE_IN.balance];
-  return batch.slice(0, Math.max(1, Math.floor(settingsOf(state).partitions / oneIn)));
+  return batch.slice(0, batchSizeOf(state, oneIn));
+}
+
+/** A cluster that holds next to nothing takes the largest batches: there the rounds are all that healing costs. */
+export function batchSizeOf(state: State, oneIn: number): number {
+  const reports = [...state.sessions.values()].map(({ report }) => report);
+  const bytes = reports.reduce((sum, report) => sum + (report?.ownBytes ?? Infinity), 0);
+  const isNearlyEmpty = reports.length > 0 && bytes <= TOGETHER_BYTES;
+  return Math.max(1, Math.floor(settingsOf(state).partitions / (isNearlyEmpty ? ONE_IN.stopping : oneIn)));
 }
 
 function isAnyUnderWay({ closed, lost, now }: State): boolean {

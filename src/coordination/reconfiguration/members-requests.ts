@@ -8,13 +8,15 @@
  */
 import { addTo } from '../../common/util/add-to.ts';
 import { epoch, type Partition, type SlaveId } from '../../common/ids.ts';
-import type { AdoptedConfiguration, MembersRequest } from '../../common/message/control.ts';
+import type { HeldPartition, MembersRequest } from '../../common/message/control.ts';
 import type { Configuration } from '../../common/view.ts';
 import { sumCopying } from '../reporting/summary.ts';
-import { configurationAt, isAlive, sendTo, settingsOf, type State } from '../state.ts';
+import { configurationAt, isAlive, sendTo, type State } from '../state.ts';
 import { mostReplicas, reserve, urgentFirst } from './copying-limits.ts';
-import { isAnyLeaving, ONE_IN } from './leadership-transfers.ts';
+import { batchSizeOf, isAnyLeaving, ONE_IN } from './leadership-transfers.ts';
 import type { Step } from './situation.ts';
+import { withElection } from './removals.ts';
+import { expelOtherHistories } from '../membership/other-history.ts';
 import { conclude } from './results.ts';
 import { severityIn } from '../health/severity.ts';
 
@@ -90,14 +92,14 @@ function limitsOf(state: State): (step: MembersRequestStep) => boolean {
       (slave) => severityIn(state.view, slave) > 0,
     );
     const oneIn = isForSick ? ONE_IN.stopping : usual;
-    return closing <= Math.max(1, settingsOf(state).partitions / oneIn);
+    return closing <= batchSizeOf(state, oneIn);
   };
 }
 
 /** The members of these partitions have elected an owner, and it has opened them. */
-export function onElected(state: State, items: readonly AdoptedConfiguration[]): void {
+export function onElected(state: State, items: readonly HeldPartition[]): void {
   const results = new Map<Partition, Configuration>();
-  const later: AdoptedConfiguration[] = [];
+  const later: HeldPartition[] = [];
   for (const item of items) {
     const { partition, configuration } = item;
     const known = configurationAt(state, partition);
@@ -105,13 +107,18 @@ export function onElected(state: State, items: readonly AdoptedConfiguration[]):
     if (configuration.epoch < Math.max(known.epoch, state.serving.get(partition) ?? 0)) continue;
     // A result is on its way to the journal. What is newer must come behind it.
     if (state.concluding.has(partition)) later.push(item);
-    else if (configuration.epoch > known.epoch) results.set(partition, configuration);
+    else if (configuration.epoch > known.epoch) {
+      results.set(partition, configuration);
+      const removals = withElection(state.removals.get(partition), item);
+      if (removals !== undefined) state.removals.set(partition, removals);
+    }
     state.lastNumber = epoch(Math.max(state.lastNumber, configuration.epoch));
     state.serving.set(partition, configuration.epoch);
     state.closed.delete(partition);
     state.mustPlan = true;
   }
   conclude(state, results);
+  if (results.size > 0) expelOtherHistories(state, new Set(results.keys()));
   if (later.length > 0)
     state.continuations.push(() => {
       onElected(state, later);

@@ -7,16 +7,17 @@
 import type { Partition } from '../../common/ids.ts';
 import type { Configuration } from '../../common/view.ts';
 import { headChange, partitionChange } from '../journal.ts';
-import { configurationAt, setConfigurations, type State } from '../state.ts';
+import { configurationAt, setConfigurations, type State, traitsOf } from '../state.ts';
 import { sumResults } from '../reporting/summary.ts';
+import { type Removal, removalsAfter } from './removals.ts';
 
 /** Journals these partitions and the last number in one commit. `then` runs when it is durable. */
 export function journal(state: State, partitions: Iterable<Partition>, then: () => void): void {
   for (const partition of partitions) {
     const configuration = configurationAt(state, partition);
-    state.changes.push(
-      partitionChange(partition, { configuration, intention: state.intentions.get(partition) }),
-    );
+    const intention = state.intentions.get(partition);
+    const removals = state.removals.get(partition);
+    state.changes.push(partitionChange(partition, { configuration, intention, removals }));
   }
   const number = state.lastNumber;
   state.changes.push(headChangeOf(state));
@@ -38,11 +39,22 @@ export const headChangeOf = (state: State): ReturnType<typeof headChange> =>
   });
 
 /** Journals new configurations. When they are durable, they enter the view and are announced. */
-export function conclude(state: State, results: ReadonlyMap<Partition, Configuration>): void {
+export function conclude(
+  state: State,
+  results: ReadonlyMap<Partition, Configuration>,
+  removed?: ReadonlyMap<Partition, readonly Removal[]>,
+): void {
   if (results.size === 0) return;
   for (const [partition, configuration] of results) {
     state.concluding.set(partition, configuration);
-    state.changes.push(partitionChange(partition, { configuration }));
+    if (!traitsOf(state).isSelfGoverned)
+      state.removals.set(
+        partition,
+        removalsAfter(state.removals.get(partition), configuration, removed?.get(partition) ?? []),
+      );
+    state.changes.push(
+      partitionChange(partition, { configuration, removals: state.removals.get(partition) }),
+    );
   }
   state.changes.push(headChangeOf(state));
   state.continuations.push(() => sumResults(state, results));

@@ -13,6 +13,7 @@ import type {
   Status,
   Where,
 } from '../../common/message/admin.ts';
+import { holdsOf } from '../reconfiguration/fence-holds.ts';
 import { FEATURE_VERSION, featureVersionOf } from '../../common/feature-version.ts';
 import type { SlaveReport } from '../../common/message/control.ts';
 import { key, partition as partitionAt } from '../../common/ids.ts';
@@ -127,6 +128,7 @@ export function statusOf(state: State): Status {
     slaves: inOrder(view).map((record) => slaveStatus(state, record, held.get(record.id))),
     healing: healingOf(state),
     waiting: waitingOf(state),
+    ...holdsStatusOf(state),
     ...withoutWritesOf(state),
     level: featureVersionOf(view),
     keys: keysOf(state, held),
@@ -153,6 +155,11 @@ export function waitingOf(state: State): Waiting {
     longestMs = Math.max(longestMs, state.now - closing.since);
   }
   return { partitions: state.closed.size - readOnly, readOnly, sinceMs: Math.round(longestMs) };
+}
+
+function holdsStatusOf(state: State): Pick<Status, 'holds'> {
+  const holds = holdsOf(state);
+  return holds.length === 0 ? {} : { holds };
 }
 
 function withoutWritesOf({ view, closed }: State): Pick<Status, 'withoutWrites'> {

@@ -1,6 +1,7 @@
 /** A `ClientConnection` without TLS and login, on the fastest sockets of this process. */
 import { createConnection, type Socket } from 'node:net';
 
+import { dialling } from '../../common/io/names.ts';
 import type { ClientSocket } from '../../common/io/sockets/socket.ts';
 import { takeOver } from '../../common/io/sockets/sockets.ts';
 import { copyOfPart } from '../../common/util/short-copy.ts';
@@ -35,13 +36,8 @@ export class BusyConnection {
 
   constructor({ host, port, keepAliveMs }: ClientOptions, handler: ClientHandler) {
     this.#handler = handler;
-    this.#dialled = createConnection({
-      host,
-      port,
-      noDelay: true,
-      keepAlive: true,
-      keepAliveInitialDelay: keepAliveMs,
-    })
+    const tcp = { host, port, noDelay: true, keepAlive: true, keepAliveInitialDelay: keepAliveMs };
+    this.#dialled = dialling(host, (byName) => createConnection({ ...tcp, ...byName }))
       .on('error', (error: Error) => this.#onDialError(error))
       .on('connect', () => this.#onConnected());
   }

@@ -1,13 +1,25 @@
 /**
- * What SWAPDB has done to a partition: in which database the keys are stored that clients find in the one that they select.
+ * What SWAPDB and FLUSHDB have done to a partition: in which database the keys are stored that clients find in the one that they select.
  *
  * A swap moves no key. It writes this one hidden record, which is logged, copied and checked like any other.
  *
  *     u16 stored database, for each selected one below n │ u16 selected database, for each stored one below n
  *
+ * A large FLUSHDB swaps its database with an empty one of the highest numbers, which no client can select. It marks the old one
+ * as *discarded*, by the highest bit in the second half. The sweep deletes its keys, and then the mark (`slave/discarded.ts`).
+ *
  * Commands, replies and events have the selected numbers. Effects, the log and the tables have the stored ones.
  */
-import { databaseOf, type Key, key, keyElsewhere, keyIn, nameOf, SWAPS } from '../../common/ids.ts';
+import {
+  databaseOf,
+  DATABASES_MAX,
+  type Key,
+  key,
+  keyElsewhere,
+  keyIn,
+  nameOf,
+  SWAPS,
+} from '../../common/ids.ts';
 import type { Keyspace } from '../../common/database-counts.ts';
 import type { KeyChange } from '../../common/key-change.ts';
 import { EMPTY } from '../../common/util/empty.ts';
@@ -20,11 +32,14 @@ export const FLUSH_KEY = keyElsewhere(SWAPS, key(Buffer.from('flush')));
 /** Any key may hold something else after this change. */
 export const isSwap = (change: Pick<KeyChange, 'key'>): boolean => databaseOf(change.key) === SWAPS;
 
+const DISCARDED = 0x80_00;
+
 export class DatabaseMap {
   /** Empty if each database is stored under its own number. Then the partition has no record. */
   readonly record: Buffer;
   /** From this number on, no database is swapped. */
   readonly #size: number;
+  #discarded: readonly number[] | undefined;
 
   constructor(record: Buffer = EMPTY) {
     this.record = record;
@@ -40,7 +55,20 @@ export class DatabaseMap {
   }
 
   selected(stored: number): number {
+    return this.#marked(stored) & ~DISCARDED;
+  }
+
+  #marked(stored: number): number {
     return stored < this.#size ? this.record.readUInt16BE(2 * (this.#size + stored)) : stored;
+  }
+
+  isDiscarded(stored: number): boolean {
+    return stored < this.#size && this.#marked(stored) >= DISCARDED;
+  }
+
+  /** By their stored numbers. */
+  get discarded(): readonly number[] {
+    return (this.#discarded ??= [...Array(this.#size).keys()].filter((stored) => this.isDiscarded(stored)));
   }
 
   storedKey(selected: Key): Key {
@@ -55,25 +83,55 @@ export class DatabaseMap {
   /** Changes of stored keys, as clients are told of them. */
   selectedChanges(changes: readonly KeyChange[]): readonly KeyChange[] {
     if (this.#size === 0) return changes;
-    return changes.map(({ key: name, events }) => ({ key: keyIn(0, this.nameFor(name)), events }));
+    return changes
+      .filter((change) => !this.isDiscarded(databaseOf(change.key)))
+      .map(({ key: name, events }) => ({ key: keyIn(0, this.nameFor(name)), events }));
   }
 
   selectedCounts(counts: Keyspace): Keyspace {
     if (this.#size === 0) return counts;
     return counts
+      .filter(([database]) => !this.isDiscarded(database))
       .map(([database, count]) => [this.selected(database), count] as const)
       .sort(([a], [b]) => a - b);
   }
 
   swapped(one: number, other: number): DatabaseMap {
+    return this.#changed(one, other, (stored) => this.isDiscarded(stored));
+  }
+
+  /**
+   * The map in which an empty database stands in for this stored one. Undefined if there is none beyond the `selectable` ones.
+   * `used`: the stored ones that may have keys.
+   */
+  discarding(stored: number, selectable: number, used: ReadonlySet<number>): DatabaseMap | undefined {
+    const isSpare = (place: number): boolean =>
+      place >= selectable && !used.has(this.stored(place)) && !this.isDiscarded(this.stored(place));
+    const selected = this.selected(stored);
+    // Reads of a database that is stored under its own number take a faster path.
+    let spare = this.selected(selected);
+    for (let next = DATABASES_MAX - 1; !isSpare(spare); next -= 1) {
+      if (next < selectable) return undefined;
+      spare = next;
+    }
+    return this.#changed(selected, spare, (one) => one === stored || this.isDiscarded(one));
+  }
+
+  /** The map in which this stored database is no longer discarded. */
+  cleared(stored: number): DatabaseMap {
+    return this.#changed(0, 0, (one) => one !== stored && this.isDiscarded(one));
+  }
+
+  #changed(one: number, other: number, isDiscarded: (stored: number) => boolean): DatabaseMap {
     const storedAt = (selected: number): number =>
       this.stored(selected === one ? other : selected === other ? one : selected);
     let size = Math.max(this.#size, one + 1, other + 1);
-    while (size > 0 && storedAt(size - 1) === size - 1) size -= 1;
+    while (size > 0 && storedAt(size - 1) === size - 1 && !isDiscarded(size - 1)) size -= 1;
     const record = Buffer.alloc(4 * size);
     for (let selected = 0; selected < size; selected += 1) {
-      record.writeUInt16BE(storedAt(selected), 2 * selected);
-      record.writeUInt16BE(selected, 2 * (size + storedAt(selected)));
+      const stored = storedAt(selected);
+      record.writeUInt16BE(stored, 2 * selected);
+      record.writeUInt16BE(isDiscarded(stored) ? selected | DISCARDED : selected, 2 * (size + stored));
     }
     return new DatabaseMap(record);
   }

@@ -18,7 +18,7 @@ const NAMES: Readonly<Record<Family, string>> = { redis: 'REDIS', valkey: 'VALKE
 
 /**
  * Redis 5 to 6.2 and Piazza write 9, Redis 7.0 and Piazza with functions 10, Redis 7.2 and Valkey 8 write 11, Redis 7.4 to 8.4 write
- * 12, 8.6 writes 13, and 8.8 writes 14. Valkey 9 goes on with 80.
+ * 12, 8.6 writes 13, and 8.8 writes 14. Of 15, which 8.10 writes, the hashes are known here. Valkey 9 goes on with 80.
  */
 export const VERSIONS = {
   firstWithChecksum: 5,
@@ -47,6 +47,7 @@ const unpackFirst = (name: string): string => `is compressed with ${name}: unpac
 
 /** What other files begin with, each byte as a character. */
 const OTHERS: readonly (readonly [RegExp, string])[] = [
+  [/^VCS/, 'is compressed as a whole by Valkey: save it again after CONFIG SET rdbcompression yes'],
   [/^\x1f\x8b/, unpackFirst('gzip')],
   [/^\x28\xb5\x2f\xfd/, unpackFirst('zstd')],
   [/^\xfd7zXZ\0/, unpackFirst('xz')],

@@ -2,7 +2,7 @@
  * Reads a Redis dump (RDB) in pieces of any size, and gives its keys one after the other.
  *
  *     opening, then any number of    key = number of its type, key, value
- *                                    note = number from 243 on, and what belongs to it
+ *                                    note = number from 242 on, and what belongs to it
  *     and at last                    255, checksum
  *
  * `src/rdb.h` of Redis and of Valkey list all numbers. Strings and collections are decoded. What
@@ -17,6 +17,7 @@ import { Arrivals, type Reading } from './arrivals.ts';
 import { damaged, DumpError } from './dump-error.ts';
 import { type Format, formatIn, isLater, OPENING_BYTES, VERSIONS } from './opening.ts';
 import { nonsense, readLength, readString, skipString } from './strings.ts';
+import { Templates } from './templates.ts';
 import { USERS_FIELD } from './users-field.ts';
 import { many, row, skipLength } from './values/encoding.ts';
 import { skipKeyMetadata, skipParts } from './values/module.ts';
@@ -59,6 +60,8 @@ const EARLY_MODULE = 6;
 
 /** The numbers that stand for something else than a key. */
 const note = {
+  /** Only in Redis. */
+  template: 242,
   /** In Redis, what modules have attached to the next key. In Valkey, slots that are on their way to this node. */
   metadataOrImport: 243,
   /** How many keys a slot has, in cluster mode. */
@@ -110,6 +113,7 @@ export class DumpReader {
   #format: Format = { family: 'redis', version: VERSIONS.ours };
   #valueLimits: Limits;
   readonly #bytes = new Arrivals();
+  readonly #templates = new Templates();
   readonly #records = this.#read();
   /** What was read of a large collection, and not given yet: no more than a chunk has. */
   readonly #parts: DumpRecord[] = [];
@@ -200,10 +204,11 @@ export class DumpReader {
       this.#opening = Buffer.concat([this.#opening, yield* this.#bytes.take(1)]);
     this.#format = formatIn(this.#opening);
     const { family } = this.#format;
-    this.#valueLimits = { ...this.#valueLimits, family };
+    this.#valueLimits = { ...this.#valueLimits, family, templates: this.#templates };
     for (let number = yield* this.#bytes.byte(); number !== note.end; number = yield* this.#bytes.byte()) {
       if (number === note.functions) yield yield* this.#functions();
       else if (number === note.earlyFunctions) yield yield* this.#earlyFunctions();
+      else if (number === note.template && family === 'redis') yield* this.#templates.read(this.#bytes);
       else if (number >= note.metadataOrImport) yield* this.#note(number);
       else if (!isType(number, family)) yield* this.#unknownType(number);
       else {
@@ -242,7 +247,7 @@ export class DumpReader {
   *#skimmed(number: number): Reading<DumpRecord | undefined> {
     const { bytesMax, stringBytesMax = bytesMax, textBytesMax = bytesMax } = this.#limits;
     this.#bytes.longestSkipped = 0;
-    const found = yield* readValue(number, this.#bytes, { family: this.#format.family, bytesMax: 0 });
+    const found = yield* this.#readOver(number);
     const fits = this.#bytes.longestSkipped <= (found?.type === 'string' ? stringBytesMax : textBytesMax);
     const value = fits ? EMPTY : undefined;
     const record = found && this.#recordOf({ type: found.type, value, isCollection: found.isCollection });
@@ -252,10 +257,15 @@ export class DumpReader {
 
   *#withLongKey(number: number, keyBytes: number): Reading<DumpRecord | undefined> {
     this.#key = Buffer.from(`(${bytesText(keyBytes)})`);
-    const found = yield* readValue(number, this.#bytes, { family: this.#format.family, bytesMax: 0 });
+    const found = yield* this.#readOver(number);
     const record = found && { ...this.#recordOf(found), value: undefined, isKeyTooLong: true };
     this.#expiresAtMs = undefined;
     return record;
+  }
+
+  #readOver(number: number): Reading<DumpValue | undefined> {
+    const { family } = this.#format;
+    return readValue(number, this.#bytes, { family, bytesMax: 0, templates: this.#templates });
   }
 
   /** A part of a large collection that is not the last one. */

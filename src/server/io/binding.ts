@@ -1,10 +1,10 @@
 /** The addresses that `bind` names, as far as this machine has them. */
-import { lookup } from 'node:dns/promises';
 import { createServer } from 'node:net';
 import { promisify } from 'node:util';
 
 import { ANY_IPV6_HOST, isAnyHost, isLoopback } from '../../common/address.ts';
 import { listen } from '../../common/io/listen.ts';
+import { presentAddressesOf } from '../../common/io/names.ts';
 import { codeOf } from '../../common/util/thrown.ts';
 import type { Setup } from '../config/setup.ts';
 import { bindPort } from '../../common/io/ports.ts';
@@ -59,20 +59,13 @@ async function hostForServers(
   servers: readonly string[],
 ): Promise<string | undefined> {
   if (servers.length === 0 || hosts.length === 1) return undefined;
-  const listed = [...servers, ...(await Promise.all(servers.map(addressesOf))).flat()];
+  const listed = [...servers, ...(await Promise.all(servers.map(presentAddressesOf))).flat()];
   return (
     hosts.find((host) => listed.includes(host)) ??
     hosts.find(isAnyHost) ??
     hosts.find((host) => !isLoopback(host))
   );
 }
-
-/** None if the name cannot be resolved. */
-export const addressesOf = (host: string): Promise<readonly string[]> =>
-  lookup(host, { all: true }).then(
-    (found) => found.map(({ address }) => address),
-    () => [],
-  );
 
 /** Rejects with a message for the user if another program listens there. */
 export async function refuseTakenPort(host: string, port: number): Promise<void> {

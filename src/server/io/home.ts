@@ -8,7 +8,7 @@
  *     coordination/   slave/
  */
 import { createHash, randomBytes } from 'node:crypto';
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 
@@ -44,6 +44,12 @@ export function settle(config: ServerConfig, entry: Address | undefined): Machin
       cause: error,
     });
   }
+}
+
+/** Whether this directory has its id from that entry of `--servers`. */
+export function isEntryOfId(config: ServerConfig, entry: Address): boolean {
+  const file = join(homeOf(config), 'id');
+  return existsSync(file) && readFileSync(file, 'utf8').trim() === uniqueNameOf(entry, serversOf(config));
 }
 
 /** For a file `id` that was damaged or lost. */

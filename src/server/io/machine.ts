@@ -6,11 +6,14 @@
  *                                             └─ PIAZZA …, users, functions ─► the coordination thread
  */
 
+import { join } from 'node:path';
+
 import { dialHost } from '../../common/address.ts';
 import { isLoadingAt } from '../../common/dump-load.ts';
 import type { Findings } from '../../common/config/relations.ts';
 import { slaveId } from '../../common/ids.ts';
 import { Bug } from '../../common/invariant.ts';
+import { restoreNames } from '../../common/io/kept-names.ts';
 import type { Log } from '../../common/io/log.ts';
 import { type Ending, type Running, say } from '../../common/io/process.ts';
 import { packageVersion } from '../../common/io/version.ts';
@@ -45,6 +48,7 @@ interface MachineDeps {
 export async function startMachine(setup: Setup, { log, ending }: MachineDeps): Promise<Running> {
   refuseNodeOfSeveral(setup);
   const service = new Service(setup.redis, log);
+  restoreNames(join(homeOf(setup.config), 'slave'), log);
   const [bind, ...otherHosts] = await hostsOf(setup);
   const config = { ...setup.config, bind };
   const home = homeOf(config);

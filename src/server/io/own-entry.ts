@@ -3,8 +3,9 @@ import { hostname, networkInterfaces } from 'node:os';
 
 import { type Address, formatAddress } from '../../common/address.ts';
 import type { ServerConfig } from '../../common/config/schema.ts';
+import { presentAddressesOf } from '../../common/io/names.ts';
 import { serversOf } from '../parts.ts';
-import { addressesOf } from './binding.ts';
+import { isEntryOfId } from './home.ts';
 
 /** Undefined if there is no list. Rejects with a message for the user if no entry fits, or several. */
 export async function ownEntryOf(config: ServerConfig): Promise<Address | undefined> {
@@ -17,15 +18,17 @@ export async function ownEntryOf(config: ServerConfig): Promise<Address | undefi
   // Behind NAT the port in the list must be the same, because all others follow from it.
   const candidates = servers.filter((server) => server.port === port);
   const hasAny = (wanted: readonly string[]) => async (host: string) =>
-    (await addressesOf(host)).some((address) => wanted.includes(address));
+    (await presentAddressesOf(host)).some((address) => wanted.includes(address));
   const interfaces = Object.values(networkInterfaces()).flatMap((each) => each ?? []);
   // The surest sign comes first. Names need not have an address yet, as those of pods that are just starting.
   const signs: readonly ((host: string) => boolean | Promise<boolean>)[] = [
     (host) => host === advertise,
     (host) => host === bind,
-    async (host) => bind !== undefined && hasAny(await addressesOf(bind))(host),
+    async (host) => bind !== undefined && hasAny(await presentAddressesOf(bind))(host),
     (host) => `${host}.`.toLowerCase().startsWith(`${hostname().toLowerCase()}.`),
     hasAny(interfaces.map(({ address }) => address)),
+    // DNS may be silent or wrong just now.
+    (host) => isEntryOfId(config, { host, port }),
   ];
   for (const isOurs of signs) {
     const fits = await Promise.all(candidates.map(async ({ host }) => isOurs(host)));

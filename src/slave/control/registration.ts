@@ -14,6 +14,9 @@ export function registrationOf(state: State, particulars: Particulars): Registra
   const hardStates = hardStatesOf(state);
   state.named = hardStates.adopted;
   const damaged = damageReportOf(state);
+  const former = replicasOf(state).flatMap(({ partition, former: configuration, committed }) =>
+    configuration === undefined ? [] : [{ partition, configuration, committed }],
+  );
   return {
     kind: 'register',
     ...particulars,
@@ -21,6 +24,7 @@ export function registrationOf(state: State, particulars: Particulars): Registra
     store,
     isLeaving: state.isLeaving,
     ...hardStates,
+    ...(former.length > 0 && { former }),
     registeredForMs: Math.floor(state.host.now - (state.firstRegisteredAt ?? state.host.now)),
     ...(damaged && { damaged }),
     ...(isSalvaged(state.host) && { isSalvaged: true }),

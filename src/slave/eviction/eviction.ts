@@ -6,7 +6,8 @@
  *                                                                      └─► nothing can go: OOM, if it needs space
  *
  * An eviction is a deletion in the log like any other, so no replica chooses for itself, and no failover brings the key back.
- * The pages of an evicted collection go before the next victim does. Otherwise other keys would pay for them. A low disk evicts nothing.
+ * The pages of an evicted collection, and the keys of a discarded database, go before the next victim does.
+ * Otherwise other keys would pay for them. A low disk evicts nothing.
  *
  * Invariant: a write that needs space begins only while no more is used than the share and the backlog.
  */
@@ -15,6 +16,8 @@ import { supports } from '../../common/feature-version.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { evicted } from '../../redis/commands/events.ts';
 import { WriteSet } from '../../redis/keyspace/write-set.ts';
+import { clearDiscarded } from '../discarded.ts';
+import { mayHaveDiscarded } from '../replication/discarded-databases.ts';
 import { isHeldBack } from '../migration/sender.ts';
 import { unlessBroken } from '../replication/table-damage.ts';
 import { isFull } from '../replication/history.ts';
@@ -32,6 +35,8 @@ const BUDGET = 16_384;
 
 /** What it costs to delete a record, counted in those that are read. */
 const DELETION_COST = 4;
+
+const DISCARDED_AT_ONCE = 256;
 
 /** The share as it is now. Undefined: there is no bound, or the slave is damaged and writes nothing. */
 export function currentShare(state: State): Share | undefined {
@@ -92,6 +97,7 @@ export class Eviction {
       noteProgress();
       const tallies = (this.#writable ??= this.#findWritable());
       if (this.#removeAbandoned(tallies)) continue;
+      if (this.#removeDiscarded(tallies)) continue;
       const victim = this.#share.victims.next(tallies, this.#budget);
       if (victim === undefined) return;
       this.#evict(victim);
@@ -121,6 +127,16 @@ export class Eviction {
       return true;
     }
     return false;
+  }
+
+  /** Returns whether there are such keys. If they cannot go yet, nothing goes in this step. */
+  #removeDiscarded(tallies: ReadonlySet<Tally>): boolean {
+    // Only a single partition discards databases.
+    const [tally] = tallies;
+    if (tally === undefined || !mayHaveDiscarded(tally.replica)) return false;
+    const goesOn = clearDiscarded(this.#state, this.#batch, tally.replica, DISCARDED_AT_ONCE);
+    this.#budget.left = goesOn ? this.#budget.left - DELETION_COST * DISCARDED_AT_ONCE : 0;
+    return true;
   }
 
   #evict({ tally, key }: Victim): void {

@@ -9,6 +9,7 @@
 import type { Key, Partition } from '../../common/ids.ts';
 import type { Maxmemory } from '../../common/maxmemory.ts';
 import type { View } from '../../common/view.ts';
+import { mayHaveDiscarded } from '../replication/discarded-databases.ts';
 import { noteBroken } from '../replication/table-damage.ts';
 import type { Host, Replica } from '../replication/replica.ts';
 import type { StoredValue } from '../tables/record.ts';
@@ -48,7 +49,8 @@ export class Share {
   /** Whether there are keys to evict, or pages to remove. Some may not be committed yet. */
   get canFree(): boolean {
     for (const tally of this.tallies.values())
-      if (tally.abandoned.size > 0 || this.victims.countIn(tally) > 0) return true;
+      if (tally.abandoned.size > 0 || this.victims.countIn(tally) > 0 || mayHaveDiscarded(tally.replica))
+        return true;
     return false;
   }
 

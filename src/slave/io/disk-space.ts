@@ -24,6 +24,8 @@ export interface DiskSpaceOptions {
   readonly dir: string;
   /** The unused space inside the store's file. */
   readonly reusableBytes?: () => number;
+  /** How much larger that file may become, whatever the disk has. */
+  readonly growthBytes?: () => number;
   /** What waits in memory to be written there. */
   readonly heldBytes?: () => number;
   /** Called with the first answer, and then whenever it changes. */
@@ -62,10 +64,15 @@ export const reserveOf = (diskBytes: number): number =>
 export const isLowSpace = (freeBytes: number, reserveBytes: number, wasLow: boolean): boolean =>
   freeBytes < (wasLow ? reserveBytes * RECOVERED_SHARE : reserveBytes);
 
+export function lowSpaceLine(dir: string, growthBytes = Infinity): string {
+  const orLimit = growthBytes < Infinity ? ', or the address space (ulimit -v),' : '';
+  return `the disk of ${dir}${orLimit} is nearly full: writes that need space are refused (NOSPACE)`;
+}
+
 /** Returns a function that ends the watch. */
 export function watchDiskSpace(options: DiskSpaceOptions): () => void {
   const { dir, onChange, onError, clock = idleClock, read = readDisk } = options;
-  const { reusableBytes = () => 0, heldBytes = () => 0 } = options;
+  const { reusableBytes = () => 0, heldBytes = () => 0, growthBytes = () => Infinity } = options;
   let wasLow: boolean | undefined;
   let isStopped = false;
   let callOff = (): void => undefined;
@@ -79,8 +86,8 @@ export function watchDiskSpace(options: DiskSpaceOptions): () => void {
   /** Returns in how many ms to look again. */
   const judge = (stats: FileSystemStats): number => {
     const { totalBytes, freeBytes: diskBytes } = spaceOf(stats);
-    const freeBytes = diskBytes + reusableBytes() - heldBytes();
-    const reserveBytes = reserveOf(totalBytes);
+    const freeBytes = Math.min(diskBytes, growthBytes()) + reusableBytes() - heldBytes();
+    const reserveBytes = reserveOf(growthBytes() < diskBytes ? 0 : totalBytes);
     const aboveFloor = diskBytes - reserveBytes * ON_DISK_SHARE;
     const isLow = aboveFloor < 0 || isLowSpace(freeBytes, reserveBytes, wasLow ?? false);
     if (isLow !== wasLow) onChange(isLow);

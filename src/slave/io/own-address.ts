@@ -7,12 +7,12 @@
  * slave.
  */
 import { createSocket } from 'node:dgram';
-import { lookup } from 'node:dns/promises';
 import { isIPv6 } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { type Address, formatAddress, isLoopback } from '../../common/address.ts';
 import type { SlaveConfig } from '../../common/config/schema.ts';
+import { addressesOf } from '../../common/io/names.ts';
 
 export interface Network {
   /** The address that a name has on this machine, if it has one. */
@@ -28,10 +28,7 @@ const LOOKUP_MS_MAX = 2_000;
 const system: Network = {
   addressOf: (host) =>
     Promise.race([
-      lookup(host).then(
-        ({ address }) => address,
-        () => undefined,
-      ),
+      addressesOf(host).then(([address]) => address),
       pause(LOOKUP_MS_MAX, undefined, { ref: false }),
     ]),
   ownAddressTowards: ({ host, port }) =>

@@ -3,7 +3,9 @@ import { randomBytes } from 'node:crypto';
 
 import { secretIn } from '../../common/io/cluster-secret.ts';
 import { tuneCollector } from '../../common/io/garbage.ts';
-import { hasAddressLimit } from '../../common/io/resources.ts';
+import { restoreNames } from '../../common/io/kept-names.ts';
+import { mapBytesMax } from '../../common/io/resources.ts';
+import { bytesText } from '../../common/text/amounts.ts';
 import { JournalCopy } from './journal-copy.ts';
 import { Pulse } from './pulse.ts';
 import type { RunningSlave, SlaveOptions } from './running-slave.ts';
@@ -19,9 +21,11 @@ const NONCE_BYTES = 12;
 export async function startSlave(options: SlaveOptions): Promise<RunningSlave> {
   const { config, log, ending } = options;
   const secret = secretIn(config.secretFile, log);
-  if (config.storage !== 'memory' && hasAddressLimit())
+  restoreNames(config.dir, log);
+  const storeBytesMax = mapBytesMax();
+  if (config.storage !== 'memory' && storeBytesMax !== undefined)
     log.warn(
-      'the address space is limited (ulimit -v, LimitAS): a store maps several times its size, and the server ends with SIGSEGV at that limit. Limit its memory instead (MemoryMax)',
+      `the address space is limited (ulimit -v, LimitAS), so the disk counts as full when the store nears ${bytesText(storeBytesMax)}. Limit its memory instead (MemoryMax)`,
     );
   const started: { slave?: SlaveProcess } = {};
   const pulse = new Pulse({

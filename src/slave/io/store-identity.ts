@@ -14,6 +14,7 @@ import { randomBytes } from 'node:crypto';
 import type { SlaveConfig } from '../../common/config/schema.ts';
 import { slaveId, type SlaveId, type StoreId } from '../../common/ids.ts';
 import { FEATURE_VERSION } from '../../common/feature-version.ts';
+import { mapBytesMax } from '../../common/io/resources.ts';
 import { kernelBootId } from '../../common/io/clock.ts';
 import { newStoreKey } from '../../common/io/store-key.ts';
 import { messageOf } from '../../common/util/thrown.ts';
@@ -79,6 +80,7 @@ export function openStore(
     durability,
     logLetter: LOG_LETTER,
     isDirect: true,
+    mapSizeMax: mapBytesMax(),
     isIntact: isIntactRecord,
     jobProgram: new URL('./store/checkpoint-worker.js', import.meta.url),
     checkEveryMs: scrubIntervalMs,

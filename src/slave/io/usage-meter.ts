@@ -1,5 +1,8 @@
 /** Collects what a slave reports of its process (`common/message/usage.ts`). Everything is counted elsewhere. */
 import { now, wallNow } from '../../common/io/clock.ts';
+import type { KeptNames } from '../../common/io/kept-names.ts';
+import type { Log } from '../../common/io/log.ts';
+import { counted } from '../../common/text/amounts.ts';
 import { resourcesOf } from '../../common/io/resources.ts';
 import { type Usage, USAGE_EVERY_MS, type UsageReport } from '../../common/message/usage.ts';
 import type { DurableStore } from '../../storage/io/durable-store.ts';
@@ -12,6 +15,8 @@ import { leftoverRecordsOf } from '../replication/leftovers.ts';
 
 interface Sources {
   readonly dir: string;
+  readonly log: Log;
+  readonly names: Pick<KeptNames, 'troubles'>;
   readonly store: DurableStore;
   readonly runner: MachineRunner;
   readonly clients: ClientServer;
@@ -22,6 +27,7 @@ export class UsageMeter {
   readonly #sources: Sources;
   readonly #fsync = new RecentMean(now());
   #reportedAt = LONG_AGO;
+  #resyncs = { partial: 0, full: 0 };
 
   constructor(sources: Sources) {
     this.#sources = sources;
@@ -33,13 +39,14 @@ export class UsageMeter {
   }
 
   get #usage(): Usage {
-    const { dir, store, runner, clients } = this.#sources;
+    const { dir, store, runner, clients, names } = this.#sources;
     const { expiredKeys, expiredFields, hits, misses, evictedKeys, appliedRecords, heldBytes, samples } =
       runner.state.host;
     const { share } = runner.state;
     const usage = {
       ...clients.usage,
       guards: clients.guards,
+      dns: names.troubles,
       expiredKeys,
       expiredFields,
       hits,
@@ -63,7 +70,18 @@ export class UsageMeter {
 
   report(): void {
     this.#reportedAt = now();
+    this.#logResyncs();
     this.#sources.control.tell({ kind: 'usage', usage: this.#usage, wallMs: wallNow() });
+  }
+
+  #logResyncs(): void {
+    const { resyncs } = this.#sources.runner.state.host;
+    for (const kind of ['partial', 'full'] as const) {
+      const count = resyncs[kind] - this.#resyncs[kind];
+      if (count > 0)
+        this.#sources.log.info(`began ${counted(count, `${kind} resync`, `${kind} resyncs`)} of a replica`);
+    }
+    this.#resyncs = { ...resyncs };
   }
 
   reportIfDue(): void {

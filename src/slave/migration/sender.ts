@@ -29,6 +29,7 @@ import type { Member } from '../../common/view.ts';
 import { hasRoom, nextInTurn, noteAnswered, noteSent, transferMsOf, wait } from './pace.ts';
 import { snapshotPart, type SnapshotPart } from '../tables/snapshot-part.ts';
 import { isSalvaged, unlessBroken } from '../replication/table-damage.ts';
+import { Throttle } from './throttle.ts';
 import { advanceCheck, beginCheck, isSourceSound } from './source-check.ts';
 
 /** New writes are held back for at most this long while a learner is nearly caught up. Then they go on, and are held back again later. */
@@ -95,6 +96,7 @@ export function startGrow(
     withheldAt: LONG_AGO,
     heldBackUntil: undefined,
     restUntil: host.now,
+    throttle: new Throttle(),
   };
   begin(replica, role.grow, host);
 }
@@ -180,6 +182,7 @@ function startStream(replica: Replica, grow: Grow, { isOnward, base }: CopyState
   // The learner knows how it began. An offer that came twice or late may have changed `grow.begin` since then.
   const isKept = replica.log.has(base) || (isOnward && host.backlog?.has(replica, base) === true);
   if (!isKept) return giveUp(replica, grow, host);
+  host.resyncs[isOnward ? 'partial' : 'full'] += 1;
   grow.begin = base;
   grow.learner.acked = grow.begin.seq;
   grow.part = 0;
@@ -210,7 +213,9 @@ function streamAfter(replica: Replica, grow: Grow, seq: number, host: Host): voi
   for (const entry of entries) {
     host.out.append(grow.learner.member.slave, host.now, { partition, epoch: grow.base, committed, entry });
     grow.sent = entry.seq;
+    grow.throttle.noteTaken(entry.length);
   }
+  if (grow.throttle.release(host.now)) host.released.add(replica);
   grow.learner.state = grow.sent === log.end.seq ? 'streaming' : 'probing';
 }
 
@@ -306,10 +311,16 @@ function tryToAdopt(replica: Replica, host: Host): void {
   }
 }
 
+const isClosing = (role: Owner): boolean =>
+  role.grow?.heldBackUntil !== undefined || role.quiesce !== undefined || role.heir !== undefined;
+
 /** Whether new writes of this partition must wait for a moment. */
 export const isHeldBack = ({ role }: Replica): boolean =>
-  role.kind === 'owner' &&
-  (role.grow?.heldBackUntil !== undefined || role.quiesce !== undefined || role.heir !== undefined);
+  role.kind === 'owner' && (isClosing(role) || role.grow?.throttle.isHolding === true);
+
+/** Then reads need not wait with them. */
+export const isOnlyThrottled = ({ role }: Replica): boolean =>
+  role.kind === 'owner' && role.grow?.throttle.isHolding === true && !isClosing(role);
 
 function startAdoption(replica: Replica, grow: Grow, host: Host): void {
   const { elections } = host.protocol;
@@ -412,6 +423,7 @@ function remindLearner(replica: Replica, grow: Grow, host: Host): void {
 }
 
 function tickCatchUp(replica: Replica, grow: Grow, host: Host): void {
+  if (grow.throttle.release(host.now)) host.released.add(replica);
   if (grow.heldBackUntil !== undefined && grow.heldBackUntil <= host.now) {
     grow.heldBackUntil = undefined;
     grow.restUntil = after(host.now, host.leaseMs);

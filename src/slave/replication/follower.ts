@@ -99,7 +99,7 @@ export function onCatchUp(replica: Replica, from: SlaveId, item: CatchUpItem, ho
   if (!replica.log.has(item.end)) return;
   cutAfter(replica, item.end.seq, host);
   role.catchUpRound = undefined;
-  role.isInSync = true;
+  role.isInSync = replica.hasCaughtUp = true;
   role.caughtUpTo = item.end.seq;
   // The source may have missed what was acknowledged before, so it is told again.
   replica.committedTold = NOT_TOLD;

@@ -55,16 +55,18 @@ export interface HardState {
   readonly floor?: Position;
   /** The members before, if this owner has not opened with the new ones yet (R13). */
   readonly replaced?: readonly Member[];
+  /** The configuration of which it was last a member, while it keeps what it had then (N6). */
+  readonly former?: Configuration;
 }
 
 /** @throws BrokenStore when the checksum does not match. */
 export const decodeHardState = (bytes: Buffer): HardState =>
   unseal(bytes, 'the hard state of a replica') as HardState;
 
-type Persisted = Omit<HardState, 'incarnation' | 'floor' | 'replaced'>;
+type Persisted = Omit<HardState, 'incarnation' | 'floor' | 'replaced' | 'former'>;
 
 function writeHardState(
-  { partition, table, floor, standing }: Replica,
+  { partition, table, floor, standing, former }: Replica,
   persisted: Persisted,
   host: Host,
 ): void {
@@ -76,6 +78,7 @@ function writeHardState(
     incarnation: table.incarnation,
     ...(last > 0 && { floor: { epoch: last, seq } }),
     ...(mayReturn && { replaced: replaced.members }),
+    ...(former && { former }),
   });
   host.out.changes.push({ kind: 'put', key: hardStateKey(partition), value });
 }
@@ -98,6 +101,7 @@ function standStill(replica: Replica, host: Host): void {
   const { waiting } = replica.reads;
   for (let read = waiting.shift(); read !== undefined; read = waiting.shift())
     host.out.answer(read.ticket, TRYAGAIN);
+  replica.hasCaughtUp ||= replica.role.kind === 'owner' && replica.role.phase === 'open';
   replica.role = atRest(replica.role);
   replica.standing.candidacy = undefined;
   // Parked requests may wait for something that will not happen now. They are looked at again, and refused.
@@ -117,6 +121,7 @@ export function adopt(replica: Replica, configuration: Configuration, host: Host
   if (isAnew) startAnew(replica, START, host);
   replica.fence = configuration.epoch;
   replica.configuration = configuration;
+  replica.former = undefined;
   const { role } = replica;
   const isStillOwner = role.kind === 'owner' && !isAnew && configuration.ownerNonce === host.nonce;
   replica.role = isOwnerIn(configuration, host) ? newOwner(isStillOwner ? role : undefined) : newFollower();
@@ -203,7 +208,14 @@ export function fence(
     const promised = leasesGiven(replica, host.now);
     for (const [slave, until] of given) if (until <= host.now) given.delete(slave);
     const promisedAllMs = Math.max(0, after(host.startedAt, host.leaseMs) - host.now);
-    answer({ partition, end, adopted: configuration, promised, promisedAllMs });
+    answer({
+      partition,
+      end,
+      adopted: configuration,
+      promised,
+      promisedAllMs,
+      ...(replica.hasCaughtUp && { hasCaughtUp: true }),
+    });
   });
 }
 
@@ -213,6 +225,7 @@ export function fence(
  */
 export function release(replica: Replica, number: Epoch, host: Host): void {
   const isWhole = isMember(replica) || canResume(replica);
+  if (isMember(replica)) replica.former = replica.configuration;
   standStill(replica, host);
   if (number > replica.fence) replica.fence = number;
   if (isWhole) {
@@ -262,6 +275,7 @@ function startAnew(replica: Replica, base: Position, host: Host): void {
   raiseFloor(replica);
   replica.table = afterWipe(replica.table, base, host.hasGenerations);
   replica.clock = NEW_CLOCK;
+  replica.former = undefined;
   const leftovers = [...replica.table.leftovers];
   host.out.afterDurable((later) => clearLeftovers(replica, leftovers, later));
   replica.log.reset(base);
@@ -289,6 +303,7 @@ export function learnOnward(replica: Replica, learning: Learning, host: Host): v
 }
 
 function beLearner(replica: Replica, learning: Learning, host: Host): void {
+  replica.former = undefined;
   leaveConfiguration(replica);
   // News of a configuration before the one that it is to join may still be on its way. It must not make this slave a
   // member again (N2).
@@ -303,6 +318,7 @@ export function recallHardState(replica: Replica, hardState: HardState, host: Ho
   replica.configuration = hardState.configuration;
   replica.role = recalledRole(hardState, host);
   replica.floor = hardState.floor ?? START;
+  replica.former = hardState.former;
   const { replaced: members, configuration } = hardState;
   if (members !== undefined)
     replica.standing.replaced = { epoch: configuration.epoch, members, at: host.now, isOver: false };

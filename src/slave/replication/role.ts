@@ -8,6 +8,8 @@
  * Only `hard-state.ts` gives a replica another role. A fence leaves the role as it is, and stops what the replica does in it
  * (`atRest`).
  */
+import type { Throttle } from '../migration/throttle.ts';
+import type { ColdRanges } from '../tables/cold-ranges.ts';
 import type { Epoch, SlaveId } from '../../common/ids.ts';
 import { unreachable } from '../../common/invariant.ts';
 import { type Instant, NEVER } from '../../common/time.ts';
@@ -81,6 +83,16 @@ export interface Owner {
   ballot: Ballot | undefined;
   /** Undefined until it first opens. */
   uses: KeyUses | undefined;
+  clearing?: Clearing | undefined;
+}
+
+/** A pass over the keys of a discarded database (`slave/discarded.ts`). */
+export interface Clearing {
+  readonly database: number;
+  /** The place in the store where it goes on. */
+  after: Buffer | undefined;
+  hasFound: boolean;
+  readonly cold: ColdRanges;
 }
 
 export interface Ballot {
@@ -134,6 +146,7 @@ export interface Grow {
   heldBackUntil: Instant | undefined;
   /** If holding writes back for a moment was not enough, they go on undisturbed until then. */
   restUntil: Instant;
+  readonly throttle: Throttle;
 }
 
 /** The learner's side (`migration/receiver.ts`). */

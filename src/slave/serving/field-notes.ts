@@ -5,7 +5,7 @@
  *
  * Invariant: a key has a note if and only if one of its fields has a time.
  */
-import { fieldNoteOf, hashOfNote, isHidden, type Key } from '../../common/ids.ts';
+import { databaseOf, fieldNoteOf, hashOfNote, isHidden, type Key } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { Failure } from '../../common/reply.ts';
 import { EMPTY } from '../../common/util/empty.ts';
@@ -37,7 +37,8 @@ export function removeFields(writeSet: WriteSet, note: Key, budget: number): num
   const write = (): number => {
     const hash = new TimedHash(writeSet.open(name, Hash), writeSet);
     const cost = hash.removeExpired(budget);
-    if (hash.expired > 0) writeSet.tell(name, ['hexpired']);
+    if (hash.expired > 0 && !writeSet.databaseMap.isDiscarded(databaseOf(hashOfNote(note))))
+      writeSet.tell(name, ['hexpired']);
     writeSet.expiredFields += hash.expired;
     return cost;
   };

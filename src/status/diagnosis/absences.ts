@@ -49,7 +49,9 @@ export function absenceFindings(seen: Observations): readonly Finding[] {
   const down = namedReportsOf(seen.status).filter((report) => !report.isAlive && !isOnlySick(report));
   return [
     ...refused(seen),
-    ...down.map((report) => missing(report, latest.get(report.slave?.id ?? ''), seen)),
+    ...down.map(
+      (report) => otherHistory(report, seen) ?? missing(report, latest.get(report.slave?.id ?? ''), seen),
+    ),
   ];
 }
 
@@ -62,6 +64,22 @@ const latestOf = (events: readonly ClusterEvent[]): ReadonlyMap<string, ClusterE
       event.slave !== undefined && MEMBERSHIP.includes(event.kind) ? [[event.slave, event] as const] : [],
     ),
   );
+
+/** It stays so until it registers again, or is forgotten. Each new leader declares it dead anew. */
+function otherHistory(report: NamedReport, seen: Observations): Finding | undefined {
+  const last = seen.events.findLast(
+    ({ kind, slave }) => slave === report.slave?.id && kind !== 'declared-dead' && MEMBERSHIP.includes(kind),
+  );
+  if (last?.cause !== 'other-history') return undefined;
+  return {
+    level: 'error',
+    check: 'machines',
+    text: `there are two histories: ${nameOf(report)} has acknowledged writes that the cluster lacks, and was refused ${whenText(last.at, seen)}`,
+    advice:
+      'keep its directory, which may have the only copy, and see "two histories" in docs/troubleshooting.md',
+    machine: report.machine,
+  };
+}
 
 /** `latest`: the last news of its slave. */
 function missing(report: NamedReport, latest: ClusterEvent | undefined, seen: Observations): Finding {

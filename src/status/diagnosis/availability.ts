@@ -6,6 +6,7 @@ import { counted } from '../../common/text/amounts.ts';
 import { forcedAtOf } from '../../common/view.ts';
 import { absenceFindings, flappingFindings } from './absences.ts';
 import { type Finding, listed } from './finding.ts';
+import { holdFindings } from './holds.ts';
 import { isOneRedis } from './machines.ts';
 import { nameOf, type Observations, namedReportsOf, quotedEvent } from './observations.ts';
 import { STARTING } from './quorum.ts';
@@ -21,10 +22,12 @@ const RETRY_MS = 60_000;
 
 export function availabilityFindings(seen: Observations): readonly Finding[] {
   const { status } = seen;
+  const holds = holdFindings(status);
   const found = [
     ...absenceFindings(seen),
     ...stalled(seen),
-    ...(unavailable(status) ?? withoutWrites(status) ?? replicas(status)),
+    ...(holds ?? []),
+    ...(unavailable(status) ?? withoutWrites(status) ?? (holds === undefined ? replicas(status) : [])),
   ];
   // Whatever was found so far is the reason why no machine may be lost.
   return [...found, ...(found.length === 0 ? safety(status) : []), ...flappingFindings(seen)];

@@ -9,6 +9,7 @@ import { archivedText, archiveFindings } from './archive.ts';
 import { availabilityFindings } from './availability.ts';
 import { errorFindings } from './client-errors.ts';
 import { damageFindings } from './damage.ts';
+import { dnsFindings } from './dns.ts';
 import { type Finding, levels } from './finding.ts';
 import { guardFindings } from './guards.ts';
 import { type Headline, headlineOf } from './headline.ts';
@@ -40,6 +41,7 @@ const WITH_LEADER = [
   availabilityFindings,
   zoneFindings,
   networkFindings,
+  dnsFindings,
   resourceFindings,
   archiveFindings,
 ];

@@ -14,6 +14,7 @@ export const checks = [
   'ports',
   'udp',
   'network',
+  'dns',
   'password',
   'certificates',
   'versions',

@@ -18,7 +18,7 @@ type Limits = Partial<Pick<StorageLimits, 'segmentBytes' | 'indexBytesMax' | 'ch
 export interface DiskStoreOptions extends EngineOptions, Limits {
   readonly dir: string;
   /** The largest size of the tree, which also limits `freeBytes`. By default, only the disk limits it. */
-  readonly mapSizeMax?: number;
+  readonly mapSizeMax?: number | undefined;
   /** The program of the threads for jobs and for the deferred check (`job-worker.ts`). Without it there are neither. */
   readonly jobProgram?: URL;
 }
@@ -53,13 +53,13 @@ export class DiskStore implements DurableStore {
   #closed: Promise<void> | undefined;
 
   constructor(options: DiskStoreOptions) {
-    const { dir, jobProgram } = options;
+    const { dir, jobProgram, mapSizeMax } = options;
     this.#options = options;
     this.#engine = new StorageEngine(
       {
         platform: platformIn(dir),
         limits: limitsOf(options),
-        openLmdb: (disk, check) => openLmdb(dir, jobProgram, disk, check),
+        openLmdb: (disk, check) => openLmdb(dir, jobProgram, disk, { ...check, mapSizeMax }),
       },
       options,
     );
@@ -105,8 +105,13 @@ export class DiskStore implements DurableStore {
   /** How much can still be written: the free space on the disk (or below `mapSizeMax`) and in the file itself. */
   freeBytes(): number {
     const { freeBytes } = spaceOf(statfsSync(this.#options.dir));
-    const { mapSizeMax = Infinity } = this.#options;
-    return Math.min(freeBytes, Math.max(0, mapSizeMax - this.#treeBytes)) + this.reusableBytes;
+    return Math.min(freeBytes, this.growthBytes) + this.reusableBytes;
+  }
+
+  /** How much larger the file may become, whatever the disk has. */
+  get growthBytes(): number {
+    const { mapSizeMax } = this.#options;
+    return mapSizeMax === undefined ? Infinity : Math.max(0, mapSizeMax - this.#treeBytes);
   }
 
   /** A store that has failed or is closed has none. */

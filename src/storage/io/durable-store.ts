@@ -7,6 +7,8 @@ export interface DurableStore extends OrderedStore {
   readonly tables: TableStore;
   /** The unused space inside its files, which the tables take before they grow. Left out: it has no files. */
   readonly reusableBytes?: number;
+  /** How much larger its files may become, whatever the disk has. Left out: it has no files. */
+  readonly growthBytes?: number;
   /** What the tables take in its files. Undefined: it has none, or cannot read them any more. */
   readonly tablesBytes?: number | undefined;
   /**

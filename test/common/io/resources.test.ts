@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { residentBytes, resourcesOf } from '../../../src/common/io/resources.ts';
+import { hardLimitV1, residentBytes, resourcesOf } from '../../../src/common/io/resources.ts';
 
 describe('the memory of a process', () => {
   it('is the last known one while no file can be opened', () => {
@@ -15,6 +15,16 @@ describe('the memory of a process', () => {
     } finally {
       Object.defineProperty(memoryUsage, 'rss', rss);
     }
+  });
+
+  it('is limited by the hard limit under cgroup v1, on a host and in a container', () => {
+    const stat = 'cache 0\nhierarchical_memory_limit 2147483648\nhierarchical_memsw_limit 1\n';
+    const limitWith = (cgroup: string, folder: string) =>
+      hardLimitV1((path) => ({ '/proc/self/cgroup': cgroup, [`${folder}/memory.stat`]: stat })[path]);
+    const v1 = '5:cpu,cpuacct:/a\n4:memory:/docker/abc\n';
+    expect(limitWith(v1, '/sys/fs/cgroup/memory/docker/abc')).to.equal(2 ** 31);
+    expect(limitWith(v1, '/sys/fs/cgroup/memory')).to.equal(2 ** 31);
+    expect(limitWith('0::/user.slice\n', '/sys/fs/cgroup/memory')).to.equal(undefined);
   });
 
   it('is reported without the mapped pages of files, of which the program itself has many megabytes', function () {

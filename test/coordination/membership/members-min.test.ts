@@ -4,6 +4,7 @@ import { expect } from 'chai';
 import { withMembersMin } from '../../../src/coordination/membership/members-min.ts';
 import { obey, start } from '../../support/fakes/coordinator-bench.ts';
 import { SickScene, THREE } from '../../support/fakes/sick-scene.ts';
+import { statusOf } from '../../../src/coordination/reporting/status.ts';
 import { headChange } from '../../../src/coordination/journal.ts';
 import { NO_WRITES } from '../../../src/common/message/trace.ts';
 import { slaveId } from '../../../src/common/ids.ts';
@@ -123,6 +124,46 @@ describe('after a power failure', () => {
     expect(bench.members).to.equal(first + second + third);
   });
 
+  /** The only live member of three has restarted its kernel. */
+  function alone(answer: object): readonly [SickScene['bench'], readonly string[]] {
+    const { bench: before, roles } = new SickScene('abcde');
+    const bench = before.restart();
+    for (const name of roles.slice(2)) {
+      bench.reboot(name);
+      start(bench, name, { isSameKernelBoot: false });
+    }
+    while (bench.sent(roles[2], 'fence').length === 0) bench.wait(100);
+    bench.answers(roles[2], answer);
+    obey(bench, 5_000);
+    return [bench, roles];
+  }
+
+  it('one that has caught up since then waits for nobody', () => {
+    const [bench, [first]] = alone({ hasCaughtUp: true });
+    expect(bench.members).not.to.include(first);
+  });
+
+  it('the status says for whom it waits, and forgetting them ends that', () => {
+    const [bench, [first, second, third]] = alone({});
+    const [hold] = statusOf(bench.state).holds;
+    expect(hold).to.deep.include({
+      reason: 'rebooted',
+      missing: [first, second],
+      present: [third],
+      partitions: 1,
+    });
+    expect(hold.leftMs).to.be.within(580_000, 600_000);
+    for (const name of [first, second])
+      expect(bench.order({ kind: 'forget', slave: slaveId(name) })).to.equal('taken');
+    obey(bench, 5_000);
+    expect([bench.stageOf(first), bench.stageOf(second), statusOf(bench.state).holds]).to.deep.equal([
+      undefined,
+      undefined,
+      undefined,
+    ]);
+    expect(bench.members).to.have.length(3).and.include(third);
+  });
+
   it('it goes on alone if none comes', () => {
     const [bench] = firstBack();
     bench.wait(6_000);
@@ -148,6 +189,33 @@ describe('a later start of a store at another address', () => {
     expect(attempt(scene)).to.deep.equal({ isFinal: false, isStale: undefined });
     scene.pass(1_000);
     expect(attempt(scene)).to.deep.equal({ isFinal: true, isStale: true });
+  });
+
+  function stoppedAtOwnAddresses(): SickScene['bench'] {
+    const { bench } = new SickScene();
+    for (const name of 'ab') {
+      bench.kill(name);
+      start(bench, name, { host: name });
+      bench.persist();
+      bench.kill(name);
+    }
+    return bench;
+  }
+
+  it("does not lock the original out from another machine's address", () => {
+    const bench = stoppedAtOwnAddresses();
+    start(bench, 'a', { boot: { count: 3, nonce: 'copy' }, host: 'b' });
+    expect(bench.lastSent('a', 'refused')).to.include({ isFinal: false });
+    start(bench, 'a', { host: 'a' });
+    bench.persist();
+    expect(bench.sent('a', 'registered')).to.have.length(1);
+  });
+
+  it('is taken if two machines have swapped their directories', () => {
+    const bench = stoppedAtOwnAddresses();
+    for (const [name, host] of ['ab', 'ba', 'ab']) start(bench, name, { host });
+    bench.persist();
+    expect(['a', 'b'].map((name) => bench.sent(name, 'registered').length)).to.deep.equal([1, 1]);
   });
 
   it('is taken when the first has fallen silent', () => {

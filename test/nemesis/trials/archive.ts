@@ -142,7 +142,9 @@ async function check(restored: Redis, from: number, to: number): Promise<void> {
   const [left, right] = await restored.mget('left', 'right');
   expect(left, 'both halves of the transactions').to.equal(right);
   const counted = new Set((await restored.smembers('counted')).map(Number));
-  const added = new Set((await restored.keys('bull:work:job-*')).map((name) => Number(name.slice(14))));
+  // An active job has a lock beside it.
+  const names = (await restored.keys('bull:work:job-*')).filter((name) => !name.endsWith(':lock'));
+  const added = new Set(names.map((name) => Number(name.slice(14))));
   for (const [name, writes, found] of [
     ['count', counts, counted],
     ['job', jobs, added],

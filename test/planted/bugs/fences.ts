@@ -292,9 +292,9 @@ export const fences: readonly Bug[] = [
         file: RESULTS,
         find: `  for (const partition of partitions) {
     const configuration = configurationAt(state, partition);
-    state.changes.push(
-      partitionChange(partition, { configuration, intention: state.intentions.get(partition) }),
-    );
+    const intention = state.intentions.get(partition);
+    const removals = state.removals.get(partition);
+    state.changes.push(partitionChange(partition, { configuration, intention, removals }));
   }
   const number = state.lastNumber;
   state.changes.push(headChangeOf(state));`,

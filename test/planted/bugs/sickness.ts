@@ -177,7 +177,7 @@ export const sickness: readonly Bug[] = [
     rule: 'F9',
     leavesOut: 'A fence leaves one member although no other can be added.',
     test: MEMBERS,
-    edits: [{ file: HOLDS, find: 'isTooFew(state, round, result) || ', replace: '' }],
+    edits: [{ file: HOLDS, find: 'if (isTooFew(state, round, result))', replace: 'if (false)' }],
   },
   {
     name: 'ok-on-one-disk',
@@ -197,14 +197,65 @@ export const sickness: readonly Bug[] = [
     rule: 'F10',
     leavesOut: 'After a power failure the first member that answers decides which writes count.',
     test: MEMBERS,
-    edits: [{ file: HOLDS, find: 'isInDoubt(state, round, result) || ', replace: '' }],
+    edits: [{ file: HOLDS, find: 'return leftMs > 0 ?', replace: 'return false ?' }],
   },
   {
     name: 'damaged-goes-on-alone',
     rule: 'F10',
     leavesOut: 'A damaged member that is back first takes the place of the sound ones.',
     test: MEMBERS,
-    edits: [{ file: HOLDS, find: ' || isAllDamaged(state, round, result)', replace: '' }],
+    edits: [{ file: HOLDS, find: 'if (isAllDamaged(state, round, result))', replace: 'if (false)' }],
+  },
+  {
+    name: 'forgotten-still-awaited',
+    rule: 'F11',
+    leavesOut: 'A fence goes on waiting for a member that an operator has forgotten.',
+    test: MEMBERS,
+    edits: [{ file: HOLDS, find: '!givenUp.has(member.slave)', replace: 'true' }],
+  },
+  {
+    name: 'other-history-admitted',
+    rule: 'N6',
+    leavesOut: 'A slave with writes that the cluster lacks is admitted, and overwritten.',
+    test: 'test/simulation/reverts.test.ts',
+    edits: [
+      {
+        file: 'src/coordination/membership/other-history.ts',
+        find: 'claims.filter((claim)',
+        replace: '[].filter((claim)',
+      },
+    ],
+  },
+  {
+    name: 'writers-never-slowed',
+    rule: 'G8',
+    leavesOut: 'Writers keep a learner behind for ever.',
+    test: 'test/slave/migration/throttle.test.ts',
+    edits: [
+      { file: 'src/slave/migration/throttle.ts', find: 'this.#heldSince ??= now;', replace: 'return;' },
+    ],
+  },
+  {
+    name: 'dial-waits-for-dns',
+    rule: 'I18',
+    leavesOut: 'Each dial waits for a lookup, however long that takes.',
+    test: 'test/common/name-cache.test.ts',
+    edits: [
+      { file: 'src/common/name-cache.ts', find: 'this.addressesOf(name).length > 0;', replace: 'false;' },
+    ],
+  },
+  {
+    name: 'discarded-keys-left',
+    rule: 'W11',
+    leavesOut: 'A discarded database loses its mark while it still has keys.',
+    test: 'test/slave/discarded.test.ts',
+    edits: [
+      {
+        file: 'src/slave/discarded.ts',
+        find: 'part.next === undefined && !clearing.hasFound',
+        replace: 'true',
+      },
+    ],
   },
   {
     name: 'copy-expels-original',
@@ -213,8 +264,8 @@ export const sickness: readonly Bug[] = [
     test: MEMBERS,
     edits: [
       {
-        file: 'src/coordination/membership/registration.ts',
-        find: ' ?? refusalOfClone(state, known, message)',
+        file: 'src/coordination/membership/identities.ts',
+        find: 'refusalOfClone(state, known, message) ??',
         replace: '',
       },
     ],

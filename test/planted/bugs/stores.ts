@@ -51,7 +51,7 @@ export const stores: readonly Bug[] = [
     worlds: { ...CRASHES, kinds: ['old-copy', 'old-copy-alone'], everyMs: 4_000 },
     edits: [
       {
-        file: 'src/coordination/membership/registration.ts',
+        file: 'src/coordination/membership/identities.ts',
         find: '  if (isReconnection || boot.count > known.boot.count) return undefined;\n',
         replace: '  if (isReconnection || boot.count > 0) return undefined;\n',
       },

@@ -110,6 +110,44 @@ describe('formats of dumps', () => {
     expect(gapOf(VALKEY, 243, 'job', 2, 0, 5, 9, lengthOf(900))).to.match(/^was saved while slots/);
   });
 
+  it('have the hashes of Redis 8.10, whose field names stand in templates', () => {
+    const template = [242, 7, 2, 'f', 'g'];
+    const values = listpackOf(small(7), letter('a'), small(1));
+    const forms = [
+      [30, 'h', values],
+      [32, 'h', 7, 'a', '1'],
+      [29, 'h', 0, listpackOf(letter('f'), letter('g')), values],
+      [31, 'h', 1, 2, 'f', 'g', 'a', '1'],
+    ];
+    for (const form of forms) {
+      const dump = fileOf('REDIS0015', ...template, ...form, 0, 'z', '2');
+      expect(textsIn(dump), `${form[0]}`).to.deep.equal(['f', 'a', 'g', '1']);
+      const skimmed = [...new DumpReader({ bytesMax: 1_000, skims: true }).push(dump)];
+      expect(skimmed.map(({ type }) => type)).to.deep.equal(['hash', 'string']);
+    }
+    expect(valueIn(sealed(31, ...forms[3].slice(2), 15, 0), 1_000)?.type).to.equal('hash');
+    expect(() => textsIn(fileOf('REDIS0015', ...forms[1]))).to.throw('the unknown template 7');
+    expect(() => textsIn(fileOf('REDIS0015', 242, 7, 1, 'f', ...forms[0]))).to.throw(
+      'does not fit its template',
+    );
+  });
+
+  it('refuse a template of more fields than any Redis has, before they fill the memory', () => {
+    const bytes = bytesOf(Buffer.alloc(4), 255, 255, Buffer.alloc(2 * 70_000, 1), 255);
+    bytes.writeUInt32LE(bytes.length);
+    const many = bytesOf(lengthOf(bytes.length), bytes);
+    for (const form of [
+      [29, 'h', 0, many],
+      [30, 'h', many],
+      [242, 1, lengthOf(70_000)],
+    ])
+      expect(() => textsIn(fileOf('REDIS0015', ...form))).to.throw('over 65536 fields');
+  });
+
+  it('name the setting by which Valkey 9.2 compresses a whole dump', () => {
+    expect(() => readerAfter(Buffer.from('VCS\x01\x01\0\0\0\x04\x22'))).to.throw('rdbcompression yes');
+  });
+
   it('are read up to a type that a later one has brought, and tell that from damage', () => {
     const parts = [0, 'a', '1', 40, 'new', 'whatever', 0, 'b', '2'];
     const { reader, keys } = readerAfter(fileOf('REDIS0015', ...parts));

@@ -34,7 +34,7 @@ describe('a registration', () => {
       store: storeOf('a'),
       epoch: 9,
       port: 1,
-      adopted: [{ partition: P, configuration: configuration(3, 'ab') }],
+      adopted: [{ partition: P, configuration: configuration(3, 'ab'), committed: 0 }],
     });
     expect(hardStatesOf(a.state).epoch).to.equal(9);
   });

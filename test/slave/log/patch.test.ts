@@ -68,7 +68,7 @@ describe('a small change of a long value', () => {
   it('logs few bytes, once all servers can read that', () => {
     for (const one of cases) {
       expect(loggedBytes(one, FEATURE_VERSION), one[1]).to.be.below(250);
-      expect(loggedBytes(one, FEATURE_VERSION - 1), one[1]).to.be.above(4_000);
+      expect(loggedBytes(one, 6), one[1]).to.be.above(4_000);
     }
   });
 

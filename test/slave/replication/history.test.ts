@@ -3,7 +3,6 @@ import { expect } from 'chai';
 
 import { uncertain, type UncertainCause } from '../../../src/common/fault.ts';
 import { epoch } from '../../../src/common/ids.ts';
-import { Bug } from '../../../src/common/invariant.ts';
 import type { Reply } from '../../../src/common/reply.ts';
 import { after, FOREVER, NEVER } from '../../../src/common/time.ts';
 import {
@@ -12,6 +11,7 @@ import {
   giveUpBeyond,
   giveUpLate,
   merge,
+  OtherHistory,
 } from '../../../src/slave/replication/history.ts';
 import { decodeItems } from '../../../src/slave/log/entry.ts';
 import type { Waiting } from '../../../src/slave/replication/replica.ts';
@@ -148,7 +148,7 @@ describe('cutting', () => {
     const bench = new HistoryBench('3 3 3', 2);
     expect(() => {
       cutAfter(bench.replica, 1, bench.host);
-    }).to.throw(Bug, '1 is history up to 2 and must not be cut');
+    }).to.throw(OtherHistory, '1 is history up to 2 and must not be cut');
     cutAfter(bench.replica, 2, bench.host);
     expect(bench.end).to.equal('3.2');
   });
@@ -211,7 +211,7 @@ describe('merging', () => {
 
   it('never contradicts history', () => {
     const bench = new HistoryBench('2 2', 2);
-    expect(() => merge(bench.replica, [entry(2, 3, 2)], bench.host)).to.throw(Bug);
+    expect(() => merge(bench.replica, [entry(2, 3, 2)], bench.host)).to.throw(OtherHistory);
   });
 });
 

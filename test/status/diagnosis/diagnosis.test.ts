@@ -72,6 +72,24 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
     /^error machines: machine b:6379 is down → start machine b:6379 again.*replace it/,
     /^warning replicas: some keys have fewer replicas/,
   ],
+  'a machine with another history, also after a new leader has declared it dead': [
+    { ...B_IS_GONE, events: [{ kind: 'refused', slave: 'b-6379', cause: 'other-history' }, death] },
+    /^error machines: there are two histories: machine b:6379 has acknowledged writes .* → keep its directory/,
+  ],
+  'a failover that waits, without advice to forfeit': [
+    {
+      status: {
+        holds: [
+          { reason: 'rebooted', partitions: 1, missing: ['b-6379'], present: ['a-6379'], leftMs: 90_000 },
+        ],
+      },
+    },
+    /^error replicas: the failover waits for b:6379, for another 1 min 30 s: a:6379 has lost power.* → .*forget b-6379\./,
+  ],
+  'a bucket that frees no space': [
+    { status: { archive: { upTo: NOW, reportedAt: NOW, trouble: 'the bucket keeps versions' } } },
+    /^warning archive: the bucket keeps versions → see "Buckets"/,
+  ],
   'a machine without a zone': [
     { ...inZones('x', undefined, 'z'), status: ZONE_SAFE },
     /^warning zones: others have a zone, but not machine b:6379 → restart/,

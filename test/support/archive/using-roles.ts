@@ -9,6 +9,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { S3Bucket } from '../../../src/archive/io/s3/bucket.ts';
+import { programFile } from '../processes/program.ts';
+import { runTool } from '../processes/tools.ts';
 import { MockAws, type Role, ROLES } from './mock-aws.ts';
 import { BUCKET } from './programs.ts';
 
@@ -43,7 +45,19 @@ async function use(role: Role | undefined): Promise<object> {
   }
 }
 
+/** The built program loads AWS' library in another way than the source does. */
+async function list(): Promise<string> {
+  const aws = new MockAws();
+  await aws.start();
+  Object.assign(process.env, aws.environmentFor('web identity', dir));
+  const place = ['--from', `s3://${BUCKET}`, '--endpoint', aws.endpoint];
+  const { err } = await runTool(process.execPath, [programFile('piazza-archive'), 'list', ...place]);
+  await aws.kill();
+  return err;
+}
+
 const results = {};
 for (const role of [...ROLES, undefined]) results[role ?? 'none'] = await use(role);
+results['program'] = { error: await list() };
 rmSync(dir, { recursive: true });
 console.log(JSON.stringify(results));

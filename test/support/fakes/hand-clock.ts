@@ -15,7 +15,16 @@ export class HandClock implements Clock {
   after(ms: number, then: () => void): () => void {
     const timer = { at: after(this.time, ms), then };
     this.timers.push(timer);
-    return () => this.timers.splice(this.timers.indexOf(timer), 1);
+    return () => this.timers.includes(timer) && this.timers.splice(this.timers.indexOf(timer), 1);
+  }
+
+  /** Moves on by so long, and lets the timers go off that are due then. */
+  advance(ms: number): void {
+    this.time = after(this.time, ms);
+    for (const timer of this.timers.filter(({ at }) => at <= this.time)) {
+      this.timers.splice(this.timers.indexOf(timer), 1);
+      timer.then();
+    }
   }
 
   /** Moves on to the next timer, and lets it go off. */

@@ -104,6 +104,12 @@ export class Machines {
     return machines;
   }
 
+  /** From now on, all machines ask this address for names that /etc/hosts lacks. */
+  async useNameServer(address: string): Promise<void> {
+    writeFileSync(join(this.#dir, 'resolv.conf'), `nameserver ${address}\n`);
+    await this.#sh(`mount --bind ${join(this.#dir, 'resolv.conf')} /etc/resolv.conf`);
+  }
+
   /** Starts it as somebody at that machine would. */
   type(machine: string, line: string): Typed {
     const [command = '', ...words] = this.#words(machine, line);

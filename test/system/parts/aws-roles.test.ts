@@ -19,6 +19,10 @@ describe('a role of AWS', () => {
       expect(results[role]).to.deep.equal({ objects: 3, issued: [1, 2] });
     });
 
+  it('is found by the built program', () => {
+    expect(results['program'].error).to.include('there is no archive at s3://');
+  });
+
   it('is asked for if there is none', () => {
     expect(results['none'].error).to.include('no credentials for S3: give this machine, task or pod a role');
   });

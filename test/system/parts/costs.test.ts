@@ -3,7 +3,7 @@
  * fails on the day on which it is made. `npm run bench -- costs` has those of real servers.
  *
  * Commands come 50 at a time. V8's optimizers are off, since they remove allocations at a moment that varies. That is why this
- * file needs a process of its own.
+ * file needs a process of its own. V8 also allocates for itself now and then, which only adds, so the lesser of two equal passes counts.
  */
 import { setFlagsFromString } from 'node:v8';
 
@@ -45,39 +45,46 @@ const FIGURES: Readonly<Record<string, Costs>> = {
   'ZPOPMIN ranking': { allocated: 22_599, logged: 618, sent: 415 },
 };
 
+/** Of each command, on new slaves. */
+function measure(allocated: () => number): Record<string, Costs & { readonly commits: number }> {
+  const [slaves, random] = [new CountedSlaves(), prng(1)];
+  const number = (): string => `${below(random, 10_000)}`.padStart(12, '0');
+
+  function costsOf(line: string) {
+    const words = (): string[] => line.replaceAll('#', number).replaceAll('VALUE', 'x'.repeat(64)).split(' ');
+    const batch = (): Buffer => Buffer.concat(Array.from({ length: BATCH }, () => encodeCommand(words())));
+    for (let done = 0; done < WARMING_BATCHES; done += 1) slaves.run(batch());
+    const batches = Array.from({ length: MEASURED_BATCHES }, batch);
+    const before = { ...slaves.sums, allocated: allocated() };
+    const replies = batches.flatMap((one) => slaves.run(one));
+    const after = { ...slaves.sums, allocated: allocated() };
+    expect(Buffer.concat(replies).toString('latin1'), line)
+      .to.match(/^[+:$*]/)
+      .and.not.match(/^-/m);
+    const each = (name: string): number => (after[name] - before[name]) / (BATCH * MEASURED_BATCHES);
+    const commits = (after.commits - before.commits) / MEASURED_BATCHES;
+    return { allocated: each('allocated'), logged: each('logged'), sent: each('sent'), commits };
+  }
+
+  return Object.fromEntries(Object.keys(FIGURES).map((line) => [line, costsOf(line)]));
+}
+
 describe('what a command costs', function () {
   this.timeout(60_000);
-  const random = prng(1);
-  let slaves: CountedSlaves;
-  let allocated: () => number;
+  let passes: ReturnType<typeof measure>[];
 
   before(() => {
     setFlagsFromString('--no-turbofan --no-maglev');
-    slaves = new CountedSlaves();
-    allocated = watchHeap();
+    const allocated = watchHeap();
+    passes = [measure(allocated), measure(allocated)];
   });
-
-  function batchOf(line: string): Buffer {
-    const number = (): string => `${below(random, 10_000)}`.padStart(12, '0');
-    const words = (): string[] => line.replaceAll('#', number).replaceAll('VALUE', 'x'.repeat(64)).split(' ');
-    return Buffer.concat(Array.from({ length: BATCH }, () => encodeCommand(words())));
-  }
 
   for (const [line, figures] of Object.entries(FIGURES))
     it(line, () => {
-      for (let done = 0; done < WARMING_BATCHES; done += 1) slaves.run(batchOf(line));
-      const batches = Array.from({ length: MEASURED_BATCHES }, () => batchOf(line));
-      const before = { ...slaves.sums, allocated: allocated() };
-      const replies = batches.flatMap((batch) => slaves.run(batch));
-      const after = { ...slaves.sums, allocated: allocated() };
-      expect(Buffer.concat(replies).toString('latin1'))
-        .to.match(/^[+:$*]/)
-        .and.not.match(/^-/m);
-      const commits = (after.commits - before.commits) / MEASURED_BATCHES;
-      expect(commits, 'commits of a batch').to.equal(figures.logged > 0 ? 3 : 0);
-      for (const [name, margin] of Object.entries(MARGINS)) {
-        const cost = (after[name] - before[name]) / (BATCH * MEASURED_BATCHES);
-        expect(cost, name).to.be.at.most(figures[name] * margin);
-      }
+      const found = passes.map((pass) => pass[line]);
+      for (const { commits } of found)
+        expect(commits, 'commits of a batch').to.equal(figures.logged > 0 ? 3 : 0);
+      for (const [name, margin] of Object.entries(MARGINS))
+        expect(Math.min(...found.map((one) => one[name])), name).to.be.at.most(figures[name] * margin);
     });
 });

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 
 import { archiveAt, type BucketWords } from '../../../src/archive/io/options.ts';
+import { proxyFor } from '../../../src/archive/io/s3/proxy.ts';
 import { MockAws } from '../../support/archive/mock-aws.ts';
 import { BUCKET, CREDENTIALS } from '../../support/archive/programs.ts';
 import { Authority } from '../../support/certificates.ts';
@@ -76,13 +77,23 @@ describe('the way to a bucket', () => {
     expect(await put({ endpoint, 'ca-bundle': config })).to.include('has no certificate in PEM form');
   });
 
-  it('leads through HTTPS_PROXY, unless NO_PROXY names the host', async () => {
-    const words = { endpoint: secure.endpoint, 'ca-bundle': authority.files.cert };
+  it('leads through HTTPS_PROXY', async () => {
     process.env['HTTPS_PROXY'] = proxyUrl;
-    expect(await put(words)).to.equal('stored');
-    process.env['NO_PROXY'] = 'example.com,127.0.0.1';
-    expect(await put(words)).to.equal('stored');
-    expect(proxied).to.deep.equal([`CONNECT ${new URL(secure.endpoint).host}`]);
+    expect(await put({ endpoint: 'https://10.0.0.1', 'ca-bundle': authority.files.cert })).to.equal('stored');
+    expect(proxied).to.deep.equal(['CONNECT 10.0.0.1:443']);
+  });
+
+  it('leads past the proxy to what NO_PROXY covers, and to this machine', () => {
+    const env = {
+      http_proxy: 'proxy:3128',
+      ALL_PROXY: 'socks5://a',
+      NO_PROXY: 'corp.test, .b.test,c:9,10.0.0.0/8',
+    };
+    const direct = ['minio.corp.test:9000', 'corp.test', 'a.b.test', 'c:9', '10.1.2.3', '127.0.0.1', '[::1]'];
+    const ways = (hosts: string[]) => hosts.map((host) => proxyFor(new URL(`http://${host}`), env));
+    expect(new Set(ways(direct))).to.deep.equal(new Set(['']));
+    expect(new Set(ways(['acorp.test', 'c:8', '11.0.0.1']))).to.deep.equal(new Set(['http://proxy:3128']));
+    expect(proxyFor(new URL('https://s3.test'), env)).to.equal('');
   });
 
   it("has the bucket in the host's name or in the path", async () => {
@@ -94,8 +105,8 @@ describe('the way to a bucket', () => {
 
   it("does not show the password of a proxy's bad URL", async () => {
     process.env['HTTP_PROXY'] = 'socks5://me:sesame@127.0.0.1:1';
-    expect(await put({ endpoint: plain.endpoint }))
-      .to.include('through the proxy, which must be a URL')
+    expect(await put({ endpoint: 'http://s3.test' }))
+      .to.include('HTTP_PROXY must be a URL')
       .and.not.include('sesame');
   });
 });

@@ -199,6 +199,6 @@ describe('a single piazza-server', () => {
     const program = new Program('piazza-server', ['-v']);
     await program.ended;
     expect(program.lines).to.have.length(1);
-    expect(program.lines[0]).to.match(/^Redis server v=7\.4\.0 piazza=\d+\.\d+\.\d+$/);
+    expect(program.lines[0]).to.match(/^Redis server v=7\.4\.0 piazza=\d+\.\d+\.\d+(-[\w.]+)?$/);
   });
 });

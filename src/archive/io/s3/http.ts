@@ -4,10 +4,10 @@ import { Agent as SecureAgent, request as requestSecurely } from 'node:https';
 
 import { HttpProxyAgent } from 'http-proxy-agent';
 import { HttpsProxyAgent } from 'https-proxy-agent';
-import { getProxyForUrl } from 'proxy-from-env';
 
 import { oneLine } from '../../../common/io/log.ts';
 import { codeOf, messageOf } from '../../../common/util/thrown.ts';
+import { proxyFor } from './proxy.ts';
 
 export const SILENT = 'no answer in time';
 
@@ -60,7 +60,7 @@ export class Http {
     const ending = new AbortController();
     const end = (): void => ending.abort(new Error(this.#signal.aborted ? 'interrupted' : SILENT));
     const timer = setTimeout(end, asked.silenceMs);
-    const proxy = getProxyForUrl(asked.url.href);
+    const proxy = proxyFor(asked.url, process.env);
     this.#signal.addEventListener('abort', end);
     if (this.#signal.aborted) end();
     try {
@@ -101,7 +101,9 @@ export class Http {
     if (proxy === '') return isSecure ? new SecureAgent(POOL) : new Agent(POOL);
     // The text may hold a password, so it is not shown.
     if (!/^https?:\/\//i.test(proxy) || !URL.canParse(proxy))
-      throw new Error('which must be a URL such as http://proxy.example.com:3128');
+      throw new Error(
+        'for which HTTPS_PROXY or HTTP_PROXY must be a URL such as http://proxy.example.com:3128',
+      );
     const options = { ...POOL, ...this.#trust };
     return isSecure ? new HttpsProxyAgent(proxy, options) : new HttpProxyAgent(proxy, options);
   }

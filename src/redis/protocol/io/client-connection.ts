@@ -13,6 +13,7 @@
 import { createConnection, type Socket } from 'node:net';
 import { connect as connectSecurely, type ConnectionOptions } from 'node:tls';
 
+import { dialling } from '../../../common/io/names.ts';
 import { addAll } from '../../../common/util/add-to.ts';
 import { codeOf, messageOf } from '../../../common/util/thrown.ts';
 import { ReplyScanner, SIGN } from '../scanner.ts';
@@ -76,8 +77,10 @@ export class ClientConnection {
   constructor({ host, port, keepAliveMs, login, tls }: ClientOptions, handler: ClientHandler) {
     this.#isLoggingIn = login !== undefined;
     this.#handler = handler;
-    const at = { host, port };
-    this.#socket = (tls === undefined ? createConnection(at) : connectSecurely({ ...tls, ...at }))
+    this.#socket = dialling(host, (byName) => {
+      const at = { host, port, ...byName };
+      return tls === undefined ? createConnection(at) : connectSecurely({ ...tls, ...at });
+    })
       .on('connect', () => this.#socket.setNoDelay(true).setKeepAlive(true, keepAliveMs))
       .on(tls === undefined ? 'connect' : 'secureConnect', () => handler.opened())
       .on('data', (chunk: Buffer) => this.#onData(chunk))

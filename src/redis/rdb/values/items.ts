@@ -18,9 +18,12 @@ import { withSpare } from '../../commands/limits.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { putBytes, roomFor } from '../../../common/util/short-copy.ts';
+import { Templates } from '../templates.ts';
 import { hasTwice } from './twice.ts';
 
 const FIRST_BYTES = 256;
+
+const NO_TEMPLATES = new Templates();
 
 /** No string with several items takes more than so many times the room of a record: an intset may have 8 bytes for a digit. */
 const PACKED_TIMES = 4;
@@ -41,6 +44,8 @@ export class Items {
   textBytesMax: number;
   /** The most texts, where nobody takes parts. */
   countMax = Infinity;
+  /** Those of the dump. A payload has none. */
+  templates = NO_TEMPLATES;
   readonly #type: RecordForm;
   readonly #bytesMax: number;
   readonly #parts: Parts | undefined;

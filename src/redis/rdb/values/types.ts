@@ -4,6 +4,7 @@ import type { Arrivals, Reading } from '../arrivals.ts';
 import { damaged } from '../dump-error.ts';
 import type { Family } from '../opening.ts';
 import { nonsense, readString } from '../strings.ts';
+import type { Templates } from '../templates.ts';
 import { arrays } from './array.ts';
 import type { Encodings, Read, Skip } from './encoding.ts';
 import { timedHashType } from '../../types/hash/type.ts';
@@ -60,6 +61,7 @@ export const isType = (number: number, family: Family): boolean =>
 
 export interface Limits {
   readonly family: Family;
+  readonly templates?: Templates;
   /** Of a string, or of a record. */
   readonly bytesMax: number;
   /** Of a text in a collection; by default `bytesMax`. */
@@ -98,7 +100,7 @@ export function* readValue(number: number, bytes: Arrivals, limits: Limits): Rea
 function* readCollection(
   [descriptor, read]: readonly [Descriptor, Read],
   bytes: Arrivals,
-  { bytesMax, textBytesMax = bytesMax, textsMax = Infinity, take }: Limits,
+  { bytesMax, textBytesMax = bytesMax, textsMax = Infinity, take, templates }: Limits,
 ): Reading<DumpValue | undefined> {
   const type = descriptor.name;
   const valueOf = (record: Buffer | string): DumpValue => {
@@ -111,6 +113,7 @@ function* readCollection(
   const items = new Items(descriptor, bytesMax, parts);
   items.textBytesMax = textBytesMax;
   items.countMax = textsMax;
+  items.templates = templates ?? items.templates;
   yield* read(bytes, items);
   if (items.isOver) return { type, value: undefined, isCollection: true };
   return items.count === 0 && !descriptor.keepsEmpty ? undefined : valueOf(items.toRecord());

@@ -1,18 +1,21 @@
 /**
- * FLUSHDB and FLUSHALL as parts of a transaction or a script, where one partition has all keys. They delete each key, so they take
- * effect together with the other parts. By themselves they are scatter-gather commands (`flush-command.ts`), between whose questions
+ * FLUSHDB and FLUSHALL as parts of a transaction or a script, where one partition has all keys. They delete each key or discard
+ * the database, so they take effect together with the other parts. By themselves they are scatter-gather commands (`flush-command.ts`), between whose questions
  * others are served.
  */
 import { databaseOf, isHidden, type Key } from '../../../common/ids.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import type { RangeLimit } from '../../../common/store/ordered-store.ts';
+import { DATABASES_PRESET } from '../../commands/database.ts';
 import { syntaxError } from '../../commands/errors.ts';
 import { WRITTEN_BYTES_MAX } from '../../commands/limits.ts';
 import { isWord } from '../../commands/parse/word.ts';
 import type { WriteSet, Write } from '../../keyspace/write-set.ts';
-import type { AllKeys, Entry } from '../../keyspace/entry.ts';
+import { DATABASE_MAP_KEY } from '../../keyspace/database-map.ts';
+import type { Entry } from '../../keyspace/entry.ts';
 import { TOO_MANY_KEYS, TOO_MUCH } from '../../keyspace/refusal.ts';
+import { writeMap } from './swap.ts';
 
 export const flushNotAllowed = new Failure(
   'ERR this would delete every key of the cluster: to allow it, start this server with --allow-flush yes',
@@ -36,6 +39,9 @@ export const flushdb: Write = (args, writeSet) => flush(args, writeSet, 'selecte
 
 export const flushall: Write = (args, writeSet) => flush(args, writeSet, 'all');
 
+/** So much is deleted key by key, in some tenths of a second at most. After a discard, reads of database 0 lack their fast path. */
+const DELETED_MAX = { records: 10_000, bytes: 32 << 20 };
+
 const KEYS_BETWEEN_LOOKS = 256;
 
 /** What a deletion takes in the log besides its key, at most. */
@@ -44,12 +50,13 @@ const DELETION_BYTES = 8;
 function flush(args: readonly Buffer[], writeSet: WriteSet, which: 'selected' | 'all'): Reply {
   const refusal = flushRefusal(args, writeSet.user?.mayFlush === true);
   if (refusal !== undefined) return refusal;
-  const all = writeSet.allKeys();
+  if (emptyBesideOthers(writeSet, which === 'all')) return OK;
+  const isLate = writeSet.timer();
   let count = 0;
   let bytes = 0;
-  for (const [key] of entriesIn(all, which === 'all')) {
+  for (const [key] of entriesIn(writeSet, which === 'all')) {
     noteProgress();
-    if (count % KEYS_BETWEEN_LOOKS === 0 && all.isLate()) throw TOO_MANY_KEYS;
+    if (count % KEYS_BETWEEN_LOOKS === 0 && isLate()) throw TOO_MANY_KEYS;
     count += 1;
     bytes += DELETION_BYTES + key.length;
     if (bytes > WRITTEN_BYTES_MAX) throw TOO_MUCH;
@@ -62,7 +69,7 @@ function flush(args: readonly Buffer[], writeSet: WriteSet, which: 'selected' | 
 export function deleteIfFew(writeSet: WriteSet, isOfAll: boolean, limit: RangeLimit): boolean {
   const keys: Key[] = [];
   let bytes = 0;
-  for (const [key, { value }] of entriesIn(writeSet.allKeys(), isOfAll)) {
+  for (const [key, { value }] of entriesIn(writeSet, isOfAll)) {
     bytes += key.length + value.length;
     if (keys.push(key) > limit.records || bytes > limit.bytes) return false;
   }
@@ -73,13 +80,34 @@ export function deleteIfFew(writeSet: WriteSet, isOfAll: boolean, limit: RangeLi
   return true;
 }
 
+/** Empties the write set's database, or all, without a new table. Returns false, and does nothing, if that cannot be done at once. */
+export const emptyBesideOthers = (writeSet: WriteSet, isOfAll: boolean): boolean =>
+  deleteIfFew(writeSet, isOfAll, DELETED_MAX) || discard(writeSet, isOfAll);
+
+function discard(writeSet: WriteSet, isOfAll: boolean): boolean {
+  if (!writeSet.supports('discarded-databases')) return false;
+  const { committed, changed, database } = writeSet.allKeys();
+  const used = new Set(committed.databases());
+  for (const [key] of changed) if (!isHidden(key)) used.add(databaseOf(key));
+  let map = writeSet.databaseMap;
+  for (const stored of isOfAll ? used : [database]) {
+    if (map.isDiscarded(stored)) continue;
+    const next = map.discarding(stored, writeSet.databases ?? DATABASES_PRESET, used);
+    if (next === undefined) return false;
+    map = next;
+  }
+  writeMap(writeSet, map);
+  writeSet.tell(DATABASE_MAP_KEY, ['flush']);
+  return true;
+}
+
 /** Also those that have expired. */
-function* entriesIn(
-  { committed, changed, database: own }: AllKeys,
-  isOfAll: boolean,
-): Iterable<readonly [Key, Entry]> {
+function* entriesIn(writeSet: WriteSet, isOfAll: boolean): Iterable<readonly [Key, Entry]> {
+  const { committed, changed, database: own } = writeSet.allKeys();
+  const isWanted = (database: number): boolean =>
+    isOfAll ? !writeSet.databaseMap.isDiscarded(database) : database === own;
   for (const [key, entry] of changed)
-    if (entry !== undefined && (isOfAll ? !isHidden(key) : databaseOf(key) === own)) yield [key, entry];
-  for (const database of isOfAll ? committed.databases() : [own])
+    if (entry !== undefined && !isHidden(key) && isWanted(databaseOf(key))) yield [key, entry];
+  for (const database of isOfAll ? committed.databases().filter(isWanted) : [own])
     for (const [key, entry] of committed.entriesIn(database, 0)) if (!changed.has(key)) yield [key, entry];
 }

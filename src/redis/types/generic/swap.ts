@@ -3,7 +3,7 @@ import { Failure, OK } from '../../../common/reply.ts';
 import { databaseFrom, DATABASES_PRESET } from '../../commands/database.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import { argument } from '../../keyspace/data.ts';
-import { DATABASE_MAP_KEY } from '../../keyspace/database-map.ts';
+import { DATABASE_MAP_KEY, type DatabaseMap } from '../../keyspace/database-map.ts';
 import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { tooEarly } from '../../keyspace/refusal.ts';
 
@@ -20,11 +20,10 @@ function isIndex(word: Buffer): boolean {
   return index !== undefined && index >= -(2 ** 31) && index < 2 ** 31;
 }
 
-function swap(writeSet: WriteSet, one: number, other: number): void {
-  const map = (writeSet.databaseMap = writeSet.databaseMap.swapped(one, other));
+export function writeMap(writeSet: WriteSet, map: DatabaseMap): void {
+  writeSet.databaseMap = map;
   if (map.isSwapped) writeSet.set(DATABASE_MAP_KEY, map.record);
   else writeSet.delete(DATABASE_MAP_KEY);
-  writeSet.tell(DATABASE_MAP_KEY, ['swapdb']);
 }
 
 export const swapdb: Write = (args, writeSet) => {
@@ -40,6 +39,7 @@ export const swapdb: Write = (args, writeSet) => {
   if (other instanceof Failure) return other;
   if (one === other) return OK;
   if (!writeSet.supports('swapped-databases')) throw tooEarly('swap of databases');
-  swap(writeSet, one, other);
+  writeMap(writeSet, writeSet.databaseMap.swapped(one, other));
+  writeSet.tell(DATABASE_MAP_KEY, ['swapdb']);
   return OK;
 };

@@ -5,6 +5,7 @@ import { zipmap } from '../../rdb/packed/zipmap.ts';
 import { type Encodings, packed, texts } from '../../rdb/values/encoding.ts';
 import type { RdbForm } from '../descriptor.ts';
 import { hashWriters } from './rdb-expiring.ts';
+import { templatedReaders } from './rdb-templated.ts';
 
 const readers: Encodings = [
   [4, texts(2)],
@@ -15,6 +16,6 @@ const readers: Encodings = [
 ];
 
 export const hashRdb: RdbForm = {
-  readers: { redis: readers, valkey: readers },
+  readers: { redis: [...readers, ...templatedReaders], valkey: readers },
   ...hashWriters,
 };

@@ -2,6 +2,7 @@
  * What a starting slave does with its directory (I15).
  *
  *     sound, or only its tables are damaged ─► it goes on with it
+ *     marked as of another history ─► it refuses
  *     marked as failed, or unreadable ─┬─► --salvage: it opens what can be read, as damaged
  *                                      ├─► the only machine: it refuses, since nobody could fill an empty store
  *                                      └─► it sets the files aside, and joins with an empty store
@@ -13,6 +14,7 @@ import { openingFailureOf } from '../../../storage/store-failures.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import type { State } from '../../state.ts';
 import { removeEarlierBacklog } from './backlog-files.ts';
+import { checkOneHistory } from './other-history-mark.ts';
 import { readStore } from './read-store.ts';
 import type { SlaveOptions } from '../running-slave.ts';
 import {
@@ -44,6 +46,7 @@ export const mayRebuild = ({ config, isOnlyMachine }: SlaveOptions): boolean =>
 export async function openOrReplace(options: SlaveOptions, opening: Opening): Promise<Opened> {
   const { config, log } = options;
   if (config.storage === 'memory') return open(options, opening);
+  checkOneHistory(config.dir);
   cleanUp(options);
   try {
     checkNotFailed(config.dir);

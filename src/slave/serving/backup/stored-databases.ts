@@ -31,6 +31,7 @@ export class StoredDatabases {
   above(database: number): readonly number[] {
     this.#withKeys ??= visibleSpans(this.#id)
       .flatMap((span) => this.#within(span))
+      .filter((stored) => !this.map.isDiscarded(stored))
       .map((stored) => this.map.selected(stored))
       .sort((a, b) => a - b);
     return this.#withKeys.filter((other) => other > database);

@@ -1,6 +1,6 @@
 /**
  * `PIAZZA FLUSH partition [database [swaps]]`: empties a partition with one log entry, however many keys it has. The reply is 1, or 0 if the
- * keys must be deleted one by one, because they are many, and another database than the named one has some too. It is 2, and
+ * keys must be deleted one by one, because they are many, another database has some too, and theirs cannot be discarded. It is 2, and
  * nothing is done, if `swaps` is not the checksum of the map of databases, or -1 where none are swapped.
  */
 import { databaseOf, DATABASES_MAX, isHidden, type Partition } from '../../../common/ids.ts';
@@ -15,7 +15,7 @@ import {
   PAGE_KEYS,
   WAS_SWAPPED,
 } from '../../../redis/commands/scatter-gather.ts';
-import { deleteIfFew } from '../../../redis/types/generic/flush.ts';
+import { deleteIfFew, emptyBesideOthers } from '../../../redis/types/generic/flush.ts';
 import { partitionIn } from '../../../redis/commands/parse/place-words.ts';
 import { DATABASE_MAP_KEY } from '../../../redis/keyspace/database-map.ts';
 import type { WriteSet } from '../../../redis/keyspace/write-set.ts';
@@ -39,9 +39,6 @@ const FLUSH = [Buffer.from('flush')];
 
 /** So little is not worth a new table. */
 const FEW = { records: PAGE_KEYS, bytes: 1 << 20 };
-
-/** A single partition deletes so much at once if it cannot take a new table. That takes some tenths of a second. */
-const DELETED_MAX = { records: 10_000, bytes: 32 << 20 };
 
 /** `database` undefined: all. */
 export const flushWrite = (
@@ -68,7 +65,7 @@ export function emptyingWrite(
   const empties = (writeSet: WriteSet): boolean =>
     deleteIfFew(writeSet, isOfAll, FEW) ||
     flush(state, partition, writeSet, database) ||
-    deleteIfFew(writeSet, isOfAll, DELETED_MAX);
+    emptyBesideOthers(writeSet, isOfAll);
   return {
     ...wanted,
     database: database ?? 0,
@@ -97,7 +94,9 @@ function flush(
     const committed = latestOf(state, replica, changed);
     const written = [...changed].map(([key]) => key);
     const used = [...committed.databases(), ...written.filter((key) => !isHidden(key)).map(databaseOf)];
-    if (used.some((one) => one !== writeSet.databaseMap.stored(database))) return false;
+    const { databaseMap } = writeSet;
+    if (used.some((one) => one !== databaseMap.stored(database) && !databaseMap.isDiscarded(one)))
+      return false;
   }
   const map = writeSet.find(DATABASE_MAP_KEY);
   writeSet.flush(map === undefined ? [] : [{ ...map, kind: 'put', key: DATABASE_MAP_KEY }]);

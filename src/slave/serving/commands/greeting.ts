@@ -1,4 +1,5 @@
 /** What a server of the cluster says first on a connection, so that the slave knows what the connection is for. */
+import { MEANT_FOR } from '../../../common/address.ts';
 import { Failure } from '../../../common/reply.ts';
 import { textOf } from '../../../redis/commands/errors.ts';
 import { isWord } from '../../../redis/commands/parse/word.ts';
@@ -32,3 +33,9 @@ export function senderIn([id, start, word]: readonly Buffer[]): Sender | undefin
   const writer = Buffer.from(text, 'hex').toString('latin1') as WriterId; // Eight bytes.
   return { writer, start: number, hears: word !== undefined && isWord(word, 'heard') };
 }
+
+export const notThatSlave = new Failure('ERR this is not the slave that was meant');
+
+/** Whether a greeting names another start of a slave than this one (I18). */
+export const isForOther = (words: readonly Buffer[], nonce: string): boolean =>
+  words.map(textOf).some((word) => word.startsWith(MEANT_FOR) && word !== MEANT_FOR + nonce);

@@ -17,6 +17,7 @@
  * Only one process may use a directory. LMDB has a table of its readers in a file, which it protects with locks of the
  * kernel. So an entry of another process means that this process is alive; it disappears even after a kill -9.
  */
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { type Database, open, type RootDatabase, type RootDatabaseOptionsWithPath } from 'lmdb';
@@ -52,8 +53,21 @@ const READ_AHEAD = { noReadAhead: hasMemoryLimit };
  */
 export const FREE_LIST = { maxFreeSpaceToRetain: 0 };
 
+/** Of a new file. LMDB would take the system's, and with pages of 64 KiB a transaction needs up to sixteen times the memory. */
+export const SMALL_PAGES = { pageSize: 4_096 };
+
+/** A file that is too large for its map gets this much room beyond its end, so that keys can be deleted. */
+const MAP_SPARE_BYTES = 128 << 20;
+
 export const DATA = { keyEncoding: 'binary', encoding: 'binary' } as const;
 const LOWEST_KEY = Buffer.from([0]);
+
+/** Where the address space is limited, a map that cannot grow ends the process with SIGSEGV. So it gets its final size at once. */
+function fixedMap(dir: string, bytesMax: number | undefined): { readonly mapSize?: number } {
+  if (bytesMax === undefined) return {};
+  const fileBytes = statSync(join(dir, 'data.mdb'), { throwIfNoEntry: false })?.size ?? 0;
+  return { mapSize: Math.max(bytesMax, fileBytes + MAP_SPARE_BYTES) };
+}
 
 /**
  * `noMemInit` stays off, or pages would carry old memory to the disk. `noSync`, `mapAsync` and `useWritemap` stay off,
@@ -68,6 +82,7 @@ export const environmentOptions = (dir: string): RootDatabaseOptionsWithPath => 
   eventTurnBatching: false,
   ...READ_AHEAD,
   ...FREE_LIST,
+  ...SMALL_PAGES,
   ...DATA,
 });
 
@@ -144,6 +159,11 @@ export class LmdbTree implements MappedTree {
   }
 }
 
+export interface MapLimit {
+  /** Left out: the map grows with the file. */
+  readonly mapSizeMax?: number | undefined;
+}
+
 export class LmdbEnvironment {
   /** The slave's tables. */
   readonly tables: LmdbTree;
@@ -159,11 +179,11 @@ export class LmdbEnvironment {
   readonly #turns: LmdbTurns;
 
   /** Throws `StoreFailure` if the directory is in use or holds something else, and `BrokenStore` if its roots are damaged. */
-  constructor(dir: string, disk: FullDisk, check: OpeningCheck = {}) {
+  constructor(dir: string, disk: FullDisk, check: OpeningCheck & MapLimit = {}) {
     makeDirectory(dir);
     checkDirectory(dir);
     ({ damage: this.damage, isDeferred: this.isUnchecked } = checkBeforeOpening(dir, check));
-    this.#root = open(environmentOptions(dir));
+    this.#root = open({ ...environmentOptions(dir), ...fixedMap(dir, check.mapSizeMax) });
     this.#roots = new LmdbRoots(openFile(join(dir, 'data.mdb'), 'r+'));
     this.#turns = new LmdbTurns(this.#roots, disk, () => this.#isRefused);
     try {

@@ -8,10 +8,15 @@ import type { Lmdb, OpeningCheck } from '../lmdb.ts';
 import { soon } from './commit-errors.ts';
 import { EarlierLayout } from './earlier-layout.ts';
 import { JobThread } from './job-thread.ts';
-import { LmdbEnvironment } from './lmdb-environment.ts';
+import { LmdbEnvironment, type MapLimit } from './lmdb-environment.ts';
 
 /** `program` is that of the threads (`job-worker.ts`). Without it, `check` must not allow a deferred check. */
-export function openLmdb(dir: string, program: URL | undefined, disk: FullDisk, check: OpeningCheck): Lmdb {
+export function openLmdb(
+  dir: string,
+  program: URL | undefined,
+  disk: FullDisk,
+  check: OpeningCheck & MapLimit,
+): Lmdb {
   const environment = new LmdbEnvironment(dir, disk, check);
   const { tables: tree, file, damage, isUnchecked } = environment;
   return {

@@ -1,13 +1,48 @@
 /** What Linux tells the prefetcher about a file and about this process. */
-import type { Paging } from '../prefetcher.ts';
+import { readSync, statfsSync } from 'node:fs';
+
+import { mapBytesMax } from '../../../common/io/resources.ts';
+import type { Extent } from '../../lmdb/tree-reader.ts';
+import { HeededCache } from '../heeded-cache.ts';
+import type { CachedFile, Paging } from '../prefetcher.ts';
 import { PageCache } from './page-cache.ts';
 
+/** `ZFS_SUPER_MAGIC`. It does not fill the page cache when asked to. */
+const ZFS = 0x2f_c1_2f_c1;
+
+const now = (): number => performance.now();
+
 export const pagingOf = (fd: number): Paging => ({
-  now: () => performance.now(),
+  now,
   random: () => Math.random(),
-  openCache: () => PageCache.of(fd),
+  openCache: () => cacheOf(fd),
   diskReads() {
     const { majorPageFault, fsRead } = process.resourceUsage();
     return majorPageFault + fsRead;
   },
 });
+
+/** Where the address space is limited, there is no room for a second map of the file. */
+function cacheOf(fd: number): CachedFile | undefined {
+  if (isOnZfs(fd) || mapBytesMax() !== undefined) return NEVER_AWAITED;
+  const cache = PageCache.of(fd);
+  const read = ({ position, length }: Extent): void => {
+    try {
+      readSync(fd, Buffer.allocUnsafe(length), 0, length, position);
+    } catch {
+      // Only the time counts here. The command that needs the page meets the error, and reports it.
+    }
+  };
+  return cache && new HeededCache(cache, { now, read });
+}
+
+const NEVER_AWAITED: CachedFile = { isAwaited: () => false, close: () => undefined };
+
+function isOnZfs(fd: number): boolean {
+  try {
+    return statfsSync(`/proc/self/fd/${fd}`).type === ZFS;
+  } catch {
+    // Without /proc, `HeededCache` finds it out.
+    return false;
+  }
+}

@@ -20,7 +20,7 @@ import { takeStored } from '../../checks.ts';
 import { FACTOR_BYTES, KeyIndex } from '../../integrity/key-index.ts';
 import { awaited } from '../../io/promises.ts';
 import { withReason } from '../../lmdb/io/commit-errors.ts';
-import { DATA, FREE_LIST, startOf } from '../../lmdb/io/lmdb-environment.ts';
+import { DATA, FREE_LIST, SMALL_PAGES, startOf } from '../../lmdb/io/lmdb-environment.ts';
 import { checkSpace } from '../../lmdb/io/lmdb-header.ts';
 import type { Task } from '../../task.ts';
 import type { Images } from '../moving-snapshot.ts';
@@ -80,6 +80,7 @@ export class ImageFile implements Images {
         overlappingSync: false,
         eventTurnBatching: false,
         ...FREE_LIST,
+        ...SMALL_PAGES,
         ...DATA,
       });
       this.#lastFd = openSync(path, 'r');

@@ -36,7 +36,7 @@ describe('FLUSHALL of more than a page of keys', () => {
   });
 
   it('deletes key by key while there may be servers of the version before', () => {
-    const dispatcher = checkpointed(FEATURE_VERSION - 1);
+    const dispatcher = checkpointed(6);
     dispatcher.say('FLUSHALL', 'SET k2 new');
     dispatcher.bench.fill();
     expect(recordsOf(dispatcher.bench)).to.deep.equal([1, 0, 0]);
@@ -71,8 +71,8 @@ describe('FLUSHDB of more than a page of keys', () => {
     expect([asked[0], asked.at(-1)].flat().map(({ kind }) => kind)).to.deep.equal(['flush', 'flush']);
   });
 
-  it('is one log entry beside another database, up to a bound', () => {
-    const dispatcher = checkpointed();
+  it('is one log entry beside another database before the upgrade, up to a bound', () => {
+    const dispatcher = checkpointed(7);
     dispatcher.say('SWAPDB 0 2', 'SET k1 other', 'SELECT 2');
     const { seq } = dispatcher.bench.replica.log.end;
     expect(dispatcher.say('FLUSHDB', 'DBSIZE', 'SELECT 0', 'DBSIZE')).to.deep.equal([
@@ -97,8 +97,8 @@ describe('FLUSHDB of more than a page of keys', () => {
     expect(dispatcher.say('SELECT 0', 'DBSIZE')).to.deep.equal(['+OK', ':1']);
   });
 
-  it('goes by a scan above that bound, also where databases are swapped', () => {
-    const dispatcher = checkpointed();
+  it('goes by a scan above that bound before the upgrade, also where databases are swapped', () => {
+    const dispatcher = checkpointed(7);
     for (const set of 'abcd') dispatcher.say(MANY.replaceAll(' k', ` ${set}`));
     dispatcher.say('SWAPDB 0 2', 'SET k1 other', 'SELECT 2');
     expect(dispatcher.say('FLUSHDB', 'DBSIZE', 'SELECT 0', 'DBSIZE')).to.deep.equal([

@@ -1,0 +1,65 @@
+/** `piazza-archive extract`: a dump of all that the directory of a stopped slave holds, without a cluster. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { UsageError } from '../../client/errors.ts';
+import { StoreFailure } from '../../common/store/ordered-store.ts';
+import { BrokenStore } from '../../common/store/sealed.ts';
+import { readOffline } from '../../slave/io/store/read-offline.ts';
+import { dataKey, firstIdOf, restOfName } from '../../slave/log/store-layout.ts';
+import { encodeRecord } from '../../slave/tables/record.ts';
+import { snapshotPart } from '../../slave/tables/snapshot-part.ts';
+import type { Table } from '../../slave/tables/tables.ts';
+import type { TableStore } from '../../storage/table-store.ts';
+import type { Made } from '../../transfer/files/backup-output.ts';
+import { ArchiveError } from '../error.ts';
+import type { DumpOptions } from './dump.ts';
+import type { Onlooker } from './restoring.ts';
+import { type DiskScratch, withScratch } from './scratch.ts';
+import { type ScratchTable, writeTables } from './tables-dump.ts';
+
+const PART = { records: 4_096, bytes: 4 << 20 };
+
+/** `from`: what `--dir` of a `piazza-server` or of a `slave-server` names. */
+export async function extract(
+  onlooker: Onlooker,
+  from: string,
+  options: Omit<DumpOptions, 'at'>,
+): Promise<Made> {
+  const places = [join(from, 'piazza-server', 'slave'), join(from, 'slave'), from];
+  const dir = places.find((place) => existsSync(join(place, 'data.mdb')));
+  if (dir === undefined)
+    throw new UsageError(`${from} is not the directory of a piazza-server or a slave-server`);
+  const sink = await onlooker.world.openSink(options.path, true);
+  try {
+    const made = await withScratch(options.dir, async (store) => {
+      const tables = await readOffline(dir, (tableStore, found) =>
+        found.map((one) => copied(tableStore, one, store)),
+      );
+      const at = Math.max(0, ...tables.map(({ stamp }) => stamp));
+      return writeTables(onlooker, sink, { store, tables, at, family: options.family });
+    });
+    await sink.finish();
+    return made;
+  } catch (error) {
+    await sink.abandon();
+    const isOfStore = error instanceof BrokenStore || error instanceof StoreFailure;
+    throw isOfStore ? new ArchiveError(`${dir} cannot be read: ${error.message}`) : error;
+  }
+}
+
+function copied(from: TableStore, table: Table, scratch: DiskScratch): ScratchTable {
+  const id = firstIdOf(table.partition);
+  let count = 0;
+  let after: Buffer | undefined;
+  do {
+    const { records, next } = snapshotPart(from, table, after, PART);
+    scratch.transact(() => {
+      for (const { key, stored } of records)
+        scratch.put(dataKey(id, key), encodeRecord(dataKey(id, key), stored, restOfName(key)));
+    });
+    count += records.length;
+    after = next;
+  } while (after !== undefined);
+  return { id, count, stamp: table.stamp, aheadMs: 0 };
+}

@@ -1,0 +1,30 @@
+/** Which proxy a request takes, by the variables as curl and the tools of AWS read them. `ALL_PROXY` is not among them. */
+import { BlockList, isIP } from 'node:net';
+
+import { isLoopback } from '../../../common/address.ts';
+import { type Env, variableIn } from './profile.ts';
+
+/** Empty: none. A server on this machine is always reached directly. */
+export function proxyFor(url: URL, env: Env): string {
+  const valueOf = (name: string): string => variableIn(env, name, name.toUpperCase()) ?? '';
+  const host = url.hostname.replace(/^\[|\]$/g, '');
+  const exceptions = valueOf('no_proxy')
+    .toLowerCase()
+    .split(/[\s,]+/);
+  if (isLoopback(host) || exceptions.some((one) => one === '*' || one === url.host || covers(one, host)))
+    return '';
+  const proxy = valueOf(url.protocol === 'https:' ? 'https_proxy' : 'http_proxy');
+  return proxy === '' || proxy.includes('://') ? proxy : `http://${proxy}`;
+}
+
+/** A domain covers its subdomains, with or without a dot before it, and a CIDR range its addresses. */
+function covers(exception: string, host: string): boolean {
+  const [, network = '', bits] = /^(.+)\/(\d{1,3})$/.exec(exception) ?? [];
+  const version = isIP(network);
+  if (version === 0) return exception !== '' && `.${host}`.endsWith(`.${exception.replace(/^\*?\./, '')}`);
+  if (isIP(host) !== version || Number(bits) > (version === 4 ? 32 : 128)) return false;
+  const family = version === 4 ? 'ipv4' : 'ipv6';
+  const range = new BlockList();
+  range.addSubnet(network, Number(bits), family);
+  return range.check(host, family);
+}

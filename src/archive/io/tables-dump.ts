@@ -1,0 +1,75 @@
+/** Writes the tables of a scratch store as a dump, by reading them as a backup reads a slave's snapshot. */
+import { partition } from '../../common/ids.ts';
+import { Failure } from '../../common/reply.ts';
+import { stamp } from '../../common/time.ts';
+import type { Family } from '../../redis/rdb/opening.ts';
+import { USERS_FIELD } from '../../redis/rdb/users-field.ts';
+import { placeIn } from '../../slave/serving/backup/snapshots.ts';
+import { StoredDatabases } from '../../slave/serving/backup/stored-databases.ts';
+import { badPlace, storedPageOf } from '../../slave/serving/scan.ts';
+import { aboutOf } from '../../transfer/backup.ts';
+import type { Sink } from '../../transfer/context.ts';
+import { BackupOutput, type Made } from '../../transfer/files/backup-output.ts';
+import { pagesOf } from '../../transfer/snapshot/snapshot-pages.ts';
+import { pageOf, type SnapshotWords } from '../../transfer/snapshot/snapshot-words.ts';
+import { ArchiveError } from '../error.ts';
+import type { Settings } from '../objects.ts';
+import type { Replay, Scratch } from '../replay.ts';
+import { Meter, type Onlooker } from './restoring.ts';
+
+export type ScratchTable = Pick<Replay['tables'][number], 'id' | 'aheadMs' | 'stamp' | 'count'>;
+
+interface Tables extends Pick<Settings, 'users' | 'libraries'> {
+  readonly store: Scratch;
+  readonly tables: readonly ScratchTable[];
+  readonly at: number;
+  readonly family: Family | undefined;
+}
+
+export async function writeTables(onlooker: Onlooker, sink: Sink, dumped: Tables): Promise<Made> {
+  const { store, tables, at, family } = dumped;
+  const users = dumped.users === undefined ? {} : { [USERS_FIELD]: Buffer.from(dumped.users, 'latin1') };
+  const about = { ...aboutOf(at, tables.length), ...users };
+  const libraries = dumped.libraries?.map((text) => Buffer.from(text, 'latin1')) ?? [];
+  const deps = {
+    onWritten: () => Promise.resolve(),
+    complain: (line: string) => onlooker.world.complain(line),
+  };
+  const output = new BackupOutput(sink, (writer) => writer.begin(about, libraries), deps, family);
+  const meter = new Meter(onlooker, 'dump');
+  const records = tables.reduce((sum, { count }) => sum + count, 0);
+  try {
+    for (const [index, table] of tables.entries()) {
+      // Each table is read over all slots, so it need not be known which ones it has.
+      const words = pagesIn(store, table, index);
+      for await (const page of pagesOf({ words, index: 0, partitions: 1, name: Buffer.alloc(0) })) {
+        await output.add(page);
+        await output.keep();
+        meter.show(output.keys / Math.max(1, records), `${output.keys} keys`);
+      }
+    }
+    return await output.end();
+  } finally {
+    meter.end();
+    await output.close();
+  }
+}
+
+function pagesIn(store: Scratch, table: ScratchTable, index: number): Pick<SnapshotWords, 'read'> {
+  const { id, aheadMs } = table;
+  const part = { store, id, databases: new StoredDatabases(store, id), check: undefined };
+  // The archive's time may be ahead of the partition's. What has expired since this entry is dropped by whoever loads it.
+  const time = { now: stamp(table.stamp), aheadMs };
+  return {
+    read(_index, _name, from, database) {
+      const words = from.map((word) => Buffer.from(word));
+      const place = placeIn(words, partition(0), 1);
+      const reply = place === undefined ? badPlace : storedPageOf({ ...part, database, time }, place);
+      const page = pageOf(reply);
+      if (page !== undefined) return Promise.resolve(page);
+      throw new ArchiveError(
+        `partition ${index} cannot be read: ${reply instanceof Failure ? reply.text : 'no page'}`,
+      );
+    },
+  };
+}

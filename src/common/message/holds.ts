@@ -1,0 +1,31 @@
+/** A failover that waits for missing members, although a live one has the data (protocol F9, F10). It is part of the status. */
+import { integer, list, optional, record, text } from '../wire/shape.ts';
+
+export const HOLDS_MAX = 16;
+
+export interface Hold {
+  /**
+   * `too-few`: those present could not acknowledge a write, and no slave can be added. `rebooted`: the only one present has lost
+   * power. `damaged`: all that are present have damaged data. Later versions may have others.
+   */
+  readonly reason: string;
+  readonly partitions: number;
+  readonly missing: readonly string[];
+  readonly present: readonly string[];
+  /** Left out if the wait does not end by itself. */
+  readonly leftMs?: number | undefined;
+}
+
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+const slaves = list(text(256), 1_024);
+
+export const holds = list(
+  record<Hold>({
+    reason: text(64),
+    partitions: count,
+    missing: slaves,
+    present: slaves,
+    leftMs: optional(count),
+  }),
+  HOLDS_MAX,
+);

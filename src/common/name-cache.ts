@@ -1,0 +1,194 @@
+/**
+ * The addresses of host names, so that no dial waits for DNS (protocol I18).
+ *
+ * A lookup cannot be cancelled, and Node.js runs two at a time. So each name has one lookup under way at most. A dial waits a
+ * moment for it, since a known address may have passed to another server. If DNS is slow, it takes what is known.
+ */
+import type { Clock } from './runner.ts';
+
+/** An answer from a working DNS comes within this time. A server's dial waits no longer, if it has an older one. */
+const PATIENCE_MS = 100;
+
+/** How often servers look up the names of their peers. */
+export const REFRESH_MS = 10_000;
+
+/** A client uses an address without DNS only for so long after it was last given, or in use. */
+const CLIENTS_AGE_MS_MAX = 300_000;
+
+const SLOW_MS = 1_000;
+
+/** For so long after a server was reached at a former address, the answer of DNS is reported as wrong. */
+const WRONG_MS = 30_000;
+
+const NAMES_MAX = 4_096;
+
+/** `wrong`: its server answers at an earlier address, and not at the present one. */
+export const NAME_TROUBLES = ['slow', 'unresolved', 'wrong'] as const;
+export type NameTrouble = (typeof NAME_TROUBLES)[number];
+
+export type Found = readonly string[] | Error;
+
+export interface NameDeps extends Pick<Clock, 'now' | 'after'> {
+  /** Calls back once, and never before it has returned. */
+  lookup(name: string, done: (found: Found) => void): void;
+  /** Whether DNS has said that there is no such name. */
+  isDenial(error: Error): boolean;
+  /** What `addressesOf` gives for some name has changed. */
+  onChange(): void;
+}
+
+interface Entry {
+  /** The last that DNS has given. */
+  answer: readonly string[];
+  /** Where its server was last reached. */
+  good: string | undefined;
+  wrongUntil: number;
+  /** When DNS has last given an answer, or a connection was last open. */
+  confirmedAt: number;
+  trouble: 'slow' | 'unresolved' | undefined;
+  /** Of the last lookup. */
+  error: Error | undefined;
+  running: { readonly since: number; readonly waiting: Set<() => void> } | undefined;
+}
+
+export class NameCache {
+  /**
+   * Whether an address is used after DNS has denied it. Servers do that, since they check whom they have reached.
+   * A client would send its password and its writes to whoever has that address now.
+   */
+  holdsOn = false;
+  readonly #deps: NameDeps;
+  readonly #entries = new Map<string, Entry>();
+
+  constructor(deps: NameDeps) {
+    this.#deps = deps;
+  }
+
+  /** Gives the addresses in the order in which to try them; at once if it can. It fails only if none is known. */
+  resolve(
+    name: string,
+    done: (found: Found) => void,
+    patienceMs = this.holdsOn ? PATIENCE_MS : SLOW_MS,
+  ): void {
+    const entry = this.#entryOf(name);
+    const now = this.#deps.now();
+    if (!this.holdsOn && now - entry.confirmedAt > CLIENTS_AGE_MS_MAX) entry.answer = [];
+    const isKnown = this.addressesOf(name).length > 0;
+    const running = this.#lookUp(name, entry);
+    const leftMs = entry.trouble === 'slow' ? 0 : running.since + patienceMs - now;
+    if (isKnown && leftMs <= 0) return done(this.addressesOf(name));
+    const answer = (): void => {
+      cancel?.();
+      running.waiting.delete(answer);
+      const found = this.addressesOf(name);
+      done(found.length > 0 ? found : (entry.error ?? new Error(`${name} has no address`)));
+    };
+    const cancel = isKnown ? this.#deps.after(leftMs, answer) : undefined;
+    running.waiting.add(answer);
+  }
+
+  /** Looks it up, unless that is under way. */
+  refresh(name: string): void {
+    this.#lookUp(name, this.#entryOf(name));
+  }
+
+  #lookUp(name: string, entry: Entry): NonNullable<Entry['running']> {
+    if (entry.running !== undefined) return entry.running;
+    const running = (entry.running = { since: this.#deps.now(), waiting: new Set<() => void>() });
+    this.#deps.lookup(name, (found) => {
+      entry.running = undefined;
+      entry.trouble = this.#deps.now() - running.since >= SLOW_MS ? 'slow' : undefined;
+      entry.error = found instanceof Error ? found : undefined;
+      if (!(found instanceof Error)) this.#take(entry, found);
+      else if (!this.holdsOn && this.#deps.isDenial(found)) this.#take(entry, []);
+      else entry.trouble ??= 'unresolved';
+      for (const answer of running.waiting) answer();
+    });
+    return running;
+  }
+
+  #take(entry: Entry, answer: readonly string[]): void {
+    const isSame = answer.length === entry.answer.length && answer.every((one) => entry.answer.includes(one));
+    entry.answer = answer;
+    entry.confirmedAt = this.#deps.now();
+    if (isSame) return;
+    entry.wrongUntil = -Infinity;
+    this.#deps.onChange();
+  }
+
+  /** A connection to that name is open at this address, or was until now. That does not show who has accepted it. */
+  noteOpen(name: string, address: string): void {
+    const entry = this.#entries.get(name);
+    if (entry?.answer.includes(address) !== true) return;
+    entry.confirmedAt = this.#deps.now();
+    if (entry.good === undefined) this.noteReached(name, address);
+  }
+
+  /** A server of this cluster has answered for that name at this address. */
+  noteReached(name: string, address: string): void {
+    const entry = this.#entries.get(name);
+    if (entry === undefined) return;
+    entry.wrongUntil = entry.answer.includes(address) ? -Infinity : this.#deps.now() + WRONG_MS;
+    if (entry.good === address) return;
+    entry.good = address;
+    this.#deps.onChange();
+  }
+
+  /** Without a lookup. */
+  addressesOf(name: string): readonly string[] {
+    const { answer = [], good } = this.#entries.get(name) ?? {};
+    if (good === undefined) return answer;
+    const others = answer.filter((address) => address !== good);
+    if (others.length < answer.length) return [good, ...others];
+    // As among pods, an address may have passed to another server. That one refuses the greeting, but costs a redial.
+    if (!this.holdsOn || this.#isOfOther(name, [good])) return answer;
+    return this.#isOfOther(name, answer) ? [good, ...answer] : [...answer, good];
+  }
+
+  #isOfOther(name: string, addresses: readonly string[]): boolean {
+    for (const [other, { answer, good }] of this.#entries)
+      if (other !== name && good !== undefined && addresses.includes(good) && answer.includes(good))
+        return true;
+    return false;
+  }
+
+  /** The last answer of DNS in this start. */
+  answerOf(name: string): readonly string[] {
+    const { answer = [], confirmedAt = -Infinity } = this.#entries.get(name) ?? {};
+    return confirmedAt === -Infinity ? [] : answer;
+  }
+
+  /** What a later start needs: the last good address, and then the others. */
+  keptOf(name: string): readonly string[] {
+    const { answer = [], good } = this.#entries.get(name) ?? {};
+    return good === undefined ? answer : [good, ...answer.filter((address) => address !== good)];
+  }
+
+  /** `addresses`: what `keptOf` gave in an earlier start. */
+  restore(name: string, addresses: readonly string[]): void {
+    const entry = this.#entryOf(name);
+    if (entry.answer.length === 0) entry.answer = addresses;
+    entry.good ??= addresses[0];
+  }
+
+  troubleOf(name: string): NameTrouble | undefined {
+    const entry = this.#entries.get(name);
+    const now = this.#deps.now();
+    if (entry === undefined) return undefined;
+    if (entry.running !== undefined && now - entry.running.since >= SLOW_MS) return 'slow';
+    return entry.trouble ?? (now < entry.wrongUntil ? 'wrong' : undefined);
+  }
+
+  /** The map is in the order of use. */
+  #entryOf(name: string): Entry {
+    const entries = this.#entries;
+    const never = { wrongUntil: -Infinity, confirmedAt: -Infinity };
+    const unknown = { good: undefined, trouble: undefined, error: undefined, running: undefined };
+    const entry = entries.get(name) ?? { answer: [], ...never, ...unknown };
+    entries.delete(name);
+    entries.set(name, entry);
+    const [oldest] = entries.keys();
+    if (entries.size > NAMES_MAX && oldest !== undefined) entries.delete(oldest);
+    return entry;
+  }
+}

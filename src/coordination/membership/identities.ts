@@ -1,0 +1,101 @@
+/** Whether a registration comes from the slave that has its id, and not from a stranger, an old copy or a clone (I2). */
+import type { EventCause } from '../../common/message/admin.ts';
+import type { Registration } from '../../common/message/control.ts';
+import { after } from '../../common/time.ts';
+import { isSymmetric, type SlaveRecord } from '../../common/view.ts';
+import { signsOf } from '../health/signs.ts';
+import { isAlive, settingsOf, type State } from '../state.ts';
+
+export interface Refusal {
+  readonly why: string;
+  /** Trying again will not help. */
+  readonly isFinal: boolean;
+  /** It will not pass until an operator acts. */
+  readonly needsHelp?: true;
+  /** The directory must never be used. */
+  readonly isStale?: true;
+  /** The directory must be kept as it is. */
+  readonly hasOtherHistory?: true;
+  readonly cause?: EventCause;
+  /** The reason without its advice. */
+  readonly brief?: string;
+}
+
+export function refusalOfIdentity(
+  state: State,
+  known: SlaveRecord,
+  message: Registration,
+): Refusal | undefined {
+  if (known.store !== message.store) return refusalOfStranger(state, known, message);
+  return (
+    refusalOfBoot(known, message) ??
+    refusalOfClone(state, known, message) ??
+    refusalOfCopy(state, known, message)
+  );
+}
+
+function refusalOfBoot(known: SlaveRecord, { boot }: Registration): Refusal | undefined {
+  const isReconnection = boot.count === known.boot.count && boot.nonce === known.boot.nonce;
+  if (isReconnection || boot.count > known.boot.count) return undefined;
+  return {
+    why: 'its directory was restored from an old version, which may lack newer writes: choose an empty directory with --dir',
+    isFinal: true,
+    isStale: true,
+  };
+}
+
+/** A later start at another address has moved, or is a clone. It is a clone if the earlier start outlives its first attempt. */
+function refusalOfClone(
+  state: State,
+  known: SlaveRecord,
+  { boot, host, port }: Registration,
+): Refusal | undefined {
+  const session = state.sessions.get(known.id);
+  const isElsewhere = boot.nonce !== known.boot.nonce && (host !== known.host || port !== known.port);
+  if (!isElsewhere || session?.link === undefined) return undefined;
+  const where = `${known.host}:${known.port}`;
+  if (session.rival?.nonce !== boot.nonce) session.rival = { nonce: boot.nonce, since: state.now };
+  if (signsOf(state.sicknesses, known).beatAt < after(session.rival.since, settingsOf(state).windowMs))
+    return { why: `its store may still be in use at ${where}`, isFinal: false };
+  const why = `its directory is a copy of the one in use at ${where}: choose an empty directory with --dir`;
+  return { why, isFinal: true, isStale: true, cause: 'clone' };
+}
+
+function refusalOfStranger(
+  state: State,
+  known: SlaveRecord,
+  { slave, host, port }: Registration,
+): Refusal | undefined {
+  if (!isAlive(state, slave)) return undefined;
+  const isConnected = state.sessions.get(slave)?.link !== undefined;
+  // At the same address it has taken the other's place, and that link only looks open.
+  if (isConnected && (host !== known.host || port !== known.port))
+    return {
+      why: `the id ${slave} is in use by the slave at ${known.host}:${known.port}: choose another with --id`,
+      isFinal: true,
+    };
+  return {
+    why: `the id ${slave} still belongs to another slave, which may yet return`,
+    isFinal: false,
+  };
+}
+
+/**
+ * In a `piazza-server`, files that appear at another machine's address may be a copy, made while their own machine is stopped. That
+ * one would be locked out when it starts. Two that have swapped their addresses show it by both appearing elsewhere.
+ */
+function refusalOfCopy(state: State, known: SlaveRecord, { host, port }: Registration): Refusal | undefined {
+  const { movers } = state.newcomers;
+  const displaced = [...state.view.slaves.values()].find((one) => one.host === host && one.port === port);
+  const isSuspect = displaced !== undefined && (known.host !== host || known.port !== port);
+  if (!isSuspect || !isSymmetric(settingsOf(state)) || state.lost.size > 0) {
+    movers.delete(known.id);
+    return undefined;
+  }
+  movers.add(known.id);
+  if (movers.has(displaced.id)) return undefined;
+  const why =
+    `it has the files of ${known.host}:${known.port}, at the address of ${displaced.id}. If they are a copy, start it with an empty ` +
+    `directory. If they were moved, run piazza-client forget ${displaced.id}`;
+  return { why, isFinal: false, needsHelp: true, cause: 'clone' };
+}

@@ -1,0 +1,100 @@
+/** Slaves that have writes which this cluster lacks, because directories were put back (`reconfiguration/removals.ts`). */
+import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
+import type { HeldPartition, Registration } from '../../common/message/control.ts';
+import { OTHER_HISTORY } from '../../common/text/other-history.ts';
+import { named, phrase } from '../../common/text/phrase.ts';
+import type { Member } from '../../common/view.ts';
+import { declareDead } from '../health/failure-detection.ts';
+import { namedIn } from '../reconfiguration/holders.ts';
+import { contradictsElections, isOfOtherHistory } from '../reconfiguration/removals.ts';
+import { configurationAt, noteSeldom, sendTo, type State, traitsOf } from '../state.ts';
+
+export const OTHER_HISTORY_REFUSAL = { why: OTHER_HISTORY, isFinal: true, hasOtherHistory: true } as const;
+
+function isNamed(state: State, partition: Partition, store: StoreId): boolean {
+  const { members } = state.concluding.get(partition) ?? configurationAt(state, partition);
+  const intention = state.concluding.has(partition) ? undefined : state.intentions.get(partition);
+  return [...members, ...(intention === undefined ? [] : namedIn(intention))].some(
+    (one) => one.store === store,
+  );
+}
+
+const contradicting = (
+  state: State,
+  store: StoreId,
+  claims: readonly HeldPartition[],
+): readonly HeldPartition[] =>
+  claims.filter((claim) => {
+    const { partition, configuration } = claim;
+    const removals = state.removals.get(partition);
+    // A forfeit has given up whatever it had.
+    if (configuration.epoch < (configurationAt(state, partition).since ?? 0)) return false;
+    if (traitsOf(state).isSelfGoverned) return contradictsElections(claim, removals);
+    return isOfOtherHistory(claim, store, removals) && !isNamed(state, partition, store);
+  });
+
+/**
+ * A member that has returned in time can still bring its writes in. But it does not answer a fence whose number it has seen in
+ * its own history, so the planner gives that fence a new one.
+ */
+export function renumberFences(state: State, { adopted, store }: Registration): void {
+  for (const { partition, configuration } of adopted) {
+    const round = state.fences.get(partition);
+    if (round === undefined || round.epoch > configuration.epoch || state.concluding.has(partition)) continue;
+    if (!round.intention.ask.some((member) => member.store === store)) continue;
+    state.fences.delete(partition);
+    state.mustPlan = true;
+  }
+}
+
+/** What a registration says of the partitions in which its slave may still be taken for a member. The others it wipes or cuts. */
+export const claimsOf = (
+  state: State,
+  { adopted, former = [], store }: Registration,
+): readonly HeldPartition[] =>
+  // The codec has checked the store's form.
+  [...adopted, ...former].filter(
+    ({ partition }) => traitsOf(state).isSelfGoverned || isNamed(state, partition, store as StoreId),
+  );
+
+/**
+ * For those that were registered when a fence or an election left them behind. They hear this before they hear its result. A claim
+ * is judged once: from then on the slave has taken part in this history.
+ */
+export function expelOtherHistories(state: State, partitions: ReadonlySet<Partition>): void {
+  for (const session of [...state.sessions.values()]) {
+    const judged = session.claims.filter(({ partition }) => partitions.has(partition));
+    session.claims = session.claims.filter(({ partition }) => !partitions.has(partition));
+    if (contradicting(state, session.store, judged).length === 0) continue;
+    sendTo(state, session.slave, { kind: 'refused', ...OTHER_HISTORY_REFUSAL });
+    onOtherHistory(state, session.slave);
+  }
+}
+
+/**
+ * Undefined if its claims fit. `unproven`: no member of such a partition is here, so it may be this journal that is an old copy (N4).
+ */
+export function verdictOnHistory(
+  state: State,
+  { clusterId, store, adopted, former = [] }: Registration,
+): 'other' | 'unproven' | undefined {
+  // The codec has checked the store's form.
+  const claims =
+    clusterId === state.view.clusterId ? contradicting(state, store as StoreId, [...adopted, ...former]) : [];
+  const isHere = (member: Member): boolean =>
+    member.store !== store && state.sessions.get(member.slave)?.store === member.store;
+  if (claims.length === 0) return undefined;
+  return claims.some(({ partition }) => configurationAt(state, partition).members.some(isHere))
+    ? 'other'
+    : 'unproven';
+}
+
+/** It ends now, and keeps its directory. */
+export function onOtherHistory(state: State, slave: SlaveId): void {
+  declareDead(state, slave, { why: 'it has another history' });
+  noteSeldom(state, 'refused', phrase`${named(slave)} refused: ${OTHER_HISTORY}`, {
+    level: 'warn',
+    slave,
+    cause: 'other-history',
+  });
+}

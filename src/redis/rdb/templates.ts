@@ -1,0 +1,49 @@
+/** Redis 8.10 can store the field names that many hashes share once, as a template. A dump has the templates before its keys. */
+import type { Arrivals, Reading } from './arrivals.ts';
+import { damaged } from './dump-error.ts';
+import { readLength, readString } from './strings.ts';
+
+/** Of all names together, each counted with what its buffer costs. */
+export const NAMES_BYTES_MAX = 256 << 20;
+const BYTES_PER_NAME = 100;
+
+/** Of one template. Each name is an object here, and a short compressed payload could ask for millions. */
+const FIELDS_MAX = 65_536;
+
+/** @throws DumpError if a template cannot have so many fields. */
+export function checkFields(count: number): void {
+  if (count > FIELDS_MAX) throw damaged(`is damaged, or has a hash template of over ${FIELDS_MAX} fields`);
+}
+
+export class Templates {
+  readonly #byId = new Map<number, readonly Buffer[]>();
+  #bytes = 0;
+
+  /** `id │ count │ name …` */
+  *read(bytes: Arrivals): Reading<void> {
+    this.#byId.set(yield* readLength(bytes), yield* this.names(bytes));
+  }
+
+  /** `count │ name …` */
+  *names(bytes: Arrivals): Reading<readonly Buffer[]> {
+    const names: Buffer[] = [];
+    const count = yield* readLength(bytes);
+    checkFields(count);
+    this.#bytes += BYTES_PER_NAME;
+    while (names.length < count) {
+      const name = yield* readString(bytes, NAMES_BYTES_MAX - this.#bytes);
+      if (typeof name === 'number' || this.#bytes > NAMES_BYTES_MAX)
+        throw damaged('is damaged, or has hash templates of over 256 MiB');
+      // A copy, because the chunk may be written over.
+      names.push(Buffer.from(name));
+      this.#bytes += name.length + BYTES_PER_NAME;
+    }
+    return names;
+  }
+
+  namesOf(id: number): readonly Buffer[] {
+    const names = this.#byId.get(id);
+    if (names === undefined) throw damaged(`is damaged: a hash has the unknown template ${id}`);
+    return names;
+  }
+}

@@ -1,0 +1,64 @@
+/**
+ * An owner deletes the keys of a database that FLUSHDB has discarded (`redis/keyspace/database-map.ts`), a part at a time. The map
+ * says what is left to do, so any later owner goes on.
+ *
+ * Invariant: a database loses its mark only after a pass that has found none of its keys committed. No key is added to it (W11).
+ */
+import { DATABASE_MAP_KEY } from '../redis/keyspace/database-map.ts';
+import { WriteSet } from '../redis/keyspace/write-set.ts';
+import { writeMap } from '../redis/types/generic/swap.ts';
+import { databaseSpan, placeInTable } from './log/store-layout.ts';
+import type { Replica } from './replication/replica.ts';
+import type { Clearing, Owner } from './replication/role.ts';
+import type { WriteBatch } from './serving/write-batch.ts';
+import type { State } from './state.ts';
+import { ColdRanges } from './tables/cold-ranges.ts';
+import { type SnapshotPart, snapshotPart } from './tables/snapshot-part.ts';
+
+const PART_BYTES = 1 << 20;
+
+/** Looks at up to so many records. Returns whether it can go on at once. */
+export function clearDiscarded(state: State, batch: WriteBatch, replica: Replica, records: number): boolean {
+  const { role, table, prepared } = replica;
+  const database = table.databaseMap?.discarded[0];
+  if (role.kind !== 'owner' || database === undefined || prepared.has(DATABASE_MAP_KEY)) return false;
+  const clearing = clearingOf(role, database);
+  const pendingEntry = batch.pendingEntry(replica);
+  const writeSet = new WriteSet(pendingEntry.readView);
+  // If `databases` was raised so far that clients can select it, they may have written to it.
+  const isSelectable = writeSet.databaseMap.selected(database) < (writeSet.databases ?? 0);
+  const part = isSelectable ? NOTHING : nextPart(state, replica, clearing, records);
+  if (part === undefined) return false;
+  deletePart(writeSet, clearing, part);
+  if (part.next === undefined) role.clearing = undefined;
+  batch.add(pendingEntry, writeSet, [], []);
+  batch.endIfLarge(pendingEntry);
+  return part.next !== undefined;
+}
+
+function clearingOf(role: Owner, database: number): Clearing {
+  if (role.clearing?.database === database) return role.clearing;
+  return (role.clearing = { database, after: undefined, hasFound: false, cold: new ColdRanges() });
+}
+
+function deletePart(writeSet: WriteSet, clearing: Clearing, part: SnapshotPart): void {
+  const { databaseMap } = writeSet;
+  // Expired keys are deleted like the others, also during a move in.
+  writeSet.isFromSource = true;
+  for (const { key } of part.records) writeSet.delete(databaseMap.nameFor(key));
+  clearing.after = part.next;
+  clearing.hasFound ||= part.records.length > 0;
+  if (part.next === undefined && !clearing.hasFound)
+    writeMap(writeSet, databaseMap.cleared(clearing.database));
+}
+
+const NOTHING: SnapshotPart = { records: [], next: undefined, last: undefined };
+
+/** Undefined while it is being read from the disk. */
+function nextPart({ host }: State, { table }: Replica, clearing: Clearing, records: number) {
+  const { database, after, cold } = clearing;
+  const within = databaseSpan(table.id, database);
+  const from = after === undefined ? within.from : placeInTable(table.id, after);
+  const limit = cold.limitFor(host.tables, { from, to: within.to }, { records, bytes: PART_BYTES }, host.now);
+  return limit && snapshotPart(host.tables, table, after, { ...limit, within });
+}

@@ -1,0 +1,45 @@
+/** Reads the directory of a slave that does not run. It counts as no start, and nothing is added to it. */
+import { FEATURE_VERSION } from '../../../common/feature-version.ts';
+import { now, wallNow } from '../../../common/io/clock.ts';
+import { BrokenStore } from '../../../common/store/sealed.ts';
+import { Interpreter } from '../../../redis/scripting/interpreter.ts';
+import { openDiskStore } from '../../../storage/io/disk-store.ts';
+import type { TableStore } from '../../../storage/table-store.ts';
+import { LOG_LETTER } from '../../log/store-layout.ts';
+import { advance } from '../../replication/history.ts';
+import { recover } from '../../replication/recovery.ts';
+import { isMember } from '../../replication/replica.ts';
+import { init, replicasOf } from '../../state.ts';
+import { isIntactRecord } from '../../tables/record.ts';
+import type { Table } from '../../tables/tables.ts';
+import { readIdentity } from '../store-identity.ts';
+
+/**
+ * Gives `use` the tables of the partitions of which it is a member, with their whole logs applied: the last entries may have been
+ * acknowledged, although this slave has not heard so.
+ * @throws BrokenStore or StoreFailure if it is damaged, or in use.
+ */
+export async function readOffline<Result>(
+  dir: string,
+  use: (store: TableStore, tables: readonly Table[]) => Result,
+): Promise<Result> {
+  const options = { dir, durability: 'fsync', logLetter: LOG_LETTER, isIntact: isIntactRecord } as const;
+  // Every read of a store that has failed throws.
+  const store = openDiskStore({ ...options, onFailure: () => undefined });
+  try {
+    const identity = readIdentity(store);
+    if (identity === undefined) throw new BrokenStore('it has no data of a slave');
+    if ((identity.format ?? 1) > FEATURE_VERSION) throw new BrokenStore('it is of a later version of Piazza');
+    const scripts = new Interpreter({ clock: now, log: () => undefined });
+    const config = { self: identity, nonce: '', logKeepBytes: 0, copyRate: 0, scripts };
+    const state = init(config, store.tables, { now: now(), wall: wallNow() });
+    recover(state, store);
+    const members = replicasOf(state).filter(isMember);
+    if (members.length === 0) throw new BrokenStore('it was no member of any partition');
+    for (const replica of members) advance(replica, replica.log.end.seq, state.host);
+    const tables = members.map(({ table }) => table);
+    return use(store.tables, tables);
+  } finally {
+    await store.close();
+  }
+}

@@ -1,0 +1,65 @@
+/**
+ * Slows the writers of a partition while a learner does not gain on them, so that its return ends under any load (G8).
+ *
+ *     watching ──(in one window, nearly as much was written as the learner took)──► throttling, until the learner is in sync
+ *
+ * Writers then get half as many bytes as the learner takes. They never wait for long at a time, whatever the learner does.
+ */
+import { after, type Instant, LONG_AGO } from '../../common/time.ts';
+
+const WINDOW_MS = 10_000;
+
+/** Writes of more than this share of what the learner takes begin the throttling. */
+const GAINING_SHARE = 0.75;
+const WRITERS_SHARE = 0.5;
+
+/** So few bytes in a window are no load: such a learner is stalled, and slower writers would not help it. */
+const LOAD_BYTES_MIN = 1 << 20;
+
+const HOLD_MS_MAX = 300;
+/** After a hold that has run out, writes go on for so long. */
+const RELIEF_MS = 20;
+
+const DEBT_BYTES_MAX = 16 << 20;
+
+export class Throttle {
+  #window: { readonly since: Instant; written: number; taken: number } | undefined;
+  /** How many bytes may be written; undefined while it only watches. */
+  #credit: number | undefined;
+  #heldSince: Instant | undefined;
+  #reliefUntil = LONG_AGO;
+
+  get isHolding(): boolean {
+    return this.#heldSince !== undefined;
+  }
+
+  /** An entry that the learner is too far behind to be sent. */
+  noteWritten(bytes: number, now: Instant): void {
+    if (this.#credit === undefined) return this.#watch(bytes, now);
+    this.#credit = Math.max(-DEBT_BYTES_MAX, this.#credit - bytes);
+    if (this.#credit < 0 && now >= this.#reliefUntil) this.#heldSince ??= now;
+  }
+
+  #watch(bytes: number, now: Instant): void {
+    const window = (this.#window ??= { since: now, written: 0, taken: 0 });
+    window.written += bytes;
+    if (now < after(window.since, WINDOW_MS)) return;
+    if (window.written > Math.max(LOAD_BYTES_MIN, GAINING_SHARE * window.taken)) this.#credit = 0;
+    this.#window = undefined;
+  }
+
+  noteTaken(bytes: number): void {
+    if (this.#window !== undefined) this.#window.taken += bytes;
+    if (this.#credit !== undefined) this.#credit += WRITERS_SHARE * bytes;
+  }
+
+  /** Returns whether it has ended a hold. */
+  release(now: Instant): boolean {
+    if (this.#heldSince === undefined) return false;
+    const isPaid = (this.#credit ?? 0) >= 0;
+    if (!isPaid && now < after(this.#heldSince, HOLD_MS_MAX)) return false;
+    if (!isPaid) this.#reliefUntil = after(now, RELIEF_MS);
+    this.#heldSince = undefined;
+    return true;
+  }
+}

@@ -1,0 +1,9 @@
+/** Whether a replica holds keys that FLUSHDB has discarded. `slave/discarded.ts` deletes them. */
+import { DATABASE_MAP_KEY } from '../../redis/keyspace/database-map.ts';
+import type { Replica } from './replica.ts';
+
+export const hasDiscarded = ({ table }: Replica): boolean => (table.databaseMap?.discarded.length ?? 0) > 0;
+
+/** Also while a change of the map is not committed, which may be a FLUSHDB. */
+export const mayHaveDiscarded = (replica: Replica): boolean =>
+  hasDiscarded(replica) || replica.prepared.has(DATABASE_MAP_KEY);

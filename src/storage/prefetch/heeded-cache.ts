@@ -1,0 +1,67 @@
+/**
+ * Stops prefetching where the file system does not heed it. ZFS, for one, reads a requested page only into a cache of its own. The
+ * page then never arrives, and each command would wait for it until its time is up.
+ *
+ * A slow disk is late, too. It is told apart by a plain read of the late page, which is slow there, and quick here.
+ */
+import type { Extent } from '../lmdb/tree-reader.ts';
+import type { CachedFile } from './prefetcher.ts';
+
+/** A page is late between these ages. An older one may have arrived, and been evicted again. */
+const LATE_MS = 200;
+const STALE_MS = 1_000;
+
+const QUICK_MS = 20;
+const WATCHED_BYTES_MAX = 64 << 10;
+
+/** After so many late pages in a row, each of which could be read at once, nothing is awaited for this long. */
+const UNHEEDED_MAX = 3;
+const OFF_MS = 600_000;
+
+/** After a slow read, which has held up the main loop, none is tried for this long. */
+const REST_MS = 60_000;
+
+export interface Reads {
+  /** Monotonic milliseconds. */
+  now(): number;
+  /** Reads that part of the file, and waits for it. */
+  read(extent: Extent): void;
+}
+
+export class HeededCache implements CachedFile {
+  readonly #cache: CachedFile;
+  readonly #reads: Reads;
+  #watched: (Extent & { readonly since: number }) | undefined;
+  #unheeded = 0;
+  #offUntil = -Infinity;
+  #restsUntil = -Infinity;
+
+  constructor(cache: CachedFile, reads: Reads) {
+    this.#cache = cache;
+    this.#reads = reads;
+  }
+
+  isAwaited(position: number, length: number): boolean {
+    const now = this.#reads.now();
+    if (now < this.#offUntil || !this.#cache.isAwaited(position, length)) return false;
+    if (this.#watched !== undefined && now - this.#watched.since >= LATE_MS) this.#judge(this.#watched, now);
+    if (now >= this.#restsUntil && length <= WATCHED_BYTES_MAX)
+      this.#watched ??= { position, length, since: now };
+    return now >= this.#offUntil;
+  }
+
+  #judge(watched: Extent & { readonly since: number }, now: number): void {
+    this.#watched = undefined;
+    if (now - watched.since > STALE_MS) return;
+    const isLate = this.#cache.isAwaited(watched.position, watched.length);
+    if (isLate) this.#reads.read(watched);
+    const isSlow = isLate && this.#reads.now() - now > QUICK_MS;
+    if (isSlow) this.#restsUntil = now + REST_MS;
+    this.#unheeded = isLate && !isSlow ? this.#unheeded + 1 : 0;
+    if (this.#unheeded >= UNHEEDED_MAX) this.#offUntil = now + OFF_MS;
+  }
+
+  close(): void {
+    this.#cache.close();
+  }
+}

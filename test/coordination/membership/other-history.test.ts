@@ -1,0 +1,42 @@
+/** What may not be taken for another history. The simulation has the real ones (`simulation/reverts.ts`). */
+import { expect } from 'chai';
+
+import { epoch } from '../../../src/common/ids.ts';
+import { founded, obey, start } from '../../support/fakes/coordinator-bench.ts';
+import { configuration, P } from '../../support/fakes/slave-bench.ts';
+
+describe('a slave with data that the journal does not know of', () => {
+  const claimOf = (name: string) => ({
+    epoch: epoch(3),
+    adopted: [{ partition: P, configuration: configuration(3, name), committed: 9 }],
+  });
+
+  it('is refused for good while a member is there', () => {
+    const { bench, roles } = founded('abc');
+    start(bench, roles[2], claimOf(roles[2]));
+    expect(bench.lastSent(roles[2], 'refused')).to.include({ isFinal: true, hasOtherHistory: true });
+    expect(bench.of('stop')).to.deep.equal([]);
+  });
+
+  it('stops a coordination server that no member confirms, whose journal may be an old copy', () => {
+    const { bench: before, roles } = founded('abc');
+    const bench = before.restart();
+    start(bench, roles[2], claimOf(roles[2]));
+    expect([bench.of('stop').length, bench.sent(roles[2], 'refused')]).to.deep.equal([1, []]);
+  });
+
+  it('is judged by what it had before a forfeit neither then nor later', () => {
+    const { bench, roles } = founded('abc');
+    const adopted = [{ partition: P, configuration: bench.configuration, committed: 1_000 }];
+    for (const name of roles.slice(0, 2)) bench.kill(name);
+    obey(bench, 2_000);
+    expect(bench.order({ kind: 'forfeit', partitions: [P] })).to.equal('taken');
+    obey(bench, 1_000);
+    start(bench, roles[0], { adopted });
+    obey(bench, 5_000);
+    expect(bench.members).to.include(roles[0]);
+    bench.says(roles[0], { kind: 'step-down' });
+    obey(bench, 5_000);
+    expect([bench.members, bench.sent(roles[0], 'refused')]).to.deep.equal([roles[2], []]);
+  });
+});

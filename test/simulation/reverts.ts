@@ -1,0 +1,188 @@
+/**
+ * Three machines with slow names, of which one or two are put back to a snapshot, and start without the one that has every write.
+ *
+ * Invariants
+ *   1. Each acknowledged write that a disk had when the machines started again is still on a disk at the end.
+ *   2. A machine is refused only if it has a write that the cluster lacks, or an epoch that the cluster has used otherwise.
+ *   3. The others take writes again.
+ */
+import { invariant } from '../../src/common/invariant.ts';
+import { Failure } from '../../src/common/reply.ts';
+import type { Replication } from '../../src/common/replication.ts';
+import { OtherHistory } from '../../src/slave/replication/history.ts';
+import { FILL_MS } from '../support/fakes/slave-bench.ts';
+import { Cluster } from './cluster.ts';
+import { strike } from './faults.ts';
+import { crashMachine, MACHINES, slaveAt, startMachine } from './machines.ts';
+import { Names } from './names.ts';
+import { USUAL_PACE } from './plan.ts';
+import type { SlaveProcess } from './slave.ts';
+import { World } from './world.ts';
+import { QUIET_POLICY } from '../../src/coordination/membership/grace.ts';
+
+const SETTINGS = { ...USUAL_PACE, minCopies: 1, membersMin: 2, tokens: 32, replicas: 3 };
+const ARRANGEMENT = { servers: 3, slaves: 3, readFrom: 'owner', zones: 0, graces: QUIET_POLICY } as const;
+const EVERYTHING = [Buffer.alloc(0), Buffer.from([255]), { records: 1e6, bytes: 1e9 }] as const;
+
+const WRITE_EVERY_MS = 200;
+const SETTLED_MS = 20_000;
+
+export type Ending = 'refused' | 'joined';
+
+export class RevertTrial {
+  readonly cluster: Cluster;
+  readonly #world: World;
+  readonly #acknowledged: string[] = [];
+  readonly #refused = new Set<SlaveProcess>();
+  #sent = 0;
+
+  constructor(seed: number, replication: Replication) {
+    const world = (this.#world = new World(seed));
+    const settings = { ...SETTINGS, replication, partitions: world.pick([1, 1, 4]) };
+    const cluster = (this.cluster = new Cluster(world, settings, ARRANGEMENT));
+    const all = MACHINES.flatMap((place) => [slaveAt(place), cluster.servers[place].name]);
+    cluster.control.names = cluster.peers.names = new Names(world, all, () => cluster.peers.connect());
+    cluster.onOtherHistory = (slave) => this.#refuse(slave);
+    for (const place of MACHINES) cluster.addSlave(slaveAt(place));
+  }
+
+  run(): Ending {
+    const { cluster } = this;
+    const world = this.#world;
+    const first = world.between(0, 2);
+    const [reverted, complete, third] = MACHINES.map((at) => (first + at) % 3);
+    this.#write();
+    this.#until('founded', () => this.#acknowledged.length > 3 && cluster.health === 'healthy');
+    Object.assign(cluster.peers.names, {
+      lookupMs: world.pick([300, 2_000, 30_000]),
+      isSilent: world.chance(50),
+    });
+
+    const putBack = [this.#snapshot(reverted)];
+    const isThirdKilled = world.chance(60);
+    if (isThirdKilled) crashMachine(cluster, third);
+    else putBack.push(this.#snapshot(third));
+    const count = this.#acknowledged.length + world.between(2, 10);
+    this.#until('written after the snapshot', () => this.#acknowledged.length > count);
+    // Without a later epoch, only a checkpoint proves that entries were committed.
+    if (!isThirdKilled || cluster.settings.replication === 'raft')
+      this.#pass(FILL_MS + world.between(0, 2_000));
+    if (!isThirdKilled && world.chance(50)) this.#stepDown(complete);
+    for (const place of MACHINES) crashMachine(cluster, place);
+    const owed = this.#onDisks([complete]);
+
+    this.#forgetHistory();
+    for (const one of putBack) one();
+    for (const place of [reverted, third]) startMachine(cluster, place);
+    this.#pass(world.pick([0, 500, 1_500, 8_000]) + world.between(0, 1_000));
+    startMachine(cluster, complete);
+    this.#pass(SETTLED_MS);
+    return this.#judge(owed);
+  }
+
+  #judge(owed: readonly string[]): Ending {
+    const kept = new Set(this.#onDisks(MACHINES));
+    const lost = owed.filter((mark) => !kept.has(mark));
+    invariant(lost.length === 0, () => `no disk has ${lost.join(' ')} any more`);
+    const { length } = this.#acknowledged;
+    if (this.#refused.size < 2) this.#until('written again', () => this.#acknowledged.length > length);
+    return this.#refused.size > 0 ? 'refused' : 'joined';
+  }
+
+  #slaveAt(place: number): SlaveProcess {
+    return this.cluster.slaves.get(slaveAt(place));
+  }
+
+  /** It is stopped in order, and so leaves its partitions. */
+  #stepDown(place: number): void {
+    const [slave, { now }] = [this.#slaveAt(place), this.#world];
+    strike(this.cluster, { at: now, kind: 'step-down', slave: place + 1, other: 1, ms: 10 * SETTLED_MS });
+    this.#until('stopped', () => !slave.isUp);
+  }
+
+  #snapshot(place: number): () => void {
+    const [slave, server] = [this.#slaveAt(place), this.cluster.servers[place].snapshot()];
+    const directory = slave.directory.clone();
+    return () => {
+      slave.directory = directory;
+      server();
+    };
+  }
+
+  /** The usual checks hold all servers to one history. */
+  #forgetHistory(): void {
+    const { invariants, losses } = this.cluster;
+    for (const checks of [invariants, invariants.leaders, losses])
+      for (const [name, { value }] of Object.entries(
+        Object.getOwnPropertyDescriptors(Object.getPrototypeOf(checks)),
+      ))
+        if (typeof value === 'function') checks[name] = () => undefined;
+  }
+
+  #refuse(slave: SlaveProcess): void {
+    this.#refused.add(slave);
+    const place = MACHINES.find((one) => this.#slaveAt(one) === slave);
+    this.#world.in(0, () => crashMachine(this.cluster, place));
+  }
+
+  /** The acknowledged writes that these machines have. */
+  #onDisks(places: readonly number[]): readonly string[] {
+    const stores = places.flatMap((place) => {
+      const { log, tables } = this.#slaveAt(place).directory;
+      return [log, tables];
+    });
+    const bytes = Buffer.concat(
+      stores.flatMap((store) => store.range(...EVERYTHING).map(({ value }) => value)),
+    );
+    return this.#acknowledged.filter((mark) => bytes.includes(mark));
+  }
+
+  /** Each write has a key and a connection of its own. */
+  #write(): void {
+    this.#world.in(WRITE_EVERY_MS, () => this.#write());
+    const { gateway } = this.cluster;
+    if (!gateway.isUp) return;
+    const mark = `<write ${(this.#sent += 1)}>`;
+    const connection = gateway.accept((reply) => reply instanceof Failure || this.#acknowledged.push(mark));
+    const args = ['SET', mark, mark].map((word) => Buffer.from(word));
+    connection.carry(() => gateway.process.to(() => gateway.take(connection, args)));
+  }
+
+  #until(what: string, isDone: () => boolean): void {
+    this.#pass(SETTLED_MS, isDone);
+    invariant(isDone(), `not ${what}`);
+  }
+
+  /** A slave that is to cut off committed entries ends, as in production. */
+  #pass(ms: number, isDone?: () => boolean): void {
+    for (const end = this.#world.now + ms; this.#world.now < end && isDone?.() !== true;)
+      try {
+        this.#world.runUntil(end, isDone);
+      } catch (error) {
+        if (!(error instanceof OtherHistory)) throw error;
+        const slave = [...this.cluster.slaves.values()].find(({ id }) => id === error.slave);
+        this.cluster.crashSlave(slave);
+        this.#refuse(slave);
+      }
+  }
+}
+
+/** Returns whether all seeds pass. */
+export function runRevertTrials(seeds: Iterable<number>, replications: readonly Replication[]): boolean {
+  const counts = { refused: 0, joined: 0, failed: 0 };
+  for (const seed of seeds) {
+    const replication = replications[seed % replications.length];
+    const trial = new RevertTrial(seed, replication);
+    try {
+      counts[trial.run()] += 1;
+    } catch (error) {
+      counts.failed += 1;
+      console.log(`seed ${seed}, ${replication}: ${error.message}`);
+      if (counts.failed === 1) console.log(`${trial.cluster.story.join('\n')}\n${error.stack}`);
+    }
+  }
+  console.log(
+    `${counts.refused} with a machine refused, ${counts.joined} with all joined, ${counts.failed} failed`,
+  );
+  return counts.failed === 0;
+}

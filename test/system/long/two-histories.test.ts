@@ -1,0 +1,97 @@
+/** One machine of three is put back to a snapshot, and starts with one that was away. The third has the only complete copy. */
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { expect } from 'chai';
+import { Redis } from 'ioredis';
+
+import { archiveOutput } from '../../support/archive/programs.ts';
+import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
+import { programFile, until } from '../../support/processes/program.ts';
+import { runTool } from '../../support/processes/tools.ts';
+
+const LATE = Array.from({ length: 200 }, (_, number) => `late ${number}`);
+
+describe('two histories', function () {
+  this.timeout(180_000);
+  let servers: readonly PiazzaServer[], dir: string;
+
+  const client = (server: PiazzaServer, ...words: string[]) =>
+    runTool(process.execPath, [
+      programFile('piazza-client'),
+      '--connect',
+      `${server.host}:${server.port}`,
+      ...words,
+    ]);
+
+  async function using<Result>(
+    server: PiazzaServer,
+    use: (redis: Redis) => Promise<Result>,
+  ): Promise<Result> {
+    const redis = new Redis(server.port, server.host);
+    return use(redis).finally(() => redis.disconnect());
+  }
+
+  const untilWritten = (server: PiazzaServer, key: string): Promise<void> =>
+    until('a write', async () => (await using(server, (redis) => redis.set(key, 1))) === 'OK', {
+      withinMs: 60_000,
+    });
+
+  before(async () => {
+    dir = mkdtempSync(join(tmpdir(), 'piazza-histories-'));
+    servers = await startPiazzaServers(3);
+  });
+
+  after(async () => {
+    await removeAll(servers);
+    rmSync(dir, { recursive: true });
+  });
+
+  it('are recognized, and the keys of the refused machine can be got back as the manual says', async () => {
+    const [reverted, complete, away] = servers;
+    await until('safe', async () => (await reverted.get('/safez')).status === 200, { withinMs: 60_000 });
+    await untilWritten(reverted, 'early');
+    reverted.program.signal('SIGSTOP');
+    cpSync(reverted.dir, join(dir, 'snapshot'), { recursive: true });
+    reverted.program.signal('SIGCONT');
+    await away.kill();
+    await untilWritten(complete, 'without the third');
+    await using(complete, async (redis) => {
+      for (const key of LATE) await redis.set(key, key);
+      await redis.rpush('list', ...Array.from({ length: 5_000 }, (_, number) => number));
+    });
+    await Promise.all([reverted.kill(), complete.kill()]);
+
+    rmSync(reverted.dir, { recursive: true });
+    cpSync(join(dir, 'snapshot'), reverted.dir, { recursive: true });
+    await Promise.all([reverted.start(), away.start()]);
+    await untilWritten(reverted, 'of the second history');
+    for (const _ of ['is refused', 'refuses to start']) {
+      await complete.start().catch(String);
+      await until('ended', () => complete.program.isOver);
+      expect(complete.program.tail).to.include('see "two histories" in docs/troubleshooting.md');
+    }
+    expect((await client(reverted, 'status')).out.replaceAll(/\s+/g, ' ')).to.include(
+      'there are two histories',
+    );
+
+    const dump = join(dir, 'lost.rdb');
+    await archiveOutput('extract', complete.dir, dump);
+    expect(await client(reverted, 'restore', '--merge', 'keep', dump)).to.include({ status: 0 });
+    await using(reverted, async (redis) => {
+      expect(await redis.mget(LATE)).to.deep.equal(LATE);
+      expect([await redis.llen('list'), await redis.get('of the second history')]).to.deep.equal([
+        5_000,
+        '1',
+      ]);
+    });
+
+    rmSync(join(complete.dir, 'piazza-server'), { recursive: true });
+    await complete.start();
+    await until('safe again', async () => (await reverted.get('/safez')).status === 200, {
+      withinMs: 60_000,
+    });
+    expect((await client(reverted, 'status')).out).not.to.include('two histories');
+  });
+});
