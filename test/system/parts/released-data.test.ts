@@ -13,6 +13,7 @@
  *     format-9    commit 2569b76: `format-8-server` after more writes, with flush marks and declared users
  *     format-10   commit 2f5f5d8: `format-9` with 4,096 databases, swapped ones, producers, a selector, `volatile-lrm` and a large value
  *     format-11   commit 08b132f: one `piazza-server` with a table of a later generation, and a flush and patches in the log
+ *     format-12   commit c4ba6560: `format-11` with two discarded databases, of which one was not swept yet
  *
  * Commit dcd115b2 has format 8, too:
  *
@@ -249,6 +250,17 @@ async function checkPatched(redis: Redis): Promise<void> {
   expect(await redis.get('bits')).to.equal(`${'x'.repeat(9_000)}patched`.padEnd(20_000, 'x'));
 }
 
+async function checkDiscarded(redis: Redis): Promise<void> {
+  for (const [database, value] of [
+    [6, 'swept'],
+    [7, 'not swept'],
+  ] as const) {
+    await redis.select(database);
+    expect([await redis.keys('*'), await redis.get('kept')]).to.deep.equal([['kept'], value]);
+  }
+  expect((await redis.info('keyspace')).match(/^db\d+/gm)).to.deep.equal(['db0', 'db5', 'db6', 'db7']);
+}
+
 /** The collections `changed:…` are in the tables, and the removal of their first elements is only in the log. */
 async function checkChanged(redis: Redis): Promise<void> {
   await redis.select(5);
@@ -270,6 +282,7 @@ const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)
   'format-9.tar.gz': [checkLevel5, checkCollections, checkDatabase],
   'format-10.tar.gz': [checkLevel6, checkLevel5, checkCollections, checkDatabase],
   'format-11.tar.gz': [checkPatched],
+  'format-12.tar.gz': [checkPatched, checkDiscarded],
   'format-11-0.2.0.tar.gz': [
     checkPatched,
     checkLevel5,
