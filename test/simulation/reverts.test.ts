@@ -8,4 +8,12 @@ describe('machines that are put back to a snapshot, while names are slow', () =>
     it(`do not make the cluster overwrite the only complete copy, with ${replication}`, () => {
       expect([7, 15].map((seed) => new RevertTrial(seed, replication).run())).to.include('refused');
     });
+
+  it('do not make it overwrite one that has stepped down, and returns before the others have missed it', () => {
+    expect(new RevertTrial(8_400_010, 'two-phase').run()).to.equal('refused');
+  });
+
+  it('do not make it overwrite one whose journal they have taken over', () => {
+    expect(new RevertTrial(8_400_066, 'two-phase').run()).to.equal('refused');
+  });
 });

@@ -5,7 +5,8 @@
 
 const IS_OF_CLOUD = /^(AWS_|(https?|all|no)_proxy$)/i;
 
-for (const name of Object.keys(process.env)) if (IS_OF_CLOUD.test(name)) delete process.env[name];
+for (const name of Object.keys(process.env))
+  if (IS_OF_CLOUD.test(name)) Reflect.deleteProperty(process.env, name);
 
 export const NO_CLOUD = {
   AWS_EC2_METADATA_DISABLED: 'true',

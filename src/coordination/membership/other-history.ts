@@ -33,6 +33,14 @@ const contradicting = (
     return isOfOtherHistory(claim, store, removals) && !isNamed(state, partition, store);
   });
 
+/** Where fences remove members, a slave leaves a configuration only for a later one that is in the journal. */
+const leftUnknown = (state: State, former: readonly HeldPartition[]): readonly HeldPartition[] =>
+  traitsOf(state).isSelfGoverned
+    ? []
+    : former.filter(
+        ({ partition, configuration }) => configuration.epoch >= configurationAt(state, partition).epoch,
+      );
+
 /**
  * A member that has returned in time can still bring its writes in. But it does not answer a fence whose number it has seen in
  * its own history, so the planner gives that fence a new one.
@@ -47,15 +55,11 @@ export function renumberFences(state: State, { adopted, store }: Registration): 
   }
 }
 
-/** What a registration says of the partitions in which its slave may still be taken for a member. The others it wipes or cuts. */
-export const claimsOf = (
-  state: State,
-  { adopted, former = [], store }: Registration,
-): readonly HeldPartition[] =>
-  // The codec has checked the store's form.
-  [...adopted, ...former].filter(
-    ({ partition }) => traitsOf(state).isSelfGoverned || isNamed(state, partition, store as StoreId),
-  );
+/** A learner gives up what it had, so that must not be held against it later. */
+export function dropClaim(state: State, slave: SlaveId, partition: Partition): void {
+  const session = state.sessions.get(slave);
+  if (session !== undefined) session.claims = session.claims.filter((claim) => claim.partition !== partition);
+}
 
 /**
  * For those that were registered when a fence or an election left them behind. They hear this before they hear its result. A claim
@@ -78,9 +82,12 @@ export function verdictOnHistory(
   state: State,
   { clusterId, store, adopted, former = [] }: Registration,
 ): 'other' | 'unproven' | undefined {
+  if (clusterId !== state.view.clusterId) return undefined;
   // The codec has checked the store's form.
-  const claims =
-    clusterId === state.view.clusterId ? contradicting(state, store as StoreId, [...adopted, ...former]) : [];
+  const claims = [
+    ...contradicting(state, store as StoreId, [...adopted, ...former]),
+    ...leftUnknown(state, former),
+  ];
   const isHere = (member: Member): boolean =>
     member.store !== store && state.sessions.get(member.slave)?.store === member.store;
   if (claims.length === 0) return undefined;

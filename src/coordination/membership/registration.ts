@@ -26,7 +26,7 @@ import { expectHeartbeats } from '../health/failure-detection.ts';
 import { OTHER_REPLICAS, slaveChange } from '../journal.ts';
 import { canJudgeJournal } from './credible.ts';
 import { onDamaged, orderRebuild, refusalOfSalvaged } from '../health/damaged-slaves.ts';
-import { OTHER_HISTORY_REFUSAL, claimsOf, renumberFences, verdictOnHistory } from './other-history.ts';
+import { OTHER_HISTORY_REFUSAL, renumberFences, verdictOnHistory } from './other-history.ts';
 import { type Refusal, refusalOfIdentity } from './identities.ts';
 import { next } from './stages.ts';
 import { endGraces, noteReturn } from './grace.ts';
@@ -345,7 +345,7 @@ function open(state: State, link: LinkId, message: Registration, isStart: boolea
     store: store as StoreId, // As above.
     nonce: boot.nonce,
     program,
-    claims: claimsOf(state, message),
+    claims: [...message.adopted, ...(message.former ?? [])],
     keepsAll: message.durability === 'fsync' && message.isSalvaged !== true,
     since: before?.nonce === boot.nonce ? before.since : state.now,
     report: before?.nonce === boot.nonce ? before.report : undefined,

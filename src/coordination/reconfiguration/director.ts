@@ -17,6 +17,7 @@ import { isAnyLeaving, nextBatch } from './leadership-transfers.ts';
 import { complaints } from '../health/heartbeat-tally.ts';
 import { replicate } from './replicate.ts';
 import type { Situation, Step } from './situation.ts';
+import { dropClaim } from '../membership/other-history.ts';
 import { conclude, journal } from './results.ts';
 import {
   configurationAt,
@@ -237,6 +238,7 @@ function startGrows(state: State, steps: readonly (Step & { kind: 'grow' })[]): 
     const learnerNonce = state.view.slaves.get(learner.slave)?.boot.nonce ?? '';
     state.intentions.set(partition, { kind: 'grow', epoch: number, members, learner, learnerNonce });
     state.grows.set(partition, { epoch: number, isDropping: false });
+    dropClaim(state, learner.slave, partition);
   }
   sumCopying(
     state,

@@ -153,7 +153,7 @@ function concludeWithRemovals(state: State, results: ReadonlyMap<Partition, Conf
   expelOtherHistories(state, new Set(results.keys()));
 }
 
-/** What the journal keeps of the members that this result of a fence removes (N6). */
+/** What the journal keeps of the members that this result of a fence removes, and of those that earlier ones have (N6). */
 function removalsBy(state: State, partition: Partition, result: Configuration): readonly Removal[] {
   const round = state.fences.get(partition);
   invariant(round, 'it is the result of a fence');
@@ -169,7 +169,11 @@ function removalsBy(state: State, partition: Partition, result: Configuration): 
   const endSeq = ends.length === 0 ? undefined : Math.max(...ends);
   const stores = new Set([...round.intention.ask, ...members].map(({ store }) => store));
   for (const { store } of result.members) stores.delete(store);
-  return Array.from(stores, (store) => ({ store, ...before, endSeq }));
+  // The members may have been put back since an earlier removal, while the journal was not.
+  const earlier = (state.removals.get(partition)?.list ?? [])
+    .filter(({ store }) => !stores.has(store) && !result.members.some((one) => one.store === store))
+    .map((one) => ({ ...one, endSeq: one.endSeq && Math.min(one.endSeq, endSeq ?? Infinity) }));
+  return [...earlier, ...Array.from(stores, (store) => ({ store, ...before, endSeq }))];
 }
 
 function isQuiesceOver({ now, tally }: State, { quiescedUntil, intention }: FenceRound): boolean {

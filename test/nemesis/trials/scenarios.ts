@@ -12,6 +12,7 @@ import { messageOf, secondsText, SHAPE_NAMES, type ShapeName, SHAPES, wholeOf, w
 import { type Perform, type Room, runProgram, sideBySide } from './rooms.ts';
 import { clockScenarios } from './scenarios/clock.ts';
 import { damageScenarios } from './scenarios/damage.ts';
+import { loadScenarios } from './scenarios/load.ts';
 import { operationScenarios } from './scenarios/operation.ts';
 import type { Scenario } from './scenarios/scenario.ts';
 import { sicknessScenarios } from './scenarios/sickness.ts';
@@ -28,7 +29,13 @@ const { values } = parseArgs({
   },
 });
 
-const SCENARIOS = [...damageScenarios, ...clockScenarios, ...sicknessScenarios, ...operationScenarios];
+const SCENARIOS = [
+  ...damageScenarios,
+  ...clockScenarios,
+  ...sicknessScenarios,
+  ...operationScenarios,
+  ...loadScenarios,
+];
 const NAMES = SCENARIOS.map(({ name }) => name);
 
 interface Task {

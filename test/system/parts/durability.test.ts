@@ -124,7 +124,7 @@ describe('what a store on disk calls done', () => {
     }).timeout(20_000);
 
     it('ends too when the disk fails behind os', async () => {
-      const failing = traced('fdatasync:error=EIO:when=5+', 'log.0', 'os', 'count');
+      const failing = traced('fdatasync:error=EIO:when=5+', 'log.0', 'os', 'trickle');
       const lines = await linesOf(failing);
       expect(lines.slice(-2)).to.deep.equal(['failed StoreFailure', 'read StoreFailure']);
       expect(failing.exitCode).to.equal(3);

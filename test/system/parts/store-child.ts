@@ -3,6 +3,7 @@
  *
  *      store-child.ts DIR fsync|direct|os hold        puts held=yes, says "ready", waits
  *      store-child.ts DIR fsync|direct|os count       commits 0, 1, 2, …; prints each number when it is done
+ *      store-child.ts DIR fsync|direct|os trickle     the same with pauses, so that it outlasts many flushes of `os`
  *      store-child.ts DIR fsync|direct|os time         prints the shortest and the longest of some commits, in milliseconds
  *
  * A failure of the store is printed as a line that begins with "failed", and reads are tried after it.
@@ -60,17 +61,21 @@ const commit = (...changes: readonly Change[]): Promise<void> =>
     store.commit(changes, resolve);
   });
 
+async function count(isSlow: boolean): Promise<void> {
+  for (let number = 0; number < COUNT_MAX; number += 1) {
+    await commit(put(`n${number}`, Buffer.alloc(3_000, number % 256)), put('last', String(number)));
+    say(String(number));
+    if (isSlow) await new Promise((resolve) => setTimeout(resolve, 2));
+  }
+}
+
 const actions: Record<string, () => Promise<void>> = {
   hold: async () => {
     await commit(put('held', 'yes'));
     say('ready');
   },
-  count: async () => {
-    for (let number = 0; number < COUNT_MAX; number += 1) {
-      await commit(put(`n${number}`, Buffer.alloc(3_000, number % 256)), put('last', String(number)));
-      say(String(number));
-    }
-  },
+  count: () => count(false),
+  trickle: () => count(true),
   time: async () => {
     await commit(put('warm', 'up'));
     // Until the tree takes it over, which happens a quarter of a second after.
