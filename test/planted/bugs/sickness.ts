@@ -221,8 +221,8 @@ export const sickness: readonly Bug[] = [
     edits: [
       {
         file: 'src/coordination/membership/other-history.ts',
-        find: 'claims.filter((claim)',
-        replace: '[].filter((claim)',
+        find: '  claims.filter((claim) => {',
+        replace: '  [].filter((claim) => {',
       },
     ],
   },
