@@ -26,12 +26,10 @@ export function refusalOfIdentity(
   known: SlaveRecord,
   message: Registration,
 ): Refusal | undefined {
+  const ofCopy = refusalOfCopy(state, known, message);
+  if (ofCopy !== undefined) return ofCopy;
   if (known.store !== message.store) return refusalOfStranger(state, known, message);
-  return (
-    refusalOfBoot(known, message) ??
-    refusalOfClone(state, known, message) ??
-    refusalOfCopy(state, known, message)
-  );
+  return refusalOfBoot(known, message) ?? refusalOfClone(state, known, message);
 }
 
 function refusalOfBoot(known: SlaveRecord, { boot }: Registration): Refusal | undefined {
@@ -81,8 +79,8 @@ function refusalOfStranger(
 }
 
 /**
- * In a `piazza-server`, files that appear at another machine's address may be a copy, made while their own machine is stopped. That
- * one would be locked out when it starts. Two that have swapped their addresses show it by both appearing elsewhere.
+ * In a `piazza-server`, an id that appears at another machine's address may come from copied files, also with a new store. Its own
+ * machine would be locked out. Two that have swapped their addresses show it by both appearing elsewhere.
  */
 function refusalOfCopy(state: State, known: SlaveRecord, { host, port }: Registration): Refusal | undefined {
   const { movers } = state.newcomers;

@@ -8,7 +8,7 @@ import { statusOf } from '../../../src/coordination/reporting/status.ts';
 import { headChange } from '../../../src/coordination/journal.ts';
 import { NO_WRITES } from '../../../src/common/message/trace.ts';
 import { slaveId } from '../../../src/common/ids.ts';
-import { P } from '../../support/fakes/slave-bench.ts';
+import { P, storeOf } from '../../support/fakes/slave-bench.ts';
 
 describe('the minimum of members', () => {
   it('keeps dead members while nobody can take their place', () => {
@@ -205,6 +205,9 @@ describe('a later start of a store at another address', () => {
   it("does not lock the original out from another machine's address", () => {
     const bench = stoppedAtOwnAddresses();
     start(bench, 'a', { boot: { count: 3, nonce: 'copy' }, host: 'b' });
+    expect(bench.lastSent('a', 'refused')).to.include({ isFinal: false });
+    // A copy that was refused has set its data aside.
+    start(bench, 'a', { store: storeOf('z'), host: 'b' });
     expect(bench.lastSent('a', 'refused')).to.include({ isFinal: false });
     start(bench, 'a', { host: 'a' });
     bench.persist();

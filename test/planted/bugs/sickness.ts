@@ -265,7 +265,7 @@ export const sickness: readonly Bug[] = [
     edits: [
       {
         file: 'src/coordination/membership/identities.ts',
-        find: 'refusalOfClone(state, known, message) ??',
+        find: ' ?? refusalOfClone(state, known, message)',
         replace: '',
       },
     ],

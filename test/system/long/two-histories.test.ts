@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { archiveOutput } from '../../support/archive/programs.ts';
+import { archiveOutput, runArchive } from '../../support/archive/programs.ts';
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
 import { programFile, until } from '../../support/processes/program.ts';
 import { runTool } from '../../support/processes/tools.ts';
@@ -93,5 +93,11 @@ describe('two histories', function () {
       withinMs: 60_000,
     });
     expect((await client(reverted, 'status')).out).not.to.include('two histories');
+  });
+
+  it('leave the keys of a machine that was stopped in order to be extracted, too', async () => {
+    await servers[2].stop();
+    const { err } = await runArchive('extract', servers[2].dir, join(dir, 'stopped.rdb'));
+    expect(Number(/^(\d+) keys/.exec(err)?.[1]), err).to.be.above(LATE.length);
   });
 });

@@ -8,14 +8,14 @@ import type { TableStore } from '../../../storage/table-store.ts';
 import { LOG_LETTER } from '../../log/store-layout.ts';
 import { advance } from '../../replication/history.ts';
 import { recover } from '../../replication/recovery.ts';
-import { isMember } from '../../replication/replica.ts';
+import { canResume, isMember } from '../../replication/replica.ts';
 import { init, replicasOf } from '../../state.ts';
 import { isIntactRecord } from '../../tables/record.ts';
 import type { Table } from '../../tables/tables.ts';
 import { readIdentity } from '../store-identity.ts';
 
 /**
- * Gives `use` the tables of the partitions of which it is a member, with their whole logs applied: the last entries may have been
+ * Gives `use` the tables of the partitions of which it is a member, or was until it stepped down, with their whole logs applied: the last entries may have been
  * acknowledged, although this slave has not heard so.
  * @throws BrokenStore or StoreFailure if it is damaged, or in use.
  */
@@ -34,8 +34,8 @@ export async function readOffline<Result>(
     const config = { self: identity, nonce: '', logKeepBytes: 0, copyRate: 0, scripts };
     const state = init(config, store.tables, { now: now(), wall: wallNow() });
     recover(state, store);
-    const members = replicasOf(state).filter(isMember);
-    if (members.length === 0) throw new BrokenStore('it was no member of any partition');
+    const members = replicasOf(state).filter((replica) => isMember(replica) || canResume(replica));
+    if (members.length === 0) throw new BrokenStore('it has no complete replica of any partition');
     for (const replica of members) advance(replica, replica.log.end.seq, state.host);
     const tables = members.map(({ table }) => table);
     return use(store.tables, tables);
