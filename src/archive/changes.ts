@@ -61,7 +61,7 @@ export class Changes {
       let time = 0;
       for (const entry of entriesIn(bytes)) {
         time = Math.max(time, timeOfEntry(entry, frame));
-        // Those before the time may have discarded a database.
+        // Entries before `from` are read too, into no row: they may have discarded a database.
         if (time <= to) this.#count(time > from ? this.#rowOf(time) : emptyRow(0), entry);
       }
     }

@@ -16,6 +16,6 @@ export interface Bucket {
 
 export interface Listed {
   readonly name: string;
-  /** Its storage class, if it cannot be read from there without being restored. */
+  /** The object's storage class, if the object must be restored from it before it can be read. */
   readonly coldClass?: string | undefined;
 }

@@ -13,10 +13,12 @@ const START_PATIENCE_MS = 3_000;
 
 export const nameChanges = new Set<() => void>();
 
+const systemLookup = (name: string, done: (found: Found) => void): void =>
+  lookup(name, { all: true }, (error, found) => done(error ?? found.map(({ address }) => address)));
+
 export const names = new NameCache({
   ...machineClock,
-  lookup: (name, done) =>
-    lookup(name, { all: true }, (error, found) => done(error ?? found.map(({ address }) => address))),
+  lookup: systemLookup,
   isDenial: (error) => codeOf(error) === 'ENOTFOUND',
   onChange: () => nameChanges.forEach((listener) => listener()),
 });
@@ -56,10 +58,7 @@ export function dialling<Kind extends Socket>(host: string, open: (options: Name
 const resolved = (name: string, patienceMs?: number): Promise<Found> =>
   new Promise((done) => names.resolve(name, done, patienceMs));
 
-const lookedUp = (host: string): Promise<Found> =>
-  new Promise((done) =>
-    lookup(host, { all: true }, (error, found) => done(error ?? found.map(({ address }) => address))),
-  );
+const lookedUp = (host: string): Promise<Found> => new Promise((done) => systemLookup(host, done));
 
 /** None if the name cannot be resolved. */
 export async function addressesOf(host: string, patienceMs?: number): Promise<readonly string[]> {

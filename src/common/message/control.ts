@@ -89,7 +89,7 @@ export interface Registration {
   readonly epoch: Epoch;
   /** The configurations that it has adopted. They may reveal a grow that the journal has not heard of. */
   readonly adopted: readonly HeldPartition[];
-  /** Those that it has left, as by stepping down, and whose data it still has (N6). */
+  /** The configurations that the slave has left, as by stepping down, and whose data it still has (N6). */
   readonly former?: readonly HeldPartition[] | undefined;
   /** Undefined if it knows of no damage. */
   readonly damaged?: DamageReport | undefined;
@@ -127,7 +127,7 @@ export interface FenceAnswer {
   readonly promised: readonly { readonly slave: SlaveId; readonly ms: number }[];
   /** The slave has forgotten which leases it gave before it started. Any slave may hold one, for this long. */
   readonly promisedAllMs: number;
-  /** It has been in sync with an owner since it started, so its log lacks nothing that a reboot took (F10). */
+  /** The slave has been in sync with an owner since it started, so its log lacks nothing that a reboot took (F10). */
   readonly hasCaughtUp?: boolean | undefined;
 }
 
@@ -242,7 +242,7 @@ export type FromSlave =
   | { readonly kind: 'digests'; readonly items: readonly PartitionDigests[] }
   /** It replaces what the slave has said before. */
   | ({ readonly kind: 'damaged' } & DamageReport)
-  /** It has committed entries that its owner lacks, and ends (N6). */
+  /** The slave has committed entries that its owner lacks, and ends (N6). */
   | { readonly kind: 'other-history' }
   /** Its disk has failed, so the data in this store must not be trusted again (I3). */
   | { readonly kind: 'failed'; readonly why: string };
@@ -272,7 +272,7 @@ export type ToSlave =
       readonly leader?: string | undefined;
       /** Its directory is an old or a second copy of a store, and must never be used (I2). */
       readonly isStale?: boolean | undefined;
-      /** Its directory has writes that the cluster lacks, and must be kept as it is (N6). */
+      /** The slave's directory has writes that the cluster lacks, and must be kept as it is (N6). */
       readonly hasOtherHistory?: boolean | undefined;
     }
   /** The time of the other slaves, which contradicts this one's clock. Left out: that clock is believed (U7). */

@@ -148,11 +148,11 @@ export class Front {
     await Promise.all([this.sentinels.close(), this.#gateway?.close()]);
   }
 
-  /** Of our own coordinator, or of the server that leads. */
   get slaves(): Iterable<{ readonly host: string }> {
     return this.#shown.view.slaves.values();
   }
 
+  /** Of our own coordinator, or of the server that leads. */
   show(shown: Shown): void {
     const isAlike = isServedAlike(this.#shown.view.settings, shown.view.settings);
     this.#shown = shown;

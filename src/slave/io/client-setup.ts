@@ -1,10 +1,9 @@
 /** Sets up a slave's server for clients from the slave's settings. */
 import { Settings } from '../../redis/session/config/settings.ts';
-import { Accounts, type Directed } from '../../redis/users/accounts.ts';
+import type { Directed } from '../../redis/users/accounts.ts';
 import type { SlaveConfig } from '../../common/config/schema.ts';
-import { SeldomLine } from '../../common/io/seldom-line.ts';
 import { clientsMax } from '../../redis/protocol/io/open-files.ts';
-import { passwords } from '../../redis/users/io/passwords.ts';
+import { accountsOf } from '../../redis/users/io/accounts.ts';
 import { clientTlsOf } from '../../redis/protocol/io/client-tls.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { FromSlave } from '../../common/message/control.ts';
@@ -39,9 +38,6 @@ export function clientServerOf(
   { taken, state, secret }: OpenedDirectory,
   { tell, ...rest }: Wiring,
 ): ClientServer {
-  const refusals = new SeldomLine({
-    warn: (who) => tell({ kind: 'login-refused', who }),
-  });
   return new ClientServer({
     ...rest,
     host: config.host,
@@ -63,14 +59,7 @@ export function clientServerOf(
     sentinelNames: config.sentinelName,
     scripts: state.config.scripts,
     dataset: new DatasetState(),
-    accounts: new Accounts({
-      passwords,
-      isProtected: config.protectedMode === 'yes',
-      mayHavePassword: secret !== undefined,
-      renames: config.renames,
-      hasAllChannels: config.hasAllChannels,
-      onRefused: (who) => refusals.warn(who),
-    }),
+    accounts: accountsOf(config, secret, (who) => tell({ kind: 'login-refused', who })),
   });
 }
 

@@ -6,7 +6,7 @@ const ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>',
 export const elementsOf = (name: string, xml: string): readonly string[] =>
   Array.from(xml.matchAll(new RegExp(`<${name}>(.*?)</${name}>`, 'gs')), ([, inside = '']) => inside);
 
-/** Of the first element of this name, which has no others inside. */
+/** The text of the first element of this name that has no elements inside. */
 export const textOf = (name: string, xml: string): string | undefined =>
   new RegExp(`<${name}>([^<]*)</${name}>`)
     .exec(xml)?.[1]

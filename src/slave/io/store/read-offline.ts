@@ -15,8 +15,8 @@ import type { Table } from '../../tables/tables.ts';
 import { readIdentity } from '../store-identity.ts';
 
 /**
- * Gives `use` the tables of the partitions of which it is a member, or was until it stepped down, with their whole logs applied: the last entries may have been
- * acknowledged, although this slave has not heard so.
+ * Gives `use` the tables of the partitions of which it is a member, or was until it stepped down, with their
+ * whole logs applied: the last entries may have been acknowledged, although this slave has not heard so.
  * @throws BrokenStore or StoreFailure if it is damaged, or in use.
  */
 export async function readOffline<Result>(

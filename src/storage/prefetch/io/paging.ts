@@ -1,6 +1,7 @@
 /** What Linux tells the prefetcher about a file and about this process. */
 import { readSync, statfsSync } from 'node:fs';
 
+import { now } from '../../../common/io/clock.ts';
 import { mapBytesMax } from '../../../common/io/resources.ts';
 import type { Extent } from '../../lmdb/tree-reader.ts';
 import { HeededCache } from '../heeded-cache.ts';
@@ -9,8 +10,6 @@ import { PageCache } from './page-cache.ts';
 
 /** `ZFS_SUPER_MAGIC`. It does not fill the page cache when asked to. */
 const ZFS = 0x2f_c1_2f_c1;
-
-const now = (): number => performance.now();
 
 export const pagingOf = (fd: number): Paging => ({
   now,

@@ -1,13 +1,12 @@
-/** The users of a coordination server's own ports. */
-import type { CoordinationConfig } from '../../common/config/schema.ts';
-import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
-import { Accounts, type Directed } from '../../redis/users/accounts.ts';
-import { SeldomLine } from '../../common/io/seldom-line.ts';
-import { passwords } from '../../redis/users/io/passwords.ts';
+/** Sets up the users of a server's ports from its settings. */
+import type { ClusterSecret } from '../../../common/io/cluster-secret.ts';
+import { Accounts, type Directed } from '../accounts.ts';
+import { SeldomLine } from '../../../common/io/seldom-line.ts';
+import { passwords } from './passwords.ts';
 
 /** `onRefused` hears of wrong passwords, but seldom. */
 export function accountsOf(
-  config: CoordinationConfig & Directed,
+  config: Directed & { readonly protectedMode: 'yes' | 'no' },
   secret: ClusterSecret | undefined,
   onRefused: (who: string) => void,
 ): Accounts {
