@@ -11,6 +11,7 @@ import { textOf } from './support/source-tree.ts';
 const FORMATS: Readonly<Record<string, object>> = {
   '0.2': { featureVersion: 7, protocol: 2, archive: 1, spool: 'piazza spool 2' },
   '0.3.0-alpha': { featureVersion: 8, protocol: 2, archive: 1, spool: 'piazza spool 2' },
+  '0.3.0-beta': { featureVersion: 9, protocol: 2, archive: 1, spool: 'piazza spool 2' },
 };
 
 describe('this release', () => {

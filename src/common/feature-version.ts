@@ -10,7 +10,7 @@
 import { isFounded, type View } from './view.ts';
 
 /** What this version can. */
-export const FEATURE_VERSION = 8;
+export const FEATURE_VERSION = 9;
 
 /** The feature version that brings each feature. At feature version 0 one directory keeps the journal. */
 const FEATURE_VERSIONS = {
@@ -77,6 +77,9 @@ const FEATURE_VERSIONS = {
 
   /** FLUSHDB discards a stored database, whose keys the sweep deletes later. */
   'discarded-databases': 8,
+
+  /** Gateways tell the owner which watches have ended. */
+  unwatch: 9,
 } as const;
 
 export type Feature = keyof typeof FEATURE_VERSIONS;
