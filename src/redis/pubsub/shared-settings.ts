@@ -1,28 +1,36 @@
 /**
- * A `CONFIG SET` of a setting that has an effect (`session/config/tuning.ts`) holds at all servers.
+ * A `CONFIG SET` holds at all servers (protocol, M7).
  *
- * Each has a version, which rises when it is set at whichever server. Of two values with one version, the greater text counts.
- * A server that starts gets them from the others, so they last until all have stopped.
+ * Each setting has a version, which rises when it is set at whichever server. Of two values with one version, the greater text
+ * counts. A server passes on what is new to it, since the first one may die before it has told everybody. A server that starts gets
+ * all values from the others, so they last until all have stopped.
  */
 import type { Settings } from '../session/config/settings.ts';
 import { EVENTS } from '../session/config/tuning.ts';
 import { type Item, itemOf, numberIn } from './frames.ts';
 
+interface Versioned {
+  readonly version: number;
+  readonly value: string;
+}
+
+const UNSET: Versioned = { version: 0, value: '' };
+
 export class SharedSettings {
   readonly #settings: Settings;
-  readonly #versions = new Map<string, number>();
+  readonly #share: (item: Item) => void;
+  readonly #latest = new Map<string, Versioned>();
 
   constructor(settings: Settings, share: (item: Item) => void) {
     this.#settings = settings;
-    settings.onTuned = (name) => {
-      this.#versions.set(name, (this.#versions.get(name) ?? 0) + 1);
-      share(this.#itemOf(name));
-    };
+    this.#share = share;
+    settings.onSet = (name, value) =>
+      this.#note(name, { version: (this.#latest.get(name) ?? UNSET).version + 1, value });
   }
 
   /** For a peer that is met. */
   get items(): readonly Item[] {
-    return Array.from(this.#versions.keys(), (name) => this.#itemOf(name));
+    return Array.from(this.#latest, ([name, latest]) => settingItem(name, latest));
   }
 
   heard(item: Item): void {
@@ -31,17 +39,19 @@ export class SharedSettings {
     const [name, value] =
       item.kind === 'events' ? [EVENTS, text] : [text.slice(0, blank), text.slice(blank + 1)];
     const version = numberIn(item.name) ?? 0;
-    const known = this.#versions.get(name) ?? 0;
-    const isNewer = version > known || (version === known && value > this.#settings.shownOf(name));
-    if (isNewer && this.#settings.learn(name, value)) this.#versions.set(name, version);
+    const known = this.#latest.get(name) ?? UNSET;
+    const isNewer = version > known.version || (version === known.version && value > known.value);
+    if (isNewer && this.#settings.learn(name, value)) this.#note(name, { version, value });
   }
 
-  /** The events have a kind of their own, which earlier versions know. */
-  #itemOf(name: string): Item {
-    const version = `${this.#versions.get(name) ?? 0}`;
-    const value = this.#settings.shownOf(name);
-    return name === EVENTS
-      ? itemOf('events', version, value)
-      : itemOf('setting', version, `${name} ${value}`);
+  #note(name: string, latest: Versioned): void {
+    this.#latest.set(name, latest);
+    this.#share(settingItem(name, latest));
   }
 }
+
+/** The events have a kind of their own, which earlier versions know. */
+const settingItem = (name: string, { version, value }: Versioned): Item =>
+  name === EVENTS
+    ? itemOf('events', `${version}`, value)
+    : itemOf('setting', `${version}`, `${name} ${value}`);

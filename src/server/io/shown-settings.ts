@@ -2,7 +2,7 @@
 import type { Log } from '../../common/io/log.ts';
 import { clientsMaxOf, filesMax } from '../../redis/protocol/io/open-files.ts';
 import type { RespServer } from '../../redis/protocol/io/server.ts';
-import type { Live, Settings } from '../../redis/session/config/settings.ts';
+import { firstNameOf, type Live, type Settings } from '../../redis/session/config/settings.ts';
 import { idle } from '../../redis/session/config/settings-table.ts';
 import { redisNames, secretNames } from '../config/redis-settings.ts';
 import type { Setup } from '../config/setup.ts';
@@ -31,21 +31,16 @@ export function applySettings(
       `maxclients is ${allowed} instead of ${maxclients}, because this process may not open more files: raise ulimit -n, or LimitNOFILE=`,
     );
   server.closeIdleAfter(Number(timeout) * 1_000);
-  settings.startWith(setup.tuned);
+  // What has no effect is shown as it was given, as after CONFIG SET.
+  settings.startWith([...[...passedOver].filter(([name]) => isIdle(firstNameOf(name))), ...setup.tuned]);
   const limitBulks = (bytes: string): void => {
     server.limitBulks(Number(bytes));
     limitStrings(Number(bytes));
   };
   limitBulks(redis['proto-max-bulk-len']);
-  // What has no effect is shown as it was given, as after CONFIG SET.
-  const idleValues = idle.flatMap(([name, , read]) => {
-    const found = passedOver.has(name) ? read(Buffer.from(passedOver.get(name) ?? '')) : undefined;
-    return found !== undefined && 'value' in found ? [[name, found.value] as const] : [];
-  });
   const shown = redisNames.filter((name) => !secretNames.includes(name));
   settings.takeOver({
     facts: [
-      ...idleValues,
       ...shown.map((name) => [name, redis[name]] as const),
       ['maxclients', `${allowed}`],
       ['port', `${isPlainOff ? 0 : server.port}`],
@@ -64,6 +59,8 @@ export function applySettings(
     },
   });
 }
+
+const isIdle = (name: string): boolean => idle.some(([one]) => one === name);
 
 /** In the words of Redis. */
 function tooManyFiles(wanted: string): string | undefined {

@@ -150,7 +150,7 @@ describe('the mesh', () => {
     expect(world.servers.map(({ settings }) => settings.wantedEvents)).to.deep.equal(['xE', 'xE', 'xE']);
   });
 
-  it('shares the settings that have an effect, and no others', () => {
+  it('shares every setting, also with a server that starts later', () => {
     const words = ['slowlog-max-len', '5', 'client-output-buffer-limit', 'normal 9 0 0', 'hz', '20'];
     a.settings.set(words.map((word) => Buffer.from(word)));
     const { settings } = world.start();
@@ -159,8 +159,19 @@ describe('the mesh', () => {
     expect([slowLog.entriesMax, clients.normal.hardBytes, settings.shownOf('hz')]).to.deep.equal([
       5,
       9,
-      '10',
+      '20',
     ]);
+  });
+
+  it('passes on a setting whose server dies before it has told everybody', () => {
+    const c = world.start();
+    world.connect();
+    a.settings.set(['hz', '20'].map((word) => Buffer.from(word)));
+    world.settle(c);
+    a.isAlive = false;
+    world.breakLinks();
+    world.connect();
+    expect(world.living.map(({ settings }) => settings.shownOf('hz'))).to.deep.equal(['20', '20']);
   });
 
   it('tells a server that starts later which scripts were loaded', () => {

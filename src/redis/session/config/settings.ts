@@ -1,9 +1,9 @@
 /**
- * The settings of one server, as CONFIG shows and takes them.
+ * The settings of one server, as CONFIG shows and takes them. A value comes from the first of these that has one:
  *
- * What clients set has no effect, except for the tuning (`tuning.ts`) and live settings, because only such values are taken.
- * It is kept as a Redis keeps it: by this server, until it ends. Only the tuning is shared with other servers, and
- * `maxmemory` with its policy is the cluster's.
+ *     CONFIG SET at any server (`pubsub/shared-settings.ts`) ─► the file and the options ─► the table
+ *
+ * `maxmemory` with its policy is the cluster's, and `requirepass` is a password of the user `default`.
  *
  * Invariant: at most one value is kept for each line of the table, and none is longer than a number or a few words.
  */
@@ -17,7 +17,7 @@ import { elsewhere, fixed, idle, immutable, otherNames, ZONE } from './settings-
 import { EVENTS, OUTPUT_LIMITS, tuned, type Tuning, tuningOf } from './tuning.ts';
 import { mergedOutputLimits } from './tuning-values.ts';
 
-type Named = readonly [name: string, value: string];
+export type Named = readonly [name: string, value: string];
 
 /** A setting that can be set. Without a refusal, it takes every value. */
 interface Settable {
@@ -62,16 +62,21 @@ interface TakenOver {
 }
 
 export class Settings {
-  /** Called when a client has set a part of the tuning, which all servers share. */
-  onTuned: (name: string) => void = () => undefined;
+  /** Called when a client of this server has set something, which all servers then share. */
+  onSet: (name: string, value: string) => void = () => undefined;
   tuning: Tuning;
   /** Asks the leader. `then` hears why it is refused. Undefined where nobody can be asked. */
   changeMaxmemory:
     ((change: MaxmemoryChange, by: string, then: (refusal: string | undefined) => void) => void) | undefined;
-  /** What is so here, whatever clients set. */
+  /** What is so here, unless something else is given or set. */
   readonly #facts: Map<string, string>;
   #live: TakenOver['live'] | undefined;
+  /** By the file and the options. */
+  readonly #given = new Map<string, string>();
+  /** By clients. */
   readonly #kept = new Map<string, string>();
+  /** What other servers have taken, and this one can take only after `takeOver`. */
+  readonly #postponed = new Map<string, string>();
   readonly #followers: ((tuning: Tuning) => void)[] = [];
 
   /** `own`: what this server knows better than the table, and its own settings. Names are in lower case. */
@@ -80,7 +85,7 @@ export class Settings {
     this.tuning = tuningOf((name) => this.shownOf(name));
   }
 
-  /** `follower` hears the tuning now, and whenever it may have changed. */
+  /** `follower` hears the tuning now, and whenever any setting may have changed. */
   follow(follower: (tuning: Tuning) => void): void {
     this.#followers.push(follower);
     follower(this.tuning);
@@ -89,6 +94,9 @@ export class Settings {
   takeOver({ facts, live }: TakenOver): void {
     for (const [name, value] of facts) this.#facts.set(name, value);
     this.#live = live;
+    for (const [name, value] of this.#postponed) this.learn(name, value);
+    this.#postponed.clear();
+    this.#retune();
   }
 
   /** Whether `CONFIG SET requirepass` changes the password of the user `default`. */
@@ -98,7 +106,12 @@ export class Settings {
 
   /** Which events about keys clients are sent, such as `AKE`. Undefined: nobody has said so. */
   get wantedEvents(): string | undefined {
-    return this.#kept.get(EVENTS);
+    return this.#kept.get(EVENTS) ?? this.#given.get(EVENTS);
+  }
+
+  /** What clients have set. */
+  get changes(): readonly Named[] {
+    return [...this.#kept];
   }
 
   /** Of this server; empty if it has none. */
@@ -162,27 +175,35 @@ export class Settings {
   #keep(taken: ReadonlyMap<string, string>): void {
     for (const [name, value] of taken) {
       if (OF_CLUSTER.includes(name)) continue;
-      if (this.learn(name, value)) this.onTuned(name);
-      else this.#kept.set(name, value);
-      this.#live?.[name]?.apply(value);
+      this.#put(this.#kept, name, value);
+      this.onSet(name, this.shownOf(name));
     }
   }
 
-  /** Takes the tuning of the file and the options. What a client has set at another server may be here already, and stays. */
+  /** Takes what a configuration says. What a client has set, also at another server, stays in force. */
   startWith(given: readonly Named[]): void {
-    for (const [name, value] of given.filter(([one]) => !this.#kept.has(firstNameOf(one))))
-      this.learn(name, value);
+    for (const [name, value] of normalFormsOf(given))
+      if (this.#takes(name, value)) this.#put(this.#given, name, value);
   }
 
-  /** Takes a part of the tuning, also from another server. Returns false if it is none. */
+  /** Takes what a client has set at another server. Returns false for a name or a value that is not known here. */
   learn(typed: string, text: string): boolean {
-    const name = firstNameOf(typed);
-    const found = tunedReaderOf(name)?.(Buffer.from(text, 'latin1'));
-    if (found === undefined || 'why' in found) return false;
-    const { value } = found;
-    this.#kept.set(name, name === OUTPUT_LIMITS ? mergedOutputLimits(this.shownOf(name), value) : value);
-    this.#retune();
+    const [found] = normalFormsOf([[typed, text]]);
+    if (found === undefined) return false;
+    if (this.#takes(...found)) this.#put(this.#kept, ...found);
+    else this.#postponed.set(...found);
     return true;
+  }
+
+  #takes(name: string, value: string): boolean {
+    return this.#live?.[name] !== undefined || 'value' in this.#read(name, Buffer.from(value), false);
+  }
+
+  #put(values: Map<string, string>, name: string, value: string): void {
+    const before = values.get(name) ?? this.#given.get(name) ?? this.#facts.get(name) ?? '';
+    values.set(name, name === OUTPUT_LIMITS ? mergedOutputLimits(before, value) : value);
+    this.#live?.[name]?.apply(this.shownOf(name));
+    this.#retune();
   }
 
   #retune(): void {
@@ -192,7 +213,7 @@ export class Settings {
 
   /** In its normal form. */
   shownOf(name: string): string {
-    return this.#kept.get(name) ?? this.#facts.get(name) ?? '';
+    return this.#kept.get(name) ?? this.#given.get(name) ?? this.#facts.get(name) ?? '';
   }
 
   /** The error if one of these cannot be set at all. */
@@ -228,4 +249,12 @@ export class Settings {
   }
 }
 
-const firstNameOf = (name: string): string => otherNames.get(name) ?? name;
+export const firstNameOf = (name: string): string => otherNames.get(name) ?? name;
+
+/** By their first names. What cannot be set, is the cluster's or has a wrong value is left out. */
+export const normalFormsOf = (all: readonly Named[]): readonly Named[] =>
+  all.flatMap(([typed, text]) => {
+    const name = firstNameOf(typed);
+    const found = settable.get(name)?.read(Buffer.from(text, 'latin1'));
+    return found === undefined || 'why' in found || OF_CLUSTER.includes(name) ? [] : [[name, found.value]];
+  });

@@ -1,4 +1,4 @@
-/** The settings of Redis that have an effect at every server, and what their values mean. `CONFIG SET` changes them at all. */
+/** The settings of Redis that have an effect at every server, and what their values mean. */
 import { INTEGER_MAX } from '../../commands/parse/integer.ts';
 import { events, INT_MAX, integer, type Reader, yesOrNo } from './setting-values.ts';
 import { bytesOrPercent, outputLimits, outputLimitsIn, percentiles } from './tuning-values.ts';

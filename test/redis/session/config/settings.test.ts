@@ -84,6 +84,18 @@ describe('the settings of a server', () => {
     expect([slowLog.entriesMax, clients.normal.hardBytes, clients.pubsub.hardBytes]).to.deep.equal([7, 1, 2]);
   });
 
+  it('apply what another server has set, also if it comes before this one can', () => {
+    const applied: string[] = [];
+    settings.learn('timeout', '77');
+    expect(get('timeout')).to.deep.equal({ timeout: '0' });
+    settings.takeOver({ facts: [], live: { timeout: { apply: (value) => applied.push(value) } } });
+    expect(get('timeout')).to.deep.equal({ timeout: '77' });
+    settings.learn('timeout', '78');
+    settings.startWith([['timeout', '5']]);
+    expect(applied).to.deep.equal(['77', '78', '78']);
+    expect([settings.learn('timeout', 'x'), settings.learn('port', '1')]).to.deep.equal([false, false]);
+  });
+
   it('know the policies of Redis 8.8', () => {
     expect(set('maxmemory-policy', 'foo')).to.match(
       /one of the following: volatile-lru, .* allkeys-lrm, noeviction$/,
