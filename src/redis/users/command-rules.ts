@@ -4,6 +4,9 @@
  * The rules are kept as they were given, since what they allow depends on the commands that a server knows: a user with
  * `+@all` may run commands that only a later version has. A rule that repeats or overrules an earlier one replaces it.
  */
+import { noteProgress } from '../../common/progress.ts';
+import { addTo } from '../../common/util/add-to.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
 import { isOfModule } from '../commands/refused.ts';
 import type { CommandRules } from './rights.ts';
 import { powers, powersIn, powersNamed, CATEGORIES } from './powers.ts';
@@ -25,23 +28,27 @@ export function allowedBy(rules: CommandRules): ReadonlySet<string> {
   return allowed;
 }
 
+/** Whoever may no longer run a command may not run it with the first arguments that were allowed before either. */
 function evaluated(rules: CommandRules): ReadonlySet<string> {
   const allowed = new Set<string>();
+  const firstArguments = new Map<string, string[]>();
   for (const rule of rules) {
+    noteProgress();
     const names = meantBy(rule.slice(1));
     if (rule.startsWith('+')) for (const name of names) allowed.add(name);
-    else withdraw(allowed, new Set(names));
+    else for (const name of names) withdraw(name, allowed, firstArguments);
+    if (rule.startsWith('+') && isFirstArgument(rule.slice(1)))
+      addTo(firstArguments, commandIn(rule.slice(1)), rule.slice(1));
   }
   return allowed;
 }
 
-/** Whoever may no longer run a command may not run it with the first arguments that were allowed before either. */
-function withdraw(allowed: Set<string>, names: ReadonlySet<string>): void {
-  for (const name of allowed) {
-    const [command = ''] = name.split('|');
-    if (names.has(name) || (!powers.has(name) && names.has(command))) allowed.delete(name);
-  }
+function withdraw(name: string, allowed: Set<string>, firstArguments: Map<string, string[]>): void {
+  for (const each of [name, ...(firstArguments.get(name) ?? [])]) allowed.delete(each);
+  firstArguments.delete(name);
 }
+
+export const commandIn = (name: string): string => name.split('|', 1)[0] ?? '';
 
 function meantBy(target: string): readonly string[] {
   if (target === '@all') return [...powers.keys()];
@@ -57,27 +64,76 @@ function isFirstArgument(target: string): boolean {
 
 export type Trouble = 'unknown' | 'syntax' | 'too-deep';
 
-/** Adds a rule that begins with `+` or `-`. */
-export function withRule(rules: CommandRules, rule: string): CommandRules | Trouble {
-  const wanted = rule.toLowerCase();
-  const target = wanted.slice(1);
-  if (target === '@all') return [wanted];
-  const trouble = troubleWith(wanted);
-  if (trouble !== undefined) return trouble;
-  const others = rules.filter((old) => {
-    const about = old.slice(1);
-    return about === '@all' || (about !== target && !about.startsWith(`${target}|`));
-  });
-  return isIdle(others, wanted) ? others : [...others, wanted];
+interface Placed {
+  readonly rule: string;
+  /** Higher for later rules. */
+  readonly place: number;
 }
 
-/** Whether a rule about single commands would change nothing. */
-function isIdle(rules: CommandRules, rule: string): boolean {
-  if (rule[1] === '@') return false;
-  const allowed = allowedBy(rules);
-  const [command = ''] = rule.slice(1).split('|');
-  const isWholeAllowed = isFirstArgument(rule.slice(1)) && allowed.has(command);
-  return isWholeAllowed || meantBy(rule.slice(1)).every((name) => allowed.has(name) === rule.startsWith('+'));
+/** Such rules while more are added. */
+export class CommandRulesDraft {
+  /** By what they are about: the rule without its sign. */
+  #rules = new KeyMap<Placed, string>();
+  /** What rules are about that name a subcommand or a first argument, by the command. */
+  #parts = new Map<string, string[]>();
+  #places = 0;
+
+  constructor(rules: CommandRules) {
+    for (const rule of rules) this.append(rule);
+  }
+
+  get rules(): CommandRules {
+    return this.#rules.list().map(({ rule }) => rule);
+  }
+
+  /** Adds a rule that begins with `+` or `-`. */
+  add(rule: string): Trouble | undefined {
+    const wanted = rule.toLowerCase();
+    const target = wanted.slice(1);
+    const trouble = target === '@all' ? undefined : troubleWith(wanted);
+    if (trouble !== undefined) return trouble;
+    this.#remove(target);
+    if (!this.#isIdle(wanted)) this.append(wanted);
+    return undefined;
+  }
+
+  /** The same for a rule that is taken as it is. */
+  append(rule: string): void {
+    noteProgress();
+    const target = rule.slice(1);
+    this.#rules.delete(target);
+    this.#rules.set(target, { rule, place: (this.#places += 1) });
+    if (target.includes('|')) addTo(this.#parts, commandIn(target), target);
+  }
+
+  /** Removes the rules that a new one about this overrules. */
+  #remove(target: string): void {
+    if (target === '@all') {
+      this.#rules = new KeyMap();
+      this.#parts = new Map();
+    }
+    for (const each of [target, ...(this.#parts.get(target) ?? [])]) this.#rules.delete(each);
+    this.#parts.delete(target);
+  }
+
+  /** Whether a rule about single commands would change nothing. */
+  #isIdle(rule: string): boolean {
+    const target = rule.slice(1);
+    if (target.startsWith('@')) return false;
+    if (isFirstArgument(target)) return this.#allows(commandIn(target));
+    return powersNamed(target).every((name) => this.#allows(name) === rule.startsWith('+'));
+  }
+
+  /** The last rule that concerns a command or subcommand decides. */
+  #allows(name: string): boolean {
+    const categories = (powers.get(name) ?? []).map((category) => `@${category}`);
+    let last: Placed | undefined;
+    for (const target of ['@all', commandIn(name), name, ...categories]) {
+      const found = this.#rules.get(target);
+      if (found !== undefined && found.place > (last?.place ?? 0)) last = found;
+    }
+    return last?.rule.startsWith('+') === true;
+  }
 }
 
 function troubleWith(rule: string): Trouble | undefined {

@@ -13,9 +13,11 @@
  *
  * The errors are those of Redis 7.0.
  */
-import { ALL, NONE, type Trouble, withRule } from './command-rules.ts';
-import type { KeyPattern, Rules, Selector } from './rights.ts';
-import { EVERY_CHANNEL, EVERY_KEY, hasEveryChannel, hasEveryKey, NO_RULES } from './user.ts';
+import { noteProgress } from '../../common/progress.ts';
+import type { Trouble } from './command-rules.ts';
+import { RulesDraft, SelectorDraft } from './drafts.ts';
+import type { KeyPattern, Rules } from './rights.ts';
+import { EVERY_CHANNEL, EVERY_KEY, hasEveryKey, NO_RULES } from './user.ts';
 
 /** Why a word was refused. */
 export class Mistake {
@@ -53,50 +55,50 @@ const badHash = new Mistake(
 
 const TROUBLES: Readonly<Record<Trouble, Mistake>> = { unknown, syntax, 'too-deep': tooDeep };
 
+type Switch<Draft> = (draft: Draft) => void;
+
 /** Words that stand for themselves. */
-const SELECTOR_SWITCHES = new Map<string, Partial<Selector>>(
-  Object.entries({
-    allkeys: { keys: EVERY_KEY },
-    resetkeys: { keys: [] },
-    allchannels: { channels: EVERY_CHANNEL },
-    resetchannels: { channels: [] },
-    allcommands: { commands: ALL },
-    nocommands: { commands: NONE },
-    // Valkey 9.1 writes it into every line. Here every user has all databases.
-    alldbs: {},
-  }),
-);
+const SELECTOR_SWITCHES = new Map<string, Switch<SelectorDraft>>([
+  ['allkeys', (draft) => draft.setKeys(EVERY_KEY)],
+  ['resetkeys', (draft) => draft.setKeys([])],
+  ['allchannels', (draft) => draft.setChannels(EVERY_CHANNEL)],
+  ['resetchannels', (draft) => draft.setChannels([])],
+  ['allcommands', (draft) => void draft.commands.add('+@all')],
+  ['nocommands', (draft) => void draft.commands.add('-@all')],
+  // Valkey 9.1 writes it into every line. Here every user has all databases.
+  ['alldbs', () => undefined],
+]);
 
-const USER_SWITCHES = new Map<string, Partial<Rules>>(
-  Object.entries({
-    on: { isOn: true },
-    off: { isOn: false },
-    nopass: { isOpen: true, passwords: [] },
-    resetpass: { isOpen: false, passwords: [] },
-    clearselectors: { selectors: [] },
-    // Every payload of RESTORE is checked.
-    'sanitize-payload': {},
-    'skip-sanitize-payload': {},
-  }),
-);
+const USER_SWITCHES = new Map<string, Switch<RulesDraft>>([
+  ['on', (draft) => void (draft.isOn = true)],
+  ['off', (draft) => void (draft.isOn = false)],
+  ['nopass', (draft) => draft.clearPasswords(true)],
+  ['resetpass', (draft) => draft.clearPasswords(false)],
+  ['clearselectors', (draft) => void (draft.selectors = [])],
+  // Every payload of RESTORE is checked.
+  ['sanitize-payload', () => undefined],
+  ['skip-sanitize-payload', () => undefined],
+]);
 
-/** By the first character of a word. */
-const SELECTOR_CHANGES: Readonly<Record<string, (selector: Selector, rest: string) => Selector | Mistake>> = {
-  '~': (selector, glob) => withKeys(selector, { glob, mayRead: true, mayWrite: true }),
-  '%': (selector, rest) => withKeys(selector, patternIn(rest)),
-  '&': withChannels,
-  '+': (selector, name) => withCommands(selector, `+${name}`),
-  '-': (selector, name) => withCommands(selector, `-${name}`),
+/** By the first character of a word. A change that returns a mistake has changed nothing. */
+const SELECTOR_CHANGES: Readonly<
+  Record<string, (draft: SelectorDraft, rest: string) => Mistake | undefined>
+> = {
+  '~': (draft, glob) => addKeys(draft, { glob, mayRead: true, mayWrite: true }),
+  '%': (draft, rest) => addKeys(draft, patternIn(rest)),
+  '&': addChannels,
+  '+': (draft, name) => addCommands(draft, `+${name}`),
+  '-': (draft, name) => addCommands(draft, `-${name}`),
 };
 
 const USER_CHANGES: Readonly<
-  Record<string, (rules: Rules, rest: string, reading: Reading) => Rules | Mistake>
+  Record<string, (draft: RulesDraft, rest: string, reading: Reading) => Mistake | undefined>
 > = {
-  '>': (rules, password, { hash }) => withPassword(rules, hash(password)),
-  '#': (rules, hash) => (isHash(hash) ? withPassword(rules, hash) : badHash),
-  '<': (rules, password, { hash }) => withoutPassword(rules, hash(password)),
-  '!': (rules, hash) => (isHash(hash) ? withoutPassword(rules, hash) : badHash),
-  '(': (rules, rest, reading) => withSelector(rules, `(${rest}`, reading),
+  '>': (draft, password, { hash }) => void draft.addPassword(hash(password)),
+  '#': (draft, hash) => (isHash(hash) ? void draft.addPassword(hash) : badHash),
+  '<': (draft, password, { hash }) => removePassword(draft, hash(password)),
+  '!': (draft, hash) => (isHash(hash) ? removePassword(draft, hash) : badHash),
+  '(': (draft, rest, reading) => addSelector(draft, `(${rest}`, reading),
 };
 
 /** The rules of a new user. */
@@ -123,13 +125,12 @@ export const unmatched = new Mistake('Unmatched parenthesis in acl selector');
 export function changedByAll(before: Rules, words: readonly string[], reading: Reading): Rules | WrongWord {
   const joined = withSelectorsJoined(words);
   if (joined instanceof WrongWord) return joined;
-  let rules = before;
+  const draft = new RulesDraft(before);
   for (const [place, word] of joined.entries()) {
-    const changed = changedBy(rules, word, reading);
-    if (changed instanceof Mistake) return new WrongWord(word, place, changed);
-    rules = changed;
+    const mistake = applyToUser(draft, word, reading);
+    if (mistake !== undefined) return new WrongWord(word, place, mistake);
   }
-  return rules;
+  return draft.rules;
 }
 
 /** A selector ends with the first word that ends with its parenthesis. */
@@ -137,6 +138,7 @@ function withSelectorsJoined(words: readonly string[]): readonly string[] | Wron
   const joined: string[] = [];
   let open: string[] = [];
   for (const word of words) {
+    noteProgress();
     open.push(word);
     if (open[0]?.startsWith('(') === true && !word.endsWith(')')) continue;
     joined.push(open.join(' '));
@@ -146,57 +148,49 @@ function withSelectorsJoined(words: readonly string[]): readonly string[] | Wron
 }
 
 /** Applies one word. Passwords are characters of one byte each. */
-export function changedBy(rules: Rules, word: string, reading: Reading): Rules | Mistake {
-  if (word === '') return rules;
-  if (word.toLowerCase() === 'reset') return firstRulesOf(reading);
-  const change =
-    USER_SWITCHES.get(word.toLowerCase()) ??
-    USER_CHANGES[word.charAt(0)]?.(rules, word.slice(1), reading) ??
-    selectorChangedBy(rules, word);
-  return change instanceof Mistake ? change : { ...rules, ...change };
+export function applyToUser(draft: RulesDraft, word: string, reading: Reading): Mistake | undefined {
+  noteProgress();
+  if (word === '') return undefined;
+  if (word.toLowerCase() === 'reset') return void draft.reset(firstRulesOf(reading));
+  const flip = USER_SWITCHES.get(word.toLowerCase());
+  if (flip !== undefined) return void flip(draft);
+  const change = USER_CHANGES[word.charAt(0)];
+  return change === undefined ? applyToSelector(draft.root, word) : change(draft, word.slice(1), reading);
 }
 
-export function selectorChangedBy(selector: Selector, word: string): Selector | Mistake {
-  const change = SELECTOR_SWITCHES.get(word.toLowerCase());
-  if (change !== undefined) return { ...selector, ...change };
+export function applyToSelector(draft: SelectorDraft, word: string): Mistake | undefined {
+  noteProgress();
+  const flip = SELECTOR_SWITCHES.get(word.toLowerCase());
+  if (flip !== undefined) return void flip(draft);
   if (/^(db=|resetdbs$)/i.test(word)) return noDatabases;
-  return SELECTOR_CHANGES[word.charAt(0)]?.(selector, word.slice(1)) ?? syntax;
+  const change = SELECTOR_CHANGES[word.charAt(0)];
+  return change === undefined ? syntax : change(draft, word.slice(1));
 }
 
 /** The words within `(…)`. */
 export const wordsInSelector = (text: string): readonly string[] =>
   text.slice(1, -1).match(/[^ \t-\r]+/g) ?? [];
 
-function withSelector(rules: Rules, text: string, reading: Reading): Rules | Mistake {
+function addSelector({ selectors }: RulesDraft, text: string, reading: Reading): Mistake | undefined {
   if (!text.endsWith(')')) return syntax;
-  const { keys, channels, commands } = firstRulesOf(reading);
-  let selector: Selector = { keys, channels, commands };
+  const draft = new SelectorDraft(firstRulesOf(reading));
   for (const word of wordsInSelector(text)) {
-    const changed = selectorChangedBy(selector, word);
-    if (changed instanceof Mistake) return changed;
-    selector = changed;
+    const mistake = applyToSelector(draft, word);
+    if (mistake !== undefined) return mistake;
   }
-  return { ...rules, selectors: [...rules.selectors, selector] };
+  selectors.push(draft.selector);
+  return undefined;
 }
 
-function withCommands(rules: Selector, rule: string): Selector | Mistake {
-  if (hasSpace(rule)) return syntax;
-  const commands = withRule(rules.commands, rule);
-  return typeof commands === 'string' ? TROUBLES[commands] : { ...rules, commands };
+function addCommands({ commands }: SelectorDraft, rule: string): Mistake | undefined {
+  const trouble = hasSpace(rule) ? 'syntax' : commands.add(rule);
+  return trouble && TROUBLES[trouble];
 }
 
 const isHash = (text: string): boolean => /^[0-9a-f]{64}$/.test(text);
 
-const withPassword = (rules: Rules, hash: string): Rules => ({
-  ...rules,
-  isOpen: false,
-  passwords: rules.passwords.includes(hash) ? rules.passwords : [...rules.passwords, hash],
-});
-
-function withoutPassword(rules: Rules, hash: string): Rules | Mistake {
-  const passwords = rules.passwords.filter((old) => old !== hash);
-  return passwords.length < rules.passwords.length ? { ...rules, passwords } : noSuchPassword;
-}
+const removePassword = ({ passwords }: RulesDraft, hash: string): Mistake | undefined =>
+  passwords.delete(hash) ? undefined : noSuchPassword;
 
 /** What follows the `%` of `%R~glob`, `%W~glob` and `%RW~glob`. */
 function patternIn(text: string): KeyPattern | undefined {
@@ -205,27 +199,16 @@ function patternIn(text: string): KeyPattern | undefined {
   return letters === '' ? undefined : { glob, mayRead: has('r'), mayWrite: has('w') };
 }
 
-function withKeys(rules: Selector, added: KeyPattern | undefined): Selector | Mistake {
-  const isEveryKey = added !== undefined && hasEveryKey({ keys: [added] });
-  if (isEveryKey) return { ...rules, keys: EVERY_KEY };
-  if (hasEveryKey(rules)) return needlessKeys;
-  if (added === undefined || hasSpace(added.glob)) return syntax;
-  const { glob, mayRead, mayWrite } = added;
-  const others = rules.keys.filter((old) => old.glob !== glob);
-  if (others.length === rules.keys.length) return { ...rules, keys: [...others, added] };
-  return {
-    ...rules,
-    keys: rules.keys.map((old) =>
-      old.glob === glob ? { glob, mayRead: old.mayRead || mayRead, mayWrite: old.mayWrite || mayWrite } : old,
-    ),
-  };
+function addKeys(draft: SelectorDraft, added: KeyPattern | undefined): Mistake | undefined {
+  if (added !== undefined && hasEveryKey({ keys: [added] })) return void draft.setKeys(EVERY_KEY);
+  if (draft.hasEveryKey) return needlessKeys;
+  return added === undefined || hasSpace(added.glob) ? syntax : void draft.addKeys(added);
 }
 
-function withChannels(rules: Selector, glob: string): Selector | Mistake {
-  if (glob === '*') return { ...rules, channels: EVERY_CHANNEL };
-  if (hasEveryChannel(rules)) return needlessChannels;
-  if (hasSpace(glob)) return syntax;
-  return rules.channels.includes(glob) ? rules : { ...rules, channels: [...rules.channels, glob] };
+function addChannels(draft: SelectorDraft, glob: string): Mistake | undefined {
+  if (glob === '*') return void draft.setChannels(EVERY_CHANNEL);
+  if (draft.hasEveryChannel) return needlessChannels;
+  return hasSpace(glob) ? syntax : void draft.addChannels(glob);
 }
 
 /** A name, pattern or argument with such a character could not be written to a line. */

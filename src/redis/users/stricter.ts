@@ -1,5 +1,5 @@
 /** What two definitions of a user both allow. Where that cannot be said exactly in rules, the result allows less. */
-import { allowedBy } from './command-rules.ts';
+import { allowedBy, commandIn } from './command-rules.ts';
 import type { CommandRules, Grant, KeyPattern, Rules, Selector, User } from './rights.ts';
 import { powers } from './powers.ts';
 import { selectorText } from './user.ts';
@@ -63,8 +63,6 @@ function sharedKeys(a: readonly KeyPattern[], b: readonly KeyPattern[]): readonl
     }
   return [...shared.values()];
 }
-
-const commandIn = (name: string): string => name.replace(/\|.*/, '');
 
 /** `select|0` is allowed by `select`. */
 const allows = ({ allowed }: Grant, name: string): boolean =>

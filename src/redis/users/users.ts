@@ -6,14 +6,16 @@
  */
 import { USERS_BYTES_MAX } from '../../common/message/control.ts';
 import { trimmed } from '../../common/util/trimmed.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
+import { RulesDraft, SelectorDraft } from './drafts.ts';
 import {
-  changedBy,
+  applyToSelector,
+  applyToUser,
   changedByAll,
   firstRulesOf,
   hasSpace,
   Mistake,
   type Reading,
-  selectorChangedBy,
   unmatched,
   wordsInSelector,
   WrongWord,
@@ -56,7 +58,8 @@ export function withUser(
 
 export function withoutUsers(users: Users, names: readonly string[]): Users | Mistake {
   if (names.includes(DEFAULT_USER)) return new Mistake("The 'default' user cannot be removed");
-  return new Map([...users].filter(([name]) => !names.includes(name)));
+  const removed = KeyMap.of(names);
+  return new Map([...users].filter(([name]) => !removed.has(name)));
 }
 
 /** Reads a users file. If anything in it is wrong, all mistakes are named, each with its line. */
@@ -112,24 +115,23 @@ export function usersFrom(lines: readonly string[], known: Users = openUsers): U
 
 function heardOf(line: string): User {
   const [, name = '', ...words] = line.split(' ');
-  let rules = NO_RULES;
+  const draft = new RulesDraft(NO_RULES);
   for (const word of words) {
-    if (word.startsWith('(')) rules = { ...rules, selectors: [...rules.selectors, heardSelectorOf(word)] };
-    else rules = orKept(changedBy(rules, word, HASHED), rules, word);
+    if (word.startsWith('(')) draft.selectors.push(heardSelectorOf(word));
+    else if (applyToUser(draft, word, HASHED) !== undefined) keepUnknown(draft.root, word);
   }
-  return userWith(name, rules);
+  return userWith(name, draft.rules);
 }
 
 function heardSelectorOf(text: string): Selector {
-  let selector: Selector = { keys: [], channels: [], commands: NO_RULES.commands };
+  const draft = new SelectorDraft(NO_RULES);
   for (const word of wordsInSelector(text))
-    selector = orKept(selectorChangedBy(selector, word), selector, word);
-  return selector;
+    if (applyToSelector(draft, word) !== undefined) keepUnknown(draft, word);
+  return draft.selector;
 }
 
-function orKept<S extends Selector>(changed: S | Mistake, before: S, word: string): S {
-  if (!(changed instanceof Mistake)) return changed;
-  return /^[+-]/.test(word) ? { ...before, commands: [...before.commands, word] } : before;
+function keepUnknown({ commands }: SelectorDraft, word: string): void {
+  if (/^[+-]/.test(word)) commands.append(word);
 }
 
 /** Whether clients need no password: they begin as the user `default`. */

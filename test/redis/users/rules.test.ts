@@ -1,21 +1,20 @@
 /** The words that change a user's rules. Beside a real Redis they are in `test/system/parts/redis-access.test.ts`. */
 import { expect } from 'chai';
 
-import { changedBy, Mistake } from '../../../src/redis/users/rules.ts';
-import type { Rules } from '../../../src/redis/users/rights.ts';
+import { RulesDraft } from '../../../src/redis/users/drafts.ts';
+import { applyToUser } from '../../../src/redis/users/rules.ts';
 import { NO_RULES, userWith } from '../../../src/redis/users/user.ts';
 
 const HASH = 'ab'.repeat(32);
 
 /** The line of a new user with these words, or the first mistake. The hash of a password is the password with a mark. */
 function lineWith(words: string): string {
-  let rules: Rules = NO_RULES;
+  const draft = new RulesDraft(NO_RULES);
   for (const word of words.split(' ')) {
-    const changed = changedBy(rules, word, { hash: (password) => `${password}!` });
-    if (changed instanceof Mistake) return changed.text;
-    rules = changed;
+    const mistake = applyToUser(draft, word, { hash: (password) => `${password}!` });
+    if (mistake !== undefined) return mistake.text;
   }
-  return userWith('u', rules).line.slice('user u '.length);
+  return userWith('u', draft.rules).line.slice('user u '.length);
 }
 
 const expectLines = (table: Readonly<Record<string, string>>): void => {

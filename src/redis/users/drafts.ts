@@ -1,0 +1,99 @@
+/** A user's rules while words are applied to them (`rules.ts`). No change costs more because the user has many rules already. */
+import { noteProgress } from '../../common/progress.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
+import { CommandRulesDraft } from './command-rules.ts';
+import type { KeyPattern, Rules, Selector } from './rights.ts';
+
+export class SelectorDraft {
+  /** By their globs. */
+  #keys = new KeyMap<KeyPattern, string>();
+  #channels = new KeyMap<string, string>();
+  commands: CommandRulesDraft;
+
+  constructor({ keys, channels, commands }: Selector) {
+    this.setKeys(keys);
+    this.setChannels(channels);
+    this.commands = new CommandRulesDraft(commands);
+  }
+
+  get hasEveryKey(): boolean {
+    const all = this.#keys.get('*');
+    return all !== undefined && all.mayRead && all.mayWrite;
+  }
+
+  get hasEveryChannel(): boolean {
+    return this.#channels.has('*');
+  }
+
+  get selector(): Selector {
+    return { keys: this.#keys.list(), channels: this.#channels.list(), commands: this.commands.rules };
+  }
+
+  setKeys(patterns: readonly KeyPattern[]): void {
+    this.#keys = new KeyMap();
+    for (const pattern of patterns) this.addKeys(pattern);
+  }
+
+  /** A glob that is there already keeps its place, and gets these rights too. */
+  addKeys({ glob, mayRead, mayWrite }: KeyPattern): void {
+    noteProgress();
+    const old = this.#keys.get(glob);
+    this.#keys.set(glob, {
+      glob,
+      mayRead: mayRead || old?.mayRead === true,
+      mayWrite: mayWrite || old?.mayWrite === true,
+    });
+  }
+
+  setChannels(globs: readonly string[]): void {
+    this.#channels = new KeyMap();
+    for (const glob of globs) this.addChannels(glob);
+  }
+
+  addChannels(glob: string): void {
+    noteProgress();
+    this.#channels.set(glob, glob);
+  }
+}
+
+export class RulesDraft {
+  isOn = false;
+  isOpen = false;
+  /** SHA-256, in hex. */
+  passwords = new Set<string>();
+  root: SelectorDraft;
+  selectors: Selector[] = [];
+
+  constructor(rules: Rules) {
+    this.root = new SelectorDraft(rules);
+    this.#setAllButRoot(rules);
+  }
+
+  get rules(): Rules {
+    const { isOn, isOpen, selectors } = this;
+    return { isOn, isOpen, selectors, passwords: [...this.passwords], ...this.root.selector };
+  }
+
+  reset(rules: Rules): void {
+    this.root = new SelectorDraft(rules);
+    this.#setAllButRoot(rules);
+  }
+
+  addPassword(hash: string): void {
+    this.isOpen = false;
+    this.passwords.add(hash);
+  }
+
+  /** `isOpen`: every password is right from now on. Otherwise none is. */
+  clearPasswords(isOpen: boolean): void {
+    this.isOpen = isOpen;
+    this.passwords = new Set();
+  }
+
+  #setAllButRoot({ isOn, isOpen, passwords, selectors }: Rules): void {
+    this.isOn = isOn;
+    this.isOpen = isOpen;
+    this.passwords = new Set(passwords);
+    this.selectors = [...selectors];
+  }
+}
