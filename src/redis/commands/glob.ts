@@ -2,8 +2,9 @@
  * The glob patterns of Redis: `*`, `?`, `[abc]`, `[^a-z]`, and `\` before a character that is meant literally.
  *
  * If the text after a star does not match, the star takes one more character. Only the last star is ever retried, so
- * the work is at most pattern × text, and a pattern with many stars cannot block the event loop.
+ * the work is at most pattern × text, however many stars the pattern has.
  */
+import { noteProgress } from '../../common/progress.ts';
 
 /** Whether the whole text matches, ignoring case. For names of commands and settings. */
 export function matchesGlob(pattern: string, text: string): boolean {
@@ -16,6 +17,7 @@ export function matchesExactly(pattern: string, text: string): boolean {
   let star: { readonly next: number; readonly from: number } | undefined;
   let index = 0;
   while (index < text.length) {
+    noteProgress();
     if (pattern[at] === '*') {
       star = { next: at + 1, from: index };
       at += 1;
@@ -33,7 +35,7 @@ export function matchesExactly(pattern: string, text: string): boolean {
       return false;
     }
   }
-  while (pattern[at] === '*') at += 1;
+  for (; pattern[at] === '*'; at += 1) noteProgress();
   return at >= pattern.length;
 }
 
@@ -61,6 +63,7 @@ function afterClass(pattern: string, from: number, character: string): number | 
   let at = negated ? from + 1 : from;
   let found = false;
   while (at < pattern.length && pattern[at] !== ']') {
+    noteProgress();
     const member = memberAt(pattern, at);
     found ||= character >= member.low && character <= member.high;
     at = member.next;

@@ -29,13 +29,13 @@ export class SelectorDraft {
     return { keys: this.#keys.list(), channels: this.#channels.list(), commands: this.commands.rules };
   }
 
-  setKeys(patterns: readonly KeyPattern[]): void {
+  setKeys(patterns: readonly KeyPattern[]): undefined {
     this.#keys = new KeyMap();
     for (const pattern of patterns) this.addKeys(pattern);
   }
 
   /** A glob that is there already keeps its place, and gets these rights too. */
-  addKeys({ glob, mayRead, mayWrite }: KeyPattern): void {
+  addKeys({ glob, mayRead, mayWrite }: KeyPattern): undefined {
     noteProgress();
     const old = this.#keys.get(glob);
     this.#keys.set(glob, {
@@ -45,12 +45,12 @@ export class SelectorDraft {
     });
   }
 
-  setChannels(globs: readonly string[]): void {
+  setChannels(globs: readonly string[]): undefined {
     this.#channels = new KeyMap();
     for (const glob of globs) this.addChannels(glob);
   }
 
-  addChannels(glob: string): void {
+  addChannels(glob: string): undefined {
     noteProgress();
     this.#channels.set(glob, glob);
   }
@@ -74,18 +74,18 @@ export class RulesDraft {
     return { isOn, isOpen, selectors, passwords: [...this.passwords], ...this.root.selector };
   }
 
-  reset(rules: Rules): void {
+  reset(rules: Rules): undefined {
     this.root = new SelectorDraft(rules);
     this.#setAllButRoot(rules);
   }
 
-  addPassword(hash: string): void {
+  addPassword(hash: string): undefined {
     this.isOpen = false;
     this.passwords.add(hash);
   }
 
   /** `isOpen`: every password is right from now on. Otherwise none is. */
-  clearPasswords(isOpen: boolean): void {
+  clearPasswords(isOpen: boolean): undefined {
     this.isOpen = isOpen;
     this.passwords = new Set();
   }

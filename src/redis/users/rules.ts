@@ -55,7 +55,7 @@ const badHash = new Mistake(
 
 const TROUBLES: Readonly<Record<Trouble, Mistake>> = { unknown, syntax, 'too-deep': tooDeep };
 
-type Switch<Draft> = (draft: Draft) => void;
+type Switch<Draft> = (draft: Draft) => undefined;
 
 /** Words that stand for themselves. */
 const SELECTOR_SWITCHES = new Map<string, Switch<SelectorDraft>>([
@@ -94,8 +94,8 @@ const SELECTOR_CHANGES: Readonly<
 const USER_CHANGES: Readonly<
   Record<string, (draft: RulesDraft, rest: string, reading: Reading) => Mistake | undefined>
 > = {
-  '>': (draft, password, { hash }) => void draft.addPassword(hash(password)),
-  '#': (draft, hash) => (isHash(hash) ? void draft.addPassword(hash) : badHash),
+  '>': (draft, password, { hash }) => draft.addPassword(hash(password)),
+  '#': (draft, hash) => (isHash(hash) ? draft.addPassword(hash) : badHash),
   '<': (draft, password, { hash }) => removePassword(draft, hash(password)),
   '!': (draft, hash) => (isHash(hash) ? removePassword(draft, hash) : badHash),
   '(': (draft, rest, reading) => addSelector(draft, `(${rest}`, reading),
@@ -151,9 +151,9 @@ function withSelectorsJoined(words: readonly string[]): readonly string[] | Wron
 export function applyToUser(draft: RulesDraft, word: string, reading: Reading): Mistake | undefined {
   noteProgress();
   if (word === '') return undefined;
-  if (word.toLowerCase() === 'reset') return void draft.reset(firstRulesOf(reading));
+  if (word.toLowerCase() === 'reset') return draft.reset(firstRulesOf(reading));
   const flip = USER_SWITCHES.get(word.toLowerCase());
-  if (flip !== undefined) return void flip(draft);
+  if (flip !== undefined) return flip(draft);
   const change = USER_CHANGES[word.charAt(0)];
   return change === undefined ? applyToSelector(draft.root, word) : change(draft, word.slice(1), reading);
 }
@@ -161,7 +161,7 @@ export function applyToUser(draft: RulesDraft, word: string, reading: Reading): 
 export function applyToSelector(draft: SelectorDraft, word: string): Mistake | undefined {
   noteProgress();
   const flip = SELECTOR_SWITCHES.get(word.toLowerCase());
-  if (flip !== undefined) return void flip(draft);
+  if (flip !== undefined) return flip(draft);
   if (/^(db=|resetdbs$)/i.test(word)) return noDatabases;
   const change = SELECTOR_CHANGES[word.charAt(0)];
   return change === undefined ? syntax : change(draft, word.slice(1));
@@ -200,15 +200,15 @@ function patternIn(text: string): KeyPattern | undefined {
 }
 
 function addKeys(draft: SelectorDraft, added: KeyPattern | undefined): Mistake | undefined {
-  if (added !== undefined && hasEveryKey({ keys: [added] })) return void draft.setKeys(EVERY_KEY);
+  if (added !== undefined && hasEveryKey({ keys: [added] })) return draft.setKeys(EVERY_KEY);
   if (draft.hasEveryKey) return needlessKeys;
-  return added === undefined || hasSpace(added.glob) ? syntax : void draft.addKeys(added);
+  return added === undefined || hasSpace(added.glob) ? syntax : draft.addKeys(added);
 }
 
 function addChannels(draft: SelectorDraft, glob: string): Mistake | undefined {
-  if (glob === '*') return void draft.setChannels(EVERY_CHANNEL);
+  if (glob === '*') return draft.setChannels(EVERY_CHANNEL);
   if (draft.hasEveryChannel) return needlessChannels;
-  return hasSpace(glob) ? syntax : void draft.addChannels(glob);
+  return hasSpace(glob) ? syntax : draft.addChannels(glob);
 }
 
 /** A name, pattern or argument with such a character could not be written to a line. */

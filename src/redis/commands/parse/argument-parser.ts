@@ -10,6 +10,7 @@
  *
  * Invariant: the first error counts, as in Redis. After it nothing more is read, and `finish` returns it in place of the result.
  */
+import { noteProgress } from '../../../common/progress.ts';
 import { Failure } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { notAnInteger, syntaxError } from '../errors.ts';
@@ -33,6 +34,7 @@ export class ArgumentParser {
   }
 
   get hasMore(): boolean {
+    noteProgress();
     return this.remaining > 0;
   }
 
