@@ -59,7 +59,7 @@ export class LocalClients implements LocalSlave {
     const { host, cold } = this.#parts;
     const replica = host.state.replicas[ONLY];
     const isHere = replica?.role.kind === 'owner' || connection.isForReads === true;
-    return cold.holds(connection, isHere ? requests : [], false);
+    return cold.holds(connection, isHere ? requests : []);
   }
 
   clientOf(connection: Answering): LocalClient {

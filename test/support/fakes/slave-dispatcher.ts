@@ -18,6 +18,7 @@ export class SlaveDispatcher {
   readonly bench: SlaveBench;
   readonly commands: SlaveCommands;
   readonly client: DispatcherClient;
+  readonly clock = new HandClock();
   readonly #turns: (() => void)[] = [];
 
   constructor({ partitions = 1, allowFlush = true, level = FEATURE_VERSION, manyDatabases }: Options = {}) {
@@ -36,7 +37,7 @@ export class SlaveDispatcher {
     };
     this.bench = bench;
     this.commands = new SlaveCommands(host, {
-      ...dispatcherOptionsOf(new HandClock()),
+      ...dispatcherOptionsOf(this.clock),
       allowFlush,
       isAlone: () => false,
       fingerprintOf: (entry) => entry?.value.toString() ?? '',

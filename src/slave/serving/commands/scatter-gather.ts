@@ -1,7 +1,7 @@
 /**
  * Scatter-gather commands at a slave: those that look at many partitions (`redis/commands/scatter-gather.ts`). The slave
- * answers their questions itself, for the partitions that it owns. A look is answered at once. A deletion goes the way of
- * every write, and takes as long.
+ * answers their questions itself, for the partitions that it owns. A look is answered at once, unless it has to wait for the disk.
+ * A deletion goes the way of every write, and takes as long.
  */
 import { flush } from '../../../redis/types/generic/flush-command.ts';
 import type { ScatterGather, Question } from '../../../redis/commands/scatter-gather.ts';
@@ -17,21 +17,64 @@ import { unlessDamaged } from '../damage-replies.ts';
 import type { DataCommands } from '../data-commands.ts';
 import { CLUSTERDOWN } from '../../replication/history.ts';
 import { clockOf } from '../../replication/replica.ts';
+import type { ColdCommands } from '../prefetch/cold-commands.ts';
+import { prefetchPage } from '../prefetch/cold-scans.ts';
 import type { ClientCommand } from '../request.ts';
 import { emptyingWrite } from './flush.ts';
+import type { SlaveClient } from './piazza-commands.ts';
 import { databasesIn, keysPageOf } from '../scan.ts';
 import type { State } from '../../state.ts';
 
-/** The most keys that KEYS returns. It looks at all of them in one turn, in which nobody else is served. */
+/** The most keys that KEYS returns. */
 export const KEYS_MAX = 100_000;
 
-/** `since`: when it was asked. */
-export function runAlone(state: State, scatterGather: ScatterGather, now: Instant, since = now): Reply {
-  for (let replies: readonly Reply[] = []; ;) {
+interface Looking extends ScatterGatherDeps {
+  readonly cold: ColdCommands;
+  readonly scatterGather: ScatterGather;
+  answer(reply: Reply): void;
+}
+
+/** SCAN, KEYS or RANDOMKEY begins when the client's earlier commands are done. If it has to wait, so do the later ones. */
+export function lookAtOwned(client: SlaveClient, deps: Omit<Looking, 'since' | 'answer'>): void {
+  const { connection } = client;
+  const ticket = connection.defer();
+  const progress = { isAnswered: false, isHeld: false };
+  const answer = (reply: Reply): void => {
+    progress.isAnswered = true;
+    ticket.answer(reply);
+    if (progress.isHeld) connection.letGo();
+  };
+  deps.data.behindAll(client, (since) => lookThrough({ since, answer, ...deps }, []));
+  progress.isHeld = !progress.isAnswered;
+  if (progress.isHeld) connection.holdBack();
+}
+
+/**
+ * What is in memory is read in one turn, and is of one moment. For pages that are not, the command waits while others are served.
+ * `arrived`: the questions for whose pages it has waited.
+ */
+function lookThrough(looking: Looking, arrived: readonly Question[]): void {
+  const { state, scatterGather, since } = looking;
+  const now = looking.now();
+  const repliesTo = (questions: readonly Question[]): readonly Reply[] =>
+    questions.map((question) => answerOf(state, question, now, since));
+  for (let replies = repliesTo(arrived); ;) {
     const { done, value } = scatterGather.next(replies);
-    if (done === true) return value;
-    replies = value.map((question) => answerOf(state, question, now, since));
+    if (done === true) return looking.answer(value);
+    if (awaitsDisk(looking, value)) return;
+    replies = repliesTo(value);
   }
+}
+
+function awaitsDisk(looking: Looking, questions: readonly Question[]): boolean {
+  const { state, data, cold } = looking;
+  if (!state.host.tables.isCold) return false;
+  const open = questions.flatMap((one) => (one.kind === 'keys' ? (prefetchPage(state, one) ?? []) : []));
+  if (open.length === 0) return false;
+  // Leases may have run out meanwhile.
+  const letGo = (): void => data.whenSure((since) => lookThrough({ ...looking, since }, questions));
+  cold.awaitAll({ letGo }, open);
+  return true;
 }
 
 /** A partition of another slave has no keys here. */

@@ -5,7 +5,7 @@
  *
  * To the slave that is as if the commands had come later. Whatever is still missing then is read in the main thread.
  *
- * Invariant: a command waits once, and for its keys `WAIT_MS_MAX` at most.
+ * Invariant: a command waits once, or once for each page of a scan, and each time `WAIT_MS_MAX` at most.
  */
 import type { Key } from '../../../common/ids.ts';
 import type { Clock } from '../../../common/runner.ts';
@@ -13,7 +13,6 @@ import { after, type Instant } from '../../../common/time.ts';
 import type { Request } from '../../../redis/protocol/request.ts';
 import type { ColdClient } from '../../../redis/session/local-slave.ts';
 import { denialOf } from '../../../redis/users/permission.ts';
-import { mayRun } from '../../../redis/users/rights.ts';
 import { isCounting } from './cold-counts.ts';
 import { type ReadingCommand, readingCommandOf } from './cold-keys.ts';
 import { type Scan, scanOf } from './cold-scans.ts';
@@ -46,6 +45,9 @@ export interface ColdHost extends Pick<Clock, 'now' | 'after'> {
   atTurnEnd(then: () => void): void;
 }
 
+/** A client, or a command that reads page after page. */
+type Waiter = Pick<ColdClient, 'isClosing' | 'letGo'>;
+
 interface Wait {
   /** Those that were not looked for yet, the last one first. */
   readonly keys: (Key | ReadingCommand | Scan)[];
@@ -56,12 +58,9 @@ interface Wait {
 const isAllowed = ({ user }: ColdClient, { spec, args }: ReadingCommand): boolean =>
   user === undefined || user.mayDoAll || denialOf(user, spec, args) === undefined;
 
-const mayScan = ({ user, isFromServer = false }: ColdClient, { name }: Scan): boolean =>
-  name === 'scan' ? user === undefined || mayRun(user, name) : isFromServer;
-
 export class ColdCommands {
   readonly #host: ColdHost;
-  readonly #waits = new Map<ColdClient, Wait>();
+  readonly #waits = new Map<Waiter, Wait>();
   readonly #seen = new WeakSet<Request>();
   #spinUntil: Instant | undefined;
   #isLookDue = false;
@@ -70,26 +69,34 @@ export class ColdCommands {
     this.#host = host;
   }
 
-  /** Whether these commands have to wait. If so, the client is held back. Without `scansHere`, a gateway asks for its scans' pages. */
-  holds(client: ColdClient, requests: readonly Request[], scansHere = true): boolean {
-    const isHeld =
-      this.#waits.has(client) || (this.#host.isCold() && this.#begins(client, requests, scansHere));
+  /** Whether these commands have to wait. If so, the client is held back. */
+  holds(client: ColdClient, requests: readonly Request[]): boolean {
+    const isHeld = this.#waits.has(client) || (this.#host.isCold() && this.#begins(client, requests));
     if (isHeld) client.holdBack();
     return isHeld;
   }
 
-  #begins(client: ColdClient, requests: readonly Request[], scansHere: boolean): boolean {
+  /** Lets the waiter go when these have arrived. */
+  awaitAll(waiter: Waiter, open: Prefetch[]): void {
+    const now = this.#host.now();
+    this.#waits.set(waiter, { keys: [], open, until: after(now, WAIT_MS_MAX) });
+    this.#spinUntil = after(now, SPIN_MS);
+    this.#lookLater();
+  }
+
+  #begins(client: ColdClient, requests: readonly Request[]): boolean {
     const unseen = requests.filter((request) => !this.#seen.has(request));
     for (const request of unseen) this.#seen.add(request);
     const commands = unseen.flatMap(
       ({ args }) => readingCommandOf(args, client.database, this.#host.readsReplaced()) ?? [],
     );
-    const scans = scansHere ? unseen.flatMap(({ args }) => scanOf(args, client.database) ?? []) : [];
+    const scans =
+      client.isFromServer === true ? unseen.flatMap(({ args }) => scanOf(args, client.database) ?? []) : [];
     const keys = [
       ...commands
         .filter((command) => isAllowed(client, command))
         .flatMap((command) => [...command.keys, command]),
-      ...scans.filter((scan) => mayScan(client, scan)),
+      ...scans,
     ].reverse();
     const counts = unseen.some(({ args }) => isCounting(args)) ? this.#host.prefetchCounts() : undefined;
     const wait = {

@@ -1,14 +1,11 @@
-/** Which pages of the store a SCAN is going to read, also in the words of a gateway. A wrong guess costs only time. */
+/** Which pages of the store a page of a scan is going to read, also in the words of a gateway. A wrong guess costs only time. */
 import { Failure } from '../../../common/reply.ts';
-import { partitionOf } from '../../../common/slot.ts';
 import { keyAbove } from '../../../common/store/ordered-store.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { noView } from '../../../redis/commands/errors.ts';
 import { KEY_BYTES_MAX } from '../../../redis/commands/limits.ts';
-import { scanOptionsOf } from '../../../redis/commands/parse/scan-options.ts';
 import { partitionIn } from '../../../redis/commands/parse/place-words.ts';
 import { isWord } from '../../../redis/commands/parse/word.ts';
-import type { ScanBook } from '../../../redis/commands/scan-book.ts';
 import { databaseSpan, placeInTable } from '../../log/store-layout.ts';
 import type { State } from '../../state.ts';
 import { keysPageIn, pageIn } from '../commands/whole-partitions.ts';
@@ -17,7 +14,7 @@ import { carriedOf } from './cold-keys.ts';
 import type { Prefetch } from '../../../storage/table-store.ts';
 
 export interface Scan {
-  readonly name: 'scan' | 'keyspart' | 'scanpart';
+  readonly name: 'keyspart' | 'scanpart';
   readonly args: readonly Buffer[];
   readonly database: number;
 }
@@ -34,15 +31,19 @@ export function scanOf(words: readonly Buffer[], selected: number): Scan | undef
 }
 
 function nameOf([name = EMPTY, word = EMPTY]: readonly Buffer[]): Scan['name'] | undefined {
-  if (!isWord(name, 'piazza')) return isWord(name, 'scan') ? 'scan' : undefined;
+  if (!isWord(name, 'piazza')) return undefined;
   if (isWord(word, 'keyspart')) return 'keyspart';
   return isWord(word, 'scanpart') ? 'scanpart' : undefined;
 }
 
 /** Undefined if it can be read without the disk, or will be refused. */
-export function prefetchScan(state: State, book: ScanBook, scan: Scan): Prefetch | undefined {
-  const page = firstPageOf(state, book, scan);
-  if (page instanceof Failure) return undefined;
+export function prefetchScan(state: State, scan: Scan): Prefetch | undefined {
+  const page = pageAskedBy(state, scan);
+  return page instanceof Failure ? undefined : prefetchPage(state, page);
+}
+
+/** Undefined if it can be read without the disk, or is not this slave's. */
+export function prefetchPage(state: State, page: Page | KeysPage): Prefetch | undefined {
   const replica = state.replicas[page.partition];
   const database = replica?.table.databaseMap?.stored(page.database);
   if (replica?.role.kind !== 'owner' || database === undefined) return undefined;
@@ -54,19 +55,9 @@ export function prefetchScan(state: State, book: ScanBook, scan: Scan): Prefetch
   return state.host.tables.prefetchScan(start, to, limitOfPage(page.count));
 }
 
-function firstPageOf(
-  state: State,
-  book: ScanBook,
-  { name, args, database }: Scan,
-): Page | Pick<KeysPage, 'partition' | 'database' | 'place' | 'count'> | Failure {
+function pageAskedBy(state: State, { name, args, database }: Scan): Page | KeysPage | Failure {
   const partitions = state.view?.settings.partitions;
   if (partitions === undefined) return noView;
-  if (name === 'scan') {
-    const options = scanOptionsOf(args);
-    if (options instanceof Failure) return options;
-    const place = book.recall(options.cursor);
-    return { partition: partitionOf(place.slot, partitions), database, place, count: options.count };
-  }
   const partition = partitionIn(args[2], partitions);
   if (partition instanceof Failure) return partition;
   const asked = { args: args.slice(2), database };

@@ -10,6 +10,7 @@ import { readingCommandOf, readsReplaced } from '../../../../src/slave/serving/p
 import { prefetchPages } from '../../../../src/slave/serving/prefetch/cold-pages.ts';
 import { countKeys } from '../../../../src/slave/tables/tables.ts';
 import { configuration, wireView } from '../../../support/fakes/slave-bench.ts';
+import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
 import { SlaveDispatcher } from '../../../support/fakes/slave-dispatcher.ts';
 
 /** A record arrives with the next `deliver` after it was asked for. A read of any other counts as a page fault. */
@@ -101,8 +102,33 @@ describe('a scan of a store that is not in memory', () => {
     );
     expect(state.host.damage).to.equal(undefined);
     expect(asked).to.have.length(3);
-    expect(asked).to.deep.equal(read);
+    expect(asked).to.have.deep.members(read);
   });
+
+  for (const command of ['KEYS {a}4999', 'SCAN 0 MATCH {a}4999 COUNT 5001'])
+    it(`waits for each page of ${command}, while others are served and its own client is not`, () => {
+      const { dispatcher } = coldDispatcher(
+        `MSET ${Array.from({ length: 5_000 }, (_, at) => `{a}${at} ${'v'.repeat(500)}`).join(' ')}`,
+      );
+      const { tables } = dispatcher.bench;
+      const other = new DispatcherClient(dispatcher.commands.dispatcher, { id: 2 });
+      const pages = { asked: 0, arrived: 0, read: 0 };
+      const range = tables.checkedRange.bind(tables);
+      tables.prefetch = () => undefined;
+      // Time passes while the slave looks for a page. Otherwise it would look again in each turn, for ever.
+      const isDone = () => ((dispatcher.bench.now += 1), pages.arrived === pages.asked);
+      tables.prefetchScan = () => ((pages.asked += 1), { isDone });
+      tables.checkedRange = (...span) => ((pages.read += 1), range(...span));
+      const heard = [...dispatcher.say(command, 'DEL {a}4999')];
+      while (heard.length === 0 && pages.arrived < 10) {
+        expect([pages.read, other.say('EXISTS {a}4999')]).to.deep.equal([pages.arrived, [':1']]);
+        pages.arrived += 1;
+        dispatcher.clock.advance(1);
+        heard.push(...dispatcher.say());
+      }
+      expect([pages.arrived, heard.length, heard[1]]).to.deep.equal([3, 2, ':1']);
+      expect(heard[0]).to.include('{a}4999');
+    });
 });
 
 describe('a plain SET', () => {
