@@ -27,7 +27,9 @@ const BETWEEN_KILLS_MS = 1_500;
 
 async function secondsToHeal(replication: string): Promise<number> {
   const dir = mkdtempSync(join(tmpdir(), 'piazza-healing-'));
-  const options = ['--with-slaves', `${SLAVES}`, '--replication', replication, '--dir', dir, '--port', '0'];
+  // The slaves' directories lie beside that of their coordination server.
+  const place = ['--dir', join(dir, 'coordination'), '--port', '0'];
+  const options = ['--with-slaves', `${SLAVES}`, '--replication', replication, ...place];
   const ring = new Program('coordination-server', options, process.env);
   const redis = new Redis(Number(/port=(\d+)/.exec(await ring.line('ready '))[1]));
   const status = async (): Promise<Status> => JSON.parse(String(await redis.call('PIAZZA', 'STATUS')));

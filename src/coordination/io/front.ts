@@ -262,12 +262,14 @@ export class Front {
   async #serveAnew(): Promise<void> {
     if (this.#isMoving) return;
     this.#isMoving = true;
-    const { directory, ending } = this.#options;
+    const { directory, ending, log } = this.#options;
     const { port } = this.gateway;
+    log.info(`port ${port} is closed and opened again, with the settings of the cluster that was found`);
     try {
-      await this.gateway.close();
-      // It numbers its writes anew. With the same name, slaves would take them for those of the one before (E1).
+      // The next gateway numbers its writes anew. With the same name, slaves would take them for those of the one before (E1).
+      // Its name comes first, so that the port is not closed while the disk is awaited.
       const own = await takeDirectory(directory.store);
+      await this.gateway.close();
       if (!this.#isClosed) await this.#bind(port, own);
     } catch (error) {
       ending.fail(`the port for clients cannot be opened again: ${messageOf(error)}`);
