@@ -6,6 +6,7 @@ import { until } from '../support/processes/program.ts';
 import { shareMounts } from './boots.ts';
 import { Disk, type DiskKind } from './disk.ts';
 import type { World } from './fault.ts';
+import { NameService } from './name-service.ts';
 import { Network } from './network.ts';
 import { RespClient } from './resp-client.ts';
 import { hasBoots, type ServersPlan, specsOf } from './server-specs.ts';
@@ -18,26 +19,27 @@ export interface ClusterPlan extends ServersPlan {
   tell(text: string): void;
 }
 
+type Parts = Pick<World, 'network' | 'names' | 'disks'> & { readonly specs: readonly ServerSpec[] };
+
 const STATUS_MS = 2_000;
 
 export class Cluster implements World {
   readonly coordination: ReadonlyMap<string, Server>;
   readonly slaves: ReadonlyMap<string, Server>;
   readonly network: Network | undefined;
+  readonly names: NameService | undefined;
   readonly disks: ReadonlyMap<string, Disk>;
   readonly dir: string;
   readonly finding: (text: string) => void;
   readonly tell: (text: string) => void;
   #lastStatus = 'no status came';
 
-  private constructor(
-    plan: ClusterPlan,
-    { specs, network, disks }: Pick<Cluster, 'network' | 'disks'> & { readonly specs: readonly ServerSpec[] },
-  ) {
+  private constructor(plan: ClusterPlan, { specs, network, names, disks }: Parts) {
     this.dir = plan.dir;
     this.finding = plan.finding;
     this.tell = plan.tell;
     this.network = network;
+    this.names = names;
     this.disks = disks;
     const ended = (server: Server, end: End): void =>
       plan.finding(`${server.id} ended by itself with ${end.status ?? end.signal ?? 'nothing'}`);
@@ -50,10 +52,11 @@ export class Cluster implements World {
   static async prepare(plan: ClusterPlan): Promise<Cluster> {
     if (hasBoots(plan)) await shareMounts();
     const network = plan.hasNetwork ? await Network.open(plan.coordination, plan.slaves) : undefined;
+    const ids = [...plan.coordination, ...plan.slaves];
+    const names = network && plan.hasNames ? await NameService.open(plan.dir, network, ids) : undefined;
     const disks = new Map<string, Disk>();
-    for (const id of [...plan.coordination, ...plan.slaves])
-      disks.set(id, await Disk.make(plan.disks.get(id) ?? 'plain', join(plan.dir, id)));
-    return new Cluster(plan, { network, disks, specs: await specsOf(plan, network, disks) });
+    for (const id of ids) disks.set(id, await Disk.make(plan.disks.get(id) ?? 'plain', join(plan.dir, id)));
+    return new Cluster(plan, { network, names, disks, specs: await specsOf(plan, network, disks) });
   }
 
   get servers(): readonly Server[] {

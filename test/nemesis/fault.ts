@@ -1,5 +1,6 @@
 /** What a fault is: why it cannot be had here, if so; how it strikes; and how it is healed. */
 import type { Disk } from './disk.ts';
+import type { NameService } from './name-service.ts';
 import type { Network } from './network.ts';
 import type { RunPlan } from './plan.ts';
 import type { Shape, Strike } from './schedule.ts';
@@ -29,6 +30,8 @@ export interface World {
   readonly gateways: readonly ServerSpec[];
   /** Undefined: all servers are on the loopback. */
   readonly network: Network | undefined;
+  /** Undefined: they know each other by address. */
+  readonly names: NameService | undefined;
   readonly disks: ReadonlyMap<string, Disk>;
   /** A directory for files that faults need. */
   readonly dir: string;
@@ -47,7 +50,7 @@ export interface Fault {
   /** It makes sense only in a cluster of this program. */
   readonly only?: RunPlan['program'];
   /** What must be prepared before the servers start. `flushes`: they can be delayed. `small-disk`: one for each slave. */
-  readonly takes?: 'flushes' | 'small-disk' | 'network';
+  readonly takes?: 'flushes' | 'small-disk' | 'network' | 'names';
   /** Which servers can be struck; left out: each. */
   among?(deps: FaultDeps): readonly string[];
   /** Why it cannot be had here; undefined: it can. */

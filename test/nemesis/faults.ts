@@ -4,6 +4,7 @@ import { clockFaults } from './faults/clock.ts';
 import { damageFaults } from './faults/damage.ts';
 import { diskCallFaults } from './faults/disk-calls.ts';
 import { diskFullFaults } from './faults/disk-full.ts';
+import { dnsFaults } from './faults/dns.ts';
 import { journalFaults } from './faults/journal.ts';
 import { kills } from './faults/kill.ts';
 import { networkFaults } from './faults/network.ts';
@@ -25,8 +26,11 @@ export const usualFaults: readonly Fault[] = [
   ...journalFaults,
 ];
 
-/** The family `sick` is made only when it is named: each of its faults has the cluster to itself, for seconds. */
-const allFaults: readonly Fault[] = [...usualFaults, ...damageFaults, ...sickFaults];
+/**
+ * Two families are made only when they are named. Each fault of `sick` has the cluster to itself, for seconds. With `dns`, the
+ * servers know each other by name.
+ */
+const allFaults: readonly Fault[] = [...usualFaults, ...damageFaults, ...sickFaults, ...dnsFaults];
 
 export const nameOf = ({ shape }: Fault): string => shape.name;
 

@@ -16,6 +16,10 @@ export const DRIVER = '10.88.0.1';
 
 const NAMES = '/run/netns';
 
+/** An address that no server has at first. */
+export const spareAddressOf = (address: string): string =>
+  address.replace(/\d+$/, (last) => `${Number(last) + 100}`);
+
 export type Undo = () => Promise<void>;
 
 /** What is dropped where it arrives: from some or anybody, all of it or a share. */
@@ -59,6 +63,32 @@ export class Network {
 
   prefixOf(id: string): readonly string[] {
     return ['nsenter', `--net=${NAMES}/${id}`, '--'];
+  }
+
+  /** Gives a server another address. The driver still reaches it by the old one, and nobody else does. */
+  async move(id: string, address: string): Promise<Undo> {
+    const old = this.addressOf(id);
+    const change = async (lines: readonly string[]): Promise<void> => {
+      for (const line of lines) await ip(line);
+    };
+    await change([
+      `-n ${id} addr del ${old}/24 dev eth0`,
+      `-n ${id} addr add ${address}/24 dev eth0`,
+      `-n ${id} addr add ${old}/32 dev lo`,
+      `route add ${old} via ${address}`,
+    ]);
+    const hide = `echo 1 > /proc/sys/net/ipv4/conf/eth0/arp_ignore`;
+    const [command = '', ...args] = [...this.prefixOf(id), 'sh', '-c', hide];
+    await toolOutput(command, args);
+    // Whoever has the old address in its ARP cache would still get through.
+    await change([...this.#addresses.keys()].map((other) => `-n ${other} neigh flush to ${old}`));
+    return () =>
+      change([
+        `route del ${old}`,
+        `-n ${id} addr del ${old}/32 dev lo`,
+        `-n ${id} addr del ${address}/24 dev eth0`,
+        `-n ${id} addr add ${old}/24 dev eth0`,
+      ]);
   }
 
   async drop(rules: readonly Rule[]): Promise<Undo> {

@@ -6,7 +6,8 @@
  * clients write down what they saw. In the end all is healed, the cluster must become healthy, and what was written
  * down must be possible. `--servers`: how many coordination servers; the seed decides if you do not. Status 0: it was; 1: it was not; 2: the command line makes no sense.
  *
- * The faults of a machine that is sick but not dead come only with `--faults sick` or `--faults all`.
+ * The faults of a machine that is sick but not dead come only with `--faults sick` or `--faults all`, and those of DNS with
+ * `--faults dns,kill` and the like.
  *
  * The seed decides which faults come when, and what clients ask for; what the machine makes of it differs each time.
  */

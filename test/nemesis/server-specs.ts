@@ -8,6 +8,7 @@ import { bootedAs } from './boots.ts';
 import type { Disk } from './disk.ts';
 import { SCRUB_INTERVAL_MS } from './faults/damage.ts';
 import { delayableFlushes, prepareFlushes } from './flushes.ts';
+import { hostNameOf } from './name-service.ts';
 import type { Network } from './network.ts';
 import type { RunPlan } from './plan.ts';
 import { scrubOptionsOf } from './scrub.ts';
@@ -23,6 +24,8 @@ export interface ServersPlan extends Pick<
   readonly slaves: readonly string[];
   /** A network of their own; else all servers are on the loopback. */
   readonly hasNetwork: boolean;
+  /** They know each other by name, and listen on every address, since theirs may change. */
+  readonly hasNames?: boolean;
   /** What some faults take (`flushes.ts`, `scrub.ts`). */
   readonly hasSlowFlushes: boolean;
   readonly isScrubbedOften: boolean;
@@ -38,6 +41,7 @@ interface Ports {
 }
 
 const LOOPBACK = '127.0.0.1';
+const EVERY_ADDRESS = '0.0.0.0';
 
 /** On an address of its own everybody has the same ports. */
 const OWN_PORTS: Ports = { port: 7_000, peerPort: 17_000 };
@@ -98,13 +102,14 @@ const shapeOf = ({ replicas, replication, partitions, maxmemory }: ServersPlan):
 function machinesOf(plan: ServersPlan, network: Network | undefined): readonly Place[] {
   const hostOf = (id: string): string =>
     network?.addressOf(id) ?? `127.255.${process.pid % 256}.${1 + plan.slaves.indexOf(id)}`;
-  const servers = ['--servers', plan.slaves.map(hostOf).join(',')];
+  const servers = ['--servers', plan.slaves.map(plan.hasNames ? hostNameOf : hostOf).join(',')];
+  const bindOf = (id: string): string => (plan.hasNames ? EVERY_ADDRESS : hostOf(id));
   return plan.slaves.map((id) => ({
     id,
     program: 'piazza-server',
     host: hostOf(id),
     ...MACHINE_PORTS,
-    options: ['--bind', hostOf(id), ...servers, ...shapeOf(plan), '--durability', plan.durability],
+    options: ['--bind', bindOf(id), ...servers, ...shapeOf(plan), '--durability', plan.durability],
   }));
 }
 
@@ -114,7 +119,10 @@ async function serversOf(plan: ServersPlan, network: Network | undefined): Promi
     ports.set(id, network === undefined ? { port: await freePort(), peerPort: await freePort() } : OWN_PORTS);
   const portsOf = (id: string): Ports => ports.get(id) ?? OWN_PORTS;
   const hostOf = (id: string): string => network?.addressOf(id) ?? LOOPBACK;
-  const all = plan.coordination.flatMap((id) => ['--coordination', `${hostOf(id)}:${portsOf(id).peerPort}`]);
+  const knownAs = plan.hasNames ? hostNameOf : hostOf;
+  const hostOptionsOf = (id: string): readonly string[] =>
+    plan.hasNames ? ['--host', EVERY_ADDRESS, '--advertise', hostNameOf(id)] : ['--host', hostOf(id)];
+  const all = plan.coordination.flatMap((id) => ['--coordination', `${knownAs(id)}:${portsOf(id).peerPort}`]);
   const place = (program: ServerSpec['program'], id: string, options: readonly string[]): Place => {
     const { port, peerPort } = portsOf(id);
     return {
@@ -123,7 +131,7 @@ async function serversOf(plan: ServersPlan, network: Network | undefined): Promi
       port,
       readPort: port,
       host: hostOf(id),
-      options: ['--host', hostOf(id), '--peer-port', `${peerPort}`, ...options],
+      options: [...hostOptionsOf(id), '--peer-port', `${peerPort}`, ...options],
     };
   };
   // One that is alone needs to know of nobody.

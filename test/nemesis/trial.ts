@@ -130,6 +130,7 @@ async function clusterOf(
     coordination: deps.coordination,
     slaves: deps.slaves,
     hasNetwork: noRoom === undefined,
+    hasNames: faults.some(({ takes }) => takes === 'names'),
     hasSlowFlushes: faults.some(({ takes }) => takes === 'flushes'),
     isScrubbedOften: names.some((name) => name.startsWith('sick-damage')),
     disks: new Map([
