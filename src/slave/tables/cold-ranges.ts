@@ -8,21 +8,31 @@ import type { TableStore } from '../../storage/table-store.ts';
 const MISSES_MAX = 16;
 const MISSING_MS_MAX = 3_000;
 
-export class ColdRanges {
-  /** Of those in a row. */
+/** Counts how often in a row a reader has come in vain. */
+export class Misses {
   #misses: { count: number; readonly since: Instant } | undefined;
 
-  /** The limit, cut to what is in memory. Undefined: nothing is yet, so the reader should come again. */
-  limitFor(store: TableStore, { from, to }: Span, limit: RangeLimit, now: Instant): RangeLimit | undefined {
-    const cached = store.prefetchRange(from, to, limit) ?? limit.records;
-    if (cached === 0 && this.#mayMiss(now)) return undefined;
+  /** Whether the reader should come again, instead of waiting for the disk. */
+  shouldReturn(isMissing: boolean, now: Instant): boolean {
+    if (isMissing && this.#mayMiss(now)) return true;
     this.#misses = undefined;
-    return cached === 0 ? limit : { records: cached, bytes: limit.bytes };
+    return false;
   }
 
   #mayMiss(now: Instant): boolean {
     const misses = (this.#misses ??= { count: 0, since: now });
     misses.count += 1;
     return misses.count <= MISSES_MAX || now - misses.since < MISSING_MS_MAX;
+  }
+}
+
+export class ColdRanges {
+  readonly #misses = new Misses();
+
+  /** The limit, cut to what is in memory. Undefined: nothing is yet, so the reader should come again. */
+  limitFor(store: TableStore, { from, to }: Span, limit: RangeLimit, now: Instant): RangeLimit | undefined {
+    const cached = store.prefetchRange(from, to, limit) ?? limit.records;
+    if (this.#misses.shouldReturn(cached === 0, now)) return undefined;
+    return cached === 0 ? limit : { records: cached, bytes: limit.bytes };
   }
 }

@@ -5,9 +5,10 @@ import type { Instant } from '../../../common/time.ts';
 import { echoing } from '../../../redis/commands/errors.ts';
 import { isDataKey, sumKey, type TableId, tableOfKey } from '../../log/store-layout.ts';
 import type { Replica } from '../../replication/replica.ts';
-import { ColdRanges } from '../../tables/cold-ranges.ts';
+import { ColdRanges, Misses } from '../../tables/cold-ranges.ts';
 import { SnapshotCheck } from '../../tables/snapshot-check.ts';
 import { GONE, storedPageOf, type StoredPart, type StoredPlace } from '../scan.ts';
+import { lacksPages } from './collection-probe.ts';
 import { StoredDatabases } from './stored-databases.ts';
 import type { LongSnapshot, TableStore } from '../../../storage/table-store.ts';
 
@@ -23,6 +24,7 @@ export class StoredSnapshot {
   readonly #checks: ReadonlyMap<TableId, SnapshotCheck>;
   readonly #tables: TableStore;
   readonly #cold = new ColdRanges();
+  readonly #pageMisses = new Misses();
   readonly #databases = new Map<TableId, StoredDatabases>();
   /** Those of the tables at its moment. */
   readonly #ids: ReadonlyMap<Partition, TableId>;
@@ -45,11 +47,14 @@ export class StoredSnapshot {
       return echoing(`ERR a slave could not keep its snapshot: ${store.failure}`);
     const limitFor: StoredPart['limitFor'] = (span, limit) =>
       this.#wasInterrupted ? limit : this.#cold.limitFor(this.#tables, span, limit, now);
+    const tables = this.#tables;
+    const isAwaited: StoredPart['isAwaited'] = (next) =>
+      this.#pageMisses.shouldReturn(tables.isCold && lacksPages({ tables, store, id }, next), now);
     const read = (): Reply => {
       const databases = this.#databases.get(id) ?? new StoredDatabases(store, id);
       this.#databases.set(id, databases);
       const check = this.#checks.get(id);
-      return storedPageOf({ store, id, check, databases, limitFor, ...asked }, from);
+      return storedPageOf({ store, id, check, databases, limitFor, isAwaited, ...asked }, from);
     };
     const page = store.attempt(read);
     this.#wasInterrupted = page === undefined;

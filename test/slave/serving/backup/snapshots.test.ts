@@ -1,6 +1,8 @@
 /** Snapshots of a slave's partitions, as a backup reads them. */
 import { expect } from 'chai';
 
+import { PAGES } from '../../../../src/common/ids.ts';
+import { databaseOfData, isDataKey } from '../../../../src/slave/log/store-layout.ts';
 import { configuration, exchange, K1, K2 } from '../../../support/fakes/slave-bench.ts';
 import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
 import { ServingScene } from '../../../support/fakes/serving-scene.ts';
@@ -88,6 +90,66 @@ describe('a snapshot of partitions', () => {
       [...words, ...words, ...words].map((word) => Number.parseInt(word)),
     );
     expect(pages).to.equal(10);
+  });
+
+  /** Pages of collections come only when they were asked for, and `arrive` is called. */
+  function coldDisk(): { arrive(): number; readonly waitedFor: readonly string[] } {
+    const { tables } = scene.bench.state.host;
+    const [cached, asked, waitedFor] = [new Set<string>(), new Set<string>(), [] as string[]];
+    const snapshot = tables.snapshot.bind(tables);
+    const isCold = (key: Buffer): boolean =>
+      isDataKey(key) && databaseOfData(key) === PAGES && !cached.has(key.toString('hex'));
+    Object.assign(tables, {
+      isCold: true,
+      prefetch: (key: Buffer) => (isCold(key) ? asked.add(key.toString('hex')) : undefined),
+      longSnapshot: () => undefined,
+      snapshot() {
+        const taken = snapshot();
+        const get = taken.get.bind(taken);
+        taken.get = (key) => (isCold(key) && waitedFor.push(key.toString('hex')), get(key));
+        return taken;
+      },
+    });
+    const arrive = (): number => {
+      for (const key of asked) cached.add(key);
+      return cached.size;
+    };
+    return { arrive, waitedFor };
+  }
+
+  const MEMBERS = Array.from({ length: 1_000 }, (_, index) => `${index}`.padEnd(60, '.'));
+
+  for (const [what, lines] of Object.entries({
+    'a long list': Array<string>(20).fill(`RPUSH {f}list ${MEMBERS.join(' ')}`),
+    'a sorted set': [`ZADD {f}set ${MEMBERS.map((member, score) => `${score} ${member}`).join(' ')}`],
+    'many sets': Array.from({ length: 40 }, (_, at) => `SADD {f}${at} ${MEMBERS.slice(0, 600).join(' ')}`),
+  }))
+    it(`never waits for the disk with the pages of ${what}, and asks for many at once`, () => {
+      for (const line of lines) say(line);
+      const [slot, disk] = [Number(say('CLUSTER KEYSLOT f').slice(1)), coldDisk()];
+      const name = begin();
+      let [members, waits] = [0, 0];
+      for (let from: string | undefined = `${slot}`; from !== undefined; disk.arrive()) {
+        const page = say(`PIAZZA SNAPSHOT READ 0 ${name} ${from}`);
+        members += page.match(/\d\.{57}/g)?.length ?? 0;
+        if (page === '+WAIT') waits += 1;
+        else {
+          const [key, element = ''] = [/^\*2 \$\d+ (\S+)/.exec(page)?.[1], / :(\d+) :0$/.exec(page)?.[1]];
+          from = key && `${slot} ${key} ${element}`.trim();
+        }
+      }
+      expect(members).to.equal(lines.join().match(/\d\.{57}/g).length);
+      expect(disk.waitedFor.length).to.equal(0);
+      expect(waits).to.be.within(2, disk.arrive() / 10);
+    });
+
+  it('waits for the disk itself if the pages of a collection never come', () => {
+    say(`RPUSH ${K1} ${MEMBERS.join(' ')}`);
+    coldDisk();
+    const name = begin();
+    expect(Array.from({ length: 20 }, () => read(name))).to.deep.equal(Array(20).fill('+WAIT'));
+    scene.bench.wait(3_000);
+    expect(read(name)).to.include(MEMBERS[999]);
   });
 
   it('says how long its reader should rest, so that clients are served between two pages', () => {

@@ -1,0 +1,113 @@
+/**
+ * Finds out whether the pages of the large collections that a backup reads next are in the page cache, and asks the disk for all
+ * missing ones together. They lie anywhere in the file, so the main thread would otherwise wait for hundreds of reads in turn.
+ *
+ * It goes on behind a missing page, and as far again as the reader will. A wrong guess costs only time.
+ */
+import type { Entry } from '../../../redis/keyspace/entry.ts';
+import { isLargeEntry, rootsOf } from '../../../redis/keyspace/pages/large.ts';
+import {
+  countAt,
+  heightOf,
+  idAt,
+  PAGE_BYTES_MAX,
+  PAGE_BYTES_MIN,
+  type PageId,
+  pageIn,
+} from '../../../redis/keyspace/pages/page.ts';
+import { pageKey } from '../../../redis/keyspace/pages/write-set-pages.ts';
+import { typeOfRecord } from '../../../redis/types/table.ts';
+import type { StoreSnapshot, TableStore } from '../../../storage/table-store.ts';
+import { dataKey, type TableId } from '../../log/store-layout.ts';
+import { decodeRecord } from '../../tables/record.ts';
+
+/** A missing branch counts as so many leaves. */
+const GUESSED_LEAVES = 32;
+
+/** In multiples of what the reader takes: how many bytes of pages hold that at most, and how many are asked for. */
+const NEEDED_TIMES = 1.5;
+const ASKED_TIMES = 3;
+
+export interface ProbedTable {
+  /** Its present version mostly has the same pages on disk as the snapshot. */
+  readonly tables: Pick<TableStore, 'prefetch'>;
+  readonly store: Pick<StoreSnapshot, 'get'>;
+  readonly id: TableId;
+}
+
+export interface NextEntries {
+  readonly entries: Iterable<Entry>;
+  /** With which the first one begins. */
+  readonly element: number;
+  /** Of their elements, the reader takes about so many. */
+  readonly bytes: number;
+}
+
+/** Whether the reader would have to wait for the disk. */
+export function lacksPages(table: ProbedTable, { entries, element, bytes }: NextEntries): boolean {
+  const probe = new Probe(table, bytes);
+  let from = element;
+  for (const entry of entries) {
+    if (probe.isOver) break;
+    const root = listedRootOf(entry);
+    if (root !== undefined) probe.visit(root, from, 0);
+    from = 0;
+  }
+  return probe.isLacking;
+}
+
+function listedRootOf(entry: Entry): PageId | undefined {
+  if (!isLargeEntry(entry)) return undefined;
+  const [elements, index = elements] = rootsOf(entry.value);
+  return typeOfRecord(entry.value)?.pages.isListedByIndex === true ? index : elements;
+}
+
+class Probe {
+  isLacking = false;
+  readonly #table: ProbedTable;
+  readonly #takenBytes: number;
+  #passedBytes = 0;
+  /** A missing leaf counts like the last one that was seen. */
+  #leafBytes = PAGE_BYTES_MAX;
+
+  constructor(table: ProbedTable, takenBytes: number) {
+    this.#table = table;
+    this.#takenBytes = takenBytes;
+  }
+
+  get isOver(): boolean {
+    return this.#passedBytes >= ASKED_TIMES * this.#takenBytes;
+  }
+
+  /** `from`: the first element below it that is wanted. `height`: as its branch says; 0 for a root. */
+  visit(page: PageId, from: number, height: number): void {
+    const { tables, store, id } = this.#table;
+    const key = dataKey(id, pageKey(page));
+    if (tables.prefetch(key) !== undefined) return this.#noteMissing(height);
+    const record = store.get(key);
+    // The reader reports that damage.
+    if (record === undefined) return;
+    const { value } = decodeRecord(key, record);
+    if (heightOf(value) > 0) return this.#visitBelow(page, value, from);
+    this.#leafBytes = Math.max(PAGE_BYTES_MIN, value.length);
+    this.#passedBytes += this.#leafBytes;
+  }
+
+  #visitBelow(page: PageId, bytes: Buffer, from: number): void {
+    // The next read may overwrite the bytes. Only leaves have a width of their own.
+    const branch = pageIn(page, Buffer.from(bytes), 1);
+    if (branch === undefined) return;
+    const { items, height } = branch;
+    this.#passedBytes += PAGE_BYTES_MIN;
+    for (let place = 0, skipped = 0; place < items.size && !this.isOver; place += 1) {
+      const count = countAt(items, place);
+      if (skipped + count > from) this.visit(idAt(items, place), Math.max(0, from - skipped), height - 1);
+      skipped += count;
+    }
+  }
+
+  #noteMissing(height: number): void {
+    this.isLacking ||= this.#passedBytes < NEEDED_TIMES * this.#takenBytes;
+    this.#passedBytes += this.#leafBytes * (height === 0 ? 1 : GUESSED_LEAVES);
+  }
+}
