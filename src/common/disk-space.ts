@@ -16,6 +16,8 @@ export interface Space {
   readonly totalBytes: number;
   /** What is left for this user. */
   readonly freeBytes: number;
+  /** How many more files it can hold. Left out if it has no such limit, or that was not asked. */
+  readonly freeInodes?: number | undefined;
 }
 
 export const spaceOf = ({ blocks, bavail, bsize, frsize = bsize }: FileSystemStats): Space => ({

@@ -90,6 +90,8 @@ export interface SlaveRecord {
   readonly stage: Stage;
   /** Undefined: nothing is known against its machine. */
   readonly sick?: Sickness | undefined;
+  /** An operator has forgotten this dead member. No fence waits for it, and it leaves the list when it holds nothing (F11). */
+  readonly isGivenUp?: boolean | undefined;
 }
 
 /**

@@ -44,7 +44,6 @@ export function init(journal: Journal, { now, wall }: Timed, policy: Policy = QU
     lastNumber,
     ...epochsIn(journal),
     durableNumber: lastNumber,
-    givenUp: new Set(),
     start: journal.start,
     level,
     upgrade: { servers: [], since: isFounded(view) ? now : undefined, isFinishing: false, orders: new Map() },
@@ -110,7 +109,7 @@ const unheard = (slaves: readonly SlaveRecord[]): ReadonlyMap<SlaveId, SlaveReco
 function awaitSlaves(state: State, { silent }: Journal): void {
   const { now } = state;
   for (const { id: slave, store, boot, stage } of state.view.slaves.values()) {
-    // Only one that has stepped down is journaled as dead. Its rejoin grace begins again.
+    // A slave is journaled as dead only if it has stepped down, or was given up. Its rejoin grace begins again.
     if (stage === 'dead') {
       noteStop(state.grace, slave, now);
       continue;

@@ -90,7 +90,9 @@ export const resourcesOf = (
 
 function spaceAt(dir: string): Space | undefined {
   try {
-    return spaceOf(statfsSync(dir));
+    const stats = statfsSync(dir);
+    // File systems that make inodes as needed, such as Btrfs, report a total of 0.
+    return { ...spaceOf(stats), ...(stats.files > 0 && { freeInodes: stats.ffree }) };
   } catch {
     // The figure is left out. Whoever writes to the directory reports what is wrong with it.
     return undefined;

@@ -67,6 +67,8 @@ export interface SlaveStatus {
   /** The host:port for other slaves. */
   readonly peerAddress: string;
   readonly state: SlaveState;
+  /** Only while it is dead, and its replicas are not rebuilt elsewhere yet: what is left of `--rejoin-grace`. */
+  readonly graceLeftMs?: number;
   /** What is wrong with its machine. Left out if nothing is known to be. */
   readonly sick?: Sickness;
   /** Only while a write to its disk does not end. */
@@ -391,6 +393,7 @@ const slaveStatus = record<SlaveStatus>({
   state: slaveState,
   sick: optional(oneOf(...SICKNESSES)),
   isHung: optional(flag),
+  graceLeftMs: optional(count),
   zone: optional(phrase),
   version: optional(phrase),
   own: table,

@@ -133,6 +133,7 @@ const slaveRecord = record<SlaveRecord>({
   durability: optional(oneOf('fsync', 'os', 'memory')),
   stage: oneOf('joining', 'alive', 'suspect', 'dead', 'draining'),
   sick: optional(oneOf(...SICKNESSES)),
+  isGivenUp: optional(flag),
 });
 
 const membersMin = optional(integer(1, MEMBERS_MAX));

@@ -121,7 +121,7 @@ export const usage = record<Usage>({
   dns: optional(
     list(record<TroubledName>({ name: text(1_024), trouble: oneOf(...NAME_TROUBLES) }), NAMES_MAX),
   ),
-  disk: optional(record<Space>({ totalBytes: bytes, freeBytes: bytes })),
+  disk: optional(record<Space>({ totalBytes: bytes, freeBytes: bytes, freeInodes: optional(bytes) })),
   dataBytes: optional(bytes),
   usedBytes: optional(bytes),
   isOutOfMemory: optional(flag),

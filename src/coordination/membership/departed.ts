@@ -4,6 +4,7 @@
  *     never held anything      a minute after its death
  *     holds nothing any more   a day after it; if the list is nearly full, at once, the longest dead first
  *     could bring data back    never: only an operator can forget it
+ *     has another history      likewise, since its directory may have the only copy of writes (N6)
  *
  * Containers with random names may come and go by the thousand, and slaves cannot read a view of more than
  * `MEMBERS_MAX` slaves. Only slaves that an operator may forget are removed.
@@ -11,6 +12,7 @@
 import type { SlaveId } from '../../common/ids.ts';
 import { after, type Instant } from '../../common/time.ts';
 import { MEMBERS_MAX } from '../../common/wire/sound.ts';
+import { historyRefusalsIn } from '../../status/diagnosis/histories.ts';
 import { isAwaitedBack } from './grace.ts';
 import { part } from './operator.ts';
 import { holdersNow, note, type State } from '../state.ts';
@@ -32,9 +34,10 @@ export function letDepartedGo(state: State): void {
   state.departedLookAt = after(now, LOOK_EVERY_MS);
   const holders = holdersNow(state);
   for (const slave of unused) if (holders.has(slave) || !view.slaves.has(slave)) unused.delete(slave);
+  const refused = historyRefusalsIn(state.chronicle.events);
   const departed = [...view.slaves.values()]
     .filter(({ id, stage }) => stage === 'dead' && !holders.has(id) && !state.parting.has(id))
-    .filter(({ id }) => !isAwaitedBack(state.grace, id, now))
+    .filter(({ id }) => !isAwaitedBack(state.grace, id, now) && !refused.has(id))
     .map(({ id }) => ({ id, diedAt: diedAt(state, id) }))
     .sort((a, b) => a.diedAt - b.diedAt);
   const tooMany = view.slaves.size - state.parting.size - (MEMBERS_MAX - ROOM);

@@ -67,11 +67,15 @@ export function forgetGrace({ deaths, returned }: Grace, slave: SlaveId): void {
   returned.delete(slave);
 }
 
-/** Whether the place of a dead slave is still kept for it. */
-export function isAwaitedBack({ policy, deaths }: Grace, slave: SlaveId, now: Instant): boolean {
+/** For how long the place of a dead slave is still kept for it; 0 if it is not. */
+export function rejoinLeftMs({ policy, deaths }: Grace, slave: SlaveId, now: Instant): number {
   const death = deaths.get(slave);
-  return death !== undefined && death.isGivenUp !== true && now < death.lastAt + policy.rejoinGraceMs;
+  if (death === undefined || death.isGivenUp === true) return 0;
+  return Math.max(0, death.lastAt + policy.rejoinGraceMs - now);
 }
+
+export const isAwaitedBack = (grace: Grace, slave: SlaveId, now: Instant): boolean =>
+  rejoinLeftMs(grace, slave, now) > 0;
 
 /** Gives the places of all dead slaves to others. */
 export function endGraces({ deaths }: Grace): void {

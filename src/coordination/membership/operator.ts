@@ -27,6 +27,7 @@ import {
   noteSeldom,
   removeSlave,
   sendTo,
+  setRecord,
   settingsOf,
   type State,
   changeStage,
@@ -182,7 +183,7 @@ function forget(state: State, slave: SlaveId): Phrase | undefined {
   const record = state.view.slaves.get(slave);
   if (record === undefined) return `there is no slave ${slave}`;
   if (record.stage !== 'dead') return phrase`${named(slave)} is ${record.stage}, not dead: drain it instead`;
-  if (holdersNow(state).has(slave)) return giveUp(state, slave);
+  if (holdersNow(state).has(slave)) return giveUp(state, record);
   if (!state.parting.has(slave))
     part(state, slave, () => {
       note(state, 'forgotten', phrase`${named(slave)} is forgotten`, { slave });
@@ -191,7 +192,9 @@ function forget(state: State, slave: SlaveId): Phrase | undefined {
 }
 
 /** A dead member can be forgotten if each of its partitions has a live one, whose failover only waits for it (F11). */
-function giveUp(state: State, slave: SlaveId): Phrase | undefined {
+function giveUp(state: State, record: SlaveRecord): Phrase | undefined {
+  const { id: slave, isGivenUp = false } = record;
+  if (isGivenUp) return undefined;
   const its = state.view.configurations.flatMap(({ members }, index) => {
     const partition = partitionAt(index);
     const intention = state.intentions.get(partition);
@@ -203,18 +206,15 @@ function giveUp(state: State, slave: SlaveId): Phrase | undefined {
     return phrase`${named(slave)} may hold the last replica of ${partitionsPhrase(lost)}: start it again, or forfeit what is lost first`;
   if (its.some((partition) => state.fences.get(partition)?.hold === undefined))
     return phrase`${named(slave)} may hold the last replica of ${partitionsPhrase(its.length)}: try again when the failover has ended`;
-  state.givenUp.add(slave);
+  setRecord(state, { ...record, isGivenUp: true });
+  journalRecord(state, slave);
   return undefined;
 }
 
-/** On each tick. One that has returned meanwhile stays. */
+/** On each tick. A slave that has returned meanwhile has a new record, and stays. */
 export function forgetGivenUp(state: State): void {
-  for (const slave of state.givenUp) {
-    const isDead = state.view.slaves.get(slave)?.stage === 'dead';
-    if (isDead && holdersNow(state).has(slave)) continue;
-    state.givenUp.delete(slave);
-    if (isDead) forget(state, slave);
-  }
+  for (const { id, isGivenUp = false } of state.view.slaves.values())
+    if (isGivenUp && !holdersNow(state).has(id)) forget(state, id);
 }
 
 /**

@@ -38,7 +38,7 @@ export function holdsOf({ fences }: State): readonly Hold[] {
 
 /** Those that would be removed, and could return with their data. */
 const removedBy = (
-  { view, failedStores, givenUp }: State,
+  { view, failedStores }: State,
   { intention }: FenceRound,
   result: Configuration,
 ): readonly Member[] =>
@@ -47,7 +47,7 @@ const removedBy = (
       !hasMember(result, member) &&
       view.slaves.get(member.slave)?.store === member.store &&
       !failedStores.has(member.store) &&
-      !givenUp.has(member.slave),
+      view.slaves.get(member.slave)?.isGivenUp !== true,
   );
 
 /** Whether the partition would have too few members to take writes, and nobody to add (F9). */

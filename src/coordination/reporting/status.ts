@@ -37,6 +37,7 @@ import { isAwaited } from '../reconfiguration/fencing.ts';
 import { ringOf } from '../placement/ring.ts';
 import { upgradeStatusOf } from '../membership/upgrade.ts';
 import { settingsOf, type State, traitsOf } from '../state.ts';
+import { rejoinLeftMs } from '../membership/grace.ts';
 import { usersStatusOf } from '../settings/declarers.ts';
 
 const MEANING: Readonly<Record<ClusterState, string>> = {
@@ -219,6 +220,7 @@ function slaveStatus(state: State, record: SlaveRecord, held: Held = { own: 0, p
     address: `${host}:${port}`,
     peerAddress: `${host}:${peerPort}`,
     state: stage,
+    ...(stage === 'dead' && graceStatusOf(state, id)),
     ...(sick && { sick }),
     ...(stage !== 'dead' && signsOf(state.sicknesses, record).isHung && { isHung: true }),
     ...(zone === undefined ? {} : { zone }),
@@ -227,6 +229,12 @@ function slaveStatus(state: State, record: SlaveRecord, held: Held = { own: 0, p
     ...(report === undefined ? {} : reported(report)),
     ...(damaged && { damage: { why: damaged.why, partitions: [...damaged.partitions] } }),
   };
+}
+
+/** The grace of a dead slave counts only if replicas are meant for it. */
+function graceStatusOf({ grace, target, now }: State, id: SlaveId): Pick<SlaveStatus, 'graceLeftMs'> {
+  const graceLeftMs = Math.ceil(rejoinLeftMs(grace, id, now));
+  return graceLeftMs > 0 && target.some((slaves) => slaves.includes(id)) ? { graceLeftMs } : {};
 }
 
 const tablesOf = (held: Held, report?: SlaveReport): Pick<SlaveStatus, 'own' | 'previous'> => ({

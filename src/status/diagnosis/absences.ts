@@ -3,6 +3,7 @@ import type { ClusterEvent } from '../../common/message/admin.ts';
 import { replicasAt } from '../../common/message/process-reports.ts';
 import { forcedAtOf } from '../../common/view.ts';
 import type { Finding } from './finding.ts';
+import { forgottenHistoryFindings, otherHistoryFinding } from './histories.ts';
 import { isOneRedis } from './machines.ts';
 import {
   nameOf,
@@ -49,8 +50,10 @@ export function absenceFindings(seen: Observations): readonly Finding[] {
   const down = namedReportsOf(seen.status).filter((report) => !report.isAlive && !isOnlySick(report));
   return [
     ...refused(seen),
+    ...forgottenHistoryFindings(seen),
     ...down.map(
-      (report) => otherHistory(report, seen) ?? missing(report, latest.get(report.slave?.id ?? ''), seen),
+      (report) =>
+        otherHistoryFinding(report, seen) ?? missing(report, latest.get(report.slave?.id ?? ''), seen),
     ),
   ];
 }
@@ -64,22 +67,6 @@ const latestOf = (events: readonly ClusterEvent[]): ReadonlyMap<string, ClusterE
       event.slave !== undefined && MEMBERSHIP.includes(event.kind) ? [[event.slave, event] as const] : [],
     ),
   );
-
-/** It stays so until it registers again, or is forgotten. Each new leader declares it dead anew. */
-function otherHistory(report: NamedReport, seen: Observations): Finding | undefined {
-  const last = seen.events.findLast(
-    ({ kind, slave }) => slave === report.slave?.id && kind !== 'declared-dead' && MEMBERSHIP.includes(kind),
-  );
-  if (last?.cause !== 'other-history') return undefined;
-  return {
-    level: 'error',
-    check: 'machines',
-    text: `there are two histories: ${nameOf(report)} has acknowledged writes that the cluster lacks, and was refused ${whenText(last.at, seen)}`,
-    advice:
-      'keep its directory, which may have the only copy, and see "two histories" in docs/troubleshooting.md',
-    machine: report.machine,
-  };
-}
 
 /** `latest`: the last news of its slave. */
 function missing(report: NamedReport, latest: ClusterEvent | undefined, seen: Observations): Finding {
@@ -181,6 +168,7 @@ function refused(seen: Observations): readonly Finding[] {
   const known = new Set(seen.status.slaves.map(({ id }) => id));
   return [...latestOf(recentEvents(seen))]
     .filter(([id, { kind, cause }]) => kind === 'refused' && (cause === 'clone' || !known.has(id)))
+    .filter(([, { cause }]) => cause !== 'other-history')
     .map(([, event]) => refusal(event, seen));
 }
 

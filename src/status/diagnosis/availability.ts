@@ -6,7 +6,7 @@ import { counted } from '../../common/text/amounts.ts';
 import { forcedAtOf } from '../../common/view.ts';
 import { absenceFindings, flappingFindings } from './absences.ts';
 import { type Finding, listed } from './finding.ts';
-import { holdFindings } from './holds.ts';
+import { graceFindings, holdFindings } from './holds.ts';
 import { isOneRedis } from './machines.ts';
 import { nameOf, type Observations, namedReportsOf, quotedEvent } from './observations.ts';
 import { STARTING } from './quorum.ts';
@@ -110,7 +110,8 @@ function replicas(status: Status): readonly Finding[] {
   const text = isOneRedis(status)
     ? 'a replica is missing or catching up, or the master is changing'
     : `${counted(healing.partitions, 'partition is', 'partitions are')} ${changeText(status)}`;
-  return [{ ...warning, text, advice: 'stop no machine until piazza-client status --watch says healthy' }];
+  const advice = 'stop no machine until piazza-client status --watch says healthy';
+  return graceFindings(status) ?? [{ ...warning, text, advice }];
 }
 
 /** Within its rejoin grace, a dead slave is waited for. */

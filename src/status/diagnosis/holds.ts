@@ -1,4 +1,4 @@
-/** Findings about failovers that wait for missing machines, although a live one has the data. */
+/** Findings about failovers and rebuilds that wait for missing machines, although a live one has the data. */
 import type { Status } from '../../common/message/admin.ts';
 import type { Hold } from '../../common/message/holds.ts';
 import { durationText } from '../../common/text/amounts.ts';
@@ -31,4 +31,16 @@ function findingOf({ reason, partitions, missing, present, leftMs }: Hold, statu
     advice: `start one of them${add}. If they are gone for good: ${commands}. ${risk}`,
     impact: { condition: 'unavailable', effect: `reads and writes fail${where}` },
   };
+}
+
+/** Undefined if no rebuild waits for the end of a rejoin grace. */
+export function graceFindings(status: Status): readonly Finding[] | undefined {
+  const findings = status.slaves.flatMap(({ id, graceLeftMs }): readonly Finding[] => {
+    if (graceLeftMs === undefined) return [];
+    const name = wordingOf(status)(named(id));
+    const text = `some keys are short of a replica: the rebuild waits for ${name}, for another ${durationText(graceLeftMs)} (--rejoin-grace)`;
+    const advice = `stop no other machine meanwhile. If it is gone for good, piazza-client forget ${id} ends the wait`;
+    return [{ level: 'warning', check: 'replicas', text, advice }];
+  });
+  return findings.length === 0 ? undefined : findings;
 }

@@ -1,7 +1,7 @@
 /** Findings about what each process reports of its machine: disk, fsync, memory, `maxmemory` and clock. */
 import { BOUNDS_MS } from '../../common/histogram.ts';
 import type { Status } from '../../common/message/admin.ts';
-import { bytesText, durationText } from '../../common/text/amounts.ts';
+import { bytesText, counted, durationText } from '../../common/text/amounts.ts';
 import { type Finding, type Impact, listed } from './finding.ts';
 import { nameOf, type Observations, type NamedReport, namedReportsOf } from './observations.ts';
 
@@ -12,6 +12,9 @@ const FREE_SHARE_MIN = 0.1;
 const PLENTY_BYTES = 5_120 * MIB;
 /** Twice the least reserve, at which a slave refuses writes. */
 const FREE_BYTES_MIN = 256 * MIB;
+
+/** A start, the write-ahead log and the backlog together make fewer files than this. */
+const FREE_INODES_MIN = 200;
 
 /** Several times what a spinning disk takes. */
 const FSYNC_MS_MAX = 100;
@@ -27,7 +30,7 @@ export function resourceFindings({ status }: Observations): readonly Finding[] {
   const living = namedReportsOf(status).filter(({ isAlive }) => isAlive);
   return [
     ...living.flatMap((report) =>
-      [disk, fsync, memory, maxmemory]
+      [disk, inodes, fsync, memory, maxmemory]
         .flatMap((findingOf) => findingOf(report, status) ?? [])
         .map((finding) => ({ ...finding, machine: report.machine })),
     ),
@@ -62,6 +65,19 @@ function disk(report: NamedReport, status: Status): Finding | undefined {
   if (space.freeBytes >= Math.max(FREE_BYTES_MIN, wanted)) return undefined;
   const text = `the disk of ${nameOf(report)} has only ${free ?? ''}`;
   return { level: 'warning', check: 'disk', text, advice };
+}
+
+/** Without inodes no file can be made, however many bytes are free. */
+function inodes(report: NamedReport): Finding | undefined {
+  const { freeInodes = Infinity } = report.usage?.disk ?? {};
+  if (freeInodes >= FREE_INODES_MIN) return undefined;
+  const left = freeInodes === 0 ? 'no inodes' : `only ${counted(freeInodes, 'inode', 'inodes')}`;
+  return {
+    level: freeInodes === 0 ? 'error' : 'warning',
+    check: 'disk',
+    text: `the disk of ${nameOf(report)} has ${left} left, and each new file needs one`,
+    advice: 'delete files of other programs on that disk, or enlarge it: df -i shows its inodes',
+  };
 }
 
 function fsync(report: NamedReport): Finding | undefined {

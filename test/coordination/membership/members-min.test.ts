@@ -35,6 +35,20 @@ describe('the minimum of members', () => {
     expect([...scene.bench.members].sort()).to.deep.equal([owner, ...spares].sort());
   });
 
+  it('says for how long a rebuild waits for a dead member, and forgetting it ends that', () => {
+    const scene = new SickScene('abcde');
+    const { bench } = scene;
+    const [, second, , spare] = scene.roles;
+    const leftMsOf = (name: string) => statusOf(bench.state).slaves.find(({ id }) => id === name).graceLeftMs;
+    for (const name of [second, spare]) scene.kill(name);
+    scene.pass(10_000);
+    expect(leftMsOf(second)).to.be.within(49_000, 52_000);
+    expect([leftMsOf(spare), bench.members.length]).to.deep.equal([undefined, 2]);
+    bench.order({ kind: 'forget', slave: slaveId(second) });
+    scene.pass(2_000);
+    expect(bench.members).to.have.length(3);
+  });
+
   it('lets a slave step down only when a spare has its copy', () => {
     const scene = new SickScene('abc', { ...THREE, replicas: 2 });
     const [owner, second, spare] = scene.roles;
@@ -162,6 +176,30 @@ describe('after a power failure', () => {
       undefined,
     ]);
     expect(bench.members).to.have.length(3).and.include(third);
+  });
+
+  /** Both missing members are forgotten, and the leader dies before the fence has ended. */
+  function forgottenBeforeNewLeader(): readonly [SickScene['bench'], readonly string[]] {
+    const [before, roles] = alone({});
+    for (const name of roles.slice(0, 2)) before.order({ kind: 'forget', slave: slaveId(name) });
+    before.persist();
+    expect(before.journal.configurations[0].members).to.have.length(3);
+    return [before.restart(), roles];
+  }
+
+  it('a new leader does not wait again for those that were forgotten', () => {
+    const [bench, [first, second, ...living]] = forgottenBeforeNewLeader();
+    for (const name of living) start(bench, name, { isSameKernelBoot: false, registeredForMs: 6_000 });
+    obey(bench, 5_000);
+    expect([bench.stageOf(first), bench.stageOf(second)]).to.deep.equal([undefined, undefined]);
+    expect([...bench.members]).to.have.members(living);
+  });
+
+  it('one that was forgotten, and returns before the wait has ended, is given up no longer', () => {
+    const [bench, [first]] = forgottenBeforeNewLeader();
+    start(bench, first);
+    bench.persist();
+    expect(bench.journal.slaves.find(({ id }) => id === first)).not.to.have.property('isGivenUp');
   });
 
   it('it goes on alone if none comes', () => {

@@ -2,6 +2,8 @@
 import { expect } from 'chai';
 
 import { epoch } from '../../../src/common/ids.ts';
+import { after } from '../../../src/common/time.ts';
+import { letDepartedGo } from '../../../src/coordination/membership/departed.ts';
 import { founded, obey, start } from '../../support/fakes/coordinator-bench.ts';
 import { configuration, P } from '../../support/fakes/slave-bench.ts';
 
@@ -16,6 +18,17 @@ describe('a slave with data that the journal does not know of', () => {
     start(bench, roles[2], claimOf(roles[2]));
     expect(bench.lastSent(roles[2], 'refused')).to.include({ isFinal: true, hasOtherHistory: true });
     expect(bench.of('stop')).to.deep.equal([]);
+  });
+
+  it('is not forgotten by itself, as other dead slaves are after a day', () => {
+    const { bench, roles } = founded('abc');
+    bench.kill(roles[2]);
+    obey(bench, 2_000);
+    start(bench, roles[2], claimOf(roles[2]));
+    bench.persist();
+    const later = { ...bench.state, now: after(bench.now, 25 * 3_600_000) };
+    letDepartedGo(later);
+    expect([bench.stageOf(roles[2]), later.parting.size]).to.deep.equal(['dead', 0]);
   });
 
   it('stops a coordination server that no member confirms, whose journal may be an old copy', () => {

@@ -211,7 +211,7 @@ export const sickness: readonly Bug[] = [
     rule: 'F11',
     leavesOut: 'A fence goes on waiting for a member that an operator has forgotten.',
     test: MEMBERS,
-    edits: [{ file: HOLDS, find: '!givenUp.has(member.slave)', replace: 'true' }],
+    edits: [{ file: HOLDS, find: 'view.slaves.get(member.slave)?.isGivenUp !== true', replace: 'true' }],
   },
   {
     name: 'other-history-admitted',

@@ -1,13 +1,7 @@
 import { expect } from 'chai';
 
-import { diagnose } from '../../../src/status/diagnosis/diagnosis.ts';
 import type { Guards } from '../../../src/common/message/usage.ts';
-import { DOWN, fsyncs, GIB, GUARDS, HOUR_MS, NOW, observationsOf, type Scene } from './scenes.ts';
-
-const linesOf = (scene: Scene): readonly string[] =>
-  diagnose(observationsOf(scene)).findings.map(
-    ({ level, check, text, advice }) => `${level} ${check}: ${text} → ${advice}`,
-  );
+import { DOWN, fsyncs, GIB, GUARDS, HOUR_MS, NOW, linesOf, observationsOf, type Scene } from './scenes.ts';
 
 const unsafe = (why: string) => ({ safety: { isSafe: false, why } });
 const disk = (totalGib: number, freeGib: number) => ({

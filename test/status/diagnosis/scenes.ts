@@ -1,4 +1,5 @@
 /** A healthy cluster of three machines as the doctor sees it, in which a test plants a fault. */
+import { diagnose } from '../../../src/status/diagnosis/diagnosis.ts';
 import {
   type Observations,
   probeName,
@@ -110,3 +111,8 @@ export function observationsOf(scene: Scene): Observations {
     timeOfDay: () => '14:02',
   };
 }
+
+export const linesOf = (scene: Scene): readonly string[] =>
+  diagnose(observationsOf(scene)).findings.map(
+    ({ level, check, text, advice }) => `${level} ${check}: ${text} → ${advice}`,
+  );

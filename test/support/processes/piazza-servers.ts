@@ -8,7 +8,8 @@ import { join } from 'node:path';
 
 import { Redis } from 'ioredis';
 
-import { Program, until } from './program.ts';
+import { Program, programFile, until } from './program.ts';
+import { runTool, type ToolEnd } from './tools.ts';
 
 /** Below the ports that `free-port.ts` and the system give out, and so are those that follow from it. */
 const PORT = 1_379;
@@ -24,13 +25,13 @@ export class PiazzaServer {
   readonly dir = mkdtempSync(join(tmpdir(), 'piazza-server-'));
   /** Beside its address and directory. They count from the next start on. */
   args: readonly string[] = [];
-  readonly #prefix: readonly string[];
+  /** The words of a command that runs it, such as in a network namespace. They count from the next start on, too. */
+  prefix: readonly string[];
   #program: Program | undefined;
 
-  /** `prefix`: the words of a command that runs it, such as in a network namespace. */
   constructor(host: string, prefix: readonly string[] = []) {
     this.host = host;
-    this.#prefix = prefix;
+    this.prefix = prefix;
   }
 
   get program(): Program {
@@ -51,7 +52,7 @@ export class PiazzaServer {
   start(): Promise<string> {
     const own = ['--bind', this.host, '--port', `${this.port}`, '--dir', this.dir];
     this.#program = new Program('piazza-server', [...own, ...this.args], process.env, {
-      prefix: this.#prefix,
+      prefix: this.prefix,
     });
     return this.#program.line('ready ');
   }
@@ -77,6 +78,17 @@ export class PiazzaServer {
     const address = await sentinel.call('SENTINEL', 'GET-MASTER-ADDR-BY-NAME', 'mymaster');
     sentinel.disconnect();
     return String(address).replace(',', ':');
+  }
+
+  /** Runs `piazza-client` against it. */
+  client(...words: readonly string[]): Promise<ToolEnd> {
+    const connect = ['--connect', `${this.host}:${this.port}`];
+    return runTool(process.execPath, [programFile('piazza-client'), ...connect, ...words]);
+  }
+
+  /** The status as an operator reads it, in one line. */
+  async statusText(): Promise<string> {
+    return (await this.client('status')).out.replaceAll(/\s+/g, ' ');
   }
 
   async get(path: string): Promise<{ status: number; text: string }> {

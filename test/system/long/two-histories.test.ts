@@ -8,22 +8,13 @@ import { Redis } from 'ioredis';
 
 import { archiveOutput, runArchive } from '../../support/archive/programs.ts';
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
-import { programFile, until } from '../../support/processes/program.ts';
-import { runTool } from '../../support/processes/tools.ts';
+import { until } from '../../support/processes/program.ts';
 
 const LATE = Array.from({ length: 200 }, (_, number) => `late ${number}`);
 
 describe('two histories', function () {
   this.timeout(180_000);
   let servers: readonly PiazzaServer[], dir: string;
-
-  const client = (server: PiazzaServer, ...words: string[]) =>
-    runTool(process.execPath, [
-      programFile('piazza-client'),
-      '--connect',
-      `${server.host}:${server.port}`,
-      ...words,
-    ]);
 
   async function using<Result>(
     server: PiazzaServer,
@@ -72,13 +63,13 @@ describe('two histories', function () {
       await until('ended', () => complete.program.isOver);
       expect(complete.program.tail).to.include('see "two histories" in docs/troubleshooting.md');
     }
-    expect((await client(reverted, 'status')).out.replaceAll(/\s+/g, ' ')).to.include(
-      'there are two histories',
-    );
+    expect(await reverted.statusText()).to.include('there are two histories');
+    expect(await reverted.client('forget', `${complete.host}:${complete.port}`)).to.include({ status: 0 });
+    expect(await reverted.statusText()).to.include('there are two histories: the forgotten machine');
 
     const dump = join(dir, 'lost.rdb');
     await archiveOutput('extract', complete.dir, dump);
-    expect(await client(reverted, 'restore', '--merge', 'keep', dump)).to.include({ status: 0 });
+    expect(await reverted.client('restore', '--merge', 'keep', dump)).to.include({ status: 0 });
     await using(reverted, async (redis) => {
       expect(await redis.mget(LATE)).to.deep.equal(LATE);
       expect([await redis.llen('list'), await redis.get('of the second history')]).to.deep.equal([
@@ -92,7 +83,7 @@ describe('two histories', function () {
     await until('safe again', async () => (await reverted.get('/safez')).status === 200, {
       withinMs: 60_000,
     });
-    expect((await client(reverted, 'status')).out).not.to.include('two histories');
+    expect(await reverted.statusText()).not.to.include('two histories');
   });
 
   it('leave the keys of a machine that was stopped in order to be extracted, too', async () => {

@@ -1,0 +1,46 @@
+/** Findings about machines that were refused because they have writes that the cluster lacks (protocol N6). */
+import type { ClusterEvent } from '../../common/message/admin.ts';
+import type { Finding } from './finding.ts';
+import { nameOf, type NamedReport, namedReportsOf, type Observations, whenText } from './observations.ts';
+
+/** A forgotten machine may never register again, so its finding must end by itself. Its keys can be saved within this time. */
+const FORGOTTEN_SHOWN_MS = 7 * 24 * 3_600_000;
+
+const ADVICE =
+  'keep its directory, which may have the only copy, and see "two histories" in docs/troubleshooting.md';
+
+/** By slave, the refusals for another history that no registration has followed. */
+export function historyRefusalsIn(events: readonly ClusterEvent[]): ReadonlyMap<string, ClusterEvent> {
+  const refusals = new Map<string, ClusterEvent>();
+  for (const event of events) {
+    const { slave, kind, cause } = event;
+    if (slave === undefined) continue;
+    if (cause === 'other-history') refusals.set(slave, event);
+    else if (kind === 'registered' || kind === 'returned') refusals.delete(slave);
+  }
+  return refusals;
+}
+
+/** For a machine that is listed, and down. Undefined if it was not refused for its history. */
+export function otherHistoryFinding(report: NamedReport, seen: Observations): Finding | undefined {
+  const refusal = historyRefusalsIn(seen.events).get(report.slave?.id ?? '');
+  if (refusal === undefined) return undefined;
+  const text = textOf(nameOf(report), refusal, seen);
+  return { level: 'error', check: 'machines', text, advice: ADVICE, machine: report.machine };
+}
+
+/** For machines that are no longer listed. To forget one does not bring its writes into the cluster. */
+export function forgottenHistoryFindings(seen: Observations): readonly Finding[] {
+  const listed = new Set(namedReportsOf(seen.status).map(({ slave }) => slave?.id));
+  return [...historyRefusalsIn(seen.events)]
+    .filter(([id, { at }]) => !listed.has(id) && seen.now - at < FORGOTTEN_SHOWN_MS)
+    .map(([id, refusal]) => ({
+      level: 'warning',
+      check: 'machines',
+      text: textOf(`the forgotten machine ${id}`, refusal, seen),
+      advice: ADVICE,
+    }));
+}
+
+const textOf = (who: string, { at }: ClusterEvent, seen: Observations): string =>
+  `there are two histories: ${who} has acknowledged writes that the cluster lacks, and was refused ${whenText(at, seen)}`;

@@ -1,0 +1,19 @@
+import { expect } from 'chai';
+
+import { HOUR_MS, linesOf, NOW } from './scenes.ts';
+
+describe('a machine with another history that is not listed', () => {
+  const refusal = { kind: 'refused', slave: 'd-6379', cause: 'other-history' };
+  const forgotten = { kind: 'forgotten', slave: 'd-6379' };
+
+  it('is still named after it was forgotten', () => {
+    expect(linesOf({ events: [refusal, forgotten] }).join('\n')).to.match(
+      /^warning machines: there are two histories: the forgotten machine d-6379 has .* → keep its directory.*$/,
+    );
+  });
+
+  it('is not named when it has registered since, or after a week', () => {
+    expect(linesOf({ events: [refusal, { kind: 'registered', slave: 'd-6379' }] })).to.deep.equal([]);
+    expect(linesOf({ events: [{ ...refusal, at: NOW - 8 * 24 * HOUR_MS }, forgotten] })).to.deep.equal([]);
+  });
+});
