@@ -2,13 +2,21 @@
  * Tells work that takes long from a hang (protocol, B1). A loop whose length grows with the data notes progress, and a slave's
  * heartbeat worker reads the count while the main thread is still in that loop. It also reads which command is at work (B4).
  *
- * Nothing in the main thread reads either, so a machine that notes progress stays deterministic.
+ * Work in proportion to the size of a command needs no notes: the command brings an allowance of time for it.
+ *
+ * Nothing in the main thread acts on any of this, so a machine that notes progress stays deterministic.
  */
 
 const COUNT = 0;
 const COMMAND = 1;
+const ALLOWANCE = 2;
 
-export const PROGRESS_CELLS = 2;
+/** An even number, since they share their memory with fields of 64 bits. */
+export const PROGRESS_CELLS = 4;
+
+/** Several times what it takes to parse, copy or compare a word and a byte. The largest command is allowed 15 s. */
+const MS_A_WORD = 0.005;
+const MS_A_BYTE = 0.000_02;
 
 /** One thread writes them, and a reader may see them a moment late. So they need no atomic operations. */
 let cells: Uint32Array = new Uint32Array(PROGRESS_CELLS);
@@ -24,12 +32,35 @@ export function noteCommand(fingerprint: number): void {
   noteProgress();
 }
 
+/** This command is handled in the present turn of the loop. */
+export function noteSize(args: readonly Buffer[]): void {
+  let bytes = 0;
+  for (const { length } of args) bytes += length;
+  const ms = args.length * MS_A_WORD + bytes * MS_A_BYTE;
+  if (ms >= 1) cells[ALLOWANCE] = Math.max(ms, cells[ALLOWANCE] ?? 0);
+}
+
+/** The loop has turned, so the allowance ends. */
+export function noteTurn(): void {
+  cells[ALLOWANCE] = 0;
+}
+
 /** From now on progress is noted there, where another thread can see it. */
 export function noteProgressIn(shared: Uint32Array): void {
   cells = shared;
 }
 
-export const progressIn = (shared: Uint32Array): { readonly progress: number; readonly command: number } => ({
+export interface Progress {
+  /** Changes whenever the main thread gets on with anything. */
+  readonly progress: number;
+  /** The fingerprint of the command that is being evaluated; 0: none. */
+  readonly command: number;
+  /** How much processor time the largest command of this turn may take without progress. */
+  readonly allowanceMs: number;
+}
+
+export const progressIn = (shared: Uint32Array): Progress => ({
   progress: shared[COUNT] ?? 0,
   command: shared[COMMAND] ?? 0,
+  allowanceMs: shared[ALLOWANCE] ?? 0,
 });

@@ -1,6 +1,7 @@
 /** Changes of users and of libraries of functions, which the process around the gateway brings to every server. */
 import { Failure, OK, type Reply } from '../../common/reply.ts';
 import { orderErrorOf } from '../../common/message/order-errors.ts';
+import { TextSet } from '../../common/util/text-set.ts';
 import type { Libraries } from '../../redis/scripting/libraries.ts';
 import type { DispatcherConnection } from '../../redis/session/dispatcher.ts';
 import { answerElsewhere, librariesOrderIn } from '../../redis/session/functions.ts';
@@ -23,7 +24,7 @@ export function askForUsers(
   const request = usersRequestIn(args, accounts);
   if (request instanceof Failure) return connection.reply(request);
   const known = (name: string): boolean => accounts.users.has(name);
-  const reply = request.kind === 'delete' ? [...new Set(request.names)].filter(known).length : OK;
+  const reply = request.kind === 'delete' ? [...new TextSet(request.names)].filter(known).length : OK;
   changeUsers(connection, request, answering(connection, reply));
 }
 

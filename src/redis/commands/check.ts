@@ -8,7 +8,7 @@
 import { addAll } from '../../common/util/add-to.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { type Key, key, type Slot } from '../../common/ids.ts';
-import { noteProgress } from '../../common/progress.ts';
+import { noteProgress, noteSize } from '../../common/progress.ts';
 import type { Failure } from '../../common/reply.ts';
 import { areTogether, slotOf } from '../../common/slot.ts';
 import { crossSlot, tooLarge, unknownCommand, unknownSubcommand, wrongArity } from './errors.ts';
@@ -29,6 +29,7 @@ export interface Checked {
 
 /** The command that `args` name (at least one argument, the name first), or the error that Redis gives. */
 export function checkCommand(args: readonly Buffer[]): Checked | Failure {
+  noteSize(args);
   const name = args[0];
   const spec = name === undefined ? undefined : commandOf(name);
   if (spec === undefined) return unknownCommand(args);

@@ -6,6 +6,8 @@
  */
 import { noteProgress } from '../../common/progress.ts';
 
+const STEPS_A_NOTE = 256;
+
 /** Whether the whole text matches, ignoring case. For names of commands and settings. */
 export function matchesGlob(pattern: string, text: string): boolean {
   return matchesExactly(pattern.toLowerCase(), text.toLowerCase());
@@ -16,8 +18,8 @@ export function matchesExactly(pattern: string, text: string): boolean {
   let at = 0;
   let star: { readonly next: number; readonly from: number } | undefined;
   let index = 0;
-  while (index < text.length) {
-    noteProgress();
+  for (let steps = 0; index < text.length; steps += 1) {
+    noteStep(steps);
     if (pattern[at] === '*') {
       star = { next: at + 1, from: index };
       at += 1;
@@ -35,8 +37,12 @@ export function matchesExactly(pattern: string, text: string): boolean {
       return false;
     }
   }
-  for (; pattern[at] === '*'; at += 1) noteProgress();
+  for (; pattern[at] === '*'; at += 1) noteStep(at);
   return at >= pattern.length;
+}
+
+function noteStep(steps: number): void {
+  if (steps % STEPS_A_NOTE === 0) noteProgress();
 }
 
 /** The position in the pattern after it has matched this character; undefined if it does not match. */
@@ -63,7 +69,7 @@ function afterClass(pattern: string, from: number, character: string): number | 
   let at = negated ? from + 1 : from;
   let found = false;
   while (at < pattern.length && pattern[at] !== ']') {
-    noteProgress();
+    noteStep(at >> 2);
     const member = memberAt(pattern, at);
     found ||= character >= member.low && character <= member.high;
     at = member.next;

@@ -15,6 +15,8 @@
  */
 import { noteProgress } from '../../common/progress.ts';
 import { Push } from '../../common/reply.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
+import { TextSet } from '../../common/util/text-set.ts';
 import { encodeReply } from '../protocol/writer.ts';
 import { matchesExactly } from '../commands/glob.ts';
 import { PatternMap } from './pattern-map.ts';
@@ -46,7 +48,7 @@ export interface Message {
 }
 
 /** Names as strings with one character per byte. `last`: the number that its last subscription got. */
-type Names = Record<Listening, Set<string>> & { weight: number; last: number };
+type Names = Record<Listening, TextSet> & { weight: number; last: number };
 
 /** Hears that a name has a subscriber more or less, and returns a number that rises. */
 type Counting = (kind: Listening, name: string, change: 1 | -1) => number;
@@ -58,7 +60,7 @@ const weightOf = (name: string): number => SUBSCRIPTION_BYTES + name.length;
 
 export const KINDS: readonly Listening[] = ['channel', 'pattern', 'shard'];
 
-const NOTHING: ReadonlySet<string> = new Set();
+const NOTHING = new TextSet();
 
 /** The beginnings of the channels for changes of keys: `__keyspace@0__:colour`, `__keyevent@0__:set`. */
 const KEYSPACE = '__keyspace@';
@@ -93,9 +95,9 @@ function matchesBeginning(pattern: string, start: string): boolean {
 
 export class Channels<L extends Listener = Listener> {
   readonly #listeners = {
-    channel: new Map<string, Set<L>>(),
+    channel: new KeyMap<Set<L>, string>(),
     pattern: new PatternMap<Set<L>>(),
-    shard: new Map<string, Set<L>>(),
+    shard: new KeyMap<Set<L>, string>(),
   };
   readonly #names = new Map<Listener, Names & { readonly listener: L }>();
   readonly #count: Counting;
@@ -108,9 +110,9 @@ export class Channels<L extends Listener = Listener> {
   join(listener: L, kind: Listening, name: string): void {
     noteProgress();
     const none = {
-      channel: new Set<string>(),
-      pattern: new Set<string>(),
-      shard: new Set<string>(),
+      channel: new TextSet(),
+      pattern: new TextSet(),
+      shard: new TextSet(),
       listener,
       weight: 0,
       last: 0,
@@ -148,7 +150,7 @@ export class Channels<L extends Listener = Listener> {
       for (const name of [...this.namesOf(listener, kind)]) this.leave(listener, kind, name);
   }
 
-  namesOf(listener: Listener, kind: Listening): ReadonlySet<string> {
+  namesOf(listener: Listener, kind: Listening): Omit<TextSet, 'add' | 'delete'> {
     return this.#names.get(listener)?.[kind] ?? NOTHING;
   }
 

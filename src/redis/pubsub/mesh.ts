@@ -19,6 +19,7 @@
  *   4. A subscription that a dropped peer has not acknowledged ends when that peer is back.
  *   5. A message that a peer has announced is settled by it, or its subscribers here are cut off.
  */
+import { KeyMap } from '../../common/util/key-map.ts';
 import { scaledToMemory } from '../../common/memory-limit.ts';
 import { BUSY_WAIT_MS_MAX } from '../../common/busy.ts';
 import { noteProgress } from '../../common/progress.ts';
@@ -465,7 +466,7 @@ const isAwaited = ({ links, isComplete, stream }: Peer): boolean =>
 
 /** Each once. */
 function channelsOf(messages: readonly Message[]): readonly ChannelGap[] {
-  const found = new Map<string, ChannelGap>();
+  const found = new KeyMap<ChannelGap, string>();
   for (const { isShard, channel } of messages) {
     const gap = { kind: isShard ? 'shard' : 'channel', name: channel.toString('latin1') } as const;
     found.set(`${gap.kind} ${gap.name}`, gap);

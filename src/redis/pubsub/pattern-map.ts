@@ -4,6 +4,7 @@
  *
  * Invariant: `#lengths` says how many prefixes of each length there are, and no prefix is without a pattern.
  */
+import { KeyMap } from '../../common/util/key-map.ts';
 import { matchesExactly } from '../commands/glob.ts';
 
 /** More of a prefix is not indexed. That bounds the look-ups for one channel. */
@@ -16,15 +17,15 @@ function prefixOf(pattern: string): string {
 }
 
 export class PatternMap<Value> {
-  readonly #all = new Map<string, Value>();
-  readonly #byPrefix = new Map<string, Map<string, Value>>();
+  readonly #all = new KeyMap<Value, string>();
+  readonly #byPrefix = new Map<string, KeyMap<Value, string>>();
   readonly #lengths = new Map<number, number>();
 
   get size(): number {
     return this.#all.size;
   }
 
-  get all(): ReadonlyMap<string, Value> {
+  get all(): KeyMap<Value, string> {
     return this.#all;
   }
 
@@ -34,9 +35,10 @@ export class PatternMap<Value> {
 
   set(pattern: string, value: Value): void {
     const prefix = prefixOf(pattern);
-    const alike = this.#byPrefix.get(prefix) ?? new Map<string, Value>();
+    const alike = this.#byPrefix.get(prefix) ?? new KeyMap<Value, string>();
     if (alike.size === 0) this.#countLength(prefix, 1);
-    this.#byPrefix.set(prefix, alike.set(pattern, value));
+    alike.set(pattern, value);
+    this.#byPrefix.set(prefix, alike);
     this.#all.set(pattern, value);
   }
 

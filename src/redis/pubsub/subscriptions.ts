@@ -1,16 +1,17 @@
 /** How many subscribers each channel and pattern has at one server. Names have one character for each byte. */
+import { KeyMap } from '../../common/util/key-map.ts';
 import type { Listening } from './channels.ts';
 import { PatternMap } from './pattern-map.ts';
 
 export class Subscriptions {
   readonly #counts = {
-    channel: new Map<string, number>(),
+    channel: new KeyMap<number, string>(),
     pattern: new PatternMap<number>(),
-    shard: new Map<string, number>(),
+    shard: new KeyMap<number, string>(),
   };
 
   /** Only names that have a subscriber. */
-  of(kind: Listening): ReadonlyMap<string, number> {
+  of(kind: Listening): Omit<KeyMap<number, string>, 'set' | 'delete'> {
     return kind === 'pattern' ? this.#counts.pattern.all : this.#counts[kind];
   }
 

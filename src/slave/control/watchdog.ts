@@ -6,18 +6,15 @@
  *     late, and nothing is noted      it hangs: the loop counter stands still, and the slave is declared dead
  *
  * Long work leaves much garbage, and the collector notes no progress. So a loop may pause for as long as it has lately been busy.
- * An ordinary command has earned no such credit, and a hang in it is found within a failure timeout.
+ * A large command has an allowance of processor time. An ordinary one has neither, and a hang in it is found within a failure timeout.
  */
+import type { Progress } from '../../common/progress.ts';
 
 /** What is seen of the process at one moment. */
-export interface Sample {
+export interface Sample extends Progress {
   readonly atMs: number;
   /** How long ago the main loop's timer was due; 0 or less: it is in time. */
   readonly lateMs: number;
-  /** Changes whenever the main thread gets on with anything. */
-  readonly progress: number;
-  /** The fingerprint of the command that is being evaluated; 0: none. */
-  readonly command: number;
   /** These cost a call of the system, and are asked for only while the loop is late. */
   usage(): Usage;
 }
@@ -50,11 +47,19 @@ const SPIN_MS = 25;
 /** A command that has taken so much memory may be why its process ends. */
 const GROWTH_BYTES = 512 << 20;
 
+/** With progress, a turn may take so many times its allowance longer. */
+export const ALLOWANCES_A_TURN = 5;
+
+/** A process that gets less of a processor is not using its allowance, but waits for something. */
+const SHARE_MIN = 1 / 32;
+
 /** One turn of the loop that is late. */
 interface Stall {
   readonly began: Usage;
   /** The processor time at the last progress. */
   movedMs: number;
+  /** The same at the last look. */
+  lookedMs: number;
 }
 
 export class Watchdog {
@@ -73,18 +78,23 @@ export class Watchdog {
     const passedMs = sample.atMs - last.atMs;
     const creditMs = this.#creditMs + (isLate && hasMoved ? passedMs : -passedMs);
     this.#creditMs = Math.max(0, Math.min(CREDIT_MS_MAX, creditMs));
-    if (isLate) return this.#judge(sample, hasMoved);
+    if (isLate) return this.#judge(sample, hasMoved, passedMs);
     this.#stall = undefined;
     this.verdict = { steps: this.verdict.steps + Number(hasMoved), isBusy: false, suspect: 0 };
   }
 
-  #judge(sample: Sample, hasMoved: boolean): void {
+  #judge(sample: Sample, hasMoved: boolean, passedMs: number): void {
     const usage = sample.usage();
     const { processorMs, residentBytes } = usage;
-    const stall = (this.#stall ??= { began: usage, movedMs: processorMs });
+    const isFirst = this.#stall === undefined;
+    const stall = (this.#stall ??= { began: usage, movedMs: processorMs, lookedMs: processorMs });
     if (hasMoved) stall.movedMs = processorMs;
-    const isEndless = processorMs - stall.began.processorMs > this.turnMsMax;
-    const isBusy = !isEndless && (hasMoved || this.#creditMs > 0);
+    const isRunning = isFirst || processorMs - stall.lookedMs >= SHARE_MIN * passedMs;
+    stall.lookedMs = processorMs;
+    const isAllowed = isRunning && processorMs - stall.movedMs < sample.allowanceMs;
+    const turnMsMax = this.turnMsMax + ALLOWANCES_A_TURN * sample.allowanceMs;
+    const isEndless = processorMs - stall.began.processorMs > turnMsMax;
+    const isBusy = !isEndless && (hasMoved || isAllowed || this.#creditMs > 0);
     const spins = isEndless || (!isBusy && processorMs - stall.movedMs >= SPIN_MS);
     const grows = residentBytes - stall.began.residentBytes >= GROWTH_BYTES;
     const suspect = spins || grows ? sample.command : 0;

@@ -15,7 +15,7 @@ import type { Address } from '../../common/address.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { startPrompt } from '../../common/io/priority.ts';
-import { noteProgressIn } from '../../common/progress.ts';
+import { noteProgressIn, noteTurn } from '../../common/progress.ts';
 import { isDatagramText } from '../../common/wire/datagram.ts';
 import {
   countersIn,
@@ -125,6 +125,7 @@ function startTurning(counters: HeartbeatCounters, pace: Pace, onTurn: () => voi
   return setInterval(() => {
     const now = performance.now();
     counters.turn();
+    noteTurn();
     counters.expectTimer(intervalMs);
     lagMs = Math.max(lagMs, now - due);
     due = now + intervalMs;

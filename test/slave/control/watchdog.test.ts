@@ -12,7 +12,10 @@ class Watched {
   readonly #watchdog = new Watchdog();
   readonly #now = { atMs: 0, lateMs: 0, progress: 0, processorMs: 0, residentBytes: 0 };
 
-  constructor() {
+  readonly #allowanceMs: number;
+
+  constructor(allowanceMs = 0) {
+    this.#allowanceMs = allowanceMs;
     this.#watchdog.turnMsMax = TURN_MS_MAX;
     this.turns(LOOK_MS);
   }
@@ -36,7 +39,12 @@ class Watched {
       happen();
       now.atMs += LOOK_MS;
       now.lateMs += LOOK_MS;
-      this.#watchdog.look({ ...now, command: COMMAND, usage: () => ({ ...now }) });
+      this.#watchdog.look({
+        ...now,
+        command: COMMAND,
+        allowanceMs: this.#allowanceMs,
+        usage: () => ({ ...now }),
+      });
     }
     return this.#watchdog.verdict;
   }
@@ -46,6 +54,22 @@ describe('the watchdog', () => {
   it('counts work as turns of the loop, however small its share of a processor is', () => {
     const verdict = new Watched().works(100_000, { share: 0.05 });
     expect(verdict).to.deep.equal({ steps: 500, isBusy: true, suspect: 0 });
+  });
+
+  it('lets a large command use its allowance without progress, also with a tenth of a processor', () => {
+    const watched = new Watched(2_000);
+    expect(watched.works(19_000, { progress: 0, share: 0.1 })).to.include({ isBusy: true, suspect: 0 });
+    expect(watched.works(2_000, { progress: 0, share: 0.1 })).to.include({ isBusy: false, suspect: COMMAND });
+  });
+
+  it('gives no allowance to a loop that does not run', () => {
+    expect(new Watched(2_000).works(600, { progress: 0, share: 0 }).isBusy).to.equal(false);
+  });
+
+  it('gives the turn of a large command more time in all', () => {
+    const watched = new Watched(2_000);
+    expect(watched.works(TURN_MS_MAX + 9_000).isBusy).to.equal(true);
+    expect(watched.works(2_000).isBusy).to.equal(false);
   });
 
   it('counts nothing of a command that spins, and blames it', () => {
