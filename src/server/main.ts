@@ -14,7 +14,7 @@ const isDaemon = takeDaemonMark();
 const outcome = readServerCommandLine(process.argv.slice(2), process.env);
 if (outcome.kind !== 'setup') endWith(name, outcome);
 hideSecretArguments();
-const { setup, input } = outcome;
+const { setup, input, file } = outcome;
 const { config, redis, passedOver, warnings } = setup;
 const complaint = logFileComplaint(config);
 if (complaint !== undefined) endWith(name, { kind: 'complaints', complaints: [complaint] });
@@ -37,7 +37,7 @@ function serve(): void {
         announceFailure(setup, why);
         return ending.fail(why);
       };
-      return startMachine(setup, { log, ending: { ...ending, fail } }).catch((error: unknown) => {
+      return startMachine(setup, { file, log, ending: { ...ending, fail } }).catch((error: unknown) => {
         announceFailure(setup, messageOf(error));
         throw error;
       });

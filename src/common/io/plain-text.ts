@@ -39,6 +39,20 @@ export function plainBytes(bytes: Buffer): Buffer {
   return Buffer.concat([text.push(bytes), text.end()]);
 }
 
+/** A text in UTF-8, in the form in which the file `original` was saved. */
+export function savedLike(original: Buffer, text: Buffer): Buffer {
+  const form = formOf(original);
+  if (form === 'bytes')
+    return original.subarray(0, MARK.length).equals(MARK) ? Buffer.concat([MARK, text]) : text;
+  const units = Buffer.from(`\ufeff${text.toString()}`, 'utf16le');
+  return form === 'utf16be' ? units.swap16() : units;
+}
+
+function formOf([first, second]: Buffer): Form {
+  if (first === 0xff && second === 0xfe) return 'utf16le';
+  return first === 0xfe && second === 0xff ? 'utf16be' : 'bytes';
+}
+
 /**
  * The lines of a small file, as characters of one byte each. They may end as on any system. In bytes that are no text, such as a
  * random secret, a carriage return ends no line.
@@ -72,10 +86,7 @@ export class PlainText {
 
   #begin(bytes: Buffer): Buffer {
     this.#rest = EMPTY;
-    const [first, second] = bytes;
-    if (first === 0xff && second === 0xfe) this.#form = 'utf16le';
-    else if (first === 0xfe && second === 0xff) this.#form = 'utf16be';
-    else this.#form = 'bytes';
+    this.#form = formOf(bytes);
     if (this.#form !== 'bytes') return this.#read(bytes.subarray(2));
     return bytes.subarray(0, MARK.length).equals(MARK) ? bytes.subarray(MARK.length) : bytes;
   }

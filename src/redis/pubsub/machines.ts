@@ -194,4 +194,4 @@ export class Machines {
 }
 
 /** A name in the mesh is that of the slave, and the nonce of its start. */
-const slaveIn = (name: string): string => name.replace(/\/[^/]*$/, '');
+export const slaveIn = (name: string): string => name.replace(/\/[^/]*$/, '');

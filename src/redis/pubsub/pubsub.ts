@@ -1,6 +1,6 @@
 /**
  * What the dispatchers of one process share with all other servers: subscribers, messages, scripts, and the settings
- * that have an effect (`shared-settings.ts`).
+ * (`shared-settings.ts`).
  *
  *     a client or a script ── publish ─┬─► the subscribers of each dispatcher here
  *                                      └─► `mesh.ts` ─► those of other servers
@@ -19,7 +19,7 @@ import { type Item, itemOf } from './frames.ts';
 import { Machines } from './machines.ts';
 import { type Gap, Mesh, type MeshEvents } from './mesh.ts';
 import { Receipt } from './receipt.ts';
-import { SharedSettings } from './shared-settings.ts';
+import { SETTING_KINDS, SharedSettings } from './shared-settings.ts';
 import { SharedUsers } from './shared-users.ts';
 
 /** How much of the newest scripts a server gets that connects later. */
@@ -34,7 +34,7 @@ const scriptItem = ({ text, isLoaded }: BookText): Item => itemOf('script', isLo
 export const isShared = ({ name }: CommandSpec, [, word = EMPTY]: readonly Buffer[]): boolean =>
   name === 'script'
     ? isWord(word, 'load') || isWord(word, 'flush')
-    : name === 'config' && isWord(word, 'set');
+    : name === 'config' && (isWord(word, 'set') || isWord(word, 'rewrite'));
 
 /** The subscribers of one dispatcher. */
 export interface SubscriberSet {
@@ -176,7 +176,7 @@ export class PubSub {
     const { book } = this.#options;
     if (kind === 'script') book.learn(value, name.toString('latin1') === LOADED);
     else if (kind === 'flush') book.clear();
-    else if (kind === 'events' || kind === 'setting') this.#settings.heard({ kind, name, value });
+    else if (SETTING_KINDS.includes(kind)) this.#settings.heard({ kind, name, value });
     else if (kind.startsWith('users')) this.users.heard({ kind, name, value });
     else this.machines.heard({ kind, name, value }, peer);
   }

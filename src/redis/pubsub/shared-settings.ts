@@ -1,10 +1,14 @@
 /**
- * A `CONFIG SET` holds at all servers (protocol, M7).
+ * `CONFIG SET` and `CONFIG REWRITE` hold at all servers (protocol, M7 and M8).
  *
  * Each setting has a version, which rises when it is set at whichever server. Of two values with one version, the greater text
  * counts. A server passes on what is new to it, since the first one may die before it has told everybody. A server that starts gets
  * all values from the others, so they last until all have stopped.
  */
+import { isList } from '../../common/reply.ts';
+import { decodeReply } from '../protocol/scanner.ts';
+import { encodeReply } from '../protocol/writer.ts';
+import type { Named, Rewrite } from '../session/config/rewrites.ts';
 import type { Settings } from '../session/config/settings.ts';
 import { EVENTS } from '../session/config/tuning.ts';
 import { type Item, itemOf, numberIn } from './frames.ts';
@@ -13,6 +17,9 @@ interface Versioned {
   readonly version: number;
   readonly value: string;
 }
+
+/** The kinds of its items. */
+export const SETTING_KINDS: readonly string[] = ['setting', 'events', 'rewrite'];
 
 const UNSET: Versioned = { version: 0, value: '' };
 
@@ -24,16 +31,20 @@ export class SharedSettings {
   constructor(settings: Settings, share: (item: Item) => void) {
     this.#settings = settings;
     this.#share = share;
+    settings.rewrites.onNew = (rewrite) => share(rewriteItem(rewrite));
     settings.onSet = (name, value) =>
       this.#note(name, { version: (this.#latest.get(name) ?? UNSET).version + 1, value });
   }
 
   /** For a peer that is met. */
   get items(): readonly Item[] {
-    return Array.from(this.#latest, ([name, latest]) => settingItem(name, latest));
+    const { latest: rewrite } = this.#settings.rewrites;
+    const items = Array.from(this.#latest, ([name, latest]) => settingItem(name, latest));
+    return rewrite.version === 0 ? items : [...items, rewriteItem(rewrite)];
   }
 
   heard(item: Item): void {
+    if (item.kind === 'rewrite') return this.#settings.rewrites.heard(rewriteIn(item));
     const text = item.value.toString('latin1');
     const blank = text.indexOf(' ');
     const [name, value] =
@@ -55,3 +66,22 @@ const settingItem = (name: string, { version, value }: Versioned): Item =>
   name === EVENTS
     ? itemOf('events', `${version}`, value)
     : itemOf('setting', `${version}`, `${name} ${value}`);
+
+const rewriteItem = ({ version, values }: Rewrite): Item => ({
+  ...itemOf('rewrite', `${version}`),
+  value: encodeReply(
+    values.map((named) => named.map((text) => Buffer.from(text, 'latin1'))),
+    2,
+  ),
+});
+
+function rewriteIn({ name, value }: Item): Rewrite {
+  const pairs = decodeReply(value);
+  const values = (isList(pairs) ? pairs : []).flatMap((pair): readonly Named[] => {
+    const [setting, text] = isList(pair) ? pair : [];
+    return Buffer.isBuffer(setting) && Buffer.isBuffer(text)
+      ? [[setting.toString('latin1'), text.toString('latin1')]]
+      : [];
+  });
+  return { version: numberIn(name) ?? 0, values };
+}

@@ -91,7 +91,7 @@ export const redisPresets = Object.fromEntries(
   redisNames.map((name) => [name, table[name][1]]),
 ) as RedisSettings;
 
-/** Never shown to anybody. */
+/** Their values are in no log and no complaint. */
 export const secretNames: readonly RedisName[] = ['requirepass', 'tls-key-file-pass'];
 
 /** If these are relative, they begin in `dir`, to which Redis changes. */

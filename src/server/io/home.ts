@@ -5,6 +5,7 @@
  *     secret          only without `--servers` and `--secret-file`: keeps strangers from the ports between its parts
  *     saved           which dumps are its own (`../saving/io/saved-files.ts`)
  *     loaded          a checksum of the append-only files that it began with (`../loading/io/later-files.ts`)
+ *     rewritten       the version of the last CONFIG REWRITE (`../config/io/config-file.ts`)
  *     coordination/   slave/
  */
 import { createHash, randomBytes } from 'node:crypto';

@@ -20,6 +20,7 @@ import { packageVersion } from '../../common/io/version.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import { startSlave } from '../../slave/io/slave-start.ts';
 import { OtherSlave } from '../../slave/io/store-identity.ts';
+import type { MainFile } from '../config/io/command-line.ts';
 import { type Setup, withSavePoints } from '../config/setup.ts';
 import { DISTANCES, findingsOf, hostOf, partsOf } from '../parts.ts';
 import { noteStop } from '../loading/io/later-files.ts';
@@ -40,12 +41,14 @@ import { applySettings } from './shown-settings.ts';
 import { stopMachine } from './stopping.ts';
 
 interface MachineDeps {
+  /** Undefined: it was started without one. */
+  readonly file: MainFile | undefined;
   readonly log: Log;
   readonly ending: Ending;
 }
 
 /** Rejects with a message for the user if it cannot start. */
-export async function startMachine(setup: Setup, { log, ending }: MachineDeps): Promise<Running> {
+export async function startMachine(setup: Setup, { file, log, ending }: MachineDeps): Promise<Running> {
   refuseNodeOfSeveral(setup);
   const service = new Service(setup.redis, log);
   restoreNames(join(homeOf(setup.config), 'slave'), log);
@@ -92,7 +95,7 @@ export async function startMachine(setup: Setup, { log, ending }: MachineDeps): 
   const started = { config: parts.slave, slave, coordination, home, files, saves, machines, signal, log };
   keepClientsOut(started);
   const { host } = parts.slave;
-  applySettings(inForce, { ...slave.clients, host, log, dir: files.dir, live: saves.live });
+  applySettings(inForce, { ...slave.clients, host, log, file, home, dir: files.dir, live: saves.live });
   await openEntrances(slave.clients.server, [host, ...otherHosts], setup);
   service.started();
   writeProbeFile(parts.coordination.host, httpPort, config.tlsCert !== undefined, log);

@@ -4,6 +4,9 @@ import { clientsMaxOf, filesMax } from '../../redis/protocol/io/open-files.ts';
 import type { RespServer } from '../../redis/protocol/io/server.ts';
 import { firstNameOf, type Live, type Settings } from '../../redis/session/config/settings.ts';
 import { idle } from '../../redis/session/config/settings-table.ts';
+import type { Accounts } from '../../redis/users/accounts.ts';
+import type { MainFile } from '../config/io/command-line.ts';
+import { RedisConf } from '../config/io/config-file.ts';
 import { redisNames, secretNames } from '../config/redis-settings.ts';
 import type { Setup } from '../config/setup.ts';
 
@@ -11,7 +14,10 @@ interface ShownSettingsDeps {
   readonly server: RespServer;
   readonly settings: Settings;
   readonly limitStrings: (bytesMax: number) => void;
+  readonly accounts: Accounts;
   readonly log: Log;
+  readonly file: MainFile | undefined;
+  readonly home: string;
   /** The address that it listens on if there is no `bind`. */
   readonly host: string;
   /** Where the dump is written, and the settings that say when. */
@@ -21,7 +27,7 @@ interface ShownSettingsDeps {
 
 export function applySettings(
   setup: Setup,
-  { server, settings, limitStrings, log, host, dir, live }: ShownSettingsDeps,
+  { server, settings, limitStrings, accounts, log, file, home, host, dir, live }: ShownSettingsDeps,
 ): void {
   const { config, redis, isPlainOff, passedOver } = setup;
   const { maxclients, timeout } = redis;
@@ -58,6 +64,11 @@ export function applySettings(
       maxclients: { apply: (max) => void server.limitClients(Number(max)), refusalOf: tooManyFiles },
     },
   });
+  settings.passwords.note(redis.requirepass || Buffer.from(config.password ?? '').toString('latin1'));
+  settings.passwords.areShared = config.secretFile !== undefined;
+  settings.filePath = file?.path ?? '';
+  if (file !== undefined)
+    settings.rewrites.attach(new RedisConf(file, { setup, home, settings, accounts, log }));
 }
 
 const isIdle = (name: string): boolean => idle.some(([one]) => one === name);

@@ -88,7 +88,7 @@ describe('INFO and CONFIG', () => {
     expect(wireOf('INFO')).to.equal('$32 # Server redis_version:7.0.15');
     expect(wireOf('INFO nonesuch')).to.equal('$0');
     expect(wireOf('CONFIG GET save')).to.equal('*2 $4 save $0');
-    expect(wireOf('CONFIG GET SAV? appendo*')).to.equal('*4 $4 save $0  $10 appendonly $3 yes');
+    expect(wireOf('CONFIG GET SAV? appendo*')).to.equal('*4 $10 appendonly $3 yes $4 save $0');
     expect(wireOf('CONFIG GET maxmemory')).to.equal('*2 $9 maxmemory $1 0');
     expect(wireOf('CONFIG GET nonesuch')).to.equal('*0');
     expect(wireOf('CONFIG HELP')).to.match(/^\*11 \+CONFIG <subcommand>/);

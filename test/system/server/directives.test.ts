@@ -109,7 +109,7 @@ describe('piazza-server with a redis.conf', () => {
     expect(await askOnce({ host: first, port: tlsPort }, AUTH)).to.include('encrypted connections only');
   });
 
-  it('shows its settings under the names of Redis, but no password', async () => {
+  it('shows its settings under the names of Redis', async () => {
     const all = await askOnce(main, AUTH, 'CONFIG GET *');
     const expected = {
       port,
@@ -118,11 +118,12 @@ describe('piazza-server with a redis.conf', () => {
       unixsocketperm: 770,
       databases: 3,
       hz: 20,
+      requirepass: 'sesame',
       maxmemory: 1_048_576,
     };
     for (const [name, value] of Object.entries({ ...expected, 'notify-keyspace-events': '' }))
       expect(all).to.include(` ${name} $${`${value}`.length} ${value} `);
-    expect(all).to.include(`${first} -203.0.113.9 ${second}`).and.not.include('sesame');
+    expect(all).to.include(`${first} -203.0.113.9 ${second}`).and.not.include('tls-key-file-pass');
   });
 
   it('logs what it passes over and the lines of both threads, but no password', () => {

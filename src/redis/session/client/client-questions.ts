@@ -59,6 +59,9 @@ const byAddress: Spread = {
   merged: ifAllAnswered((answers) => (answers.some(isOk) ? OK : noSuchClient)),
 };
 
+/** For CONFIG REWRITE. Each machine is told of the rewrite first, and answers with the error if it could not write its file. */
+export const rewritten: Spread = everywhere;
+
 /** Undefined for a subcommand that concerns no other machine. */
 export function spreadOf([, word = EMPTY, ...rest]: readonly Buffer[]): Spread | undefined {
   if (isWord(word, 'list')) return list;

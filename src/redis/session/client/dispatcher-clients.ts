@@ -1,6 +1,7 @@
 /** What the dispatcher (`../dispatcher.ts`) does to one client without looking at any other. */
 import { type Failure, OK } from '../../../common/reply.ts';
 import { type Client, type DispatcherConnection, type DispatcherOptions, isFromServer } from '../role.ts';
+import { preparePasswordChange } from '../config/config-command.ts';
 import { save } from '../saving.ts';
 import { shutdown } from '../shutdown.ts';
 import { sync } from '../sync.ts';
@@ -31,7 +32,9 @@ export function takeOverBy(
   { spec, args }: Queued,
   options: DispatcherOptions,
 ): boolean {
-  if (spec.name === 'shutdown') shutdown(connection, args, options);
+  const refusal = preparePasswordChange({ spec, args }, options.configuration);
+  if (refusal !== undefined) connection.reply(refusal);
+  else if (spec.name === 'shutdown') shutdown(connection, args, options);
   else if (spec.name === 'save') save(connection, options.saving);
   else if (spec.name === 'sync') sync(connection, options.sendRdb);
   else return false;

@@ -19,6 +19,7 @@ import {
   CHANGE_WAIT_MS,
   isFinal,
   LIST_WAIT_MS,
+  rewritten,
   type Spread,
   spreadOf,
   unanswered,
@@ -86,7 +87,8 @@ export class OtherClients {
       this.#count(() => answer(here()));
       return true;
     }
-    const spread = spreadIn(command);
+    const isRewrite = command.spec.name === 'config' && isSubcommand(command, 'rewrite');
+    const spread = isRewrite ? rewritten : spreadIn(command);
     if (spread === undefined) return false;
     const own = here();
     if (isFinal(spread, own)) connection.reply(own);
@@ -124,8 +126,9 @@ export class OtherClients {
     return isSubcommand(command, 'unblock') ? Number(foreseen.answers.includes(1)) : own;
   }
 
-  #ask({ args }: Queued, spread: Spread, then: (outcome: Outcome) => void): void {
-    this.#machines.ask({ ...spread, words: this.own.questionOf(args) }, then);
+  #ask({ spec, args }: Queued, spread: Spread, then: (outcome: Outcome) => void): void {
+    const words = spec.name === 'config' ? wordsOf('rewritten') : this.own.questionOf(args);
+    this.#machines.ask({ ...spread, words }, then);
   }
 
   #count(then: () => void): void {

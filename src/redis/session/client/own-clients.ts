@@ -6,6 +6,7 @@
  * | --- | --- |
  * | `client version subcommand …` | that of CLIENT. `version`: that of the asker's pause |
  * | `counts` | the numbers of connected, blocked and tracking clients |
+ * | `rewritten` | OK, or the error of the last CONFIG REWRITE here |
  * | `is-blocked id` | 1 or 0 |
  * | `target id` | 1 if the client is here. It is then sent invalidations (`tracking/redirects.ts`) |
  *
@@ -13,12 +14,13 @@
  * which has missed the end of a pause does not bring it back.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
-import { Failure, isList, type Reply } from '../../../common/reply.ts';
+import { Failure, isList, OK, type Reply } from '../../../common/reply.ts';
 import { isWord } from '../../commands/parse/word.ts';
 import type { Subscribers } from '../../pubsub/subscribers.ts';
 import { type Item, itemOf, numberIn } from '../../pubsub/frames.ts';
-import type { Participant } from '../../pubsub/machines.ts';
+import { type Participant, slaveIn } from '../../pubsub/machines.ts';
 import type { PubSub } from '../../pubsub/pubsub.ts';
+import { rewriteFailure } from '../config/rewrites.ts';
 import type { SessionDeps } from '../session.ts';
 import { Redirects } from '../tracking/redirects.ts';
 import { aboutOthers } from './client-commands.ts';
@@ -93,6 +95,12 @@ export class OwnClients implements Participant {
 
   answer([kind = EMPTY, ...words]: readonly Buffer[], machine: string): Reply {
     if (isWord(kind, 'client')) return this.#run(words);
+    if (isWord(kind, 'rewritten')) {
+      const { failure } = this.#dispatcher.settings.rewrites;
+      return failure === undefined
+        ? OK
+        : rewriteFailure(`at ${slaveIn(this.#dispatcher.pubsub.name ?? '')}: ${failure}`);
+    }
     if (isWord(kind, 'counts')) {
       const { connected, blocked, tracking } = this.#dispatcher.counts;
       return [connected, blocked, tracking];

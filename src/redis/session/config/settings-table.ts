@@ -109,6 +109,12 @@ export const idle: readonly Idle[] = [
   ['acllog-max-len', '128', integer()],
   ['client-query-buffer-limit', '1073741824', size(1 << 20)],
   ['io-threads', '1', integer(1, 256)],
+  ['hide-user-data-from-log', 'yes', yesOrNo],
+  ['key-load-delay', '0', integer(-INT_MAX - 1, INT_MAX)],
+  ['min-string-size-avoid-copy-reply', '16384', int],
+  ['max-new-connections-per-cycle', '10', duration],
+  ['max-new-tls-connections-per-cycle', '1', duration],
+  ['prefetch-batch-max-size', '16', integer(0, 128)],
 ];
 
 const UINT_MAX = 2 ** 32 - 1;
@@ -161,7 +167,19 @@ export const immutable: readonly (readonly [name: string, value: string])[] = [
   ['tcp-backlog', '511'],
 ];
 
-/** These are never shown, and always refused. */
+/** Valkey refuses these even with the value that they have. Others that cannot change here may be set to that. */
+export const atStartOnly: readonly string[] = `
+  aclfile always-show-logo appenddirname appendfilename cluster-config-file cluster-enabled daemonize databases disable-thp
+  enable-debug-command enable-module-command enable-protected-configs logfile pidfile rdbchecksum replicaof set-proc-title
+  supervised syslog-enabled tcp-backlog unixsocket unixsocketgroup unixsocketperm
+`
+  .trim()
+  .split(/\s+/);
+
+/** As in Valkey, CONFIG GET shows these only to whoever names them. */
+export const hidden: readonly string[] = ['key-load-delay', 'min-string-size-avoid-copy-reply'];
+
+/** `Settings` refuses these. `piazza-server` takes `requirepass` as a change of the users (`config-command.ts`). */
 export const elsewhere: ReadonlyMap<string, string> = new Map([
   ['requirepass', 'use ACL SETUSER default at the gateway instead'],
   ['masterauth', 'start all servers with --secret-file instead'],

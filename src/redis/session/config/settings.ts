@@ -9,15 +9,25 @@
  */
 import { echoing, syntaxError, textOf } from '../../commands/errors.ts';
 import { matchesExactly } from '../../commands/glob.ts';
+import { noteProgress } from '../../../common/progress.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { type Maxmemory, type MaxmemoryChange, NO_MAXMEMORY, POLICIES } from '../../../common/maxmemory.ts';
+import { KnownPasswords, REQUIREPASS } from './known-passwords.ts';
+import { type Named, Rewrites } from './rewrites.ts';
 import type { ParsedValue, Reader } from './setting-values.ts';
-import { elsewhere, fixed, idle, immutable, otherNames, ZONE } from './settings-table.ts';
+import {
+  atStartOnly,
+  elsewhere,
+  fixed,
+  hidden,
+  idle,
+  immutable,
+  otherNames,
+  ZONE,
+} from './settings-table.ts';
 import { EVENTS, OUTPUT_LIMITS, tuned, type Tuning, tuningOf } from './tuning.ts';
 import { mergedOutputLimits } from './tuning-values.ts';
-
-export type Named = readonly [name: string, value: string];
 
 /** A setting that can be set. Without a refusal, it takes every value. */
 interface Settable {
@@ -46,6 +56,8 @@ const OF_CLUSTER: readonly string[] = ['maxmemory', 'maxmemory-policy'];
 /** Whoever could set these could have a file written anywhere. */
 const PROTECTED: readonly string[] = ['dir', 'dbfilename'];
 
+const IMMUTABLE = "can't set immutable config";
+
 const failed = (name: string, why: string): Failure =>
   echoing(`ERR CONFIG SET failed (possibly related to argument '${name}') - ${why}`);
 
@@ -65,6 +77,10 @@ export class Settings {
   /** Called when a client of this server has set something, which all servers then share. */
   onSet: (name: string, value: string) => void = () => undefined;
   tuning: Tuning;
+  /** Of its `redis.conf`; empty if it has none. */
+  filePath = '';
+  readonly passwords = new KnownPasswords();
+  readonly rewrites = new Rewrites((values) => this.startWith(values));
   /** Asks the leader. `then` hears why it is refused. Undefined where nobody can be asked. */
   changeMaxmemory:
     ((change: MaxmemoryChange, by: string, then: (refusal: string | undefined) => void) => void) | undefined;
@@ -109,9 +125,14 @@ export class Settings {
     return this.#kept.get(EVENTS) ?? this.#given.get(EVENTS);
   }
 
-  /** What clients have set. */
-  get changes(): readonly Named[] {
-    return [...this.#kept];
+  /** Of the settings that clients have set. */
+  get changedNames(): Iterable<string> {
+    return this.#kept.keys();
+  }
+
+  /** A client is about to make this the password of the user `default`. */
+  notePassword(password: string): void {
+    if (this.passwords.note(password) && this.passwords.areShared) this.onSet(REQUIREPASS, password);
   }
 
   /** Of this server; empty if it has none. */
@@ -119,11 +140,17 @@ export class Settings {
     return this.shownOf(ZONE);
   }
 
-  /** All settings whose names match one of these patterns. */
+  /** All settings whose names match one of these patterns, sorted. */
   matching(patterns: readonly string[]): readonly Named[] {
-    const wanted = patterns.map((pattern) => pattern.toLowerCase());
-    return [...this.#facts.keys(), ...otherNames.keys()]
-      .filter((name) => wanted.some((pattern) => matchesExactly(pattern, name)))
+    const wanted = new Set(patterns.map((pattern) => pattern.toLowerCase()));
+    const globs = [...wanted].filter((pattern) => /[*?[\\]/.test(pattern));
+    const isWanted = (name: string): boolean => {
+      noteProgress();
+      return wanted.has(name) || (!hidden.includes(name) && globs.some((glob) => matchesExactly(glob, name)));
+    };
+    return [...new Set([...this.#facts.keys(), ...otherNames.keys(), REQUIREPASS])]
+      .filter(isWanted)
+      .sort()
       .map((name) => [name, this.shownOf(firstNameOf(name))]);
   }
 
@@ -174,7 +201,7 @@ export class Settings {
 
   #keep(taken: ReadonlyMap<string, string>): void {
     for (const [name, value] of taken) {
-      if (OF_CLUSTER.includes(name)) continue;
+      if (OF_CLUSTER.includes(name) || !settable.has(name)) continue;
       this.#put(this.#kept, name, value);
       this.onSet(name, this.shownOf(name));
     }
@@ -182,12 +209,14 @@ export class Settings {
 
   /** Takes what a configuration says. What a client has set, also at another server, stays in force. */
   startWith(given: readonly Named[]): void {
+    this.passwords.note(given.find(([name]) => name === REQUIREPASS)?.[1] ?? '');
     for (const [name, value] of normalFormsOf(given))
       if (this.#takes(name, value)) this.#put(this.#given, name, value);
   }
 
   /** Takes what a client has set at another server. Returns false for a name or a value that is not known here. */
   learn(typed: string, text: string): boolean {
+    if (typed === REQUIREPASS) return this.passwords.note(text);
     const [found] = normalFormsOf([[typed, text]]);
     if (found === undefined) return false;
     if (this.#takes(...found)) this.#put(this.#kept, ...found);
@@ -227,7 +256,7 @@ export class Settings {
       if (!this.#facts.has(first))
         return echoing(`ERR Unknown option or number of arguments for CONFIG SET - '${typed}'`);
       if (PROTECTED.includes(first)) return failed(name, "can't set protected config");
-      if (!settable.has(first)) return failed(name, "can't set immutable config");
+      if (atStartOnly.includes(first)) return failed(name, IMMUTABLE);
       if (seen.has(name)) return failed(name, 'duplicate parameter');
       seen.add(name);
     }
@@ -236,7 +265,9 @@ export class Settings {
 
   /** The value in its normal form, or why it is not taken. */
   #read(name: string, bytes: Buffer, isFree: boolean): ParsedValue {
-    const { read, refusal, less = [] } = settable.get(name) as Settable; // #refusalOf has looked.
+    const row = settable.get(name);
+    if (row === undefined) return unchanged(this.shownOf(name), bytes);
+    const { read, refusal, less = [] } = row;
     const found = read(bytes);
     if ('why' in found || refusal === undefined || isFree) return found;
     const live = this.#live?.[name];
@@ -248,6 +279,10 @@ export class Settings {
     return isSo ? found : { why: refusal };
   }
 }
+
+/** For a setting that cannot change. */
+const unchanged = (value: string, bytes: Buffer): ParsedValue =>
+  bytes.equals(Buffer.from(value)) ? { value } : { why: IMMUTABLE };
 
 export const firstNameOf = (name: string): string => otherNames.get(name) ?? name;
 

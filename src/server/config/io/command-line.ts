@@ -16,11 +16,26 @@ import { bytesOf, ConfigFiles } from './files.ts';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
+/** The file that the command line names. */
+export interface MainFile {
+  /** It is absolute. */
+  readonly path: string;
+  /** What the same command line would say if the file had this content. */
+  setupWith(bytes: Buffer): ReturnType<typeof setupOf>;
+}
+
 export type Outcome =
   /** `input`: what was read from standard input. */
-  | { readonly kind: 'setup'; readonly setup: Setup; readonly input: Buffer | undefined }
+  | {
+      readonly kind: 'setup';
+      readonly setup: Setup;
+      readonly input: Buffer | undefined;
+      readonly file: MainFile | undefined;
+    }
   | { readonly kind: 'print'; readonly text: string }
   | { readonly kind: 'complaints'; readonly complaints: readonly Complaint[] };
+
+const INPUT = 'standard input';
 
 const USAGE = '$0 [redis.conf] [-] [options]';
 
@@ -47,11 +62,34 @@ export function readServerCommandLine(argv: readonly string[], env: Env): Outcom
   const files = new ConfigFiles();
   if (file !== undefined) files.addFile(file);
   const input = readsInput ? addInput(files) : undefined;
-  files.add(flags.filter((flag) => typeof flag === 'string' || flag.name !== CONFIG_OPTION));
   const deps = { env, exists: existsSync, hash: passwords.hash, pathOf: resolve, ...found };
-  const setup = setupOf(files.directives, deps);
-  return 'complaints' in setup ? { kind: 'complaints', ...setup } : { kind: 'setup', setup, input };
+  const withFlags = (all: ConfigFiles): ReturnType<typeof setupOf> => {
+    all.add(flags.filter((flag) => typeof flag === 'string' || flag.name !== CONFIG_OPTION));
+    return setupOf(all.directives, deps);
+  };
+  const setup = withFlags(files);
+  if ('complaints' in setup) return { kind: 'complaints', ...setup };
+  return {
+    kind: 'setup',
+    setup,
+    input,
+    file: file === undefined ? undefined : mainFileOf(file, input, withFlags),
+  };
 }
+
+const mainFileOf = (
+  name: string,
+  input: Buffer | undefined,
+  withFlags: (files: ConfigFiles) => ReturnType<typeof setupOf>,
+): MainFile => ({
+  path: resolve(name),
+  setupWith: (bytes) => {
+    const files = new ConfigFiles();
+    files.addText(name, bytes);
+    if (input !== undefined) files.addText(INPUT, input);
+    return withFlags(files);
+  },
+});
 
 /** Programs that start a Redis take the first number, or what follows `v=`, for the version that INFO names. */
 const versionLine = (): string => `Redis server v=${REDIS_VERSION} piazza=${packageVersion()}`;
@@ -59,10 +97,10 @@ const versionLine = (): string => `Redis server v=${REDIS_VERSION} piazza=${pack
 function addInput(files: ConfigFiles): Buffer | undefined {
   try {
     const input = bytesOf(0);
-    files.addText('standard input', input);
+    files.addText(INPUT, input);
     return input;
   } catch (error) {
-    files.add([`standard input: ${messageOf(error)}`]);
+    files.add([`${INPUT}: ${messageOf(error)}`]);
     return undefined;
   }
 }

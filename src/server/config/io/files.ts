@@ -9,7 +9,7 @@ import { matchesExactly } from '../../../redis/commands/glob.ts';
 import { type Complaint, complaintAbout, type Directive, directivesIn } from '../directives.ts';
 
 /** The file of Redis has 120 KB with all its comments. More is something else, such as a dump. */
-const FILE_BYTES_MAX = 1024 * 1024;
+export const FILE_BYTES_MAX = 1024 * 1024;
 
 /** Files that each include the next one twice would never come to an end. */
 const FILES_MAX = 256;

@@ -124,7 +124,7 @@ describe('the settings of a server', () => {
     );
     expect(set('save', '900 1 300 10')).to.match(/^save: there are no snapshots/);
     expect(set('requirepass', 'x')).to.match(/^requirepass: use ACL SETUSER/);
-    expect(get('requirepass', 'maxmemory')).to.deep.equal({ maxmemory: '0' });
+    expect(get('requirepass', 'maxmemory')).to.deep.equal({ maxmemory: '0', requirepass: '' });
     settings = new Settings([['appendonly', 'no']]);
     expect(set('appendonly', 'yes')).to.match(/^appendonly: start the slaves with --storage lmdb/);
   });
@@ -149,7 +149,15 @@ describe('the settings of a server', () => {
 
   it('of the server itself can be seen and not changed', () => {
     expect(set('port', '1')).to.equal("port: can't set immutable config");
+    expect(set('port', '7000'), 'what is so already').to.equal('OK');
+    expect(set('daemonize', 'no')).to.equal("daemonize: can't set immutable config");
     expect(get('PORT')).to.deep.equal({ port: '7000' });
+  });
+
+  it('are sorted, and the hidden ones are shown only by name', () => {
+    const names = Object.keys(get('*'));
+    expect(names).to.deep.equal(names.toSorted()).and.not.include('key-load-delay');
+    expect(get('KEY-load-delay')).to.deep.equal({ 'key-load-delay': '0' });
   });
 
   it('have values in the table that they would take', () => {
