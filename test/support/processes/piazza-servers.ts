@@ -25,6 +25,8 @@ export class PiazzaServer {
   readonly dir = mkdtempSync(join(tmpdir(), 'piazza-server-'));
   /** Beside its address and directory. They count from the next start on. */
   args: readonly string[] = [];
+  /** Its `redis.conf`. */
+  file: string | undefined;
   /** The words of a command that runs it, such as in a network namespace. They count from the next start on, too. */
   prefix: readonly string[];
   #program: Program | undefined;
@@ -51,7 +53,8 @@ export class PiazzaServer {
   /** Resolves with its ready line. */
   start(): Promise<string> {
     const own = ['--bind', this.host, '--port', `${this.port}`, '--dir', this.dir];
-    this.#program = new Program('piazza-server', [...own, ...this.args], process.env, {
+    const file = this.file === undefined ? [] : [this.file];
+    this.#program = new Program('piazza-server', [...file, ...own, ...this.args], process.env, {
       prefix: this.prefix,
     });
     return this.#program.line('ready ');
