@@ -80,6 +80,8 @@ const FEATURE_VERSIONS = {
 
   /** Gateways tell the owner which watches have ended. */
   unwatch: 9,
+  /** After XNACK, a pending id of a stream has no consumer. */
+  'nacked-entries': 9,
 } as const;
 
 export type Feature = keyof typeof FEATURE_VERSIONS;

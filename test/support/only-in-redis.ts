@@ -2,8 +2,10 @@
 export const ONLY_IN_REDIS: ReadonlySet<string> = new Set([
   'delex',
   'digest',
+  'increx',
   'xackdel',
   'xcfgset',
   'xdelex',
   'xidmprecord',
+  'xnack',
 ]);

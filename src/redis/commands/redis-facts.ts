@@ -196,6 +196,7 @@ hvals 2 hash 2.0.0 readonly @read @hash @slow 1=RO,access ~nondeterministic_outp
 incr 2 string 1.0.0 write denyoom fast @write @string @fast 1=RW,access,update
 incrby 3 string 1.0.0 write denyoom fast @write @string @fast 1=RW,access,update
 incrbyfloat 3 string 2.6.0 write denyoom fast @write @string @fast 1=RW,access,update
+increx -2 string 8.8.0 write denyoom fast @write @string @fast 1=RW,access,update
 info -1 server 1.0.0 loading stale @slow @dangerous ~nondeterministic_output ~request_policy:all_shards ~response_policy:special
 keys 2 generic 1.0.0 readonly @keyspace @read @slow @dangerous ~request_policy:all_shards ~nondeterministic_output_order
 lastsave 1 server 1.0.0 loading stale fast @admin @fast @dangerous ~nondeterministic_output
@@ -370,6 +371,7 @@ xinfo|groups 3 stream 5.0.0 readonly @read @stream @slow 2=RO,access
 xinfo|help 2 stream 5.0.0 loading stale @stream @slow
 xinfo|stream -3 stream 5.0.0 readonly @read @stream @slow 2=RO,access
 xlen 2 stream 5.0.0 readonly fast @read @stream @fast 1=RO
+xnack -7 stream 8.8.0 write fast @write @stream @fast 1=RW,update
 xpending -3 stream 5.0.0 readonly @read @stream @slow 1=RO,access ~nondeterministic_output
 xrange -4 stream 5.0.0 readonly @read @stream @slow 1=RO,access
 xread -4 stream 5.0.0 readonly blocking movablekeys @read @stream @slow @blocking STREAMS@1:-1:1:2=RO,access

@@ -26,8 +26,6 @@ const GROUPS: readonly (readonly [names: string, advice: string])[] = [
   ['module|load module|loadex module|unload', 'there are no modules: use scripts or functions instead'],
   ['debug pfdebug pfselftest memory|malloc-stats', 'it is about the internals of Redis: use INFO instead'],
   ['hotkeys', 'use SLOWLOG, INFO commandstats or the dashboard instead'],
-  ['increx', 'use INCRBY and EXPIRE in a transaction or a script instead'],
-  ['xnack', 'use XCLAIM with IDLE instead'],
   [
     `arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget armset arnext arop arring arscan
      arseek arset`,

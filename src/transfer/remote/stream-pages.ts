@@ -17,6 +17,7 @@ import {
   ENTRIES,
   HEAD_KEY,
   keyOf,
+  nackedDelivery,
   NEVER_ACTIVE,
   ROW,
   type StreamRow,
@@ -31,6 +32,9 @@ import { elementsPerPage } from './pages.ts';
 import { refusalOf, type Server } from './server.ts';
 
 const PENDING_PER_PAGE = 4_096;
+
+/** What XPENDING says of an id that XNACK has given back. No command tells in which order those came. */
+const NACKED_IDLE = -1;
 
 /** Between two commands, the key or a group has gone or changed its type. */
 const GONE = /^(NOGROUP|WRONGTYPE|ERR no such key)/;
@@ -150,8 +154,11 @@ class StreamPages {
     for await (const page of this.#byId(read, PENDING_PER_PAGE))
       for (const [id, owner, idleMs, count] of page) {
         const consumer = this.#textIn(owner);
-        const delivery = { consumer, deliveredAt: this.#timeBefore(idleMs), count: this.#countIn(count) };
-        if (names.has(consumer.toString('latin1')))
+        const delivery =
+          idleMs === NACKED_IDLE
+            ? nackedDelivery(this.#countIn(count), 0)
+            : { consumer, deliveredAt: this.#timeBefore(idleMs), count: this.#countIn(count) };
+        if (idleMs === NACKED_IDLE || names.has(consumer.toString('latin1')))
           rows.push([withId(prefix, this.#idIn(id)), encodeDelivery(delivery)]);
       }
     return rows;

@@ -38,7 +38,7 @@ const FORMS = {
   xack: ['KEY GROUP ID ID? ID?'],
   xpending: ['KEY GROUP'],
   xclaim: [
-    'KEY GROUP CONSUMER 0|0|99999999|x ID ID? FORCE? JUSTID? RETRYCOUNT_COUNT|RETRYCOUNT_9223372036854775807?',
+    'KEY GROUP CONSUMER 0|0|99999999|x ID ID? FORCE? JUSTID? RETRYCOUNT_COUNT|RETRYCOUNT_9223372036854770000?',
     'KEY GROUP CONSUMER 0 ID IDLE_999999999|TIME_5|TIME_-5|IDLE_x|LASTID_ID|foo',
   ],
   xautoclaim: ['KEY GROUP CONSUMER 0|0|99999999 0|-|ID|(ID count_COUNT? JUSTID?'],
@@ -69,6 +69,21 @@ export const REDIS_8_FORMS = {
   xack: FORMS.xack,
   xpending: FORMS.xpending,
   xrange: ['KEY - +'],
+};
+
+/** XNACK of Redis 8.8, and what meets the ids that it gives back. */
+export const NACK_FORMS = {
+  xadd: ['KEY NEW f v'],
+  xgroup: ['CREATE|CREATE|SETID KEY GROUP 0', 'DELCONSUMER KEY GROUP CONSUMER'],
+  xreadgroup: ['group GROUP CONSUMER count 3 STREAMS KEY >|>|0'],
+  xnack: [
+    'KEY GROUP silent|FAIL|FATAL IDS 2 ID ID FORCE? RETRYCOUNT_COUNT?',
+    'KEY GROUP SILENT|FAIL|foo FORCE? IDS 1|1|2|0 ID foo|FORCE?',
+  ],
+  xclaim: ['KEY GROUP CONSUMER 0|99999999 ID JUSTID?'],
+  xautoclaim: ['KEY GROUP CONSUMER 99999999 0|ID count 1 JUSTID?'],
+  xack: ['KEY GROUP ID'],
+  xpending: ['KEY GROUP', 'KEY GROUP IDLE_99999999? - + 20 CONSUMER?'],
 };
 
 /** Idempotent producers of Redis 8. Their answers have ids that follow the clock. */

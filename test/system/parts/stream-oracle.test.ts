@@ -9,6 +9,7 @@ import { encodeReply } from '../../../src/redis/protocol/writer.ts';
 import { argsOf, Model, textOf } from '../../redis/types/model.ts';
 import { type Args, drawFrom } from '../../redis/types/random-commands.ts';
 import {
+  NACK_FORMS,
   PRODUCER_FORMS,
   REDIS_8_FORMS,
   streamMakers,
@@ -116,6 +117,7 @@ for (const server of [valkey9(), redis8(), redis7()])
         it(`answer random commands alike, ${form}`, () => answerAlike(recordBytes, [undefined, TIMED_FORMS]));
       if (server.name !== redis8().name) continue;
       it(`delete alike what groups refer to, ${form}`, () => answerAlike(recordBytes, [REDIS_8_FORMS]));
+      it(`give the same ids back, ${form}`, () => answerAlike(recordBytes, [NACK_FORMS], 20));
       it(`take the same messages for duplicates, ${form}`, () =>
         answerAlike(recordBytes, [PRODUCER_FORMS], 10));
     }
@@ -143,6 +145,25 @@ for (const server of [valkey9(), redis8(), redis7()])
           settled(argsOf('xinfo STREAM'), decodeReply(encodeReply(model.answer(info), 2))),
         );
         expect(back.slice(2).map(textOf)).to.deep.equal([first, second].map(textOf));
+      });
+
+    if (server.name === redis8().name)
+      it('keep the order of ids that were given back in payloads, both ways', async () => {
+        const model = Object.assign(new Model(), { now: stamp(Date.now()) });
+        const adding = [1, 2, 3].map((id) => `XADD s ${id} f v`);
+        const nacking = [
+          'XGROUP CREATE s g 0',
+          'XREADGROUP GROUP g c STREAMS s >',
+          'XNACK s g FAIL IDS 2 3 1',
+        ];
+        const restoring = (payload: Reply): Args => [...argsOf('RESTORE s 0'), payload as Buffer];
+        const said = await theirs(['DEL s', ...adding, ...nacking, 'DUMP s', 'DEL s'].map(argsOf));
+        model.answer(restoring(said.at(-2)));
+        await theirs([restoring(model.answer(argsOf('DUMP s')))]);
+        await expectAlike(model, LOOKS);
+        const claiming = argsOf('XREADGROUP GROUP g d CLAIM 0 STREAMS s >');
+        for (const reply of [await theirs([claiming]), model.answer(claiming)])
+          expect(textOf(reply).match(/\d-0/g)).to.deep.equal(['3-0', '1-0', '2-0']);
       });
 
     it('go there and back as payloads, with groups and pending ids whose entries are gone', async () => {

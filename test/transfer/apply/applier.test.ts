@@ -300,12 +300,7 @@ describe('the applier', () => {
 
     it('leaves out what only changes skipped keys, also if Piazza could not apply it', async () => {
       const huge = encodeCommand(['SET', 'x:huge', Buffer.alloc(17 << 20)]);
-      const lines = streamOf(
-        'MSET x:1 1 a 2',
-        'SUNIONSTORE x:2 a b',
-        'JSON.SET x:3 $ 1',
-        'XNACK x:4 g FAIL IDS 1 1-1',
-      );
+      const lines = streamOf('MSET x:1 1 a 2', 'SUNIONSTORE x:2 a b', 'JSON.SET x:3 $ 1', 'ARSET x:4 0 v');
       const scene = new Scene({ stream: Buffer.concat([lines, huge]), chunkBytesMax: 1 << 30 });
       expect(await linesAfter(scene, ['x:*'])).to.deep.equal(['0 MSET a 2']);
     });
@@ -313,12 +308,12 @@ describe('the applier', () => {
     const copies: readonly (readonly [readonly string[], readonly string[]])[] = [
       [['RENAME a b'], ['a', 'b']],
       [['RENAME x:1 a'], ['a']],
-      [['XNACK a g FAIL IDS 1 1-1'], ['a']],
+      [['ARSET a 0 v'], ['a']],
       [['GEOSEARCHSTORE b f FROMLONLAT 0 0 BYRADIUS 9 km STOREDIST'], ['b']],
       [['GEORADIUS f 0 0 9 km STORE b'], ['b']],
       [['SORT f BY w* STORE b'], ['b']],
       [
-        ['MULTI', 'XNACK f g FAIL IDS 1 1-1', 'COPY f b', 'DEL f', 'EXEC'],
+        ['MULTI', 'ARSET f 0 v', 'COPY f b', 'DEL f', 'EXEC'],
         ['b', 'f'],
       ],
     ];

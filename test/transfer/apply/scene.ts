@@ -114,7 +114,7 @@ export class Scene implements SpoolReader {
       skip: [],
       copier: {
         // The source knows this command alone.
-        keysOf: ([name, first = EMPTY]) => Promise.resolve(String(name) === 'XNACK' ? [key(first)] : []),
+        keysOf: ([name, first = EMPTY]) => Promise.resolve(String(name) === 'ARSET' ? [key(first)] : []),
         copy: (keys) => {
           for (const name of keys) this.copied.add(name);
           return this.#setting.copy(keys);

@@ -19,11 +19,11 @@ function perform(data: Data, line: string): void {
   else data.set(first, `${valueOf(first)} ${second}`);
 }
 
-/** Piazza does not know XNACK, and refuses RPUSH only when it runs. */
+/** Piazza does not know ARSET, and refuses RPUSH only when it runs. */
 function randomLines(random: Prng): readonly string[] {
   const anyKey = (): string => KEYS[below(random, KEYS.length)] ?? '';
   const line = (): string => {
-    const name = ['XNACK', 'RPUSH', 'DEL', 'SUNIONSTORE', 'SUNIONSTORE'][below(random, 14)] ?? 'APPEND';
+    const name = ['ARSET', 'RPUSH', 'DEL', 'SUNIONSTORE', 'SUNIONSTORE'][below(random, 14)] ?? 'APPEND';
     return `${name} ${anyKey()} ${name === 'DEL' || name === 'SUNIONSTORE' ? anyKey() : below(random, 1_000)}`;
   };
   return Array.from({ length: 30 }, () =>

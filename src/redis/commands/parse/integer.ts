@@ -53,7 +53,8 @@ export function negate(a: Integer): Integer | undefined {
   return inRange(-a);
 }
 
-function inRange(value: bigint): Integer | undefined {
+/** Undefined if it needs more than 64 bits. */
+export function inRange(value: bigint): Integer | undefined {
   if (value > INTEGER_MAX || value < INTEGER_MIN) return undefined;
   const number = Number(value);
   return Number.isSafeInteger(number) ? number : value;

@@ -11,7 +11,7 @@ import { Gathering } from '../gathering.ts';
 import { checkName, entryReply, noKeyOrGroup } from './answers.ts';
 import type { Group } from './group.ts';
 import { type Id, ID_MIN, idText, isBelow, parseId, parseStart } from './id.ts';
-import type { Delivery } from './layout.ts';
+import { countedOnce, type Delivery } from './layout.ts';
 import { noteVisit, nowOf, streamAt } from './opening.ts';
 import { sizeOf } from './sorted-rows.ts';
 import type { Stream } from './stream.ts';
@@ -68,7 +68,8 @@ class Claims {
       if (this.#group.acknowledge(id)) this.deleted.push(idText(id));
     } else if (this.#isDue(before, now)) {
       this.#gathering.add(isJustId ? 0 : fields.length, 1);
-      const count = retryCount >= 0n ? retryCount : (before?.count ?? 1n) + (isJustId ? 0n : 1n);
+      const known = before?.count ?? 1n;
+      const count = retryCount >= 0n ? retryCount : isJustId ? known : countedOnce(known);
       this.#group.deliver(id, { consumer: this.#consumer, deliveredAt, count });
       this.claimed.push(isJustId ? idText(id) : entryReply(id, fields));
     }

@@ -5,6 +5,7 @@ import { deletingCommands } from './deleting.ts';
 import { entryCommands } from './entries.ts';
 import { groupCommands } from './group-commands.ts';
 import { infoCommands } from './info.ts';
+import { nackingCommands } from './nacking.ts';
 import { pendingCommands } from './pending.ts';
 import { producerCommands } from './producer-commands.ts';
 import { readingCommands } from './reading.ts';
@@ -17,6 +18,7 @@ export const streamCommands: readonly Row[] = [
   ...groupCommands,
   ...pendingCommands,
   ...claimingCommands,
+  ...nackingCommands,
   ...producerCommands,
   ...infoCommands,
   ...restoringCommands,

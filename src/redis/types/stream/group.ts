@@ -1,7 +1,8 @@
 /**
  * A consumer group of a stream. It keeps nothing but its name, so it is never out of date.
  *
- * Invariant: each pending id has a row 03, and a row 04 for the consumer that this names, who has a row 02.
+ * Invariant: each pending id has a row 03, and a row 04 for the consumer that this names, who has a row 02. After XNACK it has
+ * no consumer, and its row 04 has its turn.
  */
 import { invariant } from '../../../common/invariant.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
@@ -20,11 +21,15 @@ import {
   idIn,
   isDeliveredTo,
   keyOf,
+  nackedDelivery,
+  nackedPrefixOf,
   namesIn,
+  ownedKeyOf,
   type Pending,
   type Position,
   ROW,
   type StreamRow,
+  turnIn,
   withId,
 } from './layout.ts';
 import { firstOf, type Range, sizeOf, type SortedRows } from './sorted-rows.ts';
@@ -120,12 +125,23 @@ export class Group {
   /** The consumers that have pending ids, in the order of their names, and how many each has. */
   *pendingCounts(): Iterable<readonly [consumer: Buffer, count: number]> {
     const owned = this.#rows.rangeOf(keyOf(ROW.owned, this.name));
-    for (let { from } = owned; from < owned.to;) {
+    const nacked = this.#nackedRange();
+    const behindNacked = (place: number): number => (place === nacked.from ? nacked.to : place);
+    for (let from = behindNacked(owned.from); from < owned.to;) {
       const key = this.#rows.keyAt(from);
       const to = this.#rows.placeBehind(withId(key.subarray(0, -ID_MAX.length), ID_MAX));
       yield [namesIn(key, 2)[1] ?? EMPTY, to - from];
-      from = to;
+      from = behindNacked(to);
     }
+  }
+
+  /** How many pending ids have no consumer. */
+  get nackedCount(): number {
+    return sizeOf(this.#nackedRange());
+  }
+
+  #nackedRange(): Range {
+    return this.#rows.rangeOf(nackedPrefixOf(this.name));
   }
 
   /** The rows of pending ids, for `pendingIn`. Any change moves them. */
@@ -156,7 +172,11 @@ export class Group {
     )
       for (const row of this.#rows.slice(firstOf(range, ROWS_AT_ONCE)))
         if (deliveredAtIn(row[1]) <= time) found.push(this.pendingIn(row));
-    return found.sort((one, other) => one.deliveredAt - other.deliveredAt);
+    return found.sort((one, other) =>
+      one.deliveredAt === other.deliveredAt
+        ? (one.turn ?? 0) - (other.turn ?? 0)
+        : one.deliveredAt - other.deliveredAt,
+    );
   }
 
   /** Undefined if the id is not pending. */
@@ -167,11 +187,17 @@ export class Group {
 
   /** The id is pending for this consumer from then on, and for no other. */
   deliver(id: Id, delivery: Delivery): void {
-    const before = this.deliveryOf(id)?.consumer;
+    const before = this.deliveryOf(id);
     this.#rows.put(withId(this.#pendingPrefix, id), encodeDelivery(delivery));
-    if (before?.equals(delivery.consumer) === true) return;
-    if (before !== undefined) this.#rows.delete(this.#ownedKey(before, id));
-    this.#rows.put(this.#ownedKey(delivery.consumer, id), EMPTY);
+    if (before?.consumer.equals(delivery.consumer) === true && before.turn === delivery.turn) return;
+    if (before !== undefined) this.#rows.delete(ownedKeyOf(this.name, before, id));
+    this.#rows.put(ownedKeyOf(this.name, delivery, id), EMPTY);
+  }
+
+  /** The id is pending for nobody from then on, behind all others that were given back. */
+  nack(id: Id, count: bigint): void {
+    const { from, to } = this.#nackedRange();
+    this.deliver(id, nackedDelivery(count, from < to ? turnIn(this.#rows.keyAt(to - 1)) + 1 : 0));
   }
 
   /** Returns whether the id was pending. */
@@ -179,12 +205,8 @@ export class Group {
     const delivery = this.deliveryOf(id);
     if (delivery === undefined) return false;
     this.#rows.delete(withId(this.#pendingPrefix, id));
-    this.#rows.delete(this.#ownedKey(delivery.consumer, id));
+    this.#rows.delete(ownedKeyOf(this.name, delivery, id));
     return true;
-  }
-
-  #ownedKey(consumer: Buffer, id: Id): Buffer {
-    return withId(keyOf(ROW.owned, this.name, consumer), id);
   }
 
   #existing(key: Buffer): Buffer {

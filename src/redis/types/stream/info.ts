@@ -47,6 +47,10 @@ function factsOfProducers({ producers }: Stream, time: Time): Facts {
   ];
 }
 
+/** Only while there are any, for the same reason. */
+const factsOfNacked = ({ nackedCount }: Group): Facts =>
+  nackedCount === 0 ? [] : [['nacked-count', nackedCount]];
+
 function factsOfPosition({ position }: Group, summary: Summary): Facts {
   const lag = lagOf(summary, position);
   return [
@@ -82,16 +86,17 @@ function fully(stream: Stream, count: number, time: Time): Reply {
   const pendingOf = (group: Group, consumer?: Buffer): Facts => {
     const range = group.pendingRange({ consumer });
     const pending = shown(range).map((row) => {
-      const { id, consumer: owner, deliveredAt, count: times } = group.pendingIn(row);
+      const { id, consumer: owner, deliveredAt, count: times, turn } = group.pendingIn(row);
       return [
         idText(id),
         ...(consumer === undefined ? [owner] : []),
-        deliveredAt - aheadMs,
+        turn === undefined ? deliveredAt - aheadMs : 0,
         countReply(times),
       ];
     });
     return [
       ['pel-count', sizeOf(range)],
+      ...(consumer === undefined ? factsOfNacked(group) : []),
       ['pending', pending],
     ];
   };
@@ -172,7 +177,7 @@ export const infoCommands: readonly Row[] = [
   read('xinfo', xinfo, 'About a stream', {
     shaped: true,
     remark:
-      'the radix tree is an estimate; only streams with producers have the `idmp` fields; the `idle` of a consumer that gets nothing can be a second too high',
+      'the radix tree is an estimate; the `idmp` fields and `nacked-count` of Redis 8 appear only once a stream uses them; the `idle` of a consumer that gets nothing can be a second too high',
     subcommands: {
       consumers: 'List the consumers of a group',
       groups: 'List the consumer groups of a stream',

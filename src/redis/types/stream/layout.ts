@@ -8,7 +8,9 @@
  *     01 group               → id: the last delivered one │ i64 entries read (-1: not known)
  *     02 group consumer      → f64 seen │ f64 active (-1: never)
  *     03 group id            → f64 delivered │ i64 how often │ consumer
+ *                              after XNACK: f64 -Infinity │ i64 how often │ f64 turn
  *     04 group consumer id   → nothing
+ *     04 group 00 02 turn id → nothing, after XNACK
  *     05 id                  → field, value … as the texts of a record
  *
  * In a name a zero byte is written `00 01`, and `00 00` ends it, so rows are in the order of the names. Times are stamps of the
@@ -16,6 +18,8 @@
  */
 import { roomFor } from '../../../common/util/short-copy.ts';
 import { noteProgress } from '../../../common/progress.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { INTEGER_MAX } from '../../commands/parse/integer.ts';
 import { bytesOfElement } from '../../keyspace/packed.ts';
 import { putText, textAt } from '../../keyspace/record.ts';
 import { type Id, ID_BYTES, ID_MIN } from './id.ts';
@@ -135,7 +139,41 @@ export interface Delivery {
   readonly consumer: Buffer;
   readonly deliveredAt: number;
   readonly count: bigint;
+  /** Only after XNACK, when it has no consumer: entries are claimed in the order of their turns. */
+  readonly turn?: number;
 }
+
+/** An entry that was given back is idle for longer than any other. */
+const NACKED_AT = -Infinity;
+
+export const nackedDelivery = (count: bigint, turn: number): Delivery => ({
+  consumer: EMPTY,
+  deliveredAt: NACKED_AT,
+  count,
+  turn,
+});
+
+export const isTurn = (turn: unknown): turn is number => Number.isInteger(turn) && Number(turn) >= 0;
+
+/** The count that `XNACK … FATAL` has set stays. */
+export const countedOnce = (count: bigint): bigint => (count < INTEGER_MAX ? count + 1n : count);
+
+/** No name is written like this. */
+const NO_CONSUMER = Buffer.of(0, 2);
+
+/** What the rows 04 of a group's ids without a consumer begin with. */
+export const nackedPrefixOf = (group: Buffer): Buffer =>
+  Buffer.concat([keyOf(ROW.owned, group), NO_CONSUMER]);
+
+/** The key of the row 04 of a pending id. */
+export function ownedKeyOf(group: Buffer, { consumer, turn }: Delivery, id: Id): Buffer {
+  return turn === undefined
+    ? withId(keyOf(ROW.owned, group, consumer), id)
+    : Buffer.concat([nackedPrefixOf(group), timeBytes(turn), id]);
+}
+
+export const turnIn = (ownedKey: Buffer): number =>
+  ownedKey.readDoubleBE(ownedKey.length - ID_BYTES - TIME_BYTES);
 
 export interface Consumer extends Activity {
   readonly name: Buffer;
@@ -148,20 +186,24 @@ export interface Pending extends Delivery {
 /** Without the consumer. */
 export const DELIVERY_BYTES = TIME_BYTES + COUNT_BYTES;
 
-export const encodeDelivery = ({ consumer, deliveredAt, count }: Delivery): Buffer =>
-  Buffer.concat([timeBytes(deliveredAt), countBytes(count), consumer]);
+export const encodeDelivery = ({ consumer, deliveredAt, count, turn }: Delivery): Buffer =>
+  Buffer.concat([timeBytes(deliveredAt), countBytes(count), turn === undefined ? consumer : timeBytes(turn)]);
 
 export const deliveredAtIn = (value: Buffer): number => value.readDoubleBE(0);
 
+export const isNacked = (value: Buffer): boolean =>
+  value.length === DELIVERY_BYTES + TIME_BYTES && deliveredAtIn(value) === NACKED_AT;
+
 export const isDeliveredTo = (value: Buffer, consumer: Buffer): boolean =>
   value.length - DELIVERY_BYTES === consumer.length &&
+  !isNacked(value) &&
   consumer.every((byte, at) => byte === value[DELIVERY_BYTES + at]);
 
-export const decodeDelivery = (value: Buffer): Delivery => ({
-  consumer: value.subarray(DELIVERY_BYTES),
-  deliveredAt: deliveredAtIn(value),
-  count: value.readBigInt64BE(TIME_BYTES),
-});
+export function decodeDelivery(value: Buffer): Delivery {
+  const count = value.readBigInt64BE(TIME_BYTES);
+  if (isNacked(value)) return nackedDelivery(count, value.readDoubleBE(DELIVERY_BYTES));
+  return { consumer: value.subarray(DELIVERY_BYTES), deliveredAt: deliveredAtIn(value), count };
+}
 
 /** Fields and values in turn. */
 export function encodeFields(texts: readonly Buffer[]): Buffer {

@@ -78,8 +78,13 @@ const xpending: Read = (args, data) => {
       ? idleRows(stream, group, query, now - query.idleMsMin)
       : listed(stream.rows.items, data.answerPart, firstOf(group.pendingRange(query), query.count));
   return rows.map((row) => {
-    const { id, consumer, deliveredAt, count } = group.pendingIn(row);
-    return [idText(id), consumer, Math.max(0, now - deliveredAt), countReply(count)];
+    const { id, consumer, deliveredAt, count, turn } = group.pendingIn(row);
+    return [
+      idText(id),
+      consumer,
+      turn === undefined ? Math.max(0, now - deliveredAt) : -1,
+      countReply(count),
+    ];
   });
 };
 

@@ -12,7 +12,7 @@ import { groupBlocking, readerBlocking } from './blocking.ts';
 import type { Group } from './group.ts';
 import { type Id, ID_MAX, ID_MIN, idAfter, idBefore, idText, isSign, parseId } from './id.ts';
 import { advanced } from './lag.ts';
-import { decodeFields, idIn, type StreamRow } from './layout.ts';
+import { countedOnce, decodeFields, idIn, type StreamRow } from './layout.ts';
 import { noteVisit, nowOf } from './opening.ts';
 import { type ReadOptions, readOptionsOf } from './read-options.ts';
 import { firstOf } from './sorted-rows.ts';
@@ -87,6 +87,7 @@ function sourceOf(name: Buffer, word: Buffer, groupName: Buffer, writeSet: Write
 interface Reader {
   readonly options: ReadOptions;
   readonly now: number;
+  readonly aheadMs: number;
   readonly gathering: Gathering;
 }
 
@@ -116,19 +117,26 @@ const claimReply = (id: Id, fields: Buffer, idleMs: number, count: bigint): Repl
 ];
 
 /** An id whose entry is gone is passed over, and stays pending. */
-function claimIdle({ stream, group }: Source, { options, now, gathering }: Reader): readonly Reply[] {
+function claimIdle(
+  { stream, group }: Source,
+  { options, now, aheadMs, gathering }: Reader,
+): readonly Reply[] {
   const { consumer, claimMs } = options;
   if (claimMs === undefined) return [];
   const most = Math.min(options.count, READ_MAX.elements);
   const bytesMax = gathering.bytes + READ_MAX.bytes;
   const entries: Reply[] = [];
-  for (const { id, deliveredAt, count } of group.deliveredBy(claimMs === 0 ? Infinity : now - claimMs)) {
+  for (const pending of group.deliveredBy(claimMs === 0 ? Infinity : now - claimMs)) {
+    const { id, count, turn } = pending;
+    // In Redis, an entry that was given back counts as delivered in 1970.
+    const idleMs = now - (turn === undefined ? pending.deliveredAt : aheadMs);
+    if (turn !== undefined && idleMs < claimMs) continue;
     if (entries.length >= most || gathering.bytes >= bytesMax) break;
     const fields = stream.get(id);
     if (fields === undefined) continue;
     gathering.add(fields.length, 1);
-    group.deliver(id, { consumer, deliveredAt: now, count: count + 1n });
-    entries.push(claimReply(id, fields, Math.max(0, now - deliveredAt), count));
+    group.deliver(id, { consumer, deliveredAt: now, count: countedOnce(count) });
+    entries.push(claimReply(id, fields, Math.max(0, idleMs), count));
   }
   return entries;
 }
@@ -148,7 +156,7 @@ function deliverAgain(
     const { id, count: before } = group.pendingIn(row);
     const fields = stream.get(id);
     gathering.add(fields?.length ?? 0, 1);
-    if (fields !== undefined) group.deliver(id, { consumer, deliveredAt: now, count: before + 1n });
+    if (fields !== undefined) group.deliver(id, { consumer, deliveredAt: now, count: countedOnce(before) });
     entries.push(fields === undefined ? [idText(id), NO_LIST] : entryReply(id, fields));
   }
   return entries;
@@ -163,7 +171,7 @@ const xreadgroup: Write = (args, writeSet) => {
     if (source instanceof Failure) return source;
     sources.push(source);
   }
-  const reader = { options, now: nowOf(writeSet), gathering: new Gathering() };
+  const reader = { options, now: nowOf(writeSet), aheadMs: writeSet.aheadMs, gathering: new Gathering() };
   return (
     checkName(options.consumer) ?? replyOf(sources.flatMap((source) => readFrom(source, reader, writeSet)))
   );

@@ -22,9 +22,12 @@ import {
   decodeDelivery,
   decodeFields,
   decodeHead,
+  type Delivery,
   DELIVERY_BYTES,
   HEAD_VALUE_BYTES,
   idIn,
+  isNacked,
+  isTurn,
   keyOf,
   NAME_BYTES_MAX,
   namesIn,
@@ -32,6 +35,7 @@ import {
   ROW,
   type StreamRow,
 } from './layout.ts';
+import { checkNacking } from './nacking.ts';
 import { create, streamAt } from './opening.ts';
 import { checkProducers } from './producer-commands.ts';
 import {
@@ -57,6 +61,9 @@ interface Shape {
 
 const areFields = ({ length }: readonly Buffer[]): boolean => length > 0 && length % 2 === 0;
 
+const isDelivery = ({ deliveredAt, turn }: Delivery): boolean =>
+  turn === undefined ? Number.isSafeInteger(deliveredAt) : isTurn(turn);
+
 /** Rows 04 follow from rows 03, and are not sent. */
 const SHAPES: Readonly<Record<number, Shape>> = {
   [ROW.head]: {
@@ -75,9 +82,9 @@ const SHAPES: Readonly<Record<number, Shape>> = {
   [ROW.pending]: {
     names: 1,
     hasId: true,
-    isValue: (value) =>
-      value.length >= DELIVERY_BYTES && Number.isSafeInteger(decodeDelivery(value).deliveredAt),
-    parentOf: (group, value) => keyOf(ROW.consumer, group, decodeDelivery(value).consumer),
+    isValue: (value) => value.length >= DELIVERY_BYTES && isDelivery(decodeDelivery(value)),
+    parentOf: (group, value) =>
+      isNacked(value) ? keyOf(ROW.group, group) : keyOf(ROW.consumer, group, decodeDelivery(value).consumer),
   },
   [ROW.entry]: { names: 0, hasId: true, isValue: (value) => areFields(decodeFields(value)) },
 };
@@ -125,6 +132,7 @@ const xrestore: Write = (args, writeSet) => {
   });
   if (!areSound(stream, rows)) return badRow;
   if (rows.some(([key]) => isProducerRow(key))) checkProducers(writeSet);
+  if (rows.some(([key, value]) => key[0] === ROW.pending && isNacked(value))) checkNacking(writeSet);
   create(stream, writeSet);
   for (const row of rows) {
     const [key] = row;

@@ -2,7 +2,7 @@
 import { PAIRS } from '../../keyspace/record.ts';
 import type { TypeDescriptor } from '../descriptor.ts';
 import { runsOf } from '../restore-commands.ts';
-import { contentsOf, hasProducers, recordOf, rowsOf, shiftedValue } from './dumps/contents.ts';
+import { contentsOf, hasNacked, hasProducers, recordOf, rowsOf, shiftedValue } from './dumps/contents.ts';
 import { streamJson } from './dumps/json.ts';
 import { ROW } from './layout.ts';
 import { isProducerRow, PRODUCER_ROW } from './producer-layout.ts';
@@ -44,7 +44,10 @@ export const streamType: TypeDescriptor<'stream'> = {
       }
     },
   },
-  featureOf: (record) => (hasProducers(record) ? 'idempotent-producers' : 'streams'),
+  featureOf(record) {
+    if (hasNacked(record)) return 'nacked-entries';
+    return hasProducers(record) ? 'idempotent-producers' : 'streams';
+  },
   json: streamJson,
   shifted: (record, ms) =>
     recordOf(

@@ -3,6 +3,7 @@ import type { Row } from '../../commands/row.ts';
 import { bitFields } from './bit-fields.ts';
 import { bitOperations } from './bit-operations.ts';
 import { bits } from './bits.ts';
+import { boundedCounter } from './bounded-counter.ts';
 import { commonSubsequence } from './common-subsequence.ts';
 import { conditionalDeletes } from './conditional-delete.ts';
 import { counters } from './counters.ts';
@@ -14,6 +15,7 @@ export const stringCommands: readonly Row[] = [
   ...conditionalDeletes,
   ...strings,
   ...counters,
+  boundedCounter,
   commonSubsequence,
   ...bits,
   ...bitFields,

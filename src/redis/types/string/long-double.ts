@@ -23,6 +23,11 @@ const MANTISSA_BITS = 64;
 const EXPONENT_MIN = -16_445;
 /** The largest number of bits before the point. */
 const EXPONENT_MAX = 16_384;
+export const LARGEST: Finite = {
+  kind: 'finite',
+  mantissa: 2n ** BigInt(MANTISSA_BITS) - 1n,
+  exponent: EXPONENT_MAX - MANTISSA_BITS,
+};
 /** The longest text that Redis accepts as a number. */
 const TEXT_BYTES_MAX = 5 * 1024 - 1;
 /** Numbers of a magnitude outside these limits certainly overflow or become zero. */
@@ -100,6 +105,17 @@ export function addLongDoubles(a: LongDouble, b: LongDouble): Finite | undefined
   const rounded = round(sum < 0n ? -sum : sum, 1n, exponent);
   return rounded && sum < 0n ? { ...rounded, mantissa: -rounded.mantissa } : rounded;
 }
+
+/** The sum, which may be infinite. At most one of the two is. */
+export function sumOfLongDoubles(a: LongDouble, b: LongDouble): LongDouble {
+  return addLongDoubles(a, b) ?? { kind: 'infinite', negative: isNegative(b.kind === 'infinite' ? b : a) };
+}
+
+export const isNegative = (value: LongDouble): boolean =>
+  value.kind === 'finite' ? value.mantissa < 0n : value.negative;
+
+export const negated = (value: LongDouble): LongDouble =>
+  value.kind === 'finite' ? { ...value, mantissa: -value.mantissa } : { ...value, negative: !value.negative };
 
 /** The value nearest to numerator / denominator × 2^exponent, which is not negative. Undefined if it is infinite. */
 function round(numerator: bigint, denominator: bigint, exponent: number): Finite | undefined {

@@ -99,7 +99,11 @@ describe('a payload with a stream', () => {
     it(`is read as type ${type}`, () => {
       const model = new Model(scripts);
       restore(model, sealed(type, ...parts, 14, 0));
-      expectTalk(`XPENDING s g - + 9 → [["72340172838076673-72340172838076673" "${consumer}" 0 3]]`, model);
+      const idleMs = consumer === '' ? -1 : 0;
+      expectTalk(
+        `XPENDING s g - + 9 → [["72340172838076673-72340172838076673" "${consumer}" ${idleMs} 3]]`,
+        model,
+      );
     });
 
   for (const [flaw, consumers] of [

@@ -28,10 +28,12 @@ import {
   FIRST_HEAD,
   HEAD_KEY,
   idIn,
+  isNacked,
   keyOf,
   NAME_BYTES_MAX,
   namesIn,
   NEVER_ACTIVE,
+  ownedKeyOf,
   type Pending,
   type Position,
   ROW,
@@ -51,7 +53,7 @@ import {
   rememberedAt,
   SETTINGS_KEY,
 } from '../producer-layout.ts';
-import { bytesOfElement, Packed } from '../../../keyspace/packed.ts';
+import { bytesOfElement, countWhile, Packed } from '../../../keyspace/packed.ts';
 
 /** As for XSETID. A stream that has counted beyond it is dumped with this, so that the dump can be restored. */
 const ADDED_MAX = 2n ** 63n - 1n;
@@ -100,6 +102,17 @@ export const hasProducers = (record: Buffer): boolean => {
   const rows = Packed.of(record, PAIRS);
   return rows !== undefined && rows.size > 1 && rows.isAt(1, SETTINGS_KEY);
 };
+
+/** Whether a pending id has no consumer. */
+export function hasNacked(record: Buffer): boolean {
+  const rows = Packed.of(record, PAIRS);
+  if (rows === undefined) return false;
+  const placeOf = (kind: number): number =>
+    countWhile(rows.size, (place) => rows.compareAt(place, Buffer.of(kind)) < 0);
+  for (let place = placeOf(ROW.pending), end = placeOf(ROW.owned); place < end; place += 1)
+    if (isNacked(rows.valueAt(place))) return true;
+  return false;
+}
 
 export const recordOf = (type: RecordForm, rows: readonly StreamRow[]): Buffer =>
   encodeContents(type, false, { texts: rows.flat(), scores: [] });
@@ -171,10 +184,9 @@ function addToGroups(groups: Map<string, WholeGroup>, [key, value]: StreamRow): 
     const { seenAt, activeAt } = decodeActivity(value);
     groups.get(known)?.consumers.push({ name: consumer, seenAt: exact(seenAt), activeAt: exact(activeAt) });
   } else {
-    const { consumer: owner, deliveredAt, count } = decodeDelivery(value);
-    groups
-      .get(known)
-      ?.pending.push({ id: idIn(key), consumer: owner, deliveredAt: exact(deliveredAt), count });
+    const delivery = decodeDelivery(value);
+    const deliveredAt = delivery.turn === undefined ? exact(delivery.deliveredAt) : delivery.deliveredAt;
+    groups.get(known)?.pending.push({ id: idIn(key), ...delivery, deliveredAt });
   }
 }
 
@@ -242,7 +254,7 @@ export class StreamBuilder {
     for (const one of pending) {
       if (this.#items.isOver) break;
       this.#add(withId(prefix, one.id), encodeDelivery(one));
-      this.#add(withId(keyOf(ROW.owned, name, one.consumer), one.id), EMPTY);
+      this.#add(ownedKeyOf(name, one, one.id), EMPTY);
     }
     return undefined;
   }
@@ -276,10 +288,11 @@ function flawOf({ consumers, pending }: WholeGroup): string | undefined {
   const names = new Set(consumers.map(({ name }) => name.toString('latin1')));
   if (names.size < consumers.length) return 'the same consumer twice';
   let before: Id | undefined;
-  for (const { id, consumer } of pending) {
+  for (const { id, consumer, turn } of pending) {
     noteProgress();
     if (before !== undefined && !isBelow(before, id)) return 'pending ids that do not rise';
-    if (!names.has(consumer.toString('latin1'))) return 'a pending id without a consumer';
+    if (turn === undefined && !names.has(consumer.toString('latin1')))
+      return 'a pending id without a consumer';
     before = id;
   }
   return undefined;

@@ -5,13 +5,23 @@
  *      "lastId":"1-0","entriesRead":"1","consumers":[{"name":"c","seenAt":1767225600000,"activeAt":-1}],
  *      "pending":[{"id":"1-0","consumer":"c","deliveredAt":1767225600000,"count":"1"}]}],
  *      "producers":{"seconds":100,"messagesMax":100,"added":"1","duplicates":"0","messages":[["producer","message","1-0"]]}}
+ *
+ * After XNACK, a pending id has a `turn` in place of `consumer` and `deliveredAt`.
  */
 import { Failure } from '../../../../common/reply.ts';
 import { integerOf } from '../../../commands/parse/integer.ts';
 import type { JsonForm } from '../../descriptor.ts';
 import { StreamBuilder, type WholeGroup, type WholeProducers, wholeStreamOf } from './contents.ts';
 import { type Id, ID_MIN, idText, parseId } from '../id.ts';
-import { decodeFields, idIn, NEVER_ACTIVE, UNKNOWN } from '../layout.ts';
+import {
+  decodeFields,
+  type Delivery,
+  idIn,
+  isTurn,
+  nackedDelivery,
+  NEVER_ACTIVE,
+  UNKNOWN,
+} from '../layout.ts';
 
 const spelled = (id: Id): string => idText(id).toString('latin1');
 
@@ -27,10 +37,9 @@ const write: JsonForm['write'] = (contents, textOf) => {
       lastId: spelled(lastId),
       entriesRead: `${entriesRead}`,
       consumers: consumers.map((consumer) => ({ ...consumer, name: textOf(consumer.name) })),
-      pending: pending.map(({ id, consumer, deliveredAt, count }) => ({
+      pending: pending.map(({ id, consumer, deliveredAt, count, turn }) => ({
         id: spelled(id),
-        consumer: textOf(consumer),
-        deliveredAt,
+        ...(turn === undefined ? { consumer: textOf(consumer), deliveredAt } : { turn }),
         count: `${count}`,
       })),
     })),
@@ -97,6 +106,16 @@ class Values {
   }
 }
 
+function deliveryOf(pending: unknown, values: Values): Delivery {
+  const turn = fieldOf(pending, 'turn');
+  if (isTurn(turn)) return nackedDelivery(values.count(fieldOf(pending, 'count')), turn);
+  return {
+    consumer: values.text(fieldOf(pending, 'consumer')),
+    deliveredAt: values.time(fieldOf(pending, 'deliveredAt')),
+    count: values.count(fieldOf(pending, 'count')),
+  };
+}
+
 const groupOf = (group: unknown, values: Values): WholeGroup => ({
   name: values.text(fieldOf(group, 'name')),
   lastId: values.id(fieldOf(group, 'lastId')),
@@ -108,9 +127,7 @@ const groupOf = (group: unknown, values: Values): WholeGroup => ({
   })),
   pending: values.list(fieldOf(group, 'pending') ?? []).map((pending) => ({
     id: values.id(fieldOf(pending, 'id')),
-    consumer: values.text(fieldOf(pending, 'consumer')),
-    deliveredAt: values.time(fieldOf(pending, 'deliveredAt')),
-    count: values.count(fieldOf(pending, 'count')),
+    ...deliveryOf(pending, values),
   })),
 });
 

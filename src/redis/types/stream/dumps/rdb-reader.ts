@@ -19,7 +19,7 @@ import type { RdbForm } from '../../descriptor.ts';
 import { StreamBuilder, type WholeGroup } from './contents.ts';
 import { type Id, ID_BYTES, ID_MIN, idOf } from '../id.ts';
 import { addedUpTo, type Summary } from '../lag.ts';
-import { type Consumer, NAME_BYTES_MAX, NEVER_ACTIVE } from '../layout.ts';
+import { type Consumer, type Delivery, nackedDelivery, NAME_BYTES_MAX } from '../layout.ts';
 import { FIRST_SETTINGS, type Remembered } from '../producer-layout.ts';
 import { unpackNode } from './rdb-node.ts';
 
@@ -31,7 +31,7 @@ interface Open {
   readonly id: Id;
   readonly deliveredAt: number;
   readonly count: bigint;
-  consumer: Buffer | undefined;
+  delivery: Delivery | undefined;
 }
 
 class StreamReader {
@@ -115,15 +115,15 @@ class StreamReader {
     for (let left = yield* readLength(bytes); left > 0; left -= 1) {
       const consumer = yield* this.#consumer();
       consumers.push(consumer);
-      yield* this.#assign(open, consumer.name);
+      yield* this.#assign(open, ({ deliveredAt, count }) => ({
+        consumer: consumer.name,
+        deliveredAt,
+        count,
+      }));
     }
-    // After XNACK. Any consumer can claim them from one without a name.
-    const hasUnowned = this.#type >= SINCE.unowned && (yield* this.#assign(open, EMPTY)) > 0;
-    if (hasUnowned && !consumers.some((consumer) => consumer.name.length === 0))
-      consumers.push({ name: EMPTY, seenAt: 0, activeAt: NEVER_ACTIVE });
-    const pending = [...open.values()].filter(
-      (one): one is Open & { consumer: Buffer } => one.consumer !== undefined,
-    );
+    if (this.#type >= SINCE.unowned)
+      yield* this.#assign(open, ({ count }, turn) => nackedDelivery(count, turn));
+    const pending = [...open.values()].flatMap(({ id, delivery }) => (delivery ? [{ id, ...delivery }] : []));
     if (pending.length < open.size) this.#check('a pending id without a consumer');
     return { name, lastId, entriesRead, consumers, pending };
   }
@@ -136,7 +136,7 @@ class StreamReader {
       const count = yield* readExactLength(this.#bytes);
       const known = id.toString('latin1');
       if (open.has(known)) this.#check('the same pending id twice');
-      if (!this.#items.isOver) open.set(known, { id, deliveredAt, count, consumer: undefined });
+      if (!this.#items.isOver) open.set(known, { id, deliveredAt, count, delivery: undefined });
     }
     return open;
   }
@@ -147,16 +147,18 @@ class StreamReader {
     return { name, seenAt, activeAt: this.#type < SINCE.activity ? seenAt : yield* this.#time() };
   }
 
-  /** Reads the ids that this consumer has, and returns their number. */
-  *#assign(open: ReadonlyMap<string, Open>, consumer: Buffer): Reading<number> {
+  /** Reads the ids that a consumer has, or those that nobody has. */
+  *#assign(
+    open: ReadonlyMap<string, Open>,
+    deliveryOf: (one: Open, place: number) => Delivery,
+  ): Reading<void> {
     const count = yield* readLength(this.#bytes);
-    for (let left = count; left > 0; left -= 1) {
+    for (let place = 0; place < count; place += 1) {
       const pending = open.get((yield* this.#bytes.take(ID_BYTES)).toString('latin1'));
-      if (pending === undefined || pending.consumer !== undefined)
+      if (pending === undefined || pending.delivery !== undefined)
         this.#check('a consumer with an id that is not its own');
-      else pending.consumer = consumer;
+      else pending.delivery = deliveryOf(pending, place);
     }
-    return count;
   }
 
   *#name(): Reading<Buffer> {

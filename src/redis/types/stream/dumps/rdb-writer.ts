@@ -1,6 +1,7 @@
 /**
  * Writes a stream as type 19 (`rdb-reader.ts`), which Redis 7.0 and all later servers load. It does not say when consumers were active.
- * A stream with idempotent producers needs type 26 of Redis 8.6. For Valkey it goes without them.
+ * A stream with idempotent producers needs type 26 of Redis 8.6, and one with pending ids that XNACK has given back type 27 of Redis 8.8.
+ * For Valkey it goes without producers, and those ids belong to a consumer without a name, from whom any other can claim them.
  */
 import { addTo } from '../../../../common/util/add-to.ts';
 import { EMPTY } from '../../../../common/util/empty.ts';
@@ -9,6 +10,7 @@ import { putBytes, roomFor } from '../../../../common/util/short-copy.ts';
 import { exactLengthOf, lengthOf, type PartsWriter, type RdbWriter, textOf } from '../../../rdb/plain.ts';
 import {
   contentsOf,
+  hasNacked,
   hasProducers,
   rowsOf,
   StreamOutline,
@@ -18,11 +20,23 @@ import {
   wholeStreamOf,
 } from './contents.ts';
 import { type Id, partsOf } from '../id.ts';
-import { idIn, ROW, type StreamRow } from '../layout.ts';
+import { idIn, NEVER_ACTIVE, ROW, type StreamRow } from '../layout.ts';
+import { FIRST_SETTINGS } from '../producer-layout.ts';
 import { packNode } from './rdb-node.ts';
 
 const PLAIN = { type: 19, format: 10 };
 const WITH_PRODUCERS = { type: 26, format: 13 };
+const WITH_NACKED = { type: 27, format: 14 };
+
+type Form = typeof PLAIN;
+type Outline = Omit<WholeStream, 'entries'>;
+
+function formOf({ groups, producers }: Outline): Form {
+  if (groups.some(({ pending }) => pending.some(({ turn }) => turn !== undefined))) return WITH_NACKED;
+  return producers === undefined ? PLAIN : WITH_PRODUCERS;
+}
+
+const NAMELESS = { name: EMPTY, seenAt: 0, activeAt: NEVER_ACTIVE };
 
 /** As in Redis, a node ends with so many entries or bytes. */
 const NODE_ENTRIES_MAX = 100;
@@ -58,18 +72,23 @@ const nodesOf = (entries: readonly StreamRow[]): readonly Buffer[] =>
   });
 
 function groupBytes(
-  { name, lastId, entriesRead, consumers, pending }: WholeGroup,
-  hasActivity: boolean,
+  { name, lastId, entriesRead, consumers: named, pending }: WholeGroup,
+  form: Form,
 ): Buffer {
+  const nacked = pending
+    .filter(({ turn }) => turn !== undefined)
+    .sort((a, b) => (a.turn ?? 0) - (b.turn ?? 0));
+  const needsNameless = form !== WITH_NACKED && nacked.length > 0 && named[0]?.name.length !== 0;
+  const consumers = needsNameless ? [NAMELESS, ...named] : named;
   const owned = new Map(consumers.map((consumer): [string, Id[]] => [consumer.name.toString('latin1'), []]));
-  const deliveries = pending.map(({ id, consumer, deliveredAt, count }) => {
+  const deliveries = pending.map(({ id, consumer, deliveredAt, count, turn }) => {
     noteProgress();
-    owned.get(consumer.toString('latin1'))?.push(id);
-    return Buffer.concat([id, timeBytes(deliveredAt), exactLengthOf(count)]);
+    if (turn === undefined || form !== WITH_NACKED) owned.get(consumer.toString('latin1'))?.push(id);
+    return Buffer.concat([id, timeBytes(turn === undefined ? deliveredAt : 0), exactLengthOf(count)]);
   });
   const members = consumers.map((consumer) => {
     const ids = owned.get(consumer.name.toString('latin1')) ?? [];
-    const times = hasActivity ? [consumer.seenAt, consumer.activeAt] : [consumer.seenAt];
+    const times = form === PLAIN ? [consumer.seenAt] : [consumer.seenAt, consumer.activeAt];
     return Buffer.concat([textOf(consumer.name), ...times.map(timeBytes), counted(ids)]);
   });
   return Buffer.concat([
@@ -78,6 +97,7 @@ function groupBytes(
     exactLengthOf(entriesRead),
     counted(deliveries),
     counted(members),
+    form === WITH_NACKED ? counted(nacked.map(({ id }) => id)) : EMPTY,
   ]);
 }
 
@@ -100,56 +120,56 @@ function producersBytes({ seconds, messagesMax, messages, added, duplicates }: W
 }
 
 /** All that follows the nodes. */
-function tailOf(
-  { summary, groups, producers }: Omit<WholeStream, 'entries'>,
-  keepsProducers: boolean,
-): Buffer {
-  const kept = keepsProducers ? producers : undefined;
+function tailOf(outline: Outline, isForRedis: boolean): Buffer {
+  const { summary, groups, producers = { messages: [], ...FIRST_SETTINGS } } = outline;
+  const form = isForRedis ? formOf(outline) : PLAIN;
   return Buffer.concat([
     lengthOf(summary.length),
     ...[summary.lastId, summary.firstId, summary.maxDeletedId].map(idBytes),
     exactLengthOf(summary.entriesAdded),
-    counted(groups.map((group) => groupBytes(group, kept !== undefined))),
-    kept === undefined ? EMPTY : producersBytes(kept),
+    counted(groups.map((group) => groupBytes(group, form))),
+    form === PLAIN ? EMPTY : producersBytes(producers),
   ]);
 }
 
-function streamBytes(record: Buffer, keepsProducers: boolean): Buffer {
+function streamBytes(record: Buffer, isForRedis: boolean): Buffer {
   const stream = wholeStreamOf(contentsOf(record));
-  return Buffer.concat([counted(nodesOf(stream.entries)), tailOf(stream, keepsProducers)]);
+  return Buffer.concat([counted(nodesOf(stream.entries)), tailOf(stream, isForRedis)]);
 }
 
 /** Each record has nodes of its own. Groups come before the entries, and follow them in a dump, so they are kept meanwhile. */
-function partsWriterOf(keepsProducers: boolean): PartsWriter {
+function partsWriterOf(isForRedis: boolean): PartsWriter {
   const outline = new StreamOutline();
   let nodes = 0;
   return {
     measure: (record) => void (nodes += runsOf(outline.add(contentsOf(record))).length),
     head() {
-      const { type, format } = keepsProducers && outline.producers !== undefined ? WITH_PRODUCERS : PLAIN;
+      const { type, format } = isForRedis ? formOf(outline) : PLAIN;
       return { number: type, format, bytes: lengthOf(nodes) };
     },
     elementsOf: (record) => nodesOf(rowsOf(contentsOf(record)).filter(([key]) => key[0] === ROW.entry)),
-    tail: () => tailOf(outline, keepsProducers),
+    tail: () => tailOf(outline, isForRedis),
   };
 }
 
-function writerOf(keepsProducers: boolean): RdbWriter {
+function writerOf(isForRedis: boolean): RdbWriter {
   // Its size is known only when it is made, and is asked for first.
   const made = new WeakMap<Buffer, Buffer>();
   const bytesOf = (record: Buffer): Buffer => {
-    const bytes = made.get(record) ?? streamBytes(record, keepsProducers);
+    const bytes = made.get(record) ?? streamBytes(record, isForRedis);
     made.set(record, bytes);
     return bytes;
   };
-  const formOf = (record: Buffer): typeof PLAIN =>
-    keepsProducers && hasProducers(record) ? WITH_PRODUCERS : PLAIN;
+  const formOfRecord = (record: Buffer): Form => {
+    if (isForRedis && hasNacked(record)) return WITH_NACKED;
+    return isForRedis && hasProducers(record) ? WITH_PRODUCERS : PLAIN;
+  };
   return {
-    numberOf: (record) => formOf(record).type,
-    formatOf: (record) => formOf(record).format,
+    numberOf: (record) => formOfRecord(record).type,
+    formatOf: (record) => formOfRecord(record).format,
     bytesMax: (record) => bytesOf(record).length,
     put: (bytes, at, record) => putBytes(bytes, at, bytesOf(record)),
-    inParts: () => partsWriterOf(keepsProducers),
+    inParts: () => partsWriterOf(isForRedis),
   };
 }
 
