@@ -82,6 +82,8 @@ const FEATURE_VERSIONS = {
   unwatch: 9,
   /** After XNACK, a pending id of a stream has no consumer. */
   'nacked-entries': 9,
+  /** Blocked clients wait at the owner. */
+  waiters: 9,
 } as const;
 
 export type Feature = keyof typeof FEATURE_VERSIONS;

@@ -32,7 +32,8 @@ import { EMPTY } from '../common/util/empty.ts';
 import type { Partition, SlaveId } from '../common/ids.ts';
 import { invariant, unreachable } from '../common/invariant.ts';
 import { after, instant, type Instant, LONG_AGO } from '../common/time.ts';
-import type { View } from '../common/view.ts';
+import { ownerOf, type View } from '../common/view.ts';
+import { isNotice } from '../redis/blocking/link-words.ts';
 import { enterDbsize, hasMoves, isCount, loseCounts, onCount } from './scatter-gather/dbsize.ts';
 import {
   block,
@@ -43,6 +44,7 @@ import {
   ownerLink,
   onReply,
   tellHeard,
+  tellOwner,
   tryOpen,
 } from './lane.ts';
 import { tellAgain } from './heard.ts';
@@ -85,6 +87,8 @@ export type Input =
     }
   /** The connection is closed, or only the client's side of it. Its commands that have not been sent yet are given up. */
   | { readonly kind: 'client-closed'; readonly client: number; readonly isStillReading?: boolean }
+  /** A command for the partition's owner, whose reply nobody awaits. It overtakes the lane, and is lost if there is no link. */
+  | { readonly kind: 'tell'; readonly partition: Partition; readonly bytes: Buffer; readonly now: Instant }
   /** Complete replies as bytes, in the order in which the slave sent them. */
   | {
       readonly kind: 'replies';
@@ -163,6 +167,8 @@ function dispatch(state: State, input: Input): void {
       return onCommands(state, input.client, input.commands, input.now);
     case 'client-closed':
       return onClientClosed(state, input.client, input.isStillReading === true);
+    case 'tell':
+      return tellOwner(state, input.partition, input.bytes, input.now);
     case 'replies':
       return onReplies(state, input.slave, input.replies, input.now);
     case 'link-opened':
@@ -226,9 +232,10 @@ function admit(state: State, command: Routed, { client, deadline, now }: Arrival
   const { request } = command;
   switch (command.kind) {
     case 'single': {
-      const { write, isWatch, isTransaction, isForOwner, bytes, scripts } = command;
+      const { write, isWatch, isWait = false, isTransaction = isWait, isForOwner, bytes, scripts } = command;
       const order = { request, client, write, isWatch, isTransaction, isForOwner, deadline, bytes, scripts };
       const lane = laneOf(state, command.partition);
+      lane.hasWaits ||= isWait;
       return enterOrAsk(state, lane, newForward(order, lane, undefined), now);
     }
     case 'split':
@@ -327,6 +334,10 @@ function onReplies(state: State, slave: LinkName, replies: readonly Buffer[], no
   link.heardAt = now;
   link.isDoubted = false;
   for (const raw of replies) {
+    if (isNotice(raw)) {
+      state.effects.push({ kind: 'notice', raw });
+      continue;
+    }
     const forward = link.inflight.shift();
     if (forward === undefined) {
       // The reply belongs to no command, so later replies cannot be matched either.
@@ -351,6 +362,10 @@ function onLinkOpened(state: State, slave: LinkName, now: Instant): void {
 function onLinkClosed(state: State, { slave, unsent, now }: Input & { kind: 'link-closed' }): void {
   const link = state.links.get(slave);
   if (link === undefined) return;
+  loseWaits(
+    state,
+    (partition) => state.view !== undefined && ownerOf(state.view, partition)?.slave === slave,
+  );
   loseCounts(state, link, now);
   breakLink(state, link, unsent, now);
   state.links.delete(slave);
@@ -359,6 +374,11 @@ function onLinkClosed(state: State, { slave, unsent, now }: Input & { kind: 'lin
 function onView(state: State, { view, unavailable, now }: Input & { kind: 'view' }): void {
   invariant(view.configurations.length === state.config.partitions, 'the number of partitions never changes');
   if (hasMoves(state.view, view)) state.moves += 1;
+  loseWaits(
+    state,
+    (one) =>
+      unavailable.has(one) || (state.view && ownerOf(state.view, one)?.slave) !== ownerOf(view, one)?.slave,
+  );
   state.view = view;
   state.unavailable = unavailable;
   for (const lane of state.lanes) {
@@ -371,6 +391,12 @@ function onView(state: State, { view, unavailable, now }: Input & { kind: 'view'
     }
     if (!lane.open) tryOpen(state, lane, now);
   }
+}
+
+function loseWaits(state: State, isLost: (partition: Partition) => boolean): void {
+  const lanes = state.lanes.filter(({ hasWaits, partition }) => hasWaits && isLost(partition));
+  if (lanes.length > 0)
+    state.effects.push({ kind: 'waits-lost', partitions: lanes.map(({ partition }) => partition) });
 }
 
 /** Another slave owns the partition. */

@@ -27,6 +27,7 @@ import { extended } from '../common/busy.ts';
 import type { Deque } from '../common/util/deque.ts';
 import { EMPTY } from '../common/util/empty.ts';
 import { lostPartitionCause, type UncertainCause, uncertainCauses } from '../common/fault.ts';
+import type { Partition } from '../common/ids.ts';
 import { invariant } from '../common/invariant.ts';
 import { after, type Instant, later } from '../common/time.ts';
 import { ownerOf } from '../common/view.ts';
@@ -243,6 +244,13 @@ export function tellHeard(state: State, now: Instant): void {
     }
     if (link?.open !== true || lane.told < lane.kept) tellAgain(state, lane, now);
   }
+}
+
+/** Sends a command of the gateway's own on the usual link to the owner, if that is open. */
+export function tellOwner(state: State, partition: Partition, bytes: Buffer, now: Instant): void {
+  const owner = state.view && ownerOf(state.view, partition);
+  const link = owner && state.links.get(owner.slave);
+  if (link?.open === true) put(state, link, ownForward(after(now, state.config.requestTimeoutMs), bytes));
 }
 
 export const epochOf = (state: State, lane: Lane): number =>

@@ -81,7 +81,7 @@ export interface Forward {
   readonly request: number;
   readonly client: number;
   readonly write: boolean;
-  /** A WATCH or an EXEC. */
+  /** A WATCH, an EXEC or a wait, which must stay on the usual link. */
   readonly isTransaction: boolean;
   /** No follower may answer it. */
   readonly isForOwner: boolean;
@@ -177,6 +177,8 @@ export interface Lane {
   epoch: number;
   /** No live slave has all data of the partition, so waiting is useless. */
   lost: boolean;
+  /** Blocked clients have waited at its owner. */
+  hasWaits: boolean;
   /** A command was refused since the lane was last opened. */
   refused: boolean;
   /** Since when its writes get NOREPLICAS, and in which epoch. */
@@ -253,6 +255,10 @@ export type Effect =
       readonly parts: readonly Buffer[];
       readonly commands: number;
     }
+  /** An owner says something of blocked clients (`redis/blocking/link-words.ts`). */
+  | { readonly kind: 'notice'; readonly raw: Buffer }
+  /** These partitions have another owner, or the link to it has broken. Blocked clients may wait there no longer. */
+  | { readonly kind: 'waits-lost'; readonly partitions: readonly Partition[] }
   /** Close the slave's read link. The reads that were sent there have already been passed on. */
   | { readonly kind: 'hang-up'; readonly slave: SlaveId }
   /** Close the slave's link. It was silent for too long, or sent a reply that belongs to no command. */
@@ -345,6 +351,7 @@ const newLane = (place: Partition): Lane => ({
   waiting: new Deque(),
   epoch: 0,
   lost: false,
+  hasWaits: false,
   refused: false,
   shortage: undefined,
   pauseMs: PAUSE_MIN_MS,

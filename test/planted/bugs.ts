@@ -23,6 +23,7 @@ import { reads } from './bugs/reads.ts';
 import { stores } from './bugs/stores.ts';
 import { streams } from './bugs/streams.ts';
 import { twoPhase } from './bugs/two-phase.ts';
+import { waits } from './bugs/waits.ts';
 import { work } from './bugs/work.ts';
 import { writes } from './bugs/writes.ts';
 import { users } from './bugs/users.ts';
@@ -34,6 +35,7 @@ export const bugs: readonly Bug[] = [
   ...once,
   ...direct,
   ...work,
+  ...waits,
   ...pages,
   ...streams,
   ...fields,

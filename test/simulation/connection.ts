@@ -69,6 +69,8 @@ export class Connection implements DispatcherConnection {
     undefined;
   /** Is shown each answer as bytes, in their order. */
   written: ((bytes: Buffer) => void) | undefined;
+  /** Hears what a slave tells a gateway unasked. */
+  notified: (bytes: Buffer) => void = () => undefined;
   /** Its server has closed it, and the other end hears so. */
   ended: () => void = () => undefined;
   /** A server that stands still for a moment gives its answers when that is over. */
@@ -137,6 +139,14 @@ export class Connection implements DispatcherConnection {
 
   pushFirst(bytes: Buffer): void {
     this.push(bytes);
+  }
+
+  notify(bytes: Buffer): void {
+    this.#later(
+      1,
+      () => this.notified(bytes),
+      () => bytes.length,
+    );
   }
 
   reply(reply: Reply): void {

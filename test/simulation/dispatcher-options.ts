@@ -18,5 +18,4 @@ export const slaveOptionsIn = (process: Process): SlaveOptions => ({
   ...dispatcherOptionsIn(process),
   allowFlush: false,
   isAlone: () => false,
-  fingerprintOf: (entry) => entry?.value.toString('latin1') ?? '',
 });

@@ -275,8 +275,8 @@ export class GatewayDispatcher {
         send: (slave, bytes) => this.#send(nameOf(slave, 'changes'), bytes),
       },
       {
-        wake: (keys) => this.#commands.dispatcher.blocked.wake(keys),
-        blockedKeys: () => this.#commands.dispatcher.blocked.keys(),
+        wake: (keys) => this.#commands.dispatcher.blocked.retrying.wake(keys),
+        blockedKeys: () => this.#commands.dispatcher.blocked.retrying.keys(),
         changed: (changes) => this.changed(changes),
         missed: () => this.#commands.dispatcher.subscribers.missed(),
       },
@@ -314,6 +314,8 @@ export class GatewayDispatcher {
       const connection = slave.accept((reply, protocol) =>
         this.process.to(() => this.#hear(link, encodeReply(reply, protocol))),
       );
+      connection.notified = (bytes) =>
+        this.process.to(() => link.connection === connection && this.#hear(link, bytes));
       connection.reaches = (isAnswer) =>
         isAnswer ? this.#cuts.reaches(slave.id, this.#name) : this.#cuts.reaches(this.#name, slave.id);
       connection.delayOf = (isAnswer, frame) =>
@@ -408,6 +410,8 @@ export class GatewayDispatcher {
     };
     return {
       answer: (effect) => this.#commands.answer(effect),
+      notice: ({ raw }) => this.#commands.waits.onNotice(raw),
+      'waits-lost': ({ partitions }) => this.#commands.waits.doubt(partitions),
       send: ({ slave, parts }) => this.#send(slave, Buffer.concat(parts)),
       ask: ({ slave, parts }) => this.#send(nameOf(slave, 'reads'), Buffer.concat(parts)),
       drop: ({ slave }) => lose(slave),

@@ -7,6 +7,7 @@
  * `--sick [--sickness slow-disk,clone]` makes one machine after the other sick, in place of the usual faults (`sick/course.ts`).
  * `--store` tries the storage engine alone, on a disk that fails much more often (`storage/trial.ts`).
  * `--reverts` puts machines back to snapshots, while DNS is slow (`reverts.ts`).
+ * `--waits` has clients that block and watch at every machine of one Redis (`waits.ts`).
  * `--sequel power-failure` says what follows damage there, and `--turns 2` how many sicknesses a run has.
  * `--troubled 20000` makes the trouble last for so many milliseconds, for more seeds in the same time.
  * `--story` tells each run; `--shrink` looks for a shorter plan that fails too, and tells that one; `--twice`
@@ -27,6 +28,7 @@ import { type Frame, SpaceTime } from './space-time.ts';
 import { storyOf } from './story.ts';
 import { attempt, complaintOf, type Outcome } from './trial.ts';
 import { runStoreTrials } from './storage/run.ts';
+import { runWaitTrials } from './waits.ts';
 
 const { values } = parseArgs({
   options: {
@@ -36,6 +38,7 @@ const { values } = parseArgs({
     story: { type: 'boolean', default: false },
     shrink: { type: 'boolean', default: false },
     reverts: { type: 'boolean', default: false },
+    waits: { type: 'boolean', default: false },
     twice: { type: 'boolean', default: false },
     servers: { type: 'string' },
     slaves: { type: 'string' },
@@ -197,12 +200,9 @@ function main(): void {
   process.exitCode = sum.failed.length + missing.length > 0 ? 1 : 0;
 }
 
+const replications = REPLICATIONS.filter((one) => (values.replication ?? one) === one);
+
 if (values.store) process.exitCode = runStoreTrials(seeds(), values.story) ? 0 : 1;
-else if (values.reverts)
-  process.exitCode = runRevertTrials(
-    seeds(),
-    REPLICATIONS.filter((one) => (values.replication ?? one) === one),
-  )
-    ? 0
-    : 1;
+else if (values.reverts) process.exitCode = runRevertTrials(seeds(), replications) ? 0 : 1;
+else if (values.waits) process.exitCode = runWaitTrials(seeds(), replications) ? 0 : 1;
 else main();

@@ -64,6 +64,7 @@ class WithinSlave implements Within {
         return { ...client, command };
       },
       readsFor: (figures) => local.readsFor(figures),
+      unwatch: (numbers) => local.unwatch(numbers),
       listen: (isWanted) => local.listen(isWanted),
       atTurnEnd: (then) => local.atTurnEnd(() => this.#do('refused', then)),
     };

@@ -30,7 +30,7 @@ type Changing<T> = (connection: Connection, wanted: T, then: (refusal: string | 
 export interface GatewayHost {
   readonly relay: ChangeRelay;
   /** Passes an input to the machine. */
-  feed(input: Happening<Extract<Input, { readonly kind: 'commands' | 'client-closed' }>>): void;
+  feed(input: Happening<Extract<Input, { readonly kind: 'commands' | 'client-closed' | 'tell' }>>): void;
   /** Answers `PIAZZA word …`. */
   admin(connection: Connection, word: Buffer, args: readonly Buffer[]): void;
   /** The gateway's address for CLUSTER NODES. */

@@ -27,10 +27,17 @@ export class HeldWrites {
 
   feed(input: Input): void {
     if (input.kind === 'commands' && input.commands.some(isWrite)) return this.#onWrites(input);
+    if (input.kind === 'tell') return this.#tell(input);
     const isBehind =
       this.#isReleasing || (this.#held.length > 0 && this.#writers.get(input.client)?.isHeld === true);
     if (input.kind === 'client-closed' && input.isStillReading !== true) this.#writers.delete(input.client);
     if (!isBehind) return this.#host.feed(input);
+    this.#held.push(input);
+    this.release();
+  }
+
+  /** The answer to a probe must not overtake the UNBLOCK of a client that has left. */
+  #tell(input: Input): void {
     this.#held.push(input);
     this.release();
   }

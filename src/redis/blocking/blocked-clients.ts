@@ -1,401 +1,149 @@
 /**
- * Blocked clients: BLPOP and its relatives (protocol, W9).
+ * The blocked clients of one server: BLPOP and its relatives (protocol, W9). They wait at the owner, which serves them in order.
  *
- *     BLPOP ─► nobody is blocked at its keys ─► it asks the owner ─► an element: answered
- *        └───► others are ─► it probes ─► something is there: it asks after them   │
- *                               └───────► nothing ─► blocked ◄── nothing ◄─────────┘
+ *     BLPOP ─► a wait at the owner ─┬─► a reply: answered
+ *                  ▲                ├─► nil: the wait was withdrawn, or the owner has dropped it ─┐
+ *                  │                └─► refused ─► a pause ───────────────────────────────────────┤
+ *                  └──────────────────────── unless its time is over ◄────────────────────────────┘
  *
- *     a key gets something ─► a round: the first blocked client asks, then 2, 4, 8 … together, until one finds nothing
- *
- * The owner only ever does what LPOP would, as a write like any other: so no element is lost or given twice, whatever dies
- * (protocol, E1 to E10). The server that has the client's connection does the waiting. It hears of changed keys when they are
- * committed, as for client-side caching. Clients blocked at another server are asked for at the same time, and may be faster.
- * This file knows no commands and no replies: `blocking-command.ts` does.
+ * This file keeps the time. It knows no commands and no replies: `blocking-command.ts` does.
  *
  * Invariants
- *   1. A client is blocked only after an owner has found nothing for it since it came. No other is told that its time is over.
- *   2. After a change of a key, a round is due there until one that began later has found nothing.
- *   3. A key has one round at a time, of those who came first. They ask in their order, which the way to the owner keeps.
- *   4. A client whose question may take an element does not leave before the answer, unless its connection has closed.
+ *   1. A client is told that its time is over only after an owner has found nothing for it.
+ *   2. A client does not leave before the outcome of its wait, which may be an element, unless its connection has closed.
  */
-import type { Key } from '../../common/ids.ts';
-import type { KeyChange } from '../../common/key-change.ts';
-import { KeyMap } from '../../common/util/key-map.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { Clock } from '../../common/runner.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
+import { type BlockedRequest, type Ending, type Finding, PAUSE_MS } from './request.ts';
+import { RetryingClients } from './retrying-clients.ts';
+import { afterTimeout } from './timeout.ts';
 
-/**
- * What a question has brought. `answer`: an element, or an error that the client must hear. `refused`: nothing was done, and
- * it may go better later.
- */
-export type Finding = 'answer' | 'nothing' | 'other-type' | 'refused';
-
-/** `answered`: by the reply to its last question. `dismissed`: it gets no answer, and its connection ends. */
-export type Ending = 'answered' | 'timeout' | 'unblocked' | 'dismissed';
-
-type Group = string | object;
-
-export interface BlockedRequest {
-  /** Whose it is. */
-  readonly client: object;
-  readonly keys: readonly Key[];
-  /** Requests of one group compete for the same elements, so they find the same keys empty. */
-  readonly group: Group;
-  /** 0: for ever. */
-  readonly timeoutMs: number;
-  /** Its keys count as changed this often while it is blocked. */
-  readonly retryMs?: number | undefined;
-  /** Whether a key may be ready after these keyspace events. */
-  readonly isWokenBy: (events: readonly string[]) => boolean;
-  /** Asks the owner once. `ready`: the key for which a blocked client was woken. */
-  ask(hear: (finding: Finding) => void, ready?: Key): void;
-  /** Asks whether any of its keys exists, and takes nothing. `isEmpty` is undefined if the owner did not say. */
-  probe(hear: (isEmpty: boolean | undefined) => void): void;
-  end(ending: Ending): void;
+export interface WaitingRequest extends BlockedRequest {
+  /** Whether an owner has found nothing for it. */
+  readonly hasBlocked: boolean;
+  /** Begins a wait at the owner. */
+  wait(hear: (finding: Finding) => void): void;
+  /** Asks for the wait to end, and no further one to block. */
+  withdraw(): void;
+  /** Ends the wait if its user may not run the command any more. */
+  review(): void;
 }
 
-interface Waiter {
-  readonly request: BlockedRequest;
-  readonly queues: readonly Queue[];
-  /** Whether the owner has found nothing for it. Until then it is a newcomer. */
-  isBlocked: boolean;
-  isAsking: boolean;
-  /** A newcomer whose question was refused, until it asks again. */
-  isRefused: boolean;
-  /** Its time is over. */
-  isOver: boolean;
-  /** How it ends, unless its open question brings an answer. */
+interface Blocked {
+  readonly request: WaitingRequest;
+  /** False during the pause after a refusal. */
+  isWaiting: boolean;
+  /** How it ends, unless its wait brings an answer. */
   ending: Ending | undefined;
   stopClock: () => void;
 }
 
-/** The clients of one group at one key. */
-interface Queue {
-  readonly key: Key;
-  readonly isWokenBy: BlockedRequest['isWokenBy'];
-  /** In the order in which they came. */
-  readonly waiters: Set<Waiter>;
-  /** How many of them are blocked. */
-  blocked: number;
-  /** How many ask in the next round; 0: the key has nothing. */
-  due: number;
-  /** How many rounds have begun. */
-  rounds: number;
-  isInRound: boolean;
-  /**
-   * Newcomers who have seen something here, and blocked clients whose time is over while there may be something. They go on
-   * when the round with this number, or a later one, has not served all its clients, or when nobody is blocked any more.
-   */
-  readonly undecided: Map<Waiter, number>;
-}
-
-/** After a refusal, such as while a partition changes hands. */
-const PAUSE_MS = 500;
-
-/** As many commands as a server takes at a time. Larger rounds would only keep other clients waiting. */
-const ROUND_MAX = 1_024;
-
-/** Timers of Node end at once if they are set for longer: that is 24 days. */
-const TIMER_MS_MAX = 2 ** 31 - 1;
-
 export class BlockedClients {
-  /** Hears the keys of each request, before its first attempt. */
-  onKeys: (keys: readonly Key[]) => void = () => undefined;
+  /** Those that came while owners did not all know waits yet. */
+  readonly retrying: RetryingClients;
   readonly #clock: Pick<Clock, 'after'>;
-  /** By key and group. */
-  readonly #queues = new KeyMap<Map<Group, Queue>>();
-  readonly #waiters = new Map<object, Waiter>();
+  readonly #blocked = new Map<object, Blocked>();
 
   constructor(clock: Pick<Clock, 'after'>) {
     this.#clock = clock;
+    this.retrying = new RetryingClients(clock);
   }
 
   get size(): number {
-    return this.#waiters.size;
-  }
-
-  /** A client sends one command at a time that waits. */
-  begin(request: BlockedRequest): void {
-    const waiter: Waiter = {
-      request,
-      queues: [...KeyMap.of(request.keys).keys()].map((key) => this.#queueOf(request, key)),
-      isBlocked: false,
-      isAsking: false,
-      isRefused: false,
-      isOver: false,
-      ending: undefined,
-      stopClock: () => undefined,
-    };
-    this.#waiters.set(request.client, waiter);
-    for (const queue of waiter.queues) queue.waiters.add(waiter);
-    if (request.timeoutMs > 0) this.#setClock(waiter, request.timeoutMs);
-    this.onKeys(request.keys);
-    this.#enter(waiter);
-  }
-
-  /** Those on which clients are blocked. */
-  keys(): Iterable<Key> {
-    return this.#queues.keys();
+    return this.#blocked.size + this.retrying.size;
   }
 
   /** For INFO: at how many keys clients are blocked, and at how many of them a deletion ends a wait. */
   get keyCounts(): readonly (readonly [string, number])[] {
-    const all = [...this.#queues.values()];
-    const needed = all.filter((queues) => [...queues.values()].some(({ isWokenBy }) => isWokenBy(['del'])));
+    const keys = new KeyMap<boolean>();
+    const requests = [...this.#blocked.values()].map(({ request }) => request);
+    for (const { keys: own, endsWithKey } of [...requests, ...this.retrying.requests])
+      for (const key of own) {
+        noteProgress();
+        keys.set(key, endsWithKey || keys.get(key) === true);
+      }
     return [
-      ['total_blocking_keys', all.length],
-      ['total_blocking_keys_on_nokey', needed.length],
+      ['total_blocking_keys', keys.size],
+      ['total_blocking_keys_on_nokey', keys.list().filter(Boolean).length],
     ];
   }
 
-  changed(changes: readonly KeyChange[]): void {
-    if (this.size === 0) return;
-    const woken: Queue[] = [];
-    for (const { key, events } of changes) {
-      noteProgress();
-      for (const queue of this.#queues.get(key)?.values() ?? []) {
-        if (!queue.isWokenBy(events)) continue;
-        queue.due += 1;
-        woken.push(queue);
-      }
-    }
-    for (const queue of woken) this.#serve(queue);
-  }
-
-  /** Changes of these keys may have been missed. */
-  wake(keys: readonly Key[] = [...this.keys()]): void {
-    for (const queue of keys.flatMap((key) => [...(this.#queues.get(key)?.values() ?? [])]))
-      this.#wake(queue);
+  /** A client sends one command at a time that waits. */
+  begin(request: WaitingRequest): void {
+    const blocked: Blocked = { request, isWaiting: false, ending: undefined, stopClock: () => undefined };
+    this.#blocked.set(request.client, blocked);
+    if (request.timeoutMs > 0)
+      blocked.stopClock = afterTimeout(this.#clock, request.timeoutMs, () => this.#end(blocked, 'timeout'));
+    this.#wait(blocked);
   }
 
   /** `CLIENT UNBLOCK`: returns whether the client was waiting. `isError`: it is told so. */
   unblock(client: object, isError: boolean): boolean {
-    const waiter = this.#waiters.get(client);
-    if (waiter === undefined) return false;
-    if (isError) this.#end(waiter, 'unblocked');
-    else this.#onTimeOver(waiter);
+    const blocked = this.#blocked.get(client);
+    if (blocked === undefined) return this.retrying.unblock(client, isError);
+    this.#end(blocked, isError ? 'unblocked' : 'timeout');
     return true;
   }
 
-  /** Its connection is about to end. It takes nothing more, but gets what its open question brings. */
+  /** Its connection is about to end. It takes nothing more, but gets what it has been served with. */
   dismiss(client: object): void {
-    const waiter = this.#waiters.get(client);
-    if (waiter !== undefined) this.#end(waiter, 'dismissed');
+    const blocked = this.#blocked.get(client);
+    if (blocked === undefined) this.retrying.dismiss(client);
+    else this.#end(blocked, 'dismissed');
   }
 
   isWaiting(client: object): boolean {
-    return this.#waiters.has(client);
+    return this.#blocked.has(client) || this.retrying.isWaiting(client);
+  }
+
+  /** The client's user has changed. */
+  review(client: object): void {
+    this.#blocked.get(client)?.request.review();
   }
 
   /** The client has gone. What is on its way to it is gone, too, as in Redis. */
   forget(client: object): void {
-    const waiter = this.#waiters.get(client);
-    if (waiter !== undefined) this.#leave(waiter, undefined);
+    const blocked = this.#blocked.get(client);
+    if (blocked === undefined) return this.retrying.forget(client);
+    this.#leave(blocked, undefined);
+    blocked.request.withdraw();
   }
 
-  #queueOf({ group, isWokenBy }: BlockedRequest, key: Key): Queue {
-    noteProgress();
-    const queues = this.#queues.get(key) ?? new Map<Group, Queue>();
-    const queue: Queue = queues.get(group) ?? {
-      key,
-      isWokenBy,
-      waiters: new Set(),
-      blocked: 0,
-      due: 0,
-      rounds: 0,
-      isInRound: false,
-      undecided: new Map(),
-    };
-    queues.set(group, queue);
-    this.#queues.set(key, queues);
-    return queue;
+  #isHere(blocked: Blocked): boolean {
+    return this.#blocked.get(blocked.request.client) === blocked;
   }
 
-  #dropQueue(group: Group, key: Key): void {
-    const queues = this.#queues.get(key);
-    queues?.delete(group);
-    if (queues?.size === 0) this.#queues.delete(key);
-  }
-
-  #isHere(waiter: Waiter): boolean {
-    return this.#waiters.get(waiter.request.client) === waiter;
-  }
-
-  /** A newcomer must not take what has come for blocked clients, though this server may not have heard of it yet. */
-  #enter(waiter: Waiter): void {
-    if (!waiter.queues.some(hasBlocked)) return this.#askFirst(waiter);
-    waiter.request.probe((isEmpty) => {
-      if (!this.#isHere(waiter)) return;
-      if (isEmpty === true) return this.#block(waiter);
-      const taken = waiter.queues.filter(hasBlocked);
-      if (isEmpty === undefined || taken.length === 0) return this.#askFirst(waiter);
-      for (const queue of taken) queue.undecided.set(waiter, queue.rounds + 1);
-      for (const queue of taken) this.#wake(queue);
+  #wait(blocked: Blocked): void {
+    if (!this.#isHere(blocked)) return;
+    blocked.isWaiting = true;
+    blocked.request.wait((finding) => {
+      blocked.isWaiting = false;
+      if (this.#isHere(blocked)) this.#onFinding(blocked, finding);
     });
   }
 
-  /** A newcomer asks for all its keys, in their order. */
-  #askFirst(waiter: Waiter): void {
-    waiter.isAsking = true;
-    waiter.request.ask((finding) => {
-      waiter.isAsking = false;
-      if (!this.#isHere(waiter)) return;
-      if (finding === 'answer' || finding === 'other-type') this.#leave(waiter, 'answered');
-      else if (waiter.ending !== undefined) this.#leave(waiter, waiter.ending);
-      else if (finding === 'nothing') this.#block(waiter);
-      else if (waiter.isOver) this.#leave(waiter, 'answered');
-      else this.#pause(waiter);
-    });
+  #onFinding(blocked: Blocked, finding: Finding): void {
+    if (finding === 'answer' || finding === 'other-type') this.#leave(blocked, 'answered');
+    else if (blocked.ending !== undefined) this.#giveUp(blocked, blocked.ending);
+    else if (finding === 'nothing') this.#wait(blocked);
+    else this.#clock.after(PAUSE_MS, () => this.#wait(blocked));
   }
 
-  #pause(waiter: Waiter): void {
-    waiter.isRefused = true;
-    this.#clock.after(PAUSE_MS, () => {
-      waiter.isRefused = false;
-      if (this.#isHere(waiter)) this.#enter(waiter);
-    });
+  #end(blocked: Blocked, ending: Ending): void {
+    if (blocked.ending !== 'dismissed') blocked.ending = ending;
+    if (blocked.isWaiting) blocked.request.withdraw();
+    else this.#giveUp(blocked, ending);
   }
 
-  /** The owner has found nothing for a newcomer. */
-  #block(waiter: Waiter): void {
-    if (waiter.isOver) return this.#leave(waiter, 'timeout');
-    waiter.isBlocked = true;
-    for (const queue of waiter.queues) queue.blocked += 1;
-    for (const queue of waiter.queues) this.#serve(queue);
-    this.#retryLater(waiter);
+  /** A client for which no owner has answered hears the last refusal. */
+  #giveUp(blocked: Blocked, ending: Ending): void {
+    this.#leave(blocked, ending === 'timeout' && !blocked.request.hasBlocked ? 'answered' : ending);
   }
 
-  /** Only the first of a queue wakes it, since the others would find the same. */
-  #retryLater(waiter: Waiter): void {
-    const { retryMs } = waiter.request;
-    if (retryMs === undefined) return;
-    this.#clock.after(retryMs, () => {
-      if (!this.#isHere(waiter)) return;
-      for (const queue of waiter.queues)
-        if (queue.waiters.values().next().value === waiter) this.#wake(queue);
-      this.#retryLater(waiter);
-    });
-  }
-
-  #wake(queue: Queue): void {
-    queue.due = Math.max(1, queue.due);
-    this.#serve(queue);
-  }
-
-  /** Begins a round, if one is due. */
-  #serve(queue: Queue): void {
-    noteProgress();
-    if (queue.due === 0 || queue.isInRound) return;
-    const round = nextRoundOf(queue);
-    if (round.length === 0) return;
-    queue.due = 0;
-    queue.rounds += 1;
-    queue.isInRound = true;
-    const findings: Finding[] = [];
-    for (const waiter of round) waiter.isAsking = true;
-    for (const waiter of round) {
-      waiter.request.ask((finding) => {
-        findings.push(finding);
-        this.#onFinding(waiter, finding);
-        if (findings.length === round.length) this.#onRoundOver(queue, round, findings);
-      }, queue.key);
-    }
-  }
-
-  #onFinding(waiter: Waiter, finding: Finding): void {
-    waiter.isAsking = false;
-    if (!this.#isHere(waiter)) return;
-    const ending = finding === 'answer' ? 'answered' : waiter.ending;
-    if (ending !== undefined) this.#leave(waiter, ending);
-  }
-
-  #onRoundOver(queue: Queue, round: readonly Waiter[], findings: readonly Finding[]): void {
-    queue.isInRound = false;
-    const finding = (['refused', 'other-type', 'nothing'] as const).find((each) => findings.includes(each));
-    if (finding === undefined) queue.due = Math.max(queue.due, 2 * round.length);
-    else this.#decide(queue, finding, queue.rounds);
-    if (finding === 'refused') this.#clock.after(PAUSE_MS, () => this.#wake(queue));
-    // The other keys of these clients have had to wait, so they come first.
-    for (const { queues } of round) for (const other of queues) if (other !== queue) this.#serve(other);
-    this.#serve(queue);
-  }
-
-  /** Lets those go on who have waited for this round or an earlier one. */
-  #decide(queue: Queue, finding: Finding, round: number): void {
-    const decided = [...queue.undecided].flatMap(([waiter, awaited]) => (awaited <= round ? [waiter] : []));
-    for (const waiter of decided) queue.undecided.delete(waiter);
-    for (const waiter of decided) {
-      noteProgress();
-      if (!this.#isHere(waiter) || isUndecided(waiter)) continue;
-      if (waiter.isBlocked) this.#end(waiter, waiter.ending ?? 'timeout');
-      else if (finding === 'nothing') this.#lookAgain(waiter);
-      else this.#askFirst(waiter);
-    }
-  }
-
-  /** What a newcomer has seen is gone from the keys at which others are blocked. */
-  #lookAgain(waiter: Waiter): void {
-    if (waiter.queues.length === 1) this.#block(waiter);
-    // Several keys must be found empty at the same moment.
-    else if (waiter.queues.every(hasBlocked) && !waiter.isOver) this.#enter(waiter);
-    else this.#askFirst(waiter);
-  }
-
-  #setClock(waiter: Waiter, ms: number): void {
-    waiter.stopClock = this.#clock.after(Math.min(ms, TIMER_MS_MAX), () => {
-      waiter.stopClock = () => undefined;
-      if (ms > TIMER_MS_MAX) this.#setClock(waiter, ms - TIMER_MS_MAX);
-      else this.#onTimeOver(waiter);
-    });
-  }
-
-  /** A blocked client stays while its keys may have something for it, and a newcomer until the owner has said anything. */
-  #onTimeOver(waiter: Waiter): void {
-    if (waiter.isOver) return;
-    waiter.isOver = true;
-    if (waiter.isRefused) return this.#leave(waiter, 'answered');
-    if (!waiter.isBlocked) return;
-    for (const queue of waiter.queues) {
-      if (queue.due > 0) queue.undecided.set(waiter, queue.rounds + 1);
-      else if (queue.isInRound) queue.undecided.set(waiter, queue.rounds);
-    }
-    if (!isUndecided(waiter)) this.#end(waiter, waiter.ending ?? 'timeout');
-  }
-
-  /** An answer that is on its way may still bring something. */
-  #end(waiter: Waiter, ending: Ending): void {
-    if (waiter.ending !== 'dismissed') waiter.ending = ending;
-    if (!waiter.isAsking) this.#leave(waiter, ending);
-  }
-
-  #leave(waiter: Waiter, ending: Ending | undefined): void {
-    const { request, queues } = waiter;
-    waiter.stopClock();
-    this.#waiters.delete(request.client);
-    for (const queue of queues) {
-      noteProgress();
-      queue.waiters.delete(waiter);
-      queue.undecided.delete(waiter);
-      if (waiter.isBlocked) queue.blocked -= 1;
-      if (queue.waiters.size === 0) this.#dropQueue(request.group, queue.key);
-    }
+  #leave({ request, stopClock }: Blocked, ending: Ending | undefined): void {
+    stopClock();
+    this.#blocked.delete(request.client);
     if (ending !== undefined) request.end(ending);
-    for (const queue of queues)
-      if (waiter.isBlocked && queue.blocked === 0) this.#decide(queue, 'answer', Infinity);
   }
-}
-
-const hasBlocked = ({ blocked }: Queue): boolean => blocked > 0;
-
-const isUndecided = (waiter: Waiter): boolean => waiter.queues.some(({ undecided }) => undecided.has(waiter));
-
-/** Nobody overtakes a client that is asking for another of its keys. */
-function nextRoundOf({ waiters, blocked, due }: Queue): readonly Waiter[] {
-  const size = Math.min(due, blocked, ROUND_MAX);
-  const round: Waiter[] = [];
-  for (const waiter of waiters) {
-    if (round.length === size || (waiter.isBlocked && waiter.isAsking)) break;
-    if (waiter.isBlocked) round.push(waiter);
-  }
-  return round;
 }

@@ -2,7 +2,7 @@
  * A client's blocking command: what is sent to the owner for it, what the replies mean, and what the client is told in the end.
  * The command's row says how (`rule.ts`), and `blocked-clients.ts` decides when.
  */
-import { isLostPartition, refusalIn } from '../../common/fault.ts';
+import { causeOf, isLostPartition, refusalIn } from '../../common/fault.ts';
 import { type Key, keysIn } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { Failure, Listing, NO_LIST, type Reply } from '../../common/reply.ts';
@@ -15,8 +15,10 @@ import type { Ticket } from '../protocol/answer-queue.ts';
 import { type Request, requestOf } from '../protocol/request.ts';
 import { decodeReply } from '../protocol/scanner.ts';
 import type { Pausable } from '../session/client/client-pause.ts';
-import type { BlockedClients, BlockedRequest, Ending, Finding } from './blocked-clients.ts';
+import type { BlockedClients, WaitingRequest } from './blocked-clients.ts';
+import type { BlockedRequest, Ending, Finding } from './request.ts';
 import type { BlockingRule, Query } from './rule.ts';
+import type { Command, Wait } from './wait.ts';
 
 export interface BlockingClient extends Pausable {
   database: number;
@@ -27,15 +29,14 @@ export interface BlockingClient extends Pausable {
   restartClock?(): void;
 }
 
-interface Command {
-  readonly spec: CommandSpec;
-  readonly args: readonly Buffer[];
-}
-
 /** The slave or the gateway: how its clients reach the owners of keys. */
 export interface Router<C> {
   /** Sends a command behind everything that the client has sent before. The answer goes to this ticket. */
   ask(client: C, spec: CommandSpec, request: Request, ticket: Ticket): void;
+  /** Whether owners keep waiters. Left out: they do. */
+  keepsWaiters?(): boolean;
+  /** Begins a wait at the owner, behind everything that the client has sent before. Returns what withdraws it. */
+  wait(client: C, command: Command, wait: Wait): () => void;
   /** Refuses those of the client's commands that have not left for an owner yet. Left out where none wait for that. */
   withdraw?(client: C): void;
 }
@@ -69,7 +70,11 @@ export function block<C extends { readonly connection: BlockingClient }>(
     inDatabase(connection, database, () => router.ask(client, sent.spec, requestOf(sent.args), ticket));
   // The bytes of a request are gone after this turn.
   const command = { spec, args: args.map((arg) => Buffer.from(arg)) };
-  blocked.begin(new BlockingCommand(connection, command, { rule, timeoutMs, send, denial }));
+  const begin: Setup['begin'] = (sent, wait) =>
+    inDatabase(connection, database, () => router.wait(client, sent, wait));
+  const request = new BlockingCommand(connection, command, { rule, timeoutMs, send, begin, denial });
+  if (router.keepsWaiters?.() === false) blocked.retrying.begin(request);
+  else blocked.begin(request);
   if (!blocked.isWaiting(connection)) return true;
   // Not before now: the connection may be about to end, and then says so at once.
   connection.holdBack((hasHungUp) => {
@@ -84,24 +89,26 @@ interface Setup {
   readonly rule: BlockingRule;
   readonly timeoutMs: number;
   readonly send: Send;
+  readonly begin: (command: Command, wait: Wait) => () => void;
   /** The error if the client's user may not run this command any more. */
   readonly denial?: ((args: readonly Buffer[]) => Failure | undefined) | undefined;
 }
 
-const always = (): boolean => true;
-
-class BlockingCommand implements BlockedRequest {
+class BlockingCommand implements WaitingRequest {
   readonly client: BlockingClient;
   readonly keys: readonly Key[];
   readonly group: string | object;
+  readonly endsWithKey: boolean;
   readonly timeoutMs: number;
   readonly retryMs: number | undefined;
   readonly isWokenBy: BlockedRequest['isWokenBy'];
+  hasBlocked = false;
   readonly #spec: CommandSpec;
   readonly #rule: BlockingRule;
   /** Also those on which it does not block. */
   readonly #allKeys: readonly Key[];
   readonly #send: Send;
+  readonly #begin: Setup['begin'];
   readonly #denial: () => Failure | undefined;
   readonly #ticket: Ticket;
   #args: readonly Buffer[];
@@ -109,8 +116,16 @@ class BlockingCommand implements BlockedRequest {
   #resolve: BlockingRule['resolve'];
   /** Gives the client the reply to its last attempt. */
   #tell: () => void = () => undefined;
+  #since = 0;
+  #isWithdrawn = false;
+  /** Ends the wait that is under way. */
+  #interrupt: () => void = () => undefined;
 
-  constructor(client: BlockingClient, { spec, args }: Command, { rule, timeoutMs, send, denial }: Setup) {
+  constructor(
+    client: BlockingClient,
+    { spec, args }: Command,
+    { rule, timeoutMs, send, begin, denial }: Setup,
+  ) {
     this.#allKeys = keysIn(client.database, keysOf(spec, args));
     this.client = client;
     this.keys = rule.keys?.(this.#allKeys) ?? this.#allKeys;
@@ -118,10 +133,12 @@ class BlockingCommand implements BlockedRequest {
     this.group = rule.wakes === 'all' ? this : (rule.queue?.(args) ?? spec.group);
     this.timeoutMs = timeoutMs;
     this.retryMs = rule.retryMs?.(args);
-    this.isWokenBy = rule.isWokenBy ?? always;
+    this.isWokenBy = rule.isWokenBy;
+    this.endsWithKey = rule.endsWithKey === true;
     this.#spec = spec;
     this.#rule = rule;
     this.#send = send;
+    this.#begin = begin;
     this.#denial = () => denial?.(args);
     this.#ticket = client.defer();
     this.#args = args;
@@ -142,6 +159,68 @@ class BlockingCommand implements BlockedRequest {
     });
   }
 
+  wait(hear: (finding: Finding) => void): void {
+    const heard = (finding: Finding): void => {
+      this.hasBlocked ||= finding === 'nothing';
+      hear(finding);
+    };
+    if (this.#spec.kind === 'write') return this.#waitAtOwner(heard);
+    // A read that finds something needs no number, and can be repeated whatever fails.
+    this.ask((finding) => {
+      this.hasBlocked ||= finding === 'nothing';
+      if (finding !== 'nothing' || this.#isWithdrawn) heard(finding);
+      else this.#waitAtOwner(heard);
+    });
+  }
+
+  withdraw(): void {
+    this.#isWithdrawn = true;
+    this.#interrupt();
+  }
+
+  review(): void {
+    if (this.#denial() !== undefined) this.#interrupt();
+  }
+
+  #waitAtOwner(hear: (finding: Finding) => void): void {
+    this.client.restartClock?.();
+    let isOver = false;
+    const outcome = this.#ticketFor((reply) => {
+      isOver = true;
+      this.#interrupt = () => undefined;
+      if (this.hasBlocked) this.client.restartClock?.();
+      const isRepeatable =
+        this.#spec.kind === 'read' && reply instanceof Failure && causeOf(reply.text) !== undefined;
+      hear(isRepeatable ? 'refused' : findingOf(reply));
+    });
+    const denial = this.#denial();
+    if (denial !== undefined) return outcome.answer(denial);
+    const blocked = (since: number): void => {
+      this.#since = since;
+      this.hasBlocked = true;
+    };
+    const interrupt = this.#begin(
+      { spec: this.#spec, args: this.#args },
+      { since: this.#since, blocked, outcome },
+    );
+    // eslint-disable-next-line @typescript-eslint/no-unnecessary-condition -- The outcome may come at once.
+    if (!isOver) this.#interrupt = interrupt;
+  }
+
+  /** Keeps the reply for the client. Of encoded ones only errors are decoded for `hear`. */
+  #ticketFor(hear: (reply: Reply) => void): Ticket {
+    return {
+      answer: (reply) => {
+        this.#tell = () => this.#ticket.answer(reply);
+        hear(reply);
+      },
+      answerRaw: (raw) => {
+        this.#tell = () => this.#ticket.answerRaw(raw);
+        hear(errorIn(raw) ?? raw);
+      },
+    };
+  }
+
   probe(hear: (isEmpty: boolean | undefined) => void): void {
     const { probe } = this.#rule;
     if (probe === undefined || this.#resolve !== undefined) hear(undefined);
@@ -159,23 +238,16 @@ class BlockingCommand implements BlockedRequest {
 
   #attempt(hear: (finding: Finding) => void, ready: Key | undefined): void {
     const { retry, onWrongType } = this.#rule;
-    const onReply = (reply: Reply, tell: () => void): void => {
-      this.#tell = tell;
+    const ticket = this.#ticketFor((reply) => {
       const finding = findingOf(reply);
       if (finding !== 'other-type' || ready === undefined) hear(finding);
       else if (onWrongType === undefined) hear('answer');
       else onWrongType(this.#allKeys, this.#query, hear);
-    };
+    });
     const denial = this.#denial();
-    if (denial !== undefined) return onReply(denial, () => this.#ticket.answer(denial));
+    if (denial !== undefined) return ticket.answer(denial);
     const args = ready === undefined || retry === undefined ? this.#args : retry(this.#args, ready);
-    this.#send(
-      { spec: this.#spec, args },
-      {
-        answer: (reply) => onReply(reply, () => this.#ticket.answer(reply)),
-        answerRaw: (raw) => onReply(errorIn(raw) ?? raw, () => this.#ticket.answerRaw(raw)),
-      },
-    );
+    this.#send({ spec: this.#spec, args }, ticket);
   }
 
   readonly #query: Query = (name, args, hear) => {

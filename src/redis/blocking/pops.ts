@@ -26,11 +26,12 @@ type Args = readonly Buffer[];
 interface Pop {
   readonly run: Write;
   readonly event: EventNamer;
+  readonly type: BlockingRule['type'];
 }
 
-const LMPOP: Pop = { run: lmpop, event: lmpopEvent };
-const ZMPOP: Pop = { run: zmpop, event: zmpopEvent };
-const LMOVE: Pop = { run: lmove, event: lmoveEvent };
+const LMPOP: Pop = { run: lmpop, event: lmpopEvent, type: 'list' };
+const ZMPOP: Pop = { run: zmpop, event: zmpopEvent, type: 'zset' };
+const LMOVE: Pop = { run: lmove, event: lmoveEvent, type: 'list' };
 
 /** Where a blocking command has its keys and its timeout. */
 interface Syntax {
@@ -40,7 +41,7 @@ interface Syntax {
   readonly timeoutAt: number;
   /** Whether the one element that was taken stands beside its key in the reply. */
   readonly isFlat: boolean;
-  readonly rule: Omit<BlockingRule, 'timeout' | 'wakes'>;
+  readonly rule: Pick<BlockingRule, 'keys' | 'retry' | 'probe' | 'onWrongType'>;
 }
 
 const ONE = Buffer.from('1');
@@ -111,7 +112,7 @@ const ADDS_NOTHING: ReadonlySet<string> = new Set(
 export const mayAddElements = (events: readonly string[]): boolean =>
   !events.every((event) => ADDS_NOTHING.has(event));
 
-function blocking(name: string, { run, event }: Pop, syntax: Syntax, summary: string): Row {
+function blocking(name: string, { run, event, type }: Pop, syntax: Syntax, summary: string): Row {
   const { plain, timeoutAt, isFlat, rule } = syntax;
   // What is wrong with the other arguments shows without any key, and is said first. WRONGTYPE comes last.
   const timeout = (args: Args): number | Failure => {
@@ -125,7 +126,7 @@ function blocking(name: string, { run, event }: Pop, syntax: Syntax, summary: st
     return isFlat ? flat(reply) : reply;
   };
   return write(name, attempt, summary, {
-    blocks: { timeout, wakes: 'first', isWokenBy: mayAddElements, ...rule },
+    blocks: { timeout, type, wakes: 'first', isWokenBy: mayAddElements, ...rule },
     event: (args, key) => event(plain(args), key),
     takes: true,
     shaped: run === zmpop,

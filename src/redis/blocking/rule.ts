@@ -1,14 +1,14 @@
 /**
  * How a command blocks, and whom a change of a key wakes. A command's row says it, and nothing else knows the command:
  *
- *     write('blpop', blpop, '…', { blocks: { timeout: (args) => timeoutOf(args.at(-1)), wakes: 'first' } })
+ *     write('blpop', blpop, '…', { blocks: { timeout: (args) => timeoutOf(args.at(-1)), type: 'list', wakes: 'first', isWokenBy } })
  *
- * The command's function never blocks: it answers nil if there is nothing. The server with the client's connection then sends it
- * to the owner again whenever one of its keys may be ready (`blocked-clients.ts`).
+ * The command's function never blocks: it answers nil if there is nothing. The owner then runs it again whenever one of its keys
+ * may be ready (`slave/serving/blocking`). `retry`, `probe` and `onWrongType` are only for `retrying-clients.ts`.
  */
 import type { Key } from '../../common/ids.ts';
 import type { Failure, Reply } from '../../common/reply.ts';
-import type { Finding } from './blocked-clients.ts';
+import type { Finding } from './request.ts';
 
 type Args = readonly Buffer[];
 
@@ -20,13 +20,17 @@ export interface BlockingRule {
   readonly timeout: (args: Args) => number | Failure | undefined;
   /** Those of its keys on which it blocks. By default, all. */
   readonly keys?: (keys: readonly Key[]) => readonly Key[];
+  /** A key is ready only if it has this type. */
+  readonly type: 'list' | 'zset' | 'stream';
+  /** The command also runs again if the key is gone, or has another type. */
+  readonly endsWithKey?: true;
   /** `first`: it takes what it finds, so clients are served in the order in which they came. `all`: each is asked for. */
   readonly wakes: 'first' | 'all';
-  /** With `first`, clients with the same queue compete for the same elements of a key. By default, the command's group. */
+  /** With `first`, clients with the same queue compete for the same elements of a key. By default, all of one type. */
   readonly queue?: (args: Args) => string;
-  /** Whether a key may be ready after these keyspace events. By default, after any. The same for all commands of a queue. */
-  readonly isWokenBy?: (events: readonly string[]) => boolean;
-  /** If time alone can make a key ready: how often the owner is asked again. */
+  /** Whether a key may be ready after these keyspace events. The same for all commands of a queue. */
+  readonly isWokenBy: (events: readonly string[]) => boolean;
+  /** If time alone can make a key ready: how often the command runs again. */
   readonly retryMs?: (args: Args) => number | undefined;
   /** Replaces arguments whose meaning would change while the client is blocked, as `$` in XREAD. It runs before the first attempt. */
   readonly resolve?: (args: Args, query: Query, then: (resolved: Args | Failure) => void) => void;

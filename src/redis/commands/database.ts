@@ -36,9 +36,10 @@ export function databaseFrom(argument: Buffer, count: number | undefined): numbe
 }
 
 /** Lets it happen as if the client had selected that database. */
-export function inDatabase(connection: { database: number }, database: number, happen: () => void): void {
+export function inDatabase<T>(connection: { database: number }, database: number, happen: () => T): T {
   const own = connection.database;
   connection.database = database;
-  happen();
+  const result = happen();
   connection.database = own;
+  return result;
 }

@@ -64,7 +64,8 @@ interface Writing extends Reading {
 
 /** How a command on keys is evaluated. */
 export type Run =
-  | { readonly kind: 'read'; readonly read: Read }
+  /** `awaitsWrites`: it takes its place behind the uncommitted writes to its keys, whoever has sent them. */
+  | { readonly kind: 'read'; readonly read: Read; readonly awaitsWrites?: true }
   /** `takes`: its answer may be all that is left of what it took away. */
   | { readonly kind: 'write'; readonly write: Write; readonly takes?: boolean | undefined };
 

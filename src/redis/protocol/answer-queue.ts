@@ -98,6 +98,11 @@ export class AnswerQueue<Command extends Sized = Sized> {
     return true;
   }
 
+  /** The same in any version, for a server that tells such messages from answers. */
+  notify(bytes: Buffer): void {
+    this.#write(undefined, bytes, 2);
+  }
+
   defer(protocol: Protocol, command: Command): Ticket {
     const owed = new Owed(this, protocol, command);
     this.pending += 1;

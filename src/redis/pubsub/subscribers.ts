@@ -101,7 +101,7 @@ export class Subscribers implements SubscriberSet {
 
   /** Whether any client of this process wants to know about changes of keys. */
   get wantsChanges(): boolean {
-    return this.wantsAllChanges || this.blocked.size > 0;
+    return this.wantsAllChanges || this.blocked.retrying.size > 0;
   }
 
   /** The same without blocked clients, who need only those of their keys. */
@@ -209,7 +209,7 @@ export class Subscribers implements SubscriberSet {
   changed(all: readonly KeyChange[], areFollowersRead = true): void {
     const changes = all.some(isSwap) ? all.filter((change) => !isSwap(change)) : all;
     if (changes !== all) this.missed();
-    this.blocked.changed(changes);
+    this.blocked.retrying.changed(changes);
     if (this.tracking.isFollowed) {
       const fromFollowers = areFollowersRead ? [] : changes.filter(({ events }) => events.length === 0);
       const others = fromFollowers.length === 0 ? changes : changes.filter(({ events }) => events.length > 0);
@@ -247,7 +247,7 @@ export class Subscribers implements SubscriberSet {
   /** Changes may have been missed. */
   missed(): void {
     this.tracking.forgetAll();
-    this.blocked.wake();
+    this.blocked.retrying.wake();
   }
 
   /** Whether the user may receive all that this client receives without asking. */

@@ -312,7 +312,9 @@ export class Dispatcher<C extends Client> implements SessionDeps {
       return connection.closeAfterReplies();
     }
     connection.user = user;
-    if (user?.line !== before?.line) this.#aclGuard.reviewQueued(client);
+    if (user?.line === before?.line) return;
+    this.#aclGuard.reviewQueued(client);
+    this.blocked.review(connection);
   }
 
   closed(connection: C['connection']): void {

@@ -1,6 +1,7 @@
 /** What a gateway needs from the slave in its own process to hand it commands without a connection (`gateway/direct/direct.ts`). */
 import type { Reply } from '../../common/reply.ts';
 import type { Input, Output } from '../../common/wire/in-place.ts';
+import type { Command, Wait } from '../blocking/wait.ts';
 import type { CommandSpec } from '../commands/registry.ts';
 import type { Ticket } from '../protocol/answer-queue.ts';
 import type { Request } from '../protocol/request.ts';
@@ -45,6 +46,8 @@ export interface ColdClient {
 export interface LocalClient {
   command(spec: CommandSpec, args: readonly Buffer[]): void;
   transaction(step: OwnerStep): void;
+  /** Begins the wait of a blocking command. Returns what withdraws it. */
+  wait(command: Command, wait: Wait): () => void;
   /** Takes a plain SET from the bytes in which it came. It asks `accept` first. Returns whether it did. */
   takeInPlace(input: Input, accept: (args: readonly Buffer[], size: number) => boolean): boolean;
 }
@@ -66,5 +69,7 @@ export interface LocalSlave {
   readsFor(figures: CommandFigures): LocalReads;
   /** Whether clients of the gateway want to hear which keys change. */
   listen(isWanted: boolean): void;
+  /** Ends these watches. Returns whether it had all of them. */
+  unwatch(numbers: readonly number[]): boolean;
   atTurnEnd(then: () => void): void;
 }

@@ -131,6 +131,16 @@ const isReplyCache = ({ start }: Pick<Once, 'start'>): boolean => start >= REPLY
 const replyCacheOf = (writer: WriterId): WriterId =>
   (String.fromCharCode(writer.charCodeAt(0) ^ 0xff) + writer.slice(1)) as WriterId; // Eight bytes, too.
 
+/** What blocked clients of a gateway are served with is numbered and cached as if another gateway had written it (W13). */
+export const deliveriesOf = ({
+  writer,
+  start,
+}: Pick<Once, 'writer' | 'start'>): Pick<Once, 'writer' | 'start' | 'hears'> => ({
+  writer: (String.fromCharCode(writer.charCodeAt(0) ^ 0x0f) + writer.slice(1)) as WriterId, // Eight bytes, too.
+  start,
+  hears: true,
+});
+
 const NO_LIST_BYTES = encodeReply(NO_LIST, 2);
 
 /** The write was done, but nobody knows its answer any more. */
@@ -183,6 +193,31 @@ export class DedupTable {
     const answer = isHere || isCached ? encodeReply(reply, protocol) : TOO_LONG;
     this.#keep(dedupEntry, number, isHere ? answer : TOO_LONG);
     if (isCached) this.#cacheReply(writer, number, answer, at);
+  }
+
+  /** A blocked client was served with this. It is in the next entry of the log, and stays until its gateway has heard it. */
+  noteDelivery(once: Once, answer: Buffer, at: Stamp): void {
+    this.#markDone(once, at);
+    this.#cacheReply(once.writer, once.number, answer, at);
+  }
+
+  /** The last number of this start of the writer. Undefined if a later start has written. */
+  doneBy({ writer, start }: Pick<Once, 'writer' | 'start'>): number | undefined {
+    const dedupEntry = this.#find(writer);
+    if (dedupEntry === undefined || dedupEntry.start < start) return 0;
+    return dedupEntry.start === start ? dedupEntry.done : undefined;
+  }
+
+  /** What the writer's reply cache has behind this number. */
+  cachedAfter(
+    { writer, start }: Pick<Once, 'writer' | 'start'>,
+    heard: number,
+  ): readonly { readonly number: number; readonly bytes: Buffer }[] {
+    const replyCache = this.#find(writer)?.start === start ? this.#find(replyCacheOf(writer)) : undefined;
+    const { numbers = [], answers = [] } = replyCache ?? {};
+    return answers
+      .map((bytes, place) => ({ number: numbers[place] ?? 0, bytes }))
+      .filter(({ number }) => number > heard);
   }
 
   #markDone({ writer, start, number }: Once, at: Stamp): DedupEntry {

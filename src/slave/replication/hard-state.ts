@@ -40,7 +40,7 @@ import {
   type Replica,
   whenDurable,
 } from './replica.ts';
-import { atRest, type Learning, NEVER_MEMBER, newFollower, newOwner, type Role } from './role.ts';
+import { atRest, type Learning, NEVER_MEMBER, newFollower, newOwner, type Role, waitersOf } from './role.ts';
 
 export interface HardState {
   readonly fence: Epoch;
@@ -101,6 +101,11 @@ function standStill(replica: Replica, host: Host): void {
   const { waiting } = replica.reads;
   for (let read = waiting.shift(); read !== undefined; read = waiting.shift())
     host.out.answer(read.ticket, TRYAGAIN);
+  // Another slave may serve their gateways before this one is the owner again (W14).
+  for (const waiter of waitersOf(replica)?.all ?? []) {
+    waiter.blocked?.among.remove(waiter);
+    host.out.answer(waiter.ticket, TRYAGAIN);
+  }
   replica.hasCaughtUp ||= replica.role.kind === 'owner' && replica.role.phase === 'open';
   replica.role = atRest(replica.role);
   replica.standing.candidacy = undefined;

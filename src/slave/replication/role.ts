@@ -19,6 +19,8 @@ import { DedupTable } from '../log/dedup-table.ts';
 import type { Position } from '../log/position.ts';
 import type { CopyMode, Vote } from '../peers/messages.ts';
 import type { Progress } from './progress.ts';
+import type { Waiters } from '../serving/blocking/waiters.ts';
+import type { WatchedKeys } from '../serving/watched-keys.ts';
 import type { TableScrub } from '../tables/table-scrub.ts';
 
 export type Role = Absent | Learner | Follower | Owner;
@@ -84,6 +86,10 @@ export interface Owner {
   /** Undefined until it first opens. */
   uses: KeyUses | undefined;
   clearing?: Clearing | undefined;
+  /** Undefined until a client watches a key, and again when the log has changed other than by its own writes (W12). */
+  watchedKeys: WatchedKeys | undefined;
+  /** Undefined until a client blocks. */
+  waiters: Waiters | undefined;
 }
 
 /** A pass over the keys of a discarded database (`slave/discarded.ts`). */
@@ -176,7 +182,9 @@ export const newFollower = (): Follower => ({
 });
 
 /** `before`: the role before, if this start of the slave was the owner already. */
-export const newOwner = (before?: Pick<Owner, 'isEstablished' | 'confirmedAt' | 'uses'>): Owner => ({
+export const newOwner = (
+  before?: Pick<Owner, 'isEstablished' | 'confirmedAt' | 'uses' | 'watchedKeys'>,
+): Owner => ({
   kind: 'owner',
   phase: 'closed',
   isEstablished: before?.isEstablished ?? false,
@@ -189,7 +197,17 @@ export const newOwner = (before?: Pick<Owner, 'isEstablished' | 'confirmedAt' | 
   dedupTable: new DedupTable(),
   ballot: undefined,
   uses: before?.uses,
+  watchedKeys: before?.watchedKeys,
+  waiters: undefined,
 });
+
+/** Undefined if no client is blocked here. */
+export const waitersOf = ({ role }: { readonly role: Role }): Waiters | undefined =>
+  role.kind === 'owner' && role.waiters !== undefined && role.waiters.all.size > 0 ? role.waiters : undefined;
+
+/** Undefined if no client watches a key here. */
+export const watchedKeysOf = ({ role }: { readonly role: Role }): WatchedKeys | undefined =>
+  role.kind === 'owner' && role.watchedKeys?.isEmpty === false ? role.watchedKeys : undefined;
 
 /** The same role, with everything stopped that was under way in it. */
 export function atRest(role: Role): Role {

@@ -12,7 +12,7 @@ import type { LinkLane, LinkOrder, Ordered } from './link-order.ts';
 import { LinkScripts } from './link-scripts.ts';
 import { type Line, Pending } from './pending.ts';
 import type { Request } from './request.ts';
-import { Watches } from './transaction.ts';
+import { Watches } from './watches.ts';
 import type { CommandNames } from '../../redis/commands/command-names.ts';
 
 /** A connection, as far as its commands on keys go. */
@@ -41,6 +41,7 @@ export class Client<Connection extends Answering = Answering> {
   constructor(connection: Connection, partitions?: () => number) {
     this.connection = connection;
     this.transaction = new Transaction(partitions);
+    this.transaction.watching.onUnwatched = (_, numbers) => this.watches.forget(numbers);
   }
 
   /** As whom its scripts and transactions run. */

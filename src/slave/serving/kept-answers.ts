@@ -41,8 +41,10 @@ const notHeard = fault('TRYAGAIN', 'too many answers to writes of this gateway h
 const noRoom = fault('NOTONCE', 'the reply cache for idempotent writes is full');
 const tooLong = fault('LIMIT', 'a write answers with at most 256 MiB');
 
+type Write = Pick<Request, 'run' | 'once' | 'own'>;
+
 /** Whether the answer tells what is not in the data any more. `GETEX` usually leaves the value where it was. */
-const isTaken = ({ run }: Request, reply: Reply, effects: readonly Effect[]): boolean =>
+const isTaken = ({ run }: Write, reply: Reply, effects: readonly Effect[]): boolean =>
   run.kind === 'write' &&
   run.takes === true &&
   effects.length > 0 &&
@@ -59,12 +61,7 @@ export class KeptAnswers {
   }
 
   /** Whether the answer to this write is kept until it has arrived, or why the write is refused. */
-  admit(
-    dedupTable: DedupTable,
-    request: Request,
-    reply: Reply,
-    effects: readonly Effect[],
-  ): boolean | Failure {
+  admit(dedupTable: DedupTable, request: Write, reply: Reply, effects: readonly Effect[]): boolean | Failure {
     const bytes = weightOf(reply);
     if (bytes > REPLY_BYTES_MAX) return replyTooLarge;
     if (!isTaken(request, reply, effects) || (bytes > SHORT_LENGTH_MAX && !this.#keepsLong)) return false;
@@ -81,7 +78,7 @@ export class KeptAnswers {
    * Why there is no room; undefined: there is, or nobody would ask for the answer again. After TRYAGAIN the gateway sends the
    * write again. By then it has told which answers it has.
    */
-  #reserveFor({ once, own }: Request, dedupTable: DedupTable, bytes: number): Failure | undefined {
+  #reserveFor({ once, own }: Write, dedupTable: DedupTable, bytes: number): Failure | undefined {
     if (own !== undefined) return this.#reserve(dedupTable, own.once, bytes, OF_CLIENTS) ? undefined : noRoom;
     return once?.hears !== true || this.#reserve(dedupTable, once, bytes, OF_GATEWAYS) ? undefined : notHeard;
   }

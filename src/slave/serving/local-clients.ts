@@ -11,13 +11,14 @@ import type {
 } from '../../redis/session/local-slave.ts';
 import { isAuthority } from '../replication/replica.ts';
 import { mayReadHere } from './authority.ts';
+import type { BlockingCommands } from './blocking/blocking-commands.ts';
 import { Client } from './client.ts';
 import type { DataCommands, DataHost } from './data-commands.ts';
 import { PlainReads } from './fast-path/plain-reads.ts';
 import { PlainWrites } from './fast-path/plain-writes.ts';
 import type { ColdCommands } from './prefetch/cold-commands.ts';
-import { Watches } from './transaction.ts';
 import type { Transactions } from './transactions.ts';
+import { Watches } from './watches.ts';
 
 const ONLY = partition(0);
 
@@ -25,6 +26,7 @@ interface Parts {
   readonly host: DataHost;
   readonly data: DataCommands;
   readonly transactions: Transactions;
+  readonly blocking: BlockingCommands;
   readonly cold: ColdCommands;
   readonly allowFlush: boolean;
   /** Called when `wantsChanges` has changed. */
@@ -63,7 +65,7 @@ export class LocalClients implements LocalSlave {
   }
 
   clientOf(connection: Answering): LocalClient {
-    const { data, transactions, allowFlush } = this.#parts;
+    const { data, transactions, blocking, allowFlush } = this.#parts;
     const client = new Client(connection);
     client.mayFlush = allowFlush;
     client.watches = this.watches;
@@ -75,6 +77,10 @@ export class LocalClients implements LocalSlave {
       transaction: (step) => {
         this.commandCount += step.kind === 'execute' ? step.commands.length : 1;
         return transactions.take(client, step);
+      },
+      wait: (command, wait) => {
+        this.commandCount += 1;
+        return blocking.wait(client, command, wait);
       },
       takeInPlace: (input, accept) => {
         const start = input.at;
@@ -108,6 +114,10 @@ export class LocalClients implements LocalSlave {
     if (isWanted === this.wantsChanges) return;
     this.wantsChanges = isWanted;
     this.#parts.listen();
+  }
+
+  unwatch(numbers: readonly number[]): boolean {
+    return this.watches.forget(numbers);
   }
 
   atTurnEnd(then: () => void): void {

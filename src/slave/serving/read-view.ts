@@ -20,6 +20,7 @@ import { partitionOf, slotOf } from '../../common/slot.ts';
 import type { Stamp } from '../../common/time.ts';
 import { unlessBroken } from '../replication/table-damage.ts';
 import type { Replica } from '../replication/replica.ts';
+import { watchedKeysOf } from '../replication/role.ts';
 import type { State } from '../state.ts';
 import { PageReadAhead } from '../tables/page-read-ahead.ts';
 import type { StoredValue } from '../tables/record.ts';
@@ -102,7 +103,7 @@ export class PartitionReadView implements ReadView {
   }
 
   get wantsChanges(): boolean {
-    return this.#state.host.news !== undefined;
+    return this.#state.host.news !== undefined || watchedKeysOf(this.#replica) !== undefined;
   }
 
   get random(): Prng {

@@ -5,6 +5,10 @@ import type { Run } from '../../redis/commands/registry.ts';
 import type { Key, Partition, Slot } from '../../common/ids.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { Once } from '../log/dedup-table.ts';
+import { slotsOf } from '../../common/slot.ts';
+import type { Write } from '../../redis/keyspace/write-set.ts';
+import type { View } from '../../common/view.ts';
+import type { Waiter } from './blocking/waiters.ts';
 import type { Sender } from './link-order.ts';
 import type { Trace } from '../replication/tracing.ts';
 import type { Instant, Stamp } from '../../common/time.ts';
@@ -41,6 +45,8 @@ export interface ClientCommand extends KeyLocation {
   readonly own?: Own | undefined;
   /** For a gateway's word that it has the answers to its writes up to this number. Nothing else is done then. */
   readonly heard?: { readonly by: Sender; readonly upTo: number } | undefined;
+  /** For a blocking command: it blocks as this waiter if it finds nothing. */
+  readonly waiter?: Waiter | undefined;
   /** Defined if its client wants to know where the time goes. */
   readonly trace?: Trace | undefined;
 }
@@ -70,3 +76,17 @@ export interface Reading extends Pick<
 > {
   readonly run: Run;
 }
+
+/** A write to a partition that names no key, and needs no space. */
+export const partitionWrite = (
+  { view }: { readonly view: View | undefined },
+  partition: Partition,
+  write: Write,
+): ClientCommand => ({
+  partition,
+  slot: slotsOf(partition, view?.settings.partitions ?? 1).first,
+  keys: [],
+  args: [],
+  run: { kind: 'write', write },
+  grows: false,
+});

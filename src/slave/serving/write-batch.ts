@@ -8,7 +8,7 @@
  */
 import { changesOf, emptied, expired } from '../../redis/commands/events.ts';
 import { FLUSH_KEY } from '../../redis/keyspace/database-map.ts';
-import { type WriteSet, type Effect, type Entry } from '../../redis/keyspace/write-set.ts';
+import { WriteSet, type Effect, type Entry } from '../../redis/keyspace/write-set.ts';
 import { expiredFieldsIn, isTimed } from '../../redis/keyspace/field-times.ts';
 import { abandonment } from '../../redis/keyspace/pages/write-set-pages.ts';
 import { haveSameRoots, rootsAt } from '../../redis/keyspace/pages/large.ts';
@@ -26,6 +26,7 @@ import { type Proposal, effectBytes, encodeProposals } from '../log/entry.ts';
 import { isWorthPatching, withPatches } from '../log/patch.ts';
 import { onDurable, propose } from '../replication/owner.ts';
 import { type Replica, timeNow } from '../replication/replica.ts';
+import { waitersOf, watchedKeysOf } from '../replication/role.ts';
 import type { State } from '../state.ts';
 import { notesFor } from './field-notes.ts';
 import { PartitionReadView } from './read-view.ts';
@@ -109,11 +110,16 @@ export class WriteBatch {
   ): boolean {
     const { host } = this.#state;
     const { effects: own } = writeSet;
-    if (beginsWithFlush(own)) return this.#flush(pendingEntry, own);
+    if (beginsWithFlush(own)) {
+      this.#noteReady(pendingEntry, wokenBy(pendingEntry.replica, writeSet, args));
+      return this.#flush(pendingEntry, own);
+    }
     const met = this.#removable(writeSet);
     const removals = met.length === 0 ? NOTHING : removalsOf(met, own);
     this.#noteExpired(pendingEntry, met, writeSet);
     const seen = removals.length === 0 ? own : [...removals, ...own];
+    // A transaction may have written keys and left no effect.
+    if (changes === undefined) noteForWatches(pendingEntry, writeSet, args);
     if (seen.length === 0) return false;
     pendingEntry.isNeeded = true;
     const { partition, configuration, table } = pendingEntry.replica;
@@ -124,10 +130,17 @@ export class WriteBatch {
       ...pendingEntry.readView.databaseMap.selectedChanges(
         flat(removals.map((one) => changesOfRemoval(pendingEntry, one))),
       ),
-      ...(writeSet.changes ?? writeSet.databaseMap.selectedChanges(changes ?? changesOf(args, own))),
+      ...changesBy(writeSet, args, changes),
     ]);
     for (const effect of effects) this.#put(pendingEntry, effect, seq);
+    this.#noteReady(pendingEntry, wokenBy(pendingEntry.replica, writeSet, args, removals));
     return true;
+  }
+
+  #noteReady({ replica }: PendingEntry, keys: readonly Key[]): void {
+    if (keys.length === 0) return;
+    for (const key of keys) waitersOf(replica)?.ready.set(key, true);
+    this.#state.ready.add(replica);
   }
 
   /** A flush begins an entry of its own. */
@@ -243,6 +256,43 @@ export class WriteBatch {
 }
 
 const NOTHING: readonly Effect[] = [];
+const NO_KEYS: readonly Key[] = [];
+
+/** What a command has done, in the databases that clients select. `given`: the events, if no command tells them. */
+const changesBy = (
+  writeSet: WriteSet,
+  args: readonly Buffer[],
+  given?: readonly KeyChange[],
+): readonly KeyChange[] =>
+  writeSet.changes ?? writeSet.databaseMap.selectedChanges(given ?? changesOf(args, writeSet.effects));
+
+/** The keys at which a command may serve blocked clients. `removals`: of the expired keys that it has met. */
+export function wokenBy(
+  replica: Replica,
+  writeSet: WriteSet,
+  args: readonly Buffer[],
+  removals = NOTHING,
+): readonly Key[] {
+  const waiters = waitersOf(replica);
+  if (waiters === undefined) return NO_KEYS;
+  const { effects, databaseMap } = writeSet;
+  return waiters.wokenBy(removals.length === 0 ? effects : [...removals, ...effects], databaseMap, () => [
+    ...databaseMap.selectedChanges(removals.map(expired)),
+    ...changesBy(writeSet, args),
+  ]);
+}
+
+function noteForWatches(
+  { replica, readView }: PendingEntry,
+  writeSet: WriteSet,
+  args: readonly Buffer[],
+): void {
+  watchedKeysOf(replica)?.note(changesBy(writeSet, args), () => ({
+    before: readView.databaseMap,
+    after: writeSet.databaseMap,
+    isStored: (key) => new WriteSet(readView).find(key) !== undefined,
+  }));
+}
 
 const beginsWithFlush = (effects: readonly Effect[]): boolean => effects[0]?.key === FLUSH_KEY;
 

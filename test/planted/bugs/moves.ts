@@ -21,8 +21,8 @@ export const moves: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/serving/requests.ts',
-        find: 'state.move === undefined ? found : duringMove(state.move, writeSet, found)',
-        replace: 'found',
+        find: 'duringMove(state, writeSet, evaluate(state, writeSet, run, request))',
+        replace: 'evaluate(state, writeSet, run, request)',
       },
     ],
   },

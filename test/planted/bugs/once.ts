@@ -43,8 +43,10 @@ export const once: readonly Bug[] = [
     edits: [
       {
         file: REQUESTS,
-        find: '    return wait(state, replica, waitingOf(request, batch.seqOf(pendingEntry), verdict.answer, true));\n',
-        replace: '    return out.answer(ticket, verdict.answer);\n',
+        find: "  if (verdict.kind === 'refused') return out.answer(ticket, TRYAGAIN);\n",
+        replace: `  if (verdict.kind === 'refused') return out.answer(ticket, TRYAGAIN);
+  if (verdict.kind === 'done') return out.answer(ticket, verdict.answer);
+`,
       },
     ],
   },

@@ -37,7 +37,7 @@ export const work: readonly Bug[] = [
   },
   {
     name: 'change-before-the-subscription-missed',
-    rule: 'W9',
+    rule: 'W16',
     leavesOut:
       'A confirmed subscription wakes nobody, so a client sleeps on beside an element that came before it.',
     test: 'test/gateway/change-feed.test.ts',
@@ -51,12 +51,13 @@ export const work: readonly Bug[] = [
   },
   {
     name: 'waiter-does-not-hear-the-owner-out',
-    rule: 'W9',
+    rule: 'W16',
     leavesOut:
       'Who has waited long enough is told so, though the owner is just being asked: the element that it gives is lost.',
+    test: 'test/redis/blocking/retrying-clients.test.ts',
     edits: [
       {
-        file: 'src/redis/blocking/blocked-clients.ts',
+        file: 'src/redis/blocking/retrying-clients.ts',
         find: "    if (!isUndecided(waiter)) this.#end(waiter, waiter.ending ?? 'timeout');\n",
         replace: "    this.#leave(waiter, 'timeout');\n",
       },

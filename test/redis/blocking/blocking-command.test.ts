@@ -34,6 +34,7 @@ class Scene {
       letGo: () => {},
     } as unknown as BlockingClient;
     return block({ connection }, { spec: blocks ? { ...spec, blocks } : spec, args }, this.blocked, {
+      keepsWaiters: () => false,
       ask: (_client, _spec, request, ticket) =>
         void this.#sent.push({ line: request.args.join(' '), ticket }),
     });
@@ -47,7 +48,7 @@ class Scene {
   }
 
   change(name: string, event: string): void {
-    this.blocked.changed([{ key: key(name), events: [event] }]);
+    this.blocked.retrying.changed([{ key: key(name), events: [event] }]);
   }
 }
 
@@ -55,6 +56,7 @@ class Scene {
 const reading: BlockingRule = {
   timeout: (args) => (String(args[1]) === 'BLOCK' ? Number(args[2]) : undefined),
   wakes: 'all',
+  isWokenBy: () => true,
 };
 
 describe('block', () => {
@@ -101,7 +103,12 @@ describe('block', () => {
 
   it('wakes the first client of each queue', () => {
     const scene = new Scene();
-    const rule: BlockingRule = { timeout: () => 0, wakes: 'first', queue: (args) => String(args[2]) };
+    const rule: BlockingRule = {
+      timeout: () => 0,
+      wakes: 'first',
+      isWokenBy: () => true,
+      queue: (args) => String(args[2]),
+    };
     const lines = ['g ann', 'g bob', 'h cid'].map((who) => `XREADGROUP GROUP ${who} STREAMS s >`);
     for (const line of lines) {
       scene.send(line, rule);

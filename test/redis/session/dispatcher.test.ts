@@ -2,7 +2,8 @@
 import { expect } from 'chai';
 
 import { nameOf } from '../../../src/redis/commands/registry.ts';
-import { key, keyIn } from '../../../src/common/ids.ts';
+import { key } from '../../../src/common/ids.ts';
+import type { Wait } from '../../../src/redis/blocking/wait.ts';
 import { slotOf } from '../../../src/common/slot.ts';
 import { Failure, NO_LIST, OK, type Reply } from '../../../src/common/reply.ts';
 import {
@@ -61,10 +62,13 @@ class FakeRole implements RoleCommands<Client> {
     connection.reply(OK);
   };
 
+  readonly waits: Wait[] = [];
+
   /** There is nothing yet. */
-  ask: RoleCommands<Client>['ask'] = ({ connection }, { name }, _request, ticket) => {
-    this.noted.push(`${name} in ${connection.database}`);
-    ticket.answer(NO_LIST);
+  wait: RoleCommands<Client>['wait'] = ({ connection }, { spec }, wait) => {
+    this.noted.push(`${spec.name} in ${connection.database}`);
+    this.waits.push(wait);
+    return () => wait.outcome.answer(NO_LIST);
   };
 
   onAllKeys: RoleCommands<Client>['onAllKeys'] = ({ connection }, { name }) => {
@@ -369,7 +373,7 @@ describe('the dispatcher', () => {
 
   it('asks for one who waits in the database that the command has named, each time', () => {
     client.say('PIAZZA IN 3 BLPOP q 0');
-    dispatcher.subscribers.changed([{ key: keyIn(3, key(Buffer.from('q'))), events: ['rpush'] }]);
+    role.waits[0].outcome.answer(NO_LIST);
     expect(role.heard()).to.deep.equal(['blpop in 3', 'batch', 'blpop in 3']);
   });
 

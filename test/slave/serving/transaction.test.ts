@@ -3,12 +3,11 @@ import { expect } from 'chai';
 
 import { checkCommand } from '../../../src/redis/commands/check.ts';
 import type { Queued } from '../../../src/redis/session/transactions/transaction.ts';
-import { key } from '../../../src/common/ids.ts';
 import { Failure, NO_LIST } from '../../../src/common/reply.ts';
 import { replyTooLarge } from '../../../src/redis/commands/reply-size.ts';
 import { runOn } from '../../../src/redis/commands/run.ts';
-import { WriteSet, type Entry, type Write } from '../../../src/redis/keyspace/write-set.ts';
-import { transactionOf, type Watched, Watches } from '../../../src/slave/serving/transaction.ts';
+import { WriteSet, type Write } from '../../../src/redis/keyspace/write-set.ts';
+import { transactionOf } from '../../../src/slave/serving/transaction.ts';
 import { argsOf, expectTalk, textOf } from '../../redis/types/model.ts';
 
 const queued = (line: string): Queued => {
@@ -18,21 +17,14 @@ const queued = (line: string): Queued => {
   return { ...checked, args };
 };
 
-const fingerprintOf = (entry: Entry | undefined): string => entry?.value.toString() ?? 'nothing';
-
-const watched = (name: string, fingerprint: string): Watched => ({
-  key: key(Buffer.from(name)),
-  fingerprint,
-});
-
 function run(
   before: string,
   lines: readonly string[],
-  { watches }: { readonly watches: readonly Watched[] | undefined } = { watches: [] },
+  isUnchanged = true,
 ): readonly [string, readonly string[]] {
   const model = expectTalk(before);
   const writeSet = new WriteSet(model);
-  const reply = transactionOf(lines.map(queued), watches, fingerprintOf)([], writeSet);
+  const reply = transactionOf(lines.map(queued), () => isUnchanged)([], writeSet);
   const told = writeSet.effects.map((effect) => `${effect.kind} ${effect.key}`);
   return [textOf(reply), told];
 }
@@ -53,11 +45,7 @@ describe('a transaction', () => {
 
   it('is refused as a whole if one of its commands meets a limit', () => {
     const writeSet = new WriteSet(expectTalk('SET a 1 → OK'));
-    const write = transactionOf(
-      ['DEL a', 'SADD s x', 'SRANDMEMBER s -99999999'].map(queued),
-      [],
-      fingerprintOf,
-    );
+    const write = transactionOf(['DEL a', 'SADD s x', 'SRANDMEMBER s -99999999'].map(queued), () => true);
     expect(textOf(runOn(writeSet, { kind: 'write', write }, []))).to.match(/^LIMIT /);
     expect(writeSet.effects).to.deep.equal([]);
   });
@@ -65,43 +53,13 @@ describe('a transaction', () => {
   it('reads no further, and does nothing, when its reply is too large', () => {
     const writeSet = new WriteSet(expectTalk('SETRANGE a 16777215 x → 16777216'));
     const write = (gets: number): Write =>
-      transactionOf([...Array<string>(gets).fill('GET a'), 'DEL a'].map(queued), [], fingerprintOf);
+      transactionOf([...Array<string>(gets).fill('GET a'), 'DEL a'].map(queued), () => true);
     expect(runOn(writeSet, { kind: 'write', write: write(33) }, [])).to.equal(replyTooLarge);
     expect(writeSet.effects).to.deep.equal([]);
     expect(runOn(writeSet, { kind: 'write', write: write(32) }, [])).to.have.length(33);
   });
 
-  it('does nothing when a watched key has changed, or nobody remembers it', () => {
-    expect(
-      run('SET a 1 → OK', ['SET b 1'], { watches: [watched('a', '1'), watched('c', 'nothing')] })[0],
-    ).to.equal('[OK]');
-    const nothing = [textOf(NO_LIST), []];
-    expect(run('SET a 1 → OK', ['SET b 1'], { watches: [watched('a', '0')] })).to.deep.equal(nothing);
-    expect(run('SET a 1 → OK', ['SET b 1'], { watches: undefined })).to.deep.equal(nothing);
-  });
-});
-
-describe('watches', () => {
-  it('are taken once, all or none', () => {
-    const watches = new Watches();
-    watches.keep(1, [watched('a', '1')]);
-    watches.keep(2, [watched('b', '2')]);
-    expect(watches.take([1, 3])).to.equal(undefined);
-    expect(watches.take([2])).to.deep.equal([watched('b', '2')]);
-    expect(watches.take([2])).to.equal(undefined);
-    expect(watches.take([])).to.deep.equal([]);
-  });
-
-  it('remember what a number stood for first, and as many keys as one client may watch ten times over', () => {
-    const watches = new Watches();
-    watches.keep(1, [watched('a', 'old')]);
-    watches.keep(1, [watched('a', 'new')]);
-    const many = Array.from({ length: 1_000 }, () => watched('b', ''));
-    for (let number = 2; number <= 100; number += 1) watches.keep(number, many);
-    expect(watches.take([1])).to.deep.equal([watched('a', 'old')]);
-    watches.keep(1, [watched('a', 'old')]);
-    for (let number = 101; number <= 102; number += 1) watches.keep(number, many);
-    expect(watches.take([2]), 'the oldest goes').to.equal(undefined);
-    expect(watches.take([1]), 'and none that came later').to.have.length(1);
+  it('does nothing when a watched key has changed', () => {
+    expect(run('SET a 1 → OK', ['SET b 1'], false)).to.deep.equal([textOf(NO_LIST), []]);
   });
 });

@@ -35,7 +35,7 @@ export class CountedSlaves {
       isAwake: () => true,
       atTurnEnd: (then) => this.#due.push(then),
     };
-    const options = { allowFlush: false, isAlone: () => false, fingerprintOf: () => '' };
+    const options = { allowFlush: false, isAlone: () => false };
     this.#slave = new SlaveCommands(host, { ...dispatcherOptionsOf(new HandClock()), ...options });
     const ticket = { answer: (reply) => this.#writer.write(reply, 2) };
     const { connection } = new DispatcherClient(this.#slave.dispatcher);

@@ -35,7 +35,7 @@ export class ServingScene {
       isAwake: () => this.isAwake,
       atTurnEnd: (then: () => void) => this.#turns.push(then),
     };
-    const options = { allowFlush: true, isAlone: () => false, fingerprintOf: () => '' };
+    const options = { allowFlush: true, isAlone: () => false };
     this.slave = new SlaveCommands(host, { ...dispatcherOptionsOf(new HandClock()), ...options });
     this.client = new DispatcherClient(this.slave.dispatcher);
   }

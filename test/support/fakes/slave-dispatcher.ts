@@ -40,7 +40,6 @@ export class SlaveDispatcher {
       ...dispatcherOptionsOf(this.clock),
       allowFlush,
       isAlone: () => false,
-      fingerprintOf: (entry) => entry?.value.toString() ?? '',
     });
     this.client = new DispatcherClient(this.commands.dispatcher);
   }

@@ -11,7 +11,6 @@ import { OR_LESS, scaledToMemory } from '../../../common/memory-limit.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { fault } from '../../../common/fault.ts';
 import { type Key, key, keysIn, type Slot, SLOTS } from '../../../common/ids.ts';
-import { KeyMap } from '../../../common/util/key-map.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure, isList, NO_LIST, OK, type Reply, Simple } from '../../../common/reply.ts';
 import { keysOf, slotOfKeys } from '../../commands/check.ts';
@@ -20,6 +19,7 @@ import type { Part } from '../../commands/part.ts';
 import { type CommandSpec, isKeyless, nameOf, runOf } from '../../commands/registry.ts';
 import { areTogether, slotOf } from '../../../common/slot.ts';
 import { packedBytesOf, Packer } from './packed-commands.ts';
+import { Watching } from './watching.ts';
 
 export type Queued = Part;
 
@@ -34,7 +34,7 @@ interface Taken extends Queued {
 export type Step =
   /** Send this reply at once. */
   | { readonly kind: 'reply'; readonly reply: Reply }
-  /** Remember the values of these keys under this number. */
+  /** Watch these keys under this number. */
   | {
       readonly kind: 'watch';
       readonly watch: number;
@@ -55,13 +55,6 @@ export type Step =
   /** None of these commands needs an owner. */
   | { readonly kind: 'alone'; readonly all: readonly Queued[] };
 
-interface Watch {
-  readonly number: number;
-  isRefused: boolean;
-  /** A later WATCH of its keys was answered OK. So it stays their WATCH, also if it is refused. */
-  isReliedOn: boolean;
-}
-
 /** The steps that the owner of the slot carries out. */
 export type OwnerStep = Step & { readonly kind: 'watch' | 'execute' };
 
@@ -72,9 +65,6 @@ const discardAlone = new Failure('ERR DISCARD without MULTI');
 const watchInside = new Failure('ERR WATCH inside MULTI is not allowed');
 const notInTransaction = new Failure('ERR Command not allowed inside a transaction');
 const aborted = new Failure('EXECABORT Transaction discarded because of previous errors.');
-const tooManyWatched = new Failure(
-  'LIMIT a connection can watch at most 10000 keys, and fewer long ones: release them with EXEC, DISCARD or UNWATCH; nothing was done',
-);
 
 /** Scripts that need no key run anywhere. */
 const ANY_SLOT = slotOf(key(EMPTY));
@@ -106,15 +96,6 @@ export const EARLIER_TRANSACTION_LIMITS: TransactionLimits = {
   ),
 };
 
-/**
- * The largest number of keys that a connection can watch. More are refused: if an older one were forgotten instead, a
- * transaction could run although that key has changed.
- */
-export const WATCHED_MAX = 10_000;
-
-/** A long key counts as several: one more for each 2 KiB. */
-export const watchWeightOf = ({ length }: Key): number => 1 + (length >> 11);
-
 /** Commands that cannot be part of a transaction, because they change what the connection receives, or every server. */
 const APART: ReadonlySet<string> = new Set([
   'hello',
@@ -145,6 +126,7 @@ const NOTHING: readonly Queued[] = [];
 const reply = (what: Reply): Step => ({ kind: 'reply', reply: what });
 
 export class Transaction {
+  readonly watching = new Watching();
   readonly #partitions: () => number;
   readonly #limits: () => TransactionLimits;
   #commands: Queued[] | undefined;
@@ -157,9 +139,6 @@ export class Transaction {
   #selected: number | undefined;
   /** The slot of the first key, watched ones included. */
   #slot: Slot | undefined;
-  /** Each watched key, with the first WATCH that named it and was not refused. */
-  #watched = new KeyMap<Watch>();
-  #watchedWeight = 0;
   #isWatchLost = false;
 
   /** `partitions`: how many the cluster has, as far as that is known. */
@@ -211,17 +190,15 @@ export class Transaction {
     this.#isBroken = this.#isOpen;
   }
 
-  /** The owner's reply to a WATCH. After an error, its keys may be watched again. */
+  /** The owner's reply to a WATCH. */
   onWatched(number: number, theirs: Reply): Reply {
-    if (theirs instanceof Failure)
-      for (const watch of this.#watched.values())
-        watch.isRefused ||= watch.number === number && !watch.isReliedOn;
+    this.watching.onAnswered(number, theirs instanceof Failure);
     return theirs;
   }
 
   /** The client takes keys for watched that may not be, so its EXEC must do nothing. */
   loseWatches(): void {
-    this.#isWatchLost = this.#watched.size > 0;
+    this.#isWatchLost = this.watching.size > 0;
   }
 
   /** Whether commands are being queued: after MULTI and before its end. */
@@ -282,8 +259,7 @@ export class Transaction {
     this.#selected = undefined;
     this.#slot = undefined;
     this.#isWatchLost = false;
-    this.#watched = new KeyMap();
-    this.#watchedWeight = 0;
+    this.watching.end();
   }
 
   #refusalOf({ spec, args, keys }: Taken): Failure | undefined {
@@ -306,21 +282,9 @@ export class Transaction {
     const keys = keysIn(database, keysOf(spec, args));
     const refusal = this.#claim(keys);
     if (refusal !== undefined || this.#slot === undefined) return reply(refusal ?? crossSlot);
-    const fresh = keys.filter((key) => !this.#watched.has(key));
-    const weight = fresh.reduce((sum, key) => sum + watchWeightOf(key), this.#watchedWeight);
-    if (weight > WATCHED_MAX) return reply(tooManyWatched);
-    this.#watchedWeight = weight;
-    // A key that is watched already keeps its first WATCH. Another owner would take what it holds now for what it held then.
-    const unwatched = keys.filter((key) => this.#watched.get(key)?.isRefused !== false);
-    const watch = { number, isRefused: false, isReliedOn: false };
-    for (const key of unwatched) this.#watched.set(key, watch);
-    if (unwatched.length === 0) return this.#watchAgain(keys);
+    const isNew = this.watching.add(keys, number, this.#slot);
+    if (isNew !== true) return reply(isNew === false ? OK : isNew);
     return { kind: 'watch', watch: number, slot: this.#slot, database, keys: args.slice(1) };
-  }
-
-  #watchAgain(keys: readonly Key[]): Step {
-    for (const watch of keys.map((key) => this.#watched.get(key))) if (watch) watch.isReliedOn = true;
-    return reply(OK);
   }
 
   #execute(): Step {
@@ -328,9 +292,10 @@ export class Transaction {
     const slot = this.#slot;
     const isBroken = this.#isBroken;
     const isLost = this.#isWatchLost;
-    const watches = [...new Set(this.#watched.values())].map(({ number }) => number);
-    this.#clear();
+    // As in Redis, an EXEC without MULTI leaves the keys watched.
     if (commands === undefined) return reply(execAlone);
+    const watches = isBroken || isLost ? [] : this.watching.take();
+    this.#clear();
     if (isBroken) return reply(aborted);
     if (isLost) return reply(NO_LIST);
     const onKeys = commands.filter(isOnKeys);

@@ -45,6 +45,7 @@ const resolve: BlockingRule['resolve'] = (args, query, then) => {
 
 export const readerBlocking: BlockingRule = {
   timeout,
+  type: 'stream',
   wakes: 'all',
   isWokenBy: mayAddElements,
   resolve,
@@ -57,6 +58,8 @@ const CLAIM_RETRY_MS = { min: 50, max: 1_000 };
 
 export const groupBlocking: BlockingRule = {
   timeout,
+  type: 'stream',
+  endsWithKey: true,
   wakes: 'first',
   // Reading, claiming and acknowledging have no event. If they woke consumers, these would wake each other.
   isWokenBy: (events) => events.length > 0,

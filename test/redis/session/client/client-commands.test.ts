@@ -96,7 +96,7 @@ describe('CLIENT', () => {
     const deps = depsOf(self, other);
     const told: string[] = [];
     const wait = (): void =>
-      deps.blocked.begin({
+      deps.blocked.retrying.begin({
         client: other,
         keys: [key('jobs')],
         group: 'list',

@@ -21,6 +21,7 @@ const role: RoleCommands<Client> = {
   closed: () => undefined,
   onKeys: ({ connection }) => connection.reply(OK),
   ask: (_client, _spec, _request, ticket) => ticket.answer(NO_LIST),
+  wait: (_client, _command, wait) => () => wait.outcome.answer(NO_LIST),
   onAllKeys: ({ connection }) => connection.reply(OK),
   onTransaction: ({ connection }, _, finish) => connection.reply(finish === undefined ? [OK] : finish([OK])),
   onPiazza: ({ connection }) => connection.reply(OK),

@@ -9,7 +9,6 @@ import {
   type Step,
   Transaction,
   TRANSACTION_LIMITS,
-  WATCHED_MAX,
 } from '../../../../src/redis/session/transactions/transaction.ts';
 import { invariant } from '../../../../src/common/invariant.ts';
 import { Failure, OK, type Reply, Simple } from '../../../../src/common/reply.ts';
@@ -97,23 +96,23 @@ describe('a transaction over several slots', () => {
 });
 
 describe('WATCH', () => {
-  it('forgets no key, and refuses one too many', () => {
+  it('takes any number of keys that people bring', () => {
     const transaction = new Transaction();
-    const many = Array.from({ length: WATCHED_MAX }, (_, index) => `WATCH {t}${index}`);
+    const many = Array.from({ length: 20_000 }, (_, index) => `WATCH {t}${index}`);
     expect(said(transaction, ...many)?.kind).to.equal('watch');
-    expect(textOf(said(transaction, 'WATCH {t}other'))).to.match(
-      /^LIMIT a connection can watch at most 10000 keys/,
-    );
-    expect(textOf(said(transaction, 'WATCH {t}0')), 'it is watched already').to.equal('OK');
+    expect(transaction.watching.size).to.equal(20_000);
     const step = said(transaction, 'MULTI', 'SET {t}a 1', 'EXEC');
-    expect(step?.kind === 'execute' && step.watches.length).to.equal(WATCHED_MAX);
-    expect(said(transaction, 'WATCH {t}other')?.kind).to.equal('watch');
+    expect(step?.kind === 'execute' && step.watches.length).to.equal(20_000);
   });
 
-  it('takes fewer long keys', () => {
-    const watches = Array.from({ length: 320 }, (_, index) => `WATCH {t}${'k'.repeat(65_000)}${index}`);
-    expect(answers(...watches.slice(0, 300))).to.equal('watch');
-    expect(answers(...watches)).to.match(/^LIMIT a connection can watch/);
+  it('forgets no key, and refuses those beyond 256 MiB', () => {
+    const transaction = new Transaction();
+    const watch = (index: number): string => `WATCH {t}${index}${'k'.repeat(65_500)}`;
+    for (let index = 0; index < 4_089; index += 1) said(transaction, watch(index));
+    expect(textOf(said(transaction, watch(-1)))).to.match(/^LIMIT a connection can watch/);
+    expect(textOf(said(transaction, watch(0))), 'it is watched already').to.equal('OK');
+    expect(transaction.watching.size).to.equal(4_089);
+    expect(said(transaction, 'UNWATCH', watch(-1))?.kind).to.equal('watch');
   });
 
   it('counts from the first time on that a key is named', () => {

@@ -44,6 +44,7 @@ class Scene {
         letGo() {},
       } as unknown as BlockingClient;
       block({ connection }, { spec: commandOf(args[0] as Buffer) as CommandSpec, args }, this.blocked, {
+        keepsWaiters: () => false,
         ask: (_client, _spec, request, ticket) => {
           this.asked += 1;
           this.#sent.push(() => ticket.answer(this.#evaluate(request.args)));
@@ -55,7 +56,7 @@ class Scene {
 
   #evaluate(args: readonly Buffer[]): Reply {
     const { reply, changes } = changesBy(this.#owner, args);
-    this.blocked.changed(changes);
+    this.blocked.retrying.changed(changes);
     return reply;
   }
 }

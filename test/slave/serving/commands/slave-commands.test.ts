@@ -48,7 +48,6 @@ describe('commands at a slave', () => {
       ...dispatcherOptionsOf(new HandClock()),
       allowFlush: true,
       isAlone: () => isAlone,
-      fingerprintOf: (entry) => entry?.value.toString() ?? '',
     });
     client = new DispatcherClient(slave.dispatcher);
   });

@@ -3,13 +3,14 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { type Key, key } from '../../../src/common/ids.ts';
-import { BlockedClients, type Finding } from '../../../src/redis/blocking/blocked-clients.ts';
+import type { Finding } from '../../../src/redis/blocking/request.ts';
+import { RetryingClients } from '../../../src/redis/blocking/retrying-clients.ts';
 import { HandClock } from '../../support/fakes/hand-clock.ts';
 import { mayAddElements } from '../../../src/redis/blocking/pops.ts';
 
 class Scene {
   readonly clock = new HandClock();
-  readonly blocked = new BlockedClients(this.clock);
+  readonly blocked = new RetryingClients(this.clock);
   /** What the owner has: so many elements, or a string. */
   readonly data = new Map<Key, number | 'string'>();
   /** Whether the owner refuses everything. */

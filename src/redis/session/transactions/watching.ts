@@ -1,0 +1,104 @@
+/** The keys that one connection watches. The owner knows whether they were written; here they have numbers, one for each WATCH. */
+import { fault } from '../../../common/fault.ts';
+import type { Key, Slot } from '../../../common/ids.ts';
+import { OR_LESS, scaledToMemory } from '../../../common/memory-limit.ts';
+import { noteProgress } from '../../../common/progress.ts';
+import type { Failure } from '../../../common/reply.ts';
+import { KeyMap } from '../../../common/util/key-map.ts';
+
+/** What a watched key takes besides its bytes. */
+const KEY_BYTES = 128;
+
+export const watchWeightOf = ({ length }: Key): number => KEY_BYTES + length;
+
+/** More keys are refused: if an older one were forgotten instead, a transaction could run although that key has changed. */
+export const watchedBytesMax = (): number => scaledToMemory(256 << 20);
+
+const tooMany = fault(
+  'LIMIT',
+  `a connection can watch about two million keys, and fewer long ones ${OR_LESS}: release them with EXEC, DISCARD or UNWATCH`,
+);
+
+interface Watch {
+  readonly number: number;
+  readonly slot: Slot;
+  isRefused: boolean;
+  /** A later WATCH of its keys was answered OK. So it stays their WATCH, also if it is refused. */
+  isReliedOn: boolean;
+  /** The client needs it no longer. */
+  hasEnded: boolean;
+}
+
+export class Watching {
+  /** Hears which watches the owner of the slot can forget. */
+  onUnwatched: (slot: Slot, numbers: readonly number[]) => void = () => undefined;
+  /** Each watched key, with the first WATCH that named it and was not refused. */
+  #byKey = new KeyMap<Watch>();
+  /** Those that the owner has not answered yet. It may still come to keep them. */
+  readonly #unanswered = new Map<number, Watch>();
+  #weight = 0;
+
+  /** The number of watched keys. */
+  get size(): number {
+    return this.#byKey.size;
+  }
+
+  /** Returns whether the owner must be told, under this number. */
+  add(keys: readonly Key[], number: number, slot: Slot): boolean | Failure {
+    const fresh = keys.filter((key) => !this.#watchOf(key));
+    const weight = fresh.reduce((sum, key) => sum + watchWeightOf(key), this.#weight);
+    if (weight > watchedBytesMax()) return tooMany;
+    this.#weight = weight;
+    // A key that is watched already keeps its first WATCH. Another owner would take what it holds now for what it held then.
+    const unwatched = keys.filter((key) => this.#watchOf(key)?.isRefused !== false);
+    if (unwatched.length === 0) {
+      for (const watch of keys.map((key) => this.#watchOf(key))) if (watch) watch.isReliedOn = true;
+      return false;
+    }
+    const watch = { number, slot, isRefused: false, isReliedOn: false, hasEnded: false };
+    for (const key of unwatched) this.#watchBy(key, watch);
+    this.#unanswered.set(number, watch);
+    return true;
+  }
+
+  #watchOf(key: Key): Watch | undefined {
+    noteProgress();
+    return this.#byKey.get(key);
+  }
+
+  #watchBy(key: Key, watch: Watch): void {
+    noteProgress();
+    this.#byKey.set(key, watch);
+  }
+
+  /** The owner has answered a WATCH. After an error, its keys may be watched again. */
+  onAnswered(number: number, isError: boolean): void {
+    const watch = this.#unanswered.get(number);
+    if (watch === undefined) return;
+    this.#unanswered.delete(number);
+    watch.isRefused = isError && !watch.isReliedOn;
+    if (watch.hasEnded) this.onUnwatched(watch.slot, [number]);
+  }
+
+  /** Returns the numbers for an EXEC, with which the owner forgets them. */
+  take(): readonly number[] {
+    return this.#take().map(({ number }) => number);
+  }
+
+  /** Ends all watches without an EXEC. */
+  end(): void {
+    const watches = this.#take();
+    for (const watch of watches) watch.hasEnded = true;
+    const answered = watches.filter(({ number }) => !this.#unanswered.has(number));
+    const numbers = answered.map(({ number }) => number);
+    if (answered[0] !== undefined) this.onUnwatched(answered[0].slot, numbers);
+  }
+
+  #take(): readonly Watch[] {
+    if (this.size === 0) return [];
+    const watches = [...new Set(this.#byKey.values())];
+    this.#byKey = new KeyMap();
+    this.#weight = 0;
+    return watches;
+  }
+}

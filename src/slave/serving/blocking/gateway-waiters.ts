@@ -1,0 +1,225 @@
+/** The blocked clients of gateways at this slave: the commands and notices of `redis/blocking/link-words.ts`. */
+import { type Partition, partition as partitionAt } from '../../../common/ids.ts';
+import { Failure, OK, type Reply } from '../../../common/reply.ts';
+import type { Clock } from '../../../common/runner.ts';
+import { partitionOfKey } from '../../../common/slot.ts';
+import { encodeNotice, type Notice } from '../../../redis/blocking/link-words.ts';
+import { checkCommand } from '../../../redis/commands/check.ts';
+import { partitionIn } from '../../../redis/commands/parse/place-words.ts';
+import type { Answering } from '../../../redis/session/local-slave.ts';
+import { type DedupTable, deliveriesOf } from '../../log/dedup-table.ts';
+import { waitersOf } from '../../replication/role.ts';
+import { badNumber, numberIn } from '../commands/greeting.ts';
+import type { Client } from '../client.ts';
+import type { DataCommands, DataHost } from '../data-commands.ts';
+import type { Sender } from '../link-order.ts';
+import { partitionWrite } from '../request.ts';
+import { dedupTableOf } from '../write-batch.ts';
+import type { BlockingCommands, Caller } from './blocking-commands.ts';
+import type { Delivery, GatewayLink, Waiter } from './waiters.ts';
+
+/** Writes that would serve a gateway's clients wait so long for its answer to a probe. Then its waiters are dropped. */
+export const PROBE_MS_MAX = 250;
+
+const notBlocking = new Failure('ERR this is no blocking command of a gateway');
+
+export interface Notified extends Answering {
+  /** Sends a gateway bytes that count as no answer, ahead of the answers that are still to come. */
+  notify(bytes: Buffer): void;
+}
+
+type SlaveClient = Client<Notified>;
+
+interface Link extends GatewayLink {
+  readonly client: SlaveClient;
+  /** By their ids. */
+  readonly waiters: Map<number, Waiter>;
+  /** The partitions of which it was told `dropped`, and for which it has not sent UNBLOCKALL yet. */
+  readonly told: Set<Partition>;
+  stopProbe: () => void;
+}
+
+/** A command's partition, and the number behind it. */
+interface Place {
+  readonly link: Link;
+  readonly partition: Partition;
+  readonly number: number;
+}
+
+export class GatewayWaiters {
+  readonly #host: DataHost;
+  readonly #data: DataCommands;
+  readonly #blocking: BlockingCommands;
+  readonly #clock: Pick<Clock, 'after'>;
+  readonly #links = new Map<SlaveClient, Link>();
+
+  constructor(host: DataHost, data: DataCommands, blocking: BlockingCommands, clock: Pick<Clock, 'after'>) {
+    this.#host = host;
+    this.#data = data;
+    this.#blocking = blocking;
+    this.#clock = clock;
+  }
+
+  /** `PIAZZA BLOCK id since command …` */
+  block(client: SlaveClient, [idWord, sinceWord, ...words]: readonly Buffer[]): void {
+    const [link, id, since] = [this.#linkOf(client), numberIn(idWord), numberIn(sinceWord)];
+    if (link === undefined || id === undefined || since === undefined)
+      return client.connection.reply(badNumber);
+    const checked = checkCommand(words);
+    if (checked instanceof Failure || checked.spec.blocks === undefined)
+      return client.connection.reply(notBlocking);
+    // The bytes of a request are gone after this turn.
+    const command = { spec: checked.spec, args: words.map((word) => Buffer.from(word)) };
+    const waiter = this.#blocking.waiterOf(client, command, this.#callerOf(link, id, since));
+    link.waiters.set(id, waiter);
+    this.#blocking.send(client, command, waiter);
+  }
+
+  #callerOf(link: Link, id: number, since: number): Caller {
+    const dropped = (waiter: Waiter): void => this.#tellDropped(link, this.#partitionOf(waiter));
+    const served = (waiter: Waiter, reply: Reply): void => {
+      if (reply !== OK || waiter.delivery === undefined) dropped(waiter);
+      else tell(link, { kind: 'served', partition: this.#partitionOf(waiter), ...waiter.delivery });
+    };
+    const ended = (waiter: Waiter): void => void (link.waiters.get(id) === waiter && link.waiters.delete(id));
+    return { gateway: link, id, since, served, dropped, ended };
+  }
+
+  /** `PIAZZA UNBLOCK partition id`. The waiter leaves at once, since writes before this one may wait for its gateway's probe. */
+  unblock(client: SlaveClient, words: readonly Buffer[]): void {
+    const place = this.#placeIn(client, words);
+    if (place instanceof Failure) return client.connection.reply(place);
+    const { link, partition, number: id } = place;
+    const waiter = link.waiters.get(id);
+    if (waiter !== undefined) this.#blocking.forget(waiter);
+    const write = (): Reply => this.#dedupTableOf(partition)?.doneBy(deliveriesOf(link.sender)) ?? 0;
+    this.#data.write(client, partitionWrite(this.#host.state, partition, write));
+  }
+
+  /** `PIAZZA UNBLOCKALL partition heard` */
+  unblockAll(client: SlaveClient, words: readonly Buffer[]): void {
+    const place = this.#placeIn(client, words);
+    if (place instanceof Failure) return client.connection.reply(place);
+    const { link, partition, number: heard } = place;
+    let cached: readonly Delivery[] = [];
+    const write = (): Reply => {
+      this.#unblockAll(link, partition);
+      const sender = deliveriesOf(link.sender);
+      const done = this.#dedupTableOf(partition)?.doneBy(sender) ?? 0;
+      cached = this.#dedupTableOf(partition)?.cachedAfter(sender, heard) ?? [];
+      return [done, Number(heard + cached.length >= done)];
+    };
+    // Only with the reply are they known to be committed.
+    const finish = (reply: Reply): Reply => {
+      if (!(reply instanceof Failure))
+        for (const one of cached) tell(link, { kind: 'served', partition, ...one });
+      return reply;
+    };
+    this.#data.write(client, partitionWrite(this.#host.state, partition, write), finish);
+  }
+
+  /** The gateway may still have waiters on a link that it has lost, and whose end this slave has not seen yet. */
+  #unblockAll(link: Link, partition: Partition): void {
+    const replica = this.#host.state.replicas[partition];
+    link.told.delete(partition);
+    for (const waiter of (replica && waitersOf(replica)?.all) ?? []) {
+      if (waiter.gateway === link) this.#blocking.forget(waiter);
+      else if (waiter.gateway?.sender.writer === link.sender.writer) this.#blocking.withdraw(waiter);
+    }
+  }
+
+  /** `PIAZZA SERVED [partition number]` */
+  served(client: SlaveClient, words: readonly Buffer[]): Reply {
+    const place = words.length === 0 ? undefined : this.#placeIn(client, words);
+    if (place === undefined || place instanceof Failure) return place ?? OK;
+    this.#data.hear(place.partition, deliveriesOf(place.link.sender), place.number);
+    return OK;
+  }
+
+  /** To be called when commands of this client have come. */
+  heard(client: SlaveClient): void {
+    const link = client.isServer ? this.#links.get(client) : undefined;
+    if (link === undefined) return;
+    link.heardAt = this.#host.now();
+    this.#endProbe(link);
+  }
+
+  closed(client: SlaveClient): void {
+    const link = this.#links.get(client);
+    if (link === undefined) return;
+    this.#links.delete(client);
+    this.#data.stopListening(link.ticket);
+    for (const waiter of link.waiters.values()) this.#blocking.forget(waiter);
+    this.#endProbe(link);
+  }
+
+  #probe(link: Link, partition: Partition): void {
+    if (!link.isProbed) return;
+    tell(link, { kind: 'probe', partition });
+    link.stopProbe();
+    // If this slave has stalled itself, the answer may lie unread.
+    const giveUp = (): void => this.#host.atTurnEnd(() => this.#onSilent(link));
+    link.stopProbe = this.#clock.after(PROBE_MS_MAX, giveUp);
+  }
+
+  #onSilent(link: Link): void {
+    if (!link.isProbed || this.#host.now() - link.heardAt < PROBE_MS_MAX) return;
+    for (const waiter of link.waiters.values())
+      if (waiter.blocked !== undefined) this.#blocking.withdraw(waiter);
+    this.#endProbe(link);
+  }
+
+  #endProbe(link: Link): void {
+    if (!link.isProbed) return;
+    link.isProbed = false;
+    link.stopProbe();
+    if (this.#host.state.probing.size > 0) this.#blocking.wakeMachine();
+  }
+
+  #tellDropped(link: Link, partition: Partition): void {
+    if (link.told.has(partition)) return;
+    link.told.add(partition);
+    tell(link, { kind: 'dropped', partition });
+  }
+
+  /** Undefined if it is no gateway's. */
+  #linkOf(client: SlaveClient): Link | undefined {
+    const sender = client.order?.sender;
+    return this.#links.get(client) ?? (sender && this.#open(client, sender));
+  }
+
+  #open(client: SlaveClient, sender: Sender): Link {
+    const link: Link = {
+      client,
+      sender,
+      ticket: this.#data.listen((index) => this.#probe(link, partitionAt(Number(index)))),
+      heardAt: this.#host.now(),
+      isProbed: false,
+      waiters: new Map(),
+      told: new Set(),
+      stopProbe: () => undefined,
+    };
+    this.#links.set(client, link);
+    return link;
+  }
+
+  #placeIn(client: SlaveClient, [index, word]: readonly Buffer[]): Place | Failure {
+    const partition = partitionIn(index, this.#host.state.view?.settings.partitions);
+    if (partition instanceof Failure) return partition;
+    const [link, number] = [this.#linkOf(client), numberIn(word)];
+    return link === undefined || number === undefined ? badNumber : { link, partition, number };
+  }
+
+  #partitionOf({ keys: [key] }: Waiter): Partition {
+    return key === undefined
+      ? partitionAt(0)
+      : partitionOfKey(key, this.#host.state.view?.settings.partitions ?? 1);
+  }
+
+  #dedupTableOf(partition: Partition): DedupTable | undefined {
+    const replica = this.#host.state.replicas[partition];
+    return replica && dedupTableOf(replica);
+  }
+}
+
+const tell = ({ client }: Link, notice: Notice): void => client.connection.notify(encodeNotice(notice));

@@ -1,0 +1,186 @@
+/**
+ * Serves blocked clients at the owner, right behind the write that has made it possible (protocol, W9 and W13 to W15).
+ *
+ *     RPUSH k x ─► k is ready ─► its first waiter's command runs again ─► one entry of the log has both ─► committed ─► answers
+ *
+ * The reply to a gateway's client is a *delivery*. It is cached like a destructive read, so that it outlasts this owner.
+ *
+ * Invariant: a write that wakes somebody is evaluated only when every gateway with waiters has lately been heard. Otherwise a
+ * machine that has died without a sound would go on taking elements.
+ */
+import { refusalIn } from '../../../common/fault.ts';
+import type { Key } from '../../../common/ids.ts';
+import { Failure, NO_LIST, OK, type Reply } from '../../../common/reply.ts';
+import { after, type Instant } from '../../../common/time.ts';
+import { typeOf } from '../../../redis/keyspace/entry.ts';
+import { WriteSet } from '../../../redis/keyspace/write-set.ts';
+import { encodeReply } from '../../../redis/protocol/writer.ts';
+import { countLookups, lookupsFor } from '../../eviction/owners-uses.ts';
+import { deliveriesOf } from '../../log/dedup-table.ts';
+import { TRYAGAIN } from '../../replication/history.ts';
+import type { Replica, Waiting } from '../../replication/replica.ts';
+import { waitersOf } from '../../replication/role.ts';
+import { noteBroken } from '../../replication/table-damage.ts';
+import type { State } from '../../state.ts';
+import { answerWhenCommitted } from '../answering.ts';
+import { duringMove, evaluate } from '../evaluation.ts';
+import { dedupTableOf, type PendingEntry, type WriteBatch } from '../write-batch.ts';
+import { type BlockedCommand, type Queue, type Waiter, Waiters } from './waiters.ts';
+
+/** A gateway that was heard within this time before a write counts as alive. So a busy one is never waited for. */
+const HEARD_MS_MAX = 10;
+
+export const isNothing = (reply: Reply): boolean => reply === undefined || reply === NO_LIST;
+
+/** A blocking command has found nothing. Its reply is the time since which it waits; nil if it does not. */
+export function block(
+  { replica: { role }, readView }: PendingEntry,
+  waiter: Waiter,
+  command: BlockedCommand,
+): Reply {
+  if (waiter.isWithdrawn || role.kind !== 'owner') return NO_LIST;
+  waiter.since ||= Math.floor(readView.now);
+  (role.waiters ??= new Waiters()).add(waiter, command);
+  return waiter.since;
+}
+
+/** Whether all gateways with waiters were alive at about this time. Those that are not known to be are probed. */
+export function areGatewaysHeard(state: State, replica: Replica, at: Instant): boolean {
+  const { now, out } = state.host;
+  let areHeard = true;
+  for (const gateway of waitersOf(replica)?.gateways ?? []) {
+    areHeard &&= gateway.heardAt >= after(at, -HEARD_MS_MAX);
+    // Probing early spares a steady stream of writes the wait.
+    if (gateway.isProbed || gateway.heardAt >= after(now, -HEARD_MS_MAX / 2)) continue;
+    gateway.isProbed = true;
+    out.answer(gateway.ticket, replica.partition);
+  }
+  if (!areHeard) state.probing.add(replica);
+  return areHeard;
+}
+
+/** Lets the requests go on that have waited for probes. */
+export function endProbing({ probing, host }: State): void {
+  for (const replica of probing) {
+    if ([...(waitersOf(replica)?.gateways ?? [])].some(({ isProbed }) => isProbed)) continue;
+    probing.delete(replica);
+    host.released.add(replica);
+  }
+}
+
+/** Serves the waiters at all keys that are ready. If the batch gets full, the rest stay ready. */
+export function serveReady(state: State, batch: WriteBatch, replica: Replica): void {
+  const waiters = waitersOf(replica);
+  for (const key of waiters?.ready.keys() ?? []) {
+    waiters?.ready.delete(key);
+    for (const queue of waiters?.queuesAt(key) ?? []) {
+      if (serveQueue({ state, batch, pendingEntry: batch.pendingEntry(replica) }, key, queue)) continue;
+      return waiters?.ready.set(key, true);
+    }
+  }
+  state.ready.delete(replica);
+}
+
+interface Serving {
+  readonly state: State;
+  readonly batch: WriteBatch;
+  readonly pendingEntry: PendingEntry;
+}
+
+/** Returns false if it must go on in a later batch. */
+function serveQueue(serving: Serving, key: Key, queue: Queue): boolean {
+  const { state, batch, pendingEntry } = serving;
+  for (const waiter of queue.inOrder()) {
+    if (batch.isFull) return false;
+    try {
+      if (!mayHaveSomething(pendingEntry, key, queue)) break;
+      if (!serve(serving, waiter) && queue.rule.wakes === 'first') break;
+    } catch (error) {
+      noteBroken(state.host, pendingEntry.replica.table, error);
+      drop(state, waiter);
+    }
+  }
+  return true;
+}
+
+/** As in Redis, a key of another type wakes nobody. */
+function mayHaveSomething({ readView }: PendingEntry, key: Key, { rule }: Queue): boolean {
+  if (rule.endsWithKey === true) return true;
+  const entry = new WriteSet(readView).entry(key);
+  return entry !== undefined && typeOf(entry) === rule.type;
+}
+
+/** Runs the waiter's command again. Returns false if that has found nothing. */
+function serve(serving: Serving, waiter: Waiter): boolean {
+  const { state, batch, pendingEntry } = serving;
+  const { blocked } = waiter;
+  if (blocked === undefined) return true;
+  const { command } = blocked;
+  const writeSet = new WriteSet(pendingEntry.readView, command.database, command.user);
+  writeSet.lookups = lookupsFor(state, pendingEntry.replica, state.host.now, command.isNoTouch);
+  const reply = duringMove(state, writeSet, evaluate(state, writeSet, command.run, command));
+  if (isNothing(reply)) {
+    batch.add(pendingEntry, writeSet, command.args);
+    return false;
+  }
+  countLookups(state, writeSet.lookups);
+  const outcome = deliver(serving, waiter, { command, writeSet, reply });
+  if (outcome === undefined) return drop(state, waiter);
+  blocked.among.remove(waiter);
+  waiter.isServed = true;
+  const seq = batch.seqOf(pendingEntry);
+  const waiting = {
+    ticket: waiter.ticket,
+    from: waiter,
+    at: state.host.now,
+    seq,
+    read: undefined,
+    ...outcome,
+  };
+  answerWhenCommitted(state, pendingEntry.replica, waiting);
+  batch.endIfLarge(pendingEntry);
+  return true;
+}
+
+interface Found {
+  readonly command: BlockedCommand;
+  readonly writeSet: WriteSet;
+  readonly reply: Reply;
+}
+
+/**
+ * Adds what the waiter's command has done to the entry. For a gateway the answer is OK, and the reply is in `waiter.delivery`.
+ * Undefined if nothing was done, since its reply could not be cached now.
+ */
+function deliver(
+  { batch, pendingEntry }: Serving,
+  waiter: Waiter,
+  { command: { run, args }, writeSet, reply }: Found,
+): Pick<Waiting, 'reply' | 'isLogged'> | undefined {
+  const { gateway, id, protocol } = waiter;
+  const dedupTable = dedupTableOf(pendingEntry.replica);
+  const sender = gateway && deliveriesOf(gateway.sender);
+  const done = sender === undefined ? 0 : dedupTable.doneBy(sender);
+  if (done === undefined) return undefined;
+  const once = sender && { number: done + 1, after: done, ...sender };
+  const isKept = batch.kept.admit(dedupTable, { run, once }, reply, writeSet.effects);
+  const isRefused = isKept instanceof Failure;
+  if (isRefused && refusalIn(isKept.text) !== undefined) return undefined;
+  const isLogged = !isRefused && batch.add(pendingEntry, writeSet, args);
+  const told = isRefused ? isKept : reply;
+  if (once === undefined) return { reply: told, isLogged };
+  const bytes = encodeReply([id, told], protocol);
+  waiter.delivery = { number: isKept === true ? once.number : 0, bytes };
+  if (isKept === true) {
+    dedupTable.noteDelivery(once, bytes, pendingEntry.readView.now);
+    batch.count(pendingEntry, bytes.length);
+  }
+  return { reply: OK, isLogged };
+}
+
+/** The waiter's server will block it again. */
+function drop({ host }: State, waiter: Waiter): true {
+  waiter.blocked?.among.remove(waiter);
+  host.out.answer(waiter.ticket, TRYAGAIN);
+  return true;
+}

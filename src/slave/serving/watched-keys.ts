@@ -1,0 +1,107 @@
+/**
+ * The keys of a partition that clients watch (protocol, W12). The owner counts the writes to each, in memory.
+ *
+ *     WATCH k ─► notes the count, and whether k exists     a write to k ─► counts     EXEC ─► both are as they were, or nil
+ *
+ * A key that expires, is evicted or is flushed needs no count: it has existed, and does not at EXEC.
+ *
+ * Invariant: every entry that has joined the log since a key was watched was evaluated by this owner. Otherwise the owner has
+ * other `WatchedKeys`, in which no earlier watch holds.
+ */
+import { databaseOf, type Key } from '../../common/ids.ts';
+import type { KeyChange } from '../../common/key-change.ts';
+import { noteProgress } from '../../common/progress.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
+import { type DatabaseMap, isSwap } from '../../redis/keyspace/database-map.ts';
+
+interface Counter {
+  /** With the database that clients select. */
+  readonly key: Key;
+  writes: number;
+  watches: number;
+}
+
+interface WatchedKey {
+  readonly counter: Counter;
+  readonly writes: number;
+  readonly existed: boolean;
+}
+
+/** What one WATCH has seen. */
+export interface Watch {
+  readonly among: WatchedKeys;
+  readonly keys: readonly WatchedKey[];
+}
+
+type Exists = (key: Key) => boolean;
+
+/** Redis counts none of these as a write: they concern consumer groups, or a key that had expired before. */
+const NO_WRITES = /^(?:xgroup-|xsetid$|expired$|keymiss$|new$)/;
+
+export class WatchedKeys {
+  readonly #counters = new KeyMap<Counter>();
+
+  get isEmpty(): boolean {
+    return this.#counters.size === 0;
+  }
+
+  watch(keys: readonly Key[], exists: Exists): Watch {
+    // A look may throw, and then nothing is watched.
+    const existing = keys.map(exists);
+    const watched = keys.map((key, index) => {
+      noteProgress();
+      const counter = this.#counters.get(key) ?? { key, writes: 0, watches: 0 };
+      this.#counters.set(key, counter);
+      counter.watches += 1;
+      return { counter, writes: counter.writes, existed: existing[index] === true };
+    });
+    return { among: this, keys: watched };
+  }
+
+  /** To be called once for each watch. */
+  unwatch({ keys }: Watch): void {
+    for (const { counter } of keys) {
+      noteProgress();
+      counter.watches -= 1;
+      if (counter.watches === 0) this.#counters.delete(counter.key);
+    }
+  }
+
+  /** Whether none of its keys was written since the WATCH. */
+  holds({ among, keys }: Watch, exists: Exists): boolean {
+    return (
+      among === this &&
+      keys.every(
+        ({ counter, writes, existed }) => counter.writes === writes && exists(counter.key) === existed,
+      )
+    );
+  }
+
+  /** Counts what a command has done. `swap` says where the databases were stored before it, and are now. */
+  note(changes: readonly KeyChange[], swap: () => Swap): void {
+    for (const { key, events } of changes) {
+      noteProgress();
+      const counter = this.#counters.get(key);
+      if (counter !== undefined && events.some((event) => !NO_WRITES.test(event))) counter.writes += 1;
+    }
+    if (changes.some(isSwap)) this.#noteSwap(swap());
+  }
+
+  /** SWAPDB writes the keys that exist in either database. Swaps that undo each other leave no trace of which those were. */
+  #noteSwap({ before, after, isStored }: Swap): void {
+    const isUndone = before.record.equals(after.record);
+    for (const counter of this.#counters.values()) {
+      noteProgress();
+      const database = databaseOf(counter.key);
+      if (!isUndone && before.stored(database) === after.stored(database)) continue;
+      if ([before, after].some((map) => isStored(map.storedKey(counter.key)))) counter.writes += 1;
+    }
+  }
+}
+
+export interface Swap {
+  readonly before: DatabaseMap;
+  readonly after: DatabaseMap;
+  /** Takes a key with its stored database. */
+  readonly isStored: Exists;
+}

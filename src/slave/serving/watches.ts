@@ -1,0 +1,48 @@
+/** The watches of one connection, or of all clients of a gateway's link, by the numbers that their server has given them. */
+import { noteProgress } from '../../common/progress.ts';
+import { watchedBytesMax, watchWeightOf } from '../../redis/session/transactions/watching.ts';
+import type { Watch } from './watched-keys.ts';
+
+/** A link has room for several clients that each watch all they may. */
+const CLIENTS_MAX = 2;
+
+const weightOf = ({ keys }: Watch): number =>
+  keys.reduce((sum, { counter }) => sum + watchWeightOf(counter.key), 0);
+
+export class Watches {
+  readonly #kept = new Map<number, Watch>();
+  #bytes = 0;
+
+  /** A number that is in use keeps its watch. Beyond the limit the oldest are forgotten, and their transactions do nothing. */
+  keep(number: number, watch: () => Watch): void {
+    if (this.#kept.has(number)) return;
+    const kept = watch();
+    this.#kept.set(number, kept);
+    this.#bytes += weightOf(kept);
+    for (const oldest of this.#kept.keys()) {
+      if (this.#bytes <= CLIENTS_MAX * watchedBytesMax()) return;
+      this.#forget(oldest);
+    }
+  }
+
+  /** Undefined if one of them is unknown. */
+  all(numbers: readonly number[]): readonly Watch[] | undefined {
+    const found = numbers.flatMap((number) => this.#kept.get(number) ?? []);
+    return found.length === numbers.length ? found : undefined;
+  }
+
+  /** Returns whether all of them were known. */
+  forget(numbers: readonly number[] = [...this.#kept.keys()]): boolean {
+    return numbers.filter((number) => this.#forget(number)).length === numbers.length;
+  }
+
+  #forget(number: number): boolean {
+    noteProgress();
+    const watch = this.#kept.get(number);
+    if (watch === undefined) return false;
+    this.#kept.delete(number);
+    this.#bytes -= weightOf(watch);
+    watch.among.unwatch(watch);
+    return true;
+  }
+}

@@ -1,0 +1,95 @@
+/** Clients that block or watch. */
+import type { Bug } from '../bug.ts';
+
+const SERVING = 'src/slave/serving/blocking/serving.ts';
+const BLOCKED = 'test/simulation/blocked-at-owner.test.ts';
+const WATCHING = 'test/simulation/watching.test.ts';
+
+export const waits: readonly Bug[] = [
+  {
+    name: 'waiter-served-after-the-batch',
+    rule: 'W9',
+    leavesOut: 'The next command runs before the blocked client is served, and takes its element away.',
+    test: BLOCKED,
+    edits: [
+      {
+        file: 'src/slave/serving/requests.ts',
+        find: '    if (state.ready.size > 0) serveIfHeard(state, batch, replica, at);\n',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'waiter-leaves-before-its-outcome',
+    rule: 'W9',
+    leavesOut:
+      'A client whose time is over is told so at once, and the element that is on its way to it is lost.',
+    test: 'test/simulation/waits.test.ts',
+    edits: [
+      {
+        file: 'src/redis/blocking/blocked-clients.ts',
+        find: '    else this.#giveUp(blocked, ending);\n  }\n',
+        replace: '    if (this.#isHere(blocked)) this.#giveUp(blocked, ending);\n  }\n',
+      },
+    ],
+  },
+  {
+    name: 'watch-compares-values',
+    rule: 'W12',
+    leavesOut: 'Writes are not counted, so a key that was set and deleted again passes for unchanged.',
+    test: WATCHING,
+    edits: [
+      { file: 'src/slave/serving/watched-keys.ts', find: 'counter.writes === writes && ', replace: '' },
+    ],
+  },
+  {
+    name: 'watch-overtakes-a-write',
+    rule: 'W12',
+    leavesOut:
+      'A WATCH is answered beside an uncommitted write that is counted already, so the client reads the old value.',
+    test: WATCHING,
+    edits: [{ file: 'src/slave/serving/transactions.ts', find: ', awaitsWrites: true }', replace: ' }' }],
+  },
+  {
+    name: 'watch-outlasts-foreign-entries',
+    rule: 'W12',
+    leavesOut: 'An owner keeps its watches although its log has got writes that another owner evaluated.',
+    test: 'test/slave/serving/watches.test.ts',
+    edits: [
+      {
+        file: 'src/slave/replication/history.ts',
+        find: "  if (role.kind === 'owner') role.watchedKeys = undefined;\n",
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'delivery-not-cached',
+    rule: 'W13',
+    leavesOut: 'The next owner knows that an element was taken, but not for whom.',
+    test: BLOCKED,
+    edits: [
+      {
+        file: SERVING,
+        find: '    dedupTable.noteDelivery(once, bytes, pendingEntry.readView.now);\n',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'waits-not-begun-anew',
+    rule: 'W14',
+    leavesOut: 'A gateway takes its clients for blocked at an owner that has never heard of them.',
+    test: BLOCKED,
+    edits: [{ file: 'src/gateway/gateway.ts', find: '      lane.hasWaits ||= isWait;\n', replace: '' }],
+  },
+  {
+    name: 'silent-gateway-served',
+    rule: 'W15',
+    leavesOut: 'Elements are taken for the clients of a machine that has died without a sound.',
+    test: BLOCKED,
+    edits: [
+      { file: SERVING, find: '    areHeard &&= gateway.heardAt >= after(at, -HEARD_MS_MAX);\n', replace: '' },
+    ],
+  },
+];

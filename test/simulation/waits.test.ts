@@ -1,0 +1,12 @@
+import { expect } from 'chai';
+
+import { REPLICATIONS } from '../../src/common/replication.ts';
+import { WaitTrial } from './waits.ts';
+
+describe('clients that block and watch at every machine, through faults', () => {
+  for (const replication of REPLICATIONS)
+    it(`lose no element, and miss no write, with ${replication}`, () => {
+      const { given, executed, aborted } = new WaitTrial(1, replication).run().counts;
+      expect(Math.min(given, executed, aborted)).to.be.above(0);
+    });
+});
