@@ -7,6 +7,7 @@
  */
 import { addAll } from '../../common/util/add-to.ts';
 import { EMPTY } from '../../common/util/empty.ts';
+import { fault } from '../../common/fault.ts';
 import { type Key, key, type Slot } from '../../common/ids.ts';
 import { noteProgress, noteSize } from '../../common/progress.ts';
 import type { Failure } from '../../common/reply.ts';
@@ -15,7 +16,7 @@ import { crossSlot, tooLarge, unknownCommand, unknownSubcommand, wrongArity } fr
 import { isNoKey, type KeySearch } from './facts.ts';
 import { integerOf } from './parse/integer.ts';
 import { hasLargeValue, tooLargeYet } from './large-values.ts';
-import { KEY_BYTES_MAX, PAYLOAD_BYTES_MAX, VALUE_BYTES_MAX } from './limits.ts';
+import { COSTLY_BYTES_MAX, KEY_BYTES_MAX, PAYLOAD_BYTES_MAX, VALUE_BYTES_MAX, WORD_BYTES } from './limits.ts';
 import { commandOf, type CommandSpec, specIn, subcommandOf } from './registry.ts';
 import { destinationIn } from '../types/generic/sort-options.ts';
 import { firstStreamIn } from '../types/stream/read-options.ts';
@@ -63,10 +64,16 @@ function checkSubcommand(spec: CommandSpec, args: readonly Buffer[]): Failure | 
 function checkSizes(spec: CommandSpec, args: readonly Buffer[]): Checked | Failure {
   const bytesMax = spec.name === 'restore' ? PAYLOAD_BYTES_MAX : VALUE_BYTES_MAX;
   let longest = 0;
+  let bytes = 0;
   for (const { length } of args) {
     noteProgress();
+    bytes += WORD_BYTES + length;
     if (length > longest) longest = length;
   }
+  if (bytes <= KEY_BYTES_MAX) return { spec };
+  const { name } = specIn(spec, args);
+  const costlyMax = COSTLY_BYTES_MAX.get(name) ?? Infinity;
+  if (bytes > costlyMax) return fault('LIMIT', `the arguments of '${name}' may take ${costlyMax >> 20} MiB`);
   if (longest <= KEY_BYTES_MAX) return { spec };
   if (longest > bytesMax || wordsOfKeys(spec, args).some(isLongKey)) return tooLarge;
   return hasLargeValue(args) ? { spec, isLarge: true } : { spec };

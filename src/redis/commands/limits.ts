@@ -53,5 +53,19 @@ export const payloadBytesOf = (bytes: number): number => bytes + (bytes >> 6) + 
 /** The longest argument: whatever DUMP gives. */
 export const PAYLOAD_BYTES_MAX = payloadBytesOf(STRING_BYTES_MAX);
 
+/** What a word counts for in `COSTLY_BYTES_MAX`, besides its length. */
+export const WORD_BYTES = 64;
+
+/** The size of commands whose work grows much faster than they do: each pattern is matched with many names, or each rule read by every server. */
+export const COSTLY_BYTES_MAX: ReadonlyMap<string, number> = new Map([
+  ['acl|setuser', 16 << 20],
+  ...(
+    'keys scan hscan sscan zscan config|get command|list command|info command|docs function|list ' +
+    'pubsub|channels pubsub|shardchannels config|set info latency|histogram latency|reset shutdown'
+  )
+    .split(' ')
+    .map((name) => [name, 1 << 20] as const),
+]);
+
 /** The largest number of connections of one server, as in Redis. Where fewer files may be open, it is lower. */
 export const CLIENTS_MAX = 10_000;

@@ -7,6 +7,7 @@
  *
  * While the cluster has a server of the release before, messages take the way that it knows instead of the mesh (`Relaying`).
  */
+import { TextSet } from '../../common/util/text-set.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import type { Clock } from '../../common/runner.ts';
 import { matchesExactly } from '../commands/glob.ts';
@@ -163,7 +164,7 @@ export class PubSub {
 
   /** The names that have a subscriber and match this pattern. */
   namesOf(kind: Listening, pattern = '*'): readonly string[] {
-    const names = new Set(this.mesh.tables.flatMap((table) => [...table.of(kind).keys()]));
+    const names = new TextSet(this.mesh.tables.flatMap((table) => [...table.of(kind).keys()]));
     return [...names].filter((name) => matchesExactly(pattern, name));
   }
 

@@ -5,6 +5,7 @@
  * are. So the format must be exactly that of Redis.
  */
 import { EMPTY } from '../../common/util/empty.ts';
+import { noteProgress } from '../../common/progress.ts';
 import { Failure, Members, Pairs, type Reply, Simple } from '../../common/reply.ts';
 import { foundBy, hasArity } from '../commands/check.ts';
 import { type CommandNames, REAL_NAMES } from '../commands/command-names.ts';
@@ -66,6 +67,7 @@ function info(names: readonly Buffer[], known: Specs): Reply {
 
 /** The command with this name. That of a subcommand includes its container: `client|id`. */
 function specOf(name: Buffer, known: Specs): CommandSpec | undefined {
+  noteProgress();
   const bar = name.indexOf('|');
   const container = commandOf(bar === -1 ? name : name.subarray(0, bar));
   if (container === undefined || !known.includes(container)) return undefined;
@@ -129,6 +131,7 @@ function docs(names: readonly Buffer[], known: Specs): Reply {
 }
 
 function documentation(spec: CommandSpec): readonly [string, Reply] {
+  noteProgress();
   const entries: (readonly [string, Reply])[] = [
     ['summary', Buffer.from(spec.summary)],
     ['since', Buffer.from(spec.since)],

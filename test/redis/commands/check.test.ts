@@ -22,6 +22,14 @@ function keysIn(...words: readonly string[]): readonly string[] {
 }
 
 describe('checkCommand', () => {
+  it('bounds patterns that are matched with many names, but not values', () => {
+    const long = '*'.repeat(1 << 20);
+    expect(verdict('KEYS', long.slice(1_000))).to.equal('keys');
+    expect(verdict('KEYS', long)).to.equal("LIMIT the arguments of 'keys' may take 1 MiB; nothing was done");
+    expect(verdict('CONFIG', 'GET', ...long.slice(-20_000))).to.match(/^LIMIT .*'config\|get'/);
+    expect(verdict('SET', 'k', long)).to.equal('set');
+  });
+
   it('knows names and numbers of arguments', () => {
     expect(verdict('gEt', 'a')).to.equal('get');
     expect(verdict('GET')).to.equal("ERR wrong number of arguments for 'get' command");

@@ -19,7 +19,7 @@ const tooManyWords = ([, word]: readonly Buffer[]): Failure =>
   echoing(`ERR unknown subcommand or wrong number of arguments for '${textOf(word)}'. Try CLIENT HELP.`);
 
 /** Printable and without blanks, because names are between blanks in CLIENT LIST. */
-const isAttribute = (bytes: Buffer): boolean => bytes.every((byte) => byte >= 0x21 && byte <= 0x7e);
+const isAttribute = (bytes: Buffer): boolean => !/[^!-~]/.test(bytes.toString('latin1'));
 
 /** Names the connection. An empty name removes the old one. */
 export function nameSession(session: Session, name: Buffer): Failure | undefined {
@@ -162,9 +162,9 @@ const help: Reply = [
   'PAUSE <timeout> [WRITE|ALL]',
   '    Suspend all, or just write, clients for <timeout> milliseconds.',
   'NO-EVICT (ON|OFF)',
-  '    No client is ever evicted.',
+  '    Keep this connection when maxmemory-clients is exceeded.',
   'NO-TOUCH (ON|OFF)',
-  '    Accepted, without effect.',
+  '    Commands of this connection do not count as uses of their keys, except TOUCH.',
   'CAPA <option> [<option> ...]',
   '    Accepted, without effect.',
   'REPLY (ON|OFF|SKIP)',
