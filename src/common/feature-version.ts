@@ -84,6 +84,10 @@ const FEATURE_VERSIONS = {
   'nacked-entries': 9,
   /** Blocked clients wait at the owner. */
   waiters: 9,
+  /** A set that Redis would keep as a hash table says so in its record. */
+  'set-encodings': 9,
+  /** Owners keep the cursors of SCAN, so that these hold at every gateway. */
+  'owned-cursors': 9,
 } as const;
 
 export type Feature = keyof typeof FEATURE_VERSIONS;

@@ -1,4 +1,4 @@
-/** Answers whose elements Redis gives in any order, because it keeps large collections in hash tables. */
+/** Answers whose elements Redis gives in any order, because it keeps them in a hash table: some hashes and sorted sets, and what it gathers of sets. */
 import { Members, Pairs, type Reply } from '../../src/common/reply.ts';
 import { decodeReply } from '../../src/redis/protocol/decoder.ts';
 import { encodeReply } from '../../src/redis/protocol/writer.ts';
@@ -10,14 +10,9 @@ const widths: Readonly<Record<string, number>> = {
   hvals: 1,
   hrandfield: 1,
   hscan: 2,
-  smembers: 1,
   sdiff: 1,
-  sinter: 1,
   sunion: 1,
   spop: 1,
-  srandmember: 1,
-  sscan: 1,
-  zrandmember: 1,
   zscan: 2,
 };
 

@@ -7,6 +7,7 @@ import {
   wholeWrittenBytesMax,
 } from '../commands/limits.ts';
 import type { DatabaseMap } from './database-map.ts';
+import type { EncodingLimits } from './encoding-limits.ts';
 import { TOO_LARGE, TOO_LARGE_YET } from './refusal.ts';
 
 export interface Conditions {
@@ -26,6 +27,7 @@ export interface Conditions {
   readonly writtenBytesMax?: number | undefined;
   /** Redis' `proto-max-bulk-len`. */
   readonly stringBytesMax?: number | undefined;
+  readonly encodingLimits?: EncodingLimits | undefined;
   /** Whether anybody hears what commands do to keys. Left out: yes. */
   readonly wantsChanges?: boolean | undefined;
   readonly isFromSource?: boolean | undefined;

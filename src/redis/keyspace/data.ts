@@ -7,6 +7,7 @@ import type { Prng } from '../../common/util/prng.ts';
 import type { Stamp } from '../../common/time.ts';
 import type { AnswerPart } from '../types/answer-part.ts';
 import type { Elements, Kind } from './elements.ts';
+import type { EncodingLimits } from './encoding-limits.ts';
 import type { AllKeys, Entry } from './entry.ts';
 import type { Lookups } from './lookups.ts';
 import type { Pages } from './pages/open-pages.ts';
@@ -55,6 +56,7 @@ export interface Data extends Time {
   readonly pages: Pages;
   /** Redis' `proto-max-bulk-len`: no string grows beyond it. */
   readonly stringBytesMax: number;
+  readonly encodingLimits: EncodingLimits;
   /** Whether a script has called the command. */
   readonly isInScript: boolean;
   /** Runs a script that `args` call. */

@@ -5,11 +5,12 @@
  *
  * Each type says what its elements are (`types/descriptor.ts`). A text is its length, seven bits a byte and the lowest first, and
  * its bytes. Numbers are big-endian. Bit 1 of the form: the collection has outgrown what Redis calls a listpack or an intset, and
- * never goes back. Bit 2: it is a hash whose fields have expiry times (0: never). The other bits are 0: whoever finds one of them
- * set has a record of a later version.
+ * never goes back. Bit 2: it is a hash whose fields have expiry times (0: never). Bit 3: it is a set that has outgrown an intset and
+ * a listpack, too (`types/set/encoding.ts`). The other bits are 0: whoever finds one of them set has a record of a later version.
  */
 import { noteProgress } from '../../common/progress.ts';
 import { putBytes, roomFor } from '../../common/util/short-copy.ts';
+import type { EncodingLimits } from './encoding-limits.ts';
 
 export interface Layout {
   readonly headBytes: number;
@@ -27,7 +28,7 @@ export interface RecordForm {
   /** Whether no two elements have the same first text. */
   readonly isUnique: boolean;
   /** Whether Redis would leave its compact encoding with so many elements and this text. Undefined: it has only one. */
-  readonly outgrows: ((size: number, text: Buffer) => boolean) | undefined;
+  readonly outgrows: ((size: number, text: Buffer, limits: EncodingLimits) => boolean) | undefined;
   /** Sorts a record that was built in another order, as from a dump. Undefined: elements stay in the order in which they came. */
   readonly inOrder: ((record: Buffer) => Buffer) | undefined;
   /** Whether each element has an expiry time in the place of a score. */
@@ -44,10 +45,8 @@ export interface Contents {
 export const HEAD_BYTES = 2;
 const OUTGROWN = 2;
 const TIMED = 4;
+const TABLE = 8;
 export const SCORE_BYTES = 8;
-
-/** With a longer text, Redis would not keep a hash or a sorted set as a listpack. */
-export const LISTPACK_BYTES_MAX = 64;
 
 const MORE = 0x80;
 const SEVEN_BITS = 0x7f;
@@ -113,8 +112,14 @@ export const isOutgrown = (bytes: Buffer): boolean => ((bytes[1] ?? 0) & OUTGROW
 
 export const hasTimes = (bytes: Buffer): boolean => ((bytes[1] ?? 0) & TIMED) > 0;
 
+export const isTable = (bytes: Buffer): boolean => ((bytes[1] ?? 0) & TABLE) > 0;
+
+export function markTable(bytes: Buffer): void {
+  bytes[1] = (bytes[1] ?? 0) | TABLE;
+}
+
 /** Whether it is in no form of a later version. */
-export const hasKnownForm = (bytes: Buffer): boolean => ((bytes[1] ?? 1) & ~(OUTGROWN | TIMED)) === 0;
+export const hasKnownForm = (bytes: Buffer): boolean => ((bytes[1] ?? 1) & ~(OUTGROWN | TIMED | TABLE)) === 0;
 
 /** Texts are parts of `bytes`. Undefined if these are damaged. */
 export function decodeContents({ fixedBytes, width }: Layout, bytes: Buffer): Contents | undefined {

@@ -11,6 +11,7 @@ import { databaseOf, isHidden, type Key, PAGES } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { Entry } from './entry.ts';
 import type { Element } from './packed.ts';
+import { isArrivalRow } from './pages/arrivals.ts';
 import { isLarge, type Large, sizeOfLarge } from './pages/large.ts';
 import { heightOf } from './pages/page.ts';
 import { hasTimes, HEAD_BYTES, isOutgrown, lengthAt, SCORE_BYTES } from './record.ts';
@@ -126,6 +127,7 @@ const CHECKSUM_BYTES = 4;
 
 function listpackBytes(bytes: Buffer, from: number, to: number): number {
   const length = to - from;
+  if (isArrivalRow(bytes, from, length)) return 0;
   let digits = 0;
   while (digits < Math.min(length, DIGITS_MAX) && isDigit(bytes[to - 1 - digits])) digits += 1;
   if (digits === length) return NUMBER_BYTES[length] ?? 0;

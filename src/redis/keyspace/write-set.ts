@@ -35,8 +35,9 @@ import type { Message } from '../pubsub/channels.ts';
 import { maySee, type User } from '../users/rights.ts';
 import { isLongKey, KEY_BYTES_MAX, RECORD_BYTES_MAX, WRITTEN_BYTES_MAX } from '../commands/limits.ts';
 import type { AnswerPart } from '../types/answer-part.ts';
-import { checkLengths, type Conditions, stringBytesMaxOf, wholeWrittenBytesMaxOf } from './conditions.ts';
+import { checkLengths, stringBytesMaxOf, wholeWrittenBytesMaxOf } from './conditions.ts';
 import type { Elements, Kind } from './elements.ts';
+import { ENCODING_LIMITS_PRESET, type EncodingLimits } from './encoding-limits.ts';
 import {
   type AllKeys,
   bytesOfEffect,
@@ -54,6 +55,7 @@ import { isLarge, isLargeEntry, type Large, largeIn, rootsOf, save } from './pag
 import type { Pages } from './pages/open-pages.ts';
 import type { PageId } from './pages/page.ts';
 import { asRecord, copyOf } from './pages/whole-collection.ts';
+import type { Underlying } from './underlying.ts';
 import {
   ELSEWHERE,
   ONLY_SHORT_KEYS,
@@ -65,7 +67,7 @@ import {
 } from './refusal.ts';
 import { typeNamed, typeOfRecord } from '../types/table.ts';
 import type { Data } from './data.ts';
-import { isPast, NEVER, NO_TIME, type Time } from './time.ts';
+import { isPast, NEVER, NO_TIME } from './time.ts';
 import { joined } from '../types/string/paged-string.ts';
 import { isPagedString } from '../types/string/paged-type.ts';
 
@@ -76,23 +78,9 @@ export interface Scripts {
   run(args: readonly Buffer[], writeSet: WriteSet): Reply;
 }
 
-/** What a write set lies on. */
-export interface ReadView extends Time, Conditions {
-  /** For commands whose answer is left to chance. */
-  readonly random: Prng;
+/** What a write set lies on, and who runs its scripts. */
+export interface ReadView extends Underlying {
   readonly scripts?: Scripts | undefined;
-  /** A command has taken a field for gone that expired at this time. */
-  noteLapse?(time: number): void;
-  /** Also finds what has expired. */
-  find(key: Key): Entry | undefined;
-  /** Whether the key is in the partition of this data. Left out: every key is. */
-  holds?(key: Key): boolean;
-  /** A script or a pattern asks for a key that its command does not name. */
-  stray?(): void;
-  /** For a command that comes upon many keys: from now on it says whether they take too long. */
-  timer?(): () => boolean;
-  /** Adds what it has changed, unless that has changed again above it. Undefined, or left out: it has only some of all keys. */
-  below?(changed: Changed): Committed | undefined;
 }
 
 export type Write = (args: readonly Buffer[], writeSet: WriteSet) => Reply;
@@ -193,6 +181,10 @@ export class WriteSet implements Data, ReadView {
 
   get stringBytesMax(): number {
     return stringBytesMaxOf(this.#readView);
+  }
+
+  get encodingLimits(): EncodingLimits {
+    return this.#readView.encodingLimits ?? ENCODING_LIMITS_PRESET;
   }
 
   get scripts(): Scripts | undefined {
@@ -327,7 +319,7 @@ export class WriteSet implements Data, ReadView {
   }
 
   get #collections(): Opened {
-    return (this.#opened ??= new Opened(this.#under, this.recordBytes));
+    return (this.#opened ??= new Opened(this.#under, this));
   }
 
   /** What has expired is absent. */

@@ -1,19 +1,28 @@
 /** A collection of any type, decoded from its record (`keyspace/record.ts`): for backups, exports, and commands that store a result. */
-import { decodeContents, encodeContents, hasKnownForm, isOutgrown } from '../keyspace/record.ts';
+import { decodeContents, encodeContents, hasKnownForm, isOutgrown, markTable } from '../keyspace/record.ts';
 import { type CollectionType, typeOfRecord, typeWith } from './table.ts';
 
 export interface Collection {
   readonly type: CollectionType;
   /** Whether Redis would no longer keep it as a listpack or an intset, as `OBJECT ENCODING` tells. */
   readonly isOutgrown: boolean;
+  /** Of a set that Redis would keep as a hash table, although its members may not tell. */
+  readonly isTable?: boolean;
   /** Of a hash, fields and values in turn. */
   readonly texts: readonly Buffer[];
   /** Of a sorted set: as many as there are texts. Of a hash with fields that expire: the time of each, or 0. */
   readonly scores: readonly number[];
 }
 
-export const encodeCollection = (collection: Collection): Buffer =>
-  encodeContents(typeWith(collection.type, collection.scores), collection.isOutgrown, collection);
+export function encodeCollection(collection: Collection): Buffer {
+  const record = encodeContents(
+    typeWith(collection.type, collection.scores),
+    collection.isOutgrown,
+    collection,
+  );
+  if (collection.isTable === true) markTable(record);
+  return record;
+}
 
 /** The type alone; undefined if it is one of a later version. */
 export const typeOfCollection = (bytes: Buffer): CollectionType | 'string' | undefined =>

@@ -5,8 +5,10 @@
  * Descriptors set their fields in this order: objects of the same shape are read faster.
  */
 import type { Feature } from '../../common/feature-version.ts';
+import type { EncodingLimits } from '../keyspace/encoding-limits.ts';
 import type { Element, Packed } from '../keyspace/packed.ts';
-import type { Form } from '../keyspace/pages/tree.ts';
+import type { Visited } from '../keyspace/pages/items.ts';
+import type { Form, Tree } from '../keyspace/pages/tree.ts';
 import type { Contents, RecordForm } from '../keyspace/record.ts';
 import type { Family } from '../rdb/opening.ts';
 import type { RdbWriter } from '../rdb/plain.ts';
@@ -22,6 +24,8 @@ export interface TypeDescriptor<Name extends string = string> extends RecordForm
   /** As OBJECT ENCODING says it, before and after it has outgrown the compact one. */
   readonly encodings: readonly [compact: string, outgrown: string];
   readonly pages: PagedForm;
+  /** Whether the pages for this record get an index with the order of its elements. Left out: any index is of another kind. */
+  readonly keepsArrivals?: ((record: Packed, limits: EncodingLimits) => boolean) | undefined;
   readonly rdb: RdbForm;
   readonly restore: RestoreForm;
   /** What all servers must know before this record is stored, besides collections. */
@@ -49,10 +53,19 @@ export interface PagedForm {
   readonly index: TreeForm | undefined;
   /** Whether it is the index that has the elements in the order of a record. */
   readonly isListedByIndex: boolean;
+  /** Its elements in the order in which clients see them. Left out, or undefined: that of the tree. */
+  readonly listedOf?: ((large: Trees) => Visited | undefined) | undefined;
   /** How many times each element is stored, for MEMORY USAGE. */
   readonly copies: number;
   /** Appends an element of the tree that lists them, as a record has it. */
   readonly decode: (page: Packed, place: number, texts: Buffer[], scores: number[]) => void;
+}
+
+/** Of a large collection. */
+export interface Trees {
+  isOutgrown: boolean;
+  readonly elements: Tree;
+  readonly index: Tree | undefined;
 }
 
 export interface TreeForm extends Form {

@@ -1,19 +1,25 @@
 /**
  * HSCAN, SSCAN and ZSCAN: `key cursor [MATCH pattern] [COUNT count] [NOVALUES | NOSCORES]`.
  *
- * The elements of a small collection come in one answer, whatever the cursor and the count, as those of Redis do. Those of a large
- * one come by the checksums of their names, and the cursor is the next checksum.
+ * What Redis would keep in a compact encoding comes in one answer, whatever the cursor and the count. Any other elements
+ * come by the checksums of their names, and the cursor is the next checksum.
  */
 import { addAll } from '../../common/util/add-to.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { matchesExactly } from '../commands/glob.ts';
-import { elementScanOptionsOf } from '../commands/parse/scan-options.ts';
+import { elementScanOptionsOf, type ScanOptions } from '../commands/parse/scan-options.ts';
 import type { Elements } from '../keyspace/elements.ts';
 import type { Part, Scan } from '../keyspace/pages/items.ts';
+import { answerBytesMax, gatheredBytesOf } from './gathering.ts';
 
 const CHECKSUMS = 2n ** 32n;
+
+/** So many elements are read together. Those that do not match are not kept. */
+const PART_ELEMENTS = 256;
+
+type RowOf<Item> = (item: Item) => readonly [Buffer, ...Buffer[]];
 
 interface Scanned<Item> extends Elements {
   part(scan: Scan): Part<Item>;
@@ -23,7 +29,7 @@ interface Scanned<Item> extends Elements {
 export function scanOf<Item>(
   [name = EMPTY, , cursor = EMPTY, ...words]: readonly Buffer[],
   open: () => Scanned<Item>,
-  rowOf: (item: Item) => readonly [Buffer, ...Reply[]],
+  rowOf: RowOf<Item>,
 ): Reply {
   // Redis looks at the key between the two.
   const bare = elementScanOptionsOf(name, [cursor]);
@@ -31,14 +37,26 @@ export function scanOf<Item>(
   const elements = open();
   if (elements.size === 0) return [Buffer.from('0'), []];
   const options = elementScanOptionsOf(name, [cursor, ...words]);
-  if (options instanceof Failure) return options;
-  const { next, items } = elements.part({ from: Number(options.cursor % CHECKSUMS), count: options.count });
-  const found: Reply[] = [];
-  for (const item of items) {
-    noteProgress();
-    const row = rowOf(item);
-    if (matchesExactly(options.match, row[0].toString('latin1')))
+  return options instanceof Failure ? options : pageOf(elements, options, rowOf);
+}
+
+/** It ends early where a longer answer might be refused. */
+function pageOf<Item>(elements: Scanned<Item>, options: ScanOptions, rowOf: RowOf<Item>): Reply {
+  const found: Buffer[] = [];
+  let from = Number(options.cursor % CHECKSUMS);
+  let left = options.count;
+  let room = answerBytesMax() / 2;
+  do {
+    const { next, items } = elements.part({ from, count: Math.min(left, PART_ELEMENTS) });
+    for (const item of items) {
+      noteProgress();
+      const row = rowOf(item);
+      if (!matchesExactly(options.match, row[0].toString('latin1'))) continue;
       addAll(found, options.isNamesOnly ? [row[0]] : row);
-  }
-  return [Buffer.from(String(next)), found];
+      room -= gatheredBytesOf(row);
+    }
+    from = next;
+    left -= PART_ELEMENTS;
+  } while (from !== 0 && left > 0 && room > 0);
+  return [Buffer.from(String(from)), found];
 }

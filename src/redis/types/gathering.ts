@@ -16,6 +16,10 @@ export const TOO_LONG_AN_ANSWER = new Refusal(
   ),
 );
 
+/** What these texts count. */
+export const gatheredBytesOf = (texts: readonly Buffer[]): number =>
+  texts.reduce((sum, { length }) => sum + length + ELEMENT_BYTES, 0);
+
 /** @throws Refusal if so many elements are too much, however short they are. */
 export function checkCount(count: number): void {
   if (count * ELEMENT_BYTES > answerBytesMax()) throw TOO_LONG_AN_ANSWER;

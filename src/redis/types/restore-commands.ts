@@ -23,11 +23,15 @@ export function* batchesOf(
   for (const run of runsOf(elements)) yield { words: [name, key, ...run.flat()], added: run.length };
 }
 
-/** In the order in which slaves keep names (`keyspace/pages/names.ts`). So a command changes few of their pages, and not nearly all. */
+/**
+ * In the order in which slaves keep names (`keyspace/pages/names.ts`). So a command changes few of their pages, and not nearly all.
+ * Few elements keep their order, which clients may see.
+ */
 export function inStoredOrder(
   names: readonly Buffer[],
   elementAt: (name: Buffer, index: number) => Element,
 ): readonly Element[] {
+  if (names.length < ELEMENTS_MAX) return names.map(elementAt);
   const placed = names.map((name, index) => ({ place: checksum(name), element: elementAt(name, index) }));
   placed.sort((one, other) => one.place - other.place);
   return placed.map(({ element }) => element);

@@ -60,12 +60,11 @@ export const passedOver: ReadonlySet<string> = new Set(
   commandlog-request-larger-than crash-log-enabled crash-memcheck-enabled
   debug-context disable-thp dual-channel-replication-enabled dynamic-hz enable-debug-assert enable-debug-command
   enable-module-command enable-protected-configs events-per-io-thread extended-redis-compatibility
-  hash-max-listpack-entries hash-max-listpack-value hash-max-ziplist-entries hash-max-ziplist-value hash-seed
-  hide-user-data-from-log hll-sparse-max-bytes hz ignore-warnings io-threads io-threads-always-active
+  hash-seed hide-user-data-from-log hll-sparse-max-bytes hz ignore-warnings io-threads io-threads-always-active
   io-threads-do-reads jemalloc-bg-thread key-load-delay key-memory-histograms
   lazyexpire-nested-arbitrary-keys lazyfree-lazy-eviction
   lazyfree-lazy-expire lazyfree-lazy-server-del lazyfree-lazy-user-del lazyfree-lazy-user-flush
-  list-compress-depth list-max-listpack-size list-max-ziplist-entries list-max-ziplist-size
+  list-compress-depth list-max-ziplist-entries
   list-max-ziplist-value loading-process-events-interval-bytes locale-collate log-timestamp-format lookahead
   lua-enable-deprecated-api lua-enable-insecure-api lua-replicate-commands lua-time-limit masterauth masteruser
   max-new-connections-per-cycle max-new-tls-connections-per-cycle maxmemory-eviction-tenacity
@@ -79,7 +78,7 @@ export const passedOver: ReadonlySet<string> = new Set(
   repl-timeout replica-announce-ip replica-announce-port replica-announced replica-full-sync-buffer-limit
   replica-ignore-disk-write-errors replica-ignore-maxmemory replica-lazy-flush replica-priority replica-read-only
   replica-serve-stale-data req-res-logfile sanitize-dump-payload server-cpulist server_cpulist
-  set-max-intset-entries set-max-listpack-entries set-max-listpack-value set-proc-title shutdown-on-sigint
+  set-proc-title shutdown-on-sigint
   shutdown-on-sigterm shutdown-timeout slave-announce-ip slave-announce-port slave-ignore-maxmemory slave-lazy-flush
   slave-priority slave-read-only slave-serve-stale-data slot-migration-max-failover-repl-bytes slowlog-entry-max-argc
   slowlog-entry-max-string-len socket-mark-id stop-writes-on-bgsave-error
@@ -87,8 +86,7 @@ export const passedOver: ReadonlySet<string> = new Set(
   syslog-facility syslog-ident tcp-backlog tcp-keepalive tls-auto-reload-interval tls-client-cert-file
   tls-client-key-file tls-client-key-file-pass tls-dh-params-file tls-prefer-server-ciphers
   tls-session-cache-size tls-session-cache-timeout tls-session-caching tracking-table-max-keys
-  use-exit-on-panic vset-force-single-threaded-execution watchdog-period zset-max-listpack-entries
-  zset-max-listpack-value zset-max-ziplist-entries zset-max-ziplist-value
+  use-exit-on-panic vset-force-single-threaded-execution watchdog-period
 `
     .trim()
     .split(/\s+/),

@@ -82,7 +82,7 @@ describe('a collection as a record', () => {
       [0, 0],
       [0, 99],
       [1, 1],
-      [1, 8],
+      [1, 16],
     ] as const) {
       const bytes = encodeCollection(hash());
       bytes[at] = byte;

@@ -22,6 +22,7 @@ import {
 } from '../../../src/common/reply.ts';
 import { type Stamp, stamp } from '../../../src/common/time.ts';
 import { interpreter } from '../../support/fakes/dispatcher-options.ts';
+import { ENCODING_LIMITS_PRESET } from '../../../src/redis/keyspace/encoding-limits.ts';
 import {
   WriteSet,
   type Effect,
@@ -44,6 +45,7 @@ export class Model implements ReadView {
   random = prng(1);
   hasStringsOnly = false;
   recordBytes = 4_096;
+  encodingLimits = ENCODING_LIMITS_PRESET;
 
   /** `scripts`: of several models, which then compile each script once. */
   constructor(scripts = interpreter().within(1_000)) {

@@ -4,6 +4,9 @@ import { expect } from 'chai';
 import { key } from '../../../src/common/ids.ts';
 import { prng } from '../../../src/common/util/prng.ts';
 import type { Effect } from '../../../src/redis/keyspace/entry.ts';
+import { stamp } from '../../../src/common/time.ts';
+import { nowhere } from '../../../src/redis/keyspace/nowhere.ts';
+import { WriteSet } from '../../../src/redis/keyspace/write-set.ts';
 import { Opened } from '../../../src/redis/keyspace/opened.ts';
 import { List } from '../../../src/redis/types/list/list.ts';
 import { COLLECTION_TYPES } from '../../../src/redis/types/table.ts';
@@ -14,7 +17,7 @@ function afterLastPop(keepsEmpty: boolean): readonly Effect[] {
   const stored = { value: Buffer.of(List.type.code, 0, 1, 0x61), isCollection: true, expiresAt: 0 };
   const opened = new Opened(
     { random: prng(0), find: () => stored, add: (effect) => effects.push(effect) },
-    4_096,
+    new WriteSet(nowhere(stamp(0))),
   );
   const kind = { type: { ...List.type, keepsEmpty } };
   new List(opened.open(key('l'), kind).held).pop('left', 1);

@@ -96,7 +96,7 @@ function saysTheSame(args: readonly Buffer[], theirs: string, mine: string): boo
   // Piazza calls itself Redis.
   if (theirs === mine.replace(' Redis command ', ' command ')) return true;
   const isNamesOnly = args.some((arg) => /^no(values|scores)$/i.test(arg.toString()));
-  const form = isNamesOnly ? 'sscan' : `${args[0]}`.toLowerCase();
+  const form = isNamesOnly ? 'hkeys' : `${args[0]}`.toLowerCase();
   return settled(form, theirs) === settled(form, mine);
 }
 

@@ -60,7 +60,7 @@ function optionsOf(words: readonly Buffer[], command: string): ScanOptions | Fai
   }
   return parser.finish({
     cursor: BigInt(cursor),
-    count: Math.min(COUNT_MAX, count),
+    count: command === 'scan' ? Math.min(COUNT_MAX, count) : count,
     match,
     type,
     isNamesOnly,

@@ -2,6 +2,7 @@
 import { noteProgress } from '../../../common/progress.ts';
 import { answerBytesMax, Gathering, TOO_LONG_AN_ANSWER } from '../../types/gathering.ts';
 import type { Packed } from '../packed.ts';
+import { checksumsOf } from './names.ts';
 import type { Span, Tree, Visit } from './tree.ts';
 
 export interface Items<Item> {
@@ -143,4 +144,16 @@ export function partOn<Item>(tree: Tree, { from, count }: Scan, itemAt: ItemAt<I
   const checksumAt = (place: number): number => tree.at(place)?.[0]?.readUInt32BE() ?? 0;
   while (end < tree.size && checksumAt(end) === checksumAt(end - 1)) end += 1;
   return { next: end < tree.size ? checksumAt(end) : 0, items: new ItemsOn(tree, itemAt).slice(start, end) };
+}
+
+/** The same for a record, with the same cursors: it may move to pages during a scan. */
+export function partIn<Item>(record: Packed, { from, count }: Scan, itemAt: ItemAt<Item>): Part<Item> {
+  const sums = checksumsOf(record);
+  const left = sums.filter((sum) => sum >= from).sort();
+  const last = left[count - 1] ?? Infinity;
+  const items: Item[] = [];
+  sums.forEach((sum, place) => {
+    if (sum >= from && sum <= last) items.push(itemAt(record, place));
+  });
+  return { next: left.find((sum) => sum > last) ?? 0, items };
 }

@@ -9,15 +9,16 @@
  * (`tree.ts`), as their type says. Each change makes a new version: whoever watches the key, or reads it at a replica, need look at
  * this record alone.
  */
-import { hasTimes, HEAD_BYTES, isOutgrown, putHead } from '../record.ts';
+import { hasTimes, HEAD_BYTES, isOutgrown, isTable, markTable, putHead } from '../record.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { putText, roomFor } from '../../../common/util/short-copy.ts';
 import type { Entry } from '../entry.ts';
+import type { Visited } from './items.ts';
 import type { Pages } from './open-pages.ts';
 import { PAGE_ID_BYTES, type PageId } from './page.ts';
 import { type Lifetime, TimeIndex } from './time-index.ts';
 import { Tree } from './tree.ts';
-import type { TypeDescriptor } from '../../types/descriptor.ts';
+import type { Trees, TypeDescriptor } from '../../types/descriptor.ts';
 import { typeOfRecord } from '../../types/table.ts';
 import type { Packed } from '../packed.ts';
 import { DAMAGED } from '../refusal.ts';
@@ -68,12 +69,12 @@ export function rootsOf(record: Buffer): readonly PageId[] {
   return roots;
 }
 
-export interface Large {
+export interface Large extends Trees {
   readonly type: TypeDescriptor;
-  isOutgrown: boolean;
-  readonly elements: Tree;
-  readonly index: Tree | undefined;
+  isTable: boolean;
   readonly version: number;
+  /** The number for the next element that comes, once somebody has looked for it (`arrivals.ts`). */
+  nextArrival: number | undefined;
 }
 
 /** @throws Refusal if it is damaged. */
@@ -91,25 +92,36 @@ export function largeIn(record: Buffer, pages: Pages): Large {
   return {
     type,
     isOutgrown: isOutgrown(record),
+    isTable: isTable(record),
     elements: new Tree(pages, form.elements, root, size),
     index,
     version: record.readUInt32BE(VERSION_AT),
+    nextArrival: undefined,
   };
 }
 
-/** The tree that has the elements in the order of a record. */
+/** The tree whose elements are listed. */
 export const listedTreeOf = ({ type, elements, index }: Large): Tree =>
   type.pages.isListedByIndex ? (index ?? elements) : elements;
 
+/** Its elements in the order in which clients see them. */
+export const listedOf = (large: Large): Visited => large.type.pages.listedOf?.(large) ?? listedTreeOf(large);
+
+/** Undefined unless it is a hash or a set that knows in which order its elements came (`arrivals.ts`). */
+export const arrivalsOf = ({ type, index }: Large): Tree | undefined =>
+  type.keepsArrivals === undefined ? undefined : index;
+
 /** Moves a record to pages. Nothing is written before it is saved. */
-export function planted(type: TypeDescriptor, record: Packed, pages: Pages): Large {
+export function planted(type: TypeDescriptor, record: Packed, pages: Pages, hasIndex = true): Large {
   const { elements, index } = type.pages;
   return {
     type,
     isOutgrown: isOutgrown(record.bytes),
+    isTable: isTable(record.bytes),
     elements: Tree.plant(pages, elements, elements.elementsOf(record)),
-    index: index && Tree.plant(pages, index, index.elementsOf(record)),
+    index: hasIndex ? index && Tree.plant(pages, index, index.elementsOf(record)) : undefined,
     version: 0,
+    nextArrival: undefined,
   };
 }
 
@@ -133,6 +145,7 @@ export function recordOf(large: Large, roots: readonly PageId[]): Buffer {
   const rootsFrom = times === undefined ? ROOTS_AT : TIMED_ROOTS_AT;
   const record = roomFor(rootsFrom + PAGE_ID_BYTES * roots.length);
   putHead(record, type, isOutgrown);
+  if (large.isTable) markTable(record);
   record[1] = (record[1] ?? 0) | ON_PAGES;
   record.writeUInt32BE(elements.size, SIZE_AT);
   record.writeUInt32BE((version + 1) % VERSIONS, VERSION_AT);

@@ -20,21 +20,29 @@ export function namedKey(name: Buffer): Buffer {
 
 export const nameIn = (key: Buffer): Buffer => key.subarray(CHECKSUM_BYTES);
 
-/** The elements of a record as such a tree has them. `valueAt`: the second text of each, if they have one. */
-export function* byName(record: Packed, valueAt?: (place: number) => Buffer): Iterable<Element> {
-  // Numbers are compared faster than the keys that begin with them.
+/** Of the names in a record. */
+export function checksumsOf(record: Packed): Uint32Array {
   const sums = new Uint32Array(record.size);
-  const places: number[] = [];
   for (let place = 0; place < record.size; place += 1) {
     noteProgress();
     sums[place] = checksum(record.textAt(place));
-    places.push(place);
   }
-  places.sort((one, other) => {
+  return sums;
+}
+
+/** The places of a record, in the order of such a tree. */
+export function placesByName(record: Packed): readonly number[] {
+  // Numbers are compared faster than the keys that begin with them.
+  const sums = checksumsOf(record);
+  return Array.from(sums.keys()).sort((one, other) => {
     noteProgress();
     return (sums[one] ?? 0) - (sums[other] ?? 0) || record.compareAt(one, record.textAt(other));
   });
-  for (const place of places) {
+}
+
+/** The elements of a record as such a tree has them. `valueAt`: the second text of each, if they have one. */
+export function* byName(record: Packed, valueAt?: (place: number) => Buffer): Iterable<Element> {
+  for (const place of placesByName(record)) {
     const name = namedKey(record.textAt(place));
     yield valueAt === undefined ? [name] : [name, valueAt(place)];
   }

@@ -7,7 +7,7 @@ import type { Entry } from '../entry.ts';
 import { Refusal, TOO_MUCH } from '../refusal.ts';
 import { pagesOf } from './write-set-pages.ts';
 import { isHeavier, ItemsOn } from './items.ts';
-import { isLargeEntry, type Large, largeIn, listedTreeOf, recordOf, timesOf, treesOf } from './large.ts';
+import { isLargeEntry, type Large, largeIn, listedOf, recordOf, timesOf, treesOf } from './large.ts';
 import type { Pages } from './open-pages.ts';
 import { encodeContents } from '../record.ts';
 import { PART_BYTES_MAX } from '../../commands/limits.ts';
@@ -24,7 +24,7 @@ export function asRecord(large: Large, from = 0, to = large.elements.size): Buff
   const texts: Buffer[] = [];
   const scores: number[] = [];
   const times = timesOf(large);
-  new ItemsOn(listedTreeOf(large), (page, place) => {
+  new ItemsOn(listedOf(large), (page, place) => {
     decode(page, place, texts, scores);
     if (times !== undefined) scores.push(times.timeOf(page.textAt(place)));
   }).slice(from, to);
@@ -90,7 +90,7 @@ function wholePartOf(
   let to = from;
   let left = bytes;
   let longLeft = valueBytes;
-  listedTreeOf(large).visit({ from, to: size }, (page, first, last) => {
+  listedOf(large).visit({ from, to: size }, (page, first, last) => {
     for (let place = first; place < last && (left > 0 || to === from); place += 1, to += 1) {
       const length = page.startOf(place + 1) - page.startOf(place);
       if (length > PART_BYTES_MAX && length <= longLeft) longLeft -= length;

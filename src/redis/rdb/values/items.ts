@@ -14,6 +14,7 @@ import {
   textAt,
   textBytes,
 } from '../../keyspace/record.ts';
+import { ENCODING_LIMITS_PRESET, type EncodingLimits } from '../../keyspace/encoding-limits.ts';
 import { withSpare } from '../../commands/limits.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { noteProgress } from '../../../common/progress.ts';
@@ -44,6 +45,7 @@ export class Items {
   textBytesMax: number;
   /** The most texts, where nobody takes parts. */
   countMax = Infinity;
+  encodingLimits = ENCODING_LIMITS_PRESET;
   /** Those of the dump. A payload has none. */
   templates = NO_TEMPLATES;
   readonly #type: RecordForm;
@@ -137,7 +139,7 @@ export class Items {
     putHead(this.#bytes, type, false);
     const record = this.#bytes.subarray(0, this.#end);
     if (type.isUnique && hasTwice(record, layout, count)) return 'the same item twice';
-    if (hasOutgrown(record, type, count / layout.width)) putHead(record, type, true);
+    if (hasOutgrown(record, type, count / layout.width, this.encodingLimits)) putHead(record, type, true);
     return type.inOrder?.(record) ?? record;
   }
 
@@ -183,12 +185,17 @@ export class Items {
 }
 
 /** A large collection has outgrown the compact encoding with its first text, so few are looked at. */
-function hasOutgrown(record: Buffer, { layout, outgrows }: RecordForm, size: number): boolean {
+function hasOutgrown(
+  record: Buffer,
+  { layout, outgrows }: RecordForm,
+  size: number,
+  limits: EncodingLimits,
+): boolean {
   if (outgrows === undefined) return false;
   const place = { at: HEAD_BYTES };
   for (let index = 0; place.at < record.length; index += 1) {
     if (index % layout.width === 0) place.at += layout.fixedBytes;
-    if (outgrows(size, textAt(record, place) ?? EMPTY)) return true;
+    if (outgrows(size, textAt(record, place) ?? EMPTY, limits)) return true;
   }
   return false;
 }

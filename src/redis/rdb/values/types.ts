@@ -8,6 +8,7 @@ import type { Templates } from '../templates.ts';
 import { arrays } from './array.ts';
 import type { Encodings, Read, Skip } from './encoding.ts';
 import { timedHashType } from '../../types/hash/type.ts';
+import type { EncodingLimits } from '../../keyspace/encoding-limits.ts';
 import { withoutExpired } from '../../keyspace/field-times.ts';
 import { stamp } from '../../../common/time.ts';
 import { Items } from './items.ts';
@@ -71,6 +72,7 @@ export interface Limits {
   /** The most texts in a record, and who takes the parts of a collection that has more. If nobody does, that is too large. */
   readonly textsMax?: number;
   readonly take?: (part: DumpValue) => void;
+  readonly encodingLimits?: EncodingLimits;
 }
 
 /**
@@ -100,7 +102,7 @@ export function* readValue(number: number, bytes: Arrivals, limits: Limits): Rea
 function* readCollection(
   [descriptor, read]: readonly [Descriptor, Read],
   bytes: Arrivals,
-  { bytesMax, textBytesMax = bytesMax, textsMax = Infinity, take, templates }: Limits,
+  { bytesMax, textBytesMax = bytesMax, textsMax = Infinity, take, templates, encodingLimits }: Limits,
 ): Reading<DumpValue | undefined> {
   const type = descriptor.name;
   const valueOf = (record: Buffer | string): DumpValue => {
@@ -114,6 +116,7 @@ function* readCollection(
   items.textBytesMax = textBytesMax;
   items.countMax = textsMax;
   items.templates = templates ?? items.templates;
+  items.encodingLimits = encodingLimits ?? items.encodingLimits;
   yield* read(bytes, items);
   if (items.isOver) return { type, value: undefined, isCollection: true };
   return items.count === 0 && !descriptor.keepsEmpty ? undefined : valueOf(items.toRecord());

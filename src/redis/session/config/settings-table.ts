@@ -29,15 +29,7 @@ export const ZONE = 'availability-zone';
 /** Nothing here depends on these, so every value that Redis takes is taken, and shown. */
 export const idle: readonly Idle[] = [
   // How Redis keeps types that do not exist here.
-  ['hash-max-listpack-entries', '512', integer()],
-  ['hash-max-listpack-value', '64', size()],
   ['list-compress-depth', '0', int],
-  ['list-max-listpack-size', '-2', integer(-INT_MAX - 1, INT_MAX)],
-  ['set-max-intset-entries', '512', integer()],
-  ['set-max-listpack-entries', '128', integer()],
-  ['set-max-listpack-value', '64', size()],
-  ['zset-max-listpack-entries', '128', integer()],
-  ['zset-max-listpack-value', '64', size()],
   ['stream-node-max-bytes', '4096', size()],
   ['stream-node-max-entries', '100', integer()],
   ['hll-sparse-max-bytes', '3000', size()],

@@ -1,8 +1,13 @@
 /** The settings of Redis that have an effect at every server, and what their values mean. */
 import { INTEGER_MAX } from '../../commands/parse/integer.ts';
-import { events, INT_MAX, integer, type Reader, yesOrNo } from './setting-values.ts';
+import { events, INT_MAX, integer, type Reader, size, yesOrNo } from './setting-values.ts';
 import { bytesOrPercent, outputLimits, outputLimitsIn, percentiles } from './tuning-values.ts';
 import { type Lfu, LFU_PRESET } from '../../../common/maxmemory.ts';
+import {
+  ENCODING_LIMITS_PRESET,
+  type EncodingLimits,
+  type ListpackLimits,
+} from '../../keyspace/encoding-limits.ts';
 import type { ClientLimits } from '../../protocol/client-limits.ts';
 
 /** Which events about keys clients are sent. */
@@ -24,6 +29,12 @@ export const tuned: readonly (readonly [name: string, preset: string, read: Read
   ['latency-tracking-info-percentiles', '50 99 99.9', percentiles],
   [OUTPUT_LIMITS, 'normal 0 0 0 slave 268435456 67108864 60 pubsub 67108864 0 0', outputLimits],
   ['maxmemory-clients', '0', bytesOrPercent],
+  ...(['hash', 'set', 'zset'] as const).flatMap((type) => [
+    [`${type}-max-listpack-entries`, `${ENCODING_LIMITS_PRESET[type].entries}`, integer()] as const,
+    [`${type}-max-listpack-value`, `${ENCODING_LIMITS_PRESET[type].valueBytes}`, size()] as const,
+  ]),
+  ['set-max-intset-entries', `${ENCODING_LIMITS_PRESET.intsetEntries}`, integer()],
+  ['list-max-listpack-size', `${ENCODING_LIMITS_PRESET.listSize}`, integer(-INT_MAX - 1, INT_MAX)],
 ];
 
 /** A time of Infinity turns its feature off. */
@@ -34,6 +45,7 @@ export interface Tuning {
   /** Undefined: latencies are not tracked. */
   readonly percentiles: readonly number[] | undefined;
   readonly clients: ClientLimits;
+  readonly encodingLimits: EncodingLimits;
 }
 
 /** As in Redis, clients may always have so much. */
@@ -47,6 +59,10 @@ export function tuningOf(valueOf: (name: string) => string): Tuning {
   const spikeMs = numberOf('latency-monitor-threshold') || Infinity;
   const unit = valueOf('maxmemory-clients').endsWith('%') ? numberOf('maxmemory') / 100 : 1;
   const shown = valueOf('latency-tracking-info-percentiles').split(' ').filter(Boolean).map(Number);
+  const listpackOf = (type: string): ListpackLimits => ({
+    entries: numberOf(`${type}-max-listpack-entries`),
+    valueBytes: numberOf(`${type}-max-listpack-value`),
+  });
   return {
     lfu: { logFactor: numberOf('lfu-log-factor'), decayMinutes: numberOf('lfu-decay-time') },
     slowLog: { slowMs, entriesMax: numberOf('slowlog-max-len') },
@@ -56,6 +72,13 @@ export function tuningOf(valueOf: (name: string) => string): Tuning {
       slowMs: Math.min(slowMs, spikeMs),
       bytesMax: Math.max(CLIENTS_BYTES_MIN, numberOf('maxmemory-clients') * unit || Infinity),
       ...outputLimitsIn(valueOf(OUTPUT_LIMITS)),
+    },
+    encodingLimits: {
+      hash: listpackOf('hash'),
+      set: listpackOf('set'),
+      zset: listpackOf('zset'),
+      intsetEntries: numberOf('set-max-intset-entries'),
+      listSize: numberOf('list-max-listpack-size'),
     },
   };
 }

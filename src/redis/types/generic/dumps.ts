@@ -140,6 +140,7 @@ function restored(payload: Buffer, writeSet: WriteSet): Value | Failure {
     ? valueIn(payload, wholeBytesMax(), {
         textBytesMax: VALUE_BYTES_MAX,
         textsMax: scaledToMemory(RESTORED_TEXTS_MAX),
+        encodingLimits: writeSet.encodingLimits,
       })
     : valueIn(payload, EARLIER_VALUE_BYTES_MAX);
   if (found === undefined) return badFormat;

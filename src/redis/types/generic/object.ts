@@ -1,7 +1,7 @@
 /**
  * OBJECT and MEMORY USAGE: how a value is stored.
  *
- * Encodings are those that Redis would give a value that was just set.
+ * Encodings are those that the value would have in Redis. For a string or a list, that is if it had just been set.
  */
 import { isOutgrown } from '../../keyspace/record.ts';
 import { type Key, key } from '../../../common/ids.ts';
@@ -28,24 +28,24 @@ const noIdleTimes = new Failure(
   `ERR An LFU maxmemory policy is selected, idle time not tracked. ${SWITCHING}`,
 );
 
-const encodingOf = ({ value, isCollection }: Entry): string | undefined =>
-  isCollection ? typeOfRecord(value)?.encodings[isOutgrown(value) ? 1 : 0] : encodingOfString(value);
+/** A list's elements take two bytes more than their texts. `list-max-listpack-size` has five classes of sizes, each twice the last. */
+const LISTPACK = { headBytes: 7, elementBytes: 2, smallestBytes: 4_096, classes: 5, countedBytes: 8_192 };
 
-/** The defaults of Redis. A list's elements take two bytes more than their texts. */
-const LISTPACK = { members: 128, memberBytes: 64, listBytes: 8_192 };
+function isShortList({ texts }: List, listSize: number): boolean {
+  if (listSize >= 0 && texts.length > Math.max(1, listSize)) return false;
+  const doublings = Math.min(-listSize, LISTPACK.classes) - 1;
+  const bytesMax = listSize >= 0 ? LISTPACK.countedBytes : LISTPACK.smallestBytes << doublings;
+  let bytes = LISTPACK.headBytes;
+  return texts.every(({ length }) => (bytes += length + LISTPACK.elementBytes) <= bytesMax);
+}
 
-/** Redis keeps small lists in a listpack, and small sets that are not all integers. */
-function isListpack(name: Key, found: Entry, data: Data): boolean {
-  if (isOfType(found, MemberSet.type) && isOutgrown(found.value)) {
-    const { size, members } = data.open(name, MemberSet);
-    return (
-      size <= LISTPACK.members && members.slice(0, size).every(({ length }) => length <= LISTPACK.memberBytes)
-    );
-  }
-  if (!isOfType(found, List.type)) return false;
-  let bytes = 0;
-  data.open(name, List).texts.every(({ length }) => (bytes += length + 2) <= LISTPACK.listBytes);
-  return bytes <= LISTPACK.listBytes;
+function encodingOf(name: Key, found: Entry, data: Data): string | undefined {
+  const { value, isCollection } = found;
+  if (!isCollection) return encodingOfString(value);
+  if (isOfType(found, MemberSet.type)) return data.open(name, MemberSet).encoding;
+  if (isOfType(found, List.type) && isShortList(data.open(name, List), data.encodingLimits.listSize))
+    return 'listpack';
+  return typeOfRecord(value)?.encodings[isOutgrown(value) ? 1 : 0];
 }
 
 const object: Read = (args, data) => {
@@ -53,8 +53,7 @@ const object: Read = (args, data) => {
   const found = data.entry(name);
   if (found === undefined) return undefined;
   const word = argument(args, 1);
-  if (isWord(word, 'encoding'))
-    return Buffer.from(isListpack(name, found, data) ? 'listpack' : (encodingOf(found) ?? 'unknown'));
+  if (isWord(word, 'encoding')) return Buffer.from(encodingOf(name, found, data) ?? 'unknown');
   if (isWord(word, 'refcount')) return 1;
   return isWord(word, 'freq') ? frequencyOf(name, data) : idleSecondsOf(name, data);
 };
@@ -87,7 +86,7 @@ const SAMPLES = 5;
 
 export const objectCommands: readonly Row[] = [
   read('object', object, 'How a value is stored', {
-    remark: '`REFCOUNT` is always 1; the encoding of every number is `int`',
+    remark: 'a string or a list has the `ENCODING` of one that was just written',
     subcommands: {
       encoding: 'Inspect the internal encoding of a value',
       freq: 'Get the logarithmic counter of the uses of a key',

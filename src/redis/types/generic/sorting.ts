@@ -25,9 +25,6 @@ import { SortedSet } from '../zset/sorted-set.ts';
 
 const NO_NUMBER = new Refusal(new Failure("ERR One or more scores can't be converted into double"));
 
-/** So many members cost little to sort, and whoever looks at a small set sees them in order. */
-const ALWAYS_SORTED_MAX = 128;
-
 interface Sortable extends Pick<Items<Buffer>, 'length' | 'slice'> {
   readonly hasOrder: boolean;
 }
@@ -41,7 +38,7 @@ function elementsAt(name: Key, data: Data): Sortable {
     return { hasOrder: true, length: members.length, slice };
   }
   const hasOrder = !isOfType(found, MemberSet.type);
-  const items = hasOrder ? data.open(name, List).texts : data.open(name, MemberSet).members;
+  const items = hasOrder ? data.open(name, List).texts : data.open(name, MemberSet).listed;
   return { hasOrder, length: items.length, slice: (...ends) => items.slice(...ends) };
 }
 
@@ -51,11 +48,13 @@ function sorted(elements: Sortable, options: SortOptions, data: Data): readonly 
   const from = Math.min(Math.max(0, offset), length);
   const to = count < 0 ? length : Math.min(length, from + count);
   if (!keepsOrder) return inOrder(elements.slice(), options, data).slice(from, to);
-  // The order of a set is left to chance. Redis sorts it where that matters: in scripts, and if it is stored.
-  const isSorted = data.isInScript || options.destination !== undefined || length <= ALWAYS_SORTED_MAX;
+  // The order of a set depends on its encoding. So Redis sorts it where that matters: in scripts, and if it is stored.
+  const isSorted = data.isInScript || options.destination !== undefined;
   if (!hasOrder && isSorted)
     return inOrder(elements.slice(), { isDescending, isByText: true }, data).slice(from, to);
-  return isDescending ? elements.slice(length - to, length - from).toReversed() : elements.slice(from, to);
+  return isDescending && hasOrder
+    ? elements.slice(length - to, length - from).toReversed()
+    : elements.slice(from, to);
 }
 
 type Ordering = Pick<SortOptions, 'by' | 'isByText' | 'isDescending'>;
@@ -151,7 +150,7 @@ const sort: Write = (args, writeSet) => {
 };
 
 const remark =
-  'all keys in one partition, including those of `BY` and `GET`; it may run for three fifths of `--lease`; an empty weight is 0, as in Redis 7';
+  'all keys in one partition, including those of `BY` and `GET`; an empty weight is 0, as in Redis 7';
 
 export const sorting: readonly Row[] = [
   write('sort', sort, 'Sort the elements of a list, a set or a sorted set, to read or to store them', {

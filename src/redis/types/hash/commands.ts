@@ -108,6 +108,7 @@ function set(args: readonly Buffer[], writeSet: WriteSet, command: string): numb
   if (args.length % 2 === 1) return wrongArity(command);
   const hash = hashOf(args, writeSet);
   const { size } = hash;
+  if (hash instanceof Hash) hash.expect(args.length / 2 - 1);
   for (let index = 2; index < args.length; index += 2)
     hash.set(argument(args, index), argument(args, index + 1));
   tellExpired(args, writeSet, hash, 'hset');

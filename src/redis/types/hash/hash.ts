@@ -1,23 +1,27 @@
 /**
- * A hash as commands see it. In a record its fields are in the order in which they came, as in a small hash of Redis.
+ * A hash as commands see it. While Redis would keep it as a listpack, its fields are in the order in which they came.
  *
  * It knows nothing of expiry times: commands use it through `withTimes`.
  */
 import type { Elements } from '../../keyspace/elements.ts';
 import type { Held } from '../../keyspace/held.ts';
+import { exceeds } from '../../keyspace/encoding-limits.ts';
 import { Packed } from '../../keyspace/packed.ts';
+import { deleteNamed } from '../../keyspace/pages/arrivals.ts';
 import {
   asOnePage,
   type ItemAt,
   type Items,
   ItemsOn,
   type Part,
+  partIn,
   partOn,
   type Scan,
 } from '../../keyspace/pages/items.ts';
+import { arrivalsOf, type Large, listedOf } from '../../keyspace/pages/large.ts';
 import { CHECKSUM_BYTES, namedKey, nameIn } from '../../keyspace/pages/names.ts';
 import { HEAD_BYTES, lengthAt } from '../../keyspace/record.ts';
-import { hashType, outgrows } from './type.ts';
+import { hashType } from './type.ts';
 
 export type Field = readonly [field: Buffer, value: Buffer];
 
@@ -40,15 +44,19 @@ export class Hash implements Elements {
     const { form } = this.held;
     return form instanceof Packed
       ? new ItemsOn(asOnePage(form), inRecord)
-      : new ItemsOn(form.elements, onPage, CHECKSUM_BYTES);
+      : new ItemsOn(listedOf(form), onPage, CHECKSUM_BYTES);
   }
 
   /** Some fields with their values, by and by all of them. */
   part(scan: Scan): Part<Field> {
     const { form } = this.held;
-    return form instanceof Packed
-      ? { next: 0, items: this.fields.slice() }
-      : partOn(form.elements, scan, onPage);
+    if (!this.held.isOutgrown) return { next: 0, items: this.fields.slice() };
+    return form instanceof Packed ? partIn(form, scan, inRecord) : partOn(form.elements, scan, onPage);
+  }
+
+  /** A command is going to set so many fields. Redis goes by that number, even if some of them are the same. */
+  expect(count: number): void {
+    if (count > this.held.limits.hash.entries) this.held.outgrow();
   }
 
   get(field: Buffer): Buffer | undefined {
@@ -59,14 +67,22 @@ export class Hash implements Elements {
   }
 
   set(field: Buffer, value: Buffer): void {
-    const form = this.held.use();
+    const { held } = this;
+    const form = held.use();
     if (form instanceof Packed) {
       const place = form.placeOf(field);
       if (place < 0) form.put(form.size, form.size, [field, value]);
       else form.put(place, place + 1, [field, value]);
-    } else form.elements.put([namedKey(field), value]);
-    if (outgrows(this.size, field.length > value.length ? field : value)) this.held.outgrow();
-    this.held.noteChange(field.length + value.length);
+    } else this.#setOnPages(form, namedKey(field), value);
+    if (exceeds(held.limits.hash, this.size, field.length > value.length ? field : value)) held.outgrow();
+    held.noteChange(field.length + value.length);
+  }
+
+  #setOnPages(large: Large, key: Buffer, value: Buffer): void {
+    const { elements } = large;
+    const { size } = elements;
+    elements.put([key, value]);
+    if (!large.isOutgrown && elements.size > size) this.held.noteArrival(key);
   }
 
   /** The same for a command that leaves a field its expiry time. */
@@ -77,7 +93,8 @@ export class Hash implements Elements {
   /** Returns whether the field was there. */
   delete(field: Buffer): boolean {
     const form = this.held.use();
-    const wasThere = form instanceof Packed ? form.delete(field) : form.elements.delete(namedKey(field));
+    const wasThere =
+      form instanceof Packed ? form.delete(field) : deleteNamed(form, arrivalsOf(form), namedKey(field));
     if (wasThere) this.held.noteChange();
     return wasThere;
   }

@@ -58,7 +58,6 @@ export class TimedHash {
   }
 
   part(scan: Scan): Part<Field> {
-    if (this.#held.form instanceof Packed) return { next: 0, items: this.fields.slice() };
     const { next, items } = this.#stored.part(scan);
     return { next, items: items.filter(([field]) => !this.#isPast(this.#times.timeOf(field))) };
   }

@@ -3,12 +3,15 @@
  *
  *     record   field, value …                       in the order in which Redis shows them: a new one last
  *     pages    checksum and field, value …
+ *     index    the order in which they came         while Redis would keep it as a listpack
  *
  * From its first expiry time on, each field in a record begins with its time, and pages have an index of times.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
+import { exceeds } from '../../keyspace/encoding-limits.ts';
+import { ARRIVALS, byArrival } from '../../keyspace/pages/arrivals.ts';
 import { byName, nameIn } from '../../keyspace/pages/names.ts';
-import { LISTPACK_BYTES_MAX, forEachTime, PAIRS, TIMED_PAIRS } from '../../keyspace/record.ts';
+import { forEachTime, isOutgrown, PAIRS, TIMED_PAIRS } from '../../keyspace/record.ts';
 import { timeRowsOf } from '../../keyspace/pages/time-index.ts';
 import type { TypeDescriptor } from '../descriptor.ts';
 import { batchesOf, inStoredOrder } from '../restore-commands.ts';
@@ -16,17 +19,11 @@ import { NEVER } from '../../keyspace/time.ts';
 import { timedHashRdb } from './rdb-expiring.ts';
 import { hashRdb } from './rdb.ts';
 
-/** Above this, or with a longer text, Redis would keep it as a hash table. */
-const LISTPACK_FIELDS_MAX = 512;
-
-export const outgrows = (size: number, text: Buffer): boolean =>
-  size > LISTPACK_FIELDS_MAX || text.length > LISTPACK_BYTES_MAX;
-
 export const hashType: TypeDescriptor<'hash'> = {
   code: 1,
   layout: PAIRS,
   isUnique: true,
-  outgrows,
+  outgrows: (size, text, { hash }) => exceeds(hash, size, text),
   inOrder: undefined,
   name: 'hash',
   keepsEmpty: false,
@@ -37,11 +34,13 @@ export const hashType: TypeDescriptor<'hash'> = {
       isSorted: true,
       elementsOf: (record) => byName(record, (place) => record.valueAt(place)),
     },
-    index: undefined,
+    index: ARRIVALS,
     isListedByIndex: false,
+    listedOf: ({ elements, index }) => index && byArrival(elements, index),
     copies: 1,
     decode: (page, place, texts) => texts.push(nameIn(page.textAt(place)), page.valueAt(place)),
   },
+  keepsArrivals: ({ bytes }) => !isOutgrown(bytes),
   rdb: hashRdb,
   restore: {
     count: 'HLEN',
@@ -57,7 +56,12 @@ export const timedHashType: TypeDescriptor<'hash'> = {
   ...hashType,
   layout: TIMED_PAIRS,
   outgrows: () => true,
-  pages: { ...hashType.pages, index: { width: 2, isSorted: true, elementsOf: timeRowsOf } },
+  pages: {
+    ...hashType.pages,
+    index: { width: 2, isSorted: true, elementsOf: timeRowsOf },
+    listedOf: undefined,
+  },
+  keepsArrivals: undefined,
   rdb: timedHashRdb,
   restore: {
     count: 'HLEN',

@@ -5,26 +5,35 @@ import { read, type Row, write } from '../../commands/row.ts';
 import { countOf, noKeys } from '../../commands/parse/count.ts';
 import type { Write } from '../../keyspace/write-set.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
+import type { EncodingLimits } from '../../keyspace/encoding-limits.ts';
 import { Distinct } from '../distinct.ts';
 import { Gathering } from '../gathering.ts';
-import { collectionOfMembers, MemberSet } from './member-set.ts';
+import { addedInTurn, type Arranged, mostCompact } from './encoding.ts';
+import { MemberSet } from './member-set.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 
 const tooManyKeys = new Failure("ERR Number of keys can't be greater than number of args");
 const negativeLimit = new Failure("ERR LIMIT can't be negative");
 
-/** Each member of the result comes once. */
+/** Each member of the result comes once, in the order in which Redis comes upon them. */
 type Combination = (sets: readonly MemberSet[]) => readonly Buffer[];
+
+/** The set that Redis makes of the members of a result. */
+type Arrangement = (
+  members: readonly Buffer[],
+  limits: EncodingLimits,
+  sets: readonly MemberSet[],
+) => Arranged;
 
 /** Shows the members of a result, until `goesOn` returns false. It goes through one set, and asks the others. */
 type Search = (sets: readonly MemberSet[], goesOn: (member: Buffer) => boolean) => void;
 
 const eachOnlyInFirst: Search = ([first, ...others], goesOn) =>
-  first?.members.every((member) => others.some((set) => set.has(member)) || goesOn(member));
+  first?.listed.every((member) => others.some((set) => set.has(member)) || goesOn(member));
 
 const eachInAll: Search = (sets, goesOn) => {
   const [smallest, ...others] = sets.toSorted((one, other) => one.size - other.size);
-  smallest?.members.every((member) => !others.every((set) => set.has(member)) || goesOn(member));
+  smallest?.listed.every((member) => !others.every((set) => set.has(member)) || goesOn(member));
 };
 
 const gathering =
@@ -46,8 +55,22 @@ const intersection = gathering(eachInAll);
 
 const union: Combination = (sets) => {
   const distinct = new Distinct(sets);
-  for (const { members } of sets) members.every((member) => distinct.add(member) >= 0);
+  for (const { listed } of sets) listed.every((member) => distinct.add(member) >= 0);
   return distinct.members;
+};
+
+/** Where that is less work, Redis copies the first set and removes the others. The result has the encoding of that copy. */
+const leftOfFirst: Arrangement = (members, limits, sets) => {
+  const [first] = sets;
+  const existing = sets.filter(({ size }) => size > 0);
+  const work = existing.reduce((sum, { size }) => sum + size, 0);
+  if (first === undefined || Math.floor((first.size * existing.length) / 2) <= work)
+    return addedInTurn(members, limits);
+  if (first.size > Math.max(limits.intsetEntries, limits.set.entries))
+    return { encoding: 'hashtable', members };
+  const copy = addedInTurn(first.listed.slice(), limits);
+  const others = existing.slice(1);
+  return { ...copy, members: copy.members.filter((member) => !others.some((set) => set.has(member))) };
 };
 
 const setsOf = (names: readonly Buffer[], data: Data): readonly MemberSet[] =>
@@ -58,12 +81,27 @@ const reading =
   ([, ...names], data) =>
     new Members(combine(setsOf(names, data)));
 
+/** That of intsets is an intset. */
+const sunion: Read = ([, ...names], data) => {
+  const sets = setsOf(names, data);
+  const members = union(sets);
+  const areIntsets = sets.every(({ encoding }) => encoding === 'intset');
+  return new Members(areIntsets ? addedInTurn(members, data.encodingLimits).members : members);
+};
+
 /** Whatever was at the destination is replaced. */
 const storing =
-  (combine: Combination): Write =>
+  (combine: Combination, arrange: Arrangement): Write =>
   (args, writeSet) => {
-    const members = combine(setsOf(args.slice(2), writeSet));
-    writeSet.store(key(argument(args, 1)), collectionOfMembers(members));
+    const sets = setsOf(args.slice(2), writeSet);
+    const { encoding, members } = arrange(combine(sets), writeSet.encodingLimits, sets);
+    writeSet.store(key(argument(args, 1)), {
+      type: MemberSet.type.name,
+      isOutgrown: encoding !== 'intset',
+      isTable: encoding === 'hashtable' && writeSet.supports('set-encodings'),
+      texts: members,
+      scores: [],
+    });
     return members.length;
   };
 
@@ -90,9 +128,11 @@ function limitOf(words: readonly Buffer[]): number | Failure {
 export const setCombining: readonly Row[] = [
   read('sdiff', reading(difference), 'The difference of sets', { shaped: true }),
   read('sinter', reading(intersection), 'The intersection of sets', { shaped: true }),
-  read('sunion', reading(union), 'The union of sets', { shaped: true }),
+  read('sunion', sunion, 'The union of sets', { shaped: true }),
   read('sintercard', sintercard, 'The size of the intersection of sets'),
-  write('sdiffstore', storing(difference), 'Store what SDIFF answers', { event: 'sdiffstore' }),
-  write('sinterstore', storing(intersection), 'Store what SINTER answers', { event: 'sinterstore' }),
-  write('sunionstore', storing(union), 'Store what SUNION answers', { event: 'sunionstore' }),
+  write('sdiffstore', storing(difference, leftOfFirst), 'Store what SDIFF answers', { event: 'sdiffstore' }),
+  write('sinterstore', storing(intersection, mostCompact), 'Store what SINTER answers', {
+    event: 'sinterstore',
+  }),
+  write('sunionstore', storing(union, addedInTurn), 'Store what SUNION answers', { event: 'sunionstore' }),
 ];

@@ -21,7 +21,7 @@ const asSet: Shape<Buffer> = {
   writeElement: writeName,
 };
 
-const smembers: Read = (args, data) => listing(setOf(args, data).members, data.answerPart, asSet);
+const smembers: Read = (args, data) => listing(setOf(args, data).listed, data.answerPart, asSet);
 
 const scard: Read = (args, data) => setOf(args, data).size;
 
@@ -48,11 +48,12 @@ const srandmember: Read = (args, data) => {
     return members.length === 0 ? undefined : oneOf(members, data.random);
   }
   const wanted = wantedOf(count);
-  return wanted instanceof Failure ? wanted : chosenFrom(setOf(args, data).members, wanted, data.random);
+  return wanted instanceof Failure ? wanted : chosenFrom(setOf(args, data).listed, wanted, data.random);
 };
 
 const sadd: Write = (args, writeSet) => {
   const set = setOf(args, writeSet);
+  set.expect(args.length - 2, argument(args, 2));
   return args.slice(2).filter((member) => set.add(member)).length;
 };
 
@@ -71,6 +72,7 @@ const smove: Write = (args, writeSet) => {
   if (!source.has(member)) return 0;
   if (argument(args, 1).equals(argument(args, 2))) return 1;
   source.delete(member);
+  if (destination.size === 0) destination.expect(1, member);
   destination.add(member);
   return 1;
 };
@@ -82,7 +84,7 @@ const spop: Write = (args, writeSet) => {
   const count = word === undefined ? 1 : countOf(word, 0);
   if (count === undefined) return notPositive;
   const set = setOf(args, writeSet);
-  const taken = chosenFrom(set.members, count, writeSet.random);
+  const taken = chosenFrom(count === 1 ? set.members : set.listed, count, writeSet.random);
   if (taken.length === set.size) set.clear();
   else for (const member of taken) set.delete(member);
   return word === undefined ? taken[0] : new Members(taken);

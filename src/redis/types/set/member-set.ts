@@ -1,27 +1,23 @@
-/** A set as commands see it. In a record its members are in the order in which they came. */
-import type { Collection } from '../collection.ts';
+/** A set as commands see it. Its order follows the encoding that it would have in Redis (`encoding.ts`). */
 import type { Elements } from '../../keyspace/elements.ts';
 import type { Held } from '../../keyspace/held.ts';
 import { Packed } from '../../keyspace/packed.ts';
+import { deleteNamed } from '../../keyspace/pages/arrivals.ts';
 import {
   asOnePage,
   type ItemAt,
   type Items,
   ItemsOn,
   type Part,
+  partIn,
   partOn,
   type Scan,
 } from '../../keyspace/pages/items.ts';
+import { listedOf, treesOf } from '../../keyspace/pages/large.ts';
 import { CHECKSUM_BYTES, namedKey, nameIn } from '../../keyspace/pages/names.ts';
-import { outgrows, setType } from './type.ts';
-
-/** A new set. No member may come twice. */
-export const collectionOfMembers = (members: readonly Buffer[]): Collection => ({
-  type: setType.name,
-  isOutgrown: members.some((member) => outgrows(members.length, member)),
-  texts: members,
-  scores: [],
-});
+import { encodingWith, fitListpack, isInteger, isListpackRecord, type SetEncoding } from './encoding.ts';
+import { placeFor, placesByValue, recordByValue } from './integer-order.ts';
+import { setType } from './type.ts';
 
 const inRecord: ItemAt<Buffer> = (record, place) => record.textAt(place);
 const onPage: ItemAt<Buffer> = (page, place) => nameIn(page.textAt(place));
@@ -29,6 +25,8 @@ const onPage: ItemAt<Buffer> = (page, place) => nameIn(page.textAt(place));
 export class MemberSet implements Elements {
   static readonly type = setType;
   readonly #held: Held;
+  /** Once it is known for a change. */
+  #encoding: SetEncoding | undefined;
 
   constructor(held: Held) {
     this.#held = held;
@@ -38,6 +36,15 @@ export class MemberSet implements Elements {
     return this.#held.size;
   }
 
+  get encoding(): SetEncoding {
+    const { form, isOutgrown, isTable, limits } = this.#held;
+    if (!isOutgrown) return 'intset';
+    if (isTable) return 'hashtable';
+    if (form instanceof Packed) return isListpackRecord(form, limits) ? 'listpack' : 'hashtable';
+    return form.index !== undefined || fitListpack(this.members, limits) ? 'listpack' : 'hashtable';
+  }
+
+  /** In any order. */
   get members(): Items<Buffer> {
     const { form } = this.#held;
     return form instanceof Packed
@@ -45,12 +52,18 @@ export class MemberSet implements Elements {
       : new ItemsOn(form.elements, onPage, CHECKSUM_BYTES);
   }
 
+  /** In the order in which Redis lists them. */
+  get listed(): Items<Buffer> {
+    const { form, isOutgrown } = this.#held;
+    if (!(form instanceof Packed)) return new ItemsOn(listedOf(form), onPage, CHECKSUM_BYTES);
+    return isOutgrown ? this.members : new ItemsOn(recordByValue(form), inRecord);
+  }
+
   /** Some members, by and by all of them. */
   part(scan: Scan): Part<Buffer> {
     const { form } = this.#held;
-    return form instanceof Packed
-      ? { next: 0, items: this.members.slice() }
-      : partOn(form.elements, scan, onPage);
+    if (this.encoding !== 'hashtable') return { next: 0, items: this.listed.slice() };
+    return form instanceof Packed ? partIn(form, scan, inRecord) : partOn(form.elements, scan, onPage);
   }
 
   has(member: Buffer): boolean {
@@ -58,29 +71,72 @@ export class MemberSet implements Elements {
     return form instanceof Packed ? form.placeOf(member) >= 0 : form.elements.has(namedKey(member));
   }
 
+  /** A command is going to add so many members. Redis goes by that number, even if some are the same. */
+  expect(count: number, first: Buffer): void {
+    const { intsetEntries, set } = this.#held.limits;
+    const isNew = this.size === 0;
+    if (isNew && (count > intsetEntries || !isInteger(first))) this.#become('listpack');
+    if (count > (this.#toChange() === 'intset' ? intsetEntries : set.entries)) this.#become('hashtable');
+  }
+
   /** Returns whether the member is new. */
   add(member: Buffer): boolean {
+    const before = this.#toChange();
+    const encoding = encodingWith(before, this.size + 1, member, this.#held.limits);
+    if (encoding !== before) {
+      if (this.has(member)) return false;
+      this.#become(encoding);
+    }
     const form = this.#held.use();
     if (form instanceof Packed) {
       if (form.placeOf(member) >= 0) return false;
-      form.put(form.size, form.size, [member]);
-    } else if (!form.elements.add([namedKey(member)])) return false;
-    if (outgrows(this.size, member)) this.#held.outgrow();
+      const place = encoding === 'intset' ? placeFor(form, member) : form.size;
+      form.put(place, place, [member]);
+    } else {
+      const key = namedKey(member);
+      if (!form.elements.add([key])) return false;
+      if (encoding === 'listpack') this.#held.noteArrival(key);
+    }
     this.#held.noteChange(member.length);
     return true;
   }
 
   clear(): void {
     const form = this.#held.use();
-    (form instanceof Packed ? form : form.elements).cut(0, this.size);
+    for (const one of form instanceof Packed ? [form] : treesOf(form)) one.cut(0, one.size);
     this.#held.noteChange();
   }
 
   /** Returns whether the member was there. */
   delete(member: Buffer): boolean {
+    this.#toChange();
     const form = this.#held.use();
-    const wasThere = form instanceof Packed ? form.delete(member) : form.elements.delete(namedKey(member));
+    const wasThere =
+      form instanceof Packed ? form.delete(member) : deleteNamed(form, form.index, namedKey(member));
     if (wasThere) this.#held.noteChange();
     return wasThere;
+  }
+
+  /** Its encoding. A hash table without its mark gets it now, since its members may not tell afterwards. */
+  #toChange(): SetEncoding {
+    if (this.#encoding !== undefined) return this.#encoding;
+    const encoding = (this.#encoding = this.encoding);
+    if (encoding === 'hashtable' && !this.#held.isTable) this.#held.becomeTable();
+    return encoding;
+  }
+
+  /** Only an intset becomes a listpack. The members that it has keep their order. */
+  #become(encoding: SetEncoding): void {
+    const held = this.#held;
+    const { form } = held;
+    this.#encoding = encoding;
+    if (encoding === 'hashtable') return held.becomeTable();
+    if (form instanceof Packed && form.size > 1) {
+      const members = this.listed.slice();
+      form.cut(0, form.size);
+      for (const member of members) form.put(form.size, form.size, [member]);
+    }
+    held.outgrow();
+    if (!(form instanceof Packed)) held.keepArrivals(placesByValue(form.elements));
   }
 }

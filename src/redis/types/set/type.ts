@@ -1,38 +1,39 @@
 /**
  * How a set is stored.
  *
- *     record   member …                     in the order in which they came
+ *     record   member …                        in the order of Redis (`encoding.ts`)
  *     pages    checksum and member …
+ *     index    the order in which they came    while Redis would keep it as a listpack
  */
-import { integerOf } from '../../commands/parse/integer.ts';
+import { ARRIVALS, byArrival } from '../../keyspace/pages/arrivals.ts';
 import { byName, nameIn } from '../../keyspace/pages/names.ts';
-import { TEXTS } from '../../keyspace/record.ts';
+import { reordered } from '../../keyspace/pages/reordered.ts';
+import { isOutgrown, TEXTS } from '../../keyspace/record.ts';
 import type { TypeDescriptor } from '../descriptor.ts';
 import { batchesOf, inStoredOrder } from '../restore-commands.ts';
+import { isInteger, isListpackRecord } from './encoding.ts';
+import { placesByValue } from './integer-order.ts';
 import { setRdb } from './rdb.ts';
-
-/** With more members, or with one that is no integer, Redis would keep it as a hash table. */
-const INTSET_MEMBERS_MAX = 512;
-
-export const outgrows = (size: number, member: Buffer): boolean =>
-  size > INTSET_MEMBERS_MAX || integerOf(member) === undefined;
 
 export const setType: TypeDescriptor<'set'> = {
   code: 3,
   layout: TEXTS,
   isUnique: true,
-  outgrows,
+  outgrows: (size, member, { intsetEntries }) => size > intsetEntries || !isInteger(member),
   inOrder: undefined,
   name: 'set',
   keepsEmpty: false,
   encodings: ['intset', 'hashtable'],
   pages: {
     elements: { width: 1, isSorted: true, elementsOf: byName },
-    index: undefined,
+    index: ARRIVALS,
     isListedByIndex: false,
+    listedOf: ({ isOutgrown: isNoIntset, elements, index }) =>
+      isNoIntset ? index && byArrival(elements, index) : reordered(elements, () => placesByValue(elements)),
     copies: 1,
     decode: (page, place, texts) => texts.push(nameIn(page.textAt(place))),
   },
+  keepsArrivals: (record, limits) => isOutgrown(record.bytes) && isListpackRecord(record, limits),
   rdb: setRdb,
   restore: {
     count: 'SCARD',

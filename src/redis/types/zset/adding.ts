@@ -6,7 +6,7 @@ import { notAFloat, syntaxError } from '../../commands/errors.ts';
 import { type Row, write } from '../../commands/row.ts';
 import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { scoreAnswer, setOf } from './answers.ts';
-import type { Scored } from './sorted-set.ts';
+import type { Scored, SortedSet } from './sorted-set.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 
 const OPTIONS = ['nx', 'xx', 'gt', 'lt', 'ch', 'incr'] as const;
@@ -37,6 +37,11 @@ function add(args: readonly Buffer[], writeSet: WriteSet, isIncrement: boolean):
   const pairs = pairsIn(parser, options);
   if (pairs instanceof Failure) return pairs;
   const set = setOf(args, writeSet);
+  if (set.size > 0 || !options.has('xx')) set.expect(pairs);
+  return addTo(set, pairs, options);
+}
+
+function addTo(set: SortedSet, pairs: readonly Scored[], options: ReadonlySet<Option>): Reply {
   const { size } = set;
   let changed = 0;
   let latest: number | undefined;

@@ -42,6 +42,6 @@ export const scoreAnswer = (score: number | undefined): Reply =>
 
 /** For ZUNIONSTORE and its relatives. The members replace whatever is there, and must be in their order. Returns how many they are. */
 export function store(name: Key, members: readonly Scored[], writeSet: WriteSet): number {
-  writeSet.store(name, collectionOfScored(members));
+  writeSet.store(name, collectionOfScored(members, writeSet.encodingLimits.zset));
   return members.length;
 }

@@ -54,7 +54,10 @@ const zrandmember: Read = (args, data) => {
   if (wanted instanceof Failure) return wanted;
   if (more.length > 0 || (word !== undefined && !isWord(word, 'withscores'))) return syntaxError;
   if (word !== undefined && !fitsTwice(wanted)) return outOfRange;
-  return answerOf(chosenFrom(setOf(args, data).members, wanted, data.random), word !== undefined);
+  const { members } = setOf(args, data);
+  const chosen = chosenFrom(members, wanted, data.random);
+  // Redis gives all of them from the highest score on.
+  return answerOf(wanted >= members.length ? chosen.toReversed() : chosen, word !== undefined);
 };
 
 /** Its scores are texts, also in RESP3. */

@@ -2,6 +2,7 @@
 import type { Collection } from '../collection.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import type { Elements } from '../../keyspace/elements.ts';
+import { exceeds, type ListpackLimits } from '../../keyspace/encoding-limits.ts';
 import type { Held } from '../../keyspace/held.ts';
 import { countWhile, Packed } from '../../keyspace/packed.ts';
 import {
@@ -10,6 +11,7 @@ import {
   type Items,
   ItemsOn,
   type Part,
+  partIn,
   partOn,
   type Scan,
 } from '../../keyspace/pages/items.ts';
@@ -17,7 +19,7 @@ import { listedTreeOf } from '../../keyspace/pages/large.ts';
 import { namedKey, nameIn } from '../../keyspace/pages/names.ts';
 import { memberIn, rankOf, rankWith, SCORE_BYTES, scoreAt, scoreIn } from './ranks.ts';
 import { removeRanks } from './trimming.ts';
-import { outgrows, sortedSetType } from './type.ts';
+import { sortedSetType } from './type.ts';
 
 export interface Scored {
   readonly member: Buffer;
@@ -26,7 +28,7 @@ export interface Scored {
 }
 
 /** A new sorted set. The members must be in their order. */
-export function collectionOfScored(members: readonly Scored[]): Collection {
+export function collectionOfScored(members: readonly Scored[], limits: ListpackLimits): Collection {
   const texts: Buffer[] = [];
   const scores: number[] = [];
   for (const { member, score } of members) {
@@ -35,7 +37,7 @@ export function collectionOfScored(members: readonly Scored[]): Collection {
     // A zero has no sign: this takes it away.
     scores.push(score + 0);
   }
-  const isOutgrown = texts.some((member) => outgrows(texts.length, member));
+  const isOutgrown = texts.some((member) => exceeds(limits, texts.length, member));
   return { type: sortedSetType.name, isOutgrown, texts, scores };
 }
 
@@ -76,9 +78,16 @@ export class SortedSet implements Elements {
   /** Some members, by and by all of them. */
   part(scan: Scan): Part<Scored> {
     const { form } = this.#held;
-    return form instanceof Packed
-      ? { next: 0, items: this.members.slice() }
-      : partOn(form.elements, scan, byName);
+    if (!this.#held.isOutgrown) return { next: 0, items: this.members.slice() };
+    return form instanceof Packed ? partIn(form, scan, inRecord) : partOn(form.elements, scan, byName);
+  }
+
+  /** A command is going to add these. Redis goes by them, even if some are the same or are not added. */
+  expect(members: readonly Scored[]): void {
+    const held = this.#held;
+    if (held.isOutgrown) return;
+    const { zset } = held.limits;
+    if (members.some(({ member }) => exceeds(zset, members.length, member))) held.outgrow();
   }
 
   scoreOf(member: Buffer): number | undefined {
@@ -117,6 +126,7 @@ export class SortedSet implements Elements {
 
   /** Returns whether this changes anything. */
   set(member: Buffer, score: number): boolean {
+    const { size } = this;
     const form = this.#held.use();
     if (form instanceof Packed) {
       if (!setInRecord(form, member, score)) return false;
@@ -127,7 +137,7 @@ export class SortedSet implements Elements {
       if (known !== undefined) listedTreeOf(form).delete(rankWith(known, member));
       listedTreeOf(form).put([rankWith(bytes, member)]);
     }
-    if (outgrows(this.size, member)) this.#held.outgrow();
+    if (this.size > size && exceeds(this.#held.limits.zset, this.size, member)) this.#held.outgrow();
     this.#held.noteChange(2 * member.length);
     return true;
   }

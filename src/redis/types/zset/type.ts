@@ -5,21 +5,16 @@
  *     pages    checksum and member, u64 score …
  *     index    u64 score and member …                 the ranks (`ranks.ts`), in the order of a record
  */
+import { exceeds } from '../../keyspace/encoding-limits.ts';
 import type { Element, Packed } from '../../keyspace/packed.ts';
 import { byName } from '../../keyspace/pages/names.ts';
-import { LISTPACK_BYTES_MAX, SCORED_TEXTS } from '../../keyspace/record.ts';
+import { SCORED_TEXTS } from '../../keyspace/record.ts';
 import { doubleText } from '../../lua/numbers.ts';
 import type { TypeDescriptor } from '../descriptor.ts';
 import { batchesOf, inStoredOrder } from '../restore-commands.ts';
 import { memberIn, rankOf, scoreAt, scoreIn } from './ranks.ts';
 import { sortedSetRdb } from './rdb.ts';
 import { inOrder } from './record-order.ts';
-
-/** Above this, or with a longer text, Redis would keep it as a skip list. */
-const LISTPACK_MEMBERS_MAX = 128;
-
-export const outgrows = (size: number, member: Buffer): boolean =>
-  size > LISTPACK_MEMBERS_MAX || member.length > LISTPACK_BYTES_MAX;
 
 function* ranksIn(record: Packed): Iterable<Element> {
   for (let place = 0; place < record.size; place += 1)
@@ -34,7 +29,7 @@ export const sortedSetType: TypeDescriptor<'zset'> = {
   code: 4,
   layout: SCORED_TEXTS,
   isUnique: true,
-  outgrows,
+  outgrows: (size, member, { zset }) => exceeds(zset, size, member),
   inOrder,
   name: 'zset',
   keepsEmpty: false,

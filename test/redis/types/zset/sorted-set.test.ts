@@ -10,8 +10,8 @@ import { Held } from '../../../../src/redis/keyspace/held.ts';
 import { type Scored, SortedSet } from '../../../../src/redis/types/zset/sorted-set.ts';
 
 function opened(record?: Buffer): { readonly held: Held; readonly set: SortedSet } {
-  const { pages } = new WriteSet(nowhere(stamp(0)));
-  const held = new Held(SortedSet.type, record, { pages, recordBytes: Infinity, notePlanted: () => {} });
+  const rules = new WriteSet({ ...nowhere(stamp(0)), recordBytes: Infinity });
+  const held = new Held(SortedSet.type, record, { pages: rules.pages, rules, notePlanted: () => {} });
   return { held, set: new SortedSet(held) };
 }
 

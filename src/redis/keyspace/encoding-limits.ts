@@ -1,0 +1,31 @@
+/**
+ * Up to which size Redis keeps a collection in a compact encoding, a listpack or an intset. Clients see that: its elements have an
+ * order, and one scan gives them all. How Piazza stores a collection does not depend on these limits.
+ */
+
+export interface ListpackLimits {
+  readonly entries: number;
+  /** Of each field, value or member. */
+  readonly valueBytes: number;
+}
+
+export interface EncodingLimits {
+  readonly hash: ListpackLimits;
+  readonly set: ListpackLimits;
+  readonly zset: ListpackLimits;
+  readonly intsetEntries: number;
+  /** As `list-max-listpack-size`: a number of elements, or below 0 a class of sizes. */
+  readonly listSize: number;
+}
+
+export const ENCODING_LIMITS_PRESET: EncodingLimits = {
+  hash: { entries: 512, valueBytes: 64 },
+  set: { entries: 128, valueBytes: 64 },
+  zset: { entries: 128, valueBytes: 64 },
+  intsetEntries: 512,
+  listSize: -2,
+};
+
+/** Whether no listpack has so many elements, or this text. */
+export const exceeds = ({ entries, valueBytes }: ListpackLimits, size: number, text: Buffer): boolean =>
+  size > entries || text.length > valueBytes;

@@ -1,0 +1,89 @@
+/**
+ * In which order the elements of a hash or a set came, while Redis would keep it as a listpack. Its pages have them by their
+ * checksums (`names.ts`). So a second tree has a short row for each, at the same place: a number that grows with each new element.
+ *
+ *     elements    b   c   a
+ *     arrivals    1   5   0        listed as a, b, c
+ *
+ * A new value for a field changes no row. Earlier versions have no such tree, and drop it when they change the collection. Then its
+ * order is that of the pages, and new elements come behind those.
+ *
+ * Invariant: both trees have the same size.
+ */
+import { noteProgress } from '../../../common/progress.ts';
+import { roomFor } from '../../../common/util/short-copy.ts';
+import type { TreeForm, Trees } from '../../types/descriptor.ts';
+import type { Element } from '../packed.ts';
+import type { Visited } from './items.ts';
+import { placesByName } from './names.ts';
+import { placesBy, reordered } from './reordered.ts';
+import type { Tree } from './tree.ts';
+
+const BYTE = 256;
+
+/** A row is this byte, and its number in as few bytes as that takes. By the first one, `../weight.ts` knows what not to count. */
+const ROW = { mark: 0xff, bytesMax: 7 };
+
+export const isArrivalRow = (bytes: Buffer, from: number, length: number): boolean =>
+  bytes[from] === ROW.mark && length > 1 && length <= ROW.bytesMax;
+
+function rowOf(arrival: number): Element {
+  let length = 1;
+  while (arrival >= BYTE ** length) length += 1;
+  const bytes = roomFor(1 + length);
+  bytes[0] = ROW.mark;
+  bytes.writeUIntBE(arrival, 1, length);
+  return [bytes];
+}
+
+export const ARRIVALS: TreeForm = {
+  width: 1,
+  isSorted: false,
+  elementsOf: (record) => placesByName(record).map(rowOf),
+};
+
+/** The rows for elements that came in the order of these places. */
+export function arrivalRows(places: readonly number[]): readonly Element[] {
+  const rows = new Array<Element>(places.length);
+  for (const [arrival, place] of places.entries()) rows[place] = rowOf(arrival);
+  return rows;
+}
+
+function numbersIn(arrivals: Tree): readonly number[] {
+  const numbers: number[] = [];
+  arrivals.visit({ from: 0, to: arrivals.size }, (page, from, to) => {
+    noteProgress();
+    const { bytes } = page;
+    for (let place = from; place < to; place += 1) {
+      let number = 0;
+      for (let at = page.textStartAt(place) + 1; at < page.startOf(place + 1); at += 1)
+        number = number * BYTE + (bytes[at] ?? 0);
+      numbers.push(number);
+    }
+    return true;
+  });
+  return numbers;
+}
+
+/** The element with this key has just been added. */
+export function addArrival(
+  large: Trees & { nextArrival: number | undefined },
+  arrivals: Tree,
+  key: Buffer,
+): void {
+  const next = large.nextArrival ?? 1 + numbersIn(arrivals).reduce((most, one) => Math.max(most, one), -1);
+  arrivals.insert(large.elements.placeOf(key), rowOf(next));
+  large.nextArrival = next + 1;
+}
+
+/** Returns whether there was an element with this key. */
+export function deleteNamed({ elements }: Trees, arrivals: Tree | undefined, key: Buffer): boolean {
+  if (!elements.delete(key)) return false;
+  if (arrivals === undefined) return true;
+  const place = elements.placeOf(key);
+  arrivals.cut(place, place + 1);
+  return true;
+}
+
+export const byArrival = (elements: Tree, arrivals: Tree): Visited =>
+  reordered(elements, () => placesBy(numbersIn(arrivals), (one, other) => one - other));

@@ -1,0 +1,58 @@
+/** The elements of a tree or a record, in another order than the one in which they are stored. */
+import { noteProgress } from '../../../common/progress.ts';
+import type { Packed } from '../packed.ts';
+import type { Visited } from './items.ts';
+import type { Visit } from './tree.ts';
+
+/** The places of these values, from that of the lowest on. */
+export const placesBy = <Value>(
+  values: readonly Value[],
+  compare: (one: Value, other: Value) => number,
+): readonly number[] =>
+  Array.from(values.keys()).sort((one, other) => {
+    noteProgress();
+    return compare(values[one] as Value, values[other] as Value); // In bounds.
+  });
+
+/** `placesOf`: where the elements are stored, in the new order. It is asked once, at the first visit. Visits go forwards only. */
+export function reordered(elements: Visited, placesOf: () => readonly number[]): Visited {
+  const { size } = elements;
+  let places: readonly number[] | undefined;
+  return {
+    size,
+    visit({ from, to }, visit) {
+      places ??= placesOf();
+      if (from === 0 && to >= size) visitAll(elements, places, visit);
+      else visitEach(elements, places.slice(from, to), from, visit);
+    },
+  };
+}
+
+/** One walk finds them all. */
+function visitAll(elements: Visited, places: readonly number[], visit: Visit): void {
+  const pages: Packed[] = [];
+  const onPage: number[] = [];
+  elements.visit({ from: 0, to: elements.size }, (page, from, to) => {
+    for (let place = from; place < to; place += 1) {
+      pages.push(page);
+      onPage.push(place);
+    }
+    return true;
+  });
+  places.every((stored, at) => {
+    const place = onPage[stored] as number; // In bounds.
+    return visit(pages[stored] as Packed, place, place + 1, at - place);
+  });
+}
+
+/** A part of a long answer reads only its own pages. `first`: where the part begins. */
+function visitEach(elements: Visited, places: readonly number[], first: number, visit: Visit): void {
+  let goesOn = true;
+  places.every((stored, at) => {
+    elements.visit(
+      { from: stored, to: stored + 1 },
+      (page, from, to) => (goesOn = visit(page, from, to, first + at - from)),
+    );
+    return goesOn;
+  });
+}

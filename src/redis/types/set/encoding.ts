@@ -1,0 +1,70 @@
+/**
+ * How Redis would keep a set. That decides in which order clients see its members.
+ *
+ *     intset ── a member that is no integer ──► listpack ── too many, or a long one ──► hashtable
+ *     by value                                  as they came                            in any order
+ *
+ * An intset with too many members becomes a hash table at once. Nothing goes back.
+ *
+ * A record says whether it is an intset. Earlier versions have not marked hash tables, so without that mark the members tell.
+ */
+import { integerOf } from '../../commands/parse/integer.ts';
+import { type EncodingLimits, exceeds } from '../../keyspace/encoding-limits.ts';
+import type { Packed } from '../../keyspace/packed.ts';
+import type { Items } from '../../keyspace/pages/items.ts';
+import { compareIntegers } from './integer-order.ts';
+
+export type SetEncoding = 'intset' | 'listpack' | 'hashtable';
+
+/** The members of a new set, in their order. */
+export interface Arranged {
+  readonly encoding: SetEncoding;
+  readonly members: readonly Buffer[];
+}
+
+export const isInteger = (member: Buffer): boolean => integerOf(member) !== undefined;
+
+/** When a member has been added. `size` includes it. */
+export function encodingWith(
+  before: SetEncoding,
+  size: number,
+  member: Buffer,
+  limits: EncodingLimits,
+): SetEncoding {
+  if (before === 'hashtable') return before;
+  if (before === 'intset' && isInteger(member)) return size > limits.intsetEntries ? 'hashtable' : before;
+  return exceeds(limits.set, size, member) ? 'hashtable' : 'listpack';
+}
+
+export const fitListpack = (members: Items<Buffer>, { set }: EncodingLimits): boolean =>
+  members.length <= set.entries && members.every((member) => member.length <= set.valueBytes);
+
+/** The same for the members of a record, none of which it copies. */
+export function isListpackRecord(record: Packed, { set }: EncodingLimits): boolean {
+  if (record.size > set.entries) return false;
+  for (let place = 0; place < record.size; place += 1)
+    if (record.startOf(place + 1) - record.textStartAt(place) > set.valueBytes) return false;
+  return true;
+}
+
+/** What comes of an empty intset to which these are added in turn. None may come twice. */
+export function addedInTurn(members: readonly Buffer[], limits: EncodingLimits): Arranged {
+  let encoding: SetEncoding = 'intset';
+  let integers = 0;
+  for (const [place, member] of members.entries()) {
+    encoding = encodingWith(encoding, place + 1, member, limits);
+    if (encoding === 'hashtable') return { encoding, members };
+    if (encoding === 'intset') integers += 1;
+  }
+  return {
+    encoding,
+    members: members.slice(0, integers).sort(compareIntegers).concat(members.slice(integers)),
+  };
+}
+
+/** The most compact encoding for these members. */
+export function mostCompact(members: readonly Buffer[], limits: EncodingLimits): Arranged {
+  if (members.length <= limits.intsetEntries && members.every(isInteger))
+    return { encoding: 'intset', members: members.toSorted(compareIntegers) };
+  return { encoding: fitListpack(members, limits) ? 'listpack' : 'hashtable', members };
+}

@@ -1,0 +1,56 @@
+/**
+ * The order of an intset. Its members are stored as their digits, and each integer has one spelling, so they are compared as bytes.
+ *
+ * A record gets each new member in its place. Pages, and the records of earlier versions and of dumps, are sorted when they are read.
+ */
+import { noteProgress } from '../../../common/progress.ts';
+import { countWhile, type Packed } from '../../keyspace/packed.ts';
+import { asOnePage, ItemsOn, type Visited } from '../../keyspace/pages/items.ts';
+import { nameIn } from '../../keyspace/pages/names.ts';
+import { placesBy, reordered } from '../../keyspace/pages/reordered.ts';
+
+const MINUS = 0x2d;
+
+/** Each integer stands in its bytes from a place on, and has so many characters. */
+interface Digits {
+  readonly bytes: Buffer;
+  readonly from: number;
+  readonly length: number;
+}
+
+function compareDigits(one: Digits, other: Digits): number {
+  const isNegative = one.bytes[one.from] === MINUS;
+  if (isNegative !== (other.bytes[other.from] === MINUS)) return isNegative ? -1 : 1;
+  let difference = one.length - other.length;
+  for (let at = 0; difference === 0 && at < one.length; at += 1)
+    difference = (one.bytes[one.from + at] ?? 0) - (other.bytes[other.from + at] ?? 0);
+  return isNegative ? -difference : difference;
+}
+
+const digitsOf = (bytes: Buffer): Digits => ({ bytes, from: 0, length: bytes.length });
+
+function digitsAt(record: Packed, place: number): Digits {
+  const from = record.textStartAt(place);
+  return { bytes: record.bytes, from, length: record.startOf(place + 1) - from };
+}
+
+export function compareIntegers(one: Buffer, other: Buffer): number {
+  noteProgress();
+  return compareDigits(digitsOf(one), digitsOf(other));
+}
+
+/** Where a new member belongs. */
+export const placeFor = (record: Packed, member: Buffer): number =>
+  countWhile(record.size, (place) => compareDigits(digitsAt(record, place), digitsOf(member)) < 0);
+
+export function recordByValue(record: Packed): Visited {
+  const stored = asOnePage(record);
+  for (let place = 1; place < record.size; place += 1)
+    if (compareDigits(digitsAt(record, place - 1), digitsAt(record, place)) > 0)
+      return reordered(stored, () => placesBy(new ItemsOn(stored, digitsAt).slice(), compareDigits));
+  return stored;
+}
+
+/** The places of the members on these pages, from that of the lowest on. */
+export const placesByValue = (pages: Visited): readonly number[] =>
+  placesBy(new ItemsOn(pages, (page, place) => digitsOf(nameIn(page.textAt(place)))).slice(), compareDigits);
