@@ -250,7 +250,11 @@ export function tellHeard(state: State, now: Instant): void {
 export function tellOwner(state: State, partition: Partition, bytes: Buffer, now: Instant): void {
   const owner = state.view && ownerOf(state.view, partition);
   const link = owner && state.links.get(owner.slave);
-  if (link?.open === true) put(state, link, ownForward(after(now, state.config.requestTimeoutMs), bytes));
+  if (link?.open !== true) return;
+  const deadline = after(now, state.config.requestTimeoutMs);
+  // A link that does not answer it is closed like any other that is silent.
+  state.deadlineAt ??= deadline;
+  put(state, link, ownForward(deadline, bytes));
 }
 
 export const epochOf = (state: State, lane: Lane): number =>

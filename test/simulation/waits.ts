@@ -28,6 +28,8 @@ const ROUNDS = 4;
 
 /** A write counts on a gateway that was heard 10 ms before it, and messages take up to 2 ms. */
 const UNNOTICED_MS = 15;
+/** A gateway gives up a link that is silent for twice the request timeout. */
+const SILENT_LINK_MS = 2 * SETTINGS.requestTimeoutMs + 2_000;
 const SETTLED_MS = 40_000;
 
 interface Span {
@@ -103,6 +105,7 @@ export class WaitTrial {
       this.#pass(world.between(1_500, 3_000));
       this.#isBusy = false;
       this.#settle();
+      this.#pass(SILENT_LINK_MS, () => this.#isAllGiven);
       this.#audit();
     }
     return this;
@@ -209,6 +212,12 @@ export class WaitTrial {
       end(caller);
     }
     this.#consumers = this.#consumers.filter((one) => one.slave !== slave);
+  }
+
+  get #isAllGiven(): boolean {
+    return (
+      this.#consumers.length === 0 || [...this.#pushed.keys()].every((element) => this.#given.has(element))
+    );
   }
 
   #audit(): void {

@@ -35,6 +35,7 @@ interface Waits {
   heard: number;
   /** Of those that the owner has not been told of. */
   untoldBytes: number;
+  hasTimer: boolean;
   /** `due`: it is not known who still waits there, and no UNBLOCKALL has been sent since. */
   doubt: 'none' | 'due' | 'asked';
   /** An UNBLOCKALL is in flight, or will be sent after a pause. */
@@ -44,6 +45,10 @@ interface Waits {
 interface OpenWait {
   readonly wait: Wait;
   isWithdrawn: boolean;
+  /** Whether its BLOCK has been answered. One that is sent again may be answered after later commands, and with an element. */
+  isBlocked: boolean;
+  /** How it ends if that answer only says that it waits. */
+  ending: Reply;
 }
 
 /** The owner is told once in this time which deliveries have come, and sooner if it keeps so many bytes of them. */
@@ -71,7 +76,9 @@ export class OwnerWaits {
   begin(partition: Partition, wait: Wait, send: (id: number, ticket: Ticket) => void): () => void {
     const waits = this.#waitsAt(partition);
     const id = (this.#lastId += 1);
-    waits.open.set(id, { wait, isWithdrawn: false });
+    const open: OpenWait = { wait, isWithdrawn: false, isBlocked: false, ending: undefined };
+    waits.open.set(id, open);
+    this.#tellSoon(waits);
     const outcome: Ticket = {
       answer: (reply) => take(waits, id)?.answer(reply),
       answerRaw: (raw) => {
@@ -80,7 +87,12 @@ export class OwnerWaits {
         take(waits, id)?.answerRaw(raw);
       },
     };
-    send(id, firstAnswerOf(wait, outcome));
+    const blocked = (since: number): void => {
+      wait.blocked(since);
+      open.isBlocked = true;
+      if (open.ending !== undefined) outcome.answer(open.ending);
+    };
+    send(id, firstAnswerOf({ since: wait.since, blocked, outcome }));
     return () => this.#withdraw(waits, id);
   }
 
@@ -114,6 +126,7 @@ export class OwnerWaits {
       open: new Map(),
       heard: 0,
       untoldBytes: 0,
+      hasTimer: false,
       doubt: 'none',
       isAsking: false,
     };
@@ -124,22 +137,33 @@ export class OwnerWaits {
   #onDelivery(waits: Waits, { number, bytes }: Notice & { readonly kind: 'served' }): void {
     if (number === waits.heard + 1) {
       waits.heard = number;
-      this.#tellSoon(waits, bytes.length + DELIVERY_COST);
+      this.#noteUntold(waits, bytes.length + DELIVERY_COST);
     }
     const { id, reply } = deliveredIn(bytes);
     take(waits, id)?.answerRaw(reply);
   }
 
-  #tellSoon(waits: Waits, bytes: number): void {
-    if (waits.untoldBytes === 0) this.#host.clock.after(TELL_EVERY_MS, () => this.#tellHeard(waits));
+  #noteUntold(waits: Waits, bytes: number): void {
     waits.untoldBytes += bytes;
-    if (waits.untoldBytes >= UNTOLD_BYTES_MAX) this.#tellHeard(waits);
+    if (waits.untoldBytes >= UNTOLD_BYTES_MAX) this.#tell(waits);
+    else this.#tellSoon(waits);
   }
 
-  #tellHeard(waits: Waits): void {
-    if (waits.untoldBytes === 0) return;
+  /** Also while clients only wait: a link on which nothing is sent could be dead for hours before anybody notices. */
+  #tellSoon(waits: Waits): void {
+    if (waits.hasTimer) return;
+    waits.hasTimer = true;
+    this.#host.clock.after(TELL_EVERY_MS, () => {
+      waits.hasTimer = false;
+      if (waits.open.size > 0 || waits.untoldBytes > 0) this.#tell(waits);
+      if (waits.open.size > 0) this.#tellSoon(waits);
+    });
+  }
+
+  #tell(waits: Waits): void {
+    const heard = waits.untoldBytes === 0 ? [] : [`${waits.partition}`, `${waits.heard}`];
     waits.untoldBytes = 0;
-    this.#host.tell(waits.partition, ['SERVED', `${waits.partition}`, `${waits.heard}`]);
+    this.#host.tell(waits.partition, ['SERVED', ...heard]);
   }
 
   #withdraw(waits: Waits, id: number): void {
@@ -150,9 +174,9 @@ export class OwnerWaits {
       if (!waits.open.has(id)) return;
       const isSettled = typeof last === 'number' && last <= waits.heard;
       // In doubt it may have been sent to another link than the one on which the waiter is.
-      if (isSettled && waits.doubt === 'none') return take(waits, id)?.answer(NO_LIST);
+      if (isSettled && waits.doubt === 'none') return end(waits, id, NO_LIST);
       if (!isSettled) this.doubt([waits.partition]);
-      if (last instanceof Failure) take(waits, id)?.answer(outcomeAfter(last));
+      if (last instanceof Failure) end(waits, id, outcomeAfter(last));
     });
   }
 
@@ -168,8 +192,8 @@ export class OwnerWaits {
         waits.doubt = outcome === undefined || reply instanceof Failure ? 'due' : 'none';
       const earlier = [...waits.open].filter(([id]) => id <= asked.lastId);
       for (const [id, { isWithdrawn }] of earlier) {
-        if (outcome !== undefined) take(waits, id)?.answer(outcome);
-        else if (isWithdrawn && reply instanceof Failure) take(waits, id)?.answer(unknown);
+        if (outcome !== undefined) end(waits, id, outcome);
+        else if (isWithdrawn && reply instanceof Failure) end(waits, id, unknown);
       }
       this.#askAgain(waits, outcome === undefined || reply instanceof Failure ? PAUSE_MS : 0);
     });
@@ -183,7 +207,7 @@ export class OwnerWaits {
     // The numbers begin anew in a partition whose data was given up.
     const isMissing = last > waits.heard;
     if (isMissing || last < heardThen) waits.heard = last;
-    if (last > 0) this.#tellSoon(waits, UNTOLD_BYTES_MAX);
+    if (last > 0) this.#noteUntold(waits, UNTOLD_BYTES_MAX);
     return isMissing ? lost : NO_LIST;
   }
 
@@ -193,7 +217,7 @@ export class OwnerWaits {
       this.#unblockAll(waits);
     };
     if (pauseMs === 0) ask();
-    else this.#host.clock.after(pauseMs, ask);
+    else this.#host.clock.after(waits.open.size === 0 ? TELL_EVERY_MS : pauseMs, ask);
   }
 }
 
@@ -202,6 +226,13 @@ function take({ open }: Waits, id: number): Ticket | undefined {
   const found = open.get(id);
   open.delete(id);
   return found?.wait.outcome;
+}
+
+/** Ends a wait that has had no delivery, as soon as its BLOCK has been answered. */
+function end(waits: Waits, id: number, ending: Reply): void {
+  const open = waits.open.get(id);
+  if (open?.isBlocked === true) take(waits, id)?.answer(ending);
+  else if (open !== undefined) open.ending = ending;
 }
 
 /** Without an owner nobody knows whether a wait was served. */

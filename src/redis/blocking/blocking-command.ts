@@ -2,7 +2,7 @@
  * A client's blocking command: what is sent to the owner for it, what the replies mean, and what the client is told in the end.
  * The command's row says how (`rule.ts`), and `blocked-clients.ts` decides when.
  */
-import { causeOf, isLostPartition, refusalIn } from '../../common/fault.ts';
+import { isLostPartition, refusalIn } from '../../common/fault.ts';
 import { type Key, keysIn } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { Failure, Listing, NO_LIST, type Reply } from '../../common/reply.ts';
@@ -189,9 +189,7 @@ class BlockingCommand implements WaitingRequest {
       isOver = true;
       this.#interrupt = () => undefined;
       if (this.hasBlocked) this.client.restartClock?.();
-      const isRepeatable =
-        this.#spec.kind === 'read' && reply instanceof Failure && causeOf(reply.text) !== undefined;
-      hear(isRepeatable ? 'refused' : findingOf(reply));
+      hear(this.#spec.kind === 'read' && isOfWrites(reply) ? 'refused' : findingOf(reply));
     });
     const denial = this.#denial();
     if (denial !== undefined) return outcome.answer(denial);
@@ -272,6 +270,10 @@ function findingOf(reply: Reply): Finding {
   const refusal = refusalIn(reply.text);
   return refusal === undefined || refusal === 'MOVED' || isLostPartition(reply.text) ? 'answer' : 'refused';
 }
+
+/** Whether it is an error that only writes get. A read has met it because it blocks by a write, and can be repeated. */
+const isOfWrites = (reply: Reply): boolean =>
+  reply instanceof Failure && /^(?:UNCERTAIN|ABORTED) /.test(reply.text);
 
 const MINUS = 0x2d;
 

@@ -20,7 +20,8 @@ export interface Wait {
 const INTEGER = 0x3a;
 
 /** The first answer to a blocking command is its outcome, or the time since which it waits. No such command replies with an integer. */
-export function firstAnswerOf(wait: Wait, outcome: Ticket = wait.outcome): Ticket {
+export function firstAnswerOf(wait: Wait): Ticket {
+  const { outcome } = wait;
   const ticket: Ticket = {
     answer: (reply) => (typeof reply === 'number' ? wait.blocked(reply) : outcome.answer(reply)),
     answerRaw: (raw) => (raw[0] === INTEGER ? ticket.answer(decodeReply(raw)) : outcome.answerRaw(raw)),

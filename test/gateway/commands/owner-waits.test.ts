@@ -1,0 +1,140 @@
+/** A gateway's waits, with an owner that answers when the test says so. */
+import { expect } from 'chai';
+
+import { fault, lostPartitionCause } from '../../../src/common/fault.ts';
+import { partition } from '../../../src/common/ids.ts';
+import { Failure, NO_LIST, type Reply } from '../../../src/common/reply.ts';
+import { OwnerWaits } from '../../../src/gateway/commands/owner-waits.ts';
+import { encodeNotice } from '../../../src/redis/blocking/link-words.ts';
+import type { Ticket } from '../../../src/redis/protocol/answer-queue.ts';
+import { decodeReply } from '../../../src/redis/protocol/scanner.ts';
+import { encodeReply } from '../../../src/redis/protocol/writer.ts';
+import { HandClock } from '../../support/fakes/hand-clock.ts';
+
+const ONLY = partition(0);
+const SINCE = 1_000;
+
+const shown = (reply: Reply): string =>
+  reply === NO_LIST ? 'nil' : reply instanceof Failure ? reply.text.split(' ')[0] : String(reply);
+
+class Scene {
+  readonly clock = new HandClock();
+  readonly outcomes: string[] = [];
+  readonly told: string[] = [];
+  readonly #written: { readonly line: string; readonly hear: (reply: Reply) => void }[] = [];
+  readonly waits = new OwnerWaits({
+    clock: this.clock,
+    write: (_, words, hear) => void this.#written.push({ line: words.join(' '), hear }),
+    tell: (_, words) => void this.told.push(words.join(' ')),
+  });
+
+  /** Its BLOCK is in flight. */
+  begin(): { readonly first: Ticket; readonly withdraw: () => void } {
+    const answer = (reply: Reply): void => void this.outcomes.push(shown(reply));
+    const outcome = { answer, answerRaw: (raw: Buffer) => answer(decodeReply(raw)) };
+    const sent: Ticket[] = [];
+    const withdraw = this.waits.begin(ONLY, { since: 0, blocked() {}, outcome }, (_, ticket) =>
+      sent.push(ticket),
+    );
+    return { first: sent[0], withdraw };
+  }
+
+  block(): () => void {
+    const { first, withdraw } = this.begin();
+    first.answer(SINCE);
+    return withdraw;
+  }
+
+  deliver(number: number, id: number, element: string): void {
+    const bytes = encodeReply([id, Buffer.from(element)], 2);
+    this.waits.onNotice(encodeNotice({ kind: 'served', partition: ONLY, number, bytes }));
+  }
+
+  /** Answers the oldest write, and returns it. */
+  answer(reply: Reply): string | undefined {
+    const written = this.#written.shift();
+    written?.hear(reply);
+    return written?.line;
+  }
+}
+
+describe("a gateway's wait", () => {
+  it('ends with nil when it is withdrawn and no delivery is missing', () => {
+    const scene = new Scene();
+    scene.block()();
+    expect([scene.answer(0), scene.outcomes]).to.deep.equal(['UNBLOCK 0 1', ['nil']]);
+  });
+
+  it('gets a delivery that crosses its withdrawal, also one that has to be repeated', () => {
+    const scene = new Scene();
+    scene.block()();
+    scene.answer(1);
+    expect(scene.outcomes).to.deep.equal([]);
+    scene.deliver(1, 1, 'a');
+    expect([scene.answer([1, 1]), scene.outcomes]).to.deep.equal(['UNBLOCKALL 0 0', ['a']]);
+  });
+
+  it('gets the element of a BLOCK that is answered after its UNBLOCK', () => {
+    const scene = new Scene();
+    const [taking, waiting] = [scene.begin(), scene.begin()];
+    for (const { withdraw } of [taking, waiting]) withdraw();
+    scene.answer(0);
+    scene.answer(0);
+    taking.first.answerRaw(encodeReply(Buffer.from('a'), 2));
+    waiting.first.answer(SINCE);
+    expect(scene.outcomes).to.deep.equal(['a', 'nil']);
+  });
+
+  it('does not trust an UNBLOCK after a broken link', () => {
+    const scene = new Scene();
+    scene.block()();
+    scene.waits.doubt([ONLY]);
+    scene.answer(0);
+    expect(scene.outcomes).to.deep.equal([]);
+    scene.answer([0, 1]);
+    expect(scene.outcomes).to.deep.equal(['nil']);
+  });
+
+  it('is left alone by an UNBLOCKALL that was sent before it', () => {
+    const scene = new Scene();
+    scene.block();
+    scene.waits.doubt([ONLY]);
+    scene.block();
+    scene.answer([0, 1]);
+    scene.deliver(1, 2, 'a');
+    expect(scene.outcomes).to.deep.equal(['nil', 'a']);
+  });
+
+  it('is uncertain if a delivery is cached no longer, or no owner answers its UNBLOCK', () => {
+    const scene = new Scene();
+    scene.block();
+    scene.waits.doubt([ONLY]);
+    scene.answer([3, 0]);
+    scene.block()();
+    scene.answer(fault('CLUSTERDOWN'));
+    expect([scene.outcomes, scene.answer([3, 1])]).to.deep.equal([
+      ['UNCERTAIN', 'UNCERTAIN'],
+      'UNBLOCKALL 0 3',
+    ]);
+  });
+
+  it('outlasts an outage, but not a lost partition', () => {
+    const scene = new Scene();
+    scene.block();
+    scene.waits.doubt([ONLY]);
+    scene.answer(fault('CLUSTERDOWN'));
+    expect(scene.outcomes).to.deep.equal([]);
+    scene.clock.advance(100);
+    scene.answer(fault('CLUSTERDOWN', lostPartitionCause(0)));
+    expect(scene.outcomes).to.deep.equal(['CLUSTERDOWN']);
+  });
+
+  it('is acknowledged only when all deliveries before it have come', () => {
+    const scene = new Scene();
+    for (let count = 0; count < 3; count += 1) scene.block();
+    scene.deliver(1, 1, 'a');
+    scene.deliver(3, 3, 'c');
+    scene.clock.ring();
+    expect([scene.outcomes, scene.told]).to.deep.equal([['a', 'c'], ['SERVED 0 1']]);
+  });
+});
