@@ -16,7 +16,9 @@ interface FaultSpec {
   readonly text: string;
 }
 
-const refused = (cause: string): string => `${cause}; nothing was done`;
+const NOTHING_DONE = '; nothing was done';
+
+const refused = (cause: string): string => `${cause}${NOTHING_DONE}`;
 const unknown = (cause: string): string => `the outcome of this write is not known: ${cause}`;
 
 export const faults = {
@@ -70,6 +72,9 @@ export const faults = {
 } as const satisfies Record<string, FaultSpec>;
 
 export type FaultCode = keyof typeof faults;
+
+/** Whether this text is that of a definite error, or quotes one. */
+export const saysNothingWasDone = (error: string): boolean => error.includes(NOTHING_DONE);
 
 /** The text of a definite error: its code, the cause, and that nothing was done. */
 export const fault = (code: Exclude<FaultCode, 'UNCERTAIN'>, cause?: string): Failure =>

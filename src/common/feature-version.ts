@@ -88,6 +88,8 @@ const FEATURE_VERSIONS = {
   'set-encodings': 9,
   /** Owners keep the cursors of SCAN, so that these hold at every gateway. */
   'owned-cursors': 9,
+  /** The owner applies a transaction's changes of functions to the calls behind them. */
+  'functions-in-transactions': 9,
 } as const;
 
 export type Feature = keyof typeof FEATURE_VERSIONS;

@@ -11,6 +11,7 @@
  */
 import type { Epoch, Partition, SlaveId, StoreId } from './ids.ts';
 import type { Replication } from './replication.ts';
+import type { ScriptErrors } from './script-errors.ts';
 import type { Sickness } from './message/health.ts';
 
 /** A slave together with its store. A member is identified by both (protocol N3). */
@@ -116,8 +117,10 @@ export interface ClusterSettings {
   readonly databases?: number | undefined;
   /** The same if it is above 256, which earlier versions do not accept in `databases`. */
   readonly manyDatabases?: number | undefined;
-  /** The processor time that a script or a transaction may use. Left out by earlier coordination servers. */
+  /** The processor time that a script or a transaction may use. Left out: it follows `busy-reply-threshold`. */
   readonly scriptTimeLimitMs?: number | undefined;
+  /** Left out: `undo`. */
+  readonly scriptErrors?: ScriptErrors | undefined;
 }
 
 /**

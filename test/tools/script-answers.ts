@@ -1,5 +1,5 @@
 /**
- * Asks a real Redis 7.0 for the answers to many short scripts, with which those of `src/redis/lua` are compared.
+ * Asks a real Valkey 9.1 for the answers to many short scripts, with which those of `src/redis/lua` are compared.
  *
  *   npm run facts -- answers       runs every script in the file, and writes the answers beside them
  *
@@ -8,8 +8,9 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 
+import { sha1 } from '../../src/redis/lua/sha1.ts';
 import { ARGS, KEYS } from '../redis/lua/scene.ts';
-import { connected, startRedis } from '../support/processes/real-redis.ts';
+import { connected, startValkey } from '../support/processes/real-redis.ts';
 import { RedisConnection } from '../support/clients/redis-connection.ts';
 
 export const ANSWERS_FILE = 'test/redis/lua/answers.json';
@@ -17,15 +18,21 @@ export const ANSWERS_FILE = 'test/redis/lua/answers.json';
 const command = (...words: readonly string[]): readonly Buffer[] =>
   words.map((word) => Buffer.from(word, 'latin1'));
 
-/** What Redis answers, each script on an empty server. */
+/** Errors of Piazza name the script, as those of Redis do, and call the server Redis. */
+const asRedisNames = (text: string, reply: string): string =>
+  reply
+    .replace(/^(-.* script: )on /, (_, head: string) => `${head}${sha1(Buffer.from(text, 'latin1'))}, on `)
+    .replace(/^-ERR This Valkey command/, '-ERR This Redis command');
+
+/** What Valkey answers, each script on an empty server. */
 export async function answersOf(texts: readonly string[]): Promise<readonly string[]> {
-  const redis = await startRedis();
+  const redis = await startValkey();
   const connection = new RedisConnection(await connected(redis.port));
   try {
     const replies = await connection.ask(
       texts.flatMap((text) => [command('FLUSHALL'), command('EVAL', text, '1', ...KEYS, ...ARGS)]),
     );
-    return replies.filter((_, at) => at % 2 === 1).map((reply) => reply.toString('latin1'));
+    return texts.map((text, at) => asRedisNames(text, replies[2 * at + 1]?.toString('latin1') ?? ''));
   } finally {
     connection.close();
     redis.stop();

@@ -7,7 +7,7 @@
  *        2) (empty array)
  */
 import { quoted } from '../../common/text/quoted.ts';
-import { Double, Failure, Pairs, type Reply, Simple } from '../../common/reply.ts';
+import { Double, Encoded, Failure, Pairs, type Reply, Simple } from '../../common/reply.ts';
 import { elementsOf } from '../../redis/protocol/writer.ts';
 import { isUtf8 } from '../../common/io/plain-text.ts';
 
@@ -18,6 +18,7 @@ export function replyText(reply: Reply): string {
   if (Buffer.isBuffer(reply)) return quoted(reply);
   if (reply instanceof Simple) return reply.text;
   if (reply instanceof Failure) return `(error) ${reply.text}`;
+  if (reply instanceof Encoded) return replyText(reply.plain());
   if (reply instanceof Double) return `(double) ${reply.value}`;
   if (reply instanceof Pairs) return pairsText(reply);
   return listText(elementsOf(reply, 3));
@@ -56,6 +57,7 @@ export function jsonReply(reply: Reply): string {
     return JSON.stringify(isUtf8(reply) ? reply.toString() : { base64: reply.toString('base64') });
   if (reply instanceof Simple) return JSON.stringify(reply.text);
   if (reply instanceof Failure) return JSON.stringify({ error: reply.text });
+  if (reply instanceof Encoded) return jsonReply(reply.plain());
   if (reply instanceof Double) return JSON.stringify(`${reply.value}`);
   if (reply instanceof Pairs)
     return `{${reply.entries.map(([name, value]) => `${JSON.stringify(String(name))}:${jsonReply(value)}`).join(',')}}`;

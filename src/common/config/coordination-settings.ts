@@ -1,5 +1,6 @@
 /** The settings of `coordination-server`. */
-import { SCRIPT_TIME_LIMIT_MS } from '../busy.ts';
+import { SCRIPT_TIME_LIMIT_MS_MAX } from '../busy.ts';
+import { SCRIPT_ERRORS } from '../script-errors.ts';
 import { PORT_MAX } from '../address.ts';
 import { REPLICATIONS } from '../replication.ts';
 import { childrenSettings } from './children-settings.ts';
@@ -195,12 +196,21 @@ export const coordinationSettings = {
     kind: 'integer',
     option: 'script-time-limit',
     group: 'Liveness',
-    preset: SCRIPT_TIME_LIMIT_MS,
+    isOptional: true,
     min: 1,
-    max: 60_000,
+    max: SCRIPT_TIME_LIMIT_MS_MAX,
     unit: 'ms',
     what: 'ms of CPU time that a script or a transaction may use before it is rolled back',
-    why: 'Its slave does nothing else meanwhile, so writes that it replicates wait, too.',
+    why: 'Without it, eight times busy-reply-threshold: 40 to 60 s. Its slave does nothing else meanwhile, so writes that it replicates wait, too.',
+  },
+  scriptErrors: {
+    kind: 'choice',
+    option: 'script-errors',
+    group: 'Storage',
+    choices: SCRIPT_ERRORS,
+    preset: 'undo',
+    what: 'whether a script that fails is rolled back, or keeps its writes and messages as in Redis',
+    why: 'A script that is killed, or meets a limit, is always rolled back.',
   },
   ...maxmemorySettings,
   ...journalSettings,

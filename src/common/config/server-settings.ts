@@ -15,6 +15,7 @@ import { usersSettings } from './users-settings.ts';
 
 const { httpPort, replication, minCopies, allowFlush, rejoinGraceMs } = coordinationSettings;
 const { heartbeatMs, windowMs, promiseMs, requestTimeoutMs, scriptTimeLimitMs } = coordinationSettings;
+const { scriptErrors } = coordinationSettings;
 const { zone, copyRate, drainTimeoutMs, durability, scrubIntervalMs, salvage } = slaveSettings;
 const { compact, logKeepBytes, backlogSizeBytes } = slaveSettings;
 
@@ -114,6 +115,7 @@ export const serverSettings = {
   promiseMs,
   requestTimeoutMs,
   scriptTimeLimitMs,
+  scriptErrors,
   drainTimeoutMs,
   databases: divisionSettings.databases,
   allowFlush: { ...allowFlush, preset: 'yes', why: 'Default: They work, as in Redis.' },

@@ -15,6 +15,7 @@ import { USERS_BYTES_MAX } from './control.ts';
 import { PORT_MAX } from '../address.ts';
 import { type Epoch, isName, type Partition, SLOTS, slaveId, storeId } from '../ids.ts';
 import { REPLICATIONS } from '../replication.ts';
+import { SCRIPT_ERRORS } from '../script-errors.ts';
 import type { VoterState, Position } from '../journal/votes.ts';
 import { instant } from '../time.ts';
 import { isDatagramText } from '../wire/datagram.ts';
@@ -152,6 +153,7 @@ const settings = record<ClusterSettings>({
   requestTimeoutMs: ms,
   ...databaseSettings,
   scriptTimeLimitMs: optional(ms),
+  scriptErrors: optional(oneOf(...SCRIPT_ERRORS)),
 });
 
 const level = optional(count);

@@ -76,6 +76,8 @@ export interface Usage {
   readonly appliedRecords?: number | undefined;
   /** Of tables that were flushed or wiped, and are still to be deleted. */
   readonly leftoverRecords?: number | undefined;
+  /** Scripts that an error has undone after they had written. */
+  readonly undoneScripts?: number | undefined;
   readonly evictedKeys?: number | undefined;
   readonly expiredKeys?: number | undefined;
   readonly expiredFields?: number | undefined;
@@ -127,6 +129,7 @@ export const usage = record<Usage>({
   isOutOfMemory: optional(flag),
   appliedRecords: optional(count),
   leftoverRecords: optional(count),
+  undoneScripts: optional(count),
   evictedKeys: optional(count),
   expiredKeys: optional(count),
   expiredFields: optional(count),

@@ -282,7 +282,8 @@ const clusterSettingsOf = (config: CoordinationConfig): ClusterSettings => ({
   requestTimeoutMs: config.requestTimeoutMs,
   databases: Math.min(config.databases, EARLIER_DATABASES_MAX),
   ...(config.databases > EARLIER_DATABASES_MAX && { manyDatabases: config.databases }),
-  scriptTimeLimitMs: config.scriptTimeLimitMs,
+  ...(config.scriptTimeLimitMs !== undefined && { scriptTimeLimitMs: config.scriptTimeLimitMs }),
+  ...(config.scriptErrors === 'keep' && { scriptErrors: config.scriptErrors }),
 });
 
 /** Two settings are fixed when the cluster is created. All others are taken from this start. */

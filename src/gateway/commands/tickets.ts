@@ -3,7 +3,9 @@ import type { Pausable } from '../../redis/session/client/client-pause.ts';
 import type { Finish } from '../../redis/session/dispatcher.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { Ticket } from '../../redis/protocol/answer-queue.ts';
+import { withEncodedElements } from '../../redis/protocol/encoded-elements.ts';
 import { decodeReply } from '../../redis/protocol/scanner.ts';
+import type { Protocol } from '../../redis/protocol/writer.ts';
 import { keysOf } from '../../redis/commands/check.ts';
 import type { Tracking } from '../../redis/session/tracking/tracking.ts';
 import type { Queued } from '../../redis/session/transactions/transaction.ts';
@@ -46,9 +48,17 @@ export function invalidating(
 }
 
 /** For a transaction that the owner carries out in part: the gateway completes the answer. */
-export function completed(finish: Finish, ticket: Ticket): Ticket {
+export function completed(finish: Finish, ticket: Ticket, decode = decodeReply): Ticket {
   const complete = (theirs: Reply): void => ticket.answer(finish(theirs));
-  return { answer: complete, answerRaw: (raw) => complete(decodeReply(raw)) };
+  return { answer: complete, answerRaw: (raw) => complete(decode(raw)) };
+}
+
+/** For the answer to a step of a transaction. What the owner has replied to each command reaches the client byte for byte. */
+export function forTransaction(finish: Finish | undefined, protocol: Protocol): TicketWrapper | undefined {
+  if (finish === undefined) return protocol === 3 ? withNulls : undefined;
+  const decode = (raw: Buffer): Reply =>
+    withEncodedElements(protocol === 3 ? nullsInThree(raw) : raw, protocol);
+  return (ticket) => completed(finish, ticket, decode);
 }
 
 const ONE = '*1\r\n';

@@ -9,7 +9,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 
 import type { Address } from '../../common/address.ts';
-import { SCRIPT_TIME_LIMIT_MS } from '../../common/busy.ts';
+import { BUSY_THRESHOLD_MS } from '../../common/busy.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import { idleClock, now } from '../../common/io/clock.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
@@ -141,7 +141,7 @@ export class MeshLinks {
     for (const [name, address] of this.#gateways) places.set(name, { ...address, nonce: name });
     for (const name of this.#earlier) if (!places.delete(name)) this.#earlier.delete(name);
     places.delete(this.#name);
-    const slaveMs = (this.#view?.settings.scriptTimeLimitMs ?? SCRIPT_TIME_LIMIT_MS) + SLAVE_SLACK_MS;
+    const slaveMs = (this.#view?.settings.scriptTimeLimitMs ?? BUSY_THRESHOLD_MS) + SLAVE_SLACK_MS;
     const timeoutMsOf = (name: string): number => (this.#gateways.has(name) ? GATEWAY_TIMEOUT_MS : slaveMs);
     this.#connections.follow(places);
     this.pubsub.mesh.follow(new Map([...places.keys()].map((name) => [name, timeoutMsOf(name)])));

@@ -59,6 +59,7 @@ const fixed: Readonly<Record<string, Value>> = {
     return loaded(run, text, args[1] === undefined ? text : textAt(run, args, 2));
   },
   math: shared(mathematics),
+  os: shared(tableOf({ clock: (run) => run.host.processorMs() / 1_000 })),
   redis: shared(redisLibrary),
   server: shared(redisLibrary),
   string: shared(strings),

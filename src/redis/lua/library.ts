@@ -29,6 +29,7 @@ const NOBODY: Host = {
   call: () => new Failure('ERR no command can be called while a library is loaded'),
   mayCall: () => undefined,
   log: () => undefined,
+  processorMs: () => 0,
 };
 
 export class LibraryFunction {

@@ -4,13 +4,14 @@
  *     reply   5   "x"   OK          error        null            [1, 2]
  *     value   5   'x'   {ok='OK'}   {err='…'}    false, or nil   {1, 2}
  *
- * With `redis.setresp(3)` a script also sees maps, sets and doubles, as `{map=…}`, `{set=…}` and `{double=…}`. Our replies
- * have no booleans: with that setting these are 1 and 0, as a client of RESP2 gets them from Redis, too.
+ * With `redis.setresp(3)` a script also sees maps, sets and doubles, as `{map=…}`, `{set=…}` and `{double=…}`. With that
+ * setting it also returns booleans, which a client of RESP2 gets as 1 and 0.
  */
 import { bytesOfText } from '../../common/util/short-copy.ts';
 import { flat } from '../../common/util/add-to.ts';
 import {
   Double,
+  Encoded,
   Failure,
   isList,
   type Listing,
@@ -54,12 +55,13 @@ export function valueOf(run: Run, reply: Reply): Value {
   return valueOfRare(run, reply);
 }
 
-type Rare = bigint | Double | Pairs | Members | Rows | Push | Listing | readonly Reply[];
+type Rare = bigint | Double | Encoded | Pairs | Members | Rows | Push | Listing | readonly Reply[];
 
 function valueOfRare(run: Run, reply: Rare): Value {
   if (typeof reply === 'bigint') return Number(reply);
   if (reply instanceof Double)
     return run.protocol === 3 ? tableOf({ double: reply.value }) : (reply.text ?? doubleText(reply.value));
+  if (reply instanceof Encoded) return valueOf(run, reply.plain());
   if (reply instanceof Pairs) return valueOfPairs(run, reply);
   if (reply instanceof Members && run.protocol === 3) return valueOfSet(run, reply);
   if (reply instanceof Rows) return valueOfList(run, run.protocol === 3 ? reply.rows : flat(reply.rows));
@@ -106,6 +108,26 @@ export const failureOf = (text: string): Failure => new Failure(line(text));
 const DEPTH_MAX = 24;
 const tooDeep = new Failure('ERR reached lua stack limit');
 
+/** A type that only RESP3 has. */
+const inThree = (encoded: string, plain: Reply): Encoded =>
+  new Encoded(Buffer.from(`${encoded}\r\n`, 'latin1'), 3, () => plain);
+
+const TRUE = inThree('#t', 1);
+const FALSE = inThree('#f', 0);
+
+/** Clients and gateways take anything but digits for a broken connection. */
+function bigNumberOf(text: string): Reply {
+  const plain = Buffer.from(text.replace(/[\r\n]/g, ' '), 'latin1');
+  return /^[+-]?\d+$/.test(text) ? inThree(`(${text}`, plain) : plain;
+}
+
+/** A format has three letters. */
+function verbatimOf(run: Run, format: string, text: string): Reply {
+  run.budget.take(2 * text.length);
+  const named = `${format.slice(0, 3).padEnd(3)}:${text}`;
+  return inThree(`=${named.length}\r\n${named}`, Buffer.from(text, 'latin1'));
+}
+
 /** The reply that a script returns. `depth`: in how many others it is. */
 export function replyOf(run: Run, value: Value, depth = 0): Reply {
   run.budget.spend(1);
@@ -114,7 +136,7 @@ export function replyOf(run: Run, value: Value, depth = 0): Reply {
     return bytesOfText(value);
   }
   if (typeof value === 'number') return integerOf(value);
-  if (typeof value === 'boolean' && run.protocol === 3) return value ? 1 : 0;
+  if (typeof value === 'boolean' && run.protocol === 3) return value ? TRUE : FALSE;
   if (!(value instanceof Table)) return value === true ? 1 : undefined;
   return depth === DEPTH_MAX ? tooDeep : replyOfTable(run, value, depth + 1);
 }
@@ -138,9 +160,10 @@ function replyOfTable(run: Run, table: Table, depth: number): Reply {
     return new Members([...set.entries(run)].map(([member]) => replyOf(run, member, depth)));
   const large = table.get('big_number');
   const verbatim = table.get('verbatim_string');
-  if (typeof large === 'string') return Buffer.from(large, 'latin1');
-  const text = verbatim instanceof Table ? verbatim.get('string') : undefined;
-  return typeof text === 'string' ? Buffer.from(text, 'latin1') : replyOfList(run, table, depth);
+  if (typeof large === 'string') return bigNumberOf(large);
+  const [format, text] = verbatim instanceof Table ? [verbatim.get('format'), verbatim.get('string')] : [];
+  const isVerbatim = typeof format === 'string' && typeof text === 'string';
+  return isVerbatim ? verbatimOf(run, format, text) : replyOfList(run, table, depth);
 }
 
 /** Up to the first nil. */
@@ -156,7 +179,8 @@ function replyOfList(run: Run, table: Table, depth: number): Reply {
 /** Names in our maps are texts or bytes. */
 function replyOfMap(run: Run, map: Table, depth: number): Reply {
   const nameOf = (name: Value): Buffer => {
-    const reply = replyOf(run, name, depth);
+    const found = replyOf(run, name, depth);
+    const reply = found instanceof Encoded ? found.plain() : found;
     return Buffer.isBuffer(reply) ? reply : Buffer.from(typeof reply === 'number' ? String(reply) : '');
   };
   return new Pairs([...map.entries(run)].map(([name, value]) => [nameOf(name), replyOf(run, value, depth)]));

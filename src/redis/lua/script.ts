@@ -1,11 +1,11 @@
 /**
- * Scripts of clients: Lua 5.1 with what Redis 7.0 adds to it.
+ * Scripts of clients: Lua 5.1 with what Valkey 9.1 adds to it.
  *
  *     compile(text) ─► Script ─► run({ keys, args, budget, call … }) ─► redis.call ─► call ─► … ─► reply
  *
  * A compiled script never changes, so it can be kept and run any number of times. No run leaves anything for the next one.
  * What becomes of the commands that a script calls is the business of whoever runs it: this folder knows no commands, no
- * stores and no clients. `test/redis/lua/answers.json` has what a real Redis answers.
+ * stores and no clients. `test/redis/lua/answers.json` has what a real Valkey answers.
  *
  * A compiled script takes some 40 bytes of memory for each byte of its text, so whoever keeps scripts needs a limit.
  *
@@ -58,7 +58,7 @@ function flagsIn(text: string): readonly string[] | undefined | Failure {
   if (!text.startsWith('#!')) return undefined;
   if (!text.includes('\n')) return new Failure('ERR Invalid script shebang');
   const [engine = '', ...options] = text.slice(0, text.indexOf('\n')).trim().split(/\s+/);
-  if (engine !== '#!lua') return failureOf(`ERR Unexpected engine in script shebang: ${engine}`);
+  if (engine !== '#!lua') return failureOf(`ERR Could not find scripting engine '${engine.slice(2)}'`);
   const other = options.find((option) => !option.startsWith('flags='));
   if (other !== undefined) return failureOf(`ERR Unknown lua shebang option: ${other}`);
   const lists = options.map((option) => option.slice('flags='.length)).filter((list) => list !== '');

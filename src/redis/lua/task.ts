@@ -26,8 +26,8 @@ export interface Task extends Host {
 
 export interface Ending {
   readonly reply: Reply;
-  /** An error has ended the script. An error that a script returns is its answer. */
-  readonly isBroken: boolean;
+  /** An error that a script returns is its answer. `limit`: it has taken too much time or memory. */
+  readonly cause: 'return' | 'error' | 'limit';
 }
 
 export const listOfTexts = (run: Run, words: readonly Buffer[]): Table => new Table(run.words.textsOf(words));
@@ -38,14 +38,14 @@ export const runOf = (host: Host & Pick<Task, 'budget' | 'seed'>, chunk: Chunk):
 /** `name`: how errors call what runs. */
 export function endingOf(run: Run, name: string, action: () => Result): Ending {
   try {
-    return { reply: replyOf(run, first(action())), isBroken: false };
+    return { reply: replyOf(run, first(action())), cause: 'return' };
   } catch (error) {
     const { line, chunk } = run.site;
     const place = ` script: ${name}, on ${chunk.source}:${line}.`;
     if (error instanceof Exhausted)
-      return { reply: failureOf(`ERR ${error.message}${place}`), isBroken: true };
+      return { reply: failureOf(`ERR ${error.message}${place}`), cause: 'limit' };
     if (!(error instanceof LuaError)) throw error;
-    return { reply: failureOf(`${messageOf(error.value)}${place}`), isBroken: true };
+    return { reply: failureOf(`${messageOf(error.value)}${place}`), cause: 'error' };
   }
 }
 

@@ -68,6 +68,8 @@ export interface Host {
   readonly mayCall: (args: readonly Buffer[]) => boolean | undefined;
   /** A line for the server's log. The levels go from 0, for debugging, to 3, a warning. */
   readonly log: (level: number, text: string) => void;
+  /** The processor time so far, for `os.clock`. */
+  readonly processorMs: () => number;
 }
 
 /** The settings of `cjson`, which a script may change for itself. */

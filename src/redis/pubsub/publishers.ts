@@ -16,6 +16,7 @@ import type { PubSub } from './pubsub.ts';
 export interface Publisher extends Pausable {
   /** How many of its answers are still to come. */
   readonly pending: number;
+  subscriptions: number;
   /** The number of the next answer, and of the first one that is not written yet. */
   readonly nextAnswer: number;
   readonly firstUnwritten: number;
@@ -74,9 +75,12 @@ export class Publishers {
       const ticket = client.defer();
       return this.#add(client, { answer, messages: [message], done: (count) => ticket.answer(count) });
     }
+    // A client that gets its own message gets the reply first.
+    const early = client.subscriptions > 0 ? client.defer() : undefined;
     const receipt = this.#pubsub.publish([message]);
-    if (receipt.isDone) return client.reply(receipt.count);
-    const ticket = client.defer();
+    if (receipt.isDone)
+      return early === undefined ? client.reply(receipt.count) : early.answer(receipt.count);
+    const ticket = early ?? client.defer();
     const line = this.#open(client);
     receipt.whenDone(() => {
       ticket.answer(receipt.count);
@@ -99,6 +103,14 @@ export class Publishers {
       if (line.isClosed) this.#pubsub.publish(publication.messages);
       else this.#send(client, line);
     };
+  }
+
+  /** The same for a script that has run. `client`: undefined if it has left. */
+  reserveFor(client: Publisher | undefined, messages: readonly Message[]): () => void {
+    if (messages.length === 0) return () => undefined;
+    if (client === undefined) return () => void this.#pubsub.publish(messages);
+    const publish = this.reserve(client, messages);
+    return () => publish(true);
   }
 
   /** What a client has published is sent even if it does not wait for the answer. */

@@ -20,6 +20,7 @@ import { type Item, itemOf } from './frames.ts';
 import { Machines } from './machines.ts';
 import { type Gap, Mesh, type MeshEvents } from './mesh.ts';
 import { Receipt } from './receipt.ts';
+import { RunningScripts } from './running-scripts.ts';
 import { SETTING_KINDS, SharedSettings } from './shared-settings.ts';
 import { SharedUsers } from './shared-users.ts';
 
@@ -70,6 +71,7 @@ export class PubSub {
   readonly users: SharedUsers;
   readonly mesh: Mesh;
   readonly machines: Machines;
+  readonly scripts: RunningScripts;
   readonly dispatchers = new Set<SubscriberSet>();
   relaying: Relaying | undefined;
   readonly #options: PubSubOptions;
@@ -92,11 +94,13 @@ export class PubSub {
       allShared: () => this.#allShared(),
       met: () => {
         this.machines.review();
+        this.scripts.review();
         this.#lookIfStarted();
       },
       dropped: (peer, why) => log?.info(`no longer sending messages to ${peer}: ${why}`),
     });
     this.machines = new Machines(this.mesh, (ms, then) => options.after(ms, then));
+    this.scripts = new RunningScripts(this.mesh, (ms, then) => options.after(ms, then));
     this.users = new SharedUsers(
       (item) => this.mesh.share(item),
       (ms, then) => options.after(ms, then),
@@ -170,11 +174,18 @@ export class PubSub {
 
   #allShared(): readonly Item[] {
     const scripts = this.#options.book.newest(SCRIPT_BYTES_MAX).map(scriptItem);
-    return [...this.machines.items, ...scripts, ...this.#settings.items, ...this.users.items];
+    return [
+      ...this.machines.items,
+      ...scripts,
+      ...this.#settings.items,
+      ...this.users.items,
+      ...this.scripts.items,
+    ];
   }
 
   #onShared({ kind, name, value }: Item, peer: string): void {
     const { book } = this.#options;
+    if (this.scripts.heard({ kind, name, value }, peer)) return;
     if (kind === 'script') book.learn(value, name.toString('latin1') === LOADED);
     else if (kind === 'flush') book.clear();
     else if (SETTING_KINDS.includes(kind)) this.#settings.heard({ kind, name, value });

@@ -18,6 +18,7 @@ import { type Failure, isList, OK, Push, type Reply } from '../../common/reply.t
 import { encodeReply } from '../protocol/writer.ts';
 import { Channels, isAboutKeys, keyeventOf, keyspaceOf, type Listening, type Message } from './channels.ts';
 import { echoing } from '../commands/errors.ts';
+import type { Subscriber } from './early-subscription.ts';
 import { isWanted } from './event-classes.ts';
 import type { InfoSection } from '../session/info/info.ts';
 import { Monitors } from '../session/client/monitors.ts';
@@ -63,7 +64,7 @@ const SAID_BY_LISTENERS: ReadonlySet<string> = new Set([
 ]);
 
 /** The largest number of subscriptions of one connection. */
-const SUBSCRIPTIONS_MAX = 65_536;
+export const SUBSCRIPTIONS_MAX = 65_536;
 
 /** Until `notify-keyspace-events` is set, all events are sent, but only to subscriptions that ask for them by this beginning. */
 const UNSET = { wanted: 'AKE', beginning: '__key' };
@@ -80,7 +81,7 @@ interface SubscribersDeps {
 }
 
 export class Subscribers implements SubscriberSet {
-  readonly #channels = new Channels<Session>((kind, name, change) =>
+  readonly #channels = new Channels<Subscriber>((kind, name, change) =>
     this.#deps.pubsub.mesh.count(kind, name, change),
   );
   readonly tracking = new Tracking((client, channel) =>
@@ -182,6 +183,15 @@ export class Subscribers implements SubscriberSet {
   confirm(client: Spectator): void {
     const receipt = this.#deps.pubsub.mesh.confirm();
     if (!receipt.isDone) receipt.whenDone(client.withhold(0));
+  }
+
+  /** `early` listens in the client's place, unless the client listens to this name itself. */
+  joinEarly(client: Spectator, early: Subscriber, kind: Listening, name: string): void {
+    if (!this.#channels.namesOf(client, kind).has(name)) this.#channels.join(early, kind, name);
+  }
+
+  endEarly(early: Subscriber): void {
+    this.#channels.forget(early);
   }
 
   cutOff(gap: Gap): number {

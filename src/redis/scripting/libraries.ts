@@ -9,7 +9,7 @@
 import { Failure } from '../../common/reply.ts';
 import { echoing } from '../commands/errors.ts';
 import { functionsIn, type LibraryFunction } from '../lua/library.ts';
-import { BAD_NAME, isName } from '../lua/libraries/registrar.ts';
+import { badName, isName } from '../lua/libraries/registrar.ts';
 import { splitInline } from '../protocol/inline.ts';
 
 export interface Library {
@@ -28,9 +28,9 @@ export type LibrariesChange =
 /** What becomes of the libraries that are there when others are restored. */
 export type Policy = 'append' | 'replace' | 'flush';
 
-/** Of all libraries. They are sent to each server in one message, and each compiles them when it starts. */
-export const LIBRARIES_BYTES_MAX = 1 << 20;
-const FUNCTIONS_MAX = 500;
+/** Of all libraries. They are sent to each server in one message, and each compiles them when it starts. Servers of all versions take a text of this length. */
+export const LIBRARIES_BYTES_MAX = 8 << 20;
+const FUNCTIONS_MAX = 100_000;
 
 const tooLong = new Failure(`ERR all libraries together can have at most ${LIBRARIES_BYTES_MAX} bytes`);
 const tooMany = new Failure(`ERR all libraries together can have at most ${FUNCTIONS_MAX} functions`);
@@ -155,7 +155,7 @@ export function libraryNameIn(text: string): string | Failure {
       : echoing(`ERR Invalid metadata value given: ${strange}`);
   const name = words[0]?.slice('name='.length);
   if (name === undefined) return new Failure('ERR Library name was not given');
-  if (!isName(name)) return new Failure(`ERR ${BAD_NAME}`);
+  if (!isName(name)) return new Failure(`ERR ${badName('Library')}`);
   return engine.toLowerCase() === '#!lua' ? name : echoing(`ERR Engine '${engine.slice(2)}' not found`);
 }
 

@@ -46,8 +46,9 @@ import { dispatcherSections } from './info/dispatcher-sections.ts';
 import { passwordChangeIn } from './config/config-command.ts';
 import { passOnMaxmemoryChange } from './maxmemory-change.ts';
 import { AclGuard } from './acl-guard.ts';
+import { answerAboutScript, refusalWhileBusy } from './busy-script.ts';
 import { isLibrariesChange } from './functions.ts';
-import { replyInScript } from './in-scripts.ts';
+import { serveScripts } from './in-scripts.ts';
 import type { InfoSection } from './info/info.ts';
 import { realRequestOf } from './renamed-commands.ts';
 import { RestingClients } from './resting-clients.ts';
@@ -57,7 +58,7 @@ import type { Session, Standing, SessionDeps } from './session.ts';
 import { sessionCommandOf } from './session-commands.ts';
 import type { Settings } from './config/settings.ts';
 import { asksForDump, asQueued, awaitsAnswers, type Saving } from './saving.ts';
-import { isListed, isPlain, refuse, takeOverBy, visit } from './client/dispatcher-clients.ts';
+import { isListed, isPlain, refuse, refuseCommand, takeOverBy, visit } from './client/dispatcher-clients.ts';
 import { LatencyMonitor } from './info/latency-monitor.ts';
 import { SlowLog } from './info/slow-log.ts';
 import type { Standalone } from './standalone.ts';
@@ -110,8 +111,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     this.pause = new ClientPause(clock, scripts);
     this.#resting = new RestingClients(scripts.rest, clock);
     this.pubsub = options.pubsub ?? pubsubAlone(clock);
-    scripts.names = accounts.names;
-    scripts.server = (spec, args) => replyInScript(spec, args, this);
+    serveScripts(scripts, this, role);
     this.subscribers = new Subscribers({
       nowMs: () => clock.wall(),
       pubsub: this.pubsub,
@@ -123,6 +123,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     this.#queueing = new Queueing(role, options, {
       others: this.#others,
       subscribers: this.subscribers,
+      answer: (client, spec, request) => this.#answer(client, spec, request),
       replyTo: (client, command) => asQueued(command.spec.name, this.#replyTo(client, command)),
     });
   }
@@ -225,12 +226,9 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     });
   }
 
-  /** What a script without keys has published for this client. To be called before that is answered. */
-  publishFor(id: number, messages: readonly Message[]): void {
-    if (messages.length === 0) return;
-    const client = this.#clients.get(id);
-    if (client === undefined) this.pubsub.publish(messages);
-    else this.subscribers.publishers.reserve(client.connection, messages)(true);
+  /** For what a script without keys has published, before the script is answered. What it returns publishes, after that. */
+  reserveMessages(id: number, messages: readonly Message[]): () => void {
+    return this.subscribers.publishers.reserveFor(this.#clients.get(id)?.connection, messages);
   }
 
   isConnected(id: number): boolean {
@@ -272,6 +270,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     if (
       !isPlain(connection) ||
       this.pause.isOn ||
+      this.pubsub.scripts.areAny ||
       this.dataset.isLoading ||
       (!this.accounts.names.arePlainOnesReal && user !== SERVER) ||
       this.subscribers.noticesReads
@@ -356,13 +355,15 @@ export class Dispatcher<C extends Client> implements SessionDeps {
 
   /** Whether the client may not run this command, or not now. */
   #stops(client: C, spec: CommandSpec, args: readonly Buffer[]): boolean {
-    const denial = this.#aclGuard.refusalOf(client, spec, args);
-    if (denial !== undefined) refuse(client, denial);
+    const denial =
+      this.#aclGuard.refusalOf(client, spec, args) ?? refusalWhileBusy(client.connection, spec, args, this);
+    if (denial !== undefined) refuseCommand(client, spec, denial);
     if (denial !== undefined || this.#aclGuard.brakes(client, spec, args)) return true;
     const { connection, transaction } = client;
     if (this.dataset.isLoading && spec.name === 'exec') this.#aclGuard.reviewQueued(client);
     if (asksForDump(spec.name) && awaitsAnswers(connection, this.#options.clock)) return true;
-    if (this.pause.holds(connection, spec, args, transaction.queued)) return true;
+    if (this.pause.holds(connection, spec, args, transaction.queued) || this.#queueing.holds(client, spec))
+      return true;
     return this.subscribers.holds(client, spec) || this.#others?.holds(client, { spec, args }) === true;
   }
 
@@ -452,6 +453,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
 
   /** A command that needs no key. The role sees to what all servers must hear of. */
   #settle(client: C, { spec, args }: Queued): void {
+    if (answerAboutScript(client.connection, { spec, args }, this)) return;
     if (takeOverBy(client.connection, { spec, args }, this.#options)) return;
     if (isUsersChange(spec, args)) return this.#role.onUsersChange(client, args);
     const passwordChange = this.settings.takesPassword ? passwordChangeIn(spec, args) : undefined;

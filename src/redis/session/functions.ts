@@ -17,6 +17,7 @@ import {
   type Policy,
 } from '../scripting/libraries.ts';
 import { dumpOf, textsIn } from '../scripting/library-dump.ts';
+import type { LongScript } from '../scripting/long-scripts.ts';
 import { helpOf, isFlushMode, notBusy } from './scripting.ts';
 import type { SessionCommand } from './session.ts';
 import { ArgumentParser } from '../commands/parse/argument-parser.ts';
@@ -64,10 +65,17 @@ const describedFunction = ({ name, description, flags }: LibraryFunction): Reply
     ['flags', new Members(flags.map((flag) => new Simple(flag)))],
   ]);
 
-/** None runs while a command is answered. */
-const statsOf = ({ all, functionCount }: Libraries): Reply =>
+const describedRun = ({ name, command, ranMs }: LongScript): Reply =>
   new Pairs([
-    ['running_script', undefined],
+    ['name', bytesOf(name)],
+    ['command', command.map(bytesOf)],
+    ['duration_ms', Math.round(ranMs)],
+  ]);
+
+/** `running`: a function that has passed `busy-reply-threshold`. */
+export const statsOf = ({ all, functionCount }: Libraries, running?: LongScript): Reply =>
+  new Pairs([
+    ['running_script', running && describedRun(running)],
     [
       'engines',
       new Pairs([
@@ -155,9 +163,9 @@ const help = helpOf('FUNCTION', [
   'LIST [LIBRARYNAME PATTERN] [WITHCODE]',
   '    Return the libraries with their functions, and their code if it is asked for.',
   'STATS',
-  '    Return how many libraries and functions there are.',
+  '    Return the function that runs, and how many libraries and functions there are.',
   'KILL',
-  '    Return an error: no command arrives while a function runs.',
+  '    Kill the function that has run for longer than busy-reply-threshold, and undo its writes.',
   'FLUSH [ASYNC|SYNC]',
   '    Delete all the libraries.',
   'DUMP',

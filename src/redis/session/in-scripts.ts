@@ -1,31 +1,40 @@
-/** What a script is answered when it asks its server something. */
+/** What scripts get from their server: its settings, and answers to their commands without keys. */
 import type { Reply } from '../../common/reply.ts';
-import { commands, type CommandSpec } from '../commands/registry.ts';
+import type { CommandSpec } from '../commands/registry.ts';
 import type { PubSub } from '../pubsub/pubsub.ts';
 import { isPublish, messageIn } from '../pubsub/transactions.ts';
-import { listCommands } from './command-listing.ts';
 import { pubsubReply } from '../pubsub/pubsub-command.ts';
+import type { Interpreter } from '../scripting/interpreter.ts';
 import { keylessReply } from './server-commands.ts';
-import type { SessionDeps } from './session.ts';
-import { info } from './session-commands.ts';
+import type { Client, RoleCommands } from './role.ts';
+import type { Session, SessionDeps } from './session.ts';
+import { sessionCommandOf } from './session-commands.ts';
+import { noCluster } from './standalone.ts';
 
-/** Undefined if a script cannot call this command. PUBLISH is only counted. */
-export function replyInScript(
+type Server = SessionDeps & { readonly pubsub: PubSub };
+type Role = Pick<RoleCommands<Client>, 'clusterReply'>;
+
+export function serveScripts(scripts: Interpreter, deps: Server, role: Role): void {
+  scripts.names = deps.accounts.names;
+  scripts.server = (spec, args) => replyInScript(spec, args, deps, role);
+  deps.pubsub.scripts.follow(scripts.long);
+  deps.settings.follow(
+    () => (scripts.long.thresholdMs = Number(deps.settings.shownOf('busy-reply-threshold'))),
+  );
+}
+
+/** For the commands without keys that Valkey allows in scripts. PUBLISH is only counted. */
+function replyInScript(
   spec: CommandSpec,
   args: readonly Buffer[],
-  deps: SessionDeps & { readonly pubsub: PubSub },
+  deps: Server,
+  role: Role,
 ): Reply | undefined {
   if (isPublish(spec)) return deps.pubsub.receiversOf(messageIn(spec, args));
-  switch (spec.name) {
-    case 'pubsub':
-      return pubsubReply(args, deps.pubsub);
-    case 'info':
-      return info(args, { isForReads: false }, deps);
-    case 'command':
-      return listCommands(args, commands, deps.accounts.names);
-    case 'slowlog':
-      return deps.slowLog.answer(args);
-    default:
-      return keylessReply(spec, args, deps);
-  }
+  if (spec.name === 'pubsub') return pubsubReply(args, deps.pubsub);
+  if (deps.standalone !== undefined && (spec.name === 'cluster' || spec.name === 'asking')) return noCluster;
+  // None of these commands looks at more of a session, and what one changes of it is dropped.
+  const connection = { isForReads: false, database: 0 } as Session;
+  if (spec.kind === 'cluster') return role.clusterReply({ connection }, spec, args);
+  return sessionCommandOf(spec)?.(args, connection, deps) ?? keylessReply(spec, args, deps);
 }

@@ -4,6 +4,7 @@ import type { Failure, Reply } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
 import type { WaveLimits } from '../../common/wave.ts';
 import type { CommandSpec } from '../commands/registry.ts';
+import type { Diversion } from '../protocol/diversion.ts';
 import type { Request } from '../protocol/request.ts';
 import type { AcceptedLink, LinkConnection } from '../pubsub/accepted-link.ts';
 import type { PubSub } from '../pubsub/pubsub.ts';
@@ -25,6 +26,8 @@ export interface DispatcherConnection extends Spectator, BlockingClient, LinkCon
   readonly isOpen: boolean;
   /** So many bytes are kept here for the client until further notice. Clients for which too much is kept are cut off. */
   keptBytes: number;
+  /** Set while the commands of a transaction run one by one. */
+  diversion?: Diversion | undefined;
   /** As in `Answering`. */
   awaitsRoom?(bytes: number): boolean;
   /** Where its commands are counted when they are answered. */
@@ -53,6 +56,11 @@ export const isFromServer = ({ connection, isVisitor }: Pick<Client, 'connection
  * the transaction is refused.
  */
 export type Finish = (theirs: Reply) => Reply;
+
+/** A client, or a script, that asks about the cluster. */
+export interface Asking {
+  readonly connection: Pick<DispatcherConnection, 'isForReads' | 'database'>;
+}
 
 /** A command that runs in the place of the one that the client has sent. */
 export interface Restated {
@@ -93,7 +101,7 @@ export interface RoleCommands<C extends Client> extends Router<C> {
   onTransaction(client: C, step: OwnerStep, finish: Finish | undefined): void;
   /** `PIAZZA word …` */
   onPiazza(client: C, word: Buffer, args: readonly Buffer[]): void;
-  clusterReply(client: C, spec: CommandSpec, args: readonly Buffer[]): Reply;
+  clusterReply(client: Asking, spec: CommandSpec, args: readonly Buffer[]): Reply;
   /** `ACL SETUSER`, `DELUSER`, `LOAD` or `SAVE` */
   onUsersChange(client: C, args: readonly Buffer[]): void;
   /** `FUNCTION LOAD`, `DELETE`, `FLUSH` or `RESTORE`. Left out where libraries cannot be changed. */

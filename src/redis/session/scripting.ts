@@ -55,7 +55,7 @@ const scriptHelp = helpOf('SCRIPT', [
   'FLUSH [ASYNC|SYNC]',
   '    Empty the script cache.',
   'KILL',
-  '    Return an error: no command arrives while a script runs.',
+  '    Kill the script that has run for longer than busy-reply-threshold, and undo its writes.',
   'LOAD <script>',
   '    Load a script into the script cache, and return its SHA1 digest.',
   'SHOW <sha1>',

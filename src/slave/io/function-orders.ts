@@ -11,8 +11,8 @@ const ANSWER_MS_MAX = 10_000;
 /** Each client has at most one. */
 const ORDERS_MAX = 64;
 
-/** JSON has up to six characters for a byte. What is longer cannot be loaded, and must not hold up the control link. */
-const CHANGE_LENGTH_MAX = 7 * LIBRARIES_BYTES_MAX;
+/** The longest text of a control message. In JSON, only a control character of a library takes more than two. */
+const CHANGE_LENGTH_MAX = 4 * LIBRARIES_BYTES_MAX;
 
 type Kind = 'functions' | 'maxmemory';
 

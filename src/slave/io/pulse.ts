@@ -5,7 +5,7 @@
  * The worker runs before the slave registers, since its start takes longer than a failure timeout on a busy machine.
  */
 import type { Address } from '../../common/address.ts';
-import { SCRIPT_TIME_LIMIT_MS } from '../../common/busy.ts';
+import { SCRIPT_TIME_LIMIT_MS_MAX } from '../../common/busy.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import { now } from '../../common/io/clock.ts';
 import type { Welcome } from '../../common/message/control.ts';
@@ -51,7 +51,7 @@ const UNANSWERED_TIMEOUTS = 3;
 const paceOf = ({
   heartbeatMs,
   replication,
-  scriptTimeLimitMs = SCRIPT_TIME_LIMIT_MS,
+  scriptTimeLimitMs = SCRIPT_TIME_LIMIT_MS_MAX,
 }: Pick<ClusterSettings, 'heartbeatMs' | 'replication' | 'scriptTimeLimitMs'>): Pace => ({
   heartbeatMs,
   looksPerBeat: traits[replication].isSelfGoverned ? LOOKS_FOR_ELECTIONS : 1,

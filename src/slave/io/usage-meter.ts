@@ -53,6 +53,7 @@ export class UsageMeter {
       misses,
       evictedKeys,
       appliedRecords,
+      undoneScripts: runner.state.config.scripts.undone.count,
       leftoverRecords: leftoverRecordsOf(runner.state.replicas),
       ...(share && { usedBytes: share.usedBytes, isOutOfMemory: share.excessBytes > 0 && !share.canFree }),
       writeDurations: samples.durations,

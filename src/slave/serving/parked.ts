@@ -2,7 +2,7 @@
  * Requests that wait before they are evaluated, those of each partition in order.
  *
  *     held back      while a learner catches up, a leadership transfer begins, or too much is on its way to the followers
- *     resting        after a slice of slow commands (`redis/scripting/rest.ts`)
+ *     resting        after a slice of slow commands (`redis/scripting/rest.ts`), and in the pauses of a long script
  *     no room        until more is evicted (`eviction/eviction.ts`)
  *     not yet sure   while others are asked whether this slave may still answer (`authority.ts`)
  *
@@ -52,16 +52,20 @@ export function giveUpParked(state: State): void {
 
 /** Parks a request if the slave rests, or others of its partition still wait for that. Returns whether it did. */
 export function parksForRest(state: State, replica: Replica, request: Request): boolean {
-  if (!state.resting.has(replica) && state.config.scripts.rest.leftMs === 0) return false;
+  if (!state.resting.has(replica) && state.config.scripts.restMs === 0) return false;
+  parkForRest(state, replica, request);
+  return true;
+}
+
+export function parkForRest(state: State, replica: Replica, request: Request): void {
   state.resting.add(replica);
   state.host.busy.noteBacklog(state.host.now);
   park(state, replica, request);
-  return true;
 }
 
 /** Takes out the requests that may be looked at again. */
 export function takeReleased({ host, parked, resting, config }: State): readonly Request[] {
-  if (resting.size > 0 && config.scripts.rest.leftMs === 0)
+  if (resting.size > 0 && config.scripts.restMs === 0)
     for (const replica of takeInTurn(resting)) host.released.add(replica);
   if (host.released.size === 0) return [];
   const requests: Request[] = [];

@@ -11,7 +11,7 @@ import type { Changed, Committed } from '../../redis/keyspace/entry.ts';
 import type { ReadView, Scripts } from '../../redis/keyspace/write-set.ts';
 import type { Time } from '../../redis/keyspace/time.ts';
 import { EARLIER_WRITTEN_BYTES_MAX, WRITTEN_BYTES_MAX } from '../../redis/commands/limits.ts';
-import { SCRIPT_TIME_LIMIT_MS } from '../../common/busy.ts';
+import { scriptTimeLimitMsFor } from '../../common/busy.ts';
 import { isHidden, type Key } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { Prng } from '../../common/util/prng.ts';
@@ -111,7 +111,8 @@ export class PartitionReadView implements ReadView {
   }
 
   get scripts(): Scripts {
-    return this.#state.config.scripts.within(this.#timeLimitMs, this.refusalToGrow);
+    const { config, view } = this.#state;
+    return config.scripts.within(this.#timeLimitMs, this.refusalToGrow, view?.settings.scriptErrors);
   }
 
   timer(): () => boolean {
@@ -119,7 +120,8 @@ export class PartitionReadView implements ReadView {
   }
 
   get #timeLimitMs(): number {
-    return this.#state.view?.settings.scriptTimeLimitMs ?? SCRIPT_TIME_LIMIT_MS;
+    const { config, view } = this.#state;
+    return view?.settings.scriptTimeLimitMs ?? scriptTimeLimitMsFor(config.scripts.long.thresholdMs);
   }
 
   find(key: Key): StoredValue | undefined {

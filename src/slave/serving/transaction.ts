@@ -3,22 +3,44 @@
  * entry. So every follower has either the whole transaction or nothing of it.
  */
 import type { Data } from '../../redis/keyspace/data.ts';
+import { changedLibraries, type Libraries } from '../../redis/scripting/libraries.ts';
+import { librariesOrderIn } from '../../redis/session/functions.ts';
 import type { Queued } from '../../redis/session/transactions/transaction.ts';
 import { noteProgress } from '../../common/progress.ts';
-import { Failure, NO_LIST, type Reply } from '../../common/reply.ts';
+import { Failure, NO_LIST, OK, type Reply } from '../../common/reply.ts';
 import type { WriteSet, Write } from '../../redis/keyspace/write-set.ts';
 import { Refusal, TOO_SLOW } from '../../redis/keyspace/refusal.ts';
 import { runPart } from '../../redis/commands/part.ts';
 import { repliesTo } from '../../redis/commands/reply-size.ts';
 
+interface Functions {
+  libraries: Libraries;
+}
+
 /** It does nothing unless `isUnchanged` says so of the watched keys. */
 export const transactionOf =
-  (commands: readonly Queued[], isUnchanged: (data: Data) => boolean): Write =>
+  (commands: readonly Queued[], isUnchanged: (data: Data) => boolean, scripts: Functions): Write =>
   (_, writeSet) => {
     const isLate = writeSet.timer();
     if (!isUnchanged(writeSet)) return NO_LIST;
-    return repliesTo(commands, (command) => runInTime(writeSet, command, isLate));
+    const { libraries } = scripts;
+    try {
+      return repliesTo(commands, (command) =>
+        command.spec.name === 'function' ? change(scripts, command) : runInTime(writeSet, command, isLate),
+      );
+    } finally {
+      scripts.libraries = libraries;
+    }
   };
+
+/** Changes the libraries for the calls behind it. The client's server makes the real change, and answers it (L12). */
+function change(scripts: Functions, { args }: Queued): Reply {
+  const order = librariesOrderIn(args);
+  const changed = order instanceof Failure ? order : changedLibraries(scripts.libraries, order.change);
+  if (changed instanceof Failure) return changed;
+  scripts.libraries = changed;
+  return OK;
+}
 
 /** All its commands together have the time of one script (L4). */
 function runInTime(writeSet: WriteSet, command: Queued, isLate: () => boolean): Reply {

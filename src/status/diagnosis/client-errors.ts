@@ -31,6 +31,7 @@ const ADVICE: ReadonlyMap<string, string> = new Map([
     'READONLY',
     'a client writes at a port for reads, or during a move: give it the port for clients, or end the move',
   ],
+  ['BUSY', 'a script ran for longer than busy-reply-threshold: shorten it, or raise the threshold'],
   ['NOAUTH', LOG_IN],
   ['WRONGPASS', LOG_IN],
   ['NOPERM', 'a user lacks a permission: ACL LOG shows which'],
@@ -48,9 +49,11 @@ export function errorFindings({ status, events }: Observations): readonly Findin
     ...usages.flatMap((usage) => usage.errors),
     { name: 'ERR', count: -totalOf(unknown) },
   ]);
+  const undone = totalOf(usages.map(({ undoneScripts: count = 0 }) => ({ count })));
   const example = events.findLast(({ kind }) => kind === 'cross-slot')?.brief;
   return [
     ...errors.filter(({ name }) => name === 'CROSSSLOT').map(({ count }) => crossSlot(count, example)),
+    ...(undone === 0 ? [] : [undoneScripts(undone)]),
     ...(unknown.length === 0 ? [] : [unknownCommands(unknown)]),
     ...errors
       .filter(({ name, count }) => count >= FREQUENT_COUNT && ![...ROUTINE, 'CROSSSLOT'].includes(name))
@@ -73,6 +76,14 @@ const unknownCommands = (unknown: readonly NamedCount[]): Finding => ({
   check: 'unknown-commands',
   text: `clients have sent commands that Piazza does not know: ${listed(unknown.map(({ name, count }) => `${name} (${count})`))}`,
   advice: `see whether the application can do without them; docs/commands.md lists what there is. ${RESET}`,
+});
+
+const undoneScripts = (count: number): Finding => ({
+  level: 'note',
+  check: 'undone-scripts',
+  text: `${counted(count, 'script has', 'scripts have')} failed after a write, which was undone; Redis would keep it`,
+  advice:
+    'the log names the script. If the application needs such writes, start the servers with --script-errors keep',
 });
 
 const frequent = ({ name, count }: NamedCount, commands: number): Finding => ({

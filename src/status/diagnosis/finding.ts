@@ -32,6 +32,7 @@ export const checks = [
   'users',
   'crossslot',
   'unknown-commands',
+  'undone-scripts',
   'errors',
   'reports',
 ] as const;

@@ -11,8 +11,8 @@ export const work: readonly Bug[] = [
     edits: [
       {
         file: 'src/redis/scripting/interpreter.ts',
-        find: '    if (!ending.isBroken || writeSet.isFromSource) writeSet.adopt(own);\n',
-        replace: '    writeSet.adopt(own);\n',
+        find: 'isKept(ending, errors) || writeSet.isFromSource;',
+        replace: 'true;',
       },
     ],
   },

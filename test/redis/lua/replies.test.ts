@@ -55,6 +55,16 @@ describe('replies of commands in a script', () => {
     );
   });
 
+  it('have the types that only RESP3 knows, if the script returns them', () => {
+    const text =
+      "redis.setresp(3) return {true, {big_number='-12'}, {big_number='x'}, {verbatim_string={format='md', string='a'}}}";
+    const [two, three] = ([2, 3] as const).map((protocol) =>
+      encodeReply(returned(text), protocol).toString(),
+    );
+    expect(two).to.equal('*4\r\n:1\r\n$3\r\n-12\r\n$1\r\nx\r\n$1\r\na\r\n');
+    expect(three).to.equal('*4\r\n#t\r\n(-12\r\n$1\r\nx\r\n=5\r\nmd :a\r\n');
+  });
+
   it('are what Redis makes of them in each version of the protocol', () => {
     const table: Readonly<Record<string, string>> = {
       'local t = redis.call("map") return #t .. t[1] .. tostring(t[4])': '4éfalse',

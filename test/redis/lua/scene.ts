@@ -18,8 +18,8 @@ export const limits: Limits = {
   isOver: () => false,
 };
 
-const unknown = new Failure('ERR Unknown Redis command called from script');
-const wrongCount = new Failure('ERR Wrong number of args calling Redis command from script');
+const unknown = new Failure('ERR Unknown command called from script');
+const wrongCount = new Failure('ERR Wrong number of args calling command from script');
 const notAllowed = new Failure('ERR This Redis command is not allowed from script');
 
 /** Commands of a script, with the errors that Redis has for them. */
@@ -43,13 +43,14 @@ export function taskOf(change: Partial<Task> = {}): Task {
     call: caller(new Model()),
     mayCall: (args) => (commandOf(args[0] ?? Buffer.alloc(0)) === undefined ? undefined : true),
     log: () => undefined,
+    processorMs: () => 1_500,
     ...change,
   };
 }
 
 export function ended(text: string, change?: Partial<Task>): Ending {
   const script = compile(Buffer.from(text, 'latin1'));
-  return script instanceof Failure ? { reply: script, isBroken: true } : script.run(taskOf(change));
+  return script instanceof Failure ? { reply: script, cause: 'error' } : script.run(taskOf(change));
 }
 
 /** The answer as a client of RESP2 gets it. */

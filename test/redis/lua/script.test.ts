@@ -8,7 +8,7 @@ import { RandomScripts } from './random-scripts.ts';
 import { ended, nameless, sunk, taskOf, wireOf } from './scene.ts';
 
 describe('a script', () => {
-  it(`answers as a real Redis does, to the byte, for ${Object.keys(answers).length} texts`, () => {
+  it(`answers as a real Valkey does, to the byte, for ${Object.keys(answers).length} texts`, () => {
     const mine = Object.fromEntries(Object.keys(answers).map((text) => [text, wireOf(text)]));
     expect(mine).to.deep.equal(answers);
   });
@@ -64,10 +64,10 @@ describe('a script', () => {
   });
 
   it('says whether an error ended it, or is its answer', () => {
-    expect(ended('return redis.error_reply("no")').isBroken).to.equal(false);
-    expect(ended('return redis.pcall("nosuch")').isBroken).to.equal(false);
-    expect(ended('return redis.call("nosuch")').isBroken).to.equal(true);
-    expect(ended('return 1 +').isBroken).to.equal(true);
+    expect(ended('return redis.error_reply("no")').cause).to.equal('return');
+    expect(ended('return redis.pcall("nosuch")').cause).to.equal('return');
+    expect(ended('return redis.call("nosuch")').cause).to.equal('error');
+    expect(ended('return 1 +').cause).to.equal('error');
   });
 
   it('cannot catch what is thrown by whoever runs it', () => {

@@ -66,6 +66,31 @@ describe('a script', () => {
     expect(run(`${count} redis.pcall('incr', 'text') return 1`, { text: 'a' }).left).to.deep.equal(['k=1']);
   });
 
+  it('keeps what it did before an error with `keep`, and then has no code that says otherwise', () => {
+    const count = "redis.call('incr', 'k') redis.call('publish', 'c', 'm') ";
+    const kept = (text: string) =>
+      run(count + text, {}, { scripts: interpreter().within(1, undefined, 'keep') });
+    expect(kept("error('no')")).to.deep.include({ reply: 'ERR user_script:1: no', left: ['k=1'] });
+    expect(kept("error('no')").writeSet.messages).to.have.length(1);
+    for (const code of ['LIMIT', 'NOSPACE', 'ABORTED', 'TRYAGAIN'])
+      expect(kept(`error({err='${code} x'})`)).to.deep.include({ reply: `ERR ${code} x`, left: ['k=1'] });
+    expect(kept('while true do end').left).to.deep.equal([]);
+    const limited = kept("redis.call('set', ('k'):rep(70000), 1)");
+    expect([limited.reply.slice(0, 6), limited.left]).to.deep.equal(['LIMIT ', []]);
+  });
+
+  it('that is undone after a write is counted, and logged once a minute', () => {
+    const lines: string[] = [];
+    let time = 0;
+    const counting = new Interpreter({ clock: () => time, log: (_, text) => void lines.push(text) });
+    const scripts = counting.within(100);
+    for (const text of ["error('no')", "redis.call('lpush', 'k', 1)"]) run(text, { k: 'a' }, { scripts });
+    expect(counting.undone.count).to.equal(0);
+    for (time of [0, 1_000, 61_000]) run("redis.call('incr', 'k') error('no')", {}, { scripts });
+    expect([counting.undone.count, lines.length]).to.deep.equal([3, 2]);
+    expect(lines[0]).to.match(/^the script \w{40} failed .* --script-errors keep$/);
+  });
+
   it('cannot speak for a server', () => {
     for (const said of [
       'MOVED 1 a:1',
@@ -177,13 +202,17 @@ describe('a script', () => {
     ).get('ann');
     const tell = (text: string): string => {
       const writeSet = new WriteSet({ ...nowhere(stamp(0)), scripts: interpreter().within(1) }, 0, user);
-      return textOf(writeSet.script(words('EVAL', text, '0'))).replace(/ script: .*/, '');
+      return textOf(writeSet.script(words('EVAL', text, '0'))).replace(/ script: \w{40}.*/, '');
     };
     expect(tell("return redis.call('set', 'k', 1)")).to.equal('OK');
-    expect(tell("return redis.call('del', 'k')")).to.match(/can't run this command or subcommand$/);
-    expect(tell("return redis.call('get', 'other')")).to.match(/can't access at least one of the keys/);
+    expect(tell("return redis.call('del', 'k')")).to.match(
+      /^ERR ACL failure in script: User ann .* the 'del' command$/,
+    );
+    expect(tell("return redis.call('get', 'other')")).to.match(/No permissions to access a key$/);
     expect(tell("return redis.call('sort', 'k', 'get', '#')")).to.match(/insufficient ACL permissions\.$/);
-    expect(tell("return redis.call('publish', 'sport', 'x')")).to.match(/can't publish to the channel/);
+    expect(tell("return redis.call('publish', 'sport', 'x')")).to.match(
+      /No permissions to access a channel$/,
+    );
     expect(
       tell("return {tostring(redis.acl_check_cmd('get', 'k')), tostring(redis.acl_check_cmd('del', 'k'))}"),
     ).to.equal('["true" "false"]');
@@ -204,7 +233,7 @@ describe('a script', () => {
     );
     expect(answer('EVAL', "return redis.pcall('flushdb')")).to.match(/--allow-flush yes$/);
     expect(answer('EVAL_RO', "return redis.pcall('flushdb')")).to.match(/^ERR Write commands are not/);
-    expect(answer('EVAL', "return redis.pcall('nonesuch')")).to.match(/^ERR Unknown Redis command/);
+    expect(answer('EVAL', "return redis.pcall('nonesuch')")).to.match(/^ERR Unknown command/);
     expect(answer('EVAL', "return redis.pcall('get')")).to.match(/^ERR Wrong number of args/);
   });
 
@@ -221,7 +250,7 @@ describe('a script', () => {
       '#!lua flags=no-writes': 'ERR Write commands are not allowed from read-only scripts.',
       '#!lua flags=allow-oom,what?': 'ERR Unexpected flag in script shebang: what?',
       '#!lua badger=data': 'ERR Unknown lua shebang option: badger=data',
-      '#!not-lua': 'ERR Unexpected engine in script shebang: #!not-lua',
+      '#!not-lua': "ERR Could not find scripting engine 'not-lua'",
     };
     for (const [head, refusal] of Object.entries(refusals))
       for (const name of ['EVAL', 'EVAL_RO']) expect(answer(name, head), head).to.equal(refusal);

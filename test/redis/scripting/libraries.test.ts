@@ -1,4 +1,4 @@
-/** Libraries of functions. `functions.json` has what a real Redis answers to FUNCTION LOAD, with LIST behind it, and to FCALL. */
+/** Libraries of functions. `functions.json` has what Redis 7.0 answers to FUNCTION LOAD, with LIST behind it, and to FCALL, in the words of Valkey 9.1. */
 import { expect } from 'chai';
 
 import { Failure, type Reply } from '../../../src/common/reply.ts';
@@ -88,13 +88,16 @@ describe('a library of functions', () => {
   });
 
   it('is refused if all together would be too much', () => {
-    const many = Array.from({ length: 500 }, (_, place) => `f${place}`);
-    const full = after(load(textOf('a', ...many)));
+    const many = (name: string): LibrariesChange =>
+      load(
+        `#!lua name=${name}\nfor i = 1, 10000 do redis.register_function('${name}_' .. i, function() end) end`,
+      );
+    const full = after(...Array.from({ length: 10 }, (_, place) => many(`a${place}`)));
     const refusal = 'ERR all libraries together can have at most';
-    expect(told(full, load(textOf('b', 'g')))).to.equal(`${refusal} 500 functions`);
-    const long = `\n--${'x'.repeat(600_000)}`;
+    expect(told(full, load(textOf('b', 'g')))).to.equal(`${refusal} 100000 functions`);
+    const long = `\n--${'x'.repeat(5_000_000)}`;
     const one = after(load(textOf('a', 'f') + long));
-    expect(told(one, load(textOf('b', 'g') + long))).to.equal(`${refusal} 1048576 bytes`);
+    expect(told(one, load(textOf('b', 'g') + long))).to.equal(`${refusal} 8388608 bytes`);
   });
 
   it('is restored beside the others, instead of them, or over them', () => {

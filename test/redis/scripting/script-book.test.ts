@@ -29,15 +29,22 @@ describe('a book of scripts', () => {
       used,
       undefined,
     ]);
-    expect(book.bytes).to.be.at.most(200_000);
+    expect(book.bytes).to.be.at.most(200_000 + 2_000);
   });
 
   it('forgets the oldest loaded ones when there are too many, and never the one that is wanted', () => {
-    const book = new ScriptBook(8_000);
+    const book = new ScriptBook(8_000, 4_000);
     const names = [1, 2, 3, 4].map((number) => book.load(text(number)));
     expect(names.map((name) => book.has(String(name)))).to.deep.equal([false, true, true, true]);
     const large = book.load(Buffer.from(`return '${'x'.repeat(10_000)}'`));
     expect([book.size, book.has(String(large))]).to.deep.equal([1, true]);
+  });
+
+  it('keeps 100 MiB of loaded ones', () => {
+    const book = new ScriptBook();
+    for (let number = 0; number < 200; number += 1)
+      book.learn(Buffer.from(`return ${number} --`.padEnd(512 << 10, 'x')), true);
+    expect([book.size, book.evicted]).to.deep.equal([200, 0]);
   });
 
   it('remembers texts without compiling them, which takes far less', () => {

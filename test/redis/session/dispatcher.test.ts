@@ -202,7 +202,7 @@ describe('the dispatcher', () => {
       expect(client.say('SHUTDOWN ABORT', 'MULTI', 'SHUTDOWN', 'EXEC')).to.deep.equal([
         '-ERR No shutdown in progress.',
         '+OK',
-        '-ERR Command not allowed inside a transaction',
+        "-ERR Command 'shutdown' not allowed inside a transaction",
         ABORTED,
       ]);
       expect(reasons).to.deep.equal([]);

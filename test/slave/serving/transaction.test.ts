@@ -7,8 +7,11 @@ import { Failure, NO_LIST } from '../../../src/common/reply.ts';
 import { replyTooLarge } from '../../../src/redis/commands/reply-size.ts';
 import { runOn } from '../../../src/redis/commands/run.ts';
 import { WriteSet, type Write } from '../../../src/redis/keyspace/write-set.ts';
+import { noLibraries } from '../../../src/redis/scripting/libraries.ts';
 import { transactionOf } from '../../../src/slave/serving/transaction.ts';
 import { argsOf, expectTalk, textOf } from '../../redis/types/model.ts';
+
+const scripts = { libraries: noLibraries };
 
 const queued = (line: string): Queued => {
   const args = argsOf(line);
@@ -24,7 +27,7 @@ function run(
 ): readonly [string, readonly string[]] {
   const model = expectTalk(before);
   const writeSet = new WriteSet(model);
-  const reply = transactionOf(lines.map(queued), () => isUnchanged)([], writeSet);
+  const reply = transactionOf(lines.map(queued), () => isUnchanged, scripts)([], writeSet);
   const told = writeSet.effects.map((effect) => `${effect.kind} ${effect.key}`);
   return [textOf(reply), told];
 }
@@ -45,7 +48,11 @@ describe('a transaction', () => {
 
   it('is refused as a whole if one of its commands meets a limit', () => {
     const writeSet = new WriteSet(expectTalk('SET a 1 → OK'));
-    const write = transactionOf(['DEL a', 'SADD s x', 'SRANDMEMBER s -99999999'].map(queued), () => true);
+    const write = transactionOf(
+      ['DEL a', 'SADD s x', 'SRANDMEMBER s -99999999'].map(queued),
+      () => true,
+      scripts,
+    );
     expect(textOf(runOn(writeSet, { kind: 'write', write }, []))).to.match(/^LIMIT /);
     expect(writeSet.effects).to.deep.equal([]);
   });
@@ -53,7 +60,7 @@ describe('a transaction', () => {
   it('reads no further, and does nothing, when its reply is too large', () => {
     const writeSet = new WriteSet(expectTalk('SETRANGE a 16777215 x → 16777216'));
     const write = (gets: number): Write =>
-      transactionOf([...Array<string>(gets).fill('GET a'), 'DEL a'].map(queued), () => true);
+      transactionOf([...Array<string>(gets).fill('GET a'), 'DEL a'].map(queued), () => true, scripts);
     expect(runOn(writeSet, { kind: 'write', write: write(33) }, [])).to.equal(replyTooLarge);
     expect(writeSet.effects).to.deep.equal([]);
     expect(runOn(writeSet, { kind: 'write', write: write(32) }, [])).to.have.length(33);

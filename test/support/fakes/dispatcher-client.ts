@@ -36,6 +36,15 @@ interface Answer {
   readonly number?: number;
 }
 
+/** Lets a diversion take its place, as a real connection does. */
+function divertible(connection: Connection): void {
+  for (const name of ['reply', 'replyRaw', 'defer', 'withhold', 'holdBack', 'letGo'] as const) {
+    const own = connection[name];
+    connection[name] = (given) =>
+      connection.diversion === undefined ? own(given) : connection.diversion[name](given);
+  }
+}
+
 export class DispatcherClient {
   readonly connection: Connection;
   readonly #dispatcher: CommandHandler;
@@ -90,6 +99,7 @@ export class DispatcherClient {
       letGo: () => void (this.#isHeldBack = false),
       closeAfterThis: () => void (this.#isLast = true),
     };
+    divertible(this.connection);
     dispatcher.opened(this.connection);
   }
 

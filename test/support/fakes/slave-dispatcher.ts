@@ -12,6 +12,7 @@ interface Options {
   readonly allowFlush?: boolean;
   readonly level?: number;
   readonly manyDatabases?: number;
+  readonly scriptTimeLimitMs?: number;
 }
 
 export class SlaveDispatcher {
@@ -21,8 +22,8 @@ export class SlaveDispatcher {
   readonly clock = new HandClock();
   readonly #turns: (() => void)[] = [];
 
-  constructor({ partitions = 1, allowFlush = true, level = FEATURE_VERSION, manyDatabases }: Options = {}) {
-    const bench = new SlaveBench('a', { settings: { ...SETTINGS, partitions, manyDatabases } });
+  constructor({ partitions = 1, allowFlush = true, level = FEATURE_VERSION, ...settings }: Options = {}) {
+    const bench = new SlaveBench('a', { settings: { ...SETTINGS, partitions, ...settings } });
     const view = { ...wireView(configuration(3, 'a'), bench.settings), level };
     bench.control({ kind: 'registered', clusterId: 'c'.repeat(32), view });
     bench.persist();
@@ -38,6 +39,7 @@ export class SlaveDispatcher {
     this.bench = bench;
     this.commands = new SlaveCommands(host, {
       ...dispatcherOptionsOf(this.clock),
+      scripts: bench.state.config.scripts,
       allowFlush,
       isAlone: () => false,
     });

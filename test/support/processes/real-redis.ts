@@ -98,11 +98,11 @@ async function launch(
   return { port, pid: child.pid, stop };
 }
 
-export async function connected(port: number): Promise<Socket> {
+export async function connected(port: number, host = HOST): Promise<Socket> {
   const deadline = performance.now() + PATIENCE_MS * slowness();
   for (;;) {
     const socket = await new Promise<Socket | undefined>((resolve) => {
-      const attempt = connect(port, HOST, () => resolve(attempt));
+      const attempt = connect(port, host, () => resolve(attempt));
       attempt.on('error', () => resolve(undefined));
     });
     if (socket) return socket;

@@ -1,5 +1,5 @@
 /**
- * Beside a real Redis: the same scripts, the same answers.
+ * Beside a real Valkey: the same scripts, the same answers.
  *
  * The processor gives a sign to what is not a number, and JavaScript does not: so `nan` and `-nan` are one here.
  */
@@ -11,44 +11,38 @@ import { RandomScripts } from '../../redis/lua/random-scripts.ts';
 import { randomTableScript } from '../../redis/lua/random-tables.ts';
 import { wireOf } from '../../redis/lua/scene.ts';
 import { answersOf } from '../../tools/script-answers.ts';
-import { hasTool } from '../../support/processes/tools.ts';
+import { describeWith, valkey9 } from '../../support/processes/real-redis.ts';
 
 const SEED = 20_260_101;
 const SCRIPTS = 1_500;
 const TABLES = 1_000;
 
-const hasRedis = hasTool('redis-server');
-const name = 'scripts beside a real Redis';
-
 /** The lengths of texts go with the sign. */
 const comparable = (wire: string): string => wire.replaceAll('-nan', 'nan').replaceAll(/^\$\d+\r$/gm, '$');
 
-(hasRedis ? describe : describe.skip)(
-  hasRedis ? name : `${name} (redis-server is not installed)`,
-  function () {
-    this.timeout(60_000);
+describeWith(valkey9(), 'scripts beside a real Valkey', function () {
+  this.timeout(60_000);
 
-    it(`answer ${SCRIPTS} random texts alike (FC_SEED tries others)`, async () => {
-      const random = new RandomScripts(prng(Number(process.env['FC_SEED'] ?? SEED) || SEED));
-      const texts = Array.from({ length: SCRIPTS }, () => random.next());
-      const theirs = await answersOf(texts);
-      for (const [at, text] of texts.entries()) {
-        const [mine, expected] = [wireOf(text), theirs[at] ?? ''].map(comparable);
-        if (mine !== expected) expect(`${text}\n→ ${mine}`).to.equal(`${text}\n→ ${expected}`);
-      }
-    });
+  it(`answer ${SCRIPTS} random texts alike (FC_SEED tries others)`, async () => {
+    const random = new RandomScripts(prng(Number(process.env['FC_SEED'] ?? SEED) || SEED));
+    const texts = Array.from({ length: SCRIPTS }, () => random.next());
+    const theirs = await answersOf(texts);
+    for (const [at, text] of texts.entries()) {
+      const [mine, expected] = [wireOf(text), theirs[at] ?? ''].map(comparable);
+      if (mine !== expected) expect(`${text}\n→ ${mine}`).to.equal(`${text}\n→ ${expected}`);
+    }
+  });
 
-    it('find the same length in random tables with gaps', async () => {
-      const random = prng(Number(process.env['FC_SEED'] ?? SEED) || SEED);
-      const texts = Array.from({ length: TABLES }, () => randomTableScript(random));
-      const theirs = await answersOf(texts);
-      for (const [at, text] of texts.entries()) expect(wireOf(text), text).to.equal(theirs[at]);
-    });
+  it('find the same length in random tables with gaps', async () => {
+    const random = prng(Number(process.env['FC_SEED'] ?? SEED) || SEED);
+    const texts = Array.from({ length: TABLES }, () => randomTableScript(random));
+    const theirs = await answersOf(texts);
+    for (const [at, text] of texts.entries()) expect(wireOf(text), text).to.equal(theirs[at]);
+  });
 
-    it('have the answers that are kept for the unit tests, in a file that is as `npm run facts -- answers` writes it', async () => {
-      const texts = Object.keys(answers);
-      const theirs = await answersOf(texts);
-      expect(answers).to.deep.equal(Object.fromEntries(texts.map((text, at) => [text, theirs[at]])));
-    });
-  },
-);
+  it('have the answers that are kept for the unit tests, in a file that is as `npm run facts -- answers` writes it', async () => {
+    const texts = Object.keys(answers);
+    const theirs = await answersOf(texts);
+    expect(answers).to.deep.equal(Object.fromEntries(texts.map((text, at) => [text, theirs[at]])));
+  });
+});

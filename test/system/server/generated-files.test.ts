@@ -140,7 +140,7 @@ for (const count of [1, 3])
         expect(await as(calling('set', 'b', '2'))).to.equal('+OK');
         expect(await as('SET a 1')).to.match(/^-NOPERM/);
         expect(await as('FETCH b')).to.match(/^-NOPERM/);
-        expect(await as(calling('fetch', 'b'))).to.match(/^-ERR The user executing the script/);
+        expect(await as(calling('fetch', 'b'))).to.match(/^-ERR ACL failure in script/);
       }
     });
   });

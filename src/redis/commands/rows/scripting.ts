@@ -16,7 +16,7 @@ export const scripting: readonly Row[] = [
   write('eval', run, 'Run a script', {
     ...writing,
     remark:
-      'an error that aborts the script rolls it back, as does exceeding `--script-time-limit` (5 s of CPU time); other clients wait instead of getting `BUSY`. All its keys, declared or not, must be in one partition. It can call commands on keys, the whole-keyspace commands that `MULTI` allows, and `TIME`, `PUBLISH`, `SPUBLISH`, `PUBSUB`, `INFO`, `COMMAND`, `SLOWLOG`, `SELECT`, `PING`, `ECHO`. As in Valkey, `server` is an alias of `redis`',
+      'all its keys, declared or not, must be in one partition; see [scripts](#scripts). Lua has no coroutines, and no `string.dump`',
   }),
   write('evalsha', run, 'Run a cached script by its SHA1 digest', writing),
   read('eval_ro', look, 'Run a read-only script', { shaped: true }),
@@ -25,28 +25,28 @@ export const scripting: readonly Row[] = [
   read('fcall_ro', look, 'Call a read-only function', { shaped: true }),
   command('server', 'script', 'Commands about scripts', {
     remark:
-      '`LOAD` and `FLUSH` apply to every server. `KILL` has no effect: scripts time out. A server evicts its oldest scripts above 64 MiB',
+      '`LOAD` and `FLUSH` apply to every server. A script has at most 1 MiB, and a server keeps 512 MiB of loaded ones',
     subcommands: {
       debug: 'Only NO: there is no debugger',
       exists: 'Which of these scripts are in the script cache',
       flush: 'Empty the script cache',
-      kill: 'Always an error: no command arrives while a script runs',
+      kill: 'End a script that has run for long, and undo it',
       load: 'Load a script into the script cache',
       show: 'The text of a cached script',
     },
   }),
   command('server', 'function', 'Commands about functions', {
     remark:
-      'slaves forward changes to the coordination server, and accept repeats, because cluster clients send them to every slave. At most 500 functions and 1 MiB in all. `KILL` has no effect: calls time out',
+      'in a ring, slaves accept repeated changes, because cluster clients send them to every slave. At most 100,000 functions and 8 MiB in all',
     subcommands: {
       delete: 'Remove a library',
       dump: 'Serialize all function libraries',
       flush: 'Remove all libraries',
-      kill: 'Always an error: no command arrives while a function runs',
+      kill: 'End a function that has run for long, and undo it',
       list: 'The libraries with their functions',
       load: 'Add a library, or replace it',
       restore: 'Restore function libraries from a FUNCTION DUMP payload',
-      stats: 'How many libraries and functions there are',
+      stats: 'The function that runs, and how many there are',
     },
   }),
 ];

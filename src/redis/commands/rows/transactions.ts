@@ -6,11 +6,11 @@ import { command, type Row } from '../row.ts';
 export const transactions: readonly Row[] = [
   command('transaction', 'multi', 'Begin a transaction', {
     remark:
-      'allows `KEYS`, `SCAN`, `DBSIZE`, `RANDOMKEY`, `FLUSHDB` and `FLUSHALL` only with `--partitions 1`; they block other clients, and fail with `LIMIT` after `--script-time-limit`. It refuses commands that change what the connection receives (`SUBSCRIBE`, `MONITOR`, `HELLO`, `CLIENT TRACKING`, `CLIENT REPLY`, `CLIENT KILL` …)',
+      'in a ring, it refuses `KEYS`, `SCAN`, `DBSIZE`, `RANDOMKEY`, `FLUSHDB` and `FLUSHALL`, and so do scripts',
   }),
   command('transaction', 'exec', 'Run the queued commands atomically', {
     remark:
-      'all keys in one partition; at most 1,048,576 commands and 256 MiB. A `LIMIT` error rolls the whole transaction back. It is replicated atomically. Commands without keys (`PING`, `PUBLISH`, `CONFIG GET` …) run right after it',
+      'all keys in one partition; at most 1,048,576 commands and 256 MiB. A `LIMIT` error, as after `--script-time-limit`, rolls the whole transaction back. Other clients see commands without keys take effect just after the rest is durable',
   }),
   command('transaction', 'discard', 'Discard the transaction'),
   command('transaction', 'watch', 'Abort the next transaction if one of these keys changes', {

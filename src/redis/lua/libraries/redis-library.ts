@@ -13,8 +13,8 @@ export function refuse(text: string): never {
   throw new LuaError(errorTable(`ERR ${text}`));
 }
 
-const NOTHING_CALLED = 'Please specify at least one argument for this redis lib call';
-const NO_ARGUMENT = 'Lua redis lib command arguments must be strings or integers';
+const NOTHING_CALLED = 'Please specify at least one argument for this call';
+const NO_ARGUMENT = 'Command arguments must be strings or integers';
 
 /** What a command costs at least, in steps. */
 const CALL_STEPS = 20;
@@ -71,10 +71,10 @@ const sha1hex: LuaFunction = (run, ...args) => {
 const LEVELS = { LOG_DEBUG: 0, LOG_VERBOSE: 1, LOG_NOTICE: 2, LOG_WARNING: 3 };
 
 const log: LuaFunction = (run, ...args) => {
-  if (args.length < 2) refuse('redis.log() requires two arguments or more.');
+  if (args.length < 2) refuse('server.log() requires two arguments or more.');
   if (numberOf(args[0]) === undefined) refuse('First argument must be a number (log level).');
   const level = wholeAt(run, args, 1);
-  if (level < LEVELS.LOG_DEBUG || level > LEVELS.LOG_WARNING) refuse('Invalid debug level.');
+  if (level < LEVELS.LOG_DEBUG || level > LEVELS.LOG_WARNING) refuse('Invalid log level.');
   const words = args.slice(1).flatMap((value) => textOf(value) ?? []);
   run.budget.takeString(words.reduce((sum, word) => sum + word.length + 1, 0));
   run.host.log(level, words.join(' '));
@@ -82,7 +82,7 @@ const log: LuaFunction = (run, ...args) => {
 };
 
 const setresp: LuaFunction = (run, ...args) => {
-  if (args.length !== 1) refuse('redis.setresp() requires one argument.');
+  if (args.length !== 1) refuse('server.setresp() requires one argument.');
   const protocol = numberOf(args[0]);
   if (protocol !== 2 && protocol !== 3) return refuse('RESP version must be 2 or 3.');
   run.protocol = protocol;
@@ -93,7 +93,7 @@ const REPLICATION = { REPL_ALL: 3, REPL_AOF: 1, REPL_NONE: 0, REPL_REPLICA: 2, R
 
 /** Changes nothing: every write is on every copy. */
 const setRepl: LuaFunction = (_run, ...args) => {
-  if (args.length !== 1) refuse('redis.set_repl() requires two arguments.');
+  if (args.length !== 1) refuse('server.set_repl() requires one argument.');
   const flags = numberOf(args[0]) ?? 0;
   if (flags < 0 || flags > REPLICATION.REPL_ALL) {
     refuse('Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.');
@@ -104,7 +104,7 @@ const setRepl: LuaFunction = (_run, ...args) => {
 const mayCall: LuaFunction = (run, ...args) => {
   const words = wordsOf(run, args);
   if (typeof words === 'string') return refuse(words);
-  return run.host.mayCall(words) ?? refuse('Invalid command passed to redis.acl_check_cmd()');
+  return run.host.mayCall(words) ?? refuse('Invalid command passed to server.acl_check_cmd()');
 };
 
 /** What libraries have, too, while they are loaded. */

@@ -17,7 +17,7 @@ export const FLAGS: readonly string[] = [
   'allow-cross-slot-keys',
 ];
 
-const TAKES = 'given to redis.register_function must be a';
+const TAKES = 'given to server.register_function must be a';
 
 /** Reads the value of a named argument. */
 type Reading = (value: Value) => Partial<Registered>;
@@ -39,7 +39,7 @@ const named: ReadonlyMap<string, Reading> = new Map<string, Reading>([
 
 function flagsIn(value: Value): readonly string[] {
   if (!(value instanceof Table))
-    return refuse('flags argument to redis.register_function must be a table representing function flags');
+    return refuse('flags argument to server.register_function must be a table representing function flags');
   const flags = value.items.slice(0, value.length).map((item) => textOf(item)?.toLowerCase());
   if (flags.some((flag) => flag === undefined || !FLAGS.includes(flag))) refuse('unknown flag given');
   return FLAGS.filter((flag) => flags.includes(flag));
@@ -48,34 +48,35 @@ function flagsIn(value: Value): readonly string[] {
 function registeredIn(run: Run, args: readonly Value[]): Registered {
   const [first, callback] = args;
   if (args.length < 1 || args.length > 2)
-    return refuse('wrong number of arguments to redis.register_function');
+    return refuse('wrong number of arguments to server.register_function');
   if (args.length === 1) return withNames(run, first);
-  const name = textOf(first) ?? refuse('first argument to redis.register_function must be a string');
+  const name = textOf(first) ?? refuse('first argument to server.register_function must be a string');
   if (typeof callback !== 'function')
-    return refuse('second argument to redis.register_function must be a function');
+    return refuse('second argument to server.register_function must be a function');
   return { name, description: undefined, flags: [], callback };
 }
 
 function withNames(run: Run, given: Value): Registered {
   if (!(given instanceof Table))
     return refuse(
-      'calling redis.register_function with a single argument is only applicable to Lua table (representing named arguments).',
+      'calling server.register_function with a single argument is only applicable to Lua table (representing named arguments).',
     );
   let read: Partial<Registered> = {};
   for (const [key, value] of given.entries(run)) {
-    const text = textOf(key) ?? refuse('named argument key given to redis.register_function is not a string');
+    const text =
+      textOf(key) ?? refuse('named argument key given to server.register_function is not a string');
     const reading =
-      named.get(text.toLowerCase()) ?? refuse('unknown argument given to redis.register_function');
+      named.get(text.toLowerCase()) ?? refuse('unknown argument given to server.register_function');
     read = { ...read, ...reading(value) };
   }
   const { name, description, flags = [], callback } = read;
-  if (name === undefined) return refuse('redis.register_function must get a function name argument');
-  if (callback === undefined) return refuse('redis.register_function must get a callback argument');
+  if (name === undefined) return refuse('server.register_function must get a function name argument');
+  if (callback === undefined) return refuse('server.register_function must get a callback argument');
   return { name, description, flags, callback };
 }
 
-export const BAD_NAME =
-  'Library names can only contain letters, numbers, or underscores(_) and must be at least one character long';
+export const badName = (of: 'Library' | 'Function'): string =>
+  `${of} names can only contain letters, numbers, or underscores(_) and must be at least one character long`;
 
 /** Of a library or a function. */
 export const isName = (text: string): boolean => /^\w+$/.test(text);
@@ -83,9 +84,9 @@ export const isName = (text: string): boolean => /^\w+$/.test(text);
 const register: LuaFunction = (run, ...args) => {
   const { registered } = run;
   if (registered === undefined)
-    return refuse('redis.register_function can only be called on FUNCTION LOAD command');
+    return refuse('server.register_function can only be called on FUNCTION LOAD command');
   const one = registeredIn(run, args);
-  if (!isName(one.name)) refuse(BAD_NAME);
+  if (!isName(one.name)) refuse(badName('Function'));
   if (registered.has(one.name)) refuse('Function already exists in the library');
   registered.set(one.name, one);
   return NONE;

@@ -1,10 +1,12 @@
 /** What the dispatcher (`../dispatcher.ts`) does to one client without looking at any other. */
 import { type Failure, OK } from '../../../common/reply.ts';
+import type { CommandSpec } from '../../commands/registry.ts';
 import { type Client, type DispatcherConnection, type DispatcherOptions, isFromServer } from '../role.ts';
 import { preparePasswordChange } from '../config/config-command.ts';
 import { save } from '../saving.ts';
 import { shutdown } from '../shutdown.ts';
 import { sync } from '../sync.ts';
+import { abortedBy } from '../transactions/exec-errors.ts';
 import type { Queued } from '../transactions/transaction.ts';
 
 /** `PIAZZA VISITOR address`. Anybody may give up authority, but only a server can attest an address. */
@@ -20,6 +22,13 @@ export const isListed = ({ connection, isServer }: Client): boolean => !isServer
 export function refuse({ connection, transaction }: Client, failure: Failure): void {
   transaction.spoil();
   connection.reply(failure);
+}
+
+/** The same for a command that is known. An EXEC that is refused ends its transaction, since its client takes that for granted. */
+export function refuseCommand(client: Client, { name }: CommandSpec, failure: Failure): void {
+  if (name !== 'exec') return refuse(client, failure);
+  client.transaction.discard();
+  client.connection.reply(abortedBy(failure));
 }
 
 /** Whether nothing of its own keeps its reads from the fast path. */

@@ -42,6 +42,9 @@ const isSpread = (command: Queued): boolean => spreadIn(command) !== undefined;
 
 const isSubcommand = ({ args }: Queued, name: string): boolean => isWord(args[1] ?? EMPTY, name);
 
+const isTracking = (command: Queued): boolean =>
+  command.spec.name === 'client' && isSubcommand(command, 'tracking');
+
 const showsClients = (command: Queued): boolean =>
   command.spec.name === 'info' &&
   (command.args.length === 1 ||
@@ -138,7 +141,7 @@ export class OtherClients {
 
   #foresee({ connection, transaction }: Client): boolean {
     const { queued } = transaction;
-    const spread = queued.filter(isSpread);
+    const spread = queued.filter((command) => isSpread(command) || isTracking(command));
     const hasInfo = queued.some(showsClients);
     if (spread.length > IN_TRANSACTION_MAX) transaction.spoil();
     if (spread.length > IN_TRANSACTION_MAX || (spread.length === 0 && !hasInfo)) return false;
@@ -164,24 +167,15 @@ export class OtherClients {
     const { args } = command;
     if (isSubcommand(command, 'list'))
       return this.#machines.ask({ words: this.own.questionOf(args), waitMs: LIST_WAIT_MS }, then);
-    if (!isSubcommand(command, 'unblock')) return then(NOBODY);
+    if (!isSubcommand(command, 'unblock')) return this.#askForTarget(command, then);
     this.#machines.ask({ words: [...wordsOf('is-blocked'), args[2] ?? EMPTY], waitMs: LIST_WAIT_MS }, then);
   }
 
   #findTarget(connection: DispatcherConnection, command: Queued): boolean {
-    const id = isSubcommand(command, 'tracking') ? redirectIn(command.args.slice(3)) : undefined;
-    const { redirects } = this.own;
-    if (id === undefined || (this.#dispatcher.sessionOf(id) ?? redirects.targetOf(id)) !== undefined)
-      return false;
-    const isFound = (answer: Reply): boolean => answer === 1;
-    const onAnswer = (answer: Reply, machine: string): void => {
-      if (isFound(answer)) redirects.found(id, machine);
-    };
-    const question = { words: wordsOf('target', `${id}`), waitMs: CHANGE_WAIT_MS };
     const receipt = new Receipt();
     let refusal: Failure | undefined;
     receipt.expect();
-    this.#machines.ask({ ...question, isConclusive: isFound, onAnswer }, ({ silent }) => {
+    this.#askForTarget(command, ({ silent }) => {
       if (silent.length > 0) refusal = new Failure(`ERR that client was not found: ${unanswered(silent)}`);
       receipt.settle(0);
     });
@@ -189,6 +183,20 @@ export class OtherClients {
     connection.holdBack();
     receipt.whenDone(() => this.#letGo(connection, refusal));
     return true;
+  }
+
+  /** Finds the machine of the client to which `CLIENT TRACKING` redirects. */
+  #askForTarget(command: Queued, then: (outcome: Outcome) => void): void {
+    const id = isSubcommand(command, 'tracking') ? redirectIn(command.args.slice(3)) : undefined;
+    const { redirects } = this.own;
+    if (id === undefined || (this.#dispatcher.sessionOf(id) ?? redirects.targetOf(id)) !== undefined)
+      return then(NOBODY);
+    const isFound = (answer: Reply): boolean => answer === 1;
+    const onAnswer = (answer: Reply, machine: string): void => {
+      if (isFound(answer)) redirects.found(id, machine);
+    };
+    const question = { words: wordsOf('target', `${id}`), waitMs: CHANGE_WAIT_MS };
+    this.#machines.ask({ ...question, isConclusive: isFound, onAnswer }, then);
   }
 
   #letGo(connection: DispatcherConnection, refusal: Failure | undefined): void {

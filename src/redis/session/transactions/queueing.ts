@@ -1,22 +1,29 @@
 /** Queues the commands of a client's transaction, and hands the steps for the owner to the slave or the gateway. */
 import { databaseFrom } from '../../commands/database.ts';
+import type { CommandSpec } from '../../commands/registry.ts';
 import type { Key } from '../../../common/ids.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { WriteSet } from '../../keyspace/write-set.ts';
 import { nowhere } from '../../keyspace/nowhere.ts';
-import { withMessagesInOrder } from '../../pubsub/transactions.ts';
+import { type Request, requestOf } from '../../protocol/request.ts';
+import { isPublish, withMessagesInOrder } from '../../pubsub/transactions.ts';
 import { isScript } from '../../scripting/script-words.ts';
-import type { Subscribers } from '../../pubsub/subscribers.ts';
-import type { Client, DispatcherConnection, DispatcherOptions, Finish, RoleCommands } from '../role.ts';
-import type { OwnerStep, Queued } from './transaction.ts';
+import { asksForChanges, type Subscribers } from '../../pubsub/subscribers.ts';
+import { denialOf } from '../../users/permission.ts';
+import type { OtherClients } from '../client/other-clients.ts';
+import type { Client, DispatcherOptions, Finish, RoleCommands } from '../role.ts';
+import { awaitsAnswers } from '../saving.ts';
+import { noLongerAllowed } from './exec-errors.ts';
+import { needsSteps, StepwiseExec } from './stepwise-exec.ts';
+import type { OwnerStep, Queued, Step } from './transaction.ts';
 
 /** What it uses of `dispatcher.ts`. */
 interface QueueingDeps<C> {
   readonly subscribers: Subscribers;
   /** The clients of other machines. */
-  readonly others:
-    | { finishOf(connection: DispatcherConnection, all: readonly Queued[], finish: Finish): Finish }
-    | undefined;
+  readonly others: Pick<OtherClients, 'finishOf'> | undefined;
+  /** Runs a command that has been let through, and answers it. */
+  answer(client: C, spec: CommandSpec, request: Request): void;
   /** The reply to a command that needs no key. */
   replyTo(client: C, command: Queued): Reply;
 }
@@ -31,6 +38,18 @@ export class Queueing<C extends Client> {
     this.#role = role;
     this.#options = options;
     this.#dispatcher = dispatcher;
+  }
+
+  /** Holds an EXEC back, and returns true, if one of its commands without keys could not run yet. */
+  holds(client: C, { name }: CommandSpec): boolean {
+    const { connection, transaction } = client;
+    if (name !== 'exec' || !needsSteps(transaction.queued)) return false;
+    // A message waits for the answers to the client's earlier commands, and none come for a client that has left.
+    const publishes = transaction.queued.some(({ spec }) => isPublish(spec));
+    if (publishes && awaitsAnswers(connection, this.#options.clock)) return true;
+    return transaction.queued.some(
+      ({ spec, args }) => asksForChanges(spec, args) && this.#role.mustWait?.(client, spec, args) === true,
+    );
   }
 
   /** Adds the command to the client's transaction. Returns false if the transaction does not take it. */
@@ -52,15 +71,49 @@ export class Queueing<C extends Client> {
       connection.reply(step.reply);
       return true;
     }
+    if (step.kind !== 'watch' && step.all !== undefined && needsSteps(step.all))
+      this.#runInSteps(client, step);
+    else this.#runAtOnce(client, step);
+    return true;
+  }
+
+  #runAtOnce(client: C, step: Exclude<Step, { readonly kind: 'reply' }>): void {
+    const { connection, transaction } = client;
     const all = step.kind === 'watch' ? undefined : step.all;
     const finish =
       step.kind === 'watch'
         ? (theirs: Reply) => transaction.onWatched(step.watch, theirs)
         : all && this.#finishOf(client, all);
-    if (step.kind === 'alone') connection.reply(finish?.([]));
+    // The reply has its place before the commands run, so the client's own messages come behind it.
+    if (step.kind === 'alone') connection.defer().answer(finish?.([]));
     else if (finish !== undefined && all?.some(isSelect) === true) this.#finishFirst(client, step, finish);
     else this.#role.onTransaction(client, step, finish);
-    return true;
+  }
+
+  #runInSteps(client: C, step: Step & { readonly kind: 'execute' | 'alone' }): void {
+    const { connection } = client;
+    const { accounts, configuration: settings, scripts } = this.#options;
+    new StepwiseExec(step, {
+      connection,
+      accounts,
+      settings,
+      book: scripts.book,
+      subscribers: this.#dispatcher.subscribers,
+      replyTo: (command) => this.#dispatcher.replyTo(client, command),
+      run: (command) => this.#runQueued(client, command),
+      send: (told) => {
+        this.#role.onTransaction(client, told, undefined);
+        this.#role.batchTaken(client);
+      },
+    }).start();
+  }
+
+  /** The commands before it may have changed what the user may do. */
+  #runQueued(client: C, { spec, args }: Queued): void {
+    const { connection } = client;
+    const denial = connection.user && denialOf(connection.user, spec, args);
+    if (denial === undefined) this.#dispatcher.answer(client, spec, requestOf(args));
+    else connection.reply(noLongerAllowed(denial.reason));
   }
 
   #finishOf(client: C, all: readonly Queued[]): Finish {

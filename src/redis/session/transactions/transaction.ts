@@ -5,7 +5,7 @@
  *
  * All keys must be in one partition. So a transaction is one entry in one log: it takes effect as a whole, and nobody sees
  * half of it. Commands without keys, such as PING and PUBLISH, are answered by the server with the client's connection,
- * after the rest has run. This file only queues commands. It does not know who owns the slot, or run anything.
+ * after the rest has run (see also `stepwise-exec.ts`). This file only queues commands. It does not know who owns the slot, or run anything.
  */
 import { OR_LESS, scaledToMemory } from '../../../common/memory-limit.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
@@ -16,8 +16,9 @@ import { Failure, isList, NO_LIST, OK, type Reply, Simple } from '../../../commo
 import { keysOf, slotOfKeys } from '../../commands/check.ts';
 import { crossSlot } from '../../commands/errors.ts';
 import type { Part } from '../../commands/part.ts';
-import { type CommandSpec, isKeyless, nameOf, runOf } from '../../commands/registry.ts';
+import { type CommandSpec, isKeyless, nameOf, runOf, specIn } from '../../commands/registry.ts';
 import { areTogether, slotOf } from '../../../common/slot.ts';
+import { notInTransaction } from './exec-errors.ts';
 import { packedBytesOf, Packer } from './packed-commands.ts';
 import { Watching } from './watching.ts';
 
@@ -59,11 +60,8 @@ export type Step =
 export type OwnerStep = Step & { readonly kind: 'watch' | 'execute' };
 
 const QUEUED = new Simple('QUEUED');
-const nested = new Failure('ERR MULTI calls can not be nested');
 const execAlone = new Failure('ERR EXEC without MULTI');
 const discardAlone = new Failure('ERR DISCARD without MULTI');
-const watchInside = new Failure('ERR WATCH inside MULTI is not allowed');
-const notInTransaction = new Failure('ERR Command not allowed inside a transaction');
 const aborted = new Failure('EXECABORT Transaction discarded because of previous errors.');
 
 /** Scripts that need no key run anywhere. */
@@ -95,31 +93,6 @@ export const EARLIER_TRANSACTION_LIMITS: TransactionLimits = {
     'a transaction has at most 16384 commands and 16 MiB until the upgrade is finished',
   ),
 };
-
-/** Commands that cannot be part of a transaction, because they change what the connection receives, or every server. */
-const APART: ReadonlySet<string> = new Set([
-  'hello',
-  'client|kill',
-  'client|reply',
-  'client|tracking',
-  'client|caching',
-  'monitor',
-  'replconf',
-  'acl|setuser',
-  'acl|deluser',
-  'acl|load',
-  'acl|save',
-  'function|load',
-  'function|delete',
-  'function|flush',
-  'function|restore',
-  'subscribe',
-  'psubscribe',
-  'ssubscribe',
-  'unsubscribe',
-  'punsubscribe',
-  'sunsubscribe',
-]);
 
 const NOTHING: readonly Queued[] = [];
 
@@ -176,10 +149,13 @@ export class Transaction {
     refusalOf: (slot: Slot) => Failure | undefined = () => undefined,
   ): Step | undefined {
     const { spec } = taken;
-    if (spec.kind === 'transaction') return this.#control(taken, number);
+    const isRefused = this.#isOpen && specIn(spec, taken.args).flags.includes('no_multi');
+    if (spec.kind === 'transaction' && !isRefused) return this.#control(taken, number);
     if (spec.name === 'reset') this.#clear();
     if (!this.#isOpen || spec.name === 'quit') return undefined;
-    const refusal = this.#refusalOf(taken) ?? (this.#slot === undefined ? undefined : refusalOf(this.#slot));
+    const refusal = isRefused
+      ? notInTransaction(nameOf(spec, taken.args))
+      : (this.#refusalOf(taken) ?? (this.#slot === undefined ? undefined : refusalOf(this.#slot)));
     if (refusal === undefined) return reply(this.#queue(taken));
     this.spoil();
     return reply(refusal);
@@ -188,6 +164,11 @@ export class Transaction {
   /** A command was refused. If a transaction is open, its EXEC will fail. */
   spoil(): void {
     this.#isBroken = this.#isOpen;
+  }
+
+  /** Its EXEC was refused. */
+  discard(): void {
+    this.#clear();
   }
 
   /** The owner's reply to a WATCH. */
@@ -209,7 +190,6 @@ export class Transaction {
   #control(taken: Taken, number: number): Step {
     switch (taken.spec.name) {
       case 'multi':
-        if (this.#isOpen) return reply(nested);
         this.#commands = [];
         return reply(OK);
       case 'discard':
@@ -219,7 +199,7 @@ export class Transaction {
       case 'exec':
         return this.#execute();
       case 'watch':
-        return this.#isOpen ? reply(watchInside) : this.#watch(taken, number);
+        return this.#watch(taken, number);
       default:
         if (this.#isOpen) return reply(this.#queue(taken));
         this.#clear();
@@ -263,10 +243,8 @@ export class Transaction {
   }
 
   #refusalOf({ spec, args, keys }: Taken): Failure | undefined {
-    const name = nameOf(spec, args);
     const isSpread = spec.kind === 'ring' && (runOf(spec) === undefined || this.#partitions() > 1);
-    if (spec.flags.includes('no_multi')) return notInTransaction;
-    if (isSpread || APART.has(name)) return new Failure(`ERR '${name}' cannot be part of a transaction`);
+    if (isSpread) return new Failure(`ERR '${spec.name}' cannot be part of a transaction`);
     return isOnKeys({ spec, args }) ? this.#claim(keys ?? keysOf(spec, args)) : undefined;
   }
 

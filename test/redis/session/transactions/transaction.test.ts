@@ -72,8 +72,9 @@ describe('MULTI', () => {
   it('is refused out of its order', () => {
     expect(answers('EXEC')).to.equal('ERR EXEC without MULTI');
     expect(answers('DISCARD')).to.equal('ERR DISCARD without MULTI');
-    expect(answers('MULTI', 'MULTI')).to.equal('ERR MULTI calls can not be nested');
-    expect(answers('MULTI', 'WATCH a')).to.equal('ERR WATCH inside MULTI is not allowed');
+    expect(answers('MULTI', 'MULTI')).to.equal("ERR Command 'multi' not allowed inside a transaction");
+    expect(answers('MULTI', 'WATCH a')).to.equal("ERR Command 'watch' not allowed inside a transaction");
+    expect(answers('MULTI', 'MULTI', 'EXEC')).to.match(/^EXECABORT/);
   });
 
   it('comes to nothing behind a command that could not be taken', () => {
@@ -171,18 +172,14 @@ describe('a transaction with commands that have no keys', () => {
     ]);
   });
 
-  it('takes none that looks at all keys, or changes what the connection is sent', () => {
-    const apart = [
-      'KEYS *',
-      'FLUSHALL',
-      'SUBSCRIBE a',
-      'MONITOR',
-      'CLIENT TRACKING ON',
-      'CLIENT REPLY OFF',
-      'HELLO 3',
-    ];
+  it('takes none that looks at all keys, or silences the connection', () => {
+    const apart = ['KEYS *', 'FLUSHALL', 'CLIENT REPLY OFF'];
+    for (const line of ['SUBSCRIBE a', 'MONITOR', 'CLIENT TRACKING ON', 'HELLO 3'])
+      expect(answers('MULTI', line), line).to.equal('QUEUED');
     for (const line of apart) {
-      expect(answers('MULTI', line), line).to.match(/^ERR '.*' cannot be part of a transaction$/);
+      expect(answers('MULTI', line), line).to.match(
+        /^ERR .*' (cannot be part of|not allowed inside) a transaction$/,
+      );
       expect(answers('MULTI', line, 'EXEC'), line).to.match(/^EXECABORT/);
     }
   });

@@ -70,9 +70,7 @@ describe('a flush in a script', () => {
       const dispatcher = populated();
       const users = usersFrom(['user default on nopass ~* &* +@all', `user app on nopass ${rules}`]);
       dispatcher.commands.dispatcher.accounts.replace(users);
-      expect(dispatcher.say('AUTH app any', SCRIPT)[1], rules).to.match(
-        /^-ERR The user executing the script/,
-      );
+      expect(dispatcher.say('AUTH app any', SCRIPT)[1], rules).to.match(/^-ERR ACL failure in script/);
       expect(dispatcher.say('AUTH default any', 'DBSIZE')[1]).to.equal(':2');
     }
   });

@@ -333,7 +333,7 @@ describe('commands at a slave', () => {
   it('let a script in a transaction do only what its user may, also for a gateway', () => {
     admitAnn();
     const script = `EVAL return(redis.pcall('get','${K2}')) 1 ${K1}`;
-    const denied = /^\*1 -ERR The user executing the script can't access/;
+    const denied = /^\*1 -ERR ACL failure in script: No permissions to access a key/;
     expect(say(client, `PIAZZA AS ann PIAZZA TRANSACT ${slotOf(K1)} 0 4 ${script}`)[0]).to.match(denied);
     expect(say(client, 'AUTH ann any', 'MULTI', script, 'EXEC').at(-1)).to.match(denied);
   });
@@ -342,7 +342,7 @@ describe('commands at a slave', () => {
     const script = `EVAL return(redis.call('set',KEYS[1],'v')) 1 ${K1}`;
     expect(say(client, 'PIAZZA GATEWAY 0123456789abcdef 1 names=set=')).to.deep.equal(['+OK']);
     expect(say(client, `PIAZZA AS ${OWN_CLIENT.name} ${script}`)).to.deep.equal(['+OK']);
-    expect(say(client, script)[0]).to.match(/^-ERR Unknown Redis command/);
+    expect(say(client, script)[0]).to.match(/^-ERR Unknown command/);
   });
 
   describe('that look at all keys as parts of a write', () => {

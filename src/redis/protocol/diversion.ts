@@ -1,0 +1,111 @@
+/**
+ * Lets a command run inside EXEC as if its client had sent it. While a connection has a diversion, whatever the command does to
+ * the connection's answers and to its flow goes to the diversion instead. Messages that nobody has asked for do not.
+ *
+ *     run ─► the command ─┬─ answers, now or with a ticket ─► done when nothing is withheld, and it has let its client go
+ *                         └─ holds its client back without an answer ─► runs again when it lets go
+ */
+import type { Reply } from '../../common/reply.ts';
+import type { Ticket } from './answer-queue.ts';
+
+/** A reply, or its bytes. */
+export type Answer = { readonly reply: Reply } | { readonly raw: Buffer };
+
+/** Yields each command, and goes on with its answer. */
+export type Steps<Result> = Generator<() => void, Result, Answer>;
+
+interface Running {
+  readonly command: () => void;
+  readonly then: (answer: Answer) => void;
+  isClaimed: boolean;
+  answer: Answer | undefined;
+}
+
+export class Diversion {
+  /** A command has said that it is the last one of its connection. */
+  isLast = false;
+  #running: Running | undefined;
+  #isInCall = false;
+  #isHeldBack = false;
+  #withheld = 0;
+
+  /** Runs the commands one after the other. `then` hears the result, perhaps before this returns. */
+  runAll<Result>(steps: Steps<Result>, then: (result: Result) => void): void {
+    const goOn = (first: IteratorResult<() => void, Result>): void => {
+      let next = first;
+      while (next.done !== true) {
+        const answer = this.#run(next.value, (later) => goOn(steps.next(later)));
+        if (answer === undefined) return;
+        next = steps.next(answer);
+      }
+      then(next.value);
+    };
+    goOn(steps.next());
+  }
+
+  /** Returns the answer if the command is done at once. Otherwise `then` hears it later. */
+  #run(command: () => void, then: (answer: Answer) => void): Answer | undefined {
+    const running = { command, then, isClaimed: false, answer: undefined };
+    this.#running = running;
+    return this.#call(running);
+  }
+
+  reply(reply: Reply): void {
+    this.defer().answer(reply);
+  }
+
+  replyRaw(raw: Buffer): void {
+    this.defer().answerRaw(raw);
+  }
+
+  defer(): Ticket {
+    const running = this.#running;
+    if (running !== undefined) running.isClaimed = true;
+    const settle = (answer: Answer): void => {
+      if (running !== undefined) running.answer = answer;
+      this.#goOn();
+    };
+    return { answer: (reply) => settle({ reply }), answerRaw: (raw) => settle({ raw }) };
+  }
+
+  withhold(): () => void {
+    this.#withheld += 1;
+    return () => {
+      this.#withheld -= 1;
+      this.#goOn();
+    };
+  }
+
+  holdBack(): void {
+    this.#isHeldBack = true;
+  }
+
+  letGo(): void {
+    this.#isHeldBack = false;
+    this.#goOn();
+  }
+
+  get #isWaiting(): boolean {
+    return this.#isInCall || this.#isHeldBack || this.#withheld > 0;
+  }
+
+  #call(running: Running): Answer | undefined {
+    this.#isInCall = true;
+    running.command();
+    this.#isInCall = false;
+    return this.#takeAnswer(running);
+  }
+
+  #takeAnswer({ answer }: Running): Answer | undefined {
+    if (answer === undefined || this.#isWaiting) return undefined;
+    this.#running = undefined;
+    return answer;
+  }
+
+  #goOn(): void {
+    const running = this.#running;
+    if (running === undefined || this.#isWaiting) return;
+    const answer = running.isClaimed ? this.#takeAnswer(running) : this.#call(running);
+    if (answer !== undefined) running.then(answer);
+  }
+}

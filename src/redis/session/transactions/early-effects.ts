@@ -1,0 +1,162 @@
+/**
+ * Effects of commands without keys that must be in force while the owner runs the transaction (protocol, L12). They begin before
+ * the transaction is sent, and are taken back if it does not run.
+ *
+ * | command | why |
+ * | --- | --- |
+ * | `SUBSCRIBE`, `PSUBSCRIBE` | others may answer its writes and messages at once |
+ * | `CLIENT TRACKING ON`, `CLIENT CACHING` | a key may change right after the transaction has read it |
+ * | `CONFIG SET` | events, compact encodings and the threshold of scripts apply to its commands on keys |
+ */
+import { EMPTY } from '../../../common/util/empty.ts';
+import { invariant } from '../../../common/invariant.ts';
+import { noteProgress } from '../../../common/progress.ts';
+import { Failure, type Reply } from '../../../common/reply.ts';
+import { textOf } from '../../commands/errors.ts';
+import { matchesExactly } from '../../commands/glob.ts';
+import { isWord } from '../../commands/parse/word.ts';
+import { commandOf, nameOf } from '../../commands/registry.ts';
+import { EarlySubscription } from '../../pubsub/early-subscription.ts';
+import { type Subscribers, SUBSCRIPTIONS_MAX } from '../../pubsub/subscribers.ts';
+import type { Settings } from '../config/settings.ts';
+import type { DispatcherConnection } from '../role.ts';
+import type { ExecPlan } from './exec-plan.ts';
+import type { Queued } from './transaction.ts';
+
+export interface EarlyDeps {
+  readonly connection: DispatcherConnection;
+  readonly subscribers: Subscribers;
+  readonly settings: Settings;
+  /** Runs a command that is answered at once. */
+  replyTo(command: Queued): Reply;
+}
+
+/** Other clients see these settings meanwhile, so none is among them whose effects last, such as `maxmemory`. */
+const ON_KEYS =
+  /^(notify-keyspace-events|busy-reply-threshold|lua-time-limit|\w+-max-(listpack|ziplist|intset)-\w+)$/;
+
+function commandWith(name: string, ...words: readonly string[]): Queued {
+  const spec = commandOf(Buffer.from(name));
+  invariant(spec !== undefined, 'these are commands');
+  return { spec, args: [name, ...words].map((word) => Buffer.from(word, 'latin1')) };
+}
+
+export class EarlyEffects {
+  /** Of the commands that have run already, by their places. */
+  readonly replies = new Map<number, Reply>();
+  readonly #deps: EarlyDeps;
+  readonly #plan: ExecPlan;
+  readonly #subscriptions = new Map<number, EarlySubscription>();
+  /** The commands that take the others back, the last one first. */
+  readonly #undoing: Queued[] = [];
+
+  constructor(plan: ExecPlan, deps: EarlyDeps) {
+    this.#plan = plan;
+    this.#deps = deps;
+  }
+
+  /** To be called before EXEC is deferred. `isWatching`: it may well not run, so no other client should notice anything. */
+  begin(isWatching: boolean): void {
+    if (!isWatching) this.#configure();
+    this.#track();
+    this.#subscribe();
+  }
+
+  /** Whether other servers must hear of any before the transaction runs. */
+  get areShared(): boolean {
+    return this.#subscriptions.size > 0 || this.#undoing.length > 0;
+  }
+
+  /** The command at this place has had its turn. */
+  passed(place: number, hasRun: boolean): void {
+    const subscription = this.#subscriptions.get(place);
+    if (subscription === undefined) return;
+    this.#subscriptions.delete(place);
+    this.#deps.subscribers.endEarly(subscription);
+    if (hasRun) subscription.handOver();
+  }
+
+  /** The transaction has not run. */
+  takeBack(): void {
+    for (const place of [...this.#subscriptions.keys()]) this.passed(place, false);
+    for (const command of this.#undoing) this.#deps.replyTo(command);
+  }
+
+  /** The commands that run here, with their names, up to this place. */
+  *#keyless(end: number): Generator<readonly [place: number, name: string, command: Queued]> {
+    const { all, sources } = this.#plan;
+    for (const [place, command] of all.slice(0, Math.max(0, end)).entries()) {
+      noteProgress();
+      if (sources[place]?.kind === 'here') yield [place, nameOf(command.spec, command.args), command];
+    }
+  }
+
+  #runEarly(place: number, command: Queued, undoing: Queued | undefined): void {
+    const reply = this.#deps.replyTo(command);
+    this.replies.set(place, reply);
+    if (undoing !== undefined && !(reply instanceof Failure)) this.#undoing.unshift(undoing);
+  }
+
+  /** The owner has one value for the whole transaction: that at its first command on keys. */
+  #configure(): void {
+    const { settings } = this.#deps;
+    for (const [place, name, command] of this.#keyless(this.#plan.sources.findIndex(isAtOwner))) {
+      if (command.spec.name !== 'config') continue;
+      const names = command.args
+        .slice(2)
+        .flatMap((word, at) => (at % 2 === 0 ? textOf(word).toLowerCase() : []));
+      if (name !== 'config|set' || !names.every((one) => ON_KEYS.test(one))) return;
+      this.#runEarly(place, command, commandWith('config', 'set', ...settings.matching(names).flat()));
+    }
+  }
+
+  /** Tracking hears of the commands on keys again, from where it has begun or has been told to cache. */
+  #track(): void {
+    const { connection, subscribers } = this.#deps;
+    const { all, sources } = this.#plan;
+    let from: number | undefined;
+    for (const [place, name, command] of this.#keyless(sources.findLastIndex(isAtOwner))) {
+      const isOff = subscribers.tracking.marksOf(connection) === '';
+      const begins = name === 'client|tracking' && isOff && isWord(command.args[2] ?? EMPTY, 'on');
+      if (name === 'client|tracking' && !begins) break;
+      if (!begins && name !== 'client|caching') continue;
+      this.#runEarly(place, command, begins ? commandWith('client', 'tracking', 'off') : undefined);
+      from ??= place;
+    }
+    if (from === undefined) return;
+    const onKeys = all.filter((_, place) => place > from && sources[place]?.kind === 'owner');
+    for (const { spec, args } of [commandWith('multi'), ...onKeys, commandWith('exec')])
+      subscribers.tracking.notice(connection, spec, args);
+  }
+
+  /** A channel is left out if the transaction publishes on it first: the client must not get that message. */
+  #subscribe(): void {
+    const { connection, subscribers } = this.#deps;
+    const published = new Set<string>();
+    const taken = new Set<string>();
+    for (const [place, name, { args }] of this.#keyless(Infinity)) {
+      if (name === 'publish') published.add(args[1]?.toString('latin1') ?? '');
+      if (name !== 'subscribe' && name !== 'psubscribe') continue;
+      if (taken.size + args.length > SUBSCRIPTIONS_MAX) return;
+      const kind = name === 'subscribe' ? 'channel' : 'pattern';
+      const subscription = new EarlySubscription(connection, this.#plan.protocol);
+      this.#subscriptions.set(place, subscription);
+      for (const text of args.slice(1).map((word) => word.toString('latin1'))) {
+        const isPublished = kind === 'channel' ? published.has(text) : matchesAny(text, published);
+        if (!isPublished && !taken.has(`${kind} ${text}`))
+          subscribers.joinEarly(connection, subscription, kind, text);
+        taken.add(`${kind} ${text}`);
+      }
+    }
+  }
+}
+
+const isAtOwner = ({ kind }: ExecPlan['sources'][number]): boolean => kind === 'owner';
+
+function matchesAny(pattern: string, channels: ReadonlySet<string>): boolean {
+  for (const channel of channels) {
+    noteProgress();
+    if (matchesExactly(pattern, channel)) return true;
+  }
+  return false;
+}

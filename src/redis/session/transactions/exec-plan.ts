@@ -1,0 +1,146 @@
+/**
+ * Works out, before a transaction runs, what its commands without keys mean for the commands on keys behind them (protocol, L12).
+ * It changes nothing, since the transaction may not run.
+ *
+ * | command | what follows for the later commands on keys |
+ * | --- | --- |
+ * | `SCRIPT LOAD`, `SCRIPT FLUSH` | `EVALSHA` goes to the owner with its text, or is answered `NOSCRIPT` |
+ * | `FUNCTION LOAD`, `DELETE` … | the owner gets the command, too, and applies it to this transaction alone |
+ * | `ACL SETUSER` | those that the client's user may no longer run are refused |
+ * | `HELLO` | the owner is asked in RESP3 if any of them is answered in it |
+ */
+import { EMPTY } from '../../../common/util/empty.ts';
+import { noteProgress } from '../../../common/progress.ts';
+import { Failure, OK, type Reply } from '../../../common/reply.ts';
+import { commandOf, nameOf } from '../../commands/registry.ts';
+import { compile } from '../../lua/script.ts';
+import { sha1 } from '../../lua/sha1.ts';
+import type { Protocol } from '../../protocol/writer.ts';
+import type { ScriptBook } from '../../scripting/script-book.ts';
+import { functionIn, isScript, noScript, shaIn, withText } from '../../scripting/script-words.ts';
+import type { Accounts } from '../../users/accounts.ts';
+import { changedUsers, usersRequestIn } from '../../users/change.ts';
+import { denialOf } from '../../users/permission.ts';
+import type { User } from '../../users/rights.ts';
+import { Mistake } from '../../users/rules.ts';
+import { isLibrariesChange } from '../functions.ts';
+import { isFlushMode } from '../scripting.ts';
+import type { Session } from '../session.ts';
+import { noLongerAllowed, failureInside } from './exec-errors.ts';
+import { isOnKeys, type Queued } from './transaction.ts';
+
+/** Where the reply to a command comes from. */
+export type Source =
+  /** The owner's reply with this index. */
+  | { readonly kind: 'owner'; readonly index: number }
+  /** It runs at the client's server, when the owner has answered. */
+  | { readonly kind: 'here' }
+  | { readonly kind: 'known'; readonly reply: Reply };
+
+/** What the client's server has before the transaction. */
+export interface Known {
+  readonly accounts: Accounts;
+  readonly book: ScriptBook;
+}
+
+const HERE: Source = { kind: 'here' };
+
+export class ExecPlan {
+  readonly all: readonly Queued[];
+  /** One for each command. */
+  readonly sources: Source[] = [];
+  readonly forOwner: Queued[] = [];
+  ownersProtocol: Protocol = 2;
+  /** The client's, after the commands so far. */
+  protocol: Protocol;
+  readonly #known: Known;
+  #user: User | undefined;
+  /** The texts that the commands so far add to the script cache, by their digests. */
+  readonly #texts = new Map<string, Buffer>();
+  #isFlushed = false;
+  /** Changes of the libraries that the owner has not been given. */
+  #changes: Queued[] = [];
+
+  constructor(all: readonly Queued[], { protocol, user }: Session, known: Known) {
+    this.all = all;
+    this.protocol = protocol;
+    this.#user = user;
+    this.#known = known;
+    for (const command of all) {
+      noteProgress();
+      const denial = this.#user === user ? undefined : this.#denialOf(command);
+      if (denial !== undefined) this.sources.push({ kind: 'known', reply: denial });
+      else this.sources.push(isOnKeys(command) ? this.#onKeys(command) : this.#withoutKeys(command));
+    }
+  }
+
+  /** The texts that are in the script cache afterwards, although the cache has been flushed since the owner has run them. */
+  get textsBehindFlush(): Iterable<Buffer> {
+    return this.#isFlushed ? this.#texts.values() : [];
+  }
+
+  #denialOf({ spec, args }: Queued): Failure | undefined {
+    const denial = this.#user && denialOf(this.#user, spec, args);
+    return denial && noLongerAllowed(denial.reason);
+  }
+
+  #onKeys(queued: Queued): Source {
+    const command = isScript(queued.spec) ? this.#script(queued) : queued;
+    if (command instanceof Failure) return { kind: 'known', reply: command };
+    if (this.protocol === 3) this.ownersProtocol = 3;
+    return { kind: 'owner', index: this.forOwner.push(command) - 1 };
+  }
+
+  #script(command: Queued): Queued | Failure {
+    const { args, database = 0 } = command;
+    if (functionIn(args) !== undefined) {
+      for (const change of this.#changes.splice(0)) this.forOwner.push(change);
+      return command;
+    }
+    const sha = shaIn(args);
+    if (sha === undefined) {
+      if (this.#isFlushed) this.#texts.set(sha1(args[1] ?? EMPTY), args[1] ?? EMPTY);
+      return command;
+    }
+    const text = this.#texts.get(sha);
+    if (text === undefined) return this.#isFlushed || !this.#known.book.has(sha) ? noScript : command;
+    const spelled = withText(args, text);
+    return { spec: commandOf(spelled[0] ?? EMPTY) ?? command.spec, args: spelled, database };
+  }
+
+  #withoutKeys(command: Queued): Source {
+    const { spec, args } = command;
+    const name = nameOf(spec, args);
+    const refusal = failureInside(name);
+    if (refusal !== undefined || name === 'unwatch') return { kind: 'known', reply: refusal ?? OK };
+    if (name === 'script|load') this.#load(args[2] ?? EMPTY);
+    else if (name === 'script|flush' && isFlushMode(args.slice(2))) this.#flush();
+    else if (name === 'hello') this.#greet(args[1]?.toString('latin1'));
+    else if (name === 'acl|setuser') this.#changeUser(args);
+    else if (isLibrariesChange(spec, args)) this.#changes.push(command);
+    return HERE;
+  }
+
+  #load(text: Buffer): void {
+    const script = compile(text);
+    if (!(script instanceof Failure)) this.#texts.set(script.sha, text);
+  }
+
+  #flush(): void {
+    this.#isFlushed = true;
+    this.#texts.clear();
+  }
+
+  #greet(version: string | undefined): void {
+    if (version === '2' || version === '3') this.protocol = version === '2' ? 2 : 3;
+  }
+
+  #changeUser(args: readonly Buffer[]): void {
+    const user = this.#user;
+    if (user === undefined || args[2]?.toString('latin1') !== user.name) return;
+    const request = usersRequestIn(args, this.#known.accounts);
+    if (request instanceof Failure || request.kind !== 'set') return;
+    const users = changedUsers(new Map([[user.name, user]]), request);
+    if (!(users instanceof Mistake)) this.#user = users.get(user.name);
+  }
+}

@@ -1,0 +1,128 @@
+/**
+ * EXEC of a transaction with commands that change the connection, or must be confirmed by other servers (protocol, L12).
+ *
+ *     plan ─► early effects ─► the owner runs the commands on keys ─┬─► the others, one after the other ─► one reply
+ *                                                                   └─► it has not run them: early effects are taken back
+ *
+ * Each step is taken as if the client had sent it, with the connection's answers diverted (`protocol/diversion.ts`). The client's
+ * later commands wait meanwhile, and its messages queue up behind the reply.
+ */
+import { noteProgress } from '../../../common/progress.ts';
+import { isList, NO_LIST, type Reply } from '../../../common/reply.ts';
+import { type CommandSpec, nameOf } from '../../commands/registry.ts';
+import { type Answer, Diversion, type Steps } from '../../protocol/diversion.ts';
+import { withEncodedElements } from '../../protocol/encoded-elements.ts';
+import { encodeReply } from '../../protocol/writer.ts';
+import { asQueued } from '../saving.ts';
+import { type EarlyDeps, EarlyEffects } from './early-effects.ts';
+import { ExecPlan, type Known } from './exec-plan.ts';
+import type { OwnerStep, Queued, Step } from './transaction.ts';
+
+export interface StepwiseDeps extends EarlyDeps, Known {
+  /** These answer, defer or hold back, as for a command of the client. */
+  run(command: Queued): void;
+  send(step: OwnerStep): void;
+}
+
+const STEPWISE: ReadonlySet<string> = new Set(
+  `hello monitor replconf subscribe psubscribe ssubscribe unsubscribe punsubscribe sunsubscribe
+   client|kill client|tracking client|caching config|set config|rewrite script|load script|flush
+   acl|setuser acl|deluser acl|load acl|save function|load function|delete function|flush function|restore`.split(
+    /\s+/,
+  ),
+);
+
+/** Commands without keys that only concern their connection. They are not run for one that has ended. */
+const OF_CONNECTION = /^(p?subscribe|client\|tracking)$/;
+
+/** The words of a queued command are costly, so only those of a command with subcommands are looked at. */
+const nameIn = (command: Queued): string =>
+  command.spec.subcommands === undefined ? command.spec.name : nameOf(command.spec, command.args);
+
+const isBeside = ({ kind }: CommandSpec): boolean => kind !== 'read' && kind !== 'write';
+
+export const needsSteps = (all: readonly Queued[]): boolean =>
+  all.some((command) => isBeside(command.spec) && STEPWISE.has(nameIn(command)));
+
+export class StepwiseExec {
+  readonly #deps: StepwiseDeps;
+  readonly #step: Step & { readonly kind: 'execute' | 'alone' };
+  readonly #plan: ExecPlan;
+  readonly #early: EarlyEffects;
+
+  constructor(step: Step & { readonly kind: 'execute' | 'alone' }, deps: StepwiseDeps) {
+    this.#deps = deps;
+    this.#step = step;
+    this.#plan = new ExecPlan(step.all ?? [], deps.connection, deps);
+    this.#early = new EarlyEffects(this.#plan, deps);
+  }
+
+  /** Defers EXEC, and answers it when all is done. */
+  start(): void {
+    const { connection } = this.#deps;
+    this.#early.begin(this.#step.kind === 'execute' && this.#step.watches.length > 0);
+    const ticket = connection.defer();
+    connection.holdBack();
+    const diversion = (connection.diversion = new Diversion());
+    diversion.runAll(this.#steps(), (answer) => {
+      connection.diversion = undefined;
+      if ('raw' in answer) ticket.answerRaw(answer.raw);
+      else ticket.answer(answer.reply);
+      if (diversion.isLast) connection.closeAfterReplies();
+      connection.letGo();
+    });
+  }
+
+  *#steps(): Steps<Answer> {
+    const { connection, subscribers } = this.#deps;
+    if (this.#early.areShared)
+      yield () => {
+        subscribers.confirm(connection);
+        connection.reply(undefined);
+      };
+    const theirs = yield* this.#atOwner();
+    if (!isList(theirs)) {
+      this.#early.takeBack();
+      // RESP3 has one null for all types.
+      return { reply: theirs ?? NO_LIST };
+    }
+    const parts: Buffer[] = [Buffer.from(`*${this.#plan.all.length}\r\n`)];
+    for (const [place, command] of this.#plan.all.entries()) {
+      noteProgress();
+      const answer = yield* this.#answerTo(command, place, theirs);
+      // Each in the version of RESP that the commands so far have chosen.
+      parts.push('raw' in answer ? answer.raw : encodeReply(answer.reply, connection.protocol));
+    }
+    for (const text of this.#plan.textsBehindFlush) this.#deps.book.note(text);
+    return { raw: Buffer.concat(parts) };
+  }
+
+  *#atOwner(): Steps<Reply> {
+    const step = this.#step;
+    if (step.kind === 'alone') return [];
+    const { connection } = this.#deps;
+    const { protocol } = connection;
+    const { forOwner: commands, ownersProtocol } = this.#plan;
+    const answer = yield () => {
+      connection.protocol = ownersProtocol;
+      this.#deps.send({ kind: 'execute', slot: step.slot, watches: step.watches, commands });
+      connection.protocol = protocol;
+    };
+    return 'raw' in answer ? withEncodedElements(answer.raw, ownersProtocol) : answer.reply;
+  }
+
+  *#answerTo(command: Queued, place: number, theirs: readonly Reply[]): Steps<Answer> {
+    const source = this.#plan.sources[place];
+    if (source?.kind === 'owner') return { reply: theirs[source.index] };
+    if (source?.kind === 'known') return { reply: source.reply };
+    if (this.#early.replies.has(place)) return { reply: this.#early.replies.get(place) };
+    const { connection } = this.#deps;
+    const answer = yield () => {
+      const before = connection.subscriptions;
+      if (connection.isClosing && OF_CONNECTION.test(nameIn(command))) connection.reply(undefined);
+      else this.#deps.run(command);
+      this.#early.passed(place, connection.subscriptions > before);
+    };
+    return 'raw' in answer ? answer : { reply: asQueued(command.spec.name, answer.reply) };
+  }
+}
