@@ -52,6 +52,11 @@ export class FrameCutter {
     return { frames, offence: this.#offence };
   }
 
+  /** Whether all of a next chunk of this length is copied into a frame that has begun, so that nothing refers to it afterwards. */
+  absorbs(length: number): boolean {
+    return this.#body !== undefined && length <= this.#body.length - this.#bodyFill;
+  }
+
   /** Handles the start of a frame, or the rest of its header. */
   #start(chunk: Buffer, at: number, frames: Buffer[]): number {
     const bodyAt = this.#readHeader(chunk, at);

@@ -87,3 +87,16 @@ describe('gathered parts', () => {
     );
   });
 });
+
+describe('a chunk that the cutter absorbs', () => {
+  it('may be overwritten, since it lies within a frame that has begun', () => {
+    const cutter = new FrameCutter();
+    expect(cutter.absorbs(1)).to.equal(false);
+    cutter.push(Buffer.concat([frameHeader(6), Buffer.from('ab')]));
+    expect([4, 5].map((length) => cutter.absorbs(length))).to.deep.equal([true, false]);
+    const chunk = Buffer.from('cdef');
+    const { frames } = cutter.push(chunk);
+    chunk.fill(0);
+    expect([frames.map(String), cutter.absorbs(1)]).to.deep.equal([['abcdef'], false]);
+  });
+});
