@@ -18,6 +18,7 @@ import { lookAtStream, StreamClient } from '../judge/stream-client.ts';
 import { pause } from '../support/processes/program.ts';
 import type { Cluster } from './cluster.ts';
 import type { Heard, History } from './history.ts';
+import { hostNameOf } from './name-service.ts';
 import { codeOf, RespClient } from './resp-client.ts';
 import type { ServerSpec } from './server.ts';
 import type { Workload } from './workload.ts';
@@ -209,6 +210,7 @@ function cacheClient(name: string, gateways: readonly ServerSpec[]): Client {
 function clusterClient(name: string, slaves: readonly ServerSpec[], random: Prng): Client {
   const addresses = slaves.map(addressOf);
   const connections = new Map(slaves.map((spec) => [addressOf(spec), new RespClient([spec])]));
+  const byName = new Map(slaves.map((spec) => [`${hostNameOf(spec.id)}:${spec.port}`, addressOf(spec)]));
   const owners = new Map<number, string>();
   const ask: Ask = async (command) => {
     const slot = slotOf(keysOf(command)[0] ?? '');
@@ -222,7 +224,8 @@ function clusterClient(name: string, slaves: readonly ServerSpec[], random: Prng
         else owners.delete(slot);
         return heard;
       }
-      to = heard.why.split(' ')[2] ?? '';
+      const named = heard.why.split(' ')[2] ?? '';
+      to = byName.get(named) ?? named;
       owners.set(slot, to);
       if (hops >= HOPS_MAX) return heard;
     }
