@@ -211,6 +211,10 @@ function clusterClient(name: string, slaves: readonly ServerSpec[], random: Prng
   const addresses = slaves.map(addressOf);
   const connections = new Map(slaves.map((spec) => [addressOf(spec), new RespClient([spec])]));
   const byName = new Map(slaves.map((spec) => [`${hostNameOf(spec.id)}:${spec.port}`, addressOf(spec)]));
+  const addressIn = (moved: string): string => {
+    const named = moved.split(' ')[2] ?? '';
+    return byName.get(named) ?? named;
+  };
   const owners = new Map<number, string>();
   const ask: Ask = async (command) => {
     const slot = slotOf(keysOf(command)[0] ?? '');
@@ -224,8 +228,7 @@ function clusterClient(name: string, slaves: readonly ServerSpec[], random: Prng
         else owners.delete(slot);
         return heard;
       }
-      const named = heard.why.split(' ')[2] ?? '';
-      to = byName.get(named) ?? named;
+      to = addressIn(heard.why);
       owners.set(slot, to);
       if (hops >= HOPS_MAX) return heard;
     }
