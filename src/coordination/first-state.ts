@@ -11,7 +11,7 @@ import { MEMBERS_MAX } from '../common/wire/sound.ts';
 import { isFounded, type Configuration, type SlaveRecord, type Stage } from '../common/view.ts';
 import { add, chronicleOf } from './reporting/event-log.ts';
 import { newSum } from './reporting/reported-sum.ts';
-import { QUIET_POLICY, newGrace, noteStop, type Policy } from './membership/grace.ts';
+import { QUIET_POLICY, endGrace, newGrace, noteStop, type Policy } from './membership/grace.ts';
 import { init as initTally, step as stepTally } from './health/heartbeat-tally.ts';
 import { holdersOf } from './reconfiguration/holders.ts';
 import { type Journal, slaveGone } from './journal.ts';
@@ -108,10 +108,11 @@ const unheard = (slaves: readonly SlaveRecord[]): ReadonlyMap<SlaveId, SlaveReco
 
 function awaitSlaves(state: State, { silent }: Journal): void {
   const { now } = state;
-  for (const { id: slave, store, boot, stage } of state.view.slaves.values()) {
-    // A slave is journaled as dead only if it has stepped down, or was given up. Its rejoin grace begins again.
+  for (const { id: slave, store, boot, stage, isGivenUp = false } of state.view.slaves.values()) {
+    // A slave is journaled as dead only if it has stepped down, was given up, or has another history. Its rejoin grace begins again.
     if (stage === 'dead') {
       noteStop(state.grace, slave, now);
+      if (isGivenUp) endGrace(state.grace, slave);
       continue;
     }
     // Its heartbeats count even before its link is back, since it may still be waiting to dial again.

@@ -14,6 +14,7 @@ import type { TableStore } from '../../storage/table-store.ts';
 import type { Made } from '../../transfer/files/backup-output.ts';
 import { ArchiveError } from '../error.ts';
 import type { DumpOptions } from './dump.ts';
+import { counted } from '../../common/text/amounts.ts';
 import type { Onlooker } from './restoring.ts';
 import { type DiskScratch, withScratch } from './scratch.ts';
 import { type ScratchTable, writeTables } from './tables-dump.ts';
@@ -33,9 +34,10 @@ export async function extract(
   const sink = await onlooker.world.openSink(options.path, true);
   try {
     const made = await withScratch(options.dir, async (store) => {
-      const tables = await readOffline(dir, (tableStore, found) =>
-        found.map((one) => copied(tableStore, one, store)),
-      );
+      const tables = await readOffline(dir, (tableStore, found, former) => {
+        if (former > 0) onlooker.world.complain(formerText(former));
+        return found.map((one) => copied(tableStore, one, store));
+      });
       const at = Math.max(0, ...tables.map(({ stamp }) => stamp));
       return writeTables(onlooker, sink, { store, tables, at, family: options.family });
     });
@@ -47,6 +49,10 @@ export async function extract(
     throw isOfStore ? new ArchiveError(`${dir} cannot be read: ${error.message}`) : error;
   }
 }
+
+const formerText = (count: number): string =>
+  `this machine had handed over ${counted(count, 'partition', 'partitions')} before it stopped. Another one may have later writes: ` +
+  'restore its dump after this one, or this one with --merge keep';
 
 function copied(from: TableStore, table: Table, scratch: DiskScratch): ScratchTable {
   const id = firstIdOf(table.partition);

@@ -69,6 +69,8 @@ export interface SlaveStatus {
   readonly state: SlaveState;
   /** Only while it is dead, and its replicas are not rebuilt elsewhere yet: what is left of `--rejoin-grace`. */
   readonly graceLeftMs?: number;
+  /** Only after it was refused because it has writes that the cluster lacks. */
+  readonly hasOtherHistory?: boolean;
   /** What is wrong with its machine. Left out if nothing is known to be. */
   readonly sick?: Sickness;
   /** Only while a write to its disk does not end. */
@@ -394,6 +396,7 @@ const slaveStatus = record<SlaveStatus>({
   sick: optional(oneOf(...SICKNESSES)),
   isHung: optional(flag),
   graceLeftMs: optional(count),
+  hasOtherHistory: optional(flag),
   zone: optional(phrase),
   version: optional(phrase),
   own: table,

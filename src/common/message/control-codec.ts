@@ -135,6 +135,7 @@ const slaveRecord = record<SlaveRecord>({
   stage: oneOf('joining', 'alive', 'suspect', 'dead', 'draining'),
   sick: optional(oneOf(...SICKNESSES)),
   isGivenUp: optional(flag),
+  hasOtherHistory: optional(flag),
 });
 
 const membersMin = optional(integer(1, MEMBERS_MAX));

@@ -12,7 +12,6 @@
 import type { SlaveId } from '../../common/ids.ts';
 import { after, type Instant } from '../../common/time.ts';
 import { MEMBERS_MAX } from '../../common/wire/sound.ts';
-import { historyRefusalsIn } from '../../status/diagnosis/histories.ts';
 import { isAwaitedBack } from './grace.ts';
 import { part } from './operator.ts';
 import { holdersNow, note, type State } from '../state.ts';
@@ -34,10 +33,9 @@ export function letDepartedGo(state: State): void {
   state.departedLookAt = after(now, LOOK_EVERY_MS);
   const holders = holdersNow(state);
   for (const slave of unused) if (holders.has(slave) || !view.slaves.has(slave)) unused.delete(slave);
-  const refused = historyRefusalsIn(state.chronicle.events);
   const departed = [...view.slaves.values()]
     .filter(({ id, stage }) => stage === 'dead' && !holders.has(id) && !state.parting.has(id))
-    .filter(({ id }) => !isAwaitedBack(state.grace, id, now) && !refused.has(id))
+    .filter(({ id, hasOtherHistory = false }) => !isAwaitedBack(state.grace, id, now) && !hasOtherHistory)
     .map(({ id }) => ({ id, diedAt: diedAt(state, id) }))
     .sort((a, b) => a.diedAt - b.diedAt);
   const tooMany = view.slaves.size - state.parting.size - (MEMBERS_MAX - ROOM);

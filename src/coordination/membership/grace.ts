@@ -77,6 +77,11 @@ export function rejoinLeftMs({ policy, deaths }: Grace, slave: SlaveId, now: Ins
 export const isAwaitedBack = (grace: Grace, slave: SlaveId, now: Instant): boolean =>
   rejoinLeftMs(grace, slave, now) > 0;
 
+export function endGrace({ deaths }: Grace, slave: SlaveId): void {
+  const death = deaths.get(slave);
+  if (death !== undefined) death.isGivenUp = true;
+}
+
 /** Gives the places of all dead slaves to others. */
 export function endGraces({ deaths }: Grace): void {
   for (const death of deaths.values()) death.isGivenUp = true;

@@ -26,10 +26,13 @@ export function refusalOfIdentity(
   known: SlaveRecord,
   message: Registration,
 ): Refusal | undefined {
-  const ofCopy = refusalOfCopy(state, known, message);
-  if (ofCopy !== undefined) return ofCopy;
-  if (known.store !== message.store) return refusalOfStranger(state, known, message);
-  return refusalOfBoot(known, message) ?? refusalOfClone(state, known, message);
+  // An old copy or a clone must be marked, or its count of starts would catch up.
+  const ofStore =
+    known.store === message.store
+      ? (refusalOfBoot(known, message) ?? refusalOfClone(state, known, message))
+      : undefined;
+  const ofCopy = ofStore ?? refusalOfCopy(state, known, message);
+  return ofCopy ?? (known.store === message.store ? undefined : refusalOfStranger(state, known, message));
 }
 
 function refusalOfBoot(known: SlaveRecord, { boot }: Registration): Refusal | undefined {
@@ -90,7 +93,8 @@ function refusalOfCopy(state: State, known: SlaveRecord, { host, port }: Registr
     movers.delete(known.id);
     return undefined;
   }
-  movers.add(known.id);
+  // A slave that is still connected has not moved.
+  if (state.sessions.get(known.id)?.link === undefined) movers.add(known.id);
   if (movers.has(displaced.id)) return undefined;
   const why =
     `it has the files of ${known.host}:${known.port}, at the address of ${displaced.id}. If they are a copy, start it with an empty ` +

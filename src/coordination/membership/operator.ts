@@ -16,7 +16,7 @@ import { namedIn } from '../reconfiguration/holders.ts';
 import { unreachable } from '../../common/invariant.ts';
 import { replicasMinOf, type SlaveRecord } from '../../common/view.ts';
 import { forfeit } from '../reconfiguration/director.ts';
-import { forgetGrace } from './grace.ts';
+import { endGrace, forgetGrace } from './grace.ts';
 import { slaveChange, slaveGone } from '../journal.ts';
 import type { Order, SharedOrder } from './order.ts';
 import {
@@ -30,6 +30,7 @@ import {
   setRecord,
   settingsOf,
   type State,
+  traitsOf,
   changeStage,
 } from '../state.ts';
 import { orderTransfer } from './transfer.ts';
@@ -204,8 +205,12 @@ function giveUp(state: State, record: SlaveRecord): Phrase | undefined {
   const lost = its.filter((partition) => state.lost.has(partition)).length;
   if (lost > 0)
     return phrase`${named(slave)} may hold the last replica of ${partitionsPhrase(lost)}: start it again, or forfeit what is lost first`;
-  if (its.some((partition) => state.fences.get(partition)?.hold === undefined))
+  // Where members elect their owner there is no fence: a dead one stays listed until it is replaced (R16).
+  const isFailingOver = (partition: Partition): boolean =>
+    !traitsOf(state).isSelfGoverned && state.fences.get(partition)?.hold === undefined;
+  if (its.some(isFailingOver))
     return phrase`${named(slave)} may hold the last replica of ${partitionsPhrase(its.length)}: try again when the failover has ended`;
+  endGrace(state.grace, slave);
   setRecord(state, { ...record, isGivenUp: true });
   journalRecord(state, slave);
   return undefined;

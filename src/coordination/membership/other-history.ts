@@ -7,7 +7,8 @@ import type { Member } from '../../common/view.ts';
 import { declareDead } from '../health/failure-detection.ts';
 import { namedIn } from '../reconfiguration/holders.ts';
 import { contradictsElections, isOfOtherHistory } from '../reconfiguration/removals.ts';
-import { configurationAt, noteSeldom, sendTo, type State, traitsOf } from '../state.ts';
+import { slaveChange } from '../journal.ts';
+import { configurationAt, noteSeldom, sendTo, setRecord, type State, traitsOf } from '../state.ts';
 
 export const OTHER_HISTORY_REFUSAL = { why: OTHER_HISTORY, isFinal: true, hasOtherHistory: true } as const;
 
@@ -96,9 +97,19 @@ export function verdictOnHistory(
     : 'unproven';
 }
 
+/** The mark is journaled, since the slave never registers again, and its event does not last. */
+export function markOtherHistory(state: State, slave: SlaveId): void {
+  const record = state.view.slaves.get(slave);
+  if (record === undefined || record.hasOtherHistory === true) return;
+  const marked = { ...record, hasOtherHistory: true };
+  setRecord(state, marked);
+  state.changes.push(slaveChange(marked));
+}
+
 /** It ends now, and keeps its directory. */
 export function onOtherHistory(state: State, slave: SlaveId): void {
   declareDead(state, slave, { why: 'it has another history' });
+  markOtherHistory(state, slave);
   noteSeldom(state, 'refused', phrase`${named(slave)} refused: ${OTHER_HISTORY}`, {
     level: 'warn',
     slave,

@@ -26,7 +26,12 @@ import { expectHeartbeats } from '../health/failure-detection.ts';
 import { OTHER_REPLICAS, slaveChange } from '../journal.ts';
 import { canJudgeJournal } from './credible.ts';
 import { onDamaged, orderRebuild, refusalOfSalvaged } from '../health/damaged-slaves.ts';
-import { OTHER_HISTORY_REFUSAL, renumberFences, verdictOnHistory } from './other-history.ts';
+import {
+  markOtherHistory,
+  OTHER_HISTORY_REFUSAL,
+  renumberFences,
+  verdictOnHistory,
+} from './other-history.ts';
 import { type Refusal, refusalOfIdentity } from './identities.ts';
 import { next } from './stages.ts';
 import { endGraces, noteReturn } from './grace.ts';
@@ -203,6 +208,8 @@ function refuse(state: State, link: LinkId, message: Registration, refusal: Refu
     return orderRebuild(state, link);
   const { needsHelp, cause, brief, ...told } = refusal;
   const { why, isFinal } = told;
+  if (cause === 'other-history' && state.view.slaves.get(slave)?.store === store)
+    markOtherHistory(state, slave);
   state.effects.push({ kind: 'send', link, message: { kind: 'refused', ...told } });
   const about = { level: 'warn', slave, ...(cause && { cause }), ...(brief && { brief }) } as const;
   // A clone has the id of a slave that is well.

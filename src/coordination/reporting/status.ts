@@ -222,6 +222,7 @@ function slaveStatus(state: State, record: SlaveRecord, held: Held = { own: 0, p
     state: stage,
     ...(stage === 'dead' && graceStatusOf(state, id)),
     ...(sick && { sick }),
+    ...(record.hasOtherHistory === true && { hasOtherHistory: true }),
     ...(stage !== 'dead' && signsOf(state.sicknesses, record).isHung && { isHung: true }),
     ...(zone === undefined ? {} : { zone }),
     ...(program && { version: program.version }),

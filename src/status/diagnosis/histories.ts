@@ -10,7 +10,7 @@ const ADVICE =
   'keep its directory, which may have the only copy, and see "two histories" in docs/troubleshooting.md';
 
 /** By slave, the refusals for another history that no registration has followed. */
-export function historyRefusalsIn(events: readonly ClusterEvent[]): ReadonlyMap<string, ClusterEvent> {
+function historyRefusalsIn(events: readonly ClusterEvent[]): ReadonlyMap<string, ClusterEvent> {
   const refusals = new Map<string, ClusterEvent>();
   for (const event of events) {
     const { slave, kind, cause } = event;
@@ -24,7 +24,7 @@ export function historyRefusalsIn(events: readonly ClusterEvent[]): ReadonlyMap<
 /** For a machine that is listed, and down. Undefined if it was not refused for its history. */
 export function otherHistoryFinding(report: NamedReport, seen: Observations): Finding | undefined {
   const refusal = historyRefusalsIn(seen.events).get(report.slave?.id ?? '');
-  if (refusal === undefined) return undefined;
+  if (refusal === undefined && report.slave?.hasOtherHistory !== true) return undefined;
   const text = textOf(nameOf(report), refusal, seen);
   return { level: 'error', check: 'machines', text, advice: ADVICE, machine: report.machine };
 }
@@ -42,5 +42,5 @@ export function forgottenHistoryFindings(seen: Observations): readonly Finding[]
     }));
 }
 
-const textOf = (who: string, { at }: ClusterEvent, seen: Observations): string =>
-  `there are two histories: ${who} has acknowledged writes that the cluster lacks, and was refused ${whenText(at, seen)}`;
+const textOf = (who: string, refusal: ClusterEvent | undefined, seen: Observations): string =>
+  `there are two histories: ${who} has acknowledged writes that the cluster lacks, and was refused${refusal === undefined ? '' : ` ${whenText(refusal.at, seen)}`}`;

@@ -178,6 +178,18 @@ describe('after a power failure', () => {
     expect(bench.members).to.have.length(3).and.include(third);
   });
 
+  it('forgetting a dead member ends that wait with raft, too, where it stays listed', () => {
+    const scene = new SickScene('abcd', { ...THREE, replication: 'raft' });
+    const { bench } = scene;
+    const [, second] = scene.roles;
+    const leftMs = () => statusOf(bench.state).slaves.find(({ id }) => id === second).graceLeftMs;
+    scene.kill(second);
+    scene.pass(2_000);
+    expect(leftMs()).to.be.above(50_000);
+    expect(bench.order({ kind: 'forget', slave: slaveId(second) })).to.equal('taken');
+    expect(leftMs()).to.equal(undefined);
+  });
+
   /** Both missing members are forgotten, and the leader dies before the fence has ended. */
   function forgottenBeforeNewLeader(): readonly [SickScene['bench'], readonly string[]] {
     const [before, roles] = alone({});
@@ -250,6 +262,12 @@ describe('a later start of a store at another address', () => {
     start(bench, 'a', { host: 'a' });
     bench.persist();
     expect(bench.sent('a', 'registered')).to.have.length(1);
+  });
+
+  it("is marked at another machine's address, too, if it is older than the original", () => {
+    const bench = stoppedAtOwnAddresses();
+    start(bench, 'a', { boot: { count: 1, nonce: 'copy' }, host: 'b' });
+    expect(bench.lastSent('a', 'refused')).to.include({ isFinal: true, isStale: true });
   });
 
   it('is taken if two machines have swapped their directories', () => {

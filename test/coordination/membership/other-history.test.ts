@@ -26,9 +26,12 @@ describe('a slave with data that the journal does not know of', () => {
     obey(bench, 2_000);
     start(bench, roles[2], claimOf(roles[2]));
     bench.persist();
-    const later = { ...bench.state, now: after(bench.now, 25 * 3_600_000) };
-    letDepartedGo(later);
-    expect([bench.stageOf(roles[2]), later.parting.size]).to.deep.equal(['dead', 0]);
+    for (const { state, now } of [bench, bench.restart()]) {
+      const later = { ...state, now: after(now, 25 * 3_600_000) };
+      letDepartedGo(later);
+      expect(later.view.slaves.get(roles[2])).to.include({ stage: 'dead', hasOtherHistory: true });
+      expect(later.parting.size).to.equal(0);
+    }
   });
 
   it('stops a coordination server that no member confirms, whose journal may be an old copy', () => {

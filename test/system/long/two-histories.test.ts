@@ -89,6 +89,7 @@ describe('two histories', function () {
   it('leave the keys of a machine that was stopped in order to be extracted, too', async () => {
     await servers[2].stop();
     const { err } = await runArchive('extract', servers[2].dir, join(dir, 'stopped.rdb'));
-    expect(Number(/^(\d+) keys/.exec(err)?.[1]), err).to.be.above(LATE.length);
+    expect(Number(/^(\d+) keys/m.exec(err)?.[1]), err).to.be.above(LATE.length);
+    expect(err).to.contain('had handed over 1 partition');
   });
 });

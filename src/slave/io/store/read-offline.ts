@@ -16,12 +16,13 @@ import { readIdentity } from '../store-identity.ts';
 
 /**
  * Gives `use` the tables of the partitions of which it is a member, or was until it stepped down, with their
- * whole logs applied: the last entries may have been acknowledged, although this slave has not heard so.
+ * whole logs applied: the last entries may have been acknowledged, although this slave has not heard so. `former`: of how
+ * many of them it is a member no longer.
  * @throws BrokenStore or StoreFailure if it is damaged, or in use.
  */
 export async function readOffline<Result>(
   dir: string,
-  use: (store: TableStore, tables: readonly Table[]) => Result,
+  use: (store: TableStore, tables: readonly Table[], former: number) => Result,
 ): Promise<Result> {
   const options = { dir, durability: 'fsync', logLetter: LOG_LETTER, isIntact: isIntactRecord } as const;
   // Every read of a store that has failed throws.
@@ -38,7 +39,7 @@ export async function readOffline<Result>(
     if (members.length === 0) throw new BrokenStore('it has no complete replica of any partition');
     for (const replica of members) advance(replica, replica.log.end.seq, state.host);
     const tables = members.map(({ table }) => table);
-    return use(store.tables, tables);
+    return use(store.tables, tables, members.filter((replica) => !isMember(replica)).length);
   } finally {
     await store.close();
   }

@@ -49,6 +49,8 @@ export class StoredSnapshot {
       this.#wasInterrupted ? limit : this.#cold.limitFor(this.#tables, span, limit, now);
     const tables = this.#tables;
     const isAwaited: StoredPart['isAwaited'] = (next) =>
+      // WAIT would give up what an interrupted range has got through.
+      !this.#wasInterrupted &&
       this.#pageMisses.shouldReturn(tables.isCold && lacksPages({ tables, store, id }, next), now);
     const read = (): Reply => {
       const databases = this.#databases.get(id) ?? new StoredDatabases(store, id);
