@@ -11,7 +11,11 @@ export const busy: readonly Bug[] = [
     leavesOut: 'A main loop that is late counts as stuck, whatever it gets done.',
     test: 'test/slave/control/watchdog.test.ts',
     edits: [
-      { file: 'src/slave/control/watchdog.ts', find: '(hasMoved || this.#creditMs > 0)', replace: 'false' },
+      {
+        file: 'src/slave/control/watchdog.ts',
+        find: '(hasMoved || isAllowed || this.#creditMs > 0)',
+        replace: 'false',
+      },
     ],
   },
   {

@@ -1,4 +1,5 @@
 /** The commands on lists. Those that pop or move elements are in `taking.ts`. */
+import { wantedOf } from '../random-choice.ts';
 import { key } from '../../../common/ids.ts';
 import { Failure, OK } from '../../../common/reply.ts';
 import { notAnInteger, syntaxError } from '../../commands/errors.ts';
@@ -72,7 +73,7 @@ function searchOf(words: readonly Buffer[]): PositionOptions | Failure {
   let lengthMax: number = 0;
   const parser = new ArgumentParser(words);
   while (parser.hasMore) {
-    if (parser.take('rank', 1)) rank = parser.integer();
+    if (parser.take('rank', 1)) rank = parser.check(wantedOf(parser.bytes())) ?? 1;
     else if (parser.take('count', 1)) count = parser.atLeast(0, negativeCount);
     else if (parser.take('maxlen', 1)) lengthMax = parser.atLeast(0, negativeLength);
     else parser.fail();

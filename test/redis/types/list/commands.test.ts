@@ -23,6 +23,7 @@ describe('the commands that read lists', () => {
       LPOS l a                        → 0
       LPOS l x                        → nil
       LPOS l a RANK 2                 → 2
+      LPOS l a RANK -9223372036854775808 → ERR value is out of range, value must between -9223372036854775807 and 9223372036854775807
       LPOS l a RANK -1                → 4
       LPOS l a RANK -2 COUNT 0        → [2 0]
       LPOS l a COUNT 2                → [0 2]
