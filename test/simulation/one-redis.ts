@@ -1,5 +1,6 @@
 /** Three slaves with one partition in a calm world, and clients that talk to the gateways in their processes. */
 import { invariant } from '../../src/common/invariant.ts';
+import type { Replication } from '../../src/common/replication.ts';
 import { answerOf } from '../judge/answer.ts';
 import type { Answer } from '../judge/history.ts';
 import { Cluster } from './cluster.ts';
@@ -12,7 +13,6 @@ import { World } from './world.ts';
 const SETTINGS = {
   minCopies: 1,
   tokens: 8,
-  replication: 'successor' as const,
   replicas: 3,
   partitions: 1,
   ...USUAL_PACE,
@@ -23,8 +23,8 @@ const CLIENT_TIMEOUT_MS = 10_000;
 export class OneRedis {
   readonly cluster: Cluster;
 
-  constructor(seed = 1) {
-    this.cluster = new Cluster(new World(seed), SETTINGS);
+  constructor(seed = 1, replication: Replication = 'successor') {
+    this.cluster = new Cluster(new World(seed), { replication, ...SETTINGS });
     for (const name of ['s1', 's2', 's3']) this.cluster.addSlave(name);
     this.until(() => this.cluster.health === 'healthy');
     this.wait(1_000);

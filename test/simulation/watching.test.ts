@@ -1,6 +1,7 @@
 /** WATCH sees every write to its keys and nothing else, at every machine of one Redis. */
 import { expect } from 'chai';
 
+import { REPLICATIONS } from '../../src/common/replication.ts';
 import { OneRedis } from './one-redis.ts';
 
 /** What is there before the WATCH of `w`, what another client does then, and whether the transaction runs. */
@@ -44,16 +45,18 @@ for (const [where, place] of Object.entries({ 'the master': 0, 'another machine'
         expect(isWatchedAt(redis)).to.equal(false);
       });
 
-    it('comes behind a write that is not committed yet', () => {
-      const redis = new OneRedis();
-      const [owner] = redis.members;
-      const client = redis.clientAt(redis.members[place]);
-      redis.members[2].process.pause(50);
-      redis.clientAt(owner).send('SET w 1');
-      redis.until(() => !owner.state.replicas[0].prepared.isEmpty);
-      expect(client.say('WATCH w', 'GET w')).to.deep.equal(['OK', '1']);
-      expect(client.say('MULTI', 'EXEC').at(-1)).to.deep.equal([]);
-    });
+    for (const replication of REPLICATIONS)
+      it(`comes behind a write that is not committed yet, with ${replication}`, () => {
+        const redis = new OneRedis(1, replication);
+        const [owner] = redis.members;
+        const client = redis.clientAt(redis.members[place]);
+        for (const { directory } of redis.members.slice(1))
+          directory.slowUntil = redis.cluster.world.now + 200;
+        redis.clientAt(owner).send('SET w 1');
+        redis.until(() => !owner.state.replicas[0].prepared.isEmpty);
+        expect(client.say('WATCH w', 'GET w')).to.deep.equal(['OK', '1']);
+        expect(client.say('MULTI', 'EXEC').at(-1)).to.deep.equal([]);
+      });
 
     it('holds through the death of a follower', () => {
       const redis = new OneRedis();

@@ -2,7 +2,7 @@
  * The gateway's blocked clients, which wait at the owners of their keys (protocol, W13 to W15; `redis/blocking/link-words.ts`).
  *
  *     BLOCK ─► it waits ─┬─► a delivery: its outcome
- *                        ├─► withdrawn ─► UNBLOCK ─► no delivery is missing: nil
+ *                        ├─► withdrawn ─► UNBLOCK, DELIVERED ─► no delivery is missing: nil
  *                        └─► the link breaks, the owner changes or has dropped waiters ─► UNBLOCKALL ─► the same
  *
  * After nil the client blocks again, under a new id, if it still wants to (`redis/blocking/blocked-clients.ts`).
@@ -40,6 +40,10 @@ interface Waits {
   doubt: 'none' | 'due' | 'asked';
   /** An UNBLOCKALL is in flight, or will be sent after a pause. */
   isAsking: boolean;
+  /** The ids for the next DELIVERED. */
+  readonly unblocked: number[];
+  /** A DELIVERED is in flight. */
+  isSettling: boolean;
 }
 
 interface OpenWait {
@@ -91,6 +95,7 @@ export class OwnerWaits {
       wait.blocked(since);
       open.isBlocked = true;
       if (open.ending !== undefined) outcome.answer(open.ending);
+      else if (open.isWithdrawn && waits.open.has(id)) this.#unblock(waits, id, open);
     };
     send(id, firstAnswerOf({ since: wait.since, blocked, outcome }));
     return () => this.#withdraw(waits, id);
@@ -129,6 +134,8 @@ export class OwnerWaits {
       hasTimer: false,
       doubt: 'none',
       isAsking: false,
+      unblocked: [],
+      isSettling: false,
     };
     this.#byPartition.set(partition, waits);
     return waits;
@@ -170,13 +177,30 @@ export class OwnerWaits {
     const open = waits.open.get(id);
     if (open === undefined || open.isWithdrawn) return;
     open.isWithdrawn = true;
-    this.#host.write(waits.partition, ['UNBLOCK', `${waits.partition}`, `${id}`], (last) => {
-      if (!waits.open.has(id)) return;
-      const isSettled = typeof last === 'number' && last <= waits.heard;
-      // In doubt it may have been sent to another link than the one on which the waiter is.
-      if (isSettled && waits.doubt === 'none') return end(waits, id, NO_LIST);
-      if (!isSettled) this.doubt([waits.partition]);
-      if (last instanceof Failure) end(waits, id, outcomeAfter(last));
+    this.#unblock(waits, id, open);
+  }
+
+  /** UNBLOCK must not wait in the lane, or the waiter would be served meanwhile. If it may overtake its BLOCK, it is sent again. */
+  #unblock(waits: Waits, id: number, { isBlocked }: OpenWait): void {
+    this.#host.tell(waits.partition, ['UNBLOCK', `${id}`]);
+    if (!isBlocked) return;
+    waits.unblocked.push(id);
+    this.#settle(waits);
+  }
+
+  /** One DELIVERED at a time asks for all that have been unblocked before it. */
+  #settle(waits: Waits): void {
+    if (waits.isSettling || waits.unblocked.length === 0) return;
+    const ids = waits.unblocked.splice(0);
+    waits.isSettling = true;
+    this.#host.write(waits.partition, ['DELIVERED', `${waits.partition}`], (last) => {
+      // In doubt an UNBLOCK may have been lost, or sent on another link than the one on which its waiter is.
+      const isSettled = typeof last === 'number' && last <= waits.heard && waits.doubt === 'none';
+      if (!isSettled && ids.some((id) => waits.open.has(id))) this.doubt([waits.partition]);
+      const outcome = last instanceof Failure ? outcomeAfter(last) : isSettled ? NO_LIST : undefined;
+      if (outcome !== undefined) for (const id of ids) end(waits, id, outcome);
+      waits.isSettling = false;
+      this.#settle(waits);
     });
   }
 

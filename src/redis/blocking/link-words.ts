@@ -2,11 +2,13 @@
  * What a gateway and an owner say to each other about blocked clients, on the gateway's link for commands (protocol, W13 to W15).
  *
  *     PIAZZA BLOCK id since command …    ─► its reply, or the time since which it waits
- *     PIAZZA UNBLOCK partition id        ─► the number of the last delivery
+ *     PIAZZA DELIVERED partition         ─► the number of the last delivery
  *     PIAZZA UNBLOCKALL partition heard  ─► the deliveries after `heard`, the number of the last, and whether none is missing
+ *     PIAZZA UNBLOCK id                     this waiter takes nothing more
  *     PIAZZA SERVED [partition number]      the gateway is there, and has the deliveries up to this number
  *
- * The first three are numbered writes. The owner sends *notices* unasked, as pushes, which count as no reply.
+ * The first three are numbered writes. The others are sent at once, and overtake them.
+ * The owner sends *notices* unasked, as pushes, which count as no reply.
  */
 import { type Partition, partition } from '../../common/ids.ts';
 import { isList, type Reply } from '../../common/reply.ts';

@@ -6,21 +6,28 @@ import type { Watch } from './watched-keys.ts';
 /** A link has room for several clients that each watch all they may. */
 const CLIENTS_MAX = 2;
 
+/** During an upgrade no gateway says which watches have ended, so most of those that are kept have. */
+const EARLIER_BYTES_MAX = 32 << 20;
+
+/** What a watch takes besides its keys. */
+const WATCH_BYTES = 256;
+
 const weightOf = ({ keys }: Watch): number =>
-  keys.reduce((sum, { counter }) => sum + watchWeightOf(counter.key), 0);
+  keys.reduce((sum, { counter }) => sum + watchWeightOf(counter.key), WATCH_BYTES);
 
 export class Watches {
   readonly #kept = new Map<number, Watch>();
   #bytes = 0;
 
   /** A number that is in use keeps its watch. Beyond the limit the oldest are forgotten, and their transactions do nothing. */
-  keep(number: number, watch: () => Watch): void {
+  keep(number: number, watch: () => Watch, areEndsTold = true): void {
     if (this.#kept.has(number)) return;
     const kept = watch();
     this.#kept.set(number, kept);
     this.#bytes += weightOf(kept);
+    const bytesMax = areEndsTold ? CLIENTS_MAX * watchedBytesMax() : EARLIER_BYTES_MAX;
     for (const oldest of this.#kept.keys()) {
-      if (this.#bytes <= CLIENTS_MAX * watchedBytesMax()) return;
+      if (this.#bytes <= bytesMax) return;
       this.#forget(oldest);
     }
   }

@@ -111,7 +111,7 @@ export class WriteBatch {
     const { host } = this.#state;
     const { effects: own } = writeSet;
     if (beginsWithFlush(own)) {
-      this.#noteReady(pendingEntry, wokenBy(pendingEntry.replica, writeSet, args));
+      noteReady(this.#state, pendingEntry.replica, wokenBy(pendingEntry.replica, writeSet, args));
       return this.#flush(pendingEntry, own);
     }
     const met = this.#removable(writeSet);
@@ -133,14 +133,8 @@ export class WriteBatch {
       ...changesBy(writeSet, args, changes),
     ]);
     for (const effect of effects) this.#put(pendingEntry, effect, seq);
-    this.#noteReady(pendingEntry, wokenBy(pendingEntry.replica, writeSet, args, removals));
+    noteReady(this.#state, pendingEntry.replica, wokenBy(pendingEntry.replica, writeSet, args, removals));
     return true;
-  }
-
-  #noteReady({ replica }: PendingEntry, keys: readonly Key[]): void {
-    if (keys.length === 0) return;
-    for (const key of keys) waitersOf(replica)?.ready.set(key, true);
-    this.#state.ready.add(replica);
   }
 
   /** A flush begins an entry of its own. */
@@ -265,6 +259,17 @@ const changesBy = (
   given?: readonly KeyChange[],
 ): readonly KeyChange[] =>
   writeSet.changes ?? writeSet.databaseMap.selectedChanges(given ?? changesOf(args, writeSet.effects));
+
+/** These keys may have something for blocked clients. */
+export function noteReady(
+  { ready, host }: State,
+  replica: Replica,
+  keys: readonly Key[],
+  at = host.now,
+): void {
+  for (const key of keys) waitersOf(replica)?.ready.set(key, true);
+  if (keys.length > 0 && !ready.has(replica)) ready.set(replica, at);
+}
 
 /** The keys at which a command may serve blocked clients. `removals`: of the expired keys that it has met. */
 export function wokenBy(

@@ -62,7 +62,35 @@ describe("a gateway's wait", () => {
   it('ends with nil when it is withdrawn and no delivery is missing', () => {
     const scene = new Scene();
     scene.block()();
-    expect([scene.answer(0), scene.outcomes]).to.deep.equal(['UNBLOCK 0 1', ['nil']]);
+    expect([scene.told, scene.answer(0), scene.outcomes]).to.deep.equal([
+      ['UNBLOCK 1'],
+      'DELIVERED 0',
+      ['nil'],
+    ]);
+  });
+
+  it('is unblocked at once, and shares its question with the others that leave meanwhile', () => {
+    const scene = new Scene();
+    for (const withdraw of [1, 2, 3].map(() => scene.block())) withdraw();
+    expect(scene.told).to.deep.equal(['UNBLOCK 1', 'UNBLOCK 2', 'UNBLOCK 3']);
+    expect([0, 0, 0].map((last) => scene.answer(last))).to.deep.equal([
+      'DELIVERED 0',
+      'DELIVERED 0',
+      undefined,
+    ]);
+    expect(scene.outcomes).to.deep.equal(['nil', 'nil', 'nil']);
+  });
+
+  it('is unblocked again if its BLOCK is answered later', () => {
+    const scene = new Scene();
+    const { first, withdraw } = scene.begin();
+    withdraw();
+    first.answer(SINCE);
+    expect([scene.told, scene.answer(0), scene.outcomes]).to.deep.equal([
+      ['UNBLOCK 1', 'UNBLOCK 1'],
+      'DELIVERED 0',
+      ['nil'],
+    ]);
   });
 
   it('gets a delivery that crosses its withdrawal, also one that has to be repeated', () => {
@@ -74,12 +102,11 @@ describe("a gateway's wait", () => {
     expect([scene.answer([1, 1]), scene.outcomes]).to.deep.equal(['UNBLOCKALL 0 0', ['a']]);
   });
 
-  it('gets the element of a BLOCK that is answered after its UNBLOCK', () => {
+  it('gets the element of a BLOCK that is answered after an UNBLOCKALL', () => {
     const scene = new Scene();
     const [taking, waiting] = [scene.begin(), scene.begin()];
-    for (const { withdraw } of [taking, waiting]) withdraw();
-    scene.answer(0);
-    scene.answer(0);
+    scene.waits.doubt([ONLY]);
+    scene.answer([0, 1]);
     taking.first.answerRaw(encodeReply(Buffer.from('a'), 2));
     waiting.first.answer(SINCE);
     expect(scene.outcomes).to.deep.equal(['a', 'nil']);

@@ -51,6 +51,16 @@ export const waits: readonly Bug[] = [
     edits: [{ file: 'src/slave/serving/transactions.ts', find: ', awaitsWrites: true }', replace: ' }' }],
   },
   {
+    name: 'watch-answered-by-the-tail',
+    rule: 'W12',
+    leavesOut:
+      'In a chain, a WATCH behind an uncommitted write is answered when the tail says that it lacks that write.',
+    test: WATCHING,
+    edits: [
+      { file: 'src/slave/serving/requests.ts', find: '|| isPlaced ||', replace: '|| request.isBehind ||' },
+    ],
+  },
+  {
     name: 'watch-outlasts-foreign-entries',
     rule: 'W12',
     leavesOut: 'An owner keeps its watches although its log has got writes that another owner evaluated.',
@@ -88,8 +98,6 @@ export const waits: readonly Bug[] = [
     rule: 'W15',
     leavesOut: 'Elements are taken for the clients of a machine that has died without a sound.',
     test: BLOCKED,
-    edits: [
-      { file: SERVING, find: '    areHeard &&= gateway.heardAt >= after(at, -HEARD_MS_MAX);\n', replace: '' },
-    ],
+    edits: [{ file: SERVING, find: '    areHeard &&= isHeard(gateway, at);\n', replace: '' }],
   },
 ];

@@ -147,7 +147,8 @@ const rows = {
   watch: internal('number key ...', 'The keys that a transaction watches'),
   unwatch: internal('number ...', 'These watches have ended without a transaction'),
   block: internal('id since command ...', 'A blocking command, which waits at the owner (W13)'),
-  unblock: internal('partition id', 'Ends that wait'),
+  unblock: internal('id', 'Ends that wait'),
+  delivered: internal('partition', "The number of the gateway's last delivery"),
   unblockall: internal(
     'partition heard',
     "Ends all of the gateway's waits, and repeats the deliveries after this one",

@@ -16,6 +16,7 @@ import type { Command, Wait } from '../../../redis/blocking/wait.ts';
 import { keysOf } from '../../../redis/commands/check.ts';
 import type { Client } from '../client.ts';
 import type { DataCommands, DataHost } from '../data-commands.ts';
+import { noteReady } from '../write-batch.ts';
 import type { GatewayLink, Waiter } from './waiters.ts';
 
 /** Who hears what becomes of a waiter. */
@@ -154,8 +155,7 @@ export class BlockingCommands {
       const { blocked, keys } = known.waiter;
       const replica = blocked && this.#host.state.replicas[blocked.command.partition];
       if (blocked === undefined || replica === undefined) return;
-      for (const key of keys) blocked.among.ready.set(key, true);
-      this.#host.state.ready.add(replica);
+      noteReady(this.#host.state, replica, keys, this.#host.now());
       this.wakeMachine();
       this.#retryLater(known, ms);
     });

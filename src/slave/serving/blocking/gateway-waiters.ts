@@ -85,13 +85,19 @@ export class GatewayWaiters {
     return { gateway: link, id, since, served, dropped, ended };
   }
 
-  /** `PIAZZA UNBLOCK partition id`. The waiter leaves at once, since writes before this one may wait for its gateway's probe. */
-  unblock(client: SlaveClient, words: readonly Buffer[]): void {
-    const place = this.#placeIn(client, words);
-    if (place instanceof Failure) return client.connection.reply(place);
-    const { link, partition, number: id } = place;
-    const waiter = link.waiters.get(id);
+  /** `PIAZZA UNBLOCK id` */
+  unblock(client: SlaveClient, [word]: readonly Buffer[]): Reply {
+    const id = numberIn(word);
+    if (id === undefined) return badNumber;
+    const waiter = this.#links.get(client)?.waiters.get(id);
     if (waiter !== undefined) this.#blocking.forget(waiter);
+    return OK;
+  }
+
+  /** `PIAZZA DELIVERED partition`. As a write, it is answered behind the deliveries that it counts. */
+  delivered(client: SlaveClient, [index]: readonly Buffer[]): void {
+    const [partition, link] = [this.#partitionIn(index), this.#linkOf(client)];
+    if (partition instanceof Failure || link === undefined) return client.connection.reply(badNumber);
     const write = (): Reply => this.#dedupTableOf(partition)?.doneBy(deliveriesOf(link.sender)) ?? 0;
     this.#data.write(client, partitionWrite(this.#host.state, partition, write));
   }
@@ -204,10 +210,14 @@ export class GatewayWaiters {
   }
 
   #placeIn(client: SlaveClient, [index, word]: readonly Buffer[]): Place | Failure {
-    const partition = partitionIn(index, this.#host.state.view?.settings.partitions);
+    const partition = this.#partitionIn(index);
     if (partition instanceof Failure) return partition;
     const [link, number] = [this.#linkOf(client), numberIn(word)];
     return link === undefined || number === undefined ? badNumber : { link, partition, number };
+  }
+
+  #partitionIn(word: Buffer | undefined): Partition | Failure {
+    return partitionIn(word, this.#host.state.view?.settings.partitions);
   }
 
   #partitionOf({ keys: [key] }: Waiter): Partition {

@@ -25,7 +25,7 @@ import type { State } from '../../state.ts';
 import { answerWhenCommitted } from '../answering.ts';
 import { duringMove, evaluate } from '../evaluation.ts';
 import { dedupTableOf, type PendingEntry, type WriteBatch } from '../write-batch.ts';
-import { type BlockedCommand, type Queue, type Waiter, Waiters } from './waiters.ts';
+import { type BlockedCommand, type GatewayLink, type Queue, type Waiter, Waiters } from './waiters.ts';
 
 /** A gateway that was heard within this time before a write counts as alive. So a busy one is never waited for. */
 const HEARD_MS_MAX = 10;
@@ -44,25 +44,28 @@ export function block(
   return waiter.since;
 }
 
+const isHeard = ({ heardAt }: GatewayLink, at: Instant): boolean => heardAt >= after(at, -HEARD_MS_MAX);
+
 /** Whether all gateways with waiters were alive at about this time. Those that are not known to be are probed. */
 export function areGatewaysHeard(state: State, replica: Replica, at: Instant): boolean {
   const { now, out } = state.host;
   let areHeard = true;
   for (const gateway of waitersOf(replica)?.gateways ?? []) {
-    areHeard &&= gateway.heardAt >= after(at, -HEARD_MS_MAX);
+    areHeard &&= isHeard(gateway, at);
     // Probing early spares a steady stream of writes the wait.
     if (gateway.isProbed || gateway.heardAt >= after(now, -HEARD_MS_MAX / 2)) continue;
     gateway.isProbed = true;
     out.answer(gateway.ticket, replica.partition);
   }
-  if (!areHeard) state.probing.add(replica);
+  if (!areHeard) state.probing.set(replica, at);
   return areHeard;
 }
 
 /** Lets the requests go on that have waited for probes. */
 export function endProbing({ probing, host }: State): void {
-  for (const replica of probing) {
-    if ([...(waitersOf(replica)?.gateways ?? [])].some(({ isProbed }) => isProbed)) continue;
+  for (const [replica, at] of probing) {
+    const gateways = [...(waitersOf(replica)?.gateways ?? [])];
+    if (gateways.some((gateway) => gateway.isProbed && !isHeard(gateway, at))) continue;
     probing.delete(replica);
     host.released.add(replica);
   }
