@@ -16,6 +16,10 @@ export interface EncodingLimits {
   readonly intsetEntries: number;
   /** As `list-max-listpack-size`: a number of elements, or below 0 a class of sizes. */
   readonly listSize: number;
+  /** `stream-node-max-entries` and `stream-node-max-bytes`. A limit of 0 is none. */
+  readonly streamNode: { readonly entries: number; readonly bytes: number };
+  /** `hll-sparse-max-bytes` */
+  readonly sparseBytes: number;
 }
 
 export const ENCODING_LIMITS_PRESET: EncodingLimits = {
@@ -24,6 +28,8 @@ export const ENCODING_LIMITS_PRESET: EncodingLimits = {
   zset: { entries: 128, valueBytes: 64 },
   intsetEntries: 512,
   listSize: -2,
+  streamNode: { entries: 100, bytes: 4_096 },
+  sparseBytes: 3_000,
 };
 
 /** Whether no listpack has so many elements, or this text. */

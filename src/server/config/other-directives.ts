@@ -60,7 +60,7 @@ export const passedOver: ReadonlySet<string> = new Set(
   commandlog-request-larger-than crash-log-enabled crash-memcheck-enabled
   debug-context disable-thp dual-channel-replication-enabled dynamic-hz enable-debug-assert enable-debug-command
   enable-module-command enable-protected-configs events-per-io-thread extended-redis-compatibility
-  hash-seed hide-user-data-from-log hll-sparse-max-bytes hz ignore-warnings io-threads io-threads-always-active
+  hash-seed hide-user-data-from-log hz ignore-warnings io-threads io-threads-always-active
   io-threads-do-reads jemalloc-bg-thread key-load-delay key-memory-histograms
   lazyexpire-nested-arbitrary-keys lazyfree-lazy-eviction
   lazyfree-lazy-expire lazyfree-lazy-server-del lazyfree-lazy-user-del lazyfree-lazy-user-flush
@@ -82,7 +82,7 @@ export const passedOver: ReadonlySet<string> = new Set(
   shutdown-on-sigterm shutdown-timeout slave-announce-ip slave-announce-port slave-ignore-maxmemory slave-lazy-flush
   slave-priority slave-read-only slave-serve-stale-data slot-migration-max-failover-repl-bytes slowlog-entry-max-argc
   slowlog-entry-max-string-len socket-mark-id stop-writes-on-bgsave-error
-  stream-idmp-duration stream-idmp-maxsize stream-node-max-bytes stream-node-max-entries syslog-enabled
+  stream-idmp-duration stream-idmp-maxsize syslog-enabled
   syslog-facility syslog-ident tcp-backlog tcp-keepalive tls-auto-reload-interval tls-client-cert-file
   tls-client-key-file tls-client-key-file-pass tls-dh-params-file tls-prefer-server-ciphers
   tls-session-cache-size tls-session-cache-timeout tls-session-caching tracking-table-max-keys

@@ -27,7 +27,8 @@ function replicasIn(view: View): number {
 export function wait([, wanted = EMPTY, timeoutWord = EMPTY]: readonly Buffer[], view: View): Reply {
   const copies = integerOf(wanted);
   const timeout = integerOf(timeoutWord);
-  if (copies === undefined || timeout === undefined) return notAnInteger;
+  if (copies === undefined) return notAnInteger;
+  if (timeout === undefined) return notATimeout;
   return timeout < 0 ? badTimeout : replicasIn(view);
 }
 

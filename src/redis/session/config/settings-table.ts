@@ -30,9 +30,6 @@ export const ZONE = 'availability-zone';
 export const idle: readonly Idle[] = [
   // How Redis keeps types that do not exist here.
   ['list-compress-depth', '0', int],
-  ['stream-node-max-bytes', '4096', size()],
-  ['stream-node-max-entries', '100', integer()],
-  ['hll-sparse-max-bytes', '3000', size()],
 
   // Its files. A write is on disk before it is acknowledged, whatever these say.
   ['stop-writes-on-bgsave-error', 'yes', yesOrNo],

@@ -35,6 +35,9 @@ export const tuned: readonly (readonly [name: string, preset: string, read: Read
   ]),
   ['set-max-intset-entries', `${ENCODING_LIMITS_PRESET.intsetEntries}`, integer()],
   ['list-max-listpack-size', `${ENCODING_LIMITS_PRESET.listSize}`, integer(-INT_MAX - 1, INT_MAX)],
+  ['stream-node-max-bytes', `${ENCODING_LIMITS_PRESET.streamNode.bytes}`, size()],
+  ['stream-node-max-entries', `${ENCODING_LIMITS_PRESET.streamNode.entries}`, integer()],
+  ['hll-sparse-max-bytes', `${ENCODING_LIMITS_PRESET.sparseBytes}`, size()],
 ];
 
 /** A time of Infinity turns its feature off. */
@@ -79,6 +82,8 @@ export function tuningOf(valueOf: (name: string) => string): Tuning {
       zset: listpackOf('zset'),
       intsetEntries: numberOf('set-max-intset-entries'),
       listSize: numberOf('list-max-listpack-size'),
+      streamNode: { entries: numberOf('stream-node-max-entries'), bytes: numberOf('stream-node-max-bytes') },
+      sparseBytes: numberOf('hll-sparse-max-bytes'),
     },
   };
 }

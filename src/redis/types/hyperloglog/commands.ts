@@ -35,7 +35,10 @@ const pfadd: Write = (args, writeSet) => {
   const name = argument(args, 1);
   const existing = hyperLogLogAt(name, writeSet);
   const before = existing?.value ?? EMPTY_HYPERLOGLOG;
-  const raised = (isDense(before) ? denseWith : sparseWith)(before, args.slice(2));
+  const elements = args.slice(2);
+  const raised = isDense(before)
+    ? denseWith(before, elements)
+    : sparseWith(before, elements, writeSet.encodingLimits.sparseBytes);
   if (raised === undefined && existing !== undefined) return 0;
   writeSet.edit(key(name), raised ?? staleCopyOf(before), existing?.expiresAt);
   return 1;
@@ -52,7 +55,7 @@ function denseWith(before: Buffer, elements: readonly Buffer[]): Buffer | undefi
 }
 
 /** Undefined if no register rises. */
-function sparseWith(before: Buffer, elements: readonly Buffer[]): Buffer | undefined {
+function sparseWith(before: Buffer, elements: readonly Buffer[], bytesMax: number): Buffer | undefined {
   if (elements.length === 0) return undefined;
   const registers = mergeInto(new Uint8Array(REGISTERS), before);
   let hasRisen = false;
@@ -60,7 +63,7 @@ function sparseWith(before: Buffer, elements: readonly Buffer[]): Buffer | undef
     const { index, rank } = observationOf(element);
     if (raise(registers, index, rank)) hasRisen = true;
   }
-  return hasRisen ? encoded(before, registers, true) : undefined;
+  return hasRisen ? encoded(before, registers, bytesMax) : undefined;
 }
 
 function unionOf(names: readonly Buffer[], data: Data): { registers: Uint8Array; isSparse: boolean } {
@@ -93,7 +96,11 @@ const pfmerge: Write = (args, writeSet) => {
   const existing = writeSet.get(name);
   writeSet.edit(
     name,
-    encoded(existing?.value ?? EMPTY_HYPERLOGLOG, registers, isSparse),
+    encoded(
+      existing?.value ?? EMPTY_HYPERLOGLOG,
+      registers,
+      isSparse ? writeSet.encodingLimits.sparseBytes : 0,
+    ),
     existing?.expiresAt,
   );
   return OK;
@@ -102,7 +109,7 @@ const pfmerge: Write = (args, writeSet) => {
 export const hyperLogLogCommands: readonly Row[] = [
   write('pfadd', pfadd, 'Add elements to a HyperLogLog', { event: 'pfadd' }),
   read('pfcount', pfcount, 'Estimate the number of distinct elements', {
-    remark: 'never caches its count in the value',
+    remark: 'does not cache its count in the value, because that would be a write to every disk',
   }),
   write('pfmerge', pfmerge, 'Merge HyperLogLogs', { event: 'pfadd' }),
 ];

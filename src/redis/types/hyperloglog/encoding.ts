@@ -25,8 +25,6 @@ const STALE = 0x80;
 const REGISTER_BITS = 6;
 const DENSE_BYTES = HEAD_BYTES + (REGISTERS * REGISTER_BITS) / 8;
 
-/** The default of `hll-sparse-max-bytes` in Redis. */
-const SPARSE_BYTES_MAX = 3_000;
 const SPARSE_RANK_MAX = 32;
 const MANY_ZEROS = 0x40;
 const RANKS = 0x80;
@@ -114,10 +112,10 @@ function mergeSparse(registers: Uint8Array, value: Buffer): Uint8Array {
   return registers;
 }
 
-/** What replaces `before`. It is sparse if that is allowed and possible. */
-export function encoded(before: Buffer, registers: Uint8Array, mayBeSparse: boolean): Buffer {
+/** What replaces `before`. It is sparse if it then has at most so many bytes. */
+export function encoded(before: Buffer, registers: Uint8Array, sparseBytesMax: number): Buffer {
   const head = before.subarray(0, HEAD_BYTES);
-  const runs = mayBeSparse ? runsOf(registers) : undefined;
+  const runs = runsOf(registers, sparseBytesMax);
   if (runs !== undefined) return staleCopyOf(Buffer.concat([head, Buffer.from(runs)]));
   const value = staleCopyOf(head, DENSE_BYTES);
   value[ENCODING_AT] = DENSE;
@@ -126,7 +124,7 @@ export function encoded(before: Buffer, registers: Uint8Array, mayBeSparse: bool
 }
 
 /** The longest runs there are. Undefined if they do not fit into a sparse HyperLogLog. */
-function runsOf(registers: Uint8Array): readonly number[] | undefined {
+function runsOf(registers: Uint8Array, bytesMax: number): readonly number[] | undefined {
   const bytes: number[] = [];
   for (let from = 0, to = 0; from < REGISTERS; from = to) {
     const rank = registers[from] ?? 0;
@@ -136,7 +134,7 @@ function runsOf(registers: Uint8Array): readonly number[] | undefined {
     if (rank > 0) bytes.push(RANKS | ((rank - 1) << 2) | more);
     else if (more < FEW_ZEROS_MAX) bytes.push(more);
     else bytes.push(MANY_ZEROS | (more >> 8), more & 0xff);
-    if (rank > SPARSE_RANK_MAX || HEAD_BYTES + bytes.length > SPARSE_BYTES_MAX) return undefined;
+    if (rank > SPARSE_RANK_MAX || HEAD_BYTES + bytes.length > bytesMax) return undefined;
   }
   return bytes;
 }

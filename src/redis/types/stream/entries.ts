@@ -112,7 +112,7 @@ function add(stream: Stream, { name, wanted, fields, trimming }: Addition, write
   if (id instanceof Failure) return id;
   create(stream, writeSet);
   stream.add(id, encodeFields(fields));
-  if (trim(stream, trimming) > 0) writeSet.tell(name, ADDED_AND_TRIMMED);
+  if (trim(stream, trimming, writeSet.encodingLimits.streamNode) > 0) writeSet.tell(name, ADDED_AND_TRIMMED);
   return id;
 }
 
@@ -153,7 +153,10 @@ const xtrim: Write = (args, writeSet) => {
   const parser = new ArgumentParser(args, 2);
   const trimming = noTrimming();
   while (parser.hasMore) if (!takeTrimming(parser, trimming)) parser.fail();
-  return parser.finish(checkTrimming(trimming, true)) ?? trim(streamAt(args, writeSet), trimming);
+  return (
+    parser.finish(checkTrimming(trimming, true)) ??
+    trim(streamAt(args, writeSet), trimming, writeSet.encodingLimits.streamNode)
+  );
 };
 
 /** `XRANGE key start end [COUNT count]`, and `XREVRANGE key end start [COUNT count]` */
@@ -232,11 +235,9 @@ const xsetid: Write = (args, writeSet) => {
 export const entryCommands: readonly Row[] = [
   write('xadd', xadd, 'Add an entry to a stream', {
     event: 'xadd',
-    remark: 'trims like `XTRIM`',
   }),
   write('xtrim', xtrim, 'Delete the oldest entries of a stream', {
     event: 'xtrim',
-    remark: '`~` removes whole hundreds, but is exact with a `MAXLEN` below 100',
   }),
   write('xsetid', xsetid, 'Set the last id of a stream', { event: 'xsetid' }),
   read('xlen', (args, data) => streamAt(args, data).size, 'How many entries a stream has'),

@@ -3,7 +3,7 @@ import { Failure, Pairs, type Reply } from '../../../common/reply.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 import { isWord } from '../../commands/parse/word.ts';
 import { read, type Row } from '../../commands/row.ts';
-import { argument, type Read } from '../../keyspace/data.ts';
+import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import type { Time } from '../../keyspace/time.ts';
 import { bytesOfItem } from '../answer-part.ts';
 import { Gathering } from '../gathering.ts';
@@ -12,15 +12,16 @@ import type { Group } from './group.ts';
 import { idText } from './id.ts';
 import { lagOf, type Summary } from './lag.ts';
 import { type Consumer, GROUPS, NEVER_ACTIVE, type StreamRow, UNKNOWN } from './layout.ts';
+import { nodeEntriesOf } from './nodes.ts';
 import { nowOf, streamAt } from './opening.ts';
 import { firstOf, type Range, sizeOf } from './sorted-rows.ts';
 import type { Stream } from './stream.ts';
-import { NODE_ENTRIES } from './trimming.ts';
 
 type Facts = Pairs['entries'];
 
-function factsOfStream({ length, firstId, lastId, maxDeletedId, entriesAdded }: Summary): Facts {
-  const nodes = Math.ceil(length / NODE_ENTRIES);
+function factsOfStream(stream: Stream, { encodingLimits }: Data): Facts {
+  const { length, firstId, lastId, maxDeletedId, entriesAdded } = stream.summary;
+  const nodes = Math.ceil(length / nodeEntriesOf(stream, encodingLimits.streamNode));
   return [
     ['length', length],
     ['radix-tree-keys', nodes],
@@ -60,13 +61,13 @@ function factsOfPosition({ position }: Group, summary: Summary): Facts {
   ];
 }
 
-function briefly(stream: Stream, time: Time): Reply {
+function briefly(stream: Stream, data: Data): Reply {
   const { rows, entries } = stream;
   const entryAt = (place: number): Reply =>
     sizeOf(entries) === 0 ? undefined : rows.slice({ from: place, to: place + 1 }).map(rowReply)[0];
   return new Pairs([
-    ...factsOfStream(stream.summary),
-    ...factsOfProducers(stream, time),
+    ...factsOfStream(stream, data),
+    ...factsOfProducers(stream, data),
     ['groups', sizeOf(rows.rangeOf(GROUPS))],
     ['first-entry', entryAt(entries.from)],
     ['last-entry', entryAt(entries.to - 1)],
@@ -74,8 +75,8 @@ function briefly(stream: Stream, time: Time): Reply {
 }
 
 /** `count`: how many entries are shown, and how many pending ids of each group and each consumer. */
-function fully(stream: Stream, count: number, time: Time): Reply {
-  const { aheadMs } = time;
+function fully(stream: Stream, count: number, data: Data): Reply {
+  const { aheadMs } = data;
   const { summary } = stream;
   const gathering = new Gathering();
   const shown = (range: Range): readonly StreamRow[] => {
@@ -115,8 +116,8 @@ function fully(stream: Stream, count: number, time: Time): Reply {
       ['consumers', group.consumers.map((consumer) => consumerOf(group, consumer))],
     ]);
   return new Pairs([
-    ...factsOfStream(summary),
-    ...factsOfProducers(stream, time),
+    ...factsOfStream(stream, data),
+    ...factsOfProducers(stream, data),
     ['entries', shown(stream.entries).map(rowReply)],
     ['groups', stream.groups.map(groupOf)],
   ]);
@@ -177,7 +178,7 @@ export const infoCommands: readonly Row[] = [
   read('xinfo', xinfo, 'About a stream', {
     shaped: true,
     remark:
-      'the radix tree is an estimate; the `idmp` fields and `nacked-count` of Redis 8 appear only once a stream uses them; the `idle` of a consumer that gets nothing can be a second too high',
+      'the `idle` of a consumer that gets nothing can be a second too high, because not every empty read is written to disk',
     subcommands: {
       consumers: 'List the consumers of a group',
       groups: 'List the consumer groups of a stream',

@@ -1,5 +1,6 @@
 /** XREAD and XREADGROUP at the owner. They answer nil if there is nothing; how their clients block is in `blocking.ts`. */
 import { key } from '../../../common/ids.ts';
+import { scaledToMemory } from '../../../common/memory-limit.ts';
 import { Failure, NO_LIST, Pairs, type Reply } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { read, type Row, write } from '../../commands/row.ts';
@@ -18,8 +19,16 @@ import { type ReadOptions, readOptionsOf } from './read-options.ts';
 import { firstOf } from './sorted-rows.ts';
 import { Stream } from './stream.ts';
 
-/** One command gets no more of a stream, but one entry at least. Its caller goes on by the last id. */
+/** A consumer gets no more of a stream at once, but one entry at least: each delivery is written, and so is the reply. */
 const READ_MAX = { elements: 131_072, bytes: 16 << 20 };
+
+/** XREAD writes nothing. So it gets this much of all its streams together, and of each at least as much as a consumer. */
+function roomLeft(entries: number, { bytes }: Gathering): typeof READ_MAX {
+  return {
+    elements: Math.max(READ_MAX.elements, scaledToMemory(1 << 20) - entries),
+    bytes: Math.max(READ_MAX.bytes, scaledToMemory(128 << 20) - bytes),
+  };
+}
 
 const onlyInGroups = new Failure(
   'ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.',
@@ -37,11 +46,31 @@ type StreamEntries = readonly [key: Buffer, entries: readonly Reply[]];
 const replyOf = (found: readonly StreamEntries[]): Reply =>
   found.length === 0 ? NO_LIST : new Pairs(found, 'nested');
 
-function entriesBehind(stream: Stream, id: Id, count: number, gathering: Gathering): readonly StreamRow[] {
+function entriesBehind(
+  stream: Stream,
+  id: Id,
+  { count, room }: { count: number; room: typeof READ_MAX },
+  gathering: Gathering,
+): readonly StreamRow[] {
   const range = firstOf({ from: stream.placeBehind(id), to: stream.rows.size }, count);
-  const rows = listed(stream.rows.items, partFrom(0, READ_MAX), range);
+  const rows = listed(stream.rows.items, partFrom(0, room), range);
   for (const row of rows) gathering.add(bytesOfItem(row), 1);
   return rows;
+}
+
+/** Each field and value of a reply is an object, and short ones take far more memory than their bytes. */
+const TEXTS_MAX = 8 << 20;
+
+/** The replies for the first rows, at least one, while `texts` has room. */
+function repliesWithin(rows: readonly StreamRow[], texts: { left: number }): readonly Reply[] {
+  const replies: Reply[] = [];
+  for (const [row, encoded] of rows) {
+    const fields = decodeFields(encoded);
+    replies.push([idText(idIn(row)), fields]);
+    texts.left -= fields.length;
+    if (texts.left <= 0) break;
+  }
+  return replies;
 }
 
 /** The id behind which XREAD begins. */
@@ -56,12 +85,20 @@ const xread: Read = (args, data) => {
   if (options instanceof Failure) return options;
   const gathering = new Gathering();
   const found: StreamEntries[] = [];
+  const texts = { left: scaledToMemory(TEXTS_MAX) };
+  let entries = 0;
   for (const [index, name] of options.keys.entries()) {
     const stream = data.open(key(name), Stream);
     const start = startOf(stream, argument(options.ids, index));
     if (start instanceof Failure) return start;
-    const rows = entriesBehind(stream, start, options.count, gathering);
-    if (rows.length > 0) found.push([name, rows.map(rowReply)]);
+    const rows = entriesBehind(
+      stream,
+      start,
+      { count: options.count, room: roomLeft(entries, gathering) },
+      gathering,
+    );
+    entries += rows.length;
+    if (rows.length > 0) found.push([name, repliesWithin(rows, texts)]);
   }
   return replyOf(found);
 };
@@ -97,7 +134,7 @@ function deliverNew(
   count: number,
 ): readonly Reply[] {
   const { position } = group;
-  const rows = entriesBehind(stream, position.lastId, count, gathering);
+  const rows = entriesBehind(stream, position.lastId, { count, room: READ_MAX }, gathering);
   if (rows.length === 0) return [];
   const ids = rows.map(([row]) => idIn(row));
   group.setPosition(advanced(stream.summary, position, ids));
@@ -195,19 +232,17 @@ function readFrom(source: Source, reader: Reader, writeSet: WriteSet): readonly 
   return claimed.length + fresh.length === 0 ? [] : [[name, claimed.concat(fresh)]];
 }
 
-const remark = 'all keys in one partition; at most 131,072 entries or about 16 MiB of a stream at once';
-
 export const readingCommands: readonly Row[] = [
   read('xread', xread, 'Read the entries behind an id, or block until there are some', {
     blocks: readerBlocking,
     shaped: true,
-    remark,
+    remark: 'all keys in one partition; at most a million entries or about 128 MiB at once',
   }),
   write('xreadgroup', xreadgroup, 'Read entries for a consumer of a group, or block until there are some', {
     blocks: groupBlocking,
     event: [],
     takes: true,
     shaped: true,
-    remark,
+    remark: 'all keys in one partition; at most 131,072 entries or about 16 MiB of a stream at once',
   }),
 ];

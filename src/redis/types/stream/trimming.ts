@@ -1,8 +1,8 @@
 /**
  * Trimming, for XADD and XTRIM: `MAXLEN|MINID [=|~] threshold [LIMIT count] [KEEPREF|DELREF|ACKED]`.
  *
- * With `~`, whole hundreds go, as Redis removes whole nodes. So a stream that is trimmed with each XADD writes its first pages only
- * once in a hundred times.
+ * With `~`, only whole nodes go (`nodes.ts`). So a stream that is trimmed with each XADD writes its first pages only once for each
+ * node.
  */
 import { Failure } from '../../../common/reply.ts';
 import { notAnInteger } from '../../commands/errors.ts';
@@ -10,6 +10,7 @@ import type { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 import type { Group } from './group.ts';
 import { type Id, parseId } from './id.ts';
 import { idIn } from './layout.ts';
+import { inWholeNodes, type NodeLimits } from './nodes.ts';
 import { firstOf, type Range, sizeOf } from './sorted-rows.ts';
 import type { Stream } from './stream.ts';
 
@@ -33,10 +34,8 @@ export const noTrimming = (): Trimming => ({
   policy: undefined,
 });
 
-/** As many entries as a node of Redis has. */
-export const NODE_ENTRIES = 100;
-
-const DEFAULT_LIMIT = 100 * NODE_ENTRIES;
+/** Without LIMIT, `~` removes at most so many nodes, and never more than so many entries. */
+const PRESET_LIMIT = { nodes: 100, entries: 1_000_000, withoutNodes: 10_000 };
 
 const STRATEGIES = ['maxlen', 'minid'] as const;
 const SIGNS = ['~', '='] as const;
@@ -78,17 +77,16 @@ export function checkTrimming(
 }
 
 /** Returns how many entries it has removed. */
-export function trim(stream: Stream, trimming: Trimming): number {
+export function trim(stream: Stream, trimming: Trimming, nodes: NodeLimits): number {
   const { threshold, policy } = trimming;
   if (threshold === undefined) return 0;
   const { entries } = stream;
   const isByLength = typeof threshold === 'number';
   const excess = isByLength ? sizeOf(entries) - threshold : stream.placeOf(threshold) - entries.from;
-  const isShort = isByLength ? threshold < NODE_ENTRIES : excess === sizeOf(entries);
-  const limit = limitOf(trimming);
-  const isExact = !trimming.isApproximate || (isShort && excess <= limit);
-  const count = isExact ? excess : Math.floor(Math.min(excess, limit) / NODE_ENTRIES) * NODE_ENTRIES;
-  if (count <= 0) return 0;
+  if (excess <= 0) return 0;
+  const limit = limitOf(trimming, nodes);
+  const count = trimming.isApproximate ? inWholeNodes(stream, Math.min(excess, limit), nodes) : excess;
+  if (count === 0) return 0;
   if (policy === 'acked')
     return cutAcknowledged(stream, isByLength ? entries : firstOf(entries, count), count, limit);
   if (policy === 'delref') acknowledgeEverywhere(stream, firstOf(entries, count));
@@ -96,8 +94,10 @@ export function trim(stream: Stream, trimming: Trimming): number {
   return count;
 }
 
-const limitOf = ({ isApproximate, limit = DEFAULT_LIMIT }: Trimming): number =>
-  isApproximate && limit > 0 ? limit : Infinity;
+function limitOf({ isApproximate, limit }: Trimming, { entries }: NodeLimits): number {
+  if (!isApproximate || limit === 0) return Infinity;
+  return limit ?? Math.min(PRESET_LIMIT.nodes * entries || PRESET_LIMIT.withoutNodes, PRESET_LIMIT.entries);
+}
 
 function acknowledgeEverywhere(stream: Stream, { from, to }: Range): void {
   const start = stream.idAt(from);

@@ -88,6 +88,6 @@ export const FLOATS: Arithmetic<LongDouble> = {
   textOf: floatText,
   replyOf(value) {
     const text = floatText(value);
-    return text.length <= 24 ? new Double(Number(text), text) : Buffer.from(text);
+    return new Double(Number(text), text);
   },
 };

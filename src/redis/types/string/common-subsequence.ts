@@ -5,23 +5,20 @@
  *     LCS a b LEN        its length
  *     LCS a b IDX …      where its pieces are in both values, the last piece first
  *
- * The table has a cell for each pair of bytes (Wagner and Fischer, 1974), so two long values are refused.
+ * The table has a bit for each pair of bytes, and an addition fills eight of them (Crochemore and others, 2001).
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { key } from '../../../common/ids.ts';
+import { noteProgress } from '../../../common/progress.ts';
 import { Failure, Pairs, type Reply } from '../../../common/reply.ts';
-import { PART_BYTES_MAX } from '../../commands/limits.ts';
 import { read, type Row } from '../../commands/row.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 import { stringIn } from './paged-string.ts';
 import { isPagedString } from './paged-type.ts';
 
-/**
- * A cell has four bytes, so the table may be as large as the largest value. Filling it takes some ten milliseconds,
- * during which nobody else is served.
- */
-const CELLS_MAX = PART_BYTES_MAX / 4;
+/** Redis needs so much for each pair of bytes, and refuses values whose table would be longer than a string may be. */
+const CELL_BYTES = 4;
 
 const tooLong = new Failure('ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len');
 const lengthAndPlaces = new Failure('ERR If you want both the length and indexes, please just use IDX.');
@@ -40,11 +37,10 @@ const lcs: Read = (args, data) => {
   const options = optionsOf(args.slice(3));
   if (options instanceof Failure) return options;
   const [a = EMPTY, b = EMPTY] = found.map((one) => stringIn(one, data));
-  if ((a.length + 1) * (b.length + 1) > CELLS_MAX) return tooLong;
-  const table = tableOf(a, b);
-  const length = table.at(-1) ?? 0;
+  if ((a.length + 1) * (b.length + 1) * CELL_BYTES > data.stringBytesMax) return tooLong;
+  const pieces = piecesOf(a, b);
+  const length = pieces.reduce((sum, { size }) => sum + size, 0);
   if (options.wants === 'length') return length;
-  const pieces = piecesOf(a, b, table);
   if (options.wants === 'text')
     return Buffer.concat(pieces.map(({ inA, size }) => a.subarray(inA, inA + size)).reverse(), length);
   return new Pairs([
@@ -78,23 +74,44 @@ function optionsOf(words: readonly Buffer[]): Options | Failure {
 }
 
 /**
- * Cell (i, j), in rows of `b.length + 1`: the length of the common subsequence of the first i bytes of `a` and the
- * first j of `b`.
+ * For the first i bytes of `a`, a row with a bit for each byte of `b`. The bit is 0 if that byte makes the common subsequence longer.
  */
-function tableOf(a: Buffer, b: Buffer): Uint32Array {
-  const width = b.length + 1;
-  const table = new Uint32Array((a.length + 1) * width);
-  for (let i = 1; i <= a.length; i += 1) {
-    const byte = a[i - 1];
-    for (let j = 1; j <= b.length; j += 1) {
-      const at = i * width + j;
-      table[at] =
-        byte === b[j - 1]
-          ? (table[at - width - 1] ?? 0) + 1
-          : Math.max(table[at - width] ?? 0, table[at - 1] ?? 0);
+class Table {
+  readonly #bits: Uint8Array;
+  readonly #rowBytes: number;
+
+  constructor(a: Buffer, b: Buffer) {
+    const rowBytes = (this.#rowBytes = Math.ceil(b.length / 8));
+    const bits = (this.#bits = new Uint8Array((a.length + 1) * rowBytes).fill(0xff, 0, rowBytes));
+    const matches: Uint8Array[] = [];
+    for (let row = 0; row < a.length; row += 1) {
+      noteProgress();
+      const byte = a[row] ?? 0;
+      const matching = (matches[byte] ??= matchesOf(byte, b));
+      for (let at = 0, carry = 0; at < rowBytes; at += 1) {
+        const above = bits[row * rowBytes + at] ?? 0;
+        const matched = above & (matching[at] ?? 0);
+        const sum = above + matched + carry;
+        bits[(row + 1) * rowBytes + at] = sum | (above ^ matched);
+        carry = sum >> 8;
+      }
     }
   }
-  return table;
+
+  /** Whether the first `i` bytes of `a` have more in common with the first `j` of `b` than with one fewer. */
+  grows(i: number, j: number): boolean {
+    return (((this.#bits[i * this.#rowBytes + ((j - 1) >> 3)] ?? 0) >> ((j - 1) & 7)) & 1) === 0;
+  }
+}
+
+/** A bit for each byte of the text, which is 1 where it is this byte. */
+function matchesOf(byte: number, text: Buffer): Uint8Array {
+  const bits = new Uint8Array(Math.ceil(text.length / 8));
+  for (let at = text.indexOf(byte); at !== -1; at = text.indexOf(byte, at + 1)) {
+    noteProgress();
+    bits[at >> 3] = (bits[at >> 3] ?? 0) | (1 << (at & 7));
+  }
+  return bits;
 }
 
 /** A run of common bytes that are adjacent in both values. */
@@ -105,13 +122,14 @@ interface Piece {
 }
 
 /** Goes through the table from its end, so the last piece comes first. */
-function piecesOf(a: Buffer, b: Buffer, table: Uint32Array): readonly Piece[] {
-  const width = b.length + 1;
+function piecesOf(a: Buffer, b: Buffer): readonly Piece[] {
+  const table = new Table(a, b);
   const pieces: Piece[] = [];
   let i = a.length;
   let j = b.length;
   let current: Piece | undefined;
   while (i > 0 && j > 0) {
+    noteProgress();
     if (a[i - 1] === b[j - 1]) {
       i -= 1;
       j -= 1;
@@ -119,7 +137,7 @@ function piecesOf(a: Buffer, b: Buffer, table: Uint32Array): readonly Piece[] {
       else Object.assign(current, { inA: i, inB: j, size: current.size + 1 });
     } else {
       current = undefined;
-      if ((table[(i - 1) * width + j] ?? 0) > (table[i * width + j - 1] ?? 0)) i -= 1;
+      if (table.grows(i, j)) i -= 1;
       else j -= 1;
     }
   }
@@ -135,6 +153,5 @@ function placesOf({ inA, inB, size }: Piece, { withLengths }: Options): Reply {
 }
 
 export const commonSubsequence: Row = read('lcs', lcs, 'The longest common subsequence of two strings', {
-  remark: 'for two values of up to about 2,000 bytes; longer ones are refused',
   shaped: true,
 });

@@ -1,7 +1,8 @@
 /** Registers and counts are compared with those of Valkey in `test/system/parts/hyperloglog.test.ts`. */
 import { expect } from 'chai';
 
-import { expectTalk } from '../model.ts';
+import { ENCODING_LIMITS_PRESET } from '../../../../src/redis/keyspace/encoding-limits.ts';
+import { expectTalk, Model } from '../model.ts';
 
 const numbers = (from: number, count: number): string =>
   Array.from({ length: count }, (_, index) => from + index).join(' ');
@@ -51,5 +52,18 @@ describe('a HyperLogLog', () => {
       SETRANGE a 4 \\x00     → 31
       PFCOUNT a             → WRONGTYPE Key is not a valid HyperLogLog string value.
     `);
+  });
+});
+
+describe('a sparse HyperLogLog', () => {
+  it('becomes dense above hll-sparse-max-bytes', () => {
+    const encodingLimits = { ...ENCODING_LIMITS_PRESET, sparseBytes: 24 };
+    expectTalk(
+      `PFADD h a b → 1
+       STRLEN h    → 24
+       PFADD h c   → 1
+       STRLEN h    → 12304`,
+      Object.assign(new Model(), { encodingLimits }),
+    );
   });
 });

@@ -7,6 +7,7 @@ import { stamp } from '../../../../src/common/time.ts';
 import { keysOf } from '../../../../src/redis/commands/check.ts';
 import { commandOf, type CommandSpec } from '../../../../src/redis/commands/registry.ts';
 import { encodeReply } from '../../../../src/redis/protocol/writer.ts';
+import { ENCODING_LIMITS_PRESET } from '../../../../src/redis/keyspace/encoding-limits.ts';
 import { argsOf, expectTalk, Model } from '../model.ts';
 import { eventsOf, filled, pagesReadBy } from './streams.ts';
 
@@ -59,18 +60,36 @@ describe('XADD', () => {
 });
 
 describe('XTRIM with ~', () => {
-  it('removes whole hundreds, within its limit', () => {
+  it('removes whole nodes, within its limit', () => {
     expectTalk(
       `XTRIM s MAXLEN ~ 901           → 0
        XTRIM s MAXLEN ~ 750           → 200
        XTRIM s MAXLEN ~ 100 LIMIT 199 → 100
        XTRIM s MINID ~ 550            → 200
        XTRIM s MAXLEN ~ 20 LIMIT 150  → 100
-       XTRIM s MAXLEN ~ 20            → 380
+       XTRIM s MAXLEN ~ 20            → 300
        XTRIM s MINID ~ 990            → 0
-       XTRIM s MINID ~ 2000           → 20`,
+       XTRIM s MINID ~ 2000           → 100`,
       filled(1_000),
     );
+  });
+
+  it('follows stream-node-max-entries, and begins with what is left of a node', () => {
+    const encodingLimits = { ...ENCODING_LIMITS_PRESET, streamNode: { entries: 10, bytes: 0 } };
+    expectTalk(
+      `XTRIM s MAXLEN ~ 75 → 20
+       XTRIM s MAXLEN 77   → 3
+       XTRIM s MAXLEN ~ 71 → 0
+       XTRIM s MAXLEN ~ 55 → 17`,
+      Object.assign(filled(100), { encodingLimits }),
+    );
+  });
+
+  it('keeps few entries too many if they are long', () => {
+    const model = filled(0);
+    for (let added = 0; added < 50; added += 1)
+      model.answer(argsOf(`XADD s MAXLEN ~ 5 * f ${'v'.repeat(1_500)}`));
+    expectTalk('XLEN s → 6', model);
   });
 });
 
@@ -83,9 +102,9 @@ describe('XREAD', () => {
     expectTalk(`EVAL return(redis.call('xread','streams','s','+')) 1 s → [["s" [["1-0" ["f" "v"]]]]]`, model);
   });
 
-  it('stops at 16 MiB, without an error', () => {
+  it('stops at 128 MiB, without an error', () => {
     const model = new Model();
-    for (const id of [1, 2, 3]) model.answer([...argsOf(`XADD s ${id} f`), Buffer.alloc(9 << 20)]);
+    for (const id of [1, 2, 3]) model.answer([...argsOf(`XADD s ${id} f`), Buffer.alloc(65 << 20)]);
     const { entries } = model.answer(argsOf('XREAD STREAMS s 0')) as { entries: [Buffer, unknown[]][] };
     expect(entries[0]?.[1].length).to.equal(2);
   });

@@ -38,6 +38,7 @@ describe('INCREX', () => {
     const wireOf = (line: string, protocol: 2 | 3): string =>
       encodeReply(model.answer(argsOf(line)), protocol).toString();
     expect(wireOf('INCREX f BYFLOAT 0.2', 3)).to.equal('*2\r\n,0.3\r\n,0.2\r\n');
+    expect(wireOf('INCREX h BYFLOAT 1e40', 3)).to.match(/^\*2(\r\n,\d{40,41}){2}\r\n$/);
     expect(wireOf('INCREX g BYFLOAT 1e4000', 2)).to.match(/^\*2(\r\n\$400[01]\r\n\d{4000,4001}){2}\r\n$/);
   });
 

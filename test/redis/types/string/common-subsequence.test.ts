@@ -26,10 +26,12 @@ describe('LCS', () => {
     );
   });
 
-  it('refuses what would take the slave too long', () => {
+  it('takes values as long as Redis does, and refuses longer ones', () => {
     const model = expectTalk(`
-      SETRANGE a 3000 x     → 3001
-      SETRANGE b 3000 x     → 3001
+      SETRANGE a 11583 x    → 11584
+      SETRANGE b 11583 y    → 11584
+      LCS a b LEN           → 11583
+      APPEND a x            → 11585
     `);
     expectTalk(
       'LCS a b → ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len',
