@@ -7,6 +7,7 @@
 import { DATABASE_MAP_KEY, DatabaseMap } from '../../redis/keyspace/database-map.ts';
 import { type Feature, supports } from '../../common/feature-version.ts';
 import { databasesOf } from '../../redis/commands/database.ts';
+import type { EncodingLimits } from '../../redis/keyspace/encoding-limits.ts';
 import type { Changed, Committed } from '../../redis/keyspace/entry.ts';
 import type { ReadView, Scripts } from '../../redis/keyspace/write-set.ts';
 import type { Time } from '../../redis/keyspace/time.ts';
@@ -90,6 +91,10 @@ export class PartitionReadView implements ReadView {
 
   get stringBytesMax(): number | undefined {
     return this.#state.stringBytesMax;
+  }
+
+  get encodingLimits(): EncodingLimits | undefined {
+    return this.#state.encodingLimits;
   }
 
   get recordBytes(): number {
@@ -176,7 +181,7 @@ export class PartitionReadView implements ReadView {
     // What an earlier table has left does not count.
     const store = isFlushed || table.hasLeftovers ? undefined : this.#state.host.tables.snapshot();
     const ahead = new PageReadAhead(this.#state.host.tables);
-    const { now, aheadMs, random } = this;
+    const { now, aheadMs, random, encodingLimits } = this;
     return {
       find(key) {
         if (noted.has(key)) return noted.get(key);
@@ -187,6 +192,7 @@ export class PartitionReadView implements ReadView {
       },
       close: () => store?.close(),
       databaseMap,
+      encodingLimits,
       now,
       aheadMs,
       random,

@@ -112,6 +112,20 @@ describe('a listpack on pages', () => {
     });
 });
 
+describe('the limits of encodings', () => {
+  it('are those that CONFIG SET has given, also for RESTORE and lists', () => {
+    const dispatcher = new SlaveDispatcher();
+    dispatcher.say('CONFIG SET hash-max-ziplist-entries 1 list-max-listpack-size 2');
+    dispatcher.say(
+      'HSET h a 1 b 2',
+      'RPUSH l a b c',
+      "EVAL redis.call('restore','r',0,redis.call('dump','h')) 0",
+    );
+    const encodings = dispatcher.say(...['h', 'r', 'l'].map((name) => `OBJECT ENCODING ${name}`));
+    expect(encodings).to.deep.equal(['$9 hashtable', '$9 hashtable', '$9 quicklist']);
+  });
+});
+
 describe('a hash table', () => {
   for (const [adding, scanning] of [
     [(names: readonly string[]) => `SADD k ${names.join(' ')}`, 'SSCAN k @'],
