@@ -77,10 +77,8 @@ function valueOfSet(run: Run, { elements }: Members): Table {
 function valueOfList(run: Run, replies: readonly Reply[]): Table {
   run.descend(LEVELS_A_REPLY);
   const values = replies.map((reply) => valueOf(run, reply));
-  // With nil among them, the length depends on how the table has grown.
-  const hasGaps = values.includes(undefined);
-  const table = newTable(run, hasGaps ? [] : values);
-  if (hasGaps) for (const [at, value] of values.entries()) table.set(run, at + 1, value);
+  // With nil among them, the length depends on the size of the array part, which Valkey makes to measure.
+  const table = newTable(run, values, values.length);
   run.levels -= LEVELS_A_REPLY;
   return table;
 }

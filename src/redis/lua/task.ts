@@ -30,7 +30,8 @@ export interface Ending {
   readonly cause: 'return' | 'error' | 'limit';
 }
 
-export const listOfTexts = (run: Run, words: readonly Buffer[]): Table => new Table(run.words.textsOf(words));
+export const listOfTexts = (run: Run, words: readonly Buffer[]): Table =>
+  new Table(run.words.textsOf(words), words.length);
 
 export const runOf = (host: Host & Pick<Task, 'budget' | 'seed'>, chunk: Chunk): Run =>
   new Run({ budget: host.budget, host, strings, seed: host.seed, site: { chunk, line: 0, name: '?' } });

@@ -32,8 +32,12 @@ export type Policy = 'append' | 'replace' | 'flush';
 export const LIBRARIES_BYTES_MAX = 8 << 20;
 const FUNCTIONS_MAX = 100_000;
 
+/** Each change stores and sends all libraries, so the time to load them one by one grows with the square of their number. */
+const LIBRARIES_MAX = 1_000;
+
 const tooLong = new Failure(`ERR all libraries together can have at most ${LIBRARIES_BYTES_MAX} bytes`);
 const tooMany = new Failure(`ERR all libraries together can have at most ${FUNCTIONS_MAX} functions`);
+const tooManyLibraries = new Failure(`ERR there can be at most ${LIBRARIES_MAX} libraries`);
 const notFound = new Failure('ERR Library not found');
 
 /** Redis has no code for it. */
@@ -77,6 +81,7 @@ export class Libraries {
       .find(({ name }) => this.functionNamed(name) !== undefined);
     if (known !== undefined) return new Failure(`ERR Function ${known.name} already exists`);
     const joined = new Libraries([...this.all.values(), ...added]);
+    if (joined.all.size > LIBRARIES_MAX) return tooManyLibraries;
     if (joined.functionCount > FUNCTIONS_MAX) return tooMany;
     return joined.texts.reduce((sum, { length }) => sum + length, 0) > LIBRARIES_BYTES_MAX ? tooLong : joined;
   }

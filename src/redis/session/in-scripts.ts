@@ -18,9 +18,7 @@ export function serveScripts(scripts: Interpreter, deps: Server, role: Role): vo
   scripts.names = deps.accounts.names;
   scripts.server = (spec, args) => replyInScript(spec, args, deps, role);
   deps.pubsub.scripts.follow(scripts.long);
-  deps.settings.follow(
-    () => (scripts.long.thresholdMs = Number(deps.settings.shownOf('busy-reply-threshold'))),
-  );
+  deps.settings.follow(({ busyThresholdMs }) => (scripts.long.thresholdMs = busyThresholdMs));
 }
 
 /** For the commands without keys that Valkey allows in scripts. PUBLISH is only counted. */

@@ -45,7 +45,7 @@ export const passedOver: ReadonlySet<string> = new Set(
   aof-rewrite-cpulist aof-rewrite-incremental-fsync aof-timestamp-enabled aof-use-rdb-preamble aof_rewrite_cpulist
   appendfsync array-slice-size array-sparse-kmax array-sparse-kmin auto-aof-rewrite-min-size
   auto-aof-rewrite-percentage bgsave-cpulist bgsave_cpulist bind-source-addr bio-cpulist bio_cpulist
-  busy-reply-threshold client-query-buffer-limit cluster-allow-pubsubshard-when-down
+  client-query-buffer-limit cluster-allow-pubsubshard-when-down
   cluster-allow-reads-when-down cluster-allow-replica-migration cluster-announce-bus-port cluster-announce-client-ipv4
   cluster-announce-client-ipv6 cluster-announce-client-port cluster-announce-client-tls-port cluster-announce-hostname
   cluster-announce-human-nodename cluster-announce-ip cluster-announce-port cluster-announce-tls-port
@@ -66,7 +66,7 @@ export const passedOver: ReadonlySet<string> = new Set(
   lazyfree-lazy-expire lazyfree-lazy-server-del lazyfree-lazy-user-del lazyfree-lazy-user-flush
   list-compress-depth list-max-ziplist-entries
   list-max-ziplist-value loading-process-events-interval-bytes locale-collate log-timestamp-format lookahead
-  lua-enable-deprecated-api lua-enable-insecure-api lua-replicate-commands lua-time-limit masterauth masteruser
+  lua-enable-deprecated-api lua-enable-insecure-api lua-replicate-commands masterauth masteruser
   max-new-connections-per-cycle max-new-tls-connections-per-cycle maxmemory-eviction-tenacity
   maxmemory-samples min-io-threads-avoid-copy-reply min-replicas-max-lag min-slaves-max-lag
   min-string-size-avoid-copy-reply min-string-size-avoid-copy-reply-threaded mptcp no-appendfsync-on-rewrite

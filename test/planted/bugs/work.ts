@@ -17,6 +17,32 @@ export const work: readonly Bug[] = [
     ],
   },
   {
+    name: 'long-script-overtaken',
+    rule: 'L11',
+    leavesOut: 'A script that is interrupted waits alone, so the commands behind it run first.',
+    test: 'test/redis/scripting/long-scripts.test.ts',
+    edits: [
+      {
+        file: 'src/slave/serving/requests.ts',
+        find: '    parkForRest(state, replica, request);\n',
+        replace: '    host.out.afterDurable(() => parkForRest(state, replica, request));\n',
+      },
+    ],
+  },
+  {
+    name: 'transaction-subscribes-late',
+    rule: 'L12',
+    leavesOut: 'SUBSCRIBE in a transaction begins only when the owner has answered, and misses messages.',
+    test: 'test/redis/session/transactions/stepwise-exec.test.ts',
+    edits: [
+      {
+        file: 'src/redis/session/transactions/early-effects.ts',
+        find: '    this.#subscribe();\n',
+        replace: '',
+      },
+    ],
+  },
+  {
     name: 'script-done-by-half',
     rule: 'L1',
     leavesOut: 'Of all strings that a script has written, only the first gets into the log.',

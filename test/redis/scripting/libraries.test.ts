@@ -95,6 +95,10 @@ describe('a library of functions', () => {
     const full = after(...Array.from({ length: 10 }, (_, place) => many(`a${place}`)));
     const refusal = 'ERR all libraries together can have at most';
     expect(told(full, load(textOf('b', 'g')))).to.equal(`${refusal} 100000 functions`);
+    const thousand = after(
+      ...Array.from({ length: 1_000 }, (_, place) => load(textOf(`a${place}`, `f${place}`))),
+    );
+    expect(told(thousand, load(textOf('b', 'g')))).to.equal('ERR there can be at most 1000 libraries');
     const long = `\n--${'x'.repeat(5_000_000)}`;
     const one = after(load(textOf('a', 'f') + long));
     expect(told(one, load(textOf('b', 'g') + long))).to.equal(`${refusal} 8388608 bytes`);

@@ -94,6 +94,22 @@ describe('scripts at three machines with --script-errors keep', function () {
       expect(count).to.equal(`${50_000 * (index + 1)}`);
     }
   });
+
+  it('take effect once if the master dies between two runs, and leave no port busy', async () => {
+    const script =
+      "redis.call('incr', KEYS[1]) local t = os.clock() while os.clock() < t + 2 do end return 7";
+    const { servers, clients, connect } = scene;
+    await clients[0].config('SET', 'busy-reply-threshold', '50');
+    const named = await servers[0].namedMaster();
+    const master = servers.findIndex(({ host }) => named.split(':')[0] === host);
+    const living = clients.filter((_, index) => index !== master);
+    const ended = outcomeOf(connect(servers[(master + 1) % 3]).eval(script, 1, 'failover'));
+    await until('BUSY', async () => (await outcomeOf(living[0].ping())).startsWith('BUSY '));
+    await servers[master].kill();
+    expect(await ended).to.equal('7');
+    for (const client of living)
+      await until('the count', async () => (await outcomeOf(client.get('failover'))) === '1');
+  });
 });
 
 describe('a script that fails after a write, by default', function () {

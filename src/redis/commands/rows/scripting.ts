@@ -37,7 +37,7 @@ export const scripting: readonly Row[] = [
   }),
   command('server', 'function', 'Commands about functions', {
     remark:
-      'in a ring, slaves accept repeated changes, because cluster clients send them to every slave. At most 100,000 functions and 8 MiB in all',
+      'in a ring, slaves accept repeated changes, because cluster clients send them to every slave. At most 1,000 libraries, with 100,000 functions and 8 MiB in all',
     subcommands: {
       delete: 'Remove a library',
       dump: 'Serialize all function libraries',

@@ -86,7 +86,6 @@ export const idle: readonly Idle[] = [
   ['replica-serve-stale-data', 'yes', yesOrNo],
 
   // Its timers, its scripts and its log.
-  ['busy-reply-threshold', '5000', integer()],
   ['dynamic-hz', 'yes', yesOrNo],
   ['hz', '10', integer(1, 500)],
   ['loglevel', 'notice', oneOf('debug', 'verbose', 'notice', 'warning')],

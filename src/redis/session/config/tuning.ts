@@ -2,6 +2,7 @@
 import { INTEGER_MAX } from '../../commands/parse/integer.ts';
 import { events, INT_MAX, integer, type Reader, size, yesOrNo } from './setting-values.ts';
 import { bytesOrPercent, outputLimits, outputLimitsIn, percentiles } from './tuning-values.ts';
+import { BUSY_THRESHOLD_MS } from '../../../common/busy.ts';
 import { type Lfu, LFU_PRESET } from '../../../common/maxmemory.ts';
 import {
   ENCODING_LIMITS_PRESET,
@@ -19,6 +20,7 @@ const int = integer(0, INT_MAX);
 
 export const tuned: readonly (readonly [name: string, preset: string, read: Reader])[] = [
   [EVENTS, '', events],
+  ['busy-reply-threshold', `${BUSY_THRESHOLD_MS}`, integer()],
   ['lfu-decay-time', `${LFU_PRESET.decayMinutes}`, int],
   ['lfu-log-factor', `${LFU_PRESET.logFactor}`, int],
   // Far longer than a write normally waits for the disks of its replicas, and shorter than a failover.
@@ -45,6 +47,8 @@ export interface Tuning {
   readonly lfu: Lfu;
   readonly slowLog: { readonly slowMs: number; readonly entriesMax: number };
   readonly spikeMs: number;
+  /** 0: no script is interrupted. */
+  readonly busyThresholdMs: number;
   /** Undefined: latencies are not tracked. */
   readonly percentiles: readonly number[] | undefined;
   readonly clients: ClientLimits;
@@ -70,6 +74,7 @@ export function tuningOf(valueOf: (name: string) => string): Tuning {
     lfu: { logFactor: numberOf('lfu-log-factor'), decayMinutes: numberOf('lfu-decay-time') },
     slowLog: { slowMs, entriesMax: numberOf('slowlog-max-len') },
     spikeMs,
+    busyThresholdMs: numberOf('busy-reply-threshold'),
     percentiles: valueOf('latency-tracking') === 'yes' ? shown : undefined,
     clients: {
       slowMs: Math.min(slowMs, spikeMs),

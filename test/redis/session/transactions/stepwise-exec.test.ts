@@ -1,0 +1,54 @@
+/** What happens between the EXEC of a transaction with SUBSCRIBE or CONFIG SET, and its owner's answer. */
+import { expect } from 'chai';
+
+import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
+import { SlaveDispatcher } from '../../../support/fakes/slave-dispatcher.ts';
+
+const REQUEST = ['MULTI', 'SUBSCRIBE done', 'RPUSH jobs one', 'EXEC'];
+
+describe('a transaction that runs in steps', () => {
+  let slave: SlaveDispatcher;
+  let other: DispatcherClient;
+
+  beforeEach(() => {
+    slave = new SlaveDispatcher();
+    other = new DispatcherClient(slave.commands.dispatcher, { id: 8 });
+  });
+
+  const subscribers = (): string | undefined => other.say('PUBSUB NUMSUB done')[0]?.slice(-2);
+
+  it('gets a message that is published before its reply, behind that and once', () => {
+    slave.client.say(...REQUEST);
+    expect(other.say('PUBLISH done x')).to.deep.equal([':1']);
+    expect(slave.say()).to.deep.equal(['*2 *3 $9 subscribe $4 done :1 :1', '*3 $7 message $4 done $1 x']);
+    expect(subscribers()).to.equal(':1');
+  });
+
+  it('gets no message, and leaves no subscription, if it does not run', () => {
+    slave.say('WATCH jobs', 'RPUSH jobs first');
+    slave.client.say(...REQUEST, 'PING');
+    other.say('PUBLISH done x');
+    expect([...slave.say(), subscribers()]).to.deep.equal(['*-1', '+PONG', ':0']);
+  });
+
+  it('leaves no subscription of a client that has gone, and still does the rest', () => {
+    slave.client.say('MULTI', 'SUBSCRIBE done', 'RPUSH jobs one', 'CONFIG SET hz 20', 'EXEC');
+    Object.assign(slave.client.connection, { isClosing: true });
+    slave.client.leave();
+    slave.say();
+    expect([subscribers(), ...other.say('CONFIG GET hz')]).to.deep.equal([':0', '*2 $2 hz $2 20']);
+  });
+
+  it('takes a setting back if the owner refuses it', () => {
+    slave.client.say('MULTI', 'CONFIG SET set-max-intset-entries 1', 'SADD s 1 2');
+    slave.commands.data.stop();
+    expect(slave.say('EXEC')[0]).to.match(/^-TRYAGAIN /);
+    expect(other.say('CONFIG GET set-max-intset-entries')[0]).to.match(/ 512$/);
+  });
+
+  it('may have a hundred thousand commands', () => {
+    const pairs = Array.from({ length: 50_000 }, () => ['INCR n', 'CLIENT CACHING yes']).flat();
+    for (const batch of [['MULTI'], pairs.slice(0, 50_000), pairs.slice(50_000)]) slave.client.say(...batch);
+    expect(slave.say('EXEC')[0]).to.match(/^\*100000 :1 -ERR .* :50000 -ERR [^:]*$/);
+  }).timeout(60_000);
+});
