@@ -8,6 +8,8 @@ export interface KeyCount {
   readonly keys: number;
   /** How many of them have a time to live. */
   readonly expiring: number;
+  /** The mean time that those have left, if it was estimated. */
+  readonly meanTtlMs?: number;
   /** How many are hashes with fields that expire, if any are. */
   readonly withFieldTimes?: number;
 }

@@ -36,6 +36,7 @@ export class Connection implements DispatcherConnection {
   protocol: 2 | 3 = 2;
   lastCommand = '';
   commandCount = 0;
+  readonly traffic = { read: 0, written: 0 };
   subscriptions = 0;
   muted = 0;
   name = '';

@@ -23,6 +23,7 @@ import { messageOf } from '../../common/util/thrown.ts';
 import type { View } from '../../common/view.ts';
 import type { Maxmemory } from '../../common/maxmemory.ts';
 import type { FromSlave } from '../../common/message/control.ts';
+import type { DeclaredUsers } from '../../common/message/servers.ts';
 import { type ClusterFacts, type Gateway, isServedAlike } from '../../gateway/io/port.ts';
 import { serveGateway } from '../../gateway/io/gateway-server.ts';
 import type { ClientTls } from '../../redis/protocol/io/client-tls.ts';
@@ -196,6 +197,11 @@ export class Front {
 
   changeUsers(request: UsersRequest, by: string): Promise<Refusal> {
     return this.#files.change(request, by);
+  }
+
+  /** CONFIG REWRITE has written the users in force into this server's configuration. That is no request to change any. */
+  adoptUsers(users: DeclaredUsers): void {
+    this.#options.leader.declarer.declare({ users, isAdopted: true });
   }
 
   usersChanged({ version, lines }: UsersRecord): void {

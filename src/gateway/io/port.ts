@@ -5,6 +5,7 @@ import type { CommandSpec } from '../../redis/commands/registry.ts';
 import type { Uncertainty } from '../../common/fault.ts';
 import type { CountingDispatcher } from '../../redis/session/info/client-usage.ts';
 import type { InfoSection } from '../../redis/session/info/info.ts';
+import type { ServersShare } from '../../redis/session/io/process-info.ts';
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { RespHandler, RespLimits, RespServerOptions } from '../../redis/protocol/io/server.ts';
@@ -42,6 +43,8 @@ export interface GatewayCallbacks {
   readonly changeLibraries?: (change: LibrariesChange, by: string) => Promise<string | undefined>;
   /** How many commands this process has answered without the gateway. INFO counts them, too. */
   commandsBeside?(): number;
+  /** What INFO leaves out, because it is the work of other machines' clients, and counts there. */
+  ofServers?(): ServersShare | undefined;
   /** The sections of INFO that only this process has. */
   info(): readonly InfoSection[];
   /** How much longer than usual slaves may take to answer, because the machines are busy. */

@@ -53,6 +53,8 @@ type Settling<Command> = (command: Command, reply: Reply, raw: Buffer | undefine
 export class AnswerQueue<Command extends Sized = Sized> {
   readonly #writer: RespWriter;
   readonly #settling: Settling<Command>;
+  /** Hears how long the answer to a command is, when that is written. */
+  onWritten: (command: Command, bytes: number) => void = () => undefined;
   #first: Owed<Command> | undefined;
   #last: Owed<Command> | undefined;
   #closed = false;
@@ -76,9 +78,9 @@ export class AnswerQueue<Command extends Sized = Sized> {
     return this.written + this.length;
   }
 
-  reply(reply: Reply, protocol: Protocol): void {
-    if (this.#first !== undefined) return this.#hold(reply, undefined, protocol);
-    this.#write(reply, undefined, protocol);
+  reply(reply: Reply, protocol: Protocol, command?: Command): void {
+    if (this.#first !== undefined) return this.#hold(reply, undefined, protocol, command);
+    this.#write(reply, undefined, protocol, command);
     this.written += 1;
   }
 
@@ -115,7 +117,7 @@ export class AnswerQueue<Command extends Sized = Sized> {
   settle(owed: Owed<Command>, reply: Reply, raw: Buffer | undefined): void {
     if (this.#closed) return;
     const { command } = owed;
-    invariant(command !== undefined, 'a command is answered once');
+    invariant(command !== undefined && !owed.known, 'a command is answered once');
     this.pending -= 1;
     this.requestBytes -= command.size;
     this.#settling(command, reply, raw);
@@ -143,8 +145,8 @@ export class AnswerQueue<Command extends Sized = Sized> {
     this.length += 1;
   }
 
-  #hold(reply: Reply, raw: Buffer | undefined, protocol: Protocol): void {
-    const owed = new Owed(this, protocol, undefined);
+  #hold(reply: Reply, raw: Buffer | undefined, protocol: Protocol, command?: Command): void {
+    const owed = new Owed(this, protocol, command);
     owed.know(reply, raw);
     this.#keep(owed.weight);
     this.#append(owed);
@@ -165,7 +167,7 @@ export class AnswerQueue<Command extends Sized = Sized> {
   #writeKnown(): void {
     let owed = this.#first;
     while (owed?.known === true) {
-      this.#write(owed.reply, owed.raw, owed.protocol);
+      this.#write(owed.reply, owed.raw, owed.protocol, owed.command);
       this.written += 1;
       this.length -= 1;
       owed = owed.leave();
@@ -176,13 +178,14 @@ export class AnswerQueue<Command extends Sized = Sized> {
     if (owed === undefined) this.#last = undefined;
   }
 
-  #write(reply: Reply, raw: Buffer | undefined, protocol: Protocol): void {
+  #write(reply: Reply, raw: Buffer | undefined, protocol: Protocol, command?: Command): void {
     const before = this.#writer.size;
     if (raw === undefined) this.#writer.write(reply, protocol);
     else this.#writer.writeRaw(raw);
     const bytes = this.#writer.size - before;
     const sunk = this.usualAnswerBytes * (1 - SINKING);
     this.usualAnswerBytes = bytes > sunk ? bytes : sunk;
+    if (command !== undefined) this.onWritten(command, bytes);
   }
 }
 
@@ -190,7 +193,7 @@ export class AnswerQueue<Command extends Sized = Sized> {
 class Owed<Command extends Sized> implements Ticket {
   readonly #queue: AnswerQueue<Command>;
   readonly protocol: Protocol;
-  /** Undefined once it has been answered. */
+  /** Undefined once its answer has been written. */
   command: Command | undefined;
   known = false;
   reply: Reply;
@@ -218,13 +221,12 @@ class Owed<Command extends Sized> implements Ticket {
   /** Returns the next one, and forgets it: else old answers would keep new ones in memory (`numbered.ts`). */
   leave(): Owed<Command> | undefined {
     const { next } = this;
-    this.next = undefined;
+    this.next = this.command = undefined;
     return next;
   }
 
   know(reply: Reply, raw: Buffer | undefined): void {
     this.known = true;
-    this.command = undefined;
     this.reply = reply;
     this.raw = raw;
     this.weight = raw === undefined ? weightOf(reply) : raw.length;

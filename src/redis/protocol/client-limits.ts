@@ -1,5 +1,5 @@
 /**
- * `client-output-buffer-limit` and `maxmemory-clients`: which clients have to go because an operator allows them no more.
+ * `client-output-buffer-limit`, `client-query-buffer-limit` and `maxmemory-clients`: which clients have to go because an operator allows them no more.
  * They hold beside what the server can afford in any case (`holdings.ts`). A limit of Infinity is none.
  */
 export interface OutputLimit {
@@ -9,9 +9,27 @@ export interface OutputLimit {
   readonly softMs: number;
 }
 
+/** Of a COMMANDLOG for large requests or replies. */
+export interface SizeLog {
+  /** What has more is logged. */
+  readonly bytes: number;
+  readonly entriesMax: number;
+}
+
+/** How many clients were cut off since the start: for `maxmemory-clients`, for their output, and for their input. */
+export interface Dismissals {
+  evicted: number;
+  overLimit: number;
+  overInputLimit: number;
+}
+
 export interface ClientLimits {
   /** A command that takes this long is reported as slow. */
   readonly slowMs: number;
+  readonly largeRequests: SizeLog;
+  readonly largeReplies: SizeLog;
+  /** Of a command that is not complete yet, together with those of an open transaction. */
+  readonly inputBytesMax: number;
   readonly normal: OutputLimit;
   readonly pubsub: OutputLimit;
   /** What all clients may have in their buffers together. */

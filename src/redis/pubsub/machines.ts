@@ -71,7 +71,7 @@ interface Open {
 
 export class Machines {
   readonly #mesh: Mesh;
-  readonly #after: Clock['after'];
+  readonly after: Clock['after'];
   #participant: Participant | undefined;
   /** Those that take part, and are not dropped. */
   readonly #known = new Set<string>();
@@ -83,7 +83,7 @@ export class Machines {
 
   constructor(mesh: Mesh, after: Clock['after']) {
     this.#mesh = mesh;
-    this.#after = after;
+    this.after = after;
   }
 
   /** For a peer that is met. */
@@ -102,7 +102,7 @@ export class Machines {
     const asked = this.#candidates.filter((name) => question.skipsLate !== true || !this.#late.has(name));
     if (asked.length === 0) return then({ answers: [], silent: [] });
     const number = (this.#number += 1);
-    const cancel = this.#after(question.waitMs, () => this.#giveUp(number));
+    const cancel = this.after(question.waitMs, () => this.#giveUp(number));
     this.#open.set(number, { question, awaited: new Set(asked), answers: [], then, cancel });
     const item = { ...itemOf('question', `${number}`), value: encodeReply(question.words, 2) };
     for (const name of asked) if (!this.isCongested(name)) this.tell(name, item);
@@ -113,6 +113,11 @@ export class Machines {
     for (; value.length - at > PART_BYTES; at += PART_BYTES)
       this.#mesh.tell(machine, { kind: 'part', name: EMPTY, value: value.subarray(at, at + PART_BYTES) });
     this.#mesh.tell(machine, { kind, name, value: value.subarray(at) });
+  }
+
+  /** For what a machine can do without if it is far behind. */
+  tellAll(item: Item): void {
+    for (const machine of this.#mesh.peers) if (!this.isCongested(machine)) this.tell(machine, item);
   }
 
   isCongested(machine: string): boolean {

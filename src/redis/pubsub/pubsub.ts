@@ -166,6 +166,17 @@ export class PubSub {
     return this.mesh.tables.reduce((sum, table) => sum + table.countOf(kind, name), 0);
   }
 
+  /** How many names have a subscriber. Those of the largest table are not gone through. */
+  sizeOf(kind: Listening): number {
+    const [largest, ...others] = this.mesh.tables
+      .map((table) => table.of(kind))
+      .sort((a, b) => b.size - a.size);
+    const more = new Set(
+      others.flatMap((names) => [...names.keys()].filter((name) => largest?.has(name) !== true)),
+    );
+    return (largest?.size ?? 0) + more.size;
+  }
+
   /** The names that have a subscriber and match this pattern. */
   namesOf(kind: Listening, pattern = '*'): readonly string[] {
     const names = new TextSet(this.mesh.tables.flatMap((table) => [...table.of(kind).keys()]));

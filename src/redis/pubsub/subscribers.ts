@@ -2,7 +2,7 @@
  * Subscribers, and everything that they receive without asking: messages of channels, changes of keys and,
  * after MONITOR, the commands of other clients.
  *
- *     every command ─► notice ─► clients that monitor               SUBSCRIBE, PUBLISH, PUBSUB, MONITOR … ─► take
+ *     every command ─► notice ─► clients that track                 SUBSCRIBE, PUBLISH, PUBSUB, MONITOR … ─► take
  *     every change  ─► changed ─► keyspace notifications, and clients that cache what they read (`tracking.ts`)
  *
  * Each dispatcher has one. Subscriptions and messages concern all servers, so they go through `pubsub/pubsub.ts`. Changes need
@@ -119,7 +119,6 @@ export class Subscribers implements SubscriberSet {
   notice(client: Spectator, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
     // A client that resets itself is not shown its own RESET any more.
     if (spec.name === 'reset') this.forget(client);
-    if (this.monitors.areAny) this.monitors.show({ spec, args, client, nowMs: this.#deps.nowMs() });
     if (client.subscriptions > 0 && client.protocol === 2 && !SAID_BY_LISTENERS.has(spec.name))
       return echoing(
         `ERR Can't execute '${spec.name}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context`,
@@ -288,7 +287,7 @@ export class Subscribers implements SubscriberSet {
     ];
   }
 
-  standingOf(client: Session): Omit<Standing, 'queued' | 'queuedBytes' | 'keptBytes'> {
+  standingOf(client: Session): Omit<Standing, 'queued' | 'queuedBytes' | 'keptBytes' | 'watched'> {
     const countOf = (kind: Listening): number => this.#channels.namesOf(client, kind).size;
     return {
       channels: countOf('channel'),

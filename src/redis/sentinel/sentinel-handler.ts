@@ -118,7 +118,13 @@ export class SentinelHandler {
   }
 
   standingOf(session: Session): Standing {
-    return { queued: undefined, queuedBytes: 0, keptBytes: 0, ...this.#subscribers.standingOf(session) };
+    return {
+      queued: undefined,
+      queuedBytes: 0,
+      keptBytes: 0,
+      watched: 0,
+      ...this.#subscribers.standingOf(session),
+    };
   }
 
   /** Called whenever the topology may be another. */

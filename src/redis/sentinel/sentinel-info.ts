@@ -18,7 +18,7 @@ export function sentinelInfo(common: readonly InfoSection[], facts: SentinelFact
     .filter(([title]) => KEPT.has(title))
     .map(([title, fields]): InfoSection => {
       if (title === 'Clients') return [title, [['connected_clients', facts.clients], ...fields]];
-      return [title, fields.map(([name, value]) => [name, name === 'redis_mode' ? 'sentinel' : value])];
+      return [title, fields.map(([name, value]) => [name, name.endsWith('_mode') ? 'sentinel' : value])];
     });
   return [...kept, ['Sentinel', sentinelFields(facts)]];
 }

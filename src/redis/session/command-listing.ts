@@ -13,6 +13,7 @@ import { syntaxError } from '../commands/errors.ts';
 import { type Facts, isNoKey, type KeySearch } from '../commands/facts.ts';
 import { matchesGlob } from '../commands/glob.ts';
 import { commandOf, commands, type CommandSpec, specIn, subcommandOf } from '../commands/registry.ts';
+import { integerOf } from '../commands/parse/integer.ts';
 import { isWord } from '../commands/parse/word.ts';
 import type { SessionCommand } from './session.ts';
 
@@ -44,7 +45,7 @@ export function listCommands(args: readonly Buffer[], ofPort: Specs, names = REA
     case 'getkeys':
       return getKeys(command(), (name) => name);
     case 'getkeysandflags':
-      return getKeys(command(), (name, flags) => [name, new Members(simples(flags))]);
+      return getKeys(command(), (name, flags) => [name, simples(flags)]);
     default:
       return help;
   }
@@ -85,8 +86,8 @@ export const description = (spec: Listed): Reply => [
   simples(spec.flags),
   ...rangeOf(spec.keys),
   simples(spec.categories),
-  spec.tips.map((tip) => Buffer.from(tip)),
-  spec.keys.map(keySpecification),
+  new Members(spec.tips.map((tip) => Buffer.from(tip))),
+  new Members(spec.keys.map(keySpecification)),
   (spec.subcommands ?? []).map(description),
 ];
 
@@ -122,7 +123,7 @@ const typed = (type: string, spec: Readonly<Record<string, Reply>>): Reply =>
 
 const unsaid = typed('unknown', {});
 
-const simples = (words: readonly string[]): readonly Simple[] => words.map((word) => new Simple(word));
+const simples = (words: readonly string[]): Reply => new Members(words.map((word) => new Simple(word)));
 
 /** Unknown names are left out, as in Redis. */
 function docs(names: readonly Buffer[], known: Specs): Reply {
@@ -166,12 +167,23 @@ function filterOf(options: readonly Buffer[]): ((spec: CommandSpec) => boolean) 
   }
 }
 
+const badCount = new Failure('ERR Invalid arguments specified for command');
+
+/** Whether the command says that it has more keys than follow, or gives no number. */
+function hasWrongCount({ isCounted, from, step }: KeySearch, args: readonly Buffer[]): boolean {
+  if (!isCounted) return false;
+  const count = Number(integerOf(args[from] ?? EMPTY));
+  return !(count >= 0 && from + count * step < args.length);
+}
+
 function getKeys(args: readonly Buffer[], shown: (name: Buffer, flags: readonly string[]) => Reply): Reply {
   const spec = commandOf(args[0] ?? EMPTY);
   const named = spec && specIn(spec, args);
   if (named === undefined || (named.subcommands !== undefined && args.length > 1)) return unknown;
   if (named.keys.every(isNoKey)) return keyless;
   if (!hasArity(named, args.length)) return badArity;
+  if (named.keys.some((search) => hasWrongCount(search, args)))
+    return named.flags.includes('no_mandatory_keys') ? [] : badCount;
   return named.keys.flatMap((search) =>
     foundBy(search, args).map((name) => shown(name, flagsOf(search, named, args))),
   );

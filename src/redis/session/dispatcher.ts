@@ -39,10 +39,13 @@ import { block } from '../blocking/blocking-command.ts';
 import type { Message } from '../pubsub/channels.ts';
 import { ClientPause } from './client/client-pause.ts';
 import { OtherClients } from './client/other-clients.ts';
-import { type ClientCounts, NO_CLIENTS, together } from './client/own-clients.ts';
+import { MonitorFeed } from './client/monitor-feed.ts';
 import { isUsersChange } from './acl-command.ts';
 import { CommandFigures } from './info/command-figures.ts';
 import { dispatcherSections } from './info/dispatcher-sections.ts';
+import type { OtherReports } from './info/other-reports.ts';
+import { seesEarlierCommands } from './info/reporting-commands.ts';
+import { ScriptCalls } from './info/script-calls.ts';
 import { passwordChangeIn } from './config/config-command.ts';
 import { passOnMaxmemoryChange } from './maxmemory-change.ts';
 import { AclGuard } from './acl-guard.ts';
@@ -57,7 +60,7 @@ import { keylessReply } from './server-commands.ts';
 import type { Session, Standing, SessionDeps } from './session.ts';
 import { sessionCommandOf } from './session-commands.ts';
 import type { Settings } from './config/settings.ts';
-import { asksForDump, asQueued, awaitsAnswers, type Saving } from './saving.ts';
+import { asQueued, awaitsAnswers, type Saving } from './saving.ts';
 import { isListed, isPlain, refuse, refuseCommand, takeOverBy, visit } from './client/dispatcher-clients.ts';
 import { LatencyMonitor } from './info/latency-monitor.ts';
 import { SlowLog } from './info/slow-log.ts';
@@ -88,6 +91,8 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   readonly #resting: RestingClients;
   readonly #queueing: Queueing<C>;
   readonly #others: OtherClients | undefined;
+  readonly #monitorFeed: MonitorFeed;
+  readonly #scriptCalls: ScriptCalls;
   #commands = 0;
 
   readonly #piazza: Record<NameAt<'session'>, (client: C, args: readonly Buffer[]) => void> = {
@@ -100,7 +105,10 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     const { version, configuration, clock, random, accounts, dataset, scripts } = options;
     this.version = version;
     this.settings = configuration;
-    configuration.follow(({ percentiles }) => (this.figures.percentiles = percentiles));
+    configuration.follow(({ percentiles, aclLogEntriesMax }) => {
+      this.figures.percentiles = percentiles;
+      accounts.log.entriesMax = aclLogEntriesMax;
+    });
     this.accounts = accounts;
     this.dataset = dataset;
     this.scripts = scripts.book;
@@ -119,6 +127,15 @@ export class Dispatcher<C extends Client> implements SessionDeps {
       isWithheld: () => accounts.areLoginsUnchecked,
       after: (ms, then) => clock.after(ms, then),
     });
+    const { monitors } = this.subscribers;
+    this.#monitorFeed = new MonitorFeed({
+      monitors,
+      figures: this.figures,
+      clock,
+      databases: () => this.databases,
+    });
+    this.#scriptCalls = new ScriptCalls({ server: this, monitors, now: () => clock.now() });
+    scripts.observerOf = (...run) => this.#scriptCalls.observerOf(...run);
     this.#others = options.isOneOfSeveral === true ? new OtherClients(this) : undefined;
     this.#queueing = new Queueing(role, options, {
       others: this.#others,
@@ -157,27 +174,13 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     return this.#role.standalone?.();
   }
 
-  /** Of this process. */
-  get counts(): ClientCounts {
-    const blocked = this.blocked.size + this.pause.waiting.size;
-    return { connected: [...this.sessions()].length, blocked, tracking: this.tracking.followers };
+  get otherReports(): OtherReports | undefined {
+    return this.#others?.own.reports;
   }
 
   info(): readonly InfoSection[] {
-    const counts = together(this.counts, this.#others?.counts ?? NO_CLIENTS);
-    const connected = ['connected_clients', counts.connected] as const;
-    const blocked = ['blocked_clients', counts.blocked] as const;
-    const tracking = ['tracking_clients', counts.tracking] as const;
-    const clients: InfoSection = ['Clients', [connected, blocked, ...this.blocked.keyCounts, tracking]];
-    const sections = this.#options.info(this.#commands, [
-      ['Server', [['availability_zone', this.settings.zone]]],
-      clients,
-      ['Persistence', [['loading', Number(this.dataset.isLoading)], ...(this.saving?.info ?? [])]],
-      ...this.subscribers.info(),
-      ...this.figures.info(),
-      ...dispatcherSections(this, [...this.sessions()]),
-    ]);
-    return this.figures.counts.shown(sections);
+    const commands = this.#commands + this.figures.callsOfScripts;
+    return this.figures.counts.shown(this.#options.info(commands, dispatcherSections(this)));
   }
 
   get saving(): Saving | undefined {
@@ -203,6 +206,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     return {
       queued: transaction?.isOpen === true ? transaction.queued.length : undefined,
       queuedBytes: transaction?.weight ?? 0,
+      watched: transaction?.watching.size ?? 0,
       keptBytes: client?.connection.keptBytes ?? 0,
       ...this.subscribers.standingOf(session),
       ...(this.pause.waiting.has(session) && { isWaiting: true }),
@@ -319,6 +323,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   closed(connection: C['connection']): void {
     const client = this.#clients.get(connection.id);
     client?.link?.closed();
+    this.#monitorFeed.closed(connection);
     this.subscribers.publishers.closed(connection);
     this.subscribers.forget(connection);
     this.blocked.forget(connection);
@@ -340,8 +345,10 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     if (this.#role.mustWait?.(client, other?.spec ?? spec, args) === true) return;
     client.connection.lastCommand = nameOf(spec, args);
     const refusal = this.subscribers.notice(client.connection, spec, args);
-    if (refusal !== undefined) refuse(client, refusal);
-    else if (other === undefined) this.#run(client, spec, request);
+    if (refusal !== undefined) return refuse(client, refusal);
+    if (this.subscribers.monitors.areAny) this.#monitorFeed.notice(client, { spec, args });
+    if (spec.group === 'scripting') this.#scriptCalls.sent(client.connection, args);
+    if (other === undefined) this.#run(client, spec, request);
     else this.#run(client, other.spec, other.request);
   }
 
@@ -361,7 +368,12 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     if (denial !== undefined || this.#aclGuard.brakes(client, spec, args)) return true;
     const { connection, transaction } = client;
     if (this.dataset.isLoading && spec.name === 'exec') this.#aclGuard.reviewQueued(client);
-    if (asksForDump(spec.name) && awaitsAnswers(connection, this.#options.clock)) return true;
+    if (
+      seesEarlierCommands({ spec, args }) &&
+      !transaction.isOpen &&
+      awaitsAnswers(connection, this.#options.clock)
+    )
+      return true;
     if (this.pause.holds(connection, spec, args, transaction.queued) || this.#queueing.holds(client, spec))
       return true;
     return this.subscribers.holds(client, spec) || this.#others?.holds(client, { spec, args }) === true;
@@ -439,7 +451,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     const { args } = request;
     // The clients of a gateway are blocked there.
     if (spec.blocks !== undefined && !client.isServer && this.#blocks(client, spec, args)) return;
-    if (isKeyless(spec, args)) client.connection.reply(keylessReply(spec, args, this));
+    if (isKeyless(spec, args)) this.#settle(client, { spec, args });
     else this.#role.onKeys(client, spec, request);
   }
 
@@ -456,7 +468,8 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     if (answerAboutScript(client.connection, { spec, args }, this)) return;
     if (takeOverBy(client.connection, { spec, args }, this.#options)) return;
     if (isUsersChange(spec, args)) return this.#role.onUsersChange(client, args);
-    const passwordChange = this.settings.takesPassword ? passwordChangeIn(spec, args) : undefined;
+    const passwordChange = passwordChangeIn({ spec, args }, this.settings);
+    if (passwordChange instanceof Failure) return client.connection.reply(passwordChange);
     if (passwordChange !== undefined) return this.#role.onUsersChange(client, passwordChange);
     if (this.#role.onLibrariesChange !== undefined && isLibrariesChange(spec, args))
       return this.#role.onLibrariesChange(client, args);

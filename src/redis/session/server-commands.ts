@@ -6,6 +6,8 @@ import { isWord } from '../commands/parse/word.ts';
 import { type CommandSpec, nameOf } from '../commands/registry.ts';
 import { REDIS_VERSION } from '../../common/redis-version.ts';
 import { histogramsReply } from './info/latency-monitor.ts';
+import { fieldsOf } from './info/merged-info.ts';
+import { histogramsOf, wholeInfo } from './info/whole-info.ts';
 import { helpOf } from './scripting.ts';
 import type { SessionCommand, SessionDeps } from './session.ts';
 import { roleOf } from './standalone.ts';
@@ -18,10 +20,12 @@ export const time: SessionCommand = (_, __, { nowMs }) =>
 export const role: SessionCommand = (_, { isForReads }, { standalone }) =>
   standalone === undefined ? [Buffer.from('master'), 0, []] : roleOf(standalone, isForReads);
 
-export const latency: SessionCommand = (args, _, { latencyMonitor, figures, settings }) => {
+export const latency: SessionCommand = (args, _, deps) => {
   const [, word = EMPTY, ...more] = args;
-  if (isWord(word, 'histogram')) return histogramsReply(figures.histograms, more);
-  return isWord(word, 'help') ? latencyHelp : latencyMonitor.answer(args, settings.tuning.spikeMs < Infinity);
+  if (isWord(word, 'histogram')) return histogramsReply(histogramsOf(deps), more);
+  if (isWord(word, 'help')) return latencyHelp;
+  const elsewhere = deps.otherReports?.details.flatMap(({ spikes }) => spikes);
+  return deps.latencyMonitor.answer(args, deps.settings.tuning.spikeMs < Infinity, elsewhere);
 };
 
 const latencyHelp = helpOf('LATENCY', [
@@ -46,23 +50,23 @@ export const lolwut: SessionCommand = (_, __, { version }) =>
   Buffer.from(`Piazza ver. ${version}, Redis ver. ${REDIS_VERSION}\n`);
 
 const badLog = new Failure('ERR type should be one of the following: slow, large-request, large-reply');
-const onlySlow = new Failure('ERR large requests and replies are not logged: use the type slow');
 
 /** `COMMANDLOG GET count type`, `LEN type`, `RESET type` */
-export const commandlog: SessionCommand = (args, _, { slowLog }) => {
+export const commandlog: SessionCommand = (args, _, { slowLog, figures }) => {
   if (args.length === 2) return commandlogHelp;
-  const type = args.at(-1) ?? EMPTY;
-  if (isWord(type, 'slow')) return slowLog.answer(args.slice(0, -1));
-  return isWord(type, 'large-request') || isWord(type, 'large-reply') ? onlySlow : badLog;
+  const logs = { slow: slowLog, 'large-request': figures.largeRequests, 'large-reply': figures.largeReplies };
+  const found = Object.entries(logs).find(([type]) => isWord(args.at(-1) ?? EMPTY, type));
+  return found === undefined ? badLog : found[1].answer(args.slice(0, -1));
 };
 
 const commandlogHelp = helpOf('COMMANDLOG', [
-  'GET <count> SLOW',
-  '    The same as SLOWLOG GET.',
-  'LEN SLOW',
-  '    The same as SLOWLOG LEN.',
-  'RESET SLOW',
-  '    The same as SLOWLOG RESET.',
+  'GET <count> <type>',
+  '    Return the latest entries (-1: all) of the log SLOW, LARGE-REQUEST or LARGE-REPLY. Each has',
+  '    an id, a timestamp, microseconds or bytes, the arguments, and the address and name of the client.',
+  'LEN <type>',
+  '    Return the length of that log.',
+  'RESET <type>',
+  '    Empty that log.',
 ]);
 
 /** The reply to a subcommand without keys of a command on keys (`isKeyless`); undefined for other commands. */
@@ -82,16 +86,33 @@ export function keylessReply(spec: CommandSpec, args: readonly Buffer[], deps: S
 }
 
 function memoryStats(deps: SessionDeps): Reply {
-  const sections = deps.info();
-  const fieldsOf = (wanted: string) => sections.find(([title]) => title === wanted)?.[1] ?? [];
-  const memory = new Map(fieldsOf('Memory'));
-  const figure = (name: string): number => Number(memory.get(name) ?? 0);
-  const counts = fieldsOf('Keyspace').map(([, text]) => Number(/keys=(\d+)/.exec(`${text}`)?.[1] ?? 0));
+  const sections = wholeInfo(deps);
+  const memory = new Map(fieldsOf(sections, 'Memory'));
+  const figure = (name: string): number => parseFloat(`${memory.get(name) ?? 0}`);
+  const counts = fieldsOf(sections, 'Keyspace').map(([, text]) =>
+    Number(/keys=(\d+)/.exec(`${text}`)?.[1] ?? 0),
+  );
+  const keys = counts.reduce((sum, count) => sum + count, 0);
   return new Pairs([
     ['peak.allocated', figure('used_memory_peak')],
     ['total.allocated', figure('used_memory')],
-    ['keys.count', counts.reduce((sum, count) => sum + count, 0)],
-    ['allocator.resident', figure('used_memory_rss')],
+    ['startup.allocated', figure('used_memory_startup')],
+    ['replication.backlog', figure('mem_replication_backlog')],
+    ['clients.slaves', figure('mem_clients_slaves')],
+    ['clients.normal', figure('mem_clients_normal')],
+    ['aof.buffer', figure('mem_aof_buffer')],
+    ['lua.caches', figure('used_memory_scripts_eval')],
+    ['functions.caches', figure('used_memory_functions')],
+    ['overhead.total', figure('used_memory_overhead')],
+    ['keys.count', keys],
+    ['keys.bytes-per-key', keys === 0 ? 0 : Math.round(figure('used_memory_dataset') / keys)],
+    ['dataset.bytes', figure('used_memory_dataset')],
+    ['dataset.percentage', new Double(figure('used_memory_dataset_perc'))],
+    ['peak.percentage', new Double(figure('used_memory_peak_perc'))],
+    ['allocator.allocated', figure('allocator_allocated')],
+    ['allocator.active', figure('allocator_active')],
+    ['allocator.resident', figure('allocator_resident')],
     ['fragmentation', new Double(figure('mem_fragmentation_ratio'))],
+    ['fragmentation.bytes', figure('mem_fragmentation_bytes')],
   ]);
 }

@@ -16,6 +16,7 @@ import { config } from './config/config-command.ts';
 import { databaseFrom } from '../commands/database.ts';
 import { echoing, syntaxError, textOf, wrongArity } from '../commands/errors.ts';
 import { renderInfo } from './info/info.ts';
+import { wholeInfo } from './info/whole-info.ts';
 import { REDIS_VERSION } from '../../common/redis-version.ts';
 import { integerOf } from '../commands/parse/integer.ts';
 import { commands, type CommandSpec } from '../commands/registry.ts';
@@ -189,7 +190,7 @@ export const info = (
   deps: SessionDeps,
 ): Reply => {
   const { standalone } = deps;
-  const sections = deps.info();
+  const sections = wholeInfo(deps);
   const told = standalone === undefined ? sections : standaloneInfo(sections, standalone, isForReads);
   return Buffer.from(renderInfo(told, args.slice(1).map(textOf)));
 };

@@ -12,9 +12,10 @@ import type { Sentinel } from '../sentinel/sentinel.ts';
 import type { Listener } from '../pubsub/channels.ts';
 import type { ClientPause } from './client/client-pause.ts';
 import type { CommandFigures } from './info/command-figures.ts';
-import type { InfoSection } from './info/info.ts';
+import type { InfoSection, Traffic } from './info/info.ts';
 import type { Settings } from './config/settings.ts';
 import type { LatencyMonitor } from './info/latency-monitor.ts';
+import type { OtherReports } from './info/other-reports.ts';
 import type { SlowLog } from './info/slow-log.ts';
 import type { Saving } from './saving.ts';
 import type { Standalone } from './standalone.ts';
@@ -43,6 +44,10 @@ export interface Session extends Listener, AclClient {
   /** The name in the registry; empty before the first command. */
   lastCommand: string;
   commandCount: number;
+  /** How many of its commands have no answer yet. */
+  readonly pending: number;
+  /** The bytes from it and to it. */
+  readonly traffic: Traffic;
   /** The client connected to a port for reads: it is READONLY from the start, and writes are refused. */
   readonly isForReads: boolean;
   /** The client accepts reads from replicas (READONLY). */
@@ -50,7 +55,7 @@ export interface Session extends Listener, AclClient {
   /** `CLIENT NO-EVICT` and `CLIENT NO-TOUCH` */
   isNoEvict: boolean;
   isNoTouch: boolean;
-  /** It has sent `CLIENT CAPA redirect`. Only filters look at this. */
+  /** It has sent `CLIENT CAPA redirect`. That is only shown. */
   takesRedirects?: boolean;
   /** The number of channels and patterns to which the client has subscribed. */
   subscriptions: number;
@@ -75,6 +80,8 @@ export interface Standing {
   /** How many bytes these take, and how many are kept for the client in all. */
   readonly queuedBytes: number;
   readonly keptBytes: number;
+  /** How many keys it watches. */
+  readonly watched: number;
   readonly isMonitor: boolean;
   /** Whether it waits for an element, such as with BLPOP, or for the end of a pause. */
   readonly isWaiting: boolean;
@@ -93,8 +100,10 @@ export interface SessionDeps {
   readonly databases: number | undefined;
   /** Undefined: it is a node of a cluster. */
   readonly standalone: Standalone | undefined;
-  /** The sections of INFO, in order. They are only computed when a client asks. */
+  /** The sections of INFO, in order, as this process sees them. They are only computed when a client asks. */
   info(): readonly InfoSection[];
+  /** Left out where no other machine has clients of the same Redis. */
+  readonly otherReports?: OtherReports | undefined;
   /** All client connections of this process. */
   sessions(): Iterable<Session>;
   /** The one of them with this id. */

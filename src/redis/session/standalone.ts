@@ -60,13 +60,20 @@ export function standaloneInfo(
   isForReads: boolean,
 ): readonly InfoSection[] {
   const changed = ([name, value]: InfoField): InfoField => {
-    if (name === 'redis_mode') return [name, 'standalone'];
+    if (name === 'redis_mode' || name === 'server_mode') return [name, 'standalone'];
     if (name === 'cluster_enabled') return [name, 0];
     // Clients tell servers apart by it.
     return name === 'run_id' && isForReads ? [name, `${value}`.split('').reverse().join('')] : [name, value];
   };
   return sections.map(([title, fields]) => [
     title,
-    title === 'Replication' ? replicationOf(standalone, isForReads) : fields.map(changed),
+    title === 'Replication'
+      ? [
+          ...new Map([
+            ...replicationOf(standalone, isForReads),
+            ...fields.filter(([name]) => name.startsWith('repl_')),
+          ]),
+        ]
+      : fields.map(changed),
   ]);
 }

@@ -1,12 +1,17 @@
-/** What users were refused, for `ACL LOG`. The same refusal within a minute is counted and not repeated. */
+/**
+ * What users were refused, for `ACL LOG`. The same refusal within a minute is counted and not repeated.
+ *
+ * Each machine counts in a record of its own, so no count is lost when two do so at once. Records of one entry are shown as one.
+ */
 import { notAnInteger } from '../commands/errors.ts';
 import { integerOf } from '../commands/parse/integer.ts';
 import { isWord } from '../commands/parse/word.ts';
+import { NumberedLog, type LogEntry } from '../session/info/numbered-log.ts';
 import { Double, OK, Pairs, type Reply } from '../../common/reply.ts';
 
 export interface Refused {
   readonly reason: 'command' | 'key' | 'channel' | 'auth';
-  readonly context: 'toplevel' | 'multi';
+  readonly context: 'toplevel' | 'multi' | 'lua';
   /** The command, key or channel. Characters are bytes. */
   readonly object: string;
   readonly user: string;
@@ -15,14 +20,14 @@ export interface Refused {
   readonly nowMs: number;
 }
 
-interface Entry extends Refused {
+interface Entry extends Readonly<Record<'reason' | 'context' | 'object' | 'user' | 'client', string>> {
   readonly count: number;
   readonly id: number;
-  /** When it was first refused. `nowMs` is the last time. */
+  /** When it was first and last refused. */
   readonly firstMs: number;
+  readonly nowMs: number;
 }
 
-const ENTRIES_MAX = 128;
 const SHOWN = 10;
 const TOGETHER_MS = 60_000;
 
@@ -32,26 +37,51 @@ const COMPARED = 10;
 /** A key may have a kilobyte, and other arguments much more. */
 const OBJECT_BYTES_MAX = 1_024;
 
+/** A client can give itself a name of any length. */
+const CLIENT_BYTES_MAX = 4_096;
+
 export class AccessLog {
-  #entries: readonly Entry[] = [];
+  readonly log = new NumberedLog();
+  /** `acllog-max-len` */
+  entriesMax = 128;
   #nextId = 0;
-  /** Since the start, by reason. */
+  /** At this server since its start, by reason. */
   readonly counts = new Map<Refused['reason'], number>();
 
   note(refused: Refused): void {
-    const fresh = { ...refused, object: refused.object.slice(0, OBJECT_BYTES_MAX) };
+    const { log } = this;
+    const fresh = {
+      ...refused,
+      object: refused.object.slice(0, OBJECT_BYTES_MAX),
+      user: refused.user.slice(0, OBJECT_BYTES_MAX),
+      client: refused.client.slice(0, CLIENT_BYTES_MAX),
+    };
     this.counts.set(refused.reason, (this.counts.get(refused.reason) ?? 0) + 1);
-    const old = this.#entries.slice(0, COMPARED).find((entry) => isSame(entry, fresh));
-    const { count, id, firstMs } = old ?? { count: 0, id: this.#nextId, firstMs: fresh.nowMs };
-    if (old === undefined) this.#nextId += 1;
-    const entry = { ...fresh, count: count + 1, id, firstMs };
-    this.#entries = [entry, ...this.#entries.filter((one) => one !== old)].slice(0, ENTRIES_MAX);
+    const same = log.entries.slice(-COMPARED).findLast((record) => isSame(entryIn(record), fresh));
+    const id = same?.key ?? log.entries.reduce((next, { key }) => Math.max(next, key + 1), this.#nextId);
+    const own = log.entries.findLast(({ key, origin }) => key === id && origin === log.origin);
+    const { count, firstMs } = own === undefined ? { count: 0, firstMs: fresh.nowMs } : entryIn(own);
+    this.#nextId = Math.max(this.#nextId, id + 1);
+    log.add(fieldsOf({ ...fresh, id, count: count + 1, firstMs }), this.entriesMax, id);
+  }
+
+  /** The newest is first. */
+  get #entries(): readonly Entry[] {
+    const found = new Map<string, Entry>();
+    for (const entry of this.log.entries.toReversed().map(entryIn)) {
+      // Two machines may give one id to different entries at once.
+      const name = JSON.stringify([entry.id, entry.reason, entry.context, entry.object, entry.user]);
+      const newer = found.get(name);
+      const firstMs = Math.min(entry.firstMs, newer?.firstMs ?? Infinity);
+      found.set(name, { ...(newer ?? entry), count: entry.count + (newer?.count ?? 0), firstMs });
+    }
+    return [...found.values()];
   }
 
   /** `ACL LOG [count | RESET]` */
   answer([, , word]: readonly Buffer[], nowMs: number): Reply {
     if (word !== undefined && isWord(word, 'reset')) {
-      this.#entries = [];
+      this.log.reset();
       return OK;
     }
     const count = word === undefined ? SHOWN : integerOf(word);
@@ -60,7 +90,29 @@ export class AccessLog {
   }
 }
 
-const isSame = (a: Refused, b: Refused): boolean =>
+const fieldsOf = ({
+  count,
+  firstMs,
+  nowMs,
+  reason,
+  context,
+  object,
+  user,
+  client,
+}: Entry): readonly Reply[] => [
+  ...[count, firstMs, nowMs].map(Math.floor),
+  ...[reason, context, object, user, client].map((text) => Buffer.from(text)),
+];
+
+function entryIn({ key: id, fields }: LogEntry): Entry {
+  const [count = 0, firstMs = 0, nowMs = 0] = fields.filter((field) => typeof field === 'number');
+  const [reason = '', context = '', object = '', user = '', client = ''] = fields
+    .filter((field) => Buffer.isBuffer(field))
+    .map(String);
+  return { id, count, firstMs, nowMs, reason, context, object, user, client };
+}
+
+const isSame = (a: Entry, b: Refused): boolean =>
   a.reason === b.reason &&
   a.context === b.context &&
   a.object === b.object &&
@@ -74,7 +126,7 @@ const shown = (entry: Entry, nowMs: number): Reply =>
     ['context', Buffer.from(entry.context)],
     ['object', Buffer.from(entry.object, 'latin1')],
     ['username', Buffer.from(entry.user, 'latin1')],
-    ['age-seconds', new Double((nowMs - entry.nowMs) / 1_000)],
+    ['age-seconds', new Double(Math.max(0, Math.floor(nowMs) - entry.nowMs) / 1_000)],
     ['client-info', Buffer.from(entry.client)],
     ['entry-id', entry.id],
     ['timestamp-created', Math.floor(entry.firstMs)],

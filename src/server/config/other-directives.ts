@@ -39,13 +39,13 @@ export const refused: ReadonlyMap<string, Refusal> = new Map<string, Refusal>([
 
 export const passedOver: ReadonlySet<string> = new Set(
   `
-  acllog-max-len active-defrag-cycle-max active-defrag-cycle-min active-defrag-cycle-us active-defrag-ignore-bytes
+  active-defrag-cycle-max active-defrag-cycle-min active-defrag-cycle-us active-defrag-ignore-bytes
   active-defrag-max-scan-fields active-defrag-threshold-lower active-defrag-threshold-upper active-expire-effort
   activedefrag activerehashing always-show-logo aof-disable-auto-gc aof-load-corrupt-tail-max-size
   aof-rewrite-cpulist aof-rewrite-incremental-fsync aof-timestamp-enabled aof-use-rdb-preamble aof_rewrite_cpulist
   appendfsync array-slice-size array-sparse-kmax array-sparse-kmin auto-aof-rewrite-min-size
   auto-aof-rewrite-percentage bgsave-cpulist bgsave_cpulist bind-source-addr bio-cpulist bio_cpulist
-  client-query-buffer-limit cluster-allow-pubsubshard-when-down
+  cluster-allow-pubsubshard-when-down
   cluster-allow-reads-when-down cluster-allow-replica-migration cluster-announce-bus-port cluster-announce-client-ipv4
   cluster-announce-client-ipv6 cluster-announce-client-port cluster-announce-client-tls-port cluster-announce-hostname
   cluster-announce-human-nodename cluster-announce-ip cluster-announce-port cluster-announce-tls-port
@@ -56,8 +56,7 @@ export const passedOver: ReadonlySet<string> = new Set(
   cluster-slave-validity-factor cluster-slot-migration-handoff-max-lag-bytes cluster-slot-migration-log-max-len
   cluster-slot-migration-max-archived-tasks cluster-slot-migration-sync-buffer-drain-timeout
   cluster-slot-migration-write-pause-timeout cluster-slot-stats-enabled
-  commandlog-large-reply-max-len commandlog-large-request-max-len commandlog-reply-larger-than
-  commandlog-request-larger-than crash-log-enabled crash-memcheck-enabled
+  crash-log-enabled crash-memcheck-enabled
   debug-context disable-thp dual-channel-replication-enabled dynamic-hz enable-debug-assert enable-debug-command
   enable-module-command enable-protected-configs events-per-io-thread extended-redis-compatibility
   hash-seed hide-user-data-from-log hz ignore-warnings io-threads io-threads-always-active

@@ -4,7 +4,7 @@ import { Worker } from 'node:worker_threads';
 import type { DumpLoad } from '../../common/dump-load.ts';
 import { unreachable } from '../../common/invariant.ts';
 import type { Ending } from '../../common/io/process.ts';
-import type { ServerPorts } from '../../common/message/servers.ts';
+import type { DeclaredUsers, ServerPorts } from '../../common/message/servers.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { ClusterFacts, Coordination, OwnFigures } from '../../gateway/io/port.ts';
 import { decodeReply } from '../../redis/protocol/scanner.ts';
@@ -65,6 +65,10 @@ export class CoordinationThread implements Coordination {
 
   changeUsers(request: UsersRequest, by: string): Promise<string | undefined> {
     return this.#call({ kind: 'users', request, by });
+  }
+
+  adoptUsers(users: DeclaredUsers): void {
+    void this.#call({ kind: 'rewritten', users });
   }
 
   changeLibraries(change: LibrariesChange, by: string): Promise<string | undefined> {

@@ -71,6 +71,9 @@ async function answerOf(server: CoordinationServer, call: Call): Promise<string 
     }
     case 'users':
       return front.changeUsers(call.request, call.by);
+    case 'rewritten':
+      front.adoptUsers(call.users);
+      return undefined;
     case 'libraries':
       return front.changeLibraries(call.change, call.by);
     case 'dump':

@@ -95,7 +95,16 @@ export async function startMachine(setup: Setup, { file, log, ending }: MachineD
   const started = { config: parts.slave, slave, coordination, home, files, saves, machines, signal, log };
   keepClientsOut(started);
   const { host } = parts.slave;
-  applySettings(inForce, { ...slave.clients, host, log, file, home, dir: files.dir, live: saves.live });
+  applySettings(inForce, {
+    ...slave.clients,
+    host,
+    log,
+    file,
+    home,
+    coordination,
+    dir: files.dir,
+    live: saves.live,
+  });
   await openEntrances(slave.clients.server, [host, ...otherHosts], setup);
   service.started();
   writeProbeFile(parts.coordination.host, httpPort, config.tlsCert !== undefined, log);

@@ -9,6 +9,7 @@ import type { MainFile } from '../config/io/command-line.ts';
 import { RedisConf } from '../config/io/config-file.ts';
 import { redisNames, secretNames } from '../config/redis-settings.ts';
 import type { Setup } from '../config/setup.ts';
+import type { CoordinationThread } from './coordination-thread.ts';
 
 interface ShownSettingsDeps {
   readonly server: RespServer;
@@ -18,6 +19,7 @@ interface ShownSettingsDeps {
   readonly log: Log;
   readonly file: MainFile | undefined;
   readonly home: string;
+  readonly coordination: CoordinationThread;
   /** The address that it listens on if there is no `bind`. */
   readonly host: string;
   /** Where the dump is written, and the settings that say when. */
@@ -27,7 +29,19 @@ interface ShownSettingsDeps {
 
 export function applySettings(
   setup: Setup,
-  { server, settings, limitStrings, accounts, log, file, home, host, dir, live }: ShownSettingsDeps,
+  {
+    server,
+    settings,
+    limitStrings,
+    accounts,
+    log,
+    file,
+    home,
+    coordination,
+    host,
+    dir,
+    live,
+  }: ShownSettingsDeps,
 ): void {
   const { config, redis, isPlainOff, passedOver } = setup;
   const { maxclients, timeout } = redis;
@@ -68,7 +82,7 @@ export function applySettings(
   settings.passwords.areShared = config.secretFile !== undefined;
   settings.filePath = file?.path ?? '';
   if (file !== undefined)
-    settings.rewrites.attach(new RedisConf(file, { setup, home, settings, accounts, log }));
+    settings.rewrites.attach(new RedisConf(file, { setup, home, settings, accounts, coordination, log }));
 }
 
 const isIdle = (name: string): boolean => idle.some(([one]) => one === name);

@@ -2,7 +2,7 @@
 import type { CoordinationConfig } from '../../common/config/schema.ts';
 import type { DumpLoad } from '../../common/dump-load.ts';
 import type { SlaveId } from '../../common/ids.ts';
-import type { ServerPorts } from '../../common/message/servers.ts';
+import type { DeclaredUsers, ServerPorts } from '../../common/message/servers.ts';
 import type { ClusterFacts, OwnFigures } from '../../gateway/io/port.ts';
 import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
 import type { Refused } from '../../redis/users/access-log.ts';
@@ -18,6 +18,8 @@ export interface ThreadData {
 export type Call =
   | { readonly kind: 'admin'; readonly words: readonly string[]; readonly by: string }
   | { readonly kind: 'users'; readonly request: UsersRequest; readonly by: string }
+  /** What the configuration says of them after CONFIG REWRITE. */
+  | { readonly kind: 'rewritten'; readonly users: DeclaredUsers }
   | { readonly kind: 'libraries'; readonly change: LibrariesChange; readonly by: string }
   | { readonly kind: 'dump'; readonly change: DumpLoad }
   /** The answer is `yes` if the other servers could lead the cluster without this one. */

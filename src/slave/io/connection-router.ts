@@ -9,6 +9,7 @@
  */
 import type { Input, Output } from '../../common/wire/in-place.ts';
 import type { Request, RespConnection, RespHandler } from '../../redis/protocol/io/server.ts';
+import type { ServersShare } from '../../redis/session/io/process-info.ts';
 import { isGreeting } from '../serving/commands/greeting.ts';
 
 /** Who serves a connection. `isNew`: it has sent nothing yet. */
@@ -26,6 +27,8 @@ export class ConnectionRouter implements RespHandler {
   #early: Set<RespConnection> | undefined;
   readonly #clients = new Map<RespConnection, RoutedClient>();
   #isDismissing = false;
+  /** Of the connections of servers that have closed. */
+  readonly #ofClosed = { accepted: 0, read: 0, written: 0 };
 
   constructor(slave: RespHandler) {
     this.#slave = slave;
@@ -64,6 +67,13 @@ export class ConnectionRouter implements RespHandler {
     return [...this.#clients].some(([connection, { isServer }]) => !isServer && connection.pending > 0);
   }
 
+  /** How many of the connections and bytes since the start were those of other servers. */
+  get ofServers(): ServersShare {
+    const sum = { ...this.#ofClosed };
+    for (const [connection, { isServer }] of this.#clients) if (isServer) addConnection(sum, connection);
+    return sum;
+  }
+
   opened(connection: RespConnection): void {
     this.#lead(connection, this.#dispatcherFor(connection));
     if (this.#isDismissing) connection.closeAfterReplies();
@@ -100,6 +110,7 @@ export class ConnectionRouter implements RespHandler {
 
   closed(connection: RespConnection): void {
     const client = this.#clients.get(connection);
+    if (client?.isServer === true) addConnection(this.#ofClosed, connection);
     this.#clients.delete(connection);
     this.#early?.delete(connection);
     client?.dispatcher.closed(connection);
@@ -109,4 +120,10 @@ export class ConnectionRouter implements RespHandler {
     this.#clients.set(connection, { dispatcher, isNew: !isServer, isServer });
     dispatcher.opened(connection);
   }
+}
+
+function addConnection(sum: ServersShare, { traffic }: RespConnection): void {
+  sum.accepted += 1;
+  sum.read += traffic.read;
+  sum.written += traffic.written;
 }

@@ -1,14 +1,11 @@
 /** What INFO says about a slave, besides what it says about every process. */
 import { evictionSections, type InfoSection, keyspaceSection } from '../../redis/session/info/info.ts';
-import { now } from '../../common/io/clock.ts';
-import type { Keyspace } from '../../common/database-counts.ts';
-import { ownedKeys } from '../serving/scan.ts';
-import type { State } from '../state.ts';
+import { IS_MASTER } from '../../redis/session/info/merged-info.ts';
+import { wallNow } from '../../common/io/clock.ts';
+import { dataBytesOf, KeyspaceFigures } from '../serving/keyspace-figures.ts';
+import { replicasOf, type State } from '../state.ts';
 import { leftoverRecordsOf } from '../replication/leftovers.ts';
-
-/** Each key that is not in the tables' store yet must be looked up. If they are many, a count is good for some time. */
-const UNSTORED_KEYS_MAX = 1_000;
-const COUNTED_EVERY_MS = 100;
+import type { Replica } from '../replication/replica.ts';
 
 /** What the client server knows. */
 export interface ClientFigures {
@@ -20,10 +17,11 @@ export interface ClientFigures {
 
 export class SlaveInfo {
   readonly #state: State;
-  #keyspace: { readonly counts: Keyspace; readonly at: number } = { counts: [], at: -Infinity };
+  readonly #keyspace: KeyspaceFigures;
 
   constructor(state: State) {
     this.#state = state;
+    this.#keyspace = new KeyspaceFigures(state);
   }
 
   sections({ pending, readsAsFollower, readPort }: ClientFigures): readonly InfoSection[] {
@@ -42,8 +40,24 @@ export class SlaveInfo {
           ['vetoes_writes', host.isVetoing ? 1 : 0],
         ],
       ],
-      keyspaceSection(this.#countKeys()),
     ];
+  }
+
+  /** Of the partitions that it owns. */
+  get keyspace(): InfoSection {
+    return keyspaceSection(this.#keyspace.of(this.#owned, wallNow()));
+  }
+
+  /** Where the cluster is one Redis. A follower counts its own replica, which stands in while the master is silent. */
+  get ofOneRedis(): readonly InfoSection[] {
+    const { replicas, view, config } = this.#state;
+    const [replica] = replicas;
+    const isMember = view?.configurations[0]?.members.some(({ slave }) => slave === config.self.slave);
+    const keys =
+      replica === undefined || isMember !== true
+        ? []
+        : [keyspaceSection(this.#keyspace.of([replica], wallNow()))];
+    return [['Piazza', [[IS_MASTER, this.#owned.length]]], ...keys];
   }
 
   /** Its own share of `maxmemory`, and what it has counted of keys. */
@@ -51,19 +65,13 @@ export class SlaveInfo {
     const { maxmemory, share, host, replicas } = this.#state;
     // Of one that owns nothing, 0 would say that there is no bound.
     const bytes = share === undefined || share.bytes === 0 ? maxmemory.bytes : share.bytes;
-    return evictionSections({ ...maxmemory, bytes }, share?.usedBytes, (count) =>
+    const sections = evictionSections({ ...maxmemory, bytes }, share?.usedBytes, (count) =>
       count === 'leftoverRecords' ? leftoverRecordsOf(replicas) : host[count],
     );
+    return [['Memory', [['used_memory_dataset', dataBytesOf(this.#owned)]]], ...sections];
   }
 
-  #countKeys(): Keyspace {
-    const at = now();
-    const unstored = this.#state.replicas.reduce(
-      (sum, one) => sum + (one?.table.memtables.uncounted ?? 0),
-      0,
-    );
-    if (unstored <= UNSTORED_KEYS_MAX || at - this.#keyspace.at >= COUNTED_EVERY_MS)
-      this.#keyspace = { counts: ownedKeys(this.#state), at };
-    return this.#keyspace.counts;
+  get #owned(): readonly Replica[] {
+    return replicasOf(this.#state).filter(({ role }) => role.kind === 'owner');
   }
 }

@@ -260,20 +260,4 @@ describe('the subscribers', () => {
     world.say(anna, 'SUBSCRIBE', 'a');
     expect(anna.heard().at(-1)).to.equal('*3 $9 subscribe $1 a :65536');
   });
-
-  it('sees after MONITOR what others ask, and no password', () => {
-    world.say(anna, 'MONITOR');
-    expect(anna.heard()).to.deep.equal(['+OK']);
-    world.say(berta, 'SET', 'colour', 'och"re\n\x00');
-    world.say(berta, 'AUTH', 'secret');
-    world.say(berta, 'CONFIG', 'GET', '*');
-    const from = '+1767225600.123000 [0 127.0.0.1:50000]';
-    expect(anna.heard()).to.deep.equal([
-      `${from} "SET" "colour" "och\\"re\\n\\x00"`,
-      `${from} "AUTH" "(redacted)"`,
-    ]);
-    world.say(anna, 'RESET');
-    world.say(berta, 'GET', 'colour');
-    expect(anna.heard(), 'not even its own RESET').to.deep.equal([]);
-  });
 });

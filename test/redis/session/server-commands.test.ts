@@ -15,7 +15,7 @@ describe('the small commands about a server', () => {
       'SCRIPT SHOW abc': '-NOSCRIPT No matching script.',
       'COMMAND GETKEYSANDFLAGS SET a 1': '*1 *2 $1 a *2 +OW +update',
       'COMMAND GETKEYSANDFLAGS COPY a b': '*2 *2 $1 a *2 +RO +access *2 $1 b *2 +OW +update',
-      'COMMANDLOG LEN large-reply': '-ERR large requests and replies are not logged: use the type slow',
+      'COMMANDLOG LEN large-reply': ':0',
     };
     for (const [line, reply] of Object.entries(table)) expect(wireOf(line), line).to.equal(reply);
   });

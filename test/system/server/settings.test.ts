@@ -41,6 +41,8 @@ describe('the settings of three machines', function () {
   this.timeout(120_000);
   let servers: readonly [PiazzaServer, PiazzaServer, PiazzaServer];
 
+  const LOGIN = ['AUTH', 'a "b"'];
+
   before(async () => {
     servers = piazzaServers(3) as typeof servers;
     for (const server of servers) {
@@ -81,14 +83,15 @@ describe('the settings of three machines', function () {
     expect([a, b].map(textOf)).to.deep.equal([expected, expected]);
     await Promise.all([a.kill(), b.kill()]);
     await Promise.all(servers.map((server) => server.start()));
-    const shown = (): Promise<readonly string[]> => atAll(['AUTH', 'a "b"'], get('timeout', 'requirepass'));
+    const shown = (): Promise<readonly string[]> => atAll(LOGIN, get('timeout', 'requirepass'));
     await until('all agree', async () =>
       (await shown()).every((one) => one === 'requirepass,a "b",timeout,78'),
     );
     expect(textOf(c)).to.equal(expected);
     expect(await atAll(get('requirepass'))).to.deep.equal(thrice('NOAUTH Authentication required.'));
-    expect(await ask(b, ['AUTH', 'a "b"'], set('requirepass', ''), REWRITE)).to.equal('OK');
     await untilHealthy(servers);
+    // The next test restarts a machine, which must not bring the password back.
+    expect(await ask(b, LOGIN, set('requirepass', ''), REWRITE)).to.equal('OK');
   });
 
   it('leave alone what was edited after the REWRITE', async () => {

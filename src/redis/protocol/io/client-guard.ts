@@ -1,6 +1,13 @@
 /** Keeps the clients of a server to the limits that an operator has set (`../client-limits.ts`). Servers of the cluster have none. */
 import { SERVER } from '../../users/user.ts';
-import { type ClientLimits, evictedAmong, type Limited, needsLooks, SoftLimits } from '../client-limits.ts';
+import {
+  type ClientLimits,
+  type Dismissals,
+  evictedAmong,
+  type Limited,
+  needsLooks,
+  SoftLimits,
+} from '../client-limits.ts';
 import type { Holder } from '../holdings.ts';
 import type { ConnectionLimits } from './shared.ts';
 
@@ -9,19 +16,15 @@ const LOOK_MS = 250;
 
 const NONE = { hardBytes: Infinity, softBytes: Infinity, softMs: 0 };
 
-const OVER_LIMIT = 'it leaves more unread than client-output-buffer-limit allows';
+const NO_LOG = { bytes: Infinity, entriesMax: 0 };
 
-/** How many clients were cut off since the start: for `maxmemory-clients`, and for their output. */
-export interface Dismissals {
-  evicted: number;
-  overLimit: number;
-}
+const OVER_LIMIT = 'it leaves more unread than client-output-buffer-limit allows';
 
 const isServer = ({ user, open }: Holder): boolean => user === SERVER || open.isForMany;
 
 export class ClientGuard<One extends Holder & Limited> {
   limits: ClientLimits;
-  readonly dismissals: Dismissals = { evicted: 0, overLimit: 0 };
+  readonly dismissals: Dismissals = { evicted: 0, overLimit: 0, overInputLimit: 0 };
   readonly #clients: Iterable<One>;
   readonly #cut: (client: One, why: string) => void;
   readonly #soft = new SoftLimits<One>();
@@ -36,6 +39,9 @@ export class ClientGuard<One extends Holder & Limited> {
   ) {
     this.limits = {
       slowMs,
+      largeRequests: NO_LOG,
+      largeReplies: NO_LOG,
+      inputBytesMax: Infinity,
       normal: NONE,
       pubsub: { ...NONE, hardBytes: pushedBytesMax },
       bytesMax: Infinity,
@@ -62,6 +68,13 @@ export class ClientGuard<One extends Holder & Limited> {
     if (client.unreadBytes < hardBytes || isServer(client)) return false;
     this.cutForOutput(client, OVER_LIMIT);
     return true;
+  }
+
+  /** To be called when its input has grown, unless that waits only because the server is busy. */
+  checkInput(client: One): void {
+    if (client.inputBytes <= this.limits.inputBytesMax || isServer(client)) return;
+    this.dismissals.overInputLimit += 1;
+    this.#cut(client, 'it has sent more than client-query-buffer-limit allows');
   }
 
   cutForOutput(client: One, why: string): void {

@@ -4,7 +4,7 @@
  *     clients                   by this server's certificate, if it has one (`certificate.ts`)
  *     servers of the cluster    by the secret that they share (`cluster-secret.ts`)
  */
-import { constants } from 'node:crypto';
+import { constants, X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls';
 
@@ -76,6 +76,8 @@ export class ClientTls implements Encryption {
   readonly #context: SecureContextOptions;
   readonly #othersContext: SecureContextOptions;
   #certificate: Certificate | undefined;
+  /** The certificate that it shows, and that of the authority of its clients, if it has them. */
+  certificates: Readonly<Partial<Record<'server' | 'ca', X509Certificate | undefined>>> = {};
 
   /** @throws an Error with a message for a person if the certificate cannot be used. */
   constructor(secret: ClusterSecret, settings: TlsSettings, log: Log) {
@@ -123,6 +125,7 @@ export class ClientTls implements Encryption {
     this.#server.setSecureContext({ ...this.#context, ...certificate });
     for (const other of this.#others) other.setSecureContext({ ...this.#othersContext, ...certificate });
     this.#certificate = certificate;
+    this.certificates = { server: firstIn(certificate.cert), ca: firstIn(certificate.ca) };
     this.expiresAt = expiryOf(certificate);
   }
 
@@ -155,3 +158,12 @@ export const clientTlsOf = (
 
 /** OpenSSL's own phrase, such as "no shared cipher", without numbers around it. */
 const whyOf = (error: Error & { readonly reason?: string }): string => error.reason ?? error.message;
+
+/** OpenSSL takes a file of authorities in which it finds none. */
+function firstIn(file: Buffer | undefined): X509Certificate | undefined {
+  try {
+    return file && new X509Certificate(file);
+  } catch {
+    return undefined;
+  }
+}

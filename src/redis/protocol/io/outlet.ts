@@ -38,6 +38,8 @@ export class Outlet {
   readonly #backlog = new Backlog();
   /** Nothing more is written after this. */
   isEnding = false;
+  /** Since the connection began. */
+  writtenBytes = 0;
   #cut: NodeJS.Timeout | undefined;
 
   constructor(socket: ClientSocket, writer: RespWriter, accounts: Accounts) {
@@ -67,6 +69,7 @@ export class Outlet {
       const waiting = this.#socket.waitingBytes;
       if (this.hasBacklog || Math.max(size, waiting) >= SENDING_BYTES_MAX) this.#backlog.add(pieces);
       else this.#socket.write(pieces);
+      this.writtenBytes += size;
       this.#accounts.traffic.written += size;
       this.#accounts.holdings.answered(size);
     }

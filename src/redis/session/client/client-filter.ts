@@ -1,5 +1,6 @@
-/** The filters of CLIENT LIST and CLIENT KILL. A client must pass all of them; of a filter that is repeated, the last counts. */
+/** The filters of CLIENT LIST and CLIENT KILL. A client must pass all of them; of a filter that is repeated, the last counts, but ids add up. */
 import { hostIn } from '../../../common/address.ts';
+import { noteProgress } from '../../../common/progress.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure } from '../../../common/reply.ts';
 import { echoing, syntaxError, textOf } from '../../commands/errors.ts';
@@ -98,11 +99,14 @@ const FILTERS: ReadonlyMap<string, Filter> = new Map([
 
 export function filterOf(words: readonly Buffer[], asking: Asking): Test | Failure {
   const tests = new Map<string, Test>();
+  const ids = new Map<string, Set<number>>();
   for (let at = 0; at < words.length;) {
     const given = textOf(words[at]).toLowerCase();
     const name = given.replace(/^not-/, '');
     const values = name === 'id' ? numbersFrom(words, at + 1) : words.slice(at + 1, at + 2);
-    const test = at + 1 < words.length ? testOf(name, values, asking, name !== given) : syntaxError;
+    const known = ids.get(given) ?? new Set();
+    if (name === 'id') ids.set(given, known);
+    const test = name === 'id' ? idTestOf(values, known) : testOf(name, values, asking, name !== given);
     if (test instanceof Failure) return test;
     tests.set(given, name === given ? test : (session) => !test(session));
     at += 1 + values.length;
@@ -111,13 +115,22 @@ export function filterOf(words: readonly Buffer[], asking: Asking): Test | Failu
   return (session) => all.every((test) => test(session));
 }
 
-function testOf(name: string, values: readonly Buffer[], asking: Asking, isNot: boolean): Test | Failure {
-  if (name !== 'id')
-    return (isNot ? NEGATABLE : FILTERS).get(name)?.(values[0] ?? EMPTY, asking, isNot) ?? syntaxError;
+function testOf(name: string, [value]: readonly Buffer[], asking: Asking, isNot: boolean): Test | Failure {
+  const filter = (isNot ? NEGATABLE : FILTERS).get(name);
+  return filter === undefined || value === undefined ? syntaxError : filter(value, asking, isNot);
+}
+
+/** Adds these ids to `ids`, which has those of the same filter so far. */
+function idTestOf(values: readonly Buffer[], ids: Set<number>): Test | Failure {
   // An ID without any must not select every client.
   if (values.length === 0) return syntaxError;
-  const ids = new Set(values.map((value) => Number(integerOf(value))));
-  return [...ids].some((id) => id <= 0) ? badId : ({ id }) => ids.has(id);
+  for (const value of values) {
+    noteProgress();
+    const id = Number(integerOf(value));
+    if (id <= 0) return badId;
+    ids.add(id);
+  }
+  return ({ id }) => ids.has(id);
 }
 
 /** Up to the first word that is none. */

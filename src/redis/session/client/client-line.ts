@@ -1,10 +1,11 @@
 /**
- * A client in one line, for CLIENT LIST, CLIENT INFO and ACL LOG: the fields of Redis 7.0 in its order, then what newer
- * versions and Piazza add. Libraries fail if one of them is missing.
+ * A client in one line, for CLIENT LIST, CLIENT INFO and ACL LOG: the fields of Valkey 9.1 in its order.
+ * Libraries fail if one of them is missing.
  *
  * Some fields are always the same: sockets have no number here (`fd`), and a client's buffers have no spare room and no
  * parts of a fixed size (`qbuf-free`, `rbs`, `rbp`, `obl`).
  */
+import { textOf } from '../../commands/errors.ts';
 import type { Session, Standing } from '../session.ts';
 
 export function describe(session: Session, standing: Standing, nowMs: number): string {
@@ -21,11 +22,13 @@ export function describe(session: Session, standing: Standing, nowMs: number): s
     ['age', secondsSince(session.openedAtMs, nowMs)],
     ['idle', secondsSince(session.lastActiveAtMs, nowMs)],
     ['flags', flagsOf(session, standing)],
+    ['capa', session.takesRedirects === true ? 'r' : ''],
     ['db', session.database],
     ['sub', channels],
     ['psub', patterns],
     ['ssub', shardChannels],
     ['multi', queued ?? -1],
+    ['watch', standing.watched],
     ['qbuf', inputBytes],
     ['qbuf-free', 0],
     ['argv-mem', 0],
@@ -44,10 +47,17 @@ export function describe(session: Session, standing: Standing, nowMs: number): s
     ['resp', session.protocol],
     ['lib-name', session.libName],
     ['lib-ver', session.libVersion],
-    ['tot-cmds', session.commandCount],
+    ['tot-net-in', session.traffic.read],
+    ['tot-net-out', session.traffic.written],
+    ['tot-cmds', Math.max(0, session.commandCount - session.pending)],
   ];
   return fields.map(([field, value]) => `${field}=${value}`).join(' ');
 }
+
+/** For a client of which only the user and the command are known. It has the numbers that libraries need. */
+export const describeUnknown = (user: string, [command]: readonly Buffer[]): string =>
+  'id=0 addr=?:0 laddr=?:0 fd=-1 name= age=0 idle=0 flags=N db=0 sub=0 psub=0 ssub=0 multi=-1 qbuf=0 qbuf-free=0 ' +
+  `argv-mem=0 multi-mem=0 obl=0 oll=0 omem=0 tot-mem=0 events=r cmd=${textOf(command).toLowerCase()} user=${user}`;
 
 /** The clock may have been set back in the meantime. */
 const secondsSince = (thenMs: number, nowMs: number): number =>

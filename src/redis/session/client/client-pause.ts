@@ -40,6 +40,9 @@ interface Command {
 /** The longest pause, so that a typing error does not block clients for years. */
 const PAUSE_MS_MAX = 24 * 3_600_000;
 
+/** Redis may pass these on to its replicas, although they are no writes. */
+const MAY_REPLICATE: readonly string[] = ['publish', 'spublish', 'pfcount'];
+
 export class ClientPause {
   readonly #deps: ClientPauseDeps;
   readonly #scripts: KnownScripts;
@@ -97,7 +100,7 @@ export class ClientPause {
   #mayChange(command: Command): boolean {
     const { kind, flags, name } = command.spec;
     if (kind === 'write') return !(isScript(command.spec) && hasNoWrites(command.args, this.#scripts));
-    return flags.includes('write') || name === 'publish' || name === 'spublish';
+    return flags.includes('write') || MAY_REPLICATE.includes(name);
   }
 
   /** `CLIENT PAUSE ms [WRITE | ALL]`. If there are two pauses, the longer time and the stricter mode apply. */

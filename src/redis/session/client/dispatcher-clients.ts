@@ -2,7 +2,6 @@
 import { type Failure, OK } from '../../../common/reply.ts';
 import type { CommandSpec } from '../../commands/registry.ts';
 import { type Client, type DispatcherConnection, type DispatcherOptions, isFromServer } from '../role.ts';
-import { preparePasswordChange } from '../config/config-command.ts';
 import { save } from '../saving.ts';
 import { shutdown } from '../shutdown.ts';
 import { sync } from '../sync.ts';
@@ -41,9 +40,7 @@ export function takeOverBy(
   { spec, args }: Queued,
   options: DispatcherOptions,
 ): boolean {
-  const refusal = preparePasswordChange({ spec, args }, options.configuration);
-  if (refusal !== undefined) connection.reply(refusal);
-  else if (spec.name === 'shutdown') shutdown(connection, args, options);
+  if (spec.name === 'shutdown') shutdown(connection, args, options);
   else if (spec.name === 'save') save(connection, options.saving);
   else if (spec.name === 'sync') sync(connection, options.sendRdb);
   else return false;

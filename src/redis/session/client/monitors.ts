@@ -1,22 +1,21 @@
 /**
- * MONITOR: the clients that see the commands of all others. A command is shown by the machine whose client has sent it, which
- * sends the line to those machines that have said that they have monitors.
+ * MONITOR: the clients that see the commands of all others. A command is shown by the machine whose client has sent it
+ * (`monitor-feed.ts`), which sends the line to those machines that have said that they have monitors.
  *
  * | item | value |
  * | --- | --- |
  * | `monitors` | `yes` while the sender has any |
- * | `seen` | a line, in RESP |
+ * | `seen` | some lines, in RESP |
  * | `unseen` | none: the receiver was too slow for a line. It disconnects its monitors, as it does those that do not read |
  */
-import { Simple } from '../../../common/reply.ts';
-import { encodeReply } from '../../protocol/writer.ts';
+import { isList, type Reply } from '../../../common/reply.ts';
 import { type Item, itemOf } from '../../pubsub/frames.ts';
 import type { PubSub } from '../../pubsub/pubsub.ts';
-import { monitorLine, type Seen } from '../info/monitor-line.ts';
 import type { Session } from '../session.ts';
+import { ScriptTraces, traceNameOf } from './script-traces.ts';
 
-/** No connection takes a longer line, and it could be too long for a string. */
-const COMMAND_BYTES_MAX = 64 << 20;
+/** The machine that has just run a script answers at once, unless the next one takes long. */
+const TRACE_WAIT_MS = 10_000;
 
 export class Monitors {
   /** Whether other machines hear of these monitors. */
@@ -25,6 +24,7 @@ export class Monitors {
   readonly #own = new Set<Session>();
   /** The other machines that have some. */
   readonly #machines = new Set<string>();
+  readonly #traces = new ScriptTraces();
 
   constructor(pubsub: PubSub) {
     this.#pubsub = pubsub;
@@ -52,16 +52,37 @@ export class Monitors {
     if (this.#own.delete(client)) this.#announce();
   }
 
-  show(seen: Seen): void {
-    if (seen.args.reduce((sum, { length }) => sum + length, 0) > COMMAND_BYTES_MAX) return this.#skip();
-    const line = monitorLine(seen);
-    if (line === undefined) return;
-    const bytes = encodeReply(new Simple(line), 2);
+  /** `nowMs`: milliseconds since 1970. */
+  show(lines: readonly string[], nowMs: number): void {
+    if (lines.length === 0) return;
+    const time = (nowMs / 1_000).toFixed(6);
+    const bytes = Buffer.from(lines.map((line) => `+${time} ${line}\r\n`).join(''));
     for (const monitor of this.#own) monitor.push(bytes);
     const { machines } = this.#pubsub;
     for (const machine of this.#machines)
       if (machines.isCongested(machine)) this.#cutOffAt(machine);
       else machines.tell(machine, { ...itemOf('seen'), value: bytes });
+  }
+
+  /** A script has run at this machine, and has called the commands of these lines. */
+  keepTrace(args: readonly Buffer[], lines: readonly string[], nowMs: number): void {
+    if (!this.#traces.keep(traceNameOf(args), lines, nowMs)) this.skip();
+  }
+
+  /** `then` gets no lines if that script has not run, or its machine has died since. */
+  fetchTrace(args: readonly Buffer[], then: (lines: readonly string[]) => void): void {
+    const name = traceNameOf(args);
+    const own = this.#traces.take(name);
+    if (own !== undefined || !this.isShared) return then(own ?? []);
+    const words = ['trace', name].map((word) => Buffer.from(word));
+    this.#pubsub.machines.ask({ words, waitMs: TRACE_WAIT_MS, isConclusive: isList }, ({ answers }) =>
+      then((answers.find(isList) ?? []).filter((line) => Buffer.isBuffer(line)).map(String)),
+    );
+  }
+
+  /** The answer to another machine that fetches one. */
+  traceNamed(name: string): Reply {
+    return this.#traces.take(name)?.map((line) => Buffer.from(line)) ?? 0;
   }
 
   heard({ kind, value }: Item, machine: string): void {
@@ -73,14 +94,16 @@ export class Monitors {
 
   lost(machine: string): void {
     this.#machines.delete(machine);
+    if (!this.areAny) this.#traces.clear();
   }
 
   #announce(): void {
+    if (!this.areAny) this.#traces.clear();
     if (this.isShared) this.#pubsub.mesh.share(this.item);
   }
 
-  /** No monitor misses a command without noticing. */
-  #skip(): void {
+  /** Something is too long to be shown. No monitor misses a command without noticing. */
+  skip(): void {
     this.#cutOff();
     for (const machine of this.#machines) this.#cutOffAt(machine);
   }

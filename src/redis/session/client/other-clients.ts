@@ -3,7 +3,7 @@
  * its user's rights, and then the others are asked to run it too.
  *
  *     CLIENT LIST, KILL, UNBLOCK, PAUSE, UNPAUSE ─► here ─► at the others ─► one reply (`client-questions.ts`)
- *     INFO, CLIENT TRACKING … REDIRECT, EXEC     ─► the others are asked what it must know ─► here
+ *     INFO and logs, TRACKING … REDIRECT, EXEC   ─► the others are asked what it must know ─► here
  *
  * The client's later commands wait meanwhile. `own-clients.ts` answers such questions.
  */
@@ -12,6 +12,7 @@ import { Failure, isList, type Reply } from '../../../common/reply.ts';
 import { isWord } from '../../commands/parse/word.ts';
 import type { Machines, Outcome } from '../../pubsub/machines.ts';
 import { Receipt } from '../../pubsub/receipt.ts';
+import { reportNeededBy, resetQuestionOf } from '../info/reporting-commands.ts';
 import type { Client, DispatcherConnection, Finish } from '../role.ts';
 import { redirectIn } from '../tracking/tracking-options.ts';
 import type { Queued } from '../transactions/transaction.ts';
@@ -24,10 +25,7 @@ import {
   spreadOf,
   unanswered,
 } from './client-questions.ts';
-import { type ClientCounts, countsIn, type OwnClientsDeps, OwnClients, wordsOf } from './own-clients.ts';
-
-/** Health checks send INFO. A machine that takes longer counts with its last figures. */
-const INFO_WAIT_MS = 100;
+import { type OwnClientsDeps, OwnClients, wordsOf } from './own-clients.ts';
 
 /** Each costs a question to every machine, and all answers are kept until the transaction has run. More abort it. */
 const IN_TRANSACTION_MAX = 64;
@@ -45,13 +43,6 @@ const isSubcommand = ({ args }: Queued, name: string): boolean => isWord(args[1]
 const isTracking = (command: Queued): boolean =>
   command.spec.name === 'client' && isSubcommand(command, 'tracking');
 
-const showsClients = (command: Queued): boolean =>
-  command.spec.name === 'info' &&
-  (command.args.length === 1 ||
-    command.args.some((word) =>
-      ['clients', 'default', 'all', 'everything'].some((one) => isWord(word, one)),
-    ));
-
 export class OtherClients {
   readonly own: OwnClients;
   readonly #machines: Machines;
@@ -67,11 +58,6 @@ export class OtherClients {
     this.own = new OwnClients(dispatcher);
   }
 
-  /** Of all other machines together, when they were last asked. */
-  get counts(): ClientCounts {
-    return this.own.countsElsewhere;
-  }
-
   /** Holds the client back, or refuses the command, and returns true if the others must be asked first. */
   holds(client: Client, command: Queued): boolean {
     const { connection, transaction } = client;
@@ -85,9 +71,13 @@ export class OtherClients {
 
   /** Answers the command and returns true if it concerns the others. `here` runs it at this machine. */
   takes(connection: DispatcherConnection, command: Queued, here: () => Reply): boolean {
-    if (showsClients(command)) {
+    const needed = reportNeededBy(command);
+    if (needed !== undefined) {
       const answer = deferring(connection);
-      this.#count(() => answer(here()));
+      this.own.reports.refresh(needed === 'details', () => {
+        const reply = here();
+        this.#spreadReset(command, () => answer(reply));
+      });
       return true;
     }
     const isRewrite = command.spec.name === 'config' && isSubcommand(command, 'rewrite');
@@ -107,7 +97,7 @@ export class OtherClients {
    * part. It cannot be changed any more by then, so if one is silent the connection breaks, which means the same as `UNCERTAIN`.
    */
   finishOf(connection: DispatcherConnection, all: readonly Queued[], finish: Finish): Finish {
-    if (!all.some(isSpread)) return finish;
+    if (!all.some((one) => isSpread(one) || resetQuestionOf(one) !== undefined)) return finish;
     const release = connection.withhold(0);
     return (theirs) => {
       const reply = finish(theirs);
@@ -121,6 +111,10 @@ export class OtherClients {
   /** The receipt counts the silent machines. */
   #complete(command: Queued, own: Reply, receipt: Receipt): Reply {
     const spread = spreadIn(command);
+    if (spread === undefined) {
+      receipt.expect();
+      this.#spreadReset(command, () => receipt.settle(0));
+    }
     if (spread === undefined || isFinal(spread, own)) return own;
     const foreseen = this.#foreseen.get(command) ?? NOBODY;
     if (isSubcommand(command, 'list')) return spread.merged(own, foreseen);
@@ -134,15 +128,18 @@ export class OtherClients {
     this.#machines.ask({ ...spread, words }, then);
   }
 
-  #count(then: () => void): void {
-    const onAnswer = (answer: Reply, machine: string): void => this.own.counted(machine, countsIn(answer));
-    this.#machines.ask({ words: wordsOf('counts'), waitMs: INFO_WAIT_MS, skipsLate: true, onAnswer }, then);
+  /** A machine that is silent resets its counts when the question reaches it. */
+  #spreadReset(command: Queued, then: () => void): void {
+    const words = resetQuestionOf(command);
+    if (words === undefined) then();
+    else this.#machines.ask({ words, waitMs: LIST_WAIT_MS }, then);
   }
 
   #foresee({ connection, transaction }: Client): boolean {
     const { queued } = transaction;
     const spread = queued.filter((command) => isSpread(command) || isTracking(command));
-    const hasInfo = queued.some(showsClients);
+    const needed = queued.map(reportNeededBy);
+    const hasInfo = needed.some((one) => one !== undefined);
     if (spread.length > IN_TRANSACTION_MAX) transaction.spoil();
     if (spread.length > IN_TRANSACTION_MAX || (spread.length === 0 && !hasInfo)) return false;
     const receipt = new Receipt();
@@ -155,7 +152,7 @@ export class OtherClients {
       });
     }
     if (hasInfo) receipt.expect();
-    if (hasInfo) this.#count(settle);
+    if (hasInfo) this.own.reports.refresh(needed.includes('details'), settle);
     if (receipt.isDone) return false;
     connection.holdBack();
     receipt.whenDone(() => this.#letGo(connection, undefined));

@@ -5,8 +5,10 @@
  * | question | answer |
  * | --- | --- |
  * | `client version subcommand …` | that of CLIENT. `version`: that of the asker's pause |
- * | `counts` | the numbers of connected, blocked and tracking clients |
+ * | `counts sections`, `counts details` | its report (`info/other-reports.ts`). Its new entries of logs are sent first |
+ * | `reset-counts`, `reset-spikes event …` | OK, after CONFIG RESETSTAT or LATENCY RESET here |
  * | `rewritten` | OK, or the error of the last CONFIG REWRITE here |
+ * | `trace name` | the lines for MONITOR of a script that has run here (`script-traces.ts`), or 0 |
  * | `is-blocked id` | 1 or 0 |
  * | `target id` | 1 if the client is here. It is then sent invalidations (`tracking/redirects.ts`) |
  *
@@ -14,71 +16,49 @@
  * which has missed the end of a pause does not bring it back.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
-import { Failure, isList, OK, type Reply } from '../../../common/reply.ts';
+import { Failure, OK, type Reply } from '../../../common/reply.ts';
+import { textOf } from '../../commands/errors.ts';
 import { isWord } from '../../commands/parse/word.ts';
 import type { Subscribers } from '../../pubsub/subscribers.ts';
 import { type Item, itemOf, numberIn } from '../../pubsub/frames.ts';
 import { type Participant, slaveIn } from '../../pubsub/machines.ts';
 import type { PubSub } from '../../pubsub/pubsub.ts';
 import { rewriteFailure } from '../config/rewrites.ts';
+import { answerWith, OtherReports } from '../info/other-reports.ts';
+import { SharedLogs } from '../info/shared-logs.ts';
+import { ownReport, resetCounts } from '../info/whole-info.ts';
 import type { SessionDeps } from '../session.ts';
 import { Redirects } from '../tracking/redirects.ts';
 import { aboutOthers } from './client-commands.ts';
-
-export interface ClientCounts {
-  readonly connected: number;
-  readonly blocked: number;
-  readonly tracking: number;
-}
 
 /** What it uses of `dispatcher.ts`. */
 export interface OwnClientsDeps extends SessionDeps {
   readonly pubsub: PubSub;
   readonly subscribers: Subscribers;
-  readonly counts: ClientCounts;
 }
-
-export const NO_CLIENTS: ClientCounts = { connected: 0, blocked: 0, tracking: 0 };
 
 const unknownQuestion = new Failure('ERR another machine does not support this: upgrade it first');
 
 export const wordsOf = (...words: readonly string[]): readonly Buffer[] =>
   words.map((word) => Buffer.from(word));
 
-export function countsIn(answer: Reply): ClientCounts {
-  const numbers = isList(answer) ? answer.filter((one) => typeof one === 'number') : [];
-  const [connected = 0, blocked = 0, tracking = 0] = numbers;
-  return { connected, blocked, tracking };
-}
-
-export const together = (a: ClientCounts, b: ClientCounts): ClientCounts => ({
-  connected: a.connected + b.connected,
-  blocked: a.blocked + b.blocked,
-  tracking: a.tracking + b.tracking,
-});
-
 const isAboutPause = (word: Buffer = EMPTY): boolean => isWord(word, 'pause') || isWord(word, 'unpause');
 
 export class OwnClients implements Participant {
   readonly redirects: Redirects;
   readonly #dispatcher: OwnClientsDeps;
-  readonly #counts = new Map<string, ClientCounts>();
+  readonly reports: OtherReports;
+  readonly #logs: SharedLogs;
   #pauseVersion = 0;
 
   constructor(dispatcher: OwnClientsDeps) {
     this.#dispatcher = dispatcher;
     this.redirects = new Redirects(dispatcher.pubsub.machines, dispatcher.tracking);
+    this.reports = new OtherReports(dispatcher.pubsub.machines);
+    this.#logs = sharedLogsOf(dispatcher);
     dispatcher.tracking.remoteTargetOf = (id) => this.redirects.targetOf(id);
     dispatcher.subscribers.monitors.isShared = true;
     dispatcher.pubsub.machines.join(this);
-  }
-
-  get countsElsewhere(): ClientCounts {
-    return [...this.#counts.values()].reduce(together, NO_CLIENTS);
-  }
-
-  counted(machine: string, counts: ClientCounts): void {
-    this.#counts.set(machine, counts);
   }
 
   /** For a CLIENT command that has run here. */
@@ -90,21 +70,13 @@ export class OwnClients implements Participant {
   allShared(): readonly Item[] {
     const { leftMs, isForAll } = this.#dispatcher.pause.state;
     const pause = itemOf('pause', `${this.#pauseVersion}`, `${leftMs} ${isForAll ? 'all' : 'write'}`);
-    return [pause, this.#dispatcher.subscribers.monitors.item];
+    return [pause, this.#dispatcher.subscribers.monitors.item, ...this.#logs.items];
   }
 
   answer([kind = EMPTY, ...words]: readonly Buffer[], machine: string): Reply {
     if (isWord(kind, 'client')) return this.#run(words);
-    if (isWord(kind, 'rewritten')) {
-      const { failure } = this.#dispatcher.settings.rewrites;
-      return failure === undefined
-        ? OK
-        : rewriteFailure(`at ${slaveIn(this.#dispatcher.pubsub.name ?? '')}: ${failure}`);
-    }
-    if (isWord(kind, 'counts')) {
-      const { connected, blocked, tracking } = this.#dispatcher.counts;
-      return [connected, blocked, tracking];
-    }
+    const told = this.#aboutMachine(kind, words);
+    if (told !== undefined) return told;
     const session = this.#dispatcher.sessionOf(Number(words[0]?.toString('latin1')));
     if (isWord(kind, 'is-blocked'))
       return Number(session !== undefined && this.#dispatcher.blocked.isWaiting(session));
@@ -113,14 +85,41 @@ export class OwnClients implements Participant {
     return Number(session !== undefined);
   }
 
+  /** Undefined for a question about a client. */
+  #aboutMachine(kind: Buffer, words: readonly Buffer[]): Reply {
+    const dispatcher = this.#dispatcher;
+    switch (textOf(kind)) {
+      case 'counts':
+        this.#logs.flush();
+        return answerWith(ownReport(dispatcher, isWord(words[0] ?? EMPTY, 'details')));
+      case 'trace':
+        return dispatcher.subscribers.monitors.traceNamed(textOf(words[0]));
+      case 'reset-counts':
+        resetCounts(dispatcher);
+        return OK;
+      case 'reset-spikes':
+        dispatcher.latencyMonitor.reset(words.map(textOf));
+        return OK;
+      case 'rewritten': {
+        const { failure } = dispatcher.settings.rewrites;
+        return failure === undefined
+          ? OK
+          : rewriteFailure(`at ${slaveIn(dispatcher.pubsub.name ?? '')}: ${failure}`);
+      }
+      default:
+        return undefined;
+    }
+  }
+
   heard(item: Item, machine: string): void {
+    if (item.kind === 'log') return this.#logs.heard(item);
     if (item.kind === 'pause') return this.#onPause(item);
     this.#dispatcher.subscribers.monitors.heard(item, machine);
     this.redirects.heard(item);
   }
 
   lost(machine: string): void {
-    this.#counts.delete(machine);
+    this.reports.lost(machine);
     this.#dispatcher.subscribers.monitors.lost(machine);
     this.redirects.lost(machine);
   }
@@ -139,4 +138,20 @@ export class OwnClients implements Participant {
     const [leftMs, mode] = value.toString('latin1').split(' ');
     this.#dispatcher.pause.adopt({ leftMs: Number(leftMs), isForAll: mode === 'all' });
   }
+}
+
+function sharedLogsOf({ slowLog, figures, accounts, settings, pubsub }: OwnClientsDeps): SharedLogs {
+  const logs = {
+    slow: { log: slowLog.log, entriesMax: () => settings.tuning.slowLog.entriesMax },
+    'large-request': {
+      log: figures.largeRequests.log,
+      entriesMax: () => settings.tuning.clients.largeRequests.entriesMax,
+    },
+    'large-reply': {
+      log: figures.largeReplies.log,
+      entriesMax: () => settings.tuning.clients.largeReplies.entriesMax,
+    },
+    acl: { log: accounts.log.log, entriesMax: () => accounts.log.entriesMax },
+  };
+  return new SharedLogs(logs, pubsub.name ?? '', pubsub.machines);
 }

@@ -2,9 +2,9 @@
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, Pairs, type Reply, Simple } from '../../../common/reply.ts';
 import { DATABASES_PRESET } from '../../commands/database.ts';
-import type { CommandSpec } from '../../commands/registry.ts';
 import { isWord } from '../../commands/parse/word.ts';
 import { DEFAULT_USER } from '../../users/user.ts';
+import { resetCounts } from '../info/whole-info.ts';
 import type { SessionCommand, SessionDeps } from '../session.ts';
 import type { Queued } from '../transactions/transaction.ts';
 import { REQUIREPASS } from './known-passwords.ts';
@@ -20,8 +20,7 @@ export const config: SessionCommand = ([, word = EMPTY, ...more], _, deps) => {
   if (isWord(word, 'set')) return settings.set(more);
   if (isWord(word, 'rewrite')) return settings.rewrites.rewrite();
   if (!isWord(word, 'resetstat')) return help;
-  deps.figures.counts.reset(deps.info());
-  deps.figures.reset();
+  resetCounts(deps);
   return OK;
 };
 
@@ -30,28 +29,22 @@ function valueOf([name, value]: Named, { settings, accounts, databases }: Sessio
   return Buffer.from(name === 'databases' ? `${Math.max(1, databases ?? DATABASES_PRESET)}` : value);
 }
 
-/** Where a `CONFIG SET` has the value of `requirepass`. Undefined for any other command. */
-function placeOfPassword({ name }: CommandSpec, args: readonly Buffer[]): number | undefined {
-  if (name !== 'config' || !isWord(args[1] ?? EMPTY, 'set')) return undefined;
-  const at = args.findIndex((_, place) => place % 2 === 1 && isWord(args[place - 1] ?? EMPTY, REQUIREPASS));
-  return at < 0 ? undefined : at;
-}
-
-/** Does all of a `CONFIG SET … requirepass PASSWORD` but the change of the user. Returns the error if that must not follow. */
-export function preparePasswordChange({ spec, args }: Queued, settings: Settings): Failure | undefined {
-  const at = settings.takesPassword ? placeOfPassword(spec, args) : undefined;
-  if (at === undefined) return undefined;
-  const others = settings.set(args.toSpliced(at - 1, 2).slice(2));
+/**
+ * For a `CONFIG SET` that names `requirepass`: sets the other settings, and returns the `ACL SETUSER` that does the rest, or the
+ * error. Undefined for any other command.
+ */
+export function passwordChangeIn(
+  { spec, args }: Queued,
+  settings: Settings,
+): readonly Buffer[] | Failure | undefined {
+  if (spec.name !== 'config' || !settings.takesPassword || !isWord(args[1] ?? EMPTY, 'set')) return undefined;
+  const words = args.slice(2);
+  const at = words.findIndex((word, place) => place % 2 === 0 && isWord(word, REQUIREPASS));
+  const password = at < 0 ? undefined : words[at + 1];
+  if (password === undefined) return undefined;
+  const others = settings.set(words.toSpliced(at, 2));
   if (others instanceof Failure) return others;
-  settings.notePassword(args[at]?.toString('latin1') ?? '');
-  return undefined;
-}
-
-/** `CONFIG SET requirepass PASSWORD` as the `ACL SETUSER` that does it. Undefined for any other command. */
-export function passwordChangeIn(spec: CommandSpec, args: readonly Buffer[]): readonly Buffer[] | undefined {
-  const at = placeOfPassword(spec, args);
-  if (at === undefined) return undefined;
-  const password = args[at] ?? EMPTY;
+  settings.notePassword(password.toString('latin1'));
   const rule = password.length === 0 ? Buffer.from('nopass') : Buffer.concat([Buffer.from('>'), password]);
   return [...['ACL', 'SETUSER', DEFAULT_USER, 'resetpass'].map((text) => Buffer.from(text)), rule];
 }

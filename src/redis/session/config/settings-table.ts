@@ -94,8 +94,6 @@ export const idle: readonly Idle[] = [
   ['crash-log-enabled', 'yes', yesOrNo],
   ['crash-memcheck-enabled', 'yes', yesOrNo],
   ['oom-score-adj', 'no', oneOf('no', 'yes', 'relative', 'absolute')],
-  ['acllog-max-len', '128', integer()],
-  ['client-query-buffer-limit', '1073741824', size(1 << 20)],
   ['io-threads', '1', integer(1, 256)],
   ['hide-user-data-from-log', 'yes', yesOrNo],
   ['key-load-delay', '0', integer(-INT_MAX - 1, INT_MAX)],

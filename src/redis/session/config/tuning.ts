@@ -1,5 +1,6 @@
 /** The settings of Redis that have an effect at every server, and what their values mean. */
 import { INTEGER_MAX } from '../../commands/parse/integer.ts';
+import { isWord } from '../../commands/parse/word.ts';
 import { events, INT_MAX, integer, type Reader, size, yesOrNo } from './setting-values.ts';
 import { bytesOrPercent, outputLimits, outputLimitsIn, percentiles } from './tuning-values.ts';
 import { BUSY_THRESHOLD_MS } from '../../../common/busy.ts';
@@ -9,7 +10,7 @@ import {
   type EncodingLimits,
   type ListpackLimits,
 } from '../../keyspace/encoding-limits.ts';
-import type { ClientLimits } from '../../protocol/client-limits.ts';
+import type { ClientLimits, SizeLog } from '../../protocol/client-limits.ts';
 
 /** Which events about keys clients are sent. */
 export const EVENTS = 'notify-keyspace-events';
@@ -17,6 +18,8 @@ export const EVENTS = 'notify-keyspace-events';
 export const OUTPUT_LIMITS = 'client-output-buffer-limit';
 
 const int = integer(0, INT_MAX);
+
+const bytesOrOff: Reader = (bytes) => (isWord(bytes, '-1') ? { value: '-1' } : size()(bytes));
 
 export const tuned: readonly (readonly [name: string, preset: string, read: Reader])[] = [
   [EVENTS, '', events],
@@ -26,10 +29,16 @@ export const tuned: readonly (readonly [name: string, preset: string, read: Read
   // Far longer than a write normally waits for the disks of its replicas, and shorter than a failover.
   ['slowlog-log-slower-than', '100000', integer(-1, INTEGER_MAX)],
   ['slowlog-max-len', '128', integer()],
+  ['commandlog-request-larger-than', '1048576', bytesOrOff],
+  ['commandlog-large-request-max-len', '128', integer()],
+  ['commandlog-reply-larger-than', '1048576', bytesOrOff],
+  ['commandlog-large-reply-max-len', '128', integer()],
+  ['acllog-max-len', '128', integer()],
   ['latency-monitor-threshold', '0', integer()],
   ['latency-tracking', 'yes', yesOrNo],
   ['latency-tracking-info-percentiles', '50 99 99.9', percentiles],
   [OUTPUT_LIMITS, 'normal 0 0 0 slave 268435456 67108864 60 pubsub 67108864 0 0', outputLimits],
+  ['client-query-buffer-limit', '1073741824', size(1 << 20)],
   ['maxmemory-clients', '0', bytesOrPercent],
   ...(['hash', 'set', 'zset'] as const).flatMap((type) => [
     [`${type}-max-listpack-entries`, `${ENCODING_LIMITS_PRESET[type].entries}`, integer()] as const,
@@ -46,6 +55,7 @@ export const tuned: readonly (readonly [name: string, preset: string, read: Read
 export interface Tuning {
   readonly lfu: Lfu;
   readonly slowLog: { readonly slowMs: number; readonly entriesMax: number };
+  readonly aclLogEntriesMax: number;
   readonly spikeMs: number;
   /** 0: no script is interrupted. */
   readonly busyThresholdMs: number;
@@ -70,14 +80,22 @@ export function tuningOf(valueOf: (name: string) => string): Tuning {
     entries: numberOf(`${type}-max-listpack-entries`),
     valueBytes: numberOf(`${type}-max-listpack-value`),
   });
+  const sizeLogOf = (kind: string): SizeLog => {
+    const bytes = numberOf(`commandlog-${kind}-larger-than`);
+    return { bytes: bytes < 0 ? Infinity : bytes, entriesMax: numberOf(`commandlog-large-${kind}-max-len`) };
+  };
   return {
     lfu: { logFactor: numberOf('lfu-log-factor'), decayMinutes: numberOf('lfu-decay-time') },
     slowLog: { slowMs, entriesMax: numberOf('slowlog-max-len') },
+    aclLogEntriesMax: numberOf('acllog-max-len'),
     spikeMs,
     busyThresholdMs: numberOf('busy-reply-threshold'),
     percentiles: valueOf('latency-tracking') === 'yes' ? shown : undefined,
     clients: {
       slowMs: Math.min(slowMs, spikeMs),
+      largeRequests: sizeLogOf('request'),
+      largeReplies: sizeLogOf('reply'),
+      inputBytesMax: numberOf('client-query-buffer-limit'),
       bytesMax: Math.max(CLIENTS_BYTES_MIN, numberOf('maxmemory-clients') * unit || Infinity),
       ...outputLimitsIn(valueOf(OUTPUT_LIMITS)),
     },

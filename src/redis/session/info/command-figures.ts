@@ -13,6 +13,8 @@ import { isWord } from '../../commands/parse/word.ts';
 import { faults } from '../../../common/fault.ts';
 import { NAMES_MAX } from '../../../common/message/usage.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
+import { type Logged, SlowLog } from './slow-log.ts';
+import type { ClientLimits } from '../../protocol/client-limits.ts';
 import type { InfoField, InfoSection } from './info.ts';
 import { LatencyHistogram } from './latency-histogram.ts';
 import { ResetCounts } from './reset-counts.ts';
@@ -67,6 +69,8 @@ export interface Caller {
 
 export class CommandFigures {
   readonly counts = new ResetCounts();
+  readonly largeRequests = new SlowLog();
+  readonly largeReplies = new SlowLog();
   readonly #calls = new Float64Array(names.length);
   readonly #tookMs = new Float64Array(names.length);
   readonly #rejected = new Float64Array(names.length);
@@ -78,6 +82,11 @@ export class CommandFigures {
   readonly #unknown = new Map<string, number>();
   /** For a role that draws conclusions from the errors of its clients. */
   onError: ((client: Caller, args: readonly Buffer[], text: string) => void) | undefined;
+
+  /** Hears of every answer while it is set. `raw`: the answer, if it was encoded already. */
+  onReply: ((args: readonly Buffer[], reply: Reply, raw: Buffer | undefined) => void) | undefined;
+  /** How many commands scripts have called since the start. */
+  callsOfScripts = 0;
 
   /** By code. */
   get errors(): ReadonlyMap<string, number> {
@@ -104,6 +113,17 @@ export class CommandFigures {
     add(this.#calls, place, 1);
   }
 
+  callsAt(place: number): number {
+    return this.#calls[place] ?? 0;
+  }
+
+  /** An error counts by its code when the script passes it on. */
+  addCallOfScript(place: number, reply: Reply): void {
+    this.callsOfScripts += 1;
+    this.addCall(place);
+    if (reply instanceof Failure) add(this.#failed, place, 1);
+  }
+
   /** So many calls took this long together. */
   addTime(place: number, ms: number, calls = 1): void {
     add(this.#tookMs, place, ms);
@@ -114,6 +134,7 @@ export class CommandFigures {
   /** A command was answered. `raw`: the answer, if it was encoded already. Returns the beginning of its text if it is an error. */
   note(said: readonly Buffer[], tookMs: number, reply: Reply, raw: Buffer | undefined): string | undefined {
     const args = commandIn(said);
+    this.onReply?.(args, reply, raw);
     const place = placeOf(args);
     const error = errorIn(reply, raw);
     if (error !== undefined && !this.#hasRun(place, args, error)) return error;
@@ -121,6 +142,17 @@ export class CommandFigures {
     this.addCall(place);
     this.addTime(place, tookMs);
     return error;
+  }
+
+  /** For COMMANDLOG. */
+  noteSizes(
+    command: Logged,
+    { requestBytes, replyBytes }: Readonly<Record<'requestBytes' | 'replyBytes', number>>,
+    { largeRequests, largeReplies }: ClientLimits,
+  ): void {
+    if (requestBytes > largeRequests.bytes)
+      this.largeRequests.add(command, requestBytes, largeRequests.entriesMax);
+    if (replyBytes > largeReplies.bytes) this.largeReplies.add(command, replyBytes, largeReplies.entriesMax);
   }
 
   /** Begins again at 0. */
@@ -159,16 +191,8 @@ export class CommandFigures {
       ['Stats', [['total_error_replies', errors.reduce((sum, [, count]) => sum + count, 0)]]],
       ['Commandstats', names.flatMap((name, place) => this.#fieldOf(name, place))],
       ['Errorstats', errors.map(([code, count]) => [`errorstat_${code}`, `count=${count}`])],
-      ['Latencystats', this.#latencyFields()],
+      ['Latencystats', latencyFields(this.histograms, this.percentiles)],
     ];
-  }
-
-  #latencyFields(): readonly InfoField[] {
-    const { percentiles = [] } = this;
-    return (percentiles.length === 0 ? [] : [...this.histograms]).map(([name, histogram]) => [
-      `latency_percentiles_usec_${name}`,
-      percentiles.map((percent) => `p${percent}=${histogram.percentile(percent).toFixed(3)}`).join(','),
-    ]);
   }
 
   #fieldOf(name: string, place: number): readonly InfoField[] {
@@ -183,6 +207,15 @@ export class CommandFigures {
     return [[`cmdstat_${name}`, `calls=${calls},usec=${usec},usec_per_call=${each},${ends}`]];
   }
 }
+
+export const latencyFields = (
+  histograms: ReadonlyMap<string, LatencyHistogram>,
+  percentiles: readonly number[] = [],
+): readonly InfoField[] =>
+  (percentiles.length === 0 ? [] : [...histograms]).map(([name, histogram]) => [
+    `latency_percentiles_usec_${name}`,
+    percentiles.map((percent) => `p${percent}=${histogram.percentile(percent).toFixed(3)}`).join(','),
+  ]);
 
 /** What `PIAZZA IN database command …` runs is what counts. */
 function commandIn(args: readonly Buffer[]): readonly Buffer[] {

@@ -9,6 +9,8 @@
 import type { Keyspace } from '../../../common/database-counts.ts';
 import { REDIS_VERSION } from '../../../common/redis-version.ts';
 import type { Maxmemory } from '../../../common/maxmemory.ts';
+import type { Dismissals } from '../../protocol/client-limits.ts';
+import { type MemoryFacts, memoryFields, withHuman, withShares } from './memory-fields.ts';
 
 /** The name of a section as it is printed (`Server`), and its fields in order. */
 export type InfoSection = readonly [name: string, fields: readonly InfoField[]];
@@ -17,6 +19,12 @@ export type InfoField = readonly [name: string, value: string | number];
 export interface Traffic {
   readonly read: number;
   readonly written: number;
+}
+
+/** In seconds. */
+export interface ProcessorTimes {
+  readonly user: number;
+  readonly system: number;
 }
 
 export interface ProcessFacts {
@@ -37,8 +45,7 @@ export interface ProcessFacts {
   /** Both since the start. Connections are rejected when there are too many. */
   readonly connectionsReceived: number;
   readonly connectionsRejected: number;
-  /** Clients that were cut off for `maxmemory-clients`, and for their output. */
-  readonly dismissals: { readonly evicted: number; readonly overLimit: number };
+  readonly dismissals: Readonly<Dismissals>;
   readonly commandsProcessed: number;
   readonly commandsPerSecond: number;
   /** Bytes from and to clients since the start, and now in each second. */
@@ -46,15 +53,13 @@ export interface ProcessFacts {
   readonly trafficPerSecond: Traffic;
   /** How it talks to clients: `epoll`, or `net` for Node's own sockets. */
   readonly sockets: string;
-  /** In bytes. */
-  readonly memory: {
-    readonly used: number;
-    readonly resident: number;
-    readonly peak: number;
-    readonly ofMachine: number;
-  };
-  /** In seconds, since the start. */
-  readonly processor: { readonly user: number; readonly system: number };
+  readonly memory: MemoryFacts;
+  /** Since the start. Only Linux tells those of the main thread and of ended children. */
+  readonly processor: ProcessorTimes;
+  readonly mainThread?: ProcessorTimes | undefined;
+  readonly children?: ProcessorTimes | undefined;
+  /** For how long the main thread has not waited for events. */
+  readonly activeMs: number;
 }
 
 const DAY_SECONDS = 86_400;
@@ -67,12 +72,22 @@ export const NO_BACKLOG: readonly InfoField[] = [
   ...zeros('repl_backlog_active repl_backlog_first_byte_offset repl_backlog_histlen'),
 ];
 
-/** `db0:…`, in the format that programs expect, for each database with keys. Their mean time to live is not computed. */
+/** Dumps are written without a fork, and loaded before any client is served. */
+const NO_FORKS = zeros(
+  'async_loading current_cow_peak current_cow_size current_cow_size_age rdb_last_cow_size aof_last_cow_size module_fork_in_progress',
+);
+
+/** Memory is not taken for these. */
+const NO_MEMORY = zeros(
+  'active_defrag_running lazyfree_pending_objects mem_not_counted_for_evict mem_replication_backlog mem_total_replication_buffers mem_clients_slaves mem_aof_buffer',
+);
+
+/** `db0:…`, in the format that programs expect, for each database with keys. */
 export const keyspaceSection = (keyspace: Keyspace): InfoSection => [
   'Keyspace',
-  keyspace.map(([database, { keys, expiring, withFieldTimes }]) => [
+  keyspace.map(([database, { keys, expiring, meanTtlMs = 0, withFieldTimes }]) => [
     `db${database}`,
-    `keys=${keys},expires=${Math.max(0, Math.min(keys, expiring))},avg_ttl=0` +
+    `keys=${keys},expires=${Math.max(0, Math.min(keys, expiring))},avg_ttl=${meanTtlMs}` +
       (withFieldTimes === undefined ? '' : `,keys_with_volatile_items=${withFieldTimes}`),
   ]),
 ];
@@ -114,16 +129,22 @@ export function infoSections(facts: ProcessFacts, extra: readonly InfoSection[])
   for (const [name, fields] of [...commonSections(facts), ...extra]) {
     found.set(name, [...new Map([...(found.get(name) ?? []), ...fields])]);
   }
-  return [...found];
+  return Array.from(found, ([name, fields]) => [name, name === 'Memory' ? withShares(fields) : fields]);
 }
 
 function commonSections(facts: ProcessFacts): readonly InfoSection[] {
   const uptimeSeconds = Math.floor(facts.uptimeMs / 1000);
   const server: readonly InfoField[] = [
     ['redis_version', REDIS_VERSION],
+    // As in Redis' own releases.
+    ['redis_git_sha1', '00000000'],
+    ['redis_git_dirty', 0],
+    ['redis_build_id', facts.version],
     ['redis_mode', 'cluster'],
+    ['server_mode', 'cluster'],
     ['os', facts.system],
     ['arch_bits', 64],
+    ['monotonic_clock', 'POSIX clock_gettime'],
     ['multiplexing_api', facts.sockets],
     ['piazza_version', facts.version],
     ['piazza_role', facts.role],
@@ -135,11 +156,12 @@ function commonSections(facts: ProcessFacts): readonly InfoSection[] {
     ['server_time_usec', facts.wallMs * 1_000],
     ['uptime_in_seconds', uptimeSeconds],
     ['uptime_in_days', Math.floor(uptimeSeconds / DAY_SECONDS)],
+    ['lru_clock', Math.floor(facts.wallMs / 1_000) % 2 ** 24],
   ];
   return [
     ['Server', server],
     ['Clients', [['maxclients', facts.clientsMax]]],
-    ['Memory', memoryFields(facts.memory)],
+    ['Memory', [...memoryFields(facts.memory), ...NO_MEMORY]],
     // Writes are on disk before they are acknowledged, so nothing is ever waiting to be saved.
     [
       'Persistence',
@@ -148,19 +170,14 @@ function commonSections(facts: ProcessFacts): readonly InfoSection[] {
         ['rdb_bgsave_in_progress', 0],
         ['rdb_last_bgsave_status', 'ok'],
         ['aof_last_write_status', 'ok'],
+        ...NO_FORKS,
       ],
     ],
     ['Stats', statsFields(facts)],
     // To Redis clients every node is a master, because a slave has replicas of different partitions from different
     // owners.
     ['Replication', [['role', 'master'], ['connected_slaves', 0], ['master_repl_offset', 0], ...NO_BACKLOG]],
-    [
-      'CPU',
-      [
-        ['used_cpu_sys', facts.processor.system.toFixed(6)],
-        ['used_cpu_user', facts.processor.user.toFixed(6)],
-      ],
-    ],
+    ['CPU', processorFields(facts)],
     ['Modules', []],
     // What comes from elsewhere has its place in the order of Redis, too.
     ['Commandstats', []],
@@ -169,6 +186,26 @@ function commonSections(facts: ProcessFacts): readonly InfoSection[] {
     ['Cluster', [['cluster_enabled', 1]]],
   ];
 }
+
+const timeFields = (suffix: string, times: ProcessorTimes | undefined): readonly InfoField[] =>
+  times === undefined
+    ? []
+    : [
+        [`used_cpu_sys${suffix}`, times.system.toFixed(6)],
+        [`used_cpu_user${suffix}`, times.user.toFixed(6)],
+      ];
+
+const processorFields = ({
+  processor,
+  children,
+  mainThread,
+  activeMs,
+}: ProcessFacts): readonly InfoField[] => [
+  ...timeFields('', processor),
+  ...timeFields('_children', children),
+  ...timeFields('_main_thread', mainThread),
+  ['used_active_time_main_thread', (activeMs / 1_000).toFixed(6)],
+];
 
 const statsFields = (facts: ProcessFacts): readonly InfoField[] => [
   ['total_connections_received', facts.connectionsReceived],
@@ -181,41 +218,20 @@ const statsFields = (facts: ProcessFacts): readonly InfoField[] => [
   ['rejected_connections', facts.connectionsRejected],
   ['evicted_keys', 0],
   ['evicted_clients', facts.dismissals.evicted],
+  ['client_query_buffer_limit_disconnections', facts.dismissals.overInputLimit],
   ['client_output_buffer_limit_disconnections', facts.dismissals.overLimit],
-  // No Redis is a replica of this server. It has no forks, no threads for I/O, no MIGRATE and no defragmentation.
+  ['eventloop_duration_sum', Math.round(facts.activeMs * 1_000)],
+  // No Redis is a replica of this server. It has no forks, no threads for I/O, no idle sockets of MIGRATE and no defragmentation.
   ...zeros(
     'slave_expires_tracked_keys unexpected_error_replies io_threaded_reads_processed io_threaded_writes_processed',
   ),
   ...zeros('sync_full sync_partial_ok sync_partial_err total_forks latest_fork_usec migrate_cached_sockets'),
   ...zeros('active_defrag_hits active_defrag_misses active_defrag_key_hits active_defrag_key_misses'),
+  ...zeros('total_active_defrag_time current_active_defrag_time acl_access_denied_tls_cert'),
 ];
 
 /** As Redis prints them, although it calls them `kbps`. */
 const kibibytes = (bytes: number): string => (bytes / 1024).toFixed(2);
-
-const memoryFields = ({ used, resident, peak, ofMachine }: ProcessFacts['memory']): readonly InfoField[] => [
-  ...withHuman('used_memory', used),
-  ...withHuman('used_memory_rss', resident),
-  ...withHuman('used_memory_peak', peak),
-  ...withHuman('total_system_memory', ofMachine),
-  ...withHuman('maxmemory', 0),
-  ['maxmemory_policy', 'noeviction'],
-  ['mem_fragmentation_ratio', (resident / Math.max(1, used)).toFixed(2)],
-  ['mem_fragmentation_bytes', resident - used],
-  ['mem_allocator', 'libc'],
-  ...zeros('active_defrag_running lazyfree_pending_objects mem_replication_backlog mem_clients_slaves'),
-];
-
-const withHuman = (name: string, bytes: number): readonly InfoField[] => [
-  [name, bytes],
-  [`${name}_human`, humanBytes(bytes)],
-];
-
-/** In the format of Redis: `12B`, `1.50K`, `2.00G`. */
-function humanBytes(bytes: number): string {
-  const power = bytes < 1024 ? 0 : Math.min(4, Math.floor(Math.log2(bytes) / 10));
-  return power === 0 ? `${bytes}B` : `${(bytes / 1024 ** power).toFixed(2)}${'BKMGT'.charAt(power)}`;
-}
 
 const ALL_WORDS = new Set(['all', 'everything']);
 

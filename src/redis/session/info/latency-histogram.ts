@@ -17,6 +17,9 @@ function endOf(bucket: number): number {
   return ((bucket - shift * STEPS + 1) * 2 ** shift) / UNITS_A_MICRO;
 }
 
+/** Those that are not empty. */
+export type Buckets = readonly (readonly [bucket: number, calls: number])[];
+
 export class LatencyHistogram {
   readonly #counts = new Float64Array(bucketOf(UNITS_MAX) + 1);
   calls = 0;
@@ -26,6 +29,17 @@ export class LatencyHistogram {
     const bucket = bucketOf(Math.min(UNITS_MAX, Math.max(0, ms) * 1_000 * UNITS_A_MICRO) | 0);
     this.#counts[bucket] = (this.#counts[bucket] ?? 0) + calls;
     this.calls += calls;
+  }
+
+  get buckets(): Buckets {
+    return [...this.#counts.entries()].filter(([, calls]) => calls > 0);
+  }
+
+  addAll(buckets: Buckets): void {
+    for (const [bucket, calls] of buckets) {
+      this.#counts[bucket] = (this.#counts[bucket] ?? 0) + calls;
+      this.calls += calls;
+    }
   }
 
   /** The microseconds within which so many of a hundred calls ended. */
@@ -42,4 +56,17 @@ export class LatencyHistogram {
       if (count > 0) found.set(2 ** Math.max(0, Math.ceil(Math.log2(endOf(bucket)))), (calls += count));
     return found;
   }
+}
+
+/** By command, each the sum of all that have its name. */
+export function mergedHistograms(
+  all: readonly (readonly [command: string, buckets: Buckets])[],
+): ReadonlyMap<string, LatencyHistogram> {
+  const merged = new Map<string, LatencyHistogram>();
+  for (const [command, buckets] of all) {
+    const histogram = merged.get(command) ?? new LatencyHistogram();
+    histogram.addAll(buckets);
+    merged.set(command, histogram);
+  }
+  return merged;
 }

@@ -13,45 +13,74 @@ import type { LatencyHistogram } from './latency-histogram.ts';
 const SAMPLES_MAX = 160;
 
 /** Since 1970, and the longest time in it. */
-type Sample = [second: number, ms: number];
+type Sample = readonly [second: number, ms: number];
 
-interface Series {
+export interface Spikes {
+  readonly event: string;
   /** The newest is last. */
-  readonly samples: Sample[];
-  msMax: number;
-  msSum: number;
-  count: number;
+  readonly samples: readonly Sample[];
+  readonly msMax: number;
+  readonly msSum: number;
+  readonly count: number;
+}
+
+function together(a: Spikes | undefined, b: Spikes): Spikes {
+  if (a === undefined) return b;
+  const worst = new Map(a.samples);
+  for (const [second, ms] of b.samples) worst.set(second, Math.max(ms, worst.get(second) ?? 0));
+  return {
+    event: b.event,
+    samples: [...worst].sort(([one], [other]) => one - other).slice(-SAMPLES_MAX),
+    msMax: Math.max(a.msMax, b.msMax),
+    msSum: a.msSum + b.msSum,
+    count: a.count + b.count,
+  };
 }
 
 export class LatencyMonitor {
-  readonly #events = new Map<string, Series>();
+  readonly #events = new Map<string, Spikes>();
+
+  /** Of this machine. */
+  get spikes(): readonly Spikes[] {
+    return [...this.#events.values()];
+  }
 
   note([name = EMPTY]: readonly Buffer[], tookMs: number, nowMs: number): void {
     const event = commandOf(name)?.flags.includes('fast') === true ? 'fast-command' : 'command';
-    const series = this.#events.get(event) ?? { samples: [], msMax: 0, msSum: 0, count: 0 };
-    const second = Math.floor(nowMs / 1_000);
     const ms = Math.floor(tookMs);
-    const last = series.samples.at(-1);
-    if (last?.[0] === second) last[1] = Math.max(last[1], ms);
-    else if (series.samples.push([second, ms]) > SAMPLES_MAX) series.samples.shift();
-    series.msMax = Math.max(series.msMax, ms);
-    series.msSum += ms;
-    series.count += 1;
-    this.#events.set(event, series);
+    this.#add({ event, samples: [[Math.floor(nowMs / 1_000), ms]], msMax: ms, msSum: ms, count: 1 });
   }
 
-  /** The reply to `LATENCY LATEST`, `HISTORY`, `GRAPH`, `RESET` or `DOCTOR`. `isOn`: there is a threshold. */
-  answer([, word = EMPTY, ...more]: readonly Buffer[], isOn: boolean): Reply {
+  #add(spikes: Spikes): void {
+    this.#events.set(spikes.event, together(this.#events.get(spikes.event), spikes));
+  }
+
+  /** Forgets these events, or all if none is named. Returns how many it had. */
+  reset(names: readonly string[]): number {
+    return (names.length > 0 ? names : [...this.#events.keys()]).filter((name) => this.#events.delete(name))
+      .length;
+  }
+
+  /**
+   * The reply to `LATENCY LATEST`, `HISTORY`, `GRAPH`, `RESET` or `DOCTOR`. `isOn`: there is a threshold. `elsewhere`: the spikes
+   * of the other machines.
+   */
+  answer(args: readonly Buffer[], isOn: boolean, elsewhere: readonly Spikes[] = []): Reply {
+    const all = new LatencyMonitor();
+    for (const spikes of [...this.spikes, ...elsewhere].sort((a, b) => (a.event < b.event ? -1 : 1)))
+      all.#add(spikes);
+    if (isWord(args[1] ?? EMPTY, 'reset')) this.reset(args.slice(2).map(textOf));
+    return all.#replyTo(args, isOn);
+  }
+
+  #replyTo([, word = EMPTY, ...more]: readonly Buffer[], isOn: boolean): Reply {
     const names = more.map(textOf);
-    if (isWord(word, 'history'))
-      return this.#events.get(names[0] ?? '')?.samples.map((one) => [...one]) ?? [];
+    if (isWord(word, 'history')) return this.#events.get(names[0] ?? '')?.samples ?? [];
     if (isWord(word, 'graph')) return this.#graph(names[0] ?? '');
     if (isWord(word, 'doctor')) return Buffer.from(this.#report(isOn));
-    if (isWord(word, 'reset'))
-      return (names.length > 0 ? names : [...this.#events.keys()]).filter((name) => this.#events.delete(name))
-        .length;
-    return Array.from(this.#events, ([name, { samples, msMax, msSum, count }]) => [
-      Buffer.from(name),
+    if (isWord(word, 'reset')) return this.reset(names);
+    return this.spikes.map(({ event, samples, msMax, msSum, count }) => [
+      Buffer.from(event),
       ...(samples.at(-1) ?? []),
       msMax,
       msSum,

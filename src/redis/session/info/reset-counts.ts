@@ -3,7 +3,7 @@ import type { InfoSection } from './info.ts';
 
 /** These are counted elsewhere, since the start, also for others than INFO. */
 const COUNTS =
-  /^(keyspace_|expired_|evicted_|total_(net|connections|commands)_|rejected_|acl_|client_output_)/;
+  /^(keyspace_|expired_|evicted_|total_(net|connections|commands)_|rejected_|acl_|client_|eventloop_)/;
 
 export class ResetCounts {
   readonly #atReset = new Map<string, number>();

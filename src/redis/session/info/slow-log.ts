@@ -1,19 +1,16 @@
 /**
- * SLOWLOG: the last commands that were slow.
+ * SLOWLOG and COMMANDLOG: the last commands that were slow, or had a large request or reply.
  *
  * In Redis, the time of a command is the time for which it kept the server busy. Here a command waits for disks and
  * other slaves, so its time is counted from its arrival to its answer. For a command that is answered at once, only its
  * own running time counts, and for one that was blocked, such as BLPOP, only the time since its last question to the owner.
  */
-import { Deque } from '../../../common/util/deque.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
+import { NumberedLog } from './numbered-log.ts';
 import { redacted } from './redaction.ts';
 import { isWord } from '../../commands/parse/word.ts';
-
-/** Whatever `slowlog-max-len` says. An entry may take 8 kB. */
-const ENTRIES_MAX = 16_384;
 
 /** These two limits are those of Redis. */
 const SHOWN_ARGUMENTS_MAX = 32;
@@ -21,41 +18,40 @@ const SHOWN_BYTES_MAX = 128;
 
 const PRESET_COUNT = 10;
 
-interface Slow {
+export interface Logged {
   readonly args: readonly Buffer[];
-  readonly tookMs: number;
   readonly client: { readonly remoteAddress: string; readonly name: string };
   /** Milliseconds since 1970. */
   readonly nowMs: number;
 }
 
 export class SlowLog {
-  /** The newest entry is last. */
-  readonly #entries = new Deque<Reply>();
-  #next = 0;
+  readonly log = new NumberedLog();
 
-  /** `entriesMax`: how many are kept. */
-  note({ args, tookMs, client, nowMs }: Slow, entriesMax: number): void {
-    const micros = Math.round(tookMs * 1_000);
+  /** `amount`: microseconds or bytes. `entriesMax`: how many are kept. */
+  add({ args, client, nowMs }: Logged, amount: number, entriesMax: number): void {
     const who = [Buffer.from(client.remoteAddress), Buffer.from(client.name, 'latin1')];
-    this.#entries.push([this.#next, Math.floor(nowMs / 1_000), micros, shownOf(redacted(args)), ...who]);
-    this.#next += 1;
-    while (this.#entries.length > Math.min(entriesMax, ENTRIES_MAX)) this.#entries.shift();
+    this.log.add([Math.floor(nowMs / 1_000), amount, shownOf(redacted(args)), ...who], entriesMax);
+  }
+
+  note(slow: Logged & { readonly tookMs: number }, entriesMax: number): void {
+    this.add(slow, Math.round(slow.tookMs * 1_000), entriesMax);
   }
 
   /** The reply to `SLOWLOG …`. */
   answer([, word = EMPTY, count]: readonly Buffer[]): Reply {
     if (isWord(word, 'get')) return this.#latest(count);
-    if (isWord(word, 'len')) return this.#entries.length;
+    if (isWord(word, 'len')) return this.log.entries.length;
     if (!isWord(word, 'reset')) return help;
-    this.#entries.clear();
+    this.log.reset();
     return OK;
   }
 
   #latest(bytes: Buffer | undefined): Reply {
     const count = bytes === undefined ? PRESET_COUNT : integerOf(bytes);
     if (count === undefined || count < -1) return badCount;
-    return [...this.#entries].reverse().slice(0, count === -1 ? undefined : Number(count));
+    const newest = this.log.entries.toReversed().slice(0, count === -1 ? undefined : Number(count));
+    return newest.map(({ number, fields }) => [number, ...fields]);
   }
 }
 

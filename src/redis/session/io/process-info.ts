@@ -3,10 +3,11 @@
  * computed when asked for.
  */
 import { randomBytes } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { arch, release, totalmem, type } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 
-import type { ProcessFacts, Traffic } from '../info/info.ts';
+import type { ProcessFacts, ProcessorTimes, Traffic } from '../info/info.ts';
 import { now, wallNow } from '../../../common/io/clock.ts';
 import { residentBytes } from '../../../common/io/resources.ts';
 import type { RespServer } from '../../protocol/io/server.ts';
@@ -26,9 +27,14 @@ const NO_CLIENTS = {
   connectionsMax: 0,
   accepted: 0,
   rejected: 0,
-  dismissals: { evicted: 0, overLimit: 0 },
+  dismissals: { evicted: 0, overLimit: 0, overInputLimit: 0 },
   traffic: { read: 0, written: 0 },
 };
+
+/** The connections of other servers, and their bytes. */
+export type ServersShare = Record<'accepted' | keyof Traffic, number>;
+
+const NO_SHARE: ServersShare = { accepted: 0, read: 0, written: 0 };
 
 /** What is counted since the start, or in each second. */
 interface Counts extends Traffic {
@@ -40,6 +46,7 @@ const NONE: Counts = { commands: 0, read: 0, written: 0 };
 export class ProcessInfo {
   readonly #known: Pick<ProcessFacts, 'version' | 'role' | 'system' | 'runId'>;
   readonly #startedAt = now();
+  readonly #usedAtStart = heapFigures().used;
   /** The rates are counted from this moment, and from these counts. */
   #since = { at: now(), counts: NONE };
   #perSecond = NONE;
@@ -49,9 +56,18 @@ export class ProcessInfo {
     this.#known = { ...known, system, runId: randomBytes(20).toString('hex') };
   }
 
-  facts(server: Clients | undefined, commandsProcessed: number): ProcessFacts {
-    const { port, sockets, connectionsMax, accepted, rejected, traffic, dismissals } = server ?? NO_CLIENTS;
-    const { used_heap_size: heapUsed, external_memory: external } = getHeapStatistics();
+  /** `leftOut` does not count. */
+  facts(server: Clients | undefined, commandsProcessed: number, leftOut = NO_SHARE): ProcessFacts {
+    const {
+      port,
+      sockets,
+      connectionsMax,
+      accepted,
+      rejected,
+      traffic: all,
+      dismissals,
+    } = server ?? NO_CLIENTS;
+    const traffic = { read: all.read - leftOut.read, written: all.written - leftOut.written };
     const rss = residentBytes();
     const { user, system } = process.cpuUsage();
     const { commands, ...trafficPerSecond } = this.#ratesOf({ commands: commandsProcessed, ...traffic });
@@ -65,19 +81,23 @@ export class ProcessInfo {
       uptimeMs: now() - this.#startedAt,
       sockets,
       clientsMax: connectionsMax,
-      connectionsReceived: accepted,
+      connectionsReceived: accepted - leftOut.accepted,
       connectionsRejected: rejected,
       commandsProcessed,
       commandsPerSecond: Math.round(commands),
-      traffic: { ...traffic },
+      traffic,
       trafficPerSecond,
       memory: {
-        used: heapUsed + external,
+        ...heapFigures(),
+        atStart: this.#usedAtStart,
         resident: rss,
         peak: process.resourceUsage().maxRSS * 1_024,
         ofMachine: totalmem(),
       },
       processor: { user: user / 1e6, system: system / 1e6 },
+      mainThread: timesIn('/proc/thread-self/stat', OWN_TIMES),
+      children: timesIn('/proc/self/stat', CHILDREN_TIMES),
+      activeMs: performance.eventLoopUtilization().active,
     };
   }
 
@@ -93,5 +113,35 @@ export class ProcessInfo {
     };
     this.#since = { at: now(), counts };
     return this.#perSecond;
+  }
+}
+
+function heapFigures(): Pick<ProcessFacts['memory'], 'used' | 'taken' | 'takenResident'> {
+  const heap = getHeapStatistics();
+  const buffers = heap.external_memory;
+  return {
+    used: heap.used_heap_size + buffers,
+    taken: heap.total_heap_size + buffers,
+    takenResident: heap.total_physical_size + buffers,
+  };
+}
+
+/** Where `utime` and `cutime` are, counted from the field behind the name (proc_pid_stat(5)). The system's time follows each. */
+const OWN_TIMES = 11;
+const CHILDREN_TIMES = 13;
+
+const TICKS_A_SECOND = 100;
+
+function timesIn(file: string, at: number): ProcessorTimes | undefined {
+  try {
+    const line = readFileSync(file, 'latin1');
+    const [user, system] = line
+      .slice(line.lastIndexOf(')') + 2)
+      .split(' ')
+      .slice(at);
+    return { user: Number(user) / TICKS_A_SECOND, system: Number(system) / TICKS_A_SECOND };
+  } catch {
+    // Other systems have no such file, and INFO leaves the fields out.
+    return undefined;
   }
 }

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 
 import type { Log } from '../../../common/io/log.ts';
 import { plainBytes, savedLike } from '../../../common/io/plain-text.ts';
+import type { DeclaredUsers } from '../../../common/message/servers.ts';
 import { codeOf, messageOf } from '../../../common/util/thrown.ts';
 import {
   type ConfigFile,
@@ -18,7 +19,7 @@ import {
 } from '../../../redis/session/config/rewrites.ts';
 import { normalFormsOf, type Settings } from '../../../redis/session/config/settings.ts';
 import type { Accounts } from '../../../redis/users/accounts.ts';
-import { knownAmong, rewritten, userValuesOf, valuesIn } from '../rewriting.ts';
+import { ABOUT_USERS, knownAmong, rewritten, userValuesOf, valuesIn } from '../rewriting.ts';
 import type { Setup } from '../setup.ts';
 import type { MainFile } from './command-line.ts';
 import { FILE_BYTES_MAX } from './files.ts';
@@ -30,6 +31,8 @@ interface RedisConfDeps {
   readonly home: string;
   readonly settings: Settings;
   readonly accounts: Accounts;
+  /** It goes by what the configurations say of the users whenever a machine starts (protocol, S4). */
+  readonly coordination: { adoptUsers(users: DeclaredUsers): void };
   readonly log: Log;
 }
 
@@ -88,7 +91,11 @@ export class RedisConf implements ConfigFile {
     if ('complaints' in after && after.complaints.length > known)
       throw new Error(`the server would not start with it: ${after.complaints.join('; ')}`);
     replaceFile(path, fresh);
-    if (!('complaints' in after)) this.#setup = after;
+    if ('complaints' in after) return;
+    this.#setup = after;
+    const { usersChange } = after.config;
+    const hasUsers = changed.some(([name]) => ABOUT_USERS.includes(name));
+    if (hasUsers && usersChange !== undefined) this.#deps.coordination.adoptUsers(usersChange);
   }
 }
 

@@ -40,9 +40,9 @@ describe('CLIENT', () => {
     const deps = depsOf(first, second);
     const info = answerOf('CLIENT INFO', second, deps);
     expect(bulkText(info)).to.equal(
-      'id=2 addr=127.0.0.1:50000 laddr=127.0.0.1:7001 fd=-1 name=me age=3 idle=1 flags=r db=0 sub=0 psub=0 ssub=0 ' +
-        'multi=-1 qbuf=0 qbuf-free=0 argv-mem=0 multi-mem=0 rbs=0 rbp=0 obl=0 oll=0 omem=0 tot-mem=0 events=r ' +
-        'cmd=get user=default redir=-1 resp=2 lib-name= lib-ver= tot-cmds=0\n',
+      'id=2 addr=127.0.0.1:50000 laddr=127.0.0.1:7001 fd=-1 name=me age=3 idle=1 flags=r capa= db=0 sub=0 psub=0 ssub=0 ' +
+        'multi=-1 watch=0 qbuf=0 qbuf-free=0 argv-mem=0 multi-mem=0 rbs=0 rbp=0 obl=0 oll=0 omem=0 tot-mem=0 events=r ' +
+        'cmd=get user=default redir=-1 resp=2 lib-name= lib-ver= tot-net-in=0 tot-net-out=0 tot-cmds=0\n',
     );
     const list = bulkText(answerOf('CLIENT LIST', first, deps));
     expect(list.split('\n').map((line) => line.split(' ')[0])).to.deep.equal(['id=1', 'id=2', '']);

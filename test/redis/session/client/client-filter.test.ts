@@ -24,6 +24,7 @@ describe('a filter of clients', () => {
     'FLAGS P': '3',
     'FLAGS N SKIPME yes': '2',
     'ID 2 3 TYPE normal': '2',
+    'ID 2 ID 3 TYPE normal': '2',
     'NOT-ID 1 2': '3',
     'NOT-USER default': '',
     'TYPE primary': '',

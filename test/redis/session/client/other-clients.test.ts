@@ -236,8 +236,22 @@ describe('the clients of three machines', () => {
       const second = at(b, 21);
       expect([ask(admin, 'MONITOR'), ask(second, 'MONITOR')]).to.deep.equal(['+OK', '+OK']);
       ask(at(c, 3), ['SET k v', 'AUTH default secret']);
-      const lines = '+0.000000 [0 10.0.0.9:3] "SET" "k" "v" | +0.000000 [0 10.0.0.9:3] "AUTH" "(redacted)"';
+      const lines =
+        '+0.000000 [0 10.0.0.9:3] "SET" "k" "v" | +0.000000 [0 10.0.0.9:3] "AUTH" "(redacted)" "(redacted)"';
       expect([ask(admin, []), ask(second, [])]).to.deep.equal([lines, lines]);
+    });
+
+    it('bytes are escaped, and neither CONFIG nor the RESET of the monitor is shown', () => {
+      const other = at(a, 3);
+      ask(admin, 'MONITOR');
+      ask(other, ['SET colour och"re\n\x00', 'AUTH secret', 'CONFIG GET hz']);
+      const from = '+0.000000 [0 10.0.0.9:3]';
+      expect(ask(admin, [])).to.equal(
+        `${from} "SET" "colour" "och\\"re\\n\\x00" | ${from} "AUTH" "(redacted)"`,
+      );
+      expect(ask(admin, 'RESET')).to.equal('+RESET');
+      ask(other, 'GET colour');
+      expect(ask(admin, [])).to.equal('');
     });
 
     it('the fast path is open again when the monitor has left, or its machine', () => {

@@ -55,7 +55,13 @@ describe('SLOWLOG', () => {
     note('MGET', ...Array.from({ length: 40 }, (_, index) => `${index}`));
     expect(say('SLOWLOG GET 1')).to.include('... (10 more arguments)');
     note('AUTH', 'default', 'secret');
-    expect(say('SLOWLOG GET 1')).to.include('*2 $4 AUTH $10 (redacted)');
+    expect(say('SLOWLOG GET 1')).to.include('*3 $4 AUTH $10 (redacted) $10 (redacted)');
+    note('HELLO', '3', 'SETNAME', 'auth', 'AUTH', 'setname', 'secret');
+    expect(say('SLOWLOG GET 1')).to.include('$1 3 $7 SETNAME $4 auth $4 AUTH $10 (redacted) $10 (redacted)');
+    note('HELLO', 'secret', 'ATUH', 'default', 'secret');
+    note('MIGRATE', 'h', '1', '', '0', '9', 'COPY', 'AUTH', 'keys', 'KEYS', 'k');
+    expect(say('SLOWLOG GET 1')).to.include('$4 COPY $4 AUTH $10 (redacted) $4 KEYS $1 k');
+    note('MIGRATE', 'h', '1', 'k', '0', '9', 'AUTH', 'default', 'secret');
     note('ACL', 'SETUSER', 'z', 'on', '>secret');
     note('CONFIG', 'SET', 'maxmemory', '1gb', 'requirepass', 'secret');
     note('PIAZZA', 'IN', '0', 'auth', 'secret');

@@ -1,0 +1,80 @@
+/**
+ * The commands that scripts have called, as lines for MONITOR. They are kept where the script ran, until the machine of its client
+ * fetches them (`monitor-feed.ts`). That is done only while somebody monitors.
+ *
+ * An owner does not know whose script it runs. So a trace is found by the script and its arguments, and of equal ones the oldest
+ * comes first.
+ */
+import { EMPTY } from '../../../common/util/empty.ts';
+import { sha1 } from '../../lua/sha1.ts';
+import { functionIn, shaIn } from '../../scripting/script-words.ts';
+import { bytesIn, SHOWN_BYTES_MAX } from '../info/monitor-line.ts';
+
+/** A machine that has died, or had not heard of the monitor yet, fetches nothing. */
+const KEPT_MS = 10_000;
+
+/** So much of a script's arguments tells it from others. */
+const ARGUMENTS_MAX = 256;
+const ARGUMENT_BYTES_MAX = 256;
+
+/** What a trace takes in memory besides its lines, roughly. */
+const TRACE_BYTES = 256;
+
+interface Trace {
+  readonly name: string;
+  readonly lines: readonly string[];
+  readonly bytes: number;
+  readonly untilMs: number;
+}
+
+/** The same for EVAL and for the EVALSHA that a gateway sends in its place. */
+export function traceNameOf(args: readonly Buffer[]): string {
+  const script = functionIn(args) ?? shaIn(args) ?? sha1(args[1] ?? EMPTY);
+  const words = args
+    .slice(2, ARGUMENTS_MAX)
+    .map((word) => `${word.length} ${word.toString('latin1', 0, ARGUMENT_BYTES_MAX)}`);
+  return sha1(Buffer.from([script.toLowerCase(), ...words].join(' '), 'latin1'));
+}
+
+export class ScriptTraces {
+  /** The oldest is first in both. */
+  readonly #all = new Set<Trace>();
+  readonly #byName = new Map<string, Set<Trace>>();
+  #bytes = 0;
+
+  /** Returns false if there is no room for it. */
+  keep(name: string, lines: readonly string[], nowMs: number): boolean {
+    this.#dropOld(nowMs);
+    const trace = { name, lines, bytes: TRACE_BYTES + bytesIn(lines), untilMs: nowMs + KEPT_MS };
+    if (this.#bytes + trace.bytes > SHOWN_BYTES_MAX) return false;
+    this.#all.add(trace);
+    this.#byName.set(name, (this.#byName.get(name) ?? new Set()).add(trace));
+    this.#bytes += trace.bytes;
+    return true;
+  }
+
+  take(name: string): readonly string[] | undefined {
+    const [trace] = this.#byName.get(name) ?? [];
+    if (trace !== undefined) this.#drop(trace);
+    return trace?.lines;
+  }
+
+  clear(): void {
+    this.#dropOld(Infinity);
+  }
+
+  #dropOld(nowMs: number): void {
+    for (const trace of this.#all) {
+      if (trace.untilMs > nowMs) return;
+      this.#drop(trace);
+    }
+  }
+
+  #drop(trace: Trace): void {
+    const alike = this.#byName.get(trace.name);
+    alike?.delete(trace);
+    if (alike?.size === 0) this.#byName.delete(trace.name);
+    this.#all.delete(trace);
+    this.#bytes -= trace.bytes;
+  }
+}

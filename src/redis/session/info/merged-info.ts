@@ -1,0 +1,85 @@
+/**
+ * INFO where several machines are one Redis: one text from what each has seen.
+ *
+ * | of | comes |
+ * | --- | --- |
+ * | all machines together | what counts clients, commands, errors and uses of keys |
+ * | the master | the rest of `Memory`, `Stats` and `CPU`, and `Keyspace` |
+ * | the machine that is asked | what names its process, its dumps, and what all know alike |
+ */
+import type { InfoField, InfoSection } from './info.ts';
+
+/** A machine says in its section `Piazza` whether it is the master. */
+export const IS_MASTER = 'is_master';
+
+export interface Heard {
+  readonly sections: readonly InfoSection[];
+  /** Whether it has answered the last question. */
+  readonly isFresh: boolean;
+}
+
+const OF_MASTER: readonly string[] = ['Memory', 'Stats', 'CPU'];
+
+/** Each field is a list such as `calls=1,usec=5`, and machines may have different ones. */
+const LISTED: readonly string[] = ['Commandstats', 'Errorstats'];
+
+const SUMMED =
+  /^(\w+_clients$|total_(?!system)|clients_in_|instantaneous_|rejected_|keyspace_|expired_|evicted_keys|client_\w+_disconnections|acl_|tracking_|mem_clients_)/;
+
+const LARGEST = /^client_recent_/;
+
+export const fieldsOf = (sections: readonly InfoSection[], title: string): readonly InfoField[] =>
+  sections.find(([one]) => one === title)?.[1] ?? [];
+
+export function mergedInfo(own: readonly InfoSection[], others: readonly Heard[]): readonly InfoSection[] {
+  const all = [{ sections: own, isFresh: true }, ...others];
+  const master = masterAmong(all);
+  return own.map(([title, fields]): InfoSection => {
+    const ofAll = all.map(({ sections }) => new Map(fieldsOf(sections, title)));
+    if (LISTED.includes(title)) return [title, summedLists(ofAll)];
+    // This machine's replica knows the keys better than an old report does.
+    const isMasters = title === 'Keyspace' ? master?.isFresh === true : OF_MASTER.includes(title);
+    const base = isMasters && master !== undefined ? fieldsOf(master.sections, title) : fields;
+    return [title, base.map((field) => together(field, ofAll))];
+  });
+}
+
+/** During a failover two may say so. */
+function masterAmong(all: readonly Heard[]): Heard | undefined {
+  const figureOf = ({ sections }: Heard, name: string): number =>
+    Number(new Map(fieldsOf(sections, 'Piazza')).get(name) ?? 0);
+  const newest = Math.max(...all.map((one) => figureOf(one, 'view_epoch')));
+  const masters = all.filter((one) => figureOf(one, IS_MASTER) === 1);
+  return (
+    masters.find((one) => figureOf(one, 'view_epoch') === newest) ??
+    masters.find(({ isFresh }) => isFresh) ??
+    masters[0]
+  );
+}
+
+function together(
+  [name, value]: InfoField,
+  ofAll: readonly ReadonlyMap<string, string | number>[],
+): InfoField {
+  const figures = ofAll.map((fields) => Number(fields.get(name) ?? 0));
+  if (LARGEST.test(name)) return [name, Math.max(...figures)];
+  if (!SUMMED.test(name)) return [name, value];
+  const sum = figures.reduce((a, b) => a + b, 0);
+  return [name, typeof value === 'number' ? sum : sum.toFixed(2)];
+}
+
+function summedLists(ofAll: readonly ReadonlyMap<string, string | number>[]): readonly InfoField[] {
+  const sums = new Map<string, Map<string, number>>();
+  for (const [name, text] of ofAll.flatMap((fields) => [...fields])) {
+    const parts = sums.get(name) ?? new Map<string, number>();
+    for (const [, part = '', figure] of `${text}`.matchAll(/(\w+)=([\d.]+)/g))
+      parts.set(part, (parts.get(part) ?? 0) + Number(figure));
+    sums.set(name, parts);
+  }
+  return [...sums].sort(([a], [b]) => (a < b ? -1 : 1)).map(([name, parts]) => [name, listOf(parts)]);
+}
+
+function listOf(parts: ReadonlyMap<string, number>): string {
+  const each = ((parts.get('usec') ?? 0) / Math.max(1, parts.get('calls') ?? 0)).toFixed(2);
+  return Array.from(parts, ([part, sum]) => `${part}=${part === 'usec_per_call' ? each : sum}`).join(',');
+}

@@ -1,0 +1,54 @@
+/** What a machine tells another one for INFO and LATENCY, as JSON. It has only what this machine has seen itself. */
+import { decoderOf } from '../../../common/message/json.ts';
+import { list, number, optional, record, REFUSED, type Shape, text } from '../../../common/wire/shape.ts';
+import type { InfoSection } from './info.ts';
+import type { Buckets } from './latency-histogram.ts';
+import type { Spikes } from './latency-monitor.ts';
+
+/** What is long, and is sent only if a command needs it. */
+export interface Details {
+  readonly commands: InfoSection[1];
+  readonly histograms: readonly (readonly [command: string, buckets: Buckets])[];
+  readonly spikes: readonly Spikes[];
+}
+
+export interface Report {
+  readonly sections: readonly InfoSection[];
+  readonly details?: Details | undefined;
+}
+
+const LENGTH_MAX = 65_536;
+
+const figure = number(-Number.MAX_VALUE, Number.MAX_VALUE);
+const name = text(LENGTH_MAX);
+const many = <T>(shape: Shape<T>): Shape<readonly T[]> => list(shape, LENGTH_MAX);
+
+const pair =
+  <A, B>(first: Shape<A>, second: Shape<B>): Shape<readonly [A, B]> =>
+  (value) => {
+    if (!Array.isArray(value)) return REFUSED;
+    const a = first(value[0]);
+    const b = second(value[1]);
+    return a === REFUSED || b === REFUSED ? REFUSED : [a, b];
+  };
+
+const fields = many(
+  pair<string, string | number>(name, (value) => (typeof value === 'string' ? value : figure(value))),
+);
+const figures = many(pair(figure, figure));
+
+/** Undefined if it is none. */
+export const reportIn = decoderOf(
+  record<Report>({
+    sections: many(pair(name, fields)),
+    details: optional(
+      record<Details>({
+        commands: fields,
+        histograms: many(pair(name, figures)),
+        spikes: many(
+          record<Spikes>({ event: name, samples: figures, msMax: figure, msSum: figure, count: figure }),
+        ),
+      }),
+    ),
+  }),
+);

@@ -1,0 +1,137 @@
+/**
+ * What a server notes of the commands that scripts call: they count in INFO, and appear in SLOWLOG, ACL LOG and MONITOR.
+ *
+ * That is done where the script runs. Its client is known there if it is one of this process, and is not in a transaction.
+ */
+import type { Reply } from '../../../common/reply.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import type { Call, RunObserver } from '../../scripting/run-observer.ts';
+import type { Denial } from '../../users/permission.ts';
+import type { User } from '../../users/rights.ts';
+import { describe, describeUnknown } from '../client/client-line.ts';
+import type { Monitors } from '../client/monitors.ts';
+import type { Session, SessionDeps } from '../session.ts';
+import { placeOf } from './command-figures.ts';
+import { bytesIn, FROM_SCRIPT, monitorLines, SHOWN_BYTES_MAX } from './monitor-line.ts';
+
+/** Reading the clock twice would slow a script down. So beyond the first calls of a command only some are timed. */
+const TIMED_FIRST = 64;
+const TIMED_EVERY = 16;
+
+/** With a lower threshold of the slow log, all are. */
+const ALL_TIMED_MS = 1;
+
+/** What a line takes besides the words of its command, roughly. */
+const LINE_BYTES = 64;
+
+const NO_CLIENT = { remoteAddress: FROM_SCRIPT, name: '' };
+
+interface ScriptCallsDeps {
+  readonly server: SessionDeps;
+  readonly monitors: Monitors;
+  /** In ms, with fractions. */
+  readonly now: () => number;
+}
+
+export class ScriptCalls {
+  readonly #deps: ScriptCallsDeps;
+  /** By the word that has the number of keys. It stays the same buffer on its way through this process. */
+  readonly #clients = new WeakMap<Buffer, Session>();
+
+  constructor(deps: ScriptCallsDeps) {
+    this.#deps = deps;
+  }
+
+  sent(client: Session, [, , word]: readonly Buffer[]): void {
+    if (word !== undefined) this.#clients.set(word, client);
+  }
+
+  /** `mayBeginAnew`: it may be broken off to run elsewhere. Then nothing of it counts. */
+  observerOf(args: readonly Buffer[], user: User | undefined, mayBeginAnew: boolean): RunObserver {
+    const client = this.#clients.get(args[2] ?? EMPTY);
+    return new Run(this.#deps, { args, user, client }, mayBeginAnew);
+  }
+}
+
+interface Script {
+  readonly args: readonly Buffer[];
+  readonly user: User | undefined;
+  readonly client: Session | undefined;
+}
+
+class Run implements RunObserver {
+  readonly #deps: ScriptCallsDeps;
+  readonly #script: Script;
+  /** What is noted only if it comes to its end here. */
+  readonly #postponed: (() => void)[] | undefined;
+  /** Undefined: nobody monitors. */
+  readonly #lines: string[] | undefined;
+  #shownBytes = 0;
+
+  constructor(deps: ScriptCallsDeps, script: Script, mayBeginAnew: boolean) {
+    this.#deps = deps;
+    this.#script = script;
+    this.#postponed = mayBeginAnew ? [] : undefined;
+    this.#lines = deps.monitors.areAny ? [] : undefined;
+  }
+
+  /** For how many calls the time of this one stands. 0: it is not timed. */
+  #weightOf({ spec, args }: Call): number {
+    const { figures, settings } = this.#deps.server;
+    const calls = figures.callsAt(spec.subcommands === undefined ? spec.index : placeOf(args));
+    if (calls < TIMED_FIRST || settings.tuning.slowLog.slowMs < ALL_TIMED_MS) return 1;
+    return calls % TIMED_EVERY === 0 ? TIMED_EVERY : 0;
+  }
+
+  around(call: Call, run: () => Reply): Reply {
+    const weight = this.#weightOf(call);
+    const began = weight > 0 ? this.#deps.now() : 0;
+    const reply = run();
+    const tookMs = weight > 0 ? this.#deps.now() - began : 0;
+    if (this.#postponed === undefined) this.#count(call, reply, tookMs, weight);
+    else this.#postponed.push(() => this.#count(call, reply, tookMs, weight));
+    if (this.#lines !== undefined) this.#show(call, this.#lines);
+    return reply;
+  }
+
+  denied(denial: Denial): void {
+    if (this.#postponed === undefined) this.#log(denial);
+    else this.#postponed.push(() => this.#log(denial));
+  }
+
+  ended(): void {
+    for (const note of this.#postponed ?? []) note();
+    if (this.#lines === undefined) return;
+    const { monitors, server } = this.#deps;
+    if (this.#shownBytes > SHOWN_BYTES_MAX) monitors.skip();
+    else monitors.keepTrace(this.#script.args, this.#lines, server.nowMs);
+  }
+
+  #count({ spec, args }: Call, reply: Reply, tookMs: number, weight: number): void {
+    const { server } = this.#deps;
+    const { client } = this.#script;
+    const place = spec.subcommands === undefined ? spec.index : placeOf(args);
+    server.figures.addCallOfScript(place, reply);
+    if (client !== undefined) client.commandCount += 1;
+    if (weight === 0) return;
+    server.figures.addTime(place, tookMs * weight, weight);
+    const { slowMs, entriesMax } = server.settings.tuning.slowLog;
+    if (tookMs >= slowMs)
+      server.slowLog.note({ args, tookMs, client: client ?? NO_CLIENT, nowMs: server.nowMs }, entriesMax);
+  }
+
+  #show(call: Call, lines: string[]): void {
+    this.#shownBytes += bytesIn(call.args) + LINE_BYTES;
+    if (this.#shownBytes <= SHOWN_BYTES_MAX) lines.push(...monitorLines(call, FROM_SCRIPT));
+  }
+
+  #log(denial: Denial): void {
+    const { server } = this.#deps;
+    const { client, user, args } = this.#script;
+    const { nowMs } = server;
+    const name = user?.name ?? '';
+    const line =
+      client === undefined ? describeUnknown(name, args) : describe(client, server.standingOf(client), nowMs);
+    server.accounts.log.note({ ...denial, context: 'lua', user: name, client: line, nowMs });
+  }
+}

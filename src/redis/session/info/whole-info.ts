@@ -1,0 +1,45 @@
+/** What this machine has seen, for the others, and the same together with what they have seen, for clients. */
+import type { SessionDeps } from '../session.ts';
+import { latencyFields } from './command-figures.ts';
+import type { InfoSection } from './info.ts';
+import { type LatencyHistogram, mergedHistograms } from './latency-histogram.ts';
+import { fieldsOf, mergedInfo } from './merged-info.ts';
+import type { Details, Report } from './report.ts';
+
+const LONG_SECTIONS: readonly string[] = ['Commandstats', 'Latencystats'];
+
+const bucketsOf = ({ figures }: SessionDeps): Details['histograms'] =>
+  Array.from(figures.histograms, ([command, { buckets }]) => [command, buckets]);
+
+export function ownReport(deps: SessionDeps, hasDetails: boolean): Report {
+  const all = deps.info();
+  const sections = all.filter(([title]) => !LONG_SECTIONS.includes(title));
+  if (!hasDetails) return { sections };
+  const { spikes } = deps.latencyMonitor;
+  return {
+    sections,
+    details: { commands: fieldsOf(all, 'Commandstats'), histograms: bucketsOf(deps), spikes },
+  };
+}
+
+export function histogramsOf(deps: SessionDeps): ReadonlyMap<string, LatencyHistogram> {
+  const elsewhere = deps.otherReports?.details.flatMap(({ histograms }) => histograms) ?? [];
+  return elsewhere.length === 0
+    ? deps.figures.histograms
+    : mergedHistograms([...bucketsOf(deps), ...elsewhere]);
+}
+
+export function wholeInfo(deps: SessionDeps): readonly InfoSection[] {
+  const { otherReports, figures } = deps;
+  if (otherReports === undefined) return deps.info();
+  return mergedInfo(deps.info(), otherReports.all).map(([title, fields]) => [
+    title,
+    title === 'Latencystats' ? latencyFields(histogramsOf(deps), figures.percentiles) : fields,
+  ]);
+}
+
+/** CONFIG RESETSTAT, for this machine. */
+export function resetCounts(deps: SessionDeps): void {
+  deps.figures.counts.reset(deps.info());
+  deps.figures.reset();
+}
