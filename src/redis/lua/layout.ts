@@ -7,6 +7,7 @@
  *
  * Lua places tables and functions by their addresses. With such keys the size is one that Lua might have chosen.
  */
+import { finalise } from '../../common/util/hash.ts';
 import type { Budget } from './budget.ts';
 
 /** The array part has at most 2 to the power of this many places. */
@@ -73,13 +74,25 @@ function hashOfNumber(value: number): number {
   return ((halves[0] ?? 0) + (halves[1] ?? 0)) >>> 0;
 }
 
-/** Of at most 32 of its bytes. */
+/** Of a longer text only so many bytes are hashed, evenly spread. The size is then one that Lua might have chosen. */
+const HASHED_BYTES_MAX = 256;
+
+const rotated = (bits: number, by: number): number => (bits << by) | (bits >>> (32 - by));
+
+const scrambled = (block: number): number => Math.imul(rotated(Math.imul(block, 0xcc9e2d51), 15), 0x1b873593);
+
+/** Murmur3 with the length as its seed, which is what Valkey's Lua uses. */
 function hashOfText(text: string): number {
-  const step = (text.length >> 5) + 1;
+  const stride = Math.ceil(text.length / HASHED_BYTES_MAX);
   let hash = text.length;
-  for (let end = text.length; end >= step; end -= step)
-    hash ^= (hash << 5) + (hash >>> 2) + text.charCodeAt(end - 1);
-  return hash;
+  let block = 0;
+  for (let count = 0; count * stride < text.length; count += 1) {
+    block |= text.charCodeAt(count * stride) << (8 * (count % 4));
+    if (count % 4 < 3) continue;
+    hash = (Math.imul(rotated(hash ^ scrambled(block), 13), 5) + 0xe6546b64) | 0;
+    block = 0;
+  }
+  return finalise(hash ^ scrambled(block) ^ text.length);
 }
 
 export class Layout {
