@@ -9,7 +9,7 @@ import type { ScriptKind } from './long-scripts.ts';
 export const hasOwnError = ({ cause, reply }: Ending): boolean =>
   cause === 'error' && !(reply instanceof Failure && saysNothingWasDone(reply.text));
 
-export const isKept = (ending: Ending, errors: ScriptErrors): boolean =>
+export const isKept = (ending: Ending, errors: ScriptErrors | undefined): boolean =>
   ending.cause === 'return' || (errors === 'keep' && hasOwnError(ending));
 
 /**

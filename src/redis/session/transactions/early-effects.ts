@@ -16,6 +16,7 @@ import { textOf } from '../../commands/errors.ts';
 import { matchesExactly } from '../../commands/glob.ts';
 import { isWord } from '../../commands/parse/word.ts';
 import { commandOf, nameOf } from '../../commands/registry.ts';
+import type { Listening } from '../../pubsub/channels.ts';
 import { EarlySubscription } from '../../pubsub/early-subscription.ts';
 import { type Subscribers, SUBSCRIPTIONS_MAX } from '../../pubsub/subscribers.ts';
 import type { Settings } from '../config/settings.ts';
@@ -35,6 +36,11 @@ export interface EarlyDeps {
 const ON_KEYS =
   /^(notify-keyspace-events|busy-reply-threshold|lua-time-limit|\w+-max-(listpack|ziplist|intset)-\w+)$/;
 
+const KINDS: ReadonlyMap<string, Listening> = new Map([
+  ['subscribe', 'channel'],
+  ['psubscribe', 'pattern'],
+]);
+
 function commandWith(name: string, ...words: readonly string[]): Queued {
   const spec = commandOf(Buffer.from(name));
   invariant(spec !== undefined, 'these are commands');
@@ -47,6 +53,8 @@ export class EarlyEffects {
   readonly #deps: EarlyDeps;
   readonly #plan: ExecPlan;
   readonly #subscriptions = new Map<number, EarlySubscription>();
+  /** The kinds and names of these. A message must be kept only once. */
+  readonly #listened = new Set<string>();
   /** The commands that take the others back, the last one first. */
   readonly #undoing: Queued[] = [];
 
@@ -110,43 +118,66 @@ export class EarlyEffects {
     }
   }
 
-  /** Tracking hears of the commands on keys again, from where it has begun or has been told to cache. */
+  /** Tracking hears of the commands on keys again, from where it has begun or has been told what to cache. */
   #track(): void {
-    const { connection, subscribers } = this.#deps;
     const { all, sources } = this.#plan;
-    let from: number | undefined;
+    let next: number | undefined;
     for (const [place, name, command] of this.#keyless(sources.findLastIndex(isAtOwner))) {
-      const isOff = subscribers.tracking.marksOf(connection) === '';
-      const begins = name === 'client|tracking' && isOff && isWord(command.args[2] ?? EMPTY, 'on');
-      if (name === 'client|tracking' && !begins) break;
+      const begins = name === 'client|tracking';
+      if (begins && !this.#beginsTracking(command)) break;
       if (!begins && name !== 'client|caching') continue;
+      if (next !== undefined) this.#noticeKeys(next, place);
       this.#runEarly(place, command, begins ? commandWith('client', 'tracking', 'off') : undefined);
-      from ??= place;
+      if (begins || next === undefined) this.#notice(commandWith('multi'));
+      next = place;
     }
-    if (from === undefined) return;
-    const onKeys = all.filter((_, place) => place > from && sources[place]?.kind === 'owner');
-    for (const { spec, args } of [commandWith('multi'), ...onKeys, commandWith('exec')])
-      subscribers.tracking.notice(connection, spec, args);
+    if (next === undefined) return;
+    this.#noticeKeys(next, all.length);
+    this.#notice(commandWith('exec'));
+  }
+
+  #beginsTracking({ args }: Queued): boolean {
+    const { connection, subscribers } = this.#deps;
+    return isWord(args[2] ?? EMPTY, 'on') && subscribers.tracking.marksOf(connection) === '';
+  }
+
+  #noticeKeys(from: number, to: number): void {
+    const { all, sources } = this.#plan;
+    for (const [offset, command] of all.slice(from, to).entries())
+      if (sources[from + offset]?.kind === 'owner') this.#notice(command);
+  }
+
+  #notice({ spec, args }: Queued): void {
+    noteProgress();
+    this.#deps.subscribers.tracking.notice(this.#deps.connection, spec, args);
   }
 
   /** A channel is left out if the transaction publishes on it first: the client must not get that message. */
   #subscribe(): void {
-    const { connection, subscribers } = this.#deps;
     const published = new Set<string>();
-    const taken = new Set<string>();
     for (const [place, name, { args }] of this.#keyless(Infinity)) {
-      if (name === 'publish') published.add(args[1]?.toString('latin1') ?? '');
-      if (name !== 'subscribe' && name !== 'psubscribe') continue;
-      if (taken.size + args.length > SUBSCRIPTIONS_MAX) return;
-      const kind = name === 'subscribe' ? 'channel' : 'pattern';
-      const subscription = new EarlySubscription(connection, this.#plan.protocol);
-      this.#subscriptions.set(place, subscription);
-      for (const text of args.slice(1).map((word) => word.toString('latin1'))) {
-        const isPublished = kind === 'channel' ? published.has(text) : matchesAny(text, published);
-        if (!isPublished && !taken.has(`${kind} ${text}`))
-          subscribers.joinEarly(connection, subscription, kind, text);
-        taken.add(`${kind} ${text}`);
-      }
+      const kind = KINDS.get(name);
+      if (name === 'publish') published.add((args[1] ?? EMPTY).toString('latin1'));
+      if (kind === undefined) continue;
+      if (this.#listened.size + args.length > SUBSCRIPTIONS_MAX) return;
+      const texts = args.slice(1).map((word) => word.toString('latin1'));
+      const isPublished = (text: string): boolean =>
+        kind === 'channel' ? published.has(text) : matchesAny(text, published);
+      this.#listen(
+        place,
+        kind,
+        texts.filter((text) => !isPublished(text)),
+      );
+    }
+  }
+
+  #listen(place: number, kind: Listening, texts: readonly string[]): void {
+    const { connection, subscribers } = this.#deps;
+    const subscription = new EarlySubscription(connection, this.#plan.protocol);
+    this.#subscriptions.set(place, subscription);
+    for (const text of texts) {
+      if (!this.#listened.has(`${kind} ${text}`)) subscribers.joinEarly(connection, subscription, kind, text);
+      this.#listened.add(`${kind} ${text}`);
     }
   }
 }

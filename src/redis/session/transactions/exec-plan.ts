@@ -59,7 +59,7 @@ export class ExecPlan {
   readonly #texts = new Map<string, Buffer>();
   #isFlushed = false;
   /** Changes of the libraries that the owner has not been given. */
-  #changes: Queued[] = [];
+  readonly #changes: Queued[] = [];
 
   constructor(all: readonly Queued[], { protocol, user }: Session, known: Known) {
     this.all = all;
@@ -92,16 +92,20 @@ export class ExecPlan {
   }
 
   #script(command: Queued): Queued | Failure {
-    const { args, database = 0 } = command;
+    const { args } = command;
     if (functionIn(args) !== undefined) {
       for (const change of this.#changes.splice(0)) this.forOwner.push(change);
       return command;
     }
     const sha = shaIn(args);
-    if (sha === undefined) {
-      if (this.#isFlushed) this.#texts.set(sha1(args[1] ?? EMPTY), args[1] ?? EMPTY);
-      return command;
-    }
+    if (sha !== undefined) return this.#named(command, sha);
+    const [, text = EMPTY] = args;
+    if (this.#isFlushed) this.#texts.set(sha1(text), text);
+    return command;
+  }
+
+  #named(command: Queued, sha: string): Queued | Failure {
+    const { args, database = 0 } = command;
     const text = this.#texts.get(sha);
     if (text === undefined) return this.#isFlushed || !this.#known.book.has(sha) ? noScript : command;
     const spelled = withText(args, text);

@@ -10,8 +10,7 @@ import { isPublish, withMessagesInOrder } from '../../pubsub/transactions.ts';
 import { isScript } from '../../scripting/script-words.ts';
 import { asksForChanges, type Subscribers } from '../../pubsub/subscribers.ts';
 import { denialOf } from '../../users/permission.ts';
-import type { OtherClients } from '../client/other-clients.ts';
-import type { Client, DispatcherOptions, Finish, RoleCommands } from '../role.ts';
+import type { Client, DispatcherConnection, DispatcherOptions, Finish, RoleCommands } from '../role.ts';
 import { awaitsAnswers } from '../saving.ts';
 import { noLongerAllowed } from './exec-errors.ts';
 import { needsSteps, StepwiseExec } from './stepwise-exec.ts';
@@ -21,7 +20,9 @@ import type { OwnerStep, Queued, Step } from './transaction.ts';
 interface QueueingDeps<C> {
   readonly subscribers: Subscribers;
   /** The clients of other machines. */
-  readonly others: Pick<OtherClients, 'finishOf'> | undefined;
+  readonly others:
+    | { finishOf(connection: DispatcherConnection, all: readonly Queued[], finish: Finish): Finish }
+    | undefined;
   /** Runs a command that has been let through, and answers it. */
   answer(client: C, spec: CommandSpec, request: Request): void;
   /** The reply to a command that needs no key. */

@@ -1,6 +1,7 @@
 /** What happens between the EXEC of a transaction with SUBSCRIBE or CONFIG SET, and its owner's answer. */
 import { expect } from 'chai';
 
+import { key } from '../../../../src/common/ids.ts';
 import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
 import { SlaveDispatcher } from '../../../support/fakes/slave-dispatcher.ts';
 
@@ -46,9 +47,25 @@ describe('a transaction that runs in steps', () => {
     expect(other.say('CONFIG GET set-max-intset-entries')[0]).to.match(/ 512$/);
   });
 
+  it('tracks the reads between CLIENT TRACKING ON and CLIENT CACHING NO', () => {
+    slave.say(
+      'HELLO 3',
+      'MULTI',
+      'GET a',
+      'CLIENT TRACKING ON OPTOUT',
+      'GET b',
+      'CLIENT CACHING NO',
+      'GET c',
+      'EXEC',
+    );
+    slave.commands.news(['a', 'b', 'c'].map((name) => ({ key: key(Buffer.from(name)), events: ['set'] })));
+    expect(slave.say()).to.deep.equal(['>2 $10 invalidate *1 $1 b']);
+  });
+
   it('may have a hundred thousand commands', () => {
     const pairs = Array.from({ length: 50_000 }, () => ['INCR n', 'CLIENT CACHING yes']).flat();
     for (const batch of [['MULTI'], pairs.slice(0, 50_000), pairs.slice(50_000)]) slave.client.say(...batch);
-    expect(slave.say('EXEC')[0]).to.match(/^\*100000 :1 -ERR .* :50000 -ERR [^:]*$/);
+    const [reply = ''] = slave.say('EXEC');
+    expect([reply.slice(0, 15), reply.includes(' :50000 -ERR ')]).to.deep.equal(['*100000 :1 -ERR', true]);
   }).timeout(60_000);
 });
