@@ -39,8 +39,12 @@ const SWEEP_EVERY_MS = 80;
 
 const pauseOf = ({ sweep }: State): number => (sweep.isBehind ? URGENT_TICK_MS : SWEEP_EVERY_MS);
 
-/** During a move in, only abandoned pages are removed (T2). A slave without a view does not know whether there is one. */
-const removesPagesOnly = ({ move, view }: State): boolean => view === undefined || keepsExpired(move);
+/**
+ * During CLIENT PAUSE and a move in (T2), only abandoned pages are removed. A slave without a view does not know whether there is
+ * a move.
+ */
+const removesPagesOnly = ({ move, view, areClientsPaused }: State): boolean =>
+  areClientsPaused || view === undefined || keepsExpired(move);
 
 /** What expires before this time is due. */
 const dueBefore = (state: State, now: Stamp): Stamp => (removesPagesOnly(state) ? stamp(LONG_AGO + 1) : now);

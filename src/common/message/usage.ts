@@ -1,8 +1,16 @@
 /** What a process reports of itself every few seconds, for operators. No decision of the cluster depends on it. */
 import { type Histogram, histogram } from '../histogram.ts';
 import type { Space } from '../disk-space.ts';
+import { DATABASES_MAX } from '../ids.ts';
 import { NAME_TROUBLES, type NameTrouble } from '../name-cache.ts';
 import { flag, integer, list, number, oneOf, optional, record, text } from '../wire/shape.ts';
+
+/** The keys of a database that have a time to live. */
+export interface ExpiringKeys {
+  readonly database: number;
+  readonly keys: number;
+  readonly meanTtlMs: number;
+}
 
 export const USAGE_EVERY_MS = 2_000;
 
@@ -81,6 +89,8 @@ export interface Usage {
   readonly evictedKeys?: number | undefined;
   readonly expiredKeys?: number | undefined;
   readonly expiredFields?: number | undefined;
+  /** Of the partitions that it owns, as of their last checkpoints. Databases without such keys are left out. */
+  readonly expiring?: readonly ExpiringKeys[] | undefined;
   /** Keys that reads have found, and those that they have not. */
   readonly hits?: number | undefined;
   readonly misses?: number | undefined;
@@ -133,6 +143,12 @@ export const usage = record<Usage>({
   evictedKeys: optional(count),
   expiredKeys: optional(count),
   expiredFields: optional(count),
+  expiring: optional(
+    list(
+      record<ExpiringKeys>({ database: count, keys: count, meanTtlMs: number(0, Number.MAX_VALUE) }),
+      DATABASES_MAX,
+    ),
+  ),
   hits: optional(count),
   misses: optional(count),
   fsyncMs: optional(number(0, Number.MAX_VALUE)),

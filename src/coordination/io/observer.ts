@@ -12,6 +12,7 @@ import {
   type InfoSection,
   type KeyCount,
   keyspaceSection,
+  withExpiring,
 } from '../../redis/session/info/info.ts';
 import { keyRangesOf } from '../../redis/commands/cluster/key-ranges.ts';
 import { DatabaseCounts, type Keyspace } from '../../common/database-counts.ts';
@@ -232,7 +233,12 @@ export class Observer {
         ],
       ],
       // The sum of what the slaves last reported. DBSIZE counts exactly.
-      keyspaceSection(keyspaceOf(slaves)),
+      keyspaceSection(
+        withExpiring(
+          keyspaceOf(slaves),
+          alive.flatMap(({ id }) => contacts.get(slaveId(id))?.usage?.expiring ?? []),
+        ),
+      ),
       ...evictionSections(maxmemory, maxmemory.bytes > 0 ? sumOf('usedBytes') : undefined, sumOf),
     ];
   }

@@ -165,7 +165,7 @@ export function evictSome(state: State): void {
   // Keys grow idle from now on, also if no client comes.
   for (const replica of state.replicas) if (replica !== undefined) usesOf(state, replica, state.host.now);
   const share = currentShare(state);
-  if (share === undefined || isPaused(state)) return;
+  if (share === undefined || isPaused(state) || state.areClientsPaused) return;
   share.endWrite();
   const batch = new WriteBatch(state);
   unlessBroken(state.host, undefined, () => new Eviction(state, share, batch).freeDownTo(0));
@@ -174,8 +174,8 @@ export function evictSome(state: State): void {
 }
 
 /** Whether the next tick has something to evict. */
-export const isEvictionDue = ({ share }: State): boolean =>
-  share !== undefined && share.excessBytes > 0 && share.canFree;
+export const isEvictionDue = ({ share, areClientsPaused }: State): boolean =>
+  share !== undefined && !areClientsPaused && share.excessBytes > 0 && share.canFree;
 
 /** For tests and the simulator. */
 export function checkTallies({ share, host }: State): void {

@@ -11,6 +11,7 @@ import type { OwnFigures } from '../../gateway/io/port.ts';
 import { RecentMean } from '../control/recent-mean.ts';
 import type { ClientServer } from './client-server.ts';
 import type { MachineRunner } from './machine-runner.ts';
+import { expiringKeysOf } from '../serving/keyspace-figures.ts';
 import { leftoverRecordsOf } from '../replication/leftovers.ts';
 
 interface Sources {
@@ -49,6 +50,7 @@ export class UsageMeter {
       dns: names.troubles,
       expiredKeys,
       expiredFields,
+      expiring: expiringKeysOf(runner.state, wallNow()),
       hits,
       misses,
       evictedKeys,

@@ -1,8 +1,9 @@
 /** What INFO says of the keys of some replicas: how many there are in each database, how many expire, and how soon. */
 import type { Keyspace } from '../../common/database-counts.ts';
+import type { ExpiringKeys } from '../../common/message/usage.ts';
 import type { Replica } from '../replication/replica.ts';
 import { unlessBroken } from '../replication/table-damage.ts';
-import type { State } from '../state.ts';
+import { replicasOf, type State } from '../state.ts';
 import { ExpiryCounts } from '../tables/expiry-counts.ts';
 import type { Memtable } from '../tables/memtable.ts';
 import { sumsOf } from '../tables/tables.ts';
@@ -12,7 +13,9 @@ import { keysOfReplicas } from './scan.ts';
 const WARM = { reads: 8_192, samples: 2_048 };
 
 /** Each read may wait for the disk. */
-const COLD = { reads: 8, samples: 1 };
+const COLD = { reads: 8, samples: 320 };
+
+const REPORTED_SAMPLES = 320;
 
 export class KeyspaceFigures {
   readonly #state: State;
@@ -31,10 +34,33 @@ export class KeyspaceFigures {
     const map = replicas[0]?.table.databaseMap;
     return counts.map(([database, count]) => {
       const stored = map?.stored(database) ?? database;
-      const meanTtlMs = Math.max(0, Math.round((expiries.meanOf(stored) ?? nowMs) - nowMs));
+      const meanTtlMs = meanTtlIn(expiries, stored, nowMs);
       return [database, { ...count, expiring: expiries.countOf(stored), meanTtlMs }];
     });
   }
+}
+
+const meanTtlIn = (expiries: ExpiryCounts, stored: number, nowMs: number): number =>
+  Math.max(0, Math.round((expiries.meanOf(stored) ?? nowMs) - nowMs));
+
+/** For the leader, whose gateway adds them up. It is asked every few seconds, so it reads little, and nothing from a cold disk. */
+export function expiringKeysOf(state: State, nowMs: number): readonly ExpiringKeys[] {
+  const { host } = state;
+  const owned = replicasOf(state).filter(({ role }) => role.kind === 'owner');
+  const expiries = new ExpiryCounts(
+    host.tables,
+    { reads: 0, samples: host.tables.isCold ? 0 : REPORTED_SAMPLES },
+    new WeakMap(),
+  );
+  for (const { table } of owned) unlessBroken(host, table, () => expiries.addStored(table));
+  const map = owned[0]?.table.databaseMap;
+  return expiries.databases
+    .filter((stored) => map?.isDiscarded(stored) !== true)
+    .map((stored) => ({
+      database: map?.selected(stored) ?? stored,
+      keys: expiries.countOf(stored),
+      meanTtlMs: meanTtlIn(expiries, stored, nowMs),
+    }));
 }
 
 /** About what their data counts for `maxmemory`. A key that was written since the last checkpoint may count twice. */

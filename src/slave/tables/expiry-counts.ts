@@ -77,15 +77,28 @@ export class ExpiryCounts {
     return all.value;
   }
 
+  /** The databases that have such keys. */
+  get databases(): readonly number[] {
+    return [...this.#counts.keys()].filter(
+      (database) => database < DATABASES_MAX && this.countOf(database) > 0,
+    );
+  }
+
   /** @throws BrokenStore */
   add(table: Table): void {
+    const mayStoredExpire = sumsOf(table).expiring > 0;
+    for (const memtable of table.memtables.unmerged) this.#addMemtable(table, memtable, mayStoredExpire);
+    this.addStored(table);
+  }
+
+  /** As of its last checkpoint, which costs much less. @throws BrokenStore */
+  addStored(table: Table): void {
     const { expiring, elsewhere } = sumsOf(table);
     this.#note(0, expiring);
     for (const [database, count] of elsewhere.list) {
       this.#note(database, count.expiring);
       this.#note(0, -count.expiring);
     }
-    for (const memtable of table.memtables.unmerged) this.#addMemtable(table, memtable, expiring > 0);
     if (expiring > 0 && this.#budget.samples > 0) this.#sample(table);
   }
 

@@ -1,7 +1,8 @@
 /** What INFO says of keys, while some are in the store and some only in a memtable. */
 import { expect } from 'chai';
 
-import { KeyspaceFigures } from '../../../src/slave/serving/keyspace-figures.ts';
+import { withExpiring } from '../../../src/redis/session/info/info.ts';
+import { expiringKeysOf, KeyspaceFigures } from '../../../src/slave/serving/keyspace-figures.ts';
 import { ServingScene } from '../../support/fakes/serving-scene.ts';
 import { WALL_AT_START } from '../../support/fakes/slave-bench.ts';
 
@@ -46,6 +47,27 @@ describe('the figures of a keyspace', () => {
     expect(shown()).to.deep.equal(['0 2 2 15', '2 1 1 2']);
     store();
     expect(shown()).to.deep.equal(['0 2 2 15', '2 1 1 2']);
+  });
+
+  it('are added up by a gateway from what slaves have stored', () => {
+    scene.say('SET {f}a 1', 'SET {f}b 1 EX 3600');
+    store();
+    const [own] = expiringKeysOf(scene.bench.state, WALL_AT_START);
+    const other = { database: 0, keys: 3, meanTtlMs: 0 };
+    expect(
+      withExpiring([[0, { keys: 9, expiring: 0 }]], [own ?? other, other])[0]?.[1].meanTtlMs,
+    ).to.be.within(900_000, 910_000);
+    expect(own).to.include({ database: 0, keys: 1 });
+  });
+
+  it('stand still while clients are paused', () => {
+    scene.say('SET {f}a 1 PX 10');
+    scene.bench.feed({ kind: 'client-pause', isOn: true });
+    scene.bench.fill();
+    expect([shown(), scene.say('GET {f}a')]).to.deep.equal([['0 1 1 0'], ['$-1']]);
+    scene.bench.feed({ kind: 'client-pause', isOn: false });
+    scene.bench.fill();
+    expect(shown()).to.deep.equal([]);
   });
 
   it('take the mean from a fair sample, and not from the keys that expire first', () => {

@@ -27,6 +27,6 @@ export const pubsub: readonly Row[] = [
     },
   }),
   command('pubsub', 'monitor', 'Stream every command that this server receives', {
-    remark: 'shows the commands of a transaction as they are queued',
+    remark: 'in a ring, only a slave shows the commands that scripts call',
   }),
 ];

@@ -31,7 +31,7 @@ export const server: readonly Row[] = [
     },
   }),
   command('server', 'config', 'Commands about settings', {
-    remark: 'see [settings of Redis](#settings-of-redis). `REWRITE` is refused',
+    remark: 'see [settings of Redis](#settings-of-redis)',
     subcommands: {
       get: 'The settings that match a pattern',
       set: 'Change settings',
@@ -40,7 +40,7 @@ export const server: readonly Row[] = [
     },
   }),
   command('server', 'info', 'Statistics about this server and the cluster', {
-    remark: 'see [INFO](#info). Only slaves count keys with a TTL, and `avg_ttl` is not computed',
+    remark: 'see [INFO](#info)',
   }),
   command('server', 'shutdown', 'Stop this machine', {
     remark: 'only at `piazza-server`',
@@ -59,7 +59,7 @@ export const server: readonly Row[] = [
   }),
   command('server', 'slowlog', 'Commands about the slow log', {
     remark:
-      "this server's commands, timed from arrival to reply, excluding time blocked; the default threshold is 100 ms",
+      'times include fsync and replication, so the default threshold is 100 ms, and a transaction is timed as a whole',
     subcommands: {
       get: 'The latest entries of the slow log',
       len: 'The number of entries in the slow log',
@@ -67,7 +67,6 @@ export const server: readonly Row[] = [
     },
   }),
   command('server', 'commandlog', 'Commands about the logs of commands', {
-    remark: 'only `slow`, which is `SLOWLOG`',
     subcommands: {
       get: 'The latest entries of a log',
       len: 'The number of entries in a log',

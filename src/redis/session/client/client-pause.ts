@@ -44,6 +44,8 @@ const PAUSE_MS_MAX = 24 * 3_600_000;
 const MAY_REPLICATE: readonly string[] = ['publish', 'spublish', 'pfcount'];
 
 export class ClientPause {
+  /** Called when a pause begins or ends. */
+  onChange: (isOn: boolean) => void = () => undefined;
   readonly #deps: ClientPauseDeps;
   readonly #scripts: KnownScripts;
   readonly #waiting = new Set<Pausable>();
@@ -117,6 +119,7 @@ export class ClientPause {
   #extend(ms: number, isForAll: boolean): void {
     this.#isForAll ||= isForAll;
     this.#until = Math.max(this.#until, this.#deps.now() + Math.min(ms, PAUSE_MS_MAX));
+    this.onChange(true);
     this.#endInTime();
   }
 
@@ -130,6 +133,7 @@ export class ClientPause {
   unpause(): Reply {
     this.#until = 0;
     this.#isForAll = false;
+    this.onChange(false);
     const waiting = [...this.#waiting];
     this.#waiting.clear();
     for (const client of waiting) client.letGo();

@@ -9,6 +9,7 @@
 import type { Keyspace } from '../../../common/database-counts.ts';
 import { REDIS_VERSION } from '../../../common/redis-version.ts';
 import type { Maxmemory } from '../../../common/maxmemory.ts';
+import type { ExpiringKeys } from '../../../common/message/usage.ts';
 import type { Dismissals } from '../../protocol/client-limits.ts';
 import { type MemoryFacts, memoryFields, withHuman, withShares } from './memory-fields.ts';
 
@@ -91,6 +92,19 @@ export const keyspaceSection = (keyspace: Keyspace): InfoSection => [
       (withFieldTimes === undefined ? '' : `,keys_with_volatile_items=${withFieldTimes}`),
   ]),
 ];
+
+/** With the sums of what slaves have reported. */
+export function withExpiring(keyspace: Keyspace, reported: readonly ExpiringKeys[]): Keyspace {
+  const sums = new Map<number, { readonly expiring: number; readonly ttlMs: number }>();
+  for (const { database, keys, meanTtlMs } of reported) {
+    const { expiring = 0, ttlMs = 0 } = sums.get(database) ?? {};
+    sums.set(database, { expiring: expiring + keys, ttlMs: ttlMs + keys * meanTtlMs });
+  }
+  return keyspace.map(([database, count]) => {
+    const { expiring = 0, ttlMs = 0 } = sums.get(database) ?? {};
+    return [database, { ...count, expiring, meanTtlMs: Math.round(ttlMs / Math.max(1, expiring)) }];
+  });
+}
 
 /** What slaves count, and the field of each. */
 const KEY_COUNTS = [
