@@ -206,10 +206,15 @@ function refuse(state: State, link: LinkId, message: Registration, refusal: Refu
   // It has not heard the order. The codec has checked the store's form.
   if (damaged !== undefined && !isSalvaged && state.failedStores.has(store as StoreId))
     return orderRebuild(state, link);
+  if (refusal.cause === 'other-history' && state.view.slaves.get(slave)?.store === store)
+    markOtherHistory(state, slave);
+  sendRefusal(state, link, message, refusal);
+}
+
+function sendRefusal(state: State, link: LinkId, message: Registration, refusal: Refusal): void {
+  const { slave } = message;
   const { needsHelp, cause, brief, ...told } = refusal;
   const { why, isFinal } = told;
-  if (cause === 'other-history' && state.view.slaves.get(slave)?.store === store)
-    markOtherHistory(state, slave);
   state.effects.push({ kind: 'send', link, message: { kind: 'refused', ...told } });
   const about = { level: 'warn', slave, ...(cause && { cause }), ...(brief && { brief }) } as const;
   // A clone has the id of a slave that is well.

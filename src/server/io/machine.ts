@@ -71,25 +71,8 @@ export async function startMachine(setup: Setup, { file, log, ending }: MachineD
   const saves = new Saves({ places: { ...redis, home, dir: files.dir }, redis, machines, log });
   const beside = slaveId(machine.id);
   const coordination = await CoordinationThread.start({ config: parts.coordination, beside }, ending);
-  const { peerPort, httpPort, sentinelPort = 0 } = coordination.ports;
-  const own = { host: dialHost(parts.coordination.host), port: peerPort };
-  const slave = await startSlave({
-    config: machine.entry === undefined ? { ...parts.slave, coordination: [own] } : parts.slave,
-    version: packageVersion(),
-    log,
-    ending,
-    coordination,
-    saving: saves.saver,
-    home: machine.entry && { ...machine.entry, port: machine.entry.port + DISTANCES.coordination },
-    isOnlyMachine: config.servers.length <= 1,
-    expectsDump: files.areExpected,
-  }).catch((error: unknown) => {
-    if (!(error instanceof OtherSlave)) throw error;
-    correctId(home, error.slave);
-    return ending.restart(`${home}/id named ${machine.id}, but the data is that of ${error.slave}`);
-  });
-  coordination.figures = () => slave.figures;
-  coordination.accessLog = slave.clients.accounts.log;
+  const { httpPort, sentinelPort = 0 } = coordination.ports;
+  const slave = await startSlaveOf({ config, machine, parts, coordination, files, saves }, { log, ending });
   const stopping = new AbortController();
   const { signal } = stopping;
   const started = { config: parts.slave, slave, coordination, home, files, saves, machines, signal, log };
@@ -128,6 +111,41 @@ export async function startMachine(setup: Setup, { file, log, ending }: MachineD
       await noteStop(home, log);
     },
   };
+}
+
+interface BeforeSlave {
+  readonly config: Setup['config'];
+  readonly machine: ReturnType<typeof settle>;
+  readonly parts: ReturnType<typeof partsOf>;
+  readonly coordination: CoordinationThread;
+  readonly files: ReturnType<typeof redisFilesOf>;
+  readonly saves: Saves;
+}
+
+async function startSlaveOf(
+  { config, machine, parts, coordination, files, saves }: BeforeSlave,
+  { log, ending }: Pick<MachineDeps, 'log' | 'ending'>,
+): ReturnType<typeof startSlave> {
+  const home = homeOf(config);
+  const own = { host: dialHost(parts.coordination.host), port: coordination.ports.peerPort };
+  const slave = await startSlave({
+    config: machine.entry === undefined ? { ...parts.slave, coordination: [own] } : parts.slave,
+    version: packageVersion(),
+    log,
+    ending,
+    coordination,
+    saving: saves.saver,
+    home: machine.entry && { ...machine.entry, port: machine.entry.port + DISTANCES.coordination },
+    isOnlyMachine: config.servers.length <= 1,
+    expectsDump: files.areExpected,
+  }).catch((error: unknown) => {
+    if (!(error instanceof OtherSlave)) throw error;
+    correctId(home, error.slave);
+    return ending.restart(`${home}/id named ${machine.id}, but the data is that of ${error.slave}`);
+  });
+  coordination.figures = () => slave.figures;
+  coordination.accessLog = slave.clients.accounts.log;
+  return slave;
 }
 
 function onLoadFailure(error: unknown, stopping: AbortSignal, ending: MachineDeps['ending']): void {

@@ -139,17 +139,40 @@ for (const count of [1, 3])
       const script = "redis.call('set', KEYS[1], 1) return redis.call('get', KEYS[1])";
       const commands = [
         ['eval', script, 1, 'first'],
-        ...[['multi'], ['set', 'discarded', 1], ['discard']],
-        ...[['watch', 'w'], ['set', 'w', 1], ['multi'], ['set', 'aborted', 1], ['exec']],
-        ...[['multi'], ['select', 2], ['eval', script, 1, 'second'], ['del', 'x'], ['exec']],
+        ['multi'],
+        ['set', 'discarded', 1],
+        ['discard'],
+        ['watch', 'w'],
+        ['set', 'w', 1],
+        ['multi'],
+        ['set', 'aborted', 1],
+        ['exec'],
+        ['multi'],
+        ['select', 2],
+        ['eval', script, 1, 'second'],
+        ['del', 'x'],
+        ['exec'],
         ['echo', 'end'],
       ];
       await Promise.all(commands.map(([name, ...args]) => client.call(String(name), ...args)));
       await until('all is shown', () => seen.includes('2 echo end'));
       expect(seen).to.deep.equal([
-        ...['0 eval', 'lua 0 set first', 'lua 0 get first', '0 multi', '0 discard'],
-        ...['0 watch w', '0 set w', '0 multi', '0 exec'],
-        ...['0 multi', '2 select 2', '2 eval', 'lua 2 set second', 'lua 2 get second', '2 del x', '2 exec'],
+        '0 eval',
+        'lua 0 set first',
+        'lua 0 get first',
+        '0 multi',
+        '0 discard',
+        '0 watch w',
+        '0 set w',
+        '0 multi',
+        '0 exec',
+        '0 multi',
+        '2 select 2',
+        '2 eval',
+        'lua 2 set second',
+        'lua 2 get second',
+        '2 del x',
+        '2 exec',
         '2 echo end',
       ]);
     });

@@ -19,8 +19,7 @@ const OWN_SECTIONS = ['server', 'persistence', 'replication', 'cluster', 'module
 export function reportNeededBy(command: Queued): 'sections' | 'details' | undefined {
   switch (command.spec.name) {
     case 'info':
-      if (namesAny(command, ['commandstats', 'latencystats', 'all', 'everything'])) return 'details';
-      return isOwnInfo(command.args) ? undefined : 'sections';
+      return reportForInfo(command);
     case 'latency':
       return 'details';
     case 'slowlog':
@@ -35,6 +34,11 @@ export function reportNeededBy(command: Queued): 'sections' | 'details' | undefi
     default:
       return undefined;
   }
+}
+
+function reportForInfo(command: Queued): 'sections' | 'details' | undefined {
+  if (namesAny(command, ['commandstats', 'latencystats', 'all', 'everything'])) return 'details';
+  return isOwnInfo(command.args) ? undefined : 'sections';
 }
 
 const isOwnInfo = (args: readonly Buffer[]): boolean =>

@@ -4,6 +4,7 @@
  * That is done where the script runs. Its client is known there if it is one of this process, and is not in a transaction.
  */
 import type { Reply } from '../../../common/reply.ts';
+import { addAll } from '../../../common/util/add-to.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { Call, RunObserver } from '../../scripting/run-observer.ts';
 import type { Denial } from '../../users/permission.ts';
@@ -122,7 +123,7 @@ class Run implements RunObserver {
 
   #show(call: Call, lines: string[]): void {
     this.#shownBytes += bytesIn(call.args) + LINE_BYTES;
-    if (this.#shownBytes <= SHOWN_BYTES_MAX) lines.push(...monitorLines(call, FROM_SCRIPT));
+    if (this.#shownBytes <= SHOWN_BYTES_MAX) addAll(lines, monitorLines(call, FROM_SCRIPT));
   }
 
   #log(denial: Denial): void {

@@ -62,7 +62,9 @@ export class GatewayWaiters {
 
   /** `PIAZZA BLOCK id since command …` */
   block(client: SlaveClient, [idWord, sinceWord, ...words]: readonly Buffer[]): void {
-    const [link, id, since] = [this.#linkOf(client), numberIn(idWord), numberIn(sinceWord)];
+    const link = this.#linkOf(client);
+    const id = numberIn(idWord);
+    const since = numberIn(sinceWord);
     if (link === undefined || id === undefined || since === undefined)
       return client.connection.reply(badNumber);
     const checked = checkCommand(words);
@@ -81,7 +83,9 @@ export class GatewayWaiters {
       if (reply !== OK || waiter.delivery === undefined) dropped(waiter);
       else tell(link, { kind: 'served', partition: this.#partitionOf(waiter), ...waiter.delivery });
     };
-    const ended = (waiter: Waiter): void => void (link.waiters.get(id) === waiter && link.waiters.delete(id));
+    const ended = (waiter: Waiter): void => {
+      if (link.waiters.get(id) === waiter) link.waiters.delete(id);
+    };
     return { gateway: link, id, since, served, dropped, ended };
   }
 
@@ -96,7 +100,8 @@ export class GatewayWaiters {
 
   /** `PIAZZA DELIVERED partition`. As a write, it is answered behind the deliveries that it counts. */
   delivered(client: SlaveClient, [index]: readonly Buffer[]): void {
-    const [partition, link] = [this.#partitionIn(index), this.#linkOf(client)];
+    const partition = this.#partitionIn(index);
+    const link = this.#linkOf(client);
     if (partition instanceof Failure || link === undefined) return client.connection.reply(badNumber);
     const write = (): Reply => this.#dedupTableOf(partition)?.doneBy(deliveriesOf(link.sender)) ?? 0;
     this.#data.write(client, partitionWrite(this.#host.state, partition, write));
@@ -212,7 +217,8 @@ export class GatewayWaiters {
   #placeIn(client: SlaveClient, [index, word]: readonly Buffer[]): Place | Failure {
     const partition = this.#partitionIn(index);
     if (partition instanceof Failure) return partition;
-    const [link, number] = [this.#linkOf(client), numberIn(word)];
+    const link = this.#linkOf(client);
+    const number = numberIn(word);
     return link === undefined || number === undefined ? badNumber : { link, partition, number };
   }
 
