@@ -95,7 +95,7 @@ const dumping: Probe = async (scene, pair) => {
   await pair.pipeline([families[scene.type].contents(target)]);
 };
 
-/** A slave lists at most 100,000 keys. */
+/** Of many keys only some, so that it stays quick. */
 const listing: Probe = ({ size }, pair) => pair.pipeline([['KEYS', size < 50_000 ? '*' : '*11']]);
 
 export const probes: Readonly<Record<Type, readonly Probe[]>> = {

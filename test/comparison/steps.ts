@@ -30,12 +30,31 @@ export async function play(scene: Scene, pair: Pair): Promise<void> {
     await pair.pipeline([['SADD', scene.stranger, ...scene.some(() => scene.member())]]);
   await fill(scene, pair, keys[0], size);
   await fill(scene, pair, keys[1], scene.isBulky || dice.oneIn(2) ? scene.few() : size);
+  await compareOrder(scene, pair);
   for (let step = 0; step < (isHuge(scene) ? 15 : 30); step += 1) {
     await takeStep(scene, pair);
     if (dice.oneIn(10)) await compareContents(scene, pair);
     await keepSize(scene, pair);
   }
   await compareContents(scene, pair);
+}
+
+const SCANS: Readonly<Partial<Record<Scene['type'], string>>> = {
+  hash: 'HSCAN',
+  set: 'SSCAN',
+  zset: 'ZSCAN',
+};
+
+/** Only as long as nothing has come from a hash table, whose order is left to chance. */
+async function compareOrder({ type, keys }: Scene, pair: Pair): Promise<void> {
+  const scan = SCANS[type];
+  if (scan === undefined) return;
+  for (const key of keys) {
+    const encoding = ['OBJECT', 'ENCODING', key];
+    await pair.pipeline([encoding]);
+    const [name] = valuesIn(await pair.theirs.ask(encoding));
+    if (name === '$listpack' || name === '$intset') await pair.pipeline([[scan, key, '0', 'COUNT', '1']]);
+  }
 }
 
 export async function compareContents(scene: Scene, pair: Pair): Promise<void> {

@@ -2,14 +2,16 @@
 import { carrying } from '../../redis/commands/piazza/elsewhere.ts';
 import { flushRefusal } from '../../redis/types/generic/flush.ts';
 import { flush, type Supports } from '../../redis/types/generic/flush-command.ts';
-import type { ScatterGather, Question } from '../../redis/commands/scatter-gather.ts';
+import type {
+  CursorQuestion,
+  KeysQuestion,
+  ScatterGather,
+  Question,
+} from '../../redis/commands/scatter-gather.ts';
 import { keyBytes } from '../../common/ids.ts';
 import type { Failure } from '../../common/reply.ts';
 import { encodeCommand } from '../../redis/protocol/writer.ts';
 import type { Routed } from '../route.ts';
-
-/** About as many as a client can hold in one answer. */
-export const KEYS_MAX = 1_000_000;
 
 interface Flushing {
   readonly partitions: number;
@@ -44,18 +46,17 @@ export function commandOf(
   const { database } = question;
   if (question.kind === 'delete')
     return { partition, write: true, bytes: carrying(database, encodeCommand(['DEL', ...question.keys])) };
-  const { place, count, match, type, hasExpired = false } = question;
-  const untyped = hasExpired ? ['EXPIRED', 'YES'] : [];
-  const only = type === undefined ? untyped : ['TYPE', Buffer.from(type, 'latin1')];
+  return { partition, bytes: carrying(database, encodeCommand(wordsOf(question))), ...aboutRing };
+}
+
+function wordsOf(question: KeysQuestion | CursorQuestion): readonly (string | Buffer)[] {
+  const { partition, count, match, type } = question;
+  const wanted = [`${count}`, Buffer.from(match, 'latin1')];
+  const typed = type === undefined ? undefined : ['TYPE', Buffer.from(type, 'latin1')];
+  if (question.kind === 'cursor')
+    return ['PIAZZA', 'CURSORPART', `${partition}`, `${question.cursor}`, ...wanted, ...(typed ?? [])];
+  const { place, hasExpired = false } = question;
+  const only = typed ?? (hasExpired ? ['EXPIRED', 'YES'] : []);
   const from = place.after === undefined ? [] : [keyBytes(place.after)];
-  const words = [
-    'PIAZZA',
-    'KEYSPART',
-    `${partition}`,
-    `${place.slot}`,
-    `${count}`,
-    Buffer.from(match, 'latin1'),
-  ];
-  const bytes = carrying(database, encodeCommand([...words, ...only, ...from]));
-  return { partition, bytes, ...aboutRing };
+  return ['PIAZZA', 'KEYSPART', `${partition}`, `${place.slot}`, ...wanted, ...only, ...from];
 }

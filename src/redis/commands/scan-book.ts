@@ -5,6 +5,8 @@
  *     slot 77, from its start         77
  *     slot 77, after key `k`          77 + 16384 × that number
  *
+ * The owner of the slot keeps the book. So a scan may go on at another gateway, or in a script.
+ *
  * If a position has been forgotten, or comes from a process that has ended, SCAN goes on from the start of the slot.
  * Some keys are then returned twice, which is allowed, but none is left out. Clients that store cursors in doubles lose
  * nothing.
@@ -17,42 +19,67 @@ export interface ScanPosition {
   readonly after: Key | undefined;
 }
 
-/** The largest number of positions within slots that are remembered. Beyond it the oldest is forgotten. */
+/** The largest number of positions of one kind that are remembered. Beyond it the oldest is forgotten. */
 const PLACES_MAX = 10_000;
 
 /** The same for the bytes of their keys. */
-const BYTES_MAX = 16 << 20;
+const BYTES_MAX = 8 << 20;
 
-export const BEGIN_OR_END = '0';
+export const BEGIN_OR_END = 0;
+
+class Places {
+  readonly #places = new Map<number, ScanPosition>();
+  #bytes = 0;
+
+  get(number: number): ScanPosition | undefined {
+    return this.#places.get(number);
+  }
+
+  set(number: number, place: ScanPosition): void {
+    this.delete(number);
+    this.#places.set(number, place);
+    this.#bytes += place.after?.length ?? 0;
+    while (this.#places.size > PLACES_MAX || this.#bytes > BYTES_MAX) {
+      const [oldest = number] = this.#places.keys();
+      this.delete(oldest);
+    }
+  }
+
+  delete(number: number): void {
+    this.#bytes -= this.#places.get(number)?.after?.length ?? 0;
+    this.#places.delete(number);
+  }
+}
+
+export const slotOfCursor = (cursor: number): Slot => (cursor % SLOTS) as Slot; // The remainder is a slot.
 
 export class ScanBook {
-  readonly #places = new Map<number, ScanPosition>();
+  /** Where the last RANDOMKEY has stopped, by database and partition (`random-key.ts`). */
+  readonly sampled = new Places();
+  readonly #open = new Places();
+  /** Those from which a scan has gone on. They are kept apart, so that quick scans do not drive out the position of a slow one. */
+  readonly #used = new Places();
   #serial: number;
-  #bytes = 0;
 
   /** `start` is a random number from 1 to 2^31, so that two processes do not use the same numbers. */
   constructor(start: number) {
     this.#serial = start;
   }
 
-  recall(cursor: bigint): ScanPosition {
-    const slot = Number(cursor % BigInt(SLOTS)) as Slot; // The remainder is a slot.
-    return this.#places.get(Number(cursor)) ?? { slot, after: undefined };
+  recall(cursor: number): ScanPosition {
+    const open = this.#open.get(cursor);
+    if (open === undefined) return this.#used.get(cursor) ?? { slot: slotOfCursor(cursor), after: undefined };
+    this.#open.delete(cursor);
+    this.#used.set(cursor, open);
+    return open;
   }
 
-  /** The cursor for this place; undefined means that the scan is complete. */
-  note(place: ScanPosition | undefined): string {
-    if (place === undefined) return BEGIN_OR_END;
-    if (place.after === undefined) return `${place.slot}`;
+  /** The cursor for this place. */
+  note(place: ScanPosition): number {
+    if (place.after === undefined) return place.slot;
     this.#serial += 1;
     const cursor = this.#serial * SLOTS + place.slot;
-    this.#places.set(cursor, place);
-    this.#bytes += place.after.length;
-    for (const [oldest, { after }] of this.#places) {
-      if (this.#places.size <= PLACES_MAX && this.#bytes <= BYTES_MAX) break;
-      this.#places.delete(oldest);
-      this.#bytes -= after?.length ?? 0;
-    }
-    return `${cursor}`;
+    this.#open.set(cursor, place);
+    return cursor;
   }
 }

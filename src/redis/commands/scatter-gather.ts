@@ -1,6 +1,6 @@
 /**
- * Scatter-gather commands: those that need several questions for a single reply. These are SCAN, KEYS, RANDOMKEY
- * and FLUSHALL (`../types/generic/flush-command.ts`).
+ * Scatter-gather commands: those that need several questions for a single reply. These are SCAN, KEYS and RANDOMKEY
+ * (`key-listing.ts`), and FLUSHALL (`../types/generic/flush-command.ts`). This file has their questions.
  *
  *     SCAN 0 ─► keys of partition 0? ─► of partition 1? ─► … ─► [cursor, keys]
  *
@@ -11,31 +11,20 @@
  * A command that speaks for the whole ring fails as soon as one partition cannot answer (protocol W6).
  */
 import { addAll, addTo } from '../../common/util/add-to.ts';
-import { EMPTY } from '../../common/util/empty.ts';
-import { type Key, key, type Partition, type Slot, SLOTS } from '../../common/ids.ts';
+import { type Key, key, type Partition } from '../../common/ids.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { partitionOf, slotOf, slotsOf } from '../../common/slot.ts';
-import type { ScanPosition, ScanBook } from './scan-book.ts';
-import { type ScanOptions, scanOptionsOf } from './parse/scan-options.ts';
+import { type ScanPosition, slotOfCursor } from './scan-book.ts';
 
 /**
- * `keys`: a page of a partition's keys, from a certain place on. `delete`: delete these keys, which are all in one
- * partition. `databases`: in which databases the partition has keys, and how many. `flush`: empty the partition at once, which it
+ * `keys`: a page of a partition's keys, from a certain place on. `cursor`: the same from a cursor of the owner's book on, which also
+ * gives the next one. `delete`: delete these keys, which are all in one partition.
+ * `databases`: in which databases the partition has keys, and how many. `flush`: empty the partition at once, which it
  * does (1) unless another database than the named one has keys (0).
  */
 export type Question =
-  | {
-      readonly kind: 'keys';
-      readonly partition: Partition;
-      readonly database: number;
-      readonly place: ScanPosition;
-      readonly count: number;
-      readonly match: string;
-      /** Only keys of this type, in the words of TYPE. */
-      readonly type: string | undefined;
-      /** Also keys that have expired. */
-      readonly hasExpired?: boolean | undefined;
-    }
+  | KeysQuestion
+  | CursorQuestion
   | {
       readonly kind: 'delete';
       readonly partition: Partition;
@@ -45,103 +34,38 @@ export type Question =
   | FlushQuestion
   | { readonly kind: 'databases'; readonly partition: Partition };
 
+interface PageQuestion {
+  readonly partition: Partition;
+  readonly database: number;
+  readonly count: number;
+  readonly match: string;
+  /** Only keys of this type, in the words of TYPE. */
+  readonly type: string | undefined;
+}
+
+export interface KeysQuestion extends PageQuestion {
+  readonly kind: 'keys';
+  readonly place: ScanPosition;
+  /** Also keys that have expired. */
+  readonly hasExpired?: boolean | undefined;
+}
+
+export interface CursorQuestion extends PageQuestion {
+  readonly kind: 'cursor';
+  readonly cursor: number;
+}
+
+/** A part of such a command. */
+export type Asking<Result> = Generator<readonly Question[], Result | Failure, readonly Reply[]>;
+
 export type ScatterGather = Generator<readonly Question[], Reply, readonly Reply[]>;
 
-export interface ScatterGatherDeps {
-  readonly partitions: number;
-  readonly database: number;
-  readonly book: ScanBook;
-  /** Whether servers of the version before may hold the data. They know strings only, and no other type. */
-  readonly hasStringsOnly: boolean;
-  /** The most keys that KEYS returns. */
-  readonly keysMax: number;
-  /** A random number, 0 ≤ random < 1. */
-  readonly random: number;
-  /** Undefined if the client may see every key. */
-  readonly isVisible?: ((key: string) => boolean) | undefined;
-}
-
-/** The scatter-gather command for SCAN, KEYS or RANDOMKEY; undefined for any other command. */
-export function scatterGatherOf(
-  name: string,
-  args: readonly Buffer[],
-  deps: ScatterGatherDeps,
-): ScatterGather | Failure | undefined {
-  if (name === 'keys') return keysOfRing((args[1] ?? EMPTY).toString('latin1'), deps);
-  if (name === 'randomkey') return randomKey(deps);
-  if (name !== 'scan') return undefined;
-  const options = scanOptionsOf(args);
-  return options instanceof Failure ? options : scan(options, deps);
-}
-
 export const invalidReply = new Failure('ERR a slave sent an invalid reply');
-const tooMany = new Failure('ERR too many keys for one reply: use SCAN');
-
-/** The largest number of partitions that one SCAN looks at, if they hold few keys. */
-const PARTITIONS_A_SCAN = 64;
-
-/** Returns `[cursor, keys]`. It looks at about `count` keys, and returns those of them that match, as in Redis. */
-function* scan(
-  { cursor, count, match, type: named }: ScanOptions,
-  { book, ...deps }: ScatterGatherDeps,
-): ScatterGather {
-  const found: Buffer[] = [];
-  const isForeign = deps.hasStringsOnly && named !== undefined && named !== 'string';
-  const type = deps.hasStringsOnly ? undefined : named;
-  let place = isForeign ? undefined : book.recall(cursor);
-  let seen = 0;
-  for (let visited = 0; place !== undefined && seen < count && visited < PARTITIONS_A_SCAN; visited += 1) {
-    const round = yield* look([place], { count: count - seen, match, type, ...deps });
-    if (round instanceof Failure) return round;
-    addAll(found, round.keys);
-    seen += round.seen;
-    place = round.left[0] ?? nextPartition(place.slot, deps.partitions);
-  }
-  return [Buffer.from(book.note(place)), found];
-}
-
-/** Undefined after the last partition. */
-function nextPartition(slot: Slot, partitions: number): ScanPosition | undefined {
-  const next = slotsOf(partitionOf(slot, partitions), partitions).last + 1;
-  return next < SLOTS ? { slot: next as Slot, after: undefined } : undefined; // It is below SLOTS, so it is a slot.
-}
 
 export const PAGE_KEYS = 2_000;
 
 /** How many partitions are asked at once. This is enough to keep all slaves busy. */
 export const TOGETHER = 32;
-
-/** All keys that match, in no particular order. */
-function* keysOfRing(match: string, { keysMax, ...deps }: ScatterGatherDeps): ScatterGather {
-  const found: Buffer[] = [];
-  for (const places = startsOf(deps.partitions); places.length > 0;) {
-    const round = yield* look(places.splice(0, TOGETHER), { count: PAGE_KEYS, match, ...deps });
-    if (round instanceof Failure) return round;
-    addAll(found, round.keys);
-    addAll(places, round.left);
-    if (found.length > keysMax) return tooMany;
-  }
-  return found;
-}
-
-/** One of the first keys after a random slot. Every key can be chosen, but not each with the same probability. */
-function* randomKey({ random, ...deps }: ScatterGatherDeps): ScatterGather {
-  const { partitions } = deps;
-  const drawn = Math.floor(random * SLOTS) as Slot; // It is below SLOTS, so it is a slot.
-  const starts = startsOf(partitions);
-  const behind = starts.splice(partitionOf(drawn, partitions));
-  const places = [{ slot: drawn, after: undefined }, ...behind.slice(1), ...starts, ...behind.slice(0, 1)];
-  for (let width = 1, count = 16; places.length > 0; width *= 2) {
-    const asked = places.splice(0, Math.min(width, Math.floor((TOGETHER * PAGE_KEYS) / count)));
-    const round = yield* look(asked, { count, match: '*', ...deps });
-    if (round instanceof Failure) return round;
-    // There may be more that have not expired, or that this client may see.
-    addAll(places, round.left);
-    if (round.left.length > 0) count = Math.min(4 * count, PAGE_KEYS);
-    if (round.keys.length > 0) return round.keys[Math.floor(random * 1e9) % round.keys.length];
-  }
-  return undefined;
-}
 
 interface Populated {
   readonly database: number;
@@ -155,10 +79,7 @@ export function* databasesWithKeys(partitions: number): ScatterGather {
 }
 
 /** The databases that have keys, and the beginnings of the partitions where they are. For `only` one, nobody is asked. */
-export function* populated(
-  partitions: number,
-  only?: number,
-): Generator<readonly Question[], readonly Populated[] | Failure, readonly Reply[]> {
+export function* populated(partitions: number, only?: number): Asking<readonly Populated[]> {
   if (only !== undefined) return [{ database: only, places: startsOf(partitions) }];
   const found = new Map<number, ScanPosition[]>();
   for (const starts = startsOf(partitions); starts.length > 0;) {
@@ -194,7 +115,7 @@ export interface KeysQuery {
   readonly match: string;
   readonly type?: string | undefined;
   readonly hasExpired?: boolean;
-  readonly isVisible?: ScatterGatherDeps['isVisible'];
+  readonly isVisible?: ((key: string) => boolean) | undefined;
 }
 
 interface Round {
@@ -210,7 +131,7 @@ interface Round {
 export function* look(
   places: readonly ScanPosition[],
   { partitions, database, count, match, type, hasExpired, isVisible = () => true }: KeysQuery,
-): Generator<readonly Question[], Round | Failure, readonly Reply[]> {
+): Asking<Round> {
   const questions = places.map((place) => ({
     ...({ kind: 'keys', partition: partitionOf(place.slot, partitions) } as const),
     database,
@@ -239,6 +160,27 @@ export function* look(
   return { keys, seen, left, swaps };
 }
 
+/** A page of SCAN. */
+export interface Step {
+  readonly keys: readonly Buffer[];
+  readonly seen: number;
+  /** Undefined: this was the last page of the partition. */
+  readonly cursor: number | undefined;
+}
+
+/** Asks the owner for the page at one of its cursors. */
+export function* lookFrom(
+  cursor: number,
+  { partitions, database, count, match, type, isVisible = () => true }: KeysQuery,
+): Asking<Step> {
+  const partition = partitionOf(slotOfCursor(cursor), partitions);
+  const [reply] = yield [{ kind: 'cursor', partition, database, cursor, count, match, type }];
+  if (reply instanceof Failure) return reply;
+  const page = pageOf(reply);
+  if (page === undefined) return invalidReply;
+  return { keys: page.keys.filter((name) => isVisible(key(name))), seen: page.seen, cursor: page.cursor };
+}
+
 export interface FlushQuestion {
   readonly kind: 'flush';
   readonly partition: Partition;
@@ -254,6 +196,8 @@ export const WAS_SWAPPED = 2;
 export interface Page {
   /** Undefined: this was the last page of the partition. */
   readonly next: Key | undefined;
+  /** In place of `next`, for a question with a cursor. */
+  readonly cursor: number | undefined;
   readonly seen: number;
   readonly keys: readonly Buffer[];
   /** The checksum of the map of databases. Only for a flush, and if any are swapped. */
@@ -265,5 +209,6 @@ function pageOf(reply: Reply): Page | undefined {
   if (typeof seen !== 'number' || !Array.isArray(keys) || !keys.every((name) => Buffer.isBuffer(name)))
     return undefined;
   const swaps = typeof sum === 'number' ? sum : undefined;
-  return { next: Buffer.isBuffer(next) ? key(next) : undefined, seen, keys, swaps };
+  const cursor = typeof next === 'number' ? next : undefined;
+  return { next: Buffer.isBuffer(next) ? key(next) : undefined, cursor, seen, keys, swaps };
 }

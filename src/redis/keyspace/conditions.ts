@@ -2,13 +2,15 @@
 import type { Feature } from '../../common/feature-version.ts';
 import {
   EARLIER_VALUE_BYTES_MAX,
+  isLongKey,
   STRING_BYTES_MAX,
   VALUE_BYTES_MAX,
   wholeWrittenBytesMax,
 } from '../commands/limits.ts';
 import type { DatabaseMap } from './database-map.ts';
 import type { EncodingLimits } from './encoding-limits.ts';
-import { TOO_LARGE, TOO_LARGE_YET } from './refusal.ts';
+import type { Effect } from './entry.ts';
+import { ONLY_SHORT_KEYS, ONLY_STRINGS, TOO_LARGE, TOO_LARGE_YET } from './refusal.ts';
 
 export interface Conditions {
   /** How many databases there are. */
@@ -51,4 +53,10 @@ export function checkLengths(texts: readonly Buffer[], conditions: Conditions): 
   if (longest > VALUE_BYTES_MAX) throw TOO_LARGE;
   if (longest > EARLIER_VALUE_BYTES_MAX && conditions.supports?.('large-values') === false)
     throw TOO_LARGE_YET;
+}
+
+/** @throws Refusal if servers that may hold the data could not store it. */
+export function checkKnown(effect: Effect, conditions: Conditions): void {
+  if (effect.kind === 'put' && effect.isCollection && conditions.hasStringsOnly === true) throw ONLY_STRINGS;
+  if (isLongKey(effect.key) && conditions.hasShortKeysOnly === true) throw ONLY_SHORT_KEYS;
 }

@@ -38,7 +38,7 @@ export interface Data extends Time {
   whole(entry: Entry): Entry;
   /**
    * Whatever is at a key that the command does not name, but comes upon.
-   * @throws Refusal if the key is in another partition, or if such keys have taken too long.
+   * @throws Refusal if the key is in another partition, or if its script has taken too long.
    */
   beside(name: Key): Entry | undefined;
   /** @throws Refusal if they are in several partitions. */

@@ -35,7 +35,8 @@ import type { Message } from '../pubsub/channels.ts';
 import { maySee, type User } from '../users/rights.ts';
 import { isLongKey, KEY_BYTES_MAX, RECORD_BYTES_MAX, WRITTEN_BYTES_MAX } from '../commands/limits.ts';
 import type { AnswerPart } from '../types/answer-part.ts';
-import { checkLengths, stringBytesMaxOf, wholeWrittenBytesMaxOf } from './conditions.ts';
+import { type ChangedKeys, changedKeysOf } from './changed-keys.ts';
+import { checkKnown, checkLengths, stringBytesMaxOf, wholeWrittenBytesMaxOf } from './conditions.ts';
 import type { Elements, Kind } from './elements.ts';
 import { ENCODING_LIMITS_PRESET, type EncodingLimits } from './encoding-limits.ts';
 import {
@@ -56,15 +57,7 @@ import type { Pages } from './pages/open-pages.ts';
 import type { PageId } from './pages/page.ts';
 import { asRecord, copyOf } from './pages/whole-collection.ts';
 import type { Underlying } from './underlying.ts';
-import {
-  ELSEWHERE,
-  ONLY_SHORT_KEYS,
-  ONLY_STRINGS,
-  SPREAD,
-  TOO_LONG,
-  TOO_MUCH,
-  WRONG_TYPE,
-} from './refusal.ts';
+import { ELSEWHERE, TOO_LONG, TOO_MUCH, WRONG_TYPE } from './refusal.ts';
 import { typeNamed, typeOfRecord } from '../types/table.ts';
 import type { Data } from './data.ts';
 import { isPast, NEVER, NO_TIME } from './time.ts';
@@ -117,6 +110,7 @@ export class WriteSet implements Data, ReadView {
   /** The transaction or script whose collections it uses, and those that it has used. */
   #lender: WriteSet | undefined;
   #borrowed: KeyMap<Borrowed> | undefined;
+  #changed: ChangedKeys | undefined;
   #expired: KeyMap<Key> | undefined;
   #changes: KeyChange[] | undefined;
   #messages: Message[] | undefined;
@@ -282,20 +276,26 @@ export class WriteSet implements Data, ReadView {
     if (name.length > KEY_BYTES_MAX) return undefined;
     const key = this.keyOf(name);
     if (!this.holds(key)) throw ELSEWHERE;
-    if (this.timer()()) throw TOO_LONG;
+    if (this.isInScript && this.timer()()) throw TOO_LONG;
     this.stray();
     return this.#lookUp(key);
   }
 
   allKeys(): AllKeys {
-    const changed: Changed = new KeyMap();
-    const committed = this.below(changed);
-    if (committed === undefined) throw SPREAD;
+    const lender = this.#effects === undefined && this.#opened === undefined ? this.#lender : undefined;
+    const { committed, changed, writtenFrom } =
+      lender === undefined ? changedKeysOf(this) : lender.#keptChanged();
     this.stray();
     const { user } = this;
     const database = this.databaseMap.stored(this.database);
     const isVisible = (name: Key): boolean => user === undefined || maySee(user, name);
-    return { committed, changed, database, isVisible, isLate: this.timer() };
+    return { committed, changed, writtenFrom, database, isVisible, isLate: this.timer() };
+  }
+
+  /** For its commands. What it lies on does not change while they run. */
+  #keptChanged(): ChangedKeys {
+    this.#opened?.writeAll();
+    return (this.#changed ??= changedKeysOf(this));
   }
 
   below(changed: Changed): Committed | undefined {
@@ -457,7 +457,7 @@ export class WriteSet implements Data, ReadView {
 
   /** The command was refused. What it found expired remains so. */
   undo(): void {
-    this.#effects = this.#opened = this.#changes = this.#messages = undefined;
+    this.#effects = this.#opened = this.#changed = this.#changes = this.#messages = undefined;
     this.#bytes = this.expiredFields = 0;
     this.databaseMap = this.#readView.databaseMap ?? UNSWAPPED;
   }
@@ -520,8 +520,8 @@ export class WriteSet implements Data, ReadView {
 
   #add(effect: Effect): void {
     noteProgress();
-    if (effect.kind === 'put' && effect.isCollection && this.hasStringsOnly === true) throw ONLY_STRINGS;
-    if (isLongKey(effect.key) && this.hasShortKeysOnly === true) throw ONLY_SHORT_KEYS;
+    checkKnown(effect, this);
+    this.#changed?.note(effect);
     const effects = (this.#effects ??= new KeyMap<Effect>());
     const replaced = effects.get(effect.key);
     if (replaced !== undefined) this.#bytes -= bytesOfEffect(replaced);

@@ -18,7 +18,8 @@ import { SERVER } from '../users/user.ts';
 import { checkCommandAt } from '../commands/check.ts';
 import { inDatabase } from '../commands/database.ts';
 import { carriedIn, notInside, selectionOf } from '../commands/piazza/elsewhere.ts';
-import { type ScatterGatherDeps, type ScatterGather, scatterGatherOf } from '../commands/scatter-gather.ts';
+import { type Listed, scatterGatherOf } from '../commands/key-listing.ts';
+import type { ScatterGather } from '../commands/scatter-gather.ts';
 import { textOf, wrongArity } from '../commands/errors.ts';
 import { piazzaHelp } from '../commands/help.ts';
 import { type CommandSpec, isKeyless, nameOf } from '../commands/registry.ts';
@@ -218,7 +219,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     { connection: { user, database } }: C,
     { name }: CommandSpec,
     args: readonly Buffer[],
-    ring: Pick<ScatterGatherDeps, 'partitions' | 'hasStringsOnly' | 'keysMax'>,
+    ring: Listed,
   ): ScatterGather | Failure | undefined {
     const isVisible = user === undefined || user.mayDoAll ? undefined : (key: string) => maySee(user, key);
     return scatterGatherOf(name, args, {

@@ -216,7 +216,7 @@ export class PartitionReadView implements ReadView {
   }
 }
 
-const NOTHING: Committed = { databases: () => [], countIn: () => 0, has: () => false, entriesIn: () => [] };
+const NOTHING = { databases: () => [], countIn: () => 0, has: () => false, entriesIn: () => [] };
 
 /** Adds the uncommitted writes to `changed`, and returns what lies below them. */
 export function latestOf(state: State, replica: Replica, changed: Changed): Committed {
@@ -224,5 +224,6 @@ export function latestOf(state: State, replica: Replica, changed: Changed): Comm
     noteProgress();
     if (!changed.has(key)) changed.set(key, stored);
   }
-  return replica.prepared.hasFlush ? NOTHING : committedOf(state, replica);
+  const committed = committedOf(state, replica);
+  return replica.prepared.hasFlush ? { ...committed, ...NOTHING } : committed;
 }

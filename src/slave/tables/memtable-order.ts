@@ -6,7 +6,7 @@
  */
 import { SLOTS } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
-import { SortedMap } from '../../storage/wal/sorted-map.ts';
+import { SortedMap } from '../../common/util/sorted-map.ts';
 import { codeOf } from '../log/database-codes.ts';
 import { dataKey, dataSpan, type Span, type TableId } from '../log/store-layout.ts';
 import type { Memtable } from './memtable.ts';

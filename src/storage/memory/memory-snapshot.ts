@@ -8,7 +8,7 @@ import { invariant } from '../../common/invariant.ts';
 import type { RangeLimit, StoredRecord } from '../../common/store/ordered-store.ts';
 import { checkBounds, takeRecords } from '../checks.ts';
 import type { StoreSnapshot } from '../table-store.ts';
-import { SortedMap } from '../wal/sorted-map.ts';
+import { SortedMap } from '../../common/util/sorted-map.ts';
 
 /** `value` undefined: the key was not there. */
 interface Before {

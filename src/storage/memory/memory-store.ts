@@ -17,7 +17,7 @@ import type { Change, RangeLimit, StoredRecord } from '../../common/store/ordere
 import { Deque } from '../../common/util/deque.ts';
 import { checkBounds, checkedChanges, takeRecords } from '../checks.ts';
 import type { SalvagedRange, StoreSnapshot, TableChange, TableStore } from '../table-store.ts';
-import { SortedMap } from '../wal/sorted-map.ts';
+import { SortedMap } from '../../common/util/sorted-map.ts';
 import { MemorySnapshot } from './memory-snapshot.ts';
 
 export interface MemoryStore extends TableStore {

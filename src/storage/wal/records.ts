@@ -7,7 +7,7 @@
  */
 import { invariant } from '../../common/invariant.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
-import { SortedMap } from './sorted-map.ts';
+import { SortedMap } from '../../common/util/sorted-map.ts';
 
 export type Put = Change & { readonly kind: 'put' };
 

@@ -1,15 +1,13 @@
 /** Scatter-gather commands over a ring of a few partitions, whose keys lie in a list. */
 import { expect } from 'chai';
 
-import {
-  type ScatterGather,
-  scatterGatherOf,
-  type Question,
-} from '../../../src/redis/commands/scatter-gather.ts';
+import { scatterGatherOf } from '../../../src/redis/commands/key-listing.ts';
+import type { ScatterGather, Question } from '../../../src/redis/commands/scatter-gather.ts';
 import { flush } from '../../../src/redis/types/generic/flush-command.ts';
 import { matchesExactly } from '../../../src/redis/commands/glob.ts';
 import { ScanBook } from '../../../src/redis/commands/scan-book.ts';
 import { fault, uncertain } from '../../../src/common/fault.ts';
+import { limitMemoryTo } from '../../../src/common/memory-limit.ts';
 import { key, type Key, keyBytes } from '../../../src/common/ids.ts';
 import { Failure, OK, type Reply } from '../../../src/common/reply.ts';
 import { partitionOf, slotOf } from '../../../src/common/slot.ts';
@@ -45,7 +43,7 @@ class Ring {
     const args = words.map((word) => Buffer.from(word));
     const { book, isVisible, hasStringsOnly } = this;
     const about = { partitions: PARTITIONS, database: 0, hasStringsOnly };
-    const deps = { ...about, book, keysMax: 500, random: 0.7, isVisible };
+    const deps = { ...about, book, asksOwners: false, random: 0.7, isVisible };
     return this.run(scatterGatherOf((words[0] ?? '').toLowerCase(), args, deps));
   }
 
@@ -143,6 +141,26 @@ describe('SCAN over the ring', () => {
     expect(ring.questions).to.equal(PARTITIONS);
   });
 
+  it('looks at all keys with a huge COUNT', () => {
+    const ring = new Ring(names(25_000));
+    const page = ring.command('SCAN', '0', 'MATCH', 'key:7777', 'COUNT', '9223372036854775807');
+    expect(page).to.deep.equal([Buffer.from('0'), [Buffer.from('key:7777')]]);
+  });
+
+  it('remembers the place of a slow scan while quick ones go on', () => {
+    const book = new ScanBook(1);
+    const place = { slot: slotOf(key(Buffer.from('a'))), after: key(Buffer.from('a')) };
+    const slow = book.note(place);
+    for (let page = 0; page < 30_000; page += 1) book.recall(book.note(place));
+    expect([book.recall(slow), book.recall(slow)]).to.deep.equal([place, place]);
+  });
+
+  it('refuses a type that there is not', () => {
+    expect(failureOf(new Ring([]).command('SCAN', '0', 'TYPE', 'Tree'))).to.equal(
+      "ERR unknown type name 'Tree'",
+    );
+  });
+
   it('refuses what makes no sense', () => {
     const ring = new Ring([]);
     const texts = [['x'], ['0', 'COUNT', '0'], ['0', 'COUNT', 'x'], ['0', 'MATCH'], ['0', 'FOO', 'x']].map(
@@ -164,7 +182,13 @@ describe('KEYS', () => {
     expect((ring.command('KEYS', 'key:1?') as readonly Buffer[]).map(String).sort()).to.deep.equal(
       names(20).slice(10),
     );
-    expect(new Ring(names(600)).command('KEYS', '*')).to.be.instanceOf(Failure);
+    const flood = new Ring(names(1_100).map((name) => `{a}${name}`.padEnd(65_000, 'x')));
+    limitMemoryTo(256 << 20);
+    try {
+      expect(flood.command('KEYS', '*')).to.be.instanceOf(Failure);
+    } finally {
+      limitMemoryTo(Infinity);
+    }
   });
 });
 

@@ -2,7 +2,7 @@
 import type { Scratch } from '../../../src/archive/replay.ts';
 import { takeRecords } from '../../../src/storage/checks.ts';
 import type { RangeLimit, StoredRecord } from '../../../src/common/store/ordered-store.ts';
-import { SortedMap } from '../../../src/storage/wal/sorted-map.ts';
+import { SortedMap } from '../../../src/common/util/sorted-map.ts';
 
 export class MemoryScratch implements Scratch {
   readonly #records = new SortedMap<Buffer>();

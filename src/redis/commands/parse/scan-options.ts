@@ -3,7 +3,8 @@
  * have no type. HSCAN also takes `NOVALUES`, and ZSCAN `NOSCORES`.
  */
 import { Failure } from '../../../common/reply.ts';
-import { notAnInteger, syntaxError } from '../errors.ts';
+import { COLLECTION_TYPES } from '../../types/table.ts';
+import { echoing, notAnInteger, syntaxError } from '../errors.ts';
 import { ArgumentParser } from './argument-parser.ts';
 
 export interface ScanOptions {
@@ -21,8 +22,7 @@ const invalidCursor = new Failure('ERR invalid cursor');
 /** The default of Redis. */
 const COUNT = 10;
 
-/** Looking at more keys at once would delay other clients. */
-const COUNT_MAX = 10_000;
+const TYPES: readonly string[] = ['string', ...COLLECTION_TYPES.map(({ name }) => name)];
 
 export const scanOptionsOf = (args: readonly Buffer[]): ScanOptions | Failure =>
   optionsOf(args.slice(1), 'scan');
@@ -44,6 +44,12 @@ function takeNamesOnly(parser: ArgumentParser, command: string): boolean {
   return word !== undefined;
 }
 
+function takeType(parser: ArgumentParser): string {
+  const typed = parser.text();
+  if (!TYPES.includes(typed.toLowerCase())) parser.fail(echoing(`ERR unknown type name '${typed}'`));
+  return typed.toLowerCase();
+}
+
 function optionsOf(words: readonly Buffer[], command: string): ScanOptions | Failure {
   const parser = new ArgumentParser(words);
   const cursor = parser.text();
@@ -54,13 +60,13 @@ function optionsOf(words: readonly Buffer[], command: string): ScanOptions | Fai
   let isNamesOnly = false;
   while (parser.hasMore) {
     if (parser.take('match', 1)) match = parser.text();
-    else if (command === 'scan' && parser.take('type', 1)) type = parser.text().toLowerCase();
+    else if (command === 'scan' && parser.take('type', 1)) type = takeType(parser);
     else if (parser.take('count', 1)) count = parser.atLeast(1, syntaxError, notAnInteger);
     else isNamesOnly = takeNamesOnly(parser, command);
   }
   return parser.finish({
     cursor: BigInt(cursor),
-    count: command === 'scan' ? Math.min(COUNT_MAX, count) : count,
+    count,
     match,
     type,
     isNamesOnly,

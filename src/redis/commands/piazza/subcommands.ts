@@ -160,6 +160,7 @@ const rows = {
   part: internal('name from', 'The next part of a long reply'),
   scanpart: internal('partition after count', 'A page of keys and values'),
   keyspart: internal('partition slot count pattern ...', 'A page of keys'),
+  cursorpart: internal('partition cursor count pattern [TYPE type]', 'A page of SCAN, and the next cursor'),
   databases: internal('partition [COUNTS]', 'The databases in which the partition has keys'),
   flush: internal(
     'partition [database]',

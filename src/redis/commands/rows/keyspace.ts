@@ -23,15 +23,15 @@ export const ring: readonly Row[] = [
     'scan',
     scan,
     'Iterate over the keys with a cursor',
-    'at the gateway over all keys, at a slave over those that it owns. A cursor stays valid through a failover',
+    'in a ring, a slave scans the keys that it owns. A cursor stays valid through a failover',
   ),
   look(
     'keys',
     keys,
     'All keys that match a pattern',
-    'at most a million keys; at a slave a hundred thousand',
+    'at most 512 MiB, counting 64 extra bytes per key; in a ring, a slave lists the keys that it owns',
   ),
-  look('randomkey', randomkey, 'A random key', 'any key, but not each with the same probability'),
+  look('randomkey', randomkey, 'A random key', 'in a ring, each partition that has keys is about as likely'),
   flush(
     'flushall',
     flushall,

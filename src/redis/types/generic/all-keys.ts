@@ -1,81 +1,132 @@
 /**
  * KEYS, SCAN, DBSIZE and RANDOMKEY as parts of a transaction or a script, where one partition has all keys. They see what the parts
- * before them did. By themselves they are scatter-gather commands (`../../commands/scatter-gather.ts`), between whose questions others
- * are served.
- *
- * SCAN goes through whole slots, and its cursor is the next one. So nothing has to be remembered for it.
+ * before them did. By themselves they are scatter-gather commands (`../../commands/key-listing.ts`), between whose questions others
+ * are served. SCAN and RANDOMKEY are the same ones here, with the same cursors, and their questions are answered at once.
  */
-import { databaseOf, type Key, keyBytes, nameOf, SLOTS } from '../../../common/ids.ts';
+import { databaseOf, type Key, keyBytes, nameOf } from '../../../common/ids.ts';
+import { invariant } from '../../../common/invariant.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { below } from '../../../common/util/prng.ts';
-import { Failure } from '../../../common/reply.ts';
-import { slotOf } from '../../../common/slot.ts';
+import { Failure, type Reply } from '../../../common/reply.ts';
 import { matchesExactly } from '../../commands/glob.ts';
-import { scanOptionsOf } from '../../commands/parse/scan-options.ts';
+import { scatterGatherOf } from '../../commands/key-listing.ts';
+import type { ScanPosition } from '../../commands/scan-book.ts';
+import type { KeysQuestion, Question } from '../../commands/scatter-gather.ts';
+import { placeOfKey } from '../../keyspace/changed-keys.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { isGone } from '../../keyspace/field-times.ts';
 import { type AllKeys, type Entry, typeOf } from '../../keyspace/entry.ts';
 import { TOO_MANY_KEYS } from '../../keyspace/refusal.ts';
+import { Gathering } from '../gathering.ts';
 
-interface Search {
-  /** The first slot. */
-  readonly from: number;
-  /** When so many keys were looked at, it ends with their slot. */
-  readonly count: number;
-  readonly match: string;
-  readonly type?: string | undefined;
-}
-
-/** Each SCAN looks at all that its script has changed, so small ones would take quadratic time. */
-const COUNT_MIN = 1_000;
+type Found = readonly [Key, Entry];
 
 const KEYS_BETWEEN_LOOKS = 256;
 
-/** `end`: the first slot that was not searched. */
-function search(data: Data, wanted: Search): { readonly names: readonly Buffer[]; readonly end: number } {
-  const all = data.allKeys();
-  const { match, type, from } = wanted;
+const RANDOM_STEPS = 2 ** 32;
+
+/** The committed keys that have not changed. */
+function* unchanged(all: AllKeys, slot: number, after?: Key): Iterable<Found> {
+  let passed = 0;
+  for (const found of all.committed.entriesIn(all.database, slot, after)) {
+    noteProgress();
+    if (passed % KEYS_BETWEEN_LOOKS === 0 && all.isLate()) throw TOO_MANY_KEYS;
+    passed += 1;
+    if (!all.changed.has(found[0])) yield found;
+  }
+}
+
+/** The others. */
+function* written(
+  all: AllKeys,
+  position: ScanPosition,
+): Generator<readonly [place: string, Found], undefined> {
+  const place = all.committed.placeOf(all.database, position);
+  for (const [at, key] of all.writtenFrom(position.after === undefined ? place : `${place}\0`)) {
+    if (databaseOf(key) !== all.database) return;
+    yield [at, [key, all.changed.get(key) as Entry]]; // It exists.
+  }
+}
+
+/** Both, in the order of the store. */
+function* inOrder(all: AllKeys, position: ScanPosition): Iterable<Found> {
+  const others = written(all, position);
+  let other = others.next().value;
+  for (const found of unchanged(all, position.slot, position.after)) {
+    const place = other === undefined ? '' : placeOfKey(all.committed, found[0]);
+    for (; other !== undefined && other[0] < place; other = others.next().value) yield other[1];
+    yield found;
+  }
+  for (; other !== undefined; other = others.next().value) yield other[1];
+}
+
+const isShown = (
+  [key, entry]: Found,
+  { match, type }: Pick<KeysQuestion, 'match' | 'type'>,
+  data: Data,
+): boolean =>
+  !isGone(entry, data.now) &&
+  (type === undefined || typeOf(entry) === type) &&
+  matchesExactly(match, nameOf(key));
+
+/** Returns `[key after which to go on, or nil at the end, how many keys were looked at, those that match]`. */
+function pageOf(question: Question, all: AllKeys, data: Data): Reply {
+  invariant(question.kind === 'keys', 'a scan with a book asks only for keys');
   const names: Buffer[] = [];
-  const look = (key: Key, entry: Entry | undefined): void => {
-    if (entry === undefined || isGone(entry, data.now)) return;
-    const name = nameOf(key);
-    const isWanted = (type === undefined || typeOf(entry) === type) && matchesExactly(match, name);
-    if (isWanted && all.isVisible(name)) names.push(keyBytes(key));
+  let seen = 0;
+  let last: Key | undefined;
+  for (const found of inOrder(all, question.place)) {
+    noteProgress();
+    if (last !== undefined && seen === question.count) return [keyBytes(last), seen, names];
+    seen += 1;
+    [last] = found;
+    if (isShown(found, question, data)) names.push(keyBytes(last));
+  }
+  return [undefined, seen, names];
+}
+
+const answering =
+  (name: 'scan' | 'randomkey'): Read =>
+  (args, data) => {
+    const all = data.allKeys();
+    const asking = scatterGatherOf(name, args, {
+      partitions: 1,
+      hasStringsOnly: false,
+      asksOwners: false,
+      database: all.database,
+      book: all.committed.book,
+      random: name === 'scan' ? 0 : below(data.random, RANDOM_STEPS) / RANDOM_STEPS,
+      isVisible: (one) => all.isVisible(one as Key), // It is the name of a key.
+    });
+    if (asking === undefined || asking instanceof Failure) return asking;
+    for (let replies: readonly Reply[] = []; ;) {
+      const { done, value } = asking.next(replies);
+      if (done === true) return value;
+      replies = value.map((question) => pageOf(question, all, data));
+    }
   };
-  const end = walk(all, wanted, look);
+
+export const scan = answering('scan');
+
+export const randomkey = answering('randomkey');
+
+export const keys: Read = (args, data) => {
+  const all = data.allKeys();
+  const wanted = { match: argument(args, 1).toString('latin1'), type: undefined };
+  const names: Buffer[] = [];
+  const gathering = new Gathering();
+  const look = (found: Found): void => {
+    const [key] = found;
+    if (!isShown(found, wanted, data) || !all.isVisible(nameOf(key))) return;
+    gathering.add(key.length, 1);
+    names.push(keyBytes(key));
+  };
+  for (const found of unchanged(all, 0)) look(found);
   for (const [key, entry] of all.changed) {
     noteProgress();
-    const slot = databaseOf(key) === all.database ? slotOf(key) : SLOTS;
-    if (slot >= from && slot < end) look(key, entry);
+    if (entry !== undefined && databaseOf(key) === all.database) look([key, entry]);
   }
-  return { names, end };
-}
-
-/** Shows the committed keys that have not changed, and returns the first slot that it has left out. */
-function walk(all: AllKeys, { from, count }: Search, look: (key: Key, entry: Entry) => void): number {
-  let seen = 0;
-  let last: number | undefined;
-  for (const [key, entry] of all.committed.entriesIn(all.database, from)) {
-    noteProgress();
-    if (seen % KEYS_BETWEEN_LOOKS === 0 && all.isLate()) throw TOO_MANY_KEYS;
-    if (last !== undefined && slotOf(key) > last) return last + 1;
-    seen += 1;
-    if (seen === count) last = slotOf(key);
-    if (!all.changed.has(key)) look(key, entry);
-  }
-  return SLOTS;
-}
-
-export const keys: Read = (args, data) =>
-  search(data, { from: 0, count: Infinity, match: argument(args, 1).toString('latin1') }).names;
-
-export const scan: Read = (args, data) => {
-  const options = scanOptionsOf(args);
-  if (options instanceof Failure) return options;
-  const { cursor, count, match, type } = options;
-  const from = Number(cursor % BigInt(SLOTS));
-  const { names, end } = search(data, { from, count: Math.max(count, COUNT_MIN), match, type });
-  return [Buffer.from(`${end % SLOTS}`), names];
+  return names;
 };
 
 export const dbsize: Read = (_, data) => {
@@ -87,16 +138,4 @@ export const dbsize: Read = (_, data) => {
     if (databaseOf(key) === database) count += Number(entry !== undefined) - Number(committed.has(key));
   }
   return count;
-};
-
-/** One of the first keys from a random slot on, or from the beginning if there are none. */
-export const randomkey: Read = (_, data) => {
-  for (const first of [below(data.random, SLOTS), 0]) {
-    for (let from = first; from < SLOTS;) {
-      const { names, end } = search(data, { from, count: COUNT_MIN, match: '*' });
-      if (names.length > 0) return names[below(data.random, names.length)];
-      from = end;
-    }
-  }
-  return undefined;
 };

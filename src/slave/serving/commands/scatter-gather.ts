@@ -22,11 +22,9 @@ import { prefetchPage } from '../prefetch/cold-scans.ts';
 import type { ClientCommand } from '../request.ts';
 import { emptyingWrite } from './flush.ts';
 import type { SlaveClient } from './piazza-commands.ts';
+import { cursorPageOf, pageAtCursor } from '../cursors.ts';
 import { databasesIn, keysPageOf } from '../scan.ts';
 import type { State } from '../../state.ts';
-
-/** The most keys that KEYS returns. */
-export const KEYS_MAX = 100_000;
 
 interface Looking extends ScatterGatherDeps {
   readonly cold: ColdCommands;
@@ -69,7 +67,10 @@ function lookThrough(looking: Looking, arrived: readonly Question[]): void {
 function awaitsDisk(looking: Looking, questions: readonly Question[]): boolean {
   const { state, data, cold } = looking;
   if (!state.host.tables.isCold) return false;
-  const open = questions.flatMap((one) => (one.kind === 'keys' ? (prefetchPage(state, one) ?? []) : []));
+  const open = questions.flatMap((one) => {
+    if (one.kind !== 'keys' && one.kind !== 'cursor') return [];
+    return prefetchPage(state, one.kind === 'keys' ? one : pageAtCursor(state, one)) ?? [];
+  });
   if (open.length === 0) return false;
   // Leases may have run out meanwhile.
   const letGo = (): void => data.whenSure((since) => lookThrough({ ...looking, since }, questions));
@@ -85,11 +86,13 @@ function answerOf(state: State, question: Question, now: Instant, since: Instant
   if (question.kind === 'delete' || question.kind === 'flush' || isElsewhere)
     return question.kind === 'databases' ? [] : [undefined, 0, []];
   if (replica === undefined || !isOwnerNow(replica, now, since)) return CLUSTERDOWN;
-  return unlessDamaged(state, replica, () =>
-    question.kind === 'databases'
-      ? databasesIn(state, question.partition)
-      : keysPageOf(state, question, { now: clockOf(replica, now) }),
-  );
+  const time = { now: clockOf(replica, now) };
+  return unlessDamaged(state, replica, () => {
+    if (question.kind === 'databases') return databasesIn(state, question.partition);
+    return question.kind === 'keys'
+      ? keysPageOf(state, question, time)
+      : cursorPageOf(state, pageAtCursor(state, question), time);
+  });
 }
 
 interface ScatterGatherDeps {

@@ -1,13 +1,16 @@
-/** What gateways ask of whole partitions: `PIAZZA SCANPART`, `KEYSPART` and `DATABASES` (`piazza-commands.ts`). */
+/** What gateways ask of whole partitions: `PIAZZA SCANPART`, `KEYSPART`, `CURSORPART` and `DATABASES` (`piazza-commands.ts`). */
 import { textOf, wrongArity } from '../../../redis/commands/errors.ts';
 import { KEY_BYTES_MAX } from '../../../redis/commands/limits.ts';
+import { integerOf } from '../../../redis/commands/parse/integer.ts';
+import { slotOfCursor } from '../../../redis/commands/scan-book.ts';
 import { partitionIn, slotIn } from '../../../redis/commands/parse/place-words.ts';
 import { isWord } from '../../../redis/commands/parse/word.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { key, type Partition } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
-import { slotsOf } from '../../../common/slot.ts';
+import { partitionOf, slotsOf } from '../../../common/slot.ts';
 import type { State } from '../../state.ts';
+import { cursorPageOf, pageAtCursor } from '../cursors.ts';
 import type { Look, KeyLocation } from '../request.ts';
 import { badPlace, databasesIn, type KeysPage, keysPageOf, type Page, pageOf } from '../scan.ts';
 
@@ -46,6 +49,28 @@ const keysPart: Question = (state, partition, asked) => {
   return page instanceof Failure ? page : (at) => keysPageOf(state, page, at);
 };
 
+const cursorPart: Question = (state, partition, asked) => {
+  const page = cursorPageIn(state, partition, asked);
+  return page instanceof Failure ? page : (at) => cursorPageOf(state, page, at);
+};
+
+/** `PIAZZA CURSORPART partition cursor count pattern [TYPE type]` */
+export function cursorPageIn(
+  state: State,
+  partition: Partition,
+  { args, database }: Omit<Asked, 'name'>,
+): KeysPage | Failure {
+  if (args.length !== 4 && args.length !== 6) return wrongArity('piazza|cursorpart');
+  const [, cursorText = EMPTY, countText, match = EMPTY, ...more] = args;
+  const count = countOf(countText);
+  if (count === undefined) return badCount;
+  const cursor = integerOf(cursorText);
+  if (typeof cursor !== 'number' || cursor < 0) return badPlace;
+  if (partitionOf(slotOfCursor(cursor), state.view?.settings.partitions ?? 1) !== partition) return badPlace;
+  const { type } = optionsIn(more);
+  return pageAtCursor(state, { partition, database, cursor, count, match: match.toString('latin1'), type });
+}
+
 /** `PIAZZA SCANPART partition after count` */
 export function pageIn(partition: Partition, { args, database }: Omit<Asked, 'name'>): Page | Failure {
   if (args.length !== 3) return wrongArity('piazza|scanpart');
@@ -80,7 +105,7 @@ function optionsIn(
   return { type: hasExpired ? undefined : textOf(value), hasExpired, after };
 }
 
-const questions = { databases, scanpart: scanPart, keyspart: keysPart };
+const questions = { databases, scanpart: scanPart, keyspart: keysPart, cursorpart: cursorPart };
 
 const badCount = new Failure('ERR count must be a whole number above 0');
 

@@ -8,13 +8,15 @@ import { partitionIn } from '../../../redis/commands/parse/place-words.ts';
 import { isWord } from '../../../redis/commands/parse/word.ts';
 import { databaseSpan, placeInTable } from '../../log/store-layout.ts';
 import type { State } from '../../state.ts';
-import { keysPageIn, pageIn } from '../commands/whole-partitions.ts';
+import { cursorPageIn, keysPageIn, pageIn } from '../commands/whole-partitions.ts';
 import { before, type KeysPage, limitOfPage, type Page, placeOf } from '../scan.ts';
 import { carriedOf } from './cold-keys.ts';
 import type { Prefetch } from '../../../storage/table-store.ts';
 
+const NAMES = ['keyspart', 'cursorpart', 'scanpart'] as const;
+
 export interface Scan {
-  readonly name: 'keyspart' | 'scanpart';
+  readonly name: (typeof NAMES)[number];
   readonly args: readonly Buffer[];
   readonly database: number;
 }
@@ -30,11 +32,8 @@ export function scanOf(words: readonly Buffer[], selected: number): Scan | undef
     : { name, args, database };
 }
 
-function nameOf([name = EMPTY, word = EMPTY]: readonly Buffer[]): Scan['name'] | undefined {
-  if (!isWord(name, 'piazza')) return undefined;
-  if (isWord(word, 'keyspart')) return 'keyspart';
-  return isWord(word, 'scanpart') ? 'scanpart' : undefined;
-}
+const nameOf = ([name = EMPTY, word = EMPTY]: readonly Buffer[]): Scan['name'] | undefined =>
+  isWord(name, 'piazza') ? NAMES.find((one) => isWord(word, one)) : undefined;
 
 /** Undefined if it can be read without the disk, or will be refused. */
 export function prefetchScan(state: State, scan: Scan): Prefetch | undefined {
@@ -61,5 +60,6 @@ function pageAskedBy(state: State, { name, args, database }: Scan): Page | KeysP
   const partition = partitionIn(args[2], partitions);
   if (partition instanceof Failure) return partition;
   const asked = { args: args.slice(2), database };
+  if (name === 'cursorpart') return cursorPageIn(state, partition, asked);
   return name === 'keyspart' ? keysPageIn(state, partition, asked) : pageIn(partition, asked);
 }

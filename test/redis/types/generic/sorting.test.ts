@@ -145,18 +145,16 @@ describe('SORT', () => {
     );
   });
 
-  it('gives up when the keys that patterns find have taken too long, also those of a script together', () => {
+  it('has a time limit only in a script, for all the keys that its patterns find', () => {
     let looks = 0;
     const timer = () => () => (looks += 1) > 5;
     const model = Object.assign(new Model(), { timer });
-    const late =
-      'LIMIT BY or GET of SORT takes more processor time than --script-time-limit allows; nothing was done';
     expectTalk(
       `
       RPUSH l 1 2 3                         → 3
       SORT l                                → ["1" "2" "3"]
       SORT l BY w_*                         → ["1" "2" "3"]
-      SORT l GET w_*                        → ${late}
+      SORT l GET w_*                        → [nil nil nil]
     `,
       model,
     );

@@ -12,7 +12,7 @@
  *   1. Every key is in exactly one chunk, and in `values`.
  *   2. No chunk is empty, and the last key of a chunk is below the first key of the next one.
  */
-import { invariant } from '../../common/invariant.ts';
+import { invariant } from '../invariant.ts';
 
 /**
  * Small enough that moving the end of a chunk takes less time than the searches, and large enough to keep the number of

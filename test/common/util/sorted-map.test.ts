@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { SortedMap } from '../../../src/storage/wal/sorted-map.ts';
+import { SortedMap } from '../../../src/common/util/sorted-map.ts';
 
 const name = fc.nat(3_000).map((number) => String(number).padStart(4, '0'));
 

@@ -1,0 +1,122 @@
+/** SCAN, KEYS and RANDOMKEY, as scatter-gather commands (`scatter-gather.ts`). */
+import { addAll } from '../../common/util/add-to.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { OR_LESS } from '../../common/memory-limit.ts';
+import { SLOTS } from '../../common/ids.ts';
+import { Failure } from '../../common/reply.ts';
+import { partitionOf, slotsOf } from '../../common/slot.ts';
+import { answerBytesMax, gatheredBytesOf } from '../types/gathering.ts';
+import { type ScanOptions, scanOptionsOf } from './parse/scan-options.ts';
+import { randomKey } from './random-key.ts';
+import { BEGIN_OR_END, type ScanBook, slotOfCursor } from './scan-book.ts';
+import {
+  type Asking,
+  type KeysQuery,
+  look,
+  lookFrom,
+  PAGE_KEYS,
+  type ScatterGather,
+  startsOf,
+  type Step,
+  TOGETHER,
+} from './scatter-gather.ts';
+
+/** What a server says about its cluster. */
+export interface Listed {
+  readonly partitions: number;
+  /** Whether servers of the version before may hold the data. They know strings only, and no other type. */
+  readonly hasStringsOnly: boolean;
+  /** Whether owners keep the cursors of SCAN. Otherwise they are in the book of whoever asks. */
+  readonly asksOwners: boolean;
+}
+
+export interface ScatterGatherDeps extends Listed {
+  readonly database: number;
+  readonly book: ScanBook;
+  /** A random number, 0 ≤ random < 1. */
+  readonly random: number;
+  /** Undefined if the client may see every key. */
+  readonly isVisible?: KeysQuery['isVisible'];
+}
+
+/** The scatter-gather command for SCAN, KEYS or RANDOMKEY; undefined for any other command. */
+export function scatterGatherOf(
+  name: string,
+  args: readonly Buffer[],
+  deps: ScatterGatherDeps,
+): ScatterGather | Failure | undefined {
+  if (name === 'keys') return keysOfRing((args[1] ?? EMPTY).toString('latin1'), deps);
+  if (name === 'randomkey') return randomKey(deps);
+  if (name !== 'scan') return undefined;
+  const options = scanOptionsOf(args);
+  if (options instanceof Failure) return options;
+  return deps.hasStringsOnly ? scanOfStrings(options, deps) : scan(options, deps);
+}
+
+const tooMany = new Failure(`ERR too many keys for one reply of 512 MiB ${OR_LESS}: use SCAN`);
+
+/** So many questions one SCAN may always ask, if partitions or pages hold few keys. With a higher COUNT, it may ask one for each key and each partition. */
+const QUESTIONS_MIN = 64;
+
+/** An owner gives no more in one page. */
+const PAGE_COUNT_MAX = 10_000;
+
+/** No cursor that was given out is higher. Of any other only its slot counts. */
+const CURSORS = 2n ** 52n;
+
+/**
+ * Returns `[cursor, keys]`. It looks at `count` keys, and returns those of them that match, as in Redis. It ends early where a
+ * longer answer might be refused.
+ */
+function* scan({ cursor: first, count, match, type }: ScanOptions, deps: ScatterGatherDeps): ScatterGather {
+  const found: Buffer[] = [];
+  let cursor: number | undefined = Number(first % CURSORS);
+  let left = count;
+  let room = answerBytesMax() / 2;
+  let questionsLeft = Math.max(QUESTIONS_MIN, count) + (count > QUESTIONS_MIN ? deps.partitions : 0);
+  for (; cursor !== undefined && left > 0 && room > 0 && questionsLeft > 0; questionsLeft -= 1) {
+    const query = { count: Math.min(left, PAGE_COUNT_MAX), match, type, ...deps };
+    const step: Step | Failure = yield* deps.asksOwners ? lookFrom(cursor, query) : lookByBook(cursor, query);
+    if (step instanceof Failure) return step;
+    addAll(found, step.keys);
+    left -= step.seen;
+    room -= gatheredBytesOf(step.keys);
+    cursor = step.cursor ?? nextPartition(cursor, deps.partitions);
+  }
+  return [Buffer.from(`${cursor ?? BEGIN_OR_END}`), found];
+}
+
+/** Servers that know strings only are asked for no type. */
+function* scanOfStrings(options: ScanOptions, deps: ScatterGatherDeps): ScatterGather {
+  if ((options.type ?? 'string') !== 'string') return [Buffer.from(`${BEGIN_OR_END}`), []];
+  return yield* scan({ ...options, type: undefined }, deps);
+}
+
+function* lookByBook(cursor: number, query: KeysQuery & Pick<ScatterGatherDeps, 'book'>): Asking<Step> {
+  const { book } = query;
+  const round = yield* look([book.recall(cursor)], query);
+  if (round instanceof Failure) return round;
+  const [place] = round.left;
+  return { keys: round.keys, seen: round.seen, cursor: place && book.note(place) };
+}
+
+/** The cursor of its first slot; undefined after the last partition. */
+function nextPartition(cursor: number, partitions: number): number | undefined {
+  const next = slotsOf(partitionOf(slotOfCursor(cursor), partitions), partitions).last + 1;
+  return next < SLOTS ? next : undefined;
+}
+
+/** All keys that match, in no particular order. */
+function* keysOfRing(match: string, deps: ScatterGatherDeps): ScatterGather {
+  const found: Buffer[] = [];
+  let room = answerBytesMax();
+  for (const places = startsOf(deps.partitions); places.length > 0;) {
+    const round = yield* look(places.splice(0, TOGETHER), { count: PAGE_KEYS, match, ...deps });
+    if (round instanceof Failure) return round;
+    addAll(found, round.keys);
+    addAll(places, round.left);
+    room -= gatheredBytesOf(round.keys);
+    if (room < 0) return tooMany;
+  }
+  return found;
+}

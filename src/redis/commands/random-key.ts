@@ -1,0 +1,72 @@
+/**
+ * RANDOMKEY: one of a sample of neighbouring keys, in a random partition that has any.
+ *
+ * The store cannot find its thousandth key without passing the others. So each sample begins where the last one of its partition
+ * has ended, and goes round at the end. Over time every key of a partition is in as many samples, also where one slot has them all.
+ */
+import { key, type Slot, SLOTS } from '../../common/ids.ts';
+import { Failure } from '../../common/reply.ts';
+import { partitionOf, slotsOf } from '../../common/slot.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
+import type { ScanBook, ScanPosition } from './scan-book.ts';
+import {
+  type Asking,
+  type KeysQuery,
+  look,
+  PAGE_KEYS,
+  type ScatterGather,
+  startsOf,
+  TOGETHER,
+} from './scatter-gather.ts';
+
+interface Sampling extends Pick<KeysQuery, 'partitions' | 'database' | 'isVisible'> {
+  readonly book: ScanBook;
+  /** 0 ≤ random < 1. */
+  readonly random: number;
+}
+
+const SAMPLE_KEYS = 32;
+
+export function* randomKey(sampling: Sampling): ScatterGather {
+  const { partitions, random } = sampling;
+  const drawn = Math.floor(random * SLOTS) as Slot; // It is below SLOTS, so it is a slot.
+  const before = startsOf(partitions);
+  const starts = [...before.splice(partitionOf(drawn, partitions)), ...before];
+  for (let width = 1; starts.length > 0; width = Math.min(2 * width, TOGETHER)) {
+    const asked = starts.splice(0, width);
+    const glance = width === 1 ? undefined : yield* look(asked, { count: 1, match: '*', ...sampling });
+    if (glance instanceof Failure) return glance;
+    if (glance?.seen === 0 && glance.left.length === 0) continue;
+    for (const start of asked) {
+      const sample = yield* sampleOf(start, sampling);
+      if (sample instanceof Failure) return sample;
+      if (sample.length > 0) return sample[Math.floor(random * 1e9) % sample.length];
+    }
+  }
+  return undefined;
+}
+
+/** Empty only if the partition that begins there has no key that the client may see. */
+function* sampleOf(start: ScanPosition, sampling: Sampling): Asking<readonly Buffer[]> {
+  const { partitions, database, book, random } = sampling;
+  const name = database * SLOTS + start.slot;
+  const { first, last } = slotsOf(partitionOf(start.slot, partitions), partitions);
+  const slot = (first + (Math.floor(random * SLOTS) % (last - first + 1))) as Slot; // It is one of the partition.
+  const sample = new KeyMap<Buffer>();
+  let place = book.sampled.get(name) ?? { slot, after: undefined };
+  let hasGoneRound = false;
+  for (let count = SAMPLE_KEYS; ;) {
+    const round = yield* look([place], { count: count - sample.size, match: '*', ...sampling });
+    if (round instanceof Failure) return round;
+    for (const one of round.keys) sample.set(key(one), one);
+    const [next] = round.left;
+    place = next ?? start;
+    const isOver = next === undefined ? hasGoneRound || sample.size >= SAMPLE_KEYS : sample.size > 0;
+    if (isOver) break;
+    // Keys may have expired, or be hidden from this client.
+    count = next === undefined ? SAMPLE_KEYS : Math.min(4 * count, PAGE_KEYS);
+    hasGoneRound ||= next === undefined;
+  }
+  book.sampled.set(name, place);
+  return sample.list();
+}

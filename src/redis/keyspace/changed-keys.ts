@@ -1,0 +1,60 @@
+/**
+ * All keys of a partition as a write set sees them: what is committed, and what has changed on top of that.
+ *
+ * A script keeps it up to date from its first SCAN on. So each of its pages costs what it shows, however much the script has changed.
+ */
+import { databaseOf, isHidden, type Key, nameOf } from '../../common/ids.ts';
+import { noteProgress } from '../../common/progress.ts';
+import { slotOf } from '../../common/slot.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
+import { SortedMap } from '../../common/util/sorted-map.ts';
+import type { Changed, Committed, Effect } from './entry.ts';
+import { SPREAD } from './refusal.ts';
+import type { Underlying } from './underlying.ts';
+
+/** Places have one character for each byte. */
+const BEHIND_ALL = '\u0100';
+
+export const placeOfKey = (committed: Committed, key: Key): string =>
+  committed.placeOf(databaseOf(key), { slot: slotOf(key), after: nameOf(key) });
+
+export class ChangedKeys {
+  readonly committed: Committed;
+  readonly changed: Changed;
+  /** Those that exist, by their places. Only SCAN and RANDOMKEY need them. */
+  #written: SortedMap<Key> | undefined;
+
+  constructor(committed: Committed, changed: Changed) {
+    this.committed = committed;
+    this.changed = changed;
+  }
+
+  note(effect: Effect): void {
+    const { key, kind } = effect;
+    const wasWritten = this.changed.get(key) !== undefined;
+    this.changed.set(key, kind === 'put' ? effect : undefined);
+    if (this.#written === undefined || isHidden(key) || wasWritten === (kind === 'put')) return;
+    if (wasWritten) this.#written.delete(placeOfKey(this.committed, key));
+    else this.#written.set(placeOfKey(this.committed, key), key);
+  }
+
+  readonly writtenFrom = (place: string): Iterable<readonly [string, Key]> =>
+    (this.#written ??= this.#sorted()).entries(place, BEHIND_ALL);
+
+  #sorted(): SortedMap<Key> {
+    const written = new SortedMap<Key>();
+    for (const [key, entry] of this.changed) {
+      noteProgress();
+      if (entry !== undefined && !isHidden(key)) written.set(placeOfKey(this.committed, key), key);
+    }
+    return written;
+  }
+}
+
+/** @throws Refusal if it has only some of all keys. */
+export function changedKeysOf(data: Underlying): ChangedKeys {
+  const changed: Changed = new KeyMap();
+  const committed = data.below?.(changed);
+  if (committed === undefined) throw SPREAD;
+  return new ChangedKeys(committed, changed);
+}

@@ -1,0 +1,25 @@
+/** The pages of SCAN by their cursors, which the owner keeps in its book (`redis/commands/scan-book.ts`). */
+import { key } from '../../common/ids.ts';
+import { isList, type Reply } from '../../common/reply.ts';
+import { slotOf } from '../../common/slot.ts';
+import type { CursorQuestion } from '../../redis/commands/scatter-gather.ts';
+import type { Time } from '../../redis/keyspace/time.ts';
+import type { State } from '../state.ts';
+import { type KeysPage, keysPageOf } from './scan.ts';
+
+export const pageAtCursor = (
+  { scanBook }: State,
+  { cursor, ...wanted }: Omit<CursorQuestion, 'kind'>,
+): KeysPage => ({
+  place: scanBook.recall(cursor),
+  ...wanted,
+});
+
+/** As `keysPageOf`, with a cursor in place of the key after which to go on. */
+export function cursorPageOf(state: State, page: KeysPage, time: Pick<Time, 'now'>): Reply {
+  const reply = keysPageOf(state, page, time);
+  if (!isList(reply)) return reply;
+  const [last, ...rest] = reply;
+  const after = Buffer.isBuffer(last) ? key(last) : undefined;
+  return [after === undefined ? undefined : state.scanBook.note({ slot: slotOf(after), after }), ...rest];
+}
