@@ -50,7 +50,9 @@ export function App({ live }: { readonly live: Live }) {
       {page === 'ring' ? (
         <Overview scene={scene} film={film} theme={theme} playing={playing} found={found} present={present} />
       ) : undefined}
-      {page === 'statistics' ? <Statistics live={live} /> : undefined}
+      {page === 'statistics' ? (
+        <Statistics live={live} isOneList={lastStatus !== undefined && isOneRedis(lastStatus)} />
+      ) : undefined}
       <Tools page={page} scene={film.latest ?? scene} theme={theme} present={present} />
     </>
   );
@@ -84,7 +86,9 @@ function Tools({ page, scene, theme, present }: ToolsProps) {
         </Data>
       ) : undefined}
       {page === 'clients' && lastStatus ? <Clients isOneList={isOneRedis(lastStatus)} /> : undefined}
-      {page === 'slowlog' ? <SlowLog /> : undefined}
+      {page === 'slowlog' ? (
+        <SlowLog isOneList={lastStatus !== undefined && isOneRedis(lastStatus)} />
+      ) : undefined}
       <CommandLine scene={scene} isShown={page === 'cli'} database={database} onSelect={select}>
         {choice}
       </CommandLine>

@@ -1,4 +1,4 @@
-/** The slow commands of all servers in one table. Each server logs those of its own clients, so none is there twice. */
+/** The slow commands of all servers in one table. */
 import { useState } from 'preact/hooks';
 
 import { typedText } from '../answers.ts';
@@ -25,13 +25,15 @@ const msText = (ms: number): string => `${grouped(Math.round(ms))} ms`;
 const textOf = ({ words, client, server }: Entry): string =>
   [briefOf(words), ...client.map(shown), server].join(' ').toLowerCase();
 
-export function SlowLog() {
+/** `isOneList`: each server has the entries of all, as the machines of one Redis do. Otherwise each has those of its own clients. */
+export function SlowLog({ isOneList }: { readonly isOneList: boolean }) {
   const [order, setOrder] = useState('newest');
   const [filter, setFilter] = useState('');
   const answers = useAnswers(['SLOWLOG', 'GET', ENTRIES]);
   const entries = answers.answers
+    .slice(0, isOneList ? 1 : Infinity)
     .flatMap(({ server, answer }) =>
-      slowLogIn(answer).map((slow) => ({ ...slow, server: serverText(server) })),
+      slowLogIn(answer).map((slow) => ({ ...slow, server: isOneList ? '–' : serverText(server) })),
     )
     .filter((entry) => textOf(entry).includes(filter))
     .sort(order === 'newest' ? newest : slowest);

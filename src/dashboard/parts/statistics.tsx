@@ -21,7 +21,8 @@ const CHARTS: readonly (readonly [label: string, figure: keyof Trend, least: num
 /** The charts of a young film show at least so long. */
 const SPAN_MS_MIN = 120_000;
 
-export function Statistics({ live }: { readonly live: Live }) {
+/** `isOneList`: each server has the counts of all, as the machines of one Redis do. */
+export function Statistics({ live, isOneList }: { readonly live: Live; readonly isOneList: boolean }) {
   const answers = useAnswers(['INFO', 'commandstats', 'errorstats']);
   const infosOf = (isSlave: boolean): readonly Answer[] =>
     answers.answers.flatMap(({ server, answer }) =>
@@ -29,7 +30,7 @@ export function Statistics({ live }: { readonly live: Live }) {
     );
   // Behind a separate gateway, a slave counts its commands again.
   const gateways = infosOf(false);
-  const slaves = infosOf(true);
+  const slaves = infosOf(true).slice(0, isOneList ? 1 : Infinity);
   return (
     <ReportPage title="Statistics" found="commands and errors" answers={answers}>
       <Trends live={live} />

@@ -45,8 +45,8 @@ import { isUsersChange } from './acl-command.ts';
 import { CommandFigures } from './info/command-figures.ts';
 import { dispatcherSections } from './info/dispatcher-sections.ts';
 import type { OtherReports } from './info/other-reports.ts';
-import { seesEarlierCommands } from './info/reporting-commands.ts';
-import { ScriptCalls } from './info/script-calls.ts';
+import { awaitsEarlierCommands } from './info/reporting-commands.ts';
+import { ScriptCalls } from './script-calls.ts';
 import { passwordChangeIn } from './config/config-command.ts';
 import { passOnMaxmemoryChange } from './maxmemory-change.ts';
 import { AclGuard } from './acl-guard.ts';
@@ -61,7 +61,7 @@ import { keylessReply } from './server-commands.ts';
 import type { Session, Standing, SessionDeps } from './session.ts';
 import { sessionCommandOf } from './session-commands.ts';
 import type { Settings } from './config/settings.ts';
-import { asQueued, awaitsAnswers, type Saving } from './saving.ts';
+import { asQueued, type Saving } from './saving.ts';
 import { isListed, isPlain, refuse, refuseCommand, takeOverBy, visit } from './client/dispatcher-clients.ts';
 import { LatencyMonitor } from './info/latency-monitor.ts';
 import { SlowLog } from './info/slow-log.ts';
@@ -347,8 +347,8 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     client.connection.lastCommand = nameOf(spec, args);
     const refusal = this.subscribers.notice(client.connection, spec, args);
     if (refusal !== undefined) return refuse(client, refusal);
-    if (this.subscribers.monitors.areAny) this.#monitorFeed.notice(client, { spec, args });
-    if (spec.group === 'scripting') this.#scriptCalls.sent(client.connection, args);
+    this.#monitorFeed.notice(client, spec, args);
+    this.#scriptCalls.sent(client.connection, spec, args);
     if (other === undefined) this.#run(client, spec, request);
     else this.#run(client, other.spec, other.request);
   }
@@ -369,12 +369,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     if (denial !== undefined || this.#aclGuard.brakes(client, spec, args)) return true;
     const { connection, transaction } = client;
     if (this.dataset.isLoading && spec.name === 'exec') this.#aclGuard.reviewQueued(client);
-    if (
-      seesEarlierCommands({ spec, args }) &&
-      !transaction.isOpen &&
-      awaitsAnswers(connection, this.#options.clock)
-    )
-      return true;
+    if (awaitsEarlierCommands(client, { spec, args }, this.#options.clock)) return true;
     if (this.pause.holds(connection, spec, args, transaction.queued) || this.#queueing.holds(client, spec))
       return true;
     return this.subscribers.holds(client, spec) || this.#others?.holds(client, { spec, args }) === true;

@@ -14,6 +14,7 @@ import type { Clock } from '../../../common/runner.ts';
 import { Deque } from '../../../common/util/deque.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { databaseFrom } from '../../commands/database.ts';
+import type { CommandSpec } from '../../commands/registry.ts';
 import { Receipt } from '../../pubsub/receipt.ts';
 import { isScript } from '../../scripting/script-words.ts';
 import type { CommandFigures } from '../info/command-figures.ts';
@@ -60,8 +61,12 @@ export class MonitorFeed {
     this.#deps = deps;
   }
 
-  /** For each command that is let through, while anybody monitors. */
-  notice(client: Client, command: Queued): void {
+  /** For each command that is let through. */
+  notice(client: Client, spec: CommandSpec, args: readonly Buffer[]): void {
+    if (this.#deps.monitors.areAny) this.#add(client, { spec, args });
+  }
+
+  #add(client: Client, command: Queued): void {
     const { connection, transaction } = client;
     const { spec, args } = command;
     // A command that was held back comes again.

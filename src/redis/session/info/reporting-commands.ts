@@ -1,13 +1,21 @@
 /** The commands that show what has happened at a server, or reset that. */
+import type { Clock } from '../../../common/runner.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { isWord } from '../../commands/parse/word.ts';
-import { asksForDump } from '../saving.ts';
+import type { Client } from '../role.ts';
+import { asksForDump, awaitsAnswers } from '../saving.ts';
 import type { Queued } from '../transactions/transaction.ts';
 
 const isSubcommand = ({ args }: Queued, name: string): boolean => isWord(args[1] ?? EMPTY, name);
 
 const namesAny = ({ args }: Queued, sections: readonly string[]): boolean =>
   args.some((word) => sections.some((one) => isWord(word, one)));
+
+const REPORTING_SUBCOMMANDS: ReadonlyMap<string, string> = new Map([
+  ['acl', 'log'],
+  ['memory', 'stats'],
+  ['config', 'resetstat'],
+]);
 
 /** These sections are the same everywhere, or are about the machine that is asked. Probes ask for them. */
 const OWN_SECTIONS = ['server', 'persistence', 'replication', 'cluster', 'modules', 'piazza'];
@@ -25,14 +33,10 @@ export function reportNeededBy(command: Queued): 'sections' | 'details' | undefi
     case 'slowlog':
     case 'commandlog':
       return 'sections';
-    case 'acl':
-      return isSubcommand(command, 'log') ? 'sections' : undefined;
-    case 'memory':
-      return isSubcommand(command, 'stats') ? 'sections' : undefined;
-    case 'config':
-      return isSubcommand(command, 'resetstat') ? 'sections' : undefined;
-    default:
-      return undefined;
+    default: {
+      const subcommand = REPORTING_SUBCOMMANDS.get(command.spec.name);
+      return subcommand !== undefined && isSubcommand(command, subcommand) ? 'sections' : undefined;
+    }
   }
 }
 
@@ -44,9 +48,16 @@ function reportForInfo(command: Queued): 'sections' | 'details' | undefined {
 const isOwnInfo = (args: readonly Buffer[]): boolean =>
   args.length > 1 && args.slice(1).every((word) => OWN_SECTIONS.some((one) => isWord(word, one)));
 
-/** Whether it must wait until the client's earlier commands are answered, because it shows or saves what they have done. */
-export const seesEarlierCommands = (command: Queued): boolean =>
-  command.spec.kind === 'server' && (asksForDump(command.spec.name) || reportNeededBy(command) !== undefined);
+/** Holds a command back, and returns true, if it shows or saves what the client's earlier ones do, and these are not answered yet. */
+export function awaitsEarlierCommands(
+  { connection, transaction }: Client,
+  command: Queued,
+  clock: Clock,
+): boolean {
+  if (command.spec.kind !== 'server' || transaction.isOpen) return false;
+  const seesThem = asksForDump(command.spec.name) || reportNeededBy(command) !== undefined;
+  return seesThem && awaitsAnswers(connection, clock);
+}
 
 /** The question that makes another machine do the same. Undefined if the command resets nothing that each keeps for itself. */
 export function resetQuestionOf(command: Queued): readonly Buffer[] | undefined {

@@ -3,17 +3,18 @@
  *
  * That is done where the script runs. Its client is known there if it is one of this process, and is not in a transaction.
  */
-import type { Reply } from '../../../common/reply.ts';
-import { addAll } from '../../../common/util/add-to.ts';
-import { EMPTY } from '../../../common/util/empty.ts';
-import type { Call, RunObserver } from '../../scripting/run-observer.ts';
-import type { Denial } from '../../users/permission.ts';
-import type { User } from '../../users/rights.ts';
-import { describe, describeUnknown } from '../client/client-line.ts';
-import type { Monitors } from '../client/monitors.ts';
-import type { Session, SessionDeps } from '../session.ts';
-import { placeOf } from './command-figures.ts';
-import { bytesIn, FROM_SCRIPT, monitorLines, SHOWN_BYTES_MAX } from './monitor-line.ts';
+import type { Reply } from '../../common/reply.ts';
+import { addAll } from '../../common/util/add-to.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import type { CommandSpec } from '../commands/registry.ts';
+import type { Call, RunObserver } from '../scripting/run-observer.ts';
+import type { Denial } from '../users/permission.ts';
+import type { User } from '../users/rights.ts';
+import { describe, describeUnknown } from './client/client-line.ts';
+import type { Monitors } from './client/monitors.ts';
+import type { Session, SessionDeps } from './session.ts';
+import { placeOf } from './info/command-figures.ts';
+import { bytesIn, FROM_SCRIPT, monitorLines, SHOWN_BYTES_MAX } from './info/monitor-line.ts';
 
 /** Reading the clock twice would slow a script down. So beyond the first calls of a command only some are timed. */
 const TIMED_FIRST = 64;
@@ -43,7 +44,8 @@ export class ScriptCalls {
     this.#deps = deps;
   }
 
-  sent(client: Session, [, , word]: readonly Buffer[]): void {
+  sent(client: Session, { group }: CommandSpec, args: readonly Buffer[]): void {
+    const word = group === 'scripting' ? args[2] : undefined;
     if (word !== undefined) this.#clients.set(word, client);
   }
 
