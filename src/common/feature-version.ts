@@ -90,6 +90,8 @@ const FEATURE_VERSIONS = {
   'owned-cursors': 9,
   /** The owner applies a transaction's changes of functions to the calls behind them. */
   'functions-in-transactions': 9,
+  /** Gateways mark commands, and slaves report what these have read and changed. */
+  marks: 9,
 } as const;
 
 export type Feature = keyof typeof FEATURE_VERSIONS;

@@ -1,5 +1,6 @@
-/** A change of a key, for keyspace notifications and for clients that cache what they read. */
+/** What has happened to a key, for keyspace notifications and for clients that cache what they read. */
 import type { Key } from './ids.ts';
+import type { Mark } from './mark.ts';
 
 export interface KeyChange {
   readonly key: Key;
@@ -8,4 +9,22 @@ export interface KeyChange {
    * too.
    */
   readonly events: readonly string[];
+  /** The command, if it was marked. */
+  readonly by?: Mark | undefined;
 }
+
+/** A marked command has run, and its reply follows. This comes before what it has done, and names no key. */
+export const RAN: readonly string[] = ['ran'];
+
+/** A marked command has read the key, for a client that caches it. */
+export const READ: readonly string[] = ['read'];
+
+/** Whether it is one of these two, which concern only the server that has made the mark. */
+export const isReport = ({ events: [event] }: KeyChange): boolean => event === RAN[0] || event === READ[0];
+
+/** Redis counts none of these as a write: they concern consumer groups, or only say what a command has looked at. */
+const NO_WRITES = /^(?:xgroup-|xsetid$|keymiss$|ran$|read$)/;
+
+/** Whether caches must drop the key. */
+export const isModification = ({ events }: KeyChange): boolean =>
+  events.some((event) => !NO_WRITES.test(event));

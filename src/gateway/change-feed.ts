@@ -14,6 +14,7 @@ import { Deque } from '../common/util/deque.ts';
 import { KeyMap } from '../common/util/key-map.ts';
 import { encodeCommand } from '../redis/protocol/writer.ts';
 import { changesFrom, weightOfKey } from '../redis/pubsub/relayed.ts';
+import { CatchUp } from './catch-up.ts';
 import type { ChangeRelay } from './commands/gateway-host.ts';
 import { Listening } from './listening.ts';
 
@@ -27,9 +28,10 @@ const STALE_BYTES_MAX = 256 << 10;
 const KEYS_A_COMMAND = 256;
 
 const FORGET = encodeCommand(['PIAZZA', 'BLOCKED']);
+const PING = encodeCommand(['PING']);
 
 export interface ChangeEvents {
-  changed(changes: readonly KeyChange[]): void;
+  changed(changes: readonly KeyChange[], slave: SlaveId): void;
   /** Changes may have been missed. */
   missed(): void;
   /** These keys of blocked clients may have changed. */
@@ -44,7 +46,9 @@ interface Links {
 }
 
 export class ChangeFeed implements ChangeRelay {
+  readonly name: string;
   readonly #links: Links;
+  readonly #catchUp: CatchUp;
   readonly #events: ChangeEvents;
   readonly #listening: Listening;
   /** The connected slaves, with the keys of each command that they have not confirmed. */
@@ -55,12 +59,17 @@ export class ChangeFeed implements ChangeRelay {
   /** A slave of an earlier release knows no subscriptions, so blocked clients need all changes. */
   #needsAll = false;
 
-  constructor(links: Links, events: ChangeEvents) {
+  constructor(links: Links, events: ChangeEvents, name: string) {
+    this.name = name;
+    this.#catchUp = new CatchUp({
+      ping: (slave) => links.send(slave, PING),
+      after: (ms, then) => links.after(ms, then),
+    });
     this.#links = links;
     this.#events = events;
     this.#listening = new Listening({
       ask: (slave, isWanted) =>
-        links.send(slave, encodeCommand(['PIAZZA', 'CHANGES', isWanted ? 'ON' : 'OFF'])),
+        links.send(slave, encodeCommand(['PIAZZA', 'CHANGES', ...(isWanted ? ['ON', name] : ['OFF'])])),
       missed: () => events.missed(),
     });
   }
@@ -77,6 +86,11 @@ export class ChangeFeed implements ChangeRelay {
 
   stopListening(): void {
     if (!this.#needsAll) this.#listening.end();
+  }
+
+  catchUp(only: SlaveId | undefined, then: () => void): boolean {
+    const slaves = [...this.#unconfirmed.keys()].filter((slave) => only === undefined || slave === only);
+    return this.#catchUp.with(slaves, then);
   }
 
   subscribe(keys: readonly Key[]): void {
@@ -103,6 +117,7 @@ export class ChangeFeed implements ChangeRelay {
   closed(slave: SlaveId): void {
     this.#unconfirmed.delete(slave);
     this.#listening.closed(slave);
+    this.#catchUp.closed(slave);
     this.#events.wake([...this.#keys.keys()]);
   }
 
@@ -110,11 +125,12 @@ export class ChangeFeed implements ChangeRelay {
   hear(slave: SlaveId, reply: Reply): boolean {
     if (isList(reply)) {
       const changes = changesFrom(reply);
-      if (changes !== undefined) this.#events.changed(changes);
+      if (changes !== undefined) this.#events.changed(changes, slave);
       return changes !== undefined;
     }
     if (reply instanceof Failure) return this.#onRefused(slave);
     if (!(reply instanceof Simple)) return false;
+    if (reply.text === 'PONG') this.#catchUp.answered(slave);
     if (reply.text === 'ON') this.#listening.agreed(slave);
     if (reply.text === 'BLOCKED') this.#events.wake(this.#unconfirmed.get(slave)?.shift() ?? []);
     return true;

@@ -9,7 +9,7 @@
  * Owners and lanes are not known here.
  */
 import { isSwapdb } from '../redis/types/generic/swap.ts';
-import { carrying } from '../redis/commands/piazza/elsewhere.ts';
+import { carrying, type Extras } from '../redis/commands/piazza/elsewhere.ts';
 import { crossSlot } from '../redis/commands/errors.ts';
 import { keysOf } from '../redis/commands/check.ts';
 import { partitionIn } from '../redis/commands/parse/place-words.ts';
@@ -88,11 +88,11 @@ export const atOwner = (routed: Routed): Routed =>
   routed.kind === 'single' ? { isForOwner: true, ...routed } : routed;
 
 /** The same for keys of this database. */
-export function routedIn(database: number, routed: Routed, isNoTouch = false): Routed {
-  if (database === 0 && !isNoTouch) return routed;
+export function routedIn(database: number, routed: Routed, extras: Extras = {}): Routed {
+  if (database === 0 && extras.isNoTouch !== true && extras.mark === undefined) return routed;
   if (routed.kind === 'dbsize') return { ...routed, database, bytes: carrying(database, routed.bytes) };
-  if (routed.kind !== 'split') return { ...routed, bytes: carrying(database, routed.bytes, isNoTouch) };
-  const parts = routed.parts.map((part) => ({ ...part, bytes: carrying(database, part.bytes, isNoTouch) }));
+  if (routed.kind !== 'split') return { ...routed, bytes: carrying(database, routed.bytes, extras) };
+  const parts = routed.parts.map((part) => ({ ...part, bytes: carrying(database, part.bytes, extras) }));
   return { ...routed, parts };
 }
 

@@ -26,6 +26,7 @@ class Scene {
       wake: (keys) => void this.woken.push(...keys),
       blockedKeys: () => this.blocked,
     },
+    'gateway',
   );
 
   constructor() {

@@ -33,8 +33,9 @@ export const smokeFiles: readonly string[] = [
 /** The unit tests and simulations that take too long for `npm test`, beside those in a folder named `long`. */
 export const longUnitFiles: readonly string[] = [
   ...below('cli', ['commands/backup']),
+  ...below('common', ['progress']),
   ...below('coordination', ['leading/writer']),
-  ...below('gateway', ['direct/direct']),
+  ...below('gateway', ['commands/hearing', 'direct/direct']),
   ...below('judge', ['linearizability-law']),
   ...below('redis', [
     'commands/large-values',

@@ -9,7 +9,7 @@
 import { Listing, type Reply } from '../../src/common/reply.ts';
 import type { Ticket } from '../../src/redis/protocol/answer-queue.ts';
 import type { Request } from '../../src/redis/protocol/request.ts';
-import { decodeReply } from '../../src/redis/protocol/scanner.ts';
+import { decodeReply, ReplyScanner } from '../../src/redis/protocol/scanner.ts';
 import { encodeCommand, encodeReply } from '../../src/redis/protocol/writer.ts';
 import type { DispatcherConnection } from '../../src/redis/session/dispatcher.ts';
 import type { Frame } from './packet-loss.ts';
@@ -21,6 +21,8 @@ interface Owed {
   reply: Reply;
   raw?: Buffer | undefined;
   readonly protocol: 2 | 3;
+  /** Messages that leave right behind it. */
+  behind?: Buffer[];
 }
 
 /** `protocol`: in which version of RESP the reply was asked for. */
@@ -135,7 +137,12 @@ export class Connection implements DispatcherConnection {
 
   /** What nobody has asked for is on its way at once. */
   push(bytes: Buffer): void {
-    this.#later(1, () => this.#heard(decodeReply(bytes), this.protocol));
+    const scanner = new ReplyScanner();
+    scanner.push(bytes);
+    for (let next = scanner.next(); next?.kind === 'reply'; next = scanner.next()) {
+      const message = decodeReply(next.raw);
+      this.#later(1, () => this.#heard(message, this.protocol));
+    }
   }
 
   pushFirst(bytes: Buffer): void {
@@ -148,6 +155,16 @@ export class Connection implements DispatcherConnection {
       () => this.notified(bytes),
       () => bytes.length,
     );
+  }
+
+  pushBefore(bytes: Buffer, answer: number): void {
+    const before = this.#owed[Math.min(answer, this.nextAnswer) - this.firstUnwritten - 1];
+    if (before === undefined) this.push(bytes);
+    else (before.behind ??= []).push(bytes);
+  }
+
+  get firstUnwritten(): number {
+    return this.nextAnswer - this.#owed.length;
   }
 
   reply(reply: Reply): void {
@@ -190,6 +207,7 @@ export class Connection implements DispatcherConnection {
         () => this.#heard(reply, protocol),
         () => (raw ?? encodeReply(reply, protocol)).length,
       );
+      for (const bytes of first.behind ?? []) this.push(bytes);
     }
   }
 

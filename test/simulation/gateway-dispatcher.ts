@@ -6,7 +6,6 @@
  * two to each slave, one of them for large commands, one that tells which keys change, and one where copies answer reads.
  */
 import type { Partition, SlaveId } from '../../src/common/ids.ts';
-import type { KeyChange } from '../../src/common/key-change.ts';
 import { OK } from '../../src/common/reply.ts';
 import { traits } from '../../src/common/replication.ts';
 import type { ClusterSettings, View } from '../../src/common/view.ts';
@@ -153,11 +152,6 @@ export class GatewayDispatcher {
     this.#commands.dispatcher.accounts.replace(users);
   }
 
-  /** Keys have changed at the slave in its process. */
-  changed(changes: readonly KeyChange[]): void {
-    this.#commands.dispatcher.subscribers.changed(changes, this.#readFrom === 'any');
-  }
-
   /** Its clients' connections end, behind the answers that are on their way. */
   sendAway(): void {
     for (const connection of this.#connections) this.process.world.in(5, () => this.hangUp(connection));
@@ -277,9 +271,11 @@ export class GatewayDispatcher {
       {
         wake: (keys) => this.#commands.dispatcher.blocked.retrying.wake(keys),
         blockedKeys: () => this.#commands.dispatcher.blocked.retrying.keys(),
-        changed: (changes) => this.changed(changes),
+        changed: (changes, source) =>
+          this.#commands.hearing.changed(changes, { source, areFollowersRead: this.#readFrom === 'any' }),
         missed: () => this.#commands.dispatcher.subscribers.missed(),
       },
+      `${this.#name}-${this.#starts}`,
     );
   }
 

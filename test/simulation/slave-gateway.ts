@@ -54,6 +54,9 @@ class WithinSlave implements Within {
   local(): LocalSlave {
     const { local } = this.#slave.commands;
     return {
+      set onChanges(hear: LocalSlave['onChanges']) {
+        local.onChanges = hear;
+      },
       serves: (isFollowerEnough) => local.serves(isFollowerEnough),
       clientOf: (connection) => {
         const client = local.clientOf(connection);

@@ -1,5 +1,5 @@
 /** What the commands of the gateway need from the process around them. */
-import type { Key } from '../../common/ids.ts';
+import type { Key, SlaveId } from '../../common/ids.ts';
 import type { Uncertainty } from '../../common/fault.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { Happening } from '../../common/runner.ts';
@@ -12,11 +12,15 @@ import type { Input } from '../gateway.ts';
 
 /** Learns from the slaves which keys change. */
 export interface ChangeRelay {
+  /** The gateway's name in its marks (`common/mark.ts`). */
+  readonly name: string;
   /** Whether the slaves report all changed keys. */
   readonly isListening: boolean;
   /** Asks them to. If it returns false, `then` is called when they do. */
   listen(then: () => void): boolean;
   stopListening(): void;
+  /** Whether all has been heard that this slave, or every one, has reported so far. If not, `then` is called when it has. */
+  catchUp(only: SlaveId | undefined, then: () => void): boolean;
   /** Clients are blocked on these keys, so their changes are needed. */
   subscribe(keys: readonly Key[]): void;
   /** No client is blocked any more. */

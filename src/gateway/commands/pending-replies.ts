@@ -42,12 +42,12 @@ export class PendingReplies {
     ticket.answerRaw(namingCause(raw));
   }
 
-  /** For the ticket of a flush. Whatever its outcome, clients that cache must forget all keys. */
-  flushing(ticket: Ticket, tracking: { forgetAll(): void }): Ticket {
+  /** For the ticket of a flush. `ended` is called whatever its outcome. */
+  flushing(ticket: Ticket, ended: () => void): Ticket {
     return after((reply) => {
       const cause = reply instanceof Failure ? causeOf(reply.text) : undefined;
       if (cause !== undefined) this.count(`UNCERTAIN ${cause}`, cause);
-      tracking.forgetAll();
+      ended();
     }, ticket);
   }
 
@@ -59,5 +59,5 @@ export class PendingReplies {
 }
 
 /** In either version. */
-const isNull = (raw: Buffer): boolean =>
+export const isNull = (raw: Buffer): boolean =>
   raw[0] === NULL || (raw.length === NULL_BYTES && raw[1] === 0x2d && (raw[0] === BULK || raw[0] === LIST));

@@ -39,12 +39,7 @@ interface Router extends Pick<GatewayHost, 'admin'> {
   /** The number that the next forwarded command gets. */
   nextRequest(): number;
   view(): View | undefined;
-  forward(
-    connection: Connection,
-    routed: Routed | Failure,
-    done?: readonly Queued[],
-    wrap?: TicketWrapper,
-  ): void;
+  forward(connection: Connection, routed: Routed | Failure, wrap?: TicketWrapper): void;
   onScript(connection: Connection, head: readonly Buffer[], command: Queued, passing: PassingOn): void;
   runScatterGather(connection: Connection, scatterGather: ScatterGather): void;
   shaped(connection: Connection, words: readonly Buffer[]): Buffer;
@@ -177,6 +172,6 @@ export class PiazzaCommands {
     const raw = spec.shaped ? this.#router.shaped(connection, words) : encodeCommand(words);
     const routed = route(this.#router.nextRequest(), spec, { args, raw }, this.#options.partitions);
     const isSplit = !(routed instanceof Failure) && routed.kind === 'split';
-    this.#router.forward(connection, isSplit ? split : routed, [command], wrap);
+    this.#router.forward(connection, isSplit ? split : routed, wrap);
   }
 }

@@ -12,7 +12,9 @@ import { onlyReads } from '../../redis/scripting/calls.ts';
 import { mayWrite } from '../../redis/scripting/interpreter.ts';
 import { isScript } from '../../redis/scripting/script-words.ts';
 import type { Finish, Restated } from '../../redis/session/role.ts';
-import { readOnlyReplica } from '../../redis/session/standalone.ts';
+import type { Session } from '../../redis/session/session.ts';
+import type { Queued } from '../../redis/session/transactions/transaction.ts';
+import { readOnlyReplica, type Standalone } from '../../redis/session/standalone.ts';
 import { isLibrariesChange } from '../../redis/session/functions.ts';
 import { isFlush } from '../../redis/types/generic/flush.ts';
 
@@ -23,8 +25,20 @@ const restated = new WeakSet<Request>();
 
 export const isRestated = (request: Request): boolean => restated.has(request);
 
-/** Whether a replica refuses it. */
-export const isChange = (spec: CommandSpec, args: readonly Buffer[]): boolean =>
+/** Why the port for reads does not run it. A client that takes redirects is sent to the master, for reads too unless it has said READONLY. */
+export function refusalOfReplica(
+  { takesRedirects, hasSaidReadOnly }: Session,
+  { spec, args }: Queued,
+  standalone: () => Standalone | undefined,
+): Failure | undefined {
+  const isRead = (spec.kind === 'read' || spec.kind === 'ring') && hasSaidReadOnly !== true;
+  const master =
+    takesRedirects === true && (isRead || isChange(spec, args)) ? standalone()?.master : undefined;
+  if (master !== undefined) return new Failure(`REDIRECT ${master.host}:${master.port}`);
+  return isChange(spec, args) ? readOnlyReplica : undefined;
+}
+
+const isChange = (spec: CommandSpec, args: readonly Buffer[]): boolean =>
   spec.kind === 'write' || isFlush(spec) || isLibrariesChange(spec, args);
 
 /** Undefined if it is no script that may write. */

@@ -6,10 +6,6 @@ import type { Ticket } from '../../redis/protocol/answer-queue.ts';
 import { withEncodedElements } from '../../redis/protocol/encoded-elements.ts';
 import { decodeReply } from '../../redis/protocol/scanner.ts';
 import type { Protocol } from '../../redis/protocol/writer.ts';
-import { keysOf } from '../../redis/commands/check.ts';
-import type { Tracking } from '../../redis/session/tracking/tracking.ts';
-import type { Queued } from '../../redis/session/transactions/transaction.ts';
-import { isSwapdb } from '../../redis/types/generic/swap.ts';
 import { forNumbering } from '../refusal.ts';
 
 export type TicketWrapper = (ticket: Ticket) => Ticket;
@@ -30,21 +26,6 @@ export const after = (first: (reply?: Reply, raw?: Buffer) => void, ticket: Tick
 export function holding(client: Pausable, ticket: Ticket): Ticket {
   client.holdBack();
   return after(() => client.letGo(), ticket);
-}
-
-/**
- * Clients that cache what they read must hear of a write before it is answered. The slaves report changed keys on
- * another connection than the answer's, and that may be slower.
- */
-export function invalidating(
-  tracking: Pick<Tracking, 'isFollowed' | 'forgetAll' | 'changed'>,
-  done: readonly Queued[],
-  ticket: Ticket,
-): Ticket {
-  if (done.length === 0 || !tracking.isFollowed) return ticket;
-  if (done.some(({ spec }) => isSwapdb(spec))) return after(() => tracking.forgetAll(), ticket);
-  const keys = done.flatMap(({ spec, args }) => (spec.kind === 'write' ? keysOf(spec, args) : []));
-  return keys.length === 0 ? ticket : after(() => tracking.changed(keys), ticket);
 }
 
 /** For a transaction that the owner carries out in part: the gateway completes the answer. */

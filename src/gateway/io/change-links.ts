@@ -16,13 +16,14 @@ export class ChangeLinks {
   readonly feed: ChangeFeed;
   readonly #slaves: SlaveConnections;
 
-  constructor(secret: ClusterSecret | undefined, events: ChangeEvents) {
+  constructor(secret: ClusterSecret | undefined, events: ChangeEvents, name: string) {
     this.feed = new ChangeFeed(
       {
         send: (slave, command) => this.#slaves.send(slave, [command], 1),
         after: (ms, then) => idleClock.after(ms, then),
       },
       events,
+      name,
     );
     this.#slaves = new SlaveConnections(CHANGES_GREETING, secret, {
       opened: (slave) => this.feed.opened(slave),

@@ -9,7 +9,6 @@ import type { ServersShare } from '../../redis/session/io/process-info.ts';
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { RespHandler, RespLimits, RespServerOptions } from '../../redis/protocol/io/server.ts';
-import type { KeyChange } from '../../common/key-change.ts';
 import type { Latencies } from '../../common/latencies.ts';
 import type { CrossSlot } from '../../common/message/cross-slot.ts';
 import type { Usage } from '../../common/message/usage.ts';
@@ -98,7 +97,7 @@ export interface GatewayOptions {
   readonly isStandalone?: boolean;
   /** Whether other machines have clients of that Redis, too. */
   readonly isOneOfSeveral?: boolean;
-  /** With it, commands go to the slave `near` without a connection while that owns them, and `changed` tells its changes. */
+  /** With it, commands go to the slave `near` without a connection while that owns them. */
   readonly local?: LocalSlave | undefined;
   /** For TIME and the like. Left out: that of the system. */
   readonly clock?: Clock;
@@ -163,8 +162,6 @@ export interface Gateway {
   readonly latencies: Latencies;
   /** Delivers a message to its clients. */
   deliver(message: Message): void;
-  /** Keys have changed at the `local` slave. */
-  changed(changes: readonly KeyChange[]): void;
   /** The `accounts` have changed. */
   usersChanged(): void;
   /** Refuses the commands that still wait for their first owner. */

@@ -5,6 +5,7 @@
  * not know where uses are kept.
  */
 import type { Key } from '../../common/ids.ts';
+import type { Mark } from '../../common/mark.ts';
 import type { Instant } from '../../common/time.ts';
 
 /** The counter of a new key, which must outlast the next eviction, and the highest one. Both as in Redis. */
@@ -33,7 +34,19 @@ export interface Manner {
 /** Of a transaction or a script itself, and of what clients do not send. */
 export const UNNOTICED: Manner = { counted: 0, touches: 'never', creates: false, repeats: false };
 
+/** What clients want to hear of a request besides its changes (`commands/looks.ts`). */
+export interface Interest {
+  readonly mark: Mark | undefined;
+  /** Whether its client caches what it reads. */
+  readonly isTracked: boolean;
+  /** The events `keymiss` and `new`. */
+  readonly wantsMisses: boolean;
+  readonly wantsNew: boolean;
+}
+
 interface LookupsDeps {
+  /** Undefined: there is none. */
+  readonly interest?: Interest | undefined;
   /** Undefined: they are not known here. */
   readonly uses: Uses | undefined;
   readonly now: Instant;
@@ -46,6 +59,9 @@ interface LookupsDeps {
 export class Lookups {
   hits = 0;
   misses = 0;
+  /** The request has found nothing, and its client waits. */
+  isBlocked = false;
+  #missed: Key[] | undefined;
   readonly #deps: LookupsDeps;
   #manner = UNNOTICED;
   #countsLeft = 0;
@@ -62,8 +78,18 @@ export class Lookups {
     return this.#deps.isLfu;
   }
 
+  get interest(): Interest | undefined {
+    return this.#deps.interest;
+  }
+
+  /** The keys of the present command's misses, if anybody wants to know them. */
+  get missed(): readonly Key[] {
+    return this.#missed ?? [];
+  }
+
   /** The next command begins. */
   begin(manner: Manner): void {
+    this.#missed = undefined;
     this.#manner = manner;
     this.#countsLeft = manner.counted;
     this.#last = this.#beforeLast = undefined;
@@ -76,7 +102,7 @@ export class Lookups {
     else if (this.#manner.creates) this.restored(key);
     if ((this.#countsLeft -= 1) < 0) return;
     if (isFound) this.hits += 1;
-    else this.misses += 1;
+    else this.#miss(key);
   }
 
   put(key: Key): void {
@@ -103,6 +129,11 @@ export class Lookups {
   frequencyOf(key: Key): number {
     const { uses, now } = this.#deps;
     return uses?.frequencyOf(key, now) ?? FIRST_FREQUENCY;
+  }
+
+  #miss(key: Key): void {
+    this.misses += 1;
+    if (this.#deps.interest?.wantsMisses === true) (this.#missed ??= []).push(key);
   }
 
   #isNew(key: Key): boolean {

@@ -82,6 +82,8 @@ const NOTHING: readonly never[] = [];
 
 const never = (): boolean => false;
 
+const asTheyAre = (changes: readonly KeyChange[]): readonly KeyChange[] => changes;
+
 const noScripts = new Failure('ERR there are no scripts here');
 
 /** Names are those of the write set's database, unless they say otherwise (`keyElsewhere`). */
@@ -334,6 +336,14 @@ export class WriteSet implements Data, ReadView {
     return undefined;
   }
 
+  /** Whether the key is there, and was not before. */
+  hasMade(key: Key): boolean {
+    const used = this.#borrowed?.get(key);
+    const before = used === undefined ? this.#readView.find(key) : undefined;
+    const wasThere = used?.wasThere ?? (before !== undefined && !isGone(before, this.expiredUpTo));
+    return !wasThere && this.find(key) !== undefined;
+  }
+
   /** Puts a string. */
   set(name: Key, value: Buffer, expiresAt: number = NEVER): void {
     this.put(name, { value, isCollection: false, expiresAt });
@@ -464,12 +474,13 @@ export class WriteSet implements Data, ReadView {
 
   /**
    * Takes over what such a part did. `changesIn` says what its effects were for clients who want to know, if it had no parts of
-   * its own.
+   * its own. `completed` adds to that.
    * @throws Refusal if all parts together write too much.
    */
   adopt(
     part: WriteSet,
     changesIn: (effects: readonly Effect[]) => readonly KeyChange[] = () => NOTHING,
+    completed = asTheyAre,
   ): void {
     part.end();
     this.expiredFields += part.expiredFields;
@@ -479,7 +490,7 @@ export class WriteSet implements Data, ReadView {
     if (this.wantsChanges)
       addAll(
         (this.#changes ??= []),
-        part.#changes ?? map.selectedChanges(changesIn([...part.effects, ...onBorrowed])),
+        completed(part.#changes ?? map.selectedChanges(changesIn([...part.effects, ...onBorrowed]))),
       );
     if (part.planted.length > 0) this.#collections.notePlanted(part.planted);
     if (part.#effects !== undefined) for (const effect of part.#effects.list()) this.#take(effect);

@@ -15,6 +15,7 @@
  *      approximate size of the answers in the queue.
  *   3. Whatever is appended gets the next number. Everything with a number below `written` has been written.
  */
+import { addTo } from '../../common/util/add-to.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { invariant } from '../../common/invariant.ts';
 import type { Reply } from '../../common/reply.ts';
@@ -58,6 +59,8 @@ export class AnswerQueue<Command extends Sized = Sized> {
   #first: Owed<Command> | undefined;
   #last: Owed<Command> | undefined;
   #closed = false;
+  /** Messages that are written just before the answers with these numbers have their turn. */
+  #ahead: Map<number, Buffer[]> | undefined;
   length = 0;
   pending = 0;
   requestBytes = 0;
@@ -100,7 +103,15 @@ export class AnswerQueue<Command extends Sized = Sized> {
     return true;
   }
 
-  /** The same in any version, for a server that tells such messages from answers. */
+  /** Writes a message as soon as all answers before the one with this number are written. */
+  insertBefore(answer: number, bytes: Buffer): void {
+    if (answer <= this.written && this.overtake(bytes)) return;
+    if (answer <= this.written || answer >= this.next) return this.replyRaw(bytes);
+    addTo((this.#ahead ??= new Map<number, Buffer[]>()), answer, bytes);
+    this.#keep(bytes.length);
+  }
+
+  /** As `overtake` in any version, for a server that tells such messages from answers. */
   notify(bytes: Buffer): void {
     this.#write(undefined, bytes, 2);
   }
@@ -130,6 +141,7 @@ export class AnswerQueue<Command extends Sized = Sized> {
   /** The client has gone: drops what is in the queue, and ignores later answers. */
   close(): void {
     this.#closed = true;
+    this.#ahead = undefined;
     this.#first = undefined;
     this.#last = undefined;
     this.length = 0;
@@ -170,12 +182,22 @@ export class AnswerQueue<Command extends Sized = Sized> {
       this.#write(owed.reply, owed.raw, owed.protocol, owed.command);
       this.written += 1;
       this.length -= 1;
+      if (this.#ahead !== undefined) this.#writeAhead(this.#ahead);
       owed = owed.leave();
       // These bytes were counted when the answer became known behind an open ticket.
       if (owed?.known === true) this.heldBytes -= owed.weight;
     }
     this.#first = owed;
     if (owed === undefined) this.#last = undefined;
+  }
+
+  #writeAhead(ahead: Map<number, Buffer[]>): void {
+    for (const bytes of ahead.get(this.written) ?? []) {
+      this.#writer.writeRaw(bytes);
+      this.heldBytes -= bytes.length;
+    }
+    ahead.delete(this.written);
+    if (ahead.size === 0) this.#ahead = undefined;
   }
 
   #write(reply: Reply, raw: Buffer | undefined, protocol: Protocol, command?: Command): void {

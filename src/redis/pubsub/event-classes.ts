@@ -2,6 +2,8 @@
 
 /** The letter of each class. The first one that matches counts, and all other events are of the class `g`. */
 const classes: readonly (readonly [letter: string, events: RegExp])[] = [
+  ['n', /^new$/],
+  ['m', /^keymiss$/],
   ['x', /^expired$/],
   ['e', /^evicted$/],
   ['$', /^(set|setrange|setbit|incrby|incrbyfloat|append|pfadd)$/],
@@ -14,6 +16,8 @@ const classes: readonly (readonly [letter: string, events: RegExp])[] = [
 
 const classOf = (event: string): string => classes.find(([, events]) => events.test(event))?.[0] ?? 'g';
 
-/** `wanted`: the setting in its normal form, where `A` stands for all classes. */
-export const isWanted = (wanted: string, event: string): boolean =>
-  wanted.includes('A') || wanted.includes(classOf(event));
+/** `wanted`: the setting in its normal form, where `A` stands for all classes but these two. */
+export function isWanted(wanted: string, event: string): boolean {
+  const letter = classOf(event);
+  return wanted.includes(letter) || (wanted.includes('A') && letter !== 'n' && letter !== 'm');
+}

@@ -4,9 +4,12 @@
  *     PIAZZA DELIVER channel news hello         a published message; slaves leave out the first two words
  *     changes colour "set expire" size ""       changed keys, from a slave; replicas report them without events
  *     changes colour "2 set"                    the same in database 2
+ *     changes colour "2 @mark set"              the same by a command that this gateway has marked
  */
 import { databaseOf, type Key, key, keyBytes, keyIn } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
+import { isMarkOf, markIn } from '../../common/mark.ts';
+import { noteProgress } from '../../common/progress.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { Message } from './channels.ts';
 
@@ -33,11 +36,14 @@ export const weightOfKey = ({ length }: Key): number => 64 + length;
 
 const CHANGES = Buffer.from('changes');
 
-export function wordsOfChanges(changes: readonly KeyChange[]): readonly Buffer[] {
+/** `server`: the name in the marks of the gateway that gets them. */
+export function wordsOfChanges(changes: readonly KeyChange[], server?: string): readonly Buffer[] {
   const words: Buffer[] = [CHANGES];
-  for (const { key: name, events } of changes) {
+  for (const { key: name, events, by } of changes) {
+    noteProgress();
     const database = databaseOf(name);
-    words.push(keyBytes(name), Buffer.from((database === 0 ? events : [`${database}`, ...events]).join(' ')));
+    const head = `${database === 0 ? '' : `${database} `}${isMarkOf(by, server) ? `@${by} ` : ''}`;
+    words.push(keyBytes(name), Buffer.from(`${head}${events.join(' ')}`.trimEnd()));
   }
   return words;
 }
@@ -48,6 +54,7 @@ export function changesFrom(words: readonly Reply[]): readonly KeyChange[] | und
   if (!Buffer.isBuffer(first) || !first.equals(CHANGES) || rest.length % 2 !== 0) return undefined;
   const changes: KeyChange[] = [];
   for (let index = 0; index < rest.length; index += 2) {
+    noteProgress();
     const name = rest[index];
     const events = rest[index + 1];
     if (!Buffer.isBuffer(name) || !Buffer.isBuffer(events)) return undefined;
@@ -56,9 +63,12 @@ export function changesFrom(words: readonly Reply[]): readonly KeyChange[] | und
   return changes;
 }
 
-/** No event is a number. */
+/** No event is a number, or begins with `@`. */
 function changeFrom(name: Key, text: string): KeyChange {
-  const [first = '', ...more] = text.split(' ');
-  if (/^\d{1,5}$/.test(first)) return { key: keyIn(Number(first), name), events: more };
-  return { key: name, events: first === '' ? [] : [first, ...more] };
+  const events = text === '' ? [] : text.split(' ');
+  const database = /^\d{1,5}$/.test(events[0] ?? '') ? Number(events.shift()) : 0;
+  const by = events[0]?.startsWith('@') === true ? markIn(events.shift()?.slice(1) ?? '') : undefined;
+  return by === undefined
+    ? { key: keyIn(database, name), events }
+    : { key: keyIn(database, name), events, by };
 }

@@ -12,8 +12,10 @@ import { isSwap } from '../keyspace/database-map.ts';
 import { mayHear } from '../users/permission.ts';
 import type { User } from '../users/rights.ts';
 import { EMPTY } from '../../common/util/empty.ts';
-import { databaseOf, keyBytes, nameOf } from '../../common/ids.ts';
-import type { KeyChange } from '../../common/key-change.ts';
+import { databaseOf, keyBytes } from '../../common/ids.ts';
+import { isReport, type KeyChange } from '../../common/key-change.ts';
+import type { Mark } from '../../common/mark.ts';
+import { noteProgress } from '../../common/progress.ts';
 import { type Failure, isList, OK, Push, type Reply } from '../../common/reply.ts';
 import { encodeReply } from '../protocol/writer.ts';
 import { Channels, isAboutKeys, keyeventOf, keyspaceOf, type Listening, type Message } from './channels.ts';
@@ -32,7 +34,7 @@ import type { Clock } from '../../common/runner.ts';
 import { isScript } from '../scripting/script-words.ts';
 import { pubsubReply } from './pubsub-command.ts';
 import type { Session, Standing } from '../session/session.ts';
-import { Tracking } from '../session/tracking/tracking.ts';
+import { HERE, Tracking } from '../session/tracking/tracking.ts';
 import { answerOfAll, type Queued, type Transaction } from '../session/transactions/transaction.ts';
 import { BlockedClients } from '../blocking/blocked-clients.ts';
 
@@ -84,9 +86,7 @@ export class Subscribers implements SubscriberSet {
   readonly #channels = new Channels<Subscriber>((kind, name, change) =>
     this.#deps.pubsub.mesh.count(kind, name, change),
   );
-  readonly tracking = new Tracking((client, channel) =>
-    this.#channels.namesOf(client, 'channel').has(channel),
-  );
+  readonly tracking = new Tracking();
   readonly publishers: Publishers;
   readonly blocked: BlockedClients;
   readonly monitors: Monitors;
@@ -110,20 +110,34 @@ export class Subscribers implements SubscriberSet {
     return this.tracking.isFollowed || this.#channels.keyEvents > 0;
   }
 
-  /** Whether any client of this process wants to know of reads: it monitors them, or tracks what it has read. */
+  /** Whether any client of this process wants to know of reads: it monitors them, or tracks what it has read. So may any client
+   * that hears of misses. */
   get noticesReads(): boolean {
-    return this.monitors.areAny || this.tracking.isFollowed;
+    return (
+      this.monitors.areAny || this.tracking.isFollowed || this.#deps.wantedEvents()?.includes('m') === true
+    );
+  }
+
+  /** Whether this client may be sent invalidations or keyspace notifications. */
+  hearsOfChanges(client: Spectator): boolean {
+    return (
+      this.tracking.followers.isTold(client) || (client.subscriptions > 0 && this.#channels.keyEvents > 0)
+    );
+  }
+
+  /** Called for every command of a client before it runs. */
+  markFor(client: Spectator, spec: CommandSpec, args: readonly Buffer[]): Mark | undefined {
+    return this.tracking.isFollowed ? this.tracking.notice(client, spec, args) : undefined;
   }
 
   /** Called for every command before it runs. Returns an error if this client may not send the command now. */
-  notice(client: Spectator, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
+  notice(client: Spectator, spec: CommandSpec): Failure | undefined {
     // A client that resets itself is not shown its own RESET any more.
     if (spec.name === 'reset') this.forget(client);
     if (client.subscriptions > 0 && client.protocol === 2 && !SAID_BY_LISTENERS.has(spec.name))
       return echoing(
         `ERR Can't execute '${spec.name}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context`,
       );
-    if (this.tracking.isFollowed) this.tracking.notice(client, spec, args);
     return undefined;
   }
 
@@ -211,23 +225,14 @@ export class Subscribers implements SubscriberSet {
     return 0;
   }
 
-  /**
-   * Reports changes of keys. `areFollowersRead`: clients of this process may read at followers. Otherwise what a follower reports does not
-   * concern those who have read the key here: the owner has told of it already, and they may have read it again.
-   */
-  changed(all: readonly KeyChange[], areFollowersRead = true): void {
-    const changes = all.some(isSwap) ? all.filter((change) => !isSwap(change)) : all;
-    if (changes !== all) this.missed();
-    this.blocked.retrying.changed(changes);
-    if (this.tracking.isFollowed) {
-      const fromFollowers = areFollowersRead ? [] : changes.filter(({ events }) => events.length === 0);
-      const others = fromFollowers.length === 0 ? changes : changes.filter(({ events }) => events.length > 0);
-      this.tracking.changed(others.map(({ key }) => nameOf(key)));
-      this.tracking.changed(
-        fromFollowers.map(({ key }) => nameOf(key)),
-        false,
-      );
-    }
+  /** Takes what a slave reports. */
+  changed(all: readonly KeyChange[], origin = HERE): void {
+    if (this.tracking.isFollowed) this.tracking.changed(all, origin);
+    const { retrying } = this.blocked;
+    if (retrying.size === 0 && this.#channels.keyEvents === 0) return;
+    const changes = all.filter((change) => !isSwap(change) && !isReport(change));
+    if (all.some(isSwap)) retrying.wake();
+    retrying.changed(changes.filter(({ events }) => events[0] !== 'keymiss'));
     if (this.#channels.keyEvents > 0) this.#notify(changes);
   }
 
@@ -235,6 +240,7 @@ export class Subscribers implements SubscriberSet {
     const set = this.#deps.wantedEvents();
     const [wanted, literalMin] = set === undefined ? [UNSET.wanted, UNSET.beginning.length] : [set, 0];
     for (const { key, events } of changes) {
+      noteProgress();
       const name = keyBytes(key);
       const toKeyspace = keyspaceOf(databaseOf(key));
       const toKeyevent = keyeventOf(databaseOf(key));
@@ -264,7 +270,7 @@ export class Subscribers implements SubscriberSet {
     if (user.mayDoAll) return true;
     const hears = (kind: Listening): boolean =>
       [...this.#channels.namesOf(client, kind)].every((name) => mayHear(user, name, kind === 'pattern'));
-    const seesAll = this.monitors.has(client) || this.tracking.isToldOfAll(client);
+    const seesAll = this.monitors.has(client) || this.tracking.followers.get(client.id)?.mode === 'bcast';
     return !seesAll && hears('channel') && hears('pattern') && hears('shard');
   }
 
@@ -295,8 +301,8 @@ export class Subscribers implements SubscriberSet {
       shardChannels: countOf('shard'),
       isMonitor: this.monitors.has(client),
       isWaiting: this.blocked.isWaiting(client),
-      tracking: this.tracking.marksOf(client),
-      redirect: this.tracking.redirectionOf(client),
+      tracking: this.tracking.followers.get(client.id)?.letters ?? '',
+      redirect: this.tracking.followers.redirectionOf(client),
     };
   }
 
@@ -307,7 +313,7 @@ export class Subscribers implements SubscriberSet {
 
   /** For a connection that has closed or was reset. */
   forget(client: Spectator): void {
-    this.tracking.forget(client);
+    this.tracking.followers.forget(client);
     if (client.subscriptions > 0) this.#channels.forget(client);
     this.monitors.delete(client);
   }

@@ -195,7 +195,7 @@ export class SentinelHandler {
     const needsLogIn = spec.name === 'sentinel' || !spec.flags.includes('no_auth');
     if (connection.user === undefined && needsLogIn) return this.accounts.whyNobody();
     if (isSubscribe(spec) && connection.subscriptions + args.length - 1 > SUBSCRIPTIONS_MAX) return tooMany;
-    return this.#subscribers.notice(connection, spec, args);
+    return this.#subscribers.notice(connection, spec);
   }
 
   /** Whether the command gets no answer now, because the master is not known. */

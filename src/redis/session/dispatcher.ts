@@ -137,6 +137,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     });
     this.#scriptCalls = new ScriptCalls({ server: this, monitors, now: () => clock.now() });
     scripts.observerOf = (...run) => this.#scriptCalls.observerOf(...run);
+    configuration.follow(({ trackedMax }) => this.tracking.limitTo(trackedMax));
     this.#others = options.isOneOfSeveral === true ? new OtherClients(this) : undefined;
     this.#queueing = new Queueing(role, options, {
       others: this.#others,
@@ -345,7 +346,8 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     const other = this.#role.restated?.(client, spec, request);
     if (this.#role.mustWait?.(client, other?.spec ?? spec, args) === true) return;
     client.connection.lastCommand = nameOf(spec, args);
-    const refusal = this.subscribers.notice(client.connection, spec, args);
+    if (!client.isServer) client.connection.mark = this.subscribers.markFor(client.connection, spec, args);
+    const refusal = this.subscribers.notice(client.connection, spec);
     if (refusal !== undefined) return refuse(client, refusal);
     this.#monitorFeed.notice(client, spec, args);
     this.#scriptCalls.sent(client.connection, spec, args);
@@ -382,6 +384,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     if (name === undefined || !isWord(name, 'piazza'))
       return refuse(client, this.#aclGuard.refusalOfAbsent(client, args) ?? failure);
     connection.lastCommand = 'piazza';
+    if (!client.isServer) connection.mark = undefined;
     if (word === undefined) return connection.reply(wrongArity('piazza'));
     const row = piazzaSubcommandOf(word);
     if (isHandledAt(row, 'session')) return this.#piazza[row.name](client, args);
@@ -418,8 +421,10 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     if (denial !== undefined) return connection.reply(denial);
     const { isNoTouch } = connection;
     connection.isNoTouch ||= carried.isNoTouch;
+    connection.mark = carried.mark;
     inDatabase(connection, carried.database, () => this.#receive(client, carried));
     connection.isNoTouch = isNoTouch;
+    if (isServer) connection.mark = undefined;
   }
 
   #answer(client: C, spec: CommandSpec, request: Request): void {

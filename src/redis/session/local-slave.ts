@@ -1,4 +1,6 @@
 /** What a gateway needs from the slave in its own process to hand it commands without a connection (`gateway/direct/direct.ts`). */
+import type { KeyChange } from '../../common/key-change.ts';
+import type { Mark } from '../../common/mark.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { Input, Output } from '../../common/wire/in-place.ts';
 import type { Command, Wait } from '../blocking/wait.ts';
@@ -20,6 +22,8 @@ export interface Answering {
   readonly user?: User | undefined;
   /** `CLIENT NO-TOUCH` */
   readonly isNoTouch?: boolean;
+  /** That of its present command. */
+  readonly mark?: Mark | undefined;
   /** In which version of RESP its present command is answered. */
   readonly protocol: Protocol;
   readonly open?: { isForMany: boolean };
@@ -69,6 +73,8 @@ export interface LocalSlave {
   readsFor(figures: CommandFigures): LocalReads;
   /** Whether clients of the gateway want to hear which keys change. */
   listen(isWanted: boolean): void;
+  /** Hears them meanwhile. Set by the gateway. */
+  onChanges: (changes: readonly KeyChange[]) => void;
   /** Ends these watches. Returns whether it had all of them. */
   unwatch(numbers: readonly number[]): boolean;
   atTurnEnd(then: () => void): void;

@@ -73,7 +73,7 @@ const reset: SessionCommand = (_, session, { accounts }) => {
   session.name = '';
   session.readOnly = session.isForReads;
   session.muted = 0;
-  session.isNoEvict = session.isNoTouch = false;
+  session.isNoEvict = session.isNoTouch = session.hasSaidReadOnly = false;
   session.user = accounts.firstUserOf(session);
   return RESET;
 };
@@ -109,12 +109,12 @@ function logIn(
 }
 
 const readonly: SessionCommand = (_, session) => {
-  session.readOnly = true;
+  session.readOnly = session.hasSaidReadOnly = true;
   return OK;
 };
 
 const readwrite: SessionCommand = (_, session) => {
-  session.readOnly = false;
+  session.readOnly = session.hasSaidReadOnly = false;
   return OK;
 };
 

@@ -9,7 +9,7 @@ import type { Reply } from '../../common/reply.ts';
 import type { Libraries } from '../scripting/libraries.ts';
 import type { ScriptBook } from '../scripting/script-book.ts';
 import type { Sentinel } from '../sentinel/sentinel.ts';
-import type { Listener } from '../pubsub/channels.ts';
+import type { Client as TrackingClient } from './tracking/outbox.ts';
 import type { ClientPause } from './client/client-pause.ts';
 import type { CommandFigures } from './info/command-figures.ts';
 import type { InfoSection, Traffic } from './info/info.ts';
@@ -23,7 +23,7 @@ import type { Tracking } from './tracking/tracking.ts';
 import type { BlockedClients } from '../blocking/blocked-clients.ts';
 
 /** The connection of a client, as far as commands can see and change it. */
-export interface Session extends Listener, AclClient {
+export interface Session extends TrackingClient, AclClient {
   readonly id: number;
   /** The version of RESP for its replies. */
   protocol: 2 | 3;
@@ -55,8 +55,9 @@ export interface Session extends Listener, AclClient {
   /** `CLIENT NO-EVICT` and `CLIENT NO-TOUCH` */
   isNoEvict: boolean;
   isNoTouch: boolean;
-  /** It has sent `CLIENT CAPA redirect`. That is only shown. */
+  /** It has sent `CLIENT CAPA redirect`, and it has sent READONLY itself. */
   takesRedirects?: boolean;
+  hasSaidReadOnly?: boolean;
   /** The number of channels and patterns to which the client has subscribed. */
   subscriptions: number;
   /** How many of the next replies are not to be sent (CLIENT REPLY). */

@@ -20,7 +20,7 @@ import {
   wordsInSelector,
   WrongWord,
 } from './rules.ts';
-import type { Selector, User } from './rights.ts';
+import type { Rules, Selector, User } from './rights.ts';
 import { DEFAULT_USER, NO_RULES, OPEN_RULES, userWith } from './user.ts';
 
 /** By name. The user `default` is always there. */
@@ -32,6 +32,10 @@ export const openUsers: Users = new Map([[DEFAULT_USER, userWith(DEFAULT_USER, O
 /** For words that have only hashes of passwords. */
 export const HASHED: Reading = { hash: (hash) => hash };
 
+/** The leading coordination server reads all rules of a user at each change, and must not miss its heartbeats meanwhile. */
+const RULES_MAX = 32_768;
+
+const tooMany = new Mistake(`A user can have at most ${RULES_MAX} rules`);
 const badName = new Mistake("Usernames can't contain spaces or null characters");
 
 /** In the order of their names, as Redis lists them. */
@@ -46,8 +50,10 @@ export function withUser(
   reading: Reading,
 ): Users | Mistake {
   if (hasSpace(name)) return badName;
+  if (words.length > RULES_MAX) return tooMany;
   const rules = changedByAll(users.get(name) ?? firstRulesOf(reading), words, reading);
-  if (!(rules instanceof WrongWord)) return limited(new Map(users).set(name, userWith(name, rules)));
+  if (!(rules instanceof WrongWord))
+    return countOf(rules) > RULES_MAX ? tooMany : limited(new Map(users).set(name, userWith(name, rules)));
   const { word, mistake } = rules;
   return new Mistake(
     mistake === unmatched
@@ -55,6 +61,12 @@ export function withUser(
       : `Error in ACL SETUSER modifier '${word}': ${mistake.text}`,
   );
 }
+
+const countOf = (rules: Rules): number =>
+  [rules, ...rules.selectors].reduce(
+    (sum, { keys, channels, commands }) => sum + keys.length + channels.length + commands.length,
+    rules.passwords.length,
+  );
 
 export function withoutUsers(users: Users, names: readonly string[]): Users | Mistake {
   if (names.includes(DEFAULT_USER)) return new Mistake("The 'default' user cannot be removed");

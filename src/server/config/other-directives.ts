@@ -84,7 +84,7 @@ export const passedOver: ReadonlySet<string> = new Set(
   stream-idmp-duration stream-idmp-maxsize syslog-enabled
   syslog-facility syslog-ident tcp-backlog tcp-keepalive tls-auto-reload-interval tls-client-cert-file
   tls-client-key-file tls-client-key-file-pass tls-dh-params-file tls-prefer-server-ciphers
-  tls-session-cache-size tls-session-cache-timeout tls-session-caching tracking-table-max-keys
+  tls-session-cache-size tls-session-cache-timeout tls-session-caching
   use-exit-on-panic vset-force-single-threaded-execution watchdog-period
 `
     .trim()

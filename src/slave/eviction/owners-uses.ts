@@ -3,8 +3,10 @@ import { isLfu } from '../../common/maxmemory.ts';
 import { scaledToMemory } from '../../common/memory-limit.ts';
 import type { Instant } from '../../common/time.ts';
 import { fnv1a } from '../../common/util/hash.ts';
+import type { Extras } from '../../redis/commands/piazza/elsewhere.ts';
 import { Lookups } from '../../redis/keyspace/lookups.ts';
 import { isOpen, type Replica } from '../replication/replica.ts';
+import { interestIn } from '../serving/command-news.ts';
 import type { State } from '../state.ts';
 import { KeyUses } from './key-uses.ts';
 import { UseTable } from './use-table.ts';
@@ -31,8 +33,14 @@ function newUses(state: State, now: Instant): KeyUses {
 }
 
 /** For one request of a client. */
-export function lookupsFor(state: State, replica: Replica, now: Instant, isNoTouch = false): Lookups {
+export function lookupsFor(
+  state: State,
+  replica: Replica,
+  now: Instant,
+  { isNoTouch = false, mark }: Extras,
+): Lookups {
   return new Lookups({
+    interest: interestIn(state.host.news, mark),
     uses: usesOf(state, replica, now),
     now,
     isNoTouch,

@@ -1,5 +1,6 @@
 /**
- * News: which keys were changed, told when the change is committed. It is kept only while somebody listens.
+ * News: which keys were changed, and what marked commands have read (M10), told in order when it is committed. It is kept only while
+ * somebody listens.
  *
  *     command ─► entry, and its events in Redis' words ─► … ─► committed ─► told
  *
@@ -9,7 +10,7 @@
 import { isSwap, UNSWAPPED } from '../../redis/keyspace/database-map.ts';
 import { addAll } from '../../common/util/add-to.ts';
 import { isHidden, type Partition } from '../../common/ids.ts';
-import type { KeyChange } from '../../common/key-change.ts';
+import { isReport, type KeyChange } from '../../common/key-change.ts';
 import { effectsOf, type Entry } from '../log/entry.ts';
 import type { LoggedEffect } from '../log/patch.ts';
 import { type Position, samePosition } from '../log/position.ts';
@@ -17,6 +18,8 @@ import { type Position, samePosition } from '../log/position.ts';
 interface Drafted {
   readonly at: Position;
   readonly changes: KeyChange[];
+  /** Whether these include what the entry changes. It may have been proposed while nobody listened. */
+  isWhole: boolean;
 }
 
 const NOTHING: readonly string[] = [];
@@ -24,37 +27,61 @@ const NOTHING: readonly string[] = [];
 /** Of which partitions anybody wants to hear. */
 export type WantedNews = 'none' | 'owned' | 'all';
 
+export interface NewsOrder {
+  readonly kind: 'news';
+  readonly wanted: WantedNews;
+  /** `notify-keyspace-events`, if it is set. */
+  readonly events?: string | undefined;
+}
+
 export class News {
   isOfFollowers = true;
+  /** `notify-keyspace-events` */
+  events = '';
   /** Changes in entries that are not committed yet, in order. */
   readonly #drafted = new Map<Partition, Drafted[]>();
   #told: KeyChange[] = [];
 
   /** Notes what a command did, in an entry that this slave proposes as the owner. */
   proposal(partition: Partition, at: Position, changes: readonly KeyChange[]): void {
+    this.#draft(partition, at, changes).isWhole = true;
+  }
+
+  /** The same for a command that has left no effect. It has seen the entry at this position; undefined: only what is committed. */
+  note(partition: Partition, at: Position | undefined, changes: readonly KeyChange[]): void {
+    if (at === undefined) addAll(this.#told, changes);
+    else if (changes.length > 0) this.#draft(partition, at, changes);
+  }
+
+  #draft(partition: Partition, { epoch, seq }: Position, changes: readonly KeyChange[]): Drafted {
     const drafted = this.#drafted.get(partition) ?? [];
-    const last = drafted.at(-1);
-    if (last !== undefined && samePosition(last.at, at)) addAll(last.changes, changes);
-    else drafted.push({ at, changes: [...changes] });
+    const at = { epoch, seq };
+    let last = drafted.at(-1);
+    if (last === undefined || !samePosition(last.at, at))
+      drafted.push((last = { at, changes: [], isWhole: false }));
+    addAll(last.changes, changes);
     this.#drafted.set(partition, drafted);
+    return last;
   }
 
   /** The entry is committed here, so its changes can be told. */
   settle(entry: Entry, isOwner: boolean, map = UNSWAPPED): void {
     const drafted = this.#draftedAt(entry.partition, entry);
-    if (isOwner && drafted !== undefined) return addAll(this.#told, drafted);
-    if (!isOwner && !this.isOfFollowers) return;
-    const shown = effectsOf(entry).filter((effect) => !isHidden(effect.key) || isSwap(effect));
-    addAll(this.#told, map.selectedChanges(shown.map((effect) => changeOf(effect, isOwner))));
+    if (!(isOwner && drafted?.isWhole === true) && (isOwner || this.isOfFollowers)) {
+      const shown = effectsOf(entry).filter((effect) => !isHidden(effect.key) || isSwap(effect));
+      addAll(this.#told, map.selectedChanges(shown.map((effect) => changeOf(effect, isOwner))));
+    }
+    if (drafted !== undefined)
+      addAll(this.#told, isOwner ? drafted.changes : drafted.changes.filter(isReport));
   }
 
   /** The changes noted for this entry. They are forgotten here, with those of all entries before it. */
-  #draftedAt(partition: Partition, at: Position): readonly KeyChange[] | undefined {
+  #draftedAt(partition: Partition, at: Position): Drafted | undefined {
     const drafted = this.#drafted.get(partition);
     if (drafted === undefined) return undefined;
     const next = drafted.findIndex((entry) => entry.at.seq > at.seq);
     const passed = drafted.splice(0, next === -1 ? drafted.length : next);
-    return passed.find((entry) => samePosition(entry.at, at))?.changes;
+    return passed.find((entry) => samePosition(entry.at, at));
   }
 
   /** Returns what there is to tell, and forgets it. */
@@ -66,10 +93,11 @@ export class News {
 }
 
 /** Goes on with what has been noted so far. */
-export function newsFor(wanted: WantedNews, before: News | undefined): News | undefined {
+export function newsFor({ wanted, events = '' }: NewsOrder, before: News | undefined): News | undefined {
   if (wanted === 'none') return undefined;
   const news = before ?? new News();
   news.isOfFollowers = wanted === 'all';
+  news.events = events;
   return news;
 }
 

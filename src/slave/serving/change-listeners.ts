@@ -1,7 +1,8 @@
 /** The links on which gateways hear of changed keys: of all, or of those on which their clients are blocked (`gateway/change-feed.ts`). */
 import { isSwap } from '../../redis/keyspace/database-map.ts';
 import { DATABASES_MAX, key, keyIn } from '../../common/ids.ts';
-import type { KeyChange } from '../../common/key-change.ts';
+import { isReport, type KeyChange } from '../../common/key-change.ts';
+import { isMarkOf } from '../../common/mark.ts';
 import { Failure, type Reply, Simple } from '../../common/reply.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
@@ -22,10 +23,13 @@ interface Subscriptions {
 /** A link that names more keys is told of all. */
 const BYTES_MAX = 64 << 20;
 
+const LOOKS: ReadonlySet<string | undefined> = new Set(['keymiss', 'new']);
+
 const BLOCKED = new Simple('BLOCKED');
 
 export class ChangeListeners {
-  readonly #ofAll = new Set<Link>();
+  /** With the name in its gateway's marks. One of an earlier release has none. */
+  readonly #ofAll = new Map<Link, string | undefined>();
   readonly #ofKeys = new Map<Link, Subscriptions>();
 
   get wantAll(): boolean {
@@ -36,10 +40,10 @@ export class ChangeListeners {
     return this.#ofKeys.size > 0;
   }
 
-  /** `PIAZZA CHANGES ON|OFF` */
-  listen(link: Link, [word = EMPTY]: readonly Buffer[]): Reply {
+  /** `PIAZZA CHANGES ON [name] | OFF` */
+  listen(link: Link, [word = EMPTY, name]: readonly Buffer[]): Reply {
     const isWanted = isWord(word, 'on');
-    if (isWanted) this.#ofAll.add(link);
+    if (isWanted) this.#ofAll.set(link, name?.toString('latin1'));
     else this.#ofAll.delete(link);
     return new Simple(isWanted ? 'ON' : 'OFF');
   }
@@ -65,17 +69,29 @@ export class ChangeListeners {
   }
 
   tell(changes: readonly KeyChange[]): void {
-    if (this.wantAll) {
-      const bytes = reportOf(changes);
-      for (const link of this.#ofAll) link.push(bytes);
+    // Without marks, all that have a name get the same bytes.
+    const shared = new Map<boolean, Buffer | undefined>();
+    const isMarked = changes.some(({ by }) => by !== undefined);
+    for (const [link, name] of this.#ofAll) {
+      const isNamed = name !== undefined;
+      if (isMarked || !shared.has(isNamed)) shared.set(isNamed, reportOf(changes, name));
+      const bytes = shared.get(isNamed);
+      if (bytes !== undefined) link.push(bytes);
     }
     for (const [link, { keys, bytes }] of this.#ofKeys) {
       if (this.#ofAll.has(link)) continue;
       const wanted =
         bytes > BYTES_MAX ? changes : changes.filter((change) => keys.has(change.key) || isSwap(change));
-      if (wanted.length > 0) link.push(reportOf(wanted));
+      const report = reportOf(wanted, undefined);
+      if (report !== undefined) link.push(report);
     }
   }
 }
 
-const reportOf = (changes: readonly KeyChange[]): Buffer => encodeReply(wordsOfChanges(changes), 2);
+/** Undefined if nothing concerns the gateway with this name. One without would take `keymiss` and `new` for changes. */
+function reportOf(changes: readonly KeyChange[], name: string | undefined): Buffer | undefined {
+  const theirs = changes.filter((change) =>
+    isReport(change) ? isMarkOf(change.by, name) : name !== undefined || !LOOKS.has(change.events[0]),
+  );
+  return theirs.length === 0 ? undefined : encodeReply(wordsOfChanges(theirs, name), 2);
+}

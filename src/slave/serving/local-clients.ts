@@ -1,4 +1,5 @@
 /** Clients of the gateway in this process, whose commands come without a connection. They are treated like the slave's own. */
+import type { KeyChange } from '../../common/key-change.ts';
 import { partition } from '../../common/ids.ts';
 import type { CommandFigures } from '../../redis/session/info/command-figures.ts';
 import type { Request } from '../../redis/protocol/request.ts';
@@ -35,6 +36,7 @@ interface Parts {
 
 export class LocalClients implements LocalSlave {
   wantsChanges = false;
+  onChanges: (changes: readonly KeyChange[]) => void = () => undefined;
   /** Their commands pass no dispatcher of the slave, so they are counted here. */
   commandCount = 0;
   /** Also those of the gateway's links to this slave, since WATCH may come on one way and EXEC on the other. */

@@ -1,4 +1,5 @@
 /** A client's request as the machine takes it: checked, assigned to a partition, and with a ticket for its answer. */
+import type { Mark } from '../../common/mark.ts';
 import type { Time } from '../../redis/keyspace/time.ts';
 import type { User } from '../../redis/users/rights.ts';
 import type { Run } from '../../redis/commands/registry.ts';
@@ -38,6 +39,8 @@ export interface ClientCommand extends KeyLocation {
   readonly user?: User | undefined;
   /** `CLIENT NO-TOUCH` */
   readonly isNoTouch?: boolean | undefined;
+  /** Under which it is reported. */
+  readonly mark?: Mark | undefined;
   readonly run: Run | { readonly kind: 'look'; readonly look: Look };
   /** Whether it may need more space on the disk. */
   readonly grows: boolean;
@@ -72,7 +75,7 @@ export interface Request extends ClientCommand {
 /** What is needed to read. */
 export interface Reading extends Pick<
   ClientCommand,
-  'partition' | 'slot' | 'keys' | 'args' | 'database' | 'user' | 'isNoTouch' | 'trace'
+  'partition' | 'slot' | 'keys' | 'args' | 'database' | 'user' | 'isNoTouch' | 'mark' | 'trace'
 > {
   readonly run: Run;
 }

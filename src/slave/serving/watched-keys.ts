@@ -9,7 +9,7 @@
  * other `WatchedKeys`, in which no earlier watch holds.
  */
 import { databaseOf, type Key } from '../../common/ids.ts';
-import type { KeyChange } from '../../common/key-change.ts';
+import { isModification, type KeyChange } from '../../common/key-change.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import { type DatabaseMap, isSwap } from '../../redis/keyspace/database-map.ts';
@@ -34,9 +34,6 @@ export interface Watch {
 }
 
 type Exists = (key: Key) => boolean;
-
-/** Redis counts none of these as a write: they concern consumer groups, or a key that had expired before. */
-const NO_WRITES = /^(?:xgroup-|xsetid$|expired$|keymiss$|new$)/;
 
 export class WatchedKeys {
   readonly #counters = new KeyMap<Counter>();
@@ -79,12 +76,14 @@ export class WatchedKeys {
 
   /** Counts what a command has done. `swap` says where the databases were stored before it, and are now. */
   note(changes: readonly KeyChange[], swap: () => Swap): void {
-    for (const { key, events } of changes) {
+    for (const change of changes) {
       noteProgress();
-      const counter = this.#counters.get(key);
-      if (counter !== undefined && events.some((event) => !NO_WRITES.test(event))) counter.writes += 1;
+      const counter = this.#counters.get(change.key);
+      // Redis does not count the removal of a key that had expired before.
+      if (counter !== undefined && isModification(change) && change.events[0] !== 'expired')
+        counter.writes += 1;
     }
-    if (changes.some(isSwap)) this.#noteSwap(swap());
+    if (changes.some((change) => isSwap(change) && change.events[0] !== 'flush')) this.#noteSwap(swap());
   }
 
   /** SWAPDB writes the keys that exist in either database. Swaps that undo each other leave no trace of which those were. */

@@ -24,10 +24,12 @@ import { usesOf } from '../eviction/owners-uses.ts';
 import type { DedupTable } from '../log/dedup-table.ts';
 import { type Proposal, effectBytes, encodeProposals } from '../log/entry.ts';
 import { isWorthPatching, withPatches } from '../log/patch.ts';
+import type { Position } from '../log/position.ts';
 import { onDurable, propose } from '../replication/owner.ts';
 import { type Replica, timeNow } from '../replication/replica.ts';
 import { waitersOf, watchedKeysOf } from '../replication/role.ts';
 import type { State } from '../state.ts';
+import { newsOf } from './command-news.ts';
 import { notesFor } from './field-notes.ts';
 import { PartitionReadView } from './read-view.ts';
 import { KeptAnswers } from './kept-answers.ts';
@@ -120,7 +122,14 @@ export class WriteBatch {
     const seen = removals.length === 0 ? own : [...removals, ...own];
     // A transaction may have written keys and left no effect.
     if (changes === undefined) noteForWatches(pendingEntry, writeSet, args);
-    if (seen.length === 0) return false;
+    if (seen.length === 0) {
+      host.news?.note(
+        pendingEntry.replica.partition,
+        this.#seenBy(pendingEntry),
+        newsOf(writeSet, args, changesBy(writeSet, args, changes)),
+      );
+      return false;
+    }
     pendingEntry.isNeeded = true;
     const { partition, configuration, table } = pendingEntry.replica;
     table.hasPages ||= writeSet.planted.length > 0 || own.some(putsTimes);
@@ -130,11 +139,19 @@ export class WriteBatch {
       ...pendingEntry.readView.databaseMap.selectedChanges(
         flat(removals.map((one) => changesOfRemoval(pendingEntry, one))),
       ),
-      ...changesBy(writeSet, args, changes),
+      ...newsOf(writeSet, args, changesBy(writeSet, args, changes)),
     ]);
     for (const effect of effects) this.#put(pendingEntry, effect, seq);
     noteReady(this.#state, pendingEntry.replica, wokenBy(pendingEntry.replica, writeSet, args, removals));
     return true;
+  }
+
+  /** The last entry that a command evaluated now depends on; undefined if that is committed. */
+  #seenBy(pendingEntry: PendingEntry): Position | undefined {
+    const { committed, configuration, log } = pendingEntry.replica;
+    const seq = this.seqOf(pendingEntry);
+    if (seq <= committed) return undefined;
+    return seq === log.end.seq ? log.end : { epoch: configuration.epoch, seq };
   }
 
   /** A flush begins an entry of its own. */

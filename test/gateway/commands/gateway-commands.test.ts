@@ -9,6 +9,8 @@ import type { GatewayHost } from '../../../src/gateway/commands/gateway-host.ts'
 import type { Routed } from '../../../src/gateway/route.ts';
 import type { Forward } from '../../../src/gateway/state.ts';
 import { encodeSpans } from '../../../src/common/message/trace.ts';
+import { key } from '../../../src/common/ids.ts';
+import { HERE } from '../../../src/redis/session/tracking/tracking.ts';
 import { Failure, OK } from '../../../src/common/reply.ts';
 import { DispatcherClient } from '../../support/fakes/dispatcher-client.ts';
 import { dispatcherOptionsOf } from '../../support/fakes/dispatcher-options.ts';
@@ -25,6 +27,8 @@ describe('commands at the gateway', () => {
   /** Runs when the slaves tell which keys change; undefined: nobody has asked. */
   let agree: (() => void) | undefined;
   let isListening: boolean;
+  /** Those who wait for the slaves' reports; undefined: nobody need wait. */
+  let catchingUp: (() => void)[] | undefined;
   /** Changes of users, and what to call when each is in force, or why it is not. */
   let changes: (readonly [UsersRequest, (refusal: string | undefined) => void])[];
   /** Whether the slave around the gateway hears nobody. */
@@ -44,6 +48,10 @@ describe('commands at the gateway', () => {
       agree = then;
       return false;
     },
+    catchUp: (_, then) => {
+      catchingUp?.push(then);
+      return catchingUp === undefined;
+    },
     stopListening: () => void (isListening = false),
     subscribe: () => undefined,
     unsubscribe: () => undefined,
@@ -52,7 +60,7 @@ describe('commands at the gateway', () => {
   beforeEach(() => {
     fed = [];
     failure = undefined;
-    agree = undefined;
+    agree = catchingUp = undefined;
     isListening = false;
     changes = [];
     doubts = [];
@@ -375,8 +383,11 @@ describe('commands at the gateway', () => {
     const writer = new DispatcherClient(gateway.dispatcher, { id: 8 });
     writer.say('SET a 2');
     expect(client.heard()).to.deep.equal([]);
+    catchingUp = [];
     answer(1, '+OK\r\n');
-    expect(client.heard()).to.deep.equal(['>2 $10 invalidate *1 $1 a']);
+    gateway.hearing.changed([{ key: key(Buffer.from('a')), events: ['set'] }], HERE);
+    expect([client.heard(), writer.heard()]).to.deep.equal([['>2 $10 invalidate *1 $1 a'], []]);
+    for (const then of catchingUp) then();
     expect(writer.heard()).to.deep.equal(['+OK']);
   });
 

@@ -40,6 +40,7 @@ describe('the way of commands', () => {
     relay: {
       isListening: true,
       listen: () => true,
+      catchUp: () => true,
       stopListening: () => undefined,
       subscribe: () => undefined,
       unsubscribe: () => undefined,

@@ -51,7 +51,9 @@ export const fakeSession = (id = 7): FakeSession => ({
   user: openUsers.get('default'),
   nextAnswer: 0,
   push: () => undefined,
+  firstUnwritten: 0,
   pushFirst: () => undefined,
+  pushBefore: () => undefined,
   closeAfterReplies() {
     this.isClosing = true;
   },
@@ -88,7 +90,7 @@ export const depsOf = (...sessions: readonly Session[]): SessionDeps => ({
   slowLog: new SlowLog(),
   latencyMonitor: new LatencyMonitor(),
   pause: new ClientPause({ now: () => 0, after: () => undefined }, interpreter()),
-  tracking: new Tracking(() => false),
+  tracking: new Tracking(),
   blocked: new BlockedClients({ after: () => () => undefined }),
   accounts: openAccounts(),
   scripts: new ScriptBook(),

@@ -25,6 +25,7 @@ class Connection {
       replyRaw: hear,
       push: hear,
       pushFirst: hear,
+      pushBefore: hear,
     };
   }
 
@@ -46,7 +47,8 @@ class World {
     const args = words.map((word) => Buffer.from(word, 'latin1'));
     const checked = checkCommand(args);
     if (checked instanceof Failure) return session.reply(checked);
-    const refusal = this.subscribers.notice(session, checked.spec, args);
+    this.subscribers.markFor(session, checked.spec, args);
+    const refusal = this.subscribers.notice(session, checked.spec);
     if (refusal !== undefined) session.reply(refusal);
     else if (checked.spec.kind === 'pubsub') this.subscribers.take(session, checked.spec, args);
   }
@@ -211,12 +213,23 @@ describe('the subscribers', () => {
     for (const nothing of ['', 'A', 'KE']) expect(heardWith(nothing), nothing).to.deep.equal([]);
   });
 
+  it('hears of new keys and of misses only if these are set by name', () => {
+    world.say(anna, 'PSUBSCRIBE', '__keyevent*');
+    const countWith = (wantedEvents: string | undefined): number => {
+      world.wantedEvents = wantedEvents;
+      anna.heard();
+      world.subscribers.changed([{ key: 'k' as Key, events: ['new', 'keymiss'] }]); // A plain letter.
+      return anna.heard().length;
+    };
+    expect([undefined, 'AE', 'gE', 'nE', 'Em', 'AnEm'].map(countWith)).to.deep.equal([0, 0, 0, 1, 1, 2]);
+  });
+
   it('is told of what it has read when the owner has changed it, and again by copies only if it may read there', () => {
     const key = 'colour' as Key; // Plain letters.
     const cora = new Connection(3, 3);
     const everything = new Connection(4, 3);
     const follow = (client: Connection, ...options: readonly string[]): void =>
-      void world.subscribers.tracking.follow(
+      void world.subscribers.tracking.followers.follow(
         ['CLIENT', 'TRACKING', 'ON', ...options].map((word) => Buffer.from(word)),
         client.session,
         () => undefined,
@@ -225,11 +238,11 @@ describe('the subscribers', () => {
     follow(everything, 'BCAST');
     const toldBy = (events: readonly string[], areFollowersRead: boolean): readonly number[] => {
       world.say(cora, 'GET', key);
-      world.subscribers.changed([{ key, events }], areFollowersRead);
+      world.subscribers.changed([{ key, events }], { source: '', areFollowersRead });
       return [cora.heard().length, everything.heard().length];
     };
     expect(toldBy(['set'], false)).to.deep.equal([1, 1]);
-    expect(toldBy([], false), 'a copy, where nobody reads').to.deep.equal([0, 1]);
+    expect(toldBy([], false), 'a copy, where nobody reads').to.deep.equal([0, 0]);
     expect(toldBy(['set'], false), 'still known as a reader').to.deep.equal([1, 1]);
     expect(toldBy([], true), 'a copy, where it may have read').to.deep.equal([1, 1]);
   });

@@ -106,6 +106,16 @@ describe('users', () => {
     );
   });
 
+  it('may have tens of thousands of rules each, but no more', () => {
+    const patterns = (letter: string): string[] =>
+      Array.from({ length: 20_000 }, (_, at) => `~${letter}${at}`);
+    const users = withUser(openUsers, 'a', patterns('a'), { hash }) as Users;
+    expect(users.get('a')?.keys).to.have.length(20_000);
+    expect(textOf(withUser(users, 'a', patterns('b'), { hash }))).to.equal(
+      'A user can have at most 32768 rules',
+    );
+  });
+
   it('that have not changed stay the same objects', () => {
     const [a, b] = ['user a on resetchannels -@all', 'user b on resetchannels -@all'];
     const old = usersFrom([a, b]);

@@ -74,6 +74,7 @@ export class DispatcherClient {
       remoteAddress,
       push,
       pushFirst: push,
+      pushBefore: push,
       get isOpen() {
         return isOpen();
       },

@@ -2,9 +2,11 @@
  * `PIAZZA IN database command …`: a command on keys in this database, whichever one its client has selected. So clients of
  * different databases can share a connection, as those of a gateway do. The command may be `PIAZZA ONCE …`, too, and the like.
  *
- * A `T` behind the number says that the client has sent `CLIENT NO-TOUCH ON`.
+ * A `T` behind the number says that the client has sent `CLIENT NO-TOUCH ON`. Behind that, a gateway may put `@` and the
+ * command's mark (`common/mark.ts`).
  */
 import { invariant } from '../../../common/invariant.ts';
+import { type Mark, markIn } from '../../../common/mark.ts';
 import { Failure } from '../../../common/reply.ts';
 import type { Request } from '../../protocol/request.ts';
 import { encodeCommand } from '../../protocol/writer.ts';
@@ -13,22 +15,35 @@ import { wrongArity } from '../errors.ts';
 import { commandOf, type CommandSpec } from '../registry.ts';
 import { isWord } from '../parse/word.ts';
 
-export interface Carried extends Request {
+/** What goes with a command besides its database. */
+export interface Extras {
+  readonly isNoTouch?: boolean | undefined;
+  readonly mark?: Mark | undefined;
+}
+
+export interface Carried extends Request, Extras {
   readonly database: number;
   readonly isNoTouch: boolean;
 }
 
 const NO_TOUCH = 'T';
+const MARKED = '@';
+
+/** Longer than any database with a mark. */
+const WORD_BYTES_MAX = 256;
 
 export const notInside = new Failure("ERR 'piazza|in' cannot be part of a transaction: use SELECT");
 const notOnKeys = new Failure('ERR PIAZZA IN takes only commands on keys');
 
 /** The command, or why it is refused. `databases`: how many there are. */
 export function carriedIn(
-  [, , number, ...args]: readonly Buffer[],
+  [, , word, ...args]: readonly Buffer[],
   databases: number | undefined,
 ): Carried | Failure {
-  if (number === undefined || args.length === 0) return wrongArity('piazza|in');
+  if (word === undefined || args.length === 0) return wrongArity('piazza|in');
+  const at = word.indexOf(MARKED);
+  const mark = at === -1 ? undefined : markIn(word.toString('latin1', at + 1, WORD_BYTES_MAX));
+  const number = mark === undefined ? word : word.subarray(0, at);
   const isNoTouch = number.at(-1) === NO_TOUCH.charCodeAt(0);
   const database = databaseFrom(isNoTouch ? number.subarray(0, -1) : number, databases);
   if (database instanceof Failure) return database;
@@ -36,6 +51,7 @@ export function carriedIn(
   return {
     database,
     isNoTouch,
+    mark,
     args,
     get raw(): Buffer {
       return encodeCommand(args);
@@ -58,11 +74,15 @@ export function selectionOf({ database }: Carried): {
 const LF = 0x0a;
 
 /** The same command, as a RESP array, for this database. */
-export function carrying(database: number, command: Buffer, isNoTouch = false): Buffer {
-  if (database === 0 && !isNoTouch) return command;
+export function carrying(
+  database: number,
+  command: Buffer,
+  { isNoTouch = false, mark }: Extras = {},
+): Buffer {
+  if (database === 0 && !isNoTouch && mark === undefined) return command;
   const start = command.indexOf(LF) + 1;
   const words = Number(command.toString('latin1', 1, start - 2)) + 3;
-  const number = `${database}${isNoTouch ? NO_TOUCH : ''}`;
+  const number = `${database}${isNoTouch ? NO_TOUCH : ''}${mark === undefined ? '' : MARKED + mark}`;
   const head = `*${words}\r\n$6\r\nPIAZZA\r\n$2\r\nIN\r\n$${number.length}\r\n${number}\r\n`;
   return Buffer.concat([Buffer.from(head), command.subarray(start)]);
 }

@@ -75,10 +75,11 @@ const subcommands: Readonly<Record<string, SessionCommand>> = {
     return OK;
   },
   reply: setReplies,
-  tracking: (args, session, deps) => deps.tracking.follow(args, session, (id) => deps.sessionOf(id)),
-  trackinginfo: (_, session, { tracking }) => tracking.describe(session),
-  getredir: (_, session, { tracking }) => tracking.redirectionOf(session),
-  caching: (args, session, { tracking }) => tracking.choose(args, session),
+  tracking: (args, session, deps) =>
+    deps.tracking.followers.follow(args, session, (id) => deps.sessionOf(id)),
+  trackinginfo: (_, session, { tracking }) => tracking.followers.describe(session),
+  getredir: (_, session, { tracking }) => tracking.followers.redirectionOf(session),
+  caching: (args, session, { tracking }) => tracking.followers.choose(args, session),
   info: (_, session, deps) => Buffer.from(lineOf(session, deps)),
   help: () => help,
 };
@@ -166,7 +167,7 @@ const help: Reply = [
   'NO-TOUCH (ON|OFF)',
   '    Commands of this connection do not count as uses of their keys, except TOUCH.',
   'CAPA <option> [<option> ...]',
-  '    Accepted, without effect.',
+  '    With REDIRECT, a port for reads answers commands for the master with its address.',
   'REPLY (ON|OFF|SKIP)',
   '    Control the replies sent to the current connection.',
   'SETINFO (LIB-NAME|LIB-VER) <value>',

@@ -56,7 +56,7 @@ export class OwnClients implements Participant {
     this.redirects = new Redirects(dispatcher.pubsub.machines, dispatcher.tracking);
     this.reports = new OtherReports(dispatcher.pubsub.machines);
     this.#logs = sharedLogsOf(dispatcher);
-    dispatcher.tracking.remoteTargetOf = (id) => this.redirects.targetOf(id);
+    dispatcher.tracking.followers.remoteTargetOf = (id) => this.redirects.targetOf(id);
     dispatcher.subscribers.monitors.isShared = true;
     dispatcher.pubsub.machines.join(this);
   }

@@ -65,5 +65,5 @@ export const events: Reader = (bytes) => {
   const chosen = (among: string): string =>
     among.replaceAll(/./g, (letter) => (letters.has(letter) ? letter : ''));
   const hasAll = letters.has('A') || chosen(ALL_EVENTS) === ALL_EVENTS;
-  return { value: `${hasAll ? 'A' : chosen(`${ALL_EVENTS}n`)}${chosen('KEm')}` };
+  return { value: `${hasAll ? 'A' : chosen(ALL_EVENTS)}${chosen('nKEm')}` };
 };

@@ -4,7 +4,6 @@
  * A setting that is not here is unknown, unless it is in `tuning.ts` or the server names it itself (`settings.ts`).
  */
 import { INT_MAX, integer, oneOf, type Reader, savePoints, size, yesOrNo } from './setting-values.ts';
-import { TRACKED_MAX } from '../tracking/tracking.ts';
 import { CLIENTS_MAX, STRING_BYTES_MAX } from '../../commands/limits.ts';
 import { POLICIES } from '../../../common/maxmemory.ts';
 
@@ -108,8 +107,6 @@ const SYNCS = oneOf('everysec', 'always', 'no');
 
 const FOR_ALL = 'it changes the whole cluster, which cannot be done here or in a transaction';
 
-const TRACKED = 'beyond that, all client-side caches are invalidated';
-
 /** These are always so, unless the cluster changes them (`../maxmemory-change.ts`). Other values are refused, and the reason says what to use instead. */
 export const fixed: readonly Fixed[] = [
   [
@@ -127,7 +124,6 @@ export const fixed: readonly Fixed[] = [
   ['proto-max-bulk-len', `${STRING_BYTES_MAX}`, size(1 << 20), 'only piazza-server can change it'],
   ['min-replicas-to-write', '0', int, 'start the coordination server with --min-replicas instead'],
   ['cluster-require-full-coverage', 'no', yesOrNo, 'keys are served whenever their own partition can be'],
-  ['tracking-table-max-keys', `${TRACKED_MAX}`, integer(), TRACKED],
 ];
 
 /** These are given at the start. Redis does not take them either while it runs; Valkey takes a zone. */

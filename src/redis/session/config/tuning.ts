@@ -1,4 +1,5 @@
 /** The settings of Redis that have an effect at every server, and what their values mean. */
+import { TRACKED_MAX } from '../tracking/tracked-keys.ts';
 import { INTEGER_MAX } from '../../commands/parse/integer.ts';
 import { isWord } from '../../commands/parse/word.ts';
 import { events, INT_MAX, integer, type Reader, size, yesOrNo } from './setting-values.ts';
@@ -49,6 +50,7 @@ export const tuned: readonly (readonly [name: string, preset: string, read: Read
   ['stream-node-max-bytes', `${ENCODING_LIMITS_PRESET.streamNode.bytes}`, size()],
   ['stream-node-max-entries', `${ENCODING_LIMITS_PRESET.streamNode.entries}`, integer()],
   ['hll-sparse-max-bytes', `${ENCODING_LIMITS_PRESET.sparseBytes}`, size()],
+  ['tracking-table-max-keys', `${TRACKED_MAX}`, integer()],
 ];
 
 /** A time of Infinity turns its feature off. */
@@ -63,6 +65,8 @@ export interface Tuning {
   readonly percentiles: readonly number[] | undefined;
   readonly clients: ClientLimits;
   readonly encodingLimits: EncodingLimits;
+  /** How many keys are tracked for client-side caches. */
+  readonly trackedMax: number;
 }
 
 /** As in Redis, clients may always have so much. */
@@ -90,6 +94,7 @@ export function tuningOf(valueOf: (name: string) => string): Tuning {
     aclLogEntriesMax: numberOf('acllog-max-len'),
     spikeMs,
     busyThresholdMs: numberOf('busy-reply-threshold'),
+    trackedMax: numberOf('tracking-table-max-keys') || Infinity,
     percentiles: valueOf('latency-tracking') === 'yes' ? shown : undefined,
     clients: {
       slowMs: Math.min(slowMs, spikeMs),

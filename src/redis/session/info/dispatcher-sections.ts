@@ -34,7 +34,7 @@ const clientCounts = (dispatcher: Described): readonly InfoField[] => [
   ['connected_clients', [...dispatcher.sessions()].length],
   ['blocked_clients', dispatcher.blocked.size + dispatcher.pause.waiting.size],
   ...dispatcher.blocked.keyCounts,
-  ['tracking_clients', dispatcher.tracking.followers],
+  ['tracking_clients', dispatcher.tracking.followers.size],
 ];
 
 /** A channel counts once, although it may have subscribers at several machines. */

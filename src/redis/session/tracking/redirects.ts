@@ -14,7 +14,8 @@ import { encodeReply } from '../../protocol/writer.ts';
 import { type Item, itemOf } from '../../pubsub/frames.ts';
 import type { Machines } from '../../pubsub/machines.ts';
 import type { Session } from '../session.ts';
-import type { RemoteTarget, Tracking } from './tracking.ts';
+import { redirectTo, type RemoteTarget } from './outbox.ts';
+import type { Tracking } from './tracking.ts';
 
 export class Redirects {
   readonly #machines: Machines;
@@ -54,7 +55,7 @@ export class Redirects {
     const id = Number(name.toString('latin1'));
     if (kind === 'target-closed') return this.#lose(id);
     const target = kind === 'invalidate' ? this.#ours.get(id) : undefined;
-    if (target !== undefined) this.#tracking.invalidate(target.session, decodeReply(value));
+    if (target !== undefined) redirectTo(target.session, [decodeReply(value)]);
   }
 
   lost(machine: string): void {

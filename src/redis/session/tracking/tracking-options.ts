@@ -1,6 +1,5 @@
 /** The options of `CLIENT TRACKING ON …`, checked in the same order as in Redis, with the same errors. */
 import { Failure } from '../../../common/reply.ts';
-import { echoing } from '../../commands/errors.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 
 /**
@@ -13,12 +12,11 @@ import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 export type TrackingMode = 'all' | 'optin' | 'optout' | 'bcast';
 
 export interface TrackingOptions {
-  readonly mode: TrackingMode;
+  readonly switches: ReadonlySet<Switch>;
   /** For `bcast`: the beginnings of the keys whose changes are reported. */
   readonly prefixes: readonly string[];
   /** The client that gets the messages instead; 0: none. */
   readonly redirect: number;
-  readonly isNoLoop: boolean;
 }
 
 const SWITCHES = ['bcast', 'optin', 'optout', 'noloop'] as const;
@@ -43,8 +41,7 @@ export function trackingOptionsOf(
       if (!exists(redirect)) parser.fail(noSuchClient);
     } else parser.fail();
   }
-  const mode = parser.finish(modeOf(switches, prefixes));
-  return mode instanceof Failure ? mode : { mode, prefixes, redirect, isNoLoop: switches.has('noloop') };
+  return parser.finish({ switches, prefixes, redirect });
 }
 
 /** The id after REDIRECT; undefined if there is none, or the options are wrong. */
@@ -53,38 +50,27 @@ export function redirectIn(words: readonly Buffer[]): number | undefined {
   return options instanceof Failure || options.redirect <= 0 ? undefined : options.redirect;
 }
 
-function modeOf(switches: ReadonlySet<Switch>, prefixes: readonly string[]): TrackingMode | Failure {
+/** `before`: the client's mode, if it tracks already. */
+export function modeOf(
+  { switches, prefixes }: TrackingOptions,
+  before: TrackingMode | undefined,
+): TrackingMode | Failure {
+  const isBroadcast = switches.has('bcast');
   const isIn = switches.has('optin');
   const isOut = switches.has('optout');
-  if (switches.has('bcast')) return isIn || isOut ? noChoice : (overlapOf(prefixes) ?? 'bcast');
-  if (prefixes.length > 0) return needsBroadcast;
+  if (!isBroadcast && prefixes.length > 0) return needsBroadcast;
+  if (before !== undefined && (before === 'bcast') !== isBroadcast) return otherBroadcast;
+  if (isBroadcast) return isIn || isOut ? noChoice : 'bcast';
   if (isIn && isOut) return bothWays;
+  if ((isIn && before === 'optout') || (isOut && before === 'optin')) return otherChoice;
   return isIn ? 'optin' : isOut ? 'optout' : 'all';
 }
-
-function overlapOf(prefixes: readonly string[]): Failure | undefined {
-  for (const [index, prefix] of prefixes.entries())
-    for (const other of prefixes.slice(index + 1))
-      if (doOverlap(prefix, other)) return overlapping(prefix, `another provided prefix '${other}'`);
-  return undefined;
-}
-
-/** An error if a new prefix overlaps with one that the client has already given. */
-export function overlapWith(known: readonly string[], given: readonly string[]): Failure | undefined {
-  for (const prefix of given)
-    for (const other of known)
-      if (prefix !== other && doOverlap(prefix, other))
-        return overlapping(prefix, `an existing prefix '${other}'`);
-  return undefined;
-}
-
-const doOverlap = (one: string, other: string): boolean => one.startsWith(other) || other.startsWith(one);
-
-const overlapping = (prefix: string, what: string): Failure =>
-  echoing(`ERR Prefix '${prefix}' overlaps with ${what}. Prefixes for a single client must not overlap.`);
 
 const onlyOne = new Failure('ERR A client can only redirect to a single other client');
 const noSuchClient = new Failure('ERR The client ID you want redirect to does not exist');
 const noChoice = new Failure('ERR OPTIN and OPTOUT are not compatible with BCAST');
 const needsBroadcast = new Failure('ERR PREFIX option requires BCAST mode to be enabled');
 const bothWays = new Failure("ERR You can't specify both OPTIN mode and OPTOUT mode");
+const ANEW = 'before disabling tracking for this client, and then re-enabling it with a different mode.';
+const otherBroadcast = new Failure(`ERR You can't switch BCAST mode on/off ${ANEW}`);
+const otherChoice = new Failure(`ERR You can't switch OPTIN/OPTOUT mode ${ANEW}`);

@@ -10,6 +10,7 @@
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { invariant } from '../../../common/invariant.ts';
+import { isTracked, type Mark, markedBy, markOf } from '../../../common/mark.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { textOf } from '../../commands/errors.ts';
@@ -19,6 +20,7 @@ import { commandOf, nameOf } from '../../commands/registry.ts';
 import type { Listening } from '../../pubsub/channels.ts';
 import { EarlySubscription } from '../../pubsub/early-subscription.ts';
 import { type Subscribers, SUBSCRIPTIONS_MAX } from '../../pubsub/subscribers.ts';
+import { isScript } from '../../scripting/script-words.ts';
 import type { Settings } from '../config/settings.ts';
 import type { DispatcherConnection } from '../role.ts';
 import type { ExecPlan } from './exec-plan.ts';
@@ -52,6 +54,8 @@ export class EarlyEffects {
   readonly replies = new Map<number, Reply>();
   readonly #deps: EarlyDeps;
   readonly #plan: ExecPlan;
+  /** Only the owner knows what a script reads, and it reports all reads of a transaction or none. Other keys are tracked by name. */
+  readonly #hasScripts: boolean;
   readonly #subscriptions = new Map<number, EarlySubscription>();
   /** The kinds and names of these. A message must be kept only once. */
   readonly #listened = new Set<string>();
@@ -61,6 +65,7 @@ export class EarlyEffects {
   constructor(plan: ExecPlan, deps: EarlyDeps) {
     this.#plan = plan;
     this.#deps = deps;
+    this.#hasScripts = plan.all.some(({ spec }) => isScript(spec));
   }
 
   /** To be called before EXEC is deferred. `isWatching`: it may well not run, so no other client should notice anything. */
@@ -127,18 +132,24 @@ export class EarlyEffects {
       if (begins && !this.#beginsTracking(command)) break;
       if (!begins && name !== 'client|caching') continue;
       if (next !== undefined) this.#noticeKeys(next, place);
+      this.#notice(command);
       this.#runEarly(place, command, begins ? commandWith('client', 'tracking', 'off') : undefined);
       if (begins || next === undefined) this.#notice(commandWith('multi'));
       next = place;
     }
     if (next === undefined) return;
     this.#noticeKeys(next, all.length);
-    this.#notice(commandWith('exec'));
+    const { connection } = this.#deps;
+    const mark = this.#notice(commandWith('exec'));
+    if (mark === undefined) return;
+    // The reads in front of those commands may be tracked, too.
+    const wasTracked = connection.mark !== undefined && isTracked(connection.mark);
+    connection.mark = wasTracked ? markOf({ ...markedBy(mark), isTracked: true }) : mark;
   }
 
   #beginsTracking({ args }: Queued): boolean {
     const { connection, subscribers } = this.#deps;
-    return isWord(args[2] ?? EMPTY, 'on') && subscribers.tracking.marksOf(connection) === '';
+    return isWord(args[2] ?? EMPTY, 'on') && subscribers.tracking.followers.get(connection.id) === undefined;
   }
 
   #noticeKeys(from: number, to: number): void {
@@ -147,9 +158,9 @@ export class EarlyEffects {
       if (sources[from + offset]?.kind === 'owner') this.#notice(command);
   }
 
-  #notice({ spec, args }: Queued): void {
+  #notice({ spec, args }: Queued): Mark | undefined {
     noteProgress();
-    this.#deps.subscribers.tracking.notice(this.#deps.connection, spec, args);
+    return this.#deps.subscribers.tracking.notice(this.#deps.connection, spec, args, !this.#hasScripts);
   }
 
   /** A channel is left out if the transaction publishes on it first: the client must not get that message. */

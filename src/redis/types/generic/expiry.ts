@@ -116,11 +116,14 @@ const persist: Write = (args, writeSet) => {
   return 1;
 };
 
+/** A time that has passed deletes the key. */
+const EXPIRING = { event: 'expire', deletion: 'expired' };
+
 export const expiry: readonly Row[] = [
-  write('expire', expire, 'Let a key expire after so many seconds', { event: 'expire' }),
-  write('pexpire', pexpire, 'Let a key expire after so many milliseconds', { event: 'expire' }),
-  write('expireat', expireat, 'Let a key expire at a time in seconds', { event: 'expire' }),
-  write('pexpireat', pexpireat, 'Let a key expire at a time in milliseconds', { event: 'expire' }),
+  write('expire', expire, 'Let a key expire after so many seconds', EXPIRING),
+  write('pexpire', pexpire, 'Let a key expire after so many milliseconds', EXPIRING),
+  write('expireat', expireat, 'Let a key expire at a time in seconds', EXPIRING),
+  write('pexpireat', pexpireat, 'Let a key expire at a time in milliseconds', EXPIRING),
   read('ttl', ttl, 'In how many seconds a key expires'),
   read('pttl', pttl, 'In how many milliseconds a key expires'),
   read('expiretime', expiretime, 'When a key expires, in seconds'),

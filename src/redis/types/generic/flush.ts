@@ -62,6 +62,7 @@ function flush(args: readonly Buffer[], writeSet: WriteSet, which: 'selected' | 
     if (bytes > WRITTEN_BYTES_MAX) throw TOO_MUCH;
     writeSet.delete(writeSet.databaseMap.nameFor(key));
   }
+  tellOfFlush(writeSet);
   return OK;
 }
 
@@ -77,8 +78,12 @@ export function deleteIfFew(writeSet: WriteSet, isOfAll: boolean, limit: RangeLi
     noteProgress();
     writeSet.delete(writeSet.databaseMap.nameFor(key));
   }
+  tellOfFlush(writeSet);
   return true;
 }
+
+/** As in Redis, the deleted keys have no events of their own. */
+const tellOfFlush = (writeSet: WriteSet): void => writeSet.tell(DATABASE_MAP_KEY, ['flush']);
 
 /** Empties the write set's database, or all, without a new table. Returns false, and does nothing, if that cannot be done at once. */
 export const emptyBesideOthers = (writeSet: WriteSet, isOfAll: boolean): boolean =>
@@ -97,7 +102,7 @@ function discard(writeSet: WriteSet, isOfAll: boolean): boolean {
     map = next;
   }
   writeMap(writeSet, map);
-  writeSet.tell(DATABASE_MAP_KEY, ['flush']);
+  tellOfFlush(writeSet);
   return true;
 }
 

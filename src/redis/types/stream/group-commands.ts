@@ -1,4 +1,5 @@
 /** XGROUP: makes, moves and deletes consumer groups and their consumers. */
+import { key } from '../../../common/ids.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { notAnInteger } from '../../commands/errors.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
@@ -58,6 +59,9 @@ const createGroup: Write = (args, writeSet) => {
   if (lastId instanceof Failure) return lastId;
   const failure = stream.group(name) === undefined ? checkName(name) : busyGroup;
   if (failure !== undefined) return failure;
+  // The group is no write for WATCH and for caches, but the new stream is.
+  if (!stream.exists)
+    for (const event of ['new', 'xgroup-create']) writeSet.tell(key(argument(args, 2)), [event]);
   create(stream, writeSet);
   new Group(stream.rows, name).setPosition({ lastId, entriesRead: options.entriesRead });
   return OK;

@@ -144,7 +144,7 @@ const msetex: Write = (args, writeSet) => {
 export const values: readonly Row[] = [
   ...digests,
   read('get', get, 'Read a value'),
-  write('set', set, 'Write a value', { takes: true }),
+  write('set', set, 'Write a value', { deletion: 'expired', takes: true }),
   write('setnx', setnx, 'Write a value, unless the key exists'),
   write('setex', setex, 'Write a value that expires after so many seconds'),
   write('psetex', psetex, 'Write a value that expires after so many milliseconds'),
@@ -152,6 +152,7 @@ export const values: readonly Row[] = [
   write('getdel', getdel, 'Read a value, and delete it', { takes: true }),
   write('getex', getex, 'Read a value, and change when it expires', {
     event: 'expire',
+    deletion: 'expired',
     takes: true,
   }),
   read('mget', mget, 'Read several values', { splits: 'mget' }),

@@ -120,9 +120,10 @@ function serve(serving: Serving, waiter: Waiter): boolean {
   if (blocked === undefined) return true;
   const { command } = blocked;
   const writeSet = new WriteSet(pendingEntry.readView, command.database, command.user);
-  writeSet.lookups = lookupsFor(state, pendingEntry.replica, state.host.now, command.isNoTouch);
+  writeSet.lookups = lookupsFor(state, pendingEntry.replica, state.host.now, command);
   const reply = duringMove(state, writeSet, evaluate(state, writeSet, command.run, command));
   if (isNothing(reply)) {
+    writeSet.lookups.isBlocked = true;
     batch.add(pendingEntry, writeSet, command.args);
     return false;
   }

@@ -3,6 +3,7 @@
  *
  * They are in memory only, and a fence drops them. Their servers then block them again, with the time since which they wait.
  */
+import type { Mark } from '../../../common/mark.ts';
 import { isHidden, type Key, keyIn, type Partition, type Slot } from '../../../common/ids.ts';
 import type { KeyChange } from '../../../common/key-change.ts';
 import { noteProgress } from '../../../common/progress.ts';
@@ -43,6 +44,7 @@ export interface BlockedCommand {
   readonly database?: number | undefined;
   readonly user?: User | undefined;
   readonly isNoTouch?: boolean | undefined;
+  readonly mark?: Mark | undefined;
   readonly run: Run;
 }
 
@@ -163,7 +165,10 @@ export class Waiters {
   wokenBy(effects: readonly Effect[], map: DatabaseMap, changes: () => readonly KeyChange[]): readonly Key[] {
     if (effects.some(isSwap)) return [...this.#queues.keys()];
     if (!effects.some(({ key }) => this.#queues.has(selectedKey(key, map)))) return NO_KEYS;
-    return changes().flatMap(({ key, events }) => {
+    const changed = changes();
+    // A flush does not name the keys that it has deleted.
+    if (changed.some(isSwap)) return [...this.#queues.keys()];
+    return changed.flatMap(({ key, events }) => {
       noteProgress();
       return [...this.queuesAt(key)].some(({ rule }) => rule.isWokenBy(events)) ? [key] : NO_KEYS;
     });

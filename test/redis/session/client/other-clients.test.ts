@@ -288,7 +288,7 @@ describe('the clients of three machines', () => {
     });
 
     it('invalidations reach the other machine', () => {
-      a.dispatcher.tracking.changed([key(Buffer.from('k'))]);
+      a.dispatcher.tracking.changed([{ key: key(Buffer.from('k')), events: ['set'] }]);
       expect(ask(target, [])).to.equal('*3 $7 message $20 __redis__:invalidate *1 $1 k');
     });
 

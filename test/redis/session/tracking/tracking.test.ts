@@ -1,9 +1,15 @@
-/** What clients that keep what they read are told, in the words of Redis. */
+/**
+ * What clients that keep what they read are told, in the words of Redis, where commands have no marks. With marks it is in
+ * `test/gateway/commands/hearing.test.ts`.
+ */
 import { expect } from 'chai';
 
 import { checkCommand } from '../../../../src/redis/commands/check.ts';
 import { Tracking } from '../../../../src/redis/session/tracking/tracking.ts';
 import type { Key } from '../../../../src/common/ids.ts';
+import { RAN, READ } from '../../../../src/common/key-change.ts';
+import type { Mark } from '../../../../src/common/mark.ts';
+import { commandOf } from '../../../../src/redis/commands/registry.ts';
 import { Failure } from '../../../../src/common/reply.ts';
 import { encodeReply } from '../../../../src/redis/protocol/writer.ts';
 import { answerOf, type FakeSession, fakeSession, depsOf } from '../../commands/fake-session.ts';
@@ -21,6 +27,7 @@ class Client {
       ...fakeSession(id),
       protocol,
       push: (bytes) => this.#heard.push(textOf(bytes)),
+      pushBefore: (bytes) => this.#heard.push(textOf(bytes)),
       pushFirst: (bytes, behind) => {
         this.#heard.push(textOf(bytes));
         this.behind.push(behind);
@@ -45,7 +52,8 @@ describe('CLIENT TRACKING', () => {
     anna = new Client(1, 3);
     berta = new Client(2, 2);
     // Berta is the one who has subscribed to where RESP2 clients listen.
-    tracking = new Tracking(({ id }, channel) => id === 2 && channel === HERE);
+    berta.session.subscriptions = 1;
+    tracking = new Tracking();
   });
 
   /** Commands as the server takes them: noticed, and, of CLIENT, answered. */
@@ -65,14 +73,20 @@ describe('CLIENT TRACKING', () => {
       .join('');
   };
 
-  const change = (...keys: readonly string[]): void => tracking.changed(keys as readonly Key[]); // Plain letters.
+  const change = (...keys: readonly string[]): void =>
+    tracking.changed(keys.map((key) => ({ key: key as Key, events: ['set'] }))); // Plain letters.
+
+  /** One message for each key. */
+  const invalidating = (...keys: readonly string[]): readonly string[] => [
+    keys.map((key) => `>2 $10 invalidate *1 $${key.length} ${key}`).join(' '),
+  ];
 
   it('tells who has read, once', () => {
     say(anna, 'GET before');
     expect(say(anna, 'CLIENT TRACKING ON')).to.equal('+OK');
     say(anna, 'GET colour', 'MGET size shape');
     change('colour', 'shape', 'before');
-    expect(anna.heard).to.deep.equal(['>2 $10 invalidate *2 $6 colour $5 shape']);
+    expect(anna.heard).to.deep.equal(invalidating('colour', 'shape'));
     change('colour');
     expect(anna.heard).to.deep.equal([]);
     say(anna, 'GET colour', 'CLIENT TRACKING OFF');
@@ -97,7 +111,7 @@ describe('CLIENT TRACKING', () => {
     say(anna, 'CLIENT TRACKING ON OPTIN', 'GET a', 'CLIENT CACHING YES', 'GET b', 'GET c');
     say(anna, 'CLIENT CACHING YES', 'MULTI', 'GET d', 'GET e', 'EXEC', 'GET f');
     change('a', 'b', 'c', 'd', 'e', 'f');
-    expect(anna.heard).to.deep.equal(['>2 $10 invalidate *3 $1 b $1 d $1 e']);
+    expect(anna.heard).to.deep.equal(invalidating('b', 'd', 'e'));
     say(
       anna,
       'CLIENT TRACKING OFF',
@@ -108,23 +122,23 @@ describe('CLIENT TRACKING', () => {
       'GET c',
     );
     change('a', 'b', 'c');
-    expect(anna.heard).to.deep.equal(['>2 $10 invalidate *2 $1 a $1 c']);
+    expect(anna.heard).to.deep.equal(invalidating('a', 'c'));
   });
 
   it('counts the keys that the command of a script or a function names', () => {
     say(anna, 'CLIENT TRACKING ON', 'EVAL text 2 a b word', 'EVALSHA sha 1 c', 'EVAL_RO text 1 d');
     say(anna, 'FCALL name 1 e', 'FCALL_RO name 1 f', 'EVAL text 0', 'MULTI', 'EVAL text 1 g', 'EXEC');
     change('a', 'b', 'c', 'd', 'e', 'f', 'g', 'word');
-    expect(anna.heard).to.deep.equal(['>2 $10 invalidate *7 $1 a $1 b $1 c $1 d $1 e $1 f $1 g']);
+    expect(anna.heard).to.deep.equal(invalidating('a', 'b', 'c', 'd', 'e', 'f', 'g'));
     say(anna, 'CLIENT TRACKING ON OPTIN', 'EVAL text 1 a', 'CLIENT CACHING YES', 'EVAL text 1 b');
     change('a', 'b');
     expect(anna.heard).to.deep.equal(['>2 $10 invalidate *1 $1 b']);
   });
 
   it('tells once more behind the answer of a script, which may have changed what it answers with', () => {
-    anna.session = { ...anna.session, nextAnswer: 4 };
+    Object.assign(anna.session, { nextAnswer: 4 });
     say(anna, 'CLIENT TRACKING ON');
-    anna.session = { ...anna.session, nextAnswer: 5 };
+    Object.assign(anna.session, { nextAnswer: 5 });
     say(anna, 'EVAL text 1 colour');
     change('colour');
     expect(anna.behind).to.deep.equal([5]);
@@ -135,8 +149,7 @@ describe('CLIENT TRACKING', () => {
     change('user:1', 'other', 'shop:2', 'user:3');
     change('user:1');
     expect(anna.heard).to.deep.equal([
-      '>2 $10 invalidate *2 $6 user:1 $6 user:3',
-      '>2 $10 invalidate *1 $6 shop:2',
+      '>2 $10 invalidate *1 $6 shop:2 >2 $10 invalidate *2 $6 user:1 $6 user:3',
       '>2 $10 invalidate *1 $6 user:1',
     ]);
     say(anna, 'CLIENT TRACKING OFF', 'CLIENT TRACKING ON BCAST');
@@ -170,9 +183,9 @@ describe('CLIENT TRACKING', () => {
   it('keeps nothing of what was read once all who track have gone', () => {
     say(anna, 'CLIENT TRACKING ON', 'GET colour');
     say(berta, 'CLIENT TRACKING ON');
-    tracking.forget(anna.session);
+    tracking.followers.forget(anna.session);
     expect(tracking.totals.keys).to.equal(1);
-    tracking.forget(berta.session);
+    tracking.followers.forget(berta.session);
     expect(tracking.totals.keys).to.equal(0);
   });
 
@@ -182,7 +195,9 @@ describe('CLIENT TRACKING', () => {
     change('colour');
     expect(anna.heard).to.deep.equal([]);
     expect(berta.heard).to.deep.equal([`*3 $7 message $20 ${HERE} *1 $6 colour`]);
-    tracking.forget(berta.session);
+    tracking.followers.forget(berta.session);
+    say(anna, 'GET colour');
+    change('colour');
     expect(anna.heard).to.deep.equal(['>2 $21 tracking-redir-broken :2']);
     expect(say(anna, 'CLIENT TRACKINGINFO')).to.include('broken_redirect');
   });
@@ -196,11 +211,11 @@ describe('CLIENT TRACKING', () => {
   });
 
   it('tells at once, and once more behind the last answer that may hold what was there before', () => {
-    anna.session = { ...anna.session, nextAnswer: 4 };
+    Object.assign(anna.session, { nextAnswer: 4 });
     say(anna, 'CLIENT TRACKING ON');
-    anna.session = { ...anna.session, nextAnswer: 5 };
+    Object.assign(anna.session, { nextAnswer: 5 });
     say(anna, 'GET colour');
-    anna.session = { ...anna.session, nextAnswer: 6 };
+    Object.assign(anna.session, { nextAnswer: 6 });
     say(anna, 'SET colour ochre');
     change('colour');
     expect(anna.behind).to.deep.equal([5]);
@@ -209,11 +224,83 @@ describe('CLIENT TRACKING', () => {
     expect(berta.behind, 'it is not owed the answer itself').to.deep.equal([-1]);
   });
 
+  it('names the first prefix that overlaps with another, and then takes none', () => {
+    const refusalOf = (prefixes: string): string =>
+      say(anna, `CLIENT TRACKING ON BCAST PREFIX ${prefixes.replaceAll(' ', ' PREFIX ')}`).replace(
+        /\. Pre.*/,
+        '',
+      );
+    expect(refusalOf('z ab b abc a')).to.equal(
+      "-ERR Prefix 'ab' overlaps with another provided prefix 'abc'",
+    );
+    expect(tracking.isFollowed).to.equal(false);
+    expect(refusalOf('cd ce')).to.equal('+OK');
+    expect(refusalOf('x c')).to.equal("-ERR Prefix 'c' overlaps with an existing prefix 'cd'");
+    expect(refusalOf('cef')).to.equal("-ERR Prefix 'cef' overlaps with an existing prefix 'ce'");
+    expect(tracking.totals.prefixes).to.equal(2);
+  });
+
+  it('takes a hundred thousand prefixes, and finds that of a key', () => {
+    const prefixes = Array.from({ length: 100_000 }, (_, index) => `PREFIX p${index}:`);
+    expect(say(anna, `CLIENT TRACKING ON BCAST ${prefixes.join(' ')}`)).to.equal('+OK');
+    change('p777:a', 'p777', 'p100000:a');
+    expect(anna.heard).to.deep.equal(invalidating('p777:a'));
+  });
+
+  it('invalidates the oldest keys beyond its limit', () => {
+    say(anna, 'CLIENT TRACKING ON', 'MGET a b c d');
+    tracking.limitTo(2);
+    expect(anna.heard).to.deep.equal(invalidating('a', 'b'));
+    say(anna, 'GET e', 'PING');
+    expect(anna.heard).to.deep.equal(invalidating('c'));
+    expect(tracking.totals.keys).to.equal(2);
+  });
+
   it('has all forgotten where changes may have been missed', () => {
     say(anna, 'CLIENT TRACKING ON', 'GET colour');
     tracking.forgetAll();
     expect(anna.heard).to.deep.equal(['>2 $10 invalidate _']);
     change('colour');
     expect(anna.heard).to.deep.equal([]);
+  });
+});
+
+describe('tracking with marks', () => {
+  const KEY = 'colour' as Key; // Plain letters.
+  let tracking: Tracking;
+  let anna: Client;
+  let by: Mark | undefined;
+
+  const report = (source: string, ...events: readonly (readonly string[])[]): void =>
+    tracking.changed(
+      events.map((each) => ({ key: KEY, events: each, by: each[0] === 'set' ? undefined : by })),
+      { source, areFollowersRead: false },
+    );
+
+  beforeEach(() => {
+    anna = new Client(1, 3);
+    tracking = new Tracking();
+    tracking.host = { name: () => 'here', listen: () => undefined };
+    answerOf('CLIENT TRACKING ON', anna.session, { ...depsOf(anna.session), tracking });
+    const args = [Buffer.from('GET'), Buffer.from(KEY)];
+    by = tracking.notice(anna.session, commandOf(args[0]), args);
+  });
+
+  it('tells nothing of a change that came before the read', () => {
+    report('a', ['set'], RAN, READ);
+    expect(anna.heard).to.deep.equal([]);
+    report('a', ['set'], ['set']);
+    expect(anna.heard).to.deep.equal(['>2 $10 invalidate *1 $6 colour']);
+  });
+
+  it('invalidates a read whose report the next owner may have overtaken', () => {
+    report('next', ['set']);
+    report('former', ['set'], RAN, READ);
+    expect(anna.heard).to.deep.equal(['>2 $10 invalidate *1 $6 colour']);
+  });
+
+  it('has all forgotten behind a read that nobody has reported', () => {
+    tracking.unreported(by);
+    expect(anna.heard).to.deep.equal(['>2 $10 invalidate _']);
   });
 });

@@ -1,0 +1,80 @@
+/**
+ * Waits until the gateway has heard all that slaves have reported so far. Reports come on another link than replies
+ * (`change-feed.ts`), and the answer to a PING on that link comes behind them.
+ *
+ * Invariant: at most one PING is open at a slave. Whoever comes meanwhile waits for the next one.
+ */
+import type { SlaveId } from '../common/ids.ts';
+
+/** A slave that takes longer is not waited for until it has answered. */
+const WAIT_MS_MAX = 1_000;
+
+interface Links {
+  ping(slave: SlaveId): void;
+  after(ms: number, then: () => void): void;
+}
+
+/** An open PING, and who waits for it and for the next. */
+interface Round {
+  readonly waiting: (() => void)[];
+  readonly next: (() => void)[];
+  isLate: boolean;
+}
+
+export class CatchUp {
+  readonly #links: Links;
+  readonly #rounds = new Map<SlaveId, Round>();
+  #isTimed = false;
+
+  constructor(links: Links) {
+    this.#links = links;
+  }
+
+  /** Returns true, and does not call `then`, if there is nobody to wait for. The slaves must be connected. */
+  with(slaves: readonly SlaveId[], then: () => void): boolean {
+    const asked = slaves.filter((slave) => this.#rounds.get(slave)?.isLate !== true);
+    let left = asked.length;
+    const heard = (): void => ((left -= 1) === 0 ? then() : undefined);
+    for (const slave of asked) {
+      const round = this.#rounds.get(slave);
+      if (round === undefined) this.#begin(slave, [heard]);
+      else round.next.push(heard);
+    }
+    return asked.length === 0;
+  }
+
+  answered(slave: SlaveId): void {
+    const round = this.#rounds.get(slave);
+    this.#rounds.delete(slave);
+    if (round !== undefined && round.next.length > 0) this.#begin(slave, round.next);
+    for (const then of round?.waiting ?? []) then();
+  }
+
+  closed(slave: SlaveId): void {
+    const round = this.#rounds.get(slave);
+    this.#rounds.delete(slave);
+    if (round !== undefined) giveUp(round);
+  }
+
+  #begin(slave: SlaveId, waiting: (() => void)[]): void {
+    this.#rounds.set(slave, { waiting, next: [], isLate: false });
+    this.#links.ping(slave);
+    if (!this.#isTimed) this.#time();
+  }
+
+  /** One timer serves all rounds, so a round may be open for twice that time. */
+  #time(): void {
+    const open = [...this.#rounds].filter(([, { isLate }]) => !isLate);
+    this.#isTimed = open.length > 0;
+    if (open.length === 0) return;
+    this.#links.after(WAIT_MS_MAX, () => {
+      for (const [slave, round] of open) if (this.#rounds.get(slave) === round) giveUp(round);
+      this.#time();
+    });
+  }
+}
+
+function giveUp(round: Round): void {
+  round.isLate = true;
+  for (const then of [...round.waiting.splice(0), ...round.next.splice(0)]) then();
+}

@@ -1,0 +1,63 @@
+/** What the gateway does so that its clients hear of changed keys in time, although slaves report them on other links than replies. */
+import type { SlaveId } from '../../common/ids.ts';
+import { type KeyChange, RAN } from '../../common/key-change.ts';
+import type { CommandSpec } from '../../redis/commands/registry.ts';
+import type { Ticket } from '../../redis/protocol/answer-queue.ts';
+import { asksForChanges, type Subscribers } from '../../redis/pubsub/subscribers.ts';
+import type { DispatcherConnection } from '../../redis/session/dispatcher.ts';
+import type { Origin } from '../../redis/session/tracking/tracking.ts';
+import type { ChangeRelay } from './gateway-host.ts';
+import { type Expected, ReportedAnswers } from './reported-answers.ts';
+
+export class Hearing {
+  readonly #relay: ChangeRelay;
+  readonly #subscribers: Subscribers;
+  readonly #answers: ReportedAnswers;
+  readonly #catchUp: (then: () => void) => boolean;
+  /** The clients for whose next batch the gateway has caught up. */
+  readonly #caughtUp = new WeakSet<object>();
+
+  /** `onlySource`: the one slave that runs commands, if there is such a one. */
+  constructor(relay: ChangeRelay, subscribers: Subscribers, onlySource: () => SlaveId | undefined) {
+    this.#relay = relay;
+    this.#subscribers = subscribers;
+    this.#catchUp = (then) => relay.catchUp(onlySource(), then);
+    this.#answers = new ReportedAnswers({
+      catchUp: this.#catchUp,
+      unreported: (mark) => subscribers.tracking.unreported(mark),
+    });
+  }
+
+  changed(changes: readonly KeyChange[], origin: Origin): void {
+    this.#subscribers.changed(changes, origin);
+    for (const { events, by } of changes)
+      if (by !== undefined && events[0] === RAN[0]) this.#answers.reported(by);
+  }
+
+  /**
+   * Holds back a client that asks for changes until the slaves report them, and have reported the earlier ones. The reply to PING
+   * comes behind all of those, too.
+   */
+  holds(connection: DispatcherConnection, spec: CommandSpec, args: readonly Buffer[]): boolean {
+    const isAsking = asksForChanges(spec, args);
+    if (!isAsking && !(spec.name === 'ping' && this.#subscribers.hearsOfChanges(connection))) return false;
+    if (this.#caughtUp.has(connection)) return false;
+    const goOn = (): void => {
+      this.#caughtUp.add(connection);
+      connection.letGo();
+    };
+    const isReady = isAsking && !this.#relay.isListening ? this.#relay.listen(goOn) : this.#catchUp(goOn);
+    if (!isReady) connection.holdBack();
+    return !isReady;
+  }
+
+  batchTaken(connection: object): void {
+    this.#caughtUp.delete(connection);
+  }
+
+  /** For the answer to a forwarded command. A write without a mark waits until the gateway has caught up. */
+  reported(expected: Expected, isWrite: boolean, ticket: Ticket): Ticket {
+    const isHeld = expected.mark !== undefined || (isWrite && this.#subscribers.tracking.isFollowed);
+    return isHeld ? this.#answers.holding(expected, ticket) : ticket;
+  }
+}

@@ -1,0 +1,72 @@
+/**
+ * While clients cache, a forwarded command is answered only when its slave's report has come (protocol, M11). So a write's
+ * invalidations are sent before others hear of it through this gateway, and a value is tracked before its client has it.
+ *
+ *     the reply ─┬─ the report has come, or comes ────────────────────► answered
+ *                └─ the gateway has caught up, and has no report ─► the client's cache is void ─► answered
+ */
+import type { Mark } from '../../common/mark.ts';
+import { Failure, NO_LIST, type Reply } from '../../common/reply.ts';
+import type { Ticket } from '../../redis/protocol/answer-queue.ts';
+import { isError } from '../refusal.ts';
+import { isNull } from './pending-replies.ts';
+
+interface Host {
+  /** As in `ChangeRelay`. */
+  catchUp(then: () => void): boolean;
+  unreported(mark: Mark): void;
+}
+
+/** What a command will be reported with. */
+export interface Expected {
+  /** Undefined: its answer waits until the gateway has caught up. */
+  readonly mark: Mark | undefined;
+  /** One for each of its parts. */
+  readonly reports: number;
+  /** A blocking command that ends with nil has no report. */
+  readonly isBlocking?: true;
+}
+
+interface Open {
+  /** How many reports are missing. */
+  due: number;
+  /** Set while the reply waits. */
+  release: (() => void) | undefined;
+}
+
+export class ReportedAnswers {
+  readonly #host: Host;
+  readonly #open = new Map<Mark, Open>();
+
+  constructor(host: Host) {
+    this.#host = host;
+  }
+
+  holding({ mark, reports, isBlocking }: Expected, ticket: Ticket): Ticket {
+    const open: Open = { due: reports, release: undefined };
+    if (mark !== undefined) this.#open.set(mark, open);
+    const take = (hasValue: boolean, give: () => void): void => {
+      open.release = () => {
+        open.release = undefined;
+        if (mark !== undefined && this.#open.get(mark) === open) this.#open.delete(mark);
+        if (mark !== undefined && open.due > 0 && hasValue) this.#host.unreported(mark);
+        give();
+      };
+      if (open.due <= 0 || this.#host.catchUp(() => open.release?.())) open.release();
+    };
+    const isValue = (isFailure: boolean, isNil: boolean): boolean =>
+      !isFailure && !(isNil && isBlocking === true);
+    return {
+      answer: (reply) => take(isValue(reply instanceof Failure, isNil(reply)), () => ticket.answer(reply)),
+      answerRaw: (raw) => take(isValue(isError(raw), isNull(raw)), () => ticket.answerRaw(raw)),
+    };
+  }
+
+  /** To be called when all that came with this report has been handled. */
+  reported(mark: Mark): void {
+    const open = this.#open.get(mark);
+    if (open !== undefined && (open.due -= 1) === 0) open.release?.();
+  }
+}
+
+const isNil = (reply: Reply): boolean => reply === undefined || reply === NO_LIST;

@@ -1,0 +1,59 @@
+/** Adds to a command's events what it has found: the keys that it has missed, read for a cache, or made. */
+import { type Key, keyIn } from '../../common/ids.ts';
+import { type KeyChange, READ } from '../../common/key-change.ts';
+import { noteProgress } from '../../common/progress.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
+import type { WriteSet } from '../keyspace/write-set.ts';
+import { keysOf } from './check.ts';
+import type { CommandSpec } from './registry.ts';
+
+const KEYMISS: readonly string[] = ['keymiss'];
+const NEW: readonly string[] = ['new'];
+
+/** Redis makes the key anew for these, even if it replaces one. */
+const REPLACING = /^(?:rename_to|copy_to|restore)$/;
+
+/** Redis makes the key before it says that the old one is gone. */
+const LEAVING = /^(?:rename|move)_from$/;
+
+/** `writeSet` is the command's own, and has not been adopted yet. Scripts and transactions have the events of their parts. */
+export function withLooks(
+  writeSet: WriteSet,
+  { spec, args }: { readonly spec: CommandSpec | undefined; readonly args: readonly Buffer[] },
+  changes: readonly KeyChange[],
+): readonly KeyChange[] {
+  const { lookups, databaseMap } = writeSet;
+  if (lookups?.interest === undefined || spec === undefined || spec.group === 'scripting') return changes;
+  const { isTracked, wantsNew } = lookups.interest;
+  const missed = spec.name === 'object' ? [] : lookups.missed;
+  const read = isTracked && spec.kind === 'read' ? keysOf(spec, args) : [];
+  return [
+    ...databaseMap.selectedChanges(missed.map((name) => changeOf(name, KEYMISS))),
+    ...read.map((name) => changeOf(keyIn(writeSet.database, name), READ)),
+    ...(wantsNew && spec.kind === 'write' ? withNew(writeSet, changes) : changes),
+  ];
+}
+
+function changeOf(name: Key, events: readonly string[]): KeyChange {
+  noteProgress();
+  return { key: name, events };
+}
+
+function withNew(writeSet: WriteSet, changes: readonly KeyChange[]): readonly KeyChange[] {
+  const all: KeyChange[] = [];
+  const made = new KeyMap<true>();
+  for (const change of changes) {
+    if (change.events[0] === NEW[0]) made.set(change.key, true);
+    const isReplaced = change.events.some((event) => REPLACING.test(event));
+    if (
+      !made.has(change.key) &&
+      (isReplaced || writeSet.hasMade(writeSet.databaseMap.storedKey(change.key)))
+    ) {
+      made.set(change.key, true);
+      const isBehind = all.at(-1)?.events.some((event) => LEAVING.test(event)) === true;
+      all.splice(isBehind ? -1 : all.length, 0, changeOf(change.key, NEW));
+    }
+    all.push(change);
+  }
+  return all;
+}

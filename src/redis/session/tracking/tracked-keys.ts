@@ -1,0 +1,72 @@
+/** The tracking table: which clients have read a key since its last change. */
+import type { Key } from '../../../common/ids.ts';
+import { scaledToMemory } from '../../../common/memory-limit.ts';
+import { KeyMap } from '../../../common/util/key-map.ts';
+
+/** The default of `tracking-table-max-keys`. */
+export const TRACKED_MAX = 1_000_000;
+
+/** Whatever that setting says, the table takes about so much memory at most. */
+const BYTES_MAX = 512 << 20;
+
+/** What a key takes besides its name, and each of its readers. */
+const KEY_BYTES = 200;
+const READER_BYTES = 24;
+
+const NOBODY: ReadonlySet<number> = new Set();
+
+export class TrackedKeys {
+  keysMax = TRACKED_MAX;
+  /** The ids of clients. */
+  #readers = new KeyMap<Set<number>>();
+  /** It is kept, since a new one would first have to pass all keys that were removed. */
+  #oldest: Iterator<Key, undefined> | undefined;
+  /** How many keys were added since it last moved. */
+  #addedSince = 0;
+  #bytes = 0;
+  /** The readers of all keys. */
+  items = 0;
+
+  get size(): number {
+    return this.#readers.size;
+  }
+
+  note(key: Key, id: number): void {
+    const readers = this.#readers.get(key) ?? this.#add(key);
+    this.items += Number(!readers.has(id));
+    readers.add(id);
+  }
+
+  /** Removes the key, and returns who has read it. */
+  take(key: Key): ReadonlySet<number> {
+    const readers = this.#readers.get(key);
+    if (readers === undefined) return NOBODY;
+    this.#readers.delete(key);
+    this.#bytes -= KEY_BYTES + key.length;
+    this.items -= readers.size;
+    return readers;
+  }
+
+  /** The oldest key if the table is too large. The caller must take it. */
+  surplus(): Key | undefined {
+    const bytes = this.#bytes + this.items * READER_BYTES;
+    if (this.size <= this.keysMax && bytes <= scaledToMemory(BYTES_MAX)) return undefined;
+    this.#addedSince = 0;
+    return (this.#oldest ??= this.#readers.keys()).next().value;
+  }
+
+  clear(): void {
+    this.#readers = new KeyMap();
+    this.#oldest = undefined;
+    this.#bytes = this.items = 0;
+  }
+
+  #add(key: Key): Set<number> {
+    // An iterator that rests keeps the earlier forms of its map in memory.
+    if ((this.#addedSince += 1) > this.size) this.#oldest = undefined;
+    const readers = new Set<number>();
+    this.#readers.set(key, readers);
+    this.#bytes += KEY_BYTES + key.length;
+    return readers;
+  }
+}

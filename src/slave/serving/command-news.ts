@@ -1,0 +1,40 @@
+/** What a request adds to the news (`replication/key-changes.ts`): its events, and its report if it is marked (protocol, M10). */
+import { key } from '../../common/ids.ts';
+import { type KeyChange, RAN } from '../../common/key-change.ts';
+import { isTracked, type Mark } from '../../common/mark.ts';
+import { noteProgress } from '../../common/progress.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { withLooks } from '../../redis/commands/looks.ts';
+import { commandOf } from '../../redis/commands/registry.ts';
+import type { Interest } from '../../redis/keyspace/lookups.ts';
+import type { WriteSet } from '../../redis/keyspace/write-set.ts';
+import type { News } from '../replication/key-changes.ts';
+
+const NO_KEY = key(EMPTY);
+
+/** Undefined if nobody wants more than changes. */
+export function interestIn(news: News | undefined, mark: Mark | undefined): Interest | undefined {
+  if (news === undefined) return undefined;
+  const [wantsMisses, wantsNew] = [news.events.includes('m'), news.events.includes('n')];
+  if (mark === undefined && !wantsMisses && !wantsNew) return undefined;
+  return { mark, isTracked: mark !== undefined && isTracked(mark), wantsMisses, wantsNew };
+}
+
+/** `changes`: what it has changed. */
+export function newsOf(
+  writeSet: WriteSet,
+  args: readonly Buffer[],
+  changes: readonly KeyChange[],
+): readonly KeyChange[] {
+  const { lookups } = writeSet;
+  if (lookups?.interest === undefined) return changes;
+  const all = withLooks(writeSet, { spec: commandOf(args[0] ?? EMPTY), args }, changes);
+  const by = lookups.interest.mark;
+  if (by === undefined) return all;
+  const marked = all.map(({ key: name, events }) => {
+    noteProgress();
+    return { key: name, events, by };
+  });
+  // Messages must not wait behind the reply of a client that stays blocked.
+  return lookups.isBlocked ? marked : [{ key: NO_KEY, events: RAN, by }, ...marked];
+}
