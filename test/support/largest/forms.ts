@@ -1,0 +1,168 @@
+/**
+ * A valid form of every row of the command table, from which its largest commands are made.
+ *
+ *     [a b]      these words are repeated
+ *     #          a number that differs in each repetition
+ *     @          a text that differs in each repetition
+ *     N          the number of repetitions
+ *     ;          the next command
+ *
+ * The keys `string`, `hash`, `list`, `set`, `zset`, `geo`, `stream` and `hyperloglog` hold such a value, with the element `1`.
+ */
+import { commands, type CommandSpec } from '../../../src/redis/commands/registry.ts';
+
+export const SEEDS: readonly string[] = [
+  'SET string 1',
+  'HSET hash 1 1',
+  'RPUSH list 1',
+  'SADD set 1',
+  'ZADD zset 1 1',
+  'GEOADD geo 1 1 1',
+  'XADD stream 1 1 1',
+  'XGROUP CREATE stream 1 0',
+  'PFADD hyperloglog 1',
+];
+
+/** Those that `plainFormOf` would get wrong, and those with several ways to grow. */
+const FORMS = `
+set string 1 [GET]
+getex string [PERSIST]
+mset [@ 1]
+msetnx [@ 1]
+msetex N [@ 1] EX 100
+lcs string string [LEN]
+bitfield string [SET u8 # 1]
+bitfield_ro string [GET u8 #]
+bitop OR to [@]
+bitop OR to [string]
+hset hash [@ 1]
+hmset hash [@ 1]
+hsetex hash EX 100 FIELDS N [@ 1]
+hscan hash 0 [MATCH @]
+sscan set 0 [MATCH @]
+zscan zset 0 [MATCH @]
+scan 0 [MATCH @]
+lpos list 1 [RANK 1]
+lmove list list LEFT LEFT
+blmove list list LEFT LEFT 1
+linsert list BEFORE 1 1
+lmpop N [@] LEFT
+blmpop 1 N [@] LEFT
+zmpop N [@] MIN
+bzmpop 1 N [@] MIN
+sunion [set]
+sunion [@]
+sinter [set]
+sinter [@]
+sdiff [set]
+sdiff set [@]
+sintercard N [set]
+zadd zset [# @]
+zadd zset [CH] 1 1
+zrange zset 0 -1 [WITHSCORES]
+zrangebyscore zset 0 1 [LIMIT 0 1]
+zrangebylex zset - + [LIMIT 0 1]
+zunion N [@] WEIGHTS [1]
+zunion N [zset]
+zinter N [zset]
+zdiff N [zset]
+zintercard N [zset]
+zunionstore to N [zset]
+zinterstore to N [zset]
+zdiffstore to N [zset]
+xadd stream * [@ 1]
+xadd stream [NOMKSTREAM] * 1 1
+xtrim stream MAXLEN ~ 1 [LIMIT 1]
+xrange stream - + [COUNT 1]
+xdel stream [#]
+xack stream 1 [#]
+xdelex stream IDS N [#]
+xackdel stream 1 IDS N [#]
+xread STREAMS [@] [0]
+xread BLOCK 1 STREAMS [@] [$]
+xreadgroup GROUP 1 1 STREAMS [stream] [>]
+xclaim stream 1 1 0 [#] FORCE
+xgroup create stream 2 0 [MKSTREAM]
+geoadd geo [1 1 @]
+geosearch geo FROMLONLAT 1 1 BYRADIUS 1 km [ASC]
+geosearch geo BYPOLYGON 3 0 0 0 2 2 0 [ASC]
+geosearchstore to geo FROMLONLAT 1 1 BYRADIUS 1 km [ASC]
+georadius geo 1 1 1 km [STORE @]
+georadiusbymember geo 1 1 km [STORE @]
+pfcount [hyperloglog]
+pfcount [@]
+pfmerge to [hyperloglog]
+expire string 100 [NX]
+copy string to [REPLACE]
+sort list [GET @]
+sort_ro list [BY @]
+watch [@] ; multi ; set string 1 ; exec
+exec ; multi ; del [@] ; exec
+subscribe [@] ; unsubscribe
+psubscribe [@] ; punsubscribe [@]
+psubscribe *@b ; publish @ 1
+ssubscribe [@] ; pubsub shardchannels @ ; sunsubscribe
+monitor ; del [@]
+hello 3 [SETNAME @]
+client setinfo lib-name @ ; client list
+client list ID [#]
+client kill ID [#]
+client kill [NOT-NAME @] ID 99
+client tracking on bcast [PREFIX @] ; client trackinginfo ; mset [@ 1] ; info
+client tracking on ; mget [@] ; mset [@ 1]
+command getkeys mset [@ 1]
+command getkeysandflags mset [@ 1]
+command list FILTERBY PATTERN @
+command info [get]
+command info [@]
+command docs [get]
+acl setuser u [~@] ; acl getuser u ; acl list
+acl setuser u [&@]
+acl setuser u [>@]
+acl setuser u [+select|@]
+acl setuser u [+get -@read]
+acl setuser u [(~@)]
+acl setuser u (+get [~@] +set)
+acl setuser u on nopass +@all ~a* ~b* ~x* ; auth u u ; mget [x@]
+acl dryrun default mset [@ 1]
+config set [maxmemory-samples 5]
+config set notify-keyspace-events KEA ; psubscribe __key* ; mset [@ 1]
+config get [*@]
+latency histogram [get]
+latency histogram [@]
+keys *@b
+eval return(#ARGV) 0 [@]
+eval return(#KEYS) N [@]
+eval_ro return(KEYS) N [@]
+evalsha 1 N [@]
+fcall 1 N [@]
+function list LIBRARYNAME @
+`;
+
+const FIELDS = /^h(p?(expire(at|time)?|ttl)|persist|getex|getdel)$/;
+
+const KEYS_OF_GROUPS: Readonly<Record<string, string>> = {
+  'sorted-set': 'zset',
+  generic: 'string',
+  bitmap: 'string',
+};
+
+/** Its key, and as many more words as it needs or takes. */
+function plainFormOf({ name, arity, group, keys }: CommandSpec): string {
+  const words = name.split('|');
+  if (keys.length > 0) words.push(KEYS_OF_GROUPS[group] ?? group);
+  if (FIELDS.test(name)) return `${words.join(' ')}${arity === -6 ? ' 9999999999' : ''} FIELDS N [@]`;
+  while (words.length < Math.abs(arity)) words.push('1');
+  if (arity < 0) words.splice(keys[0]?.last === -2 ? -1 : words.length, 0, '[@]');
+  return words.join(' ');
+}
+
+export const rows: readonly CommandSpec[] = commands.flatMap((spec) => spec.subcommands ?? [spec]);
+
+export const listedForms: readonly string[] = FORMS.trim().split('\n');
+
+export function formsOf(spec: CommandSpec): readonly string[] {
+  const start = `${spec.name.replace('|', ' ')} `;
+  const listed = listedForms.filter((form) => form.startsWith(start));
+  return listed.length > 0 ? listed : [plainFormOf(spec)];
+}

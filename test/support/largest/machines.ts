@@ -1,0 +1,104 @@
+/** The code that a client's commands pass in the main thread of a machine, without sockets and disks. */
+import { invariant } from '../../../src/common/invariant.ts';
+import type { Reply } from '../../../src/common/reply.ts';
+import { instant, stamp } from '../../../src/common/time.ts';
+import { GatewayCommands } from '../../../src/gateway/commands/gateway-commands.ts';
+import type { GatewayHost } from '../../../src/gateway/commands/gateway-host.ts';
+import { ChangeFeed } from '../../../src/gateway/change-feed.ts';
+import type { Request } from '../../../src/redis/protocol/request.ts';
+import { encodeReply } from '../../../src/redis/protocol/writer.ts';
+import { Accounts } from '../../../src/redis/users/accounts.ts';
+import { passwords } from '../../../src/redis/users/io/passwords.ts';
+import { changedUsers } from '../../../src/redis/users/change.ts';
+import { Mistake } from '../../../src/redis/users/rules.ts';
+import { linesOf, openUsers, usersFrom } from '../../../src/redis/users/users.ts';
+import { step } from '../../../src/slave/slave.ts';
+import type { Effect } from '../../../src/slave/state.ts';
+import { DispatcherClient, requestOf } from '../fakes/dispatcher-client.ts';
+import { dispatcherOptionsOf } from '../fakes/dispatcher-options.ts';
+import { HandClock } from '../fakes/hand-clock.ts';
+import { WALL_AT_START } from '../fakes/slave-bench.ts';
+import { SlaveDispatcher } from '../fakes/slave-dispatcher.ts';
+import { SEEDS } from './forms.ts';
+
+const nothing = (): undefined => undefined;
+
+/** The master of one Redis, or another machine, which only forwards. */
+export class Machine {
+  /** The beginning of each reply. */
+  readonly replies: string[] = [];
+  readonly #slave = new SlaveDispatcher();
+  readonly #gateway: GatewayCommands;
+  readonly #connection: DispatcherClient['connection'];
+
+  constructor(isMaster: boolean) {
+    const { bench, commands } = this.#slave;
+    // The bench would check invariants, keep answers as text and fill a store, and none of that notes progress.
+    bench.feed = (input) => this.#perform(step(bench.state, { ...input, ...NOW }));
+    const accounts = new Accounts({ passwords, isProtected: false });
+    accounts.replace(openUsers);
+    this.#gateway = new GatewayCommands(this.#host(), {
+      ...dispatcherOptionsOf(new HandClock()),
+      accounts,
+      partitions: 1,
+      allowFlush: true,
+      isStandalone: true,
+      local: isMaster ? commands.local : undefined,
+    });
+    this.#gateway.view = bench.state.view;
+    this.#connection = this.#connect();
+    if (isMaster) for (const line of SEEDS) this.take(requestOf(line));
+    this.replies.length = 0;
+  }
+
+  take(request: Request): void {
+    this.#gateway.dispatcher.commands(this.#connection, [request]);
+    this.#slave.say();
+  }
+
+  #connect(): DispatcherClient['connection'] {
+    const { connection } = new DispatcherClient(this.#gateway.dispatcher);
+    const answerRaw = (bytes: Buffer): void => void this.replies.push(bytes.toString('latin1', 0, 100));
+    const answer = (reply: Reply): void => answerRaw(encodeReply(reply, connection.protocol));
+    const pushes = { push: nothing, pushFirst: nothing, pushBefore: nothing };
+    return Object.assign(connection, pushes, {
+      reply: answer,
+      replyRaw: answerRaw,
+      defer: () => ({ answer, answerRaw }),
+    });
+  }
+
+  #perform(effects: readonly Effect[]): readonly Effect[] {
+    const { bench, commands } = this.#slave;
+    for (const effect of effects) {
+      if (effect.kind === 'news') commands.news(effect.changes);
+      if (effect.kind === 'answer') commands.data.answer(effect.answers);
+    }
+    for (const effect of effects)
+      if (effect.kind === 'commit' && effect.store === 'log') bench.feed({ kind: 'durable', store: 'log' });
+    return effects;
+  }
+
+  #host(): GatewayHost {
+    const events = { changed: nothing, missed: nothing, wake: nothing, blockedKeys: () => [] };
+    return {
+      relay: new ChangeFeed({ send: nothing, after: nothing }, events, 'gateway'),
+      feed: nothing,
+      admin: nothing,
+      address: () => ({ host: 'gateway', port: 1, peerPort: 2 }),
+      clusterReply: undefined,
+      changeLibraries: (_, __, then) => then(undefined),
+      changeUsers: (_, request, then) => {
+        const { accounts } = this.#gateway.dispatcher;
+        if (request.kind === 'set' || request.kind === 'delete') {
+          const users = changedUsers(accounts.users, request);
+          invariant(!(users instanceof Mistake), 'the gateway has checked the change');
+          accounts.replace(usersFrom(linesOf(users)));
+        }
+        then(undefined);
+      },
+    };
+  }
+}
+
+const NOW = { now: instant(0), wall: stamp(WALL_AT_START) };

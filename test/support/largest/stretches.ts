@@ -1,0 +1,75 @@
+/**
+ * Measures the processor time between two calls of `noteProgress`, so what else the machine does makes no difference. Pauses of the
+ * garbage collector do not count: the watchdog allows for them (B1).
+ */
+import { type PerformanceEntry, PerformanceObserver } from 'node:perf_hooks';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
+import { noteProgressIn, PROGRESS_CELLS, progressIn } from '../../../src/common/progress.ts';
+
+export interface Stretches {
+  readonly longestMs: number;
+  readonly totalMs: number;
+  /** What the size of the commands has been allowed. */
+  readonly allowanceMs: number;
+  /** The calls that ended the longest one. */
+  readonly stack: string;
+}
+
+interface Stretch {
+  /** By the wall clock. */
+  readonly from: number;
+  readonly to: number;
+  readonly processorMs: number;
+  readonly end: Error;
+}
+
+/** Asking for the processor time is a call of the system, so shorter stretches are measured together. */
+const LOOK_MS = 2;
+
+function processorMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1_000;
+}
+
+/** `cells` stand in for the shared ones, and get a count that hears of each call. */
+function stretchesIn(work: () => void, cells: Uint32Array): readonly Stretch[] {
+  const stretches: Stretch[] = [];
+  let [from, fromMs] = [performance.now(), processorMs()];
+  const look = (): void => {
+    stretches.push({ from, to: performance.now(), processorMs: processorMs() - fromMs, end: new Error() });
+    [from, fromMs] = [performance.now(), processorMs()];
+  };
+  const noted = (): void => (performance.now() - from > LOOK_MS ? look() : undefined);
+  noteProgressIn(Object.defineProperty(cells, 0, { get: () => 0, set: noted }));
+  try {
+    work();
+    look();
+  } finally {
+    noteProgressIn(new Uint32Array(PROGRESS_CELLS));
+  }
+  return stretches;
+}
+
+/** The processor time includes the collector's threads, and the wall clock the time of other programs. So the lesser counts. */
+function ownMsOf({ from, to, processorMs: spentMs }: Stretch, pauses: readonly PerformanceEntry[]): number {
+  const within = pauses.filter(({ startTime }) => startTime >= from && startTime < to);
+  const pausedMs = within.reduce((sum, { duration }) => sum + duration, 0);
+  return Math.min(spentMs, to - from - pausedMs);
+}
+
+export async function stretchesOf(work: () => void): Promise<Stretches> {
+  const pauses: PerformanceEntry[] = [];
+  const observer = new PerformanceObserver((list) => pauses.push(...list.getEntries()));
+  observer.observe({ entryTypes: ['gc'] });
+  const cells = {} as Uint32Array; // Only its elements are used.
+  const stretches = stretchesIn(work, cells);
+  await nextTurn();
+  pauses.push(...observer.takeRecords());
+  observer.disconnect();
+  const times = stretches.map((stretch) => ownMsOf(stretch, pauses));
+  const longestMs = Math.max(...times);
+  const totalMs = times.reduce((sum, ms) => sum + ms, 0);
+  const { allowanceMs } = progressIn(cells);
+  return { longestMs, totalMs, allowanceMs, stack: stretches[times.indexOf(longestMs)]?.end.stack ?? '' };
+}
