@@ -82,6 +82,10 @@ const FEATURE_VERSIONS = {
   unwatch: 9,
   /** After XNACK, a pending id of a stream has no consumer. */
   'nacked-entries': 9,
+  /** ACL SETUSER limits users to databases. Earlier servers let such a user run nothing. */
+  'database-rules': 9,
+  /** Owners do the steps of MIGRATE, and HELLO names the cluster, so that none migrates to itself. */
+  migrate: 9,
   /** Blocked clients wait at the owner. */
   waiters: 9,
   /** A set that Redis would keep as a hash table says so in its record. */

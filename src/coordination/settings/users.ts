@@ -1,6 +1,7 @@
 /** The cluster's users: how an order, or the servers' configurations, change them (S1, S4). */
 import { changedUsers, type UsersChange } from '../../redis/users/change.ts';
 import { Mistake } from '../../redis/users/rules.ts';
+import type { Users } from '../../redis/users/users.ts';
 import { supports } from '../../common/feature-version.ts';
 import { note, noteSeldom, type State } from '../state.ts';
 import type { Shared } from '../membership/order.ts';
@@ -29,8 +30,15 @@ export function withUsers(
   )
     return tooEarly('selectors need');
   const changed = changedUsers(shared.all, change);
-  return changed instanceof Mistake ? changed.text : { ...shared, all: changed };
+  if (changed instanceof Mistake) return changed.text;
+  if (namesDatabases(changed, change) && !supports(view, 'database-rules'))
+    return tooEarly('rules about databases need');
+  return { ...shared, all: changed };
 }
+
+const namesDatabases = (users: Users, change: UsersChange): boolean =>
+  change.kind === 'set' &&
+  users.get(change.name)?.grants.some(({ databases }) => databases !== undefined) === true;
 
 /** Notes a client's change in the record of the configurations. ACL LOAD ends all earlier ones. */
 export function withDeclarers({ users }: State, changed: Shared, { kind }: UsersChange): Shared {

@@ -19,6 +19,7 @@ import { hasLargeValue, tooLargeYet } from './large-values.ts';
 import { COSTLY_BYTES_MAX, KEY_BYTES_MAX, PAYLOAD_BYTES_MAX, VALUE_BYTES_MAX, WORD_BYTES } from './limits.ts';
 import { commandOf, type CommandSpec, specIn, subcommandOf } from './registry.ts';
 import { destinationIn } from '../types/generic/sort-options.ts';
+import { firstMigratedIn, KEY_AT } from '../migrate/options.ts';
 import { firstStreamIn } from '../types/stream/read-options.ts';
 import { isWord } from './parse/word.ts';
 
@@ -117,13 +118,17 @@ export function foundBy(search: KeySearch, args: readonly Buffer[]): readonly Bu
 
 /** 0 if there is none. */
 function startOf({ word, from }: KeySearch, args: readonly Buffer[]): number {
-  if (word === undefined) return from;
+  if (word === undefined) return from === KEY_AT && isLeftEmpty(args) ? 0 : from;
   const wanted = word.toLowerCase();
   if (wanted === 'streams') return firstStreamIn(args);
   if (STORE_WORDS.includes(wanted)) return storedAt(wanted, from, args);
-  if (from > 0) return 1 + args.findIndex((arg, place) => place >= from && isWord(arg, wanted));
-  return 1 + args.findLastIndex((arg, place) => place <= args.length + from && isWord(arg, wanted));
+  if (wanted === 'keys') return firstMigratedIn(args);
+  return 1 + args.findIndex((arg, place) => place >= from && isWord(arg, wanted));
 }
+
+/** With KEYS, the place for the one key of a MIGRATE is empty. */
+const isLeftEmpty = (args: readonly Buffer[]): boolean =>
+  args[KEY_AT]?.length === 0 && isWord(args[0] ?? EMPTY, 'migrate') && firstMigratedIn(args) > 0;
 
 const STORE_WORDS = ['store', 'storedist'];
 

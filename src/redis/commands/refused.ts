@@ -8,7 +8,7 @@
 /** The names, with `|` before a subcommand, and the advice for them. */
 const GROUPS: readonly (readonly [names: string, advice: string])[] = [
   [
-    'psync migrate restore-asking client|import-source',
+    'psync client|import-source',
     'Piazza does not replicate with Redis: copy data with piazza-client backup and restore, or move-in and move-out',
   ],
   [

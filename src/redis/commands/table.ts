@@ -1,5 +1,6 @@
 /** All commands of Piazza. Each has a row in the file of its family. */
 import { blockingPops } from '../blocking/pops.ts';
+import { migrateRow } from '../migrate/steps.ts';
 import type { Row } from './row.ts';
 import { cluster } from './rows/cluster.ts';
 import { connection } from './rows/connection.ts';
@@ -29,6 +30,7 @@ export const table: readonly Row[] = [
   ...hyperLogLogCommands,
   ...blockingPops,
   ...genericCommands,
+  migrateRow,
   ...transactions,
   ...pubsub,
   ...connection,

@@ -290,7 +290,7 @@ export class WriteSet implements Data, ReadView {
     this.stray();
     const { user } = this;
     const database = this.databaseMap.stored(this.database);
-    const isVisible = (name: Key): boolean => user === undefined || maySee(user, name);
+    const isVisible = (name: Key): boolean => user === undefined || maySee(user, name, this.database);
     return { committed, changed, writtenFrom, database, isVisible, isLate: this.timer() };
   }
 

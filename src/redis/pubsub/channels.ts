@@ -19,12 +19,14 @@ import { KeyMap } from '../../common/util/key-map.ts';
 import { TextSet } from '../../common/util/text-set.ts';
 import { encodeReply } from '../protocol/writer.ts';
 import { matchesExactly } from '../commands/glob.ts';
+import { mayHearOf, type User } from '../users/rights.ts';
 import { PatternMap } from './pattern-map.ts';
 
 export type Listening = 'channel' | 'pattern' | 'shard';
 
 export interface Listener {
   protocol: 2 | 3;
+  user: User | undefined;
   subscriptions: number;
   /**
    * Sends bytes that answer no command, after all answers so far, including those that are still to come. They must be
@@ -183,22 +185,34 @@ export class Channels<L extends Listener = Listener> {
   deliver({ isShard, channel, payload }: Message, literalMin = 0): number {
     const name = channel.toString('latin1');
     if (isShard) return send(this.#listeners.shard.get(name), ['smessage', channel, payload]);
-    let count = send(this.#listeners.channel.get(name), ['message', channel, payload]);
+    const database = databaseToldIn(name);
+    let count = send(this.#listeners.channel.get(name), ['message', channel, payload], database);
     for (const [pattern, listeners] of this.#listeners.pattern.matching(name, literalMin))
-      count += send(listeners, ['pmessage', Buffer.from(pattern, 'latin1'), channel, payload]);
+      count += send(listeners, ['pmessage', Buffer.from(pattern, 'latin1'), channel, payload], database);
     return count;
   }
 }
 
+const NOTIFICATION = /^__key(?:space|event)@(\d+)__:/;
+
+/** Undefined unless this is a channel for changes of keys. */
+function databaseToldIn(channel: string): number | undefined {
+  const digits = channel.startsWith('__key') ? NOTIFICATION.exec(channel)?.[1] : undefined;
+  return digits === undefined ? undefined : Number(digits);
+}
+
+/** What tells of a `database` goes only to users who have it. */
 function send(
   listeners: ReadonlySet<Listener> | undefined,
   [word, ...parts]: readonly [string, ...Buffer[]],
+  database?: number,
 ): number {
   if (listeners === undefined) return 0;
   const push = new Push([Buffer.from(word), ...parts]);
   const encoded: Partial<Record<2 | 3, Buffer>> = {};
   for (const listener of listeners) {
-    const { protocol } = listener;
+    const { protocol, user } = listener;
+    if (database !== undefined && user !== undefined && !mayHearOf(user, database)) continue;
     listener.push((encoded[protocol] ??= encodeReply(push, protocol)));
   }
   return listeners.size;

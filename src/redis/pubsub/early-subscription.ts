@@ -27,6 +27,10 @@ export class EarlySubscription implements Subscriber {
     this.protocol = protocol;
   }
 
+  get user(): Subscriber['user'] {
+    return this.#client.user;
+  }
+
   push(bytes: Buffer): void {
     this.#bytes += bytes.length;
     if (this.#bytes > BYTES_MAX) this.closeAfterReplies();

@@ -8,7 +8,7 @@ import { joined } from '../../common/util/slices.ts';
 import { Arrivals, type Reading } from './arrivals.ts';
 import { Crc64 } from './crc64.ts';
 import { DumpError } from './dump-error.ts';
-import { type Format, formatOf, isLater, VERSIONS } from './opening.ts';
+import { type Family, type Format, formatOf, isLater, VERSIONS } from './opening.ts';
 import { lengthOf } from './plain.ts';
 import { PACKED } from './strings.ts';
 import { formatFor, putValue, typeNumberOf, type Value, valueBytesMax } from './value-writer.ts';
@@ -21,9 +21,13 @@ const VERSION_BYTES = 2;
 const CHECKSUM_BYTES = 8;
 const FOOTER_BYTES = VERSION_BYTES + CHECKSUM_BYTES;
 
-export function payloadOf(value: Value): Buffer {
-  const bytes = roomFor(1 + valueBytesMax(value) + FOOTER_BYTES);
-  return sealed(bytes, putValue(bytes, bytes.writeUInt8(typeNumberOf(value)), value), formatFor(value));
+export function payloadOf(value: Value, family?: Family): Buffer {
+  const bytes = roomFor(1 + valueBytesMax(value, family) + FOOTER_BYTES);
+  return sealed(
+    bytes,
+    putValue(bytes, bytes.writeUInt8(typeNumberOf(value, family)), value, family),
+    formatFor(value, family),
+  );
 }
 
 /** Of a string of this length, which is compressed with LZF. */

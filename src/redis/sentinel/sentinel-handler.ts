@@ -100,7 +100,10 @@ export class SentinelHandler {
     const { clock, accounts } = options;
     this.accounts = accounts;
     this.#options = options;
-    this.#aclGuard = new AclGuard(accounts, new DatasetState(), clock, (session) => this.standingOf(session));
+    this.#aclGuard = new AclGuard(accounts, new DatasetState(), clock, {
+      standingOf: (session) => this.standingOf(session),
+      databases: undefined,
+    });
     this.#subscribers = new Subscribers({
       nowMs: () => clock.wall(),
       after: (ms, then) => clock.after(ms, then),

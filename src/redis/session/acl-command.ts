@@ -3,10 +3,11 @@
  * (`coordination/settings/users.ts`).
  */
 import type { Accounts } from '../users/accounts.ts';
-import { type Denial, denialOf, denialOfAbsent } from '../users/permission.ts';
+import { denialOf, denialOfAbsent, denialText } from '../users/permission.ts';
+import type { Place } from '../users/databases.ts';
 import { CATEGORIES, powersIn } from '../users/powers.ts';
 import type { Selector, User } from '../users/rights.ts';
-import { patternText, shownLine } from '../users/user.ts';
+import { databasesText, patternText, shownLine } from '../users/user.ts';
 import { linesOf } from '../users/users.ts';
 import { checkCommand } from '../commands/check.ts';
 import { echoing, notAnInteger, textOf } from '../commands/errors.ts';
@@ -33,7 +34,7 @@ const subcommands: Readonly<Record<string, SessionCommand>> = {
   cat: ([, , name]) => categories(name),
   genpass: ([, , bits], _, { accounts }) => newPassword(bits, accounts),
   log: (args, _, { accounts, nowMs }) => accounts.log.answer(args, nowMs),
-  dryrun: (args, _, { accounts }) => dryRun(accounts, args),
+  dryrun: (args, { database }, { accounts, databases }) => dryRun(accounts, args, { database, databases }),
   help: () => help,
 };
 
@@ -57,11 +58,22 @@ const described = (user: User): Reply =>
     ['selectors', user.selectors.map((selector) => new Pairs(fieldsOf(selector)))],
   ]);
 
-const fieldsOf = ({ commands, keys, channels }: Selector): readonly (readonly [string, Reply])[] => [
+const fieldsOf = ({
+  commands,
+  keys,
+  channels,
+  databases,
+}: Selector): readonly (readonly [string, Reply])[] => [
   ['commands', bytesOf(commands.join(' '))],
   ['keys', bytesOf(keys.map(patternText).join(' '))],
   ['channels', bytesOf(channels.map((glob) => `&${glob}`).join(' '))],
+  ['databases', bytesOf(databasesShown(databases))],
 ];
+
+function databasesShown(databases: Selector['databases']): string {
+  if (databases === undefined) return 'alldbs';
+  return databases.length === 0 ? '' : databasesText(databases);
+}
 
 function categories(name: Buffer | undefined): Reply {
   if (name === undefined) return CATEGORIES.map(bytesOf);
@@ -82,7 +94,7 @@ const badBits = new Failure(
 );
 
 /** `ACL DRYRUN user command [argument …]` */
-function dryRun({ users, names }: Accounts, [, , name, ...given]: readonly Buffer[]): Reply {
+function dryRun({ users, names }: Accounts, [, , name, ...given]: readonly Buffer[], place: Place): Reply {
   const user = users.get(nameIn(name));
   if (user === undefined) return echoing(`ERR User '${textOf(name)}' not found`);
   const notFound = echoing(`ERR Command '${textOf(given[0])}' not found`);
@@ -90,14 +102,11 @@ function dryRun({ users, names }: Accounts, [, , name, ...given]: readonly Buffe
   if (words === undefined) return notFound;
   const checked = checkCommand(words);
   const isKnown = !(checked instanceof Failure);
-  const denial = isKnown ? denialOf(user, checked.spec, words) : denialOfAbsent(user, words);
-  if (denial !== undefined) return bytesOf(`This user has no permissions to ${whatOf(denial)}`);
+  const denial = isKnown ? denialOf(user, checked.spec, words, place) : denialOfAbsent(user, words);
+  if (denial !== undefined) return bytesOf(denialText(user.name, denial, true));
   if (isKnown) return OK;
   return checked.text.startsWith('ERR unknown') ? notFound : checked;
 }
-
-const whatOf = ({ reason, object }: Denial): string =>
-  reason === 'command' ? `run the '${object}' command` : `access the '${object}' ${reason}`;
 
 /** The words after `ACL` that change users, and so go to the coordination server. */
 const CHANGES: ReadonlySet<string> = new Set(['setuser', 'deluser', 'load', 'save']);

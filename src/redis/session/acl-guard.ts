@@ -4,20 +4,23 @@
  */
 import { piazzaSubcommandOf } from '../commands/piazza/subcommands.ts';
 import type { Accounts } from '../users/accounts.ts';
+import type { Place } from '../users/databases.ts';
 import type { User } from '../users/rights.ts';
 import { SERVER } from '../users/user.ts';
 import { type Denial, denialOfAbsent, denialOfOurs } from '../users/permission.ts';
 import { hostIn } from '../../common/address.ts';
 import { carriedBy } from '../commands/piazza/carried.ts';
 import { checkCommand } from '../commands/check.ts';
+import { databaseFrom } from '../commands/database.ts';
 import { type CommandSpec, specIn } from '../commands/registry.ts';
 import { isWord } from '../commands/parse/word.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { Failure } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
 import { readOnlyDuring } from '../../common/move.ts';
 import { describe } from './client/client-line.ts';
 import type { Pausable } from './client/client-pause.ts';
-import type { Session, Standing } from './session.ts';
+import type { Session, SessionDeps } from './session.ts';
 import type { Transaction } from './transactions/transaction.ts';
 import type { DatasetState } from './dataset-state.ts';
 
@@ -26,26 +29,23 @@ interface GuardedClient {
   readonly transaction: Transaction;
 }
 
+type Server = Pick<SessionDeps, 'standingOf' | 'databases'>;
+
 const loading = new Failure('LOADING Redis is loading the dataset in memory');
 
 export class AclGuard {
   readonly #accounts: Accounts;
   readonly #dataset: DatasetState;
   readonly #clock: Clock;
-  readonly #standingOf: (session: Session) => Standing;
+  readonly #server: Server;
   /** Connections whose next log-in has waited, or is waiting. */
   readonly #braked = new Set<Session>();
 
-  constructor(
-    accounts: Accounts,
-    dataset: DatasetState,
-    clock: Clock,
-    standingOf: (session: Session) => Standing,
-  ) {
+  constructor(accounts: Accounts, dataset: DatasetState, clock: Clock, server: Server) {
     this.#accounts = accounts;
     this.#dataset = dataset;
     this.#clock = clock;
-    this.#standingOf = standingOf;
+    this.#server = server;
   }
 
   /** Whether the command is a log-in that has to wait. If so, it is held back. */
@@ -73,17 +73,43 @@ export class AclGuard {
     this.#braked.delete(connection);
   }
 
-  /** The error if the client's user may not run this command. */
-  denialOf(client: GuardedClient, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
+  /** The error if the client's user may not run this command. `database`: where it runs, if that is not where the client's next one does. */
+  denialOf(
+    client: GuardedClient,
+    spec: CommandSpec,
+    args: readonly Buffer[],
+    database?: number,
+  ): Failure | undefined {
     const { connection } = client;
     if (connection.user?.mayDoAll === true) return undefined;
-    return this.#errorFor(client, this.#accounts.denialOf(connection, spec, args));
+    return this.#errorFor(
+      client,
+      this.#accounts.denialOf(connection, spec, args, this.#placeOf(client, database)),
+    );
+  }
+
+  #placeOf(client: GuardedClient, database = this.#nextDatabaseOf(client)): Place {
+    return { database, databases: this.#server.databases };
+  }
+
+  /** In a transaction, a SELECT that is queued counts already. */
+  #nextDatabaseOf({ connection, transaction }: GuardedClient): number {
+    const last = transaction.queued.at(-1);
+    const before = last?.database ?? connection.database;
+    if (last?.spec.name !== 'select') return before;
+    const selected = databaseFrom(last.args[1] ?? EMPTY, this.#server.databases);
+    return selected instanceof Failure ? before : selected;
   }
 
   /** The same, or the error if no client may run it now. */
-  refusalOf(client: GuardedClient, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
+  refusalOf(
+    client: GuardedClient,
+    spec: CommandSpec,
+    args: readonly Buffer[],
+    database?: number,
+  ): Failure | undefined {
     const { user } = client.connection;
-    const denial = this.denialOf(client, spec, args);
+    const denial = this.denialOf(client, spec, args, database);
     if (denial !== undefined) return denial;
     const { isLoading, move } = this.#dataset;
     if ((!isLoading && move === undefined) || user === SERVER) return undefined;
@@ -95,7 +121,11 @@ export class AclGuard {
   /** Spoils the client's transaction if it has a command that would not be queued now. */
   reviewQueued(client: GuardedClient): void {
     const { transaction } = client;
-    if (transaction.queued.some(({ spec, args }) => this.refusalOf(client, spec, args) !== undefined))
+    if (
+      transaction.queued.some(
+        ({ spec, args, database = 0 }) => this.refusalOf(client, spec, args, database) !== undefined,
+      )
+    )
       transaction.spoil();
   }
 
@@ -114,7 +144,10 @@ export class AclGuard {
     if (user === undefined) return this.#accounts.whyNobody();
     const carried = carriedBy(word, args);
     if (carried === undefined)
-      return this.#errorFor(client, denialOfOurs(user, `piazza|${word.toString('latin1').toLowerCase()}`));
+      return this.#errorFor(
+        client,
+        denialOfOurs(user, `piazza|${word.toString('latin1').toLowerCase()}`, this.#placeOf(client)),
+      );
     const checked = checkCommand(carried);
     // What is wrong with it is said where it is run.
     return checked instanceof Failure ? undefined : this.refusalOf(client, checked.spec, carried);
@@ -129,7 +162,7 @@ export class AclGuard {
     return this.#accounts.refuse(denial, {
       context: transaction.isOpen ? 'multi' : 'toplevel',
       user: connection.user?.name ?? '',
-      client: describe(connection, this.#standingOf(connection), nowMs),
+      client: describe(connection, this.#server.standingOf(connection), nowMs),
       nowMs,
     });
   }

@@ -28,6 +28,7 @@ import { ScanBook } from '../commands/scan-book.ts';
 import { DATABASES_MAX } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
+import { Migrations } from '../migrate/migrations.ts';
 import type { Request } from '../protocol/request.ts';
 import { AcceptedLink, isMeshGreeting, notThatServer } from '../pubsub/accepted-link.ts';
 import { pubsubAlone } from '../pubsub/alone.ts';
@@ -94,6 +95,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   readonly #others: OtherClients | undefined;
   readonly #monitorFeed: MonitorFeed;
   readonly #scriptCalls: ScriptCalls;
+  readonly #migrations: Migrations<C> | undefined;
   #commands = 0;
 
   readonly #piazza: Record<NameAt<'session'>, (client: C, args: readonly Buffer[]) => void> = {
@@ -116,7 +118,8 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     this.#role = role;
     this.#options = options;
     this.scanBook = new ScanBook(1 + Math.floor(random() * 2 ** 31));
-    this.#aclGuard = new AclGuard(accounts, dataset, clock, (session) => this.standingOf(session));
+    this.#aclGuard = new AclGuard(accounts, dataset, clock, this);
+    this.#migrations = options.migrating && new Migrations(role, { clock, ...options.migrating });
     this.pause = new ClientPause(clock, scripts);
     this.#resting = new RestingClients(scripts.rest, clock);
     this.pubsub = options.pubsub ?? pubsubAlone(clock);
@@ -172,6 +175,10 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     return this.#role.databases();
   }
 
+  get clusterId(): string | undefined {
+    return this.#options.migrating?.clusterId();
+  }
+
   get standalone(): Standalone | undefined {
     return this.#role.standalone?.();
   }
@@ -222,7 +229,8 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     args: readonly Buffer[],
     ring: Listed,
   ): ScatterGather | Failure | undefined {
-    const isVisible = user === undefined || user.mayDoAll ? undefined : (key: string) => maySee(user, key);
+    const isVisible =
+      user === undefined || user.mayDoAll ? undefined : (key: string) => maySee(user, key, database);
     return scatterGatherOf(name, args, {
       database,
       isVisible,
@@ -333,6 +341,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     this.#others?.own.redirects.closed(connection);
     this.#resting.forget(connection);
     this.#aclGuard.forget(connection);
+    this.#migrations?.forget(connection);
     this.#clients.delete(connection.id);
     if (client !== undefined) this.#role.closed(client);
   }
@@ -452,15 +461,17 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     const { args } = request;
     // The clients of a gateway are blocked there.
     if (spec.blocks !== undefined && !client.isServer && this.#blocks(client, spec, args)) return;
+    if (this.#migrations?.takes(client, spec, args) === true) return;
     if (isKeyless(spec, args)) this.#settle(client, { spec, args });
     else this.#role.onKeys(client, spec, request);
   }
 
   #blocks(client: C, spec: CommandSpec, args: readonly Buffer[]): boolean {
+    const { database } = client.connection;
     const denial = (kept: readonly Buffer[]): Failure | undefined =>
       this.dataset.isLoading
-        ? this.#aclGuard.refusalOf(client, spec, kept)
-        : this.#aclGuard.denialOf(client, spec, kept);
+        ? this.#aclGuard.refusalOf(client, spec, kept, database)
+        : this.#aclGuard.denialOf(client, spec, kept, database);
     return block(client, { spec, args, denial }, this.blocked, this.#role);
   }
 

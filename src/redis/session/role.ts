@@ -4,6 +4,7 @@ import type { Failure, Reply } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
 import type { WaveLimits } from '../../common/wave.ts';
 import type { CommandSpec } from '../commands/registry.ts';
+import type { Migrating } from '../migrate/migrations.ts';
 import type { Diversion } from '../protocol/diversion.ts';
 import type { Request } from '../protocol/request.ts';
 import type { AcceptedLink, LinkConnection } from '../pubsub/accepted-link.ts';
@@ -130,6 +131,8 @@ export interface DispatcherOptions extends Pick<Stoppable, 'shutDown' | 'saving'
   readonly sentinel?: Sentinel | undefined;
   /** Answers the SYNC of `redis-cli --rdb`. Left out where no backup can be made. */
   readonly sendRdb?: ((connection: DispatcherConnection) => void) | undefined;
+  /** Left out where MIGRATE can reach no other server. */
+  readonly migrating?: Migrating | undefined;
   /** Returns a random number, 0 ≤ x < 1. */
   readonly random: () => number;
   /**

@@ -182,6 +182,7 @@ const greeting = (session: Session, deps: SessionDeps): Reply =>
     ['modules', []],
     ...zoneField(deps.settings),
     ['piazza_version', Buffer.from(deps.version)],
+    ...(deps.clusterId === undefined ? [] : [['piazza_cluster', Buffer.from(deps.clusterId)] as const]),
   ]);
 
 export const info = (

@@ -99,6 +99,8 @@ export interface SessionDeps {
   readonly nowMs: number;
   /** How many databases there are; undefined if that is not known yet. */
   readonly databases: number | undefined;
+  /** Undefined before the server has joined. */
+  readonly clusterId?: string | undefined;
   /** Undefined: it is a node of a cluster. */
   readonly standalone: Standalone | undefined;
   /** The sections of INFO, in order, as this process sees them. They are only computed when a client asks. */

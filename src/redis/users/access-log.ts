@@ -10,7 +10,7 @@ import { NumberedLog, type LogEntry } from '../session/info/numbered-log.ts';
 import { Double, OK, Pairs, type Reply } from '../../common/reply.ts';
 
 export interface Refused {
-  readonly reason: 'command' | 'key' | 'channel' | 'auth';
+  readonly reason: 'command' | 'key' | 'channel' | 'database' | 'auth';
   readonly context: 'toplevel' | 'multi' | 'lua';
   /** The command, key or channel. Characters are bytes. */
   readonly object: string;

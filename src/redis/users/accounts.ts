@@ -9,11 +9,13 @@
  */
 import { hostIn, isLocal } from '../../common/address.ts';
 import { CommandNames, type Renames } from '../commands/command-names.ts';
+import { echoing, textOf } from '../commands/errors.ts';
 import type { CommandSpec } from '../commands/registry.ts';
 import { quoted } from '../../common/text/quoted.ts';
 import { Failure } from '../../common/reply.ts';
 import { AccessLog, type Refused } from './access-log.ts';
-import { type Denial, denialOf, refusalOfPatterns } from './permission.ts';
+import { type Denial, denialOf, denialText, refusalOfPatterns } from './permission.ts';
+import type { Place } from './databases.ts';
 import { LoginBrake } from './login-brake.ts';
 import type { Hash } from './rules.ts';
 import type { User } from './rights.ts';
@@ -201,8 +203,14 @@ export class Accounts {
   }
 
   /** Undefined if this client may run the command. */
-  denialOf({ user }: AclClient, spec: CommandSpec, args: readonly Buffer[]): Denial | Failure | undefined {
-    if (user !== undefined) return denialOf(user, spec, args) ?? refusalOfPatterns(user, spec, args);
+  denialOf(
+    { user }: AclClient,
+    spec: CommandSpec,
+    args: readonly Buffer[],
+    place: Place,
+  ): Denial | Failure | undefined {
+    if (user !== undefined)
+      return denialOf(user, spec, args, place) ?? refusalOfPatterns(user, spec, args, place);
     return spec.flags.includes('no_auth') ? undefined : this.whyNobody();
   }
 
@@ -210,9 +218,9 @@ export class Accounts {
   refuse({ reason, object }: Denial, refused: Omit<Refused, 'reason' | 'object'>): Failure {
     if (!this.#isKnown) return notJoined;
     this.log.note({ ...refused, reason, object });
-    const what =
-      reason === 'command' ? `run the '${object}' command` : `access one of the ${reason}s used as arguments`;
-    return new Failure(`NOPERM this user has no permissions to ${what}`);
+    return echoing(
+      `NOPERM ${denialText(textOf(Buffer.from(refused.user, 'latin1')), { reason, object }, false)}`,
+    );
   }
 }
 

@@ -9,8 +9,10 @@ export class SelectorDraft {
   #keys = new KeyMap<KeyPattern, string>();
   #channels = new KeyMap<string, string>();
   commands: CommandRulesDraft;
+  databases: Selector['databases'];
 
-  constructor({ keys, channels, commands }: Selector) {
+  constructor({ keys, channels, commands, databases }: Selector) {
+    this.databases = databases;
     this.setKeys(keys);
     this.setChannels(channels);
     this.commands = new CommandRulesDraft(commands);
@@ -26,7 +28,12 @@ export class SelectorDraft {
   }
 
   get selector(): Selector {
-    return { keys: this.#keys.list(), channels: this.#channels.list(), commands: this.commands.rules };
+    return {
+      keys: this.#keys.list(),
+      channels: this.#channels.list(),
+      commands: this.commands.rules,
+      databases: this.databases,
+    };
   }
 
   setKeys(patterns: readonly KeyPattern[]): undefined {

@@ -1,4 +1,4 @@
-/** Whether a user may run a command with these arguments: the command itself, its keys, and its channels. */
+/** Whether a user may run a command with these arguments: the command itself, its databases, keys and channels. */
 import { foundBy } from '../commands/check.ts';
 import type { KeySearch } from '../commands/facts.ts';
 import { matchesExactly } from '../commands/glob.ts';
@@ -9,14 +9,24 @@ import { ArgumentParser } from '../commands/parse/argument-parser.ts';
 import { isWord } from '../commands/parse/word.ts';
 import { key } from '../../common/ids.ts';
 import { Failure } from '../../common/reply.ts';
+import { followsAllKeys, hasDatabasesFor, lackingOf, type Place } from './databases.ts';
 import { isAbsent } from './powers.ts';
 import { type Grant, mayRun, mayUse, type Use, type User } from './rights.ts';
 import { hasEveryChannel, hasEveryKey } from './user.ts';
 
 export interface Denial {
-  readonly reason: 'command' | 'key' | 'channel';
-  /** The name of the command, the key or the channel. */
+  readonly reason: 'database' | 'command' | 'key' | 'channel';
+  /** The name of the command, the key or the channel; for a database, the argument that names it, or else the command. */
   readonly object: string;
+}
+
+/** In the words of Valkey. Only with `isVerbose` does it name a key, a channel or a database. */
+export function denialText(userName: string, { reason, object }: Denial, isVerbose: boolean): string {
+  const start = `User ${userName} has no permissions to`;
+  if (reason === 'command') return `${start} run the '${object}' command`;
+  if (reason === 'database')
+    return isVerbose ? `${start} access database ${object}` : 'No permissions to access database';
+  return isVerbose ? `${start} access the '${object}' ${reason}` : `No permissions to access a ${reason}`;
 }
 
 /** Commands that show or delete keys without naming them. Whoever may use only some keys may not run them. */
@@ -29,27 +39,43 @@ const ON_ALL_KEYS: ReadonlySet<string> = new Set([
 ]);
 
 /** `args` begins with the command's name and has passed `checkCommand`. */
-export function denialOf(user: User, spec: CommandSpec, args: readonly Buffer[]): Denial | undefined {
+export function denialOf(
+  user: User,
+  spec: CommandSpec,
+  args: readonly Buffer[],
+  place: Place,
+): Denial | undefined {
   if (user.mayDoAll) return undefined;
   let nearest: Denial | undefined;
   for (const grant of user.grants) {
-    const denial = denialBy(grant, spec, args);
+    const denial = denialBy(grant, spec, args, place);
     if (denial === undefined) return undefined;
     if (nearest === undefined || isNearer(denial, nearest, args)) nearest = denial;
   }
   return nearest;
 }
 
-function denialBy(grant: Grant, spec: CommandSpec, args: readonly Buffer[]): Denial | undefined {
+function denialBy(
+  grant: Grant,
+  spec: CommandSpec,
+  args: readonly Buffer[],
+  place: Place,
+): Denial | undefined {
+  const lacking = lackingOf(grant, spec, args, place);
+  if (lacking !== undefined) return { reason: 'database', object: lacking };
   const name = nameOf(spec, args);
   if (!spec.flags.includes('no_auth') && !isAllowed(grant, name, args))
     return { reason: 'command', object: name };
   return denialOfKeys(grant, spec, args, name) ?? denialOfChannels(grant, spec, args);
 }
 
+/** In the order in which they are checked. */
+const REASONS: readonly Denial['reason'][] = ['database', 'command', 'key', 'channel'];
+
 /** As in Redis, the selector that has got furthest gives the reason. */
 function isNearer(denial: Denial, other: Denial, args: readonly Buffer[]): boolean {
-  if (denial.reason === 'command' || other.reason === 'command') return denial.reason !== 'command';
+  if (denial.reason !== other.reason) return REASONS.indexOf(denial.reason) > REASONS.indexOf(other.reason);
+  if (denial.reason === 'command') return false;
   const placeOf = ({ object }: Denial): number => {
     const wanted = Buffer.from(object, 'latin1');
     return args.findIndex((arg) => arg.equals(wanted));
@@ -68,10 +94,13 @@ export function denialOfAbsent(user: User, args: readonly Buffer[]): Denial | un
 }
 
 /** The same for what Piazza adds, such as `piazza|drain`. */
-export function denialOfOurs(user: User, name: string): Denial | undefined {
+export function denialOfOurs(user: User, name: string, place: Place): Denial | undefined {
   if (!mayRun(user, name)) return { reason: 'command', object: name };
-  const isEnough = (grant: Grant): boolean => grant.allowed.has(name) && hasEveryKey(grant);
-  return ON_ALL_KEYS.has(name) && !user.grants.some(isEnough) ? { reason: 'key', object: '*' } : undefined;
+  const grants = user.grants.filter(
+    (grant) => grant.allowed.has(name) && hasDatabasesFor(grant, name, place),
+  );
+  if (grants.length === 0) return { reason: 'database', object: name };
+  return ON_ALL_KEYS.has(name) && !grants.some(hasEveryKey) ? { reason: 'key', object: '*' } : undefined;
 }
 
 /** `select|0` allows SELECT with this first argument. */
@@ -99,10 +128,6 @@ function denialOfKeys(
 }
 
 const mayReadAll = ({ keys }: Grant): boolean => keys.some(({ glob, mayRead }) => glob === '*' && mayRead);
-
-/** `CLIENT TRACKING ON BCAST` reports all keys that change, whoever has read them. */
-const followsAllKeys = (name: string, args: readonly Buffer[]): boolean =>
-  name === 'client|tracking' && args.some((word) => isWord(word, 'bcast'));
 
 /** What a command does with a key. */
 function useOf({ flags }: KeySearch, name: string, args: readonly Buffer[]): Use {
@@ -133,11 +158,12 @@ export function refusalOfPatterns(
   user: User,
   spec: CommandSpec,
   args: readonly Buffer[],
+  place: Place,
 ): Failure | undefined {
   const hasPatterns = spec.keys.some(({ from }) => from === 0);
   if (
     !hasPatterns ||
-    user.grants.some((grant) => mayReadAll(grant) && denialBy(grant, spec, args) === undefined)
+    user.grants.some((grant) => mayReadAll(grant) && denialBy(grant, spec, args, place) === undefined)
   )
     return undefined;
   const options = sortOptionsOf(args);

@@ -1,5 +1,6 @@
 /** The types of users and their rules, which say what a client may do (`user.ts`), and which keys it may use. */
 import { matchesExactly } from '../commands/glob.ts';
+import { countWhile } from '../keyspace/packed.ts';
 
 /** The first rule is `+@all` or `-@all`. */
 export type CommandRules = readonly string[];
@@ -10,12 +11,14 @@ export interface KeyPattern {
   readonly mayWrite: boolean;
 }
 
-/** Rights that count together: one selector must allow a command with all its keys and channels. */
+/** Rights that count together: one selector must allow a command with all its keys, channels and databases. */
 export interface Selector {
   readonly keys: readonly KeyPattern[];
   /** Globs. */
   readonly channels: readonly string[];
   readonly commands: CommandRules;
+  /** In rising order, each once. Undefined: all. */
+  readonly databases: readonly number[] | undefined;
 }
 
 /** A selector, ready to check commands. */
@@ -68,9 +71,20 @@ export const mayUse = (patterns: readonly KeyPattern[], key: string, { reads, wr
       (mayRead || !reads) && (mayWrite || !writes) && matchesExactly(glob, key),
   );
 
+export const hasDatabase = ({ databases }: Selector, wanted: number): boolean =>
+  databases === undefined ||
+  databases[countWhile(databases.length, (at) => (databases[at] ?? 0) < wanted)] === wanted;
+
 /** Whether SCAN and KEYS may show this key. Characters are bytes. */
-export const maySee = (user: User, key: string): boolean =>
-  user.mayDoAll || user.grants.some(({ keys }) => mayUse(keys, key, { reads: true, writes: false }));
+export const maySee = (user: User, key: string, database: number): boolean =>
+  user.mayDoAll ||
+  user.grants.some(
+    (grant) => hasDatabase(grant, database) && mayUse(grant.keys, key, { reads: true, writes: false }),
+  );
+
+/** Whether keyspace notifications may tell of this database. */
+export const mayHearOf = (user: User, database: number): boolean =>
+  user.mayDoAll || user.grants.some((grant) => hasDatabase(grant, database));
 
 /** Whether any selector allows this command, which has no keys. */
 export const mayRun = ({ grants }: User, name: string): boolean =>

@@ -8,7 +8,8 @@
  *     allkeys resetkeys           all keys; none
  *     &glob allchannels resetchannels
  *     +command -command +@category -@category allcommands nocommands
- *     (rule …) clearselectors     adds a selector with rules about keys, channels and commands; removes all
+ *     db=1,2 alldbs resetdbs      only these databases; all; none
+ *     (rule …) clearselectors     adds a selector with rules about keys, channels, commands and databases; removes all
  *     reset                       back to a new user
  *
  * The errors are those of Redis 7.0.
@@ -47,7 +48,7 @@ const needlessKeys = new Mistake(
 const needlessChannels = new Mistake(
   "Adding a pattern after the * pattern (or the 'allchannels' flag) is not valid and does not have any effect. Try 'resetchannels' to start with an empty list of channels",
 );
-const noDatabases = new Mistake('Rights to single databases are not supported: restrict keys instead');
+const noSuchDatabase = new Mistake('The provided database ID is out of range');
 const noSuchPassword = new Mistake('The password you are trying to remove from the user does not exist');
 const badHash = new Mistake(
   'The password hash must be exactly 64 characters and contain only lowercase hexadecimal characters',
@@ -65,8 +66,8 @@ const SELECTOR_SWITCHES = new Map<string, Switch<SelectorDraft>>([
   ['resetchannels', (draft) => draft.setChannels([])],
   ['allcommands', (draft) => void draft.commands.add('+@all')],
   ['nocommands', (draft) => void draft.commands.add('-@all')],
-  // Valkey 9.1 writes it into every line. Here every user has all databases.
-  ['alldbs', () => undefined],
+  ['alldbs', (draft) => void (draft.databases = undefined)],
+  ['resetdbs', (draft) => void (draft.databases = [])],
 ]);
 
 const USER_SWITCHES = new Map<string, Switch<RulesDraft>>([
@@ -162,7 +163,7 @@ export function applyToSelector(draft: SelectorDraft, word: string): Mistake | u
   noteProgress();
   const flip = SELECTOR_SWITCHES.get(word.toLowerCase());
   if (flip !== undefined) return flip(draft);
-  if (/^(db=|resetdbs$)/i.test(word)) return noDatabases;
+  if (/^db=/i.test(word)) return setDatabases(draft, word.slice('db='.length));
   const change = SELECTOR_CHANGES[word.charAt(0)];
   return change === undefined ? syntax : change(draft, word.slice(1));
 }
@@ -187,6 +188,18 @@ function addCommands({ commands }: SelectorDraft, rule: string): Mistake | undef
   return trouble && TROUBLES[trouble];
 }
 
+function setDatabases(draft: SelectorDraft, list: string): Mistake | undefined {
+  const numbers = new Set<number>();
+  for (const word of list.split(',')) {
+    noteProgress();
+    if (!/^[+-]?\d+$/.test(word)) return syntax;
+    if (Number(word) < 0 || Number(word) >= 2 ** 31) return noSuchDatabase;
+    numbers.add(Number(word));
+  }
+  draft.databases = Array.from(Int32Array.from(numbers).sort());
+  return undefined;
+}
+
 const isHash = (text: string): boolean => /^[0-9a-f]{64}$/.test(text);
 
 const removePassword = ({ passwords }: RulesDraft, hash: string): Mistake | undefined =>
@@ -194,7 +207,7 @@ const removePassword = ({ passwords }: RulesDraft, hash: string): Mistake | unde
 
 /** What follows the `%` of `%R~glob`, `%W~glob` and `%RW~glob`. */
 function patternIn(text: string): KeyPattern | undefined {
-  const [, letters = '', glob = ''] = /^(r|w|rw|wr)~(.*)$/is.exec(text) ?? [];
+  const [, letters = '', glob = ''] = /^(r|w|rw|wr)(?:~(.*))?$/is.exec(text) ?? [];
   const has = (letter: string): boolean => letters.toLowerCase().includes(letter);
   return letters === '' ? undefined : { glob, mayRead: has('r'), mayWrite: has('w') };
 }

@@ -1,6 +1,14 @@
 /** What two definitions of a user both allow. Where that cannot be said exactly in rules, the result allows less. */
 import { allowedBy, commandIn } from './command-rules.ts';
-import type { CommandRules, Grant, KeyPattern, Rules, Selector, User } from './rights.ts';
+import {
+  type CommandRules,
+  type Grant,
+  hasDatabase,
+  type KeyPattern,
+  type Rules,
+  type Selector,
+  type User,
+} from './rights.ts';
 import { powers } from './powers.ts';
 import { selectorText } from './user.ts';
 
@@ -40,6 +48,7 @@ const sharedSelector = (a: Grant, b: Grant): Selector => ({
     ...new Set(a.channels.flatMap((one) => b.channels.flatMap((other) => narrower(one, other) ?? []))),
   ],
   commands: sharedCommands(a, b),
+  databases: a.databases?.filter((database) => hasDatabase(b, database)) ?? b.databases,
 });
 
 /** The glob whose matches the other one has, too. Known only for equal ones, and for a plain prefix with a star. */

@@ -6,6 +6,9 @@
  * Users are values. They are written to the journal and sent to slaves as such lines, which never contain a password,
  * only its SHA-256. Within a selector they have tabs for blanks. So a server that knows no selectors skips each as one unknown
  * word, and does not add its rules to those of the root selector.
+ *
+ * In the same way, a rule about databases and the rules about commands behind it are one word, joined by zero bytes. A server that
+ * knows no such rule skips both, and so lets that selector run nothing.
  */
 import { ALL, allowedBy, NONE } from './command-rules.ts';
 import type { Grant, KeyPattern, Rules, Selector, User } from './rights.ts';
@@ -23,6 +26,7 @@ export const NO_RULES: Rules = {
   keys: [],
   channels: [],
   commands: NONE,
+  databases: undefined,
   selectors: [],
 };
 
@@ -34,6 +38,7 @@ export const OPEN_RULES: Rules = {
   keys: EVERY_KEY,
   channels: EVERY_CHANNEL,
   commands: ALL,
+  databases: undefined,
   selectors: [],
 };
 
@@ -41,6 +46,7 @@ export function userWith(name: string, rules: Rules): User {
   const mayDoAll =
     rules.commands.length === 1 &&
     rules.commands[0] === ALL[0] &&
+    rules.databases === undefined &&
     hasEveryKey(rules) &&
     hasEveryChannel(rules);
   const root = grantOf(rules);
@@ -48,8 +54,9 @@ export function userWith(name: string, rules: Rules): User {
   return { ...rules, name, allowed: root.allowed, grants, mayDoAll, line: lineOf(name, rules) };
 }
 
-const grantOf = ({ keys, channels, commands }: Selector): Grant => ({
+const grantOf = ({ keys, channels, commands, databases }: Selector): Grant => ({
   keys,
+  databases,
   channels,
   commands,
   allowed: allowedBy(commands),
@@ -75,13 +82,21 @@ const wordsOf = (selector: Selector): readonly string[] => [
   ...selector.keys.map(patternText),
   ...(hasEveryChannel(selector) ? [] : ['resetchannels']),
   ...selector.channels.map((glob) => `&${glob}`),
-  ...selector.commands,
+  ...commandWordsOf(selector),
 ];
+
+export const JOINER = '\0';
+
+const commandWordsOf = ({ databases, commands }: Selector): readonly string[] =>
+  databases === undefined ? commands : [[databasesText(databases), ...commands].join(JOINER)];
+
+export const databasesText = (databases: readonly number[]): string =>
+  databases.length === 0 ? 'resetdbs' : `db=${databases.join(',')}`;
 
 export const selectorText = (selector: Selector): string => `(${wordsOf(selector).join('\t')})`;
 
 /** A line as `ACL LIST` and a users file have it. */
-export const shownLine = (line: string): string => line.replaceAll('\t', ' ');
+export const shownLine = (line: string): string => line.replaceAll('\t', ' ').replaceAll(JOINER, ' ');
 
 export const patternText = ({ glob, mayRead, mayWrite }: KeyPattern): string =>
   mayRead && mayWrite ? `~${glob}` : `%${mayRead ? 'R' : 'W'}~${glob}`;

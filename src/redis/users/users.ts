@@ -21,7 +21,7 @@ import {
   WrongWord,
 } from './rules.ts';
 import type { Rules, Selector, User } from './rights.ts';
-import { DEFAULT_USER, NO_RULES, OPEN_RULES, userWith } from './user.ts';
+import { DEFAULT_USER, JOINER, NO_RULES, OPEN_RULES, userWith } from './user.ts';
 
 /** By name. The user `default` is always there. */
 export type Users = ReadonlyMap<string, User>;
@@ -130,14 +130,19 @@ function heardOf(line: string): User {
   const draft = new RulesDraft(NO_RULES);
   for (const word of words) {
     if (word.startsWith('(')) draft.selectors.push(heardSelectorOf(word));
-    else if (applyToUser(draft, word, HASHED) !== undefined) keepUnknown(draft.root, word);
+    else hear(draft, word);
   }
   return userWith(name, draft.rules);
 }
 
+function hear(draft: RulesDraft, word: string): void {
+  for (const rule of word.split(JOINER))
+    if (applyToUser(draft, rule, HASHED) !== undefined) keepUnknown(draft.root, rule);
+}
+
 function heardSelectorOf(text: string): Selector {
   const draft = new SelectorDraft(NO_RULES);
-  for (const word of wordsInSelector(text))
+  for (const word of wordsInSelector(text.replaceAll(JOINER, ' ')))
     if (applyToSelector(draft, word) !== undefined) keepUnknown(draft, word);
   return draft.selector;
 }

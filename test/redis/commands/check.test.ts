@@ -105,6 +105,7 @@ describe('keysOf', () => {
     'GEORADIUS a 0 0 1 m': 'a',
     'GEORADIUS a 0 0 1 m ASC STORE to': 'a to',
     'MIGRATE host 1 b 0 9 AUTH keys KEYS a': 'b a',
+    'MIGRATE host 1  0 9 AUTH2 keys keys KEYS a keys b': 'a keys b',
     // What patterns of SORT find are no arguments.
     'SORT a BY b_* STORE to': 'a to',
     'SORT a STORE b GET STORE STORE to': 'a to',

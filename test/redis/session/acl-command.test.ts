@@ -22,7 +22,7 @@ describe('ACL', () => {
     client.say('ACL SETUSER app +get ~a*');
     expect(client.say('ACL DRYRUN app GET a', 'ACL DRYRUN app GET b')).to.deep.equal([
       '+OK',
-      "$50 This user has no permissions to access the 'b' key",
+      "$49 User app has no permissions to access the 'b' key",
     ]);
   });
 

@@ -9,7 +9,7 @@ import { GuardedDispatcher } from '../../support/fakes/guarded-dispatcher.ts';
 
 const LOCKED = `user default on #${passwords.hash('x')} ~* &* +@all`;
 const NOAUTH = '-NOAUTH Authentication required.';
-const noperm = (name: string): string => `-NOPERM this user has no permissions to run the '${name}' command`;
+const noperm = (name: string): string => `-NOPERM User app has no permissions to run the '${name}' command`;
 
 /** Two clients: one that may do everything, and one that has logged in as `app` with these rules. */
 function scene(rules: string): Readonly<Record<'admin' | 'app', DispatcherClient>> {
@@ -104,8 +104,7 @@ describe('what a client says to PIAZZA', () => {
       'PIAZZA TRACE SET a 1': noperm('set'),
       'PIAZZA ONCE w 1 9 GET a': '+OK',
       'PIAZZA ONCE w 1 9 SET a 1': noperm('set'),
-      'PIAZZA TRACE GET b':
-        '-NOPERM this user has no permissions to access one of the keys used as arguments',
+      'PIAZZA TRACE GET b': '-NOPERM No permissions to access a key',
       'PIAZZA TRACE SORT a GET a*': '-ERR GET option of SORT denied due to insufficient ACL permissions.',
     };
     for (const [line, answer] of Object.entries(table)) expect(app.say(line), line).to.deep.equal([answer]);
@@ -211,5 +210,27 @@ describe('a client that came before the users were known', () => {
     );
     dispatcher.replace(usersFrom([LOCKED, `user app on #${passwords.hash('secret')} +@all`]));
     expect(client.say('ACL WHOAMI').join()).to.contain('app');
+  });
+});
+
+describe('a client whose user has some databases', () => {
+  const NOT_THERE = '-NOPERM No permissions to access database';
+
+  it('reaches no other by PIAZZA IN', () => {
+    const { app } = scene('~* +@all db=1');
+    expect(app.say('GET a', 'PIAZZA IN 2 GET a', 'PIAZZA IN 1 GET a')).to.deep.equal([
+      NOT_THERE,
+      NOT_THERE,
+      '+OK',
+    ]);
+  });
+
+  it('queues commands for the database that its transaction has selected', () => {
+    const { admin, app } = scene('~* +@all db=1');
+    expect(app.say('MULTI', 'SELECT 1', 'SELECT 99999', 'GET a', 'GET a').slice(1)).to.deep.equal(
+      Array(4).fill('+QUEUED'),
+    );
+    admin.say('ACL SETUSER app db=0');
+    expect(app.say('EXEC')[0]).to.match(/^-EXECABORT/);
   });
 });

@@ -144,7 +144,7 @@ const isCompared = ({ name, kind, group, subcommands, blocks }: CommandSpec): bo
   !(
     blocks !== undefined ||
     ['scripting', 'stream'].includes(group) ||
-    ['dump', 'swapdb'].includes(name) ||
+    ['dump', 'migrate', 'swapdb'].includes(name) ||
     ONLY_IN_REDIS.has(name)
   );
 

@@ -5,10 +5,14 @@ import { denialOf, denialOfOurs, refusalOfPatterns } from '../../../src/redis/us
 import { maySee } from '../../../src/redis/users/rights.ts';
 import { Mistake } from '../../../src/redis/users/rules.ts';
 import type { User } from '../../../src/redis/users/rights.ts';
-import { openUsers, withUser } from '../../../src/redis/users/users.ts';
+import { shownLine } from '../../../src/redis/users/user.ts';
+import { sharedRights } from '../../../src/redis/users/stricter.ts';
+import { openUsers, usersFrom, withUser } from '../../../src/redis/users/users.ts';
 import { checkCommand } from '../../../src/redis/commands/check.ts';
 import { invariant } from '../../../src/common/invariant.ts';
 import { Failure } from '../../../src/common/reply.ts';
+
+const FIRST = { database: 0, databases: 4 };
 
 function userOf(words: string): User {
   const users = withUser(openUsers, 'u', words.split(' '), { hash: (password) => password });
@@ -18,11 +22,11 @@ function userOf(words: string): User {
 }
 
 /** `ok`, or what the user may not use. */
-function tried(user: User, line: string): string {
+function tried(user: User, line: string, database = 0): string {
   const args = line.split(' ').map((word) => Buffer.from(word));
   const checked = checkCommand(args);
   if (checked instanceof Failure) return checked.text;
-  const denial = denialOf(user, checked.spec, args);
+  const denial = denialOf(user, checked.spec, args, { database, databases: 4 });
   return denial === undefined ? 'ok' : `${denial.reason} ${denial.object}`;
 }
 
@@ -100,7 +104,7 @@ describe('a user', () => {
       const checked = checkCommand(args);
       return checked instanceof Failure
         ? checked.text
-        : refusalOfPatterns(userOf(words), checked.spec, args)?.text;
+        : refusalOfPatterns(userOf(words), checked.spec, args, FIRST)?.text;
     };
     const denied = (option: string): string =>
       `ERR ${option} option of SORT denied due to insufficient ACL permissions.`;
@@ -115,7 +119,7 @@ describe('a user', () => {
 
   it('sees the names of keys that it may read', () => {
     const user = userOf('+@all %R~r* %W~w* ~b*');
-    expect(['r1', 'w1', 'b1', 'x'].filter((key) => maySee(user, key))).to.deep.equal(['r1', 'b1']);
+    expect(['r1', 'w1', 'b1', 'x'].filter((key) => maySee(user, key, 0))).to.deep.equal(['r1', 'b1']);
   });
 
   it('may use its channels, and patterns that are its own to the letter', () => {
@@ -135,7 +139,7 @@ describe('a user', () => {
 
   it('may say to PIAZZA what is allowed by name or by category', () => {
     const triedOurs = (words: string, name: string): string =>
-      denialOfOurs(userOf(words), `piazza|${name}`)?.reason ?? 'ok';
+      denialOfOurs(userOf(words), `piazza|${name}`, FIRST)?.reason ?? 'ok';
     expect(triedOurs('+@all -@dangerous', 'status')).to.equal('ok');
     expect(triedOurs('+@all -@dangerous', 'drain')).to.equal('command');
     expect(triedOurs('+piazza|drain', 'drain')).to.equal('ok');
@@ -147,5 +151,80 @@ describe('a user', () => {
     }
     expect(triedOurs('+@all', 'nonsense')).to.equal('command');
     expect(triedOurs('+@all ~a*', 'scan')).to.equal('key');
+  });
+});
+
+describe('a user with some databases', () => {
+  it('uses only those, whether a command names them or runs in them', () => {
+    expectAll('~* &* +@all db=1,0', {
+      'GET a': 'ok',
+      'SELECT 1': 'ok',
+      'SELECT 2': 'database 2',
+      'SELECT 4': 'ok',
+      'MOVE a 2': 'database 2',
+      'COPY db 2 DB 1': 'ok',
+      'COPY a b DB 2 DB 1': 'database 2',
+      'SWAPDB 0 1': 'ok',
+      'SWAPDB 0 3': 'database 3',
+      FLUSHDB: 'ok',
+    });
+    const user = userOf('~* &* +@all db=1');
+    for (const line of [
+      'GET a',
+      'MOVE a 1',
+      'COPY a b DB 1',
+      'DBSIZE',
+      'SCAN 0',
+      'WATCH a',
+      'EVAL x 0',
+      'FLUSHDB',
+    ])
+      expect([tried(user, line, 0).split(' ')[0], tried(user, line, 1)], line).to.deep.equal([
+        'database',
+        'ok',
+      ]);
+    for (const line of ['PING', 'SELECT 1', 'PUBLISH a b', 'SPUBLISH a b', 'MULTI'])
+      expect(tried(user, line), line).to.equal('ok');
+  });
+
+  it('needs all for what shows or deletes the keys of all', () => {
+    const [some, all] = [userOf('~* +@all db=0,1,2,4'), userOf('~* +@all db=0,1,2,3')];
+    for (const line of ['FLUSHALL', 'MONITOR', 'SYNC', 'CLIENT TRACKING ON BCAST'])
+      expect([tried(some, line).split(' ')[0], tried(all, line)], line).to.deep.equal(['database', 'ok']);
+    for (const name of ['snapshot', 'archive', 'apply', 'move'])
+      expect([some, all].map((user) => denialOfOurs(user, `piazza|${name}`, FIRST)?.reason)).to.deep.equal([
+        'database',
+        undefined,
+      ]);
+    expect(denialOfOurs(some, 'piazza|scan', { database: 3, databases: 4 })?.reason).to.equal('database');
+  });
+
+  it('has the keys of each selector in its databases only', () => {
+    const user = userOf('~* +@all db=0 (~a* +@read db=1)');
+    expect(['GET a', 'GET b', 'SET a 1'].map((line) => tried(user, line, 1))).to.deep.equal([
+      'ok',
+      'key b',
+      'command set',
+    ]);
+    expect(['a', 'b'].filter((key) => maySee(user, key, 1))).to.deep.equal(['a']);
+  });
+
+  it('is the same at other servers, and may run nothing at one that skips words about databases', () => {
+    const { line } = userOf('on ~* +@all -get db=2,1,2 (~a +get resetdbs) (~b +set)');
+    expect(shownLine(line)).to.equal(
+      'user u on ~* resetchannels db=1,2 +@all -get (~a resetchannels resetdbs -@all +get) (~b resetchannels -@all +set)',
+    );
+    expect(usersFrom([line]).get('u')?.line).to.equal(line);
+    const earlier = usersFrom([line.replaceAll(/(db=|resetdbs)[^ \t)]*/g, 'unknown')]).get('u');
+    expect(earlier?.grants.map(({ allowed }) => [...allowed])).to.deep.equal([[], [], ['set']]);
+  });
+
+  it('has those that all configurations give it', () => {
+    const shared = (a: string, b: string): unknown => sharedRights(userOf(a), userOf(b)).databases;
+    expect([shared('db=1,2', 'db=2,3'), shared('alldbs', 'db=3'), shared('db=3', 'alldbs')]).to.deep.equal([
+      [2],
+      [3],
+      [3],
+    ]);
   });
 });

@@ -56,7 +56,7 @@ describe('the words of a user’s rules', () => {
       '~* resetkeys ~a': 'off ~a resetchannels -@all',
       '%~a': 'Syntax error',
       '%X~a': 'Syntax error',
-      '%R': 'Syntax error',
+      '%R': 'off %R~ resetchannels -@all',
       '~a\tb': 'Syntax error',
     });
     expect(lineWith('~* ~a')).to.match(/^Adding a pattern after the \* pattern \(or the 'allkeys' flag\)/);

@@ -61,7 +61,7 @@ describe('a user with selectors', () => {
     const { admin, listed } = scene();
     expect(listed()).to.equal(LINE);
     expect(admin.say('ACL GETUSER u')[0]).to.include(
-      'selectors *3 *6 $8 commands $16 -@all +set +mget $4 keys $3 ~b*',
+      'selectors *3 *8 $8 commands $16 -@all +set +mget $4 keys $3 ~b*',
     );
     admin.say('ACL SETUSER u clearselectors ( +get )');
     expect(listed()).to.match(/\+sort \(resetchannels -@all \+get\)$/);

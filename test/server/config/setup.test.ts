@@ -149,7 +149,7 @@ describe('the setup of piazza-server', () => {
       ['rename-command get', /rename-command: needs a command and its new name/],
       [`rename-command get ${'x'.repeat(9_000)}`, /rename-command: all new names together are too long/],
       ['user a on (+get', /user: rule 2: Unmatched parenthesis/],
-      ['user a on db=1', /user: rule 2: Rights to single databases/],
+      ['user a on db=-1', /user: rule 2: The provided database ID is out of range/],
       ['prot 1', /unknown directive; did you mean port\?/],
       ['port abc', /port: must be a whole number/],
       ['port 1 # ours', /a comment needs a line of its own/],

@@ -109,16 +109,14 @@ describe('a cluster with passwords', function () {
     const ports = [cluster.ports.port, cluster.location('s1').port, cluster.location('s2').port];
     const apps = ports.map((port) => clientAt(port, 'pw', 'app'));
     for (const app of apps) {
-      expect(await errorOf(app.get('a'))).to.contain(
-        'NOPERM this user has no permissions to access one of the keys',
-      );
+      expect(await errorOf(app.get('a'))).to.contain('NOPERM No permissions to access a key');
       expect(await errorOf(app.get('app:1'))).to.match(/^(|.*MOVED.*)$/);
       expect(await app.keys('*')).to.deep.equal([]);
     }
     await admin.call('ACL', 'SETUSER', 'app', '-get');
     for (const app of apps)
       expect(await errorOf(app.get('app:1'))).to.contain(
-        "NOPERM this user has no permissions to run the 'get' command",
+        "NOPERM User app has no permissions to run the 'get' command",
       );
   });
 

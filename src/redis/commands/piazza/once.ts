@@ -44,7 +44,8 @@ export function numberedWriteIn([writer, number, until, ...args]: readonly Buffe
   if (!/^[0-9a-f]{16}$/i.test(id) || !numbers.every((text) => /^\d{1,13}$/.test(text))) return badNumbers;
   const checked = checkCommand(args);
   if (checked instanceof Failure) return checked;
-  if (checked.spec.kind !== 'write') return notNumbered;
+  // MIGRATE also writes at another server.
+  if (checked.spec.kind !== 'write' || checked.spec.name === 'migrate') return notNumbered;
   return {
     writer: Buffer.from(id, 'hex').toString('latin1'),
     number: Number(numbers[0]),

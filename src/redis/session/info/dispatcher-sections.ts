@@ -12,6 +12,7 @@ const DENIALS = [
   ['command', 'acl_access_denied_cmd'],
   ['key', 'acl_access_denied_key'],
   ['channel', 'acl_access_denied_channel'],
+  ['database', 'acl_access_denied_db'],
 ] as const;
 
 type Described = SessionDeps & {

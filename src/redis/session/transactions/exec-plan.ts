@@ -79,8 +79,8 @@ export class ExecPlan {
     return this.#isFlushed ? this.#texts.values() : [];
   }
 
-  #denialOf({ spec, args }: Queued): Failure | undefined {
-    const denial = this.#user && denialOf(this.#user, spec, args);
+  #denialOf({ spec, args, database = 0 }: Queued): Failure | undefined {
+    const denial = this.#user && denialOf(this.#user, spec, args, { database, databases: undefined });
     return denial && noLongerAllowed(denial.reason);
   }
 

@@ -110,9 +110,10 @@ export class Queueing<C extends Client> {
   }
 
   /** The commands before it may have changed what the user may do. */
-  #runQueued(client: C, { spec, args }: Queued): void {
+  #runQueued(client: C, { spec, args, database = 0 }: Queued): void {
     const { connection } = client;
-    const denial = connection.user && denialOf(connection.user, spec, args);
+    const place = { database, databases: this.#role.databases() };
+    const denial = connection.user && denialOf(connection.user, spec, args, place);
     if (denial === undefined) this.#dispatcher.answer(client, spec, requestOf(args));
     else connection.reply(noLongerAllowed(denial.reason));
   }

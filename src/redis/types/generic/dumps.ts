@@ -3,6 +3,7 @@
  *
  * RESTORE checks what it is given in the order of Redis, because clients compare the errors.
  */
+import type { Family } from '../../rdb/opening.ts';
 import { isIntact, payloadOf, valueIn } from '../../rdb/payload.ts';
 import { isLacking } from '../../rdb/values/types.ts';
 import { type Key, key } from '../../../common/ids.ts';
@@ -56,8 +57,12 @@ const shifted = ({ value, isCollection }: Value, ms: number): Value => ({
 
 const dump: Read = (args, data) => {
   const entry = data.entry(key(argument(args, 1)));
-  return entry && (packedPayloadIn(entry, data) ?? payloadOf(shifted(data.whole(entry), -data.aheadMs)));
+  return entry && dumpOf(entry, data, 'redis');
 };
+
+/** The family matters only where Redis and Valkey have no format in common. */
+export const dumpOf = (entry: Entry, data: Data, family: Family): Buffer =>
+  packedPayloadIn(entry, data) ?? payloadOf(shifted(data.whole(entry), -data.aheadMs), family);
 
 function packedPayloadIn(entry: Entry, data: Data): Buffer | undefined {
   if (!isPagedString(entry)) return undefined;
@@ -154,6 +159,9 @@ function restored(payload: Buffer, writeSet: WriteSet): Value | Failure {
 export const dumps: readonly Row[] = [
   read('dump', dump, 'Serialize a value in the RDB format'),
   write('restore', restore, 'Create a key from a DUMP payload', {
+    event: 'restore',
+  }),
+  write('restore-asking', restore, 'RESTORE, as a node of a Redis Cluster sends it for MIGRATE', {
     event: 'restore',
   }),
 ];

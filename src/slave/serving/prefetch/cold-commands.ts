@@ -55,8 +55,10 @@ interface Wait {
   readonly until: Instant;
 }
 
-const isAllowed = ({ user }: ColdClient, { spec, args }: ReadingCommand): boolean =>
-  user === undefined || user.mayDoAll || denialOf(user, spec, args) === undefined;
+const isAllowed = ({ user, database }: ColdClient, { spec, args }: ReadingCommand): boolean =>
+  user === undefined ||
+  user.mayDoAll ||
+  denialOf(user, spec, args, { database, databases: undefined }) === undefined;
 
 export class ColdCommands {
   readonly #host: ColdHost;

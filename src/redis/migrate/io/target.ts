@@ -1,0 +1,94 @@
+/** The connection to the target of a MIGRATE. Its errors are those of Redis. */
+import { Socket } from 'node:net';
+
+import { noteProgress } from '../../../common/progress.ts';
+import { Failure, type Reply } from '../../../common/reply.ts';
+import { decodeReply, ReplyScanner } from '../../protocol/scanner.ts';
+import { encodeCommand } from '../../protocol/writer.ts';
+import type { Heard, Words } from '../migration.ts';
+import type { Dial, Target } from '../migrations.ts';
+
+const notConnected = new Failure('IOERR error or timeout connecting to the client');
+const notWritten = new Failure('IOERR error or timeout writing to target instance');
+const notRead = new Failure('IOERR error or timeout reading to target instance');
+
+const PORT_MAX = 65_535;
+const TIMER_MS_MAX = 2 ** 31 - 1;
+
+/** No reply to a command of a migration is nearly so long. A target that sends more is no Redis. */
+const REPLY_BYTES_MAX = 1 << 20;
+
+interface Asked {
+  readonly count: number;
+  readonly replies: Reply[];
+  readonly hear: (heard: Heard) => void;
+}
+
+class TargetSocket implements Target {
+  readonly #socket = new Socket();
+  readonly #scanner = new ReplyScanner();
+  #asked: Asked | undefined;
+  #isConnected = false;
+  #failure: Failure | undefined;
+  /** Since the last whole reply. */
+  #unreadBytes = 0;
+
+  constructor(host: string, port: number) {
+    const socket = this.#socket;
+    socket.on('connect', () => (this.#isConnected = true));
+    socket.on('data', (chunk: Buffer) => this.#onData(chunk));
+    for (const event of ['error', 'timeout', 'close']) socket.on(event, () => this.close());
+    // Node would take a missing host for this machine.
+    if (host !== '' && port > 0 && port <= PORT_MAX) socket.connect({ host, port, noDelay: true }).unref();
+    else this.close();
+  }
+
+  ask(commands: readonly Words[], timeoutMs: number, hear: (heard: Heard) => void): void {
+    const failure = this.#failure;
+    if (failure !== undefined) return void setImmediate(hear, { replies: [], failure });
+    this.#asked = { count: commands.length, replies: [], hear };
+    this.#socket.cork();
+    for (const words of commands) {
+      noteProgress();
+      this.#socket.write(encodeCommand(words));
+    }
+    this.#socket.uncork();
+    this.#socket.setTimeout(Math.min(timeoutMs, TIMER_MS_MAX));
+  }
+
+  close(): void {
+    const stopped = this.#socket.writableLength > 0 ? notWritten : notRead;
+    this.#failure ??= this.#isConnected ? stopped : notConnected;
+    this.#socket.destroy();
+    this.#tell();
+  }
+
+  #onData(chunk: Buffer): void {
+    this.#unreadBytes += chunk.length;
+    this.#scanner.push(chunk);
+    for (let next = this.#scanner.next(); next !== undefined; next = this.#scanner.next()) {
+      if (next.kind === 'broken' || this.#asked === undefined) return this.close();
+      this.#unreadBytes -= next.raw.length;
+      this.#asked.replies.push(decodeReply(Buffer.from(next.raw)));
+    }
+    if (this.#unreadBytes > REPLY_BYTES_MAX) this.close();
+    else if (this.#asked !== undefined) this.#tellIfWhole(this.#asked);
+  }
+
+  #tellIfWhole({ count, replies }: Asked): void {
+    if (replies.length === count) return this.#tell();
+    if (replies.length < count) return;
+    // With a reply too many, nobody knows which one belongs to which key.
+    replies.length = 0;
+    this.close();
+  }
+
+  #tell(): void {
+    const asked = this.#asked;
+    this.#asked = undefined;
+    this.#socket.setTimeout(0);
+    asked?.hear({ replies: asked.replies, failure: this.#failure });
+  }
+}
+
+export const dial: Dial = (host, port) => new TargetSocket(host, port);

@@ -1,0 +1,182 @@
+/**
+ * One MIGRATE, at the server of its client. It yields what it asks of the keys' owner and of the target, and gets their replies.
+ *
+ *     dump at the owner ─► RESTORE at the target ─► delete at the owner what is unchanged
+ *        ▲                        │ a format that it lacks           │ written meanwhile
+ *        └────────────────────────┴──────────────────────────────────┘
+ *
+ * Invariant: a key is deleted only while it has the value and the expiry time that the target has confirmed. Wherever a migration
+ * is cut off, each key is here, there, or in both places.
+ */
+import { noteProgress } from '../../common/progress.ts';
+import { Failure, isList, OK, type Reply, Simple } from '../../common/reply.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { echoing } from '../commands/errors.ts';
+import { type Family, VERSIONS } from '../rdb/opening.ts';
+import { formatOfPayload } from '../rdb/payload.ts';
+import type { MigrateOptions } from './options.ts';
+import { deleteStepOf, dumpStepOf } from './steps.ts';
+
+export type Words = readonly (Buffer | string)[];
+
+/** The replies that have come, in order. `failure`: why the others have not. */
+export interface Heard {
+  readonly replies: readonly Reply[];
+  readonly failure?: Failure | undefined;
+}
+
+export type Question =
+  | { readonly to: 'owner'; readonly args: readonly Buffer[] }
+  /** `opening`: the first commands of a migration, which can be sent twice. */
+  | { readonly to: 'target' | 'opening'; readonly commands: readonly Words[] };
+
+type Asking<Result> = Generator<Question, Result, Heard>;
+
+/** Where the keys are. */
+export interface Source {
+  readonly database: number;
+  readonly clusterId: string | undefined;
+}
+
+/** So often a key is sent at most. A key that is written more often than it can be sent would keep the client waiting for ever. */
+const ROUNDS_MAX = 16;
+
+const NO_KEY = new Simple('NOKEY');
+
+const toItself = new Failure(
+  'ERR the target is this database of this cluster, so the keys are there already',
+);
+const restless = new Failure(
+  'IOERR a key keeps changing while it is sent: it is still here, and the target has an earlier value',
+);
+
+const OF_FORMAT = /^ERR (DUMP payload version|Bad data format)/;
+
+interface Wanted {
+  readonly name: Buffer;
+  readonly replaces: boolean;
+}
+
+interface Dumped extends Wanted {
+  readonly ttlMs: number;
+  readonly payload: Buffer;
+  readonly digest: Buffer;
+}
+
+/** What the target has made of some keys. */
+interface Outcome {
+  readonly stored: Dumped[];
+  /** Those that it may take in Valkey's format. */
+  readonly unread: Wanted[];
+  failure: Failure | undefined;
+}
+
+const fromTarget = ({ text }: Failure): Failure => echoing(`ERR Target instance replied with error: ${text}`);
+
+export function* migration(options: MigrateOptions, source: Source): Asking<Reply> {
+  const wanted = options.keys.map((name) => ({ name, replaces: options.replaces }));
+  const dumped = wanted.length === 0 ? [] : yield* dump(wanted, 'redis');
+  if (dumped instanceof Failure) return dumped;
+  if (dumped.length === 0) return NO_KEY;
+  return (yield* open(options, source)) ?? (yield* send(dumped, options)) ?? OK;
+}
+
+/** Returns the first error. The keys that it does not concern are moved all the same. */
+function* send(first: readonly Dumped[], { copies }: MigrateOptions): Asking<Failure | undefined> {
+  let dumped = first;
+  let family: Family = 'redis';
+  let failure: Failure | undefined;
+  for (let round = 0; round < ROUNDS_MAX; round += 1) {
+    const outcome: Outcome = yield* restore(dumped, family);
+    const changed: readonly Wanted[] | Failure = copies ? [] : yield* deleteUnchanged(outcome.stored, family);
+    if (changed instanceof Failure) return changed;
+    failure ??= outcome.failure;
+    if (outcome.unread.length + changed.length === 0) return failure;
+    if (outcome.unread.length > 0) family = 'valkey';
+    const again: readonly Dumped[] | Failure = yield* dump([...outcome.unread, ...changed], family);
+    if (again instanceof Failure) return inBothPlaces(again);
+    dumped = again;
+  }
+  return failure ?? restless;
+}
+
+const inBothPlaces = ({ text }: Failure): Failure =>
+  echoing(`IOERR keys have reached the target, and may still be here: ${text}`);
+
+/** Keys that do not exist are left out. */
+function* dump(wanted: readonly Wanted[], family: Family): Asking<readonly Dumped[] | Failure> {
+  const names = wanted.map(({ name }) => name);
+  const [reply] = (yield { to: 'owner', args: dumpStepOf(family, names) }).replies;
+  if (reply instanceof Failure) return reply;
+  return wanted.flatMap(({ name, replaces }, at) => {
+    noteProgress();
+    const found = isList(reply) ? reply[at] : undefined;
+    if (!isList(found)) return [];
+    const [ttlMs, payload, digest] = found;
+    return [{ name, replaces, ttlMs: Number(ttlMs), payload: copyOf(payload), digest: copyOf(digest) }];
+  });
+}
+
+/** The bytes of a reply are gone after this turn. */
+const copyOf = (reply: Reply): Buffer => (Buffer.isBuffer(reply) ? Buffer.from(reply) : EMPTY);
+
+/** No key is sent before the database is selected: after a refused SELECT it would land in another one. */
+function* open(options: MigrateOptions, source: Source): Asking<Failure | undefined> {
+  const { login, database, replaces } = options;
+  const needed: Words[] = [...(login.length === 0 ? [] : [['AUTH', ...login]]), ['SELECT', `${database}`]];
+  // A key that replaces itself would undo later writes, and be deleted as one that has arrived.
+  const mayBeItself = replaces && database === source.database;
+  const { replies, failure } = yield {
+    to: 'opening',
+    commands: mayBeItself ? [...needed, ['HELLO']] : needed,
+  };
+  const refusal = replies.slice(0, needed.length).find((reply) => reply instanceof Failure);
+  if (refusal !== undefined) return fromTarget(refusal);
+  return failure ?? (isOfCluster(replies[needed.length], source) ? toItself : undefined);
+}
+
+function isOfCluster(greeting: Reply, { clusterId }: Source): boolean {
+  if (!isList(greeting)) return false;
+  const texts = greeting.map((field) => (Buffer.isBuffer(field) ? field.toString() : ''));
+  const at = texts.indexOf('piazza_cluster');
+  return at !== -1 && (clusterId === undefined || texts[at + 1] === clusterId);
+}
+
+function* restore(dumped: readonly Dumped[], family: Family): Asking<Outcome> {
+  const commands = dumped.map(({ name, ttlMs, payload, replaces }) => [
+    'RESTORE',
+    name,
+    `${ttlMs}`,
+    payload,
+    ...(replaces ? ['REPLACE'] : []),
+  ]);
+  const { replies, failure } = commands.length === 0 ? NOTHING : yield { to: 'target', commands };
+  const outcome: Outcome = { stored: [], unread: [], failure: undefined };
+  for (const [at, one] of dumped.slice(0, replies.length).entries()) {
+    const reply = replies[at];
+    if (reply instanceof Simple && reply.text === OK.text) outcome.stored.push(one);
+    else if (family === 'redis' && isOnlyOfRedis(one, reply)) outcome.unread.push(one);
+    else outcome.failure ??= fromTarget(reply instanceof Failure ? reply : noOk);
+  }
+  outcome.failure ??= failure;
+  return outcome;
+}
+
+const NOTHING: Heard = { replies: [] };
+
+const noOk = new Failure('a reply to RESTORE that is not OK');
+
+const isOnlyOfRedis = ({ payload }: Dumped, reply: Reply): boolean =>
+  reply instanceof Failure &&
+  OF_FORMAT.test(reply.text) &&
+  formatOfPayload(payload).version > VERSIONS.withFunctions;
+
+/** Returns the keys that were written after their dump. The target has our earlier value of them, which is to be replaced. */
+function* deleteUnchanged(stored: readonly Dumped[], family: Family): Asking<readonly Wanted[] | Failure> {
+  if (stored.length === 0) return [];
+  const names = stored.map(({ name }) => name);
+  const digests = stored.map(({ digest }) => digest);
+  const [reply] = (yield { to: 'owner', args: deleteStepOf(family, names, digests) }).replies;
+  if (reply instanceof Failure) return inBothPlaces(reply);
+  return names.flatMap((name, at) => (isList(reply) && reply[at] === 0 ? [] : [{ name, replaces: true }]));
+}

@@ -1,0 +1,144 @@
+/** The MIGRATE commands of a dispatcher's clients. A client's later commands wait for its migration (`migration.ts`), and nobody else does. */
+import { noteProgress } from '../../common/progress.ts';
+import { Failure, type Reply } from '../../common/reply.ts';
+import type { Clock } from '../../common/runner.ts';
+import type { BlockingClient, Router } from '../blocking/blocking-command.ts';
+import { inDatabase } from '../commands/database.ts';
+import type { CommandSpec } from '../commands/registry.ts';
+import { requestOf } from '../protocol/request.ts';
+import { decodeReply } from '../protocol/scanner.ts';
+import { type Heard, migration, type Question, type Words } from './migration.ts';
+import { type MigrateOptions, migrateOptionsOf } from './options.ts';
+
+/** A connection to the target of a MIGRATE. */
+export interface Target {
+  /** `hear` is called once, and in a later turn. After a failure the connection is closed, and every question fails. */
+  ask(commands: readonly Words[], timeoutMs: number, hear: (heard: Heard) => void): void;
+  close(): void;
+}
+
+export type Dial = (host: string, port: number) => Target;
+
+/** What MIGRATE needs of the process. */
+export interface Migrating {
+  readonly dial: Dial;
+  /** Undefined before the server has joined. */
+  readonly clusterId: () => string | undefined;
+}
+
+interface MigrationsDeps extends Migrating {
+  readonly clock: Pick<Clock, 'after'>;
+}
+
+/** As in Redis, a connection is kept so long for the client's next MIGRATE. One for each key would use up the ports. */
+const KEPT_MS = 10_000;
+
+interface Link {
+  /** Where it leads, and as whom it has logged in. */
+  readonly name: string;
+  readonly target: Target;
+  cancelClosing?: () => void;
+}
+
+type Hear = (heard: Heard) => void;
+
+const linkNameOf = ({ host, port, login }: MigrateOptions): string =>
+  JSON.stringify([host, port, ...login.map((word) => word.toString('latin1'))]);
+
+export class Migrations<C extends { readonly connection: BlockingClient; readonly isServer: boolean }> {
+  readonly #router: Pick<Router<C>, 'ask'>;
+  readonly #deps: MigrationsDeps;
+  /** A client has one at most. */
+  readonly #links = new Map<BlockingClient, Link>();
+  readonly #running = new Set<BlockingClient>();
+
+  constructor(router: Pick<Router<C>, 'ask'>, deps: MigrationsDeps) {
+    this.#router = router;
+    this.#deps = deps;
+  }
+
+  /** Returns false, and does nothing, unless this is a MIGRATE of a client. What a gateway sends are the steps of one. */
+  takes(client: C, spec: CommandSpec, args: readonly Buffer[]): boolean {
+    const isTaken = spec.name === 'migrate' && !client.isServer;
+    if (isTaken) this.#begin(client, spec, args);
+    return isTaken;
+  }
+
+  #begin(client: C, spec: CommandSpec, args: readonly Buffer[]): void {
+    const { connection } = client;
+    const { database } = connection;
+    const options = migrateOptionsOf(args.map(kept));
+    if (options instanceof Failure) return connection.reply(options);
+    const steps = migration(options, { database, clusterId: this.#deps.clusterId() });
+    const ticket = connection.defer();
+    const ask = (question: Question): void => {
+      if (question.to !== 'owner') return this.#askTarget(connection, options, question, go);
+      const answer = (reply: Reply): void => go({ replies: [reply] });
+      const own = { answer, answerRaw: (raw: Buffer) => answer(decodeReply(raw)) };
+      inDatabase(connection, database, () => this.#router.ask(client, spec, requestOf(question.args), own));
+    };
+    const go = (heard: Heard): void => {
+      if (!this.#running.has(connection)) return;
+      const next = steps.next(heard);
+      if (next.done !== true) return ask(next.value);
+      ticket.answer(next.value);
+      this.#end(connection);
+    };
+    this.#links.get(connection)?.cancelClosing?.();
+    this.#running.add(connection);
+    go({ replies: [] });
+    if (this.#running.has(connection)) connection.holdBack();
+  }
+
+  /** The client is gone. Its migration ends where it is. */
+  forget(connection: BlockingClient): void {
+    this.#running.delete(connection);
+    this.#close(connection);
+  }
+
+  #askTarget(
+    connection: BlockingClient,
+    options: MigrateOptions,
+    { to, commands }: Exclude<Question, { to: 'owner' }>,
+    hear: Hear,
+  ): void {
+    const name = linkNameOf(options);
+    const old = this.#links.get(connection);
+    // Keys go only over the connection that has logged in and selected their database, even if that has failed since.
+    const link = old?.name === name ? old : this.#open(connection, name, options);
+    link.target.ask(commands, options.timeoutMs, (heard) => {
+      // The target may have closed a connection that was kept.
+      const wasStale = heard.failure !== undefined && to === 'opening' && link === old;
+      if (!wasStale || !this.#running.has(connection)) return hear(heard);
+      this.#open(connection, name, options).target.ask(commands, options.timeoutMs, hear);
+    });
+  }
+
+  #open(connection: BlockingClient, name: string, { host, port }: MigrateOptions): Link {
+    this.#close(connection);
+    const link = { name, target: this.#deps.dial(host, port) };
+    this.#links.set(connection, link);
+    return link;
+  }
+
+  #end(connection: BlockingClient): void {
+    this.#running.delete(connection);
+    const link = this.#links.get(connection);
+    if (link !== undefined)
+      link.cancelClosing = this.#deps.clock.after(KEPT_MS, () => this.#close(connection));
+    connection.letGo();
+  }
+
+  #close(connection: BlockingClient): void {
+    const link = this.#links.get(connection);
+    this.#links.delete(connection);
+    link?.cancelClosing?.();
+    link?.target.close();
+  }
+}
+
+/** The bytes of a request are gone after this turn. */
+function kept(word: Buffer): Buffer {
+  noteProgress();
+  return Buffer.from(word);
+}
