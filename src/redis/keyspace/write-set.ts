@@ -485,29 +485,23 @@ export class WriteSet implements Data, ReadView {
     part.end();
     this.expiredFields += part.expiredFields;
     this.#wholeBytesMax ||= part.#wholeBytesMax;
-    const onBorrowed = this.#takeBack(part);
+    const onBorrowed =
+      part.#borrowed === undefined ? NOTHING : this.#collections.takeBackAll(part.#borrowed.list());
     const map = (this.databaseMap = part.databaseMap);
     if (this.wantsChanges)
       addAll(
         (this.#changes ??= []),
         completed(part.#changes ?? map.selectedChanges(changesIn([...part.effects, ...onBorrowed]))),
       );
+    this.#takeWrites(part);
+  }
+
+  #takeWrites(part: WriteSet): void {
     if (part.planted.length > 0) this.#collections.notePlanted(part.planted);
     if (part.#effects !== undefined) for (const effect of part.#effects.list()) this.#take(effect);
     if (part.#messages !== undefined) addAll((this.#messages ??= []), part.#messages);
     this.#opened?.closeIfFull();
     this.#checkBytes();
-  }
-
-  /** What a command has done to the collections that it has borrowed. */
-  #takeBack(part: WriteSet): readonly Effect[] {
-    if (part.#borrowed === undefined) return NOTHING;
-    const effects: Effect[] = [];
-    for (const used of part.#borrowed.list()) {
-      const effect = this.#collections.takeBack(used);
-      if (effect !== undefined) effects.push(effect);
-    }
-    return effects;
   }
 
   #take(effect: Effect): void {

@@ -11,26 +11,18 @@
  *   1. Each command is answered, deferred or held back before the next one of the same client is looked at.
  *   2. A command that is held back has had no effect, and is later handled again from the start.
  */
-import { isHandledAt, type NameAt, piazzaSubcommandOf } from '../commands/piazza/subcommands.ts';
 import type { Accounts } from '../users/accounts.ts';
 import { maySee } from '../users/rights.ts';
 import { SERVER } from '../users/user.ts';
 import { checkCommandAt } from '../commands/check.ts';
-import { inDatabase } from '../commands/database.ts';
-import { carriedIn, notInside, selectionOf } from '../commands/piazza/elsewhere.ts';
 import { type Listed, scatterGatherOf } from '../commands/key-listing.ts';
 import type { ScatterGather } from '../commands/scatter-gather.ts';
-import { textOf, wrongArity } from '../commands/errors.ts';
-import { piazzaHelp } from '../commands/help.ts';
 import { type CommandSpec, isKeyless, nameOf } from '../commands/registry.ts';
-import { isWord } from '../commands/parse/word.ts';
 import { ScanBook } from '../commands/scan-book.ts';
-import { DATABASES_MAX } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { Migrations } from '../migrate/migrations.ts';
 import type { Request } from '../protocol/request.ts';
-import { AcceptedLink, isMeshGreeting, notThatServer } from '../pubsub/accepted-link.ts';
 import { pubsubAlone } from '../pubsub/alone.ts';
 import { isShared, type PubSub } from '../pubsub/pubsub.ts';
 import type { Libraries } from '../scripting/libraries.ts';
@@ -57,16 +49,17 @@ import { serveScripts } from './in-scripts.ts';
 import type { InfoSection } from './info/info.ts';
 import { realRequestOf } from './renamed-commands.ts';
 import { RestingClients } from './resting-clients.ts';
-import { type Client, type DispatcherOptions, isFromServer, type RoleCommands } from './role.ts';
+import type { Client, DispatcherOptions, RoleCommands } from './role.ts';
 import { keylessReply } from './server-commands.ts';
 import type { Session, Standing, SessionDeps } from './session.ts';
 import { sessionCommandOf } from './session-commands.ts';
 import type { Settings } from './config/settings.ts';
 import { asQueued, type Saving } from './saving.ts';
-import { isListed, isPlain, refuse, refuseCommand, takeOverBy, visit } from './client/dispatcher-clients.ts';
+import { isListed, isPlain, refuse, refuseCommand, takeOverBy } from './client/dispatcher-clients.ts';
 import { LatencyMonitor } from './info/latency-monitor.ts';
 import { SlowLog } from './info/slow-log.ts';
 import type { Standalone } from './standalone.ts';
+import { UnknownCommands } from './unknown-commands.ts';
 import { Queueing } from './transactions/queueing.ts';
 import type { Queued } from './transactions/transaction.ts';
 import type { DatasetState } from './dataset-state.ts';
@@ -96,13 +89,8 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   readonly #monitorFeed: MonitorFeed;
   readonly #scriptCalls: ScriptCalls;
   readonly #migrations: Migrations<C> | undefined;
+  readonly #unknown: UnknownCommands<C>;
   #commands = 0;
-
-  readonly #piazza: Record<NameAt<'session'>, (client: C, args: readonly Buffer[]) => void> = {
-    help: (client, args) => client.connection.reply(this.#help(client, args)),
-    in: (client, args) => this.#runElsewhere(client, args),
-    visitor: (client, [, , address]) => visit(client, textOf(address)),
-  };
 
   constructor(role: RoleCommands<C>, options: DispatcherOptions) {
     const { version, configuration, clock, random, accounts, dataset, scripts } = options;
@@ -120,6 +108,12 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     this.scanBook = new ScanBook(1 + Math.floor(random() * 2 ** 31));
     this.#aclGuard = new AclGuard(accounts, dataset, clock, this);
     this.#migrations = options.migrating && new Migrations(role, { clock, ...options.migrating });
+    this.#unknown = new UnknownCommands({
+      role,
+      server: this,
+      aclGuard: this.#aclGuard,
+      receive: (client, request) => this.#receive(client, request),
+    });
     this.pause = new ClientPause(clock, scripts);
     this.#resting = new RestingClients(scripts.rest, clock);
     this.pubsub = options.pubsub ?? pubsubAlone(clock);
@@ -349,19 +343,27 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   #receive(client: C, request: Request): void {
     const { args } = request;
     const checked = checkCommandAt(this.#role, args);
-    if (checked instanceof Failure) return this.#onUnknown(client, args, checked);
+    if (checked instanceof Failure) return this.#unknown.take(client, args, checked);
     const { spec } = checked;
     if (!client.isServer && this.#stops(client, spec, args)) return;
     const other = this.#role.restated?.(client, spec, request);
     if (this.#role.mustWait?.(client, other?.spec ?? spec, args) === true) return;
-    client.connection.lastCommand = nameOf(spec, args);
-    if (!client.isServer) client.connection.mark = this.subscribers.markFor(client.connection, spec, args);
-    const refusal = this.subscribers.notice(client.connection, spec);
-    if (refusal !== undefined) return refuse(client, refusal);
-    this.#monitorFeed.notice(client, spec, args);
-    this.#scriptCalls.sent(client.connection, spec, args);
-    if (other === undefined) this.#run(client, spec, request);
+    const refusal = this.#notice(client, spec, args);
+    if (refusal !== undefined) refuse(client, refusal);
+    else if (other === undefined) this.#run(client, spec, request);
     else this.#run(client, other.spec, other.request);
+  }
+
+  /** Tells all who follow what clients send. Returns an error if this client may not send the command now. */
+  #notice(client: C, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
+    const { connection } = client;
+    connection.lastCommand = nameOf(spec, args);
+    if (!client.isServer) connection.mark = this.subscribers.markFor(connection, spec, args);
+    const refusal = this.subscribers.notice(connection, spec);
+    if (refusal !== undefined) return refusal;
+    this.#monitorFeed.notice(client, spec, args);
+    this.#scriptCalls.sent(connection, spec, args);
+    return undefined;
   }
 
   #run(client: C, spec: CommandSpec, request: Request): void {
@@ -378,62 +380,17 @@ export class Dispatcher<C extends Client> implements SessionDeps {
       this.#aclGuard.refusalOf(client, spec, args) ?? refusalWhileBusy(client.connection, spec, args, this);
     if (denial !== undefined) refuseCommand(client, spec, denial);
     if (denial !== undefined || this.#aclGuard.brakes(client, spec, args)) return true;
-    const { connection, transaction } = client;
     if (this.dataset.isLoading && spec.name === 'exec') this.#aclGuard.reviewQueued(client);
+    return this.#holds(client, spec, args);
+  }
+
+  /** Whether the command must wait. It is held back then. */
+  #holds(client: C, spec: CommandSpec, args: readonly Buffer[]): boolean {
+    const { connection, transaction } = client;
     if (awaitsEarlierCommands(client, { spec, args }, this.#options.clock)) return true;
     if (this.pause.holds(connection, spec, args, transaction.queued) || this.#queueing.holds(client, spec))
       return true;
     return this.subscribers.holds(client, spec) || this.#others?.holds(client, { spec, args }) === true;
-  }
-
-  /** PIAZZA is not in the registry, because Redis has no such command. */
-  #onUnknown(client: C, args: readonly Buffer[], failure: Failure): void {
-    const { connection } = client;
-    const [name, word] = args;
-    if (name === undefined || !isWord(name, 'piazza'))
-      return refuse(client, this.#aclGuard.refusalOfAbsent(client, args) ?? failure);
-    connection.lastCommand = 'piazza';
-    if (!client.isServer) connection.mark = undefined;
-    if (word === undefined) return connection.reply(wrongArity('piazza'));
-    const row = piazzaSubcommandOf(word);
-    if (isHandledAt(row, 'session')) return this.#piazza[row.name](client, args);
-    if (isMeshGreeting(args)) return this.#greet(client, args);
-    const denial = client.isServer ? undefined : this.#aclGuard.refusalOfOurs(client, word, args);
-    if (denial !== undefined) connection.reply(denial);
-    else if (client.isServer || !this.pause.holdsCarried(connection, args))
-      this.#role.onPiazza(client, word, args);
-  }
-
-  #help({ connection }: C, args: readonly Buffer[]): Reply {
-    if (connection.user === undefined) return this.accounts.whyNobody();
-    return args.length === 2 ? piazzaHelp : wrongArity('piazza|help');
-  }
-
-  #greet(client: C, args: readonly Buffer[]): void {
-    if (!isFromServer(client)) return client.connection.reply(notThatServer);
-    client.link = AcceptedLink.greeted(this.pubsub, client.connection, args);
-    if (client.link === undefined) return;
-    client.isServer = true;
-    client.connection.user = SERVER;
-    client.connection.figures = undefined;
-  }
-
-  /** `PIAZZA IN database command …`: this one command runs in that database. */
-  #runElsewhere(client: C, args: readonly Buffer[]): void {
-    const { connection, transaction, isServer } = client;
-    const carried = carriedIn(args, isServer ? DATABASES_MAX : this.databases);
-    if (carried instanceof Failure) return connection.reply(carried);
-    if (transaction.isOpen) return refuse(client, notInside);
-    // Whoever may not select the database may not use it in this way either.
-    const { spec, args: select } = selectionOf(carried);
-    const denial = isServer ? undefined : this.#aclGuard.refusalOf(client, spec, select);
-    if (denial !== undefined) return connection.reply(denial);
-    const { isNoTouch } = connection;
-    connection.isNoTouch ||= carried.isNoTouch;
-    connection.mark = carried.mark;
-    inDatabase(connection, carried.database, () => this.#receive(client, carried));
-    connection.isNoTouch = isNoTouch;
-    if (isServer) connection.mark = undefined;
   }
 
   #answer(client: C, spec: CommandSpec, request: Request): void {

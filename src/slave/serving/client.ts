@@ -7,6 +7,8 @@ import type { Answering } from '../../redis/session/local-slave.ts';
 import { Transaction } from '../../redis/session/transactions/transaction.ts';
 import type { User } from '../../redis/users/rights.ts';
 import { OWN_CLIENT, SERVER } from '../../redis/users/user.ts';
+import type { Partition } from '../../common/ids.ts';
+import type { Failure } from '../../common/reply.ts';
 import { Writer } from '../../common/wave.ts';
 import type { LinkLane, LinkOrder, Ordered } from './link-order.ts';
 import { LinkScripts } from './link-scripts.ts';
@@ -80,3 +82,15 @@ export const nobody: Answering = {
   reply: () => undefined,
   defer: () => ({ answer: () => undefined, answerRaw: () => undefined }),
 };
+
+/** Runs `then` when all of the client's commands are answered. */
+export function whenIdle({ pending, afterwards }: Client, then: () => void): void {
+  if (pending.total === 0) then();
+  else afterwards.push(then);
+}
+
+export const refuse = ({ connection }: Client, refusal: Failure, finish: Finish | undefined): void =>
+  connection.reply(finish === undefined ? refusal : finish(refusal));
+
+/** Whether one of its commands to this partition is unfinished. */
+export const isBehind = ({ pending }: Client, partition: Partition): boolean => pending.isFor(partition);

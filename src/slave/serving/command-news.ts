@@ -15,7 +15,8 @@ const NO_KEY = key(EMPTY);
 /** Undefined if nobody wants more than changes. */
 export function interestIn(news: News | undefined, mark: Mark | undefined): Interest | undefined {
   if (news === undefined) return undefined;
-  const [wantsMisses, wantsNew] = [news.events.includes('m'), news.events.includes('n')];
+  const wantsMisses = news.events.includes('m');
+  const wantsNew = news.events.includes('n');
   if (mark === undefined && !wantsMisses && !wantsNew) return undefined;
   return { mark, isTracked: mark !== undefined && isTracked(mark), wantsMisses, wantsNew };
 }

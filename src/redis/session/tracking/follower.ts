@@ -70,16 +70,11 @@ export class Follower {
     const { name } = spec;
     this.#isInExec = name === 'exec';
     if (name === 'multi') this.#queued ??= [];
-    if (name === 'client' || (this.#queued !== undefined && name !== 'exec' && name !== 'discard')) {
-      if (mayRead(spec) && this.#isCaching) this.#queued?.push([spec, args]);
-      return undefined;
-    }
-    const reading =
-      name === 'exec'
-        ? (this.#queued ?? [])
-        : mayRead(spec) && this.#isCaching
-          ? [[spec, args] as const]
-          : [];
+    const own = mayRead(spec) && this.#isCaching ? [[spec, args] as const] : [];
+    if (name === 'client') return undefined;
+    if (this.#queued !== undefined && name !== 'exec' && name !== 'discard')
+      return void addAll(this.#queued, own);
+    const reading = name === 'exec' ? (this.#queued ?? []) : own;
     this.#queued = undefined;
     this.#isNextSpecial = false;
     if (reading.length === 0) return undefined;

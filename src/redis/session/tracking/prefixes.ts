@@ -61,7 +61,8 @@ export class Prefixes {
   /** How many do not come after this text. */
   #placeOf(text: string): number {
     noteProgress();
-    let [from, to] = [0, this.#sorted.length];
+    let from = 0;
+    let to = this.#sorted.length;
     while (from < to) {
       const middle = (from + to) >>> 1;
       if ((this.#sorted[middle] ?? '') <= text) from = middle + 1;

@@ -52,7 +52,8 @@ export class TrackedKeys {
     const bytes = this.#bytes + this.items * READER_BYTES;
     if (this.size <= this.keysMax && bytes <= scaledToMemory(BYTES_MAX)) return undefined;
     this.#addedSince = 0;
-    return (this.#oldest ??= this.#readers.keys()).next().value;
+    const oldest: Iterator<Key, undefined> = (this.#oldest ??= this.#readers.keys());
+    return oldest.next().value;
   }
 
   clear(): void {

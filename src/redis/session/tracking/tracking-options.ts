@@ -61,9 +61,14 @@ export function modeOf(
   if (!isBroadcast && prefixes.length > 0) return needsBroadcast;
   if (before !== undefined && (before === 'bcast') !== isBroadcast) return otherBroadcast;
   if (isBroadcast) return isIn || isOut ? noChoice : 'bcast';
+  return choiceOf(isIn, isOut, before);
+}
+
+function choiceOf(isIn: boolean, isOut: boolean, before: TrackingMode | undefined): TrackingMode | Failure {
   if (isIn && isOut) return bothWays;
-  if ((isIn && before === 'optout') || (isOut && before === 'optin')) return otherChoice;
-  return isIn ? 'optin' : isOut ? 'optout' : 'all';
+  if (isIn) return before === 'optout' ? otherChoice : 'optin';
+  if (isOut) return before === 'optin' ? otherChoice : 'optout';
+  return 'all';
 }
 
 const onlyOne = new Failure('ERR A client can only redirect to a single other client');

@@ -39,6 +39,10 @@ export interface Origin {
 
 export const HERE: Origin = { source: '', areFollowersRead: true };
 
+/** Everybody's writes are, and the reads of a client that tracks. */
+const isMarked = ({ kind, name }: CommandSpec, follower: Follower | undefined): boolean =>
+  kind === 'write' || name === 'exec' || (follower !== undefined && kind === 'read');
+
 export class Tracking {
   host: TrackingHost = { name: () => undefined, listen: () => undefined };
   readonly followers = new Followers((count) => {
@@ -76,26 +80,27 @@ export class Tracking {
     const server = isByName ? undefined : this.host.name();
     const follower = this.followers.get(client.id);
     const named = follower?.take(spec, args);
-    follower?.outbox.begin(number, server === undefined && named !== undefined);
-    // A flush is no single command at a slave. Its client sends nothing until it is answered.
-    if (isFlush(spec) && server !== undefined) follower?.outbox.ran(number);
-    if (server === undefined) for (const key of named?.() ?? []) this.#note(client.id, key);
     const isTracked = named !== undefined;
-    const isMarked =
-      spec.kind === 'write' || spec.name === 'exec' || (follower !== undefined && spec.kind === 'read');
-    return server !== undefined && isMarked
-      ? markOf({ server, client: client.id, number, isTracked })
-      : undefined;
+    follower?.outbox.begin(number, server === undefined && isTracked);
+    if (server === undefined) return void this.#noteNamed(client.id, named);
+    // A flush is no single command at a slave. Its client sends nothing until it is answered.
+    if (isFlush(spec)) follower?.outbox.ran(number);
+    return isMarked(spec, follower) ? markOf({ server, client: client.id, number, isTracked }) : undefined;
+  }
+
+  #noteNamed(id: number, named: (() => readonly Key[]) | undefined): void {
+    for (const key of named?.() ?? []) this.#note(id, key);
   }
 
   /** Takes what a slave reports. */
   changed(changes: readonly KeyChange[], origin = HERE): void {
     const server = this.host.name();
-    let [mark, marked]: [Mark?, Marked?] = [];
+    let mark: Mark | undefined;
+    let marked: Marked | undefined;
     for (const change of changes) {
       noteProgress();
-      if (change.by !== mark)
-        [mark, marked] = [change.by, isMarkOf(change.by, server) ? markedBy(change.by) : undefined];
+      if (change.by !== mark) marked = isMarkOf(change.by, server) ? markedBy(change.by) : undefined;
+      mark = change.by;
       const [event] = change.events;
       if (marked !== undefined && event === RAN[0])
         this.followers.get(marked.client)?.outbox.ran(marked.number);

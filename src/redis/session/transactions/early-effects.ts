@@ -139,6 +139,10 @@ export class EarlyEffects {
     }
     if (next === undefined) return;
     this.#noticeKeys(next, all.length);
+    this.#markExec();
+  }
+
+  #markExec(): void {
     const { connection } = this.#deps;
     const mark = this.#notice(commandWith('exec'));
     if (mark === undefined) return;

@@ -1,0 +1,199 @@
+/** Encodes commands on keys, scripts and transactions for their slaves, and hands them to the gateway's machine, batch by batch. */
+import { crossSlot } from '../../redis/commands/errors.ts';
+import type { CommandSpec } from '../../redis/commands/registry.ts';
+import { fault } from '../../common/fault.ts';
+import { type Feature, versionHas, featureVersionOf, supports } from '../../common/feature-version.ts';
+import type { Numbered } from '../../common/util/numbered.ts';
+import { Failure } from '../../common/reply.ts';
+import type { Ticket } from '../../redis/protocol/answer-queue.ts';
+import type { Request } from '../../redis/protocol/request.ts';
+import { encodeCommand } from '../../redis/protocol/writer.ts';
+import { isScript } from '../../redis/scripting/script-words.ts';
+import {
+  type Client,
+  type DispatcherConnection as Connection,
+  type DispatcherOptions,
+  type Finish,
+  type Dispatcher,
+} from '../../redis/session/dispatcher.ts';
+import type { OwnerStep, Queued } from '../../redis/session/transactions/transaction.ts';
+import type { View } from '../../common/view.ts';
+import type { PassingOn } from '../carried.ts';
+import type { Asker } from '../direct/direct.ts';
+import { type Hearing } from './hearing.ts';
+import { type HeldWrites } from './held-writes.ts';
+import { isWrite, naming, refusalOfEarlier, route, type Routed, routedIn, routeStep } from '../route.ts';
+import { type LongAnswers } from '../long-answers.ts';
+import { allByName, byName, inNameOf, type Known, placeOf } from '../scripts.ts';
+import { type TicketWrapper, forTransaction, onlyAnswer, withNulls } from './tickets.ts';
+import { type Way } from '../direct/way.ts';
+
+export type Words = readonly (Buffer | string)[];
+
+interface ForwarderDeps {
+  readonly options: DispatcherOptions & { readonly partitions: number; readonly isStandalone?: boolean };
+  readonly dispatcher: Pick<Dispatcher<Client>, 'scripts' | 'accounts' | 'databases' | 'reserveMessages'>;
+  readonly hearing: Hearing;
+  readonly machine: HeldWrites;
+  readonly tickets: Numbered<Ticket>;
+  /** By the client's id. */
+  readonly ways: ReadonlyMap<number, Way>;
+  readonly longAnswers: LongAnswers;
+  view(): View | undefined;
+}
+
+export const stopping = fault('CLUSTERDOWN', 'the gateway is stopping');
+
+const NOTHING: readonly Queued[] = [];
+
+const AS_IT_IS: PassingOn = { split: crossSlot, wrap: (ticket) => ticket };
+
+export class Forwarder {
+  /** From then on commands are refused. */
+  isStopping = false;
+  readonly #deps: ForwarderDeps;
+  /** Commands of the present batch for the machine. */
+  #routed: Routed[] = [];
+
+  constructor(deps: ForwarderDeps) {
+    this.#deps = deps;
+  }
+
+  /** Not without a view. */
+  supports(feature: Feature): boolean {
+    const view = this.#deps.view();
+    return view !== undefined && supports(view, feature);
+  }
+
+  /** Not without a view, either. */
+  lacks(feature: Feature): boolean {
+    const view = this.#deps.view();
+    return view !== undefined && !supports(view, feature);
+  }
+
+  get #scripts(): Known {
+    return { book: this.#deps.dispatcher.scripts, needsTexts: this.lacks('named-scripts') };
+  }
+
+  /** Hands a command to the machine at the end of its batch. `wrap` changes its answer. */
+  forward(connection: Asker, routed: Routed | Failure, wrap?: TicketWrapper): void {
+    if (routed instanceof Failure) return connection.reply(routed);
+    const deferred = connection.defer();
+    const ticket = this.#deps.ways.get(connection.id)?.forwarded(routed, deferred) ?? deferred;
+    const answered = wrap === undefined ? ticket : wrap(ticket);
+    if (this.isStopping) return answered.answer(stopping);
+    const command = this.routedFor(connection, routed);
+    const refusal = this.supports('large-writes') ? undefined : refusalOfEarlier(command);
+    if (refusal !== undefined) return answered.answer(refusal);
+    const reports = command.kind === 'split' ? command.parts.length : 1;
+    this.#deps.tickets.add(
+      this.#deps.hearing.reported({ mark: connection.mark, reports }, isWrite(command), answered),
+    );
+    this.#routed.push(command);
+  }
+
+  passOn(client: number): void {
+    const commands = this.#routed;
+    if (commands.length === 0) return;
+    this.#routed = [];
+    this.#deps.machine.feed({ kind: 'commands', client, commands });
+  }
+
+  routedFor({ database, isNoTouch, mark }: Asker, routed: Routed): Routed {
+    return routedIn(database, routed, { isNoTouch: isNoTouch && this.supports('no-touch'), mark });
+  }
+
+  /** A slave answers in RESP2, unless it is told that the answer looks different to this client. Earlier ones cannot. */
+  shaped({ protocol }: Pick<Connection, 'protocol'>, words: Words): Buffer {
+    const isAsked = protocol === 3 && versionHas(featureVersionOf(this.#deps.view()), 'resp3-replies');
+    return encodeCommand(isAsked ? ['PIAZZA', 'THREE', ...words] : words);
+  }
+
+  command(connection: Asker, way: Way | undefined, spec: CommandSpec, request: Request): void {
+    const step = way?.transactionFor({ spec, args: request.args, database: connection.database });
+    if (step === undefined) return this.#onKeys(connection, spec, request);
+    this.#onStep(connection, step, (ticket) =>
+      onlyAnswer(connection.protocol === 3 ? withNulls(ticket) : ticket),
+    );
+  }
+
+  #onKeys(connection: Asker, spec: CommandSpec, request: Request): void {
+    if (isScript(spec)) return this.script(connection, [], { spec, args: request.args }, AS_IT_IS);
+    const command = spec.shaped
+      ? { args: request.args, raw: this.shaped(connection, request.args) }
+      : request;
+    // One Redis does MGET and DEL at one instant.
+    const isWhole =
+      this.#deps.options.isStandalone === true &&
+      this.supports('cross-slot-commands') &&
+      spec.splits !== undefined;
+    const whole = isWhole ? { ...spec, splits: undefined } : spec;
+    const routed = route(this.#deps.tickets.next, whole, command, this.#deps.options.partitions);
+    const hasNulls = spec.splits === 'mget' && connection.protocol === 3;
+    const isLong = spec.lists && !(routed instanceof Failure);
+    const wrap = isLong ? this.#gathered(connection, routed) : undefined;
+    this.forward(connection, routed, hasNulls ? withNulls : wrap);
+  }
+
+  /** For an answer that may come in parts. */
+  #gathered(connection: Asker, routed: Routed): TicketWrapper {
+    const { id: client, protocol } = connection;
+    const encode = (words: Words): Buffer => this.shaped({ protocol }, words);
+    const command = this.routedFor(connection, routed);
+    return (ticket) => {
+      const next = connection.nextAnswer;
+      const isLatest = (): boolean => connection.nextAnswer === next;
+      return this.#deps.longAnswers.whole({ client, command, isLatest, encode }, ticket);
+    };
+  }
+
+  transaction(connection: Asker, step: OwnerStep, finish: Finish | undefined): void {
+    this.#onStep(connection, step, forTransaction(finish, connection.protocol));
+  }
+
+  #onStep(connection: Asker, step: OwnerStep, wrap: TicketWrapper | undefined): void {
+    const named = allByName(step.kind === 'execute' ? step.commands : NOTHING, this.#scripts);
+    const { commands: done, scripts } = named;
+    const findsKeys = done.some(({ spec }) => isScript(spec) || spec.kind === 'ring');
+    const as = findsKeys ? inNameOf(connection.user, this.#deps.dispatcher.accounts.names) : [];
+    const encode =
+      findsKeys || done.some(({ spec }) => spec.shaped)
+        ? (words: Words): Buffer => this.shaped(connection, [...as, ...words])
+        : encodeCommand;
+    const told = step.kind === 'execute' ? { ...step, commands: done } : step;
+    const encoding = { encode, isPacked: this.supports('packed-transactions') };
+    const routed = naming(
+      scripts,
+      routeStep(this.#deps.tickets.next, told, this.#deps.options.partitions, encoding),
+    );
+    this.forward(connection, routed, wrap);
+  }
+
+  /** `head`: the words before the command, such as PIAZZA ONCE. */
+  script(connection: Asker, head: readonly Buffer[], command: Queued, { split, wrap }: PassingOn): void {
+    const { scripts, clock, partitions } = this.#deps.options;
+    const named = byName(command.args, this.#scripts);
+    if (named instanceof Failure) return connection.reply(named);
+    const { args } = named;
+    const { database, user } = connection;
+    const place = placeOf(command, scripts, {
+      database,
+      user,
+      wall: clock.wall(),
+      databases: this.#deps.dispatcher.databases,
+    });
+    if ('reply' in place) {
+      const publish = this.#deps.dispatcher.reserveMessages(connection.id, place.messages);
+      connection.reply(place.reply);
+      return publish();
+    }
+    const raw = this.shaped(connection, [
+      ...inNameOf(user, this.#deps.dispatcher.accounts.names),
+      ...head,
+      ...args,
+    ]);
+    const routed = route(this.#deps.tickets.next, command.spec, { args, raw, keys: place.keys }, partitions);
+    const isSplit = !(routed instanceof Failure) && routed.kind === 'split';
+    this.forward(connection, isSplit ? split : naming(named.scripts, routed), wrap);
+  }
+}

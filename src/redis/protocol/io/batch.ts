@@ -1,0 +1,48 @@
+/** The commands that a connection has handed over, and how many of them the handler has claimed: answered or deferred. */
+import { invariant } from '../../../common/invariant.ts';
+import type { WireRequest } from '../request.ts';
+import { micros } from './shared.ts';
+
+const NO_COMMANDS: WireRequest[] = [];
+
+export class Batch {
+  /** When the previous command was answered or deferred, by the monotonic clock. */
+  claimedAt = performance.now();
+  #commands: readonly WireRequest[] = NO_COMMANDS;
+  #claimed = 0;
+
+  begin(commands: readonly WireRequest[]): void {
+    this.#commands = commands;
+    this.#claimed = 0;
+    this.claimedAt = performance.now();
+    const takenAt = micros(this.claimedAt);
+    for (const command of commands) command.takenAt = takenAt;
+  }
+
+  claim(): WireRequest {
+    const command = this.#commands[this.#claimed];
+    invariant(command !== undefined, 'an answer belongs to a command');
+    this.#claimed += 1;
+    return command;
+  }
+
+  /** The one that was claimed last. */
+  get last(): WireRequest | undefined {
+    return this.#commands[this.#claimed - 1];
+  }
+
+  /** How many milliseconds the command has taken that is answered now. */
+  lap(): number {
+    const before = this.claimedAt;
+    this.claimedAt = performance.now();
+    return this.claimedAt - before;
+  }
+
+  /** Returns how many were claimed. */
+  end(): number {
+    const claimed = this.#claimed;
+    this.#commands = NO_COMMANDS;
+    this.#claimed = 0;
+    return claimed;
+  }
+}

@@ -1,0 +1,67 @@
+/** Reports the times and sizes of one connection's commands, for INFO, SLOWLOG and COMMANDLOG. */
+import type { Reply } from '../../../common/reply.ts';
+import { firstRequestIn, type WireRequest } from '../request.ts';
+import type { ConnectionDeps } from './connection-deps.ts';
+import type { Limited } from '../client-limits.ts';
+import type { Holder } from '../holdings.ts';
+import type { CommandFigures } from '../../session/info/command-figures.ts';
+import type { User } from '../../users/rights.ts';
+
+type Logged = Holder &
+  Limited &
+  Parameters<NonNullable<CommandFigures['onError']>>[0] &
+  Parameters<CommandFigures['noteSizes']>[0]['client'] & {
+    readonly user: User | undefined;
+    readonly figures: CommandFigures | undefined;
+  };
+
+/** Commands that are answered in place are timed together, and may take this long. A lower threshold needs the time of each. */
+const TOGETHER_MS = 1;
+
+/** Neither a command that is answered in place nor its answer is longer. */
+const IN_PLACE_BYTES_MAX = 8_192;
+
+/** The words of what only keeps answers back, and is no command. */
+export const NO_WORDS: readonly Buffer[] = [];
+
+export class CommandLogs<Client extends Logged> {
+  readonly #client: Client;
+  readonly #deps: ConnectionDeps<Client>;
+
+  constructor(client: Client, deps: ConnectionDeps<Client>) {
+    this.#client = client;
+    this.#deps = deps;
+  }
+
+  /** Whether a threshold is so low that no commands may be answered together. */
+  get needsEachCommand(): boolean {
+    const { slowMs, largeRequests, largeReplies } = this.#deps.guard.limits;
+    return slowMs < TOGETHER_MS || Math.min(largeRequests.bytes, largeReplies.bytes) < IN_PLACE_BYTES_MAX;
+  }
+
+  noteTime(command: WireRequest, tookMs: number, reply: Reply, raw: Buffer | undefined): void {
+    const client = this.#client;
+    const { user, figures } = client;
+    const args = command.realArgs ?? command.args;
+    // Anybody could fill the reports with such names.
+    if (user === undefined && figures?.knows(args) === false) return;
+    const error = figures?.note(args, tookMs, reply, raw);
+    if (error !== undefined) figures?.onError?.(client, args, error);
+    if (tookMs >= this.#deps.guard.limits.slowMs) this.#deps.handler.slow?.(client, args, tookMs);
+  }
+
+  /** Reports commands that were answered together and were slow, as the first of them. */
+  noteSlowTogether(bytes: Buffer, tookMs: number): void {
+    const request = firstRequestIn(bytes, this.#deps.limits.request);
+    if (request !== undefined) this.#deps.handler.slow?.(this.#client, request.args, tookMs);
+  }
+
+  noteSizes(command: WireRequest, replyBytes: number): void {
+    const { limits } = this.#deps.guard;
+    if (command.size <= limits.largeRequests.bytes && replyBytes <= limits.largeReplies.bytes) return;
+    const client = this.#client;
+    if (command.args === NO_WORDS || client.user === undefined) return;
+    const logged = { args: command.realArgs ?? command.args, client, nowMs: Date.now() };
+    client.figures?.noteSizes(logged, { requestBytes: command.size, replyBytes }, limits);
+  }
+}

@@ -1,0 +1,72 @@
+/** Finds the keys at which a client's command runs, and answers commands and scripts that need none. */
+import { isSwapdb } from '../../redis/types/generic/swap.ts';
+import { keysOf, slotOfKeys } from '../../redis/commands/check.ts';
+import type { CommandSpec } from '../../redis/commands/registry.ts';
+import { WriteSet } from '../../redis/keyspace/write-set.ts';
+import { nowhere } from '../../redis/keyspace/nowhere.ts';
+import { refusalWithoutKeys } from '../../redis/commands/run.ts';
+import { afterReceipt, Receipt } from '../../redis/pubsub/receipt.ts';
+import { ANYWHERE } from '../../redis/scripting/calls.ts';
+import type { Message } from '../../redis/pubsub/channels.ts';
+import type { Beginning } from '../../redis/scripting/interpreter.ts';
+import { type Key, keysIn, type Slot } from '../../common/ids.ts';
+import type { Failure, Reply } from '../../common/reply.ts';
+import { slotOf } from '../../common/slot.ts';
+import { CLUSTERDOWN } from '../replication/history.ts';
+import type { Stamp } from '../../common/time.ts';
+import { type Client, whenIdle } from './client.ts';
+import type { ScriptMessages } from './script-messages.ts';
+import type { State } from '../state.ts';
+import { databasesOf } from '../../redis/commands/database.ts';
+
+interface Deps {
+  readonly state: State;
+  readonly host: { wall(): Stamp };
+  readonly messages: ScriptMessages | undefined;
+}
+
+/** The keys that say where a command runs. Undefined: it names none, and is answered. A script may need none. */
+export function keysToRunAt(
+  deps: Deps,
+  client: Client,
+  spec: CommandSpec,
+  args: readonly Buffer[],
+): readonly Key[] | undefined {
+  const { connection } = client;
+  const { database } = connection;
+  const keys = keysIn(database, keysOf(spec, args));
+  const { scripts } = deps.state.config;
+  if (keys.length > 0) return keys;
+  if (isSwapdb(spec) && (deps.state.view?.settings.partitions ?? 1) === 1) return [ANYWHERE];
+  if (spec.group !== 'scripting') {
+    connection.reply(refusalWithoutKeys(spec, args));
+    return undefined;
+  }
+  const { view } = deps.state;
+  const writeSet = new WriteSet(nowhere(deps.host.wall(), view && databasesOf(view)), database, client.user);
+  const begun: Beginning = scripts.begin(args, writeSet);
+  if (begun.kind === 'keys') return begun.keys;
+  if (writeSet.messages.length > 0) return publishFor(deps, client, writeSet.messages, begun.reply);
+  connection.reply(begun.reply);
+  return undefined;
+}
+
+/** For a script that only publishes. Its messages must not overtake the client's earlier commands. */
+function publishFor(
+  { state, messages: bus }: Deps,
+  client: Client,
+  messages: readonly Message[],
+  reply: Reply,
+): readonly Key[] | undefined {
+  // With one partition it takes its place among them, and so later ones cannot overtake it either.
+  if (client.pending.total > 0 && state.view?.settings.partitions === 1) return [ANYWHERE];
+  const ticket = client.connection.defer();
+  whenIdle(client, () => afterReceipt(bus?.pubsub.publish(messages) ?? new Receipt(), ticket).answer(reply));
+  return undefined;
+}
+
+export function slotFor(keys: readonly Key[], partitions: number): Slot | Failure {
+  const [first] = keys;
+  if (first === undefined) return CLUSTERDOWN;
+  return keys.length === 1 ? slotOf(first) : (slotOfKeys(keys, partitions) ?? CLUSTERDOWN);
+}
