@@ -57,7 +57,7 @@ shift
 name=
 case $task:${1:--} in
   *:-*) ;;
-  bench:* | build:* | demo:* | facts:* | nemesis:*) name=$1 && shift ;;
+  bench:* | build:* | compare:* | demo:* | facts:* | nemesis:*) name=$1 && shift ;;
 esac
 
 case $task in
@@ -76,7 +76,12 @@ case $task in
   pictures) build_and_run test/browser/pictures.ts "$@" ;;
   sim) simulate dist/.simulation/simulation/run.js "$@" ;;
   lab) build_and_run test/simulation/lab/open.ts "$@" ;;
-  compare) build_and_run test/comparison/run.ts "$@" ;;
+  compare)
+    case $name in
+      '' | interleaving) build_and_run "test/comparison/$name/run.ts" "$@" ;;
+      *) refuse "$name" interleaving ;;
+    esac
+    ;;
   nemesis)
     [ -n "$name" ] || build_and_run test/nemesis/run.ts "$@"
     expect_in test/nemesis/trials "$name"

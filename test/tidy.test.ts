@@ -187,6 +187,7 @@ describe('the house', () => {
         'src/common/progress.ts',
         'src/common/redis-version.ts',
         'src/common/util/add-to.ts',
+        'src/common/util/hash.ts',
         'src/common/util/short-copy.ts',
       ];
       expect(

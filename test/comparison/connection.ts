@@ -34,14 +34,14 @@ export class Connection {
     socket.on('timeout', () => this.#fail(`nothing came for ${SILENCE_MS_MAX} ms`));
   }
 
-  static async to(port: number): Promise<Connection> {
-    return new Connection(await connected(port));
+  static async to(port: number, host?: string): Promise<Connection> {
+    return new Connection(await connected(port, host));
   }
 
   /** Sends all at once. */
   async pipeline(commands: readonly Command[]): Promise<readonly Answer[]> {
     this.#socket.setTimeout(SILENCE_MS_MAX);
-    this.#socket.write(commands.map(wireOf).join(''), 'latin1');
+    this.send(commands);
     while (this.#answers.length < commands.length) {
       if (this.#trouble !== undefined)
         throw new Error(`after ${this.#answers.length} of ${commands.length} answers ${this.#trouble}`);
@@ -52,6 +52,17 @@ export class Connection {
     this.#answers = [];
     if (answers.length > commands.length) throw new Error('more answers came than commands were sent');
     return answers;
+  }
+
+  /** For commands whose answers are fetched with `take`. */
+  send(commands: readonly Command[]): void {
+    this.#socket.write(commands.map(wireOf).join(''), 'latin1');
+  }
+
+  /** The answers and pushes that have come since the last time. */
+  take(): readonly Answer[] {
+    if (this.#trouble !== undefined) throw new Error(this.#trouble);
+    return this.#answers.splice(0);
   }
 
   async ask(command: Command): Promise<Answer> {
@@ -86,9 +97,9 @@ export class Connection {
     const line = bytes.toString('latin1', at, lineEnd);
     const [sign, body] = [line.charAt(0), lineEnd + 2];
     const count = Number(line.slice(1)) * (sign === '%' ? 2 : 1);
-    if (!'$*~%'.includes(sign)) this.#add(line);
+    if (!'$=*~%>'.includes(sign)) this.#add(line);
     else if (count === -1) this.#add(`_${sign}`);
-    else if (sign === '$') return this.#readText(bytes, body, count) ? body + count + 2 : at;
+    else if (sign === '$' || sign === '=') return this.#readText(bytes, body, count) ? body + count + 2 : at;
     else if (count === 0) this.#add({ sign, items: [] });
     else this.#open.push({ sign, items: [], count });
     return body;
