@@ -131,7 +131,7 @@ function blocking(name: string, { run, event, type }: Pop, syntax: Syntax, summa
     takes: true,
     shaped: run === zmpop,
     remark:
-      'each server serves its blocked clients in the order in which they blocked; all keys in one partition; an error, not nil, if no owner has answered by the timeout',
+      'all keys in one partition; an error, not nil, if no owner has answered by the timeout',
   });
 }
 

@@ -14,6 +14,7 @@
  *     format-10   commit 2f5f5d8: `format-9` with 4,096 databases, swapped ones, producers, a selector, `volatile-lrm` and a large value
  *     format-11   commit 08b132f: one `piazza-server` with a table of a later generation, and a flush and patches in the log
  *     format-12   commit c4ba6560: `format-11` with two discarded databases, of which one was not swept yet
+ *     format-13   commit 86b18915: `format-12` with the order of a paged hash, a set's encoding, XNACK and a rule about databases
  *
  * Commit dcd115b2 has format 8, too:
  *
@@ -261,6 +262,27 @@ async function checkDiscarded(redis: Redis): Promise<void> {
   expect((await redis.info('keyspace')).match(/^db\d+/gm)).to.deep.equal(['db0', 'db5', 'db6', 'db7']);
 }
 
+/** What level 9 has brought, in the tables and in the log. */
+async function checkLevel9(redis: Redis): Promise<void> {
+  expect(await redis.call('ACL', 'LIST')).to.satisfy((lines: string[]) =>
+    lines.some((line) => /^user edsger .*db=5/.test(line)),
+  );
+  await redis.select(5);
+  for (const prefix of ['stored', 'logged']) {
+    expect(await redis.hkeys(`${prefix}:ordered`)).to.deep.equal(
+      range(0, 120).map((at) => `field ${(at * 7) % 120}`),
+    );
+    expect(await redis.smembers(`${prefix}:table`)).to.have.members(['0', '1', '2']);
+    expect(await redis.object('ENCODING', `${prefix}:table`)).to.equal('hashtable');
+    const pending = (await redis.xpending(`${prefix}:nacked`, 'workers', '-', '+', 9)) as string[][];
+    expect(pending.map(([id, consumer]) => `${id} ${consumer}`)).to.deep.equal([
+      '1-0 anna',
+      '2-0 ',
+      '3-0 anna',
+    ]);
+  }
+}
+
 /** The collections `changed:…` are in the tables, and the removal of their first elements is only in the log. */
 async function checkChanged(redis: Redis): Promise<void> {
   await redis.select(5);
@@ -283,6 +305,7 @@ const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)
   'format-10.tar.gz': [checkLevel6, checkLevel5, checkCollections, checkDatabase],
   'format-11.tar.gz': [checkPatched],
   'format-12.tar.gz': [checkPatched, checkDiscarded],
+  'format-13.tar.gz': [checkPatched, checkDiscarded, checkLevel9],
   'format-11-0.2.0.tar.gz': [
     checkPatched,
     checkLevel5,

@@ -15,7 +15,7 @@ export const transactions: readonly Row[] = [
   command('transaction', 'discard', 'Discard the transaction'),
   command('transaction', 'watch', 'Abort the next transaction if one of these keys changes', {
     remark:
-      "at most 10,000 keys per connection. `EXEC` returns nil if a key's value differs from that at `WATCH`, or if its partition has changed owner",
+      "after a failover, `EXEC` returns nil",
   }),
   command('transaction', 'unwatch', 'Stop watching all keys'),
 ];
