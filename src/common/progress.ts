@@ -18,6 +18,11 @@ export const PROGRESS_CELLS = 4;
 const MS_A_WORD = 0.005;
 const MS_A_BYTE = 0.000_02;
 
+/** Together these are less than a millisecond. */
+const SHORT = { words: 100, bytes: 25_000 };
+
+const plusLength = (sum: number, { length }: Buffer): number => sum + length;
+
 /** One thread writes them, and a reader may see them a moment late. So they need no atomic operations. */
 let cells: Uint32Array = new Uint32Array(PROGRESS_CELLS);
 
@@ -34,8 +39,9 @@ export function noteCommand(fingerprint: number): void {
 
 /** This command is handled in the present turn of the loop. */
 export function noteSize(args: readonly Buffer[]): void {
-  let bytes = 0;
-  for (const { length } of args) bytes += length;
+  const bytes = args.reduce(plusLength, 0);
+  // Each command comes here, and a fraction may be allocated.
+  if (args.length < SHORT.words && bytes < SHORT.bytes) return;
   const ms = args.length * MS_A_WORD + bytes * MS_A_BYTE;
   if (ms >= 1) cells[ALLOWANCE] = Math.max(ms, cells[ALLOWANCE] ?? 0);
 }

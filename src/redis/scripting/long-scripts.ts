@@ -95,7 +95,10 @@ export class LongScripts {
 
   /** How long commands still wait before they are evaluated. */
   get pauseLeftMs(): number {
-    if (this.#open.size === 0) return 0;
+    return this.#open.size === 0 ? 0 : this.#longestPauseMs();
+  }
+
+  #longestPauseMs(): number {
     const now = this.#clock();
     return this.#waiting.reduce((most, { pausedUntil }) => Math.max(most, pausedUntil - now), 0);
   }

@@ -19,54 +19,59 @@ import type { ScriptMessages } from './script-messages.ts';
 import type { State } from '../state.ts';
 import { databasesOf } from '../../redis/commands/database.ts';
 
-interface Deps {
+interface Host {
   readonly state: State;
-  readonly host: { wall(): Stamp };
-  readonly messages: ScriptMessages | undefined;
+  wall(): Stamp;
 }
 
-/** The keys that say where a command runs. Undefined: it names none, and is answered. A script may need none. */
-export function keysToRunAt(
-  deps: Deps,
-  client: Client,
-  spec: CommandSpec,
-  args: readonly Buffer[],
-): readonly Key[] | undefined {
-  const { connection } = client;
-  const { database } = connection;
-  const keys = keysIn(database, keysOf(spec, args));
-  const { scripts } = deps.state.config;
-  if (keys.length > 0) return keys;
-  if (isSwapdb(spec) && (deps.state.view?.settings.partitions ?? 1) === 1) return [ANYWHERE];
-  if (spec.group !== 'scripting') {
-    connection.reply(refusalWithoutKeys(spec, args));
+export class CommandKeys {
+  readonly #host: Host;
+  readonly #messages: () => ScriptMessages | undefined;
+
+  constructor(host: Host, messages: () => ScriptMessages | undefined) {
+    this.#host = host;
+    this.#messages = messages;
+  }
+
+  /** The keys that say where a command runs. Undefined: it names none, and is answered. A script may need none. */
+  of(client: Client, spec: CommandSpec, args: readonly Buffer[]): readonly Key[] | undefined {
+    const { connection } = client;
+    const { database } = connection;
+    const keys = keysIn(database, keysOf(spec, args));
+    const { scripts } = this.#host.state.config;
+    if (keys.length > 0) return keys;
+    if (isSwapdb(spec) && (this.#host.state.view?.settings.partitions ?? 1) === 1) return [ANYWHERE];
+    if (spec.group !== 'scripting') {
+      connection.reply(refusalWithoutKeys(spec, args));
+      return undefined;
+    }
+    const { view } = this.#host.state;
+    const writeSet = new WriteSet(
+      nowhere(this.#host.wall(), view && databasesOf(view)),
+      database,
+      client.user,
+    );
+    const begun: Beginning = scripts.begin(args, writeSet);
+    if (begun.kind === 'keys') return begun.keys;
+    if (writeSet.messages.length > 0) return this.#publishFor(client, writeSet.messages, begun.reply);
+    connection.reply(begun.reply);
     return undefined;
   }
-  const { view } = deps.state;
-  const writeSet = new WriteSet(nowhere(deps.host.wall(), view && databasesOf(view)), database, client.user);
-  const begun: Beginning = scripts.begin(args, writeSet);
-  if (begun.kind === 'keys') return begun.keys;
-  if (writeSet.messages.length > 0) return publishFor(deps, client, writeSet.messages, begun.reply);
-  connection.reply(begun.reply);
-  return undefined;
-}
 
-/** For a script that only publishes. Its messages must not overtake the client's earlier commands. */
-function publishFor(
-  { state, messages: bus }: Deps,
-  client: Client,
-  messages: readonly Message[],
-  reply: Reply,
-): readonly Key[] | undefined {
-  // With one partition it takes its place among them, and so later ones cannot overtake it either.
-  if (client.pending.total > 0 && state.view?.settings.partitions === 1) return [ANYWHERE];
-  const ticket = client.connection.defer();
-  whenIdle(client, () => afterReceipt(bus?.pubsub.publish(messages) ?? new Receipt(), ticket).answer(reply));
-  return undefined;
+  /** For a script that only publishes. Its messages must not overtake the client's earlier commands. */
+  #publishFor(client: Client, messages: readonly Message[], reply: Reply): readonly Key[] | undefined {
+    // With one partition it takes its place among them, and so later ones cannot overtake it either.
+    if (client.pending.total > 0 && this.#host.state.view?.settings.partitions === 1) return [ANYWHERE];
+    const ticket = client.connection.defer();
+    whenIdle(client, () =>
+      afterReceipt(this.#messages()?.pubsub.publish(messages) ?? new Receipt(), ticket).answer(reply),
+    );
+    return undefined;
+  }
 }
 
 export function slotFor(keys: readonly Key[], partitions: number): Slot | Failure {
-  const [first] = keys;
+  const first = keys.at(0);
   if (first === undefined) return CLUSTERDOWN;
   return keys.length === 1 ? slotOf(first) : (slotOfKeys(keys, partitions) ?? CLUSTERDOWN);
 }

@@ -27,6 +27,7 @@ import { isWorthPatching, withPatches } from '../log/patch.ts';
 import type { Position } from '../log/position.ts';
 import { onDurable, propose } from '../replication/owner.ts';
 import { type Replica, timeNow } from '../replication/replica.ts';
+import type { Waiters } from './blocking/waiters.ts';
 import { waitersOf, watchedKeysOf } from '../replication/role.ts';
 import type { State } from '../state.ts';
 import { newsOf } from './command-news.ts';
@@ -121,7 +122,8 @@ export class WriteBatch {
     this.#noteExpired(pendingEntry, met, writeSet);
     const seen = removals.length === 0 ? own : [...removals, ...own];
     // A transaction may have written keys and left no effect.
-    if (changes === undefined) noteForWatches(pendingEntry, writeSet, args);
+    if (changes === undefined && watchedKeysOf(pendingEntry.replica) !== undefined)
+      noteForWatches(pendingEntry, writeSet, args);
     if (seen.length === 0) {
       host.news?.note(
         pendingEntry.replica.partition,
@@ -284,8 +286,9 @@ export function noteReady(
   keys: readonly Key[],
   at = host.now,
 ): void {
+  if (keys.length === 0) return;
   for (const key of keys) waitersOf(replica)?.ready.set(key, true);
-  if (keys.length > 0 && !ready.has(replica)) ready.set(replica, at);
+  if (!ready.has(replica)) ready.set(replica, at);
 }
 
 /** The keys at which a command may serve blocked clients. `removals`: of the expired keys that it has met. */
@@ -296,7 +299,15 @@ export function wokenBy(
   removals = NOTHING,
 ): readonly Key[] {
   const waiters = waitersOf(replica);
-  if (waiters === undefined) return NO_KEYS;
+  return waiters === undefined ? NO_KEYS : wokenAmong(waiters, writeSet, args, removals);
+}
+
+function wokenAmong(
+  waiters: Waiters,
+  writeSet: WriteSet,
+  args: readonly Buffer[],
+  removals: readonly Effect[],
+): readonly Key[] {
   const { effects, databaseMap } = writeSet;
   return waiters.wokenBy(removals.length === 0 ? effects : [...removals, ...effects], databaseMap, () => [
     ...databaseMap.selectedChanges(removals.map(expired)),

@@ -43,8 +43,11 @@ export class Queueing<C extends Client> {
 
   /** Holds an EXEC back, and returns true, if one of its commands without keys could not run yet. */
   holds(client: C, { name }: CommandSpec): boolean {
+    return name === 'exec' && needsSteps(client.transaction.queued) && this.#holdsSteps(client);
+  }
+
+  #holdsSteps(client: C): boolean {
     const { connection, transaction } = client;
-    if (name !== 'exec' || !needsSteps(transaction.queued)) return false;
     // A message waits for the answers to the client's earlier commands, and none come for a client that has left.
     const publishes = transaction.queued.some(({ spec }) => isPublish(spec));
     if (publishes && awaitsAnswers(connection, this.#options.clock)) return true;
