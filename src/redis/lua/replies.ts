@@ -94,8 +94,12 @@ function valueOfPairs(run: Run, { entries, isNested }: Pairs): Table {
   return tableOf({ map });
 }
 
+/** A gateway takes a line of more than 64 KiB for a broken link. A byte that is no UTF-8 becomes three. */
+const LINE_CHARACTERS_MAX = 21_000;
+
 /** Line breaks would end a simple reply. */
-const line = (text: string): string => Buffer.from(text.replace(/[\r\n]/g, ' '), 'latin1').toString('utf8');
+const line = (text: string): string =>
+  Buffer.from(text.slice(0, LINE_CHARACTERS_MAX).replace(/[\r\n]/g, ' '), 'latin1').toString('utf8');
 
 export const failureOf = (text: string): Failure => new Failure(line(text));
 
@@ -116,7 +120,7 @@ const FALSE = inThree('#f', 0);
 /** Clients and gateways take anything but digits for a broken connection. */
 function bigNumberOf(text: string): Reply {
   const plain = Buffer.from(text.replace(/[\r\n]/g, ' '), 'latin1');
-  return /^[+-]?\d+$/.test(text) ? inThree(`(${text}`, plain) : plain;
+  return text.length <= LINE_CHARACTERS_MAX && /^[+-]?\d+$/.test(text) ? inThree(`(${text}`, plain) : plain;
 }
 
 /** A format has three letters. */

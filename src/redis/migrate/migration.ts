@@ -6,7 +6,7 @@
  *        └────────────────────────┴──────────────────────────────────┘
  *
  * Invariant: a key is deleted only while it has the value and the expiry time that the target has confirmed. Wherever a migration
- * is cut off, each key is here, there, or in both places.
+ * is cut off, each key is here, there, or in both places, unless the target has meanwhile migrated the same value back.
  */
 import { noteProgress } from '../../common/progress.ts';
 import { Failure, isList, OK, type Reply, Simple } from '../../common/reply.ts';
@@ -45,6 +45,9 @@ const NO_KEY = new Simple('NOKEY');
 
 const toItself = new Failure(
   'ERR the target is this database of this cluster, so the keys are there already',
+);
+const unknownTarget = new Failure(
+  'ERR the target refuses HELLO, so it may be this cluster: leave out REPLACE, or name another database',
 );
 const restless = new Failure(
   'IOERR a key keeps changing while it is sent: it is still here, and the target has an earlier value',
@@ -132,7 +135,9 @@ function* open(options: MigrateOptions, source: Source): Asking<Failure | undefi
   };
   const refusal = replies.slice(0, needed.length).find((reply) => reply instanceof Failure);
   if (refusal !== undefined) return fromTarget(refusal);
-  return failure ?? (isOfCluster(replies[needed.length], source) ? toItself : undefined);
+  const greeting = replies[needed.length];
+  if (greeting instanceof Failure) return unknownTarget;
+  return failure ?? (isOfCluster(greeting, source) ? toItself : undefined);
 }
 
 function isOfCluster(greeting: Reply, { clusterId }: Source): boolean {

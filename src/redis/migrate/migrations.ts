@@ -5,6 +5,7 @@ import type { Clock } from '../../common/runner.ts';
 import type { BlockingClient, Router } from '../blocking/blocking-command.ts';
 import { inDatabase } from '../commands/database.ts';
 import type { CommandSpec } from '../commands/registry.ts';
+import { sha1 } from '../lua/sha1.ts';
 import { requestOf } from '../protocol/request.ts';
 import { decodeReply } from '../protocol/scanner.ts';
 import { type Heard, migration, type Question, type Words } from './migration.ts';
@@ -43,7 +44,7 @@ interface Link {
 type Hear = (heard: Heard) => void;
 
 const linkNameOf = ({ host, port, login }: MigrateOptions): string =>
-  JSON.stringify([host, port, ...login.map((word) => word.toString('latin1'))]);
+  [port, ...[Buffer.from(host), ...login].map((word) => sha1(word))].join(' ');
 
 export class Migrations<C extends { readonly connection: BlockingClient; readonly isServer: boolean }> {
   readonly #router: Pick<Router<C>, 'ask'>;

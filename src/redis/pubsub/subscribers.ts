@@ -126,8 +126,15 @@ export class Subscribers implements SubscriberSet {
   }
 
   /** Called for every command of a client before it runs. */
-  markFor(client: Spectator, spec: CommandSpec, args: readonly Buffer[]): Mark | undefined {
-    return this.tracking.isFollowed ? this.tracking.notice(client, spec, args) : undefined;
+  markFor(
+    client: Spectator,
+    spec: CommandSpec,
+    args: readonly Buffer[],
+    isInTransaction: boolean,
+  ): Mark | undefined {
+    if (!this.tracking.isFollowed) return undefined;
+    if (!isInTransaction) this.tracking.followers.get(client.id)?.leaveTransaction();
+    return this.tracking.notice(client, spec, args);
   }
 
   /** Called for every command before it runs. Returns an error if this client may not send the command now. */

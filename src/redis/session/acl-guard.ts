@@ -21,7 +21,7 @@ import { readOnlyDuring } from '../../common/move.ts';
 import { describe } from './client/client-line.ts';
 import type { Pausable } from './client/client-pause.ts';
 import type { Session, SessionDeps } from './session.ts';
-import type { Transaction } from './transactions/transaction.ts';
+import type { Queued, Transaction } from './transactions/transaction.ts';
 import type { DatasetState } from './dataset-state.ts';
 
 interface GuardedClient {
@@ -30,6 +30,17 @@ interface GuardedClient {
 }
 
 type Server = Pick<SessionDeps, 'standingOf' | 'databases'>;
+
+const QUEUED_LOG_INS_MAX = 4;
+
+const manyLogIns = new Failure(`ERR a transaction can log in at most ${QUEUED_LOG_INS_MAX} times`);
+
+const isAuth = (word: Buffer): boolean => isWord(word, 'auth');
+
+const isLogIn = ({ name }: CommandSpec, args: readonly Buffer[]): boolean =>
+  name === 'auth' || (name === 'hello' && args.some(isAuth));
+
+const isQueuedLogIn = ({ spec, args }: Queued): boolean => isLogIn(spec, args);
 
 const loading = new Failure('LOADING Redis is loading the dataset in memory');
 
@@ -50,11 +61,26 @@ export class AclGuard {
 
   /** Whether the command is a log-in that has to wait. If so, it is held back. */
   brakes(
-    { connection }: Pick<GuardedClient, 'connection'>,
-    { name }: CommandSpec,
+    { connection, transaction }: Pick<GuardedClient, 'connection'> & Partial<GuardedClient>,
+    spec: CommandSpec,
     args: readonly Buffer[],
   ): boolean {
-    if (name !== 'auth' && !(name === 'hello' && args.some((word) => isWord(word, 'auth')))) return false;
+    const logsIn =
+      spec.name === 'exec' ? transaction?.queued.some(isQueuedLogIn) === true : isLogIn(spec, args);
+    return logsIn && this.#brakes(connection);
+  }
+
+  /** The error for one more log-in in a transaction that has several. They run at once, so the brake cannot come between them. */
+  refusalOfLogIn(
+    { transaction }: GuardedClient,
+    spec: CommandSpec,
+    args: readonly Buffer[],
+  ): Failure | undefined {
+    if (!transaction.isOpen || !isLogIn(spec, args)) return undefined;
+    return transaction.queued.filter(isQueuedLogIn).length >= QUEUED_LOG_INS_MAX ? manyLogIns : undefined;
+  }
+
+  #brakes(connection: GuardedClient['connection']): boolean {
     if (this.#braked.delete(connection)) return false;
     const waitMs = this.#accounts.brake.waitMsOf(hostIn(connection.remoteAddress), this.#clock.wall());
     if (waitMs === 0) return false;

@@ -358,7 +358,8 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   #notice(client: C, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
     const { connection } = client;
     connection.lastCommand = nameOf(spec, args);
-    if (!client.isServer) connection.mark = this.subscribers.markFor(connection, spec, args);
+    if (!client.isServer)
+      connection.mark = this.subscribers.markFor(connection, spec, args, client.transaction.isOpen);
     const refusal = this.subscribers.notice(connection, spec);
     if (refusal !== undefined) return refusal;
     this.#monitorFeed.notice(client, spec, args);
@@ -377,7 +378,9 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   /** Whether the client may not run this command, or not now. */
   #stops(client: C, spec: CommandSpec, args: readonly Buffer[]): boolean {
     const denial =
-      this.#aclGuard.refusalOf(client, spec, args) ?? refusalWhileBusy(client.connection, spec, args, this);
+      this.#aclGuard.refusalOf(client, spec, args) ??
+      this.#aclGuard.refusalOfLogIn(client, spec, args) ??
+      refusalWhileBusy(client.connection, spec, args, this);
     if (denial !== undefined) refuseCommand(client, spec, denial);
     if (denial !== undefined || this.#aclGuard.brakes(client, spec, args)) return true;
     if (this.dataset.isLoading && spec.name === 'exec') this.#aclGuard.reviewQueued(client);

@@ -1,5 +1,5 @@
 /** What scripts get from their server: its settings, and answers to their commands without keys. */
-import type { Reply } from '../../common/reply.ts';
+import { Failure, type Reply } from '../../common/reply.ts';
 import type { CommandSpec } from '../commands/registry.ts';
 import type { PubSub } from '../pubsub/pubsub.ts';
 import { isPublish, messageIn } from '../pubsub/transactions.ts';
@@ -21,6 +21,8 @@ export function serveScripts(scripts: Interpreter, deps: Server, role: Role): vo
   deps.settings.follow(({ busyThresholdMs }) => (scripts.long.thresholdMs = busyThresholdMs));
 }
 
+const notFromScript = new Failure('ERR This Redis command is not allowed from script');
+
 /** For the commands without keys that Valkey allows in scripts. PUBLISH is only counted. */
 function replyInScript(
   spec: CommandSpec,
@@ -31,6 +33,7 @@ function replyInScript(
   if (isPublish(spec)) return deps.pubsub.receiversOf(messageIn(spec, args));
   if (spec.name === 'pubsub') return pubsubReply(args, deps.pubsub);
   if (deps.standalone !== undefined && (spec.name === 'cluster' || spec.name === 'asking')) return noCluster;
+  if (spec.name === 'sentinel') return notFromScript;
   // None of these commands looks at more of a session, and what one changes of it is dropped.
   const connection = { isForReads: false, database: 0 } as Session;
   if (spec.kind === 'cluster') return role.clusterReply({ connection }, spec, args);

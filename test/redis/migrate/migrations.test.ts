@@ -7,6 +7,7 @@ import { commandOf, type CommandSpec } from '../../../src/redis/commands/registr
 import { Migrations } from '../../../src/redis/migrate/migrations.ts';
 import { argsOf, expectTalk, textOf } from '../types/model.ts';
 
+const UNKNOWN = new Failure('ERR unknown command');
 const BROKEN = new Failure('IOERR broken');
 
 /** `answers`: whether the target answers this command. Once it has not, that connection is broken. */
@@ -28,7 +29,8 @@ function scene(answers: (line: string) => boolean) {
           ask(commands, _, hear) {
             const replies: Reply[] = [];
             for (const line of commands.map((words) => words.slice(0, 2).join(' '))) {
-              if (failure === undefined && answers(line) && lines.push(line) > 0) replies.push(OK);
+              if (failure === undefined && answers(line) && lines.push(line) > 0)
+                replies.push(line === 'HELLO' ? UNKNOWN : OK);
               else failure = BROKEN;
             }
             turns.push(() => hear({ replies, failure }));
@@ -53,6 +55,15 @@ function scene(answers: (line: string) => boolean) {
   };
   return { model, sent, migrate };
 }
+
+describe('a migration', () => {
+  it('replaces nothing at a target that may be its source', () => {
+    const { model, sent, migrate } = scene(() => true);
+    expect(migrate('a 0 0 REPLACE')).to.contain('refuses HELLO');
+    expect(sent).to.deep.equal([['SELECT 0', 'HELLO']]);
+    expectTalk('EXISTS a → 1', model);
+  });
+});
 
 describe('a migration whose connection breaks', () => {
   it('deletes what the target has confirmed, and nothing else', () => {

@@ -47,7 +47,7 @@ class World {
     const args = words.map((word) => Buffer.from(word, 'latin1'));
     const checked = checkCommand(args);
     if (checked instanceof Failure) return session.reply(checked);
-    this.subscribers.markFor(session, checked.spec, args);
+    this.subscribers.markFor(session, checked.spec, args, false);
     const refusal = this.subscribers.notice(session, checked.spec);
     if (refusal !== undefined) session.reply(refusal);
     else if (checked.spec.kind === 'pubsub') this.subscribers.take(session, checked.spec, args);

@@ -75,6 +75,15 @@ describe('clients that hear of changes at three machines', function () {
         expect(heard).to.equal('+OK _ +OK invalidate k 1 :1 invalidate k');
       });
 
+      it('go on tracking after a transaction that was refused', async () => {
+        await berta.say('ACL SETUSER unfinished on nopass ~* +@all -exec');
+        await until('the user is here', async () => (await anna.say('AUTH unfinished any')) === '+OK');
+        expect(await anna.say('CLIENT TRACKING ON', 'MULTI', 'GET a', 'EXEC')).to.contain('EXECABORT');
+        expect(await anna.say('GET later')).to.equal('_');
+        await berta.say('SET later 1');
+        expect(await anna.say()).to.equal('invalidate later');
+      });
+
       it('track from within a transaction', async () => {
         await anna.say('MULTI', 'CLIENT TRACKING ON OPTIN', 'GET a', 'EXEC');
         await anna.say('MULTI', 'CLIENT CACHING YES', 'GET b', 'EXEC', 'GET c');

@@ -12,6 +12,9 @@ const notConnected = new Failure('IOERR error or timeout connecting to the clien
 const notWritten = new Failure('IOERR error or timeout writing to target instance');
 const notRead = new Failure('IOERR error or timeout reading to target instance');
 
+/** Node would take a missing host for this machine, and may throw for a zero byte. No name in DNS is longer. */
+const HOST = /^[^\0]{1,255}$/;
+
 const PORT_MAX = 65_535;
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
@@ -38,8 +41,8 @@ class TargetSocket implements Target {
     socket.on('connect', () => (this.#isConnected = true));
     socket.on('data', (chunk: Buffer) => this.#onData(chunk));
     for (const event of ['error', 'timeout', 'close']) socket.on(event, () => this.close());
-    // Node would take a missing host for this machine.
-    if (host !== '' && port > 0 && port <= PORT_MAX) socket.connect({ host, port, noDelay: true }).unref();
+    if (HOST.test(host) && port > 0 && port <= PORT_MAX)
+      socket.connect({ host, port, noDelay: true }).unref();
     else this.close();
   }
 

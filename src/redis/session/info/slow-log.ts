@@ -16,6 +16,9 @@ import { isWord } from '../../commands/parse/word.ts';
 const SHOWN_ARGUMENTS_MAX = 32;
 const SHOWN_BYTES_MAX = 128;
 
+/** Every machine keeps each entry, and a client's name may be as long as any argument. */
+const NAME_BYTES_MAX = 1_024;
+
 const PRESET_COUNT = 10;
 
 export interface Logged {
@@ -30,7 +33,10 @@ export class SlowLog {
 
   /** `amount`: microseconds or bytes. `entriesMax`: how many are kept. */
   add({ args, client, nowMs }: Logged, amount: number, entriesMax: number): void {
-    const who = [Buffer.from(client.remoteAddress), Buffer.from(client.name, 'latin1')];
+    const who = [
+      Buffer.from(client.remoteAddress),
+      Buffer.from(client.name.slice(0, NAME_BYTES_MAX), 'latin1'),
+    ];
     this.log.add([Math.floor(nowMs / 1_000), amount, shownOf(redacted(args)), ...who], entriesMax);
   }
 

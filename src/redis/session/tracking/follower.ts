@@ -85,6 +85,11 @@ export class Follower {
     };
   }
 
+  /** The client has no transaction. It may have had a MULTI or an EXEC that was refused. */
+  leaveTransaction(): void {
+    this.#queued = undefined;
+  }
+
   get #isCaching(): boolean {
     return this.mode === 'all' || this.mode === 'bcast' || (this.mode === 'optin') === this.#isNextSpecial;
   }

@@ -119,6 +119,8 @@ export class EarlyEffects {
         .slice(2)
         .flatMap((word, at) => (at % 2 === 0 ? textOf(word).toLowerCase() : []));
       if (name !== 'config|set' || !names.every((one) => ON_KEYS.test(one))) return;
+      // Until the events are set, all are sent, and no CONFIG SET could bring that back.
+      if (settings.wantedEvents === undefined && names.includes('notify-keyspace-events')) return;
       this.#runEarly(place, command, commandWith('config', 'set', ...settings.matching(names).flat()));
     }
   }

@@ -28,6 +28,14 @@ describe('SLOWLOG', () => {
       .trimEnd()
       .replaceAll('\r\n', ' ');
 
+  it('keeps only the beginning of a huge name', () => {
+    log.note(
+      { args: [Buffer.from('PING')], tookMs: 1, client: { ...client, name: 'a'.repeat(4 << 20) }, nowMs: 0 },
+      ENTRIES_MAX,
+    );
+    expect(say('SLOWLOG GET 1')).to.match(/ \$1024 a{1024}$/);
+  });
+
   it('tells the last first: number, second, microseconds, command, client', () => {
     note('SET', 'colour', 'ochre');
     note('GET', 'colour');
