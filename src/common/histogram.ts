@@ -1,10 +1,9 @@
 /** Durations, counted in fixed buckets. Servers of different versions exchange them, so the bounds never change. */
-import { integer, list, number, record, type Shape, such } from './wire/shape.ts';
 
 /** The upper bound of each bucket, inclusive. One more bucket has everything above. */
 export const BOUNDS_MS = [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000] as const;
 
-const BUCKETS = BOUNDS_MS.length + 1;
+export const BUCKETS = BOUNDS_MS.length + 1;
 
 export interface Histogram {
   /** For each bucket, without those below it. */
@@ -22,12 +21,3 @@ export function observe(histogram: Histogram, ms: number): void {
 }
 
 export const countOf = ({ counts }: Histogram): number => counts.reduce((sum, count) => sum + count, 0);
-
-export const histogram = record<Histogram>({
-  // A shape returns a list of its own, which may be changed.
-  counts: such(
-    list(integer(0, Number.MAX_SAFE_INTEGER), BUCKETS),
-    ({ length }) => length === BUCKETS,
-  ) as Shape<number[]>,
-  sumMs: number(0, Number.MAX_VALUE),
-});

@@ -17,9 +17,8 @@
  */
 import { isName, NAME_WANTED } from './ids.ts';
 import { Failure } from './reply.ts';
-import { oneOf, record, text } from './wire/shape.ts';
 
-const STAGES = ['checking', 'in', 'emptying', 'giving-up', 'out', 'ended', 'given-up'] as const;
+export const STAGES = ['checking', 'in', 'emptying', 'giving-up', 'out', 'ended', 'given-up'] as const;
 const STEPS = ['begin', 'open', 'anew', 'giveup', 'end', 'fence'] as const;
 
 export type MoveStage = (typeof STAGES)[number];
@@ -36,10 +35,7 @@ export interface MoveChange {
   readonly previous?: string | undefined;
 }
 
-const ID_LENGTH_MAX = 64;
-
-/** As it comes from another server. */
-export const move = record<Move>({ id: text(ID_LENGTH_MAX), stage: oneOf(...STAGES) });
+export const ID_LENGTH_MAX = 64;
 
 /** `words`: what follows `PIAZZA MOVE`. */
 export function moveChangeIn([word = '', ...ids]: readonly string[]): MoveChange | Failure {

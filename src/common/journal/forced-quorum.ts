@@ -1,5 +1,4 @@
 /** What tells the metadata log of a forced quorum from one that has gone on without it (J13). */
-import { flag, integer, list, optional, record } from '../wire/shape.ts';
 
 /** The epochs between these two were skipped, since voters that were given up may have used them. */
 export interface LostEpochs {
@@ -14,17 +13,6 @@ export interface EpochHistory {
   /** It was forced, but has given no partition a new configuration, as when it has no data. */
   readonly isIdle?: boolean | undefined;
 }
-
-/** More forced quorums than a cluster ever has. */
-const LOST_MAX = 1_000;
-
-const count = integer(0, Number.MAX_SAFE_INTEGER);
-
-export const epochHistory = record<EpochHistory>({
-  last: count,
-  lost: list(record<LostEpochs>({ after: count, before: count }), LOST_MAX),
-  isIdle: optional(flag),
-});
 
 export function historyOf(
   last: number,

@@ -9,7 +9,6 @@
  * not know whether the sender may send such a message, or how it is answered.
  */
 import { dumpLoad } from '../dump-load.ts';
-import { epochHistory } from '../journal/forced-quorum.ts';
 import { maxmemory } from '../maxmemory.ts';
 import { USERS_BYTES_MAX } from './control.ts';
 import { PORT_MAX } from '../address.ts';
@@ -38,7 +37,7 @@ import {
 } from '../wire/shape.ts';
 import { isSound, MEMBERS_MAX } from '../wire/sound.ts';
 import type { Boot, ClusterSettings, Configuration, Member, SlaveRecord, WireView } from '../view.ts';
-import { move } from '../move.ts';
+import { epochHistory, move } from './value-shapes.ts';
 import { writeTimes } from './trace.ts';
 import { databaseCounts, databaseSettings } from './database-count.ts';
 import { uncertainCounts } from './uncertain-count.ts';

@@ -1,5 +1,6 @@
 /** What a process reports of itself every few seconds, for operators. No decision of the cluster depends on it. */
-import { type Histogram, histogram } from '../histogram.ts';
+import type { Histogram } from '../histogram.ts';
+import { histogram } from './value-shapes.ts';
 import type { Space } from '../disk-space.ts';
 import { DATABASES_MAX } from '../ids.ts';
 import { NAME_TROUBLES, type NameTrouble } from '../name-cache.ts';

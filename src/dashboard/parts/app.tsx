@@ -22,6 +22,9 @@ import { Statistics } from './statistics.tsx';
 import { VisitorNote } from './visitor.tsx';
 import { DatabaseChoice } from './widgets.tsx';
 
+const hasOneList = ({ lastStatus }: ToolsProps['present']): boolean =>
+  lastStatus !== undefined && isOneRedis(lastStatus);
+
 export function App({ live }: { readonly live: Live }) {
   useNews(live);
   const playing = usePlaying(live);
@@ -50,9 +53,7 @@ export function App({ live }: { readonly live: Live }) {
       {page === 'ring' ? (
         <Overview scene={scene} film={film} theme={theme} playing={playing} found={found} present={present} />
       ) : undefined}
-      {page === 'statistics' ? (
-        <Statistics live={live} isOneList={lastStatus !== undefined && isOneRedis(lastStatus)} />
-      ) : undefined}
+      {page === 'statistics' ? <Statistics live={live} isOneList={hasOneList(present)} /> : undefined}
       <Tools page={page} scene={film.latest ?? scene} theme={theme} present={present} />
     </>
   );
@@ -86,9 +87,7 @@ function Tools({ page, scene, theme, present }: ToolsProps) {
         </Data>
       ) : undefined}
       {page === 'clients' && lastStatus ? <Clients isOneList={isOneRedis(lastStatus)} /> : undefined}
-      {page === 'slowlog' ? (
-        <SlowLog isOneList={lastStatus !== undefined && isOneRedis(lastStatus)} />
-      ) : undefined}
+      {page === 'slowlog' ? <SlowLog isOneList={hasOneList(present)} /> : undefined}
       <CommandLine scene={scene} isShown={page === 'cli'} database={database} onSelect={select}>
         {choice}
       </CommandLine>

@@ -33,7 +33,7 @@ export function SlowLog({ isOneList }: { readonly isOneList: boolean }) {
   const entries = answers.answers
     .slice(0, isOneList ? 1 : Infinity)
     .flatMap(({ server, answer }) =>
-      slowLogIn(answer).map((slow) => ({ ...slow, server: isOneList ? '–' : serverText(server) })),
+      slowLogIn(answer).map((slow) => ({ ...slow, server: isOneList ? '' : serverText(server) })),
     )
     .filter((entry) => textOf(entry).includes(filter))
     .sort(order === 'newest' ? newest : slowest);
@@ -57,7 +57,10 @@ export function SlowLog({ isOneList }: { readonly isOneList: boolean }) {
       {order === 'grouped' ? (
         <Groups entries={entries} />
       ) : (
-        <Table label="Slow commands" headings={['Time', 'Duration', 'Command', 'Client', 'Server']}>
+        <Table
+          label="Slow commands"
+          headings={['Time', 'Duration', 'Command', 'Client', ...(isOneList ? [] : ['Server'])]}
+        >
           {entries.slice(0, SHOWN).map((entry) => (
             <Line key={`${entry.server} ${entry.id}`} entry={entry} />
           ))}
@@ -105,7 +108,7 @@ function Line({ entry: { at, tookMs, words, client, server } }: { readonly entry
       <td>
         {address} <bdi class="soft">{shown(name)}</bdi>
       </td>
-      <td>{server}</td>
+      {server === '' ? undefined : <td>{server}</td>}
     </tr>
   );
 }

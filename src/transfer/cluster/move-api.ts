@@ -8,7 +8,8 @@ import { randomBytes, randomInt } from 'node:crypto';
 
 import { type Partition, partition as partitionAt } from '../../common/ids.ts';
 import { versionHas, featureVersionOf } from '../../common/feature-version.ts';
-import { failureInBatch, type Move, move, moveAfter, type MoveChange } from '../../common/move.ts';
+import { move } from '../../common/message/value-shapes.ts';
+import { failureInBatch, type Move, moveAfter, type MoveChange } from '../../common/move.ts';
 import { isList, type Reply } from '../../common/reply.ts';
 import {
   type Packed,

@@ -1,0 +1,38 @@
+/** The shapes of some values in messages. They stand apart from their types, which the dashboard uses without any shape. */
+import { BUCKETS, type Histogram } from '../histogram.ts';
+import type { EpochHistory, LostEpochs } from '../journal/forced-quorum.ts';
+import { ID_LENGTH_MAX, type Move, STAGES } from '../move.ts';
+import {
+  flag,
+  integer,
+  list,
+  number,
+  oneOf,
+  optional,
+  record,
+  type Shape,
+  such,
+  text,
+} from '../wire/shape.ts';
+
+/** More forced quorums than a cluster ever has. */
+const LOST_MAX = 1_000;
+
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+
+export const epochHistory = record<EpochHistory>({
+  last: count,
+  lost: list(record<LostEpochs>({ after: count, before: count }), LOST_MAX),
+  isIdle: optional(flag),
+});
+
+export const histogram = record<Histogram>({
+  // A shape returns a list of its own, which may be changed.
+  counts: such(
+    list(integer(0, Number.MAX_SAFE_INTEGER), BUCKETS),
+    ({ length }) => length === BUCKETS,
+  ) as Shape<number[]>,
+  sumMs: number(0, Number.MAX_VALUE),
+});
+
+export const move = record<Move>({ id: text(ID_LENGTH_MAX), stage: oneOf(...STAGES) });
