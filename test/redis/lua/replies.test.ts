@@ -55,6 +55,14 @@ describe('replies of commands in a script', () => {
     );
   });
 
+  it('have no line that a gateway would take for a broken link', () => {
+    for (const field of ["ok=string.rep('\\255', 70000)", "err=string.rep('e', 70000)"])
+      expect(encodeReply(returned(`return {${field}}`), 2).length, field).to.be.within(20_000, 65_536);
+    expect(encodeReply(returned("return {big_number=string.rep('1', 70000)}"), 3).toString()).to.match(
+      /^\$70000\r/,
+    );
+  });
+
   it('have the types that only RESP3 knows, if the script returns them', () => {
     const text =
       "redis.setresp(3) return {true, {big_number='-12'}, {big_number='x'}, {verbatim_string={format='md', string='a'}}}";

@@ -32,6 +32,37 @@ describe('a client of a server that begins to load a dump', () => {
   });
 });
 
+describe('a client that guesses passwords in a transaction', () => {
+  const guesses = (from: number, count: number): readonly string[] =>
+    Array.from({ length: count }, (_, index) => `AUTH default guess${from + index}`);
+
+  function guesser(dispatcher: GuardedDispatcher): DispatcherClient {
+    const client = dispatcher.connect('10.0.0.1:5');
+    client.say('AUTH x', 'MULTI');
+    return client;
+  }
+
+  it('has four guesses', () => {
+    const replies = guesser(new GuardedDispatcher(usersFrom([LOCKED]))).say(...guesses(0, 5), 'EXEC');
+    expect(replies.map((reply) => reply.split(' ')[0])).to.deep.equal([
+      '+QUEUED',
+      '+QUEUED',
+      '+QUEUED',
+      '+QUEUED',
+      '-ERR',
+      '-EXECABORT',
+    ]);
+  });
+
+  it('is braked at EXEC, whenever it has queued them', () => {
+    const dispatcher = new GuardedDispatcher(usersFrom([LOCKED]));
+    const clients = [guesser(dispatcher), guesser(dispatcher), guesser(dispatcher), guesser(dispatcher)];
+    for (const [index, client] of clients.entries()) client.say(...guesses(4 * index, 4));
+    const answered = clients.map((client) => client.say('EXEC').length);
+    expect([answered[0], answered[3]]).to.deep.equal([1, 0]);
+  });
+});
+
 describe('a client that must log in', () => {
   it('can do nothing else before', () => {
     const client = new GuardedDispatcher(usersFrom([LOCKED])).connect();

@@ -47,6 +47,13 @@ describe('a transaction that runs in steps', () => {
     expect(other.say('CONFIG GET set-max-intset-entries')[0]).to.match(/ 512$/);
   });
 
+  it('leaves events that were never set as they are if the owner refuses it', () => {
+    slave.client.say('MULTI', 'CONFIG SET notify-keyspace-events KEA', 'SET k v');
+    slave.commands.data.stop();
+    expect(slave.say('EXEC')[0]).to.match(/^-TRYAGAIN /);
+    expect(slave.commands.dispatcher.settings.wantedEvents).to.equal(undefined);
+  });
+
   it('tracks the reads between CLIENT TRACKING ON and CLIENT CACHING NO', () => {
     slave.say(
       'HELLO 3',
