@@ -50,24 +50,28 @@ export const acl: SessionCommand = (args, session, deps) => {
 const tooMany = (word: Buffer | undefined): Failure =>
   echoing(`ERR unknown subcommand or wrong number of arguments for '${textOf(word)}'. Try ACL HELP.`);
 
+/** Valkey has `databases` in front of `selectors`, where node-redis would take it for them. */
 const described = (user: User): Reply =>
   new Pairs([
     ['flags', [user.isOn ? 'on' : 'off', ...(user.isOpen ? ['nopass'] : [])].map(bytesOf)],
     ['passwords', user.passwords.map(bytesOf)],
     ...fieldsOf(user),
-    ['selectors', user.selectors.map((selector) => new Pairs(fieldsOf(selector)))],
+    [
+      'selectors',
+      user.selectors.map((selector) => new Pairs([...fieldsOf(selector), databasesOf(selector)])),
+    ],
+    databasesOf(user),
   ]);
 
-const fieldsOf = ({
-  commands,
-  keys,
-  channels,
-  databases,
-}: Selector): readonly (readonly [string, Reply])[] => [
+const fieldsOf = ({ commands, keys, channels }: Selector): readonly (readonly [string, Reply])[] => [
   ['commands', bytesOf(commands.join(' '))],
   ['keys', bytesOf(keys.map(patternText).join(' '))],
   ['channels', bytesOf(channels.map((glob) => `&${glob}`).join(' '))],
-  ['databases', bytesOf(databasesShown(databases))],
+];
+
+const databasesOf = ({ databases }: Selector): readonly [string, Reply] => [
+  'databases',
+  bytesOf(databasesShown(databases)),
 ];
 
 function databasesShown(databases: Selector['databases']): string {

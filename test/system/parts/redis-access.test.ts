@@ -48,7 +48,7 @@ const wordsOf = (line: string): Words => line.split(' ').map((word) => Buffer.fr
       const text = (words: Words): string => words.map((word) => word.toString('latin1')).join(' ');
       for (const [index, words] of batch.entries()) {
         const expected = answers[index]?.toString('latin1').trimEnd().replaceAll('\r\n', ' ') ?? '';
-        const [answer] = ours[who].sayWords(words);
+        const answer = asOfRedis7(ours[who].sayWords(words)[0] ?? '');
         if (answer !== expected)
           expect(`${text(words)} → ${answer}`).to.equal(`${text(words)} → ${expected}`);
       }
@@ -110,6 +110,23 @@ const wordsOf = (line: string): Words => line.split(' ').map((word) => Buffer.fr
     });
   },
 );
+
+/** Piazza has the words and fields of Valkey 9.1. Redis 7.0 names no user, and has no rules about databases. */
+const asOfRedis7 = (answer: string): string =>
+  answer
+    .replace(
+      /^\$(\d+) (User \S+) has no/,
+      (_, length: string, who: string) =>
+        `$${Number(length) - who.length + 'This user'.length} This user has no`,
+    )
+    .replace(/^-NOPERM User \S+ has/, '-NOPERM this user has')
+    .replace(
+      /^-NOPERM No permissions to access a (\w+)/,
+      '-NOPERM this user has no permissions to access one of the $1s used as arguments',
+    )
+    .replace(/^\*14 (\$5 flags)/, '*12 $1')
+    .replaceAll('*8 $8 commands', '*6 $8 commands')
+    .replaceAll(' $9 databases $6 alldbs', '');
 
 function dryRunOf(user: string, { name: full, arity }: CommandSpec): Words {
   const words = full.split('|');

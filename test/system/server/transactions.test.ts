@@ -60,7 +60,10 @@ const CONVERSATIONS: Readonly<Record<string, string>> = {
 /** What servers may say differently: their greeting, and the words behind NOSCRIPT. */
 const comparable = (heard: string): string =>
   heard
-    .replaceAll(/%\d+ \$6 server .*? modules (\*0 \$14 piazza_version \S+ \S+|\*1 .*? args \*0)/g, 'greeting')
+    .replaceAll(
+      /%\d+ \$6 server .*? modules (\*0 \$14 piazza_version \S+ \S+ \$14 piazza_cluster \S+ \S+|\*1 .*? args \*0)/g,
+      'greeting',
+    )
     .replaceAll(' Please use EVAL.', '');
 
 /** All that a new connection hears, when it sends each command after the one before is answered or queued. */
