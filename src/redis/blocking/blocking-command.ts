@@ -23,7 +23,7 @@ import type { Command, Wait } from './wait.ts';
 export interface BlockingClient extends Pausable {
   database: number;
   reply(reply: Reply): void;
-  defer(): Ticket;
+  defer(blocks?: boolean): Ticket;
   closeAfterReplies(): void;
   /** The time until now does not count for the command that holds it back. Left out where commands are not timed. */
   restartClock?(): void;
@@ -140,7 +140,7 @@ class BlockingCommand implements WaitingRequest {
     this.#send = send;
     this.#begin = begin;
     this.#denial = () => denial?.(args);
-    this.#ticket = client.defer();
+    this.#ticket = client.defer(true);
     this.#args = args;
     this.#resolve = rule.resolve;
   }

@@ -61,6 +61,7 @@ export class AnswerQueue<Command extends Sized = Sized> {
   #closed = false;
   /** Messages that are written just before the answers with these numbers have their turn. */
   #ahead: Map<number, Buffer[]> | undefined;
+  #blocking = -1;
   length = 0;
   pending = 0;
   requestBytes = 0;
@@ -101,6 +102,17 @@ export class AnswerQueue<Command extends Sized = Sized> {
     if (this.#first?.protocol === 2) return false;
     this.#write(undefined, bytes, 2);
     return true;
+  }
+
+  /** The answer that was deferred last may take for ever, since its command blocks. */
+  noteBlocking(): void {
+    this.#blocking = this.next - 1;
+  }
+
+  /** Writes a message behind all answers so far, except that of a command that blocks. */
+  push(bytes: Buffer): void {
+    if (this.length > 0 && this.#blocking === this.next - 1) this.insertBefore(this.#blocking, bytes);
+    else this.replyRaw(bytes);
   }
 
   /** Writes a message as soon as all answers before the one with this number are written. */

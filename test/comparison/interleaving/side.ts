@@ -65,7 +65,11 @@ class Client {
       this.owed -= Number(!isPush(answer));
     }
     const pushes = this.#pushes.toSorted(([a], [b]) => (a < b ? -1 : Number(a > b)));
-    return { replies: this.#replies, pushes: pushes.map((words) => words.join(' ').trim()) };
+    const texts = pushes.map((words) => words.join(' ').trim());
+    // A miss is told for each look at the key, and how often a blocking command looks is each server's own affair.
+    const isRepeatedMiss = (text: string, at: number): boolean =>
+      text.endsWith('$keymiss') && text === texts[at - 1];
+    return { replies: this.#replies, pushes: texts.filter((text, at) => !isRepeatedMiss(text, at)) };
   }
 
   get isAnswered(): boolean {

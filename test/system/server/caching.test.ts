@@ -84,6 +84,14 @@ describe('clients that hear of changes at three machines', function () {
         expect(await anna.say()).to.equal('invalidate later');
       });
 
+      it('get messages while they are blocked', async () => {
+        await anna.say('SUBSCRIBE news');
+        const heard = anna.say('BLPOP jobs 0');
+        await until('it is blocked', async () => (await berta.say('CLIENT LIST')).includes('cmd=blpop'));
+        await berta.say('PUBLISH news early', 'RPUSH jobs late');
+        expect(await heard).to.equal('early jobs late');
+      });
+
       it('track from within a transaction', async () => {
         await anna.say('MULTI', 'CLIENT TRACKING ON OPTIN', 'GET a', 'EXEC');
         await anna.say('MULTI', 'CLIENT CACHING YES', 'GET b', 'EXEC', 'GET c');

@@ -23,6 +23,8 @@ export class Follower {
   /** Undefined until it has been set. */
   mode: TrackingMode | undefined;
   isNoLoop = false;
+  /** Whether the command that was taken last is a script whose reply may be cached, or a transaction with one. */
+  callsScript = false;
   readonly prefixes = new Prefixes();
   readonly outbox: Outbox;
   /** CLIENT CACHING applies to the next command, or to the transaction that begins with it. */
@@ -69,6 +71,7 @@ export class Follower {
   take(spec: CommandSpec, args: readonly Buffer[]): (() => readonly Key[]) | undefined {
     const { name } = spec;
     this.#isInExec = name === 'exec';
+    this.callsScript = false;
     if (name === 'multi') this.#queued ??= [];
     const own = mayRead(spec) && this.#isCaching ? [[spec, args] as const] : [];
     if (name === 'client') return undefined;
@@ -78,6 +81,7 @@ export class Follower {
     this.#queued = undefined;
     this.#isNextSpecial = false;
     if (reading.length === 0) return undefined;
+    this.callsScript = reading.some(([one]) => isScript(one));
     return () => {
       const keys: Key[] = [];
       for (const command of reading) addAll(keys, keysOf(...command));

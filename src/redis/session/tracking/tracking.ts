@@ -81,7 +81,7 @@ export class Tracking {
     const follower = this.followers.get(client.id);
     const named = follower?.take(spec, args);
     const isTracked = named !== undefined;
-    follower?.outbox.begin(number, server === undefined && isTracked);
+    follower?.outbox.begin(number, server === undefined && isTracked, follower.callsScript);
     if (server === undefined) return void this.#noteNamed(client.id, named);
     // A flush is no single command at a slave. Its client sends nothing until it is answered.
     if (isFlush(spec)) follower?.outbox.ran(number);
@@ -153,8 +153,10 @@ export class Tracking {
     const spared = writer?.isNoLoop === true ? writer : undefined;
     this.#sources.noteChange(key, source, this.#commands);
     this.#invalidate(key, spared);
+    // With BCAST, Valkey does not count what a script writes as its client's own.
     for (const follower of this.followers.broadcast)
-      if (follower !== spared && follower.gather(key)) this.#told.add(follower);
+      if ((follower !== spared || follower.outbox.hasRunScript) && follower.gather(key))
+        this.#told.add(follower);
   }
 
   #invalidate(key: Key, spared?: Follower): void {
