@@ -92,6 +92,14 @@ describe('clients that hear of changes at three machines', function () {
         expect(await heard).to.equal('early jobs late');
       });
 
+      it('hear of changes while they are blocked in XREAD', async () => {
+        await anna.say('CLIENT TRACKING ON', 'GET cached');
+        const heard = anna.say('XREAD BLOCK 0 STREAMS log 0');
+        await until('it is blocked', async () => (await berta.say('CLIENT LIST')).includes('cmd=xread'));
+        await berta.say('SET cached 1', 'XADD log 1 f v');
+        expect(await heard).to.match(/^invalidate cached .* 1-0 f v/);
+      });
+
       it('track from within a transaction', async () => {
         await anna.say('MULTI', 'CLIENT TRACKING ON OPTIN', 'GET a', 'EXEC');
         await anna.say('MULTI', 'CLIENT CACHING YES', 'GET b', 'EXEC', 'GET c');
