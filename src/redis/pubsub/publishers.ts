@@ -23,7 +23,7 @@ export interface Publisher extends Pausable {
   /** Called in each turn in which an answer has come. */
   onAnswered?: (() => void) | undefined;
   reply(reply: Reply): void;
-  defer(): Ticket;
+  defer(blocks?: boolean): Ticket;
   /** Keeps back all further answers until the returned function is called. So many bytes count as unanswered meanwhile. */
   withhold(bytes: number): () => void;
 }

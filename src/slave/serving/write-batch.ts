@@ -27,6 +27,7 @@ import { isWorthPatching, withPatches } from '../log/patch.ts';
 import type { Position } from '../log/position.ts';
 import { onDurable, propose } from '../replication/owner.ts';
 import { type Replica, timeNow } from '../replication/replica.ts';
+import type { Swap } from './watched-keys.ts';
 import type { Waiters } from './blocking/waiters.ts';
 import { waitersOf, watchedKeysOf } from '../replication/role.ts';
 import type { State } from '../state.ts';
@@ -122,8 +123,7 @@ export class WriteBatch {
     this.#noteExpired(pendingEntry, met, writeSet);
     const seen = removals.length === 0 ? own : [...removals, ...own];
     // A transaction may have written keys and left no effect.
-    if (changes === undefined && watchedKeysOf(pendingEntry.replica) !== undefined)
-      noteForWatches(pendingEntry, writeSet, args);
+    if (changes === undefined) noteForWatches(pendingEntry, writeSet, args);
     if (seen.length === 0) {
       host.news?.note(
         pendingEntry.replica.partition,
@@ -315,17 +315,17 @@ function wokenAmong(
   ]);
 }
 
-function noteForWatches(
-  { replica, readView }: PendingEntry,
-  writeSet: WriteSet,
-  args: readonly Buffer[],
-): void {
-  watchedKeysOf(replica)?.note(changesBy(writeSet, args), () => ({
+function noteForWatches(pendingEntry: PendingEntry, writeSet: WriteSet, args: readonly Buffer[]): void {
+  watchedKeysOf(pendingEntry.replica)?.note(changesBy(writeSet, args), swapBy(pendingEntry, writeSet));
+}
+
+const swapBy =
+  ({ readView }: PendingEntry, writeSet: WriteSet) =>
+  (): Swap => ({
     before: readView.databaseMap,
     after: writeSet.databaseMap,
     isStored: (key) => new WriteSet(readView).find(key) !== undefined,
-  }));
-}
+  });
 
 const beginsWithFlush = (effects: readonly Effect[]): boolean => effects[0]?.key === FLUSH_KEY;
 

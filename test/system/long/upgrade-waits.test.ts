@@ -142,10 +142,9 @@ describeWithRelease(RELEASE_0_2, 'clients that block and watch during an upgrade
 
   it('are served before the next command afterwards', async () => {
     const [waiter, other] = machines.slice(0, 2).map((machine) => application.connect(machine));
+    const id = await waiter.client('ID');
     const served = waiter.blpop('signal', 0);
-    const blocked = async (): Promise<boolean> =>
-      /total_blocking_keys:2/.test(await application.connect(machines[0]).info('clients'));
-    await until('blocked', blocked);
+    await until('blocked', async () => / flags=b/.test(String(await other.client('LIST', 'ID', id))));
     await pause(200);
     await other.pipeline().lpush('signal', '1').del('signal').exec();
     expect(await served).to.deep.equal(['signal', '1']);

@@ -2,6 +2,8 @@
 import type { Reply } from '../../../common/reply.ts';
 import { firstRequestIn, type WireRequest } from '../request.ts';
 import type { ConnectionDeps } from './connection-deps.ts';
+import type { Input } from '../../../common/wire/in-place.ts';
+import { MICROS, micros } from './shared.ts';
 import type { Limited } from '../client-limits.ts';
 import type { Holder } from '../holdings.ts';
 import type { CommandFigures } from '../../session/info/command-figures.ts';
@@ -50,9 +52,18 @@ export class CommandLogs<Client extends Logged> {
     if (tookMs >= this.#deps.guard.limits.slowMs) this.#deps.handler.slow?.(client, args, tookMs);
   }
 
-  /** Reports commands that were answered together and were slow, as the first of them. */
-  noteSlowTogether(bytes: Buffer, tookMs: number): void {
-    const request = firstRequestIn(bytes, this.#deps.limits.request);
+  /** For a command whose answer has come later. Returns how many milliseconds it has taken. */
+  noteDeferred(command: WireRequest, reply: Reply, raw: Buffer | undefined): number {
+    const tookMs = ((micros(performance.now()) - command.takenAt) & MICROS) / 1_000;
+    this.#deps.latencies?.note(tookMs);
+    this.noteTime(command, tookMs, reply, raw);
+    return tookMs;
+  }
+
+  /** For the commands from `start` on, which were answered together. If that was slow, it is reported as the first of them. */
+  noteTogether({ bytes, at }: Input, start: number, tookMs: number): void {
+    if (tookMs < this.#deps.guard.limits.slowMs) return;
+    const request = firstRequestIn(bytes.subarray(start, at), this.#deps.limits.request);
     if (request !== undefined) this.#deps.handler.slow?.(this.#client, request.args, tookMs);
   }
 

@@ -75,8 +75,10 @@ export class Follower {
     if (name === 'multi') this.#queued ??= [];
     const own = mayRead(spec) && this.#isCaching ? [[spec, args] as const] : [];
     if (name === 'client') return undefined;
-    if (this.#queued !== undefined && name !== 'exec' && name !== 'discard')
-      return void addAll(this.#queued, own);
+    if (this.#queued !== undefined && name !== 'exec' && name !== 'discard') {
+      addAll(this.#queued, own);
+      return undefined;
+    }
     const reading = name === 'exec' ? (this.#queued ?? []) : own;
     this.#queued = undefined;
     this.#isNextSpecial = false;

@@ -90,7 +90,10 @@ export class Tracking {
       (server === undefined && isTracked) || isBlockingRead(spec, args),
       follower.callsScript,
     );
-    if (server === undefined) return void this.#noteNamed(client.id, named);
+    if (server === undefined) {
+      this.#noteNamed(client.id, named);
+      return undefined;
+    }
     // A flush is no single command at a slave. Its client sends nothing until it is answered.
     if (isFlush(spec)) follower?.outbox.ran(number);
     return isMarked(spec, follower) ? markOf({ server, client: client.id, number, isTracked }) : undefined;
