@@ -27,7 +27,7 @@ describe('slaves with different sockets', () => {
   });
 });
 
-/** HELLO tells the number of the connection. */
+/** HELLO tells the number of the connection, and the id of the cluster. */
 async function answersTo(cluster: ClusterProcesses, pieces: readonly Buffer[]): Promise<string> {
   const client = await RawClient.connect(cluster.location('s1').port);
   for (const piece of pieces) {
@@ -36,5 +36,8 @@ async function answersTo(cluster: ClusterProcesses, pieces: readonly Buffer[]): 
   }
   while (!client.text().endsWith(END) && !client.closed) await new Promise(setImmediate);
   client.socket.destroy();
-  return client.text().replaceAll(/(\$2\r\nid\r\n:)\d+/g, '$1N');
+  return client
+    .text()
+    .replaceAll(/(\$2\r\nid\r\n:)\d+/g, '$1N')
+    .replaceAll(/(piazza_cluster\r\n\$32\r\n)\w+/g, '$1ID');
 }

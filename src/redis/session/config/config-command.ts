@@ -26,6 +26,8 @@ export const config: SessionCommand = ([, word = EMPTY, ...more], _, deps) => {
 
 function valueOf([name, value]: Named, { settings, accounts, databases }: SessionDeps): Buffer {
   if (name === REQUIREPASS) return Buffer.from(settings.passwords.inForceFor(accounts), 'latin1');
+  // Valkey does not show `n` beside `A`, although it counts.
+  if (name === 'notify-keyspace-events') return Buffer.from(value.replace(/^An/, 'A'));
   return Buffer.from(name === 'databases' ? `${Math.max(1, databases ?? DATABASES_PRESET)}` : value);
 }
 
