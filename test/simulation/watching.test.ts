@@ -45,18 +45,20 @@ for (const [where, place] of Object.entries({ 'the master': 0, 'another machine'
         expect(isWatchedAt(redis)).to.equal(false);
       });
 
+    const manners = { 'in a pipeline': [['WATCH w', 'GET w']], 'one by one': [['WATCH w'], ['GET w']] };
     for (const replication of REPLICATIONS)
-      it(`comes behind a write that is not committed yet, with ${replication}`, () => {
-        const redis = new OneRedis(1, replication);
-        const [owner] = redis.members;
-        const client = redis.clientAt(redis.members[place]);
-        for (const { directory } of redis.members.slice(1))
-          directory.slowUntil = redis.cluster.world.now + 200;
-        redis.clientAt(owner).send('SET w 1');
-        redis.until(() => !owner.state.replicas[0].prepared.isEmpty);
-        expect(client.say('WATCH w', 'GET w')).to.deep.equal(['OK', '1']);
-        expect(client.say('MULTI', 'EXEC').at(-1)).to.deep.equal([]);
-      });
+      for (const [manner, batches] of Object.entries(manners))
+        it(`comes behind a write that is not committed yet, with ${replication}, ${manner}`, () => {
+          const redis = new OneRedis(1, replication);
+          const [owner] = redis.members;
+          const client = redis.clientAt(redis.members[place]);
+          for (const { directory } of redis.members.slice(1))
+            directory.slowUntil = redis.cluster.world.now + 200;
+          redis.clientAt(owner).send('SET w 1');
+          redis.until(() => !owner.state.replicas[0].prepared.isEmpty);
+          expect(batches.flatMap((batch) => client.say(...batch))).to.deep.equal(['OK', '1']);
+          expect(client.say('MULTI', 'EXEC').at(-1)).to.deep.equal([]);
+        });
 
     it('holds through the death of a follower', () => {
       const redis = new OneRedis();
