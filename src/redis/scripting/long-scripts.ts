@@ -8,7 +8,7 @@
  * A command is known by its words, which stay the same array while it is at a slave. A transaction begins again as a whole.
  * This file does not keep commands, or run them.
  */
-import { BUSY_THRESHOLD_MS } from '../../common/busy.ts';
+import { BUSY_THRESHOLD_MS, BUSY_WAIT_MS_MAX } from '../../common/busy.ts';
 
 export type ScriptKind = 'script' | 'function';
 
@@ -56,12 +56,20 @@ interface Interrupted {
   readonly place: number;
   readonly runMs: number;
   readonly pausedUntil: number;
+  /** When its runs end at the latest. */
+  readonly deadline: number;
   /** The places of its scripts that are killed. */
   readonly killed: Set<number>;
 }
 
 /** The runs that are undone take at most one and a half times as long as the last of them. */
 const GROWTH = 3;
+
+/**
+ * The time by the clock for all runs behind the first. On a busy machine their processor time could take longer than others wait for
+ * a busy slave, and then the partition would fail over (B2).
+ */
+const RERUNS_MS_MAX = 0.75 * BUSY_WAIT_MS_MAX;
 
 /** A pause is as long as the run before it, within these bounds. A client needs some of it to connect, log in and kill. */
 const PAUSE = { msMin: 100, msMax: 500 };
@@ -115,6 +123,11 @@ export class LongScripts {
     this.#place = 0;
   }
 
+  /** When the present command must end, by the clock. Undefined unless it has been interrupted. */
+  get deadline(): number | undefined {
+    return this.#command && this.#commands.get(this.#command)?.deadline;
+  }
+
   /** The command has run to its end. */
   leave(): void {
     if (this.#open.size > 0 && this.#forgetPresent()) this.onChange();
@@ -147,6 +160,7 @@ export class LongScripts {
       place: this.#place,
       runMs,
       pausedUntil: this.#clock() + Math.min(PAUSE.msMax, Math.max(PAUSE.msMin, runMs)),
+      deadline: before?.deadline ?? this.#clock() + RERUNS_MS_MAX,
       killed: before?.killed ?? new Set<number>(),
     };
     this.#forgetPresent();

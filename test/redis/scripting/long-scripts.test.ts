@@ -1,6 +1,13 @@
 /** Scripts that pass `busy-reply-threshold` at a slave, whose clock moves by a millisecond whenever a script looks at it. */
 import { expect } from 'chai';
 
+import { BUSY_WAIT_MS_MAX } from '../../../src/common/busy.ts';
+import type { Failure, Reply } from '../../../src/common/reply.ts';
+import type { Stamp } from '../../../src/common/time.ts';
+import { nowhere } from '../../../src/redis/keyspace/nowhere.ts';
+import { WriteSet } from '../../../src/redis/keyspace/write-set.ts';
+import { Interpreter } from '../../../src/redis/scripting/interpreter.ts';
+import { Interruption } from '../../../src/redis/scripting/long-scripts.ts';
 import { DispatcherClient } from '../../support/fakes/dispatcher-client.ts';
 import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
 
@@ -12,6 +19,30 @@ const LONG = `EVAL for\ti=1,50\tdo\t${COUNT}end\treturn(1) 1 k`;
 
 const BUSY = '-BUSY Redis is busy running a script. You can only call SCRIPT KILL or SHUTDOWN NOSAVE.';
 const KILLED = '-ERR Script killed by user with SCRIPT KILL.';
+
+describe('a script without end that gets a quarter of a processor', () => {
+  it('is ended before others give up on its slave', () => {
+    let now = 0;
+    const interpreter = new Interpreter({
+      clock: () => (now += 100),
+      processorMs: () => now / 4,
+      log: () => undefined,
+    });
+    const args = ['EVAL', 'while true do end', '0'].map((word) => Buffer.from(word));
+    let reply: Reply;
+    while (reply === undefined) {
+      interpreter.long.enter(args);
+      try {
+        reply = interpreter.within(40_000).run(args, new WriteSet(nowhere(0 as Stamp, 16)));
+      } catch (error) {
+        if (!(error instanceof Interruption)) throw error;
+        interpreter.long.pause(error, true);
+      }
+    }
+    expect((reply as Failure).text).to.contain('--script-time-limit');
+    expect(now).to.be.within(100_000, BUSY_WAIT_MS_MAX);
+  });
+});
 
 describe('a script that runs for long', () => {
   let slave: SlaveDispatcher;
