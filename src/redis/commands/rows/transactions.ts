@@ -14,8 +14,7 @@ export const transactions: readonly Row[] = [
   }),
   command('transaction', 'discard', 'Discard the transaction'),
   command('transaction', 'watch', 'Abort the next transaction if one of these keys changes', {
-    remark:
-      "after a failover, `EXEC` returns nil",
+    remark: 'after a failover, `EXEC` returns nil',
   }),
   command('transaction', 'unwatch', 'Stop watching all keys'),
 ];
