@@ -43,7 +43,7 @@ const CONVERSATIONS: Readonly<Record<string, string>> = {
     B MSET k 2 l 2 → OK
     A → [invalidate [l]]`,
   'spare own writes with BCAST and NOLOOP, and tell of others once': `
-    A CLIENT TRACKING ON BCAST NOLOOP; SET k 1; EVAL redis.call('set','l',1) 0 → OK OK null
+    A CLIENT TRACKING ON BCAST NOLOOP; SET k 1; EVAL redis.call('set','l',1) 0 → OK OK null [invalidate [l]]
     B MSET m 2 k 2 → OK
     A → [invalidate [k m]]`,
   'tell of an expired key in spite of NOLOOP': `
