@@ -93,7 +93,7 @@ export interface SlaveRecord {
   readonly sick?: Sickness | undefined;
   /** An operator has forgotten this dead member. No fence waits for it, and it leaves the list when it holds nothing (F11). */
   readonly isGivenUp?: boolean | undefined;
-  /** It was refused because it has writes that the cluster lacks (N6). Only an operator can forget it. */
+  /** This slave was refused because it has writes that the cluster lacks (N6). Only an operator can forget it. */
   readonly hasOtherHistory?: boolean | undefined;
 }
 

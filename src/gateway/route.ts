@@ -39,7 +39,7 @@ export type Routed =
       readonly isWatch?: boolean;
       /** It is a WATCH or an EXEC. */
       readonly isTransaction?: boolean;
-      /** It begins or ends a blocked client's wait. */
+      /** The command begins or ends a blocked client's wait. */
       readonly isWait?: boolean;
       /** No replica may answer it. */
       readonly isForOwner?: boolean;

@@ -90,7 +90,7 @@ export interface Usage {
   readonly evictedKeys?: number | undefined;
   readonly expiredKeys?: number | undefined;
   readonly expiredFields?: number | undefined;
-  /** Of the partitions that it owns, as of their last checkpoints. Databases without such keys are left out. */
+  /** The keys with a TTL in the partitions that the slave owns, as of their last checkpoints. Databases without any are left out. */
   readonly expiring?: readonly ExpiringKeys[] | undefined;
   /** Keys that reads have found, and those that they have not. */
   readonly hits?: number | undefined;

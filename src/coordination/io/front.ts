@@ -153,7 +153,7 @@ export class Front {
     return this.#shown.view.slaves.values();
   }
 
-  /** Of our own coordinator, or of the server that leads. */
+  /** Takes the state that clients are shown: that of our own coordinator, or of the server that leads. */
   show(shown: Shown): void {
     const isAlike = isServedAlike(this.#shown.view.settings, shown.view.settings);
     this.#shown = shown;
@@ -273,7 +273,7 @@ export class Front {
     log.info(`port ${port} is closed and opened again, with the settings of the cluster that was found`);
     try {
       // The next gateway numbers its writes anew. With the same name, slaves would take them for those of the one before (E1).
-      // Its name comes first, so that the port is not closed while the disk is awaited.
+      // The new name is stored before the old gateway closes, so that the port is not closed while the disk is awaited.
       const own = await takeDirectory(directory.store);
       await this.gateway.close();
       if (!this.#isClosed) await this.#bind(port, own);

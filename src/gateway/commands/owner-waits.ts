@@ -33,7 +33,7 @@ interface Waits {
   readonly open: Map<number, OpenWait>;
   /** All deliveries up to this number have come. */
   heard: number;
-  /** Of those that the owner has not been told of. */
+  /** The bytes of the deliveries whose arrival the owner has not been told of. */
   untoldBytes: number;
   hasTimer: boolean;
   /** `due`: it is not known who still waits there, and no UNBLOCKALL has been sent since. */
@@ -86,7 +86,7 @@ export class OwnerWaits {
     const outcome: Ticket = {
       answer: (reply) => take(waits, id)?.answer(reply),
       answerRaw: (raw) => {
-        // It may wait there all the same.
+        // After UNCERTAIN, the client may be waiting at the owner all the same.
         if (isUncertain(raw)) this.doubt([partition]);
         take(waits, id)?.answerRaw(raw);
       },
