@@ -53,7 +53,7 @@ export function scatterGatherOf(
   return deps.hasStringsOnly ? scanOfStrings(options, deps) : scan(options, deps);
 }
 
-const tooMany = new Failure(`ERR too many keys for one reply of 512 MiB ${OR_LESS}: use SCAN`);
+export const tooManyKeys = new Failure(`ERR too many keys for one reply of 512 MiB ${OR_LESS}: use SCAN`);
 
 /** So many questions one SCAN may always ask, if partitions or pages hold few keys. With a higher COUNT, it may ask one for each key and each partition. */
 const QUESTIONS_MIN = 64;
@@ -107,7 +107,10 @@ function nextPartition(cursor: number, partitions: number): number | undefined {
 }
 
 /** All keys that match, in no particular order. */
-function* keysOfRing(match: string, deps: ScatterGatherDeps): ScatterGather {
+export function* keysOfRing(
+  match: string,
+  deps: Pick<ScatterGatherDeps, 'partitions' | 'database' | 'isVisible'>,
+): ScatterGather {
   const found: Buffer[] = [];
   let room = answerBytesMax();
   for (const places = startsOf(deps.partitions); places.length > 0;) {
@@ -116,7 +119,7 @@ function* keysOfRing(match: string, deps: ScatterGatherDeps): ScatterGather {
     addAll(found, round.keys);
     addAll(places, round.left);
     room -= gatheredBytesOf(round.keys);
-    if (room < 0) return tooMany;
+    if (room < 0) return tooManyKeys;
   }
   return found;
 }

@@ -23,17 +23,27 @@ import type { ClientCommand } from '../request.ts';
 import { emptyingWrite } from './flush.ts';
 import type { SlaveClient } from './piazza-commands.ts';
 import { cursorPageOf, pageAtCursor } from '../cursors.ts';
+import { isElsewhere, KeysListing, type WantedKeys } from '../keys-listing.ts';
 import { databasesIn, keysPageOf } from '../scan.ts';
 import type { State } from '../../state.ts';
 
 interface Looking extends ScatterGatherDeps {
   readonly cold: ColdCommands;
   readonly scatterGather: ScatterGather;
+  /** Only KEYS gives the answer of one moment. */
+  readonly keys: WantedKeys | undefined;
+  /** From its first wait on. */
+  readonly listing?: KeysListing | undefined;
+  /** How often it has begun again. */
+  readonly restarts: number;
   answer(reply: Reply): void;
 }
 
+/** A KEYS that has begun again so often reads in one turn, since flushes or swaps might never let it end. */
+const RESTARTS_MAX = 3;
+
 /** SCAN, KEYS or RANDOMKEY begins when the client's earlier commands are done. If it has to wait, so do the later ones. */
-export function lookAtOwned(client: SlaveClient, deps: Omit<Looking, 'since' | 'answer'>): void {
+export function lookAtOwned(client: SlaveClient, deps: Omit<Looking, 'since' | 'answer' | 'restarts'>): void {
   const { connection } = client;
   const ticket = connection.defer();
   const progress = { isAnswered: false, isHeld: false };
@@ -42,7 +52,7 @@ export function lookAtOwned(client: SlaveClient, deps: Omit<Looking, 'since' | '
     ticket.answer(reply);
     if (progress.isHeld) connection.letGo();
   };
-  deps.data.behindAll(client, (since) => lookThrough({ since, answer, ...deps }, []));
+  deps.data.behindAll(client, (since) => lookThrough({ since, answer, restarts: 0, ...deps }, []));
   progress.isHeld = !progress.isAnswered;
   if (progress.isHeld) connection.holdBack();
 }
@@ -58,32 +68,40 @@ function lookThrough(looking: Looking, arrived: readonly Question[]): void {
     questions.map((question) => answerOf(state, question, now, since));
   for (let replies = repliesTo(arrived); ;) {
     const { done, value } = scatterGather.next(replies);
-    if (done === true) return looking.answer(value);
+    if (done === true) return looking.answer(looking.listing?.corrected(value) ?? value);
     if (awaitsDisk(looking, value)) return;
     replies = repliesTo(value);
   }
 }
 
 function awaitsDisk(looking: Looking, questions: readonly Question[]): boolean {
-  const { state, data, cold } = looking;
-  if (!state.host.tables.isCold) return false;
+  const { state, data, cold, keys, restarts } = looking;
+  if (!state.host.tables.isCold || restarts === RESTARTS_MAX) return false;
   const open = questions.flatMap((one) => {
     if (one.kind !== 'keys' && one.kind !== 'cursor') return [];
     return prefetchPage(state, one.kind === 'keys' ? one : pageAtCursor(state, one)) ?? [];
   });
   if (open.length === 0) return false;
+  const listing = looking.listing ?? (keys && new KeysListing(state, keys));
   // Leases may have run out meanwhile.
-  const letGo = (): void => data.whenSure((since) => lookThrough({ ...looking, since }, questions));
+  const letGo = (): void => data.whenSure((since) => resume({ ...looking, listing, since }, questions));
   cold.awaitAll({ letGo }, open);
   return true;
+}
+
+function resume(looking: Looking, arrived: readonly Question[]): void {
+  const { keys, listing, restarts } = looking;
+  if (keys === undefined || listing?.catchUp(looking.now()) !== false) return lookThrough(looking, arrived);
+  lookThrough(
+    { ...looking, scatterGather: keys.beginAgain(), listing: undefined, restarts: restarts + 1 },
+    [],
+  );
 }
 
 /** A partition of another slave has no keys here. */
 function answerOf(state: State, question: Question, now: Instant, since: Instant): Reply {
   const replica = state.replicas[question.partition];
-  const isOurs = state.view?.configurations[question.partition]?.members[0]?.slave === state.host.self.slave;
-  const isElsewhere = !isOurs && replica?.role.kind !== 'owner';
-  if (question.kind === 'delete' || question.kind === 'flush' || isElsewhere)
+  if (question.kind === 'delete' || question.kind === 'flush' || isElsewhere(state, question.partition))
     return question.kind === 'databases' ? [] : [undefined, 0, []];
   if (replica === undefined || !isOwnerNow(replica, now, since)) return CLUSTERDOWN;
   const time = { now: clockOf(replica, now) };
