@@ -17,6 +17,7 @@ import { isNoKey, type KeySearch } from './facts.ts';
 import { integerOf } from './parse/integer.ts';
 import { hasLargeValue, tooLargeYet } from './large-values.ts';
 import { COSTLY_BYTES_MAX, KEY_BYTES_MAX, PAYLOAD_BYTES_MAX, VALUE_BYTES_MAX, WORD_BYTES } from './limits.ts';
+import { refusalOfPatterns, WILD_PLACES_MAX } from './pattern-limits.ts';
 import { commandOf, type CommandSpec, specIn, subcommandOf } from './registry.ts';
 import { destinationIn } from '../types/generic/sort-options.ts';
 import { firstMigratedIn, KEY_AT } from '../migrate/options.ts';
@@ -71,10 +72,12 @@ function checkSizes(spec: CommandSpec, args: readonly Buffer[]): Checked | Failu
     bytes += WORD_BYTES + length;
     if (length > longest) longest = length;
   }
-  if (bytes <= KEY_BYTES_MAX) return { spec };
+  if (bytes <= KEY_BYTES_MAX && longest <= WILD_PLACES_MAX) return { spec };
   const { name } = specIn(spec, args);
   const costlyMax = COSTLY_BYTES_MAX.get(name) ?? Infinity;
   if (bytes > costlyMax) return fault('LIMIT', `the arguments of '${name}' may take ${costlyMax >> 20} MiB`);
+  const refusal = refusalOfPatterns(name, args);
+  if (refusal !== undefined) return refusal;
   if (longest <= KEY_BYTES_MAX) return { spec };
   if (longest > bytesMax || wordsOfKeys(spec, args).some(isLongKey)) return tooLarge;
   return hasLargeValue(args) ? { spec, isLarge: true } : { spec };

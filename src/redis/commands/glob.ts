@@ -1,12 +1,21 @@
 /**
  * The glob patterns of Redis: `*`, `?`, `[abc]`, `[^a-z]`, and `\` before a character that is meant literally.
  *
- * If the text after a star does not match, the star takes one more character. Only the last star is ever retried, so
- * the work is at most pattern × text, however many stars the pattern has.
+ * If the text after a star does not match, the star takes one more character. That needs no preparation, but
+ * can cost pattern × text. So a match that takes many steps is left to `compiled-glob.ts`.
  */
 import { noteProgress } from '../../common/progress.ts';
+import { CompiledGlob } from './compiled-glob.ts';
+import { afterOne } from './glob-places.ts';
 
-const STEPS_A_NOTE = 256;
+/** These take longer than compiling a short pattern does. */
+const STEPS_MAX = 1_024;
+
+const STAR = 0x2a;
+const BRACKET = 0x5b;
+
+/** A scan matches one pattern with many names. */
+let lastCompiled = new CompiledGlob('');
 
 /** Whether the whole text matches, ignoring case. For names of commands and settings. */
 export function matchesGlob(pattern: string, text: string): boolean {
@@ -15,79 +24,44 @@ export function matchesGlob(pattern: string, text: string): boolean {
 
 /** The same for keys, where case matters. */
 export function matchesExactly(pattern: string, text: string): boolean {
+  noteProgress();
+  const found = matchesInFewSteps(pattern, text);
+  if (found !== undefined) return found;
+  if (lastCompiled.pattern !== pattern) lastCompiled = new CompiledGlob(pattern);
+  return lastCompiled.matches(text);
+}
+
+/** Undefined if it would take more steps. */
+function matchesInFewSteps(pattern: string, text: string): boolean | undefined {
   let at = 0;
-  let star: { readonly next: number; readonly from: number } | undefined;
+  // Where the pattern goes on behind the last star (0: there was none), and where the text does.
+  let behindStar = 0;
+  let behindTaken = 0;
   let index = 0;
   for (let steps = 0; index < text.length; steps += 1) {
-    noteStep(steps);
-    if (pattern[at] === '*') {
-      star = { next: at + 1, from: index };
+    const sign = at < pattern.length ? pattern.charCodeAt(at) : -1;
+    // A class can be as long as the rest of the pattern.
+    if (sign === BRACKET) steps += (pattern.length - at) >> 2;
+    if (steps > STEPS_MAX) return undefined;
+    if (sign === STAR) {
+      if (at + 1 === pattern.length) return true;
       at += 1;
+      behindStar = at;
+      behindTaken = index;
       continue;
     }
     const next = afterOne(pattern, at, text.charAt(index));
     if (next !== undefined) {
       at = next;
       index += 1;
-    } else if (star !== undefined) {
-      star = { next: star.next, from: star.from + 1 };
-      at = star.next;
-      index = star.from;
+    } else if (behindStar > 0) {
+      behindTaken += 1;
+      at = behindStar;
+      index = behindTaken;
     } else {
       return false;
     }
   }
-  for (; pattern[at] === '*'; at += 1) noteStep(at);
+  for (const from = at; pattern[at] === '*'; at += 1) if (at - from > STEPS_MAX) return undefined;
   return at >= pattern.length;
-}
-
-function noteStep(steps: number): void {
-  if (steps % STEPS_A_NOTE === 0) noteProgress();
-}
-
-/** The position in the pattern after it has matched this character; undefined if it does not match. */
-function afterOne(pattern: string, at: number, character: string): number | undefined {
-  switch (pattern[at]) {
-    case undefined:
-      return undefined;
-    case '?':
-      return at + 1;
-    case '[':
-      return afterClass(pattern, at + 1, character);
-    case '\\':
-      // A backslash at the end of the pattern stands for itself.
-      if (at + 1 >= pattern.length) return character === '\\' ? at + 1 : undefined;
-      return pattern[at + 1] === character ? at + 2 : undefined;
-    default:
-      return pattern[at] === character ? at + 1 : undefined;
-  }
-}
-
-/** A class ends at its `]`, or at the end of the pattern if there is none. */
-function afterClass(pattern: string, from: number, character: string): number | undefined {
-  const negated = pattern[from] === '^';
-  let at = negated ? from + 1 : from;
-  let found = false;
-  while (at < pattern.length && pattern[at] !== ']') {
-    noteStep(at >> 2);
-    const member = memberAt(pattern, at);
-    found ||= character >= member.low && character <= member.high;
-    at = member.next;
-  }
-  return found === negated ? undefined : Math.min(at + 1, pattern.length);
-}
-
-/** Reads one character or one range of a class. The ends of a range may be in either order. */
-function memberAt(
-  pattern: string,
-  at: number,
-): { readonly low: string; readonly high: string; readonly next: number } {
-  const here = pattern.charAt(at);
-  if (here === '\\' && at + 1 < pattern.length) {
-    const escaped = pattern.charAt(at + 1);
-    return { low: escaped, high: escaped, next: at + 2 };
-  }
-  if (pattern[at + 1] !== '-' || at + 2 >= pattern.length) return { low: here, high: here, next: at + 1 };
-  const there = pattern.charAt(at + 2);
-  return here <= there ? { low: here, high: there, next: at + 3 } : { low: there, high: here, next: at + 3 };
 }

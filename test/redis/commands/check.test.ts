@@ -30,6 +30,22 @@ describe('checkCommand', () => {
     expect(verdict('SET', 'k', long)).to.equal('set');
   });
 
+  it('refuses a pattern that cannot be matched in linear time, wherever it is one', () => {
+    const forms = `KEYS %|SCAN 0 COUNT 5 MATCH %|HSCAN k 0 MATCH %|SSCAN k 0 match %|ZSCAN k 0 MATCH %|PSUBSCRIBE a %|
+      PUBSUB CHANNELS %|PUBSUB SHARDCHANNELS %|FUNCTION LIST LIBRARYNAME %|ACL SETUSER u ~%|ACL SETUSER u (&%)`;
+    const verdictOf = (form: string, pattern: string): string =>
+      verdict(...form.trim().replace('%', pattern).split(' '));
+    for (const form of forms.split('|')) {
+      expect(verdictOf(form, `*${'?'.repeat(513)}*`), form).to.match(/^LIMIT .* 512 characters/);
+      expect(verdictOf(form, '*[ab]c*'.repeat(257)), form).to.match(/^LIMIT .* 512 characters/);
+      expect(verdictOf(form, 'a'.repeat((1 << 20) + 1)), form).to.match(/^LIMIT .* 1 MiB/);
+      for (const pattern of [`*${'?'.repeat(512)}*`, `*${'a'.repeat(9_000)}*`, `*${'?'.repeat(9_000)}`])
+        expect(verdictOf(form, pattern), form).not.to.match(/^LIMIT/);
+    }
+    for (const form of ['SET k %', 'HSCAN % 0', 'PUNSUBSCRIBE %', 'ACL SETUSER u >%'])
+      expect(verdictOf(form, `*${'?'.repeat(513)}*`), form).not.to.match(/^LIMIT/);
+  });
+
   it('knows names and numbers of arguments', () => {
     expect(verdict('gEt', 'a')).to.equal('get');
     expect(verdict('GET')).to.equal("ERR wrong number of arguments for 'get' command");

@@ -1,0 +1,62 @@
+/**
+ * Refuses the glob patterns with which one match could take longer than a tick may (protocol, B1).
+ *
+ * Patterns for the names of commands and settings need no limit, because those names are short.
+ */
+import { fault } from '../../common/fault.ts';
+import type { Failure } from '../../common/reply.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { CompiledGlob } from './compiled-glob.ts';
+import { isWord } from './parse/word.ts';
+
+/** With so many, matching the longest text takes some seconds. */
+export const WILD_PLACES_MAX = 512;
+
+/** A compiled pattern takes up to a hundred times its size. */
+const PATTERN_BYTES_MAX = 1 << 20;
+
+type Finder = (args: readonly Buffer[]) => readonly Buffer[];
+
+const from =
+  (place: number): Finder =>
+  (args) =>
+    args.slice(place);
+
+const afterMatch: Finder = (args) =>
+  args.filter((_, place) => place > 2 && isWord(args[place - 1] ?? EMPTY, 'match'));
+
+/** A selector may have several rules in one argument. */
+const inRules: Finder = (args) =>
+  args
+    .slice(3)
+    .filter(({ length }) => length > WILD_PLACES_MAX)
+    .flatMap((arg) => arg.toString('latin1').split(' '))
+    .filter((rule) => rule.length > WILD_PLACES_MAX && /^\(?[~%&]/.test(rule))
+    .map((rule) => Buffer.from(rule, 'latin1'));
+
+const FINDERS: ReadonlyMap<string, Finder> = new Map([
+  ['keys', from(1)],
+  ['psubscribe', from(1)],
+  ['pubsub|channels', from(2)],
+  ['pubsub|shardchannels', from(2)],
+  ['function|list', from(2)],
+  ['acl|setuser', inRules],
+  ...['scan', 'hscan', 'sscan', 'zscan'].map((name) => [name, afterMatch] as const),
+]);
+
+const tooLong = fault('LIMIT', `a pattern may take ${PATTERN_BYTES_MAX >> 20} MiB`);
+const tooWild = fault(
+  'LIMIT',
+  `between the stars of a pattern, the parts with ? or [ may stand for ${WILD_PLACES_MAX} characters in all`,
+);
+
+/** `name`: of the command, with its subcommand. */
+export function refusalOfPatterns(name: string, args: readonly Buffer[]): Failure | undefined {
+  const long = FINDERS.get(name)?.(args).filter(({ length }) => length > WILD_PLACES_MAX);
+  if (long === undefined) return undefined;
+  if (long.some(({ length }) => length > PATTERN_BYTES_MAX)) return tooLong;
+  return long.some(isTooWild) ? tooWild : undefined;
+}
+
+const isTooWild = (pattern: Buffer): boolean =>
+  pattern.includes('*') && new CompiledGlob(pattern.toString('latin1')).wildPlaces > WILD_PLACES_MAX;
