@@ -209,6 +209,8 @@ export interface Status {
   readonly lost?: readonly LostPartition[];
   /** Partitions whose replicas hold different data, without a majority. Left out if there are none. */
   readonly diverged?: readonly DivergedPartition[];
+  /** In a ring, the two slaves of each link that loses packets, while neither is sick. Left out if there are none. */
+  readonly lossyLinks?: readonly (readonly string[])[];
   readonly coordination?: Coordination;
   /** Left out by servers of earlier versions. */
   readonly journal?: Keeping;
@@ -447,6 +449,7 @@ const status = record<Status>({
   withoutWrites: optional(count),
   lost: optional(all(record<LostPartition>({ partition: count, slaves: all(phrase) }))),
   diverged: optional(all(record<DivergedPartition>({ partition: count, slaves: all(phrase) }))),
+  lossyLinks: optional(all(all(phrase))),
   coordination: optional(record<Coordination>({ pid: count, uptimeMs: count, version: optional(phrase) })),
   journal: optional(
     record<Keeping>({

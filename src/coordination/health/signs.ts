@@ -4,6 +4,7 @@ import type { HealthReport, Sickness } from '../../common/message/health.ts';
 import { type Instant, LONG_AGO } from '../../common/time.ts';
 import type { SlaveRecord } from '../../common/view.ts';
 import type { Heartbeat } from '../../common/wire/datagram.ts';
+import { LossyLinks } from './lossy-links.ts';
 
 /** What is concluded from measurements, which vary. The other sicknesses are facts. */
 export const MEASURED = ['udp', 'disk-slow', 'network', 'disk-hung'] as const satisfies readonly Sickness[];
@@ -59,6 +60,7 @@ export interface Signs {
 
 export interface Sicknesses {
   readonly signs: Map<SlaveId, Signs>;
+  readonly lossyLinks: LossyLinks;
   judgedAt: Instant;
   /** How far the time of most slaves was last ahead of our monotonic clock. Undefined: no majority has agreed yet. */
   agreedLeadMs: number | undefined;
@@ -68,6 +70,7 @@ export interface Sicknesses {
 
 export const noSicknesses = (now: Instant): Sicknesses => ({
   signs: new Map(),
+  lossyLinks: new LossyLinks(),
   judgedAt: now,
   agreedLeadMs: undefined,
   deaf: undefined,

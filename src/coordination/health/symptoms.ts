@@ -6,6 +6,7 @@
  */
 import type { SlaveId } from '../../common/ids.ts';
 import type { HealthReport } from '../../common/message/health.ts';
+import type { Ends } from './lossy-links.ts';
 import type { Measured } from './signs.ts';
 
 /** A live slave. */
@@ -118,6 +119,17 @@ export class Symptoms {
     if (own.length < 2 || isOtherLosing) return false;
     const isAlone = this.#slaves.every((other) => other === one || lossyOf(other).length === 0);
     return isAlone && own.reduce((sum, ms) => sum + ms) >= SLOW_LINK_MS && this.slowPeersOf(one).length > 0;
+  }
+
+  /** The slow links between sound slaves, if they are few or have one end in common. */
+  get oddLinks(): readonly Ends[] {
+    const links = this.#links.filter(({ ends }) => ends.every(({ verdict }) => verdict !== 'network'));
+    const slow = links.filter(isSlow);
+    const isCommon = (end: Observed): boolean => slow.every(({ ends }) => ends.includes(end));
+    if (2 * slow.length >= links.length && slow[0]?.ends.some(isCommon) !== true) return [];
+    return slow.map(({ ends: [{ slave: one }, { slave: other }] }) =>
+      one < other ? [one, other] : [other, one],
+    );
   }
 
   slowPeersOf(one: Observed): readonly SlaveId[] {

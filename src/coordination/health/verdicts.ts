@@ -12,6 +12,7 @@ import { sicknessPhrase } from '../../status/text/sickness-text.ts';
 import { type SlaveRecord, type View, isSymmetric } from '../../common/view.ts';
 import type { Heartbeat } from '../../common/wire/datagram.ts';
 import { slaveChange } from '../journal.ts';
+import { perSecond } from '../reporting/reported-sum.ts';
 import { note, setRecord, settingsOf, type State } from '../state.ts';
 import { hearClock, isClockWrong } from './clocks.ts';
 import {
@@ -52,6 +53,9 @@ const FRESH_TIMEOUTS = 2;
 /** For so long after a lost heartbeat, the network may be losing reports, too. */
 const GAPS_MS = 3_000;
 
+/** Less than this fills no link. */
+const COPYING_BYTES_A_SECOND = 1 << 20;
+
 export function onHealth(state: State, slave: SlaveId, report: HealthReport): void {
   const record = state.view.slaves.get(slave);
   if (record === undefined) return;
@@ -80,6 +84,7 @@ export function judgeSlaves(state: State): void {
   const alive = [...view.slaves.values()].filter(({ stage }) => stage !== 'dead');
   const seen = alive.map((record) => ({ record, observed: observe(state, record) }));
   const symptoms = new Symptoms(seen.map(({ observed }) => observed));
+  sicknesses.lossyLinks.note(watchesLinks(state) ? symptoms.oddLinks : [], passedMs);
   for (const { record, observed } of seen) {
     const signs = signsOf(sicknesses, record);
     signs.slowLinkMs = slowMsAfter(signs.slowLinkMs, symptoms.isAtSlowLink(observed), passedMs);
@@ -90,6 +95,10 @@ export function judgeSlaves(state: State): void {
     if (state.sessions.has(record.id) || signs.verdict !== undefined) publish(state, record);
   }
 }
+
+/** In symmetric mode one end of a lossy link gets a verdict instead. A link over which replicas are copied is slow for a good reason. */
+const watchesLinks = ({ view, copied, now }: State): boolean =>
+  !isSymmetric(view.settings) && perSecond(copied, now) < COPYING_BYTES_A_SECOND;
 
 const slowMsAfter = (ms: number, isSlow: boolean, passedMs: number): number =>
   Math.max(

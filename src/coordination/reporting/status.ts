@@ -131,6 +131,7 @@ export function statusOf(state: State): Status {
     waiting: waitingOf(state),
     ...holdsStatusOf(state),
     ...withoutWritesOf(state),
+    ...lossyLinksOf(state),
     level: featureVersionOf(view),
     keys: keysOf(state, held),
     lastBackupAt: state.lastBackupAt,
@@ -161,6 +162,15 @@ export function waitingOf(state: State): Waiting {
 function holdsStatusOf(state: State): Pick<Status, 'holds'> {
   const holds = holdsOf(state);
   return holds.length === 0 ? {} : { holds };
+}
+
+function lossyLinksOf({ sicknesses, view }: State): Pick<Status, 'lossyLinks'> {
+  const isUnexplained = (id: SlaveId): boolean => {
+    const record = view.slaves.get(id);
+    return record !== undefined && record.stage !== 'dead' && record.sick !== 'network';
+  };
+  const lossyLinks = sicknesses.lossyLinks.named.filter((ends) => ends.every(isUnexplained));
+  return lossyLinks.length === 0 ? {} : { lossyLinks };
 }
 
 function withoutWritesOf({ view, closed }: State): Pick<Status, 'withoutWrites'> {

@@ -14,6 +14,7 @@ import { type Finding, levels } from './finding.ts';
 import { guardFindings } from './guards.ts';
 import { type Headline, headlineOf } from './headline.ts';
 import { isLed } from './machines.ts';
+import { lossyLinkFindings } from './lossy-links.ts';
 import { maintenanceFindings } from './maintenance.ts';
 import { networkFindings } from './network.ts';
 import type { Observations } from './observations.ts';
@@ -38,6 +39,7 @@ export interface Diagnosis {
 const WITH_LEADER = [
   damageFindings,
   sicknessFindings,
+  lossyLinkFindings,
   availabilityFindings,
   zoneFindings,
   networkFindings,

@@ -1,0 +1,41 @@
+/**
+ * The links between the slaves of a ring that have been slow for long, while others are not (protocol U2).
+ *
+ * They are only named in the status. One link does not show which of its ends is at fault, and in a ring neither has to go.
+ */
+import type { SlaveId } from '../../common/ids.ts';
+
+export type Ends = readonly [SlaveId, SlaveId];
+
+interface SlowLink {
+  readonly ends: Ends;
+  /** For how long it has been slow, less a share of the time for which it has not. */
+  readonly ms: number;
+  readonly isNamed: boolean;
+}
+
+/** A link is named when it has been slow for so long, and until all of that time is forgotten. */
+const NAMED_MS = 2_000;
+
+/** Lost packets show only in some of the probes, so slow time is forgotten slowly: the longest in eight seconds. */
+const DECAY = 1 / 4;
+
+export class LossyLinks {
+  readonly #links = new Map<string, SlowLink>();
+
+  /** `slow`: the links that are slow now. */
+  note(slow: readonly Ends[], passedMs: number): void {
+    const slowNow = new Map(slow.map((ends) => [ends.join(' '), ends]));
+    for (const [name, ends] of slowNow)
+      if (!this.#links.has(name)) this.#links.set(name, { ends, ms: 0, isNamed: false });
+    for (const [name, link] of this.#links) {
+      const ms = Math.min(link.ms + (slowNow.has(name) ? passedMs : -DECAY * passedMs), NAMED_MS);
+      if (ms <= 0) this.#links.delete(name);
+      else this.#links.set(name, { ends: link.ends, ms, isNamed: link.isNamed || ms === NAMED_MS });
+    }
+  }
+
+  get named(): readonly Ends[] {
+    return [...this.#links.values()].flatMap(({ ends, isNamed }) => (isNamed ? [ends] : []));
+  }
+}
