@@ -84,7 +84,7 @@ describe('the words of a user’s rules', () => {
     });
   });
 
-  it('about commands are kept as they came, unless a later one makes them idle', () => {
+  it('about commands are kept as they came, unless a later one overrules them', () => {
     expectLines({
       '+GET -@All +set': 'off resetchannels -@all +set',
       'allcommands -get': 'off resetchannels +@all -get',
@@ -94,7 +94,10 @@ describe('the words of a user’s rules', () => {
       '+@read +get -get': 'off resetchannels -@all +@read -get',
       '+select|0 +select|1': 'off resetchannels -@all +select|0 +select|1',
       '+select|0 +select': 'off resetchannels -@all +select',
-      '+select +select|0': 'off resetchannels -@all +select',
+      '+select +select|0': 'off resetchannels -@all +select +select|0',
+      '+@all +client|id': 'off resetchannels +@all +client|id',
+      '+@all -@hash +hget -@hash': 'off resetchannels +@all +hget -@hash',
+      '+acl|list -acl': 'off resetchannels -@all -acl',
     });
   });
 
