@@ -12,7 +12,7 @@ import { hostIn } from '../../common/address.ts';
 import { carriedBy } from '../commands/piazza/carried.ts';
 import { checkCommand } from '../commands/check.ts';
 import { databaseFrom } from '../commands/database.ts';
-import { type CommandSpec, specIn } from '../commands/registry.ts';
+import { type CommandSpec, nameOf, specIn } from '../commands/registry.ts';
 import { isWord } from '../commands/parse/word.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { Failure } from '../../common/reply.ts';
@@ -108,10 +108,9 @@ export class AclGuard {
   ): Failure | undefined {
     const { connection } = client;
     if (connection.user?.mayDoAll === true) return undefined;
-    return this.#errorFor(
-      client,
-      this.#accounts.denialOf(connection, spec, args, this.#placeOf(client, database)),
-    );
+    const denial = this.#accounts.denialOf(connection, spec, args, this.#placeOf(client, database));
+    // Only what is queued has a database of its own, and EXEC is the command that will run it.
+    return denial && this.#errorFor(client, denial, database === undefined ? nameOf(spec, args) : 'exec');
   }
 
   #placeOf(client: GuardedClient, database = this.#nextDatabaseOf(client)): Place {
@@ -144,15 +143,15 @@ export class AclGuard {
     return move !== undefined && flags.includes('write') ? readOnlyDuring(move) : undefined;
   }
 
-  /** Spoils the client's transaction if it has a command that would not be queued now. */
+  /** A queued command that the user may no longer run will fail alone, as in Redis. Any other refusal spoils the transaction. */
   reviewQueued(client: GuardedClient): void {
     const { transaction } = client;
-    if (
-      transaction.queued.some(
-        ({ spec, args, database = 0 }) => this.refusalOf(client, spec, args, database) !== undefined,
-      )
-    )
-      transaction.spoil();
+    const isRefused = ({ spec, args, database = 0 }: Queued): boolean =>
+      this.refusalOf(client, spec, args, database) !== undefined;
+    if (!transaction.queued.some(isRefused)) return;
+    const { isLoading, move } = this.#dataset;
+    if (isLoading || move !== undefined || client.connection.user === undefined) transaction.spoil();
+    else transaction.hasDenied = true;
   }
 
   /** The error if the client's user may not run a command that Redis has and Piazza does not. */
@@ -182,13 +181,14 @@ export class AclGuard {
   #errorFor(
     { connection, transaction }: GuardedClient,
     denial: Denial | Failure | undefined,
+    command?: string,
   ): Failure | undefined {
     if (denial === undefined || denial instanceof Failure) return denial;
     const nowMs = this.#clock.wall();
     return this.#accounts.refuse(denial, {
       context: transaction.isOpen ? 'multi' : 'toplevel',
       user: connection.user?.name ?? '',
-      client: describe(connection, this.#server.standingOf(connection), nowMs),
+      client: describe(connection, this.#server.standingOf(connection), nowMs, command ?? denial.object),
       nowMs,
     });
   }

@@ -184,7 +184,7 @@ describe('a client whose user changes', () => {
     expect(isGone(app)).to.equal(false);
   });
 
-  it('cannot end a transaction with a command that it may no longer run', () => {
+  it('is refused the commands of its transaction that it may no longer run', () => {
     const { admin, app } = scene('+@all ~*');
     app.say('MULTI', 'SET a 1');
     admin.say('ACL SETUSER other on');
@@ -192,10 +192,17 @@ describe('a client whose user changes', () => {
     app.say('MULTI', 'SET a 1');
     admin.say('ACL SETUSER app >another -get');
     expect(app.say('EXEC'), 'it may run all of its commands').to.deep.equal(['+OK']);
-    app.say('MULTI', 'SET a 1');
-    admin.say('ACL SETUSER app -set');
-    expect(app.say('EXEC')[0]).to.match(/^-EXECABORT/);
-    expect(admin.say('ACL LOG 1')[0]).to.match(/multi.*set/s);
+    app.say('MULTI', 'ECHO before', 'SET a 1', 'CONFIG SET hz 11', 'ECHO behind');
+    admin.say('ACL SETUSER app -set -config');
+    expect(app.say('EXEC').join()).to.match(/before.*NOPERM ACLs rules changed.*NOPERM ACLs.*behind/s);
+    expect(admin.say('ACL LOG 1')[0]).to.match(/multi.*set.* cmd=exec /s);
+    expect(admin.say('CONFIG GET hz').join()).to.include('10');
+  });
+
+  it('is in ACL LOG with the command that was refused', () => {
+    const { admin, app } = scene('+set ~a');
+    app.say('SET a 1', 'GET a');
+    expect(admin.say('ACL LOG 1')[0]).to.include(' cmd=get ');
   });
 });
 
@@ -262,6 +269,11 @@ describe('a client whose user has some databases', () => {
       Array(4).fill('+QUEUED'),
     );
     admin.say('ACL SETUSER app db=0');
-    expect(app.say('EXEC')[0]).to.match(/^-EXECABORT/);
+    expect(
+      app
+        .say('EXEC')
+        .join()
+        .match(/NOPERM/g),
+    ).to.have.length(3);
   });
 });

@@ -29,7 +29,11 @@ export class GuardedDispatcher {
         closed: () => undefined,
         onKeys: answer,
         onAllKeys: answer,
-        onTransaction: answer,
+        // A transaction that runs in steps looks for the reply to each of its commands.
+        onTransaction: ({ connection }, step) =>
+          connection.reply(
+            connection.diversion && step.kind === 'execute' ? step.commands.map(() => OK) : OK,
+          ),
         onPiazza: answer,
         clusterReply: () => OK,
         onUsersChange: ({ connection }, args) => connection.reply(this.#change(args)),

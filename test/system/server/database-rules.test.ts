@@ -64,6 +64,22 @@ describe('a user with one database', function () {
     }
   });
 
+  it('is refused what it has queued and may no longer do, and the rest is done', async () => {
+    const [app, admin] = [await clientAt(1), await clientAt(2, false)];
+    await app.select(1);
+    await app.multi({ pipeline: false });
+    for (const [name, ...words] of [
+      ['SET', 'n', '1'],
+      ['INCR', 'n'],
+      ['GET', 'n'],
+    ])
+      await app.call(name, ...words);
+    await admin.acl('SETUSER', 'app', '-incr');
+    const replies = await app.exec();
+    await admin.acl('SETUSER', 'app', '+@all');
+    expect(String(replies)).to.match(/^,OK,ReplyError: NOPERM ACLs rules changed [^,]*,,1$/);
+  });
+
   it('is notified of changes in its own only', async () => {
     const [app, admin] = [await clientAt(1), await clientAt(2, false)];
     const heard: string[] = [];

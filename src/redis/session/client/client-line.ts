@@ -8,7 +8,13 @@
 import { textOf } from '../../commands/errors.ts';
 import type { Session, Standing } from '../session.ts';
 
-export function describe(session: Session, standing: Standing, nowMs: number): string {
+/** `command`: one that is refused, and so has not become the client's last. */
+export function describe(
+  session: Session,
+  standing: Standing,
+  nowMs: number,
+  command = session.lastCommand,
+): string {
   const { channels, patterns, shardChannels, queued, queuedBytes, redirect } = standing;
   const { outputBytes } = session;
   // These include what is kept, but only since the last commands were handed over.
@@ -41,7 +47,7 @@ export function describe(session: Session, standing: Standing, nowMs: number): s
     ['omem', outputBytes],
     ['tot-mem', inputBytes + standing.keptBytes + outputBytes],
     ['events', outputBytes > 0 ? 'rw' : 'r'],
-    ['cmd', session.lastCommand === '' ? 'NULL' : session.lastCommand],
+    ['cmd', command === '' ? 'NULL' : command],
     ['user', session.user?.name ?? '(none)'],
     ['redir', redirect],
     ['resp', session.protocol],

@@ -41,6 +41,9 @@ export type Source =
 export interface Known {
   readonly accounts: Accounts;
   readonly book: ScriptBook;
+  readonly databases: number | undefined;
+  /** Whether the user has lost the right to a command since that was queued. */
+  readonly hasDenied: boolean;
 }
 
 const HERE: Source = { kind: 'here' };
@@ -68,7 +71,7 @@ export class ExecPlan {
     this.#known = known;
     for (const command of all) {
       noteProgress();
-      const denial = this.#user === user ? undefined : this.#denialOf(command);
+      const denial = this.#user === user && !known.hasDenied ? undefined : this.#denialOf(command);
       if (denial !== undefined) this.sources.push({ kind: 'known', reply: denial });
       else this.sources.push(isOnKeys(command) ? this.#onKeys(command) : this.#withoutKeys(command));
     }
@@ -80,7 +83,8 @@ export class ExecPlan {
   }
 
   #denialOf({ spec, args, database = 0 }: Queued): Failure | undefined {
-    const denial = this.#user && denialOf(this.#user, spec, args, { database, databases: undefined });
+    const { databases } = this.#known;
+    const denial = this.#user && denialOf(this.#user, spec, args, { database, databases });
     return denial && noLongerAllowed(denial.reason);
   }
 

@@ -43,7 +43,10 @@ export class Queueing<C extends Client> {
 
   /** Holds an EXEC back, and returns true, if one of its commands without keys could not run yet. */
   holds(client: C, { name }: CommandSpec): boolean {
-    return name === 'exec' && needsSteps(client.transaction.queued) && this.#holdsSteps(client);
+    const { transaction } = client;
+    return (
+      name === 'exec' && (transaction.hasDenied || needsSteps(transaction.queued)) && this.#holdsSteps(client)
+    );
   }
 
   #holdsSteps(client: C): boolean {
@@ -61,6 +64,7 @@ export class Queueing<C extends Client> {
     const { connection, transaction } = client;
     const { spec, args } = command;
     const { database } = connection;
+    const { hasDenied } = transaction;
     const keys = transaction.isOpen ? this.#keysWithin(client, command) : undefined;
     this.#watches += 1;
     const taken = transaction.take(
@@ -75,8 +79,8 @@ export class Queueing<C extends Client> {
       connection.reply(step.reply);
       return true;
     }
-    if (step.kind !== 'watch' && step.all !== undefined && needsSteps(step.all))
-      this.#runInSteps(client, step);
+    if (step.kind !== 'watch' && (hasDenied || (step.all !== undefined && needsSteps(step.all))))
+      this.#runInSteps(client, step, hasDenied);
     else this.#runAtOnce(client, step);
     return true;
   }
@@ -94,7 +98,7 @@ export class Queueing<C extends Client> {
     else this.#role.onTransaction(client, step, finish);
   }
 
-  #runInSteps(client: C, step: Step & { readonly kind: 'execute' | 'alone' }): void {
+  #runInSteps(client: C, step: Step & { readonly kind: 'execute' | 'alone' }, hasDenied: boolean): void {
     const { connection } = client;
     const { accounts, configuration: settings, scripts } = this.#options;
     new StepwiseExec(step, {
@@ -102,6 +106,8 @@ export class Queueing<C extends Client> {
       accounts,
       settings,
       book: scripts.book,
+      databases: this.#role.databases(),
+      hasDenied,
       subscribers: this.#dispatcher.subscribers,
       replyTo: (command) => this.#dispatcher.replyTo(client, command),
       run: (command) => this.#runQueued(client, command),

@@ -53,7 +53,11 @@ export class StepwiseExec {
   constructor(step: Step & { readonly kind: 'execute' | 'alone' }, deps: StepwiseDeps) {
     this.#deps = deps;
     this.#step = step;
-    this.#plan = new ExecPlan(step.all ?? [], deps.connection, deps);
+    this.#plan = new ExecPlan(
+      step.kind === 'alone' ? step.all : (step.all ?? step.commands),
+      deps.connection,
+      deps,
+    );
     this.#early = new EarlyEffects(this.#plan, deps);
   }
 

@@ -100,6 +100,8 @@ const reply = (what: Reply): Step => ({ kind: 'reply', reply: what });
 
 export class Transaction {
   readonly watching = new Watching();
+  /** Whether the user has lost the right to a command since that was queued. */
+  hasDenied = false;
   readonly #partitions: () => number;
   readonly #limits: () => TransactionLimits;
   #commands: Queued[] | undefined;
@@ -233,6 +235,7 @@ export class Transaction {
 
   /** Forgets the queued commands and the watched keys. */
   #clear(): void {
+    this.hasDenied = false;
     this.#drop(undefined);
     this.#tooLong = undefined;
     this.#isBroken = false;
