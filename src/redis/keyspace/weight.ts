@@ -17,7 +17,7 @@ import { heightOf } from './pages/page.ts';
 import { hasTimes, HEAD_BYTES, isOutgrown, lengthAt, SCORE_BYTES } from './record.ts';
 
 /** The object of a key, its place in the table of keys, and what the allocator rounds up. */
-const KEY_BYTES = 44;
+export const KEY_BYTES = 44;
 const LISTPACK_BYTES = 16;
 const PAGE_BYTES = 8;
 

@@ -15,6 +15,7 @@ import { invariant } from '../../common/invariant.ts';
 import { supports } from '../../common/feature-version.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { evicted } from '../../redis/commands/events.ts';
+import { KEY_BYTES } from '../../redis/keyspace/weight.ts';
 import { WriteSet } from '../../redis/keyspace/write-set.ts';
 import { clearDiscarded } from '../discarded.ts';
 import { mayHaveDiscarded } from '../replication/discarded-databases.ts';
@@ -76,7 +77,8 @@ export class Eviction {
     this.#share.endWrite();
     const room = this.#roomFor(replica);
     this.#share.beginWrite();
-    return room;
+    // Programs try how they take OOM with `maxmemory 1`, which Redis exceeds even when it is empty.
+    return room === 'room' && this.#share.maxmemory.bytes < KEY_BYTES ? 'full' : room;
   }
 
   #roomFor(replica: Replica): 'room' | 'later' | 'full' {

@@ -63,6 +63,13 @@ describe('maxmemory', () => {
     expect(dispatcher.say('DEL k0000 a', 'SET b 1')).to.deep.equal([':2', '+OK']);
   });
 
+  for (const policy of ['noeviction', 'allkeys-lru'] as const)
+    it(`refuses even the first key with ${policy} if no key can fit`, () => {
+      const dispatcher = dispatcherWith(1, policy);
+      expect(dispatcher.say('SET a 1', 'EXISTS a', 'DEL a')).to.deep.equal([OOM, ':0', ':0']);
+      expect(dispatcher.say("EVAL redis.call('set','a',1) 1 a")[0]).to.include(OOM);
+    });
+
   for (const policy of ['allkeys-lru', 'allkeys-lfu', 'allkeys-lrm', 'allkeys-random'] as const)
     it(`keeps the data at the bound with ${policy}, before and after checkpoints`, () => {
       const dispatcher = dispatcherWith(20_000, policy);
