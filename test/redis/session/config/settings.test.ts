@@ -20,6 +20,15 @@ describe('the settings of a server', () => {
     return text.replace(/^ERR CONFIG SET failed \(possibly related to argument '(.*)'\) - /, '$1: ');
   }
 
+  it('tell other servers of a password only if they share a secret', () => {
+    const shared: string[] = [];
+    settings.onSet = (name, value) => shared.push(`${name} ${value}`);
+    settings.notePassword('first');
+    settings.passwords.areShared = true;
+    settings.notePassword('second');
+    expect(shared).to.deep.equal(['requirepass second']);
+  });
+
   const get = (...patterns: readonly string[]): Readonly<Record<string, string>> =>
     Object.fromEntries(settings.matching(patterns));
 
