@@ -54,8 +54,8 @@ export class BlockedClients {
     return this.#blocked.size + this.retrying.size;
   }
 
-  /** For INFO: at how many keys clients are blocked, and at how many of them a deletion ends a wait. */
-  get keyCounts(): readonly (readonly [string, number])[] {
+  /** The keys at which clients are blocked, and for each whether its deletion ends a wait. */
+  get keys(): KeyMap<boolean> {
     const keys = new KeyMap<boolean>();
     const requests = [...this.#blocked.values()].map(({ request }) => request);
     for (const { keys: own, endsWithKey } of [...requests, ...this.retrying.requests])
@@ -63,6 +63,12 @@ export class BlockedClients {
         noteProgress();
         keys.set(key, endsWithKey || keys.get(key) === true);
       }
+    return keys;
+  }
+
+  /** For INFO. */
+  get keyCounts(): readonly (readonly [string, number])[] {
+    const { keys } = this;
     return [
       ['total_blocking_keys', keys.size],
       ['total_blocking_keys_on_nokey', keys.list().filter(Boolean).length],

@@ -6,6 +6,7 @@
  */
 import { isList, type Reply } from '../../../common/reply.ts';
 import type { Machines } from '../../pubsub/machines.ts';
+import type { BlockingKeys } from './blocking-keys.ts';
 import type { InfoSection } from './info.ts';
 import { fieldsOf, type Heard } from './merged-info.ts';
 import { type Details, type Report, reportIn } from './report.ts';
@@ -17,6 +18,7 @@ const WAIT_MS = 400;
 const COUNTS = ['connected_clients', 'blocked_clients', 'tracking_clients'];
 
 interface Known extends Heard {
+  readonly blockingKeys: BlockingKeys;
   readonly details: Details | undefined;
 }
 
@@ -52,6 +54,10 @@ export class OtherReports {
     });
   }
 
+  get blockingKeys(): BlockingKeys {
+    return [...this.#known.values()].flatMap(({ blockingKeys }) => blockingKeys);
+  }
+
   get details(): readonly Details[] {
     return [...this.#known.values()].flatMap(({ details }) => details ?? []);
   }
@@ -73,8 +79,12 @@ export class OtherReports {
     [this.#waiting, this.#needsDetails, this.#isAsking] = [[], false, true];
     const answered = new Set<string>();
     const onAnswer = (answer: Reply, machine: string): void => {
-      const { sections, details = this.#known.get(machine)?.details } = reportInAnswer(answer);
-      this.#known.set(machine, { sections, details, isFresh: true });
+      const {
+        sections,
+        blockingKeys = [],
+        details = this.#known.get(machine)?.details,
+      } = reportInAnswer(answer);
+      this.#known.set(machine, { sections, blockingKeys, details, isFresh: true });
       answered.add(machine);
     };
     this.#machines.ask({ words, waitMs: WAIT_MS, skipsLate: true, onAnswer }, () => {

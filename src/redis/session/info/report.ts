@@ -1,6 +1,7 @@
 /** What a machine tells another one for INFO and LATENCY, as JSON. It has only what this machine has seen itself. */
 import { decoderOf } from '../../../common/message/json.ts';
 import { list, number, optional, record, REFUSED, type Shape, text } from '../../../common/wire/shape.ts';
+import type { BlockingKeys } from './blocking-keys.ts';
 import type { InfoSection } from './info.ts';
 import type { Buckets } from './latency-histogram.ts';
 import type { Spikes } from './latency-monitor.ts';
@@ -14,6 +15,7 @@ export interface Details {
 
 export interface Report {
   readonly sections: readonly InfoSection[];
+  readonly blockingKeys?: BlockingKeys | undefined;
   readonly details?: Details | undefined;
 }
 
@@ -41,6 +43,7 @@ const figures = many(pair(figure, figure));
 export const reportIn = decoderOf(
   record<Report>({
     sections: many(pair(name, fields)),
+    blockingKeys: optional(figures),
     details: optional(
       record<Details>({
         commands: fields,

@@ -1,5 +1,6 @@
 /** What this machine has seen, for the others, and the same together with what they have seen, for clients. */
 import type { SessionDeps } from '../session.ts';
+import { blockingKeysOf, withKeysOnce } from './blocking-keys.ts';
 import { latencyFields } from './command-figures.ts';
 import type { InfoSection } from './info.ts';
 import { type LatencyHistogram, mergedHistograms } from './latency-histogram.ts';
@@ -14,10 +15,12 @@ const bucketsOf = ({ figures }: SessionDeps): Details['histograms'] =>
 export function ownReport(deps: SessionDeps, hasDetails: boolean): Report {
   const all = deps.info();
   const sections = all.filter(([title]) => !LONG_SECTIONS.includes(title));
-  if (!hasDetails) return { sections };
+  const blockingKeys = blockingKeysOf(deps.blocked);
+  if (!hasDetails) return { sections, blockingKeys };
   const { spikes } = deps.latencyMonitor;
   return {
     sections,
+    blockingKeys,
     details: { commands: fieldsOf(all, 'Commandstats'), histograms: bucketsOf(deps), spikes },
   };
 }
@@ -32,10 +35,11 @@ export function histogramsOf(deps: SessionDeps): ReadonlyMap<string, LatencyHist
 export function wholeInfo(deps: SessionDeps): readonly InfoSection[] {
   const { otherReports, figures } = deps;
   if (otherReports === undefined) return deps.info();
-  return mergedInfo(deps.info(), otherReports.all).map(([title, fields]) => [
-    title,
-    title === 'Latencystats' ? latencyFields(histogramsOf(deps), figures.percentiles) : fields,
-  ]);
+  return mergedInfo(deps.info(), otherReports.all).map(([title, fields]) => {
+    if (title === 'Latencystats') return [title, latencyFields(histogramsOf(deps), figures.percentiles)];
+    if (title !== 'Clients') return [title, fields];
+    return [title, withKeysOnce(fields, [...blockingKeysOf(deps.blocked), ...otherReports.blockingKeys])];
+  });
 }
 
 /** CONFIG RESETSTAT, for this machine. */

@@ -117,6 +117,15 @@ describe('the clients of three machines', () => {
     expect(ask(admin, 'INFO')).to.include('connected_clients:2 ');
   });
 
+  it('count a key once at which they are blocked at several machines', () => {
+    ask(at(a, 30), 'BLPOP queue first 0');
+    ask(at(b, 31), 'BLPOP queue 0');
+    ask(at(c, 32), 'BLPOP third queue 0');
+    ask(at(a, 34), 'XREADGROUP GROUP g one BLOCK 0 STREAMS log >');
+    ask(at(b, 35), 'XREADGROUP GROUP g two BLOCK 0 STREAMS log >');
+    expect(ask(admin, 'INFO clients')).to.match(/total_blocking_keys:4\D+total_blocking_keys_on_nokey:1\b/);
+  });
+
   it('are killed by user, by id and by address', () => {
     for (const { dispatcher } of [a, b, c])
       dispatcher.accounts.replace(

@@ -1,0 +1,35 @@
+/** For INFO: a key counts once, although clients of several machines may be blocked at it. */
+import { noteProgress } from '../../../common/progress.ts';
+import type { BlockedClients } from '../../blocking/blocked-clients.ts';
+import { xxh64 } from '../../types/xxh3.ts';
+import type { InfoField } from './info.ts';
+
+/** The digest of each key, with 1 if its deletion ends a wait, and otherwise 0. */
+export type BlockingKeys = readonly (readonly [digest: number, endsWithKey: number])[];
+
+/** What a report can hold. Further keys count once for each machine. */
+const KEYS_MAX = 65_536;
+
+/** A number of JSON keeps 53 bits. */
+const digestOf = (key: string): number => Number(xxh64(Buffer.from(key)) >> 11n);
+
+export const blockingKeysOf = ({ keys }: BlockedClients): BlockingKeys =>
+  [...keys].slice(0, KEYS_MAX).map(([key, endsWithKey]) => {
+    noteProgress();
+    return [digestOf(key), Number(endsWithKey)];
+  });
+
+/** `summed`: the section `Clients` with the sums of all machines, whose keys are `all`. */
+export function withKeysOnce(summed: readonly InfoField[], all: BlockingKeys): readonly InfoField[] {
+  const repetitions = new Map([
+    ['total_blocking_keys', repetitionsIn(all)],
+    ['total_blocking_keys_on_nokey', repetitionsIn(all.filter(([, endsWithKey]) => endsWithKey === 1))],
+  ]);
+  return summed.map(([name, value]) => [
+    name,
+    typeof value === 'number' ? value - (repetitions.get(name) ?? 0) : value,
+  ]);
+}
+
+const repetitionsIn = (keys: BlockingKeys): number =>
+  keys.length - new Set(keys.map(([digest]) => digest)).size;
