@@ -5,6 +5,7 @@
 import { isLostPartition, refusalIn } from '../../common/fault.ts';
 import { type Key, keysIn } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
+import type { Mark } from '../../common/mark.ts';
 import { Failure, Listing, NO_LIST, type Reply } from '../../common/reply.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { keysOf } from '../commands/check.ts';
@@ -22,6 +23,8 @@ import type { Command, Wait } from './wait.ts';
 
 export interface BlockingClient extends Pausable {
   database: number;
+  /** That of the command in hand, if it has one. */
+  mark?: Mark | undefined;
   reply(reply: Reply): void;
   defer(blocks?: boolean): Ticket;
   closeAfterReplies(): void;
@@ -148,7 +151,11 @@ class BlockingCommand implements WaitingRequest {
   ask(hear: (finding: Finding) => void, ready?: Key): void {
     this.client.restartClock?.();
     if (this.#resolve === undefined) return this.#attempt(hear, ready);
+    // A report of these queries would be taken for that of the command, and keep invalidations behind its reply (M10).
+    const { mark } = this.client;
+    this.client.mark = undefined;
     this.#resolve(this.#args, this.#query, (resolved) => {
+      this.client.mark = mark;
       if (resolved instanceof Failure) {
         this.#tell = () => this.#ticket.answer(resolved);
         return hear(findingOf(resolved));

@@ -61,6 +61,8 @@ export class Lookups {
   misses = 0;
   /** The request has found nothing, and its client waits. */
   isBlocked = false;
+  /** A read with BLOCK has found nothing. Its client goes on to wait, unless the request is a transaction or a script. */
+  wouldBlock = false;
   #missed: Key[] | undefined;
   readonly #deps: LookupsDeps;
   #manner = UNNOTICED;

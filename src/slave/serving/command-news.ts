@@ -29,7 +29,8 @@ export function newsOf(
 ): readonly KeyChange[] {
   const { lookups } = writeSet;
   if (lookups?.interest === undefined) return changes;
-  const all = withLooks(writeSet, { spec: commandOf(args[0] ?? EMPTY), args }, changes);
+  const spec = commandOf(args[0] ?? EMPTY);
+  const all = withLooks(writeSet, { spec, args }, changes);
   const by = lookups.interest.mark;
   if (by === undefined) return all;
   const marked = all.map(({ key: name, events }) => {
@@ -37,5 +38,6 @@ export function newsOf(
     return { key: name, events, by };
   });
   // Messages must not wait behind the reply of a client that stays blocked.
-  return lookups.isBlocked ? marked : [{ key: NO_KEY, events: RAN, by }, ...marked];
+  const staysBlocked = lookups.isBlocked || (lookups.wouldBlock && spec?.blocks !== undefined);
+  return staysBlocked ? marked : [{ key: NO_KEY, events: RAN, by }, ...marked];
 }

@@ -22,10 +22,7 @@ const SCRIPTS = [
 
 export class Moves {
   readonly #dice: Dice;
-  /**
-   * SWAPDB empties the caches of clients, which Valkey leaves stale, and a blocked XREAD gets each invalidation twice. So a seed has
-   * either these two or tracking.
-   */
+  /** SWAPDB empties the caches of clients, which Valkey leaves stale. So a seed has either that or tracking. */
   readonly #swaps: boolean;
   #values = 0;
 
@@ -124,7 +121,7 @@ export class Moves {
       `BLMOVE ${one} ${this.#keyOf(LISTS)} LEFT RIGHT 0`,
       `BZPOPMIN ${SORTED.join(' ')} 0`,
       `BZMPOP 0 1 ${dice.pick(SORTED)} MAX`,
-      ...(this.#swaps ? ['XREAD BLOCK 0 STREAMS x1 $'] : []),
+      'XREAD BLOCK 0 STREAMS x1 $',
       `XREADGROUP GROUP g c${dice.below(2)} BLOCK 0 STREAMS x1 >`,
     ]);
   }

@@ -116,6 +116,33 @@ describe('clients that hear of changes', () => {
         expect(talk(redis, anna)).to.equal('x [invalidate [to]]');
       });
 
+      for (const id of ['$', '0'])
+        it(`are told once while they are blocked in XREAD from ${id}`, () => {
+          talk(redis, anna, 'CLIENT TRACKING ON', 'GET k');
+          anna.send('SET own 1', `XREAD BLOCK 0 STREAMS log ${id}`);
+          redis.wait(100);
+          talk(redis, berta, 'SET k 1');
+          redis.wait(100);
+          expect(anna.heard.splice(0).map(shown)).to.deep.equal(['OK', '[invalidate [k]]']);
+          talk(redis, berta, 'XADD log 1 f v', 'XADD log 2 f v');
+          expect(talk(redis, anna)).to.match(
+            /^\[invalidate \[log]] \[+log \[\[1-0 \[f v]+ \[invalidate \[log]]$/,
+          );
+        });
+
+      it('are told behind the reply of an XREAD that does not block, or has timed out', () => {
+        talk(redis, anna, 'XADD log 1 f v', 'CLIENT TRACKING ON', 'GET k');
+        expect(talk(redis, anna, 'XREAD BLOCK 0 STREAMS log 0', 'XADD log 2 f v')).to.match(
+          /^\[+log \[\[1-0 \[f v]+ 2-0 \[invalidate \[log]]$/,
+        );
+        expect(talk(redis, anna, 'XREAD BLOCK 10 STREAMS log $', 'SET k 1')).to.equal(
+          'null OK [invalidate [k]]',
+        );
+        expect(talk(redis, anna, 'MULTI', 'XREAD BLOCK 0 STREAMS log $', 'EXEC', 'DEL log')).to.equal(
+          'OK QUEUED [null] 1 [invalidate [log]]',
+        );
+      });
+
       it('are told before a writer at their machine is answered', () => {
         const writer = clientAt(place);
         for (let round = 0; round < 20; round += 1) {

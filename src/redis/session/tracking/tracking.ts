@@ -39,10 +39,6 @@ export interface Origin {
 
 export const HERE: Origin = { source: '', areFollowersRead: true };
 
-/** It asks several times under one mark, so no report says which of them has given its reply. */
-const isBlockingRead = ({ kind, blocks }: CommandSpec, args: readonly Buffer[]): boolean =>
-  kind === 'read' && blocks?.timeout(args) !== undefined;
-
 /** Everybody's writes are, and the reads of a client that tracks. */
 const isMarked = ({ kind, name }: CommandSpec, follower: Follower | undefined): boolean =>
   kind === 'write' || name === 'exec' || (follower !== undefined && kind === 'read');
@@ -85,11 +81,7 @@ export class Tracking {
     const follower = this.followers.get(client.id);
     const named = follower?.take(spec, args);
     const isTracked = named !== undefined;
-    follower?.outbox.begin(
-      number,
-      (server === undefined && isTracked) || isBlockingRead(spec, args),
-      follower.callsScript,
-    );
+    follower?.outbox.begin(number, server === undefined && isTracked, follower.callsScript);
     if (server === undefined) {
       this.#noteNamed(client.id, named);
       return undefined;

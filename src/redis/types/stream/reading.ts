@@ -100,6 +100,8 @@ const xread: Read = (args, data) => {
     entries += rows.length;
     if (rows.length > 0) found.push([name, repliesWithin(rows, texts)]);
   }
+  if (data.lookups !== undefined)
+    data.lookups.wouldBlock = found.length === 0 && options.blockMs !== undefined;
   return replyOf(found);
 };
 
