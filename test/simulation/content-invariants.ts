@@ -35,6 +35,9 @@ export class ContentInvariants {
   checkFilled({ id, directory }: SlaveProcess, { partition, role, table }: Replica): void {
     checkGenerations(directory.tables, table);
     if (role.kind === 'learner' || role.kind === 'absent' || table.checkpointed.seq === 0) return;
+    // A start has applied a flush. Until its first checkpoint, the new table names that of the old one.
+    const isUnstored = !table.isStored || table.checkpointing?.isFirst === true;
+    if (isUnstored && table.exactFrom > table.checkpointed.seq) return;
     const unsettled = this.#unsettled.get(tableName(directory.store, partition, table.incarnation)) ?? 0;
     if (table.checkpointed.seq < unsettled) return;
     const contents = (this.#contents[partition] ??= new Map<string, string>());

@@ -6,7 +6,7 @@ import { storeId, type StoreId } from '../../src/common/ids.ts';
 import { createMemoryStore, type MemoryStore } from '../../src/storage/memory/memory-store.ts';
 import type { OrderedStore, StoredRecord } from '../../src/common/store/ordered-store.ts';
 import { Voter } from '../../src/common/journal/voter.ts';
-import { tableOfKey, totalsKey } from '../../src/slave/log/store-layout.ts';
+import { COMMIT_MARK_KEY, tableOfKey, totalsKey } from '../../src/slave/log/store-layout.ts';
 import type { StoreName } from '../../src/slave/state.ts';
 import type { World } from './world.ts';
 import { type DamagedRecord, isStillIn, RECORD_DAMAGES } from './storage/damaged-record.ts';
@@ -199,7 +199,7 @@ export class Directory {
 
 /** A table's totals are left out: a start that finds them damaged counts the records instead. */
 const neededIn = (store: MemoryStore): readonly StoredRecord[] =>
-  allOf(store).filter(({ key }) => !key.equals(totalsKey(tableOfKey(key))));
+  allOf(store).filter(({ key }) => key.equals(COMMIT_MARK_KEY) || !key.equals(totalsKey(tableOfKey(key))));
 
 function withFlippedBit(value: Buffer, world: World): Buffer {
   const flipped = Buffer.from(value);

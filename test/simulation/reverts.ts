@@ -25,6 +25,8 @@ const ARRANGEMENT = { servers: 3, slaves: 3, readFrom: 'owner', zones: 0, graces
 const EVERYTHING = [Buffer.alloc(0), Buffer.from([255]), { records: 1e6, bytes: 1e9 }] as const;
 
 const WRITE_EVERY_MS = 200;
+/** By then a follower has heard of a commit, and has logged a further write. */
+const MARKED_MS = 2 * WRITE_EVERY_MS;
 const SETTLED_MS = 20_000;
 
 export type Ending = 'refused' | 'joined' | 'stalled';
@@ -64,9 +66,9 @@ export class RevertTrial {
     else putBack.push(this.#snapshot(third));
     const count = this.#acknowledged.length + world.between(2, 10);
     this.#until('written after the snapshot', () => this.#acknowledged.length > count);
-    // Without a later epoch, only a checkpoint proves that entries were committed.
+    // Without a later epoch, only a commit mark or a checkpoint proves that entries were committed.
     if (!isThirdKilled || cluster.settings.replication === 'raft')
-      this.#pass(FILL_MS + world.between(0, 2_000));
+      this.#pass(world.pick([MARKED_MS, MARKED_MS, FILL_MS]) + world.between(0, 500));
     if (!isThirdKilled && world.chance(50)) this.#stepDown(complete);
     for (const place of MACHINES) crashMachine(cluster, place);
     const owed = this.#onDisks([complete]);

@@ -12,7 +12,7 @@ import { isBlocking, type LinkDelay } from '../../common/message/health.ts';
 import { after, FOREVER, type Instant, later, NEVER, stamp } from '../../common/time.ts';
 import { type View, isSymmetric } from '../../common/view.ts';
 import type { PingItem } from '../peers/messages.ts';
-import type { State } from '../state.ts';
+import { markedOf, type State } from '../state.ts';
 import { LinkProbes } from './link-probes.ts';
 import { extendDeadlines, hasRoomElsewhere } from './deadlines.ts';
 
@@ -85,9 +85,11 @@ export function reportHealth(state: State): void {
   host.out.tell({ kind: 'health', atMs: now, wallMs: wall, systemWallMs: wall, diskMs, links, nextMs });
 }
 
-/** Reads alone cause no fsync. */
-function probeDisk({ health, host }: State): void {
-  const isWriting = host.commitsUnderWay > 0 || health.loggedAt > health.probedAt;
+/** Reads alone cause no fsync. When writes have ended, the probe takes the last commit mark to the disk. */
+function probeDisk(state: State): void {
+  const { health, host, commitMarks } = state;
+  const isWriting =
+    host.commitsUnderWay > 0 || health.loggedAt > health.probedAt || commitMarks.isBehind(markedOf(state));
   if (health.disk.isUnderWay || !(isWriting || health.isAnySick)) return;
   health.disk.begun(host.now);
   host.out.afterDurable(({ now }) => health.disk.done(now));

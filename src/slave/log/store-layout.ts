@@ -4,6 +4,7 @@
  *     in the store of the log
  *     i                                   identity of the store (written by `io/store-identity.ts`)
  *     c │ u16 partition                   the hard state: fence, configuration, learner
+ *     m                                   how far the logs were committed (`commit-mark.ts`)
  *     l │ u64 index                       the log, one record for each turn
  *
  *     in the store of the tables
@@ -57,6 +58,7 @@ export const tableIdsOf = (index: Partition): readonly TableId[] =>
 const LETTER = {
   identity: 0x69,
   hardState: 0x63,
+  commitMark: 0x6d,
   sum: 0x74,
   totals: 0x75,
   log: 0x6c,
@@ -71,6 +73,8 @@ const EXPIRY_LETTERS = [LETTER.expiry, LETTER.expiryElsewhere] as const;
 export const LOG_LETTER = String.fromCharCode(LETTER.log);
 
 export const IDENTITY_KEY = Buffer.from([LETTER.identity]);
+
+export const COMMIT_MARK_KEY = Buffer.from([LETTER.commitMark]);
 
 /** The length of the letter, the partition and the slot in a record's key. The name follows them, in database 0. */
 const DATA_PREFIX_BYTES = 5;

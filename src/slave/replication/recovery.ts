@@ -7,10 +7,11 @@
  */
 import type { Partition } from '../../common/ids.ts';
 import { keyAbove, type OrderedStore } from '../../common/store/ordered-store.ts';
-import { hearStamp, type Replica } from './replica.ts';
+import { hearStamp, isMember, type Replica } from './replica.ts';
 import { clearLeftovers } from './leftovers.ts';
 import { advance } from './history.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
+import { readCommitMark } from '../log/commit-mark.ts';
 import { noteRecord } from '../log/record-log.ts';
 import { decodeItems, type Entry, type LogItem } from '../log/entry.ts';
 import { decodeHardState, recallHardState, release } from './hard-state.ts';
@@ -43,6 +44,16 @@ export function recover(state: State, store: OrderedStore): void {
   for (const item of withoutCut(sinceReset(readLog(state, store)))) recallItem(state, item, unbegun);
   for (const replica of replicasOf(state)) if (!unbegun.has(replica)) startFromLogAndTable(replica, state);
   for (const replica of unbegun) release(replica, replica.fence, host);
+  recallCommitted(state, store);
+}
+
+/** Only members are marked. One that has left since then has cut off its log. */
+function recallCommitted({ replicas, host }: State, store: OrderedStore): void {
+  for (const [partition, position] of readCommitMark(store)) {
+    const replica = replicas[partition];
+    if (replica !== undefined && isMember(replica) && replica.log.has(position))
+      advance(replica, position.seq, host);
+  }
 }
 
 function* records(

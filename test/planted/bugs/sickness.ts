@@ -227,6 +227,15 @@ export const sickness: readonly Bug[] = [
     ],
   },
   {
+    name: 'commit-mark-ignored',
+    rule: 'N6',
+    leavesOut: 'A slave that was killed knows entries to be committed only up to its last checkpoint.',
+    test: 'test/slave/log/commit-mark.test.ts',
+    edits: [
+      { file: 'src/slave/replication/recovery.ts', find: '  recallCommitted(state, store);', replace: '' },
+    ],
+  },
+  {
     name: 'writers-never-slowed',
     rule: 'G8',
     leavesOut: 'Writers keep a learner behind for ever.',
