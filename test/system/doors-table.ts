@@ -183,6 +183,7 @@ export const SUBCOMMANDS: ReadonlyMap<string, readonly [gateway: string, slave?:
     'resume again heard transact watch three as script part scanpart keyspart cursorpart databases flush deliver blocked changes',
     ['NOAUTH NOPERM NOPERM internal'],
   ),
+  ...each<[string]>('unwatch block unblock delivered unblockall served', ['NOAUTH NOPERM NOPERM internal']),
   // It comes last, since it would keep the others from raising the rights.
   ...each<[string]>('visitor', ['in in in in']),
 ]);
