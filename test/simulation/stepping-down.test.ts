@@ -6,6 +6,7 @@ import { REPLICATIONS } from '../../src/common/replication.ts';
 import { Cluster } from './cluster.ts';
 import { strike } from './faults.ts';
 import { USUAL_PACE } from './plan.ts';
+import type { SlaveProcess } from './slave.ts';
 import { Workload } from './workload.ts';
 import { World } from './world.ts';
 
@@ -37,6 +38,11 @@ describe('three slaves that step down in turn while clients are busy', () => {
         world.runUntil(world.now + HEALING_MS, () => cluster.health === 'healthy');
         expect(workload.acknowledged).to.be.above(acknowledged);
         expect(cluster.health).to.equal('healthy');
+        // With raft a member counts as soon as it has registered, but its links to the others may open a second later.
+        const committedAt = (one: SlaveProcess): number => one.state.replicas[0]?.committed ?? 0;
+        const slaves = [...cluster.slaves.values()];
+        const committed = Math.max(...slaves.map(committedAt));
+        world.runUntil(world.now + HEALING_MS, () => slaves.every((one) => committedAt(one) >= committed));
       }
       expect(cluster.coverage).to.include({ steppedDown: 3, unknownOutcomes: 0 });
     });
