@@ -5,8 +5,8 @@
  *        ▲                        │ a format that it lacks           │ written meanwhile
  *        └────────────────────────┴──────────────────────────────────┘
  *
- * Invariant: a key is deleted only while it has the value and the expiry time that the target has confirmed. Wherever a migration
- * is cut off, each key is here, there, or in both places, unless the target has meanwhile migrated the same value back.
+ * Invariant: a key is deleted only while it has the value and the expiry time that the target has confirmed, and was not
+ * restored since it was dumped. So wherever a migration is cut off, each key is here, there, or in both places.
  */
 import { noteProgress } from '../../common/progress.ts';
 import { Failure, isList, OK, type Reply, Simple } from '../../common/reply.ts';

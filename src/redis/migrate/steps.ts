@@ -2,7 +2,8 @@
  * What the owner does for a MIGRATE, which the client's server directs (`migration.ts`). Each step is a MIGRATE without a host, so it
  * is routed and checked like the command itself.
  *
- *     MIGRATE "" DUMP "" family "" KEYS key …       → for each key nil, or its time to live, its payload, and a digest of both
+ *     MIGRATE "" DUMP "" family "" KEYS key …       → for each key nil, or its time to live, its payload, and a digest of
+ *                                                     both and of its count of restores
  *     MIGRATE "" DEL "" family digests KEYS key …   → for each key 1 if it has another digest now, and so stays; otherwise 0
  */
 import { type Key, key } from '../../common/ids.ts';
@@ -50,10 +51,11 @@ function dumpAt(name: Key, family: Family, writeSet: WriteSet): Dump | undefined
   if (entry === undefined) return undefined;
   const { expiresAt } = entry;
   const payload = dumpOf(entry, writeSet, family);
+  const restores = writeSet.restoreCounts(true)?.versionOf(writeSet.keyOf(name));
   return {
     ttlMs: expiresAt === NEVER ? 0 : Math.max(1, Math.floor(expiresAt - writeSet.now)),
     payload,
-    digest: Buffer.from(sha1(Buffer.from(`${expiresAt} ${sha1(payload)}`)), 'hex'),
+    digest: Buffer.from(sha1(Buffer.from(`${expiresAt} ${restores} ${sha1(payload)}`)), 'hex'),
   };
 }
 

@@ -68,7 +68,7 @@ export const waits: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/replication/history.ts',
-        find: "  if (role.kind === 'owner') role.watchedKeys = undefined;\n",
+        find: "  if (role.kind === 'owner') role.watchedKeys = role.restoreCounts = undefined;\n",
         replace: '',
       },
     ],

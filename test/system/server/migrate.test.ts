@@ -107,6 +107,28 @@ describe('MIGRATE', function () {
     expect(await to.ttl('list')).to.be.above(900);
   });
 
+  it('loses no key that two servers send to each other at once', async () => {
+    for (let round = 0; round < 20; round += 1) {
+      const name = `k${round}`;
+      await Promise.all([from.set(name, 'same'), to.set(name, 'same')]);
+      await Promise.all([
+        migrate(from, other, name, 0, 30_000, 'REPLACE'),
+        migrate(to, servers[0], name, 0, 30_000, 'REPLACE'),
+      ]);
+      expect([await from.get(name), await to.get(name)], name).to.include('same');
+    }
+  });
+
+  it('sends a key again that was restored meanwhile with the same value', async () => {
+    await from.set('a', 1);
+    const payload = await from.dumpBuffer('a');
+    let sent = 0;
+    const target = await relay(
+      async () => (sent += 1) > 1 || (await machines[1].restore('a', 0, payload, 'REPLACE')) === 'OK',
+    );
+    expect([await migrate(from, target, 'a', 0, 30_000), sent]).to.deep.equal(['OK', 2]);
+  });
+
   it('keeps a key that never rests', async () => {
     await from.set('count', 0);
     const target = await relay(async () => (await machines[1].incr('count')) > 0);

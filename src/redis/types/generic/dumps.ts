@@ -91,6 +91,7 @@ const restore: Write = (args, writeSet) => {
   if (needsPages(found, argument(args, 3)))
     storePieces(name, writeSet, { length: value.length, parts: [[0, value]] }, expiresAt);
   else store(writeSet, name, found, expiresAt);
+  writeSet.restoreCounts(false)?.count(writeSet.keyOf(name));
   writeSet.lookups?.restored(writeSet.keyOf(name), options.idleSeconds, options.frequency);
   return OK;
 };
