@@ -99,6 +99,17 @@ describe('clients that are blocked at several machines', () => {
     expect(elementsOf(clients)).to.equal('abcde');
   });
 
+  it('all read an entry, also if it is too long to be copied for all at once', () => {
+    const redis = new OneRedis();
+    const clients = Array.from({ length: 70 }, () => redis.clientAt(redis.members[1]));
+    for (const client of clients) client.send('XREAD BLOCK 0 STREAMS s $');
+    redis.wait(100);
+    const value = 'v'.repeat(1 << 20);
+    say(redis, `XADD s 1-1 f ${value}`);
+    redis.until(() => clients.every(({ heard }) => heard.length > 0));
+    for (const { bytes } of clients) expect(bytes.join('').includes(value)).to.equal(true);
+  });
+
   it('keep that order through a failover', () => {
     const redis = new OneRedis();
     const clients = blockedInTurn(redis, [2, 1, 2, 1]);

@@ -54,8 +54,8 @@ type Settling<Command> = (command: Command, reply: Reply, raw: Buffer | undefine
 export class AnswerQueue<Command extends Sized = Sized> {
   readonly #writer: RespWriter;
   readonly #settling: Settling<Command>;
-  /** Hears how long the answer to a command is, when that is written. */
-  onWritten: (command: Command, bytes: number) => void = () => undefined;
+  /** Hears how long the answer to a command is, when that is written or begins to wait behind a ticket. */
+  onMeasured: (command: Command, bytes: number) => void = () => undefined;
   #first: Owed<Command> | undefined;
   #last: Owed<Command> | undefined;
   #closed = false;
@@ -147,7 +147,7 @@ export class AnswerQueue<Command extends Sized = Sized> {
 
     owed.know(reply, raw);
     if (owed === this.#first) this.#writeKnown();
-    else this.#keep(owed.weight);
+    else this.#keepAnswer(owed);
   }
 
   /** The client has gone: drops what is in the queue, and ignores later answers. */
@@ -172,8 +172,15 @@ export class AnswerQueue<Command extends Sized = Sized> {
   #hold(reply: Reply, raw: Buffer | undefined, protocol: Protocol, command?: Command): void {
     const owed = new Owed(this, protocol, command);
     owed.know(reply, raw);
-    this.#keep(owed.weight);
+    this.#keepAnswer(owed);
     this.#append(owed);
+  }
+
+  /** The command is let go, because `requestBytes` counts it no longer. */
+  #keepAnswer(owed: Owed<Command>): void {
+    if (owed.command !== undefined) this.onMeasured(owed.command, owed.weight);
+    owed.command = undefined;
+    this.#keep(owed.weight);
   }
 
   #keep(bytes: number): void {
@@ -219,7 +226,7 @@ export class AnswerQueue<Command extends Sized = Sized> {
     const bytes = this.#writer.size - before;
     const sunk = this.usualAnswerBytes * (1 - SINKING);
     this.usualAnswerBytes = bytes > sunk ? bytes : sunk;
-    if (command !== undefined) this.onWritten(command, bytes);
+    if (command !== undefined) this.onMeasured(command, bytes);
   }
 }
 
@@ -227,7 +234,7 @@ export class AnswerQueue<Command extends Sized = Sized> {
 class Owed<Command extends Sized> implements Ticket {
   readonly #queue: AnswerQueue<Command>;
   readonly protocol: Protocol;
-  /** Undefined once its answer has been written. */
+  /** Undefined once its answer has been written, or waits behind a ticket. */
   command: Command | undefined;
   known = false;
   reply: Reply;

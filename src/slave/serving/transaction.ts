@@ -8,7 +8,7 @@ import { librariesOrderIn } from '../../redis/session/functions.ts';
 import type { Queued } from '../../redis/session/transactions/transaction.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { Failure, NO_LIST, OK, type Reply } from '../../common/reply.ts';
-import type { WriteSet, Write } from '../../redis/keyspace/write-set.ts';
+import type { Write } from '../../redis/keyspace/write-set.ts';
 import { Refusal, TOO_SLOW } from '../../redis/keyspace/refusal.ts';
 import { runPart } from '../../redis/commands/part.ts';
 import { repliesTo } from '../../redis/commands/reply-size.ts';
@@ -25,9 +25,13 @@ export const transactionOf =
     if (!isUnchanged(writeSet)) return NO_LIST;
     const { libraries } = scripts;
     try {
-      return repliesTo(commands, (command) =>
-        command.spec.name === 'function' ? change(scripts, command) : runInTime(writeSet, command, isLate),
-      );
+      return repliesTo(commands, (command) => {
+        noteProgress();
+        const reply =
+          command.spec.name === 'function' ? change(scripts, command) : runPart(writeSet, command);
+        checkOutcome(reply, isLate);
+        return reply;
+      });
     } finally {
       scripts.libraries = libraries;
     }
@@ -42,12 +46,9 @@ function change(scripts: Functions, { args }: Queued): Reply {
   return OK;
 }
 
-/** All its commands together have the time of one script (L4). */
-function runInTime(writeSet: WriteSet, command: Queued, isLate: () => boolean): Reply {
-  noteProgress();
-  const reply = runPart(writeSet, command);
+/** Ends the transaction after a limit. All its commands together have the time of one script (L4). */
+function checkOutcome(reply: Reply, isLate: () => boolean): void {
   if (isLate()) throw TOO_SLOW;
   // Redis would have done it, and those behind it rely on that: DEL must not go on when LRANGE has shown nothing.
   if (reply instanceof Failure && reply.text.startsWith('LIMIT ')) throw new Refusal(reply);
-  return reply;
 }

@@ -18,10 +18,11 @@ const weightOf = ({ keys }: Watch): number =>
 export class Watches {
   readonly #kept = new Map<number, Watch>();
   #bytes = 0;
+  #isClosed = false;
 
   /** A number that is in use keeps its watch. Beyond the limit the oldest are forgotten, and their transactions do nothing. */
   keep(number: number, watch: () => Watch, areEndsTold = true): void {
-    if (this.#kept.has(number)) return;
+    if (this.#isClosed || this.#kept.has(number)) return;
     const kept = watch();
     this.#kept.set(number, kept);
     this.#bytes += weightOf(kept);
@@ -41,6 +42,12 @@ export class Watches {
   /** Returns whether all of them were known. */
   forget(numbers: readonly number[] = [...this.#kept.keys()]): boolean {
     return numbers.filter((number) => this.#forget(number)).length === numbers.length;
+  }
+
+  /** The connection has closed. A WATCH of it that is still parked watches nothing. */
+  close(): void {
+    this.#isClosed = true;
+    this.forget();
   }
 
   #forget(number: number): boolean {

@@ -56,6 +56,8 @@ export class WriteBatch {
   readonly kept: KeptAnswers;
   /** Undefined: there is no `maxmemory`. */
   eviction: { makeRoom(replica: Replica): 'room' | 'later' | 'full' } | undefined = undefined;
+  /** The size of the replies that blocked readers of gateways were served with. */
+  deliveredReadBytes = 0;
   readonly #state: State;
   readonly #pendingEntries = new Map<Replica, PendingEntry>();
   readonly #proposals: Proposal[] = [];

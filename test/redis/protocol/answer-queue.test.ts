@@ -21,6 +21,17 @@ describe('answer queue', () => {
     expect(written()).to.equal('+OK\r\n');
   });
 
+  it('lets go of a command whose answer waits behind another', () => {
+    const { answers } = queue();
+    const measured: number[] = [];
+    answers.onMeasured = ({ size }) => measured.push(size);
+    const [first, second] = [answers.defer(2, { size: 1 }), answers.defer(2, { size: 2 })];
+    second.answer(OK);
+    expect(second).to.include({ command: undefined });
+    first.answer(OK);
+    expect(measured).to.deep.equal([2, 1]);
+  });
+
   it('writes late answers in the order of their commands', () => {
     const { answers, written } = queue();
     const [first, second, third] = [

@@ -33,6 +33,13 @@ function run(
 }
 
 describe('a transaction', () => {
+  it('has a time limit also for its changes of functions', () => {
+    const writeSet = new WriteSet(expectTalk('SET a 1 → OK'));
+    writeSet.limitTo(() => true);
+    const transaction = transactionOf([queued('FUNCTION FLUSH')], () => true, scripts);
+    expect(() => transaction([], writeSet)).to.throw('--script-time-limit');
+  });
+
   it('sees what it has done so far, and leaves the last of it', () => {
     expect(
       run('SET a 1 → OK', ['INCR a', 'APPEND a x', 'GET a', 'SET b 1', 'DEL b', 'EXISTS a b']),

@@ -26,6 +26,14 @@ describe('watches', () => {
     expect([watches.forget(), among.isEmpty, watches.all([2])]).to.deep.equal([true, true, undefined]);
   });
 
+  it('watch nothing once their connection has closed', () => {
+    const [among, watches] = [new WatchedKeys(), new Watches()];
+    watches.keep(1, () => watchOf(among, 'a'));
+    watches.close();
+    watches.keep(2, () => watchOf(among, 'b'));
+    expect(among.isEmpty).to.equal(true);
+  });
+
   it('remember what a number stood for first', () => {
     const [among, watches] = [new WatchedKeys(), new Watches()];
     const first = watchOf(among, 'a');

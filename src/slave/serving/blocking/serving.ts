@@ -14,7 +14,7 @@ import { Failure, NO_LIST, OK, type Reply } from '../../../common/reply.ts';
 import { after, type Instant } from '../../../common/time.ts';
 import { typeOf } from '../../../redis/keyspace/entry.ts';
 import { WriteSet } from '../../../redis/keyspace/write-set.ts';
-import { encodeReply } from '../../../redis/protocol/writer.ts';
+import { encodeReply, weightOf } from '../../../redis/protocol/writer.ts';
 import { countLookups, lookupsFor } from '../../eviction/owners-uses.ts';
 import { deliveriesOf } from '../../log/dedup-table.ts';
 import { TRYAGAIN } from '../../replication/history.ts';
@@ -30,7 +30,17 @@ import { type BlockedCommand, type GatewayLink, type Queue, type Waiter, Waiters
 /** A gateway that was heard within this time before a write counts as alive. So a busy one is never waited for. */
 const HEARD_MS_MAX = 10;
 
+/**
+ * What one batch copies for the blocked readers of gateways. One XADD can wake thousands, and nothing else bounds their replies. The
+ * others are dropped, and read for themselves.
+ */
+const READ_BYTES_MAX = 64 << 20;
+
 export const isNothing = (reply: Reply): boolean => reply === undefined || reply === NO_LIST;
+
+/** Whether a client that was blocked has left while its command came again. A first attempt still gets what is there. */
+export const hasLeft = (waiter: Waiter | undefined): boolean =>
+  waiter?.isWithdrawn === true && waiter.since > 0;
 
 /** A blocking command has found nothing. Its reply is the time since which it waits; nil if it does not. */
 export function block(
@@ -154,7 +164,7 @@ interface Found {
 
 /**
  * Adds what the waiter's command has done to the entry. For a gateway the answer is OK, and the reply is in `waiter.delivery`.
- * Undefined if nothing was done, since its reply could not be cached now.
+ * Undefined if nothing was done, since its reply could not be cached or copied now.
  */
 function deliver(
   { batch, pendingEntry }: Serving,
@@ -166,6 +176,7 @@ function deliver(
   const sender = gateway && deliveriesOf(gateway.sender);
   const done = sender === undefined ? 0 : dedupTable.doneBy(sender);
   if (done === undefined) return undefined;
+  if (sender !== undefined && !fitsRead(batch, writeSet, reply)) return undefined;
   const once = sender && { number: done + 1, after: done, ...sender };
   const isKept = batch.kept.admit(dedupTable, { run, once }, reply, writeSet.effects);
   const isRefused = isKept instanceof Failure;
@@ -180,6 +191,14 @@ function deliver(
     batch.count(pendingEntry, bytes.length);
   }
   return { reply: OK, isLogged };
+}
+
+/** Counts the reply if its command has only read. */
+function fitsRead(batch: WriteBatch, { effects }: WriteSet, reply: Reply): boolean {
+  if (effects.length > 0) return true;
+  if (batch.deliveredReadBytes >= READ_BYTES_MAX) return false;
+  batch.deliveredReadBytes += weightOf(reply);
+  return true;
 }
 
 /** The waiter's server will block it again. */
