@@ -30,6 +30,8 @@ export interface Conditions {
   /** Redis' `proto-max-bulk-len`. */
   readonly stringBytesMax?: number | undefined;
   readonly encodingLimits?: EncodingLimits | undefined;
+  /** Valkey's `rdb-version-check`: whether RESTORE refuses a later format even if it knows the type. */
+  readonly isRdbVersionStrict?: boolean | undefined;
   /** Whether anybody hears what commands do to keys. Left out: yes. */
   readonly wantsChanges?: boolean | undefined;
   readonly isFromSource?: boolean | undefined;

@@ -103,6 +103,8 @@ export class WriteSet implements Data, ReadView {
   lapsedAt = NEVER;
   /** How many fields it has removed because their time had come. */
   expiredFields = 0;
+  /** How many keys it has deleted by giving them a time that has passed. */
+  expiredKeys = 0;
   readonly wantsChanges: boolean;
   /** Whoever changes it writes its record, too. */
   databaseMap: DatabaseMap;
@@ -182,6 +184,10 @@ export class WriteSet implements Data, ReadView {
 
   get encodingLimits(): EncodingLimits {
     return this.#readView.encodingLimits ?? ENCODING_LIMITS_PRESET;
+  }
+
+  get isRdbVersionStrict(): boolean | undefined {
+    return this.#readView.isRdbVersionStrict;
   }
 
   get scripts(): Scripts | undefined {
@@ -363,7 +369,7 @@ export class WriteSet implements Data, ReadView {
   }
 
   put(name: Key, { value, isCollection, expiresAt }: Entry): void {
-    if (isPast(expiresAt, this.expiredUpTo)) return void this.delete(name);
+    if (isPast(expiresAt, this.expiredUpTo)) return this.expire(name);
     const key = this.keyOf(name);
     this.#opened?.forget(key);
     this.lookups?.put(key);
@@ -398,6 +404,11 @@ export class WriteSet implements Data, ReadView {
     this.#opened?.forget(key);
     if (isThere) this.#add({ kind: 'delete', key });
     return isThere;
+  }
+
+  /** The key was given a time that has passed. */
+  expire(name: Key): void {
+    if (this.delete(name)) this.expiredKeys += 1;
   }
 
   supports(feature: Feature): boolean {
@@ -473,7 +484,7 @@ export class WriteSet implements Data, ReadView {
   /** The command was refused. What it found expired remains so. */
   undo(): void {
     this.#effects = this.#opened = this.#changed = this.#changes = this.#messages = undefined;
-    this.#bytes = this.expiredFields = 0;
+    this.#bytes = this.expiredFields = this.expiredKeys = 0;
     this.databaseMap = this.#readView.databaseMap ?? UNSWAPPED;
   }
 
@@ -489,6 +500,7 @@ export class WriteSet implements Data, ReadView {
   ): void {
     part.end();
     this.expiredFields += part.expiredFields;
+    this.expiredKeys += part.expiredKeys;
     this.#wholeBytesMax ||= part.#wholeBytesMax;
     const onBorrowed =
       part.#borrowed === undefined ? NOTHING : this.#collections.takeBackAll(part.#borrowed.list());

@@ -71,7 +71,7 @@ export const passedOver: ReadonlySet<string> = new Set(
   min-string-size-avoid-copy-reply min-string-size-avoid-copy-reply-threaded mptcp no-appendfsync-on-rewrite
   oom-score-adj oom-score-adj-values prefetch-batch-max-size primaryauth primaryuser proc-title-template
   propagation-error-behavior rdb-del-sync-files rdb-key-save-delay rdb-save-incremental-fsync
-  rdb-version-check rdbchecksum rdbcompression rdma-bind rdma-completion-vector rdma-rx-size repl-backlog-size
+  rdbchecksum rdbcompression rdma-bind rdma-completion-vector rdma-rx-size repl-backlog-size
   repl-backlog-ttl repl-disable-tcp-nodelay repl-diskless-load repl-diskless-sync repl-diskless-sync-delay
   repl-diskless-sync-max-replicas repl-mptcp repl-ping-replica-period repl-ping-slave-period repl-rdb-channel
   repl-timeout replica-announce-ip replica-announce-port replica-announced replica-full-sync-buffer-limit

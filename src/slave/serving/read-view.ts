@@ -98,6 +98,10 @@ export class PartitionReadView implements ReadView {
     return this.#state.encodingLimits;
   }
 
+  get isRdbVersionStrict(): boolean | undefined {
+    return this.#state.host.isRdbVersionStrict;
+  }
+
   get recordBytes(): number {
     const { view, host } = this.#state;
     return view === undefined || supports(view, 'paged-collections') ? host.limits.recordBytes : Infinity;

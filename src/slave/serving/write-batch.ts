@@ -145,7 +145,9 @@ export class WriteBatch {
       ),
       ...newsOf(writeSet, args, changesBy(writeSet, args, changes)),
     ]);
+    const records = pendingEntry.effects?.size;
     for (const effect of effects) this.#put(pendingEntry, effect, seq);
+    if (pendingEntry.effects?.size === records) host.mergedWrites = (host.mergedWrites ?? 0) + 1;
     noteReady(this.#state, pendingEntry.replica, wokenBy(pendingEntry.replica, writeSet, args, removals));
     return true;
   }
@@ -207,6 +209,7 @@ export class WriteBatch {
     const { host } = this.#state;
     pendingEntry.isNeeded ||= writeSet.lapsedAt > pendingEntry.replica.table.stamp;
     host.expiredFields += writeSet.expiredFields;
+    host.expiredKeys += writeSet.expiredKeys;
     for (const key of met) {
       const fields = expiredFieldsIn(entryBefore(pendingEntry, key), pendingEntry.readView.now);
       host.expiredFields += fields;

@@ -4,6 +4,7 @@ import { expect } from 'chai';
 import { K1, K2, type SlaveBench } from '../../support/fakes/slave-bench.ts';
 import { LIMITS } from '../../../src/slave/limits.ts';
 import { ServingScene } from '../../support/fakes/serving-scene.ts';
+import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
 
 const WORDS = Array.from({ length: 500 }, (_, index) => `word-${index}`);
 
@@ -86,4 +87,19 @@ describe('the writes of one step', () => {
     expect(Math.max(...commits)).to.be.within(1_000, 1_500);
     expect(scene.say('GET {f}0', 'DBSIZE')[1]).to.equal(':20');
   });
+});
+
+describe('the count of expired keys', () => {
+  for (const line of [
+    'EXPIRE a -1',
+    'PEXPIREAT a 1',
+    'SET a 2 EXAT 1',
+    'GETEX a PXAT 1',
+    "EVAL redis.call('expire','a',0) 1 a",
+  ])
+    it(`has a key that ${line} deletes, and no key that is not there`, () => {
+      const dispatcher = new SlaveDispatcher();
+      dispatcher.say('SET a 1', line, line, 'SET a 1', 'DEL a');
+      expect(dispatcher.bench.state.host.expiredKeys).to.equal(1);
+    });
 });

@@ -2,7 +2,7 @@
 import { TRACKED_MAX } from '../tracking/tracked-keys.ts';
 import { INTEGER_MAX } from '../../commands/parse/integer.ts';
 import { isWord } from '../../commands/parse/word.ts';
-import { events, INT_MAX, integer, type Reader, size, yesOrNo } from './setting-values.ts';
+import { events, INT_MAX, integer, oneOf, type Reader, size, yesOrNo } from './setting-values.ts';
 import { bytesOrPercent, outputLimits, outputLimitsIn, percentiles } from './tuning-values.ts';
 import { BUSY_THRESHOLD_MS } from '../../../common/busy.ts';
 import { type Lfu, LFU_PRESET } from '../../../common/maxmemory.ts';
@@ -51,6 +51,8 @@ export const tuned: readonly (readonly [name: string, preset: string, read: Read
   ['stream-node-max-entries', `${ENCODING_LIMITS_PRESET.streamNode.entries}`, integer()],
   ['hll-sparse-max-bytes', `${ENCODING_LIMITS_PRESET.sparseBytes}`, size()],
   ['tracking-table-max-keys', `${TRACKED_MAX}`, integer()],
+  // Valkey is strict unless told otherwise. But Redis raises its version with nearly every release, and changes no earlier type.
+  ['rdb-version-check', 'relaxed', oneOf('strict', 'relaxed')],
 ];
 
 /** A time of Infinity turns its feature off. */
@@ -67,6 +69,7 @@ export interface Tuning {
   readonly encodingLimits: EncodingLimits;
   /** How many keys are tracked for client-side caches. */
   readonly trackedMax: number;
+  readonly isRdbVersionStrict: boolean;
 }
 
 /** As in Redis, clients may always have so much. */
@@ -95,6 +98,7 @@ export function tuningOf(valueOf: (name: string) => string): Tuning {
     spikeMs,
     busyThresholdMs: numberOf('busy-reply-threshold'),
     trackedMax: numberOf('tracking-table-max-keys') || Infinity,
+    isRdbVersionStrict: valueOf('rdb-version-check') === 'strict',
     percentiles: valueOf('latency-tracking') === 'yes' ? shown : undefined,
     clients: {
       slowMs: Math.min(slowMs, spikeMs),

@@ -3,8 +3,8 @@
  *
  * RESTORE checks what it is given in the order of Redis, because clients compare the errors.
  */
-import type { Family } from '../../rdb/opening.ts';
-import { isIntact, payloadOf, valueIn } from '../../rdb/payload.ts';
+import { type Family, isLater } from '../../rdb/opening.ts';
+import { formatOfPayload, isIntact, payloadOf, valueIn } from '../../rdb/payload.ts';
 import { isLacking } from '../../rdb/values/types.ts';
 import { type Key, key } from '../../../common/ids.ts';
 import { scaledToMemory } from '../../../common/memory-limit.ts';
@@ -32,7 +32,7 @@ import { packedPayloadOf } from '../string/packed-payload.ts';
 import { pagedStringIn } from '../string/paged-string.ts';
 import { isPagedString } from '../string/paged-type.ts';
 import { typeOfRecord } from '../table.ts';
-import { NEVER } from '../../keyspace/time.ts';
+import { isPast, NEVER } from '../../keyspace/time.ts';
 import { anyInstantOf, FORMS } from './expiry-time.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 
@@ -88,7 +88,9 @@ const restore: Write = (args, writeSet) => {
   if (expiresAt instanceof Failure) return expiresAt;
   writeSet.writeWhole();
   const { value } = found;
-  if (needsPages(found, argument(args, 3)))
+  // What it replaces does not count as expired.
+  if (isPast(expiresAt, writeSet.expiredUpTo)) writeSet.delete(name);
+  else if (needsPages(found, argument(args, 3)))
     storePieces(name, writeSet, { length: value.length, parts: [[0, value]] }, expiresAt);
   else store(writeSet, name, found, expiresAt);
   writeSet.restoreCounts(false)?.count(writeSet.keyOf(name));
@@ -141,6 +143,8 @@ function optionsOf(words: readonly Buffer[]): Options | Failure {
 /** What a payload has. Whatever DUMP gives is taken. */
 function restored(payload: Buffer, writeSet: WriteSet): Value | Failure {
   if (!isIntact(payload)) return badPayload;
+  if (writeSet.isRdbVersionStrict === true && !writeSet.isFromSource && isLater(formatOfPayload(payload)))
+    return badPayload;
   const takesLarge = writeSet.supports('large-values');
   const found = takesLarge
     ? valueIn(payload, wholeBytesMax(), {

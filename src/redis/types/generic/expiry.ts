@@ -62,7 +62,7 @@ function expireAt(args: readonly Buffer[], writeSet: WriteSet, { instant, condit
   if (existing === undefined) return 0;
   if (!allHold(conditions, existing.expiresAt, instant)) return 0;
   // An instant of 0 is in 1970 here, but means "never" in an entry.
-  if (instant <= writeSet.expiredUpTo) writeSet.delete(name);
+  if (instant <= writeSet.expiredUpTo) writeSet.expire(name);
   else if (instant !== existing.expiresAt) writeSet.put(name, { ...existing, expiresAt: instant });
   return 1;
 }

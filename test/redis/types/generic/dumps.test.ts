@@ -3,6 +3,7 @@ import { expect } from 'chai';
 
 import { Crc64 } from '../../../../src/redis/rdb/crc64.ts';
 import { stamp } from '../../../../src/common/time.ts';
+import { SlaveDispatcher } from '../../../support/fakes/slave-dispatcher.ts';
 import { argsOf, expectTalk, Model } from '../model.ts';
 
 /** A payload as Redis 7.0 makes it, written as an argument. */
@@ -26,6 +27,18 @@ describe('RESTORE', () => {
       OBJECT ENCODING a                → "listpack"
       RESTORE b 0 ${sealed('\x00\x01x', 11)} → OK
     `);
+  });
+
+  it('takes a known type in a later format, unless rdb-version-check is strict', () => {
+    const dispatcher = new SlaveDispatcher();
+    const restore = (version: number): readonly string[] => {
+      const args = argsOf(`RESTORE a 0 ${sealed('\x00\x01x', version)} REPLACE`);
+      return [...dispatcher.client.sayWords(args), ...dispatcher.say()];
+    };
+    expect(restore(222)).to.deep.equal(['+OK']);
+    expect(dispatcher.say('CONFIG SET rdb-version-check strict')).to.deep.equal(['+OK']);
+    expect(restore(222)).to.deep.equal(['-ERR DUMP payload version or checksum are wrong']);
+    expect(restore(80)).to.deep.equal(['+OK']);
   });
 
   it('takes a time to live, or the instant at which it ends', () => {
