@@ -35,9 +35,7 @@ export class ContentInvariants {
   checkFilled({ id, directory }: SlaveProcess, { partition, role, table }: Replica): void {
     checkGenerations(directory.tables, table);
     if (role.kind === 'learner' || role.kind === 'absent' || table.checkpointed.seq === 0) return;
-    // A start has applied a flush. Until its first checkpoint, the new table names that of the old one.
-    const isUnstored = !table.isStored || table.checkpointing?.isFirst === true;
-    if (isUnstored && table.exactFrom > table.checkpointed.seq) return;
+    if (isJustFlushed(table)) return;
     const unsettled = this.#unsettled.get(tableName(directory.store, partition, table.incarnation)) ?? 0;
     if (table.checkpointed.seq < unsettled) return;
     const contents = (this.#contents[partition] ??= new Map<string, string>());
@@ -91,6 +89,10 @@ export class ContentInvariants {
     );
   }
 }
+
+/** As when a start has applied a flush. Until its first checkpoint, the new table names that of the old one. */
+const isJustFlushed = ({ isStored, checkpointing, exactFrom, checkpointed }: Replica['table']): boolean =>
+  (!isStored || checkpointing?.isFirst === true) && exactFrom > checkpointed.seq;
 
 const tableName = (store: string, partition: Partition, incarnation: number): string =>
   `${store}/${partition}/${incarnation}`;

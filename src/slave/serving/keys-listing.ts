@@ -53,9 +53,12 @@ interface Seen {
   readonly applied: Position;
 }
 
-export const isElsewhere = ({ view, replicas, host }: State, partition: Partition): boolean =>
-  view?.configurations[partition]?.members[0]?.slave !== host.self.slave &&
-  replicas[partition]?.role.kind !== 'owner';
+export function isElsewhere(state: State, partition: Partition): boolean {
+  const configuration = state.view?.configurations[partition];
+  const isOurs = configuration?.members[0]?.slave === state.host.self.slave;
+  const replica = state.replicas[partition];
+  return !isOurs && replica?.role.kind !== 'owner';
+}
 
 export class KeysListing {
   readonly #state: State;
