@@ -6,6 +6,7 @@
  */
 import { scaledToMemory } from '../common/memory-limit.ts';
 import { canCheckpointsRelieve } from './replication/checkpointer.ts';
+import { unsettledBytesOf } from './replication/history.ts';
 import { type Host, isMember, type Replica } from './replication/replica.ts';
 import { replicasOf, type State } from './state.ts';
 import { takesManyKeys } from './tables/checkpoint.ts';
@@ -13,6 +14,9 @@ import { BEHIND_BYTES } from './tables/commit-watch.ts';
 
 /** In a large store, each key of a checkpoint may cost a page. */
 const PAGE_BYTES = 4_096;
+
+/** So much may pass a checkpoint of any size. Otherwise one value of 128 MiB would stop all writers until it is in the tables. */
+const LITTLE_BYTES = 4 << 20;
 
 /** Those behind checkpoints that are under way. A learner has flow control instead, which leaves other partitions alone. */
 export function waitingKeysOf(replicas: readonly Replica[], host: Host): number {
@@ -29,13 +33,28 @@ export const hasTooManyKeys = (host: Host, keys = host.waitingKeys): boolean =>
 export const hasFullMemtable = ({ table }: Replica, host: Host): boolean =>
   hasTooManyKeys(host, table.memtables.active.size) && !takesManyKeys(host.tables, host.limits);
 
-export const isStalled = (state: State): boolean =>
+const areCheckpointsBehind = (state: State): boolean =>
   (state.host.heldBytes > scaledToMemory(BEHIND_BYTES) || hasTooManyKeys(state.host)) &&
   canCheckpointsRelieve(replicasOf(state), state.host);
 
-/** As how many bytes to write a stall counts until the next checkpoint is done (`commit-watch.ts`). 0: there is none. */
+export const isStalled = (state: State): boolean =>
+  areCheckpointsBehind(state) && (hasTooManyKeys(state.host) || !isLittleWaiting(state));
+
+/** Whether the checkpoints that are under way have nearly all that is held or logged. */
+function isLittleWaiting(state: State): boolean {
+  const little = scaledToMemory(LITTLE_BYTES);
+  let bytes = state.host.heldBytes;
+  for (const replica of replicasOf(state))
+    bytes += unsettledBytesOf(replica, little) - (replica.table.memtables.frozen?.bytes ?? 0);
+  return bytes < little;
+}
+
+/**
+ * As how many bytes to write a stall counts until the next checkpoint is done (`commit-watch.ts`). 0: there is none. Commits that pass
+ * a large checkpoint share the disk with it, so it counts for them, too.
+ */
 export function stallBytesOf(state: State): number {
-  if (!isStalled(state)) return 0;
+  if (!areCheckpointsBehind(state)) return 0;
   const { host } = state;
   const sizes = replicasOf(state).map(({ table }) =>
     table.checkpointing === undefined ? 0 : table.memtables.size,

@@ -56,6 +56,25 @@ describe('a write stall', () => {
     expect(stallAt(129)).to.deep.equal([true, 129]);
   });
 
+  it('lets 4 MiB pass the checkpoint of the largest value, which still excuses the disk', () => {
+    const [bench] = cluster(configuration(3, 'a'), { logKeepBytes: 64 << 20 }, 'a') as [SlaveBench];
+    const stallsAt = (name: string, bytes: number): boolean => {
+      const request = bench.request(`SET {${K1}}${name} x`);
+      const args = [...request.args.slice(0, 2), Buffer.alloc(bytes)];
+      bench.feed({ kind: 'requests', requests: [{ ...request, args }] });
+      const stalls = isStalled(bench.state);
+      while (!stalls && bench.disk.pending > 0) bench.disk.completeNext();
+      bench.tick();
+      return stalls;
+    };
+    expect([stallsAt('large', 128 << 20), stallsAt('a', 10), stallsAt('b', 3 << 20)]).to.not.include(true);
+    expect(bench.replica.table.memtables.frozen.bytes).to.be.above(128 << 20);
+    expect(stallBytesOf(bench.state)).to.be.above(128 << 20);
+    expect(stallsAt('c', 2 << 20)).to.equal(true);
+    bench.persist();
+    expect(isStalled(bench.state)).to.equal(false);
+  });
+
   it('makes the slave busy for as long as a page for each key may take, and then its disk counts as hung', () => {
     const bench = checkpointing(13);
     write(bench, 'second', 25);
