@@ -18,6 +18,7 @@ import { noteProgress } from '../../common/progress.ts';
 import type { Trouble } from './command-rules.ts';
 import { RulesDraft, SelectorDraft } from './drafts.ts';
 import type { KeyPattern, Rules } from './rights.ts';
+import { placeOfTooManyDatabases, RULES_MAX } from './rule-count.ts';
 import { EVERY_CHANNEL, EVERY_KEY, hasEveryKey, NO_RULES } from './user.ts';
 
 /** Why a word was refused. */
@@ -120,12 +121,15 @@ export class WrongWord {
   }
 }
 
+export const tooMany = new Mistake(`A user can have at most ${RULES_MAX} rules`);
 export const unmatched = new Mistake('Unmatched parenthesis in acl selector');
 
 /** Applies all words, of which several may make one selector. */
 export function changedByAll(before: Rules, words: readonly string[], reading: Reading): Rules | WrongWord {
   const joined = withSelectorsJoined(words);
   if (joined instanceof WrongWord) return joined;
+  const excess = placeOfTooManyDatabases(joined);
+  if (excess >= 0) return new WrongWord('db=…', excess, tooMany);
   const draft = new RulesDraft(before);
   for (const [place, word] of joined.entries()) {
     const mistake = applyToUser(draft, word, reading);

@@ -16,11 +16,13 @@ import {
   hasSpace,
   Mistake,
   type Reading,
+  tooMany,
   unmatched,
   wordsInSelector,
   WrongWord,
 } from './rules.ts';
-import type { Rules, Selector, User } from './rights.ts';
+import type { Selector, User } from './rights.ts';
+import { countOf, hasTooManyRules, RULES_MAX } from './rule-count.ts';
 import { DEFAULT_USER, JOINER, NO_RULES, OPEN_RULES, userWith } from './user.ts';
 
 /** By name. The user `default` is always there. */
@@ -32,10 +34,6 @@ export const openUsers: Users = new Map([[DEFAULT_USER, userWith(DEFAULT_USER, O
 /** For words that have only hashes of passwords. */
 export const HASHED: Reading = { hash: (hash) => hash };
 
-/** The leading coordination server reads all rules of a user at each change, and must not miss its heartbeats meanwhile. */
-const RULES_MAX = 32_768;
-
-const tooMany = new Mistake(`A user can have at most ${RULES_MAX} rules`);
 const badName = new Mistake("Usernames can't contain spaces or null characters");
 
 /** In the order of their names, as Redis lists them. */
@@ -50,7 +48,7 @@ export function withUser(
   reading: Reading,
 ): Users | Mistake {
   if (hasSpace(name)) return badName;
-  if (words.length > RULES_MAX) return tooMany;
+  if (hasTooManyRules(words)) return tooMany;
   const rules = changedByAll(users.get(name) ?? firstRulesOf(reading), words, reading);
   if (!(rules instanceof WrongWord))
     return countOf(rules) > RULES_MAX ? tooMany : limited(new Map(users).set(name, userWith(name, rules)));
@@ -61,12 +59,6 @@ export function withUser(
       : `Error in ACL SETUSER modifier '${word}': ${mistake.text}`,
   );
 }
-
-const countOf = (rules: Rules): number =>
-  [rules, ...rules.selectors].reduce(
-    (sum, { keys, channels, commands }) => sum + keys.length + channels.length + commands.length,
-    rules.passwords.length,
-  );
 
 export function withoutUsers(users: Users, names: readonly string[]): Users | Mistake {
   if (names.includes(DEFAULT_USER)) return new Mistake("The 'default' user cannot be removed");

@@ -116,6 +116,27 @@ describe('users', () => {
     );
   });
 
+  it('count each database as a rule, and each rule within one word', () => {
+    const list = (count: number): string => `db=${Array.from({ length: count }, (_, at) => at).join()}`;
+    const [huge, half] = [list(1_100_000), list(20_000)];
+    const users = withUser(openUsers, 'a', [half], { hash }) as Users;
+    expect(users.get('a')?.databases).to.have.length(20_000);
+    // The mistake at the end shows that a list is refused before it is read.
+    const all = [
+      [`${huge},x`],
+      [`(~a ${huge},x)`],
+      ['(~a', `${huge},x)`],
+      [half, half],
+      [`(${half})`],
+      [`(${'~a '.repeat(40_000)})`],
+    ];
+    for (const words of all)
+      expect(textOf(withUser(users, 'a', words, { hash }))).to.equal('A user can have at most 32768 rules');
+    expect(textOf(usersIn(`user a ${huge}`, 'f', { hash }))).to.equal(
+      'f:1: A user can have at most 32768 rules (db=…)',
+    );
+  });
+
   it('that have not changed stay the same objects', () => {
     const [a, b] = ['user a on resetchannels -@all', 'user b on resetchannels -@all'];
     const old = usersFrom([a, b]);
