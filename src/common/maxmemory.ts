@@ -46,6 +46,15 @@ export interface MaxmemoryChange {
 
 export const NO_MAXMEMORY: Maxmemory = { bytes: 0, policy: 'noeviction' };
 
+/** What the options of a server say. */
+export const maxmemoryOf = (config: {
+  readonly maxmemoryBytes: number;
+  readonly maxmemoryPolicy: Policy;
+}): Maxmemory => ({
+  bytes: config.maxmemoryBytes,
+  policy: config.maxmemoryPolicy,
+});
+
 export const isSameMaxmemory = (a: Maxmemory, b: Maxmemory): boolean =>
   a.bytes === b.bytes && a.policy === b.policy;
 

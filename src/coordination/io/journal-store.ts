@@ -32,8 +32,8 @@ import { type Replication, REPLICATIONS, traits } from '../../common/replication
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { forcedEpochAfter, type ClusterSettings, isSymmetric } from '../../common/view.ts';
 import { FEATURE_VERSION } from '../../common/feature-version.ts';
-import { isSameMaxmemory, type Maxmemory, NO_MAXMEMORY } from '../../common/maxmemory.ts';
-import { optionsAt, withMaxmemoryOptions } from '../settings/maxmemory.ts';
+import { isSameMaxmemory, type Maxmemory, maxmemoryOf, NO_MAXMEMORY } from '../../common/maxmemory.ts';
+import { optionsAt, type Unrequested, withMaxmemoryOptions } from '../settings/maxmemory.ts';
 import type { DeclaredUsers } from '../../common/message/servers.ts';
 import { linesOf, openUsers } from '../../redis/users/users.ts';
 import { usersBy } from '../settings/merged-users.ts';
@@ -123,10 +123,9 @@ export type StartJournal = Journal & { readonly heartbeatSecret: string };
 export function journalOfStart(
   known: Journal | undefined,
   config: CoordinationConfig,
-  { areOptionsNew, isForced, warn }: JournalStoreDeps,
+  { areOptionsNew, unrequested, isForced, warn }: JournalStoreDeps,
 ): StartJournal {
   const wanted = clusterSettingsOf(config);
-  const isNew = known === undefined || areOptionsNew;
   const current =
     known === undefined
       ? newJournal(randomBytes(CLUSTER_ID_BYTES).toString('hex'), wanted)
@@ -134,7 +133,7 @@ export function journalOfStart(
         ? withSettings(known, wanted, warn)
         : known;
   const options = (): Maxmemory => optionsAt(known?.level ?? FEATURE_VERSION, maxmemoryOf(config), warn);
-  const kept = isNew ? withMaxmemoryOptions(known?.users, options()) : known.users;
+  const kept = recordOfStart(known, options, { areOptionsNew, unrequested });
   const users = isForced ? beyondAllVersions(kept) : kept;
   const heartbeatSecret = known?.heartbeatSecret ?? randomBytes(SECRET_BYTES).toString('hex');
   const isMet = keepsMembersMin(known, isForced);
@@ -144,6 +143,16 @@ export function journalOfStart(
   const settings = withMembersMin({ ...current.settings, replicas }, { wanted: config.membersMin, isMet });
   const started = startedAt(beyondLostEpochs(current, isForced), wallNow());
   return { ...started, settings, heartbeatSecret, ...(users && { users }) };
+}
+
+/** A new cluster takes its `maxmemory` from the options, whoever has written them. */
+function recordOfStart(
+  known: Journal | undefined,
+  options: () => Maxmemory,
+  { areOptionsNew, unrequested }: Pick<JournalStoreDeps, 'areOptionsNew' | 'unrequested'>,
+): UsersRecord | undefined {
+  if (known === undefined) return withMaxmemoryOptions(undefined, options());
+  return areOptionsNew ? withMaxmemoryOptions(known.users, options(), unrequested) : known.users;
 }
 
 /** Servers pass on the users of the highest version (S2), and some may know one that a forced quorum has lost. */
@@ -171,11 +180,6 @@ export function markOfOptions(config: CoordinationConfig, declared: DeclaredUser
   return createHash('sha256').update(JSON.stringify(options)).digest('hex');
 }
 
-const maxmemoryOf = ({ maxmemoryBytes: bytes, maxmemoryPolicy: policy }: CoordinationConfig): Maxmemory => ({
-  bytes,
-  policy,
-});
-
 /** Without these options, the mark is that of versions that do not have them. */
 const boundOf = (config: CoordinationConfig): readonly Maxmemory[] =>
   [maxmemoryOf(config)].filter((options) => !isSameMaxmemory(options, NO_MAXMEMORY));
@@ -183,6 +187,7 @@ const boundOf = (config: CoordinationConfig): readonly Maxmemory[] =>
 interface JournalStoreDeps {
   /** A takeover changes no setting (J14). Only a server does that was started with other options than before. */
   readonly areOptionsNew: boolean;
+  readonly unrequested?: Unrequested | undefined;
   /** An operator has forced the quorum (J13). */
   readonly isForced: boolean;
   readonly warn: (text: string) => void;

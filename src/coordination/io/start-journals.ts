@@ -7,6 +7,7 @@ import { resolve } from 'node:path';
 import type { CoordinationConfig } from '../../common/config/schema.ts';
 import type { Log } from '../../common/io/log.ts';
 import { keepOptions } from '../../common/journal/io/own-directory.ts';
+import { type MaxmemoryChange, maxmemoryOf } from '../../common/maxmemory.ts';
 import { clusterIn, type Journal } from '../journal.ts';
 import {
   type JournalDirectory,
@@ -24,7 +25,8 @@ import { withAbsentGone } from '../settings/declarers.ts';
 import { ringText } from '../../common/text/phrase.ts';
 
 interface Options {
-  readonly config: CoordinationConfig;
+  /** `piazza-server` says which options CONFIG REWRITE has written. */
+  readonly config: CoordinationConfig & { readonly rewrittenMaxmemory?: MaxmemoryChange };
   readonly directory: JournalDirectory;
   readonly log: Log;
 }
@@ -70,9 +72,10 @@ export class StartJournals {
 
   /** The stored journal, as this start changes it. */
   next(): StartJournal {
-    const { config, log } = this.#options;
+    const { config, directory, log } = this.#options;
     return journalOfStart(this.stored(), config, {
       areOptionsNew: this.#counted !== this.#mark,
+      unrequested: { rewritten: config.rewrittenMaxmemory, earlier: directory.own.maxmemory },
       isForced: this.#isForced,
       warn: (text) => log.warn(text),
     });
@@ -122,6 +125,6 @@ export class StartJournals {
   #count(): void {
     if (this.#counted === this.#mark) return;
     this.#counted = this.#mark;
-    keepOptions(this.#options.directory.store, this.#mark);
+    keepOptions(this.#options.directory.store, this.#mark, maxmemoryOf(this.#options.config));
   }
 }

@@ -26,24 +26,36 @@ export function withMaxmemory({ view }: State, shared: Shared, change: Maxmemory
   return { ...shared, maxmemory: changed };
 }
 
+/** Values of a server's options with which nobody asks for a change. */
+export interface Unrequested {
+  /** CONFIG REWRITE has written them, when they were in force. */
+  readonly rewritten?: MaxmemoryChange | undefined;
+  /** The server had them before. Those in the journal may be from another server. */
+  readonly earlier?: Maxmemory | undefined;
+}
+
 /** The record after a start with these options. */
 export function withMaxmemoryOptions(
   record: UsersRecord | undefined,
-  options: Maxmemory,
+  given: Maxmemory,
+  { rewritten, earlier }: Unrequested = {},
 ): UsersRecord | undefined {
   const { maxmemory = NO_MAXMEMORY, maxmemoryOptions: before = NO_MAXMEMORY } = record ?? {};
+  const options = changedMaxmemory(before, without(given, earlier));
   if (isSameMaxmemory(options, before)) return record;
   return {
     lines: linesOf(openUsers),
     ...record,
     version: (record?.version ?? 0) + 1,
     maxmemoryOptions: options,
-    maxmemory: {
-      bytes: options.bytes === before.bytes ? maxmemory.bytes : options.bytes,
-      policy: options.policy === before.policy ? maxmemory.policy : options.policy,
-    },
+    maxmemory: changedMaxmemory(maxmemory, without(without(options, before), rewritten)),
   };
 }
+
+const without = ({ bytes, policy }: MaxmemoryChange, same: MaxmemoryChange = {}): MaxmemoryChange => ({
+  bytes: bytes === same.bytes ? undefined : bytes,
+  policy: policy === same.policy ? undefined : policy,
+});
 
 /** The options, with the nearest policy that all servers of a cluster at this feature version can read. */
 export function optionsAt(level: number, options: Maxmemory, warn: (text: string) => void): Maxmemory {

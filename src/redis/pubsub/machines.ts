@@ -38,7 +38,8 @@ const UNKNOWN = 'the other machines';
 export interface Participant {
   /** What a machine must know that may have missed items. */
   allShared(): readonly Item[];
-  answer(words: readonly Buffer[], machine: string): Reply;
+  /** `then` is called once, perhaps later. */
+  answer(words: readonly Buffer[], machine: string, then: (answer: Reply) => void): void;
   heard(item: Item, machine: string): void;
   /** Items to or from this machine may have been lost. */
   lost(machine: string): void;
@@ -167,9 +168,11 @@ export class Machines {
   #onQuestion({ name, value }: Item, machine: string): void {
     const words = decodeReply(value);
     if (!isList(words) || !words.every((word) => Buffer.isBuffer(word))) return;
-    const answer = encodeReply(this.#participant?.answer(words, machine), 2);
-    if (answer.length < SHORT_BYTES || !this.isCongested(machine))
-      this.tell(machine, { kind: 'answer', name, value: answer });
+    this.#participant?.answer(words, machine, (reply) => {
+      const answer = encodeReply(reply, 2);
+      if (answer.length < SHORT_BYTES || !this.isCongested(machine))
+        this.tell(machine, { kind: 'answer', name, value: answer });
+    });
   }
 
   #onAnswer({ name, value }: Item, machine: string): void {

@@ -36,7 +36,7 @@ const scriptItem = ({ text, isLoaded }: BookText): Item => itemOf('script', isLo
 export const isShared = ({ name }: CommandSpec, [, word = EMPTY]: readonly Buffer[]): boolean =>
   name === 'script'
     ? isWord(word, 'load') || isWord(word, 'flush')
-    : name === 'config' && (isWord(word, 'set') || isWord(word, 'rewrite'));
+    : name === 'config' && isWord(word, 'set');
 
 /** The subscribers of one dispatcher. */
 export interface SubscriberSet {

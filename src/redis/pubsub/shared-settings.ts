@@ -67,8 +67,8 @@ const settingItem = (name: string, { version, value }: Versioned): Item =>
     ? itemOf('events', `${version}`, value)
     : itemOf('setting', `${version}`, `${name} ${value}`);
 
-const rewriteItem = ({ version, values }: Rewrite): Item => ({
-  ...itemOf('rewrite', `${version}`),
+const rewriteItem = ({ version, recordVersion, values }: Rewrite): Item => ({
+  ...itemOf('rewrite', `${version} ${recordVersion}`),
   value: encodeReply(
     values.map((named) => named.map((text) => Buffer.from(text, 'latin1'))),
     2,
@@ -83,5 +83,9 @@ function rewriteIn({ name, value }: Item): Rewrite {
       ? [[setting.toString('latin1'), text.toString('latin1')]]
       : [];
   });
-  return { version: numberIn(name) ?? 0, values };
+  const [version = 0, recordVersion = 0] = name
+    .toString('latin1')
+    .split(' ', 2)
+    .map((digits) => numberIn(Buffer.from(digits)));
+  return { version, recordVersion, values };
 }

@@ -41,6 +41,7 @@ import type { OtherReports } from './info/other-reports.ts';
 import { awaitsEarlierCommands } from './info/reporting-commands.ts';
 import { ScriptCalls } from './script-calls.ts';
 import { passwordChangeIn } from './config/config-command.ts';
+import { answerRewrite } from './config-rewrite.ts';
 import { passOnMaxmemoryChange } from './maxmemory-change.ts';
 import { AclGuard } from './acl-guard.ts';
 import { answerAboutScript, refusalWhileBusy } from './busy-script.ts';
@@ -445,12 +446,20 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     if (passwordChange !== undefined) return this.#role.onUsersChange(client, passwordChange);
     if (this.#role.onLibrariesChange !== undefined && isLibrariesChange(spec, args))
       return this.#role.onLibrariesChange(client, args);
-    if (passOnMaxmemoryChange(client.connection, { spec, args }, this.settings)) return;
+    if (this.#takesSlowConfig(client, { spec, args })) return;
     const here = (): Reply => this.#replyTo(client, { spec, args });
     if (this.#others?.takes(client.connection, { spec, args }, here) === true) return;
     const reply = here();
     if (isShared(spec, args)) this.subscribers.confirm(client.connection);
     client.connection.reply(reply);
+  }
+
+  /** A CONFIG that waits for the leader or for a disk. */
+  #takesSlowConfig({ connection }: C, command: Queued): boolean {
+    return (
+      passOnMaxmemoryChange(connection, command, this.settings) ||
+      answerRewrite(connection, command, this.settings.rewrites, this.#others)
+    );
   }
 
   /** The reply to a command that needs no key. */

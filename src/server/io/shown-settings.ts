@@ -81,8 +81,11 @@ export function applySettings(
   settings.passwords.note(redis.requirepass || Buffer.from(config.password ?? '').toString('latin1'));
   settings.passwords.areShared = config.secretFile !== undefined;
   settings.filePath = file?.path ?? '';
-  if (file !== undefined)
-    settings.rewrites.attach(new RedisConf(file, { setup, home, settings, accounts, coordination, log }));
+  if (file === undefined) return;
+  const conf = new RedisConf(file, { setup, home, settings, accounts, coordination, log });
+  // A machine that has missed the rewrite may know only the hash of this password.
+  if (conf.last.version > 0) settings.notePassword(redis.requirepass);
+  settings.rewrites.attach(conf);
 }
 
 const isIdle = (name: string): boolean => idle.some(([one]) => one === name);

@@ -14,6 +14,14 @@ const settingsAfter = (replicas: number, options: object) =>
     TAKEOVER,
   ).settings;
 
+describe('a server that founds a cluster', () => {
+  it('takes maxmemory from its options, also if CONFIG REWRITE has written them', () => {
+    const deps = { ...TAKEOVER, unrequested: { rewritten: { bytes: 100 } } };
+    const { users } = journalOfStart(undefined, { ...config, maxmemoryBytes: 100 }, deps);
+    expect(users?.maxmemory?.bytes).to.equal(100);
+  });
+});
+
 describe('a server that takes over', () => {
   it('gives a single machine that has grown to three its replicas', () => {
     expect(settingsAfter(1, { replicas: 3, membersMin: 2 })).to.include({ replicas: 3, membersMinDue: 2 });

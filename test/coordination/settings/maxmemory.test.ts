@@ -30,6 +30,19 @@ describe('maxmemory at a start', () => {
     expect(withMaxmemoryOptions(set, options)).to.equal(set);
   });
 
+  it('stays as a client has set it after CONFIG REWRITE has written other options', () => {
+    const rewritten = { bytes: 200, policy: 'allkeys-lfu' } as const;
+    const after = withMaxmemoryOptions(set, rewritten, { rewritten, earlier: options });
+    expect(after).to.deep.include({ maxmemory: set.maxmemory, maxmemoryOptions: rewritten });
+    const edited = withMaxmemoryOptions(after, options, { earlier: rewritten });
+    expect(edited?.maxmemory).to.deep.equal(options);
+  });
+
+  it('stays if only the options of another server differ from those of this one', () => {
+    const own = { bytes: 50, policy: 'allkeys-lfu' } as const;
+    expect(withMaxmemoryOptions(set, own, { earlier: own })).to.equal(set);
+  });
+
   it('follows each option that has changed, or is left out now', () => {
     const after = withMaxmemoryOptions(set, { ...options, bytes: 200 });
     expect(after?.maxmemory).to.deep.equal({ bytes: 200, policy: 'volatile-ttl' });

@@ -87,6 +87,7 @@ describe('the settings of three machines', function () {
     await until('all agree', async () =>
       (await shown()).every((one) => one === 'requirepass,a "b",timeout,78'),
     );
+    await until('it has written', () => textOf(c).includes('Generated'));
     expect(textOf(c)).to.equal(expected);
     expect(await atAll(get('requirepass'))).to.deep.equal(thrice('NOAUTH Authentication required.'));
     await untilHealthy(servers);
@@ -100,6 +101,39 @@ describe('the settings of three machines', function () {
     writeFileSync(fileOf(c), 'timeout 600\n');
     await startAll([c]);
     expect([await ask(c, get('timeout')), textOf(c)]).to.deep.equal(['timeout,600', 'timeout 600\n']);
+  });
+
+  it('leave alone the newer file of a machine that is replaced', async () => {
+    const [a, , c] = servers;
+    expect(await ask(a, set('timeout', '79', 'requirepass', 'old'), REWRITE)).to.equal('OK');
+    expect(await ask(a, ['AUTH', 'old'], set('requirepass', 'new'))).to.equal('OK');
+    await c.kill();
+    rmSync(join(c.dir, 'piazza-server'), { recursive: true });
+    const text = 'timeout 600\nrequirepass new\n';
+    for (const server of servers) writeFileSync(fileOf(server), text);
+    await startAll([c]);
+    await until('it has heard', () =>
+      c.program.errors.some((line) => line.includes('is newer than the last CONFIG REWRITE')),
+    );
+    expect(textOf(c)).to.equal(text);
+    expect(await ask(c, ['AUTH', 'old'])).to.match(/^WRONGPASS/);
+    expect(await ask(a, ['AUTH', 'new'], set('requirepass', ''), REWRITE)).to.equal('OK');
+  });
+
+  it('are written by a machine that returns as they are by then', async () => {
+    const [a, , c] = servers;
+    await c.kill();
+    expect(await ask(a, set('maxmemory', '1000000000'), set('requirepass', 'old'), REWRITE)).to.equal('OK');
+    const later = [set('maxmemory', '2000000000'), set('timeout', '80', 'requirepass', 'new')];
+    expect(await ask(a, ['AUTH', 'old'], ...later)).to.equal('OK');
+    await startAll([c]);
+    await until('it has written', () => textOf(c).includes('maxmemory'));
+    expect(textOf(c).split('\n')).to.include.members([
+      'maxmemory 2000000000',
+      'timeout 80',
+      'requirepass new',
+    ]);
+    expect(await ask(a, ['AUTH', 'new'], set('requirepass', ''), REWRITE)).to.equal('OK');
   });
 
   it('name the machine that cannot write its file', async () => {
@@ -148,6 +182,30 @@ describe('CONFIG REWRITE at one machine', function () {
     expect(await ask(server, get('save', 'client-output-*'))).to.equal(
       `client-output-buffer-limit,${limits},save,`,
     );
+  });
+
+  it('does not bring back a maxmemory that was raised later, unless an operator asks for it', async () => {
+    writeFileSync((server.file = fileOf(server)), '');
+    await server.start();
+    const first = set('maxmemory', '1000000000', 'maxmemory-policy', 'allkeys-lru');
+    const second = set('maxmemory', '9000000000', 'maxmemory-policy', 'volatile-lru');
+    expect(await ask(server, first, REWRITE, second)).to.equal('OK');
+    await restart();
+    expect(await ask(server, get('maxmemory', 'maxmemory-policy'))).to.equal(
+      'maxmemory,9000000000,maxmemory-policy,volatile-lru',
+    );
+    for (const bytes of [2e9, 1e9]) {
+      writeFileSync(fileOf(server), `maxmemory ${bytes}\n`);
+      await restart();
+      expect(await ask(server, get('maxmemory'))).to.equal(`maxmemory,${bytes}`);
+    }
+  });
+
+  it('is answered in its place within a transaction', async () => {
+    writeFileSync((server.file = fileOf(server)), '');
+    await server.start();
+    expect(await ask(server, ['MULTI'], set('hz', '20'), REWRITE, ['PING'], ['EXEC'])).to.equal('OK,OK,PONG');
+    expect(textOf(server)).to.contain('hz 20');
   });
 
   it('keeps users, and shows a password only while it is valid and to those who may ask', async () => {

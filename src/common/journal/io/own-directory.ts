@@ -7,6 +7,7 @@
 import type { StoreId } from '../../ids.ts';
 import { invariant } from '../../invariant.ts';
 import { newStoreKey } from '../../io/store-key.ts';
+import type { Maxmemory } from '../../maxmemory.ts';
 import type { OrderedStore } from '../../store/ordered-store.ts';
 import { seal, unseal } from '../../store/sealed.ts';
 import { wallNow } from '../../io/clock.ts';
@@ -27,6 +28,8 @@ export interface OwnDirectory {
   readonly start: number;
   /** Of a coordination server: the mark of the options with which it has last led, or begun to stand by. */
   readonly options?: string;
+  /** Of those options. Earlier versions have not kept it. */
+  readonly maxmemory?: Maxmemory;
 }
 
 /** Names the directory if it is empty, and counts this start. That is durable when the promise resolves. */
@@ -38,10 +41,10 @@ export async function takeDirectory(store: OrderedStore): Promise<OwnDirectory> 
 }
 
 /** Only for a directory that has been taken. */
-export function keepOptions(store: OrderedStore, options: string): void {
+export function keepOptions(store: OrderedStore, options: string, maxmemory: Maxmemory): void {
   const known = directoryIn(store);
   invariant(known, 'it has a name');
-  keep(store, { ...known, options }, () => undefined);
+  keep(store, { ...known, options, maxmemory }, () => undefined);
 }
 
 function directoryIn(store: OrderedStore): OwnDirectory | undefined {

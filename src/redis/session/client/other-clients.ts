@@ -8,7 +8,7 @@
  * The client's later commands wait meanwhile. `own-clients.ts` answers such questions.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
-import { Failure, isList, type Reply } from '../../../common/reply.ts';
+import { Failure, isList, OK, type Reply } from '../../../common/reply.ts';
 import { isWord } from '../../commands/parse/word.ts';
 import type { Machines, Outcome } from '../../pubsub/machines.ts';
 import { Receipt } from '../../pubsub/receipt.ts';
@@ -80,8 +80,7 @@ export class OtherClients {
       });
       return true;
     }
-    const isRewrite = command.spec.name === 'config' && isSubcommand(command, 'rewrite');
-    const spread = isRewrite ? rewritten : spreadIn(command);
+    const spread = spreadIn(command);
     if (spread === undefined) return false;
     const own = here();
     if (isFinal(spread, own)) connection.reply(own);
@@ -90,6 +89,12 @@ export class OtherClients {
       this.#ask(command, spread, (outcome) => answer(spread.merged(own, outcome)));
     }
     return true;
+  }
+
+  /** After CONFIG REWRITE has written this machine's file. */
+  awaitRewrite(answer: (reply: Reply) => void): void {
+    const question = { ...rewritten, words: wordsOf('rewritten') };
+    this.#machines.ask(question, (outcome) => answer(rewritten.merged(OK, outcome)));
   }
 
   /**
@@ -123,9 +128,8 @@ export class OtherClients {
     return isSubcommand(command, 'unblock') ? Number(foreseen.answers.includes(1)) : own;
   }
 
-  #ask({ spec, args }: Queued, spread: Spread, then: (outcome: Outcome) => void): void {
-    const words = spec.name === 'config' ? wordsOf('rewritten') : this.own.questionOf(args);
-    this.#machines.ask({ ...spread, words }, then);
+  #ask({ args }: Queued, spread: Spread, then: (outcome: Outcome) => void): void {
+    this.#machines.ask({ ...spread, words: this.own.questionOf(args) }, then);
   }
 
   /** A machine that is silent resets its counts when the question reaches it. */
@@ -203,7 +207,7 @@ export class OtherClients {
 }
 
 /** Returns what answers the command. The client's later commands wait for that. */
-function deferring(connection: DispatcherConnection): (reply: Reply) => void {
+export function deferring(connection: DispatcherConnection): (reply: Reply) => void {
   const ticket = connection.defer();
   connection.holdBack();
   return (reply) => {

@@ -7,7 +7,7 @@
  * | `client version subcommand …` | that of CLIENT. `version`: that of the asker's pause |
  * | `counts sections`, `counts details` | its report (`info/other-reports.ts`). Its new entries of logs are sent first |
  * | `reset-counts`, `reset-spikes event …` | OK, after CONFIG RESETSTAT or LATENCY RESET here |
- * | `rewritten` | OK, or the error of the last CONFIG REWRITE here |
+ * | `rewritten` | OK or an error, once this machine has written its `redis.conf` |
  * | `trace name` | the lines for MONITOR of a script that has run here (`script-traces.ts`), or 0 |
  * | `is-blocked id` | 1 or 0 |
  * | `target id` | 1 if the client is here. It is then sent invalidations (`tracking/redirects.ts`) |
@@ -23,7 +23,7 @@ import type { Subscribers } from '../../pubsub/subscribers.ts';
 import { type Item, itemOf, numberIn } from '../../pubsub/frames.ts';
 import { type Participant, slaveIn } from '../../pubsub/machines.ts';
 import type { PubSub } from '../../pubsub/pubsub.ts';
-import { rewriteFailure } from '../config/rewrites.ts';
+import { replyOfRewrite } from '../config/rewrites.ts';
 import { answerWith, OtherReports } from '../info/other-reports.ts';
 import { SharedLogs } from '../info/shared-logs.ts';
 import { ownReport, resetCounts } from '../info/whole-info.ts';
@@ -73,7 +73,15 @@ export class OwnClients implements Participant {
     return [pause, this.#dispatcher.subscribers.monitors.item, ...this.#logs.items];
   }
 
-  answer([kind = EMPTY, ...words]: readonly Buffer[], machine: string): Reply {
+  answer(words: readonly Buffer[], machine: string, then: (answer: Reply) => void): void {
+    if (!isWord(words[0] ?? EMPTY, 'rewritten')) return then(this.#answerTo(words, machine));
+    const { settings, pubsub } = this.#dispatcher;
+    settings.rewrites.follow((failure) =>
+      then(replyOfRewrite(failure && `at ${slaveIn(pubsub.name ?? '')}: ${failure}`)),
+    );
+  }
+
+  #answerTo([kind = EMPTY, ...words]: readonly Buffer[], machine: string): Reply {
     if (isWord(kind, 'client')) return this.#run(words);
     const told = this.#aboutMachine(kind, words);
     if (told !== undefined) return told;
@@ -100,12 +108,6 @@ export class OwnClients implements Participant {
       case 'reset-spikes':
         dispatcher.latencyMonitor.reset(words.map(textOf));
         return OK;
-      case 'rewritten': {
-        const { failure } = dispatcher.settings.rewrites;
-        return failure === undefined
-          ? OK
-          : rewriteFailure(`at ${slaveIn(dispatcher.pubsub.name ?? '')}: ${failure}`);
-      }
       default:
         return undefined;
     }

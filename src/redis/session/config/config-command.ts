@@ -8,7 +8,7 @@ import { resetCounts } from '../info/whole-info.ts';
 import type { SessionCommand, SessionDeps } from '../session.ts';
 import type { Queued } from '../transactions/transaction.ts';
 import { REQUIREPASS } from './known-passwords.ts';
-import type { Named } from './rewrites.ts';
+import { type Named, noFile } from './rewrites.ts';
 import type { Settings } from './settings.ts';
 
 export const config: SessionCommand = ([, word = EMPTY, ...more], _, deps) => {
@@ -18,7 +18,8 @@ export const config: SessionCommand = ([, word = EMPTY, ...more], _, deps) => {
     return new Pairs(found.map((one) => [one[0], valueOf(one, deps)] as const));
   }
   if (isWord(word, 'set')) return settings.set(more);
-  if (isWord(word, 'rewrite')) return settings.rewrites.rewrite();
+  // With a file, `../config-rewrite.ts` has taken it.
+  if (isWord(word, 'rewrite')) return noFile;
   if (!isWord(word, 'resetstat')) return help;
   resetCounts(deps);
   return OK;

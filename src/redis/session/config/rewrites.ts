@@ -1,10 +1,10 @@
 /**
- * CONFIG REWRITE at all machines (protocol, M8). Each has a file of its own, so what is written is shared:
+ * CONFIG REWRITE at all machines (protocol, M8). Each has a file of its own, and writes into it what is in force by then:
  *
- *     REWRITE ─► this machine's file ─► a rewrite with the next version ─► every other machine, also one that returns later
- *                                                                           └─► its file, unless that has this version already
+ *     REWRITE ─► this machine's file ─► a rewrite with a new version ─► every other machine, also one that returns later
+ *                                                                        └─► its file, unless that was edited afterwards
  *
- * A machine remembers the version over a restart. So it does not undo what an operator has edited in its file afterwards.
+ * Invariants: one write runs at a time, and none begins before the cluster's record of users and `maxmemory` is heard.
  */
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { echoing } from '../../commands/errors.ts';
@@ -12,32 +12,55 @@ import { echoing } from '../../commands/errors.ts';
 export type Named = readonly [name: string, value: string];
 
 export interface Rewrite {
+  /** The time of the CONFIG REWRITE in milliseconds, or more if an earlier rewrite has had that version. */
   readonly version: number;
+  /** Of the cluster's record. A machine that knows only an older one waits. */
+  readonly recordVersion: number;
+  /** For a machine that has missed their CONFIG SET. Nothing of the cluster's record is among them. */
   readonly values: readonly Named[];
 }
 
-export const NO_REWRITE: Rewrite = { version: 0, values: [] };
+export const NO_REWRITE: Rewrite = { version: 0, recordVersion: 0, values: [] };
+
+/** Hears why a write has failed. */
+export type Done = (failure: string | undefined) => void;
 
 /** The `redis.conf` of a machine. */
 export interface ConfigFile {
   /** The last rewrite before this start, with the values that the configuration has now. */
   readonly last: Rewrite;
-  /** What a file must say, so that a start brings back what is in force. */
-  valuesInForce(): readonly Named[];
-  /** Returns why it has failed. The file is unchanged then. */
-  write(rewrite: Rewrite): string | undefined;
+  /** Of a client of this machine, with the settings in force. */
+  rewriteAfter(latest: Rewrite): Omit<Rewrite, 'recordVersion'>;
+  /** Whether somebody has changed the file since that CONFIG REWRITE. */
+  isEditedAfter(rewrite: Rewrite): boolean;
+  /** Writes the values in force, of the settings that `rewrite` names or clients have set, and of the cluster's record. */
+  write(rewrite: Rewrite, done: Done): void;
 }
 
-const noFile = new Failure('ERR The server is running without a config file');
+/** A disk may hang while clients ask again and again. Further ones get an error. */
+const WAITING_MAX = 10_000;
 
-export const rewriteFailure = (why: string): Failure => echoing(`ERR Rewriting config file: ${why}`);
+const TOO_MANY = 'too many rewrites are waiting';
+const NOT_HEARD = "this machine has not heard the cluster's users and maxmemory yet";
+
+export const noFile = new Failure('ERR The server is running without a config file');
+
+export const replyOfRewrite = (failure: string | undefined): Reply =>
+  failure === undefined ? OK : echoing(`ERR Rewriting config file: ${failure}`);
 
 export class Rewrites {
   /** Called with each that is new here, which all servers then share. */
   onNew: (rewrite: Rewrite) => void = () => undefined;
   #latest = NO_REWRITE;
-  #failure: string | undefined;
+  /** The version of the last one that was written here, has failed, or was older than the file. */
+  #handled = 0;
+  /** -1 until the cluster's record is heard. */
+  #recordVersion = -1;
   #file: ConfigFile | undefined;
+  #isWriting = false;
+  /** Those who wait for the next write. */
+  readonly #clients: Done[] = [];
+  readonly #machines: Done[] = [];
   readonly #adopt: (values: readonly Named[]) => void;
 
   /** `adopt` puts values into force as if the server had started with them. */
@@ -49,44 +72,90 @@ export class Rewrites {
     return this.#latest;
   }
 
-  /** Why the latest is not in this machine's file. */
-  get failure(): string | undefined {
-    return this.#failure;
+  get hasFile(): boolean {
+    return this.#file !== undefined;
   }
 
   /** Another machine may have told of a rewrite already. */
   attach(file: ConfigFile): void {
-    const heard = this.#latest;
     this.#file = file;
-    this.#failure = undefined;
-    if (heard.version > file.last.version) this.#follow(heard);
-    else if (file.last.version > 0) this.#announce(file.last);
+    this.#handled = file.last.version;
+    this.#announce(file.last);
+    this.#goOn();
   }
 
-  /** For a client of this machine. */
-  rewrite(): Reply {
-    if (this.#file === undefined) return noFile;
-    const next = { version: this.#latest.version + 1, values: this.#file.valuesInForce() };
-    const failure = this.#file.write(next);
-    if (failure !== undefined) return rewriteFailure(failure);
-    this.#failure = undefined;
-    this.#announce(next);
-    return OK;
+  /** The users and `maxmemory` of this version are in force here. */
+  learnRecord(version: number): void {
+    this.#recordVersion = version;
+    this.#goOn();
   }
 
   heard(rewrite: Rewrite): void {
-    if (rewrite.version <= this.#latest.version) return;
-    if (this.#file === undefined) this.#failure = 'it is running without a config file';
-    else this.#follow(rewrite);
     this.#announce(rewrite);
+    this.#goOn();
   }
 
-  #follow(rewrite: Rewrite): void {
+  /** For a client of this machine. The others are told once it is in the file here. */
+  rewrite(done: Done): void {
+    if (this.#isInformed) this.#wait(this.#clients, done);
+    else done(NOT_HEARD);
+  }
+
+  /** For a machine whose client waits. That request is later than any edit, whatever the clocks say. */
+  follow(done: Done): void {
+    this.#wait(this.#machines, done);
+  }
+
+  get #isInformed(): boolean {
+    return this.#recordVersion >= this.#latest.recordVersion;
+  }
+
+  #wait(queue: Done[], done: Done): void {
+    if (!this.hasFile) return done('it is running without a config file');
+    if (queue.length >= WAITING_MAX) return done(TOO_MANY);
+    queue.push(done);
+    this.#goOn();
+  }
+
+  #goOn(): void {
+    const file = this.#file;
+    if (file === undefined || this.#isWriting || !this.#isInformed) return;
+    if (!this.#followsLatest(file) && this.#clients.length > 0) this.#writeNew(file);
+  }
+
+  /** Returns whether it has begun a write. */
+  #followsLatest(file: ConfigFile): boolean {
+    const rewrite = this.#latest;
+    const waiting = this.#machines.splice(0);
+    const isNew = rewrite.version > this.#handled;
+    this.#handled = rewrite.version;
+    if (waiting.length === 0 && (!isNew || file.isEditedAfter(rewrite))) return false;
     this.#adopt(rewrite.values);
-    this.#failure = this.#file?.write(rewrite);
+    this.#write(file, rewrite, waiting);
+    return true;
+  }
+
+  #writeNew(file: ConfigFile): void {
+    const rewrite = { ...file.rewriteAfter(this.#latest), recordVersion: this.#recordVersion };
+    const share: Done = (failure) => {
+      if (failure !== undefined) return;
+      this.#handled = rewrite.version;
+      this.#announce(rewrite);
+    };
+    this.#write(file, rewrite, [share, ...this.#clients.splice(0)]);
+  }
+
+  #write(file: ConfigFile, rewrite: Rewrite, waiting: readonly Done[]): void {
+    this.#isWriting = true;
+    file.write(rewrite, (failure) => {
+      for (const done of waiting) done(failure);
+      this.#isWriting = false;
+      this.#goOn();
+    });
   }
 
   #announce(rewrite: Rewrite): void {
+    if (rewrite.version <= this.#latest.version) return;
     this.#latest = rewrite;
     this.onNew(rewrite);
   }

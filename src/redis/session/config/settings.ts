@@ -51,7 +51,7 @@ const tunedReaders: ReadonlyMap<string, Reader> = new Map(tuned.map(([name, , re
 /** Undefined unless this is a name of a setting in `tuning.ts`. */
 export const tunedReaderOf = (name: string): Reader | undefined => tunedReaders.get(firstNameOf(name));
 
-const OF_CLUSTER: readonly string[] = ['maxmemory', 'maxmemory-policy'];
+export const OF_CLUSTER: readonly string[] = ['maxmemory', 'maxmemory-policy'];
 
 /** Whoever could set these could have a file written anywhere. */
 const PROTECTED: readonly string[] = ['dir', 'dbfilename'];
@@ -209,7 +209,6 @@ export class Settings {
 
   /** Takes what a configuration says. What a client has set, also at another server, stays in force. */
   startWith(given: readonly Named[]): void {
-    this.passwords.note(given.find(([name]) => name === REQUIREPASS)?.[1] ?? '');
     for (const [name, value] of normalFormsOf(given))
       if (this.#takes(name, value)) this.#put(this.#given, name, value);
   }

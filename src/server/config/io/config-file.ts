@@ -2,28 +2,31 @@
  * The `redis.conf` of a machine, as CONFIG REWRITE writes it (`redis/session/config/rewrites.ts`).
  *
  * The file `rewritten` in the machine's folder has the version of the last rewrite, and the names of its settings. It is written
- * second, so after a crash between the two the rewrite is only repeated.
+ * second, so the time of its last change is not before that of the `redis.conf`, unless somebody else has edited that.
  */
-import { readFileSync, realpathSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { wallNow } from '../../../common/io/clock.ts';
 import type { Log } from '../../../common/io/log.ts';
 import { plainBytes, savedLike } from '../../../common/io/plain-text.ts';
 import type { DeclaredUsers } from '../../../common/message/servers.ts';
-import { codeOf, messageOf } from '../../../common/util/thrown.ts';
+import { messageOf } from '../../../common/util/thrown.ts';
 import {
   type ConfigFile,
+  type Done,
   type Named,
   NO_REWRITE,
   type Rewrite,
 } from '../../../redis/session/config/rewrites.ts';
-import { normalFormsOf, type Settings } from '../../../redis/session/config/settings.ts';
+import { normalFormsOf, OF_CLUSTER, type Settings } from '../../../redis/session/config/settings.ts';
 import type { Accounts } from '../../../redis/users/accounts.ts';
-import { ABOUT_USERS, knownAmong, rewritten, userValuesOf, valuesIn } from '../rewriting.ts';
+import { ABOUT_USERS, rewritten, userValuesOf, valuesIn } from '../rewriting.ts';
 import type { Setup } from '../setup.ts';
 import type { MainFile } from './command-line.ts';
 import { FILE_BYTES_MAX } from './files.ts';
-import { replaceFile } from './replacement.ts';
+import { contentOf, keepText, replaceFile } from './replacement.ts';
+import { noteRewritten } from './rewritten-maxmemory.ts';
 
 interface RedisConfDeps {
   /** With which the machine has started. */
@@ -52,22 +55,33 @@ export class RedisConf implements ConfigFile {
     this.last = lastRewriteIn(this.#record, deps.setup);
   }
 
-  valuesInForce(): readonly Named[] {
-    const { settings, accounts } = this.#deps;
-    const earlier = normalFormsOf(settings.rewrites.latest.values).map(([name]) => name);
-    const names = new Set([...earlier, ...settings.changedNames, 'maxmemory', 'maxmemory-policy']);
-    return [
-      ...Array.from(names, (name) => [name, settings.shownOf(name)] as const),
-      ...userValuesOf(this.#setup, accounts, settings.passwords.inForceFor(accounts)),
-    ];
+  rewriteAfter(latest: Rewrite): Omit<Rewrite, 'recordVersion'> {
+    const version = Math.max(latest.version + 1, Math.floor(wallNow()));
+    return { version, values: this.#inForce(this.#namesFor(latest)) };
   }
 
-  write({ version, values: all }: Rewrite): string | undefined {
-    const values = knownAmong(all);
+  isEditedAfter({ version }: Rewrite): boolean {
+    const { path } = this.#file;
     const { log } = this.#deps;
     try {
-      this.#edit(values);
-      replaceFile(this.#record, Buffer.from(`${[version, ...values.map(([name]) => name)].join(' ')}\n`));
+      if (changedAtMs(path) <= Math.max(version, changedAtMs(this.#record))) return false;
+      log.info(`${path} is newer than the last CONFIG REWRITE, and stays as it is`);
+    } catch (error) {
+      log.warn(`CONFIG REWRITE leaves ${path} as it is: ${messageOf(error)}`);
+    }
+    return true;
+  }
+
+  write(rewrite: Rewrite, done: Done): void {
+    void this.#write(rewrite).then(done);
+  }
+
+  async #write(rewrite: Rewrite): Promise<string | undefined> {
+    const { log } = this.#deps;
+    const names = this.#namesFor(rewrite);
+    try {
+      await this.#edit(names);
+      await keepText(this.#record, `${[rewrite.version, ...names].join(' ')}\n`);
       log.info(`CONFIG REWRITE: ${this.#file.path} has the settings in force`);
       return undefined;
     } catch (error) {
@@ -76,12 +90,28 @@ export class RedisConf implements ConfigFile {
     }
   }
 
-  /** @throws an Error for a person, which has no value of any setting. */
-  #edit(values: readonly Named[]): void {
-    const { path, bytes } = contentOf(this.#file.path);
+  /** Without what another machine, of a later version perhaps, may send and this one would not start with. */
+  #namesFor({ values }: Rewrite): readonly string[] {
+    return [
+      ...new Set([...normalFormsOf(values).map(([name]) => name), ...this.#deps.settings.changedNames]),
+    ];
+  }
+
+  #inForce(names: readonly string[]): readonly Named[] {
+    return names.map((name) => [name, this.#deps.settings.shownOf(name)]);
+  }
+
+  /** Rejects with an Error for a person, which has no value of any setting. */
+  async #edit(names: readonly string[]): Promise<void> {
+    const { home, settings, accounts } = this.#deps;
+    const { path, bytes } = await contentOf(this.#file.path);
     const before = this.#file.setupWith(bytes);
     const said = 'complaints' in before ? undefined : valuesIn(before);
+    const bound = this.#inForce(OF_CLUSTER);
+    const users = userValuesOf(this.#setup, accounts, settings.passwords.inForceFor(accounts));
+    const values = [...this.#inForce(names), ...bound, ...users];
     const changed = values.filter(([name, value]) => said?.get(name) !== value);
+    await noteRewritten(home, [...(said ?? [])], bound);
     if (changed.length === 0) return;
     const text = rewritten(plainBytes(bytes).toString('latin1'), changed);
     const fresh = savedLike(bytes, Buffer.from(text, 'latin1'));
@@ -90,7 +120,7 @@ export class RedisConf implements ConfigFile {
     const known = 'complaints' in before ? before.complaints.length : 0;
     if ('complaints' in after && after.complaints.length > known)
       throw new Error(`the server would not start with it: ${after.complaints.join('; ')}`);
-    replaceFile(path, fresh);
+    await replaceFile(path, fresh);
     if ('complaints' in after) return;
     this.#setup = after;
     const { usersChange } = after.config;
@@ -99,18 +129,15 @@ export class RedisConf implements ConfigFile {
   }
 }
 
-/** Behind any link. As in Redis, a file that was deleted is made anew. */
-function contentOf(path: string): { readonly path: string; readonly bytes: Buffer } {
-  try {
-    return { path: realpathSync(path), bytes: readFileSync(path) };
-  } catch (error) {
-    if (codeOf(error) !== 'ENOENT') throw error;
-    return { path, bytes: Buffer.alloc(0) };
-  }
-}
+/** 0 for a file that is not there. As in Redis, a `redis.conf` that was deleted is made anew. */
+const changedAtMs = (path: string): number =>
+  Math.floor(statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0);
 
 function lastRewriteIn(record: string, setup: Setup): Rewrite {
-  const [digits = '', ...names] = contentOf(record).bytes.toString('latin1').trim().split(' ');
+  const [digits = '', ...names] = (existsSync(record) ? readFileSync(record, 'latin1') : '')
+    .trim()
+    .split(' ');
   if (!/^\d{1,15}$/.test(digits)) return NO_REWRITE;
-  return { version: Number(digits), values: [...valuesIn(setup)].filter(([name]) => names.includes(name)) };
+  const values = normalFormsOf([...valuesIn(setup)].filter(([name]) => names.includes(name)));
+  return { ...NO_REWRITE, version: Number(digits), values };
 }

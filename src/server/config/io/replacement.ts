@@ -1,32 +1,54 @@
 /** Replaces a small file, so that a crash or a full disk leaves all of the old one or all of the new one. */
-import { chmodSync, chownSync, renameSync, rmSync, type Stats, statSync, writeFileSync } from 'node:fs';
+import type { Stats } from 'node:fs';
+import { chmod, chown, open, readFile, realpath, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 import { codeOf } from '../../../common/util/thrown.ts';
-import { syncDirectory } from '../../../storage/io/node-files.ts';
 
-/** The new one has the mode and the owner of the old one. Without an old one, only this user can read it. */
-export function replaceFile(path: string, bytes: Buffer): void {
-  const old = statSync(path, { throwIfNoEntry: false });
-  if (old?.isFile() === false) throw new Error(`${path} is no regular file`);
-  const temporary = `${path}.piazza-new`;
-  rmSync(temporary, { force: true });
-  try {
-    writeFileSync(temporary, bytes, { flag: 'wx', mode: 0o600, flush: true });
-    if (old !== undefined) copyRights(old, temporary);
-    renameSync(temporary, path);
-  } finally {
-    rmSync(temporary, { force: true });
-  }
-  syncDirectory(dirname(path));
+function ifMissing(error: unknown): undefined {
+  if (codeOf(error) !== 'ENOENT') throw error;
+  return undefined;
 }
 
-function copyRights({ uid, gid, mode }: Stats, path: string): void {
+/** Behind any link. A file that is not there is empty. */
+export async function contentOf(name: string): Promise<{ readonly path: string; readonly bytes: Buffer }> {
+  const path = (await realpath(name).catch(ifMissing)) ?? name;
+  return { path, bytes: (await readFile(path).catch(ifMissing)) ?? Buffer.alloc(0) };
+}
+
+export async function textOf(path: string): Promise<string> {
+  return (await contentOf(path)).bytes.toString('latin1');
+}
+
+/** It leaves alone a file that has this text. */
+export async function keepText(path: string, text: string): Promise<void> {
+  if ((await textOf(path)) !== text) await replaceFile(path, Buffer.from(text, 'latin1'));
+}
+
+/** The new one has the mode and the owner of the old one. Without an old one, only this user can read it. */
+export async function replaceFile(path: string, bytes: Buffer): Promise<void> {
+  const old = await stat(path).catch(ifMissing);
+  if (old?.isFile() === false) throw new Error(`${path} is no regular file`);
+  const temporary = `${path}.piazza-new`;
+  await rm(temporary, { force: true });
   try {
-    chownSync(path, uid, gid);
+    await writeFile(temporary, bytes, { flag: 'wx', mode: 0o600, flush: true });
+    if (old !== undefined) await copyRights(old, temporary);
+    await rename(temporary, path);
+  } finally {
+    await rm(temporary, { force: true });
+  }
+  if (process.platform === 'win32') return;
+  const folder = await open(dirname(path), 'r');
+  await folder.sync().finally(() => folder.close());
+}
+
+async function copyRights({ uid, gid, mode }: Stats, path: string): Promise<void> {
+  try {
+    await chown(path, uid, gid);
   } catch (error) {
     // Only root may give a file away.
     if (codeOf(error) !== 'EPERM') throw error;
   }
-  chmodSync(path, mode & 0o777);
+  await chmod(path, mode & 0o777);
 }

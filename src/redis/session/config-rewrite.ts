@@ -1,0 +1,23 @@
+/** CONFIG REWRITE at a server that has a file. The client's later commands wait until the files of all machines are written. */
+import { EMPTY } from '../../common/util/empty.ts';
+import { isWord } from '../commands/parse/word.ts';
+import { deferring, type OtherClients } from './client/other-clients.ts';
+import type { DispatcherConnection } from './role.ts';
+import type { Queued } from './transactions/transaction.ts';
+import { replyOfRewrite, type Rewrites } from './config/rewrites.ts';
+
+/** Returns false for any other command. */
+export function answerRewrite(
+  connection: DispatcherConnection,
+  { spec, args }: Queued,
+  rewrites: Rewrites,
+  others: OtherClients | undefined,
+): boolean {
+  if (spec.name !== 'config' || !isWord(args[1] ?? EMPTY, 'rewrite') || !rewrites.hasFile) return false;
+  const answer = deferring(connection);
+  rewrites.rewrite((failure) => {
+    if (failure === undefined && others !== undefined) others.awaitRewrite(answer);
+    else answer(replyOfRewrite(failure));
+  });
+  return true;
+}
