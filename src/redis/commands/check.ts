@@ -73,14 +73,17 @@ function checkSizes(spec: CommandSpec, args: readonly Buffer[]): Checked | Failu
     if (length > longest) longest = length;
   }
   if (bytes <= KEY_BYTES_MAX && longest <= WILD_PLACES_MAX) return { spec };
-  const { name } = specIn(spec, args);
-  const costlyMax = COSTLY_BYTES_MAX.get(name) ?? Infinity;
-  if (bytes > costlyMax) return fault('LIMIT', `the arguments of '${name}' may take ${costlyMax >> 20} MiB`);
-  const refusal = refusalOfPatterns(name, args);
+  const refusal = checkCost(specIn(spec, args), args, bytes);
   if (refusal !== undefined) return refusal;
   if (longest <= KEY_BYTES_MAX) return { spec };
   if (longest > bytesMax || wordsOfKeys(spec, args).some(isLongKey)) return tooLarge;
   return hasLargeValue(args) ? { spec, isLarge: true } : { spec };
+}
+
+function checkCost({ name }: CommandSpec, args: readonly Buffer[], bytes: number): Failure | undefined {
+  const costlyMax = COSTLY_BYTES_MAX.get(name) ?? Infinity;
+  if (bytes > costlyMax) return fault('LIMIT', `the arguments of '${name}' may take ${costlyMax >> 20} MiB`);
+  return refusalOfPatterns(name, args);
 }
 
 const isLongKey = (word: Buffer): boolean => word.length > KEY_BYTES_MAX;

@@ -20,7 +20,6 @@ type Search = (text: string, from: number) => number | undefined;
 const WORD_BITS = 32;
 
 export class CompiledGlob {
-  readonly pattern: string;
   readonly #first: Part;
   readonly #middle: readonly Part[];
   /** Undefined without a star. */
@@ -30,7 +29,6 @@ export class CompiledGlob {
 
   constructor(pattern: string) {
     const [first = [], ...others] = partsOf(pattern);
-    this.pattern = pattern;
     this.#first = first;
     this.#last = others.pop();
     this.#middle = others;
@@ -42,7 +40,8 @@ export class CompiledGlob {
   }
 
   matches(text: string): boolean {
-    const [first, last] = [this.#first, this.#last];
+    const first = this.#first;
+    const last = this.#last;
     if (last === undefined) return text.length === first.length && isAt(first, text, 0);
     const end = text.length - last.length;
     if (end < first.length || !isAt(first, text, 0) || !isAt(last, text, end)) return false;
@@ -113,7 +112,8 @@ function literalSearch(part: Part): Search {
   };
   for (const code of part.slice(1)) fallbacks.push(advanced(fallbacks.at(-1) ?? 0, code));
   return (text, from) => {
-    for (let at = from, matched = 0; at < text.length; at += 1) {
+    let matched = 0;
+    for (let at = from; at < text.length; at += 1) {
       matched = advanced(matched, text.charCodeAt(at));
       if (matched === part.length) return at + 1;
     }
@@ -152,7 +152,8 @@ function maskOf(part: Part, code: number): Int32Array {
 /** Each attempt goes on by one place, and a new one begins. Those stay that the mask allows. */
 function shift(matched: Int32Array, mask: Int32Array): void {
   noteProgress();
-  for (let word = 0, carry = 1; word < matched.length; word += 1) {
+  let carry = 1;
+  for (let word = 0; word < matched.length; word += 1) {
     const bits = matched[word] ?? 0;
     matched[word] = ((bits << 1) | carry) & (mask[word] ?? 0);
     carry = bits >>> (WORD_BITS - 1);

@@ -14,9 +14,6 @@ const STEPS_MAX = 1_024;
 const STAR = 0x2a;
 const BRACKET = 0x5b;
 
-/** A scan matches one pattern with many names. */
-let lastCompiled = new CompiledGlob('');
-
 /** Whether the whole text matches, ignoring case. For names of commands and settings. */
 export function matchesGlob(pattern: string, text: string): boolean {
   return matchesExactly(pattern.toLowerCase(), text.toLowerCase());
@@ -24,15 +21,18 @@ export function matchesGlob(pattern: string, text: string): boolean {
 
 /** The same for keys, where case matters. */
 export function matchesExactly(pattern: string, text: string): boolean {
-  noteProgress();
-  const found = matchesInFewSteps(pattern, text);
-  if (found !== undefined) return found;
-  if (lastCompiled.pattern !== pattern) lastCompiled = new CompiledGlob(pattern);
-  return lastCompiled.matches(text);
+  return matchesInFewSteps(pattern, text) ?? new CompiledGlob(pattern).matches(text);
+}
+
+/** The same for many texts. The pattern is compiled once at most. */
+export function matcherOf(pattern: string): (text: string) => boolean {
+  let compiled: CompiledGlob | undefined;
+  return (text) => matchesInFewSteps(pattern, text) ?? (compiled ??= new CompiledGlob(pattern)).matches(text);
 }
 
 /** Undefined if it would take more steps. */
 function matchesInFewSteps(pattern: string, text: string): boolean | undefined {
+  noteProgress();
   let at = 0;
   // Where the pattern goes on behind the last star (0: there was none), and where the text does.
   let behindStar = 0;

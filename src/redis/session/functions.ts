@@ -5,7 +5,7 @@
 import { EMPTY } from '../../common/util/empty.ts';
 import { Failure, Members, OK, Pairs, type Reply, Simple } from '../../common/reply.ts';
 import { echoing, textOf } from '../commands/errors.ts';
-import { matchesGlob } from '../commands/glob.ts';
+import { matcherOf } from '../commands/glob.ts';
 import type { CommandSpec } from '../commands/registry.ts';
 import { isWord } from '../commands/parse/word.ts';
 import type { LibraryFunction } from '../lua/library.ts';
@@ -44,7 +44,8 @@ export function listOf({ all }: Libraries, options: readonly Buffer[]): Reply {
       pattern = parser.text();
     } else return echoing(`ERR Unknown argument ${textOf(parser.bytes())}`);
   }
-  const shown = [...all.values()].filter(({ name }) => pattern === undefined || matchesGlob(pattern, name));
+  const matches = matcherOf((pattern ?? '*').toLowerCase());
+  const shown = [...all.values()].filter(({ name }) => matches(name.toLowerCase()));
   return shown.map((library) => described(library, hasCode));
 }
 

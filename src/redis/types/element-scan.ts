@@ -8,7 +8,7 @@ import { addAll } from '../../common/util/add-to.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
-import { matchesExactly } from '../commands/glob.ts';
+import { matcherOf } from '../commands/glob.ts';
 import { elementScanOptionsOf, type ScanOptions } from '../commands/parse/scan-options.ts';
 import type { Elements } from '../keyspace/elements.ts';
 import type { Part, Scan } from '../keyspace/pages/items.ts';
@@ -42,6 +42,7 @@ export function scanOf<Item>(
 
 /** It ends early where a longer answer might be refused. */
 function pageOf<Item>(elements: Scanned<Item>, options: ScanOptions, rowOf: RowOf<Item>): Reply {
+  const matches = matcherOf(options.match);
   const found: Buffer[] = [];
   let from = Number(options.cursor % CHECKSUMS);
   let left = options.count;
@@ -51,7 +52,7 @@ function pageOf<Item>(elements: Scanned<Item>, options: ScanOptions, rowOf: RowO
     for (const item of items) {
       noteProgress();
       const row = rowOf(item);
-      if (!matchesExactly(options.match, row[0].toString('latin1'))) continue;
+      if (!matches(row[0].toString('latin1'))) continue;
       addAll(found, options.isNamesOnly ? [row[0]] : row);
       room -= gatheredBytesOf(row);
     }

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { CompiledGlob } from '../../../src/redis/commands/compiled-glob.ts';
-import { matchesExactly, matchesGlob } from '../../../src/redis/commands/glob.ts';
+import { matcherOf, matchesExactly, matchesGlob } from '../../../src/redis/commands/glob.ts';
 
 describe('matchesGlob', () => {
   it('keeps to the patterns of Redis', () => {
@@ -72,7 +72,7 @@ describe('a match that takes many steps', () => {
   it('reads a long pattern once for many names', () => {
     for (const pattern of [`${'*'.repeat(1_000_000)}7`, `*[${'7'.repeat(1_000_000)}]`]) {
       const names = Array.from({ length: 100_000 }, (_, number) => `${number}`);
-      expect(names.filter((name) => matchesExactly(pattern, name))).to.have.length(10_000);
+      expect(names.filter(matcherOf(pattern))).to.have.length(10_000);
     }
   });
 });

@@ -8,7 +8,7 @@ import { invariant } from '../../../common/invariant.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { below } from '../../../common/util/prng.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
-import { matchesExactly } from '../../commands/glob.ts';
+import { matcherOf } from '../../commands/glob.ts';
 import { scatterGatherOf } from '../../commands/key-listing.ts';
 import type { ScanPosition } from '../../commands/scan-book.ts';
 import type { KeysQuestion, Question } from '../../commands/scatter-gather.ts';
@@ -60,18 +60,19 @@ function* inOrder(all: AllKeys, position: ScanPosition): Iterable<Found> {
   for (; other !== undefined; other = others.next().value) yield other[1];
 }
 
-const isShown = (
-  [key, entry]: Found,
+function filterOf(
   { match, type }: Pick<KeysQuestion, 'match' | 'type'>,
   data: Data,
-): boolean =>
-  !isGone(entry, data.now) &&
-  (type === undefined || typeOf(entry) === type) &&
-  matchesExactly(match, nameOf(key));
+): (found: Found) => boolean {
+  const matches = matcherOf(match);
+  return ([key, entry]) =>
+    !isGone(entry, data.now) && (type === undefined || typeOf(entry) === type) && matches(nameOf(key));
+}
 
 /** Returns `[key after which to go on, or nil at the end, how many keys were looked at, those that match]`. */
 function pageOf(question: Question, all: AllKeys, data: Data): Reply {
   invariant(question.kind === 'keys', 'a scan with a book asks only for keys');
+  const isShown = filterOf(question, data);
   const names: Buffer[] = [];
   let seen = 0;
   let last: Key | undefined;
@@ -80,7 +81,7 @@ function pageOf(question: Question, all: AllKeys, data: Data): Reply {
     if (last !== undefined && seen === question.count) return [keyBytes(last), seen, names];
     seen += 1;
     [last] = found;
-    if (isShown(found, question, data)) names.push(keyBytes(last));
+    if (isShown(found)) names.push(keyBytes(last));
   }
   return [undefined, seen, names];
 }
@@ -112,12 +113,12 @@ export const randomkey = answering('randomkey');
 
 export const keys: Read = (args, data) => {
   const all = data.allKeys();
-  const wanted = { match: argument(args, 1).toString('latin1'), type: undefined };
+  const isShown = filterOf({ match: argument(args, 1).toString('latin1'), type: undefined }, data);
   const names: Buffer[] = [];
   const gathering = new Gathering();
   const look = (found: Found): void => {
     const [key] = found;
-    if (!isShown(found, wanted, data) || !all.isVisible(nameOf(key))) return;
+    if (!isShown(found) || !all.isVisible(nameOf(key))) return;
     gathering.add(key.length, 1);
     names.push(keyBytes(key));
   };
