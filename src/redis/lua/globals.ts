@@ -6,6 +6,7 @@
 import { functionAt, textAt, wrong } from './libraries/arguments.ts';
 import { basics, stringMeta } from './libraries/basics.ts';
 import { bits } from './libraries/bits.ts';
+import { coroutines } from './libraries/coroutines.ts';
 import type { Globals } from './compiler/expression-compiler.ts';
 import { json } from './libraries/json.ts';
 import { mathematics } from './libraries/mathematics.ts';
@@ -52,6 +53,7 @@ const fixed: Readonly<Record<string, Value>> = {
   bit: shared(bits),
   cjson: shared(json),
   cmsgpack: shared(messagepack),
+  coroutine: shared(coroutines),
   getmetatable,
   load: (run, ...args) => load(run, args),
   loadstring: (run, ...args) => {

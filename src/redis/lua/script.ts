@@ -9,7 +9,7 @@
  *
  * A compiled script takes some 40 bytes of memory for each byte of its text, so whoever keeps scripts needs a limit.
  *
- * Left out on purpose: coroutines, `string.dump` and `cjson.new`.
+ * Left out on purpose: `cjson.new`.
  * Fields of a table come in the order in which they were set, which in Redis is another one.
  */
 import { Failure } from '../../common/reply.ts';

@@ -1,7 +1,7 @@
 /**
  * The values of Lua, and the state of one run of a script.
  *
- *     nil undefined · boolean · number, a double · string, one character for each byte · Table · function
+ *     nil undefined · boolean · number, a double · string, one character for each byte · Table · function · Coroutine
  *
  * Everything that a script can change is in its `Run`, or in tables that were made in this run. Tables that all scripts
  * share are read-only, and `Table.set` itself sees to it. So nothing passes from one script to the next.
@@ -17,7 +17,24 @@ export class Null {
   readonly kind = 'null';
 }
 
-export type Value = undefined | boolean | number | string | Table | LuaFunction | Null;
+/** The calls of a coroutine (`compiler/deep-calls.ts`). */
+export interface Resumable {
+  /** Whether the last `resume` has ended at a `yield`. */
+  readonly hasYielded: boolean;
+  resume(run: Run, args: Value[]): Result;
+}
+
+export class Coroutine {
+  readonly calls: Resumable;
+  /** `normal`: it has resumed another one. */
+  status: 'suspended' | 'running' | 'normal' | 'dead' = 'suspended';
+
+  constructor(calls: Resumable) {
+    this.calls = calls;
+  }
+}
+
+export type Value = undefined | boolean | number | string | Table | LuaFunction | Coroutine | Null;
 
 /** One value as it is, and none or several as an array, which nobody changes. No array is a value of Lua. */
 export type Result = Value | readonly Value[];
@@ -118,6 +135,8 @@ export class Run {
   /** The call that is handed over to an outer loop (`CALL` in `code.ts`). */
   callee: LuaFunction | undefined;
   given = NONE;
+  /** The one that runs. */
+  coroutine: Coroutine | undefined;
   protocol: 2 | 3 = 2;
   /** Where `math.random` begins, or its state once it was used. */
   seed: number | bigint;
@@ -378,5 +397,6 @@ export function shared(table: Table): Table {
 export function typeOf(value: Value): string {
   if (value === undefined) return 'nil';
   if (value instanceof Table) return 'table';
-  return value instanceof Null ? 'userdata' : typeof value;
+  if (typeof value !== 'object') return typeof value;
+  return value instanceof Null ? 'userdata' : 'thread';
 }

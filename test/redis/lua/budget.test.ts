@@ -38,6 +38,7 @@ describe('the budget of a script', () => {
         `pcall(function() ${used} end) return "caught"`,
         `xpcall(function() ${used} end, function() return 1 end) return "caught"`,
         `xpcall(error, function() ${used} end) return "caught"`,
+        `coroutine.resume(coroutine.create(function() ${used} end)) return "caught"`,
         `pcall(pcall, function() ${used} end) return "caught"`,
         `pcall(load, function() ${used} end) return "caught"`,
       ]) {
@@ -62,6 +63,8 @@ describe('the budget of a script', () => {
       'local t = {} for i = 1, 500 do t[i] = i end',
       'local t = {} for i = 1, 200 do t["k" .. i] = i end',
       'local t = {} for i = 1, 200 do t = {t} end',
+      'local function f() end for i = 1, 200 do coroutine.create(f) end',
+      'local function f(n) if n > 0 then f(n - 1) end coroutine.yield() end coroutine.wrap(f)(200)',
       'local t = {} for i = 1, 200 do t[1] = function() return i end end',
     ]) {
       expect(small(text), text).to.match(/^-ERR the script takes too much memory/);

@@ -5,6 +5,8 @@ const nested = (open: string, close: string, count: number, middle = '1'): strin
 const DEEP = 190;
 
 export const deep: readonly string[] = [
+  'local function f() redis.call("get", "k") coroutine.wrap(f)() end f()',
+  'local function f() local c = coroutine.wrap(function() coroutine.yield() f() end) c() c() end f()',
   'local function f() return 1 + f() end f()',
   'local function f(n) local a = f(n + 1) return a end f(1)',
   'local function f(...) return 1 + f(1, ...) end f()',

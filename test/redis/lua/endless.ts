@@ -22,6 +22,11 @@ export const endless: readonly string[] = [
   `${FOREVER} pcall(string.rep, "x", 2^40) end`,
   `local function f() pcall(f) pcall(f) end ${FOREVER} f() end`,
   `local function f() return f() end ${FOREVER} pcall(f) end`,
+  `${FOREVER} coroutine.resume(coroutine.create(function() ${FOREVER} end end)) end`,
+  `for _ in coroutine.wrap(function() ${FOREVER} coroutine.yield(1) end end) do end`,
+  `local function f() ${FOREVER} pcall(coroutine.wrap(f)) end end f()`,
+  `local t = {} ${FOREVER} t[#t + 1] = coroutine.wrap(function() coroutine.yield() end) t[#t]() end`,
+  `${FOREVER} string.dump(function() end) end`,
   // Functions of ours that take long for one call.
   `${FOREVER} string.find(("a"):rep(30000), "a*a*a*a*b") end`,
   `${FOREVER} string.find(("a"):rep(30000), ".-.-.-.-b") end`,

@@ -12,7 +12,8 @@ export interface Box {
 }
 
 export interface Frame {
-  readonly run: Run;
+  /** It changes if a library keeps a coroutine, and a later run resumes that. */
+  run: Run;
   readonly locals: Value[];
   /** The local variables that are shared, at their slots. */
   readonly boxes: Box[];
@@ -59,6 +60,8 @@ export interface FlatBody {
   readonly instructions: readonly Instruction[];
   /** How deep the deepest of them is. */
   readonly levels: number;
+  /** Of the whole script, for `string.dump`. */
+  readonly text: string;
 }
 
 /** What is known of a function before the script runs. */

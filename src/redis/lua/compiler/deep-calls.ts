@@ -1,18 +1,41 @@
 /**
- * Calls that are nested too deeply for the stack of the process. Their frames are kept in a list, and one loop runs the
- * instructions of all of them (`flattener.ts`).
+ * Calls that are nested too deeply for the stack of the process, and those of a coroutine. Their frames are kept in a list, and one
+ * loop runs the instructions of all of them (`flattener.ts`).
  *
  * A function of ours that calls one of the script, such as `pcall`, still takes some of the stack, and begins another such
  * loop. Lua has a low limit for these, too.
  */
-import { BREAK, CALL, type Closure, type Frame, frameOf, type Instruction, takeCall } from './code.ts';
-import { fail, NONE, NOWHERE, type Result, type Run, type Site, type Value } from '../values.ts';
+import {
+  BREAK,
+  CALL,
+  type Callee,
+  type Closure,
+  type Frame,
+  frameOf,
+  type Instruction,
+  takeCall,
+} from './code.ts';
+import {
+  fail,
+  failInside,
+  NONE,
+  NOWHERE,
+  type Result,
+  type Resumable,
+  type Run,
+  type Site,
+  type Value,
+} from '../values.ts';
 
 /** The limit of Lua 5.1 (`LUAI_MAXCALLS`). */
 const CALLS_MAX = 20_000;
 
 /** The variables and arguments of all these calls: 200 for each, and some 32 MB. */
 const VALUES_MAX = 4_000_000;
+
+/** What a call that waits takes in memory, and each of its values. */
+const CALL_BYTES = 400;
+const VALUE_BYTES = 16;
 
 /** What the loop takes of the stack. */
 const LOOP_LEVELS = 4;
@@ -24,7 +47,7 @@ interface Activation {
   readonly instructions: readonly Instruction[];
   readonly frame: Frame;
   readonly caller: Site;
-  /** `Run.levels` while it runs. */
+  /** What it takes of the stack while it runs. */
   readonly levels: number;
   /** The next instruction. */
   at: number;
@@ -33,32 +56,74 @@ interface Activation {
   weight: number;
 }
 
-export function callDeeply(run: Run, closure: Closure, args: Value[]): Result {
-  const { levels, caller, deepCalls, deepValues } = run;
-  try {
-    const result = new DeepCalls(run).call(closure, args);
-    run.levels = levels;
-    run.caller = caller;
-    return result;
-  } finally {
-    run.deepCalls = deepCalls;
-    run.deepValues = deepValues;
-  }
+export const refuseYield = (run: Run): never =>
+  failInside(run, 'attempt to yield across metamethod/C-call boundary');
+
+const REFUSAL: Instruction = { ...RETURN, run: ({ run }) => refuseYield(run) };
+
+/** The closure of `coroutine.yield`. Having one, its calls are handed over to the loop. Only that of a coroutine does not run it. */
+export const YIELD: Closure = {
+  body: {
+    run: REFUSAL.run,
+    levels: 1,
+    steps: 1,
+    varargsAt: undefined,
+    sharedSlots: [],
+    index: 0,
+    flatBodyOf: () => ({ instructions: [REFUSAL], levels: 1, text: '' }),
+  },
+  outer: [],
+};
+
+/** Undefined unless it is a function of a script. */
+export function closureOf(value: Value): Closure | undefined {
+  const called: Callee | undefined = typeof value === 'function' ? value : undefined;
+  return called?.closure === YIELD ? undefined : called?.closure;
 }
 
-class DeepCalls {
-  readonly #run: Run;
-  readonly #levels: number;
-  readonly #waiting: Activation[] = [];
+export const callDeeply = (run: Run, closure: Closure, args: Value[]): Result =>
+  new DeepCalls(closure, false).resume(run, args);
 
-  constructor(run: Run) {
-    this.#run = run;
-    this.#levels = run.levels;
+/** One call, with all those that it makes. */
+export class DeepCalls implements Resumable {
+  hasYielded = false;
+  readonly #closure: Closure;
+  readonly #isCoroutine: boolean;
+  readonly #waiting: Activation[] = [];
+  /** `Run.levels` below the loop. */
+  #levels = 0;
+  /** The values that the waiting calls hold. */
+  #weight = 0;
+  /** What the budget has been charged for calls that wait at a `yield`. */
+  #chargedBytes = 0;
+
+  constructor(closure: Closure, isCoroutine: boolean) {
+    this.#closure = closure;
+    this.#isCoroutine = isCoroutine;
   }
 
-  call(closure: Closure, args: Value[]): Result {
-    const run = this.#run;
-    let current = this.#begin(closure, args, run.site);
+  /** Begins the call with these arguments, or goes on with them as the results of its `yield`. */
+  resume(run: Run, args: Value[]): Result {
+    const { levels, caller, deepCalls, deepValues } = run;
+    const hasBegun = this.hasYielded;
+    this.hasYielded = false;
+    this.#levels = levels;
+    try {
+      const site = this.#isCoroutine ? NOWHERE : run.site;
+      const current = hasBegun ? this.#wake(run, args) : this.#begin(run, this.#closure, args, site);
+      const result = current === undefined ? args : this.#loop(run, current);
+      run.levels = levels;
+      run.caller = caller;
+      return result;
+    } finally {
+      run.deepCalls = deepCalls;
+      run.deepValues = deepValues;
+      this.#forgetIfOver();
+    }
+  }
+
+  #loop(run: Run, begun: Activation): Result {
+    let current = begun;
     for (;;) {
       const { run: step, steps, slot, target } = current.instructions[current.at] ?? RETURN;
       current.at += 1;
@@ -66,52 +131,83 @@ class DeepCalls {
       const end = step(current.frame);
       if (end === undefined) continue;
       if (end === BREAK) current.at = target?.at ?? Infinity;
-      else if (end === CALL) current = this.#onCall(current, slot);
-      else if (slot !== undefined) current.frame.saved[slot] = end;
+      else if (end === CALL) {
+        const called = this.#onCall(run, current, slot);
+        if (called === undefined) return this.#yield(run, run.given);
+        current = called;
+      } else if (slot !== undefined) current.frame.saved[slot] = end;
       else {
-        const waiting = this.#waiting.pop();
+        const waiting = this.#returnTo(run, end);
         if (waiting === undefined) return end;
-        current = this.#resume(waiting, end);
+        current = waiting;
       }
     }
   }
 
-  /** Without a place for the result it is a tail call, which takes the place of its caller. */
-  #onCall(current: Activation, slot: number | undefined): Activation {
-    if (slot !== undefined) this.#suspend(current, slot);
-    return this.#begin(...takeCall(this.#run), slot === undefined ? NOWHERE : this.#run.site);
+  /** Without a place for the result it is a tail call, which takes the place of its caller. Undefined: it yields. */
+  #onCall(run: Run, current: Activation, slot: number | undefined): Activation | undefined {
+    if (slot !== undefined) this.#suspend(run, current, slot);
+    const [closure, args] = takeCall(run);
+    if (closure === YIELD && this.#isCoroutine) return undefined;
+    return this.#begin(run, closure, args, slot === undefined ? NOWHERE : run.site);
   }
 
-  #begin(closure: Closure, args: Value[], caller: Site): Activation {
-    const run = this.#run;
+  #begin(run: Run, closure: Closure, args: Value[], caller: Site): Activation {
     const { body } = closure;
     run.levels = this.#levels;
     const { instructions, levels } = body.flatBodyOf(run, body.index);
     run.descend(LOOP_LEVELS + levels);
     run.caller = caller;
     const frame = frameOf(run, closure, args, []);
-    return { instructions, frame, caller, levels: run.levels, at: 0, slot: 0, weight: 0 };
+    return { instructions, frame, caller, levels: LOOP_LEVELS + levels, at: 0, slot: 0, weight: 0 };
   }
 
-  #suspend(activation: Activation, slot: number): void {
-    const run = this.#run;
+  #suspend(run: Run, activation: Activation, slot: number): void {
     activation.slot = slot;
     activation.weight = weightOf(activation.frame);
     run.budget.read(activation.weight);
     run.deepCalls += 1;
     run.deepValues += activation.weight;
     if (run.deepCalls > CALLS_MAX || run.deepValues > VALUES_MAX) fail(run, 'stack overflow');
+    this.#weight += activation.weight;
     this.#waiting.push(activation);
   }
 
-  #resume(activation: Activation, result: Result): Activation {
-    const run = this.#run;
+  /** Gives the result to the call that waits for it. Undefined if there is none. */
+  #returnTo(run: Run, result: Result): Activation | undefined {
+    const activation = this.#waiting.pop();
+    if (activation === undefined) return undefined;
+    this.#weight -= activation.weight;
     run.deepCalls -= 1;
     run.deepValues -= activation.weight;
-    run.levels = activation.levels;
+    // A coroutine may be resumed deeper in the stack than it has begun, and by a later run.
+    run.levels = this.#levels;
+    run.descend(activation.levels);
     run.caller = activation.caller;
+    activation.frame.run = run;
     activation.frame.saved[activation.slot] = result;
     return activation;
+  }
+
+  /** Until it is resumed, its calls do not count for the limits of the run, but take memory from the budget. */
+  #yield(run: Run, values: Result): Result {
+    const bytes = CALL_BYTES * this.#waiting.length + VALUE_BYTES * this.#weight;
+    if (bytes > this.#chargedBytes) run.budget.take(bytes - this.#chargedBytes);
+    this.#chargedBytes = Math.max(bytes, this.#chargedBytes);
+    this.hasYielded = true;
+    return values;
+  }
+
+  /** Undefined if the `yield` was a tail call of the first function. */
+  #wake(run: Run, results: Result): Activation | undefined {
+    run.deepCalls += this.#waiting.length;
+    run.deepValues += this.#weight;
+    return this.#returnTo(run, results);
+  }
+
+  /** A script may keep a coroutine that has failed, and the budget has not been charged for its calls. */
+  #forgetIfOver(): void {
+    if (!this.hasYielded) this.#waiting.length = 0;
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * The syntax tree of a function to a list of instructions, for calls that are nested deeply (`deep-calls.ts`). Each call is an
+ * The syntax tree of a function to a list of instructions, for deep calls and coroutines (`deep-calls.ts`). Each call is an
  * instruction of its own, so nothing of its caller is on the stack while it runs:
  *
  *     return t[1] + f(n - 1)     ─►     saved[0] = t[1]  ·  saved[1] = f(n - 1)  ·  return saved[0] + saved[1]
@@ -27,7 +27,7 @@ import {
   type TableNode,
 } from '../syntax/tree.ts';
 
-export const flatten = ({ body }: FunctionNode, compiler: Compiler): FlatBody =>
+export const flatten = ({ body }: FunctionNode, compiler: Compiler): Omit<FlatBody, 'text'> =>
   new Flattener(compiler).function(body);
 
 class Flattener {
@@ -45,7 +45,7 @@ class Flattener {
     this.#expressions = compiler.expressions;
   }
 
-  function(body: readonly Statement[]): FlatBody {
+  function(body: readonly Statement[]): Omit<FlatBody, 'text'> {
     this.#block(body, undefined);
     return { instructions: this.#instructions, levels: this.#expressions.deepest };
   }

@@ -1,5 +1,5 @@
 /**
- * A text to code. Few scripts nest their calls so deeply that they need instructions (`flattener.ts`), and the syntax tree
+ * A text to code. Few scripts have coroutines or such deep calls that they need instructions (`flattener.ts`), and the syntax tree
  * would take much memory. So the text is kept, and read again for them.
  */
 import { invariant } from '../../../common/invariant.ts';
@@ -22,7 +22,7 @@ export function programOf(text: string, chunk: Chunk, globals: Globals): Program
     functions ??= parse(text, chunk.name).functions;
     const node = functions[index];
     invariant(node !== undefined, 'a text has the same functions each time');
-    const body = flatten(node, new Compiler(chunk, globals, flatBodyOf));
+    const body = { text, ...flatten(node, new Compiler(chunk, globals, flatBodyOf)) };
     known.set(index, body);
     return body;
   };

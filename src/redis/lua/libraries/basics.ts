@@ -60,7 +60,7 @@ const nextItem: LuaFunction = (_run, table, at) => {
 const CATCH_STEPS = 200;
 
 /** Runs something whose errors the script catches. That the budget is used up is no such error. */
-function guarded(run: Run, action: () => Result, onError: (value: Value) => readonly Value[]): Result {
+export function guarded(run: Run, action: () => Result, onError: (value: Value) => readonly Value[]): Result {
   const { levels, caller, site } = run;
   try {
     return [true, ...listOf(action())];

@@ -1,5 +1,6 @@
 /** The library `string`. */
-import { numberAt, RESULTS_MAX, textAt, wholeAt, wholeOr, wrong } from './arguments.ts';
+import { functionAt, numberAt, RESULTS_MAX, textAt, wholeAt, wholeOr, wrong } from './arguments.ts';
+import { closureOf } from '../compiler/deep-calls.ts';
 import { format } from './format.ts';
 import { index, invoke, isTrue, textOf } from '../operators.ts';
 import { type Match, Matcher } from './patterns.ts';
@@ -196,7 +197,17 @@ const sub: LuaFunction = (run, ...args) => {
   return start > end ? '' : text.slice(start - 1, end);
 };
 
-const dump: LuaFunction = (run) => fail(run, 'unable to dump given function');
+/** How compiled Lua 5.1 begins on a little-endian machine of 64 bits. */
+const DUMP_HEADER = '\x1bLuaQ\x00\x01\x04\x08\x04\x08\x00';
+
+/** There is no bytecode here, so the function is told by its number in the text of its script. As in Valkey, no dump can be loaded. */
+const dump: LuaFunction = (run, ...args) => {
+  const closure = closureOf(functionAt(run, args, 1)) ?? fail(run, 'unable to dump given function');
+  const { index: number, flatBodyOf } = closure.body;
+  const { text } = flatBodyOf(run, number);
+  run.budget.takeString(text.length);
+  return `${DUMP_HEADER}${number} ${text}`;
+};
 
 const reversed = (text: string): string => Buffer.from(text, 'latin1').reverse().toString('latin1');
 

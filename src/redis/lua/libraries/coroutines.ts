@@ -1,0 +1,88 @@
+/**
+ * The library `coroutine`. A coroutine runs as instructions, whose frames are not on the stack (`compiler/deep-calls.ts`). So it
+ * can stop at a call of `yield`, and scripts without coroutines pay nothing for that.
+ *
+ * As in Lua 5.1, it cannot yield inside `pcall`, a metamethod or an iterator. It spends the budget of the run that resumes it.
+ */
+import { wrong } from './arguments.ts';
+import { guarded } from './basics.ts';
+import type { Callee } from '../compiler/code.ts';
+import { closureOf, DeepCalls, refuseYield, YIELD } from '../compiler/deep-calls.ts';
+import { textOf } from '../operators.ts';
+import {
+  Coroutine,
+  listOf,
+  LuaError,
+  type LuaFunction,
+  placed,
+  type Run,
+  tableOf,
+  type Value,
+} from '../values.ts';
+
+/** What one takes in memory before it has run. */
+const COROUTINE_BYTES = 400;
+
+/** What resuming takes of the stack. */
+const RESUME_LEVELS = 12;
+const RESUME_STEPS = 4;
+
+function created(run: Run, args: readonly Value[]): Coroutine {
+  const closure = closureOf(args[0]) ?? wrong(run, 1, 'Lua function expected');
+  run.budget.take(COROUTINE_BYTES);
+  return new Coroutine(new DeepCalls(closure, true));
+}
+
+const coroutineIn = (run: Run, [value]: readonly Value[]): Coroutine =>
+  value instanceof Coroutine ? value : wrong(run, 1, 'coroutine expected');
+
+/** `true` and what it yields or returns, or `false` and its error. */
+function resumed(run: Run, coroutine: Coroutine, args: Value[]): readonly Value[] {
+  if (coroutine.status !== 'suspended') return [false, `cannot resume ${coroutine.status} coroutine`];
+  const { coroutine: resumer, site } = run;
+  run.budget.spend(RESUME_STEPS);
+  run.descend(RESUME_LEVELS);
+  if (resumer !== undefined) resumer.status = 'normal';
+  coroutine.status = 'running';
+  run.coroutine = coroutine;
+  try {
+    const outcome = guarded(
+      run,
+      () => coroutine.calls.resume(run, args),
+      (error) => [error],
+    );
+    run.site = site;
+    return listOf(outcome);
+  } finally {
+    // Also when the budget ends the run: a library may keep the coroutine for later ones.
+    coroutine.status = coroutine.calls.hasYielded ? 'suspended' : 'dead';
+    if (resumer !== undefined) resumer.status = 'running';
+    run.coroutine = resumer;
+    run.levels -= RESUME_LEVELS;
+  }
+}
+
+const wrap: LuaFunction = (creator, ...given) => {
+  const coroutine = created(creator, given);
+  return (run, ...args) => {
+    const [isOk, ...values] = resumed(run, coroutine, [...args]);
+    if (isOk === true) return values;
+    const text = textOf(values[0]);
+    if (text === undefined) throw new LuaError(values[0]);
+    run.budget.takeString(text.length);
+    throw new LuaError(placed(run.site, text));
+  };
+};
+
+/** A call that can yield never gets here, since the loop of the coroutine takes it. */
+const yielding: Callee = (run) => refuseYield(run);
+yielding.closure = YIELD;
+
+export const coroutines = tableOf({
+  create: (run, ...args) => created(run, args),
+  resume: (run, ...args) => resumed(run, coroutineIn(run, args), args.slice(1)),
+  running: (run) => run.coroutine,
+  status: (run, ...args) => coroutineIn(run, args).status,
+  wrap,
+  yield: yielding,
+});
