@@ -10,7 +10,7 @@
 import { TextSet } from '../../common/util/text-set.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import type { Clock } from '../../common/runner.ts';
-import { matchesExactly } from '../commands/glob.ts';
+import { matcherOf } from '../commands/glob.ts';
 import type { CommandSpec } from '../commands/registry.ts';
 import { isWord } from '../commands/parse/word.ts';
 import type { BookText, ScriptBook } from '../scripting/script-book.ts';
@@ -180,7 +180,7 @@ export class PubSub {
   /** The names that have a subscriber and match this pattern. */
   namesOf(kind: Listening, pattern = '*'): readonly string[] {
     const names = new TextSet(this.mesh.tables.flatMap((table) => [...table.of(kind).keys()]));
-    return [...names].filter((name) => matchesExactly(pattern, name));
+    return [...names].filter(matcherOf(pattern));
   }
 
   #allShared(): readonly Item[] {
