@@ -8,7 +8,7 @@
  * come back.
  */
 import type { SlaveId } from '../common/ids.ts';
-import type { AdoptedConfiguration } from '../common/message/control.ts';
+import type { AdoptedConfiguration, HeldPartition } from '../common/message/control.ts';
 import type { View } from '../common/view.ts';
 import { onConfiguration } from './configurations.ts';
 import { isPartition, type State } from './state.ts';
@@ -20,9 +20,20 @@ export function spreadElected(state: State): void {
   if (items.length === 0) return;
   host.out.elected = [];
   see(state, items);
-  const held = items.map((item) => ({ ...item, committed: state.replicas[item.partition]?.log.end.seq }));
+  const held = items.map((item) => withLog(state, item));
   if (isRegistered) host.out.tell({ kind: 'elected', items: held });
   for (const slave of links.keys()) host.out.send(slave, { kind: 'elected', items });
+}
+
+/** Adds what the coordination server needs to recognize another history (N6). */
+function withLog({ replicas }: State, item: AdoptedConfiguration): HeldPartition {
+  const replica = replicas[item.partition];
+  const elected = replica?.role.kind === 'owner' ? replica.role.elected : undefined;
+  return {
+    ...item,
+    committed: replica?.log.end.seq,
+    ...(elected?.epoch === item.configuration.epoch && { opening: elected.opening }),
+  };
 }
 
 /** Another slave says that it was elected. */

@@ -51,6 +51,8 @@ import type {
   VoterClaim,
   LogEnd,
   Newcomer,
+  Opening,
+  StampedEntry,
   PartitionDigests,
   Program,
   TableDigest,
@@ -116,8 +118,14 @@ const configuration = such(
   isSound,
 );
 const adopted = record<AdoptedConfiguration>({ partition, configuration });
-const held = record<HeldPartition>({ partition, configuration, committed: optional(seq) });
 const logEnd = record<LogEnd>({ epoch, seq });
+const held = record<HeldPartition>({
+  partition,
+  configuration,
+  committed: optional(seq),
+  last: optional(record<StampedEntry>({ epoch, seq, stamp: ms })),
+  opening: optional(record<Opening>({ before: logEnd, stamp: ms })),
+});
 
 const slaveRecord = record<SlaveRecord>({
   id: slave,

@@ -115,6 +115,22 @@ export interface AdoptedConfiguration {
 export interface HeldPartition extends AdoptedConfiguration {
   /** Up to where it knows the log to be committed; after an election, where that ends (N6). Left out by earlier versions. */
   readonly committed?: number | undefined;
+  /** In a registration: the last entry that it knows to be committed. Left out by earlier versions. */
+  readonly last?: StampedEntry | undefined;
+  /** After an election: how the owner began its epoch. Left out by earlier versions. */
+  readonly opening?: Opening | undefined;
+}
+
+export interface StampedEntry extends LogEnd {
+  /** No entry up to this one has a later stamp. */
+  readonly stamp: number;
+}
+
+export interface Opening {
+  /** Where the log ended before the first entry of the epoch. */
+  readonly before: LogEnd;
+  /** The stamp of that first entry. */
+  readonly stamp: number;
 }
 
 export interface FenceAnswer {

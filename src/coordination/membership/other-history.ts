@@ -6,7 +6,8 @@ import { named, phrase } from '../../common/text/phrase.ts';
 import type { Member } from '../../common/view.ts';
 import { declareDead } from '../health/failure-detection.ts';
 import { namedIn } from '../reconfiguration/holders.ts';
-import { contradictsElections, isOfOtherHistory } from '../reconfiguration/removals.ts';
+import { contradictsElections } from '../reconfiguration/past-elections.ts';
+import { isOfOtherHistory } from '../reconfiguration/removals.ts';
 import { slaveChange } from '../journal.ts';
 import { configurationAt, noteSeldom, sendTo, setRecord, type State, traitsOf } from '../state.ts';
 
@@ -62,14 +63,20 @@ export function dropClaim(state: State, slave: SlaveId, partition: Partition): v
   if (session !== undefined) session.claims = session.claims.filter((claim) => claim.partition !== partition);
 }
 
+/** A member takes no part in an election whose epoch is below its own. */
+const isAhead = (state: State, { partition, configuration }: HeldPartition): boolean =>
+  traitsOf(state).isSelfGoverned && configuration.epoch > (state.concluding.get(partition)?.epoch ?? 0);
+
 /**
- * For those that were registered when a fence or an election left them behind. They hear this before they hear its result. A claim
- * is judged once: from then on the slave has taken part in this history.
+ * For those that were registered when a fence or an election left them behind. They hear this before they hear its result. Then
+ * the claim is dropped, since the slave takes part in this history from now on.
  */
 export function expelOtherHistories(state: State, partitions: ReadonlySet<Partition>): void {
   for (const session of [...state.sessions.values()]) {
     const judged = session.claims.filter(({ partition }) => partitions.has(partition));
-    session.claims = session.claims.filter(({ partition }) => !partitions.has(partition));
+    session.claims = session.claims.filter(
+      (claim) => !partitions.has(claim.partition) || isAhead(state, claim),
+    );
     if (contradicting(state, session.store, judged).length === 0) continue;
     sendTo(state, session.slave, { kind: 'refused', ...OTHER_HISTORY_REFUSAL });
     onOtherHistory(state, session.slave);

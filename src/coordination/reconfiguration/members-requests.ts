@@ -15,7 +15,7 @@ import { configurationAt, isAlive, sendTo, type State } from '../state.ts';
 import { mostReplicas, reserve, urgentFirst } from './copying-limits.ts';
 import { batchSizeOf, isAnyLeaving, ONE_IN } from './leadership-transfers.ts';
 import type { Step } from './situation.ts';
-import { withElection } from './removals.ts';
+import { withElection } from './past-elections.ts';
 import { expelOtherHistories } from '../membership/other-history.ts';
 import { conclude } from './results.ts';
 import { severityIn } from '../health/severity.ts';
@@ -100,6 +100,7 @@ function limitsOf(state: State): (step: MembersRequestStep) => boolean {
 export function onElected(state: State, items: readonly HeldPartition[]): void {
   const results = new Map<Partition, Configuration>();
   const later: HeldPartition[] = [];
+  const starts = new Map(Array.from(state.sessions.values(), ({ store, nonce }) => [store, nonce]));
   for (const item of items) {
     const { partition, configuration } = item;
     const known = configurationAt(state, partition);
@@ -109,8 +110,8 @@ export function onElected(state: State, items: readonly HeldPartition[]): void {
     if (state.concluding.has(partition)) later.push(item);
     else if (configuration.epoch > known.epoch) {
       results.set(partition, configuration);
-      const removals = withElection(state.removals.get(partition), item);
-      if (removals !== undefined) state.removals.set(partition, removals);
+      const past = withElection(state.removals.get(partition) ?? {}, item, (store) => starts.get(store));
+      state.removals.set(partition, { since: configuration.epoch, list: [], ...past });
     }
     state.lastNumber = epoch(Math.max(state.lastNumber, configuration.epoch));
     state.serving.set(partition, configuration.epoch);

@@ -7,12 +7,13 @@
  * Every committed entry is in the log of every member. So a member that a fence removes has applied nothing beyond the best log of
  * those that stay, and has adopted no configuration that they do not know, except one with an added member.
  *
- * Members that elect their owner stay members while they are away. There an election takes the place of the fence: the new owner's
- * log has everything that was committed under earlier epochs.
+ * Members that elect their owner stay members while they are away. There an election takes the place of the fence
+ * (`past-elections.ts`).
  */
 import type { Epoch, StoreId } from '../../common/ids.ts';
 import type { HeldPartition } from '../../common/message/control.ts';
-import { type Configuration, ELECTIONS_MAX } from '../../common/view.ts';
+import type { Configuration } from '../../common/view.ts';
+import type { PastElections } from './past-elections.ts';
 
 export interface Removal {
   readonly store: StoreId;
@@ -25,18 +26,11 @@ export interface Removal {
   readonly endSeq?: number | undefined;
 }
 
-export interface Removals {
+export interface Removals extends PastElections {
   /** The list has all that were members of this epoch or a later one, and are none now. Earlier versions keep no list. */
   readonly since: Epoch;
   /** Oldest first. */
   readonly list: readonly Removal[];
-  /** The latest ones, oldest first. */
-  readonly elections?: readonly Election[] | undefined;
-}
-
-interface Election extends Pick<Configuration, 'epoch' | 'ownerNonce'> {
-  /** Where the owner's log ended when it opened. */
-  readonly endSeq: number;
 }
 
 const REMOVALS_MAX = 16;
@@ -70,31 +64,4 @@ export function isOfOtherHistory(
   if (removal === undefined) return theirs.epoch >= removals.since;
   const isGrown = theirs.epoch < removal.epoch && theirs.members.length > removal.size;
   return (theirs.epoch > removal.known && !isGrown) || committed > (removal.endSeq ?? Infinity);
-}
-
-export function withElection(
-  before: Removals | undefined,
-  { configuration, committed }: HeldPartition,
-): Removals | undefined {
-  if (committed === undefined) return before;
-  const { epoch, ownerNonce } = configuration;
-  const elections = [...(before?.elections ?? []), { epoch, ownerNonce, endSeq: committed }];
-  return { since: epoch, list: [], elections: elections.slice(-REMOVALS_MAX) };
-}
-
-/** A forfeit may drop committed entries. It begins a new range of epochs, and nothing is compared across those. */
-const lifeOf = ({ epoch }: Pick<Configuration, 'epoch'>): number => Math.floor(epoch / ELECTIONS_MAX);
-
-/** For members that elect their owner. */
-export function contradictsElections(
-  { configuration: theirs, committed = 0 }: HeldPartition,
-  removals: Removals | undefined,
-): boolean {
-  return (removals?.elections ?? []).some(
-    (ours) =>
-      lifeOf(ours) === lifeOf(theirs) &&
-      (ours.epoch === theirs.epoch
-        ? ours.ownerNonce !== theirs.ownerNonce
-        : ours.epoch > theirs.epoch && committed > ours.endSeq),
-  );
 }

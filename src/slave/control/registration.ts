@@ -1,5 +1,5 @@
 /** A slave's place in its cluster, derived from its state: what it registers with, and whether it is alone. */
-import type { Registration } from '../../common/message/control.ts';
+import type { HeldPartition, Registration } from '../../common/message/control.ts';
 import type { Instant } from '../../common/time.ts';
 import { damageReportOf } from '../damage-reports.ts';
 import { isSalvaged } from '../replication/table-damage.ts';
@@ -24,12 +24,21 @@ export function registrationOf(state: State, particulars: Particulars): Registra
     store,
     isLeaving: state.isLeaving,
     ...hardStates,
-    ...(former.length > 0 && { former }),
+    adopted: hardStates.adopted.map((held) => withLast(state, held)),
+    ...(former.length > 0 && { former: former.map((held) => withLast(state, held)) }),
     registeredForMs: Math.floor(state.host.now - (state.firstRegisteredAt ?? state.host.now)),
     ...(damaged && { damaged }),
     ...(isSalvaged(state.host) && { isSalvaged: true }),
     ...(state.view?.slaves.get(slave)?.sick === 'network' && { isLosingPackets: true }),
   };
+}
+
+/** Adds its last committed entry, which is held against the elections that it has missed (N6). */
+function withLast({ replicas }: State, held: HeldPartition): HeldPartition {
+  const table = replicas[held.partition]?.table;
+  if (table === undefined || table.stamp === 0) return held;
+  const { applied, stamp } = table;
+  return { ...held, last: { epoch: applied.epoch, seq: applied.seq, stamp } };
 }
 
 /**

@@ -12,6 +12,7 @@ import type { Throttle } from '../migration/throttle.ts';
 import type { ColdRanges } from '../tables/cold-ranges.ts';
 import type { Epoch, SlaveId } from '../../common/ids.ts';
 import { unreachable } from '../../common/invariant.ts';
+import type { Opening } from '../../common/message/control.ts';
 import { type Instant, NEVER } from '../../common/time.ts';
 import type { Member } from '../../common/view.ts';
 import type { KeyUses } from '../eviction/key-uses.ts';
@@ -78,6 +79,8 @@ export interface Owner {
   quiesce: { readonly number: Epoch; readonly until: Instant } | undefined;
   /** The member to which it hands the partition over as soon as nothing is under way (`raft/members.ts`). */
   heir: { readonly slave: SlaveId; readonly until: Instant } | undefined;
+  /** How it began the epoch for which it was last elected (N6). */
+  elected?: { readonly epoch: Epoch; readonly opening: Opening };
   /** Requests wait until less of the log is on its way to the followers. */
   isCongested: boolean;
   /** What gateways' writes were answered since it opened and before, including what is not committed yet (E2). */

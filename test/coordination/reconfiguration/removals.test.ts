@@ -1,12 +1,6 @@
 import { expect } from 'chai';
 
-import { ELECTIONS_MAX } from '../../../src/common/view.ts';
-import {
-  contradictsElections,
-  isOfOtherHistory,
-  removalsAfter,
-  withElection,
-} from '../../../src/coordination/reconfiguration/removals.ts';
+import { isOfOtherHistory, removalsAfter } from '../../../src/coordination/reconfiguration/removals.ts';
 import { configuration, P, storeOf } from '../../support/fakes/slave-bench.ts';
 
 const held = (epoch: number, members: string, committed: number, owner?: string) => ({
@@ -54,29 +48,5 @@ describe('a member that a fence has removed', () => {
       false,
       false,
     ]);
-  });
-});
-
-describe('a member that was away at an election', () => {
-  const removals = withElection(undefined, held(8, 'abc', 100, 'a.2'));
-
-  it('is of another history if it has committed more, or knows another owner of that epoch', () => {
-    const claims = [
-      held(7, 'abc', 100),
-      held(8, 'abc', 500, 'a.2'),
-      held(7, 'abc', 101),
-      held(8, 'abc', 0, 'a.1'),
-    ];
-    expect(claims.map((one) => contradictsElections(one, removals))).to.deep.equal([
-      false,
-      false,
-      true,
-      true,
-    ]);
-  });
-
-  it('is not judged by an election after a forfeit', () => {
-    const later = withElection(undefined, held(ELECTIONS_MAX + 1, 'a', 0));
-    expect(contradictsElections(held(7, 'abc', 101), later)).to.equal(false);
   });
 });

@@ -25,9 +25,13 @@ import { noteArrived, stream } from './streaming.ts';
 
 /** Logs the entry with which this owner's epoch begins. */
 function onElected(replica: Replica, host: Host): void {
-  const { partition, log, configuration } = replica;
+  const { partition, log, configuration, role } = replica;
   const { epoch: previousEpoch, seq: last } = log.end;
   const stamp = stampNow(replica, host);
+  if (role.kind === 'owner' && previousEpoch < configuration.epoch) {
+    const before = { epoch: previousEpoch, seq: last };
+    role.elected = { epoch: configuration.epoch, opening: { before, stamp } };
+  }
   const proposal = {
     partition,
     epoch: configuration.epoch,
