@@ -27,3 +27,16 @@ describe('a role of AWS', () => {
     expect(results['none'].error).to.include('no credentials for S3: give this machine, task or pod a role');
   });
 });
+
+describe('a credential_process that hangs', () => {
+  it('is ended by a signal or in time, and the next try asks anew', async function () {
+    if (noRoomReason() !== undefined) this.skip();
+    const program = [process.execPath, '--import', 'tsx', 'test/support/archive/hanging-credentials.ts'];
+    const [command, ...words] = withoutRoute(program);
+    expect(JSON.parse(await toolOutput(command, words))).to.deep.equal({
+      stopped: 'no credentials for S3: interrupted',
+      late: 'no credentials for S3: their source has not answered within 3 s',
+      next: 'id',
+    });
+  });
+});

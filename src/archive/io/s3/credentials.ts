@@ -9,6 +9,7 @@ import type { defaultProvider } from '@aws-sdk/credential-provider-node';
 import { oneLine } from '../../../common/io/log.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import { ArchiveError } from '../../error.ts';
+import { bounded } from './bounded.ts';
 import type { Http } from './http.ts';
 import { type Env, profileOf, variableIn } from './profile.ts';
 
@@ -24,6 +25,9 @@ interface CredentialsDeps {
   readonly region: string;
   /** For STS and SSO. The endpoints of containers and instances are local, and the chain calls them directly. */
   readonly http: Http;
+  readonly signal: AbortSignal;
+  /** Left out: `FETCH_MS_MAX`. */
+  readonly fetchMsMax?: number;
   complain(line: string): void;
 }
 
@@ -40,6 +44,9 @@ interface SdkRequest {
 }
 
 const SILENCE_MS = 20_000;
+
+/** A `credential_process` may ask a person, and AWS' chain tries a silent server three times. */
+const FETCH_MS_MAX = 90_000;
 
 const NONE_FOUND = 'Could not load credentials from any providers';
 const ADVICE =
@@ -64,12 +71,13 @@ export class Credentials {
   }
 
   async #fromChain(): Promise<Keys> {
+    const { signal, fetchMsMax: ms = FETCH_MS_MAX } = this.#deps;
+    const chain = (this.#chain ??= this.#newChain());
     try {
-      const chain = await (this.#chain ??= this.#newChain());
-      const { accessKeyId, secretAccessKey, sessionToken } = await chain();
+      const { accessKeyId, secretAccessKey, sessionToken } = await bounded({ ms, signal }, await chain);
       return { accessKeyId, secretAccessKey, ...(sessionToken !== undefined && { sessionToken }) };
     } catch (error) {
-      this.forget();
+      if (this.#chain === chain) this.forget();
       const why = oneLine(messageOf(error));
       throw new ArchiveError(`no credentials for S3: ${why.includes(NONE_FOUND) ? ADVICE : why}`);
     }
