@@ -42,6 +42,8 @@ interface Entry {
   answer: readonly string[];
   /** Where its server was last reached. */
   good: string | undefined;
+  /** Where somebody has accepted a connection without showing that it is this server. The latest comes last. */
+  refused: readonly string[];
   wrongUntil: number;
   /** When DNS has last given an answer, or a connection was last open. */
   confirmedAt: number;
@@ -124,18 +126,50 @@ export class NameCache {
     if (entry.good === undefined) this.noteReached(name, address);
   }
 
-  /** A server of this cluster has answered for that name at this address. */
+  /** The server that has this name has shown who it is at this address. */
   noteReached(name: string, address: string): void {
     const entry = this.#entries.get(name);
     if (entry === undefined) return;
+    entry.refused = entry.refused.filter((one) => one !== address);
     entry.wrongUntil = entry.answer.includes(address) ? -Infinity : this.#deps.now() + WRONG_MS;
     if (entry.good === address) return;
     entry.good = address;
     this.#deps.onChange();
   }
 
+  /**
+   * A server of this cluster has answered at this address, without saying which one it is. It is taken for the one with this name,
+   * unless another one was last reached there. Returns whether it is.
+   */
+  noteAnswered(name: string, address: string): boolean {
+    const isOurs = this.#entries.get(name)?.good === address;
+    if (!isOurs && [...this.#entries.values()].some(({ good }) => good === address)) return false;
+    this.noteReached(name, address);
+    return true;
+  }
+
+  /** Whoever has accepted a connection at this address has not shown that it has this name. The others are tried first from now on. */
+  noteRefused(name: string, address: string): void {
+    const entry = this.#entries.get(name);
+    if (entry === undefined) return;
+    const others = entry.refused.filter((one) => one !== address && this.keptOf(name).includes(one));
+    entry.refused = [...others, address];
+  }
+
+  /** Whether the name has another address, and neither that one nor this has been refused. */
+  hasUntried(name: string, address: string): boolean {
+    const refused = this.#entries.get(name)?.refused ?? [];
+    const untried = this.addressesOf(name).filter((one) => !refused.includes(one));
+    return untried.length > 1 && untried.includes(address);
+  }
+
   /** Without a lookup. */
   addressesOf(name: string): readonly string[] {
+    const refused = this.#entries.get(name)?.refused ?? [];
+    return this.#likeliestFirst(name).toSorted((a, b) => refused.indexOf(a) - refused.indexOf(b));
+  }
+
+  #likeliestFirst(name: string): readonly string[] {
     const { answer = [], good } = this.#entries.get(name) ?? {};
     if (good === undefined) return answer;
     const others = answer.filter((address) => address !== good);
@@ -184,7 +218,7 @@ export class NameCache {
     const entries = this.#entries;
     const never = { wrongUntil: -Infinity, confirmedAt: -Infinity };
     const unknown = { good: undefined, trouble: undefined, error: undefined, running: undefined };
-    const entry = entries.get(name) ?? { answer: [], ...never, ...unknown };
+    const entry = entries.get(name) ?? { answer: [], refused: [], ...never, ...unknown };
     entries.delete(name);
     entries.set(name, entry);
     const [oldest] = entries.keys();

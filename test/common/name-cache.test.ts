@@ -115,6 +115,24 @@ describe('the addresses of names', () => {
     expect(cache.addressesOf('a')).to.deep.equal(['2']);
   });
 
+  it('are tried in turn while greetings are refused, as when DNS rotates the names of three servers', () => {
+    const { cache, answer } = cacheOf(true);
+    for (const [name, address] of ['b2', 'c3']) {
+      answer([address], name);
+      cache.noteReached(name, address);
+    }
+    for (const [name, address] of ['a2', 'b3', 'c1']) answer([address], name);
+    const tried = [1, 2, 3, 4].map(() => {
+      const [first] = cache.addressesOf('b');
+      cache.noteRefused('b', first);
+      return first;
+    });
+    expect(tried).to.deep.equal(['3', '2', '3', '2']);
+    expect([cache.noteAnswered('b', '3'), cache.keptOf('b')]).to.deep.equal([false, ['2', '3']]);
+    cache.noteReached('b', '2');
+    expect([cache.addressesOf('b'), cache.troubleOf('b')]).to.deep.equal([['2', '3'], 'wrong']);
+  });
+
   it('outlast a denial or a move only at servers, and a failure of DNS everywhere', () => {
     const after = (holdsOn: boolean, found: Found): readonly string[] => {
       const { cache, answer } = cacheOf(holdsOn);

@@ -8,7 +8,7 @@
  * Those in `--coordination` are dialled for ever. Others are met when they connect to us, or when somebody tells of them, and
  * forgotten when they are gone.
  */
-import { isName } from '../../common/io/names.ts';
+import { isName, names } from '../../common/io/names.ts';
 import { type Address, formatAddress } from '../../common/address.ts';
 import { now } from '../../common/io/clock.ts';
 import { type ClusterSecret, HANDSHAKE_MS_MAX } from '../../common/io/cluster-secret.ts';
@@ -62,6 +62,8 @@ interface Other {
   readonly redial: Redial;
   link?: Link | undefined;
   store?: StoreId | undefined;
+  /** The directory that is believed to have this name. For a while the name may lead to another one. */
+  expected?: StoreId;
   /** When it last said anything. */
   heardAt: Instant;
 }
@@ -243,9 +245,26 @@ export class OtherServers {
       return;
     }
     if (message.kind === 'refused') return this.#onRefused(name, message);
-    if (message.kind === 'attended') this.#onWelcome(other, message);
+    if (message.kind === 'attended') {
+      if (this.#isMisled(link, other, message.store)) return link.destroy('its name leads to another server');
+      this.#onWelcome(other, message);
+    }
     if (other.link === link)
       this.#options.events.told(name, message, link.remoteAddress ?? other.address.host);
+  }
+
+  /**
+   * Notes who has answered for a name (I18). Returns whether that is the server of another name, and a further address is worth a
+   * try. If none is, the answer is taken, since two servers may have changed their names for good.
+   */
+  #isMisled(link: Link, other: Other, store: StoreId): boolean {
+    if (store === this.#options.own) return false;
+    const isOfOther = [...this.#others.values()].some((one) => !one.isMet && one.expected === store);
+    if (store === other.expected) link.noteProven();
+    else if (isOfOther)
+      return other.store !== store && names.hasUntried(other.address.host, link.remoteAddress ?? '');
+    else if (link.notePlausible()) other.expected = store;
+    return false;
   }
 
   /** It keeps refusing, but the log says it once. */

@@ -42,6 +42,11 @@ export class BusyConnection {
       .on('connect', () => this.#onConnected());
   }
 
+  /** Undefined if nobody has accepted the connection. */
+  get remoteAddress(): string | undefined {
+    return this.#dialled.remoteAddress;
+  }
+
   /** Only after `opened`. The bytes leave at the end of a turn of the sockets, and otherwise at once. */
   send(bytes: Buffer): void {
     this.#output.send(bytes);

@@ -62,6 +62,13 @@ const SKIPPED_MS = 3_000;
 const isSame = (a: Address | undefined, b: Address | undefined): boolean =>
   a?.host === b?.host && a?.port === b?.port;
 
+/** A server that sends the slave on to the one that was dialled is another one, to which that name has led (I18). */
+function noteAnswer(link: Link, server: Address, message: ToSlave): void {
+  const leader = message.kind === 'refused' ? parseAddress(message.leader ?? '') : undefined;
+  if (message.kind === 'registered' || (leader !== undefined && !isSame(leader, server)))
+    link.notePlausible();
+}
+
 export interface ControlOptions {
   readonly servers: readonly Address[];
   /** The server in the same process. It is asked first who leads, since a sick one may keep a slave waiting. */
@@ -205,6 +212,7 @@ export class ControlLink {
         for (const frame of frames) {
           const message = this.#trial === link && !isOfKeeping(frame) ? decodeToSlave(frame) : undefined;
           if (message?.kind === 'refused') {
+            noteAnswer(link, server, message);
             this.#leader = this.#otherThanPresent(parseAddress(message.leader ?? ''));
             return link.destroy(message.why);
           }
@@ -306,6 +314,7 @@ export class ControlLink {
       return;
     }
     if (this.#server === undefined) return;
+    noteAnswer(link, this.#server, message);
     if (message.kind === 'registered') this.#onRegistered(this.#server);
     if (message.kind === 'refused') {
       this.#cancelTimeout?.();

@@ -98,6 +98,11 @@ export class ClientConnection {
     return this.#socket.writableLength + this.#output.waitingBytes;
   }
 
+  /** Undefined if nobody has accepted the connection. */
+  get remoteAddress(): string | undefined {
+    return this.#socket.remoteAddress;
+  }
+
   get receivedBytes(): number {
     return this.#socket.bytesRead;
   }
