@@ -9,6 +9,14 @@ describe('machines that are put back to a snapshot, while names are slow', () =>
       expect([7, 15].map((seed) => new RevertTrial(seed, replication).run())).to.include('refused');
     });
 
+  it('do not make it overwrite one with a later epoch, after the second history has outlasted the log', () => {
+    expect(new RevertTrial(13, 'raft').run(true)).to.equal('refused');
+  });
+
+  it('are not suspected where a machine was only away for as long', () => {
+    expect(new RevertTrial(3, 'raft').runWithoutRevert()).to.equal('joined');
+  });
+
   it('do not make it overwrite one that has stepped down, and returns before the others have missed it', () => {
     expect(new RevertTrial(8_400_010, 'two-phase').run()).to.equal('refused');
   });

@@ -28,6 +28,8 @@ const WRITE_EVERY_MS = 200;
 /** By then a follower has heard of a commit, and has logged a further write. */
 const MARKED_MS = 2 * WRITE_EVERY_MS;
 const SETTLED_MS = 20_000;
+/** So long a value soon pushes older entries out of the log in memory. */
+const LONG_VALUE_BYTES = 2_048;
 
 export type Ending = 'refused' | 'joined' | 'stalled';
 
@@ -37,6 +39,7 @@ export class RevertTrial {
   readonly #acknowledged: string[] = [];
   readonly #refused = new Set<SlaveProcess>();
   #sent = 0;
+  #valueBytes = 0;
 
   constructor(seed: number, replication: Replication) {
     const world = (this.#world = new World(seed));
@@ -48,7 +51,8 @@ export class RevertTrial {
     for (const place of MACHINES) cluster.addSlave(slaveAt(place));
   }
 
-  run(): Ending {
+  /** `isLong`: both histories have changes of the owner, and the second one outlasts the log in memory. */
+  run(isLong = false): Ending {
     const { cluster } = this;
     const world = this.#world;
     const first = world.between(0, 2);
@@ -64,6 +68,7 @@ export class RevertTrial {
     const isThirdKilled = world.chance(60);
     if (isThirdKilled) crashMachine(cluster, third);
     else putBack.push(this.#snapshot(third));
+    if (isLong) this.#restartSlaves([reverted, complete], world.between(1, 4));
     const count = this.#acknowledged.length + world.between(2, 10);
     this.#until('written after the snapshot', () => this.#acknowledged.length > count);
     // Without a later epoch, only a commit mark or a checkpoint proves that entries were committed.
@@ -76,10 +81,45 @@ export class RevertTrial {
     this.#forgetHistory();
     for (const one of putBack) one();
     for (const place of [reverted, third]) startMachine(cluster, place);
+    if (isLong) this.#outlastLog([reverted, third]);
     this.#pass(world.pick([0, 500, 1_500, 8_000]) + world.between(0, 1_000));
     startMachine(cluster, complete);
     this.#pass(SETTLED_MS);
     return this.#judge(owed, complete);
+  }
+
+  /** One machine is away for as long as a second history lasts, but nothing is put back. */
+  runWithoutRevert(): Ending {
+    const away = this.#world.between(0, 2);
+    const others = MACHINES.filter((place) => place !== away);
+    this.#write();
+    this.#until('founded', () => this.#acknowledged.length > 3 && this.cluster.health === 'healthy');
+    this.#restartSlaves(MACHINES, this.#world.between(0, 2));
+    this.#pass(this.#world.between(0, FILL_MS));
+    crashMachine(this.cluster, away);
+    this.#restartSlaves(others, this.#world.pick([1, 20]));
+    this.#outlastLog(others);
+    startMachine(this.cluster, away);
+    this.#pass(SETTLED_MS);
+    invariant(this.#refused.size === 0, 'a sound machine was refused');
+    this.#until('healthy again', () => this.cluster.health === 'healthy');
+    return 'joined';
+  }
+
+  #restartSlaves(places: readonly number[], times: number): void {
+    for (let done = 0; done < times; done += 1) {
+      const slave = this.#slaveAt(this.#world.pick(places));
+      if (slave.isUp) this.cluster.crashSlave(slave);
+      this.cluster.startSlave(slave);
+      this.#pass(3_000);
+    }
+  }
+
+  #outlastLog(places: readonly number[]): void {
+    this.#valueBytes = LONG_VALUE_BYTES;
+    this.#pass(3 * FILL_MS);
+    this.#valueBytes = 0;
+    this.#restartSlaves(places, this.#world.between(0, 4));
   }
 
   #judge(owed: readonly string[], complete: number): Ending {
@@ -151,7 +191,7 @@ export class RevertTrial {
     if (!gateway.isUp) return;
     const mark = `<write ${(this.#sent += 1)}>`;
     const connection = gateway.accept((reply) => reply instanceof Failure || this.#acknowledged.push(mark));
-    const args = ['SET', mark, mark].map((word) => Buffer.from(word));
+    const args = ['SET', mark, mark.padEnd(this.#valueBytes)].map((word) => Buffer.from(word));
     connection.carry(() => gateway.process.to(() => gateway.take(connection, args)));
   }
 
@@ -181,7 +221,8 @@ export function runRevertTrials(seeds: Iterable<number>, replications: readonly 
     const replication = replications[seed % replications.length];
     const trial = new RevertTrial(seed, replication);
     try {
-      counts[trial.run()] += 1;
+      const kind = Math.floor(seed / replications.length) % 4;
+      counts[kind === 3 ? trial.runWithoutRevert() : trial.run(kind > 0)] += 1;
     } catch (error) {
       counts.failed += 1;
       console.log(`seed ${seed}, ${replication}: ${error.message}`);
