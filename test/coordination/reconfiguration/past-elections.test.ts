@@ -95,7 +95,8 @@ describe('a member whose last committed entry is known', () => {
 describe('the election that convicts a member', () => {
   const claim = claimOf(5, [5, 1_000, 50_000]);
 
-  function afterMany(past: PastElections, ownerAt: (epoch: number) => string): PastElections {
+  function afterMany(first: PastElections, ownerAt: (epoch: number) => string): PastElections {
+    let past = first;
     for (let epoch = 7; epoch < 500; epoch += 1)
       past = withElection(past, elected(epoch, [epoch - 1, 1_000 * epoch, 70_000], ownerAt(epoch)), withoutB);
     expect(past.elections.length).to.be.at.most(48);
