@@ -22,7 +22,7 @@
  */
 import { type DatabaseMap, FLUSH_KEY, UNSWAPPED } from './database-map.ts';
 import { addAll } from '../../common/util/add-to.ts';
-import { type Collection, encodeCollection } from '../types/collection.ts';
+import type { Collection } from '../types/collection.ts';
 import { type Key, keyIn } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
 import type { Feature } from '../../common/feature-version.ts';
@@ -37,7 +37,7 @@ import { maySee, type User } from '../users/rights.ts';
 import { isLongKey, KEY_BYTES_MAX, RECORD_BYTES_MAX, WRITTEN_BYTES_MAX } from '../commands/limits.ts';
 import type { AnswerPart } from '../types/answer-part.ts';
 import { type ChangedKeys, changedKeysOf } from './changed-keys.ts';
-import { checkKnown, checkLengths, stringBytesMaxOf, wholeWrittenBytesMaxOf } from './conditions.ts';
+import { checkKnown, stringBytesMaxOf, wholeWrittenBytesMaxOf } from './conditions.ts';
 import type { Elements, Kind } from './elements.ts';
 import { ENCODING_LIMITS_PRESET, type EncodingLimits } from './encoding-limits.ts';
 import {
@@ -48,7 +48,7 @@ import {
   type Effect,
   type Entry,
 } from './entry.ts';
-import { isGone, lifetimeOf, withoutExpired } from './field-times.ts';
+import { isGone } from './field-times.ts';
 import { Held } from './held.ts';
 import type { Lookups } from './lookups.ts';
 import { type Borrowed, borrowed, type Open, Opened } from './opened.ts';
@@ -56,14 +56,13 @@ import { removePage, type Under } from './pages/write-set-pages.ts';
 import { isLarge, isLargeEntry, type Large, largeIn, rootsOf, save } from './pages/large.ts';
 import type { Pages } from './pages/open-pages.ts';
 import type { PageId } from './pages/page.ts';
-import { asRecord, copyOf } from './pages/whole-collection.ts';
+import { copyOf } from './pages/whole-collection.ts';
 import type { Underlying } from './underlying.ts';
-import { ELSEWHERE, TOO_LONG, TOO_MUCH, WRONG_TYPE } from './refusal.ts';
-import { typeNamed, typeOfRecord } from '../types/table.ts';
+import { ELSEWHERE, TOO_LONG, TOO_MUCH } from './refusal.ts';
+import { typeOfRecord } from '../types/table.ts';
 import type { Data } from './data.ts';
 import { isPast, NEVER, NO_TIME } from './time.ts';
-import { joined } from '../types/string/paged-string.ts';
-import { isPagedString } from '../types/string/paged-type.ts';
+import { storeWhole, wholeOf, wholeStringOf } from './whole-values.ts';
 
 export type { Effect, Entry } from './entry.ts';
 
@@ -219,10 +218,7 @@ export class WriteSet implements Data, ReadView {
   }
 
   get(name: Key): Entry | undefined {
-    const found = this.entry(name);
-    if (found?.isCollection !== true) return found;
-    if (!isPagedString(found)) throw WRONG_TYPE;
-    return joined(found, this.pages);
+    return wholeStringOf(this.entry(name), this);
   }
 
   keyOf(name: Key): Key {
@@ -264,11 +260,7 @@ export class WriteSet implements Data, ReadView {
   }
 
   whole(found: Entry): Entry {
-    if (isPagedString(found)) return joined(found, this.pages);
-    if (!found.isCollection) return found;
-    if (isPast(lifetimeOf(found).first, this.expiredUpTo)) this.noteLapse(this.now);
-    const record = isLarge(found.value) ? asRecord(largeIn(found.value, this.pages)) : found.value;
-    return { ...found, value: withoutExpired(record, this.expiredUpTo) };
+    return wholeOf(found, this);
   }
 
   /** What a second key can hold beside this one. */
@@ -391,10 +383,7 @@ export class WriteSet implements Data, ReadView {
 
   /** Replaces whatever is there. */
   store(name: Key, collection: Collection): void {
-    checkLengths(collection.texts, this);
-    this.delete(name);
-    if (collection.texts.length === 0 && !typeNamed(collection.type).keepsEmpty) return;
-    this.put(name, { value: encodeCollection(collection), isCollection: true, expiresAt: NEVER });
+    storeWhole(name, collection, this);
   }
 
   /** Returns whether the key was there. */

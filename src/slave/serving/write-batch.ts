@@ -145,9 +145,7 @@ export class WriteBatch {
       ),
       ...newsOf(writeSet, args, changesBy(writeSet, args, changes)),
     ]);
-    const records = pendingEntry.effects?.size;
-    for (const effect of effects) this.#put(pendingEntry, effect, seq);
-    if (pendingEntry.effects?.size === records) host.mergedWrites = (host.mergedWrites ?? 0) + 1;
+    this.#putAll(pendingEntry, effects, seq);
     noteReady(this.#state, pendingEntry.replica, wokenBy(pendingEntry.replica, writeSet, args, removals));
     return true;
   }
@@ -179,6 +177,12 @@ export class WriteBatch {
   /** The expired keys that it has met. During a move in they stay (T2). */
   #removable({ expired: met }: WriteSet): readonly Key[] {
     return met.length > 0 && keepsExpired(this.#state.move) ? [] : met;
+  }
+
+  #putAll(pendingEntry: PendingEntry, effects: readonly Effect[], seq: number): void {
+    const records = pendingEntry.effects?.size;
+    for (const effect of effects) this.#put(pendingEntry, effect, seq);
+    if (pendingEntry.effects?.size === records) this.#state.host.mergedWrites += 1;
   }
 
   #put(pendingEntry: PendingEntry, effect: Effect, seq: number): void {

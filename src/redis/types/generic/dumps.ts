@@ -82,9 +82,7 @@ const restore: Write = (args, writeSet) => {
   if (ttl < 0) return badTtl;
   const found = restored(argument(args, 3), writeSet);
   if (found instanceof Failure) return found;
-  const form = options.isAbsolute ? FORMS.pxat : FORMS.px;
-  const expiresAt =
-    ttl === 0 ? NEVER : anyInstantOf(argument(args, 2), { form, time: writeSet, command: 'restore' });
+  const expiresAt = ttl === 0 ? NEVER : instantOf(argument(args, 2), options, writeSet);
   if (expiresAt instanceof Failure) return expiresAt;
   writeSet.writeWhole();
   const { value } = found;
@@ -93,10 +91,17 @@ const restore: Write = (args, writeSet) => {
   else if (needsPages(found, argument(args, 3)))
     storePieces(name, writeSet, { length: value.length, parts: [[0, value]] }, expiresAt);
   else store(writeSet, name, found, expiresAt);
-  writeSet.restoreCounts(false)?.count(writeSet.keyOf(name));
-  writeSet.lookups?.restored(writeSet.keyOf(name), options.idleSeconds, options.frequency);
+  noteRestored(writeSet.keyOf(name), options, writeSet);
   return OK;
 };
+
+const instantOf = (ttl: Buffer, { isAbsolute }: Options, time: WriteSet): number | Failure =>
+  anyInstantOf(ttl, { form: isAbsolute ? FORMS.pxat : FORMS.px, time, command: 'restore' });
+
+function noteRestored(stored: Key, { idleSeconds, frequency }: Options, writeSet: WriteSet): void {
+  writeSet.restoreCounts(false)?.count(stored);
+  writeSet.lookups?.restored(stored, idleSeconds, frequency);
+}
 
 /** A string that no record holds, or a long one that may have gaps. Any other takes less time and memory as one record. */
 const needsPages = ({ value: { length }, isCollection }: Value, payload: Buffer): boolean =>

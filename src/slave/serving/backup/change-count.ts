@@ -19,7 +19,7 @@ export class ChangeCount {
     const last = this.#last;
     const field = info.flatMap(([, fields]) => fields).find(([name]) => name === 'piazza_records_applied');
     const now = {
-      applied: host.appliedRecords + (host.mergedWrites ?? 0),
+      applied: host.appliedRecords + host.mergedWrites,
       reported: Number(field?.[1] ?? last.reported),
       epoch: view?.epoch ?? 0,
       libraries: config.scripts.libraries,
