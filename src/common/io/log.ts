@@ -9,12 +9,13 @@
  */
 import { writeSync } from 'node:fs';
 
+import type { LogLevel, Threshold } from '../log-threshold.ts';
 import { codeOf } from '../util/thrown.ts';
 
 /** In order of severity. */
-const LEVELS = ['debug', 'info', 'warn', 'error'] as const;
+const LEVELS: readonly LogLevel[] = ['debug', 'info', 'warn', 'error'];
 
-export type LogLevel = (typeof LEVELS)[number];
+export type { LogLevel };
 
 /** Values that a collector can search by name. In the text format they follow the message. */
 type Fields = Readonly<Record<string, string>>;
@@ -22,6 +23,8 @@ type Fields = Readonly<Record<string, string>>;
 export interface Log extends Readonly<Record<LogLevel, (text: string, fields?: Fields) => void>> {
   /** The same log with a name in front of each line. Names of nested logs are joined by dots. */
   child(name: string): Log;
+  /** Left out where it cannot be changed. */
+  readonly threshold?: Threshold;
 }
 
 export interface LogOptions {
@@ -32,12 +35,15 @@ export interface LogOptions {
   readonly write?: (line: string) => void;
 }
 
-export function createLog(options: LogOptions): Log {
-  const { format, level: least, name, write = writeToStandardError } = options;
+export const createLog = (options: LogOptions): Log =>
+  logWith(options, { level: options.level, isVerbose: false });
+
+function logWith(options: LogOptions, threshold: Threshold): Log {
+  const { format, name, write = writeToStandardError } = options;
   const line =
     (level: LogLevel) =>
     (text: string, fields: Fields = {}): void => {
-      if (LEVELS.indexOf(level) < LEVELS.indexOf(least)) return;
+      if (LEVELS.indexOf(level) < LEVELS.indexOf(threshold.level)) return;
       const time = new Date().toISOString();
       const msg = oneLine(text);
       const who = name === undefined ? '' : `${name}: `;
@@ -50,7 +56,8 @@ export function createLog(options: LogOptions): Log {
     info: line('info'),
     warn: line('warn'),
     error: line('error'),
-    child: (own) => createLog({ ...options, name: name === undefined ? own : `${name}.${own}` }),
+    child: (own) => logWith({ ...options, name: name === undefined ? own : `${name}.${own}` }, threshold),
+    threshold,
   };
 }
 

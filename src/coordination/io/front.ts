@@ -56,6 +56,7 @@ import { Sentinels } from './sentinels.ts';
 import { UsersFiles } from '../settings/io/users-files.ts';
 import type { UsersRecord } from '../journal.ts';
 import type { DatasetState } from '../../redis/session/dataset-state.ts';
+import { followLoglevel, loglevelFor } from '../../redis/session/config/loglevel.ts';
 
 /** The cluster as clients see it. */
 export interface Shown {
@@ -103,6 +104,7 @@ export class Front {
     const { view, lost } = runner.state;
     this.#shown = { view, lost: new Set(lost.keys()) };
     this.#configuration = configurationOf(config);
+    followLoglevel(this.#configuration, log.threshold);
     this.#configuration.changeMaxmemory = (change, by, then) =>
       void this.#order({ kind: 'maxmemory', change }, by).then(then);
     this.learnMaxmemory(runner.state.users.maxmemory);
@@ -337,6 +339,7 @@ const textOf = (value: CoordinationConfig[keyof CoordinationConfig] = ''): strin
 const configurationOf = (config: CoordinationConfig): Settings =>
   new Settings([
     ['maxclients', `${clientsMax()}`],
+    loglevelFor(config.logLevel),
     // A password is not shown to anybody.
     ...Object.entries(coordinationSettings)
       .filter(([, setting]) => !('form' in setting) || setting.form !== 'password')

@@ -82,7 +82,7 @@ export const passedOver: ReadonlySet<string> = new Set(
   slave-priority slave-read-only slave-serve-stale-data slot-migration-max-failover-repl-bytes slowlog-entry-max-argc
   slowlog-entry-max-string-len socket-mark-id stop-writes-on-bgsave-error
   stream-idmp-duration stream-idmp-maxsize syslog-enabled
-  syslog-facility syslog-ident tcp-backlog tcp-keepalive tls-auto-reload-interval tls-client-cert-file
+  syslog-facility syslog-ident tcp-backlog tls-auto-reload-interval tls-client-cert-file
   tls-client-key-file tls-client-key-file-pass tls-dh-params-file tls-prefer-server-ciphers
   tls-session-cache-size tls-session-cache-timeout tls-session-caching
   use-exit-on-panic vset-force-single-threaded-execution watchdog-period

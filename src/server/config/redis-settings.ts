@@ -63,6 +63,7 @@ const table = {
   maxclients: [integer(1, 2 ** 32 - 1), ''],
   'proto-max-bulk-len': [size(1 << 20), `${STRING_BYTES_MAX}`],
   timeout: [integer(0, INT_MAX), '0'],
+  'tcp-keepalive': [integer(0, INT_MAX), '300'],
   logfile: [text, ''],
   loglevel: [oneOf('debug', 'verbose', 'notice', 'warning', 'nothing'), 'notice'],
   pidfile: [text, ''],

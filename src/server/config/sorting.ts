@@ -21,6 +21,7 @@ import type { Reader } from '../../redis/session/config/setting-values.ts';
 import { tunedReaderOf } from '../../redis/session/config/settings.ts';
 import { EVENTS, tuned } from '../../redis/session/config/tuning.ts';
 import { isRedisName, readerOf, type RedisName, redisNames } from './redis-settings.ts';
+import { levelOf } from '../../redis/session/config/loglevel.ts';
 
 export interface Sorted {
   /** Piazza's options, from the command line and from files. The environment ranks between them. */
@@ -39,14 +40,6 @@ export interface Sorted {
 const options: ReadonlyMap<string, Setting> = new Map(
   Object.values(serverSettings).flatMap((setting) => namesOf(setting).map((name) => [name, setting])),
 );
-
-const LOG_LEVELS: Readonly<Record<string, string>> = {
-  debug: 'debug',
-  verbose: 'info',
-  notice: 'info',
-  warning: 'warn',
-  nothing: 'error',
-};
 
 /** Valkey's names for what is no JSON. */
 const TEXT_FORMATS = ['legacy', 'logfmt'];
@@ -146,7 +139,7 @@ function takeSetting(sorted: Sorted, directive: Directive, name: RedisName): Com
   const found = readerOf(name)(arg);
   if ('why' in found) return complaintAbout(directive, found.why);
   sorted.redis.set(name, { value: found.value, from: directive });
-  if (name === 'loglevel') setOption(sorted, directive, 'log-level', LOG_LEVELS[found.value] ?? 'info');
+  if (name === 'loglevel') setOption(sorted, directive, 'log-level', levelOf(found.value));
   return undefined;
 }
 

@@ -3,6 +3,7 @@ import { Worker } from 'node:worker_threads';
 
 import type { DumpLoad } from '../../common/dump-load.ts';
 import { unreachable } from '../../common/invariant.ts';
+import type { LogLevel } from '../../common/io/log.ts';
 import type { Ending } from '../../common/io/process.ts';
 import type { DeclaredUsers, ServerPorts } from '../../common/message/servers.ts';
 import type { Reply } from '../../common/reply.ts';
@@ -29,6 +30,8 @@ export class CoordinationThread implements Coordination {
   /** A client waits for each, so there are no more than clients may have open. */
   readonly #calls = new Map<number, (text: string | undefined) => void>();
   #lastCall = 0;
+  /** What the thread was told last. */
+  #logLevel: LogLevel | undefined;
 
   /** Resolves when its ports are open. */
   static start(workerData: ThreadData, ending: Ending): Promise<CoordinationThread> {
@@ -69,6 +72,11 @@ export class CoordinationThread implements Coordination {
 
   adoptUsers(users: DeclaredUsers): void {
     void this.#call({ kind: 'rewritten', users });
+  }
+
+  logFrom(level: LogLevel): void {
+    if (level !== this.#logLevel) void this.#call({ kind: 'log-level', level });
+    this.#logLevel = level;
   }
 
   changeLibraries(change: LibrariesChange, by: string): Promise<string | undefined> {

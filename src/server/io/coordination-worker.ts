@@ -7,6 +7,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { limitMemoryTo } from '../../common/memory-limit.ts';
 import { Bug, invariant, unreachable } from '../../common/invariant.ts';
 import { collectRegularly } from '../../common/io/garbage.ts';
+import type { LogLevel } from '../../common/io/log.ts';
 import type { Ending } from '../../common/io/process.ts';
 import { memoryLimitBytes } from '../../common/io/resources.ts';
 import { messageOf } from '../../common/util/thrown.ts';
@@ -61,7 +62,10 @@ function note(entry: Refused): void {
   tell({ kind: 'refused', entry });
 }
 
-async function answerOf(server: CoordinationServer, call: Call): Promise<string | undefined> {
+async function answerOf(
+  server: CoordinationServer,
+  call: Exclude<Call, { kind: 'log-level' }>,
+): Promise<string | undefined> {
   const { front } = server;
   switch (call.kind) {
     case 'admin': {
@@ -95,10 +99,16 @@ async function answerOf(server: CoordinationServer, call: Call): Promise<string 
   }
 }
 
+function logFrom(level: LogLevel, number: number): void {
+  if (log.threshold !== undefined) log.threshold.level = level;
+  tell({ kind: 'answer', number, text: undefined });
+}
+
 function serve(server: CoordinationServer): void {
   invariant(parentPort !== null, 'it runs as a worker');
   const { ports, front } = server;
   parentPort.on('message', ({ number, call }: ToThread) => {
+    if (call.kind === 'log-level') return logFrom(call.level, number);
     void answerOf(server, call).then((text) => tell({ kind: 'answer', number, text }));
   });
   tell({ kind: 'started', ports, facts: front.facts, users: front.users, dump: front.dump });

@@ -10,6 +10,7 @@ import { RedisConf } from '../config/io/config-file.ts';
 import { redisNames, secretNames } from '../config/redis-settings.ts';
 import type { Setup } from '../config/setup.ts';
 import type { CoordinationThread } from './coordination-thread.ts';
+import { levelOf, LOGLEVEL, loglevelFor } from '../../redis/session/config/loglevel.ts';
 
 interface ShownSettingsDeps {
   readonly server: RespServer;
@@ -63,6 +64,7 @@ export function applySettings(
     facts: [
       ...shown.map((name) => [name, redis[name]] as const),
       ['maxclients', `${allowed}`],
+      loglevelIn(setup),
       ['port', `${isPlainOff ? 0 : server.port}`],
       ['host', config.bind ?? host],
       ['dir', dir],
@@ -78,6 +80,7 @@ export function applySettings(
       maxclients: { apply: (max) => void server.limitClients(Number(max)), refusalOf: tooManyFiles },
     },
   });
+  settings.follow(() => coordination.logFrom(levelOf(settings.shownOf(LOGLEVEL))));
   settings.passwords.note(redis.requirepass || Buffer.from(config.password ?? '').toString('latin1'));
   settings.passwords.areShared = config.secretFile !== undefined;
   settings.filePath = file?.path ?? '';
@@ -87,6 +90,10 @@ export function applySettings(
   if (conf.last.version > 0) settings.notePassword(redis.requirepass);
   settings.rewrites.attach(conf);
 }
+
+/** `--log-level` may have overruled the line. */
+const loglevelIn = ({ config, redis }: Setup): readonly [string, string] =>
+  levelOf(redis.loglevel) === config.logLevel ? [LOGLEVEL, redis.loglevel] : loglevelFor(config.logLevel);
 
 const isIdle = (name: string): boolean => idle.some(([one]) => one === name);
 

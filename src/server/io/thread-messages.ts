@@ -2,6 +2,7 @@
 import type { CoordinationConfig } from '../../common/config/schema.ts';
 import type { DumpLoad } from '../../common/dump-load.ts';
 import type { SlaveId } from '../../common/ids.ts';
+import type { LogLevel } from '../../common/io/log.ts';
 import type { DeclaredUsers, ServerPorts } from '../../common/message/servers.ts';
 import type { ClusterFacts, OwnFigures } from '../../gateway/io/port.ts';
 import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
@@ -20,6 +21,8 @@ export type Call =
   | { readonly kind: 'users'; readonly request: UsersRequest; readonly by: string }
   /** What the configuration says of them after CONFIG REWRITE. */
   | { readonly kind: 'rewritten'; readonly users: DeclaredUsers }
+  /** After CONFIG SET. */
+  | { readonly kind: 'log-level'; readonly level: LogLevel }
   | { readonly kind: 'libraries'; readonly change: LibrariesChange; readonly by: string }
   | { readonly kind: 'dump'; readonly change: DumpLoad }
   /** The answer is `yes` if the other servers could lead the cluster without this one. */

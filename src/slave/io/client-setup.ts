@@ -14,6 +14,7 @@ import type { JournalCopy } from './journal-copy.ts';
 import type { SlaveOptions } from './running-slave.ts';
 import type { Taken } from './store-identity.ts';
 import { DatasetState } from '../../redis/session/dataset-state.ts';
+import { followLoglevel, loglevelFor } from '../../redis/session/config/loglevel.ts';
 
 /** What a starting slave finds in its directory. */
 export interface OpenedDirectory {
@@ -38,6 +39,8 @@ export function clientServerOf(
   { taken, state, secret }: OpenedDirectory,
   { tell, ...rest }: Wiring,
 ): ClientServer {
+  const configuration = configurationOf(config);
+  followLoglevel(configuration, log.threshold);
   return new ClientServer({
     ...rest,
     host: config.host,
@@ -47,7 +50,7 @@ export function clientServerOf(
     boots: taken.identity.boots,
     gateways: coordination === undefined ? config.coordination.length : 0,
     version,
-    configuration: configurationOf(config),
+    configuration,
     allowFlush: config.allowFlush === 'yes',
     sockets: config.sockets,
     encryption: clientTlsOf(secret, config, log),
@@ -64,11 +67,12 @@ export function clientServerOf(
 }
 
 /** For CONFIG, with the names of Redis where it has one. */
-const configurationOf = ({ dir, storage, durability, zone = '' }: SlaveConfig): Settings =>
+const configurationOf = ({ dir, storage, durability, logLevel, zone = '' }: SlaveConfig): Settings =>
   new Settings([
     ['maxclients', `${clientsMax()}`],
     ['appendonly', storage === 'memory' ? 'no' : 'yes'],
     ['appendfsync', durability === 'fsync' ? 'always' : 'everysec'],
     ['dir', dir],
+    loglevelFor(logLevel),
     ['availability-zone', zone],
   ]);

@@ -7,6 +7,7 @@ import { Interpreter } from '../../redis/scripting/interpreter.ts';
 
 /** For the levels of Redis: debug, verbose, notice and warning. */
 const LEVELS = ['debug', 'debug', 'info', 'warn'] as const;
+const VERBOSE_LEVELS = ['debug', 'info', 'info', 'warn'] as const;
 
 export function interpreterFor(log: Log): Interpreter {
   const own = log.child('script');
@@ -15,7 +16,10 @@ export function interpreterFor(log: Log): Interpreter {
     processorMs: threadClock(),
     usedBytes,
     steps: Infinity,
-    log: (level, text) => own[LEVELS[level] ?? 'info'](text),
+    log: (level, text) => {
+      const levels = own.threshold?.isVerbose === true ? VERBOSE_LEVELS : LEVELS;
+      own[levels[level] ?? 'info'](text);
+    },
   });
 }
 

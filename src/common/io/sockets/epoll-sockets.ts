@@ -49,16 +49,20 @@ export function epollSockets(epoll: Epoll): Sockets {
     },
     listen: async (options, accept) => {
       // Node resolves the host and binds the port. A client that connects before we take over stays with Node.
-      const { server, port } = await openServer(options, accept);
+      const { server, door: ofNode } = await openServer(options, accept);
       const bound = fileOf(server);
       // Then Node goes on serving.
-      if (bound === undefined) return { port, close: () => void server.close() };
+      if (bound === undefined) return ofNode;
       const file = epoll.system.adopt(bound, options.keepAliveMs);
       server.close();
       const door = new EpollDoor(epoll, file, options, (client) =>
         accept(new EpollSocket(epoll, input, client)),
       );
-      return { port, close: () => door.close() };
+      return {
+        port: ofNode.port,
+        keepAliveAfter: (ms) => epoll.system.keepAliveAfter(file, ms),
+        close: () => door.close(),
+      };
     },
   };
 }

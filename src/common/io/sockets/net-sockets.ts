@@ -5,6 +5,7 @@ import { formatAddress } from '../../address.ts';
 import { codeOf } from '../../util/thrown.ts';
 import { listen } from '../listen.ts';
 import {
+  type Door,
   type DoorOptions,
   type PlainSocket,
   type SocketEvents,
@@ -22,27 +23,21 @@ const FULL_READ_BYTES = 64 * 1024;
 export const netSockets: Sockets = {
   kind: 'net',
   takeOver: (socket, address) => new NetSocket(socket, address),
-  listen: async (options, accept) => {
-    const { server, port } = await openServer(options, accept);
-    return { port, close: () => void server.close() };
-  },
+  listen: async (options, accept) => (await openServer(options, accept)).door,
 };
 
 export async function openServer(
   { host, port, backlog, keepAliveMs, onRefused }: DoorOptions,
   accept: (socket: PlainSocket) => void,
-): Promise<{ readonly server: Server; readonly port: number }> {
-  const server = createServer({
-    noDelay: true,
-    allowHalfOpen: true,
-    keepAlive: true,
-    keepAliveInitialDelay: keepAliveMs,
-  });
-  server.on('connection', (socket) => accept(new NetSocket(socket)));
+): Promise<{ readonly server: Server; readonly door: Door }> {
+  const server = createServer({ noDelay: true, allowHalfOpen: true });
+  let silenceMs = keepAliveMs;
+  server.on('connection', (socket) => accept(new NetSocket(socket.setKeepAlive(silenceMs > 0, silenceMs))));
   const opened = await listen(server, { host, port, backlog });
   // If a connection cannot be accepted, only its client is affected. The server goes on.
   server.on('error', (error) => onRefused(codeOf(error) ?? error.message));
-  return { server, port: opened };
+  const keepAliveAfter = (ms: number): void => void (silenceMs = ms);
+  return { server, door: { port: opened, keepAliveAfter, close: () => void server.close() } };
 }
 
 export class NetSocket implements PlainSocket {

@@ -69,6 +69,8 @@ export interface PlainSocket extends ClientSocket {
 /** A port at which clients connect. */
 export interface Door {
   readonly port: number;
+  /** Changes `keepAliveMs` for those who connect from now on. */
+  keepAliveAfter(ms: number): void;
   /** Accepts no more clients. Those that are connected stay. */
   close(): void;
 }
@@ -82,6 +84,7 @@ export interface DoorOptions {
   /**
    * A client's machine may vanish without closing the connection. After so much silence it is asked whether it is there,
    * and after as much again the connection is closed; with Node's own sockets ten seconds after the first question.
+   * With 0 it is never asked.
    */
   readonly keepAliveMs: number;
   /** Called when nobody can be accepted for the moment. `why` is the name of the system's error. */

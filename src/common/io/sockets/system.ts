@@ -198,12 +198,18 @@ export class System {
    */
   adopt(file: number, keepAliveMs: number): number {
     const own = this.#checked(this.#copyFile(file, DUPLICATE, 0));
-    this.#option(own, KEEP_ALIVE, 1);
-    this.#option(own, KEEP_ALIVE_SECONDS, Math.ceil(keepAliveMs / 1_000));
-    this.#option(own, KEEP_ALIVE_PAUSE, Math.ceil(keepAliveMs / 1_000 / QUESTIONS));
-    this.#option(own, KEEP_ALIVE_QUESTIONS, QUESTIONS);
+    this.keepAliveAfter(own, keepAliveMs);
     this.#option(own, NO_DELAY, 1);
     return own;
+  }
+
+  /** Those who connect to this listening socket from now on inherit it. 0: they are never asked. */
+  keepAliveAfter(listening: number, ms: number): void {
+    this.#option(listening, KEEP_ALIVE, Number(ms > 0));
+    if (ms === 0) return;
+    this.#option(listening, KEEP_ALIVE_SECONDS, Math.ceil(ms / 1_000));
+    this.#option(listening, KEEP_ALIVE_PAUSE, Math.ceil(ms / 1_000 / QUESTIONS));
+    this.#option(listening, KEEP_ALIVE_QUESTIONS, QUESTIONS);
   }
 
   /** Another number for the same file, which stays open when the first is closed. Undefined if there is none left. */

@@ -32,7 +32,7 @@ export async function openUnixDoor(
   await listen(server, { path, backlog });
   server.on('error', (error) => onRefused(codeOf(error) ?? error.message));
   if (mode !== undefined) chmodSync(path, mode);
-  return { port: 0, close: () => void server.close() };
+  return { port: 0, keepAliveAfter: () => undefined, close: () => void server.close() };
 }
 
 async function removeStale(path: string): Promise<void> {

@@ -93,6 +93,9 @@ const BACKLOG = 511;
  */
 const KEEP_ALIVE_MS = 300_000;
 
+/** Linux takes no more. */
+const KEEP_ALIVE_MS_MAX = 32_767_000;
+
 /**
  * A client that gets one of the last numbers for files is turned away. So the server can still open its own, and the client
  * is told, which would be impossible without a file.
@@ -139,6 +142,8 @@ export interface RespServer {
   limitBulks(bytesMax: number): void;
   /** Redis' `timeout`; 0: never. */
   closeIdleAfter(ms: number): void;
+  /** Redis' `tcp-keepalive`, for clients that connect from now on; 0: never. */
+  keepAliveAfter(ms: number): void;
   follow(limits: ClientLimits): void;
   readonly dismissals: Readonly<Dismissals>;
   /** Accepts no more clients, writes the answers that are known, and closes every connection. */
@@ -221,10 +226,15 @@ export async function serveResp(options: RespServerOptions): Promise<RespServer>
     limitClients: (max) => clients.limit(max, files),
     limitBulks: (bytesMax) => clients.limitBulks(bytesMax),
     closeIdleAfter: (ms) => clients.closeIdleAfter(ms),
+    keepAliveAfter: (ms) => {
+      manner.keepAliveMs = Math.min(ms, KEEP_ALIVE_MS_MAX);
+      for (const door of doors) door.keepAliveAfter(manner.keepAliveMs);
+    },
     follow: (wanted) => clients.guard.follow(wanted),
     dismissals: clients.guard.dismissals,
     close: async () => {
-      for (const door of doors) door.close();
+      // A closed door takes no settings.
+      for (const door of doors.splice(0)) door.close();
       await clients.close();
     },
   };

@@ -84,11 +84,9 @@ export const idle: readonly Idle[] = [
   ['replica-read-only', 'yes', yesOrNo],
   ['replica-serve-stale-data', 'yes', yesOrNo],
 
-  // Its timers, its scripts and its log.
+  // Its timers, its threads and its crashes.
   ['dynamic-hz', 'yes', yesOrNo],
   ['hz', '10', integer(1, 500)],
-  ['loglevel', 'notice', oneOf('debug', 'verbose', 'notice', 'warning')],
-  ['tcp-keepalive', '300', int],
   ['shutdown-timeout', '10', int],
   ['crash-log-enabled', 'yes', yesOrNo],
   ['crash-memcheck-enabled', 'yes', yesOrNo],
@@ -100,6 +98,12 @@ export const idle: readonly Idle[] = [
   ['max-new-connections-per-cycle', '10', duration],
   ['max-new-tls-connections-per-cycle', '1', duration],
   ['prefetch-batch-max-size', '16', integer(0, 128)],
+];
+
+/** The log (`loglevel.ts`) and the ports for clients follow these. Every value that Redis takes is taken. */
+export const followed: readonly Idle[] = [
+  ['loglevel', 'notice', oneOf('debug', 'verbose', 'notice', 'warning', 'nothing')],
+  ['tcp-keepalive', '300', int],
 ];
 
 const UINT_MAX = 2 ** 32 - 1;

@@ -20,6 +20,7 @@ import {
   atStartOnly,
   elsewhere,
   fixed,
+  followed,
   hidden,
   idle,
   immutable,
@@ -37,14 +38,13 @@ interface Settable {
 }
 
 const settable: ReadonlyMap<string, Settable> = new Map<string, Settable>([
-  ...[...idle, ...tuned].map(([name, , read]) => [name, { read }] as const),
+  ...[...idle, ...followed, ...tuned].map(([name, , read]) => [name, { read }] as const),
   ...fixed.map(([name, , read, refusal, ...less]) => [name, { read, refusal, less }] as const),
 ]);
 
-const presets: readonly Named[] = [...fixed, ...immutable, ...idle, ...tuned].map(([name, value]) => [
-  name,
-  value,
-]);
+const presets: readonly Named[] = [...fixed, ...immutable, ...idle, ...followed, ...tuned].map(
+  ([name, value]) => [name, value],
+);
 
 const tunedReaders: ReadonlyMap<string, Reader> = new Map(tuned.map(([name, , read]) => [name, read]));
 
@@ -133,6 +133,11 @@ export class Settings {
   /** A client is about to make this the password of the user `default`. */
   notePassword(password: string): void {
     if (this.passwords.note(password) && this.passwords.areShared) this.onSet(REQUIREPASS, password);
+  }
+
+  /** `tcp-keepalive`. 0: clients are never asked whether they are there. */
+  get keepAliveMs(): number {
+    return Number(this.shownOf('tcp-keepalive')) * 1_000;
   }
 
   /** Of this server; empty if it has none. */

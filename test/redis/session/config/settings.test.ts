@@ -3,7 +3,13 @@ import { expect } from 'chai';
 
 import { Failure } from '../../../../src/common/reply.ts';
 import { Settings } from '../../../../src/redis/session/config/settings.ts';
-import { elsewhere, fixed, idle, otherNames } from '../../../../src/redis/session/config/settings-table.ts';
+import {
+  elsewhere,
+  fixed,
+  followed,
+  idle,
+  otherNames,
+} from '../../../../src/redis/session/config/settings-table.ts';
 import { tuned } from '../../../../src/redis/session/config/tuning.ts';
 
 describe('the settings of a server', () => {
@@ -170,9 +176,9 @@ describe('the settings of a server', () => {
   });
 
   it('have values in the table that they would take', () => {
-    for (const [name, value, read] of [...idle, ...fixed, ...tuned])
+    for (const [name, value, read] of [...idle, ...followed, ...fixed, ...tuned])
       expect(read(Buffer.from(value)), name).to.deep.equal({ value });
-    const names = [...idle, ...fixed, ...tuned]
+    const names = [...idle, ...followed, ...fixed, ...tuned]
       .map(([name]) => name)
       .concat(...elsewhere.keys(), ...otherNames.keys());
     expect(new Set(names).size).to.equal(names.length);
@@ -180,7 +186,7 @@ describe('the settings of a server', () => {
 
   it('refuse endless values at once', () => {
     const endless = '1 '.repeat(1 << 20);
-    for (const [name] of [...idle, ...fixed, ...tuned])
+    for (const [name] of [...idle, ...followed, ...fixed, ...tuned])
       expect(set(name, endless), name).to.match(/^[a-z-]+: .{10,200}$/);
   });
 });

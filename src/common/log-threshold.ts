@@ -1,0 +1,10 @@
+/** Which lines a log writes (`io/log.ts`). */
+
+export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
+
+/** That of a log and its children. It may be changed while they are in use. */
+export interface Threshold {
+  level: LogLevel;
+  /** Whether scripts' lines of Redis' level `verbose` count as `info`. */
+  isVerbose: boolean;
+}
