@@ -144,7 +144,10 @@ export function withCause(error: string): string {
   return isComplete ? error : `UNCERTAIN ${cause}${error.slice('UNCERTAIN'.length)}`;
 }
 
-const REFUSAL = /^(?:CLUSTERDOWN|TRYAGAIN|MOVED|NOREPLICAS)(?=[ \r]|$)/;
+/** For `CONFIG SET min-replicas-to-write`, in the words of Redis. Unlike any other `NOREPLICAS` it is the last word. */
+export const noGoodReplicas = new Failure('NOREPLICAS Not enough good replicas to write.');
+
+const REFUSAL = /^(?:CLUSTERDOWN|TRYAGAIN|MOVED|NOREPLICAS(?! Not enough good))(?=[ \r]|$)/;
 
 export type Refusal = 'CLUSTERDOWN' | 'TRYAGAIN' | 'MOVED' | 'NOREPLICAS';
 

@@ -96,6 +96,8 @@ const FEATURE_VERSIONS = {
   'functions-in-transactions': 9,
   /** Gateways mark commands, and slaves report what these have read and changed. */
   marks: 9,
+  /** A gateway passes the NOREPLICAS of `CONFIG SET min-replicas-to-write` on at once. */
+  'replicas-to-write': 9,
   /** Slaves note between two checkpoints how far their logs are committed. */
   'commit-marks': 9,
 } as const;

@@ -18,6 +18,8 @@ import type { Failure } from '../common/reply.ts';
 
 const MINUS = 0x2d;
 const LONGEST_WORD = 'CLUSTERDOWN'.length;
+/** So much of an error tells whether it is a refusal. */
+const TELLING_BYTES = 32;
 const UNCERTAIN = Buffer.from('-UNCERTAIN ', 'latin1');
 
 export const isError = (raw: Buffer): boolean => raw[0] === MINUS;
@@ -25,7 +27,7 @@ export const isError = (raw: Buffer): boolean => raw[0] === MINUS;
 export const isUncertain = (raw: Buffer): boolean => raw.subarray(0, UNCERTAIN.length).equals(UNCERTAIN);
 
 export function refusalOf(raw: Buffer, write: boolean): Refusal | undefined {
-  const refusal = isError(raw) ? refusalIn(raw.toString('latin1', 1, 2 + LONGEST_WORD)) : undefined;
+  const refusal = isError(raw) ? refusalIn(raw.toString('latin1', 1, 1 + TELLING_BYTES)) : undefined;
   return refusal === 'NOREPLICAS' && !write ? undefined : refusal;
 }
 

@@ -60,6 +60,7 @@ export function applySettings(
   };
   limitBulks(redis['proto-max-bulk-len']);
   const shown = redisNames.filter((name) => !secretNames.includes(name));
+  const replicasToWrite = Math.max(0, config.minCopies - 1);
   settings.takeOver({
     facts: [
       ...shown.map((name) => [name, redis[name]] as const),
@@ -71,11 +72,12 @@ export function applySettings(
       // Every write is on disk, also if no line asks for that.
       ['appendonly', redis.appendonly || 'yes'],
       ['protected-mode', config.protectedMode],
-      ['min-replicas-to-write', `${Math.max(0, config.minCopies - 1)}`],
+      ['min-replicas-to-write', `${replicasToWrite}`],
     ],
     live: {
       ...live,
       'proto-max-bulk-len': { apply: limitBulks },
+      'min-replicas-to-write': { refusalOf: (wanted) => tooFewReplicas(wanted, replicasToWrite) },
       timeout: { apply: (seconds) => server.closeIdleAfter(Number(seconds) * 1_000) },
       maxclients: { apply: (max) => void server.limitClients(Number(max)), refusalOf: tooManyFiles },
     },
@@ -96,6 +98,11 @@ const loglevelIn = ({ config, redis }: Setup): readonly [string, string] =>
   levelOf(redis.loglevel) === config.logLevel ? [LOGLEVEL, redis.loglevel] : loglevelFor(config.logLevel);
 
 const isIdle = (name: string): boolean => idle.some(([one]) => one === name);
+
+const tooFewReplicas = (wanted: string, atStart: number): string | undefined =>
+  Number(wanted) < atStart
+    ? `the server was started with ${atStart}, and only a restart lowers that`
+    : undefined;
 
 /** In the words of Redis. */
 function tooManyFiles(wanted: string): string | undefined {

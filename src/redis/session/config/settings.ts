@@ -63,7 +63,8 @@ const failed = (name: string, why: string): Failure =>
 
 /** A setting that takes effect when it is set. Both are given a value in its normal form. */
 export interface Live {
-  readonly apply: (value: string) => void;
+  /** Left out: it takes effect through `tuning`. */
+  readonly apply?: (value: string) => void;
   readonly refusalOf?: (value: string) => string | undefined;
 }
 
@@ -235,7 +236,7 @@ export class Settings {
   #put(values: Map<string, string>, name: string, value: string): void {
     const before = values.get(name) ?? this.#given.get(name) ?? this.#facts.get(name) ?? '';
     values.set(name, name === OUTPUT_LIMITS ? mergedOutputLimits(before, value) : value);
-    this.#live?.[name]?.apply(this.shownOf(name));
+    this.#live?.[name]?.apply?.(this.shownOf(name));
     this.#retune();
   }
 

@@ -69,6 +69,8 @@ export interface Tuning {
   readonly encodingLimits: EncodingLimits;
   /** How many keys are tracked for client-side caches. */
   readonly trackedMax: number;
+  /** How many replicas a write needs besides the owner. */
+  readonly replicasToWrite: number;
   readonly isRdbVersionStrict: boolean;
 }
 
@@ -98,6 +100,7 @@ export function tuningOf(valueOf: (name: string) => string): Tuning {
     spikeMs,
     busyThresholdMs: numberOf('busy-reply-threshold'),
     trackedMax: numberOf('tracking-table-max-keys') || Infinity,
+    replicasToWrite: numberOf('min-replicas-max-lag') === 0 ? 0 : numberOf('min-replicas-to-write'),
     isRdbVersionStrict: valueOf('rdb-version-check') === 'strict',
     percentiles: valueOf('latency-tracking') === 'yes' ? shown : undefined,
     clients: {

@@ -1,0 +1,43 @@
+/**
+ * Redis' `min-replicas-to-write`, as `CONFIG SET` has raised it. Operators do that to keep writers away, so the error is the
+ * answer at once, and scripts and transactions that only read go on. `--min-replicas` makes writes wait instead (`isShort`).
+ */
+import { fault, noGoodReplicas } from '../../common/fault.ts';
+import { supports } from '../../common/feature-version.ts';
+import { Failure } from '../../common/reply.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { isWord } from '../../redis/commands/parse/word.ts';
+import { commandOf, type CommandSpec } from '../../redis/commands/registry.ts';
+import type { Write } from '../../redis/keyspace/write-set.ts';
+import type { Partition } from '../../common/ids.ts';
+import type { State } from '../state.ts';
+
+const noGoodReplicasInExec = new Failure(
+  `EXECABORT Transaction discarded because of: ${noGoodReplicas.text}`,
+);
+
+/** The owner does not count, as in Redis. */
+export function lacksGoodReplicas({ host, replicas }: State, partition: Partition): boolean {
+  const { replicasToWrite = 0 } = host;
+  return replicasToWrite > 0 && (replicas[partition]?.configuration.members.length ?? 0) <= replicasToWrite;
+}
+
+const writes = (spec: CommandSpec | undefined): boolean => spec?.flags.includes('write') === true;
+
+/** While replicas are lacking. Undefined: the command only reads, or it is a script or a transaction, which find out themselves. */
+export function refusalWithoutReplicas(
+  { view }: State,
+  [name = EMPTY]: readonly Buffer[],
+): Failure | undefined {
+  // An earlier gateway takes every NOREPLICAS for a reason to send the command again.
+  if (view !== undefined && !supports(view, 'replicas-to-write')) return fault('NOREPLICAS');
+  return writes(commandOf(name)) || isWord(name, 'flush') ? noGoodReplicas : undefined;
+}
+
+/** The same transaction, but discarded as a whole if one of its commands writes while replicas are lacking. */
+export const needingReplicas =
+  (state: State, partition: Partition, commands: readonly { spec: CommandSpec }[], write: Write): Write =>
+  (args, writeSet) =>
+    lacksGoodReplicas(state, partition) && commands.some(({ spec }) => writes(spec))
+      ? noGoodReplicasInExec
+      : write(args, writeSet);
