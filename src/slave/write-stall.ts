@@ -40,13 +40,16 @@ const areCheckpointsBehind = (state: State): boolean =>
 export const isStalled = (state: State): boolean =>
   areCheckpointsBehind(state) && (hasTooManyKeys(state.host) || !isLittleWaiting(state));
 
-/** Whether the checkpoints that are under way have nearly all that is held or logged. */
+/** Whether one checkpoint that is under way has nearly all that is held or logged. */
 function isLittleWaiting(state: State): boolean {
   const little = scaledToMemory(LITTLE_BYTES);
   let bytes = state.host.heldBytes;
-  for (const replica of replicasOf(state))
-    bytes += unsettledBytesOf(replica, little) - (replica.table.memtables.frozen?.bytes ?? 0);
-  return bytes < little;
+  let largest = 0;
+  for (const replica of replicasOf(state)) {
+    bytes += unsettledBytesOf(replica, little);
+    largest = Math.max(largest, replica.table.memtables.frozen?.bytes ?? 0);
+  }
+  return bytes - largest < little;
 }
 
 /**

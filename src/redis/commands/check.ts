@@ -17,7 +17,7 @@ import { isNoKey, type KeySearch } from './facts.ts';
 import { integerOf } from './parse/integer.ts';
 import { hasLargeValue, tooLargeYet } from './large-values.ts';
 import { COSTLY_BYTES_MAX, KEY_BYTES_MAX, PAYLOAD_BYTES_MAX, VALUE_BYTES_MAX, WORD_BYTES } from './limits.ts';
-import { refusalOfPatterns, WILD_PLACES_MAX } from './pattern-limits.ts';
+import { refusalOfCostlyPatterns, WILD_PLACES_MAX } from './pattern-limits.ts';
 import { commandOf, type CommandSpec, specIn, subcommandOf } from './registry.ts';
 import { destinationIn } from '../types/generic/sort-options.ts';
 import { firstMigratedIn, KEY_AT } from '../migrate/options.ts';
@@ -83,7 +83,7 @@ function checkSizes(spec: CommandSpec, args: readonly Buffer[]): Checked | Failu
 function checkCost({ name }: CommandSpec, args: readonly Buffer[], bytes: number): Failure | undefined {
   const costlyMax = COSTLY_BYTES_MAX.get(name) ?? Infinity;
   if (bytes > costlyMax) return fault('LIMIT', `the arguments of '${name}' may take ${costlyMax >> 20} MiB`);
-  return refusalOfPatterns(name, args);
+  return refusalOfCostlyPatterns(name, args);
 }
 
 const isLongKey = (word: Buffer): boolean => word.length > KEY_BYTES_MAX;

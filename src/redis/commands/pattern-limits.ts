@@ -51,7 +51,7 @@ const tooWild = fault(
 );
 
 /** `name`: of the command, with its subcommand. */
-export function refusalOfPatterns(name: string, args: readonly Buffer[]): Failure | undefined {
+export function refusalOfCostlyPatterns(name: string, args: readonly Buffer[]): Failure | undefined {
   const long = FINDERS.get(name)?.(args).filter(({ length }) => length > WILD_PLACES_MAX);
   if (long === undefined) return undefined;
   if (long.some(({ length }) => length > PATTERN_BYTES_MAX)) return tooLong;

@@ -67,6 +67,7 @@ function noteAnswer(link: Link, server: Address, message: ToSlave): void {
   const leader = message.kind === 'refused' ? parseAddress(message.leader ?? '') : undefined;
   if (message.kind === 'registered' || (leader !== undefined && !isSame(leader, server)))
     link.notePlausible();
+  else if (message.kind === 'refused' && leader === undefined) link.noteUndecided();
 }
 
 export interface ControlOptions {

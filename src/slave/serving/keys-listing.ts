@@ -11,7 +11,7 @@ import type { Reply } from '../../common/reply.ts';
 import type { Instant } from '../../common/time.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
-import { matchesExactly } from '../../redis/commands/glob.ts';
+import { matcherOf } from '../../redis/commands/glob.ts';
 import { keysOfRing, tooManyKeys } from '../../redis/commands/key-listing.ts';
 import type { ScatterGather } from '../../redis/commands/scatter-gather.ts';
 import { isGone } from '../../redis/keyspace/field-times.ts';
@@ -37,10 +37,11 @@ export function keysAskedBy(
   partitions: number,
 ): WantedKeys {
   const match = pattern.toString('latin1');
+  const matches = matcherOf(match);
   const isVisible = (name: string): boolean => user === undefined || maySee(user, name, database);
   return {
     database,
-    isWanted: (name) => matchesExactly(match, name) && isVisible(name),
+    isWanted: (name) => matches(name) && isVisible(name),
     beginAgain: () => keysOfRing(match, { partitions, database, isVisible }),
   };
 }

@@ -199,6 +199,13 @@ describe('a client whose user changes', () => {
     expect(admin.say('CONFIG GET hz').join()).to.include('10');
   });
 
+  it('reads no keys by the patterns of a queued SORT once it may not read all', () => {
+    const { admin, app } = scene('+@all ~*');
+    app.say('MULTI', 'SORT mine BY nosort GET secret:*');
+    admin.say('ACL SETUSER app resetkeys ~mine');
+    expect(app.say('EXEC').join()).to.include('option of SORT denied');
+  });
+
   it('is in ACL LOG with the command that was refused', () => {
     const { admin, app } = scene('+set ~a');
     app.say('SET a 1', 'GET a');

@@ -48,8 +48,16 @@ class ColdScene {
     }
   }
 
-  /** Compares the answer with that of a KEYS behind it. `meanwhile` runs during each wait. Returns the number of waits. */
+  /** Compares the answer with that of a KEYS behind it. Returns the number of waits. */
   expectOneMoment(command: string, meanwhile: (wait: number) => void): number {
+    const { answer, waits } = this.ask(command, meanwhile);
+    expect(answer).to.match(/^\*/);
+    expect(namesIn(answer)).to.deep.equal(namesIn(this.dispatcher.say(command)[0]));
+    return waits;
+  }
+
+  /** `meanwhile` runs during each wait. */
+  ask(command: string, meanwhile: (wait: number) => void) {
     const { bench, clock } = this.dispatcher;
     const prefetchScan = () => {
       const page = (this.#asked += 1);
@@ -65,9 +73,7 @@ class ColdScene {
       clock.advance(1);
     }
     Object.assign(bench.tables, { isCold: false });
-    expect(heard[0]).to.match(/^\*/);
-    expect(namesIn(heard[0])).to.deep.equal(namesIn(this.dispatcher.say(command)[0]));
-    return waits;
+    return { answer: heard[0], waits };
   }
 }
 
@@ -103,8 +109,8 @@ describe('a KEYS that waits for the disk', () => {
     scene.expectOneMoment('KEYS *', (wait) => wait === 2 && scene.announce(configuration(4, 'b')));
   });
 
-  it('ends although databases are swapped during each wait', () => {
+  it('is refused if databases are swapped during each wait', () => {
     const scene = new ColdScene([...ELSEWHERE, fill('{a}')]);
-    expect(scene.expectOneMoment('KEYS *', () => scene.write('SWAPDB 0 1'))).to.equal(3);
+    expect(scene.ask('KEYS *', () => scene.write('SWAPDB 0 1')).answer).to.match(/^-TRYAGAIN /);
   });
 });

@@ -20,8 +20,8 @@ subscribe('child_process', (message) => {
   const { process: child } = message as { readonly process: ChildProcess }; // As Node.js documents this channel.
   const cancel = whenOver(limit, () => {
     child.kill('SIGKILL');
-    // Its own children may hold the pipes open.
-    for (const pipe of child.stdio) pipe?.destroy();
+    // Its own children may hold the pipes open. One that could not be started has none.
+    if (child.pid !== undefined) for (const pipe of child.stdio) pipe?.destroy();
   });
   child.once('close', cancel);
 });

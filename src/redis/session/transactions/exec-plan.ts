@@ -20,7 +20,7 @@ import type { ScriptBook } from '../../scripting/script-book.ts';
 import { functionIn, isScript, noScript, shaIn, withText } from '../../scripting/script-words.ts';
 import type { Accounts } from '../../users/accounts.ts';
 import { changedUsers, usersRequestIn } from '../../users/change.ts';
-import { denialOf } from '../../users/permission.ts';
+import { denialOf, refusalOfPatterns } from '../../users/permission.ts';
 import type { User } from '../../users/rights.ts';
 import { Mistake } from '../../users/rules.ts';
 import { isLibrariesChange } from '../functions.ts';
@@ -83,9 +83,11 @@ export class ExecPlan {
   }
 
   #denialOf({ spec, args, database = 0 }: Queued): Failure | undefined {
-    const { databases } = this.#known;
-    const denial = this.#user && denialOf(this.#user, spec, args, { database, databases });
-    return denial && noLongerAllowed(denial.reason);
+    const user = this.#user;
+    if (user === undefined) return undefined;
+    const place = { database, databases: this.#known.databases };
+    const denial = denialOf(user, spec, args, place);
+    return denial ? noLongerAllowed(denial.reason) : refusalOfPatterns(user, spec, args, place);
   }
 
   #onKeys(queued: Queued): Source {

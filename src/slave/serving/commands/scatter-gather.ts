@@ -6,6 +6,7 @@
 import { flush } from '../../../redis/types/generic/flush-command.ts';
 import type { ScatterGather, Question } from '../../../redis/commands/scatter-gather.ts';
 import { commandOf, runOf } from '../../../redis/commands/registry.ts';
+import { fault } from '../../../common/fault.ts';
 import { key, keyIn } from '../../../common/ids.ts';
 import { invariant } from '../../../common/invariant.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
@@ -39,8 +40,13 @@ interface Looking extends ScatterGatherDeps {
   answer(reply: Reply): void;
 }
 
-/** A KEYS that has begun again so often reads in one turn, since flushes or swaps might never let it end. */
-const RESTARTS_MAX = 3;
+/** A KEYS that has begun again so often is refused, since moves, flushes or swaps might never let it end. */
+const RESTARTS_MAX = 8;
+
+const restless = fault(
+  'TRYAGAIN',
+  'partitions or databases keep changing while KEYS reads them from the disk',
+);
 
 /** SCAN, KEYS or RANDOMKEY begins when the client's earlier commands are done. If it has to wait, so do the later ones. */
 export function lookAtOwned(client: SlaveClient, deps: Omit<Looking, 'since' | 'answer' | 'restarts'>): void {
@@ -75,8 +81,8 @@ function lookThrough(looking: Looking, arrived: readonly Question[]): void {
 }
 
 function awaitsDisk(looking: Looking, questions: readonly Question[]): boolean {
-  const { state, data, cold, keys, restarts } = looking;
-  if (!state.host.tables.isCold || restarts === RESTARTS_MAX) return false;
+  const { state, data, cold, keys } = looking;
+  if (!state.host.tables.isCold) return false;
   const open = questions.flatMap((one) => {
     if (one.kind !== 'keys' && one.kind !== 'cursor') return [];
     return prefetchPage(state, one.kind === 'keys' ? one : pageAtCursor(state, one)) ?? [];
@@ -92,6 +98,7 @@ function awaitsDisk(looking: Looking, questions: readonly Question[]): boolean {
 function resume(looking: Looking, arrived: readonly Question[]): void {
   const { keys, listing, restarts } = looking;
   if (keys === undefined || listing?.catchUp(looking.now()) !== false) return lookThrough(looking, arrived);
+  if (restarts === RESTARTS_MAX) return looking.answer(restless);
   lookThrough(
     { ...looking, scatterGather: keys.beginAgain(), listing: undefined, restarts: restarts + 1 },
     [],
