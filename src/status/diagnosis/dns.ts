@@ -1,5 +1,5 @@
 /** Findings about the host names by which servers reach each other. */
-import { parseAddress } from '../../common/address.ts';
+import { parseRedisAddress } from '../../common/address.ts';
 import { NAME_TROUBLES, type NameTrouble } from '../../common/name-cache.ts';
 import { type Finding, listed } from './finding.ts';
 import { nameOf, namedReportsOf, type Observations } from './observations.ts';
@@ -17,7 +17,7 @@ export function dnsFindings({ status }: Observations): readonly Finding[] {
   const reports = namedReportsOf(status);
   const living = reports.filter(({ isAlive }) => isAlive);
   // The name of a dead machine often goes with it, as that of a pod does.
-  const ofLiving = new Set(living.map(({ machine }) => parseAddress(machine)?.host ?? machine));
+  const ofLiving = new Set(living.map(({ machine }) => parseRedisAddress(machine)?.host ?? machine));
   return NAME_TROUBLES.flatMap((trouble): readonly Finding[] => {
     const namesAt = ({ usage }: (typeof living)[number]): readonly string[] =>
       (usage?.dns ?? [])
