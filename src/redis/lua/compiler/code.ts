@@ -60,8 +60,14 @@ export interface FlatBody {
   readonly instructions: readonly Instruction[];
   /** How deep the deepest of them is. */
   readonly levels: number;
-  /** Of the whole script, for `string.dump`. */
+}
+
+/** The text of a script, and what has been made of its functions, by their numbers. */
+export interface Source {
   readonly text: string;
+  /** Each is compiled once, although the instructions of every function around it have it, too. */
+  readonly functions: Map<number, Code>;
+  readonly flatBodyOf: (run: Run, index: number) => FlatBody;
 }
 
 /** What is known of a function before the script runs. */
@@ -74,9 +80,9 @@ export interface Body {
   readonly varargsAt: number | undefined;
   /** The parameters that inner functions use. */
   readonly sharedSlots: readonly number[];
-  /** Its number among the functions of its text, and the instructions of each of these. */
+  /** Its number among the functions of its text. */
   readonly index: number;
-  readonly flatBodyOf: (run: Run, index: number) => FlatBody;
+  readonly source: Source;
 }
 
 export interface Closure {

@@ -1,7 +1,7 @@
 /** The syntax tree of a script to code (`code.ts`): its statements. */
 import { unreachable } from '../../../common/invariant.ts';
 import { ending } from './calls.ts';
-import { type Body, BREAK, type Frame, type ManyCode, type Step } from './code.ts';
+import { BREAK, type Frame, type ManyCode, type Source, type Step } from './code.ts';
 import { ExpressionCompiler, type Globals, LARGE, whatOf } from './expression-compiler.ts';
 import { countCode, eachCode, type Put, repeatCode, whileCode } from './loops.ts';
 import { isTrue, setIndex } from '../operators.ts';
@@ -22,8 +22,8 @@ import { type Chunk, fail, READ_ONLY, type Site } from '../values.ts';
 export class Compiler {
   readonly expressions: ExpressionCompiler;
 
-  constructor(chunk: Chunk, globals: Globals, flatBodyOf: Body['flatBodyOf']) {
-    this.expressions = new ExpressionCompiler(chunk, globals, (nodes) => this.#block(nodes), flatBodyOf);
+  constructor(chunk: Chunk, globals: Globals, source: Source) {
+    this.expressions = new ExpressionCompiler(chunk, globals, (nodes) => this.#block(nodes), source);
   }
 
   #block(nodes: readonly Statement[]): Step {

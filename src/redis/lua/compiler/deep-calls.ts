@@ -70,7 +70,7 @@ export const YIELD: Closure = {
     varargsAt: undefined,
     sharedSlots: [],
     index: 0,
-    flatBodyOf: () => ({ instructions: [REFUSAL], levels: 1, text: '' }),
+    source: { text: '', functions: new Map(), flatBodyOf: () => ({ instructions: [REFUSAL], levels: 1 }) },
   },
   outer: [],
 };
@@ -155,7 +155,7 @@ export class DeepCalls implements Resumable {
   #begin(run: Run, closure: Closure, args: Value[], caller: Site): Activation {
     const { body } = closure;
     run.levels = this.#levels;
-    const { instructions, levels } = body.flatBodyOf(run, body.index);
+    const { instructions, levels } = body.source.flatBodyOf(run, body.index);
     run.descend(LOOP_LEVELS + levels);
     run.caller = caller;
     const frame = frameOf(run, closure, args, []);

@@ -15,7 +15,7 @@ import {
   longCallCode,
   methodCode,
 } from './calls.ts';
-import type { Body, Code, Frame, ListCode, ManyCode, Step } from './code.ts';
+import type { Body, Code, Frame, ListCode, ManyCode, Source, Step } from './code.ts';
 import { announcedSizeOf, grownSizeOf, isIndex } from '../layout.ts';
 import type { Iteration } from './loops.ts';
 import { binaryCode, unaryCode } from './operations.ts';
@@ -97,7 +97,7 @@ export class ExpressionCompiler {
   readonly #chunk: Chunk;
   readonly #globals: Globals;
   readonly #block: (nodes: readonly Statement[]) => Step;
-  readonly #flatBodyOf: Body['flatBodyOf'];
+  readonly #source: Source;
   // Scripts stay in memory for long, so what is the same in many places is there once.
   readonly #sites = new Map<string, Site>();
   readonly #constants = new Map<Constant, Code>();
@@ -108,13 +108,8 @@ export class ExpressionCompiler {
   /** The number of nodes so far. */
   nodes = 0;
 
-  constructor(
-    chunk: Chunk,
-    globals: Globals,
-    block: (nodes: readonly Statement[]) => Step,
-    flatBodyOf: Body['flatBodyOf'],
-  ) {
-    this.#flatBodyOf = flatBodyOf;
+  constructor(chunk: Chunk, globals: Globals, block: (nodes: readonly Statement[]) => Step, source: Source) {
+    this.#source = source;
     this.#chunk = chunk;
     this.#globals = globals;
     this.#block = block;
@@ -155,6 +150,13 @@ export class ExpressionCompiler {
   }
 
   function(node: FunctionNode): Code {
+    const { functions } = this.#source;
+    const code = functions.get(node.index) ?? this.#function(node);
+    functions.set(node.index, code);
+    return code;
+  }
+
+  #function(node: FunctionNode): Code {
     const level = this.#level;
     const deepest = this.deepest;
     this.deepest = level;
@@ -167,7 +169,7 @@ export class ExpressionCompiler {
       varargsAt: isVararg ? parameters.length : undefined,
       sharedSlots: parameters.filter(({ isShared }) => isShared).map(({ slot }) => slot),
       index: number,
-      flatBodyOf: this.#flatBodyOf,
+      source: this.#source,
     };
     this.deepest = deepest;
     return functionCode(body, captures);

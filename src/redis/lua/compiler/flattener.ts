@@ -27,7 +27,7 @@ import {
   type TableNode,
 } from '../syntax/tree.ts';
 
-export const flatten = ({ body }: FunctionNode, compiler: Compiler): Omit<FlatBody, 'text'> =>
+export const flatten = ({ body }: FunctionNode, compiler: Compiler): FlatBody =>
   new Flattener(compiler).function(body);
 
 class Flattener {
@@ -45,7 +45,7 @@ class Flattener {
     this.#expressions = compiler.expressions;
   }
 
-  function(body: readonly Statement[]): Omit<FlatBody, 'text'> {
+  function(body: readonly Statement[]): FlatBody {
     this.#block(body, undefined);
     return { instructions: this.#instructions, levels: this.#expressions.deepest };
   }

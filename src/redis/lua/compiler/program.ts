@@ -3,7 +3,7 @@
  * would take much memory. So the text is kept, and read again for them.
  */
 import { invariant } from '../../../common/invariant.ts';
-import type { Body, FlatBody } from './code.ts';
+import type { FlatBody, Source } from './code.ts';
 import { Compiler } from './compiler.ts';
 import type { Globals } from './expression-compiler.ts';
 import { flatten } from './flattener.ts';
@@ -22,13 +22,16 @@ export function programOf(text: string, chunk: Chunk, globals: Globals): Program
     functions ??= parse(text, chunk.name).functions;
     const node = functions[index];
     invariant(node !== undefined, 'a text has the same functions each time');
-    const body = { text, ...flatten(node, new Compiler(chunk, globals, flatBodyOf)) };
+    const body = flatten(node, new Compiler(chunk, globals, source));
     known.set(index, body);
     return body;
   };
-  const flatBodyOf: Body['flatBodyOf'] = (run, index) =>
-    known.get(index) ?? withinStack(run, () => flattened(index));
-  const code = new Compiler(chunk, globals, flatBodyOf).expressions.function(parse(text, chunk.name).main);
+  const source: Source = {
+    text,
+    functions: new Map(),
+    flatBodyOf: (run, index) => known.get(index) ?? withinStack(run, () => flattened(index)),
+  };
+  const code = new Compiler(chunk, globals, source).expressions.function(parse(text, chunk.name).main);
   return (run) => code({ run, locals: [], boxes: [], outer: [], varargs: NONE, saved: [] });
 }
 

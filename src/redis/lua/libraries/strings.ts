@@ -203,8 +203,8 @@ const DUMP_HEADER = '\x1bLuaQ\x00\x01\x04\x08\x04\x08\x00';
 /** There is no bytecode here, so the function is told by its number in the text of its script. As in Valkey, no dump can be loaded. */
 const dump: LuaFunction = (run, ...args) => {
   const closure = closureOf(functionAt(run, args, 1)) ?? fail(run, 'unable to dump given function');
-  const { index: number, flatBodyOf } = closure.body;
-  const { text } = flatBodyOf(run, number);
+  const { index: number, source } = closure.body;
+  const { text } = source;
   run.budget.takeString(text.length);
   return `${DUMP_HEADER}${number} ${text}`;
 };
