@@ -5,12 +5,15 @@
  *     functionsIn(text) ─► register_function … ─► functions ─► run({ keys, args, budget, call … }) ─► reply
  *
  * Each call has a run of its own. But what the library keeps in its local variables stays there, for all its functions.
+ * Only when a call needs a coroutine that has been lost does the text run again, and make new variables.
  */
+import { invariant } from '../../common/invariant.ts';
 import { Failure } from '../../common/reply.ts';
 import { Budget, Exhausted } from './budget.ts';
 import { libraryGlobals } from './globals.ts';
 import { invoke } from './operators.ts';
-import { programOf } from './compiler/program.ts';
+import { type Program, programOf } from './compiler/program.ts';
+import { CoroutineLost } from './libraries/coroutines.ts';
 import { failureOf } from './replies.ts';
 import { type Ending, endingOf, listOfTexts, messageOf, runOf, type Task } from './task.ts';
 import { SyntaxFaultError } from './syntax/tokens.ts';
@@ -32,39 +35,60 @@ const NOBODY: Host = {
   processorMs: () => 0,
 };
 
+/** What the functions of one library share. */
+interface Loaded {
+  readonly program: Program;
+  registered: ReadonlyMap<string, Registered>;
+}
+
 export class LibraryFunction {
   readonly name: string;
   readonly description: string | undefined;
   readonly flags: readonly string[];
-  readonly #callback: Registered['callback'];
+  readonly #library: Loaded;
 
-  constructor({ name, description, flags, callback }: Registered) {
+  constructor({ name, description, flags }: Registered, library: Loaded) {
     this.name = name;
     this.description = description;
     this.flags = flags;
-    this.#callback = callback;
+    this.#library = library;
   }
 
+  /** @throws CoroutineLost, and then the library is as new: the call must be undone, and made again. */
   run(task: Task): Ending {
+    const library = this.#library;
+    const callback = library.registered.get(this.name)?.callback;
+    invariant(callback !== undefined, 'a library registers the same functions each time');
     const run = runOf(task, CHUNK);
-    return endingOf(run, this.name, () =>
-      this.#callback(run, listOfTexts(run, task.keys), listOfTexts(run, task.args)),
-    );
+    try {
+      return endingOf(run, this.name, () =>
+        callback(run, listOfTexts(run, task.keys), listOfTexts(run, task.args)),
+      );
+    } catch (error) {
+      if (error instanceof CoroutineLost) library.registered = registeredBy(library.program);
+      throw error;
+    }
   }
+}
+
+function registeredBy(program: Program): ReadonlyMap<string, Registered> {
+  const run = runOf({ ...NOBODY, budget: new Budget(LIMITS), seed: 0 }, CHUNK);
+  const registered = new Map<string, Registered>();
+  run.registered = registered;
+  invoke(run, program(run));
+  return registered;
 }
 
 /** The functions that a library registers, or why it cannot be loaded. */
 export function functionsIn(text: string): readonly LibraryFunction[] | Failure {
-  const run = runOf({ ...NOBODY, budget: new Budget(LIMITS), seed: 0 }, CHUNK);
-  const registered = new Map<string, Registered>();
-  run.registered = registered;
   try {
-    invoke(run, programOf(text, CHUNK, libraryGlobals)(run));
+    const program = programOf(text, CHUNK, libraryGlobals);
+    const library: Loaded = { program, registered: registeredBy(program) };
+    return [...library.registered.values()].map((one) => new LibraryFunction(one, library));
   } catch (error) {
     if (error instanceof SyntaxFaultError) return failureOf(`ERR Error compiling function: ${error.message}`);
     return failureOf(`ERR Error registering functions: ${whyNot(error)}`);
   }
-  return [...registered.values()].map((one) => new LibraryFunction(one));
 }
 
 function whyNot(error: unknown): string {

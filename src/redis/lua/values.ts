@@ -26,8 +26,8 @@ export interface Resumable {
 
 export class Coroutine {
   readonly calls: Resumable;
-  /** `normal`: it has resumed another one. */
-  status: 'suspended' | 'running' | 'normal' | 'dead' = 'suspended';
+  /** `normal`: it has resumed another one. `lost`: its run was broken off from outside, to begin anew. */
+  status: 'suspended' | 'running' | 'normal' | 'dead' | 'lost' = 'suspended';
 
   constructor(calls: Resumable) {
     this.calls = calls;

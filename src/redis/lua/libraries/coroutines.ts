@@ -6,6 +6,7 @@
  */
 import { wrong } from './arguments.ts';
 import { guarded } from './basics.ts';
+import { Exhausted } from '../budget.ts';
 import type { Callee } from '../compiler/code.ts';
 import { closureOf, DeepCalls, refuseYield, YIELD } from '../compiler/deep-calls.ts';
 import { textOf } from '../operators.ts';
@@ -27,6 +28,19 @@ const COROUTINE_BYTES = 400;
 const RESUME_LEVELS = 12;
 const RESUME_STEPS = 4;
 
+/** A run needs a coroutine that was lost with an earlier run. In Redis no run is broken off, so no script expects that. */
+export class CoroutineLost extends Error {
+  override readonly name = 'CoroutineLost';
+  constructor() {
+    super('a library has kept a coroutine whose run was broken off');
+  }
+}
+
+function statusOf({ status }: Coroutine): string {
+  if (status === 'lost') throw new CoroutineLost();
+  return status;
+}
+
 function created(run: Run, args: readonly Value[]): Coroutine {
   const closure = closureOf(args[0]) ?? wrong(run, 1, 'Lua function expected');
   run.budget.take(COROUTINE_BYTES);
@@ -38,7 +52,8 @@ const coroutineIn = (run: Run, [value]: readonly Value[]): Coroutine =>
 
 /** `true` and what it yields or returns, or `false` and its error. */
 function resumed(run: Run, coroutine: Coroutine, args: Value[]): readonly Value[] {
-  if (coroutine.status !== 'suspended') return [false, `cannot resume ${coroutine.status} coroutine`];
+  const status = statusOf(coroutine);
+  if (status !== 'suspended') return [false, `cannot resume ${status} coroutine`];
   const { coroutine: resumer, site } = run;
   run.budget.spend(RESUME_STEPS);
   run.descend(RESUME_LEVELS);
@@ -52,10 +67,13 @@ function resumed(run: Run, coroutine: Coroutine, args: Value[]): readonly Value[
       (error) => [error],
     );
     run.site = site;
-    return listOf(outcome);
-  } finally {
-    // Also when the budget ends the run: a library may keep the coroutine for later ones.
     coroutine.status = coroutine.calls.hasYielded ? 'suspended' : 'dead';
+    return listOf(outcome);
+  } catch (error) {
+    // The run ends, but a library may keep the coroutine for later ones.
+    coroutine.status = error instanceof Exhausted ? 'dead' : 'lost';
+    throw error;
+  } finally {
     if (resumer !== undefined) resumer.status = 'running';
     run.coroutine = resumer;
     run.levels -= RESUME_LEVELS;
@@ -82,7 +100,7 @@ export const coroutines = tableOf({
   create: (run, ...args) => created(run, args),
   resume: (run, ...args) => resumed(run, coroutineIn(run, args), args.slice(1)),
   running: (run) => run.coroutine,
-  status: (run, ...args) => coroutineIn(run, args).status,
+  status: (run, ...args) => statusOf(coroutineIn(run, args)),
   wrap,
   yield: yielding,
 });
