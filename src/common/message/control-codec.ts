@@ -232,7 +232,9 @@ const fromServer = union<FromServer>({
   },
   declares: {
     isAdopted: optional(flag),
-    users: optional(union<DeclaredUsers>({ replace: { lines }, set: { name, words: lines } })),
+    users: optional(
+      union<DeclaredUsers>({ replace: { lines, fullLines: optional(lines) }, set: { name, words: lines } }),
+    ),
   },
   published: { words },
   errand: { number: count, by: phrase, words },

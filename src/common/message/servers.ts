@@ -52,10 +52,17 @@ export interface ServerHello extends ServerPorts {
   readonly meshName?: string | undefined;
 }
 
+export interface DeclaredLines {
+  readonly kind: 'replace';
+  /** Without the rules that change nothing. Servers of all versions tell by these whether a configuration has changed. */
+  readonly lines: readonly string[];
+  /** With those rules. Left out if there are none, and by the release before. */
+  readonly fullLines?: readonly string[] | undefined;
+}
+
 /** What a server's configuration says about users: the lines of all, or the words that give `default` its passwords. */
 export type DeclaredUsers =
-  | { readonly kind: 'replace'; readonly lines: readonly string[] }
-  | { readonly kind: 'set'; readonly name: string; readonly words: readonly string[] };
+  DeclaredLines | { readonly kind: 'set'; readonly name: string; readonly words: readonly string[] };
 
 export type FromServer =
   | ServerHello

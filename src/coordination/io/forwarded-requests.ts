@@ -29,7 +29,7 @@ const words = list(word, USERS_BYTES_MAX);
 const usersChange = union<UsersChange>({
   set: { name: word, words, hasAllChannels: optional(flag) },
   delete: { names: words },
-  replace: { lines: words },
+  replace: { lines: words, fullLines: optional(words) },
 });
 const librariesChange = union<LibrariesChange>({
   load: { text: word, isReplacing: flag },

@@ -174,8 +174,9 @@ const keepsMembersMin = (known: Journal | undefined, isForced: boolean): boolean
 
 /** Different for all options that change the cluster. */
 export function markOfOptions(config: CoordinationConfig, declared: DeclaredUsers | undefined): string {
-  // The users are part of it, because directories have marks that were made with them.
-  const lines = declared && linesOf(usersBy(declared, openUsers, []));
+  // The users are part of it, because directories have marks that were made with them: without rules that change nothing.
+  const marked = declared?.kind === 'replace' ? { ...declared, fullLines: undefined } : declared;
+  const lines = marked && linesOf(usersBy(marked, openUsers, []));
   const options = [clusterSettingsOf(config), lines, ...boundOf(config)];
   return createHash('sha256').update(JSON.stringify(options)).digest('hex');
 }

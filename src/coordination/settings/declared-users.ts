@@ -9,6 +9,8 @@
  * A change of run time lives until every server has started anew. Nothing else makes the users change, so a failover never does.
  * A server that is away counts with what it declared last.
  */
+import type { DeclaredUsers } from '../../common/message/servers.ts';
+import { fullLinesOf } from '../../redis/users/declared-lines.ts';
 import { DEFAULT_USER, userWith } from '../../redis/users/user.ts';
 import { isOpen, linesOf, openUsers, type Users } from '../../redis/users/users.ts';
 import {
@@ -32,8 +34,8 @@ export interface Declared {
 export function settled({ all, declarers }: Declared, declarations: Declarations): Declared | undefined {
   const before = declarers ?? NO_DECLARERS;
   const news = declarations.present.filter((one) => isNews(before, one));
-  if (news.length === 0) return undefined;
   const seen = withPresent(before, declarations);
+  if (news.length === 0 && !isReworded(before, seen)) return undefined;
   const after = { ...seen, retired: retiredAfter(before, seen, declarations) };
   // A leader of an earlier version keeps no record, so beside one any difference may be a change of run time.
   if (declarers === undefined && (declarations.hasEarlier === true || after.configurations.length === 0)) {
@@ -63,6 +65,16 @@ export function loaded(inForce: Users, declarers: Declarers): Declared {
 }
 
 export const areSameUsers = (a: Users, b: Users): boolean => linesOf(a).join('\n') === linesOf(b).join('\n');
+
+export const fullTextOf = (declared: DeclaredUsers): string =>
+  (declared.kind === 'set' ? declared.words : fullLinesOf(declared)).join('\n');
+
+/** Whether rules that change nothing have come or gone. That is no change of a configuration, but ACL LOAD must find them. */
+const isReworded = (before: Declarers, after: Declarers): boolean =>
+  after.configurations.some(({ digest, declared }) => {
+    const old = before.configurations.find((one) => one.digest === digest)?.declared;
+    return old?.kind === 'replace' && fullTextOf(old) !== fullTextOf(declared);
+  });
 
 function isNews(before: Declarers, one: Declaration): boolean {
   const known = knownStartOf(before, one);

@@ -6,6 +6,7 @@
  */
 import type { DeclaredUsers } from '../../common/message/servers.ts';
 import { changedUsers } from '../../redis/users/change.ts';
+import { fullLinesOf } from '../../redis/users/declared-lines.ts';
 import type { Rules, User } from '../../redis/users/rights.ts';
 import { Mistake } from '../../redis/users/rules.ts';
 import { sharedRights } from '../../redis/users/stricter.ts';
@@ -31,7 +32,7 @@ export function usersBy(
   named: readonly string[],
 ): Users {
   if (declared?.kind === 'replace') {
-    const users = parsed.get(declared) ?? usersFrom(declared.lines, inForce);
+    const users = parsed.get(declared) ?? usersFrom(fullLinesOf(declared), inForce);
     parsed.set(declared, users);
     return users;
   }

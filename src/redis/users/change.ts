@@ -5,7 +5,9 @@
  * their hashes: nobody else learns them.
  */
 import { echoing, textOf } from '../commands/errors.ts';
+import type { DeclaredLines } from '../../common/message/servers.ts';
 import { Failure } from '../../common/reply.ts';
+import { fullLinesOf } from './declared-lines.ts';
 import { Mistake } from './rules.ts';
 import { HASHED, type Users, usersFrom, withoutUsers, withUser } from './users.ts';
 import type { Accounts } from './accounts.ts';
@@ -13,7 +15,7 @@ import type { Accounts } from './accounts.ts';
 export type UsersChange =
   | SingleChange
   /** By those in these lines. */
-  | { readonly kind: 'replace'; readonly lines: readonly string[] };
+  | DeclaredLines;
 
 type SingleChange =
   | {
@@ -60,6 +62,6 @@ export function changedUsers(users: Users, change: UsersChange): Users | Mistake
     case 'delete':
       return withoutUsers(users, change.names);
     case 'replace':
-      return usersFrom(change.lines, users);
+      return usersFrom(fullLinesOf(change), users);
   }
 }

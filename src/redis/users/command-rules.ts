@@ -64,29 +64,36 @@ function isFirstArgument(target: string): boolean {
 
 export type Trouble = 'unknown' | 'syntax' | 'too-deep';
 
+interface Placed {
+  readonly rule: string;
+  /** Higher for later rules. */
+  readonly place: number;
+}
+
 /** Such rules while more are added. */
 export class CommandRulesDraft {
   /** By what they are about: the rule without its sign. */
-  #rules = new KeyMap<string, string>();
+  #rules = new KeyMap<Placed, string>();
   /** What rules are about that name a subcommand or a first argument, by the command. */
   #parts = new Map<string, string[]>();
+  #places = 0;
 
   constructor(rules: CommandRules) {
     for (const rule of rules) this.append(rule);
   }
 
   get rules(): CommandRules {
-    return [...this.#rules.list()];
+    return this.#rules.list().map(({ rule }) => rule);
   }
 
   /** Adds a rule that begins with `+` or `-`. */
-  add(rule: string): Trouble | undefined {
+  add(rule: string, dropsIdleRules = false): Trouble | undefined {
     const wanted = rule.toLowerCase();
     const target = wanted.slice(1);
     const trouble = target === '@all' ? undefined : troubleWith(wanted);
     if (trouble !== undefined) return trouble;
     this.#remove(target);
-    this.append(wanted);
+    if (!dropsIdleRules || !this.#isIdle(wanted)) this.append(wanted);
     return undefined;
   }
 
@@ -95,7 +102,7 @@ export class CommandRulesDraft {
     noteProgress();
     const target = rule.slice(1);
     this.#rules.delete(target);
-    this.#rules.set(target, rule);
+    this.#rules.set(target, { rule, place: (this.#places += 1) });
     if (target.includes('|')) addTo(this.#parts, commandIn(target), target);
   }
 
@@ -107,6 +114,25 @@ export class CommandRulesDraft {
     }
     for (const each of [target, ...(this.#parts.get(target) ?? [])]) this.#rules.delete(each);
     this.#parts.delete(target);
+  }
+
+  /** Whether a rule about single commands would change nothing. */
+  #isIdle(rule: string): boolean {
+    const target = rule.slice(1);
+    if (target.startsWith('@')) return false;
+    if (isFirstArgument(target)) return this.#allows(commandIn(target));
+    return powersNamed(target).every((name) => this.#allows(name) === rule.startsWith('+'));
+  }
+
+  /** The last rule that concerns a command or subcommand decides. */
+  #allows(name: string): boolean {
+    const categories = (powers.get(name) ?? []).map((category) => `@${category}`);
+    let last: Placed | undefined;
+    for (const target of ['@all', commandIn(name), name, ...categories]) {
+      const found = this.#rules.get(target);
+      if (found !== undefined && found.place > (last?.place ?? 0)) last = found;
+    }
+    return last?.rule.startsWith('+') === true;
   }
 }
 

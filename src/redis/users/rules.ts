@@ -38,6 +38,8 @@ export interface Reading {
   readonly hash: Hash;
   /** `acl-pubsub-default allchannels`: new users and selectors have every channel. */
   readonly hasAllChannels?: boolean | undefined;
+  /** Rules about commands that change nothing are left out. */
+  readonly dropsIdleRules?: boolean;
 }
 
 const syntax = new Mistake('Syntax error');
@@ -84,13 +86,13 @@ const USER_SWITCHES = new Map<string, Switch<RulesDraft>>([
 
 /** By the first character of a word. A change that returns a mistake has changed nothing. */
 const SELECTOR_CHANGES: Readonly<
-  Record<string, (draft: SelectorDraft, rest: string) => Mistake | undefined>
+  Record<string, (draft: SelectorDraft, rest: string, reading?: Reading) => Mistake | undefined>
 > = {
   '~': (draft, glob) => addKeys(draft, { glob, mayRead: true, mayWrite: true }),
   '%': (draft, rest) => addKeys(draft, patternIn(rest)),
   '&': addChannels,
-  '+': (draft, name) => addCommands(draft, `+${name}`),
-  '-': (draft, name) => addCommands(draft, `-${name}`),
+  '+': (draft, name, reading) => addCommands(draft, `+${name}`, reading),
+  '-': (draft, name, reading) => addCommands(draft, `-${name}`, reading),
 };
 
 const USER_CHANGES: Readonly<
@@ -160,16 +162,18 @@ export function applyToUser(draft: RulesDraft, word: string, reading: Reading): 
   const flip = USER_SWITCHES.get(word.toLowerCase());
   if (flip !== undefined) return flip(draft);
   const change = USER_CHANGES[word.charAt(0)];
-  return change === undefined ? applyToSelector(draft.root, word) : change(draft, word.slice(1), reading);
+  return change === undefined
+    ? applyToSelector(draft.root, word, reading)
+    : change(draft, word.slice(1), reading);
 }
 
-export function applyToSelector(draft: SelectorDraft, word: string): Mistake | undefined {
+export function applyToSelector(draft: SelectorDraft, word: string, reading?: Reading): Mistake | undefined {
   noteProgress();
   const flip = SELECTOR_SWITCHES.get(word.toLowerCase());
   if (flip !== undefined) return flip(draft);
   if (/^db=/i.test(word)) return setDatabases(draft, word.slice('db='.length));
   const change = SELECTOR_CHANGES[word.charAt(0)];
-  return change === undefined ? syntax : change(draft, word.slice(1));
+  return change === undefined ? syntax : change(draft, word.slice(1), reading);
 }
 
 /** The words within `(…)`. */
@@ -180,15 +184,15 @@ function addSelector({ selectors }: RulesDraft, text: string, reading: Reading):
   if (!text.endsWith(')')) return syntax;
   const draft = new SelectorDraft(firstRulesOf(reading));
   for (const word of wordsInSelector(text)) {
-    const mistake = applyToSelector(draft, word);
+    const mistake = applyToSelector(draft, word, reading);
     if (mistake !== undefined) return mistake;
   }
   selectors.push(draft.selector);
   return undefined;
 }
 
-function addCommands({ commands }: SelectorDraft, rule: string): Mistake | undefined {
-  const trouble = hasSpace(rule) ? 'syntax' : commands.add(rule);
+function addCommands({ commands }: SelectorDraft, rule: string, reading?: Reading): Mistake | undefined {
+  const trouble = hasSpace(rule) ? 'syntax' : commands.add(rule, reading?.dropsIdleRules);
   return trouble && TROUBLES[trouble];
 }
 

@@ -10,6 +10,7 @@ import type { Named } from '../../redis/session/config/rewrites.ts';
 import { firstNameOf, normalFormsOf, Settings } from '../../redis/session/config/settings.ts';
 import { OUTPUT_LIMITS } from '../../redis/session/config/tuning.ts';
 import type { Accounts } from '../../redis/users/accounts.ts';
+import { fullLinesOf } from '../../redis/users/declared-lines.ts';
 import { DEFAULT_USER, shownLine } from '../../redis/users/user.ts';
 import { linesOf } from '../../redis/users/users.ts';
 import { directivesIn } from './directives.ts';
@@ -45,7 +46,7 @@ export function valuesIn({
     ['maxmemory', `${config.maxmemoryBytes}`],
     ['maxmemory-policy', config.maxmemoryPolicy],
     [REQUIREPASS, redis.requirepass],
-    ...(usersChange?.kind === 'replace' ? [[USER, usersChange.lines.join('\n')] as const] : []),
+    ...(usersChange?.kind === 'replace' ? [[USER, fullLinesOf(usersChange).join('\n')] as const] : []),
   ]);
 }
 

@@ -1,5 +1,6 @@
 /** The users that `requirepass` and the `user` lines of a configuration make. As in Redis, `user default` wins over `requirepass`. */
 import type { DeclaredUsers } from '../../common/message/servers.ts';
+import { declaredLinesOf } from '../../redis/users/declared-lines.ts';
 import { changedByAll, firstRulesOf, hasSpace, type Reading, WrongWord } from '../../redis/users/rules.ts';
 import { DEFAULT_USER, OPEN_RULES, userWith } from '../../redis/users/user.ts';
 import type { User } from '../../redis/users/rights.ts';
@@ -20,6 +21,17 @@ export function usersChangeOf(
     ];
     return password === undefined ? undefined : { kind: 'set', name: DEFAULT_USER, words };
   }
+  const full = userLinesOf(lines, passwords, reading);
+  if (!Array.isArray(full)) return full;
+  const short = userLinesOf(lines, passwords, { ...reading, dropsIdleRules: true });
+  return Array.isArray(short) ? declaredLinesOf(short, full) : short;
+}
+
+function userLinesOf(
+  lines: readonly Directive[],
+  passwords: readonly string[],
+  reading: Reading,
+): string[] | Complaint {
   const users = new Map<string, User>();
   for (const line of lines) {
     const user = userOf(line, reading);
@@ -34,7 +46,7 @@ export function usersChangeOf(
       DEFAULT_USER,
       userWith(DEFAULT_USER, { ...OPEN_RULES, isOpen: passwords.length === 0, passwords }),
     );
-  return { kind: 'replace', lines: [...users.values()].map(({ line }) => line) };
+  return [...users.values()].map(({ line }) => line);
 }
 
 const letsEverybodyIn = ({ name, isOn, isOpen }: User): boolean => name === DEFAULT_USER && isOn && isOpen;

@@ -5,7 +5,12 @@ import fc from 'fast-check';
 import { storeId } from '../../../src/common/ids.ts';
 import type { DeclaredUsers } from '../../../src/common/message/servers.ts';
 import { digestOf } from '../../../src/coordination/settings/io/declarations.ts';
-import { afterOverride, type Declared, settled } from '../../../src/coordination/settings/declared-users.ts';
+import {
+  afterOverride,
+  type Declared,
+  loaded,
+  settled,
+} from '../../../src/coordination/settings/declared-users.ts';
 import {
   type Declaration,
   type Declarations,
@@ -14,7 +19,10 @@ import {
 } from '../../../src/coordination/settings/declarers.ts';
 import { newsOfUsers } from '../../../src/coordination/settings/users-news.ts';
 import { changedUsers } from '../../../src/redis/users/change.ts';
-import { isOpen, linesOf, openUsers, type Users, usersFrom } from '../../../src/redis/users/users.ts';
+import { HASHED, isOpen, linesOf, openUsers, type Users, usersFrom } from '../../../src/redis/users/users.ts';
+import { directivesIn, type Directive } from '../../../src/server/config/directives.ts';
+import { usersChangeOf } from '../../../src/server/config/users.ts';
+import { decodeFromServer, encodeControl } from '../../../src/common/message/control-codec.ts';
 import { ringText } from '../../../src/common/text/phrase.ts';
 
 type File = DeclaredUsers | undefined;
@@ -309,5 +317,37 @@ describe('the users of the configurations', () => {
       const runs = { seed: 1, numRuns: 200 };
       fc.assert(fc.property(first, fc.array(step, { maxLength: 14 }), file, check), runs);
     });
+  });
+});
+
+describe('a configuration with rules that change nothing', () => {
+  const IDLE = 'user app on nopass ~* +@read +get -flushall (+@all +set)';
+  const SHORT = 'user app on nopass ~* +@read (+@all)';
+  const declaredBy = (line: string): DeclaredUsers =>
+    usersChangeOf(undefined, directivesIn('redis.conf', [line]) as Directive[], HASHED) as DeclaredUsers;
+  const commandsIn = (users: Users): string | undefined => users.get('app')?.commands.join(' ');
+
+  it('has the digest that it had in 0.2, and other servers hear those rules', () => {
+    const users = declaredBy(IDLE);
+    expect(digestOf(users)).to.equal('baa7af22aaab9b2db45c35d37f7145909a7c4af551f15ff1dfd8c4df1bb0efa6');
+    expect(decodeFromServer(encodeControl({ kind: 'declares', users }))).to.deep.include({ users });
+  });
+
+  it('keeps the users of run time through an upgrade, until all machines have restarted', () => {
+    const machines = three(declaredBy(SHORT)).setUser('own on >d');
+    expect(stepsOf(machines, declaredBy(IDLE))).to.deep.equal([
+      'app:* default:* own:d',
+      'app:* default:* own:d',
+      'app:* default:*',
+    ]);
+    expect(commandsIn(machines.state.all)).to.equal('-@all +@read +get -flushall');
+  });
+
+  it('gives ACL LOAD such rules if they are all that is new', () => {
+    const machines = new Machines(declaredBy(SHORT)).edit(0, declaredBy(IDLE), true);
+    const { all, declarers = expect.fail('nothing is declared') } = machines.state;
+    expect(commandsIn(all)).to.equal('-@all +@read');
+    expect(commandsIn(loaded(all, declarers).all)).to.equal('-@all +@read +get -flushall');
+    expect(settled(machines.state, machines.declarations)).to.equal(undefined);
   });
 });

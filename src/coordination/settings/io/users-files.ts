@@ -8,6 +8,7 @@
 import { existsSync, readFileSync, renameSync, watchFile, writeFileSync } from 'node:fs';
 
 import { changedUsers, type UsersChange, type UsersRequest } from '../../../redis/users/change.ts';
+import { declaredLinesOf } from '../../../redis/users/declared-lines.ts';
 import { Mistake } from '../../../redis/users/rules.ts';
 import { DEFAULT_USER, shownLine } from '../../../redis/users/user.ts';
 import { isOpen, linesOf, type Users, usersIn } from '../../../redis/users/users.ts';
@@ -20,7 +21,7 @@ import { messageOf } from '../../../common/util/thrown.ts';
 import type { DeclaredUsers } from '../../../common/message/servers.ts';
 import type { Refusal } from '../../membership/order.ts';
 import { digestOf, type Told } from './declarations.ts';
-import { areSameUsers } from '../declared-users.ts';
+import { areSameUsers, fullTextOf } from '../declared-users.ts';
 import { usersBy } from '../merged-users.ts';
 import type { Reply } from '../../../common/reply.ts';
 
@@ -78,17 +79,19 @@ export function declaredUsersOf(files: Files): DeclaredUsers | undefined {
 const bytesOf = (text: string): string => Buffer.from(text, 'utf8').toString('latin1');
 
 function changeOf(usersFile: string, { hasRequirepass = false, hasAllChannels }: Files): DeclaredUsers {
-  const users = usersIn(linesIn(readFileSync(usersFile)).join('\n'), bytesOf(usersFile), {
-    hash: passwords.hash,
-    hasAllChannels,
-  });
-  // It quotes bytes of the file, and whoever shows an error encodes its text.
-  if (users instanceof Mistake) throw new Error(Buffer.from(users.text, 'latin1').toString('utf8'));
+  const text = linesIn(readFileSync(usersFile)).join('\n');
+  const read = (dropsIdleRules: boolean): Users => {
+    const found = usersIn(text, bytesOf(usersFile), { hash: passwords.hash, hasAllChannels, dropsIdleRules });
+    // It quotes bytes of the file, and whoever shows an error encodes its text.
+    if (found instanceof Mistake) throw new Error(Buffer.from(found.text, 'latin1').toString('utf8'));
+    return found;
+  };
+  const users = read(false);
   if (hasRequirepass && isOpen(users))
     throw new Error(
       `${usersFile} lets everybody in despite requirepass: give the user default its password there, or remove that line`,
     );
-  return { kind: 'replace', lines: linesOf(users) };
+  return declaredLinesOf(linesOf(read(true)), linesOf(users));
 }
 
 const passwordsAre = (given: readonly string[]): DeclaredUsers => ({
@@ -175,8 +178,9 @@ export class UsersFiles {
   adoptIfInForce(): void {
     const { declarer, users } = this.#deps;
     const found = this.#usersFileNow();
-    if (found === undefined || digestOf(found) === (declarer.declared && digestOf(declarer.declared))) return;
-    if (digestOf(found) === digestOf({ kind: 'replace', lines: linesOf(users()) }))
+    if (found === undefined || fullTextOf(found) === (declarer.declared && fullTextOf(declarer.declared)))
+      return;
+    if (fullTextOf(found) === linesOf(users()).join('\n'))
       declarer.declare({ users: found, isAdopted: true });
   }
 

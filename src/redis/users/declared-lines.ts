@@ -1,0 +1,16 @@
+/**
+ * The lines of a users file or of a `redis.conf`, as a server declares them (protocol, S4).
+ *
+ * A leader of any version takes other `lines` for an edited file, and then ends the changes of run time. So an unchanged file
+ * must give the same `lines` in every version.
+ */
+import type { DeclaredLines } from '../../common/message/servers.ts';
+
+export const declaredLinesOf = (lines: readonly string[], fullLines: readonly string[]): DeclaredLines => ({
+  kind: 'replace',
+  lines,
+  ...(fullLines.some((line, at) => line !== lines[at]) && { fullLines }),
+});
+
+/** Those that come into force. */
+export const fullLinesOf = ({ lines, fullLines }: DeclaredLines): readonly string[] => fullLines ?? lines;
