@@ -44,6 +44,19 @@ export interface MaxmemoryChange {
   readonly policy?: Policy | undefined;
 }
 
+/** The options of a server that ask the cluster for nothing: it has led with them, or CONFIG REWRITE has written them. */
+export interface SettledOptions {
+  readonly options: Maxmemory;
+  /** The version of the cluster's record at the server's last CONFIG REWRITE. Left out if there has been none. */
+  readonly writtenAt?: number | undefined;
+  /** The server has been started with other options since. */
+  readonly isEdited?: boolean;
+}
+
+/** CONFIG REWRITE tells the coordination server of its machine before it replaces the file, and afterwards. */
+export type RewriteStep =
+  { readonly kind: 'writing' | 'written'; readonly settled: SettledOptions } | { readonly kind: 'failed' };
+
 export const NO_MAXMEMORY: Maxmemory = { bytes: 0, policy: 'noeviction' };
 
 /** What the options of a server say. */

@@ -60,6 +60,11 @@ export interface Journal {
   readonly archive?: ArchiveStatus;
 }
 
+export interface AskedMaxmemory extends Maxmemory {
+  /** For each option, the version of the record in which it last came into force. Earlier versions have not kept it. */
+  readonly askedAt?: Readonly<Partial<Record<keyof Maxmemory, number>>>;
+}
+
 export interface UsersRecord {
   readonly version: number;
   readonly lines: readonly string[];
@@ -69,7 +74,7 @@ export interface UsersRecord {
   readonly dump?: DumpLoad | undefined;
   /** What is in force, and what the options last said. Each is left out if it was never set. */
   readonly maxmemory?: Maxmemory | undefined;
-  readonly maxmemoryOptions?: Maxmemory | undefined;
+  readonly maxmemoryOptions?: AskedMaxmemory | undefined;
   /** The move that is under way, or else the last one. */
   readonly move?: Move | undefined;
   /** Left out if no server's configuration has named a user or a password. */

@@ -21,7 +21,7 @@ import { type OwnDirectory, takeDirectory } from '../../common/journal/io/own-di
 import { Failure, OK, type Reply } from '../../common/reply.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import type { View } from '../../common/view.ts';
-import type { Maxmemory } from '../../common/maxmemory.ts';
+import type { Maxmemory, RewriteStep } from '../../common/maxmemory.ts';
 import type { FromSlave } from '../../common/message/control.ts';
 import type { DeclaredUsers } from '../../common/message/servers.ts';
 import { type ClusterFacts, type Gateway, isServedAlike } from '../../gateway/io/port.ts';
@@ -204,6 +204,10 @@ export class Front {
   /** CONFIG REWRITE has written the users in force into this server's configuration. That is no request to change any. */
   adoptUsers(users: DeclaredUsers): void {
     this.#options.leader.declarer.declare({ users, isAdopted: true });
+  }
+
+  noteRewrite(step: RewriteStep): Promise<void> {
+    return this.#options.leader.noteRewrite(step);
   }
 
   usersChanged({ version, lines }: UsersRecord): void {

@@ -32,8 +32,14 @@ import { type Replication, REPLICATIONS, traits } from '../../common/replication
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { forcedEpochAfter, type ClusterSettings, isSymmetric } from '../../common/view.ts';
 import { FEATURE_VERSION } from '../../common/feature-version.ts';
-import { isSameMaxmemory, type Maxmemory, maxmemoryOf, NO_MAXMEMORY } from '../../common/maxmemory.ts';
-import { optionsAt, type Unrequested, withMaxmemoryOptions } from '../settings/maxmemory.ts';
+import {
+  isSameMaxmemory,
+  type Maxmemory,
+  maxmemoryOf,
+  NO_MAXMEMORY,
+  type SettledOptions,
+} from '../../common/maxmemory.ts';
+import { optionsAt, withMaxmemoryOptions } from '../settings/maxmemory.ts';
 import type { DeclaredUsers } from '../../common/message/servers.ts';
 import { linesOf, openUsers } from '../../redis/users/users.ts';
 import { usersBy } from '../settings/merged-users.ts';
@@ -123,7 +129,7 @@ export type StartJournal = Journal & { readonly heartbeatSecret: string };
 export function journalOfStart(
   known: Journal | undefined,
   config: CoordinationConfig,
-  { areOptionsNew, unrequested, isForced, warn }: JournalStoreDeps,
+  { areOptionsNew, settled, isForced, warn }: JournalStoreDeps,
 ): StartJournal {
   const wanted = clusterSettingsOf(config);
   const current =
@@ -133,7 +139,7 @@ export function journalOfStart(
         ? withSettings(known, wanted, warn)
         : known;
   const options = (): Maxmemory => optionsAt(known?.level ?? FEATURE_VERSION, maxmemoryOf(config), warn);
-  const kept = recordOfStart(known, options, { areOptionsNew, unrequested });
+  const kept = recordOfStart(known, options, settled);
   const users = isForced ? beyondAllVersions(kept) : kept;
   const heartbeatSecret = known?.heartbeatSecret ?? randomBytes(SECRET_BYTES).toString('hex');
   const isMet = keepsMembersMin(known, isForced);
@@ -149,10 +155,10 @@ export function journalOfStart(
 function recordOfStart(
   known: Journal | undefined,
   options: () => Maxmemory,
-  { areOptionsNew, unrequested }: Pick<JournalStoreDeps, 'areOptionsNew' | 'unrequested'>,
+  settled: SettledOptions | undefined,
 ): UsersRecord | undefined {
   if (known === undefined) return withMaxmemoryOptions(undefined, options());
-  return areOptionsNew ? withMaxmemoryOptions(known.users, options(), unrequested) : known.users;
+  return settled?.isEdited === true ? withMaxmemoryOptions(known.users, options(), settled) : known.users;
 }
 
 /** Servers pass on the users of the highest version (S2), and some may know one that a forced quorum has lost. */
@@ -188,7 +194,8 @@ const boundOf = (config: CoordinationConfig): readonly Maxmemory[] =>
 interface JournalStoreDeps {
   /** A takeover changes no setting (J14). Only a server does that was started with other options than before. */
   readonly areOptionsNew: boolean;
-  readonly unrequested?: Unrequested | undefined;
+  /** The same for `maxmemory` and its policy. */
+  readonly settled?: SettledOptions;
   /** An operator has forced the quorum (J13). */
   readonly isForced: boolean;
   readonly warn: (text: string) => void;

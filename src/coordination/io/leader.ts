@@ -34,6 +34,7 @@ import { type LastContact, lastContactOf } from './last-contact.ts';
 import type { LeaderOptions } from './leader-options.ts';
 import { Roster } from './roster.ts';
 import type { Leading } from './standby.ts';
+import type { RewriteStep } from '../../common/maxmemory.ts';
 import { StartJournals } from './start-journals.ts';
 import { addressOf, ownPlaceOf } from './own-address.ts';
 import { TroubleWarning } from './trouble-warning.ts';
@@ -255,6 +256,10 @@ export class Leader {
   /** Takes what this server's configuration says about users. */
   get declarer(): Declarer {
     return this.#peers;
+  }
+
+  noteRewrite(step: RewriteStep): Promise<void> {
+    return this.#journals.noteRewrite(step);
   }
 
   /** For heartbeats. */

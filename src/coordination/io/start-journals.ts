@@ -6,28 +6,31 @@ import { resolve } from 'node:path';
 
 import type { CoordinationConfig } from '../../common/config/schema.ts';
 import type { Log } from '../../common/io/log.ts';
-import { keepOptions } from '../../common/journal/io/own-directory.ts';
-import { type MaxmemoryChange, maxmemoryOf } from '../../common/maxmemory.ts';
-import { clusterIn, type Journal } from '../journal.ts';
+import { keepOptions, type OwnDirectory } from '../../common/journal/io/own-directory.ts';
 import {
-  type JournalDirectory,
-  journalIn,
-  journalOfStart,
-  markOfOptions,
-  type StartJournal,
-} from './journal-store.ts';
+  type Maxmemory,
+  maxmemoryOf,
+  type RewriteStep,
+  type SettledOptions,
+} from '../../common/maxmemory.ts';
+import type { OrderedStore } from '../../common/store/ordered-store.ts';
+import { clusterIn, type Journal } from '../journal.ts';
+import { journalIn, journalOfStart, markOfOptions, type StartJournal } from './journal-store.ts';
 import { isOpen, linesOf, type Users, usersFrom } from '../../redis/users/users.ts';
 import { type Declared, settled } from '../settings/declared-users.ts';
 import { newsOfUsers } from '../settings/users-news.ts';
 import { HeardDeclarations } from '../settings/io/declarations.ts';
 import { declaredUsersOf } from '../settings/io/users-files.ts';
 import { withAbsentGone } from '../settings/declarers.ts';
+import { settledAtStart } from '../settings/maxmemory.ts';
 import { ringText } from '../../common/text/phrase.ts';
 
 interface Options {
-  /** `piazza-server` says which options CONFIG REWRITE has written. */
-  readonly config: CoordinationConfig & { readonly rewrittenMaxmemory?: MaxmemoryChange };
-  readonly directory: JournalDirectory;
+  readonly config: CoordinationConfig;
+  readonly directory: {
+    readonly store: OrderedStore;
+    readonly own: OwnDirectory;
+  };
   readonly log: Log;
 }
 
@@ -42,9 +45,11 @@ const declaredIn = ({ users }: Journal): Declared => ({
 export class StartJournals {
   readonly declarations: HeardDeclarations;
   readonly #options: Options;
-  readonly #mark: string;
+  #mark: string;
   /** Of the options that count. */
   #counted: string | undefined;
+  #settled: SettledOptions;
+  #writing: SettledOptions | undefined;
   /** From an operator's `force-quorum` until this server leads. */
   #isForced = false;
 
@@ -57,11 +62,14 @@ export class StartJournals {
     } = options;
     const server = { store: own.store, name, start: `${own.start}` };
     this.declarations = new HeardDeclarations(server, declaredUsersOf(config), config.coordination.length);
-    this.#mark = markOfOptions(config, this.declarations.own.users);
-    this.#counted = own.options;
+    const maxmemory = maxmemoryOf(config);
+    this.#mark = this.#markWith(maxmemory);
     // Another server may lead, so a directory that is new has nothing to change.
     const isStandingBy = config.coordination.length > 1 && clusterIn(options.directory.store) === undefined;
-    if (this.#counted === undefined && isStandingBy) this.#count();
+    this.#counted = own.options ?? (isStandingBy ? this.#mark : undefined);
+    const before = own.settled ?? { options: maxmemory, isEdited: this.#counted !== this.#mark };
+    this.#settled = settledAtStart(maxmemory, before, own.writing);
+    void this.#keep();
   }
 
   /** What our own directory knows. */
@@ -72,10 +80,10 @@ export class StartJournals {
 
   /** The stored journal, as this start changes it. */
   next(): StartJournal {
-    const { config, directory, log } = this.#options;
+    const { config, log } = this.#options;
     return journalOfStart(this.stored(), config, {
       areOptionsNew: this.#counted !== this.#mark,
-      unrequested: { rewritten: config.rewrittenMaxmemory, earlier: directory.own.maxmemory },
+      settled: this.#settled,
       isForced: this.#isForced,
       warn: (text) => log.warn(text),
     });
@@ -118,13 +126,33 @@ export class StartJournals {
 
   /** This server leads, and the cluster goes by its options. */
   begun(): void {
-    this.#count();
     this.#isForced = false;
+    if (this.#counted === this.#mark && this.#settled.isEdited !== true) return;
+    this.#counted = this.#mark;
+    if (this.#settled.isEdited === true)
+      this.#settled = { ...this.#settled, options: maxmemoryOf(this.#options.config), isEdited: false };
+    void this.#keep();
   }
 
-  #count(): void {
-    if (this.#counted === this.#mark) return;
-    this.#counted = this.#mark;
-    keepOptions(this.#options.directory.store, this.#mark, maxmemoryOf(this.#options.config));
+  /** What CONFIG REWRITE writes is no change of the options (M8). The step is durable when the promise resolves. */
+  noteRewrite(step: RewriteStep): Promise<void> {
+    this.#writing = step.kind === 'writing' ? step.settled : undefined;
+    if (step.kind === 'written') {
+      const mark = this.#markWith(step.settled.options);
+      if (this.#counted === this.#mark) this.#counted = mark;
+      this.#mark = mark;
+      this.#settled = step.settled;
+    }
+    return this.#keep();
+  }
+
+  #markWith({ bytes, policy }: Maxmemory): string {
+    const config = { ...this.#options.config, maxmemoryBytes: bytes, maxmemoryPolicy: policy };
+    return markOfOptions(config, this.declarations.own.users);
+  }
+
+  #keep(): Promise<void> {
+    const kept = { options: this.#counted, settled: this.#settled, writing: this.#writing };
+    return keepOptions(this.#options.directory.store, kept);
   }
 }

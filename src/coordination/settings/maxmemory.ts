@@ -1,8 +1,11 @@
 /**
  * How the options `--maxmemory` and `--maxmemory-policy` relate to `CONFIG SET`: for each of the two, the later change wins.
  *
- * A server restarts whenever its machine does, which must not undo what an operator has set. But an option with another value
- * than before is a new request. So the journal has the options, too.
+ * A server restarts whenever its machine does, which must not undo what an operator has set. So a server asks for something only
+ * if its options were edited, and only for what differs from the last word of the files. That is the later of these two:
+ *
+ *     what a leader has last taken from its options   in the journal, so an edit of all files counts once
+ *     what CONFIG REWRITE has written here            in the server's own directory, because each file may have other values
  */
 import { supports, versionHas } from '../../common/feature-version.ts';
 import {
@@ -12,9 +15,10 @@ import {
   type Maxmemory,
   type MaxmemoryChange,
   NO_MAXMEMORY,
+  type SettledOptions,
 } from '../../common/maxmemory.ts';
 import { linesOf, openUsers } from '../../redis/users/users.ts';
-import type { UsersRecord } from '../journal.ts';
+import type { AskedMaxmemory, UsersRecord } from '../journal.ts';
 import type { Shared } from '../membership/order.ts';
 import type { State } from '../state.ts';
 import { tooEarly } from './too-early.ts';
@@ -26,36 +30,45 @@ export function withMaxmemory({ view }: State, shared: Shared, change: Maxmemory
   return { ...shared, maxmemory: changed };
 }
 
-/** Values of a server's options with which nobody asks for a change. */
-export interface Unrequested {
-  /** CONFIG REWRITE has written them, when they were in force. */
-  readonly rewritten?: MaxmemoryChange | undefined;
-  /** The server had them before. Those in the journal may be from another server. */
-  readonly earlier?: Maxmemory | undefined;
+/** What is settled after a start with `options`. `writing`: of a CONFIG REWRITE that a crash has cut short. */
+export function settledAtStart(
+  options: Maxmemory,
+  before: SettledOptions,
+  writing?: SettledOptions,
+): SettledOptions {
+  if (writing !== undefined && isSameMaxmemory(options, writing.options)) return writing;
+  return isSameMaxmemory(options, before.options) ? before : { ...before, isEdited: true };
 }
 
-/** The record after a start with these options. */
+function lastWordOn(name: keyof Maxmemory, asked: AskedMaxmemory, settled?: SettledOptions): Maxmemory {
+  if (settled?.writtenAt === undefined) return asked;
+  return settled.writtenAt >= (asked.askedAt?.[name] ?? 0) ? settled.options : asked;
+}
+
+/** The record once a server leads whose options were edited. */
 export function withMaxmemoryOptions(
   record: UsersRecord | undefined,
-  given: Maxmemory,
-  { rewritten, earlier }: Unrequested = {},
+  options: Maxmemory,
+  settled?: SettledOptions,
 ): UsersRecord | undefined {
-  const { maxmemory = NO_MAXMEMORY, maxmemoryOptions: before = NO_MAXMEMORY } = record ?? {};
-  const options = changedMaxmemory(before, without(given, earlier));
-  if (isSameMaxmemory(options, before)) return record;
+  const asked: AskedMaxmemory = record?.maxmemoryOptions ?? NO_MAXMEMORY;
+  const version = (record?.version ?? 0) + 1;
+  const askedAt = { ...asked.askedAt };
+  let change: MaxmemoryChange | undefined;
+  for (const name of ['bytes', 'policy'] as const) {
+    if (options[name] === lastWordOn(name, asked, settled)[name]) continue;
+    change = { ...change, [name]: options[name] };
+    askedAt[name] = version;
+  }
+  if (change === undefined) return record;
   return {
     lines: linesOf(openUsers),
     ...record,
-    version: (record?.version ?? 0) + 1,
-    maxmemoryOptions: options,
-    maxmemory: changedMaxmemory(maxmemory, without(without(options, before), rewritten)),
+    version,
+    maxmemoryOptions: { ...changedMaxmemory(asked, change), askedAt },
+    maxmemory: changedMaxmemory(record?.maxmemory ?? NO_MAXMEMORY, change),
   };
 }
-
-const without = ({ bytes, policy }: MaxmemoryChange, same: MaxmemoryChange = {}): MaxmemoryChange => ({
-  bytes: bytes === same.bytes ? undefined : bytes,
-  policy: policy === same.policy ? undefined : policy,
-});
 
 /** The options, with the nearest policy that all servers of a cluster at this feature version can read. */
 export function optionsAt(level: number, options: Maxmemory, warn: (text: string) => void): Maxmemory {

@@ -8,7 +8,6 @@ import { resolve, type Sources } from '../../common/config/resolve.ts';
 import type { ServerConfig } from '../../common/config/schema.ts';
 import { serverSettings } from '../../common/config/server-settings.ts';
 import type { TlsRules } from '../../common/config/tls-settings.ts';
-import type { MaxmemoryChange } from '../../common/maxmemory.ts';
 import type { DeclaredUsers } from '../../common/message/servers.ts';
 import type { Renames } from '../../redis/commands/command-names.ts';
 import type { Hash, Reading } from '../../redis/users/rules.ts';
@@ -28,8 +27,6 @@ export interface Additions {
   readonly renames?: Renames;
   readonly hasAllChannels?: boolean;
   readonly logFile: string | undefined;
-  /** Which of these options CONFIG REWRITE has written. */
-  readonly rewrittenMaxmemory?: MaxmemoryChange;
 }
 
 export interface Setup {

@@ -5,6 +5,7 @@ import type { DumpLoad } from '../../common/dump-load.ts';
 import { unreachable } from '../../common/invariant.ts';
 import type { LogLevel } from '../../common/io/log.ts';
 import type { Ending } from '../../common/io/process.ts';
+import type { RewriteStep } from '../../common/maxmemory.ts';
 import type { DeclaredUsers, ServerPorts } from '../../common/message/servers.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { ClusterFacts, Coordination, OwnFigures } from '../../gateway/io/port.ts';
@@ -72,6 +73,10 @@ export class CoordinationThread implements Coordination {
 
   adoptUsers(users: DeclaredUsers): void {
     void this.#call({ kind: 'rewritten', users });
+  }
+
+  async noteRewrite(step: RewriteStep): Promise<void> {
+    await this.#call({ kind: 'rewrite-step', step });
   }
 
   logFrom(level: LogLevel): void {

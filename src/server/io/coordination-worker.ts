@@ -62,21 +62,30 @@ function note(entry: Refused): void {
   tell({ kind: 'refused', entry });
 }
 
+async function adminAnswerOf(
+  { front }: CoordinationServer,
+  call: Call & { readonly kind: 'admin' },
+): Promise<string | undefined> {
+  const words = call.words.map((word) => Buffer.from(word, 'latin1'));
+  const reply = await front.admin(words, call.by);
+  return reply === undefined ? undefined : encodeReply(reply, 2).toString('latin1');
+}
+
 async function answerOf(
   server: CoordinationServer,
   call: Exclude<Call, { kind: 'log-level' }>,
 ): Promise<string | undefined> {
   const { front } = server;
   switch (call.kind) {
-    case 'admin': {
-      const words = call.words.map((word) => Buffer.from(word, 'latin1'));
-      const reply = await front.admin(words, call.by);
-      return reply === undefined ? undefined : encodeReply(reply, 2).toString('latin1');
-    }
+    case 'admin':
+      return adminAnswerOf(server, call);
     case 'users':
       return front.changeUsers(call.request, call.by);
     case 'rewritten':
       front.adoptUsers(call.users);
+      return undefined;
+    case 'rewrite-step':
+      await front.noteRewrite(call.step);
       return undefined;
     case 'libraries':
       return front.changeLibraries(call.change, call.by);

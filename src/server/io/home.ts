@@ -6,7 +6,6 @@
  *     saved           which dumps are its own (`../saving/io/saved-files.ts`)
  *     loaded          a checksum of the append-only files that it began with (`../loading/io/later-files.ts`)
  *     rewritten       the version of the last CONFIG REWRITE (`../config/io/config-file.ts`)
- *     rewritten-maxmemory   which bound CONFIG REWRITE has written (`../config/io/rewritten-maxmemory.ts`)
  *     coordination/   slave/
  */
 import { createHash, randomBytes } from 'node:crypto';

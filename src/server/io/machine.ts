@@ -17,12 +17,10 @@ import { restoreNames } from '../../common/io/kept-names.ts';
 import type { Log } from '../../common/io/log.ts';
 import { type Ending, type Running, say } from '../../common/io/process.ts';
 import { packageVersion } from '../../common/io/version.ts';
-import { maxmemoryOf } from '../../common/maxmemory.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import { startSlave } from '../../slave/io/slave-start.ts';
 import { OtherSlave } from '../../slave/io/store-identity.ts';
 import type { MainFile } from '../config/io/command-line.ts';
-import { rewrittenAmong } from '../config/io/rewritten-maxmemory.ts';
 import { type Setup, withSavePoints } from '../config/setup.ts';
 import { DISTANCES, findingsOf, hostOf, partsOf } from '../parts.ts';
 import { noteStop } from '../loading/io/later-files.ts';
@@ -72,11 +70,7 @@ export async function startMachine(setup: Setup, { file, log, ending }: MachineD
   const machines = Math.max(1, config.servers.length);
   const saves = new Saves({ places: { ...redis, home, dir: files.dir }, redis, machines, log });
   const beside = slaveId(machine.id);
-  const rewrittenMaxmemory = await rewrittenAmong(home, maxmemoryOf(config));
-  const coordination = await CoordinationThread.start(
-    { config: { ...parts.coordination, rewrittenMaxmemory }, beside },
-    ending,
-  );
+  const coordination = await CoordinationThread.start({ config: parts.coordination, beside }, ending);
   const { httpPort, sentinelPort = 0 } = coordination.ports;
   const slave = await startSlaveOf({ config, machine, parts, coordination, files, saves }, { log, ending });
   const stopping = new AbortController();

@@ -3,6 +3,7 @@ import type { CoordinationConfig } from '../../common/config/schema.ts';
 import type { DumpLoad } from '../../common/dump-load.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import type { LogLevel } from '../../common/io/log.ts';
+import type { RewriteStep } from '../../common/maxmemory.ts';
 import type { DeclaredUsers, ServerPorts } from '../../common/message/servers.ts';
 import type { ClusterFacts, OwnFigures } from '../../gateway/io/port.ts';
 import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
@@ -21,6 +22,7 @@ export type Call =
   | { readonly kind: 'users'; readonly request: UsersRequest; readonly by: string }
   /** What the configuration says of them after CONFIG REWRITE. */
   | { readonly kind: 'rewritten'; readonly users: DeclaredUsers }
+  | { readonly kind: 'rewrite-step'; readonly step: RewriteStep }
   /** After CONFIG SET. */
   | { readonly kind: 'log-level'; readonly level: LogLevel }
   | { readonly kind: 'libraries'; readonly change: LibrariesChange; readonly by: string }

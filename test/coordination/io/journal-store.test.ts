@@ -16,7 +16,10 @@ const settingsAfter = (replicas: number, options: object) =>
 
 describe('a server that founds a cluster', () => {
   it('takes maxmemory from its options, also if CONFIG REWRITE has written them', () => {
-    const deps = { ...TAKEOVER, unrequested: { rewritten: { bytes: 100 } } };
+    const deps = {
+      ...TAKEOVER,
+      settled: { options: { bytes: 100, policy: 'noeviction' }, writtenAt: 3 },
+    } as const;
     const { users } = journalOfStart(undefined, { ...config, maxmemoryBytes: 100 }, deps);
     expect(users?.maxmemory?.bytes).to.equal(100);
   });

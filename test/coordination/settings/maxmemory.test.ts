@@ -32,15 +32,9 @@ describe('maxmemory at a start', () => {
 
   it('stays as a client has set it after CONFIG REWRITE has written other options', () => {
     const rewritten = { bytes: 200, policy: 'allkeys-lfu' } as const;
-    const after = withMaxmemoryOptions(set, rewritten, { rewritten, earlier: options });
-    expect(after).to.deep.include({ maxmemory: set.maxmemory, maxmemoryOptions: rewritten });
-    const edited = withMaxmemoryOptions(after, options, { earlier: rewritten });
-    expect(edited?.maxmemory).to.deep.equal(options);
-  });
-
-  it('stays if only the options of another server differ from those of this one', () => {
-    const own = { bytes: 50, policy: 'allkeys-lfu' } as const;
-    expect(withMaxmemoryOptions(set, own, { earlier: own })).to.equal(set);
+    const settled = { options: rewritten, writtenAt: set.version };
+    expect(withMaxmemoryOptions(set, rewritten, settled)).to.equal(set);
+    expect(withMaxmemoryOptions(set, options, settled)?.maxmemory).to.deep.equal(options);
   });
 
   it('follows each option that has changed, or is left out now', () => {

@@ -1,11 +1,12 @@
 /** What a machine writes into a real `redis.conf`, and what it tells the others. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { expect } from 'chai';
 
 import { createLog } from '../../../src/common/io/log.ts';
+import type { RewriteStep } from '../../../src/common/maxmemory.ts';
 import { type Named, NO_REWRITE } from '../../../src/redis/session/config/rewrites.ts';
 import { Settings } from '../../../src/redis/session/config/settings.ts';
 import { Accounts } from '../../../src/redis/users/accounts.ts';
@@ -18,6 +19,8 @@ const LOG = createLog({ format: 'text', level: 'error' });
 
 describe('the redis.conf of a machine', () => {
   let home: string;
+  /** What the coordination server is told, and what the file says then. */
+  let steps: (readonly [RewriteStep, string])[];
 
   beforeEach(() => (home = mkdtempSync(join(tmpdir(), 'piazza-conf-'))));
   afterEach(() => rmSync(home, { recursive: true }));
@@ -25,14 +28,19 @@ describe('the redis.conf of a machine', () => {
   const text = (): string => readFileSync(join(home, 'redis.conf'), 'utf8');
 
   /** The password in force is `new`. */
-  function start(content: string): { readonly conf: RedisConf; readonly settings: Settings } {
+  function start(
+    content: string,
+    ...flags: readonly string[]
+  ): { readonly conf: RedisConf; readonly settings: Settings } {
     writeFileSync(join(home, 'redis.conf'), content);
-    const outcome = readServerCommandLine([join(home, 'redis.conf')], {});
+    const outcome = readServerCommandLine([join(home, 'redis.conf'), ...flags], {});
     if (outcome.kind !== 'setup' || outcome.file === undefined) expect.fail(JSON.stringify(outcome));
     const [settings, accounts] = [new Settings(), new Accounts({ passwords, isProtected: false })];
     accounts.replace(usersFrom([`user default on #${passwords.hash('new')} ~* &* +@all`]));
     settings.passwords.note('new');
-    const coordination = { adoptUsers: () => undefined };
+    steps = [];
+    const noteRewrite = (step: RewriteStep) => Promise.resolve(void steps.push([step, text()]));
+    const coordination = { adoptUsers: () => undefined, noteRewrite };
     const deps = { setup: outcome.setup, home, settings, accounts, coordination, log: LOG };
     return { conf: new RedisConf(outcome.file, deps), settings };
   }
@@ -65,6 +73,24 @@ describe('the redis.conf of a machine', () => {
     expect(text()).to.equal('requirepass new\n');
     expect(conf.rewriteAfter(NO_REWRITE).values).to.deep.equal([]);
     expect(start(text()).conf.last).to.deep.include({ version: 1, values: [] });
+  });
+
+  it('tells the options of the next start before and after it is replaced', async () => {
+    const { conf, settings } = start('requirepass new\nmaxmemory 5\n', '--maxmemory-policy', 'volatile-ttl');
+    settings.learnMaxmemory({ bytes: 7, policy: 'volatile-lru' });
+    await written(conf, []);
+    const settled = { options: { bytes: 7, policy: 'volatile-ttl' }, writtenAt: 0 };
+    expect(steps.map(([step, said]) => [step, said.includes('maxmemory 7')])).to.deep.equal([
+      [{ kind: 'writing', settled }, false],
+      [{ kind: 'written', settled }, true],
+    ]);
+  });
+
+  it('tells that it could not be replaced', async () => {
+    const { conf } = start('requirepass new\nmaxmemory 5\n');
+    mkdirSync(join(home, 'redis.conf.piazza-new'));
+    expect(await written(conf, [])).to.be.a('string');
+    expect(steps.map(([{ kind }]) => kind)).to.deep.equal(['writing', 'failed']);
   });
 
   it('counts as edited after an earlier rewrite, but not by its own write', async () => {

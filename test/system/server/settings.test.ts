@@ -201,6 +201,18 @@ describe('CONFIG REWRITE at one machine', function () {
     }
   });
 
+  it('lets an operator put back the policy that it has replaced', async () => {
+    const text = 'maxmemory 1gb\nmaxmemory-policy noeviction\n';
+    writeFileSync((server.file = fileOf(server)), text);
+    await server.start();
+    for (let round = 0; round < 2; round += 1) {
+      expect(await ask(server, set('maxmemory-policy', 'allkeys-lru'), REWRITE)).to.equal('OK');
+      writeFileSync(fileOf(server), text);
+      await restart();
+      expect(await ask(server, get('maxmemory-policy'))).to.equal('maxmemory-policy,noeviction');
+    }
+  });
+
   it('is answered in its place within a transaction', async () => {
     writeFileSync((server.file = fileOf(server)), '');
     await server.start();

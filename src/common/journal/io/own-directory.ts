@@ -7,7 +7,7 @@
 import type { StoreId } from '../../ids.ts';
 import { invariant } from '../../invariant.ts';
 import { newStoreKey } from '../../io/store-key.ts';
-import type { Maxmemory } from '../../maxmemory.ts';
+import type { SettledOptions } from '../../maxmemory.ts';
 import type { OrderedStore } from '../../store/ordered-store.ts';
 import { seal, unseal } from '../../store/sealed.ts';
 import { wallNow } from '../../io/clock.ts';
@@ -16,7 +16,17 @@ import { DIRECTORY_KEY } from '../voter.ts';
 /** How often the files of a metadata log are checked (I14). They are small. */
 export const JOURNAL_CHECK_MS = 30_000;
 
-export interface OwnDirectory {
+/** What a coordination server remembers of its options. */
+export interface KeptOptions {
+  /** The mark of those with which it has last led, or begun to stand by. */
+  readonly options?: string | undefined;
+  /** Earlier versions have kept only the mark. */
+  readonly settled?: SettledOptions | undefined;
+  /** While CONFIG REWRITE replaces the file: what is settled if the file has been replaced. */
+  readonly writing?: SettledOptions | undefined;
+}
+
+export interface OwnDirectory extends KeptOptions {
   readonly store: StoreId;
   /** The private key of which the id is the fingerprint. */
   readonly secret: string;
@@ -26,10 +36,6 @@ export interface OwnDirectory {
    * a gateway for old ones (E1).
    */
   readonly start: number;
-  /** Of a coordination server: the mark of the options with which it has last led, or begun to stand by. */
-  readonly options?: string;
-  /** Of those options. Earlier versions have not kept it. */
-  readonly maxmemory?: Maxmemory;
 }
 
 /** Names the directory if it is empty, and counts this start. That is durable when the promise resolves. */
@@ -40,11 +46,11 @@ export async function takeDirectory(store: OrderedStore): Promise<OwnDirectory> 
   return own;
 }
 
-/** Only for a directory that has been taken. */
-export function keepOptions(store: OrderedStore, options: string, maxmemory: Maxmemory): void {
+/** Only for a directory that has been taken. They are durable when the promise resolves. */
+export function keepOptions(store: OrderedStore, kept: KeptOptions): Promise<void> {
   const known = directoryIn(store);
   invariant(known, 'it has a name');
-  keep(store, { ...known, options, maxmemory }, () => undefined);
+  return new Promise((done) => keep(store, { ...known, ...kept }, done));
 }
 
 function directoryIn(store: OrderedStore): OwnDirectory | undefined {

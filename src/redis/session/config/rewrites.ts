@@ -33,7 +33,7 @@ export interface ConfigFile {
   rewriteAfter(latest: Rewrite): Omit<Rewrite, 'recordVersion'>;
   /** Whether somebody has changed the file since that CONFIG REWRITE. */
   isEditedAfter(rewrite: Rewrite): boolean;
-  /** Writes the values in force, of the settings that `rewrite` names or clients have set, and of the cluster's record. */
+  /** Writes the values in force, of the settings that `rewrite` names or clients have set, and of the cluster's record at `recordVersion`. */
   write(rewrite: Rewrite, done: Done): void;
 }
 
@@ -147,7 +147,7 @@ export class Rewrites {
 
   #write(file: ConfigFile, rewrite: Rewrite, waiting: readonly Done[]): void {
     this.#isWriting = true;
-    file.write(rewrite, (failure) => {
+    file.write({ ...rewrite, recordVersion: this.#recordVersion }, (failure) => {
       for (const done of waiting) done(failure);
       this.#isWriting = false;
       this.#goOn();

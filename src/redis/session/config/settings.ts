@@ -80,6 +80,8 @@ export class Settings {
   tuning: Tuning;
   /** Of its `redis.conf`; empty if it has none. */
   filePath = '';
+  /** What the cluster has said last. */
+  maxmemory = NO_MAXMEMORY;
   readonly passwords = new KnownPasswords();
   readonly rewrites = new Rewrites((values) => this.startWith(values));
   /** Asks the leader. `then` hears why it is refused. Undefined where nobody can be asked. */
@@ -184,8 +186,8 @@ export class Settings {
     return { change, setOthers: () => this.#keep(taken) };
   }
 
-  /** What the cluster has said last. */
   learnMaxmemory({ bytes, policy }: Maxmemory = NO_MAXMEMORY): void {
+    this.maxmemory = { bytes, policy };
     this.#facts.set('maxmemory', `${bytes}`).set('maxmemory-policy', policy);
     this.#retune();
   }

@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { wallNow } from '../../../common/io/clock.ts';
 import type { Log } from '../../../common/io/log.ts';
 import { plainBytes, savedLike } from '../../../common/io/plain-text.ts';
+import { maxmemoryOf, type RewriteStep } from '../../../common/maxmemory.ts';
 import type { DeclaredUsers } from '../../../common/message/servers.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import {
@@ -26,7 +27,6 @@ import type { Setup } from '../setup.ts';
 import type { MainFile } from './command-line.ts';
 import { FILE_BYTES_MAX } from './files.ts';
 import { contentOf, keepText, replaceFile } from './replacement.ts';
-import { noteRewritten } from './rewritten-maxmemory.ts';
 
 interface RedisConfDeps {
   /** With which the machine has started. */
@@ -34,8 +34,11 @@ interface RedisConfDeps {
   readonly home: string;
   readonly settings: Settings;
   readonly accounts: Accounts;
-  /** It goes by what the configurations say of the users whenever a machine starts (protocol, S4). */
-  readonly coordination: { adoptUsers(users: DeclaredUsers): void };
+  /** It goes by what the configurations say of the users and `maxmemory` whenever a machine starts (protocol, S4 and M8). */
+  readonly coordination: {
+    adoptUsers(users: DeclaredUsers): void;
+    noteRewrite(step: RewriteStep): Promise<void>;
+  };
   readonly log: Log;
 }
 
@@ -77,14 +80,15 @@ export class RedisConf implements ConfigFile {
   }
 
   async #write(rewrite: Rewrite): Promise<string | undefined> {
-    const { log } = this.#deps;
+    const { coordination, log } = this.#deps;
     const names = this.#namesFor(rewrite);
     try {
-      await this.#edit(names);
+      await this.#edit(names, rewrite.recordVersion);
       await keepText(this.#record, `${[rewrite.version, ...names].join(' ')}\n`);
       log.info(`CONFIG REWRITE: ${this.#file.path} has the settings in force`);
       return undefined;
     } catch (error) {
+      await coordination.noteRewrite({ kind: 'failed' });
       log.warn(`CONFIG REWRITE has failed: ${messageOf(error)}`);
       return messageOf(error);
     }
@@ -102,28 +106,37 @@ export class RedisConf implements ConfigFile {
   }
 
   /** Rejects with an Error for a person, which has no value of any setting. */
-  async #edit(names: readonly string[]): Promise<void> {
-    const { home, settings, accounts } = this.#deps;
+  async #edit(names: readonly string[], writtenAt: number): Promise<void> {
+    const { settings, accounts, coordination } = this.#deps;
     const { path, bytes } = await contentOf(this.#file.path);
     const before = this.#file.setupWith(bytes);
     const said = 'complaints' in before ? undefined : valuesIn(before);
-    const bound = this.#inForce(OF_CLUSTER);
     const users = userValuesOf(this.#setup, accounts, settings.passwords.inForceFor(accounts));
-    const values = [...this.#inForce(names), ...bound, ...users];
+    const values = [...this.#inForce([...names, ...OF_CLUSTER]), ...users];
     const changed = values.filter(([name, value]) => said?.get(name) !== value);
-    await noteRewritten(home, [...(said ?? [])], bound);
-    if (changed.length === 0) return;
     const text = rewritten(plainBytes(bytes).toString('latin1'), changed);
-    const fresh = savedLike(bytes, Buffer.from(text, 'latin1'));
+    const fresh = changed.length === 0 ? bytes : savedLike(bytes, Buffer.from(text, 'latin1'));
     if (fresh.length > FILE_BYTES_MAX) throw new Error('it would be too large: move the users to an aclfile');
     const after = this.#file.setupWith(fresh);
     const known = 'complaints' in before ? before.complaints.length : 0;
     if ('complaints' in after && after.complaints.length > known)
       throw new Error(`the server would not start with it: ${after.complaints.join('; ')}`);
-    await replaceFile(path, fresh);
-    if ('complaints' in after) return;
-    this.#setup = after;
-    const { usersChange } = after.config;
+    // The command line wins over the file. A file with mistakes will say what is in force once they are mended.
+    const settled = {
+      options: 'complaints' in after ? settings.maxmemory : maxmemoryOf(after.config),
+      writtenAt,
+    };
+    if (changed.length > 0) {
+      await coordination.noteRewrite({ kind: 'writing', settled });
+      await replaceFile(path, fresh);
+      if (!('complaints' in after)) this.#adopt(after, changed);
+    }
+    await coordination.noteRewrite({ kind: 'written', settled });
+  }
+
+  #adopt(setup: Setup, changed: readonly Named[]): void {
+    this.#setup = setup;
+    const { usersChange } = setup.config;
     const hasUsers = changed.some(([name]) => ABOUT_USERS.includes(name));
     if (hasUsers && usersChange !== undefined) this.#deps.coordination.adoptUsers(usersChange);
   }

@@ -16,13 +16,10 @@ export async function contentOf(name: string): Promise<{ readonly path: string; 
   return { path, bytes: (await readFile(path).catch(ifMissing)) ?? Buffer.alloc(0) };
 }
 
-export async function textOf(path: string): Promise<string> {
-  return (await contentOf(path)).bytes.toString('latin1');
-}
-
 /** It leaves alone a file that has this text. */
 export async function keepText(path: string, text: string): Promise<void> {
-  if ((await textOf(path)) !== text) await replaceFile(path, Buffer.from(text, 'latin1'));
+  const { bytes } = await contentOf(path);
+  if (bytes.toString('latin1') !== text) await replaceFile(path, Buffer.from(text, 'latin1'));
 }
 
 /** The new one has the mode and the owner of the old one. Without an old one, only this user can read it. */

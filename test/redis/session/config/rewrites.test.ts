@@ -20,6 +20,8 @@ describe('the rewrites of a machine', () => {
   const finish = (failure?: string): void => running.shift()?.(failure);
   const news = (): readonly string[] => events.splice(0);
 
+  let writtenAt: number;
+
   beforeEach(() => {
     [events, running, isEdited] = [[], [], false];
     rewrites = new Rewrites((values) => events.push(`adopt ${values.join()}`));
@@ -28,8 +30,9 @@ describe('the rewrites of a machine', () => {
       last: NO_REWRITE,
       rewriteAfter: ({ version }) => ({ version: version + 1, values: [] }),
       isEditedAfter: () => isEdited,
-      write: ({ version }, done) => {
+      write: ({ version, recordVersion }, done) => {
         events.push(`write ${version}`);
+        writtenAt = recordVersion;
         running.push(done);
       },
     });
@@ -65,6 +68,12 @@ describe('the rewrites of a machine', () => {
     finish();
     rewrites.heard(OTHERS);
     expect(news()).to.deep.equal(['adopt hz,20', 'write 50']);
+  });
+
+  it('name the record that is in force when they are written', () => {
+    rewrites.learnRecord(8);
+    rewrites.heard(OTHERS);
+    expect(writtenAt).to.equal(8);
   });
 
   it('leave a file alone that was edited later, unless a client waits', () => {

@@ -1,0 +1,226 @@
+/** Options, CONFIG SET and CONFIG REWRITE at three servers: the later change of `maxmemory` wins. */
+import { expect } from 'chai';
+
+import { resolve } from '../../../src/common/config/resolve.ts';
+import { createLog } from '../../../src/common/io/log.ts';
+import { keepOptions, takeDirectory } from '../../../src/common/journal/io/own-directory.ts';
+import {
+  changedMaxmemory,
+  type Maxmemory,
+  type MaxmemoryChange,
+  NO_MAXMEMORY,
+} from '../../../src/common/maxmemory.ts';
+import type { Change } from '../../../src/common/store/ordered-store.ts';
+import { changesOfStart } from '../../../src/coordination/io/journal-store.ts';
+import { StartJournals } from '../../../src/coordination/io/start-journals.ts';
+import { readJournal, usersChange, type UsersRecord } from '../../../src/coordination/journal.ts';
+import { createMemoryStore, type MemoryStore } from '../../../src/storage/memory/memory-store.ts';
+
+const log = createLog({ format: 'text', level: 'error' });
+const { config: PRESET } = resolve('coordination-server', { commandLine: {}, env: {} });
+const coordination = [1, 2, 3].map((port) => ({ host: 'localhost', port }));
+
+const keeping = (bytes: number): Maxmemory => ({ bytes, policy: 'noeviction' });
+const evicting = (bytes: number): Maxmemory => ({ bytes, policy: 'allkeys-lru' });
+
+class Machine {
+  readonly store: MemoryStore = createMemoryStore(() => this.store.completeNext());
+  file = keeping(1);
+  heartbeatMs = PRESET.heartbeatMs;
+  journals!: StartJournals;
+
+  async start(edit: MaxmemoryChange = {}): Promise<void> {
+    this.file = changedMaxmemory(this.file, edit);
+    const { store, heartbeatMs, file } = this;
+    const config = {
+      ...PRESET,
+      coordination,
+      heartbeatMs,
+      maxmemoryBytes: file.bytes,
+      maxmemoryPolicy: file.policy,
+    };
+    const directory = { store, own: await takeDirectory(store) };
+    this.journals = new StartJournals({ config, directory, log }, 'server');
+  }
+}
+
+describe('maxmemory at three servers', () => {
+  let a: Machine, b: Machine, c: Machine;
+
+  function commit(changes: readonly Change[]): void {
+    for (const { store } of [a, b, c]) store.commit(changes, () => undefined);
+  }
+
+  const record = (): UsersRecord => readJournal(a.store)?.users ?? expect.fail('there is no record');
+  const inForce = (): Maxmemory => record().maxmemory ?? NO_MAXMEMORY;
+
+  /** Returns what is in force then. */
+  function lead({ journals }: Machine): Maxmemory {
+    commit(changesOfStart(journals.next()));
+    journals.begun();
+    return inForce();
+  }
+
+  function set(change: MaxmemoryChange): void {
+    const maxmemory = changedMaxmemory(inForce(), change);
+    commit([usersChange({ ...record(), version: record().version + 1, maxmemory })]);
+  }
+
+  const step = ({ journals }: Machine, kind: 'writing' | 'written'): Promise<void> =>
+    journals.noteRewrite({ kind, settled: { options: inForce(), writtenAt: record().version } });
+
+  async function rewrite(...machines: readonly Machine[]): Promise<void> {
+    for (const machine of machines) {
+      await step(machine, 'writing');
+      machine.file = inForce();
+      await step(machine, 'written');
+    }
+  }
+
+  const startAll = (edit?: MaxmemoryChange) => Promise.all([a, b, c].map((one) => one.start(edit)));
+
+  beforeEach(async () => {
+    [a, b, c] = [new Machine(), new Machine(), new Machine()];
+    await startAll();
+    lead(a);
+  });
+
+  describe('after CONFIG REWRITE', () => {
+    beforeEach(() => set(evicting(3)));
+
+    it('stays as it was set later, whoever restarts and leads', async () => {
+      await rewrite(a, b, c);
+      set({ bytes: 10 });
+      await startAll();
+      for (const one of [b, c, a]) expect(lead(one)).to.deep.equal(evicting(10));
+    });
+
+    it('stays if a machine was away, and has written other values', async () => {
+      await rewrite(a, b);
+      set({ bytes: 7 });
+      await c.start();
+      await rewrite(c);
+      set({ bytes: 10 });
+      for (const one of [a, b, c]) one.heartbeatMs += 1;
+      await startAll();
+      for (const one of [c, a, b]) expect(lead(one)).to.deep.equal(evicting(10));
+    });
+
+    it('stays if a machine that was away leads before it writes', async () => {
+      await startAll({ bytes: 2 });
+      lead(a);
+      set({ bytes: 10 });
+      await rewrite(a, b);
+      await c.start();
+      expect(lead(c)).to.deep.equal(evicting(10));
+    });
+
+    it('stays if a machine has never led with the options that it still runs with', async () => {
+      await b.start({ bytes: 2 });
+      await rewrite(a, b, c);
+      set({ bytes: 10 });
+      expect(lead(b)).to.deep.equal(evicting(10));
+    });
+
+    it('follows only the option that is edited', async () => {
+      await rewrite(a, b, c);
+      set({ bytes: 10 });
+      await startAll({ policy: 'volatile-ttl' });
+      expect(lead(b)).to.deep.equal({ bytes: 10, policy: 'volatile-ttl' });
+    });
+
+    it('follows files that are put back, each time and only once', async () => {
+      for (let round = 0; round < 2; round += 1) {
+        await rewrite(a, b, c);
+        await startAll(keeping(1));
+        expect(lead(a)).to.deep.equal(keeping(1));
+        set(evicting(3));
+        expect(lead(b)).to.deep.equal(evicting(3));
+      }
+    });
+
+    it('follows a policy that is put back after an edit of the bound', async () => {
+      await rewrite(a, b, c);
+      await startAll({ bytes: 4 });
+      lead(a);
+      await startAll({ policy: 'noeviction' });
+      expect(lead(b)).to.deep.equal(keeping(4));
+    });
+
+    it('follows an edit back to what was written', async () => {
+      await rewrite(a, b, c);
+      await startAll({ bytes: 2 });
+      lead(a);
+      await startAll({ bytes: 3 });
+      expect(lead(b)).to.deep.equal(evicting(3));
+    });
+
+    for (const isReplaced of [false, true])
+      it(`stays after a crash just ${isReplaced ? 'after' : 'before'} the file is replaced`, async () => {
+        await step(b, 'writing');
+        await b.start(isReplaced ? inForce() : {});
+        set({ bytes: 10 });
+        await b.start();
+        expect(lead(b)).to.deep.equal(evicting(10));
+        await b.start(isReplaced ? keeping(1) : evicting(3));
+        expect(lead(b)).to.deep.equal(b.file);
+      });
+
+    it('follows an operator who writes what it has failed to write', async () => {
+      await step(b, 'writing');
+      await b.journals.noteRewrite({ kind: 'failed' });
+      set({ bytes: 10 });
+      await b.start(evicting(3));
+      expect(lead(b)).to.deep.equal(evicting(3));
+    });
+
+    it('leaves other options counted, or new, as they were', async () => {
+      c.heartbeatMs += 1;
+      await c.start();
+      await rewrite(a, b, c);
+      await startAll();
+      for (const one of [c, b]) {
+        lead(one);
+        expect(readJournal(a.store)?.settings.heartbeatMs).to.equal(c.heartbeatMs);
+      }
+    });
+  });
+
+  for (const bytes of [2, 1])
+    it(`follows two edits of all files, the second to ${bytes}, although different servers lead`, async () => {
+      await startAll(evicting(1));
+      expect(lead(a)).to.deep.equal(evicting(1));
+      await startAll(keeping(bytes));
+      expect(lead(b)).to.deep.equal(keeping(bytes));
+    });
+
+  it('follows the second edit at a server that has missed the first', async () => {
+    await a.start(evicting(1));
+    lead(a);
+    await startAll(keeping(2));
+    expect(lead(b)).to.deep.equal(keeping(2));
+  });
+
+  it('follows an edit of all files once, however late a server restarts', async () => {
+    await a.start({ bytes: 2 });
+    expect(lead(a)).to.deep.equal(keeping(2));
+    set({ bytes: 5 });
+    await b.start({ bytes: 2 });
+    expect(lead(b)).to.deep.equal(keeping(5));
+  });
+
+  it('stays if only the options of another server were edited', async () => {
+    await a.start({ bytes: 2 });
+    lead(a);
+    b.heartbeatMs += 1;
+    await b.start();
+    expect(lead(b)).to.deep.equal(keeping(2));
+  });
+
+  it('goes by the marks and the record of earlier versions', async () => {
+    commit([usersChange({ ...record(), maxmemory: keeping(5), maxmemoryOptions: keeping(2) })]);
+    for (const { store } of [a, b, c]) await keepOptions(store, { settled: undefined });
+    await Promise.all([a.start(), b.start({ bytes: 2 }), c.start({ bytes: 3 })]);
+    expect([a, b, c].map(lead)).to.deep.equal([5, 5, 3].map(keeping));
+  });
+});
