@@ -74,18 +74,19 @@ export interface Caller {
   readonly wall: Stamp;
   /** How many there are. */
   readonly databases?: number | undefined;
+  readonly partitions?: number;
 }
 
 /** The keys that say where a script runs, or the answer to one that needs none, with what it publishes. */
 export function placeOf(
   { spec, args }: Part,
   scripts: Interpreter,
-  { database, user, wall, databases }: Caller,
+  { database, user, wall, databases, partitions }: Caller,
 ): { readonly keys: readonly Key[] } | { readonly reply: Reply; readonly messages: readonly Message[] } {
   const named = keysOf(spec, args);
   if (named.length > 0) return { keys: keysIn(database, named) };
   const writeSet = new WriteSet(nowhere(wall, databases), database, user);
-  const begun = scripts.begin(args, writeSet);
+  const begun = scripts.begin(args, writeSet, partitions);
   return begun.kind === 'keys' ? begun : { reply: begun.reply, messages: writeSet.messages };
 }
 

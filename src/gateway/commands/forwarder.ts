@@ -181,6 +181,7 @@ export class Forwarder {
       user,
       wall: clock.wall(),
       databases: this.#deps.dispatcher.databases,
+      partitions,
     });
     if ('reply' in place) {
       const publish = this.#deps.dispatcher.reserveMessages(connection.id, place.messages);

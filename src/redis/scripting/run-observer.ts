@@ -1,5 +1,5 @@
 /** Hears of the commands that one run of a script calls. */
-import type { Reply } from '../../common/reply.ts';
+import type { Failure, Reply } from '../../common/reply.ts';
 import type { CommandSpec } from '../commands/registry.ts';
 import type { Denial } from '../users/permission.ts';
 
@@ -14,6 +14,8 @@ export interface RunObserver {
   around(call: Call, run: () => Reply): Reply;
   /** The script's user may not run a command. */
   denied(denial: Denial): void;
-  /** The script has returned or failed. */
-  ended(): void;
+  /** A command is not run, for whatever reason. `args` is empty if no command has that name. */
+  refused(args: readonly Buffer[], refusal: Failure): void;
+  /** The script has returned this, or failed with it. */
+  ended(reply: Reply): void;
 }

@@ -18,7 +18,10 @@ export function serveScripts(scripts: Interpreter, deps: Server, role: Role): vo
   scripts.names = deps.accounts.names;
   scripts.server = (spec, args) => replyInScript(spec, args, deps, role);
   deps.pubsub.scripts.follow(scripts.long);
-  deps.settings.follow(({ busyThresholdMs }) => (scripts.long.thresholdMs = busyThresholdMs));
+  deps.settings.follow(({ busyThresholdMs, replicasToWrite }) => {
+    scripts.long.thresholdMs = busyThresholdMs;
+    scripts.areWritesLimited = replicasToWrite > 0 || Number(deps.settings.shownOf('maxmemory')) > 0;
+  });
 }
 
 const notFromScript = new Failure('ERR This Redis command is not allowed from script');

@@ -3,7 +3,7 @@
  *
  * That is done where the script runs. Its client is known there if it is one of this process, and is not in a transaction.
  */
-import type { Reply } from '../../common/reply.ts';
+import { Failure, type Reply } from '../../common/reply.ts';
 import { addAll } from '../../common/util/add-to.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import type { CommandSpec } from '../commands/registry.ts';
@@ -62,6 +62,9 @@ interface Script {
   readonly client: Session | undefined;
 }
 
+const passesOn = (reply: Reply, error: Failure | undefined): boolean =>
+  error !== undefined && reply instanceof Failure && reply.text.startsWith(error.text);
+
 class Run implements RunObserver {
   readonly #deps: ScriptCallsDeps;
   readonly #script: Script;
@@ -70,6 +73,8 @@ class Run implements RunObserver {
   /** Undefined: nobody monitors. */
   readonly #lines: string[] | undefined;
   #shownBytes = 0;
+  /** The last error of a command, which is not counted yet. If the script passes it on, it counts as the script's reply. */
+  #lastError: Failure | undefined;
 
   constructor(deps: ScriptCallsDeps, script: Script, mayBeginAnew: boolean) {
     this.#deps = deps;
@@ -98,16 +103,34 @@ class Run implements RunObserver {
   }
 
   denied(denial: Denial): void {
-    if (this.#postponed === undefined) this.#log(denial);
-    else this.#postponed.push(() => this.#log(denial));
+    this.#note(() => this.#log(denial));
   }
 
-  ended(): void {
+  refused(args: readonly Buffer[], refusal: Failure): void {
+    this.#note(() => {
+      this.#deps.server.figures.addRefusalInScript(args);
+      this.#replaceError(refusal);
+    });
+  }
+
+  ended(reply: Reply): void {
     for (const note of this.#postponed ?? []) note();
+    if (!passesOn(reply, this.#lastError)) this.#replaceError(undefined);
     if (this.#lines === undefined) return;
     const { monitors, server } = this.#deps;
     if (this.#shownBytes > SHOWN_BYTES_MAX) monitors.skip();
     else monitors.keepTrace(this.#script.args, this.#lines, server.nowMs);
+  }
+
+  #note(note: () => void): void {
+    if (this.#postponed === undefined) note();
+    else this.#postponed.push(note);
+  }
+
+  /** The script has gone on after its last error, so it has caught that. */
+  #replaceError(next: Failure | undefined): void {
+    if (this.#lastError !== undefined) this.#deps.server.figures.addCaughtError(this.#lastError);
+    this.#lastError = next;
   }
 
   #count({ spec, args }: Call, reply: Reply, tookMs: number, weight: number): void {
@@ -115,6 +138,7 @@ class Run implements RunObserver {
     const { client } = this.#script;
     const place = spec.subcommands === undefined ? spec.index : placeOf(args);
     server.figures.addCallOfScript(place, reply);
+    if (reply instanceof Failure) this.#replaceError(reply);
     if (client !== undefined) client.commandCount += 1;
     if (weight === 0) return;
     server.figures.addTime(place, tookMs * weight, weight);

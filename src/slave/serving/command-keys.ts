@@ -51,7 +51,7 @@ export class CommandKeys {
       database,
       client.user,
     );
-    const begun: Beginning = scripts.begin(args, writeSet);
+    const begun: Beginning = scripts.begin(args, writeSet, view?.settings.partitions);
     if (begun.kind === 'keys') return begun.keys;
     if (writeSet.messages.length > 0) return this.#publishFor(client, writeSet.messages, begun.reply);
     connection.reply(begun.reply);

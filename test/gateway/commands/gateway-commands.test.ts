@@ -57,7 +57,7 @@ describe('commands at the gateway', () => {
     unsubscribe: () => undefined,
   };
 
-  beforeEach(() => {
+  function start(partitions: number): void {
     fed = [];
     failure = undefined;
     agree = catchingUp = undefined;
@@ -80,12 +80,14 @@ describe('commands at the gateway', () => {
     };
     const options = {
       ...dispatcherOptionsOf(new HandClock()),
-      partitions: PARTITIONS,
+      partitions,
       allowFlush: true,
     };
     gateway = new GatewayCommands(host, options);
     client = new DispatcherClient(gateway.dispatcher);
-  });
+  }
+
+  beforeEach(() => start(PARTITIONS));
 
   it('send the leader all partitions, but no words that its link would not take', () => {
     const partitions = Array.from({ length: 16_384 }, (_, index) => index).join(' ');
@@ -296,6 +298,15 @@ describe('commands at the gateway', () => {
     client.say(...lines, 'AUTH ann any', ...lines);
     const named = fed.flat().map((sent) => sent.kind === 'single' && sent.bytes.includes('AS\r\n$3\r\nann'));
     expect(named).to.deep.equal([false, false, false, true, true, true]);
+  });
+
+  it('that call a script without keys go to the only owner if that may refuse it for its flags', () => {
+    start(1);
+    const script = 'EVAL #!lua\nreturn(1) 0';
+    expect(client.say(script)).to.deep.equal([':1']);
+    gateway.dispatcher.settings.learnMaxmemory({ bytes: 1, policy: 'noeviction' });
+    expect(client.say('EVAL return(2) 0', script)).to.deep.equal([':2']);
+    expect(fed.flat()).to.have.length(1);
   });
 
   it('that call a script only name it, once the gateway has heard the text', () => {

@@ -79,6 +79,8 @@ export class CommandFigures {
   /** Those that INFO shows. Undefined: latencies are not tracked. */
   percentiles: readonly number[] | undefined;
   readonly #errors = new Map<string, number>();
+  /** Those that scripts have caught, by code. No client got them, so only INFO counts them. */
+  readonly #caught = new Map<string, number>();
   readonly #unknown = new Map<string, number>();
   /** For a role that draws conclusions from the errors of its clients. */
   onError: ((client: Caller, args: readonly Buffer[], text: string) => void) | undefined;
@@ -124,6 +126,15 @@ export class CommandFigures {
     if (reply instanceof Failure) add(this.#failed, place, 1);
   }
 
+  addRefusalInScript(args: readonly Buffer[]): void {
+    const place = placeOf(args);
+    if (place !== UNKNOWN) add(this.#rejected, place, 1);
+  }
+
+  addCaughtError({ text }: Failure): void {
+    countCode(this.#caught, codeOf(text));
+  }
+
   /** So many calls took this long together. */
   addTime(place: number, ms: number, calls = 1): void {
     add(this.#tookMs, place, ms);
@@ -160,14 +171,14 @@ export class CommandFigures {
     for (const figures of [this.#calls, this.#tookMs, this.#rejected, this.#failed]) figures.fill(0);
     this.#histograms.fill(undefined);
     this.#errors.clear();
+    this.#caught.clear();
     this.#unknown.clear();
   }
 
   /** Counts an error. Returns whether the command was run. */
   #hasRun(place: number, args: readonly Buffer[], error: string): boolean {
     const code = codeOf(error);
-    if (this.#errors.has(code) || this.#errors.size < CODES_MAX)
-      this.#errors.set(code, (this.#errors.get(code) ?? 0) + 1);
+    countCode(this.#errors, code);
     if (place === UNKNOWN) {
       if (error.startsWith('ERR unknown command')) this.#countUnknown(args);
       return false;
@@ -186,7 +197,9 @@ export class CommandFigures {
 
   /** The sections for INFO. */
   info(): readonly InfoSection[] {
-    const errors = [...this.#errors].sort();
+    const all = new Map(this.#errors);
+    for (const [code, count] of this.#caught) countCode(all, code, count);
+    const errors = [...all].sort();
     return [
       ['Stats', [['total_error_replies', errors.reduce((sum, [, count]) => sum + count, 0)]]],
       ['Commandstats', names.flatMap((name, place) => this.#fieldOf(name, place))],
@@ -226,6 +239,10 @@ function commandIn(args: readonly Buffer[]): readonly Buffer[] {
 
 function add(figures: Float64Array, place: number, more: number): void {
   figures[place] = (figures[place] as number) + more; // Every place is within the arrays.
+}
+
+function countCode(counts: Map<string, number>, code: string, more = 1): void {
+  if (counts.has(code) || counts.size < CODES_MAX) counts.set(code, (counts.get(code) ?? 0) + more);
 }
 
 function errorIn(reply: Reply, raw: Buffer | undefined): string | undefined {
