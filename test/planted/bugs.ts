@@ -3,6 +3,7 @@ import type { Bug } from './bug.ts';
 import { archive } from './bugs/archive.ts';
 import { chain } from './bugs/chain.ts';
 import { busy } from './bugs/busy.ts';
+import { caching } from './bugs/caching.ts';
 import { clients } from './bugs/clients.ts';
 import { damage } from './bugs/damage.ts';
 import { direct } from './bugs/direct.ts';
@@ -14,12 +15,14 @@ import { files } from './bugs/files.ts';
 import { flushes } from './bugs/flushes.ts';
 import { grow } from './bugs/grow.ts';
 import { journal } from './bugs/journal.ts';
+import { migrate } from './bugs/migrate.ts';
 import { moves } from './bugs/moves.ts';
 import { once } from './bugs/once.ts';
 import { leases } from './bugs/leases.ts';
 import { pages } from './bugs/pages.ts';
 import { raft } from './bugs/raft.ts';
 import { reads } from './bugs/reads.ts';
+import { sharing } from './bugs/sharing.ts';
 import { stores } from './bugs/stores.ts';
 import { streams } from './bugs/streams.ts';
 import { twoPhase } from './bugs/two-phase.ts';
@@ -43,6 +46,9 @@ export const bugs: readonly Bug[] = [
   ...moves,
   ...archive,
   ...clients,
+  ...sharing,
+  ...caching,
+  ...migrate,
   ...busy,
   ...fences,
   ...leases,

@@ -77,6 +77,12 @@ for (const [where, place] of Object.entries(PLACES))
       expect([mover.heard, client.heard]).to.deep.equal([['x'], [['b', 'x']]]);
     });
 
+    it('gets an element that is there, however short its timeout', () => {
+      const redis = new OneRedis();
+      say(redis, 'RPUSH q x');
+      expect(blocked(redis, place, 'BLPOP q 0.001').heard).to.deep.equal([['q', 'x']]);
+    });
+
     it('takes nothing once it has hung up, or its time is over', () => {
       const redis = new OneRedis();
       const late = blocked(redis, place, 'BLPOP q 0.05');

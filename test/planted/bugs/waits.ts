@@ -34,6 +34,22 @@ export const waits: readonly Bug[] = [
     ],
   },
   {
+    name: 'departed-client-takes-an-element',
+    rule: 'W9',
+    leavesOut:
+      'A blocking command that was sent again takes an element, although its client has left meanwhile.',
+    test: 'test/slave/serving/blocking/gateway-waiters.test.ts',
+    edits: [{ file: 'src/slave/serving/requests.ts', find: 'hasLeft(request.waiter) ?', replace: 'false ?' }],
+  },
+  {
+    name: 'short-wait-gets-nothing',
+    rule: 'W9',
+    leavesOut:
+      'A client whose time is over before its command has run gets nil from a list that has elements.',
+    test: 'test/slave/serving/blocking/gateway-waiters.test.ts',
+    edits: [{ file: SERVING, find: ' && waiter.since > 0', replace: '' }],
+  },
+  {
     name: 'watch-compares-values',
     rule: 'W12',
     leavesOut: 'Writes are not counted, so a key that was set and deleted again passes for unchanged.',

@@ -163,6 +163,17 @@ describe('the mesh', () => {
     ]);
   });
 
+  it('takes the later value of a setting, wherever it is set', () => {
+    for (const [server, value] of [
+      [a, '30'],
+      [b, '20'],
+    ] as const) {
+      server.settings.set(['hz', value].map((word) => Buffer.from(word)));
+      world.settle();
+    }
+    expect(world.servers.map(({ settings }) => settings.shownOf('hz'))).to.deep.equal(['20', '20']);
+  });
+
   it('passes on a setting whose server dies before it has told everybody', () => {
     const c = world.start();
     world.connect();

@@ -53,6 +53,15 @@ describe('a log of several machines', () => {
     expect(agreed()).to.deep.equal(before);
   });
 
+  it('puts a new entry above those that its machine has seen of others', () => {
+    const [a, b] = [start(), start()];
+    world.connect();
+    for (const value of [1, 2, 3]) a.add([value], ENTRIES_MAX);
+    agreed();
+    b.add([4], ENTRIES_MAX);
+    expect(agreed()).to.deep.equal([1, 2, 3, 4]);
+  });
+
   it('does not get back from a machine that was away what has been reset since', () => {
     const [a, b] = [start(), start()];
     world.connect();

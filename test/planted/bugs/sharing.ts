@@ -1,0 +1,51 @@
+/** The settings and logs that the machines of one Redis share. */
+import type { Bug } from '../bug.ts';
+
+const SETTINGS = 'src/redis/pubsub/shared-settings.ts';
+const LOG = 'src/redis/session/info/numbered-log.ts';
+const MESH = 'test/redis/pubsub/mesh.test.ts';
+const LOGS = 'test/redis/session/info/shared-logs.test.ts';
+
+export const sharing: readonly Bug[] = [
+  {
+    name: 'setting-not-passed-on',
+    rule: 'M7',
+    leavesOut: 'A server keeps what it has heard to itself, so the servers disagree when the first one dies.',
+    test: MESH,
+    edits: [
+      {
+        file: SETTINGS,
+        find: 'this.#note(name, { version, value });',
+        replace: 'this.#latest.set(name, { version, value });',
+      },
+    ],
+  },
+  {
+    name: 'setting-keeps-its-version',
+    rule: 'M7',
+    leavesOut: 'A second CONFIG SET holds at the other servers only if its text is the greater one.',
+    test: MESH,
+    edits: [{ file: SETTINGS, find: '(this.#latest.get(name) ?? UNSET).version + 1', replace: '1' }],
+  },
+  {
+    name: 'reset-voids-no-number',
+    rule: 'M9',
+    leavesOut: 'A returning machine brings back the entries that a reset has removed.',
+    test: LOGS,
+    edits: [{ file: LOG, find: 'entry.number < this.#floor || ', replace: '' }],
+  },
+  {
+    name: 'entry-numbered-below-others',
+    rule: 'M9',
+    leavesOut:
+      'A machine counts only its own entries, so its newest one is sorted below older ones of others.',
+    test: LOGS,
+    edits: [
+      {
+        file: LOG,
+        find: 'this.#next = Math.max(this.#next, entry.number + 1);',
+        replace: 'if (entry.origin === this.origin) this.#next = Math.max(this.#next, entry.number + 1);',
+      },
+    ],
+  },
+];

@@ -1,0 +1,33 @@
+/** Which keys the owner deletes when the target of a MIGRATE has confirmed them. */
+import { expect } from 'chai';
+
+import { deleteStepOf, dumpStepOf } from '../../../src/redis/migrate/steps.ts';
+import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
+
+const KEYS = [Buffer.from('k')];
+
+/** Dumps the key, lets something happen, and asks for its deletion. Returns that reply, and whether the key exists. */
+function migrated(meanwhile: (payload: Buffer) => readonly (string | Buffer)[]): readonly string[] {
+  const owner = new SlaveDispatcher();
+  const ask = (words: readonly (string | Buffer)[]): string =>
+    [...owner.client.sayWords(words.map((word) => Buffer.from(word))), ...owner.say()].join();
+  ask(['SET', 'k', 'value']);
+  const [, payload = '', digest = ''] =
+    /^\*1 \*3 :0 \$\d+ (.+) \$20 (.{20})$/s.exec(ask(dumpStepOf('redis', KEYS))) ?? [];
+  expect(ask(meanwhile(Buffer.from(payload, 'latin1')))).to.equal('+OK');
+  return [ask(deleteStepOf('redis', KEYS, [Buffer.from(digest, 'latin1')])), ask(['EXISTS', 'k'])];
+}
+
+describe('the last step of a MIGRATE', () => {
+  it('deletes a key that is as it was sent', () => {
+    expect(migrated((payload) => ['RESTORE', 'other', '0', payload])).to.deep.equal(['*1 :0', ':0']);
+  });
+
+  it('leaves a key that has another value', () => {
+    expect(migrated(() => ['SET', 'k', 'new'])).to.deep.equal(['*1 :1', ':1']);
+  });
+
+  it('leaves a key that has come back with the same value', () => {
+    expect(migrated((payload) => ['RESTORE', 'k', '0', payload, 'REPLACE'])).to.deep.equal(['*1 :1', ':1']);
+  });
+});
