@@ -115,6 +115,12 @@ export function findingsOf(config: ServerConfig, { coordination, slave }: Parts)
 const membersMinOf = ({ servers, replicas, minCopies }: ServerConfig): number | undefined =>
   servers.length >= COPIES && replicas !== 1 && minCopies !== 1 ? 2 : undefined;
 
+/** How many replicas there are besides the owner's when all machines are up. */
+export function followersOf(config: ServerConfig): number {
+  const replicas = replicasOf(config);
+  return Math.max(config.minCopies, replicas === 'all' ? config.servers.length : replicas) - 1;
+}
+
 function replicasOf({
   replicas,
   replication,

@@ -7,7 +7,8 @@ import { supports } from '../../common/feature-version.ts';
 import { Failure } from '../../common/reply.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { isWord } from '../../redis/commands/parse/word.ts';
-import { commandOf, type CommandSpec } from '../../redis/commands/registry.ts';
+import type { Part } from '../../redis/commands/part.ts';
+import { commandOf, type CommandSpec, specIn } from '../../redis/commands/registry.ts';
 import type { Write } from '../../redis/keyspace/write-set.ts';
 import type { Partition } from '../../common/ids.ts';
 import type { State } from '../state.ts';
@@ -22,22 +23,21 @@ export function lacksGoodReplicas({ host, replicas }: State, partition: Partitio
   return replicasToWrite > 0 && (replicas[partition]?.configuration.members.length ?? 0) <= replicasToWrite;
 }
 
-const writes = (spec: CommandSpec | undefined): boolean => spec?.flags.includes('write') === true;
+const writes = (spec: CommandSpec | undefined, args: readonly Buffer[]): boolean =>
+  spec !== undefined && specIn(spec, args).flags.includes('write');
 
 /** While replicas are lacking. Undefined: the command only reads, or it is a script or a transaction, which find out themselves. */
-export function refusalWithoutReplicas(
-  { view }: State,
-  [name = EMPTY]: readonly Buffer[],
-): Failure | undefined {
+export function refusalWithoutReplicas({ view }: State, args: readonly Buffer[]): Failure | undefined {
+  const [name = EMPTY] = args;
   // An earlier gateway takes every NOREPLICAS for a reason to send the command again.
   if (view !== undefined && !supports(view, 'replicas-to-write')) return fault('NOREPLICAS');
-  return writes(commandOf(name)) || isWord(name, 'flush') ? noGoodReplicas : undefined;
+  return writes(commandOf(name), args) || isWord(name, 'flush') ? noGoodReplicas : undefined;
 }
 
 /** The same transaction, but discarded as a whole if one of its commands writes while replicas are lacking. */
 export const needingReplicas =
-  (state: State, partition: Partition, commands: readonly { spec: CommandSpec }[], write: Write): Write =>
+  (state: State, partition: Partition, commands: readonly Part[], write: Write): Write =>
   (args, writeSet) =>
-    lacksGoodReplicas(state, partition) && commands.some(({ spec }) => writes(spec))
+    lacksGoodReplicas(state, partition) && commands.some((one) => writes(one.spec, one.args))
       ? noGoodReplicasInExec
       : write(args, writeSet);

@@ -18,7 +18,15 @@ function fenced(level?: number): SlaveDispatcher {
 describe('min-replicas-to-write', () => {
   it('refuses writes, also those that would change nothing, until it is lowered', () => {
     const dispatcher = fenced();
-    for (const write of ['SET a 2', 'DEL a', 'DEL none', 'BLPOP none 0', 'FLUSHALL', 'FLUSHDB'])
+    for (const write of [
+      'SET a 2',
+      'DEL a',
+      'DEL none',
+      'BLPOP none 0',
+      'FLUSHALL',
+      'FLUSHDB',
+      'XGROUP CREATE s g $ MKSTREAM',
+    ])
       expect(dispatcher.say(write), write).to.deep.equal([REFUSED]);
     expect(dispatcher.say('STRLEN a')).to.deep.equal([':1']);
     expect(dispatcher.say('CONFIG SET min-replicas-to-write 0', 'INCR a')).to.deep.equal(['+OK', ':2']);

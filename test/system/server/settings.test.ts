@@ -244,4 +244,13 @@ describe('CONFIG REWRITE at one machine', function () {
     expect(reply).to.match(/^ERR Rewriting config file: the server would not start with it: .*nopass/);
     expect(textOf(server)).to.equal(text);
   });
+
+  it('writes no min-replicas-to-write that is only meant to keep writers away', async () => {
+    const text = 'timeout 7\n';
+    writeFileSync((server.file = fileOf(server)), text);
+    await server.start();
+    const reply = await ask(server, set('min-replicas-to-write', '1000'), REWRITE);
+    expect(reply).to.match(/^ERR Rewriting config file: min-replicas-to-write 1000 is more than/);
+    expect(textOf(server)).to.equal(text);
+  });
 });

@@ -22,6 +22,7 @@ import {
 } from '../../../redis/session/config/rewrites.ts';
 import { normalFormsOf, OF_CLUSTER, type Settings } from '../../../redis/session/config/settings.ts';
 import type { Accounts } from '../../../redis/users/accounts.ts';
+import { followersOf } from '../../parts.ts';
 import { ABOUT_USERS, rewritten, userValuesOf, valuesIn } from '../rewriting.ts';
 import type { Setup } from '../setup.ts';
 import type { MainFile } from './command-line.ts';
@@ -80,7 +81,7 @@ export class RedisConf implements ConfigFile {
   }
 
   async #write(rewrite: Rewrite): Promise<string | undefined> {
-    const { coordination, log } = this.#deps;
+    const { log } = this.#deps;
     const names = this.#namesFor(rewrite);
     try {
       await this.#edit(names, rewrite.recordVersion);
@@ -88,7 +89,6 @@ export class RedisConf implements ConfigFile {
       log.info(`CONFIG REWRITE: ${this.#file.path} has the settings in force`);
       return undefined;
     } catch (error) {
-      await coordination.noteRewrite({ kind: 'failed' });
       log.warn(`CONFIG REWRITE has failed: ${messageOf(error)}`);
       return messageOf(error);
     }
@@ -118,9 +118,7 @@ export class RedisConf implements ConfigFile {
     const fresh = changed.length === 0 ? bytes : savedLike(bytes, Buffer.from(text, 'latin1'));
     if (fresh.length > FILE_BYTES_MAX) throw new Error('it would be too large: move the users to an aclfile');
     const after = this.#file.setupWith(fresh);
-    const known = 'complaints' in before ? before.complaints.length : 0;
-    if ('complaints' in after && after.complaints.length > known)
-      throw new Error(`the server would not start with it: ${after.complaints.join('; ')}`);
+    this.#check(after, 'complaints' in before ? before.complaints.length : 0);
     // The command line wins over the file. A file with mistakes will say what is in force once they are mended.
     const settled = {
       options: 'complaints' in after ? settings.maxmemory : maxmemoryOf(after.config),
@@ -128,10 +126,31 @@ export class RedisConf implements ConfigFile {
     };
     if (changed.length > 0) {
       await coordination.noteRewrite({ kind: 'writing', settled });
-      await replaceFile(path, fresh);
+      await this.#replace(path, fresh);
       if (!('complaints' in after)) this.#adopt(after, changed);
     }
     await coordination.noteRewrite({ kind: 'written', settled });
+  }
+
+  /** `known`: the number of mistakes that the file has had before. @throws an Error for a person. */
+  #check(after: ReturnType<MainFile['setupWith']>, known: number): void {
+    if ('complaints' in after && after.complaints.length > known)
+      throw new Error(`the server would not start with it: ${after.complaints.join('; ')}`);
+    // At a start, such a value is refused, or raises the number of replicas.
+    const wanted = Number(this.#deps.settings.shownOf('min-replicas-to-write'));
+    if (wanted > Math.max(0, followersOf(this.#deps.setup.config)))
+      throw new Error(`min-replicas-to-write ${wanted} is more than there are replicas: lower it first`);
+  }
+
+  /** If the folder cannot be flushed, the file has been replaced all the same. */
+  async #replace(path: string, fresh: Buffer): Promise<void> {
+    try {
+      await replaceFile(path, fresh);
+    } catch (error) {
+      if (!(await contentOf(path)).bytes.equals(fresh))
+        await this.#deps.coordination.noteRewrite({ kind: 'failed' });
+      throw error;
+    }
   }
 
   #adopt(setup: Setup, changed: readonly Named[]): void {
