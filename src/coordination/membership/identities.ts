@@ -39,7 +39,7 @@ function refusalOfBoot(known: SlaveRecord, { boot }: Registration): Refusal | un
   const isReconnection = boot.count === known.boot.count && boot.nonce === known.boot.nonce;
   if (isReconnection || boot.count > known.boot.count) return undefined;
   return {
-    why: 'its directory was restored from an old version, which may lack newer writes: choose an empty directory with --dir',
+    why: 'its directory was restored from an old version, which may lack newer writes: start it again as it is, and it sets that data aside and gets a new copy',
     isFinal: true,
     isStale: true,
   };
@@ -98,6 +98,6 @@ function refusalOfCopy(state: State, known: SlaveRecord, { host, port }: Registr
   if (movers.has(displaced.id)) return undefined;
   const why =
     `it has the files of ${known.host}:${known.port}, at the address of ${displaced.id}. If they are a copy, start it with an empty ` +
-    `directory. If they were moved, run piazza-client forget ${displaced.id}`;
+    `directory. If they were moved, run piazza-client forget ${displaced.id}. If DNS is wrong, mend it, and start it again`;
   return { why, isFinal: false, needsHelp: true, cause: 'clone' };
 }

@@ -3,7 +3,7 @@ import { hostname, networkInterfaces } from 'node:os';
 
 import { type Address, formatAddress } from '../../common/address.ts';
 import type { ServerConfig } from '../../common/config/schema.ts';
-import { presentAddressesOf } from '../../common/io/names.ts';
+import { names, presentAddressesOf } from '../../common/io/names.ts';
 import { serversOf } from '../parts.ts';
 import { isEntryOfId } from './home.ts';
 
@@ -20,11 +20,16 @@ export async function ownEntryOf(config: ServerConfig): Promise<Address | undefi
   const hasAny = (wanted: readonly string[]) => async (host: string) =>
     (await presentAddressesOf(host)).some((address) => wanted.includes(address));
   const interfaces = Object.values(networkInterfaces()).flatMap((each) => each ?? []);
+  const bound = bind === undefined ? [] : await presentAddressesOf(bind);
+  const local = [...bound, ...interfaces.filter(({ internal }) => !internal).map(({ address }) => address)];
+  const localOf = (host: string): string | undefined => names.keptOf(host).find((one) => local.includes(one));
   // The surest sign comes first. Names need not have an address yet, as those of pods that are just starting.
   const signs: readonly ((host: string) => boolean | Promise<boolean>)[] = [
     (host) => host === advertise,
     (host) => host === bind,
-    async (host) => bind !== undefined && hasAny(await presentAddressesOf(bind))(host),
+    // The directory is where it was, whatever DNS says now.
+    (host) => isEntryOfId(config, { host, port }) && localOf(host) !== undefined,
+    (host) => bind !== undefined && hasAny(bound)(host),
     (host) => `${host}.`.toLowerCase().startsWith(`${hostname().toLowerCase()}.`),
     hasAny(interfaces.map(({ address }) => address)),
     // DNS may be silent or wrong just now.
@@ -33,7 +38,11 @@ export async function ownEntryOf(config: ServerConfig): Promise<Address | undefi
   for (const isOurs of signs) {
     const fits = await Promise.all(candidates.map(async ({ host }) => isOurs(host)));
     const [own, ...others] = candidates.filter((_, at) => fits[at]);
-    if (own !== undefined && others.length === 0) return own;
+    if (own === undefined || others.length > 0) continue;
+    // No link would note this machine's own address for the next start.
+    const address = localOf(own.host);
+    if (address !== undefined) names.noteReached(own.host, address);
+    return own;
   }
   throw new Error(
     `cannot tell which of --servers ${list.join(',')} is this machine, at port ${port}: ` +

@@ -1,4 +1,4 @@
-/** The name that a new machine of `piazza-server` gives its slave. */
+/** The name that a machine of `piazza-server` gives its slave, and the entry of `--servers` that it takes for its own. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,7 +6,9 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 
 import type { ServerConfig } from '../../../src/common/config/schema.ts';
+import { names } from '../../../src/common/io/names.ts';
 import { settle } from '../../../src/server/io/home.ts';
+import { ownEntryOf } from '../../../src/server/io/own-entry.ts';
 
 function namesOf(hosts: readonly string[]): readonly string[] {
   const servers = hosts.map((host) => ({ host, port: 6379 }));
@@ -27,5 +29,21 @@ describe('the names of new machines', () => {
 
   it('differ although their hosts begin alike', () => {
     expect(new Set(namesOf([0, 1, 2].map((at) => `${'long-'.repeat(10)}${at}.svc`))).size).to.equal(3);
+  });
+});
+
+describe('a machine that restarts while DNS has swapped its name with another', () => {
+  it('keeps its entry in the list', async () => {
+    const dir = mkdtempSync(join(tmpdir(), 'piazza-names-'));
+    const [own, other] = ['own.invalid', 'other.invalid'].map((host) => ({ host, port: 6379 }));
+    const config = { dir, servers: [other, own], port: 6379, bind: '127.0.0.12' } as unknown as ServerConfig;
+    try {
+      settle(config, own);
+      names.restore(own.host, ['127.0.0.12', '127.0.0.13']);
+      names.restore(other.host, ['127.0.0.13', '127.0.0.12']);
+      expect(await ownEntryOf(config)).to.deep.equal(own);
+    } finally {
+      rmSync(dir, { recursive: true });
+    }
   });
 });
