@@ -1,11 +1,13 @@
 /**
  * Serves the files of the dashboard and of the laboratory, as `npm run build` has made them.
  *
- * They are read when somebody first asks for them, and then kept, compressed.
+ * They are read when somebody first asks for them, and then kept, compressed. Each is compressed once, and in another thread:
+ * the largest would hold up a leader for so long that it loses its place.
  */
 import { readFile } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
-import { gzipSync } from 'node:zlib';
+import { promisify } from 'node:util';
+import { gzip } from 'node:zlib';
 
 import { type Route, send, sendText } from './server.ts';
 
@@ -35,17 +37,19 @@ const FILES: ReadonlyMap<string, string> = new Map([
 ]);
 
 export function dashboardFiles(folder: URL, otherwise: Route): ReadonlyMap<string, Route> {
-  const kept = new Map<string, Buffer>();
-  const compressed = async (name: string): Promise<Buffer | undefined> => {
-    const known = kept.get(name);
-    if (known !== undefined) return known;
+  const kept = new Map<string, Promise<Buffer | undefined>>();
+  const read = async (name: string): Promise<Buffer | undefined> => {
     try {
-      const file = gzipSync(await readFile(new URL(name, folder)), { level: 9 });
-      kept.set(name, file);
-      return file;
+      return await promisify(gzip)(await readFile(new URL(name, folder)), { level: 9 });
     } catch {
+      kept.delete(name);
       return undefined; // It was not built.
     }
+  };
+  const compressed = (name: string): Promise<Buffer | undefined> => {
+    const file = kept.get(name) ?? read(name);
+    kept.set(name, file);
+    return file;
   };
   const routeTo =
     (path: string, name: string): Route =>
