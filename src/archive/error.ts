@@ -9,3 +9,6 @@ export class ArchiveError extends Error {
     this.kind = kind;
   }
 }
+
+/** The place no longer says whose archive it is. Its other objects may be gone too. */
+export class LostArchiveError extends ArchiveError {}

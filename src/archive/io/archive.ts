@@ -2,7 +2,7 @@
 import { decoderOf } from '../../common/message/json.ts';
 import { integer, optional, record, type Shape, text } from '../../common/wire/shape.ts';
 import { Catalog } from '../catalog.ts';
-import { ArchiveError } from '../error.ts';
+import { ArchiveError, LostArchiveError } from '../error.ts';
 import type { Head } from '../objects.ts';
 import type { Segment } from '../segment-tree.ts';
 import type { Bucket } from './bucket.ts';
@@ -63,7 +63,7 @@ export class Archive {
     }
     const about = await this.about();
     if (about === undefined)
-      throw new ArchiveError(
+      throw new LostArchiveError(
         `${this.bucket.place} has lost its ${ABOUT}: put it back, or begin anew with an empty place and an empty --dir`,
       );
     if (about.cluster !== cluster)

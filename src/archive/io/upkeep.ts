@@ -6,6 +6,7 @@ import type { ArchiveReport } from '../../common/message/archive.ts';
 import { counted } from '../../common/text/amounts.ts';
 import { reportDone } from '../../transfer/snapshot/snapshot-words.ts';
 import type { Catalog, Interval } from '../catalog.ts';
+import { ArchiveError, LostArchiveError } from '../error.ts';
 import type { Follower } from '../follower.ts';
 import type { Settings } from '../objects.ts';
 import { expiredIn } from '../retention.ts';
@@ -59,6 +60,10 @@ export class Upkeep {
   #hasPruned = false;
   #roomDueAt = 0;
   #cold: readonly string[] = [];
+  /** Why the bucket has refused the last look. */
+  #refusal: string | undefined;
+  /** Of an archive that is lost: whether the latest writes have gone with it, and when to list its objects again. */
+  #remains: { readonly endsEarly: boolean; readonly dueAt: number } | undefined;
 
   constructor(deps: UpkeepDeps) {
     this.#deps = deps;
@@ -70,10 +75,11 @@ export class Upkeep {
     this.#seen = undefined;
   }
 
-  /** What the operator should know, although the log is archived. */
+  /** What the operator should know of the bucket, the worst first. */
   get troubles(): readonly string[] {
     const failure = this.#deps.loops.failureOf(RETENTION);
-    return failure === undefined ? this.#cold : [...this.#cold, `retention frees no space: ${failure}`];
+    const ofRetention = failure === undefined ? undefined : `retention frees no space: ${failure}`;
+    return [this.#refusal, ...this.#cold, ofRetention].filter((line) => line !== undefined);
   }
 
   report(): ArchiveReport {
@@ -84,7 +90,8 @@ export class Upkeep {
     const upTo = this.#advance(last?.to, isRestorable ? this.#deps.uploaded()?.complete : undefined);
     if (isRestorable) return { upTo, gap: before && last && { from: before.to, to: last.from } };
     const from = upTo || this.#everUpTo;
-    return { upTo, gap: seen === undefined || from === 0 ? undefined : { from } };
+    const hasGap = seen !== undefined || this.#remains?.endsEarly === true;
+    return { upTo, gap: hasGap && from > 0 ? { from } : undefined };
   }
 
   #advance(listedUpTo = 0, uploadedUpTo = 0): number {
@@ -94,7 +101,7 @@ export class Upkeep {
   }
 
   async step(): Promise<number> {
-    const { recorder, gateways, keepMs, baseEveryMs } = this.#deps;
+    const { recorder, gateways, baseEveryMs } = this.#deps;
     const { follower, firstCutAt = Infinity } = recorder;
     const uploaded = this.#deps.uploaded();
     const settings = this.#deps.settings();
@@ -108,16 +115,24 @@ export class Upkeep {
     this.#see(catalog, follower, base !== undefined);
     await this.#prune(catalog);
     const baseDueAt = base === undefined ? 0 : base.from + baseEveryMs;
-    const lookMs = Math.min(LOOK_MS_MAX, keepMs, LOOK_MS_MIN + LOOK_MS_EACH * catalog.segments.size);
-    this.#dueAt = Math.min(baseDueAt, gateways.now() + lookMs);
+    this.#dueAt = Math.min(baseDueAt, this.#nextLookAt(catalog));
     if (baseDueAt <= gateways.now() && recorder.follower === follower) await this.#takeBase(settings);
     return 0;
+  }
+
+  #nextLookAt({ segments }: Catalog): number {
+    const { gateways, keepMs } = this.#deps;
+    return gateways.now() + Math.min(LOOK_MS_MAX, keepMs, LOOK_MS_MIN + LOOK_MS_EACH * segments.size);
   }
 
   #see(catalog: Catalog, follower: Follower, hasBase: boolean): void {
     if (!hasBase && this.#seen?.follower === follower && this.#seen.hasBase)
       this.#deps.log.warn('the archive has a gap: objects were deleted, which "list" names');
     this.#seen = { follower, hasBase };
+    this.#noteContents(catalog);
+  }
+
+  #noteContents(catalog: Catalog): void {
     this.#intervals = catalog.intervals();
     this.#cold = coldIn(catalog);
     this.#upTo = 0;
@@ -137,11 +152,28 @@ export class Upkeep {
     const { archive, recorder } = this.#deps;
     try {
       await archive.claim(recorder.follower.cluster, false);
-      return await archive.catalog({ onOther: (name) => this.#sweep(name) });
+      const catalog = await archive.catalog({ onOther: (name) => this.#sweep(name) });
+      this.#refusal = this.#remains = undefined;
+      return catalog;
     } catch (error) {
       this.#seen = undefined;
+      if (error instanceof ArchiveError && error.kind === 'refused') this.#refusal = error.message;
+      if (error instanceof LostArchiveError) await this.#seeRemains();
       throw error;
     }
+  }
+
+  /** A dump needs no `archive.json`, so only a list tells what can still be restored. */
+  async #seeRemains(): Promise<void> {
+    const { archive, gateways } = this.#deps;
+    if (gateways.now() < (this.#remains?.dueAt ?? 0)) return;
+    const catalog = await archive.catalog();
+    this.#noteContents(catalog);
+    const end = this.#intervals.at(-1)?.to;
+    const endsEarly = end === undefined || catalog.endsEarly(end);
+    this.#remains = { endsEarly, dueAt: this.#nextLookAt(catalog) };
+    // A start that finds nothing does not know how far the archive had come.
+    if (end === undefined) this.#everUpTo ||= Math.floor(gateways.now());
   }
 
   async #sweep(name: string): Promise<void> {

@@ -97,11 +97,11 @@ export interface ArchiveGap {
 export interface ArchiveReport {
   /** Another one may have come to the same address. */
   readonly cluster?: string | undefined;
-  /** The latest time that can be restored; 0 until the first base backup is complete. */
+  /** The latest time that can be restored; 0 until the first base backup is complete. 0 with an open gap: all is lost. */
   readonly upTo: number;
   /** The last one. */
   readonly gap?: ArchiveGap | undefined;
-  /** What is wrong with the bucket, although it takes the log. */
+  /** All that is wrong with the bucket, in one line. */
   readonly trouble?: string | undefined;
 }
 

@@ -37,7 +37,9 @@ const periodOf = (archive: ArchiveStatus | undefined): number | undefined =>
 function merged(before: ArchiveStatus | undefined, report: ArchiveReport, now: number): ArchiveStatus {
   const known = before?.upTo ?? 0;
   const isOpen = report.gap !== undefined && report.gap.to === undefined;
-  const isCovered = isOpen && known > report.upTo + COVERED_MS && now - known < FRESH_MS;
+  // An archiver that has lost everything says by its gap how far it had come itself.
+  const reached = report.upTo || (report.gap?.from ?? 0);
+  const isCovered = isOpen && known > reached + COVERED_MS && now - known < FRESH_MS;
   const upTo = Math.min(now, isOpen && !isCovered ? report.upTo : Math.max(known, report.upTo));
   const [gap] = [isCovered ? undefined : report.gap, before?.gap]
     .flatMap((one) => one ?? [])

@@ -33,7 +33,8 @@ function reachFindings(seen: Observations): readonly Finding[] {
   const { archive } = seen.status;
   if (archive === undefined) return [];
   const { upTo, gap, reportedAt } = archive;
-  const end = upTo === 0 ? 'nothing is archived' : `the archive ends ${durationText(seen.now - upTo)} ago`;
+  const end =
+    upTo === 0 ? 'nothing can be restored' : `the archive ends ${durationText(seen.now - upTo)} ago`;
   if (seen.now - reportedAt > BEHIND_MS_MAX)
     return [
       warning(
@@ -41,8 +42,9 @@ function reachFindings(seen: Observations): readonly Finding[] {
         'start it again; if it is no longer wanted, run piazza-archive forget',
       ),
     ];
-  if (gap !== undefined && gap.to === undefined) return [gapFinding(gap, seen)];
   const advice = 'the log of piazza-archive says what it waits for';
+  if (gap !== undefined && gap.to === undefined)
+    return [upTo === 0 ? warning(end, advice) : gapFinding(gap, seen)];
   if (upTo === 0) return [{ ...warning('the first base backup is not archived yet', advice), level: 'note' }];
   if (seen.now - upTo > BEHIND_MS_MAX) return [warning(end, advice)];
   return gap?.to !== undefined && seen.now - gap.to < GAP_MS ? [gapFinding(gap, seen)] : [];

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { Catalog } from '../../../src/archive/catalog.ts';
-import { ArchiveError } from '../../../src/archive/error.ts';
+import { ArchiveError, LostArchiveError } from '../../../src/archive/error.ts';
 import { Upkeep } from '../../../src/archive/io/upkeep.ts';
 import { NO_PARENT } from '../../../src/archive/segment-tree.ts';
 
@@ -14,18 +14,21 @@ function scene() {
     catalog.bases.push({ id, first: id, usableAt: time, parts: 1 });
     catalog.parts.set(id, { id, begunAt: time, numbers: new Set([0]) });
   }
-  const world = { now: 30_000, uploaded: undefined, removed: [], isEmptied: false };
+  const world = { now: 30_000, uploaded: undefined, removed: [], refusal: undefined, catalog, lists: 0 };
   const upkeep = new Upkeep({
     keepMs: 1_000,
     baseEveryMs: 3_600_000,
     recorder: { follower: { cluster: 'one' }, firstCutAt: 0 },
     gateways: { now: () => world.now },
     archive: {
-      claim: () => (world.isEmptied ? Promise.reject(new ArchiveError('it is gone')) : Promise.resolve()),
-      catalog: () => Promise.resolve(catalog),
+      claim: () => (world.refusal ? Promise.reject(world.refusal) : Promise.resolve()),
+      catalog: () => {
+        world.lists += 1;
+        return Promise.resolve(world.catalog);
+      },
       bucket: { remove: (name) => Promise.resolve(world.removed.push(name)) },
     },
-    loops: { signal: new AbortController().signal, attempt: (_, work) => work() },
+    loops: { signal: new AbortController().signal, attempt: (_, work) => work(), failureOf: () => undefined },
     log: { info: () => undefined },
     uploaded: () => world.uploaded,
     settings: () => ({ time: 0 }),
@@ -48,10 +51,57 @@ describe('the upkeep of an archive', () => {
     expect(upkeep.report().upTo).to.equal(31_000);
     Object.assign(world, {
       now: 40_000,
-      isEmptied: true,
+      refusal: new ArchiveError('it is gone'),
       uploaded: { id: 5, cutAt: 40_000, complete: 40_000 },
     });
     expect(await upkeep.step().catch(({ message }) => message)).to.equal('it is gone');
     expect(upkeep.report().upTo).to.equal(31_000);
+    expect(upkeep.troubles).to.deep.equal(['it is gone']);
+  });
+});
+
+describe('the upkeep of an archive that has lost its archive.json', () => {
+  /** It has run until the loss, and has tried to look since. */
+  async function afterLoss(changes: object) {
+    const { world, upkeep } = scene();
+    world.uploaded = { id: 3, cutAt: 30_000, complete: 30_000 };
+    await upkeep.step();
+    upkeep.report();
+    Object.assign(world, { now: 40_000, refusal: new LostArchiveError('it is lost'), ...changes });
+    const fail = async () =>
+      expect(await upkeep.step().catch(({ message }) => message)).to.equal('it is lost');
+    await fail();
+    return { world, upkeep, fail };
+  }
+
+  it('reports that nothing is left in an emptied bucket, and why', async () => {
+    const { upkeep } = await afterLoss({ catalog: new Catalog() });
+    expect(upkeep.report()).to.deep.equal({ upTo: 0, gap: { from: 30_000 } });
+    expect(upkeep.troubles).to.deep.equal(['it is lost']);
+  });
+
+  it('reports that too after a restart, when no upload succeeds', async () => {
+    const { world, upkeep } = scene();
+    Object.assign(world, { refusal: new LostArchiveError('it is lost'), catalog: new Catalog() });
+    expect(await upkeep.step().catch(({ message }) => message)).to.equal('it is lost');
+    expect(upkeep.report()).to.deep.equal({ upTo: 0, gap: { from: 30_000 } });
+  });
+
+  it('reports what the other objects restore, and lists them again only when that is due', async () => {
+    const { world, upkeep, fail } = await afterLoss({});
+    expect(upkeep.report()).to.deep.equal({ upTo: 30_000, gap: undefined });
+    Object.assign(world, { catalog: new Catalog(), lists: 0 });
+    await fail();
+    expect(world.lists).to.equal(0);
+    world.now += 1_000;
+    await fail();
+    expect(upkeep.report().upTo).to.equal(0);
+  });
+
+  it('reports as before once all is put back', async () => {
+    const { world, upkeep } = await afterLoss({ catalog: new Catalog() });
+    Object.assign(world, { refusal: undefined, catalog: scene().world.catalog });
+    await upkeep.step();
+    expect([upkeep.report().upTo, upkeep.troubles]).to.deep.equal([30_000, []]);
   });
 });

@@ -36,6 +36,21 @@ describe('the reports of archivers', () => {
     expect(statusOf(restarted.restart().state).archive).to.equal(undefined);
   });
 
+  it('take back at once all that an emptied bucket had, unless a second archiver has come further', () => {
+    const { bench } = founded('ab');
+    const now = WALL_AT_ZERO + bench.now;
+    const after = (...reports: readonly object[]): unknown => {
+      for (const report of reports) bench.order({ kind: 'archived', report });
+      const { upTo, gap } = statusOf(bench.state).archive;
+      return { upTo, gap };
+    };
+    const from = now - 10_000;
+    const withOldGap = { upTo: from, gap: { from: now - 60_000, to: now - 50_000 } };
+    const emptied = { upTo: 0, gap: { from } };
+    expect(after(withOldGap, emptied)).to.deep.equal(emptied);
+    expect(after({ upTo: now }, emptied)).to.deep.equal({ upTo: now, gap: undefined });
+  });
+
   it('name a gap in one event, and none that a second archiver covers', () => {
     const { bench } = founded('ab');
     const from = WALL_AT_ZERO + bench.now - 60_000;

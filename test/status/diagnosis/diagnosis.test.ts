@@ -84,6 +84,11 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
     { status: { archive: { upTo: NOW, reportedAt: NOW, trouble: 'the bucket keeps versions' } } },
     /^warning archive: the bucket keeps versions → see "Buckets"/,
   ],
+  'a bucket that was emptied': [
+    { status: { archive: { upTo: 0, gap: { from: NOW }, reportedAt: NOW, trouble: 'it is lost' } } },
+    /^warning archive: nothing can be restored → the log of piazza-archive/,
+    /^warning archive: it is lost → /,
+  ],
   'a machine without a zone': [
     { ...inZones('x', undefined, 'z'), status: ZONE_SAFE },
     /^warning zones: others have a zone, but not machine b:6379 → restart/,
