@@ -4,12 +4,11 @@
  */
 import { Readable } from 'node:stream';
 
-import type { defaultProvider } from '@aws-sdk/credential-provider-node';
-
 import { oneLine } from '../../../common/io/log.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import { ArchiveError } from '../../error.ts';
 import { bounded } from './bounded.ts';
+import { processFaultIn, whyNoneFound } from './chain-failure.ts';
 import type { Http } from './http.ts';
 import { type Env, profileOf, variableIn } from './profile.ts';
 
@@ -18,6 +17,8 @@ export interface Keys {
   readonly secretAccessKey: string;
   readonly sessionToken?: string;
 }
+
+type Chain = () => Promise<Keys>;
 
 interface CredentialsDeps {
   /** AWS' chain reads `process.env` itself. */
@@ -49,12 +50,10 @@ const SILENCE_MS = 20_000;
 const FETCH_MS_MAX = 90_000;
 
 const NONE_FOUND = 'Could not load credentials from any providers';
-const ADVICE =
-  'give this machine, task or pod a role, or set AWS_PROFILE, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY';
 
 export class Credentials {
   readonly #deps: CredentialsDeps;
-  #chain: Promise<ReturnType<typeof defaultProvider>> | undefined;
+  #chain: Promise<Chain> | undefined;
 
   constructor(deps: CredentialsDeps) {
     this.#deps = deps;
@@ -78,23 +77,28 @@ export class Credentials {
       return { accessKeyId, secretAccessKey, ...(sessionToken !== undefined && { sessionToken }) };
     } catch (error) {
       if (this.#chain === chain) this.forget();
-      const why = oneLine(messageOf(error));
-      throw new ArchiveError(`no credentials for S3: ${why.includes(NONE_FOUND) ? ADVICE : why}`);
+      throw new ArchiveError(`no credentials for S3: ${oneLine(messageOf(error))}`);
     }
   }
 
   /** The library takes long to load, and fixed keys do not need it. */
-  async #newChain(): Promise<ReturnType<typeof defaultProvider>> {
-    const { region, http } = this.#deps;
+  async #newChain(): Promise<Chain> {
+    const { env, region, http } = this.#deps;
     const library = await import('@aws-sdk/credential-provider-node');
     const quiet = (): undefined => undefined;
     const warn = (line: unknown): void => this.#deps.complain(oneLine(String(line)));
     const requestHandler = { handle: (request: SdkRequest) => relay(http, request) };
-    return library.defaultProvider({
+    let processFault: string | undefined;
+    const debug = (line: unknown): void => void (processFault = processFaultIn(String(line)) ?? processFault);
+    const provider = library.defaultProvider({
       ignoreCache: true,
       parentClientConfig: { region, requestHandler },
-      logger: { debug: quiet, info: quiet, error: quiet, warn },
+      logger: { debug, info: quiet, error: quiet, warn },
     });
+    return () =>
+      provider().catch((error: unknown) => {
+        throw messageOf(error).includes(NONE_FOUND) ? new Error(whyNoneFound(env, processFault)) : error;
+      });
   }
 }
 
