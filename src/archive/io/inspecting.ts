@@ -4,6 +4,7 @@ import type { Catalog, Interval, Usable } from '../catalog.ts';
 import { Changes, type Row, segmentsWithin } from '../changes.ts';
 import { ArchiveError } from '../error.ts';
 import { segmentShape } from '../objects.ts';
+import { comparisonText, verdictText } from '../verify-words.ts';
 import { baseName, segmentName } from './names.ts';
 import {
   basesFor,
@@ -105,6 +106,7 @@ export async function verify(
       : bases.slice(0, 1).map((usable) => ({ catalog, usable, at }));
   const wrong = wanted === undefined ? [...lacksOf(catalog)] : [];
   for (const plan of plans) for (const line of await verifyOne(reader, dir, plan)) wrong.push(line);
+  if (!reader.json) await reader.world.out(`${verdictText(wrong.length)}\n`);
   return wrong;
 }
 
@@ -114,10 +116,8 @@ async function verifyOne(reader: Reader, dir: string, plan: Plan): Promise<reado
     const replay = await withScratch(dir, (store) => replayInto(store, reader, plan));
     const { compared, differing, tables } = replay;
     const figures = { ...told(interval), compared: compared.size, differing: [...differing] };
-    const same = `${compared.size - differing.size} of ${counted(tables.length, 'partition', 'partitions')}`;
-    await print(reader, figures, [
-      `replayed ${intervalText(interval)}: ${same} checked against the cluster's digests`,
-    ]);
+    const comparison = { partitions: tables.length, compared: compared.size, differing: differing.size };
+    await print(reader, figures, [`replayed ${intervalText(interval)}: ${comparisonText(comparison)}`]);
     return differencesOf(replay).map((line) => `${line}, after ${baseName(plan.usable.base)}`);
   } catch (error) {
     if (!(error instanceof ArchiveError) || error.kind !== 'refused') throw error;

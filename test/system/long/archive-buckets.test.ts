@@ -8,7 +8,13 @@ import { Redis } from 'ioredis';
 
 import { segmentIn } from '../../../src/archive/io/names.ts';
 import { MockAws } from '../../support/archive/mock-aws.ts';
-import { BUCKET, runArchive, startArchiver, untilArchived } from '../../support/archive/programs.ts';
+import {
+  archiveOutput,
+  BUCKET,
+  runArchive,
+  startArchiver,
+  untilArchived,
+} from '../../support/archive/programs.ts';
 import { type PiazzaServer, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
 import { pause, type Program, until } from '../../support/processes/program.ts';
 
@@ -82,6 +88,25 @@ describe('an archiver', () => {
     aws.hasVersions = true;
     await start('--keep', '2s', '--base-every', '2s');
     await untilReported('the bucket keeps versions');
+  });
+
+  it('says that nothing can be restored once its bucket is emptied, also after a restart', async () => {
+    await start('--keep', '2s');
+    expect(await archiveOutput('verify', '--from', ...place())).to.match(/\npassed: no fault found\n$/);
+    aws.objects.clear();
+    await untilReported('has lost its archive.json');
+    await untilReported('"archive":{"upTo":0,');
+    await archiver.kill();
+    await redis.call('PIAZZA', 'ARCHIVE', 'REPORT', JSON.stringify({ upTo: Date.now() }));
+    archiver = startArchiver(
+      '--connect',
+      `${server.host}:${server.port}`,
+      '--dir',
+      spool,
+      '--to',
+      ...place(),
+    );
+    await untilReported('"archive":{"upTo":0,');
   });
 
   it('does not count cold objects as restorable, and takes a new base backup', async () => {

@@ -98,7 +98,9 @@ describeWith(redis8(), 'an archive in a directory', function (redis) {
     expect(
       [await intervalsOf(from()), objectsIn(at('archive'), 'base')].map(({ length }) => length),
     ).to.deep.equal([1, 1]);
-    expect(await archiveOutput('verify', ...from())).to.match(/^replayed from /);
+    expect(await archiveOutput('verify', ...from())).to.match(
+      /^replayed from .*\npassed: no fault found\n$/s,
+    );
   });
 
   it('refuses a wrong key, a time outside, and an object that is altered or missing, and writes no file', async () => {

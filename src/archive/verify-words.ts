@@ -1,0 +1,23 @@
+/** What `piazza-archive verify` says of each replay, and of them all. */
+import { counted } from '../common/text/amounts.ts';
+
+interface Comparison {
+  readonly partitions: number;
+  /** Those that were compared with a digest of the cluster, and those among them that differed. */
+  readonly compared: number;
+  readonly differing: number;
+}
+
+/** Owners take a digest only from time to time, so a short log may have none. */
+export function comparisonText({ partitions, compared, differing }: Comparison): string {
+  if (compared === 0)
+    return 'every object is intact; the cluster took no digest in that time to compare with';
+  return [
+    `${compared} of ${counted(partitions, 'partition', 'partitions')} checked against the cluster's digests`,
+    ...(differing > 0 ? [counted(differing, 'differs', 'differ')] : []),
+    ...(compared < partitions ? ['it took none of the rest in that time'] : []),
+  ].join('; ');
+}
+
+export const verdictText = (faults: number): string =>
+  faults === 0 ? 'passed: no fault found' : `failed: ${counted(faults, 'fault', 'faults')} found`;
