@@ -4,7 +4,7 @@
  *     recorder ─► spool ─► upload ─► bucket ◄─ base backups and retention (`upkeep.ts`) ─► a report to the cluster
  */
 import type { Log } from '../../common/io/log.ts';
-import { type ArchiveView, TROUBLE_LENGTH_MAX } from '../../common/message/archive.ts';
+import type { ArchiveView } from '../../common/message/archive.ts';
 import { durationText } from '../../common/text/amounts.ts';
 import { RefusedError } from '../../client/errors.ts';
 import { textsOf } from '../../transfer/cluster/dumped-libraries.ts';
@@ -12,6 +12,7 @@ import { usersOf } from '../../transfer/cluster/dumped-users.ts';
 import { ArchiveError } from '../error.ts';
 import { CLOCK_ERROR_MS_MAX, segmentShape, type Settings } from '../objects.ts';
 import type { Segment } from '../segment-tree.ts';
+import { troubleLineOf } from '../troubles.ts';
 import type { Archive } from './archive.ts';
 import { isIntact, unseal } from './envelope.ts';
 import type { Gateways } from './gateways.ts';
@@ -224,7 +225,7 @@ export class Archiver {
         `the clocks went back by ${durationText(aheadMs)}: for twice as long, times in the archive are ahead`,
       );
     this.#isAhead = isAhead;
-    const trouble = [...upkeep.troubles, ...this.#troubles][0]?.slice(0, TROUBLE_LENGTH_MAX);
+    const trouble = troubleLineOf([...upkeep.troubles, ...this.#troubles]);
     await gateways.say(
       'report',
       'REPORT',
