@@ -57,7 +57,12 @@ function refusalOfClone(
   const where = `${known.host}:${known.port}`;
   if (session.rival?.nonce !== boot.nonce) session.rival = { nonce: boot.nonce, since: state.now };
   if (signsOf(state.sicknesses, known).beatAt < after(session.rival.since, settingsOf(state).windowMs))
-    return { why: `its store may still be in use at ${where}`, isFinal: false };
+    return {
+      why:
+        `its store may still be in use at ${where}. If its directory is a copy, start it with an empty one. ` +
+        'If it was moved, it joins by itself once that server has stopped',
+      isFinal: false,
+    };
   const why = `its directory is a copy of the one in use at ${where}: choose an empty directory with --dir`;
   return { why, isFinal: true, isStale: true, cause: 'clone' };
 }

@@ -143,6 +143,15 @@ describe('a start of a slave (I2)', () => {
     expect(bench.journal.slaves[0]?.boot).to.deep.equal({ count: 4, nonce: 'a.4' });
   });
 
+  it('that is later, at another address while the earlier one is connected, is told what to do', () => {
+    const bench = known();
+    bench.register('a', { host: 'other', boot: { count: 4, nonce: 'clone' } });
+    expect(refused(bench, 'a')).to.include({ isFinal: false });
+    expect(refused(bench, 'a')?.why).to.match(
+      /in use at host:7000\. If its directory is a copy, start it with an empty one\. If it was moved, it joins/,
+    );
+  });
+
   it('that the journal has passed is an old copy that was put back', () => {
     const bench = known();
     bench.register('a', { boot: { count: 2, nonce: 'a.2' } });
