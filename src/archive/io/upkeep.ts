@@ -2,7 +2,7 @@
  * Looks at the whole archive from time to time: deletes what has expired, and takes a base backup if the last is old, or if none
  * leads to the newest segment. So an archive heals also when somebody has deleted objects.
  */
-import type { ArchiveReport } from '../../common/message/archive.ts';
+import type { ArchiveGap, ArchiveReport } from '../../common/message/archive.ts';
 import { counted } from '../../common/text/amounts.ts';
 import { reportDone } from '../../transfer/snapshot/snapshot-words.ts';
 import type { Catalog, Interval } from '../catalog.ts';
@@ -89,9 +89,14 @@ export class Upkeep {
     const last = this.#intervals.at(-1);
     const upTo = this.#advance(last?.to, isRestorable ? this.#deps.uploaded()?.complete : undefined);
     if (isRestorable) return { upTo, gap: before && last && { from: before.to, to: last.from } };
-    const from = upTo || this.#everUpTo;
-    const hasGap = seen !== undefined || this.#remains?.endsEarly === true;
-    return { upTo, gap: hasGap && from > 0 ? { from } : undefined };
+    return { upTo, gap: this.#openGap() };
+  }
+
+  /** Only a list of the objects shows one. */
+  #openGap(): ArchiveGap | undefined {
+    const from = this.#upTo || this.#everUpTo;
+    const isShown = this.#seen !== undefined || this.#remains?.endsEarly === true;
+    return isShown && from > 0 ? { from } : undefined;
   }
 
   #advance(listedUpTo = 0, uploadedUpTo = 0): number {

@@ -34,12 +34,13 @@ export function noteArchive(state: State, report: ArchiveReport | undefined): un
 const periodOf = (archive: ArchiveStatus | undefined): number | undefined =>
   archive && Math.floor(archive.reportedAt / JOURNAL_MS);
 
+/** How far an archiver had come itself. One that has lost everything says that by its gap. */
+const reachOf = ({ upTo, gap }: ArchiveReport): number => upTo || (gap?.from ?? 0);
+
 function merged(before: ArchiveStatus | undefined, report: ArchiveReport, now: number): ArchiveStatus {
   const known = before?.upTo ?? 0;
   const isOpen = report.gap !== undefined && report.gap.to === undefined;
-  // An archiver that has lost everything says by its gap how far it had come itself.
-  const reached = report.upTo || (report.gap?.from ?? 0);
-  const isCovered = isOpen && known > reached + COVERED_MS && now - known < FRESH_MS;
+  const isCovered = isOpen && known > reachOf(report) + COVERED_MS && now - known < FRESH_MS;
   const upTo = Math.min(now, isOpen && !isCovered ? report.upTo : Math.max(known, report.upTo));
   const [gap] = [isCovered ? undefined : report.gap, before?.gap]
     .flatMap((one) => one ?? [])
