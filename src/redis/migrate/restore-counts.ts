@@ -8,8 +8,11 @@ import type { Key } from '../../common/ids.ts';
 import { checksum } from '../../common/util/checksum.ts';
 import type { Prng } from '../../common/util/prng.ts';
 
-/** The counters of all partitions together, and the least of one. */
-const [COUNTERS, COUNTERS_MIN] = [1 << 18, 1 << 10];
+/** The counters of all partitions together. */
+const COUNTERS = 1 << 18;
+
+/** The least that one partition has. */
+const COUNTERS_MIN = 1 << 10;
 
 export class RestoreCounts {
   /** Tells these counts from those of another owner, or from before a restart. */

@@ -138,7 +138,8 @@ function serve(serving: Serving, waiter: Waiter): boolean {
     return false;
   }
   countLookups(state, writeSet.lookups);
-  const outcome = deliver(serving, waiter, { command, writeSet, reply });
+  const fits = waiter.gateway === undefined || fitsRead(batch, writeSet, reply);
+  const outcome = fits ? deliver(serving, waiter, { command, writeSet, reply }) : undefined;
   if (outcome === undefined) return drop(state, waiter);
   blocked.among.remove(waiter);
   waiter.isServed = true;
@@ -164,7 +165,7 @@ interface Found {
 
 /**
  * Adds what the waiter's command has done to the entry. For a gateway the answer is OK, and the reply is in `waiter.delivery`.
- * Undefined if nothing was done, since its reply could not be cached or copied now.
+ * Undefined if nothing was done, since its reply could not be cached now.
  */
 function deliver(
   { batch, pendingEntry }: Serving,
@@ -176,7 +177,6 @@ function deliver(
   const sender = gateway && deliveriesOf(gateway.sender);
   const done = sender === undefined ? 0 : dedupTable.doneBy(sender);
   if (done === undefined) return undefined;
-  if (sender !== undefined && !fitsRead(batch, writeSet, reply)) return undefined;
   const once = sender && { number: done + 1, after: done, ...sender };
   const isKept = batch.kept.admit(dedupTable, { run, once }, reply, writeSet.effects);
   const isRefused = isKept instanceof Failure;
