@@ -118,7 +118,8 @@ const membersMinOf = ({ servers, replicas, minCopies }: ServerConfig): number | 
 /** How many replicas there are besides the owner's when all machines are up. */
 export function followersOf(config: ServerConfig): number {
   const replicas = replicasOf(config);
-  return Math.max(config.minCopies, replicas === 'all' ? config.servers.length : replicas) - 1;
+  const machines = Math.max(1, config.servers.length);
+  return Math.max(config.minCopies, replicas === 'all' ? machines : Math.min(replicas, machines)) - 1;
 }
 
 function replicasOf({

@@ -39,7 +39,7 @@ function refusalOfBoot(known: SlaveRecord, { boot }: Registration): Refusal | un
   const isReconnection = boot.count === known.boot.count && boot.nonce === known.boot.nonce;
   if (isReconnection || boot.count > known.boot.count) return undefined;
   return {
-    why: 'its directory was restored from an old version, which may lack newer writes: start it again as it is, and it sets that data aside and gets a new copy',
+    why: 'its directory was restored from an old version, which may lack newer writes: start it again as it is, and it sets that data aside and is rebuilt, if another machine has a replica',
     isFinal: true,
     isStale: true,
   };

@@ -1,7 +1,7 @@
 /** Finds this machine in `--servers`. */
 import { hostname, networkInterfaces } from 'node:os';
 
-import { type Address, formatAddress } from '../../common/address.ts';
+import { type Address, formatAddress, isAnyHost } from '../../common/address.ts';
 import type { ServerConfig } from '../../common/config/schema.ts';
 import { names, presentAddressesOf } from '../../common/io/names.ts';
 import { serversOf } from '../parts.ts';
@@ -21,16 +21,23 @@ export async function ownEntryOf(config: ServerConfig): Promise<Address | undefi
     (await presentAddressesOf(host)).some((address) => wanted.includes(address));
   const interfaces = Object.values(networkInterfaces()).flatMap((each) => each ?? []);
   const bound = bind === undefined ? [] : await presentAddressesOf(bind);
-  const local = [...bound, ...interfaces.filter(({ internal }) => !internal).map(({ address }) => address)];
-  const localOf = (host: string): string | undefined => names.keptOf(host).find((one) => local.includes(one));
+  const outer = interfaces.filter(({ internal }) => !internal).map(({ address }) => address);
+  const local = bound.every(isAnyHost) ? outer : bound;
+  const isHostname = (host: string): boolean =>
+    `${host}.`.toLowerCase().startsWith(`${hostname().toLowerCase()}.`);
+  // A directory that was copied to a machine with another name must not take the entry of its original (I2).
+  const hasStayed = (host: string): boolean =>
+    isEntryOfId(config, { host, port }) &&
+    local.includes(names.keptOf(host)[0] ?? '') &&
+    !candidates.some((other) => other.host !== host && isHostname(other.host));
   // The surest sign comes first. Names need not have an address yet, as those of pods that are just starting.
   const signs: readonly ((host: string) => boolean | Promise<boolean>)[] = [
     (host) => host === advertise,
     (host) => host === bind,
     // The directory is where it was, whatever DNS says now.
-    (host) => isEntryOfId(config, { host, port }) && localOf(host) !== undefined,
+    hasStayed,
     (host) => bind !== undefined && hasAny(bound)(host),
-    (host) => `${host}.`.toLowerCase().startsWith(`${hostname().toLowerCase()}.`),
+    isHostname,
     hasAny(interfaces.map(({ address }) => address)),
     // DNS may be silent or wrong just now.
     (host) => isEntryOfId(config, { host, port }),
@@ -40,7 +47,7 @@ export async function ownEntryOf(config: ServerConfig): Promise<Address | undefi
     const [own, ...others] = candidates.filter((_, at) => fits[at]);
     if (own === undefined || others.length > 0) continue;
     // No link would note this machine's own address for the next start.
-    const address = localOf(own.host);
+    const address = names.keptOf(own.host).find((one) => local.includes(one));
     if (address !== undefined) names.noteReached(own.host, address);
     return own;
   }

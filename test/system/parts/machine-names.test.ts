@@ -1,6 +1,8 @@
 /** The name that a machine of `piazza-server` gives its slave, and the entry of `--servers` that it takes for its own. */
+import dns from 'node:dns';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { syncBuiltinESMExports } from 'node:module';
+import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { expect } from 'chai';
@@ -33,17 +35,35 @@ describe('the names of new machines', () => {
 });
 
 describe('a machine that restarts while DNS has swapped its name with another', () => {
-  it('keeps its entry in the list', async () => {
+  const { lookup } = dns;
+  const swapped = (name: string, _: unknown, done: (error: null, found: unknown) => void): void =>
+    process.nextTick(done, null, [
+      { address: name === 'own.invalid' ? '127.0.0.13' : '127.0.0.12', family: 4 },
+    ]);
+  const install = (one: unknown): void => (Object.assign(dns, { lookup: one }), syncBuiltinESMExports());
+  before(() => install(swapped));
+  after(() => install(lookup));
+
+  /** Its directory was made for `own.invalid`, which has last been at its address. */
+  async function hostBeside(otherHost: string): Promise<string | undefined> {
     const dir = mkdtempSync(join(tmpdir(), 'piazza-names-'));
-    const [own, other] = ['own.invalid', 'other.invalid'].map((host) => ({ host, port: 6379 }));
+    const [own, other] = ['own.invalid', otherHost].map((host) => ({ host, port: 6379 }));
     const config = { dir, servers: [other, own], port: 6379, bind: '127.0.0.12' } as unknown as ServerConfig;
     try {
       settle(config, own);
       names.restore(own.host, ['127.0.0.12', '127.0.0.13']);
       names.restore(other.host, ['127.0.0.13', '127.0.0.12']);
-      expect(await ownEntryOf(config)).to.deep.equal(own);
+      return (await ownEntryOf(config))?.host;
     } finally {
       rmSync(dir, { recursive: true });
     }
+  }
+
+  it('keeps its entry in the list', async () => {
+    expect(await hostBeside('other.invalid')).to.equal('own.invalid');
+  });
+
+  it('goes by its host name if that is another entry, since its directory may be a copy', async () => {
+    expect(await hostBeside(`${hostname()}.invalid`)).to.equal(`${hostname()}.invalid`);
   });
 });

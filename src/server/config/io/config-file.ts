@@ -138,7 +138,7 @@ export class RedisConf implements ConfigFile {
       throw new Error(`the server would not start with it: ${after.complaints.join('; ')}`);
     // At a start, such a value is refused, or raises the number of replicas.
     const wanted = Number(this.#deps.settings.shownOf('min-replicas-to-write'));
-    if (wanted > Math.max(0, followersOf(this.#deps.setup.config)))
+    if (wanted > followersOf(this.#deps.setup.config))
       throw new Error(`min-replicas-to-write ${wanted} is more than there are replicas: lower it first`);
   }
 
