@@ -38,11 +38,14 @@ describe('three slaves that step down in turn while clients are busy', () => {
         world.runUntil(world.now + HEALING_MS, () => cluster.health === 'healthy');
         expect(workload.acknowledged).to.be.above(acknowledged);
         expect(cluster.health).to.equal('healthy');
-        // With raft a member counts as soon as it has registered, but its links to the others may open a second later.
+        // With raft a member counts as soon as it has registered, but it may still lack its links, or need a copy.
         const committedAt = (one: SlaveProcess): number => one.state.replicas[0]?.committed ?? 0;
         const slaves = [...cluster.slaves.values()];
         const committed = Math.max(...slaves.map(committedAt));
-        world.runUntil(world.now + HEALING_MS, () => slaves.every((one) => committedAt(one) >= committed));
+        const hasCaughtUp = (): boolean =>
+          cluster.health === 'healthy' && slaves.every((one) => committedAt(one) >= committed);
+        world.runUntil(world.now + HEALING_MS, hasCaughtUp);
+        expect(hasCaughtUp()).to.equal(true);
       }
       expect(cluster.coverage).to.include({ steppedDown: 3, unknownOutcomes: 0 });
     });
