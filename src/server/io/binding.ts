@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 
 import { ANY_IPV6_HOST, isAnyHost, isLoopback } from '../../common/address.ts';
 import { listen } from '../../common/io/listen.ts';
-import { presentAddressesOf } from '../../common/io/names.ts';
+import { names, presentAddressesOf } from '../../common/io/names.ts';
 import { codeOf } from '../../common/util/thrown.ts';
 import type { Setup } from '../config/setup.ts';
 import { bindPort } from '../../common/io/ports.ts';
@@ -63,6 +63,8 @@ async function hostForServers(
   return (
     hosts.find((host) => listed.includes(host)) ??
     hosts.find(isAnyHost) ??
+    // DNS may be silent or wrong just now.
+    hosts.find((host) => servers.some((server) => names.keptOf(server)[0] === host)) ??
     hosts.find((host) => !isLoopback(host))
   );
 }

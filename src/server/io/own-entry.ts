@@ -29,7 +29,7 @@ export async function ownEntryOf(config: ServerConfig): Promise<Address | undefi
   const hasStayed = (host: string): boolean =>
     isEntryOfId(config, { host, port }) &&
     local.includes(names.keptOf(host)[0] ?? '') &&
-    !candidates.some((other) => other.host !== host && isHostname(other.host));
+    (isHostname(host) || !candidates.some((other) => isHostname(other.host)));
   // The surest sign comes first. Names need not have an address yet, as those of pods that are just starting.
   const signs: readonly ((host: string) => boolean | Promise<boolean>)[] = [
     (host) => host === advertise,
@@ -39,8 +39,6 @@ export async function ownEntryOf(config: ServerConfig): Promise<Address | undefi
     (host) => bind !== undefined && hasAny(bound)(host),
     isHostname,
     hasAny(interfaces.map(({ address }) => address)),
-    // DNS may be silent or wrong just now.
-    (host) => isEntryOfId(config, { host, port }),
   ];
   for (const isOurs of signs) {
     const fits = await Promise.all(candidates.map(async ({ host }) => isOurs(host)));

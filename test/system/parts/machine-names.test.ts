@@ -2,6 +2,7 @@
 import dns from 'node:dns';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
+import { isIP } from 'node:net';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -36,19 +37,18 @@ describe('the names of new machines', () => {
 
 describe('a machine that restarts while DNS has swapped its name with another', () => {
   const { lookup } = dns;
+  const addressOf = (name: string): string => (name === 'own.invalid' ? '127.0.0.13' : '127.0.0.12');
   const swapped = (name: string, _: unknown, done: (error: null, found: unknown) => void): void =>
-    process.nextTick(done, null, [
-      { address: name === 'own.invalid' ? '127.0.0.13' : '127.0.0.12', family: 4 },
-    ]);
+    process.nextTick(done, null, [{ address: isIP(name) > 0 ? name : addressOf(name), family: 4 }]);
   const install = (one: unknown): void => (Object.assign(dns, { lookup: one }), syncBuiltinESMExports());
   before(() => install(swapped));
   after(() => install(lookup));
 
   /** Its directory was made for `own.invalid`, which has last been at its address. */
-  async function hostBeside(otherHost: string): Promise<string | undefined> {
+  async function hostBeside(otherHost: string, bind = '127.0.0.12'): Promise<string | undefined> {
     const dir = mkdtempSync(join(tmpdir(), 'piazza-names-'));
     const [own, other] = ['own.invalid', otherHost].map((host) => ({ host, port: 6379 }));
-    const config = { dir, servers: [other, own], port: 6379, bind: '127.0.0.12' } as unknown as ServerConfig;
+    const config = { dir, servers: [other, own], port: 6379, bind } as unknown as ServerConfig;
     try {
       settle(config, own);
       names.restore(own.host, ['127.0.0.12', '127.0.0.13']);
@@ -61,6 +61,11 @@ describe('a machine that restarts while DNS has swapped its name with another', 
 
   it('keeps its entry in the list', async () => {
     expect(await hostBeside('other.invalid')).to.equal('own.invalid');
+  });
+
+  it('takes no entry at an address that nothing names, since its directory may be a copy', async () => {
+    const outcome = await hostBeside('other.invalid', '127.0.0.14').catch(String);
+    expect(outcome).to.include('cannot tell which of --servers');
   });
 
   it('goes by its host name if that is another entry, since its directory may be a copy', async () => {
