@@ -1,7 +1,7 @@
 /** The one line in which an archiver tells the cluster all that is wrong with its bucket. */
 import { TROUBLE_LENGTH_MAX } from '../common/message/archive.ts';
 
-/** Those at the end that do not fit are only counted. The first is always there, cut if need be. */
+/** The last troubles are only counted if they do not fit. The first trouble is always shown, cut if need be. */
 export function troubleLineOf(troubles: readonly string[]): string | undefined {
   for (let shown = troubles.length; shown > 0; shown -= 1) {
     const line = troubles.slice(0, shown).join('; ');

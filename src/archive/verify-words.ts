@@ -3,7 +3,7 @@ import { counted } from '../common/text/amounts.ts';
 
 interface Comparison {
   readonly partitions: number;
-  /** Those that were compared with a digest of the cluster, and those among them that differed. */
+  /** How many partitions were compared with a digest of the cluster, and how many of these differed. */
   readonly compared: number;
   readonly differing: number;
 }

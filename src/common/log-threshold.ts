@@ -2,7 +2,7 @@
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 
-/** That of a log and its children. It may be changed while they are in use. */
+/** The lowest level that a log and its children write. It may be changed while they are in use. */
 export interface Threshold {
   level: LogLevel;
   /** Whether scripts' lines of Redis' level `verbose` count as `info`. */

@@ -62,7 +62,7 @@ export class Upkeep {
   #cold: readonly string[] = [];
   /** Why the bucket has refused the last look. */
   #refusal: string | undefined;
-  /** Of an archive that is lost: whether the latest writes have gone with it, and when to list its objects again. */
+  /** The remains of a lost archive: whether they lack the latest writes, and when to list their objects again. */
   #remains: { readonly endsEarly: boolean; readonly dueAt: number } | undefined;
 
   constructor(deps: UpkeepDeps) {

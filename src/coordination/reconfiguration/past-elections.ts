@@ -34,7 +34,7 @@ interface Election extends Pick<Configuration, 'epoch' | 'ownerNonce'> {
   readonly missedBy?: readonly StoreId[] | undefined;
 }
 
-/** So many are kept of each kind: the latest, those that follow a start, and the first that somebody has missed. */
+/** So many elections are kept of each kind: the latest, those that follow a start, and the first that somebody has missed. */
 const KEPT_MAX = 16;
 
 /** `startOf`: the nonce with which that store is registered; undefined if it is away. */

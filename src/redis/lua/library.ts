@@ -84,7 +84,7 @@ export function functionsIn(text: string): readonly LibraryFunction[] | Failure 
   try {
     const program = programOf(text, CHUNK, libraryGlobals);
     const library: Loaded = { program, registered: registeredBy(program) };
-    return [...library.registered.values()].map((one) => new LibraryFunction(one, library));
+    return Array.from(library.registered.values(), (one) => new LibraryFunction(one, library));
   } catch (error) {
     if (error instanceof SyntaxFaultError) return failureOf(`ERR Error compiling function: ${error.message}`);
     return failureOf(`ERR Error registering functions: ${whyNot(error)}`);

@@ -20,7 +20,7 @@ subscribe('child_process', (message) => {
   const { process: child } = message as { readonly process: ChildProcess }; // As Node.js documents this channel.
   const cancel = whenOver(limit, () => {
     child.kill('SIGKILL');
-    // Its own children may hold the pipes open. One that could not be started has none.
+    // The program's children may hold its pipes open. A program that could not be started has no pipes.
     if (child.pid !== undefined) for (const pipe of child.stdio) pipe?.destroy();
   });
   child.once('close', cancel);

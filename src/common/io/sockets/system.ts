@@ -203,7 +203,7 @@ export class System {
     return own;
   }
 
-  /** Those who connect to this listening socket from now on inherit it. 0: they are never asked. */
+  /** Sets TCP keep-alive for the connections that this socket accepts from now on. 0 turns it off. */
   keepAliveAfter(listening: number, ms: number): void {
     this.#option(listening, KEEP_ALIVE, Number(ms > 0));
     if (ms === 0) return;

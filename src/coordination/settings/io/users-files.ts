@@ -82,7 +82,7 @@ function changeOf(usersFile: string, { hasRequirepass = false, hasAllChannels }:
   const text = linesIn(readFileSync(usersFile)).join('\n');
   const read = (dropsIdleRules: boolean): Users => {
     const found = usersIn(text, bytesOf(usersFile), { hash: passwords.hash, hasAllChannels, dropsIdleRules });
-    // It quotes bytes of the file, and whoever shows an error encodes its text.
+    // A mistake's text quotes bytes of the file, and whoever shows an error encodes its text.
     if (found instanceof Mistake) throw new Error(Buffer.from(found.text, 'latin1').toString('utf8'));
     return found;
   };
