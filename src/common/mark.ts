@@ -4,7 +4,7 @@
  */
 import type { Brand } from './ids.ts';
 
-/** `server.client.number`, with `.R` behind it if the reads are tracked. */
+/** `server.client.number`, with `.R` behind it if the reads are tracked, or `.S` on what its script has done. */
 export type Mark = Brand<string, 'Mark'>;
 
 export interface Marked {
@@ -16,7 +16,7 @@ export interface Marked {
   readonly isTracked: boolean;
 }
 
-const FORM = /^[\w-]{1,100}\.\d{1,16}\.\d{1,16}(?:\.R)?$/;
+const FORM = /^[\w-]{1,100}\.\d{1,16}\.\d{1,16}(?:\.[RS])?$/;
 
 export const markOf = ({ server, client, number, isTracked }: Marked): Mark =>
   `${server}.${client}.${number}${isTracked ? '.R' : ''}` as Mark; // It has the form.
@@ -30,6 +30,11 @@ export function markedBy(mark: Mark): Marked {
 }
 
 export const isTracked = (mark: Mark): boolean => mark.endsWith('.R');
+
+/** The mark for what a script of the marked command does. */
+export const scriptMarkOf = (mark: Mark): Mark => `${isTracked(mark) ? mark.slice(0, -2) : mark}.S` as Mark; // It has the form.
+
+export const isScriptMark = (mark: Mark | undefined): boolean => mark?.endsWith('.S') === true;
 
 export const isMarkOf = (mark: Mark | undefined, server: string | undefined): mark is Mark =>
   mark !== undefined && server !== undefined && mark.startsWith(server) && mark[server.length] === '.';

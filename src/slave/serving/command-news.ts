@@ -33,9 +33,9 @@ export function newsOf(
   const all = withLooks(writeSet, { spec, args }, changes);
   const by = lookups.interest.mark;
   if (by === undefined) return all;
-  const marked = all.map(({ key: name, events }) => {
+  const marked = all.map((change) => {
     noteProgress();
-    return { key: name, events, by };
+    return change.by === undefined ? { key: change.key, events: change.events, by } : change;
   });
   // Messages must not wait behind the reply of a client that stays blocked.
   const staysBlocked = lookups.isBlocked || (lookups.wouldBlock && spec?.blocks !== undefined);

@@ -46,6 +46,14 @@ const CONVERSATIONS: Readonly<Record<string, string>> = {
     A CLIENT TRACKING ON BCAST NOLOOP; SET k 1; EVAL redis.call('set','l',1) 0 → OK OK null [invalidate [l]]
     B MSET m 2 k 2 → OK
     A → [invalidate [k m]]`,
+  'spare the own writes of a transaction with BCAST and NOLOOP, but not those of its script': `
+    A CLIENT TRACKING ON BCAST NOLOOP; MULTI; EVAL return(1) 0; SET k 1 NX; EXEC → OK OK QUEUED QUEUED [1 OK]
+    A MULTI; SET k 2; EVAL redis.call('set','l',1) 0; SET m 1; EXEC → OK QUEUED QUEUED QUEUED [OK null OK] [invalidate [l]]`,
+  'regard only the last writer of a key with BCAST and NOLOOP': `
+    A CLIENT TRACKING ON BCAST NOLOOP → OK
+    A MULTI; SET k 1; EVAL redis.call('mset','k',2,'l',2) 0; SET l 3; EXEC → OK QUEUED QUEUED QUEUED [OK null OK] [invalidate [k]]`,
+  'spare the writes of an own script with NOLOOP alone': `
+    A CLIENT TRACKING ON NOLOOP; GET k; EVAL redis.call('set','k',1) 0 → OK null null`,
   'tell of an expired key in spite of NOLOOP': `
     A CLIENT TRACKING ON BCAST NOLOOP; SET k 1 PX 50 → OK OK
     wait
@@ -115,6 +123,19 @@ describe('clients that hear of changes', () => {
         talk(redis, berta, 'RPUSH from x');
         expect(talk(redis, anna)).to.equal('x [invalidate [to]]');
       });
+
+      for (const [blocking, writes, heard] of [
+        ['BZPOPMIN z1 z2 0', ['ZADD z2 3 m'], '[z2 m 3]'],
+        ['BLMPOP 0 2 l3 l2 LEFT COUNT 2', ['MULTI', 'RPUSH l2 v', 'EXEC'], '[l2 [v]]'],
+        ['BLPOP l 0', ['MULTI', 'RPUSH l v', 'SET k 1', 'EXEC'], '[l v] [invalidate [k]]'],
+      ] as const)
+        it(`are not told with BCAST and NOLOOP of the key that serves their ${blocking}`, () => {
+          talk(redis, anna, 'CLIENT TRACKING ON BCAST NOLOOP');
+          anna.send(blocking);
+          redis.wait(100);
+          talk(redis, berta, ...writes);
+          expect(talk(redis, anna)).to.equal(heard);
+        });
 
       for (const id of ['$', '0'])
         it(`are told once while they are blocked in XREAD from ${id}`, () => {

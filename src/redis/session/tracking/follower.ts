@@ -23,8 +23,6 @@ export class Follower {
   /** Undefined until it has been set. */
   mode: TrackingMode | undefined;
   isNoLoop = false;
-  /** Whether the command that was taken last is a script whose reply may be cached, or a transaction with one. */
-  callsScript = false;
   readonly prefixes = new Prefixes();
   readonly outbox: Outbox;
   /** CLIENT CACHING applies to the next command, or to the transaction that begins with it. */
@@ -71,7 +69,6 @@ export class Follower {
   take(spec: CommandSpec, args: readonly Buffer[]): (() => readonly Key[]) | undefined {
     const { name } = spec;
     this.#isInExec = name === 'exec';
-    this.callsScript = false;
     if (name === 'multi') this.#queued ??= [];
     const own = mayRead(spec) && this.#isCaching ? [[spec, args] as const] : [];
     if (name === 'client') return undefined;
@@ -83,7 +80,6 @@ export class Follower {
     this.#queued = undefined;
     this.#isNextSpecial = false;
     if (reading.length === 0) return undefined;
-    this.callsScript = reading.some(([one]) => isScript(one));
     return () => {
       const keys: Key[] = [];
       for (const command of reading) addAll(keys, keysOf(...command));
@@ -109,6 +105,15 @@ export class Follower {
       this.#changed.set(prefix, keys);
     }
     return prefixes.length > 0;
+  }
+
+  /** For `bcast` with NOLOOP: the client has written the key. Of the writes that one message tells of, Redis regards only the last. */
+  spare(key: Key): void {
+    for (const prefix of this.prefixes.matching(key)) {
+      const keys = this.#changed.get(prefix);
+      keys?.delete(key);
+      if (keys?.size === 0) this.#changed.delete(prefix);
+    }
   }
 
   /** As in Redis, the gathered keys make one sorted message for each prefix. */

@@ -43,7 +43,6 @@ interface Command {
   readonly number: number;
   /** Its first place among the answers. */
   readonly answer: number;
-  readonly callsScript: boolean;
 }
 
 /** No answer has this number. */
@@ -63,8 +62,6 @@ export class Outbox {
   redirect = 0;
   /** Whether a message has found no target. */
   isBroken = false;
-  /** Whether the command that has run last is a script, or a transaction with one. */
-  hasRunScript = false;
   readonly #client: Client;
   #messages: Names[] = [];
   /** The client's commands behind the last one that has run. */
@@ -77,10 +74,10 @@ export class Outbox {
   }
 
   /** The client's next command has this number. */
-  begin(number: number, isUnreportedRead: boolean, callsScript: boolean): void {
+  begin(number: number, isUnreportedRead: boolean): void {
     const { nextAnswer: answer, firstUnwritten } = this.#client;
     const commands = this.#commands;
-    commands.push({ number, answer, callsScript });
+    commands.push({ number, answer });
     while ((commands.at(1)?.answer ?? Infinity) <= firstUnwritten) commands.shift();
     if (isUnreportedRead) this.#unreportedRead = answer;
   }
@@ -88,8 +85,7 @@ export class Outbox {
   /** Later messages follow the reply to the command with this number. */
   ran(number: number): void {
     this.send();
-    while ((this.#commands.at(0)?.number ?? Infinity) <= number)
-      this.hasRunScript = this.#commands.shift()?.callsScript === true;
+    while ((this.#commands.at(0)?.number ?? Infinity) <= number) this.#commands.shift();
   }
 
   add(names: Names): void {

@@ -10,7 +10,7 @@
  */
 import { type Key, nameOf } from '../../../common/ids.ts';
 import { isModification, type KeyChange, RAN, READ } from '../../../common/key-change.ts';
-import { isMarkOf, type Mark, type Marked, markedBy, markOf } from '../../../common/mark.ts';
+import { isMarkOf, isScriptMark, type Mark, type Marked, markedBy, markOf } from '../../../common/mark.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import type { CommandSpec } from '../../commands/registry.ts';
 import { isSwap } from '../../keyspace/database-map.ts';
@@ -81,7 +81,7 @@ export class Tracking {
     const follower = this.followers.get(client.id);
     const named = follower?.take(spec, args);
     const isTracked = named !== undefined;
-    follower?.outbox.begin(number, server === undefined && isTracked, follower.callsScript);
+    follower?.outbox.begin(number, server === undefined && isTracked);
     if (server === undefined) {
       this.#noteNamed(client.id, named);
       return undefined;
@@ -157,9 +157,11 @@ export class Tracking {
     this.#sources.noteChange(key, source, this.#commands);
     this.#invalidate(key, spared);
     // With BCAST, Valkey does not count what a script writes as its client's own.
-    for (const follower of this.followers.broadcast)
-      if ((follower !== spared || follower.outbox.hasRunScript) && follower.gather(key))
-        this.#told.add(follower);
+    const author = isScriptMark(change.by) ? undefined : spared;
+    for (const follower of this.followers.broadcast) {
+      if (follower === author) follower.spare(key);
+      else if (follower.gather(key)) this.#told.add(follower);
+    }
   }
 
   #invalidate(key: Key, spared?: Follower): void {
