@@ -44,13 +44,17 @@ export interface MaxmemoryChange {
   readonly policy?: Policy | undefined;
 }
 
-/** The options of a server that ask the cluster for nothing: it has led with them, or CONFIG REWRITE has written them. */
+/** The options that a server was started with, as far as they differ from its settled ones. */
+export interface MaxmemoryEdit extends MaxmemoryChange {
+  /** As in `SettledOptions`. */
+  readonly writtenAt?: number | undefined;
+}
+
+/** The options of a server that ask the cluster for nothing: their edit has counted, or CONFIG REWRITE has written them. */
 export interface SettledOptions {
   readonly options: Maxmemory;
   /** The version of the cluster's record at the server's last CONFIG REWRITE. Left out if there has been none. */
   readonly writtenAt?: number | undefined;
-  /** The server has been started with other options since. */
-  readonly isEdited?: boolean;
 }
 
 /** CONFIG REWRITE tells the coordination server of its machine before it replaces the file, and afterwards. */
@@ -81,6 +85,11 @@ const policy = oneOf(...POLICIES);
 
 export const maxmemory = record<Maxmemory>({ bytes, policy });
 export const maxmemoryChange = record<MaxmemoryChange>({ bytes: optional(bytes), policy: optional(policy) });
+export const maxmemoryEdit = record<MaxmemoryEdit>({
+  bytes: optional(bytes),
+  policy: optional(policy),
+  writtenAt: optional(integer(0, Number.MAX_SAFE_INTEGER)),
+});
 
 const UNITS: Readonly<Record<string, bigint>> = {
   '': 1n,

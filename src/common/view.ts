@@ -134,8 +134,8 @@ export const isSymmetric = ({ membersMin }: Pick<ClusterSettings, 'membersMin'>)
   membersMin !== undefined;
 
 /** How many members a partition needs to acknowledge a write. */
-export const replicasMinOf = ({ minCopies, membersMin = 1 }: ClusterSettings): number =>
-  Math.max(minCopies, membersMin);
+export const replicasMinOf = ({ minCopies, membersMin = 1 }: ClusterSettings, replicasToWrite = 0): number =>
+  Math.max(minCopies, membersMin, replicasToWrite + 1);
 
 export interface View {
   readonly clusterId: string;

@@ -48,6 +48,7 @@ export function init(journal: Journal, { now, wall }: Timed, policy: Policy = QU
     level,
     upgrade: { servers: [], since: isFounded(view) ? now : undefined, isFinishing: false, orders: new Map() },
     absentServers: [],
+    replicasToWrite: 0,
     failedStores: new Set(journal.failedStores),
     sessions: new Map(),
     links: new Map(),
@@ -135,12 +136,13 @@ function startPhrase({ server, lastNumber }: Journal): Phrase {
 }
 
 function usersOf({ users = { version: 0, lines: linesOf(openUsers) } }: Journal): State['users'] {
-  const { version, lines, libraries, dump, maxmemory, move, declarers } = users;
+  const { version, lines, libraries, dump, maxmemory, maxmemoryOptions, move, declarers } = users;
   return {
     all: usersFrom(lines),
     libraries: librariesFrom(libraries),
     dump,
     maxmemory,
+    maxmemoryOptions,
     move,
     declarers,
     version,

@@ -15,10 +15,14 @@ import type { State } from '../state.ts';
 import { severityIn } from './severity.ts';
 
 /** A slave that is merely slow is better than a partition with fewer members. */
-export const soundMinOf = ({ settings }: View): number =>
-  Math.max(replicasMinOf(settings), settings.replicas === 1 ? 1 : 2);
+export const soundMinOf = ({ settings }: View, replicasToWrite?: number): number =>
+  Math.max(replicasMinOf(settings, replicasToWrite), settings.replicas === 1 ? 1 : 2);
 
-export function avoidedIn({ view, stopping }: Pick<State, 'view' | 'stopping'>): ReadonlySet<SlaveId> {
+export function avoidedIn({
+  view,
+  stopping,
+  replicasToWrite,
+}: Pick<State, 'view' | 'stopping' | 'replicasToWrite'>): ReadonlySet<SlaveId> {
   if (traits[view.settings.replication].isMajorityEnough) return new Set();
   const slaves = [...view.slaves.values()];
   const sound = slaves.filter(
@@ -26,7 +30,9 @@ export function avoidedIn({ view, stopping }: Pick<State, 'view' | 'stopping'>):
       stage !== 'dead' && stage !== 'draining' && !stopping.has(id) && !isSlowing(sick),
   );
   return new Set(
-    sound.length < soundMinOf(view) ? [] : slaves.flatMap(({ id, sick }) => (isSlowing(sick) ? id : [])),
+    sound.length < soundMinOf(view, replicasToWrite)
+      ? []
+      : slaves.flatMap(({ id, sick }) => (isSlowing(sick) ? id : [])),
   );
 }
 

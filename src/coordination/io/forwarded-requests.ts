@@ -6,6 +6,7 @@
  *     FUNCTIONS change   the same for the libraries of functions
  *     DUMP change        the same for the stage of a dump
  *     MAXMEMORY change   the same for `maxmemory` and its policy
+ *     OPTIONS change     the same for an edit of these two options, with which the standby was started
  *     PROBE kind store   whether that server's machine is `ready`, or `safe` (`probes.ts`)
  *     REREAD step        for any server: `DIGEST` of its users file, or `DECLARE` it and answer when the leader knows it
  *     PAGE …             a page of its HTTP port (`web/proxied-pages.ts`)
@@ -18,7 +19,7 @@ import { Failure, type Reply } from '../../common/reply.ts';
 import { orderErrorOf } from '../../common/message/order-errors.ts';
 import { flag, list, oneOf, optional, REFUSED, text, union } from '../../common/wire/shape.ts';
 import { USERS_BYTES_MAX } from '../../common/message/control.ts';
-import { maxmemoryChange } from '../../common/maxmemory.ts';
+import { maxmemoryChange, maxmemoryEdit } from '../../common/maxmemory.ts';
 import { piazzaSubcommandOf } from '../../redis/commands/piazza/subcommands.ts';
 import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
 import type { UsersChange } from '../../redis/users/change.ts';
@@ -43,8 +44,9 @@ const sharedOrder = union<Exclude<SharedOrder, { readonly kind: 'move' }>>({
   functions: { change: librariesChange },
   dump: { change: dumpLoad },
   maxmemory: { change: maxmemoryChange },
+  options: { change: maxmemoryEdit },
 });
-const ORDER_KINDS: readonly SharedOrder['kind'][] = ['users', 'functions', 'dump', 'maxmemory'];
+const ORDER_KINDS: readonly SharedOrder['kind'][] = ['users', 'functions', 'dump', 'maxmemory', 'options'];
 
 export const forwardedRequestOf = ({ kind, change }: SharedOrder): readonly Buffer[] => [
   Buffer.from(kind.toUpperCase()),

@@ -210,6 +210,11 @@ export class Front {
     return this.#options.leader.noteRewrite(step);
   }
 
+  /** `min-replicas-to-write`, as it is in force at the slave in the same process. */
+  noteReplicasToWrite(count: number): void {
+    this.#options.runner.noteReplicasToWrite(count);
+  }
+
   usersChanged({ version, lines }: UsersRecord): void {
     this.messages.pubsub.users.told(version, lines);
     this.gateway.usersChanged();

@@ -35,9 +35,9 @@ import { FEATURE_VERSION } from '../../common/feature-version.ts';
 import {
   isSameMaxmemory,
   type Maxmemory,
+  type MaxmemoryEdit,
   maxmemoryOf,
   NO_MAXMEMORY,
-  type SettledOptions,
 } from '../../common/maxmemory.ts';
 import { optionsAt, withMaxmemoryOptions } from '../settings/maxmemory.ts';
 import type { DeclaredUsers } from '../../common/message/servers.ts';
@@ -129,7 +129,7 @@ export type StartJournal = Journal & { readonly heartbeatSecret: string };
 export function journalOfStart(
   known: Journal | undefined,
   config: CoordinationConfig,
-  { areOptionsNew, settled, isForced, warn }: JournalStoreDeps,
+  { areOptionsNew, edit, isForced, warn }: JournalStoreDeps,
 ): StartJournal {
   const wanted = clusterSettingsOf(config);
   const current =
@@ -138,8 +138,9 @@ export function journalOfStart(
       : areOptionsNew
         ? withSettings(known, wanted, warn)
         : known;
-  const options = (): Maxmemory => optionsAt(known?.level ?? FEATURE_VERSION, maxmemoryOf(config), warn);
-  const kept = recordOfStart(known, options, settled);
+  // A new cluster takes its `maxmemory` from the options, whoever has written them.
+  const asked = known === undefined ? maxmemoryOf(config) : edit;
+  const kept = recordOfStart(known, asked, warn);
   const users = isForced ? beyondAllVersions(kept) : kept;
   const heartbeatSecret = known?.heartbeatSecret ?? randomBytes(SECRET_BYTES).toString('hex');
   const isMet = keepsMembersMin(known, isForced);
@@ -151,14 +152,13 @@ export function journalOfStart(
   return { ...started, settings, heartbeatSecret, ...(users && { users }) };
 }
 
-/** A new cluster takes its `maxmemory` from the options, whoever has written them. */
 function recordOfStart(
   known: Journal | undefined,
-  options: () => Maxmemory,
-  settled: SettledOptions | undefined,
+  edit: MaxmemoryEdit | undefined,
+  warn: JournalStoreDeps['warn'],
 ): UsersRecord | undefined {
-  if (known === undefined) return withMaxmemoryOptions(undefined, options());
-  return settled?.isEdited === true ? withMaxmemoryOptions(known.users, options(), settled) : known.users;
+  if (edit === undefined) return known?.users;
+  return withMaxmemoryOptions(known?.users, optionsAt(known?.level ?? FEATURE_VERSION, edit, warn));
 }
 
 /** Servers pass on the users of the highest version (S2), and some may know one that a forced quorum has lost. */
@@ -194,8 +194,8 @@ const boundOf = (config: CoordinationConfig): readonly Maxmemory[] =>
 interface JournalStoreDeps {
   /** A takeover changes no setting (J14). Only a server does that was started with other options than before. */
   readonly areOptionsNew: boolean;
-  /** The same for `maxmemory` and its policy. */
-  readonly settled?: SettledOptions;
+  /** Of `maxmemory` and its policy, if no leader has taken it since the start of this server (M8). */
+  readonly edit?: MaxmemoryEdit | undefined;
   /** An operator has forced the quorum (J13). */
   readonly isForced: boolean;
   readonly warn: (text: string) => void;

@@ -28,6 +28,7 @@ import { Kept } from '../reporting/kept.ts';
 import type { LinkId } from '../state.ts';
 import { Peers } from './peers.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
+import { forwardedRequestOf, refusalIn } from './forwarded-requests.ts';
 import { heartbeatKeys, type KeyOf } from './heartbeat-keys.ts';
 import { changesOfStart, type StartJournal } from './journal-store.ts';
 import { type LastContact, lastContactOf } from './last-contact.ts';
@@ -160,7 +161,13 @@ export class Leader {
         this.#options.follows(leader);
       },
       users: (users) => {
-        if (!this.isLeading) this.#options.users(users);
+        const { elsewhere } = this;
+        if (elsewhere === undefined) return;
+        this.#options.users(users);
+        void this.#journals.handOver(users, async (change) => {
+          const words = forwardedRequestOf({ kind: 'options', change });
+          return refusalIn(await this.ask(elsewhere, words, this.#journals.name)) === undefined;
+        });
       },
     };
   }

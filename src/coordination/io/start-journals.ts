@@ -1,6 +1,7 @@
 /**
  * The journal with which this server begins to lead. Its options change the cluster only if it was started with other ones than
- * before: a server that takes over changes no setting (J14). The users follow the configurations of all servers (S4).
+ * before: a server that takes over changes no setting (J14). The users follow the configurations of all servers (S4), and an
+ * edited `maxmemory` goes to the first leader after the start, whichever server that is (M8).
  */
 import { resolve } from 'node:path';
 
@@ -8,13 +9,16 @@ import type { CoordinationConfig } from '../../common/config/schema.ts';
 import type { Log } from '../../common/io/log.ts';
 import { keepOptions, type OwnDirectory } from '../../common/journal/io/own-directory.ts';
 import {
+  isSameMaxmemory,
   type Maxmemory,
+  type MaxmemoryEdit,
   maxmemoryOf,
+  NO_MAXMEMORY,
   type RewriteStep,
   type SettledOptions,
 } from '../../common/maxmemory.ts';
 import type { OrderedStore } from '../../common/store/ordered-store.ts';
-import { clusterIn, type Journal } from '../journal.ts';
+import { clusterIn, type Journal, type UsersRecord } from '../journal.ts';
 import { journalIn, journalOfStart, markOfOptions, type StartJournal } from './journal-store.ts';
 import { isOpen, linesOf, type Users, usersFrom } from '../../redis/users/users.ts';
 import { type Declared, settled } from '../settings/declared-users.ts';
@@ -22,7 +26,7 @@ import { newsOfUsers } from '../settings/users-news.ts';
 import { HeardDeclarations } from '../settings/io/declarations.ts';
 import { declaredUsersOf } from '../settings/io/users-files.ts';
 import { withAbsentGone } from '../settings/declarers.ts';
-import { settledAtStart } from '../settings/maxmemory.ts';
+import { editLeft, editOf } from '../settings/maxmemory.ts';
 import { ringText } from '../../common/text/phrase.ts';
 
 interface Options {
@@ -43,19 +47,26 @@ const declaredIn = ({ users }: Journal): Declared => ({
 });
 
 export class StartJournals {
+  /** Of this server, for people. */
+  readonly name: string;
   readonly declarations: HeardDeclarations;
   readonly #options: Options;
   #mark: string;
   /** Of the options that count. */
   #counted: string | undefined;
-  #settled: SettledOptions;
+  /** Undefined: the options were edited, and an earlier version has not kept what they were. */
+  #settled: SettledOptions | undefined;
   #writing: SettledOptions | undefined;
+  /** Until it has counted, or a later change has replaced it. */
+  #edit: MaxmemoryEdit | undefined;
+  /** What was in force when this start first heard a leader. */
+  #first: Maxmemory | undefined;
   /** From an operator's `force-quorum` until this server leads. */
   #isForced = false;
 
-  /** `name`: of this server, for people. */
   constructor(options: Options, name: string) {
     this.#options = options;
+    this.name = name;
     const {
       config,
       directory: { own },
@@ -67,8 +78,11 @@ export class StartJournals {
     // Another server may lead, so a directory that is new has nothing to change.
     const isStandingBy = config.coordination.length > 1 && clusterIn(options.directory.store) === undefined;
     this.#counted = own.options ?? (isStandingBy ? this.#mark : undefined);
-    const before = own.settled ?? { options: maxmemory, isEdited: this.#counted !== this.#mark };
-    this.#settled = settledAtStart(maxmemory, before, own.writing);
+    // A crash may have cut a CONFIG REWRITE short after it has replaced the file.
+    const isWritten = own.writing !== undefined && isSameMaxmemory(maxmemory, own.writing.options);
+    const unchanged = this.#counted === this.#mark ? { options: maxmemory } : undefined;
+    this.#settled = isWritten ? own.writing : (own.settled ?? unchanged);
+    this.#edit = editOf(maxmemory, this.#settled);
     void this.#keep();
   }
 
@@ -81,9 +95,10 @@ export class StartJournals {
   /** The stored journal, as this start changes it. */
   next(): StartJournal {
     const { config, log } = this.#options;
-    return journalOfStart(this.stored(), config, {
+    const known = this.stored();
+    return journalOfStart(known, config, {
       areOptionsNew: this.#counted !== this.#mark,
-      settled: this.#settled,
+      edit: this.#editLeftBy(known?.users),
       isForced: this.#isForced,
       warn: (text) => log.warn(text),
     });
@@ -127,10 +142,33 @@ export class StartJournals {
   /** This server leads, and the cluster goes by its options. */
   begun(): void {
     this.#isForced = false;
-    if (this.#counted === this.#mark && this.#settled.isEdited !== true) return;
+    this.#settle();
+    if (this.#counted === this.#mark) return;
     this.#counted = this.#mark;
-    if (this.#settled.isEdited === true)
-      this.#settled = { ...this.#settled, options: maxmemoryOf(this.#options.config), isEdited: false };
+    void this.#keep();
+  }
+
+  /**
+   * Another server leads, and has told its record. `order` resolves with whether that server has taken the edit. If not, as
+   * when it dies or is of an earlier version, the next record is the next try.
+   */
+  async handOver(record: UsersRecord, order: (edit: MaxmemoryEdit) => Promise<boolean>): Promise<void> {
+    this.#first ??= record.maxmemory ?? NO_MAXMEMORY;
+    const edit = this.#editLeftBy(record);
+    if (edit === undefined) return this.#settle();
+    this.#edit = edit;
+    if (await order(edit)) this.#settle();
+  }
+
+  #editLeftBy(record: UsersRecord | undefined): MaxmemoryEdit | undefined {
+    const inForce = record?.maxmemory ?? NO_MAXMEMORY;
+    return this.#edit && editLeft(this.#edit, this.#first ?? inForce, inForce);
+  }
+
+  #settle(): void {
+    if (this.#edit === undefined) return;
+    this.#edit = undefined;
+    this.#settled = { ...this.#settled, options: maxmemoryOf(this.#options.config) };
     void this.#keep();
   }
 
@@ -142,6 +180,7 @@ export class StartJournals {
       if (this.#counted === this.#mark) this.#counted = mark;
       this.#mark = mark;
       this.#settled = step.settled;
+      this.#edit = undefined;
     }
     return this.#keep();
   }

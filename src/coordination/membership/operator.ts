@@ -155,7 +155,7 @@ function refusalToDrain(state: State, { id, stage }: SlaveRecord): Phrase | unde
   ).length;
   if (staying === 0)
     return phrase`${named(id)} is the only slave left: there is no other to move its data to`;
-  const minCopies = replicasMinOf(settingsOf(state));
+  const minCopies = replicasMinOf(settingsOf(state), state.replicasToWrite);
   if (staying < minCopies)
     return phrase`--min-replicas ${minCopies} needs ${minCopies} slaves for every write, and without ${named(id)} only ${staying} would be left`;
   return undefined;

@@ -6,8 +6,9 @@ import type { DumpLoad } from '../../common/dump-load.ts';
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import type { ArchiveReport } from '../../common/message/archive.ts';
 import type { Instant } from '../../common/time.ts';
-import type { Maxmemory, MaxmemoryChange } from '../../common/maxmemory.ts';
+import type { Maxmemory, MaxmemoryChange, MaxmemoryEdit } from '../../common/maxmemory.ts';
 import type { Move, MoveChange } from '../../common/move.ts';
+import type { AskedMaxmemory } from '../journal.ts';
 
 export type Order =
   /** The slave hands everything over and leaves the cluster. */
@@ -34,6 +35,8 @@ export interface Shared {
   readonly libraries: Libraries;
   readonly dump: DumpLoad | undefined;
   readonly maxmemory: Maxmemory | undefined;
+  /** Only a leader needs it. */
+  readonly maxmemoryOptions?: AskedMaxmemory | undefined;
   readonly move: Move | undefined;
 }
 
@@ -42,12 +45,15 @@ export type SharedOrder =
   | { readonly kind: 'users'; readonly change: UsersChange }
   | { readonly kind: 'functions'; readonly change: LibrariesChange }
   | { readonly kind: 'maxmemory'; readonly change: MaxmemoryChange }
+  /** A standby was started with an edited `maxmemory` or policy. */
+  | { readonly kind: 'options'; readonly change: MaxmemoryEdit }
   | { readonly kind: 'move'; readonly change: MoveChange }
   | { readonly kind: 'dump'; readonly change: DumpLoad };
 
 const UNCONFIRMED = {
   dump: 'the stage of the dump',
   maxmemory: 'the new maxmemory',
+  options: 'the new maxmemory',
   move: 'the stage of the move',
 };
 

@@ -95,6 +95,7 @@ function situationOf(state: State): Situation {
     serving: new Set(state.serving.keys()),
     full: unableToLearn(state),
     avoided: avoidedIn(state),
+    replicasToWrite: state.replicasToWrite,
   };
 }
 

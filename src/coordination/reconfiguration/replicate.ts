@@ -74,12 +74,13 @@ function excluded(situation: Situation, partition: Partition, live: readonly Mem
   const unfit = situation.unfit.get(partition);
   const slaves = live.map(({ slave }) => slave);
   const gone = new Set(slaves.filter((slave) => unfit?.has(slave)));
-  const { view, avoided } = situation;
+  const { view, avoided, replicasToWrite } = situation;
   const sound =
     avoided.size === 0 ? 0 : slaves.filter((slave) => !gone.has(slave) && !avoided.has(slave)).length;
   // One that is merely slow stays until enough others have the partition (U4).
   for (const slave of sound === 0 ? [] : slaves.filter((one) => avoided.has(one)))
-    if (sound >= soundMinOf(view) || isBlocking(view.slaves.get(slave)?.sick)) gone.add(slave);
+    if (sound >= soundMinOf(view, replicasToWrite) || isBlocking(view.slaves.get(slave)?.sick))
+      gone.add(slave);
   for (const slave of slaves) {
     const yields = [...(situation.cut.get(slave) ?? [])].some(
       (other) => slaves.includes(other) && !gone.has(other),

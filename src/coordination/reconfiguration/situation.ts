@@ -77,6 +77,8 @@ export interface Situation {
   readonly full: ReadonlySet<SlaveId>;
   /** Sick slaves that slow down the others (`health/avoidance.ts`). */
   readonly avoided: ReadonlySet<SlaveId>;
+  /** `min-replicas-to-write`. */
+  readonly replicasToWrite?: number;
 }
 
 export function memberOf({ view, alive }: Situation, slave: SlaveId): Member | undefined {

@@ -242,7 +242,7 @@ function lackOfSlaves(state: State, { slaves }: FailureDomain): Phrase | undefin
   const left = [...state.view.slaves.keys()].filter(
     (slave) => isAlive(state, slave) && !slaves.includes(slave),
   );
-  return left.length < replicasMinOf(settingsOf(state))
+  return left.length < replicasMinOf(settingsOf(state), state.replicasToWrite)
     ? 'too few slaves would be left for --min-replicas'
     : undefined;
 }

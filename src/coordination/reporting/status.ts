@@ -173,8 +173,8 @@ function lossyLinksOf({ sicknesses, view }: State): Pick<Status, 'lossyLinks'> {
   return lossyLinks.length === 0 ? {} : { lossyLinks };
 }
 
-function withoutWritesOf({ view, closed }: State): Pick<Status, 'withoutWrites'> {
-  const needed = replicasMinOf(view.settings);
+function withoutWritesOf({ view, closed, replicasToWrite }: State): Pick<Status, 'withoutWrites'> {
+  const needed = replicasMinOf(view.settings, replicasToWrite);
   const { length } = view.configurations.filter(
     ({ members }, index) => members.length > 0 && members.length < needed && !closed.has(partitionAt(index)),
   );

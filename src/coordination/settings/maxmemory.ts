@@ -1,26 +1,24 @@
 /**
  * How the options `--maxmemory` and `--maxmemory-policy` relate to `CONFIG SET`: for each of the two, the later change wins.
  *
- * A server restarts whenever its machine does, which must not undo what an operator has set. So a server asks for something only
- * if its options were edited, and only for what differs from the last word of the files. That is the later of these two:
- *
- *     what a leader has last taken from its options   in the journal, so an edit of all files counts once
- *     what CONFIG REWRITE has written here            in the server's own directory, because each file may have other values
+ * A server restarts whenever its machine does, which must not undo what an operator has set. So it asks only for the options that
+ * were edited, and does so at its start (M8): a standby gives the leader an order, and a server that finds no leader puts them
+ * into the journal with which it begins to lead. The journal keeps what was asked for, so an edit of all files counts once.
  */
-import { supports, versionHas } from '../../common/feature-version.ts';
+import { featureVersionOf, supports, versionHas } from '../../common/feature-version.ts';
 import {
   changedMaxmemory,
   isLrm,
-  isSameMaxmemory,
   type Maxmemory,
   type MaxmemoryChange,
+  type MaxmemoryEdit,
   NO_MAXMEMORY,
   type SettledOptions,
 } from '../../common/maxmemory.ts';
 import { linesOf, openUsers } from '../../redis/users/users.ts';
 import type { AskedMaxmemory, UsersRecord } from '../journal.ts';
 import type { Shared } from '../membership/order.ts';
-import type { State } from '../state.ts';
+import { note, type State } from '../state.ts';
 import { tooEarly } from './too-early.ts';
 
 export function withMaxmemory({ view }: State, shared: Shared, change: MaxmemoryChange): Shared | string {
@@ -30,49 +28,72 @@ export function withMaxmemory({ view }: State, shared: Shared, change: Maxmemory
   return { ...shared, maxmemory: changed };
 }
 
-/** What is settled after a start with `options`. `writing`: of a CONFIG REWRITE that a crash has cut short. */
-export function settledAtStart(
-  options: Maxmemory,
-  before: SettledOptions,
-  writing?: SettledOptions,
-): SettledOptions {
-  if (writing !== undefined && isSameMaxmemory(options, writing.options)) return writing;
-  return isSameMaxmemory(options, before.options) ? before : { ...before, isEdited: true };
+const NAMES = ['bytes', 'policy'] as const;
+
+/** Only the options that are meant. Undefined if that leaves none. */
+function partOf(edit: MaxmemoryEdit, isMeant: (name: keyof Maxmemory) => boolean): MaxmemoryEdit | undefined {
+  const bytes = isMeant('bytes') ? edit.bytes : undefined;
+  const policy = isMeant('policy') ? edit.policy : undefined;
+  return bytes === undefined && policy === undefined ? undefined : { ...edit, bytes, policy };
 }
 
-function lastWordOn(name: keyof Maxmemory, asked: AskedMaxmemory, settled?: SettledOptions): Maxmemory {
-  if (settled?.writtenAt === undefined) return asked;
-  return settled.writtenAt >= (asked.askedAt?.[name] ?? 0) ? settled.options : asked;
-}
+/** `settled` is undefined if it is not known what the options were. */
+export const editOf = (options: Maxmemory, settled: SettledOptions | undefined): MaxmemoryEdit | undefined =>
+  partOf({ ...options, writtenAt: settled?.writtenAt }, (name) => options[name] !== settled?.options[name]);
 
-/** The record once a server leads whose options were edited. */
-export function withMaxmemoryOptions(
-  record: UsersRecord | undefined,
-  options: Maxmemory,
-  settled?: SettledOptions,
-): UsersRecord | undefined {
-  const asked: AskedMaxmemory = record?.maxmemoryOptions ?? NO_MAXMEMORY;
-  const version = (record?.version ?? 0) + 1;
+/** What is left of an edit. `first` was in force at the start of its server, so any change since then is the later one. */
+export const editLeft = (
+  edit: MaxmemoryEdit,
+  first: Maxmemory,
+  inForce: Maxmemory,
+): MaxmemoryEdit | undefined => partOf(edit, (name) => first[name] === inForce[name]);
+
+/** Whether a server has asked for the same value, and the file that was edited has not been rewritten since. */
+const hasCounted = (name: keyof Maxmemory, edit: MaxmemoryEdit, asked: AskedMaxmemory): boolean =>
+  edit[name] === asked[name] && (asked.askedAt?.[name] ?? 0) > (edit.writtenAt ?? -1);
+
+type Bounded = Pick<UsersRecord, 'maxmemory' | 'maxmemoryOptions'>;
+
+/** What the record of this version has after an edit. Undefined if all of the edit has counted already. */
+function afterEdit(before: Bounded | undefined, edit: MaxmemoryEdit, version: number): Bounded | undefined {
+  const asked: AskedMaxmemory = before?.maxmemoryOptions ?? NO_MAXMEMORY;
+  const change = partOf(edit, (name) => !hasCounted(name, edit, asked));
+  if (change === undefined) return undefined;
   const askedAt = { ...asked.askedAt };
-  let change: MaxmemoryChange | undefined;
-  for (const name of ['bytes', 'policy'] as const) {
-    if (options[name] === lastWordOn(name, asked, settled)[name]) continue;
-    change = { ...change, [name]: options[name] };
-    askedAt[name] = version;
-  }
-  if (change === undefined) return record;
+  for (const name of NAMES) if (change[name] !== undefined) askedAt[name] = version;
   return {
-    lines: linesOf(openUsers),
-    ...record,
-    version,
     maxmemoryOptions: { ...changedMaxmemory(asked, change), askedAt },
-    maxmemory: changedMaxmemory(record?.maxmemory ?? NO_MAXMEMORY, change),
+    maxmemory: changedMaxmemory(before?.maxmemory ?? NO_MAXMEMORY, change),
   };
 }
 
+/** For the order of a standby. Undefined: the edit has counted already, and that is durable. */
+export function withEdit(state: State, shared: Shared, edit: MaxmemoryEdit): Shared | undefined {
+  const { view, users } = state;
+  const warn = (text: string): void => note(state, 'ordered', text, { level: 'warn' });
+  const changed = afterEdit(shared, optionsAt(featureVersionOf(view), edit, warn), users.version + 1);
+  if (changed === undefined && users.durable.version === users.version) return undefined;
+  return { ...shared, ...changed };
+}
+
+/** The record with which a server begins to lead. */
+export function withMaxmemoryOptions(
+  record: UsersRecord | undefined,
+  edit: MaxmemoryEdit,
+): UsersRecord | undefined {
+  const version = (record?.version ?? 0) + 1;
+  const changed = afterEdit(record, edit, version);
+  return changed === undefined ? record : { lines: linesOf(openUsers), ...record, version, ...changed };
+}
+
 /** The options, with the nearest policy that all servers of a cluster at this feature version can read. */
-export function optionsAt(level: number, options: Maxmemory, warn: (text: string) => void): Maxmemory {
-  if (!isLrm(options.policy) || versionHas(level, 'lrm-policies')) return options;
+export function optionsAt(
+  level: number,
+  options: MaxmemoryEdit,
+  warn: (text: string) => void,
+): MaxmemoryEdit {
+  if (options.policy === undefined || !isLrm(options.policy) || versionHas(level, 'lrm-policies'))
+    return options;
   const policy = options.policy === 'allkeys-lrm' ? 'allkeys-lru' : 'volatile-lru';
   warn(
     `the policy is ${policy}: when the upgrade is finished, run CONFIG SET maxmemory-policy ${options.policy}`,

@@ -12,7 +12,7 @@ import type { State } from '../state.ts';
 import { type Shared, type SharedOrder, unconfirmedText } from '../membership/order.ts';
 import { librariesText, withLibraries } from './functions.ts';
 import { dumpText, withDump } from './loading.ts';
-import { maxmemoryText, withMaxmemory } from './maxmemory.ts';
+import { maxmemoryText, withEdit, withMaxmemory } from './maxmemory.ts';
 import { isFirstStage, moveText, withMove } from './moves.ts';
 import { publish, sharedOf } from './shared-record.ts';
 import { usersText, withDeclarers, withUsers } from './users.ts';
@@ -53,6 +53,8 @@ function changedBy(state: State, order: SharedOrder): Shared | string | undefine
       return withLibraries(state, shared, order.change);
     case 'maxmemory':
       return withMaxmemory(state, shared, order.change);
+    case 'options':
+      return withEdit(state, shared, order.change);
     case 'move':
       return withMove(state, shared, order.change);
     case 'dump':
@@ -69,6 +71,8 @@ export function changeText(order: SharedOrder): string {
       return librariesText(order.change);
     case 'maxmemory':
       return maxmemoryText(order.change);
+    case 'options':
+      return `its options were edited: ${maxmemoryText(order.change)}, unless that edit has counted already`;
     case 'move':
       return moveText(order.change);
     case 'dump':

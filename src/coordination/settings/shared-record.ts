@@ -9,11 +9,14 @@ import { usersChange, usersMessageOf, type UsersRecord } from '../journal.ts';
 import { sendTo, type State } from '../state.ts';
 import type { Shared } from '../membership/order.ts';
 
-export const sharedOf = ({ users: { all, libraries, dump, maxmemory, move } }: State): Shared => ({
+export const sharedOf = ({
+  users: { all, libraries, dump, maxmemory, maxmemoryOptions, move },
+}: State): Shared => ({
   all,
   libraries,
   dump,
   maxmemory,
+  maxmemoryOptions,
   move,
 });
 
@@ -47,7 +50,7 @@ const recordOf = ({
   maxmemory,
   move,
   declarers,
-  durable: { maxmemoryOptions },
+  maxmemoryOptions,
 }: State['users']): UsersRecord => ({
   version,
   lines: linesOf(all),

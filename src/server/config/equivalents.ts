@@ -16,13 +16,7 @@ export function withEquivalents(directives: Directives): Directives {
   const socket = last('unixsocket');
   // Without an address, there is only the socket.
   const isUnbound = isSo(bind, '') && bind.args.length === 1 && socket !== undefined && !isSo(socket, '');
-  const dropped = [
-    ...(isUnbound ? ['bind', 'port', 'tls-port'] : []),
-    // No lag that is allowed turns the guard off.
-    ...(isSo(last('min-replicas-max-lag', 'min-slaves-max-lag'), '0')
-      ? ['min-replicas-to-write', 'min-slaves-to-write']
-      : []),
-  ];
+  const dropped = isUnbound ? ['bind', 'port', 'tls-port'] : [];
   return [
     // As the first line of a file, it yields to any other number.
     ...(isSo(cluster, 'yes') ? [inPlaceOf(cluster, 'partitions', PARTITIONS)] : []),

@@ -64,6 +64,7 @@ const table = {
   'proto-max-bulk-len': [size(1 << 20), `${STRING_BYTES_MAX}`],
   timeout: [integer(0, INT_MAX), '0'],
   'tcp-keepalive': [integer(0, INT_MAX), '300'],
+  'min-replicas-to-write': [integer(0, INT_MAX), '0'],
   logfile: [text, ''],
   loglevel: [oneOf('debug', 'verbose', 'notice', 'warning', 'nothing'), 'notice'],
   pidfile: [text, ''],

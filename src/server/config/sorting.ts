@@ -44,15 +44,13 @@ const options: ReadonlyMap<string, Setting> = new Map(
 /** Valkey's names for what is no JSON. */
 const TEXT_FORMATS = ['legacy', 'logfmt'];
 
-const REPLICAS_NAMES = ['min-replicas-to-write', 'min-slaves-to-write'];
-
 const known = [
   ...options.keys(),
   ...redisNames,
   ...tuned.map(([name]) => name),
   ...refused.keys(),
   ...passedOver,
-  ...REPLICAS_NAMES,
+  'min-slaves-to-write',
   'user',
   'rename-command',
   'include',
@@ -85,7 +83,7 @@ function take(sorted: Sorted, directive: Directive): Complaint | undefined {
   if (isRedisName(name)) return takeSetting(sorted, directive, name);
   const read = tunedReaderOf(name);
   if (read !== undefined) return takeTuned(sorted, directive, read);
-  if (REPLICAS_NAMES.includes(name)) return takeReplicas(sorted, directive);
+  if (name === 'min-slaves-to-write') return takeSetting(sorted, directive, 'min-replicas-to-write');
   if (name === 'user') sorted.users.push(directive);
   else if (name === 'rename-command') sorted.renames.push(directive);
   else if (name === CONFIG_OPTION && line === undefined) sorted.flags[name] = valueOf(directive);
@@ -164,15 +162,6 @@ function withEarlierPoints(sorted: Sorted, directive: Directive): Directive {
   const points = valueOf(directive);
   const all = points === '' ? '' : `${sorted.redis.get('save')?.value ?? ''} ${points}`;
   return { ...directive, args: [Buffer.from(all.trim().replaceAll(/ +/g, ' '))] };
-}
-
-/** Redis counts the replicas, and Piazza the owner, too. Redis' default, 0, stays the default here. */
-function takeReplicas(sorted: Sorted, directive: Directive): Complaint | undefined {
-  const replicas = valueOf(directive);
-  if (!/^\d{1,9}$/.test(replicas)) return complaintAbout(directive, 'must be a whole number');
-  const copies = Number(replicas) === 0 ? 0 : Math.min(Number(replicas) + 1, serverSettings.minCopies.max);
-  setOption(sorted, directive, 'min-copies', `${copies}`);
-  return undefined;
 }
 
 function takeOther(sorted: Sorted, directive: Directive): Complaint | undefined {

@@ -1,9 +1,9 @@
 /** The coordination server of `piazza-server`, as the main thread sees it. If its thread ends, the process does. */
+import { isDeepStrictEqual } from 'node:util';
 import { Worker } from 'node:worker_threads';
 
 import type { DumpLoad } from '../../common/dump-load.ts';
 import { unreachable } from '../../common/invariant.ts';
-import type { LogLevel } from '../../common/io/log.ts';
 import type { Ending } from '../../common/io/process.ts';
 import type { RewriteStep } from '../../common/maxmemory.ts';
 import type { DeclaredUsers, ServerPorts } from '../../common/message/servers.ts';
@@ -13,7 +13,7 @@ import { decodeReply } from '../../redis/protocol/scanner.ts';
 import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
 import type { AccessLog } from '../../redis/users/access-log.ts';
 import type { UsersRequest } from '../../redis/users/change.ts';
-import type { Call, FromThread, ThreadData, ToThread } from './thread-messages.ts';
+import type { Call, FromThread, SharedTuning, ThreadData, ToThread } from './thread-messages.ts';
 
 type Started = FromThread & { readonly kind: 'started' };
 
@@ -32,7 +32,7 @@ export class CoordinationThread implements Coordination {
   readonly #calls = new Map<number, (text: string | undefined) => void>();
   #lastCall = 0;
   /** What the thread was told last. */
-  #logLevel: LogLevel | undefined;
+  #tuning: SharedTuning | undefined;
 
   /** Resolves when its ports are open. */
   static start(workerData: ThreadData, ending: Ending): Promise<CoordinationThread> {
@@ -79,9 +79,9 @@ export class CoordinationThread implements Coordination {
     await this.#call({ kind: 'rewrite-step', step });
   }
 
-  logFrom(level: LogLevel): void {
-    if (level !== this.#logLevel) void this.#call({ kind: 'log-level', level });
-    this.#logLevel = level;
+  follow(tuning: SharedTuning): void {
+    if (!isDeepStrictEqual(tuning, this.#tuning)) void this.#call({ kind: 'settings', tuning });
+    this.#tuning = tuning;
   }
 
   changeLibraries(change: LibrariesChange, by: string): Promise<string | undefined> {

@@ -7,7 +7,6 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { limitMemoryTo } from '../../common/memory-limit.ts';
 import { Bug, invariant, unreachable } from '../../common/invariant.ts';
 import { collectRegularly } from '../../common/io/garbage.ts';
-import type { LogLevel } from '../../common/io/log.ts';
 import type { Ending } from '../../common/io/process.ts';
 import { memoryLimitBytes } from '../../common/io/resources.ts';
 import { messageOf } from '../../common/util/thrown.ts';
@@ -20,7 +19,7 @@ import type { OwnFigures } from '../../gateway/io/port.ts';
 import { encodeReply } from '../../redis/protocol/writer.ts';
 import type { Refused } from '../../redis/users/access-log.ts';
 import { logOf } from './log-file.ts';
-import type { Call, FromThread, ThreadData, ToThread } from './thread-messages.ts';
+import type { Call, FromThread, SharedTuning, ThreadData, ToThread } from './thread-messages.ts';
 import { watchLateness } from '../../common/clocks/io/thread-lateness.ts';
 
 /** How old the facts that the main thread has may be. Nothing depends on them but INFO and how long a client waits for an error. */
@@ -73,7 +72,7 @@ async function adminAnswerOf(
 
 async function answerOf(
   server: CoordinationServer,
-  call: Exclude<Call, { kind: 'log-level' }>,
+  call: Exclude<Call, { kind: 'settings' }>,
 ): Promise<string | undefined> {
   const { front } = server;
   switch (call.kind) {
@@ -108,8 +107,13 @@ async function answerOf(
   }
 }
 
-function logFrom(level: LogLevel, number: number): void {
-  if (log.threshold !== undefined) log.threshold.level = level;
+function follow(
+  { front }: CoordinationServer,
+  { logLevel, replicasToWrite }: SharedTuning,
+  number: number,
+): void {
+  if (log.threshold !== undefined) log.threshold.level = logLevel;
+  front.noteReplicasToWrite(replicasToWrite);
   tell({ kind: 'answer', number, text: undefined });
 }
 
@@ -117,7 +121,7 @@ function serve(server: CoordinationServer): void {
   invariant(parentPort !== null, 'it runs as a worker');
   const { ports, front } = server;
   parentPort.on('message', ({ number, call }: ToThread) => {
-    if (call.kind === 'log-level') return logFrom(call.level, number);
+    if (call.kind === 'settings') return follow(server, call.tuning, number);
     void answerOf(server, call).then((text) => tell({ kind: 'answer', number, text }));
   });
   tell({ kind: 'started', ports, facts: front.facts, users: front.users, dump: front.dump });

@@ -60,7 +60,8 @@ export function applySettings(
   };
   limitBulks(redis['proto-max-bulk-len']);
   const shown = redisNames.filter((name) => !secretNames.includes(name));
-  const replicasToWrite = Math.max(0, config.minCopies - 1);
+  // CONFIG SET does not change `--min-replicas`, whose guard would still hold.
+  const replicasMin = Math.max(0, config.minCopies - 1);
   settings.takeOver({
     facts: [
       ...shown.map((name) => [name, redis[name]] as const),
@@ -72,17 +73,19 @@ export function applySettings(
       // Every write is on disk, also if no line asks for that.
       ['appendonly', redis.appendonly || 'yes'],
       ['protected-mode', config.protectedMode],
-      ['min-replicas-to-write', `${replicasToWrite}`],
+      ['min-replicas-to-write', `${Math.max(replicasMin, Number(redis['min-replicas-to-write']))}`],
     ],
     live: {
       ...live,
       'proto-max-bulk-len': { apply: limitBulks },
-      'min-replicas-to-write': { refusalOf: (wanted) => tooFewReplicas(wanted, replicasToWrite) },
+      'min-replicas-to-write': { refusalOf: (wanted) => tooFewReplicas(wanted, replicasMin) },
       timeout: { apply: (seconds) => server.closeIdleAfter(Number(seconds) * 1_000) },
       maxclients: { apply: (max) => void server.limitClients(Number(max)), refusalOf: tooManyFiles },
     },
   });
-  settings.follow(() => coordination.logFrom(levelOf(settings.shownOf(LOGLEVEL))));
+  settings.follow(({ replicasToWrite }) =>
+    coordination.follow({ logLevel: levelOf(settings.shownOf(LOGLEVEL)), replicasToWrite }),
+  );
   settings.passwords.note(redis.requirepass || Buffer.from(config.password ?? '').toString('latin1'));
   settings.passwords.areShared = config.secretFile !== undefined;
   settings.filePath = file?.path ?? '';
@@ -101,7 +104,7 @@ const isIdle = (name: string): boolean => idle.some(([one]) => one === name);
 
 const tooFewReplicas = (wanted: string, atStart: number): string | undefined =>
   Number(wanted) < atStart
-    ? `the server was started with ${atStart}, and only a restart lowers that`
+    ? `the server was started with --min-replicas ${atStart + 1}, and only a restart lowers that`
     : undefined;
 
 /** In the words of Redis. */

@@ -16,6 +16,12 @@ export interface ThreadData {
   readonly beside: SlaveId;
 }
 
+/** The settings that CONFIG SET changes at the slave, and by which the coordination server goes, too. */
+export interface SharedTuning {
+  readonly logLevel: LogLevel;
+  readonly replicasToWrite: number;
+}
+
 /** Bytes travel as latin1. */
 export type Call =
   | { readonly kind: 'admin'; readonly words: readonly string[]; readonly by: string }
@@ -24,7 +30,7 @@ export type Call =
   | { readonly kind: 'rewritten'; readonly users: DeclaredUsers }
   | { readonly kind: 'rewrite-step'; readonly step: RewriteStep }
   /** After CONFIG SET. */
-  | { readonly kind: 'log-level'; readonly level: LogLevel }
+  | { readonly kind: 'settings'; readonly tuning: SharedTuning }
   | { readonly kind: 'libraries'; readonly change: LibrariesChange; readonly by: string }
   | { readonly kind: 'dump'; readonly change: DumpLoad }
   /** The answer is `yes` if the other servers could lead the cluster without this one. */

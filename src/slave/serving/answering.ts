@@ -1,10 +1,17 @@
 /** A request that was evaluated is answered when everything that it has seen is committed (protocol, W1). */
-import { isShort, type Replica, type Waiting } from '../replication/replica.ts';
+import { hasLostReplica, isShort, type Host, type Replica, type Waiting } from '../replication/replica.ts';
 import type { State } from '../state.ts';
 
 /** Answers at once if that is so already. */
 export function answerWhenCommitted({ host }: State, replica: Replica, waiting: Waiting): void {
   const { ticket, seq, reply, read } = waiting;
-  if (seq > replica.committed || (waiting.isLogged && isShort(replica, host))) replica.waiting.push(waiting);
+  const isHeld = (waiting.isLogged && isShort(replica, host)) || hasLostReplica(waiting, replica, host);
+  if (seq > replica.committed || isHeld) replica.waiting.push(guarded(waiting, replica, host));
   else host.out.answer(ticket, read === undefined ? reply : read(host));
+}
+
+/** Notes `min-replicas-to-write` in a write that has met it. */
+function guarded(waiting: Waiting, { configuration }: Replica, { replicasToWrite = 0 }: Host): Waiting {
+  const isGuarded = replicasToWrite > 0 && waiting.isLogged && configuration.members.length > replicasToWrite;
+  return isGuarded ? { replicasToWrite, ...waiting } : waiting;
 }

@@ -1,5 +1,5 @@
 /**
- * Redis' `min-replicas-to-write`, as `CONFIG SET` has raised it. Operators do that to keep writers away, so the error is the
+ * Redis' `min-replicas-to-write`, from the file or `CONFIG SET`. Operators raise it to keep writers away, so the error is the
  * answer at once, and scripts and transactions that only read go on. `--min-replicas` makes writes wait instead (`isShort`).
  */
 import { fault, noGoodReplicas } from '../../common/fault.ts';

@@ -16,11 +16,7 @@ const settingsAfter = (replicas: number, options: object) =>
 
 describe('a server that founds a cluster', () => {
   it('takes maxmemory from its options, also if CONFIG REWRITE has written them', () => {
-    const deps = {
-      ...TAKEOVER,
-      settled: { options: { bytes: 100, policy: 'noeviction' }, writtenAt: 3 },
-    } as const;
-    const { users } = journalOfStart(undefined, { ...config, maxmemoryBytes: 100 }, deps);
+    const { users } = journalOfStart(undefined, { ...config, maxmemoryBytes: 100 }, TAKEOVER);
     expect(users?.maxmemory?.bytes).to.equal(100);
   });
 });

@@ -14,6 +14,7 @@ import type { Change } from '../../../src/common/store/ordered-store.ts';
 import { changesOfStart } from '../../../src/coordination/io/journal-store.ts';
 import { StartJournals } from '../../../src/coordination/io/start-journals.ts';
 import { readJournal, usersChange, type UsersRecord } from '../../../src/coordination/journal.ts';
+import { withMaxmemoryOptions } from '../../../src/coordination/settings/maxmemory.ts';
 import { createMemoryStore, type MemoryStore } from '../../../src/storage/memory/memory-store.ts';
 
 const log = createLog({ format: 'text', level: 'error' });
@@ -60,6 +61,19 @@ describe('maxmemory at three servers', () => {
     journals.begun();
     return inForce();
   }
+
+  /** These standbys hear the leader, which takes their edits. */
+  async function follow(...machines: readonly Machine[]): Promise<void> {
+    for (const { journals } of machines)
+      await journals.handOver(record(), (edit) => {
+        commit([usersChange(withMaxmemoryOptions(record(), edit) ?? record())]);
+        return Promise.resolve(true);
+      });
+  }
+
+  /** The order is lost, or the leader does not know its kind. */
+  const followInVain = ({ journals }: Machine): Promise<void> =>
+    journals.handOver(record(), () => Promise.resolve(false));
 
   function set(change: MaxmemoryChange): void {
     const maxmemory = changedMaxmemory(inForce(), change);
@@ -151,6 +165,7 @@ describe('maxmemory at three servers', () => {
       await rewrite(a, b, c);
       await startAll({ bytes: 2 });
       lead(a);
+      await follow(b, c);
       await startAll({ bytes: 3 });
       expect(lead(b)).to.deep.equal(evicting(3));
     });
@@ -174,6 +189,15 @@ describe('maxmemory at three servers', () => {
       expect(lead(b)).to.deep.equal(evicting(3));
     });
 
+    it('follows only the edited policy of a machine with a new directory and an old file', async () => {
+      await rewrite(a, b, c);
+      set({ bytes: 10 });
+      await keepOptions(c.store, { settled: { options: c.file } });
+      await c.start({ policy: 'volatile-ttl' });
+      await follow(c);
+      expect(lead(c)).to.deep.equal({ bytes: 10, policy: 'volatile-ttl' });
+    });
+
     it('leaves other options counted, or new, as they were', async () => {
       c.heartbeatMs += 1;
       await c.start();
@@ -186,10 +210,61 @@ describe('maxmemory at three servers', () => {
     });
   });
 
+  describe('when only the standbys restart with an edit', () => {
+    beforeEach(() => Promise.all([b, c].map((one) => one.start({ bytes: 500 }))));
+
+    it('follows it at once, and keeps a later CONFIG SET over every failover and restart', async () => {
+      await follow(b, c);
+      expect(inForce()).to.deep.equal(keeping(500));
+      set({ bytes: 4_000 });
+      expect(lead(b)).to.deep.equal(keeping(4_000));
+      await startAll();
+      for (const one of [c, a, b]) expect(lead(one)).to.deep.equal(keeping(4_000));
+    });
+
+    it('keeps the later edit of another server over a failover and a restart', async () => {
+      await follow(b, c);
+      await c.start({ bytes: 600 });
+      await follow(c);
+      await b.start();
+      expect(lead(b)).to.deep.equal(keeping(600));
+    });
+
+    it('follows it at the next try if the order is lost, also after a crash', async () => {
+      await followInVain(b);
+      await b.start();
+      await followInVain(b);
+      await follow(b);
+      expect(inForce()).to.deep.equal(keeping(500));
+    });
+
+    it('keeps a CONFIG SET that comes between a lost order and a failover', async () => {
+      await followInVain(b);
+      set({ bytes: 4_000 });
+      expect(lead(b)).to.deep.equal(keeping(4_000));
+    });
+
+    it('keeps a CONFIG SET that comes between two tries, also over a restart', async () => {
+      await followInVain(b);
+      set({ bytes: 4_000 });
+      await follow(b);
+      await b.start();
+      expect(lead(b)).to.deep.equal(keeping(4_000));
+    });
+
+    it('follows it although the other option is set between two tries', async () => {
+      await followInVain(b);
+      set({ policy: 'allkeys-lru' });
+      await follow(b);
+      expect(inForce()).to.deep.equal(evicting(500));
+    });
+  });
+
   for (const bytes of [2, 1])
     it(`follows two edits of all files, the second to ${bytes}, although different servers lead`, async () => {
       await startAll(evicting(1));
       expect(lead(a)).to.deep.equal(evicting(1));
+      await follow(b, c);
       await startAll(keeping(bytes));
       expect(lead(b)).to.deep.equal(keeping(bytes));
     });
@@ -198,7 +273,9 @@ describe('maxmemory at three servers', () => {
     await a.start(evicting(1));
     lead(a);
     await startAll(keeping(2));
-    expect(lead(b)).to.deep.equal(keeping(2));
+    lead(b);
+    await follow(a, c);
+    expect(inForce()).to.deep.equal(keeping(2));
   });
 
   it('follows an edit of all files once, however late a server restarts', async () => {

@@ -80,6 +80,14 @@ describe('an order to drain', () => {
     expect(bench.sent(copy, 'drain')).to.deep.equal([]);
   });
 
+  it('is turned down while min-replicas-to-write needs the slave', () => {
+    const { bench, copy } = cast('ab');
+    bench.feed({ kind: 'replicas-to-write', count: 1 });
+    expect(drain(bench, copy)).to.contain('needs 2 slaves for every write');
+    bench.feed({ kind: 'replicas-to-write', count: 0 });
+    expect(drain(bench, copy)).to.equal('taken');
+  });
+
   it('is taken where just enough stay for a write', () => {
     const { bench, other } = cast('abc', { ...ONE, minCopies: 2 });
     expect(drain(bench, other)).to.equal('taken');

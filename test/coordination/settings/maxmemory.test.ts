@@ -1,8 +1,15 @@
 /** The options and `CONFIG SET`: the later change wins. */
 import { expect } from 'chai';
 
+import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import { NO_MAXMEMORY } from '../../../src/common/maxmemory.ts';
-import { optionsAt, withMaxmemoryOptions } from '../../../src/coordination/settings/maxmemory.ts';
+import {
+  forwardedRequestOf,
+  orderForwardedRequestIn,
+} from '../../../src/coordination/io/forwarded-requests.ts';
+import { headChange } from '../../../src/coordination/journal.ts';
+import { editOf, optionsAt, withMaxmemoryOptions } from '../../../src/coordination/settings/maxmemory.ts';
+import { CoordinatorBench } from '../../support/fakes/coordinator-bench.ts';
 
 describe('maxmemory at a start', () => {
   const options = { bytes: 100, policy: 'allkeys-lru' } as const;
@@ -33,13 +40,37 @@ describe('maxmemory at a start', () => {
   it('stays as a client has set it after CONFIG REWRITE has written other options', () => {
     const rewritten = { bytes: 200, policy: 'allkeys-lfu' } as const;
     const settled = { options: rewritten, writtenAt: set.version };
-    expect(withMaxmemoryOptions(set, rewritten, settled)).to.equal(set);
-    expect(withMaxmemoryOptions(set, options, settled)?.maxmemory).to.deep.equal(options);
+    expect(editOf(rewritten, settled)).to.equal(undefined);
+    expect(withMaxmemoryOptions(set, editOf(options, settled) ?? {})?.maxmemory).to.deep.equal(options);
   });
 
   it('follows each option that has changed, or is left out now', () => {
     const after = withMaxmemoryOptions(set, { ...options, bytes: 200 });
     expect(after?.maxmemory).to.deep.equal({ bytes: 200, policy: 'volatile-ttl' });
     expect(withMaxmemoryOptions(set, NO_MAXMEMORY)?.maxmemory).to.deep.equal(NO_MAXMEMORY);
+  });
+});
+
+describe('the edit that a standby hands to the leader', () => {
+  const edit = { kind: 'options', change: { bytes: 500, writtenAt: 0 } } as const;
+
+  it('arrives whole', () => {
+    expect(orderForwardedRequestIn(forwardedRequestOf(edit))).to.deep.equal(edit);
+  });
+
+  it('counts once, also if it comes again to the next leader', () => {
+    const { disk, journal } = new CoordinatorBench();
+    disk.commit([headChange({ ...journal, level: FEATURE_VERSION })], () => undefined);
+    disk.completeNext();
+    const bench = new CoordinatorBench({ disk });
+    bench.order(edit);
+    bench.persist();
+    expect(bench.journal.users?.maxmemory?.bytes).to.equal(500);
+    bench.order({ kind: 'maxmemory', change: { bytes: 4_000 } });
+    bench.persist();
+    const next = bench.restart();
+    expect(next.order(edit)).to.equal('taken');
+    next.persist();
+    expect(next.journal.users?.maxmemory?.bytes).to.equal(4_000);
   });
 });

@@ -3,6 +3,8 @@ import type { Bug } from '../bug.ts';
 
 const SETTINGS = 'src/redis/pubsub/shared-settings.ts';
 const LOG = 'src/redis/session/info/numbered-log.ts';
+const STARTS = 'test/coordination/io/start-journals.test.ts';
+const MAXMEMORY = 'src/coordination/settings/maxmemory.ts';
 const MESH = 'test/redis/pubsub/mesh.test.ts';
 const LOGS = 'test/redis/session/info/shared-logs.test.ts';
 
@@ -26,6 +28,33 @@ export const sharing: readonly Bug[] = [
     leavesOut: 'A second CONFIG SET holds at the other servers only if its text is the greater one.',
     test: MESH,
     edits: [{ file: SETTINGS, find: '(this.#latest.get(name) ?? UNSET).version + 1', replace: '1' }],
+  },
+  {
+    name: 'edit-waits-for-a-failover',
+    rule: 'M8',
+    leavesOut: 'A standby keeps its edited maxmemory to itself, so a failover brings it into force.',
+    test: STARTS,
+    edits: [
+      {
+        file: 'src/coordination/io/start-journals.ts',
+        find: 'if (await order(edit))',
+        replace: 'if (false)',
+      },
+    ],
+  },
+  {
+    name: 'late-edit-wins',
+    rule: 'M8',
+    leavesOut: 'An edit whose order was lost undoes the CONFIG SET that has come since.',
+    test: STARTS,
+    edits: [{ file: MAXMEMORY, find: 'first[name] === inForce[name]', replace: 'true' }],
+  },
+  {
+    name: 'edit-counts-at-each-machine',
+    rule: 'M8',
+    leavesOut: 'The last machine that restarts with an edit of all files undoes a later CONFIG SET.',
+    test: STARTS,
+    edits: [{ file: MAXMEMORY, find: '!hasCounted(name, edit, asked)', replace: 'true' }],
   },
   {
     name: 'reset-voids-no-number',

@@ -2,6 +2,7 @@ import { expect } from 'chai';
 
 import { commandWordsOf, directivesIn } from '../../../src/server/config/directives.ts';
 import { type Setup, setupOf, withSavePoints } from '../../../src/server/config/setup.ts';
+import { findingsOf, partsOf } from '../../../src/server/parts.ts';
 
 const hash = (password: string): string => Buffer.from(password, 'latin1').toString('hex').padStart(64, '0');
 const pathOf = (...parts: readonly string[]): string =>
@@ -73,8 +74,16 @@ describe('the setup of piazza-server', () => {
 
     it('warns of too few machines for min-replicas-to-write, which a lag of 0 turns off', () => {
       expect(setup('min-replicas-to-write 1').warnings.join()).to.include('NOREPLICAS');
-      expect(setup('min-slaves-to-write 1000').config.minCopies).to.equal(16);
-      expect(setup('min-replicas-max-lag 0\nmin-replicas-to-write 1').config.minCopies).to.equal(0);
+      expect(setup('min-slaves-to-write 1000').warnings.join()).to.include('names 16 machines');
+      expect(setup('min-replicas-max-lag 0\nmin-replicas-to-write 1').warnings).to.deep.equal([]);
+    });
+
+    it('has as many replicas as min-replicas-to-write needs, but does not make it a setting of the view', () => {
+      const machine = { id: 'a', home: '/d', entry: undefined, secretFile: undefined };
+      const { config } = setup('servers a b c d e\nmin-replicas-to-write 3');
+      expect(partsOf(config, machine).coordination).to.include({ replicas: 4, minCopies: 1 });
+      const few = { ...config, replicas: 3 };
+      expect(findingsOf(few, partsOf(few, machine)).complaints.join()).to.include('more than --replicas 3');
     });
 
     it('has only the socket with an empty bind', () => {
@@ -103,7 +112,7 @@ describe('the setup of piazza-server', () => {
         'servers a b:7\nservers c\nsecret-file /s\nmin-replicas-to-write 1\nloglevel warning',
       );
       expect(config.servers.map(({ host }) => host)).to.deep.equal(['a', 'b', 'c']);
-      expect(config).to.include({ secretFile: '/s', minCopies: 2, logLevel: 'warn' });
+      expect(config).to.include({ secretFile: '/s', replicasToWrite: 1, logLevel: 'warn' });
     });
 
     it('has paths that begin in dir, wherever that line stands', () => {

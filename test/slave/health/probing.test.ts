@@ -62,6 +62,22 @@ describe('a write that is under way when the last follower leaves', () => {
     a?.persist();
     expect([a?.answers.get(ticket), a?.run(`SET ${K1} y`)]).to.deep.equal([undefined, 'NOREPLICAS']);
   });
+
+  for (const [before, after, answer] of [
+    [1, 1, undefined],
+    [1, 0, 'OK'],
+    [0, 1_000, 'OK'],
+  ] as const)
+    it(`gets ${answer ?? 'no answer'} if min-replicas-to-write was ${before}, and is ${after}`, () => {
+      const [a = expect.fail()] = cluster(configuration(1, 'ab'));
+      a.state.host.replicasToWrite = before;
+      const [ticket = 0] = a.ask(`SET ${K1} x`);
+      a.state.host.replicasToWrite = after;
+      a.fence(2);
+      a.announce(configuration(2, 'a'));
+      a.persist();
+      expect(a.answers.get(ticket)).to.equal(answer);
+    });
 });
 
 describe('a write that waits while a machine is replaced', () => {

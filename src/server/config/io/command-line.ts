@@ -41,7 +41,7 @@ const USAGE = '$0 [redis.conf] [-] [options]';
 
 const EPILOGUE =
   'The file is one of Redis, and - reads one from standard input. Any directive of Redis can be an option, and any option a line of the file. These directives are followed as in Redis: ' +
-  `include, user, rename-command, min-replicas-to-write, ${redisNames.join(', ')}.\n\n` +
+  `include, user, rename-command, ${redisNames.join(', ')}.\n\n` +
   'The options above can also be set in the environment (PIAZZA_PORT for --port); the command line wins, then the environment, then the file.';
 
 /** It prints nothing, and does not end the process. */
