@@ -29,8 +29,11 @@ const PATIENCE_MS = 10_000;
 const isPush = (answer: Answer): boolean =>
   typeof answer !== 'string' && answer.sign === '>' && !/subscribe$/.test(textsIn(answer)[0] ?? '');
 
+/** Errors of Piazza name the script, as those of Redis do. Those of Valkey 9.1 do not. */
+const nameless = (text: string): string => text.replace(/^(-.* script:) [0-9a-f]{40},/, '$1');
+
 const shown = (answer: Answer): string =>
-  typeof answer === 'string' ? answer : `${answer.sign}[${answer.items.map(shown).join(' ')}]`;
+  typeof answer === 'string' ? nameless(answer) : `${answer.sign}[${answer.items.map(shown).join(' ')}]`;
 
 /** An invalidation of several keys counts as one for each. */
 function pushesIn(answer: Answer): readonly (readonly [subject: string, text: string])[] {
@@ -45,6 +48,7 @@ class Client {
   id = '';
   /** How many of its commands have no reply yet. */
   owed = 0;
+  #isBroadcast = false;
   #replies: string[] = [];
   #pushes: (readonly [string, string])[] = [];
 
@@ -55,6 +59,8 @@ class Client {
 
   send(lines: readonly string[]): void {
     this.owed += lines.length;
+    const tracking = lines.findLast((line) => line.startsWith('CLIENT TRACKING'));
+    if (tracking !== undefined) this.#isBroadcast = tracking.includes('BCAST');
     this.connection.send(lines.map((line) => line.split(' ')));
   }
 
@@ -66,10 +72,8 @@ class Client {
     }
     const pushes = this.#pushes.toSorted(([a], [b]) => (a < b ? -1 : Number(a > b)));
     const texts = pushes.map((words) => words.join(' ').trim());
-    // A miss is told for each look at the key, and how often a blocking command looks is each server's own affair.
-    const isRepeatedMiss = (text: string, at: number): boolean =>
-      text.endsWith('$keymiss') && text === texts[at - 1];
-    return { replies: this.#replies, pushes: texts.filter((text, at) => !isRepeatedMiss(text, at)) };
+    const isRepeated = (text: string, at: number): boolean => text === texts[at - 1] && this.#mayRepeat(text);
+    return { replies: this.#replies, pushes: texts.filter((text, at) => !isRepeated(text, at)) };
   }
 
   get isAnswered(): boolean {
@@ -81,6 +85,14 @@ class Client {
     this.#replies = [];
     this.#pushes = [];
     return heard;
+  }
+
+  /**
+   * A miss is told for each look at the key, and how often a blocking command looks is each server's own affair. With BCAST, Valkey
+   * tells of a key once for each turn of its event loop and Piazza once for each commit, and a pipeline may take several of either.
+   */
+  #mayRepeat(push: string): boolean {
+    return push.endsWith('$keymiss') || (this.#isBroadcast && push.startsWith('$invalidate $'));
   }
 }
 

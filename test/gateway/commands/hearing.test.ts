@@ -127,6 +127,8 @@ describe('clients that hear of changes', () => {
       for (const [blocking, writes, heard] of [
         ['BZPOPMIN z1 z2 0', ['ZADD z2 3 m'], '[z2 m 3]'],
         ['BLMPOP 0 2 l3 l2 LEFT COUNT 2', ['MULTI', 'RPUSH l2 v', 'EXEC'], '[l2 [v]]'],
+        ['BRPOP l3 l3 0', ['LPUSH l3 v', 'DEL l3'], '[l3 v]'],
+        ['BLMOVE l3 l3 LEFT RIGHT 0', ['ZADD z2 7 m', 'RPUSH l3 v'], '[invalidate [z2]] v'],
         ['BLPOP l 0', ['MULTI', 'RPUSH l v', 'SET k 1', 'EXEC'], '[l v] [invalidate [k]]'],
       ] as const)
         it(`are not told with BCAST and NOLOOP of the key that serves their ${blocking}`, () => {
@@ -136,6 +138,14 @@ describe('clients that hear of changes', () => {
           talk(redis, berta, ...writes);
           expect(talk(redis, anna)).to.equal(heard);
         });
+
+      it('are told with BCAST of a key that is written before a flush and behind it', () => {
+        talk(redis, anna, 'CLIENT TRACKING ON BCAST');
+        talk(redis, berta, 'HSET h f 1', 'FLUSHDB', 'HSET h g 1');
+        expect(talk(redis, anna)).to.match(
+          /^(\[invalidate \[h]] )?\[invalidate null]( \[invalidate \[h]])+$/,
+        );
+      });
 
       for (const id of ['$', '0'])
         it(`are told once while they are blocked in XREAD from ${id}`, () => {
