@@ -14,7 +14,7 @@ import type { CommandSpec } from '../commands/registry.ts';
 import { quoted } from '../../common/text/quoted.ts';
 import { Failure } from '../../common/reply.ts';
 import { AccessLog, type Refused } from './access-log.ts';
-import { type Denial, denialOf, denialText, refusalOfPatterns } from './permission.ts';
+import { type Denial, denialText, refusalOf } from './permission.ts';
 import type { Place } from './databases.ts';
 import { LoginBrake } from './login-brake.ts';
 import type { Hash } from './rules.ts';
@@ -209,8 +209,7 @@ export class Accounts {
     args: readonly Buffer[],
     place: Place,
   ): Denial | Failure | undefined {
-    if (user !== undefined)
-      return denialOf(user, spec, args, place) ?? refusalOfPatterns(user, spec, args, place);
+    if (user !== undefined) return refusalOf(user, spec, args, place);
     return spec.flags.includes('no_auth') ? undefined : this.whyNobody();
   }
 

@@ -38,6 +38,15 @@ const ON_ALL_KEYS: ReadonlySet<string> = new Set([
   ...piazzaSubcommands.filter((row) => row.needsAllKeys).map(({ name }) => `piazza|${name}`),
 ]);
 
+/** Why the user may not run this command now: a denial by its rules, or the error of a SORT for its patterns. */
+export const refusalOf = (
+  user: User,
+  spec: CommandSpec,
+  args: readonly Buffer[],
+  place: Place,
+): Denial | Failure | undefined =>
+  denialOf(user, spec, args, place) ?? refusalOfPatterns(user, spec, args, place);
+
 /** `args` begins with the command's name and has passed `checkCommand`. */
 export function denialOf(
   user: User,
@@ -154,7 +163,7 @@ function comparesOrReturns(name: string, args: readonly Buffer[]): boolean | und
 }
 
 /** Patterns of SORT read keys that it does not name. So they are, as in Redis, only for users who may read every key. */
-export function refusalOfPatterns(
+function refusalOfPatterns(
   user: User,
   spec: CommandSpec,
   args: readonly Buffer[],

@@ -1,7 +1,7 @@
 /** What a user may do, by the words of its rules. */
 import { expect } from 'chai';
 
-import { denialOf, denialOfOurs, refusalOfPatterns } from '../../../src/redis/users/permission.ts';
+import { denialOf, denialOfOurs, refusalOf } from '../../../src/redis/users/permission.ts';
 import { maySee } from '../../../src/redis/users/rights.ts';
 import { Mistake } from '../../../src/redis/users/rules.ts';
 import type { User } from '../../../src/redis/users/rights.ts';
@@ -102,9 +102,9 @@ describe('a user', () => {
     const refused = (words: string, line: string): string | undefined => {
       const args = line.split(' ').map((word) => Buffer.from(word));
       const checked = checkCommand(args);
-      return checked instanceof Failure
-        ? checked.text
-        : refusalOfPatterns(userOf(words), checked.spec, args, FIRST)?.text;
+      const refusal =
+        checked instanceof Failure ? checked : refusalOf(userOf(words), checked.spec, args, FIRST);
+      return refusal instanceof Failure ? refusal.text : refusal?.reason;
     };
     const denied = (option: string): string =>
       `ERR ${option} option of SORT denied due to insufficient ACL permissions.`;

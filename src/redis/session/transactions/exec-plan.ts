@@ -20,7 +20,7 @@ import type { ScriptBook } from '../../scripting/script-book.ts';
 import { functionIn, isScript, noScript, shaIn, withText } from '../../scripting/script-words.ts';
 import type { Accounts } from '../../users/accounts.ts';
 import { changedUsers, usersRequestIn } from '../../users/change.ts';
-import { denialOf, refusalOfPatterns } from '../../users/permission.ts';
+import { refusalOf } from '../../users/permission.ts';
 import type { User } from '../../users/rights.ts';
 import { Mistake } from '../../users/rules.ts';
 import { isLibrariesChange } from '../functions.ts';
@@ -86,8 +86,8 @@ export class ExecPlan {
     const user = this.#user;
     if (user === undefined) return undefined;
     const place = { database, databases: this.#known.databases };
-    const denial = denialOf(user, spec, args, place);
-    return denial ? noLongerAllowed(denial.reason) : refusalOfPatterns(user, spec, args, place);
+    const refusal = refusalOf(user, spec, args, place);
+    return refusal === undefined || refusal instanceof Failure ? refusal : noLongerAllowed(refusal.reason);
   }
 
   #onKeys(queued: Queued): Source {
