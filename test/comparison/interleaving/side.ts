@@ -139,6 +139,9 @@ export class Side {
     await until(async () => client.isAnswered || (client.owed === 1 && (await this.#isBlocked(client))));
     for (let trip = 0; trip < ROUND_TRIPS && !client.isAnswered; trip += 1)
       await operator.ask(['DEL', `no ${BARRIER}`]);
+    // Valkey remembers reads beyond CLIENT TRACKING OFF. A machine of Piazza does so only while one of its clients tracks.
+    if (lines.some((line) => /^CLIENT TRACKING ON(?! BCAST)/.test(line)))
+      await operator.ask(['CLIENT', 'TRACKING', 'ON']);
   }
 
   async unblock(index: number, machine: number, ...how: readonly string[]): Promise<void> {

@@ -147,6 +147,18 @@ describe('clients that hear of changes', () => {
         );
       });
 
+      for (const [who, others, heard] of [
+        ['another client', 'ON', '[invalidate [k]] [invalidate [l]]'],
+        ['nobody else', 'OFF', '[invalidate [l]]'],
+      ])
+        it(`keep the reads before a pause in tracking only beside another client: ${who} tracks`, () => {
+          talk(redis, clientAt(place), `CLIENT TRACKING ${others}`);
+          talk(redis, anna, 'CLIENT TRACKING ON', 'EXISTS k');
+          talk(redis, anna, 'CLIENT TRACKING OFF', 'CLIENT TRACKING ON', 'GET l');
+          talk(redis, berta, 'XGROUP CREATE k g $ MKSTREAM', 'SET l 1');
+          expect(talk(redis, anna)).to.equal(heard);
+        });
+
       for (const id of ['$', '0'])
         it(`are told once while they are blocked in XREAD from ${id}`, () => {
           talk(redis, anna, 'CLIENT TRACKING ON', 'GET k');
