@@ -1,7 +1,7 @@
 /** What a write set lies on: the data of a partition, or another write set. */
 import type { Key } from '../../common/ids.ts';
 import type { Prng } from '../../common/util/prng.ts';
-import type { RestoreCounts } from '../migrate/restore-counts.ts';
+import type { DumpedKeys } from '../migrate/dumped-keys.ts';
 import type { Conditions } from './conditions.ts';
 import type { Changed, Committed, Entry } from './entry.ts';
 import type { Time } from './time.ts';
@@ -19,8 +19,8 @@ export interface Underlying extends Time, Conditions {
   stray?(): void;
   /** For a command that comes upon many keys: from now on it says whether they take too long. */
   timer?(): () => boolean;
-  /** The owner's counts. It keeps them from the first MIGRATE on, which asks with `begins`. */
-  restoreCounts?(begins: boolean): RestoreCounts | undefined;
+  /** The owner keeps these from the first MIGRATE on, which asks with `begins`. */
+  dumpedKeys?(begins: boolean): DumpedKeys | undefined;
   /** Adds what it has changed, unless that has changed again above it. Undefined, or left out: it has only some of all keys. */
   below?(changed: Changed): Committed | undefined;
 }

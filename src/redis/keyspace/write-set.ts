@@ -31,7 +31,7 @@ import type { Prng } from '../../common/util/prng.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import type { Stamp } from '../../common/time.ts';
-import type { RestoreCounts } from '../migrate/restore-counts.ts';
+import type { DumpedKeys } from '../migrate/dumped-keys.ts';
 import type { Message } from '../pubsub/channels.ts';
 import { maySee, type User } from '../users/rights.ts';
 import { isLongKey, KEY_BYTES_MAX, RECORD_BYTES_MAX, WRITTEN_BYTES_MAX } from '../commands/limits.ts';
@@ -422,8 +422,8 @@ export class WriteSet implements Data, ReadView {
     this.#readView.stray?.();
   }
 
-  restoreCounts(begins: boolean): RestoreCounts | undefined {
-    return this.#readView.restoreCounts?.(begins);
+  dumpedKeys(begins: boolean): DumpedKeys | undefined {
+    return this.#readView.dumpedKeys?.(begins);
   }
 
   /** Its parts have no more time together. */

@@ -7,6 +7,8 @@
  *
  * Invariant: a key is deleted only while it has the value and the expiry time that the target has confirmed, and was not
  * restored since it was dumped. So wherever a migration is cut off, each key is here, there, or in both places.
+ *
+ * To send a key again undoes what the target's clients have written to it. So that needs a write here, not just a doubt.
  */
 import { noteProgress } from '../../common/progress.ts';
 import { Failure, isList, OK, type Reply, Simple } from '../../common/reply.ts';
@@ -15,7 +17,7 @@ import { echoing } from '../commands/errors.ts';
 import { type Family, VERSIONS } from '../rdb/opening.ts';
 import { formatOfPayload } from '../rdb/payload.ts';
 import type { MigrateOptions } from './options.ts';
-import { deleteStepOf, dumpStepOf } from './steps.ts';
+import { deleteStepOf, dumpStepOf, FATES } from './steps.ts';
 
 export type Words = readonly (Buffer | string)[];
 
@@ -52,6 +54,7 @@ const unknownTarget = new Failure(
 const restless = new Failure(
   'IOERR a key keeps changing while it is sent: it is still here, and the target has an earlier value',
 );
+const doubt = new Failure('a key was restored here meanwhile, or its owner has changed');
 
 const OF_FORMAT = /^ERR (DUMP payload version|Bad data format)/;
 
@@ -63,7 +66,7 @@ interface Wanted {
 interface Dumped extends Wanted {
   readonly ttlMs: number;
   readonly payload: Buffer;
-  readonly digest: Buffer;
+  readonly fingerprint: Buffer;
 }
 
 /** What the target has made of some keys. */
@@ -74,11 +77,21 @@ interface Outcome {
   failure: Failure | undefined;
 }
 
+/** What the owner has not deleted. */
+interface Left {
+  /** After their dump. The target has our earlier value of them, which is to be replaced. */
+  readonly written: readonly Wanted[];
+  /** For the others, which stay in both places. */
+  readonly failure?: Failure | undefined;
+}
+
+const NONE_LEFT: Left = { written: [] };
+
 const fromTarget = ({ text }: Failure): Failure => echoing(`ERR Target instance replied with error: ${text}`);
 
 export function* migration(options: MigrateOptions, source: Source): Asking<Reply> {
   const wanted = options.keys.map((name) => ({ name, replaces: options.replaces }));
-  const dumped = wanted.length === 0 ? [] : yield* dump(wanted, 'redis');
+  const dumped = wanted.length === 0 ? [] : yield* dump(wanted, 'redis', options.copies);
   if (dumped instanceof Failure) return dumped;
   if (dumped.length === 0) return NO_KEY;
   return (yield* open(options, source)) ?? (yield* send(dumped, options)) ?? OK;
@@ -91,12 +104,13 @@ function* send(first: readonly Dumped[], { copies }: MigrateOptions): Asking<Fai
   let failure: Failure | undefined;
   for (let round = 0; round < ROUNDS_MAX; round += 1) {
     const outcome: Outcome = yield* restore(dumped, family);
-    const changed: readonly Wanted[] | Failure = copies ? [] : yield* deleteUnchanged(outcome.stored, family);
-    if (changed instanceof Failure) return changed;
-    failure ??= outcome.failure;
-    if (outcome.unread.length + changed.length === 0) return failure;
+    const left: Left | Failure = copies ? NONE_LEFT : yield* deleteUnchanged(outcome.stored, family);
+    if (left instanceof Failure) return left;
+    failure ??= outcome.failure ?? left.failure;
+    const wanted: readonly Wanted[] = [...outcome.unread, ...left.written];
+    if (wanted.length === 0) return failure;
     if (outcome.unread.length > 0) family = 'valkey';
-    const again: readonly Dumped[] | Failure = yield* dump([...outcome.unread, ...changed], family);
+    const again: readonly Dumped[] | Failure = yield* dump(wanted, family, copies);
     if (again instanceof Failure) return inBothPlaces(again);
     dumped = again;
   }
@@ -107,16 +121,22 @@ const inBothPlaces = ({ text }: Failure): Failure =>
   echoing(`IOERR keys have reached the target, and may still be here: ${text}`);
 
 /** Keys that do not exist are left out. */
-function* dump(wanted: readonly Wanted[], family: Family): Asking<readonly Dumped[] | Failure> {
+function* dump(
+  wanted: readonly Wanted[],
+  family: Family,
+  copies: boolean,
+): Asking<readonly Dumped[] | Failure> {
   const names = wanted.map(({ name }) => name);
-  const [reply] = (yield { to: 'owner', args: dumpStepOf(family, names) }).replies;
+  const [reply] = (yield { to: 'owner', args: dumpStepOf(family, names, copies) }).replies;
   if (reply instanceof Failure) return reply;
   return wanted.flatMap(({ name, replaces }, at) => {
     noteProgress();
     const found = isList(reply) ? reply[at] : undefined;
     if (!isList(found)) return [];
-    const [ttlMs, payload, digest] = found;
-    return [{ name, replaces, ttlMs: Number(ttlMs), payload: copyOf(payload), digest: copyOf(digest) }];
+    const [ttlMs, payload, fingerprint] = found;
+    return [
+      { name, replaces, ttlMs: Number(ttlMs), payload: copyOf(payload), fingerprint: copyOf(fingerprint) },
+    ];
   });
 }
 
@@ -176,12 +196,15 @@ const isOnlyOfRedis = ({ payload }: Dumped, reply: Reply): boolean =>
   OF_FORMAT.test(reply.text) &&
   formatOfPayload(payload).version > VERSIONS.withFunctions;
 
-/** Returns the keys that were written after their dump. The target has our earlier value of them, which is to be replaced. */
-function* deleteUnchanged(stored: readonly Dumped[], family: Family): Asking<readonly Wanted[] | Failure> {
-  if (stored.length === 0) return [];
+function* deleteUnchanged(stored: readonly Dumped[], family: Family): Asking<Left | Failure> {
+  if (stored.length === 0) return NONE_LEFT;
   const names = stored.map(({ name }) => name);
-  const digests = stored.map(({ digest }) => digest);
-  const [reply] = (yield { to: 'owner', args: deleteStepOf(family, names, digests) }).replies;
+  const fingerprints = stored.map(({ fingerprint }) => fingerprint);
+  const [reply] = (yield { to: 'owner', args: deleteStepOf(family, names, fingerprints) }).replies;
   if (reply instanceof Failure) return inBothPlaces(reply);
-  return names.flatMap((name, at) => (isList(reply) && reply[at] === 0 ? [] : [{ name, replaces: true }]));
+  const fates = names.map((_, at) => (isList(reply) ? reply[at] : FATES.doubted));
+  return {
+    written: names.flatMap((name, at) => (fates[at] === FATES.written ? [{ name, replaces: true }] : [])),
+    failure: fates.includes(FATES.doubted) ? inBothPlaces(doubt) : undefined,
+  };
 }

@@ -2,13 +2,16 @@
  * What the owner does for a MIGRATE, which the client's server directs (`migration.ts`). Each step is a MIGRATE without a host, so it
  * is routed and checked like the command itself.
  *
- *     MIGRATE "" DUMP "" family "" KEYS key …       → for each key nil, or its time to live, its payload, and a digest of
- *                                                     both and of its count of restores
- *     MIGRATE "" DEL "" family digests KEYS key …   → for each key 1 if it has another digest now, and so stays; otherwise 0
+ *     MIGRATE "" DUMP "" family "" KEYS key …             → for each key nil, or its time to live, its payload and its fingerprint
+ *     MIGRATE "" COPY "" family "" KEYS key …             → the same for keys that will not be deleted
+ *     MIGRATE "" DEL "" family fingerprints KEYS key …    → for each key its `FATES`
+ *
+ * A fingerprint has two parts: the digest of the value and its expiry time, and the key's version (`dumped-keys.ts`).
  */
 import { type Key, key } from '../../common/ids.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { EMPTY } from '../../common/util/empty.ts';
+import { syntaxError } from '../commands/errors.ts';
 import { isWord } from '../commands/parse/word.ts';
 import { type Row, write } from '../commands/row.ts';
 import { argument } from '../keyspace/data.ts';
@@ -19,25 +22,45 @@ import { sha1 } from '../lua/sha1.ts';
 import type { Family } from '../rdb/opening.ts';
 import { Gathering } from '../types/gathering.ts';
 import { dumpOf } from '../types/generic/dumps.ts';
+import type { DumpedKeys } from './dumped-keys.ts';
 import { firstMigratedIn } from './options.ts';
 
 type Args = readonly Buffer[];
 
 const DIGEST_BYTES = 20;
+const FINGERPRINT_BYTES = DIGEST_BYTES + 8;
+
+/** What the last step has made of a key. */
+export const FATES = {
+  gone: 0,
+  /** It stays, because it was written at this owner since its dump. */
+  written: 1,
+  /** It stays, because it was restored since its dump, or this owner cannot tell. */
+  doubted: 2,
+} as const;
 
 const notAlone = new Failure(
   'ERR MIGRATE waits for another server, so it cannot be part of a transaction, a script or a PIAZZA command',
 );
 
-const stepOf = (step: string, family: Family, digests: Buffer, keys: Args): Args =>
+const stepOf = (step: string, family: Family, fingerprints: Buffer, keys: Args): Args =>
   ['MIGRATE', '', step, '', family]
     .map((word): Buffer => Buffer.from(word))
-    .concat(digests, Buffer.from('KEYS'), keys);
+    .concat(fingerprints, Buffer.from('KEYS'), keys);
 
-export const dumpStepOf = (family: Family, keys: Args): Args => stepOf('DUMP', family, EMPTY, keys);
+export const dumpStepOf = (family: Family, keys: Args, copies = false): Args =>
+  stepOf(copies ? 'COPY' : 'DUMP', family, EMPTY, keys);
 
-export const deleteStepOf = (family: Family, keys: Args, digests: Args): Args =>
-  stepOf('DEL', family, Buffer.concat(digests), keys);
+export const deleteStepOf = (family: Family, keys: Args, fingerprints: Args): Args =>
+  stepOf('DEL', family, Buffer.concat(fingerprints), keys);
+
+interface Step {
+  readonly names: readonly Key[];
+  readonly family: Family;
+  readonly writeSet: WriteSet;
+  /** Undefined for a copy, and in a dry run. */
+  readonly dumpedKeys: DumpedKeys | undefined;
+}
 
 interface Dump {
   /** 0: it does not expire. */
@@ -46,35 +69,53 @@ interface Dump {
   readonly digest: Buffer;
 }
 
-function dumpAt(name: Key, family: Family, writeSet: WriteSet): Dump | undefined {
+function dumpAt(name: Key, { family, writeSet }: Step): Dump | undefined {
   const entry = writeSet.entry(name);
   if (entry === undefined) return undefined;
   const { expiresAt } = entry;
   const payload = dumpOf(entry, writeSet, family);
-  const restores = writeSet.restoreCounts(true)?.versionOf(writeSet.keyOf(name));
   return {
     ttlMs: expiresAt === NEVER ? 0 : Math.max(1, Math.floor(expiresAt - writeSet.now)),
     payload,
-    digest: Buffer.from(sha1(Buffer.from(`${expiresAt} ${restores} ${sha1(payload)}`)), 'hex'),
+    digest: Buffer.from(sha1(Buffer.from(`${expiresAt} ${sha1(payload)}`)), 'hex'),
   };
 }
 
-function dumpAll(names: readonly Key[], family: Family, writeSet: WriteSet): Reply {
+function fingerprintOf(digest: Buffer, version = 0): Buffer {
+  const fingerprint = Buffer.concat([digest], FINGERPRINT_BYTES);
+  fingerprint.writeDoubleBE(version, DIGEST_BYTES);
+  return fingerprint;
+}
+
+function dumpAll(step: Step): Reply {
+  const { names, writeSet, dumpedKeys } = step;
   const gathering = new Gathering(names.length);
+  dumpedKeys?.trim();
   return names.map((name) => {
-    const dump = dumpAt(name, family, writeSet);
+    const dump = dumpAt(name, step);
     gathering.add(dump?.payload.length ?? 0);
-    return dump && [dump.ttlMs, dump.payload, dump.digest];
+    if (dump === undefined) return undefined;
+    return [dump.ttlMs, dump.payload, fingerprintOf(dump.digest, dumpedKeys?.note(writeSet.keyOf(name)))];
   });
 }
 
-function deleteUnchanged(names: readonly Key[], family: Family, digests: Buffer, writeSet: WriteSet): Reply {
-  const changed = names.map((name, at) => {
-    const sent = digests.subarray(at * DIGEST_BYTES, (at + 1) * DIGEST_BYTES);
-    return dumpAt(name, family, writeSet)?.digest.equals(sent) === false;
-  });
-  for (const [at, name] of names.entries()) if (changed[at] === false) writeSet.delete(name);
-  return changed.map(Number);
+function fateOf(name: Key, sent: Buffer, step: Step): number {
+  const dump = dumpAt(name, step);
+  if (dump === undefined) return FATES.gone;
+  const version = step.dumpedKeys?.versionOf(step.writeSet.keyOf(name));
+  if (version !== sent.readDoubleBE(DIGEST_BYTES)) return FATES.doubted;
+  return dump.digest.equals(sent.subarray(0, DIGEST_BYTES)) ? FATES.gone : FATES.written;
+}
+
+function deleteUnchanged(fingerprints: Buffer, step: Step): Reply {
+  const { names, writeSet, dumpedKeys } = step;
+  if (fingerprints.length !== names.length * FINGERPRINT_BYTES) return syntaxError;
+  const fates = names.map((name, at) => fateOf(name, fingerprints.subarray(at * FINGERPRINT_BYTES), step));
+  for (const name of names.filter((_, at) => fates[at] === FATES.gone)) {
+    writeSet.delete(name);
+    dumpedKeys?.forget(writeSet.keyOf(name));
+  }
+  return fates;
 }
 
 const migrate: Write = (args, writeSet) => {
@@ -83,9 +124,10 @@ const migrate: Write = (args, writeSet) => {
   if (!writeSet.supports('migrate')) throw tooEarly('MIGRATE');
   const names = args.slice(from).map(key);
   const family = isWord(argument(args, 4), 'valkey') ? 'valkey' : 'redis';
-  return isWord(argument(args, 2), 'del')
-    ? deleteUnchanged(names, family, argument(args, 5), writeSet)
-    : dumpAll(names, family, writeSet);
+  const word = argument(args, 2);
+  const dumpedKeys = isWord(word, 'copy') ? undefined : writeSet.dumpedKeys(true);
+  const step: Step = { names, family, writeSet, dumpedKeys };
+  return isWord(word, 'del') ? deleteUnchanged(argument(args, 5), step) : dumpAll(step);
 };
 
 export const migrateRow: Row = write('migrate', migrate, 'Move or copy keys to another server', {

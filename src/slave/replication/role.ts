@@ -21,7 +21,7 @@ import type { Position } from '../log/position.ts';
 import type { CopyMode, Vote } from '../peers/messages.ts';
 import type { Progress } from './progress.ts';
 import type { Waiters } from '../serving/blocking/waiters.ts';
-import type { RestoreCounts } from '../../redis/migrate/restore-counts.ts';
+import type { DumpedKeys } from '../../redis/migrate/dumped-keys.ts';
 import type { WatchedKeys } from '../serving/watched-keys.ts';
 import type { TableScrub } from '../tables/table-scrub.ts';
 
@@ -93,7 +93,7 @@ export interface Owner {
   /** Undefined until a client watches a key, and again when the log has changed other than by its own writes (W12). */
   watchedKeys: WatchedKeys | undefined;
   /** Undefined until a client migrates a key, and again when `watchedKeys` is. */
-  restoreCounts: RestoreCounts | undefined;
+  dumpedKeys: DumpedKeys | undefined;
   /** Undefined until a client blocks. */
   waiters: Waiters | undefined;
 }
@@ -189,7 +189,7 @@ export const newFollower = (): Follower => ({
 
 /** `before`: the role before, if this start of the slave was the owner already. */
 export const newOwner = (
-  before?: Pick<Owner, 'isEstablished' | 'confirmedAt' | 'uses' | 'watchedKeys' | 'restoreCounts'>,
+  before?: Pick<Owner, 'isEstablished' | 'confirmedAt' | 'uses' | 'watchedKeys' | 'dumpedKeys'>,
 ): Owner => ({
   kind: 'owner',
   phase: 'closed',
@@ -204,7 +204,7 @@ export const newOwner = (
   ballot: undefined,
   uses: before?.uses,
   watchedKeys: before?.watchedKeys,
-  restoreCounts: before?.restoreCounts,
+  dumpedKeys: before?.dumpedKeys,
   waiters: undefined,
 });
 

@@ -12,7 +12,7 @@ import type { Changed, Committed } from '../../redis/keyspace/entry.ts';
 import type { ReadView, Scripts } from '../../redis/keyspace/write-set.ts';
 import type { Time } from '../../redis/keyspace/time.ts';
 import { EARLIER_WRITTEN_BYTES_MAX, WRITTEN_BYTES_MAX } from '../../redis/commands/limits.ts';
-import { RestoreCounts } from '../../redis/migrate/restore-counts.ts';
+import { DumpedKeys } from '../../redis/migrate/dumped-keys.ts';
 import { scriptTimeLimitMsFor } from '../../common/busy.ts';
 import { isHidden, type Key } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
@@ -215,12 +215,11 @@ export class PartitionReadView implements ReadView {
     this.hasStrayed = true;
   }
 
-  restoreCounts(begins: boolean): RestoreCounts | undefined {
+  dumpedKeys(begins: boolean): DumpedKeys | undefined {
     const { role } = this.#replica;
     if (role.kind !== 'owner' || this.dryRun !== undefined) return undefined;
-    if (begins)
-      role.restoreCounts ??= new RestoreCounts(this.random, this.#state.view?.settings.partitions ?? 1);
-    return role.restoreCounts;
+    if (begins) role.dumpedKeys ??= new DumpedKeys(this.random, this.#state.view?.settings.partitions ?? 1);
+    return role.dumpedKeys;
   }
 
   holds(key: Key): boolean {

@@ -3,7 +3,7 @@ import type { Bug } from '../bug.ts';
 
 export const migrate: readonly Bug[] = [
   {
-    name: 'restores-not-counted',
+    name: 'restore-keeps-version',
     rule: 'W17',
     leavesOut:
       'A key that has come back with the same value is deleted, so two servers that swap it both lose it.',
@@ -11,8 +11,22 @@ export const migrate: readonly Bug[] = [
     edits: [
       {
         file: 'src/redis/types/generic/dumps.ts',
-        find: '  writeSet.restoreCounts(false)?.count(stored);\n',
+        find: '  writeSet.dumpedKeys(false)?.forget(stored);\n',
         replace: '',
+      },
+    ],
+  },
+  {
+    name: 'doubted-key-sent-again',
+    rule: 'W17',
+    leavesOut:
+      "A key that nobody has written is sent again after a failover, and undoes the target's writes.",
+    test: 'test/redis/migrate/migrations.test.ts',
+    edits: [
+      {
+        file: 'src/redis/migrate/steps.ts',
+        find: 'return FATES.doubted;',
+        replace: 'return FATES.written;',
       },
     ],
   },

@@ -84,7 +84,7 @@ export const waits: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/replication/history.ts',
-        find: "  if (role.kind === 'owner') role.watchedKeys = role.restoreCounts = undefined;\n",
+        find: "  if (role.kind === 'owner') role.watchedKeys = role.dumpedKeys = undefined;\n",
         replace: '',
       },
     ],

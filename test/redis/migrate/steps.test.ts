@@ -7,15 +7,19 @@ import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
 const KEYS = [Buffer.from('k')];
 
 /** Dumps the key, lets something happen, and asks for its deletion. Returns that reply, and whether the key exists. */
-function migrated(meanwhile: (payload: Buffer) => readonly (string | Buffer)[]): readonly string[] {
+function migrated(
+  meanwhile: (payload: Buffer) => readonly (string | Buffer)[],
+  isDumpedAgain = false,
+): readonly string[] {
   const owner = new SlaveDispatcher();
   const ask = (words: readonly (string | Buffer)[]): string =>
     [...owner.client.sayWords(words.map((word) => Buffer.from(word))), ...owner.say()].join();
   ask(['SET', 'k', 'value']);
-  const [, payload = '', digest = ''] =
-    /^\*1 \*3 :0 \$\d+ (.+) \$20 (.{20})$/s.exec(ask(dumpStepOf('redis', KEYS))) ?? [];
+  const [, payload = '', fingerprint = ''] =
+    /^\*1 \*3 :0 \$\d+ (.+) \$28 (.{28})$/s.exec(ask(dumpStepOf('redis', KEYS))) ?? [];
   expect(ask(meanwhile(Buffer.from(payload, 'latin1')))).to.equal('+OK');
-  return [ask(deleteStepOf('redis', KEYS, [Buffer.from(digest, 'latin1')])), ask(['EXISTS', 'k'])];
+  if (isDumpedAgain) ask(dumpStepOf('redis', KEYS));
+  return [ask(deleteStepOf('redis', KEYS, [Buffer.from(fingerprint, 'latin1')])), ask(['EXISTS', 'k'])];
 }
 
 describe('the last step of a MIGRATE', () => {
@@ -28,6 +32,23 @@ describe('the last step of a MIGRATE', () => {
   });
 
   it('leaves a key that has come back with the same value', () => {
-    expect(migrated((payload) => ['RESTORE', 'k', '0', payload, 'REPLACE'])).to.deep.equal(['*1 :1', ':1']);
+    expect(migrated((payload) => ['RESTORE', 'k', '0', payload, 'REPLACE'])).to.deep.equal(['*1 :2', ':1']);
+  });
+
+  it('leaves such a key also if another MIGRATE has dumped it since', () => {
+    expect(migrated((payload) => ['RESTORE', 'k', '0', payload, 'REPLACE'], true)).to.deep.equal([
+      '*1 :2',
+      ':1',
+    ]);
+  });
+
+  it('deletes a key that another MIGRATE has only dumped', () => {
+    expect(migrated(() => ['SET', 'other', '1'], true)).to.deep.equal(['*1 :0', ':0']);
+  });
+
+  it('is refused without a fingerprint for each key', () => {
+    const owner = new SlaveDispatcher();
+    const heard = owner.client.sayWords(deleteStepOf('redis', KEYS, [Buffer.from('short')]));
+    expect([...heard, ...owner.say()]).to.deep.equal(['-ERR syntax error']);
   });
 });

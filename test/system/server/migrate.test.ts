@@ -119,14 +119,24 @@ describe('MIGRATE', function () {
     }
   });
 
-  it('sends a key again that was restored meanwhile with the same value', async () => {
+  it('leaves a key in both places that was restored meanwhile with the same value', async () => {
     await from.set('a', 1);
     const payload = await from.dumpBuffer('a');
     let sent = 0;
     const target = await relay(
       async () => (sent += 1) > 1 || (await machines[1].restore('a', 0, payload, 'REPLACE')) === 'OK',
     );
-    expect([await migrate(from, target, 'a', 0, 30_000), sent]).to.deep.equal(['OK', 2]);
+    expect(await migrate(from, target, 'a', 0, 30_000)).to.match(/^IOERR .* may still be here/);
+    expect([sent, await from.get('a'), await to.get('a')]).to.deep.equal([1, '1', '1']);
+  });
+
+  it('moves thousands of keys to another database of its own cluster', async () => {
+    const keys = Array.from({ length: 5_000 }, (_, at) => `${Math.sin(at)}`);
+    await from.mset(...keys.flatMap((name) => [name, name]));
+    expect(await migrate(machines[1], servers[2], '', 1, 60_000, 'KEYS', ...keys)).to.equal('OK');
+    const there = clientOf(servers[0]);
+    await there.select(1);
+    expect([await from.exists(...keys), await there.exists(...keys)]).to.deep.equal([0, 5_000]);
   });
 
   it('keeps a key that never rests', async () => {

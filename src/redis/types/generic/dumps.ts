@@ -99,7 +99,7 @@ const instantOf = (ttl: Buffer, { isAbsolute }: Options, time: WriteSet): number
   anyInstantOf(ttl, { form: isAbsolute ? FORMS.pxat : FORMS.px, time, command: 'restore' });
 
 function noteRestored(stored: Key, { idleSeconds, frequency }: Options, writeSet: WriteSet): void {
-  writeSet.restoreCounts(false)?.count(stored);
+  writeSet.dumpedKeys(false)?.forget(stored);
   writeSet.lookups?.restored(stored, idleSeconds, frequency);
 }
 

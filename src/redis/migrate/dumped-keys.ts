@@ -1,0 +1,62 @@
+/**
+ * The keys that an owner has dumped for MIGRATE, each with a version that ends when the key is restored (protocol, W17). So MIGRATE
+ * notices a key that has come back with the same value. Otherwise two servers that send each other the same key would both delete it.
+ *
+ * Invariant: a version is given once. A key that is not here has none, so forgetting a key only keeps MIGRATE from deleting it.
+ */
+import type { Key } from '../../common/ids.ts';
+import { scaledToMemory } from '../../common/memory-limit.ts';
+import { noteProgress } from '../../common/progress.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
+import { below, type Prng } from '../../common/util/prng.ts';
+
+/** For all partitions together: a million keys. A migration that has failed leaves its keys here. */
+const BYTES_MAX = 128 << 20;
+
+/** The least that one partition has. */
+const BYTES_MIN = 1 << 20;
+
+/** The versions of two owners, or of two starts, begin at random places below this, so they do not meet. */
+const FIRST_VERSION_MAX = 2 ** 52;
+
+const weightOf = ({ length }: Key): number => 96 + length;
+
+export class DumpedKeys {
+  /** The key that was dumped longest ago comes first. */
+  readonly #versions = new KeyMap<number>();
+  readonly #bytesMax: number;
+  #bytes = 0;
+  #lastVersion: number;
+
+  constructor(random: Prng, partitions: number) {
+    this.#bytesMax = Math.max(BYTES_MIN, scaledToMemory(BYTES_MAX) / partitions);
+    this.#lastVersion = below(random, FIRST_VERSION_MAX);
+  }
+
+  /** Forgets the oldest keys beyond the limit. It comes before the keys of a command, so all of those have room. */
+  trim(): void {
+    for (const key of this.#versions.keys()) {
+      if (this.#bytes <= this.#bytesMax) return;
+      this.forget(key);
+    }
+  }
+
+  /** Returns the key's version, which all migrations of the key share. */
+  note(key: Key): number {
+    const version = this.versionOf(key) ?? (this.#lastVersion += 1);
+    this.forget(key);
+    this.#versions.set(key, version);
+    this.#bytes += weightOf(key);
+    return version;
+  }
+
+  versionOf(key: Key): number | undefined {
+    return this.#versions.get(key);
+  }
+
+  /** The key was restored, or its migration has ended. */
+  forget(key: Key): void {
+    noteProgress();
+    if (this.#versions.delete(key)) this.#bytes -= weightOf(key);
+  }
+}
