@@ -3,6 +3,11 @@ import { hostname, networkInterfaces } from 'node:os';
 import { type Address, dialHost, formatAddress, isAnyHost } from '../../common/address.ts';
 import type { CoordinationConfig } from '../../common/config/schema.ts';
 
+export interface OwnEntry {
+  /** The host of this server's entry in the list, if the program has found that out, as `piazza-server` does. */
+  readonly listedHost?: string | undefined;
+}
+
 function ownHostsOf({ host }: CoordinationConfig): ReadonlySet<string> {
   const own = new Set([host, dialHost(host), hostname()]);
   if (isAnyHost(host))
@@ -21,12 +26,13 @@ export const addressOf = (
   place: number,
 ): Address => coordination[place] ?? { host: dialHost(host), port };
 
-export function ownPlaceOf(config: CoordinationConfig): {
+export function ownPlaceOf(config: CoordinationConfig & OwnEntry): {
   ownHosts: ReadonlySet<string>;
   place: number;
   address: string;
 } {
-  const ownHosts = ownHostsOf(config);
-  const place = placeOf(config, ownHosts);
+  const listed = config.listedHost === undefined ? [] : [config.listedHost];
+  const ownHosts = new Set([...ownHostsOf(config), ...listed]);
+  const place = placeOf(config, listed.length > 0 ? new Set(listed) : ownHosts);
   return { ownHosts, place, address: formatAddress(addressOf(config, place)) };
 }

@@ -2,10 +2,11 @@
 import { createServer } from 'node:net';
 import { promisify } from 'node:util';
 
-import { ANY_IPV6_HOST, isAnyHost, isLoopback } from '../../common/address.ts';
+import { ANY_IPV6_HOST } from '../../common/address.ts';
 import { listen } from '../../common/io/listen.ts';
 import { names, presentAddressesOf } from '../../common/io/names.ts';
 import { codeOf } from '../../common/util/thrown.ts';
+import { hostForServers } from '../bound-host.ts';
 import type { Setup } from '../config/setup.ts';
 import { bindPort } from '../../common/io/ports.ts';
 
@@ -14,30 +15,47 @@ const HOSTS: Readonly<Record<string, string>> = { '*': '0.0.0.0', '::': ANY_IPV6
 
 const MISSING = ['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'EPROTONOSUPPORT', 'ENOTFOUND'];
 
-/**
- * The first one has all ports of the machine, and the others only those for clients. None: that of its entry in `--servers`.
- * Rejects with a message for the user.
- */
-export async function hostsOf({ config }: Setup): Promise<readonly string[]> {
-  const { bind, servers, port, tlsRules } = config;
-  if (tlsRules.isForServersOnly === true) return ['127.0.0.1'];
-  if (bind === undefined && servers.length > 0) return [];
-  // A port that the system chooses at one address may be taken at another.
-  const words = (bind ?? (port === 0 ? '127.0.0.1' : '127.0.0.1 -::1')).split(/[\s,]+/);
-  const hosts = [...new Set((await Promise.all(words.map(presentOf))).flat())];
-  if (hosts.length === 0)
-    throw new Error(`this machine has none of the addresses of bind ${words.join(' ')}`);
-  const own = await hostForServers(
-    hosts,
-    servers.map(({ host }) => host),
-  );
-  return own === undefined ? hosts : [own, ...hosts.filter((host) => host !== own)];
+interface Wanted {
+  readonly host: string;
+  /** As it is written. With `-` before it, the address may be missing. */
+  readonly word: string;
 }
 
-/** An address with `-` before it may be missing. */
-async function presentOf(word: string): Promise<readonly string[]> {
+/** None: the machine listens at its entry in `--servers`. */
+export function bindOf({ config }: Setup): readonly Wanted[] {
+  const { bind, servers, port, tlsRules } = config;
+  if (tlsRules.isForServersOnly === true) return [wantedOf('127.0.0.1')];
+  if (bind === undefined && servers.length > 0) return [];
+  // A port that the system chooses at one address may be taken at another.
+  return (bind ?? (port === 0 ? '127.0.0.1' : '127.0.0.1 -::1')).split(/[\s,]+/).map(wantedOf);
+}
+
+function wantedOf(word: string): Wanted {
   const name = word.replace(/^-/, '');
-  const host = HOSTS[name] ?? name;
+  return { host: HOSTS[name] ?? name, word };
+}
+
+/** The one at which the other machines arrive comes first. Rejects with a message for the user. */
+export async function hostsOf(setup: Setup): Promise<readonly string[]> {
+  const bind = await presentHostsOf(bindOf(setup));
+  const hosts = setup.config.servers.map(({ host }) => host);
+  if (hosts.length === 0 || bind.length <= 1) return bind;
+  const present = (await Promise.all(hosts.map(presentAddressesOf))).flat();
+  const kept = hosts.flatMap((host) => names.keptOf(host).slice(0, 1));
+  const own = hostForServers(bind, { hosts, present, kept });
+  return own === undefined ? bind : [own, ...bind.filter((host) => host !== own)];
+}
+
+/** Rejects with a message for the user. */
+export async function presentHostsOf(wanted: readonly Wanted[]): Promise<readonly string[]> {
+  const hosts = [...new Set((await Promise.all(wanted.map(presentOf))).flat())];
+  const words = wanted.map(({ word }) => word);
+  if (hosts.length === 0 && words.length > 0)
+    throw new Error(`this machine has none of the addresses of bind ${words.join(' ')}`);
+  return hosts;
+}
+
+async function presentOf({ host, word }: Wanted): Promise<readonly string[]> {
   const server = createServer((socket) => socket.destroy());
   try {
     await listen(server, { host, port: 0 });
@@ -45,28 +63,12 @@ async function presentOf(word: string): Promise<readonly string[]> {
     return [host];
   } catch (error) {
     if (!MISSING.includes(codeOf(error) ?? '')) throw error;
-    if (name !== word) return [];
+    if (word.startsWith('-')) return [];
     throw new Error(
-      `bind ${name}: this machine has no such address. Name another, or write -${name} if it may be missing`,
+      `bind ${word}: this machine has no such address. Name another, or write -${word} if it may be missing`,
       { cause: error },
     );
   }
-}
-
-/** The one at which the other machines arrive. */
-async function hostForServers(
-  hosts: readonly string[],
-  servers: readonly string[],
-): Promise<string | undefined> {
-  if (servers.length === 0 || hosts.length === 1) return undefined;
-  const listed = [...servers, ...(await Promise.all(servers.map(presentAddressesOf))).flat()];
-  return (
-    hosts.find((host) => listed.includes(host)) ??
-    hosts.find(isAnyHost) ??
-    // DNS may be silent or wrong just now.
-    hosts.find((host) => servers.some((server) => names.keptOf(server)[0] === host)) ??
-    hosts.find((host) => !isLoopback(host))
-  );
 }
 
 /** Rejects with a message for the user if another program listens there. */

@@ -2,6 +2,7 @@
  * The folder of a machine, `piazza-server` in `--dir`:
  *
  *     id              the name of its slave, which stays when the machine gets another name or address
+ *     joined          its entry in `--servers`, and the host on which it joined under that (`../joining.ts`)
  *     secret          only without `--servers` and `--secret-file`: keeps strangers from the ports between its parts
  *     saved           which dumps are its own (`../saving/io/saved-files.ts`)
  *     loaded          a checksum of the append-only files that it began with (`../loading/io/later-files.ts`)
@@ -16,7 +17,9 @@ import { join, resolve } from 'node:path';
 import type { Address } from '../../common/address.ts';
 import type { ServerConfig } from '../../common/config/schema.ts';
 import { isName } from '../../common/ids.ts';
+import type { Log } from '../../common/io/log.ts';
 import { codeOf, messageOf } from '../../common/util/thrown.ts';
+import { type Joining, parseJoining } from '../joining.ts';
 import { type Machine, serversOf } from '../parts.ts';
 import { makeDirectory } from '../../storage/io/node-files.ts';
 
@@ -51,6 +54,26 @@ export function settle(config: ServerConfig, entry: Address | undefined): Machin
 export function isEntryOfId(config: ServerConfig, entry: Address): boolean {
   const file = join(homeOf(config), 'id');
   return existsSync(file) && readFileSync(file, 'utf8').trim() === uniqueNameOf(entry, serversOf(config));
+}
+
+/** Undefined if there is no record that can be read. */
+export function keptJoining(config: ServerConfig, log: Log): Joining | undefined {
+  const file = join(homeOf(config), 'joined');
+  try {
+    return existsSync(file) ? parseJoining(readFileSync(file, 'utf8')) : undefined;
+  } catch (error) {
+    log.warn(`${file} cannot be read, so this start may need DNS: ${messageOf(error)}`);
+    return undefined;
+  }
+}
+
+export function keepJoining(config: ServerConfig, joining: Joining, log: Log): void {
+  const file = join(homeOf(config), 'joined');
+  try {
+    keep(file, JSON.stringify(joining));
+  } catch (error) {
+    log.warn(`${file} cannot be written, so a restart may need DNS: ${messageOf(error)}`);
+  }
 }
 
 /** For a file `id` that was damaged or lost. */

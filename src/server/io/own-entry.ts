@@ -1,27 +1,33 @@
-/** Finds this machine in `--servers`. */
+/** Finds this machine in `--servers`, at a start without a record that holds (`place.ts`). */
 import { hostname, networkInterfaces } from 'node:os';
 
-import { type Address, formatAddress, isAnyHost } from '../../common/address.ts';
+import { type Address, formatAddress, isAnyHost, isLoopback } from '../../common/address.ts';
 import type { ServerConfig } from '../../common/config/schema.ts';
 import { names, presentAddressesOf } from '../../common/io/names.ts';
 import { serversOf } from '../parts.ts';
 import { isEntryOfId } from './home.ts';
 
-/** Undefined if there is no list. Rejects with a message for the user if no entry fits, or several. */
-export async function ownEntryOf(config: ServerConfig): Promise<Address | undefined> {
-  const { bind, advertise, port } = config;
+/** The entries that can be this machine. Throws with a message for the user if the list is wrong. */
+export function candidatesOf(config: ServerConfig): readonly Address[] {
   const servers = serversOf(config);
-  if (servers.length === 0) return undefined;
   const list = servers.map(formatAddress);
   const twice = list.find((entry, at) => list.indexOf(entry) !== at);
   if (twice !== undefined) throw new Error(`--servers names ${twice} twice`);
   // Behind NAT the port in the list must be the same, because all others follow from it.
-  const candidates = servers.filter((server) => server.port === port);
+  return servers.filter(({ port }) => port === config.port);
+}
+
+/** Undefined if there is no list. Rejects with a message for the user if no entry fits, or several. */
+export async function ownEntryOf(config: ServerConfig): Promise<Address | undefined> {
+  const { bind, advertise, port } = config;
+  const list = serversOf(config).map(formatAddress);
+  if (list.length === 0) return undefined;
+  const candidates = candidatesOf(config);
   const hasAny = (wanted: readonly string[]) => async (host: string) =>
     (await presentAddressesOf(host)).some((address) => wanted.includes(address));
   const interfaces = Object.values(networkInterfaces()).flatMap((each) => each ?? []);
   const bound = bind === undefined ? [] : await presentAddressesOf(bind);
-  const outer = interfaces.filter(({ internal }) => !internal).map(({ address }) => address);
+  const outer = interfaces.map(({ address }) => address).filter((address) => !isLoopback(address));
   const local = bound.every(isAnyHost) ? outer : bound;
   const isHostname = (host: string): boolean =>
     `${host}.`.toLowerCase().startsWith(`${hostname().toLowerCase()}.`);
@@ -34,7 +40,7 @@ export async function ownEntryOf(config: ServerConfig): Promise<Address | undefi
   const signs: readonly ((host: string) => boolean | Promise<boolean>)[] = [
     (host) => host === advertise,
     (host) => host === bind,
-    // The directory is where it was, whatever DNS says now.
+    // The directory is where it was, but from an earlier release, or its host was renamed.
     hasStayed,
     (host) => bind !== undefined && hasAny(bound)(host),
     isHostname,

@@ -3,7 +3,7 @@ import dns from 'node:dns';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { isIP } from 'node:net';
-import { hostname, tmpdir } from 'node:os';
+import os, { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { expect } from 'chai';
@@ -35,7 +35,7 @@ describe('the names of new machines', () => {
   });
 });
 
-describe('a machine that restarts while DNS has swapped its name with another', () => {
+describe('a machine without a record that restarts while DNS has swapped its name with another', () => {
   const { lookup } = dns;
   const addressOf = (name: string): string => (name === 'own.invalid' ? '127.0.0.13' : '127.0.0.12');
   const swapped = (name: string, _: unknown, done: (error: null, found: unknown) => void): void =>
@@ -45,9 +45,13 @@ describe('a machine that restarts while DNS has swapped its name with another', 
   after(() => install(lookup));
 
   /** Its directory was made for `own.invalid`, which has last been at its address. */
-  async function hostBeside(otherHost: string, bind = '127.0.0.12'): Promise<string | undefined> {
+  async function hostBeside(
+    otherHost: string,
+    bind = '127.0.0.12',
+    ownHost = 'own.invalid',
+  ): Promise<string | undefined> {
     const dir = mkdtempSync(join(tmpdir(), 'piazza-names-'));
-    const [own, other] = ['own.invalid', otherHost].map((host) => ({ host, port: 6379 }));
+    const [own, other] = [ownHost, otherHost].map((host) => ({ host, port: 6379 }));
     const config = { dir, servers: [other, own], port: 6379, bind } as unknown as ServerConfig;
     try {
       settle(config, own);
@@ -61,6 +65,20 @@ describe('a machine that restarts while DNS has swapped its name with another', 
 
   it('keeps its entry in the list', async () => {
     expect(await hostBeside('other.invalid')).to.equal('own.invalid');
+  });
+
+  it('keeps its entry if its address is a routed one on the loopback interface', async () => {
+    const { networkInterfaces } = os;
+    const lo = ['127.0.0.1', '10.0.0.5'].map((address) => ({ address, internal: true }));
+    Object.assign(os, { networkInterfaces: () => ({ lo }) });
+    syncBuiltinESMExports();
+    try {
+      names.restore('routed.invalid', ['10.0.0.5']);
+      expect(await hostBeside('other.invalid', '0.0.0.0', 'routed.invalid')).to.equal('routed.invalid');
+    } finally {
+      Object.assign(os, { networkInterfaces });
+      syncBuiltinESMExports();
+    }
   });
 
   it('takes no entry at an address that nothing names, since its directory may be a copy', async () => {

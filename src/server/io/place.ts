@@ -1,0 +1,54 @@
+/** This machine's entry in `--servers`, and where it listens: by its record if that holds (`../joining.ts`), or else by DNS. */
+import { hostname, networkInterfaces } from 'node:os';
+
+import { type Address, isAnyHost } from '../../common/address.ts';
+import type { Log } from '../../common/io/log.ts';
+import { names } from '../../common/io/names.ts';
+import type { Setup } from '../config/setup.ts';
+import { joiningOf, placeAfter, type Surroundings } from '../joining.ts';
+import { bindOf, hostsOf, presentHostsOf } from './binding.ts';
+import { keepJoining, keptJoining } from './home.ts';
+import { candidatesOf, ownEntryOf } from './own-entry.ts';
+
+interface Found {
+  /** Undefined if there is no list. */
+  readonly entry: Address | undefined;
+  /** The first one has all ports of the machine, and the others only those for clients. None: that of its entry. */
+  readonly hosts: readonly string[];
+  /** To be called when the cluster has accepted this machine. An entry that it refuses is never recorded. */
+  readonly onJoined: () => void;
+}
+
+/** Rejects with a message for the user. */
+export async function findPlace(setup: Setup, log: Log): Promise<Found> {
+  const here = surroundingsOf(setup);
+  const joining = keptJoining(setup.config, log);
+  const place = joining && placeAfter(joining, here);
+  if (joining === undefined || place === undefined) return lookUpPlace(setup, here, log);
+  const { entry, bound } = place;
+  const first = isAnyHost(bound) ? bound : joining.address;
+  const others = bindOf(setup).filter(({ host }) => host !== bound);
+  const hosts = await presentHostsOf([{ host: first, word: first }, ...others]);
+  return { entry, hosts, onJoined: () => undefined };
+}
+
+async function lookUpPlace(setup: Setup, here: Surroundings, log: Log): Promise<Found> {
+  const hosts = await hostsOf(setup);
+  const entry = await ownEntryOf({ ...setup.config, bind: hosts[0] });
+  const onJoined = (): void => {
+    const joining = entry && joiningOf({ entry, bound: hosts[0] ?? entry.host }, here, knownAddressesOf);
+    if (joining !== undefined) keepJoining(setup.config, joining, log);
+  };
+  return { entry, hosts, onJoined };
+}
+
+/** An address stands for itself. */
+const knownAddressesOf = (host: string): readonly string[] => [...names.keptOf(host), host];
+
+const surroundingsOf = (setup: Setup): Surroundings => ({
+  hostname: hostname(),
+  interfaces: Object.values(networkInterfaces()).flatMap((each = []) => each.map(({ address }) => address)),
+  candidates: candidatesOf(setup.config),
+  bind: bindOf(setup).map(({ host }) => host),
+  advertise: setup.config.advertise,
+});

@@ -1,0 +1,72 @@
+/**
+ * What a machine records when it has joined its cluster, and when a later start may go by that instead of DNS (protocol I18).
+ * A record belongs to one host: on any other, the directory may be a copy (I2).
+ */
+import { type Address, formatAddress, isAnyHost, isLoopback } from '../common/address.ts';
+
+export interface Joining {
+  /** Its entry in `--servers`, as `HOST:PORT`. */
+  readonly entry: string;
+  /** Where the other machines reached it. */
+  readonly address: string;
+  /** The host of `bind` that led to this address; without `bind`, that of the entry. */
+  readonly bound: string;
+  readonly hostname: string;
+}
+
+/** What a start knows without DNS. */
+export interface Surroundings {
+  readonly hostname: string;
+  /** The addresses of all network interfaces. */
+  readonly interfaces: readonly string[];
+  /** The entries of `--servers` that have this machine's port. */
+  readonly candidates: readonly Address[];
+  /** The hosts that `bind` names. */
+  readonly bind: readonly string[];
+  readonly advertise: string | undefined;
+}
+
+export interface Place {
+  readonly entry: Address;
+  /** The host of `bind`, or of the entry, for all ports of the machine. */
+  readonly bound: string;
+}
+
+/** Undefined if the entry has no address at which this host listens, as behind NAT. `addressesOf` gives the likeliest first. */
+export function joiningOf(
+  { entry, bound }: Place,
+  here: Surroundings,
+  addressesOf: (host: string) => readonly string[],
+): Joining | undefined {
+  const isBound = (address: string): boolean => isAnyHost(bound) || addressesOf(bound).includes(address);
+  const address = addressesOf(entry.host).find((one) => isBound(one) && isOwn(one, entry, here));
+  if (address === undefined) return undefined;
+  return { entry: formatAddress(entry), address, bound, hostname: here.hostname };
+}
+
+/** Undefined if the host is another one now, or the options ask for another place. */
+export function placeAfter(joining: Joining, here: Surroundings): Place | undefined {
+  const entry = here.candidates.find((one) => formatAddress(one) === joining.entry);
+  if (entry === undefined || here.hostname !== joining.hostname || !isOwn(joining.address, entry, here))
+    return undefined;
+  const advertised = here.candidates.find(({ host }) => host === here.advertise) ?? entry;
+  const leadsThere = (host: string): boolean => [joining.bound, joining.address, entry.host].includes(host);
+  const bound = hostsOf(entry, here).find(leadsThere);
+  return advertised === entry && bound !== undefined ? { entry, bound } : undefined;
+}
+
+/** Every host has the loopback addresses, and a wrong DNS often gives one. So they count only if there is no other choice. */
+const isOwn = (address: string, entry: Address, here: Surroundings): boolean =>
+  isLoopback(address) ? hostsOf(entry, here).every(isLoopback) : here.interfaces.includes(address);
+
+const hostsOf = (entry: Address, { bind }: Surroundings): readonly string[] =>
+  bind.length > 0 ? bind : [entry.host];
+
+/** Throws if the text is not the JSON of a record. */
+export function parseJoining(text: string): Joining {
+  const { entry, address, bound, hostname } = JSON.parse(text) as Joining; // It is checked below.
+  const joining = { entry, address, bound, hostname };
+  if (Object.values<unknown>(joining).some((value) => typeof value !== 'string'))
+    throw new Error('a field is missing');
+  return joining;
+}
