@@ -1,5 +1,5 @@
 /**
- * What a machine records when it has joined its cluster, and when a later start may go by that instead of DNS (protocol I18).
+ * What a machine records when it has joined its cluster, and when a later start may go by that instead of DNS.
  * A record belongs to one host: on any other, the directory may be a copy (I2).
  */
 import { type Address, formatAddress, isAnyHost, isLoopback } from '../common/address.ts';
