@@ -15,7 +15,7 @@ export interface Joining {
 }
 
 /** What a start knows without DNS. */
-export interface Surroundings {
+export interface Situation {
   readonly hostname: string;
   /** The addresses of all network interfaces. */
   readonly interfaces: readonly string[];
@@ -35,7 +35,7 @@ export interface Place {
 /** Undefined if the entry has no address at which this host listens, as behind NAT. `addressesOf` gives the likeliest first. */
 export function joiningOf(
   { entry, bound }: Place,
-  here: Surroundings,
+  here: Situation,
   addressesOf: (host: string) => readonly string[],
 ): Joining | undefined {
   const isBound = (address: string): boolean => isAnyHost(bound) || addressesOf(bound).includes(address);
@@ -45,7 +45,7 @@ export function joiningOf(
 }
 
 /** Undefined if the host is another one now, or the options ask for another place. */
-export function placeAfter(joining: Joining, here: Surroundings): Place | undefined {
+export function placeAfter(joining: Joining, here: Situation): Place | undefined {
   const entry = here.candidates.find((one) => formatAddress(one) === joining.entry);
   if (entry === undefined || here.hostname !== joining.hostname || !isOwn(joining.address, entry, here))
     return undefined;
@@ -56,10 +56,10 @@ export function placeAfter(joining: Joining, here: Surroundings): Place | undefi
 }
 
 /** Every host has the loopback addresses, and a wrong DNS often gives one. So they count only if there is no other choice. */
-const isOwn = (address: string, entry: Address, here: Surroundings): boolean =>
+const isOwn = (address: string, entry: Address, here: Situation): boolean =>
   isLoopback(address) ? hostsOf(entry, here).every(isLoopback) : here.interfaces.includes(address);
 
-const hostsOf = (entry: Address, { bind }: Surroundings): readonly string[] =>
+const hostsOf = (entry: Address, { bind }: Situation): readonly string[] =>
   bind.length > 0 ? bind : [entry.host];
 
 /** Throws if the text is not the JSON of a record. */

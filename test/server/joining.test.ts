@@ -1,9 +1,9 @@
 import { expect } from 'chai';
 
-import { joiningOf, parseJoining, placeAfter, type Surroundings } from '../../src/server/joining.ts';
+import { joiningOf, parseJoining, placeAfter, type Situation } from '../../src/server/joining.ts';
 
 const [A, B] = ['a.example', 'b.example'].map((host) => ({ host, port: 6379 }));
-const HERE: Surroundings = {
+const HERE: Situation = {
   hostname: 'ip-10-0-0-5',
   interfaces: ['127.0.0.1', '10.0.0.5', '10.0.0.6'],
   candidates: [B, A],
@@ -45,7 +45,7 @@ describe('the record of a machine that has joined', () => {
 });
 
 describe('a start with a record', () => {
-  const placeWith = (changes: Partial<Surroundings>) => placeAfter(JOINED, { ...HERE, ...changes });
+  const placeWith = (changes: Partial<Situation>) => placeAfter(JOINED, { ...HERE, ...changes });
 
   it('takes it on the same host, whatever else the list has', () => {
     expect(placeWith({})).to.deep.equal({ entry: A, bound: A.host });
@@ -65,7 +65,7 @@ describe('a start with a record', () => {
     expect(placeAfter({ ...JOINED, bound: '0.0.0.0' }, all)?.bound).to.equal('0.0.0.0');
   });
 
-  for (const [what, changes] of Object.entries<Partial<Surroundings>>({
+  for (const [what, changes] of Object.entries<Partial<Situation>>({
     'in a copy on a host with the same name': { interfaces: ['127.0.0.1', '10.0.0.7'] },
     'on another host that has got the address': { hostname: 'other' },
     'in a copy on the same host that binds another address': { bind: ['10.0.0.6'] },

@@ -5,7 +5,7 @@ import { type Address, isAnyHost } from '../../common/address.ts';
 import type { Log } from '../../common/io/log.ts';
 import { names } from '../../common/io/names.ts';
 import type { Setup } from '../config/setup.ts';
-import { joiningOf, placeAfter, type Surroundings } from '../joining.ts';
+import { joiningOf, placeAfter, type Situation } from '../joining.ts';
 import { bindOf, hostsOf, presentHostsOf } from './binding.ts';
 import { keepJoining, keptJoining } from './home.ts';
 import { candidatesOf, ownEntryOf } from './own-entry.ts';
@@ -21,7 +21,7 @@ interface Found {
 
 /** Rejects with a message for the user. */
 export async function findPlace(setup: Setup, log: Log): Promise<Found> {
-  const here = surroundingsOf(setup);
+  const here = situationOf(setup);
   const joining = keptJoining(setup.config, log);
   const place = joining && placeAfter(joining, here);
   if (joining === undefined || place === undefined) return lookUpPlace(setup, here, log);
@@ -32,7 +32,7 @@ export async function findPlace(setup: Setup, log: Log): Promise<Found> {
   return { entry, hosts, onJoined: () => undefined };
 }
 
-async function lookUpPlace(setup: Setup, here: Surroundings, log: Log): Promise<Found> {
+async function lookUpPlace(setup: Setup, here: Situation, log: Log): Promise<Found> {
   const hosts = await hostsOf(setup);
   const entry = await ownEntryOf({ ...setup.config, bind: hosts[0] });
   const onJoined = (): void => {
@@ -45,7 +45,7 @@ async function lookUpPlace(setup: Setup, here: Surroundings, log: Log): Promise<
 /** An address stands for itself. */
 const knownAddressesOf = (host: string): readonly string[] => [...names.keptOf(host), host];
 
-const surroundingsOf = (setup: Setup): Surroundings => ({
+const situationOf = (setup: Setup): Situation => ({
   hostname: hostname(),
   interfaces: Object.values(networkInterfaces()).flatMap((each = []) => each.map(({ address }) => address)),
   candidates: candidatesOf(setup.config),
