@@ -113,6 +113,14 @@ describe('clients that hear of changes', () => {
           }
         });
 
+      it('are told with BCAST and NOLOOP of a foreign write that is committed with their own', () => {
+        talk(redis, anna, 'CLIENT TRACKING ON BCAST NOLOOP');
+        const neighbour = clientAt(place);
+        talk(redis, neighbour, 'PING');
+        neighbour.send('SET k 1');
+        expect(talk(redis, anna, 'SET k 2')).to.include('[invalidate [k]]');
+      });
+
       it('are told while they are blocked, and of their own move behind its reply', () => {
         talk(redis, anna, 'CLIENT TRACKING ON', 'GET k', 'LLEN to');
         anna.send('BLMOVE from to LEFT LEFT 0');

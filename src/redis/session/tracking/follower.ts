@@ -23,6 +23,8 @@ export class Follower {
   /** Undefined until it has been set. */
   mode: TrackingMode | undefined;
   isNoLoop = false;
+  /** The number of its last command that may block. */
+  lastBlocking = 0;
   readonly prefixes = new Prefixes();
   readonly outbox: Outbox;
   /** CLIENT CACHING applies to the next command, or to the transaction that begins with it. */
@@ -107,7 +109,16 @@ export class Follower {
     return prefixes.length > 0;
   }
 
-  /** For `bcast` with NOLOOP: the client has written the key. Of the writes that one message tells of, Redis regards only the last. */
+  /**
+   * The client's command with this number has run. What others wrote before it is told now, so that `spare` cannot drop it. Only the
+   * write that serves a blocked command counts as one with that command, as in Redis.
+   */
+  ran(number: number): void {
+    if (this.isNoLoop && number !== this.lastBlocking) this.send();
+    this.outbox.ran(number);
+  }
+
+  /** For `bcast` with NOLOOP: the client has written the key. Of the writes of one command, Redis regards only the last. */
   spare(key: Key): void {
     for (const prefix of this.prefixes.matching(key)) {
       const keys = this.#changed.get(prefix);

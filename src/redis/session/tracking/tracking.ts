@@ -81,6 +81,7 @@ export class Tracking {
     const follower = this.followers.get(client.id);
     const named = follower?.take(spec, args);
     const isTracked = named !== undefined;
+    if (follower !== undefined && spec.blocks !== undefined) follower.lastBlocking = number;
     follower?.outbox.begin(number, server === undefined && isTracked);
     if (server === undefined) {
       this.#noteNamed(client.id, named);
@@ -105,8 +106,7 @@ export class Tracking {
       if (change.by !== mark) marked = isMarkOf(change.by, server) ? markedBy(change.by) : undefined;
       mark = change.by;
       const [event] = change.events;
-      if (marked !== undefined && event === RAN[0])
-        this.followers.get(marked.client)?.outbox.ran(marked.number);
+      if (marked !== undefined && event === RAN[0]) this.followers.get(marked.client)?.ran(marked.number);
       else if (marked !== undefined && event === READ[0]) this.#onRead(nameOf(change.key), marked, origin);
       else if (event === undefined ? origin.areFollowersRead : isModification(change))
         this.#onChange(change, marked, origin);
