@@ -14,4 +14,12 @@ describe('an order for a slave', () => {
       await told(stringWorld(mapCluster({ forget })), 'forget', word);
       expect(forgotten).to.deep.equal([id]);
     });
+
+  it('says that a machine is forgotten already, if only --servers names it', async () => {
+    const machines = [{ address: 'm3.pz.test:6379', servers: [], slaves: [] }];
+    const status = { ...(await mapCluster().status()), machines };
+    const cluster = mapCluster({ status: () => Promise.resolve(status) });
+    const { err, status: exit } = await told(stringWorld(cluster), 'forget', 'm3.pz.test:6379');
+    expect([exit, err.join()]).to.match(/^1,ERR m3.pz.test:6379 is forgotten already/);
+  });
 });

@@ -13,6 +13,14 @@ describe('machines that are put back to a snapshot, while names are slow', () =>
     expect(new RevertTrial(13, 'raft').run(true)).to.equal('refused');
   });
 
+  it('do not make it overwrite one after all were put back, and the second history has grown longer', () => {
+    expect(new RevertTrial(2, 'successor').runWithAllReverted()).to.equal('refused');
+  });
+
+  it('heal by themselves if only one was put back', () => {
+    expect(new RevertTrial(1, 'successor').runWithOneReverted()).to.equal('joined');
+  });
+
   it('are not suspected where a machine was only away for as long', () => {
     expect(new RevertTrial(3, 'raft').runWithoutRevert()).to.equal('joined');
   });

@@ -1,10 +1,11 @@
 /**
- * Three machines with slow names, of which one or two are put back to a snapshot, and start without the one that has every write.
+ * Three machines with slow names, of which some or all are put back to a snapshot, and go on without the directory that has every write.
  *
  * Invariants
  *   1. Each acknowledged write that a disk had when the machines started again is still on a disk at the end.
  *   2. The cluster takes writes again. With `raft` the complete machine may have to be stopped for that: it can win the election, and
  *      then lacks the log to bring a majority up to date.
+ *   3. Where there is only one history, no machine is refused for having another.
  */
 import { invariant } from '../../src/common/invariant.ts';
 import { Failure } from '../../src/common/reply.ts';
@@ -57,8 +58,7 @@ export class RevertTrial {
     const world = this.#world;
     const first = world.between(0, 2);
     const [reverted, complete, third] = MACHINES.map((at) => (first + at) % 3);
-    this.#write();
-    this.#until('founded', () => this.#acknowledged.length > 3 && cluster.health === 'healthy');
+    this.#found();
     Object.assign(cluster.peers.names, {
       lookupMs: world.pick([300, 2_000, 30_000]),
       isSilent: world.chance(50),
@@ -69,8 +69,7 @@ export class RevertTrial {
     if (isThirdKilled) crashMachine(cluster, third);
     else putBack.push(this.#snapshot(third));
     if (isLong) this.#restartSlaves([reverted, complete], world.between(1, 4));
-    const count = this.#acknowledged.length + world.between(2, 10);
-    this.#until('written after the snapshot', () => this.#acknowledged.length > count);
+    this.#writeMore(world.between(2, 10));
     // Without a later epoch, only a commit mark or a checkpoint proves that entries were committed.
     if (!isThirdKilled || cluster.settings.replication === 'raft')
       this.#pass(world.pick([MARKED_MS, MARKED_MS, FILL_MS]) + world.between(0, 500));
@@ -88,22 +87,85 @@ export class RevertTrial {
     return this.#judge(owed, complete);
   }
 
+  /** All machines are put back. When the second history is the longer one, a machine gets its later directory again. */
+  runWithAllReverted(): Ending {
+    const { cluster } = this;
+    const world = this.#world;
+    const complete = world.between(0, 2);
+    this.#found();
+    const putBack = MACHINES.map((place) => this.#snapshot(place));
+    const { length: shared } = this.#acknowledged;
+    this.#restartSlaves(MACHINES, world.pick([0, 0, 1, 3]));
+    this.#writeMore(world.between(2, 10));
+    this.#pass(FILL_MS);
+    for (const place of MACHINES) crashMachine(cluster, place);
+    const first = this.#onDisks([complete]);
+    const attachLater = this.#snapshot(complete);
+
+    this.#forgetHistory();
+    for (const one of putBack) one();
+    for (const place of MACHINES) startMachine(cluster, place);
+    const { length: beforeSecond } = this.#acknowledged;
+    this.#writeMore(2 * (beforeSecond - shared));
+    this.#restartSlaves(MACHINES, world.pick([0, 0, 2, 6]));
+    crashMachine(cluster, complete);
+    this.#pass(world.pick([100, 4_000, 4_000]));
+    if (world.chance(50)) cluster.coordination.order({ kind: 'forget', slave: slaveAt(complete) });
+    this.#pass(200);
+    const second = this.#acknowledged.slice(beforeSecond);
+    attachLater();
+    startMachine(cluster, complete);
+    this.#pass(SETTLED_MS);
+    invariant(!this.#slaveAt(complete).directory.hasFailed, 'the later directory is to be set aside');
+    return this.#judge([...first, ...second], complete);
+  }
+
+  /** One machine is put back, while the others keep running. */
+  runWithOneReverted(): Ending {
+    const reverted = this.#world.between(0, 2);
+    this.#found();
+    this.#restartSlaves(MACHINES, this.#world.between(0, 2));
+    const putBack = this.#snapshot(reverted);
+    this.#restartSlaves(MACHINES, this.#world.between(0, 4));
+    this.#writeMore(this.#world.between(2, 10));
+    crashMachine(this.cluster, reverted);
+    this.#pass(this.#world.pick([2_000, 8_000]));
+    this.#forgetHistory();
+    putBack();
+    return this.#returnOf(reverted);
+  }
+
   /** One machine is away for as long as a second history lasts, but nothing is put back. */
   runWithoutRevert(): Ending {
     const away = this.#world.between(0, 2);
     const others = MACHINES.filter((place) => place !== away);
-    this.#write();
-    this.#until('founded', () => this.#acknowledged.length > 3 && this.cluster.health === 'healthy');
+    this.#found();
     this.#restartSlaves(MACHINES, this.#world.between(0, 2));
     this.#pass(this.#world.between(0, FILL_MS));
     crashMachine(this.cluster, away);
     this.#restartSlaves(others, this.#world.pick([1, 20]));
     this.#outlastLog(others);
-    startMachine(this.cluster, away);
+    return this.#returnOf(away);
+  }
+
+  #returnOf(place: number): Ending {
+    startMachine(this.cluster, place);
     this.#pass(SETTLED_MS);
     invariant(this.#refused.size === 0, 'a sound machine was refused');
     this.#until('healthy again', () => this.cluster.health === 'healthy');
     return 'joined';
+  }
+
+  #found(): void {
+    this.#write();
+    this.#until('founded', () => this.#acknowledged.length > 3 && this.cluster.health === 'healthy');
+  }
+
+  #writeMore(writes: number): void {
+    for (let done = 0; done <= writes; done += 1) {
+      const { length } = this.#acknowledged;
+      this.#until('written after the snapshot', () => this.#acknowledged.length > length);
+    }
   }
 
   #restartSlaves(places: readonly number[], times: number): void {
@@ -214,6 +276,17 @@ export class RevertTrial {
   }
 }
 
+/** Each protocol's seeds take these in turn. */
+const KINDS: readonly ((trial: RevertTrial) => Ending)[] = [
+  (trial) => trial.run(),
+  (trial) => trial.runWithAllReverted(),
+  (trial) => trial.run(true),
+  (trial) => trial.runWithoutRevert(),
+  (trial) => trial.runWithAllReverted(),
+  (trial) => trial.run(true),
+  (trial) => trial.runWithOneReverted(),
+];
+
 /** Returns whether all seeds pass. */
 export function runRevertTrials(seeds: Iterable<number>, replications: readonly Replication[]): boolean {
   const counts = { refused: 0, joined: 0, stalled: 0, failed: 0 };
@@ -221,8 +294,7 @@ export function runRevertTrials(seeds: Iterable<number>, replications: readonly 
     const replication = replications[seed % replications.length];
     const trial = new RevertTrial(seed, replication);
     try {
-      const kind = Math.floor(seed / replications.length) % 4;
-      counts[kind === 3 ? trial.runWithoutRevert() : trial.run(kind > 0)] += 1;
+      counts[KINDS[Math.floor(seed / replications.length) % KINDS.length](trial)] += 1;
     } catch (error) {
       counts.failed += 1;
       console.log(`seed ${seed}, ${replication}: ${error.message}`);

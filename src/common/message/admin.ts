@@ -321,6 +321,8 @@ export interface ClusterEvent {
   readonly brief?: string;
   /** Left out if the event does not concern a particular slave. */
   readonly slave?: string;
+  /** For a refusal: the slave's HOST:PORT for clients, since it may not be listed. Left out by earlier versions. */
+  readonly address?: string;
   /** The reason, for a slave that was declared dead. */
   readonly why?: string;
   /** An `EventCause`, for a death or a refusal that has one of these. Left out by earlier versions. */
@@ -509,6 +511,7 @@ const event = record<ClusterEvent>({
   parts,
   brief: optional(phrase),
   slave: optional(phrase),
+  address: optional(phrase),
   why: optional(phrase),
   cause: optional(phrase),
   since: optional(count),

@@ -35,11 +35,16 @@ export function refusalOfIdentity(
   return ofCopy ?? (known.store === message.store ? undefined : refusalOfStranger(state, known, message));
 }
 
-function refusalOfBoot(known: SlaveRecord, { boot }: Registration): Refusal | undefined {
+function refusalOfBoot(known: SlaveRecord, { boot, registeredForMs = 0 }: Registration): Refusal | undefined {
   const isReconnection = boot.count === known.boot.count && boot.nonce === known.boot.nonce;
   if (isReconnection || boot.count > known.boot.count) return undefined;
+  // A start that was registered before has been overtaken while it ran, and nobody has touched its directory.
+  const what =
+    registeredForMs > 0
+      ? `a later start of its store has registered from ${known.host}:${known.port}, so either that runs on a copy of its directory, or this machine was resumed from a snapshot. Stop one of the two for good. To go on with this one`
+      : 'its directory was restored from an old version, which may lack newer writes';
   return {
-    why: 'its directory was restored from an old version, which may lack newer writes: start it again as it is, and it sets that data aside and is rebuilt, if another machine has a replica',
+    why: `${what}: start it again as it is, and it sets that data aside and is rebuilt, if another machine has a replica`,
     isFinal: true,
     isStale: true,
   };

@@ -6,12 +6,17 @@ import { named, phrase } from '../../common/text/phrase.ts';
 import type { Member } from '../../common/view.ts';
 import { declareDead } from '../health/failure-detection.ts';
 import { namedIn } from '../reconfiguration/holders.ts';
-import { contradictsElections } from '../reconfiguration/past-elections.ts';
+import { contradictsOpenings } from '../reconfiguration/past-openings.ts';
+import { hasUnknownOwner, predatesOwner } from '../reconfiguration/past-owners.ts';
 import { isOfOtherHistory } from '../reconfiguration/removals.ts';
 import { slaveChange } from '../journal.ts';
 import { configurationAt, noteSeldom, sendTo, setRecord, type State, traitsOf } from '../state.ts';
 
 export const OTHER_HISTORY_REFUSAL = { why: OTHER_HISTORY, isFinal: true, hasOtherHistory: true } as const;
+
+/** By store, the nonce of the start that is registered. */
+export const startsOf = ({ sessions }: State): ReadonlyMap<StoreId, string> =>
+  new Map(Array.from(sessions.values(), ({ store, nonce }) => [store, nonce]));
 
 function isNamed(state: State, partition: Partition, store: StoreId): boolean {
   const { members } = state.concluding.get(partition) ?? configurationAt(state, partition);
@@ -31,9 +36,19 @@ const contradicting = (
     const removals = state.removals.get(partition);
     // A forfeit has given up whatever it had.
     if (configuration.epoch < (configurationAt(state, partition).since ?? 0)) return false;
-    if (traitsOf(state).isSelfGoverned) return contradictsElections(claim, removals);
-    return isOfOtherHistory(claim, store, removals) && !isNamed(state, partition, store);
+    if (contradictsOpenings(claim, removals)) return true;
+    return !traitsOf(state).isSelfGoverned && contradictsFences(state, store, claim);
   });
+
+function contradictsFences(state: State, store: StoreId, claim: HeldPartition): boolean {
+  const { partition, configuration } = claim;
+  const past = state.removals.get(partition);
+  const isUnknown = hasUnknownOwner(configuration, past?.owners);
+  if (!isNamed(state, partition, store)) return isUnknown || isOfOtherHistory(claim, store, past);
+  // A member may know what came after this journal's last configuration: then it is the journal that is old (N4).
+  const { epoch: newest } = state.concluding.get(partition) ?? configurationAt(state, partition);
+  return isUnknown && (configuration.epoch <= newest || predatesOwner(claim, past?.owners));
+}
 
 /** Where fences remove members, a slave leaves a configuration only for a later one that is in the journal. */
 const leftUnknown = (state: State, former: readonly HeldPartition[]): readonly HeldPartition[] =>
@@ -117,9 +132,11 @@ export function markOtherHistory(state: State, slave: SlaveId): void {
 export function onOtherHistory(state: State, slave: SlaveId): void {
   declareDead(state, slave, { why: 'it has another history' });
   markOtherHistory(state, slave);
+  const record = state.view.slaves.get(slave);
   noteSeldom(state, 'refused', phrase`${named(slave)} refused: ${OTHER_HISTORY}`, {
     level: 'warn',
     slave,
+    ...(record && { address: `${record.host}:${record.port}` }),
     cause: 'other-history',
   });
 }

@@ -216,9 +216,10 @@ function sendRefusal(state: State, link: LinkId, message: Registration, refusal:
   const { needsHelp, cause, brief, ...told } = refusal;
   const { why, isFinal } = told;
   state.effects.push({ kind: 'send', link, message: { kind: 'refused', ...told } });
-  const about = { level: 'warn', slave, ...(cause && { cause }), ...(brief && { brief }) } as const;
+  const address = `${message.host}:${message.port}`;
+  const about = { level: 'warn', slave, address, ...(cause && { cause }), ...(brief && { brief }) } as const;
   // A clone has the id of a slave that is well.
-  const who = cause === 'clone' ? `${message.host}:${message.port}` : slave;
+  const who = cause === 'clone' ? address : slave;
   if (isFinal) noteSeldom(state, 'refused', phrase`${named(who)} refused: ${why}`, about);
   else if (needsHelp && isNews(state.newcomers, slave, why))
     note(state, 'refused', phrase`${named(slave)} refused for now: ${why}`, about);

@@ -32,8 +32,8 @@ import { sumFenced } from '../reporting/summary.ts';
 import { isBlocking } from '../../common/message/health.ts';
 import { avoidedIn } from '../health/avoidance.ts';
 import { holdOf, isTooFew } from './fence-holds.ts';
-import type { Removal } from './removals.ts';
-import { expelOtherHistories } from '../membership/other-history.ts';
+import { type FenceOutcome, pastAfter, type Removals } from './removals.ts';
+import { expelOtherHistories, startsOf } from '../membership/other-history.ts';
 import { invariant } from '../../common/invariant.ts';
 
 /** How long an owner may finish its writes before a leadership transfer. */
@@ -141,39 +141,38 @@ export function concludeFences(state: State): void {
     if (result === undefined) giveUp(state, partition);
     else if (round.hold === undefined) results.set(partition, result);
   }
-  concludeWithRemovals(state, results);
+  concludeWithPasts(state, results);
 }
 
-function concludeWithRemovals(state: State, results: ReadonlyMap<Partition, Configuration>): void {
+function concludeWithPasts(state: State, results: ReadonlyMap<Partition, Configuration>): void {
   if (results.size === 0) return;
-  const removed = new Map(
-    [...results].map(([partition, result]) => [partition, removalsBy(state, partition, result)]),
-  );
-  conclude(state, results, removed);
+  const starts = startsOf(state);
+  const pasts = new Map<Partition, Removals>();
+  for (const [partition, result] of results) {
+    const past = pastAfter(state.removals.get(partition), outcomeOf(state, partition, result), starts);
+    pasts.set(partition, past);
+  }
+  conclude(state, results, pasts);
   expelOtherHistories(state, new Set(results.keys()));
 }
 
-/** What the journal keeps of the members that this result of a fence removes, and of those that earlier ones have (N6). */
-function removalsBy(state: State, partition: Partition, result: Configuration): readonly Removal[] {
+function outcomeOf(state: State, partition: Partition, result: Configuration): FenceOutcome {
   const round = state.fences.get(partition);
   invariant(round, 'it is the result of a fence');
   // What only a removed member knows is not part of this history.
   const staying = new Map(
     [...round.answers].filter(([slave]) => result.members.some((one) => one.slave === slave)),
   );
-  const { epoch: known, members } = effectiveOf(configurationAt(state, partition), staying);
-  const ends = result.members
-    .filter(({ slave }) => state.sessions.get(slave)?.keepsAll === true)
-    .flatMap(({ slave }) => round.answers.get(slave)?.answer.end.seq ?? []);
-  const before = { epoch: result.epoch, known, size: members.length };
-  const endSeq = ends.length === 0 ? undefined : Math.max(...ends);
-  const stores = new Set([...round.intention.ask, ...members].map(({ store }) => store));
-  for (const { store } of result.members) stores.delete(store);
-  // The members may have been put back since an earlier removal, while the journal was not.
-  const earlier = (state.removals.get(partition)?.list ?? [])
-    .filter(({ store }) => !stores.has(store) && !result.members.some((one) => one.store === store))
-    .map((one) => ({ ...one, endSeq: one.endSeq && Math.min(one.endSeq, endSeq ?? Infinity) }));
-  return [...earlier, ...Array.from(stores, (store) => ({ store, ...before, endSeq }))];
+  const isWhole = result.members.some(({ slave }) => state.sessions.get(slave)?.keepsAll === true);
+  const ends = Array.from(staying.values(), ({ answer }) => answer.end.seq);
+  return {
+    partition,
+    asked: round.intention.ask,
+    before: effectiveOf(configurationAt(state, partition), staying),
+    result,
+    endSeq: isWhole ? Math.max(...ends) : undefined,
+    at: state.wall,
+  };
 }
 
 function isQuiesceOver({ now, tally }: State, { quiescedUntil, intention }: FenceRound): boolean {

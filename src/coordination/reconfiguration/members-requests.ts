@@ -15,8 +15,8 @@ import { configurationAt, isAlive, sendTo, type State } from '../state.ts';
 import { mostReplicas, reserve, urgentFirst } from './copying-limits.ts';
 import { batchSizeOf, isAnyLeaving, ONE_IN } from './leadership-transfers.ts';
 import type { Step } from './situation.ts';
-import { withElection } from './past-elections.ts';
-import { expelOtherHistories } from '../membership/other-history.ts';
+import { withOpening } from './past-openings.ts';
+import { expelOtherHistories, startsOf } from '../membership/other-history.ts';
 import { conclude } from './results.ts';
 import { severityIn } from '../health/severity.ts';
 
@@ -100,7 +100,7 @@ function limitsOf(state: State): (step: MembersRequestStep) => boolean {
 export function onElected(state: State, items: readonly HeldPartition[]): void {
   const results = new Map<Partition, Configuration>();
   const later: HeldPartition[] = [];
-  const starts = new Map(Array.from(state.sessions.values(), ({ store, nonce }) => [store, nonce]));
+  const starts = startsOf(state);
   for (const item of items) {
     const { partition, configuration } = item;
     const known = configurationAt(state, partition);
@@ -110,7 +110,7 @@ export function onElected(state: State, items: readonly HeldPartition[]): void {
     if (state.concluding.has(partition)) later.push(item);
     else if (configuration.epoch > known.epoch) {
       results.set(partition, configuration);
-      const past = withElection(state.removals.get(partition) ?? {}, item, (store) => starts.get(store));
+      const past = withOpening(state.removals.get(partition) ?? {}, item, (store) => starts.get(store));
       state.removals.set(partition, { since: configuration.epoch, list: [], ...past });
     }
     state.lastNumber = epoch(Math.max(state.lastNumber, configuration.epoch));

@@ -1,19 +1,15 @@
 /**
- * Where each removed member has left a partition, so that a *second history* is recognized when it returns (N6).
+ * What the journal keeps of a partition's past, so that a *second history* is recognized when it returns (N6): its openings
+ * (`past-openings.ts`), its owners (`past-owners.ts`), and here the members that fences have removed.
  *
- *     A B C ── writes ──► A B ── more writes              the first history, which only B still has
- *       └── A is put back from a snapshot, and starts with C ──► A C         the second
- *
- * Every committed entry is in the log of every member. So a member that a fence removes has applied nothing beyond the best log of
- * those that stay, and has adopted no configuration that they do not know, except one with an added member.
- *
- * Members that elect their owner stay members while they are away. There an election takes the place of the fence
- * (`past-elections.ts`).
+ * A removed member has adopted no configuration that those who stay do not know, except one with an added member. That shows a
+ * second history even if its owner has not started anew, as when a virtual machine is resumed with its memory.
  */
-import type { Epoch, StoreId } from '../../common/ids.ts';
+import type { Epoch, Partition, StoreId } from '../../common/ids.ts';
 import type { HeldPartition } from '../../common/message/control.ts';
-import type { Configuration } from '../../common/view.ts';
-import type { PastElections } from './past-elections.ts';
+import type { Configuration, Member } from '../../common/view.ts';
+import { type PastOpenings, withOpening } from './past-openings.ts';
+import { type PastOwners, withOwner } from './past-owners.ts';
 
 export interface Removal {
   readonly store: StoreId;
@@ -22,18 +18,55 @@ export interface Removal {
   /** The epoch and the number of members of the newest configuration before that. */
   readonly known: Epoch;
   readonly size: number;
-  /** Where the best log ended. Left out if its member may have lost entries, as with `--durability os`. */
+  /** Where the best log ended. Only versions that keep no openings of fences have written it. */
   readonly endSeq?: number | undefined;
 }
 
-export interface Removals extends PastElections {
+export interface Removals extends PastOpenings {
   /** The list has all that were members of this epoch or a later one, and are none now. Earlier versions keep no list. */
   readonly since: Epoch;
   /** Oldest first. */
   readonly list: readonly Removal[];
+  readonly owners?: PastOwners | undefined;
+  /** No later fence can have dropped committed entries, as one may with `--durability os`. */
+  readonly wholeSince?: Epoch | undefined;
+}
+
+export interface FenceOutcome {
+  readonly partition: Partition;
+  readonly asked: readonly Member[];
+  /** The newest configuration that the members who stay know. */
+  readonly before: Configuration;
+  readonly result: Configuration;
+  /** Where the longest of their logs ends. Undefined if each of them may have lost entries. */
+  readonly endSeq: number | undefined;
+  /** The leader's wall clock. */
+  readonly at: number;
 }
 
 const REMOVALS_MAX = 16;
+
+/** `starts`: the nonces with which the stores are registered. */
+export function pastAfter(
+  past: Removals | undefined,
+  outcome: FenceOutcome,
+  starts: ReadonlyMap<StoreId, string>,
+): Removals {
+  const { partition, asked, before, result, endSeq, at } = outcome;
+  const byStore = new Map([...result.members, ...asked, ...before.members].map((one) => [one.store, one]));
+  const members = [...byStore.values()];
+  const removed = members
+    .slice(result.members.length)
+    .map(({ store }) => ({ store, epoch: result.epoch, known: before.epoch, size: before.members.length }));
+  const wholeSince = endSeq === undefined ? result.epoch : (past?.wholeSince ?? before.epoch);
+  const opened = { partition, configuration: { ...result, members }, committed: endSeq, wholeSince };
+  return {
+    ...removalsAfter(past, result, removed),
+    ...withOpening(past ?? {}, opened, (store) => starts.get(store)),
+    owners: withOwner(past?.owners, outcome, at),
+    wholeSince,
+  };
+}
 
 /** When this configuration comes into force, and these members are removed by it. */
 export function removalsAfter(
@@ -42,12 +75,14 @@ export function removalsAfter(
   removed: readonly Removal[],
 ): Removals {
   // Those who have lost their place by a forfeit may have anything.
-  if (before === undefined || result.since === result.epoch) return { since: result.epoch, list: removed };
+  if (before === undefined || result.since === result.epoch)
+    return { since: result.epoch, list: removed, wholeSince: result.epoch };
   const isOutdated = ({ store }: Removal): boolean =>
     [...result.members, ...removed].some((other) => other.store === store);
   const list = [...before.list.filter((one) => !isOutdated(one)), ...removed];
   const dropped = list.slice(0, -REMOVALS_MAX).at(-1);
   return {
+    ...before,
     since: dropped && dropped.epoch > before.since ? dropped.epoch : before.since,
     list: list.slice(-REMOVALS_MAX),
   };

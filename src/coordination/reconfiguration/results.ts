@@ -9,7 +9,7 @@ import type { Configuration } from '../../common/view.ts';
 import { headChange, partitionChange } from '../journal.ts';
 import { configurationAt, setConfigurations, type State, traitsOf } from '../state.ts';
 import { sumResults } from '../reporting/summary.ts';
-import { type Removal, removalsAfter } from './removals.ts';
+import { type Removals, removalsAfter } from './removals.ts';
 
 /** Journals these partitions and the last number in one commit. `then` runs when it is durable. */
 export function journal(state: State, partitions: Iterable<Partition>, then: () => void): void {
@@ -38,11 +38,11 @@ export const headChangeOf = (state: State): ReturnType<typeof headChange> =>
     level: state.level,
   });
 
-/** Journals new configurations. When they are durable, they enter the view and are announced. */
+/** Journals new configurations. When they are durable, they enter the view and are announced. `pasts`: after fences. */
 export function conclude(
   state: State,
   results: ReadonlyMap<Partition, Configuration>,
-  removed?: ReadonlyMap<Partition, readonly Removal[]>,
+  pasts?: ReadonlyMap<Partition, Removals>,
 ): void {
   if (results.size === 0) return;
   for (const [partition, configuration] of results) {
@@ -50,7 +50,7 @@ export function conclude(
     if (!traitsOf(state).isSelfGoverned)
       state.removals.set(
         partition,
-        removalsAfter(state.removals.get(partition), configuration, removed?.get(partition) ?? []),
+        pasts?.get(partition) ?? removalsAfter(state.removals.get(partition), configuration, []),
       );
     state.changes.push(
       partitionChange(partition, { configuration, removals: state.removals.get(partition) }),

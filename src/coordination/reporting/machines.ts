@@ -57,10 +57,14 @@ export function machinesOf(view: View, { servers, slaves }: Contacts): readonly 
   const at = (host: string): Machine =>
     byHost.get(host) ?? add(host, { address: host, servers: [], slaves: [] });
   const separate = new Map(slaves);
-  for (const server of servers) {
+  const isListed = ({ beside }: ServerContact): boolean => beside !== undefined && view.slaves.has(beside);
+  for (const server of [...servers.filter(isListed), ...servers.filter((one) => !isListed(one))]) {
     if (server.beside === undefined) continue;
     const record = view.slaves.get(server.beside);
-    const address = record === undefined ? server.address : `${record.host}:${record.port}`;
+    const address =
+      record === undefined
+        ? (clientAddressOf(server, machines[0]) ?? server.address)
+        : `${record.host}:${record.port}`;
     add(server.host, {
       address,
       servers: [server],
@@ -68,7 +72,8 @@ export function machinesOf(view: View, { servers, slaves }: Contacts): readonly 
     });
   }
   for (const server of servers.filter(({ beside }) => beside === undefined)) {
-    const address = listedAddressOf(server, machines[0]);
+    // A `piazza-server` that was never heard has no other host than its address.
+    const address = server.host === server.address ? clientAddressOf(server, machines[0]) : undefined;
     const machine =
       address === undefined ? at(server.host) : add(server.host, { address, servers: [], slaves: [] });
     machine.servers.push(server);
@@ -77,10 +82,10 @@ export function machinesOf(view: View, { servers, slaves }: Contacts): readonly 
   return machines.sort((a, b) => compareNames(a.address, b.address));
 }
 
-/** A `piazza-server` that was never heard has no other host than its address. It is named as `--servers` lists it. Its ports are as far apart as the other's. */
-function listedAddressOf({ address, host }: ServerContact, other: Machine | undefined): string | undefined {
+/** A `piazza-server` whose slave is not listed is named as `--servers` lists it. Its ports are as far apart as the other's. */
+function clientAddressOf({ address }: ServerContact, other: Machine | undefined): string | undefined {
   const sibling = other?.servers[0];
-  if (other === undefined || sibling?.beside === undefined || host !== address) return undefined;
+  if (other === undefined || sibling?.beside === undefined) return undefined;
   const port = portIn(address) - portIn(sibling.address) + portIn(other.address);
   return port > 0 ? address.replace(/\d+$/, String(port)) : undefined;
 }

@@ -11,6 +11,7 @@ import {
 } from './observations.ts';
 import { wordingOf } from '../text/machine-words.ts';
 import { joined, named } from '../../common/text/phrase.ts';
+import { setAsideAdvice } from '../../common/text/set-aside.ts';
 
 export const damageFindings = (seen: Observations): readonly Finding[] => [
   ...namedReportsOf(seen.status).flatMap((report) => damaged(report) ?? rebuilt(report, seen) ?? []),
@@ -43,7 +44,7 @@ function rebuilt(report: NamedReport, seen: Observations): Finding | undefined {
     level: 'warning',
     check: 'damage',
     text: `${nameOf(report)} found damaged data ${whenText(event.at, seen)}, and ${isDone ? 'was' : 'is being'} rebuilt from the others`,
-    advice: 'check its disk and its memory. When the cluster is healthy, delete damaged.1 in its directory',
+    advice: `check its disk and its memory, and ${setAsideAdvice('damaged.1 in its directory')}`,
     machine,
   };
 }

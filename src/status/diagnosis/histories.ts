@@ -21,23 +21,31 @@ function historyRefusalsIn(events: readonly ClusterEvent[]): ReadonlyMap<string,
   return refusals;
 }
 
+/** A `piazza-server` whose slave was forgotten stays listed while it is in `--servers`. */
+const isAbout = ({ slave, server, machine }: NamedReport, refusal: ClusterEvent): boolean =>
+  slave === undefined
+    ? server?.slave === refusal.slave || machine === refusal.address
+    : slave.id === refusal.slave;
+
 /** For a machine that is listed, and down. Undefined if it was not refused for its history. */
 export function otherHistoryFinding(report: NamedReport, seen: Observations): Finding | undefined {
-  const refusal = historyRefusalsIn(seen.events).get(report.slave?.id ?? '');
+  const refusal = [...historyRefusalsIn(seen.events).values()].find((one) => isAbout(report, one));
   if (refusal === undefined && report.slave?.hasOtherHistory !== true) return undefined;
-  const text = textOf(nameOf(report), refusal, seen);
+  const who = report.slave === undefined ? `the forgotten machine ${report.machine}` : nameOf(report);
+  const text = textOf(who, refusal, seen);
   return { level: 'error', check: 'machines', text, advice: ADVICE, machine: report.machine };
 }
 
 /** For machines that are no longer listed. To forget one does not bring its writes into the cluster. */
 export function forgottenHistoryFindings(seen: Observations): readonly Finding[] {
-  const listed = new Set(namedReportsOf(seen.status).map(({ slave }) => slave?.id));
+  const listed = namedReportsOf(seen.status).filter(({ slave, isAlive }) => slave !== undefined || !isAlive);
   return [...historyRefusalsIn(seen.events)]
-    .filter(([id, { at }]) => !listed.has(id) && seen.now - at < FORGOTTEN_SHOWN_MS)
+    .filter(([, refusal]) => !listed.some((report) => isAbout(report, refusal)))
+    .filter(([, { at }]) => seen.now - at < FORGOTTEN_SHOWN_MS)
     .map(([id, refusal]) => ({
       level: 'warning',
       check: 'machines',
-      text: textOf(`the forgotten machine ${id}`, refusal, seen),
+      text: textOf(`the forgotten machine ${refusal.address ?? id}`, refusal, seen),
       advice: ADVICE,
     }));
 }

@@ -4,7 +4,13 @@ import { expect } from 'chai';
 import { epoch } from '../../../src/common/ids.ts';
 import { after } from '../../../src/common/time.ts';
 import { letDepartedGo } from '../../../src/coordination/membership/departed.ts';
-import { founded, obey, start } from '../../support/fakes/coordinator-bench.ts';
+import {
+  type CoordinatorBench,
+  founded,
+  obey,
+  start,
+  WALL_AT_ZERO,
+} from '../../support/fakes/coordinator-bench.ts';
 import { configuration, P } from '../../support/fakes/slave-bench.ts';
 
 describe('a slave with data that the journal does not know of', () => {
@@ -54,5 +60,93 @@ describe('a slave with data that the journal does not know of', () => {
     bench.says(roles[0], { kind: 'step-down' });
     obey(bench, 5_000);
     expect([bench.members, bench.sent(roles[0], 'refused')]).to.deep.equal([roles[2], []]);
+  });
+});
+
+describe('a cluster whose machines have all started again', () => {
+  /** The owner changes, and every member that stays has a log of this length. */
+  function fenceAt(bench: CoordinatorBench, names: readonly string[], seq: number): void {
+    bench.wait(bench.settings.windowMs);
+    for (const name of names) bench.answers(name, { end: { epoch: epoch(1), seq } });
+    bench.persist();
+  }
+
+  /** It has begun with 6 entries, and had 86 when its follower died. */
+  function restarted({ isForgotten = false, isNamed = false, durability = 'fsync' } = {}) {
+    const { bench, roles } = founded('abc');
+    const [owner, follower] = roles;
+    const first = bench.configuration;
+    for (const name of [owner, follower]) start(bench, name, { durability });
+    fenceAt(bench, [owner, follower], 6);
+    expect(bench.configuration.epoch).to.be.above(first.epoch);
+    bench.serves(owner);
+    if (!isNamed) {
+      bench.kill(follower);
+      fenceAt(bench, [owner], 86);
+      expect(bench.members).not.to.include(follower);
+    }
+    if (isForgotten) expect(bench.order({ kind: 'forget', slave: follower })).to.equal('taken');
+    bench.persist();
+    /** The follower returns with the second start of another directory. */
+    const refusalOf = (claim) => {
+      const adopted = [{ partition: P, configuration: first, ...claim }];
+      const boot = { count: 2, nonce: 'kept' };
+      bench.register(follower, { adopted, boot, epoch: adopted[0].configuration.epoch, durability });
+      bench.persist();
+      return bench.sent(follower, 'refused').at(-1);
+    };
+    return { bench, first, refusalOf };
+  }
+
+  for (const [who, how] of [
+    ['member', { isNamed: true }],
+    ['removed member', {}],
+    ['forgotten member', { isForgotten: true }],
+  ] as const) {
+    it(`keeps the directory of a ${who} that has more than it began with, though it has grown longer`, () => {
+      expect(restarted(how).refusalOf({ committed: 46 })).to.include({ hasOtherHistory: true });
+    });
+
+    for (const number of [2, 50])
+      it(`keeps that of a ${who} whose epoch ${number} had another start as its owner`, () => {
+        const { first, refusalOf } = restarted(how);
+        const later = { ...first, epoch: epoch(number), ownerNonce: 'of the first history' };
+        const last = { epoch: later.epoch, seq: 46, stamp: WALL_AT_ZERO };
+        expect(refusalOf({ configuration: later, committed: 46, last })).to.include({
+          hasOtherHistory: true,
+        });
+      });
+  }
+
+  it('has an old directory of its own history set aside, or takes it if it is forgotten', () => {
+    const claim = { committed: 6, last: { epoch: epoch(1), seq: 6, stamp: 1 } };
+    const refusal = restarted().refusalOf(claim);
+    expect([refusal.isStale, refusal.hasOtherHistory]).to.deep.equal([true, undefined]);
+    expect(refusal.why).to.include('restored from an old version');
+    expect(restarted({ isForgotten: true }).refusalOf(claim)).to.equal(undefined);
+  });
+
+  it('does not compare lengths if its members may have lost entries', () => {
+    const { refusalOf } = restarted({ isForgotten: true, durability: 'os' });
+    expect(refusalOf({ committed: 100 })).to.equal(undefined);
+  });
+
+  it('stops if a member has gone on from its metadata log, which is then an old copy', () => {
+    const { bench, first, refusalOf } = restarted({ isNamed: true });
+    const later = { ...first, epoch: epoch(50), ownerNonce: 'a later start' };
+    const last = { epoch: later.epoch, seq: 46, stamp: WALL_AT_ZERO + bench.now };
+    expect(refusalOf({ configuration: later, committed: 46, last })).to.equal(undefined);
+    expect(bench.of('stop')).to.have.length(1);
+  });
+});
+
+describe('a running slave whose clone has registered in its place', () => {
+  it('is not told that its directory was restored', () => {
+    const { bench, roles } = founded('abc');
+    const boot = { count: 1, nonce: bench.nonceOf(roles[1]) };
+    start(bench, roles[1]);
+    bench.register(roles[1], { boot, registeredForMs: 60_000 });
+    const { why } = bench.lastSent(roles[1], 'refused');
+    expect(why).to.include('runs on a copy of its directory').and.not.to.include('restored');
   });
 });

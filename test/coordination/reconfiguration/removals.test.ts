@@ -1,6 +1,11 @@
 import { expect } from 'chai';
 
-import { isOfOtherHistory, removalsAfter } from '../../../src/coordination/reconfiguration/removals.ts';
+import { contradictsOpenings } from '../../../src/coordination/reconfiguration/past-openings.ts';
+import {
+  isOfOtherHistory,
+  pastAfter,
+  removalsAfter,
+} from '../../../src/coordination/reconfiguration/removals.ts';
 import { configuration, P, storeOf } from '../../support/fakes/slave-bench.ts';
 
 const held = (epoch: number, members: string, committed: number, owner?: string) => ({
@@ -48,5 +53,36 @@ describe('a member that a fence has removed', () => {
       false,
       false,
     ]);
+  });
+});
+
+describe('the openings of fences', () => {
+  /** From epoch 5, each fence has the next epoch, and finds a log of that length. */
+  function pastOf(ends: readonly (number | undefined)[]) {
+    const starts = new Map([...'abc'].map((name) => [storeOf(name), `${name}.1`]));
+    let past = removalsAfter(undefined, configuration(5, 'abc'), []);
+    for (const [at, endSeq] of ends.entries()) {
+      const [before, result] = [5, 6].map((epoch) => configuration(epoch + at, 'abc'));
+      past = pastAfter(past, { partition: P, asked: before.members, before, result, endSeq, at: 0 }, starts);
+    }
+    return past;
+  }
+
+  it('keep the one that follows a start, and few others, however long the log becomes', () => {
+    const past = pastOf(Array.from({ length: 100 }, (_, at) => 6 + 100 * at));
+    const verdicts = [6, 7].map((committed) => contradictsOpenings(held(5, 'abc', committed), past));
+    expect([past.elections.length, verdicts]).to.deep.equal([2, [false, true]]);
+  });
+
+  it('outlast a grow, but not a forfeit', () => {
+    const results = [configuration(7, 'abcd'), { ...configuration(7, 'd'), since: 7 }];
+    const pasts = results.map((result) => removalsAfter(pastOf([6]), result, []));
+    expect(pasts.map((past) => contradictsOpenings(held(5, 'abc', 7), past))).to.deep.equal([true, false]);
+  });
+
+  it('are not held against what came before a fence that may have lost entries', () => {
+    const past = pastOf([undefined, 50]);
+    const verdicts = [5, 6].map((epoch) => contradictsOpenings(held(epoch, 'abc', 100), past));
+    expect(verdicts).to.deep.equal([false, true]);
   });
 });

@@ -50,6 +50,11 @@ describe('the machines of a cluster', () => {
     expect(rows).to.deep.equal(['host:7000 | leads | c', 'host:7000 | standby | o']);
   });
 
+  it('keep the port for clients when their slave is forgotten', () => {
+    const rows = table((owner) => [server('a', 'down', 'gone'), server('h', 'leads', owner)], ['h', 'h']);
+    expect(rows).to.deep.equal(['a:7000 | down | -', 'host:7000 | leads | c,o']);
+  });
+
   it('count a separate slave to the piazza-server on its host', () => {
     const rows = table((owner) => [server('h', 'leads', owner)], ['h', 'h']);
     expect(rows).to.deep.equal(['host:7000 | leads | c,o']);

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { HOUR_MS, linesOf, NOW } from './scenes.ts';
+import { HOUR_MS, linesOf, NOW, statusOf } from './scenes.ts';
 
 describe('a machine with another history that is not listed', () => {
   const refusal = { kind: 'refused', slave: 'd-6379', cause: 'other-history' };
@@ -11,6 +11,19 @@ describe('a machine with another history that is not listed', () => {
       /^warning machines: there are two histories: the forgotten machine d-6379 has .* → keep its directory.*$/,
     );
   });
+
+  for (const [how, slave, address] of [
+    ['its server has named its slave', 'c-6379', undefined],
+    ['its refusal has its address', undefined, 'c:6379'],
+  ])
+    it(`is not to be started, though it is in --servers, if ${how}`, () => {
+      const slaves = statusOf().slaves.slice(0, 2);
+      const events = [{ ...refusal, slave: 'c-6379', address }];
+      const lines = linesOf({ c: { server: { state: 'down', slave } }, status: { slaves }, events });
+      expect(lines.filter((line) => line.includes(' machines: ')).join('\n')).to.match(
+        /^error machines: there are two histories: the forgotten machine c:6379 has .* → keep its directory.*$/,
+      );
+    });
 
   it('is not named when it has registered since, or after a week', () => {
     expect(linesOf({ events: [refusal, { kind: 'registered', slave: 'd-6379' }] })).to.deep.equal([]);

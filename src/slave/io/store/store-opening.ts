@@ -11,6 +11,7 @@ import { compact, removeUnfinishedCopy } from '../../../storage/lmdb/io/compacti
 import type { DurableStore } from '../../../storage/io/durable-store.ts';
 import { finishSettingAside, isDamage, setAside } from '../../../storage/integrity/io/set-aside.ts';
 import { openingFailureOf } from '../../../storage/store-failures.ts';
+import { setAsideAdvice } from '../../../common/text/set-aside.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import type { State } from '../../state.ts';
 import { removeEarlierBacklog } from './backlog-files.ts';
@@ -58,7 +59,7 @@ export async function openOrReplace(options: SlaveOptions, opening: Opening): Pr
     if (!mayRebuild(options)) throw new Error(failureLine(options, error), { cause: error });
     log.warn(
       `the data in ${config.dir} cannot be trusted: ${error.message}. It was moved to ${setAside(config.dir)}, ` +
-        'and this slave joins with an empty store. Check the disk, and delete that folder when the cluster is safe',
+        `and this slave joins with an empty store. Check the disk, and ${setAsideAdvice('that folder')}`,
     );
     return open(options, opening);
   }

@@ -1,0 +1,97 @@
+/**
+ * How the owners of a partition began, after a fence or an election, as far as that is needed to recognize a second history (N6).
+ *
+ *     ── epoch 5 ──┬── epoch 6 ──── epoch 8 ──►                             the first history, which only B still has
+ *                  └─ A is put back ─────────── epoch 6 ──── epoch 9 ──►    the second, which the journal knows
+ *
+ * An *opening* divides all that is ever committed in its history: what has an earlier epoch is in the log with which the owner
+ * began. An elected owner also begins with an entry, and what has the same epoch or a later one comes behind that, where the
+ * partition's clock has reached its stamp. A committed entry that does not fit is of another history. No entry of this one is ever
+ * taken for that, however old it is. A fence logs no entry, and `past-owners.ts` takes the place of the stamp.
+ *
+ * Both histories may use the same epochs and sequence numbers, and the second may grow longer. But it began with less, so its first
+ * opening convicts the first history. That opening follows a start, or the member with the first history is away at it.
+ */
+import type { Epoch, StoreId } from '../../common/ids.ts';
+import type { HeldPartition, Opening, StampedEntry } from '../../common/message/control.ts';
+import { type Configuration, ELECTIONS_MAX } from '../../common/view.ts';
+
+export interface PastOpenings {
+  /** The openings, also those of fences. Oldest first. */
+  readonly elections?: readonly PastOpening[] | undefined;
+  /** The nonces of the members' starts, as they were last seen at an opening. */
+  readonly starts?: Readonly<Record<StoreId, string>> | undefined;
+}
+
+/** Earlier versions keep only the epoch, the owner and `endSeq`. */
+interface PastOpening extends Pick<Configuration, 'epoch' | 'ownerNonce'> {
+  /** Where the owner's log ended when it opened. */
+  readonly endSeq: number;
+  readonly opening?: Opening | undefined;
+  /** Only after a fence: configurations before this epoch may have had entries that were rightly lost since. */
+  readonly wholeSince?: Epoch | undefined;
+  /** A member has started since the opening before, perhaps from a snapshot. */
+  readonly followsStart?: boolean | undefined;
+  /** The members that have been away since this opening. */
+  readonly missedBy?: readonly StoreId[] | undefined;
+}
+
+/** So many openings are kept of each kind: the latest elections, those that follow a start, and the first that somebody has missed. */
+const KEPT_MAX = 16;
+
+/** `startOf`: the nonce with which that store is registered; undefined if it is away. */
+export function withOpening(
+  { elections: earlier = [], starts: known = {} }: PastOpenings,
+  { configuration, committed: endSeq, opening, wholeSince }: HeldPartition & Pick<PastOpening, 'wholeSince'>,
+  startOf: (store: StoreId) => string | undefined,
+): PastOpenings {
+  if (endSeq === undefined) return { elections: earlier, starts: known };
+  const { epoch, ownerNonce, members } = configuration;
+  const starts: Record<StoreId, string> = {};
+  for (const [place, { store }] of members.entries()) {
+    const start = place === 0 ? ownerNonce : (startOf(store) ?? known[store]);
+    if (start !== undefined) starts[store] = start;
+  }
+  const followsStart = members.some(({ store }) => starts[store] !== known[store]);
+  const missing = new Set(earlier.flatMap(({ missedBy = [] }) => missedBy));
+  const missedBy = members.map(({ store }) => store).filter((store) => !missing.has(store));
+  const begun = wholeSince === undefined ? { opening } : { wholeSince };
+  const elections = [...earlier, { epoch, ownerNonce, endSeq, ...begun, followsStart, missedBy }].map(
+    (one) => ({ ...one, missedBy: (one.missedBy ?? []).filter((store) => startOf(store) === undefined) }),
+  );
+  return { elections: worthKeeping(elections), starts };
+}
+
+function worthKeeping(openings: readonly PastOpening[]): readonly PastOpening[] {
+  const kinds = [
+    openings.slice(-1),
+    openings.filter(({ wholeSince }) => wholeSince === undefined),
+    openings.filter(({ followsStart }) => followsStart === true),
+    openings.filter(({ missedBy = [] }) => missedBy.length > 0),
+  ];
+  const kept = new Set(kinds.flatMap((kind) => kind.slice(-KEPT_MAX)));
+  return openings.filter((one) => kept.has(one));
+}
+
+/** Where members elect their owner, a forfeit may drop committed entries. It begins a new range of epochs. */
+const lifeOf = (epoch: Epoch): number => Math.floor(epoch / ELECTIONS_MAX);
+
+/** Nothing is compared across a point at which committed entries may have been dropped. */
+const isComparable = ({ epoch, wholeSince }: PastOpening, theirs: Epoch): boolean =>
+  wholeSince === undefined ? lifeOf(epoch) === lifeOf(theirs) : theirs >= wholeSince;
+
+export function contradictsOpenings(claim: HeldPartition, past: PastOpenings | undefined): boolean {
+  const { configuration: theirs, committed = 0, last } = claim;
+  return (past?.elections ?? []).some((ours) => {
+    if (!isComparable(ours, theirs.epoch)) return false;
+    if (ours.epoch === theirs.epoch && ours.ownerNonce !== theirs.ownerNonce) return true;
+    if (ours.epoch > theirs.epoch && committed > ours.endSeq) return true;
+    return last !== undefined && !hasPlaceFor(last, ours);
+  });
+}
+
+function hasPlaceFor(entry: StampedEntry, { epoch, endSeq, opening }: PastOpening): boolean {
+  if (opening === undefined) return entry.epoch >= epoch || entry.seq <= endSeq;
+  const { before, stamp } = opening;
+  return entry.epoch < epoch ? entry.epoch <= before.epoch && entry.seq <= before.seq : entry.stamp >= stamp;
+}

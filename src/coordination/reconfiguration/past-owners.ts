@@ -1,0 +1,66 @@
+/**
+ * The starts of slaves that fences have made the owner of a partition, so that a second history is recognized (N6).
+ *
+ *     ── epoch 5, start a1 ──┬── epoch 6, a1 ──── epoch 7, b2 ──►           the first history
+ *                            └─ all are put back ──── epoch 6, a3 ──►       the second, which the journal knows
+ *
+ * Both histories use the same epochs, but never the same start, whose nonce is random. Every fence is journaled before anybody
+ * adopts its result, and a grow keeps the owner. So every configuration of this history names a start that the journal knows as
+ * the owner at about that epoch.
+ */
+import type { Epoch } from '../../common/ids.ts';
+import type { HeldPartition } from '../../common/message/control.ts';
+import type { Configuration } from '../../common/view.ts';
+
+export interface PastOwners {
+  /** The list has the owners of this epoch and all later ones. */
+  readonly since: Epoch;
+  /** The present owner is the last. */
+  readonly list: readonly Tenure[];
+}
+
+/** From the first epoch of one start as the owner to its last. Others may have been the owner in between. */
+interface Tenure {
+  readonly nonce: string;
+  readonly from: Epoch;
+  /** The wall clock of the leader that has made it the owner; 0 if that is not known. */
+  readonly at: number;
+  /** The epoch of its successor. */
+  readonly until?: Epoch | undefined;
+}
+
+/** So many starts are kept. Transfers back and forth between running slaves add none. */
+const TENURES_MAX = 32;
+
+/** A fence has turned the configuration `before` into `result`, at this time of the wall clock. */
+export function withOwner(
+  past: PastOwners | undefined,
+  { before, result }: { readonly before: Configuration; readonly result: Configuration },
+  at: number,
+): PastOwners {
+  // A member that has returned in time brings in a past that the journal does not know.
+  const { since, list: known } =
+    past?.list.at(-1)?.nonce === before.ownerNonce ? past : beginningWith(before);
+  const { ownerNonce: nonce, epoch } = result;
+  const own = known.find((one) => one.nonce === nonce);
+  const others = known.filter((one) => one !== own).map((one) => ({ ...one, until: one.until ?? epoch }));
+  const list: readonly Tenure[] = [...others, { nonce, from: own?.from ?? epoch, at: own?.at ?? at }];
+  return { since: list.at(-TENURES_MAX - 1)?.until ?? since, list: list.slice(-TENURES_MAX) };
+}
+
+const beginningWith = ({ epoch, ownerNonce }: Configuration): PastOwners => ({
+  since: epoch,
+  list: [{ nonce: ownerNonce, from: epoch, at: 0 }],
+});
+
+/** Whether no fence of this journal has led to that configuration. False if it cannot be told. */
+export function hasUnknownOwner({ epoch, ownerNonce }: Configuration, past: PastOwners | undefined): boolean {
+  if (past === undefined || epoch < past.since) return false;
+  return !past.list.some(
+    ({ nonce, from, until = Infinity }) => nonce === ownerNonce && from <= epoch && epoch < until,
+  );
+}
+
+/** Whether its last entry was written before an owner of this history began, although its epoch says otherwise. */
+export const predatesOwner = ({ last }: HeldPartition, past: PastOwners | undefined): boolean =>
+  last !== undefined && (past?.list ?? []).some(({ from, at }) => last.epoch >= from && last.stamp < at);
