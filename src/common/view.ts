@@ -133,9 +133,11 @@ export interface ClusterSettings {
 export const isSymmetric = ({ membersMin }: Pick<ClusterSettings, 'membersMin'>): boolean =>
   membersMin !== undefined;
 
-/** How many members a partition needs to acknowledge a write. */
-export const replicasMinOf = ({ minCopies, membersMin = 1 }: ClusterSettings, replicasToWrite = 0): number =>
-  Math.max(minCopies, membersMin, replicasToWrite + 1);
+/** How many members a partition needs to acknowledge a write. `replicasToWrite` is from CONFIG SET, and replaces `minCopies`. */
+export const replicasMinOf = (
+  { minCopies, membersMin = 1 }: ClusterSettings,
+  replicasToWrite?: number,
+): number => Math.max(replicasToWrite === undefined ? minCopies : replicasToWrite + 1, membersMin);
 
 export interface View {
   readonly clusterId: string;

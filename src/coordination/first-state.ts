@@ -48,7 +48,6 @@ export function init(journal: Journal, { now, wall }: Timed, policy: Policy = QU
     level,
     upgrade: { servers: [], since: isFounded(view) ? now : undefined, isFinishing: false, orders: new Map() },
     absentServers: [],
-    replicasToWrite: 0,
     failedStores: new Set(journal.failedStores),
     sessions: new Map(),
     links: new Map(),

@@ -13,7 +13,8 @@ import { coordinationFindings, type Findings, slaveFindings } from '../common/co
 import { resolve } from '../common/config/resolve.ts';
 import type { Configs, CoordinationConfig, ServerConfig, SlaveConfig } from '../common/config/schema.ts';
 import { invariant } from '../common/invariant.ts';
-import { type Additions, copiesToWriteOf } from './config/setup.ts';
+import type { Copies } from '../common/maxmemory.ts';
+import type { Additions } from './config/setup.ts';
 
 export const DISTANCES = { coordination: 10_000, peers: 10_001, reads: 10_002 };
 
@@ -63,8 +64,7 @@ export function partsOf(config: ServerConfig & Additions, { id, home, entry, sec
       advertise: config.advertise ?? entry?.host,
       peerPort: between(DISTANCES.coordination),
       dir: `${home}/coordination`,
-      replicas: replicasOf(config),
-      minCopies: Math.max(1, config.minCopies),
+      ...copiesOf(config),
       membersMin: membersMinOf(config),
     },
     slave: {
@@ -93,12 +93,8 @@ const unreachable = ({ host, advertise }: SlaveConfig): string =>
   `the other machines cannot reach ${advertise} with bind ${host}: add that address to bind`;
 
 /** What does not fit together. */
-export function findingsOf(config: ServerConfig & Additions, { coordination, slave }: Parts): Findings {
-  const minCopies = copiesToWriteOf(config);
-  const found = [
-    coordinationFindings({ ...coordination, minCopies }, '--bind'),
-    slaveFindings(slave, '--bind'),
-  ];
+export function findingsOf(config: ServerConfig, { coordination, slave }: Parts): Findings {
+  const found = [coordinationFindings(coordination, '--bind'), slaveFindings(slave, '--bind')];
   const highest = PORT_MAX - DISTANCES.reads;
   const tooHigh = serversOf(config).filter(({ port }) => port < 1 || port > highest);
   const all = (kind: keyof Findings): readonly string[] => [...new Set(found.flatMap((one) => one[kind]))];
@@ -120,19 +116,27 @@ const membersMinOf = ({ servers, replicas, minCopies }: ServerConfig): number | 
   servers.length >= COPIES && replicas !== 1 && minCopies !== 1 ? 2 : undefined;
 
 /** How many replicas there are besides the owner's when all machines are up. */
-export function followersOf(config: ServerConfig & Additions): number {
+export function followersOf(config: ServerConfig): number {
   const replicas = replicasOf(config);
   const machines = Math.max(1, config.servers.length);
-  return Math.max(copiesToWriteOf(config), replicas === 'all' ? machines : Math.min(replicas, machines)) - 1;
+  return Math.max(config.minCopies, replicas === 'all' ? machines : Math.min(replicas, machines)) - 1;
 }
 
-function replicasOf(config: ServerConfig & Additions): CoordinationConfig['replicas'] {
-  const { replicas, replication, servers } = config;
+/** The options of the coordination server that follow from `min-replicas-to-write`. */
+export const copiesOf = (config: ServerConfig): Copies => ({
+  replicas: replicasOf(config),
+  minCopies: Math.max(1, config.minCopies),
+});
+
+function replicasOf({
+  replicas,
+  replication,
+  servers,
+  minCopies,
+}: ServerConfig): CoordinationConfig['replicas'] {
   if (replicas > 0) return replicas;
   if (replication === 'two-phase') return 'all';
-  return replication === 'raft'
-    ? COPIES
-    : Math.max(copiesToWriteOf(config), Math.min(COPIES, servers.length));
+  return replication === 'raft' ? COPIES : Math.max(1, minCopies, Math.min(COPIES, servers.length));
 }
 
 function defaultsOf<Name extends 'coordination-server' | 'slave-server'>(

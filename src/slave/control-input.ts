@@ -9,7 +9,7 @@ import type { Epoch, Partition } from '../common/ids.ts';
 import type { FenceAnswer, ToSlave, MembersRequest } from '../common/message/control.ts';
 import { after } from '../common/time.ts';
 import { versionHas, featureVersionOf } from '../common/feature-version.ts';
-import { changeView, replicasMinOf, viewOf } from '../common/view.ts';
+import { changeView, viewOf } from '../common/view.ts';
 import { NO_MAXMEMORY } from '../common/maxmemory.ts';
 import { isUnderWay } from '../common/move.ts';
 import { librariesFrom } from '../redis/scripting/libraries.ts';
@@ -18,6 +18,7 @@ import { onIrreplaceable, onRebuild, tellDamageAgain } from './damage-reports.ts
 import { onDiverged } from './digests.ts';
 import { withElections } from './elected.ts';
 import { onConfirmed } from './serving/authority.ts';
+import { noteMinCopies } from './serving/replicas-to-write.ts';
 import { quarantine } from './serving/evaluation.ts';
 import { onDropGrow, onGrow, tellGrown } from './migration/sender.ts';
 import { fence } from './replication/hard-state.ts';
@@ -158,7 +159,7 @@ function onRegistered(state: State, { clusterId, view, tendsDamage = false }: Of
   state.host.leaseMs = settings.promiseMs;
   state.host.requestTimeoutMs = settings.requestTimeoutMs;
   state.host.busy.failureTimeoutMs = settings.windowMs;
-  state.host.minCopies = replicasMinOf(settings);
+  noteMinCopies(state);
   // Before any answer to a fence, so that a wrong clock is known before this slave is made an owner (U7).
   reportHealth(state);
   noteView(state, state.view);
@@ -192,7 +193,7 @@ function tellWhatIs(state: State): void {
 function onView(state: State, change: Of<'view'>): void {
   if (state.view === undefined) return;
   state.view = withElections(state, changeView(state.view, change));
-  state.host.minCopies = replicasMinOf(state.view.settings);
+  noteMinCopies(state);
   state.host.hasGenerations = versionHas(featureVersionOf(state.view), 'table-generations');
   if (change.slaves.length + change.gone.length > 0) noteView(state, state.view);
   for (const { partition, configuration } of change.configurations)

@@ -210,8 +210,8 @@ export class Front {
     return this.#options.leader.noteRewrite(step);
   }
 
-  /** `min-replicas-to-write`, as it is in force at the slave in the same process. */
-  noteReplicasToWrite(count: number): void {
+  /** `min-replicas-to-write`, as CONFIG SET has given it to the slave in the same process. */
+  noteReplicasToWrite(count: number | undefined): void {
     this.#options.runner.noteReplicasToWrite(count);
   }
 

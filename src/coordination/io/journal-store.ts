@@ -137,7 +137,7 @@ export function journalOfStart(
       ? newJournal(randomBytes(CLUSTER_ID_BYTES).toString('hex'), wanted)
       : areOptionsNew
         ? withSettings(known, wanted, warn)
-        : known;
+        : withoutEarlierLimit(known, wanted);
   // A new cluster takes its `maxmemory` from the options, whoever has written them.
   const asked = known === undefined ? maxmemoryOf(config) : edit;
   const kept = recordOfStart(known, asked, warn);
@@ -150,6 +150,16 @@ export function journalOfStart(
   const settings = withMembersMin({ ...current.settings, replicas }, { wanted: config.membersMin, isMet });
   const started = startedAt(beyondLostEpochs(current, isForced), wallNow());
   return { ...started, settings, heartbeatSecret, ...(users && { users }) };
+}
+
+/** What `--script-time-limit` was by default before this feature version. */
+const EARLIER_LIMIT = { ms: 5_000, beforeLevel: 9 };
+
+/** An upgrade brings today's default, although the options are not new. */
+function withoutEarlierLimit(journal: Journal, wanted: ClusterSettings): Journal {
+  const { scriptTimeLimitMs, ...settings } = journal.settings;
+  const isEarlier = journal.level < EARLIER_LIMIT.beforeLevel && scriptTimeLimitMs === EARLIER_LIMIT.ms;
+  return isEarlier && wanted.scriptTimeLimitMs === undefined ? { ...journal, settings } : journal;
 }
 
 function recordOfStart(
@@ -183,7 +193,10 @@ export function markOfOptions(config: CoordinationConfig, declared: DeclaredUser
   // The users are part of it, because directories have marks that were made with them: without rules that change nothing.
   const marked = declared?.kind === 'replace' ? { ...declared, fullLines: undefined } : declared;
   const lines = marked && linesOf(usersBy(marked, openUsers, []));
-  const options = [clusterSettingsOf(config), lines, ...boundOf(config)];
+  // Directories also have marks with the earlier default of the limit. An option that asks for that value needs another mark.
+  const { scriptTimeLimitMs = EARLIER_LIMIT.ms } = config;
+  const asked = config.scriptTimeLimitMs === EARLIER_LIMIT.ms ? [EARLIER_LIMIT.ms] : [];
+  const options = [clusterSettingsOf({ ...config, scriptTimeLimitMs }), lines, ...boundOf(config), ...asked];
   return createHash('sha256').update(JSON.stringify(options)).digest('hex');
 }
 

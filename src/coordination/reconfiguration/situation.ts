@@ -77,8 +77,8 @@ export interface Situation {
   readonly full: ReadonlySet<SlaveId>;
   /** Sick slaves that slow down the others (`health/avoidance.ts`). */
   readonly avoided: ReadonlySet<SlaveId>;
-  /** `min-replicas-to-write`. */
-  readonly replicasToWrite?: number;
+  /** `min-replicas-to-write`, once CONFIG SET has given it. */
+  readonly replicasToWrite?: number | undefined;
 }
 
 export function memberOf({ view, alive }: Situation, slave: SlaveId): Member | undefined {

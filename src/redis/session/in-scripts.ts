@@ -18,7 +18,7 @@ export function serveScripts(scripts: Interpreter, deps: Server, role: Role): vo
   scripts.names = deps.accounts.names;
   scripts.server = (spec, args) => replyInScript(spec, args, deps, role);
   deps.pubsub.scripts.follow(scripts.long);
-  deps.settings.follow(({ busyThresholdMs, replicasToWrite }) => {
+  deps.settings.follow(({ busyThresholdMs, replicasToWrite = 0 }) => {
     scripts.long.thresholdMs = busyThresholdMs;
     scripts.areWritesLimited = replicasToWrite > 0 || Number(deps.settings.shownOf('maxmemory')) > 0;
   });

@@ -1,4 +1,7 @@
 /** Directives of Redis whose meaning depends on others, as those that say the same to Piazza. */
+import { serverSettings } from '../../common/config/server-settings.ts';
+import { firstNameOf } from '../../redis/session/config/settings.ts';
+import { MAX_LAG, REPLICAS_TO_WRITE } from '../../redis/session/config/tuning.ts';
 import type { Complaint, Directive } from './directives.ts';
 
 type Directives = readonly (Directive | Complaint)[];
@@ -17,12 +20,27 @@ export function withEquivalents(directives: Directives): Directives {
   // Without an address, there is only the socket.
   const isUnbound = isSo(bind, '') && bind.args.length === 1 && socket !== undefined && !isSo(socket, '');
   const dropped = isUnbound ? ['bind', 'port', 'tls-port'] : [];
+  // No lag that is allowed turns the guard off.
+  const isGuardOff = isSo(last(MAX_LAG, 'min-slaves-max-lag'), '0');
+  // Under its other name, the option would have to agree with a line that CONFIG REWRITE adds.
+  const option = last('min-replicas')?.name ?? 'min-copies';
   return [
     // As the first line of a file, it yields to any other number.
     ...(isSo(cluster, 'yes') ? [inPlaceOf(cluster, 'partitions', PARTITIONS)] : []),
-    ...directives.filter((one) => typeof one === 'string' || !dropped.includes(one.name)),
+    ...directives
+      .filter((one) => typeof one === 'string' || !dropped.includes(one.name))
+      .flatMap((one) => (typeof one === 'string' || isGuardOff ? [one] : [one, ...asCopies(one, option)])),
     ...(isUnbound ? [inPlaceOf(bind, 'port', '0')] : []),
   ];
+}
+
+/** `min-replicas-to-write` as this option. Redis counts the replicas, and Piazza the owner, too. The default is 0 for both. */
+function asCopies(directive: Directive, option: string): readonly Directive[] {
+  if (firstNameOf(directive.name) !== REPLICAS_TO_WRITE) return [];
+  const replicas = directive.args.join(' ');
+  if (!/^\d+$/.test(replicas)) return [];
+  const copies = Number(replicas) === 0 ? 0 : Math.min(Number(replicas) + 1, serverSettings.minCopies.max);
+  return [{ ...directive, name: option, args: [Buffer.from(`${copies}`)] }];
 }
 
 const inPlaceOf = ({ line = 'the command line' }: Directive, name: string, value: string): Directive => ({

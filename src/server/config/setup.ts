@@ -12,7 +12,6 @@ import type { DeclaredUsers } from '../../common/message/servers.ts';
 import type { Renames } from '../../redis/commands/command-names.ts';
 import type { Hash, Reading } from '../../redis/users/rules.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
-import { firstNameOf } from '../../redis/session/config/settings.ts';
 import { withEquivalents } from './equivalents.ts';
 import { pathNames, type RedisName, redisPresets, type RedisSettings } from './redis-settings.ts';
 import { renamesOf } from './renames.ts';
@@ -28,8 +27,6 @@ export interface Additions {
   readonly renames?: Renames;
   readonly hasAllChannels?: boolean;
   readonly logFile: string | undefined;
-  /** How many replicas besides the owner a write needs by `min-replicas-to-write`, until CONFIG SET changes that. */
-  readonly replicasToWrite?: number;
 }
 
 export interface Setup {
@@ -89,7 +86,6 @@ export function setupOf(
     hasAllChannels,
     hasRequirepass: redis.requirepass !== '',
     logFile: redis.logfile || undefined,
-    replicasToWrite: replicasToWriteOf(sorted, redis),
   };
   const warnings = [...given.warnings, ...warningsOf(redis, config), ...tlsWarnings(ofTls)];
   const { passedOver, tuned } = sorted;
@@ -103,16 +99,6 @@ function redisSettingsOf(sorted: Sorted, absolute: (path: string) => string): Re
     settings[name] = value !== '' && pathNames.includes(name) ? absolute(value) : value;
   return settings;
 }
-
-/** No lag that is allowed turns the guard off. */
-function replicasToWriteOf({ passedOver }: Sorted, redis: RedisSettings): number {
-  const lag = [...passedOver].findLast(([name]) => firstNameOf(name) === 'min-replicas-max-lag');
-  return lag?.[1] === '0' ? 0 : Number(redis['min-replicas-to-write']);
-}
-
-/** How many replicas a write needs at the start. Redis does not count the owner, and Piazza does. */
-export const copiesToWriteOf = ({ minCopies, replicasToWrite = 0 }: Setup['config']): number =>
-  Math.max(minCopies, Math.min(replicasToWrite + 1, serverSettings.minCopies.max));
 
 function usersOf(
   sorted: Sorted,
@@ -143,12 +129,12 @@ const WHOLE_CLUSTER =
 
 const warningsOf = (
   { aclfile, requirepass, ...redis }: RedisSettings,
-  config: Setup['config'],
+  { servers, minCopies }: ServerConfig,
 ): readonly string[] => [
-  ...(redis['cluster-enabled'] === 'yes' && config.servers.length === 0 ? [WHOLE_CLUSTER] : []),
-  ...(copiesToWriteOf(config) > Math.max(1, config.servers.length)
+  ...(redis['cluster-enabled'] === 'yes' && servers.length === 0 ? [WHOLE_CLUSTER] : []),
+  ...(minCopies > Math.max(1, servers.length)
     ? [
-        `writes get NOREPLICAS until --servers names ${copiesToWriteOf(config)} machines, or min-replicas-to-write is lowered`,
+        `writes get NOREPLICAS until --servers names ${minCopies} machines, or min-replicas-to-write is lowered`,
       ]
     : []),
   ...(aclfile === '' || requirepass === ''

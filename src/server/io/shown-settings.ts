@@ -4,10 +4,12 @@ import { clientsMaxOf, filesMax } from '../../redis/protocol/io/open-files.ts';
 import type { RespServer } from '../../redis/protocol/io/server.ts';
 import { firstNameOf, type Live, type Settings } from '../../redis/session/config/settings.ts';
 import { idle } from '../../redis/session/config/settings-table.ts';
+import { REPLICAS_TO_WRITE } from '../../redis/session/config/tuning.ts';
 import type { Accounts } from '../../redis/users/accounts.ts';
 import type { MainFile } from '../config/io/command-line.ts';
 import { RedisConf } from '../config/io/config-file.ts';
 import { redisNames, secretNames } from '../config/redis-settings.ts';
+import { replicasToWriteIn } from '../config/rewriting.ts';
 import type { Setup } from '../config/setup.ts';
 import type { CoordinationThread } from './coordination-thread.ts';
 import { levelOf, LOGLEVEL, loglevelFor } from '../../redis/session/config/loglevel.ts';
@@ -60,8 +62,6 @@ export function applySettings(
   };
   limitBulks(redis['proto-max-bulk-len']);
   const shown = redisNames.filter((name) => !secretNames.includes(name));
-  // CONFIG SET does not change `--min-replicas`, whose guard would still hold.
-  const replicasMin = Math.max(0, config.minCopies - 1);
   settings.takeOver({
     facts: [
       ...shown.map((name) => [name, redis[name]] as const),
@@ -73,12 +73,12 @@ export function applySettings(
       // Every write is on disk, also if no line asks for that.
       ['appendonly', redis.appendonly || 'yes'],
       ['protected-mode', config.protectedMode],
-      ['min-replicas-to-write', `${Math.max(replicasMin, Number(redis['min-replicas-to-write']))}`],
+      [REPLICAS_TO_WRITE, replicasToWriteIn(setup)],
     ],
     live: {
       ...live,
       'proto-max-bulk-len': { apply: limitBulks },
-      'min-replicas-to-write': { refusalOf: (wanted) => tooFewReplicas(wanted, replicasMin) },
+      [REPLICAS_TO_WRITE]: {},
       timeout: { apply: (seconds) => server.closeIdleAfter(Number(seconds) * 1_000) },
       maxclients: { apply: (max) => void server.limitClients(Number(max)), refusalOf: tooManyFiles },
     },
@@ -93,6 +93,7 @@ export function applySettings(
   const conf = new RedisConf(file, { setup, home, settings, accounts, coordination, log });
   // A machine that has missed the rewrite may know only the hash of this password.
   if (conf.last.version > 0) settings.notePassword(redis.requirepass);
+  settings.noteRewritten(conf.last.values);
   settings.rewrites.attach(conf);
 }
 
@@ -101,11 +102,6 @@ const loglevelIn = ({ config, redis }: Setup): readonly [string, string] =>
   levelOf(redis.loglevel) === config.logLevel ? [LOGLEVEL, redis.loglevel] : loglevelFor(config.logLevel);
 
 const isIdle = (name: string): boolean => idle.some(([one]) => one === name);
-
-const tooFewReplicas = (wanted: string, atStart: number): string | undefined =>
-  Number(wanted) < atStart
-    ? `the server was started with --min-replicas ${atStart + 1}, and only a restart lowers that`
-    : undefined;
 
 /** In the words of Redis. */
 function tooManyFiles(wanted: string): string | undefined {

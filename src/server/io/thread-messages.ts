@@ -19,7 +19,7 @@ export interface ThreadData {
 /** The settings that CONFIG SET changes at the slave, and by which the coordination server goes, too. */
 export interface SharedTuning {
   readonly logLevel: LogLevel;
-  readonly replicasToWrite: number;
+  readonly replicasToWrite: number | undefined;
 }
 
 /** Bytes travel as latin1. */

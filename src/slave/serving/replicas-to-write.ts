@@ -1,11 +1,13 @@
 /**
- * Redis' `min-replicas-to-write`, from the file or `CONFIG SET`. Operators raise it to keep writers away, so the error is the
- * answer at once, and scripts and transactions that only read go on. `--min-replicas` makes writes wait instead (`isShort`).
+ * Redis' `min-replicas-to-write`, as `CONFIG SET` has given it. Operators raise it to keep writers away, so the error is the
+ * answer at once, and scripts and transactions that only read go on. A file's value and `--min-replicas` make writes wait instead
+ * (`isShort`).
  */
 import { fault, noGoodReplicas } from '../../common/fault.ts';
 import { supports } from '../../common/feature-version.ts';
 import { Failure } from '../../common/reply.ts';
 import { EMPTY } from '../../common/util/empty.ts';
+import { replicasMinOf } from '../../common/view.ts';
 import { isWord } from '../../redis/commands/parse/word.ts';
 import type { Part } from '../../redis/commands/part.ts';
 import { commandOf, type CommandSpec, specIn } from '../../redis/commands/registry.ts';
@@ -16,6 +18,12 @@ import type { State } from '../state.ts';
 const noGoodReplicasInExec = new Failure(
   `EXECABORT Transaction discarded because of: ${noGoodReplicas.text}`,
 );
+
+/** Writes wait for no more members than `CONFIG SET` asks for. Where it asks for more than the view, they are refused. */
+export function noteMinCopies({ host, view }: State): void {
+  if (view === undefined) return;
+  host.minCopies = Math.min(replicasMinOf(view.settings), replicasMinOf(view.settings, host.replicasToWrite));
+}
 
 /** The owner does not count, as in Redis. */
 export function lacksGoodReplicas({ host, replicas }: State, partition: Partition): boolean {

@@ -88,6 +88,12 @@ describe('an order to drain', () => {
     expect(drain(bench, copy)).to.equal('taken');
   });
 
+  it('is taken once CONFIG SET has lowered what --min-replicas asks for', () => {
+    const { bench, copy } = cast('ab', { ...ONE, minCopies: 2 });
+    bench.feed({ kind: 'replicas-to-write', count: 0 });
+    expect(drain(bench, copy)).to.equal('taken');
+  });
+
   it('is taken where just enough stay for a write', () => {
     const { bench, other } = cast('abc', { ...ONE, minCopies: 2 });
     expect(drain(bench, other)).to.equal('taken');

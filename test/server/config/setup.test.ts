@@ -74,14 +74,16 @@ describe('the setup of piazza-server', () => {
 
     it('warns of too few machines for min-replicas-to-write, which a lag of 0 turns off', () => {
       expect(setup('min-replicas-to-write 1').warnings.join()).to.include('NOREPLICAS');
+      expect(setup('min-slaves-to-write 1000').config.minCopies).to.equal(16);
+      expect(setup('min-replicas-max-lag 0\nmin-replicas-to-write 1').config.minCopies).to.equal(0);
       expect(setup('min-slaves-to-write 1000').warnings.join()).to.include('names 16 machines');
       expect(setup('min-replicas-max-lag 0\nmin-replicas-to-write 1').warnings).to.deep.equal([]);
     });
 
-    it('has as many replicas as min-replicas-to-write needs, but does not make it a setting of the view', () => {
+    it('has as many replicas as min-replicas-to-write needs, and makes it a setting of the view', () => {
       const machine = { id: 'a', home: '/d', entry: undefined, secretFile: undefined };
       const { config } = setup('servers a b c d e\nmin-replicas-to-write 3');
-      expect(partsOf(config, machine).coordination).to.include({ replicas: 4, minCopies: 1 });
+      expect(partsOf(config, machine).coordination).to.include({ replicas: 4, minCopies: 4 });
       const few = { ...config, replicas: 3 };
       expect(findingsOf(few, partsOf(few, machine)).complaints.join()).to.include('more than --replicas 3');
     });
@@ -112,7 +114,7 @@ describe('the setup of piazza-server', () => {
         'servers a b:7\nservers c\nsecret-file /s\nmin-replicas-to-write 1\nloglevel warning',
       );
       expect(config.servers.map(({ host }) => host)).to.deep.equal(['a', 'b', 'c']);
-      expect(config).to.include({ secretFile: '/s', replicasToWrite: 1, logLevel: 'warn' });
+      expect(config).to.include({ secretFile: '/s', minCopies: 2, logLevel: 'warn' });
     });
 
     it('has paths that begin in dir, wherever that line stands', () => {

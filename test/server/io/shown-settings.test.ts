@@ -1,7 +1,7 @@
 /** What CONFIG makes of the settings with which `piazza-server` has started. */
 import { expect } from 'chai';
 
-import { Failure, OK, type Reply } from '../../../src/common/reply.ts';
+import { OK } from '../../../src/common/reply.ts';
 import { Settings } from '../../../src/redis/session/config/settings.ts';
 import { directivesIn } from '../../../src/server/config/directives.ts';
 import { setupOf } from '../../../src/server/config/setup.ts';
@@ -20,35 +20,43 @@ function startedWith(...lines: readonly string[]): Settings {
   return settings;
 }
 
-describe('min-replicas-to-write of a server that was started with it', () => {
-  for (const name of ['min-replicas-to-write', 'min-slaves-to-write'])
-    it(`is in force as ${name}, and can be lowered`, () => {
-      const settings = startedWith(`${name} 2`);
-      expect(settings.tuning.replicasToWrite).to.equal(2);
-      const reply = settings.set([Buffer.from(name), Buffer.from('0')]);
-      expect([reply, settings.tuning.replicasToWrite]).to.deep.equal([OK, 0]);
-    });
+/** What takes the place of the cluster's `minCopies` afterwards. */
+function afterSet(settings: Settings, name: string, value: number): number | undefined {
+  expect(settings.set([Buffer.from(name), Buffer.from(`${value}`)])).to.equal(OK);
+  return settings.tuning.replicasToWrite;
+}
 
-  it('is shown, but not in force, with a lag of 0', () => {
+describe('min-replicas-to-write of a server', () => {
+  for (const line of ['min-replicas-to-write 1', 'min-slaves-to-write 1', 'min-replicas 2'])
+    for (const name of ['min-replicas-to-write', 'min-slaves-to-write'])
+      it(`is the cluster's with ${line}, until ${name} is raised or lowered`, () => {
+        const settings = startedWith(line);
+        expect(settings.shownOf('min-replicas-to-write')).to.equal('1');
+        expect(settings.tuning.replicasToWrite).to.equal(undefined);
+        expect([2, 0, 1].map((value) => afterSet(settings, name, value))).to.deep.equal([2, 0, 1]);
+      });
+
+  it('is shown with a lag of 0, and in force once another lag is set', () => {
     const settings = startedWith('min-replicas-to-write 2', 'min-slaves-max-lag 0');
-    expect([settings.shownOf('min-replicas-to-write'), settings.tuning.replicasToWrite]).to.deep.equal([
-      '2',
-      0,
-    ]);
+    expect(settings.shownOf('min-replicas-to-write')).to.equal('2');
+    expect(settings.tuning.replicasToWrite).to.equal(undefined);
+    expect(afterSet(settings, 'min-replicas-max-lag', 10)).to.equal(2);
   });
-});
 
-describe('min-replicas-to-write of a server that was started with --min-replicas', () => {
-  for (const name of ['min-replicas-to-write', 'min-slaves-to-write'])
-    it(`can be raised and put back as ${name}, but not lowered further`, () => {
-      const settings = startedWith('min-replicas 2');
-      const set = (value: string): Reply => settings.set([Buffer.from(name), Buffer.from(value)]);
-      expect([set('2'), settings.tuning.replicasToWrite]).to.deep.equal([OK, 2]);
-      expect(set('0'))
-        .to.be.instanceOf(Failure)
-        .with.property('text')
-        .that.includes('the server was started with --min-replicas 2, and only a restart lowers that');
-      expect(settings.tuning.replicasToWrite).to.equal(2);
-      expect([set('1'), settings.tuning.replicasToWrite]).to.deep.equal([OK, 1]);
-    });
+  it('is turned off when a lag of 0 is set', () => {
+    expect(afterSet(startedWith('min-replicas-to-write 2'), 'min-replicas-max-lag', 0)).to.equal(0);
+  });
+
+  it("stays a client's after CONFIG REWRITE and a restart", () => {
+    const settings = startedWith('min-replicas-to-write 2');
+    settings.noteRewritten([['min-replicas-to-write', '2']]);
+    expect(settings.tuning.replicasToWrite).to.equal(2);
+  });
+
+  it('is the last one that it has heard while it started', () => {
+    const settings = new Settings();
+    for (const value of ['2', '0']) settings.learn('min-replicas-to-write', value);
+    settings.takeOver({ facts: [], live: { 'min-replicas-to-write': {} } });
+    expect(settings.tuning.replicasToWrite).to.equal(0);
+  });
 });

@@ -7,9 +7,11 @@ import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
 
 const REFUSED = '-NOREPLICAS Not enough good replicas to write.';
 
+const LIVE = { facts: [], live: { 'min-replicas-to-write': {} } };
+
 function fenced(level?: number): SlaveDispatcher {
   const dispatcher = new SlaveDispatcher(level === undefined ? {} : { level });
-  dispatcher.commands.dispatcher.settings.takeOver({ facts: [], live: { 'min-replicas-to-write': {} } });
+  dispatcher.commands.dispatcher.settings.takeOver(LIVE);
   expect(dispatcher.say('SET a 1')).to.deep.equal(['+OK']);
   expect(dispatcher.say('CONFIG SET min-replicas-to-write 1')).to.deep.equal(['+OK']);
   return dispatcher;
@@ -62,4 +64,41 @@ describe('min-replicas-to-write', () => {
     const [reply = ''] = fenced(8).say('SET a 2');
     expect(refusalIn(reply.slice(1))).to.equal('NOREPLICAS');
   });
+});
+
+describe("the cluster's --min-replicas 2 at an owner whose own file says nothing", () => {
+  const SHORT = /^-NOREPLICAS/;
+
+  function owner(settings: { readonly membersMin?: number } = {}): SlaveDispatcher {
+    const dispatcher = new SlaveDispatcher({ minCopies: 2, ...settings });
+    dispatcher.commands.dispatcher.settings.takeOver(LIVE);
+    return dispatcher;
+  }
+
+  const writeAfter = (dispatcher: SlaveDispatcher, setting: string): string | undefined => {
+    expect(dispatcher.say(`CONFIG SET ${setting}`)).to.deep.equal(['+OK']);
+    return dispatcher.say('SET a 1')[0];
+  };
+
+  it('holds, also with another lag', () => {
+    expect(owner().say('SET a 1')[0]).to.match(SHORT);
+    expect(writeAfter(owner(), 'min-replicas-max-lag 5')).to.match(SHORT);
+  });
+
+  it('holds again when a lag of 0 is taken back', () => {
+    const dispatcher = owner();
+    expect(writeAfter(dispatcher, 'min-replicas-max-lag 0')).to.equal('+OK');
+    expect(writeAfter(dispatcher, 'min-replicas-max-lag 10')).to.match(SHORT);
+  });
+
+  for (const setting of ['min-replicas-to-write 0', 'min-replicas-max-lag 0']) {
+    it(`yields to ${setting}, but the two replicas of three machines do not`, () => {
+      expect(writeAfter(owner(), setting)).to.equal('+OK');
+      expect(writeAfter(owner({ membersMin: 2 }), setting)).to.match(SHORT);
+    });
+
+    it(`does not yield to ${setting} at the separate programs`, () => {
+      expect(writeAfter(new SlaveDispatcher({ minCopies: 2 }), setting)).to.match(SHORT);
+    });
+  }
 });

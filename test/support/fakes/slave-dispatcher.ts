@@ -11,6 +11,8 @@ interface Options {
   readonly partitions?: number;
   readonly allowFlush?: boolean;
   readonly level?: number;
+  readonly minCopies?: number;
+  readonly membersMin?: number;
   readonly manyDatabases?: number;
   readonly scriptTimeLimitMs?: number;
 }

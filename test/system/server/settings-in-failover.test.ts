@@ -63,6 +63,18 @@ describe('settings when the leader of three machines dies', function () {
     for (const server of [a, b]) expect(await ask(server, 'SET n 1')).to.match(/^\+OK/);
   });
 
+  it('keep a rewritten min-replicas-to-write when all have stopped, until a lag of 0 is set', async () => {
+    expect(await ask(a, 'CONFIG SET min-replicas-to-write 2')).to.match(/^\+OK/);
+    expect(await ask(a, 'CONFIG REWRITE')).to.match(/^\+OK/);
+    await Promise.all(servers.map((server) => server.kill()));
+    await Promise.all([a, b].map((server) => server.start()));
+    await until('the guard refuses writes', async () =>
+      (await ask(a, 'SET n 1')).startsWith('-NOREPLICAS Not enough good replicas'),
+    );
+    expect(await ask(b, 'CONFIG SET min-replicas-max-lag 0')).to.match(/^\+OK/);
+    for (const server of [a, b]) expect(await ask(server, 'SET n 1')).to.match(/^\+OK/);
+  });
+
   it('keep a maxmemory that was set after the standbys had started with an edited one', async () => {
     for (const server of servers) writeFileSync(fileOf(server), 'maxmemory 500000000\n');
     await restartStandbys();

@@ -83,7 +83,10 @@ export class Settings {
   /** What the cluster has said last. */
   maxmemory = NO_MAXMEMORY;
   readonly passwords = new KnownPasswords();
-  readonly rewrites = new Rewrites((values) => this.startWith(values));
+  readonly rewrites = new Rewrites((values) => {
+    this.startWith(values);
+    this.noteRewritten(values);
+  });
   /** Asks the leader. `then` hears why it is refused. Undefined where nobody can be asked. */
   changeMaxmemory:
     ((change: MaxmemoryChange, by: string, then: (refusal: string | undefined) => void) => void) | undefined;
@@ -94,6 +97,8 @@ export class Settings {
   readonly #given = new Map<string, string>();
   /** By clients. */
   readonly #kept = new Map<string, string>();
+  /** The names of those that clients have set before a CONFIG REWRITE, perhaps before all servers have stopped. */
+  readonly #rewritten = new Set<string>();
   /** What other servers have taken, and this one can take only after `takeOver`. */
   readonly #postponed = new Map<string, string>();
   readonly #followers: ((tuning: Tuning) => void)[] = [];
@@ -101,7 +106,7 @@ export class Settings {
   /** `own`: what this server knows better than the table, and its own settings. Names are in lower case. */
   constructor(own: readonly Named[] = []) {
     this.#facts = new Map([...presets, ...own]);
-    this.tuning = tuningOf((name) => this.shownOf(name));
+    this.tuning = this.#tuningNow();
   }
 
   /** `follower` hears the tuning now, and whenever any setting may have changed. */
@@ -221,11 +226,18 @@ export class Settings {
       if (this.#takes(name, value)) this.#put(this.#given, name, value);
   }
 
+  /** CONFIG REWRITE has written these settings, so their values count as a client's (M8). */
+  noteRewritten(values: readonly Named[]): void {
+    for (const [name] of normalFormsOf(values)) this.#rewritten.add(name);
+    this.#retune();
+  }
+
   /** Takes what a client has set at another server. Returns false for a name or a value that is not known here. */
   learn(typed: string, text: string): boolean {
     if (typed === REQUIREPASS) return this.passwords.note(text);
     const [found] = normalFormsOf([[typed, text]]);
     if (found === undefined) return false;
+    this.#postponed.delete(found[0]);
     if (this.#takes(...found)) this.#put(this.#kept, ...found);
     else this.#postponed.set(...found);
     return true;
@@ -242,8 +254,15 @@ export class Settings {
     this.#retune();
   }
 
+  #tuningNow(): Tuning {
+    // The separate programs take only values that are meant to change nothing.
+    const isSet = (name: string): boolean =>
+      this.#live !== undefined && (this.#kept.has(name) || this.#rewritten.has(name));
+    return tuningOf((name) => this.shownOf(name), isSet);
+  }
+
   #retune(): void {
-    this.tuning = tuningOf((name) => this.shownOf(name));
+    this.tuning = this.#tuningNow();
     for (const follower of this.#followers) follower(this.tuning);
   }
 

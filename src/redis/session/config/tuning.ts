@@ -18,6 +18,10 @@ export const EVENTS = 'notify-keyspace-events';
 
 export const OUTPUT_LIMITS = 'client-output-buffer-limit';
 
+export const REPLICAS_TO_WRITE = 'min-replicas-to-write';
+
+export const MAX_LAG = 'min-replicas-max-lag';
+
 const int = integer(0, INT_MAX);
 
 const bytesOrOff: Reader = (bytes) => (isWord(bytes, '-1') ? { value: '-1' } : size()(bytes));
@@ -69,16 +73,26 @@ export interface Tuning {
   readonly encodingLimits: EncodingLimits;
   /** How many keys are tracked for client-side caches. */
   readonly trackedMax: number;
-  /** How many replicas a write needs besides the owner. */
-  readonly replicasToWrite: number;
+  /** How many replicas a write needs besides the owner. Undefined: no client has said so, and the cluster's `minCopies` holds. */
+  readonly replicasToWrite: number | undefined;
   readonly isRdbVersionStrict: boolean;
 }
 
 /** As in Redis, clients may always have so much. */
 const CLIENTS_BYTES_MIN = 128 * 1_024;
 
-/** `valueOf` gives any setting in its normal form. */
-export function tuningOf(valueOf: (name: string) => string): Tuning {
+type IsSet = (name: string) => boolean;
+
+/** A lag of 0 turns the guard off. Another lag does not, even at a machine whose own file asks for no replicas. */
+function replicasToWriteOf(numberOf: (name: string) => number, isSet: IsSet): number | undefined {
+  if (!isSet(REPLICAS_TO_WRITE) && !isSet(MAX_LAG)) return undefined;
+  if (numberOf(MAX_LAG) === 0) return 0;
+  const count = numberOf(REPLICAS_TO_WRITE);
+  return isSet(REPLICAS_TO_WRITE) || count > 0 ? count : undefined;
+}
+
+/** `valueOf` gives any setting in its normal form, and `isSet` says whether that value is a client's. */
+export function tuningOf(valueOf: (name: string) => string, isSet: IsSet): Tuning {
   const numberOf = (name: string): number => parseFloat(valueOf(name));
   const slowMicros = numberOf('slowlog-log-slower-than');
   const slowMs = slowMicros < 0 ? Infinity : slowMicros / 1_000;
@@ -100,7 +114,7 @@ export function tuningOf(valueOf: (name: string) => string): Tuning {
     spikeMs,
     busyThresholdMs: numberOf('busy-reply-threshold'),
     trackedMax: numberOf('tracking-table-max-keys') || Infinity,
-    replicasToWrite: numberOf('min-replicas-max-lag') === 0 ? 0 : numberOf('min-replicas-to-write'),
+    replicasToWrite: replicasToWriteOf(numberOf, isSet),
     isRdbVersionStrict: valueOf('rdb-version-check') === 'strict',
     percentiles: valueOf('latency-tracking') === 'yes' ? shown : undefined,
     clients: {

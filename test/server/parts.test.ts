@@ -1,0 +1,101 @@
+/** The line `min-replicas-to-write` of a `redis.conf` is the journal's `minCopies`, as in earlier versions. */
+import { expect } from 'chai';
+
+import { createLog } from '../../src/common/io/log.ts';
+import { keepOptions, takeDirectory } from '../../src/common/journal/io/own-directory.ts';
+import { NO_MAXMEMORY } from '../../src/common/maxmemory.ts';
+import { changesOfStart, journalOfStart, markOfOptions } from '../../src/coordination/io/journal-store.ts';
+import { StartJournals } from '../../src/coordination/io/start-journals.ts';
+import type { Journal } from '../../src/coordination/journal.ts';
+import { directivesIn } from '../../src/server/config/directives.ts';
+import { type Setup, setupOf } from '../../src/server/config/setup.ts';
+import { copiesOf, type Parts, partsOf } from '../../src/server/parts.ts';
+import { createMemoryStore, type MemoryStore } from '../../src/storage/memory/memory-store.ts';
+
+const log = createLog({ format: 'text', level: 'error' });
+
+const GUARD = 'min-replicas-to-write 2';
+
+/** What the last release has stored for three machines with `GUARD`, without and with `maxmemory 100`. */
+const RELEASED_MARK = 'b4217ca95ac0481a134f4e6f677ae96100216829f0c8e86bd6e66d7dad421115';
+const RELEASED_MARK_WITH_BOUND = 'db2cb46ddf0a09b2ec8f0ed6e34181248722f50d4f94bb35ee3c8fed75113509';
+
+function configOf(...lines: readonly string[]): Setup['config'] {
+  const directives = directivesIn('redis.conf', ['servers a b c', ...lines]);
+  const setup = setupOf(directives, { env: {}, hash: String, pathOf: () => '/data' });
+  return 'complaints' in setup ? expect.fail(setup.complaints.join('\n')) : setup.config;
+}
+
+const optionsOf = (...lines: readonly string[]): Parts['coordination'] =>
+  partsOf(configOf(...lines), { id: 'a', home: '/d', entry: undefined, secretFile: undefined }).coordination;
+
+function newStore(): MemoryStore {
+  const store: MemoryStore = createMemoryStore(() => store.completeNext());
+  return store;
+}
+
+async function start(store: MemoryStore, ...lines: readonly string[]): Promise<StartJournals> {
+  const directory = { store, own: await takeDirectory(store) };
+  return new StartJournals({ config: optionsOf(...lines), directory, log }, 'server');
+}
+
+describe('min-replicas-to-write in a file', () => {
+  let a: MemoryStore, b: MemoryStore;
+
+  beforeEach(() => ([a, b] = [newStore(), newStore()]));
+
+  function lead(journals: StartJournals): Journal {
+    const journal = journals.next();
+    for (const store of [a, b]) store.commit(changesOfStart(journal), () => undefined);
+    journals.begun();
+    return journal;
+  }
+
+  it('has the mark of the last release, so an upgrade changes nothing', () => {
+    expect(optionsOf(GUARD).minCopies).to.equal(3);
+    expect(markOfOptions(optionsOf(GUARD), undefined)).to.equal(RELEASED_MARK);
+  });
+
+  it("holds for the cluster if only the founder's file has it, whoever leads", async () => {
+    const [founder, other] = [await start(a, GUARD), await start(b)];
+    expect([founder, other].map((one) => lead(one).settings.minCopies)).to.deep.equal([3, 3]);
+  });
+
+  it('does not make the maxmemory of a machine that has joined look edited after an upgrade', async () => {
+    await takeDirectory(b);
+    await keepOptions(b, { options: RELEASED_MARK_WITH_BOUND });
+    lead(await start(a, GUARD, 'maxmemory 5000'));
+    expect(lead(await start(b, GUARD, 'maxmemory 100')).users?.maxmemory?.bytes).to.equal(5_000);
+  });
+
+  it('is no new option if CONFIG REWRITE has written it, unlike a later edit', async () => {
+    const [founder, other] = [await start(a), await start(b)];
+    lead(founder);
+    const step = { kind: 'written', settled: { options: NO_MAXMEMORY } } as const;
+    await other.noteRewrite({ ...step, copies: copiesOf(configOf(GUARD)) });
+    await other.noteRewrite(step);
+    expect(lead(await start(b, GUARD)).settings.minCopies).to.equal(1);
+    expect(lead(await start(b, 'min-replicas-to-write 1')).settings.minCopies).to.equal(2);
+  });
+
+  it('overrules an earlier line for --min-replicas, as after CONFIG REWRITE', () => {
+    for (const name of ['min-replicas', 'min-copies'])
+      expect(optionsOf(`${name} 3`, 'min-replicas-to-write 1').minCopies).to.equal(2);
+  });
+});
+
+describe('the earlier default of script-time-limit', () => {
+  const LIMIT = 'script-time-limit 5000';
+
+  it('is a new option if a line asks for it', () => {
+    expect(markOfOptions(optionsOf(GUARD, LIMIT), undefined)).to.not.equal(RELEASED_MARK);
+  });
+
+  it('goes with an upgrade, but not with a later failover', () => {
+    const deps = { areOptionsNew: false, isForced: false, warn: expect.fail };
+    const founded = journalOfStart(undefined, optionsOf(LIMIT), deps);
+    const limitAt = (level: number): number | undefined =>
+      journalOfStart({ ...founded, level }, optionsOf(), deps).settings.scriptTimeLimitMs;
+    expect([7, 9].map(limitAt)).to.deep.equal([undefined, 5_000]);
+  });
+});
