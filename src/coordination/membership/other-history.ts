@@ -3,7 +3,7 @@ import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
 import type { HeldPartition, Registration } from '../../common/message/control.ts';
 import { OTHER_HISTORY } from '../../common/text/other-history.ts';
 import { named, phrase } from '../../common/text/phrase.ts';
-import type { Member } from '../../common/view.ts';
+import { forcedAtOf, type Member } from '../../common/view.ts';
 import { declareDead } from '../health/failure-detection.ts';
 import { namedIn } from '../reconfiguration/holders.ts';
 import { contradictsOpenings } from '../reconfiguration/past-openings.ts';
@@ -47,7 +47,10 @@ function contradictsFences(state: State, store: StoreId, claim: HeldPartition): 
   if (!isNamed(state, partition, store)) return isUnknown || isOfOtherHistory(claim, store, past);
   // A member may know what came after this journal's last configuration: then it is the journal that is old (N4).
   const { epoch: newest } = state.concluding.get(partition) ?? configurationAt(state, partition);
-  return isUnknown && (configuration.epoch <= newest || predatesOwner(claim, past?.owners));
+  if (configuration.epoch <= newest) return isUnknown;
+  // A forced quorum may have lost the result of a fence. No wall clock must decide about that.
+  const isAcrossForce = forcedAtOf(configuration.epoch) !== forcedAtOf(state.lastNumber);
+  return isUnknown && !isAcrossForce && predatesOwner(claim, past?.owners);
 }
 
 /** Where fences remove members, a slave leaves a configuration only for a later one that is in the journal. */

@@ -10,7 +10,7 @@
  */
 import { addTo } from '../../common/util/add-to.ts';
 import type { Epoch, Partition, SlaveId } from '../../common/ids.ts';
-import type { FenceAnswer } from '../../common/message/control.ts';
+import type { FenceAnswer, LogEnd } from '../../common/message/control.ts';
 import { after, DRIFT, type Instant } from '../../common/time.ts';
 import { type Configuration, historyOf, type Member } from '../../common/view.ts';
 import { close } from '../reporting/outages.ts';
@@ -147,10 +147,11 @@ export function concludeFences(state: State): void {
 function concludeWithPasts(state: State, results: ReadonlyMap<Partition, Configuration>): void {
   if (results.size === 0) return;
   const starts = startsOf(state);
+  const { partitions } = state.view.settings;
   const pasts = new Map<Partition, Removals>();
   for (const [partition, result] of results) {
-    const past = pastAfter(state.removals.get(partition), outcomeOf(state, partition, result), starts);
-    pasts.set(partition, past);
+    const outcome = outcomeOf(state, partition, result);
+    pasts.set(partition, pastAfter(state.removals.get(partition), outcome, starts, partitions));
   }
   conclude(state, results, pasts);
   expelOtherHistories(state, new Set(results.keys()));
@@ -164,16 +165,20 @@ function outcomeOf(state: State, partition: Partition, result: Configuration): F
     [...round.answers].filter(([slave]) => result.members.some((one) => one.slave === slave)),
   );
   const isWhole = result.members.some(({ slave }) => state.sessions.get(slave)?.keepsAll === true);
-  const ends = Array.from(staying.values(), ({ answer }) => answer.end.seq);
+  const ends = Array.from(staying.values(), ({ answer }) => answer.end);
   return {
     partition,
     asked: round.intention.ask,
     before: effectiveOf(configurationAt(state, partition), staying),
     result,
-    endSeq: isWhole ? Math.max(...ends) : undefined,
+    endSeq: isWhole ? Math.max(...ends.map(({ seq }) => seq)) : undefined,
+    best: ends.reduce(betterOf),
     at: state.wall,
   };
 }
+
+const betterOf = (one: LogEnd, other: LogEnd): LogEnd =>
+  one.epoch > other.epoch || (one.epoch === other.epoch && one.seq > other.seq) ? one : other;
 
 function isQuiesceOver({ now, tally }: State, { quiescedUntil, intention }: FenceRound): boolean {
   if (now < quiescedUntil) return false;

@@ -13,7 +13,7 @@
  * opening convicts the first history. That opening follows a start, or the member with the first history is away at it.
  */
 import type { Epoch, StoreId } from '../../common/ids.ts';
-import type { HeldPartition, Opening, StampedEntry } from '../../common/message/control.ts';
+import type { HeldPartition, LogEnd, Opening, StampedEntry } from '../../common/message/control.ts';
 import { type Configuration, ELECTIONS_MAX } from '../../common/view.ts';
 
 export interface PastOpenings {
@@ -37,13 +37,14 @@ interface PastOpening extends Pick<Configuration, 'epoch' | 'ownerNonce'> {
 }
 
 /** So many openings are kept of each kind: the latest elections, those that follow a start, and the first that somebody has missed. */
-const KEPT_MAX = 16;
+export const KEPT_MAX = 16;
 
-/** `startOf`: the nonce with which that store is registered; undefined if it is away. */
+/** `startOf`: the nonce with which that store is registered; undefined if it is away. `startsMax`: so many that follow a start are kept. */
 export function withOpening(
   { elections: earlier = [], starts: known = {} }: PastOpenings,
   { configuration, committed: endSeq, opening, wholeSince }: HeldPartition & Pick<PastOpening, 'wholeSince'>,
   startOf: (store: StoreId) => string | undefined,
+  startsMax = KEPT_MAX,
 ): PastOpenings {
   if (endSeq === undefined) return { elections: earlier, starts: known };
   const { epoch, ownerNonce, members } = configuration;
@@ -53,20 +54,45 @@ export function withOpening(
     if (start !== undefined) starts[store] = start;
   }
   const followsStart = members.some(({ store }) => starts[store] !== known[store]);
-  const missing = new Set(earlier.flatMap(({ missedBy = [] }) => missedBy));
-  const missedBy = members.map(({ store }) => store).filter((store) => !missing.has(store));
+  // A shorter log convicts more, so those who are away are named again if the members were put back.
+  const missing = new Set(missedIn(earlier.filter((one) => one.endSeq <= endSeq)));
+  const stores = new Set([...members.map(({ store }) => store), ...missedIn(earlier)]);
+  const missedBy = [...stores].filter((store) => !missing.has(store));
   const begun = wholeSince === undefined ? { opening } : { wholeSince };
   const elections = [...earlier, { epoch, ownerNonce, endSeq, ...begun, followsStart, missedBy }].map(
     (one) => ({ ...one, missedBy: (one.missedBy ?? []).filter((store) => startOf(store) === undefined) }),
   );
-  return { elections: worthKeeping(elections), starts };
+  return { elections: worthKeeping(elections, startsMax), starts };
 }
 
-function worthKeeping(openings: readonly PastOpening[]): readonly PastOpening[] {
+const missedIn = (openings: readonly PastOpening[]): readonly StoreId[] =>
+  openings.flatMap(({ missedBy = [] }) => missedBy);
+
+/**
+ * What still holds of the openings when a fence begins with the configuration `before`, and with a log that ends at `best`.
+ *
+ * The members of `before` have returned since they were missed, perhaps by a grow, which is no opening. And all of that log is now
+ * committed (F4), also a tail that an earlier fence had left out, and that has come back with a snapshot.
+ */
+export function openingsInForce(
+  { elections = [], starts }: PastOpenings,
+  before: Configuration,
+  best: LogEnd,
+): PastOpenings {
+  const isAway = (store: StoreId): boolean => !before.members.some((member) => member.store === store);
+  return {
+    elections: elections
+      .filter((one) => hasPlaceInLog(best, one))
+      .map((one) => ({ ...one, missedBy: one.missedBy?.filter(isAway) })),
+    starts,
+  };
+}
+
+function worthKeeping(openings: readonly PastOpening[], startsMax: number): readonly PastOpening[] {
   const kinds = [
     openings.slice(-1),
     openings.filter(({ wholeSince }) => wholeSince === undefined),
-    openings.filter(({ followsStart }) => followsStart === true),
+    openings.filter(({ followsStart }) => followsStart === true).slice(-startsMax),
     openings.filter(({ missedBy = [] }) => missedBy.length > 0),
   ];
   const kept = new Set(kinds.flatMap((kind) => kind.slice(-KEPT_MAX)));
@@ -90,8 +116,12 @@ export function contradictsOpenings(claim: HeldPartition, past: PastOpenings | u
   });
 }
 
-function hasPlaceFor(entry: StampedEntry, { epoch, endSeq, opening }: PastOpening): boolean {
-  if (opening === undefined) return entry.epoch >= epoch || entry.seq <= endSeq;
+const hasPlaceInLog = (entry: LogEnd, { epoch, endSeq }: PastOpening): boolean =>
+  entry.epoch >= epoch || entry.seq <= endSeq;
+
+function hasPlaceFor(entry: StampedEntry, ours: PastOpening): boolean {
+  const { epoch, opening } = ours;
+  if (opening === undefined) return hasPlaceInLog(entry, ours);
   const { before, stamp } = opening;
   return entry.epoch < epoch ? entry.epoch <= before.epoch && entry.seq <= before.seq : entry.stamp >= stamp;
 }

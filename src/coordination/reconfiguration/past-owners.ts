@@ -29,14 +29,15 @@ interface Tenure {
   readonly until?: Epoch | undefined;
 }
 
-/** So many starts are kept. Transfers back and forth between running slaves add none. */
-const TENURES_MAX = 32;
-
-/** A fence has turned the configuration `before` into `result`, at this time of the wall clock. */
+/**
+ * A fence has turned the configuration `before` into `result`, at this time of the wall clock. `keptMax`: so many starts are kept.
+ * Transfers back and forth between running slaves add none.
+ */
 export function withOwner(
   past: PastOwners | undefined,
   { before, result }: { readonly before: Configuration; readonly result: Configuration },
   at: number,
+  keptMax: number,
 ): PastOwners {
   // A member that has returned in time brings in a past that the journal does not know.
   const { since, list: known } =
@@ -45,7 +46,7 @@ export function withOwner(
   const own = known.find((one) => one.nonce === nonce);
   const others = known.filter((one) => one !== own).map((one) => ({ ...one, until: one.until ?? epoch }));
   const list: readonly Tenure[] = [...others, { nonce, from: own?.from ?? epoch, at: own?.at ?? at }];
-  return { since: list.at(-TENURES_MAX - 1)?.until ?? since, list: list.slice(-TENURES_MAX) };
+  return { since: list.at(-keptMax - 1)?.until ?? since, list: list.slice(-keptMax) };
 }
 
 const beginningWith = ({ epoch, ownerNonce }: Configuration): PastOwners => ({

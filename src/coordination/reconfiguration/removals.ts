@@ -6,9 +6,9 @@
  * second history even if its owner has not started anew, as when a virtual machine is resumed with its memory.
  */
 import type { Epoch, Partition, StoreId } from '../../common/ids.ts';
-import type { HeldPartition } from '../../common/message/control.ts';
+import type { HeldPartition, LogEnd } from '../../common/message/control.ts';
 import type { Configuration, Member } from '../../common/view.ts';
-import { type PastOpenings, withOpening } from './past-openings.ts';
+import { KEPT_MAX, openingsInForce, type PastOpenings, withOpening } from './past-openings.ts';
 import { type PastOwners, withOwner } from './past-owners.ts';
 
 export interface Removal {
@@ -40,19 +40,26 @@ export interface FenceOutcome {
   readonly result: Configuration;
   /** Where the longest of their logs ends. Undefined if each of them may have lost entries. */
   readonly endSeq: number | undefined;
+  /** Where the best of their logs ends, which all of them take over (F4). */
+  readonly best: LogEnd;
   /** The leader's wall clock. */
   readonly at: number;
 }
 
 const REMOVALS_MAX = 16;
 
-/** `starts`: the nonces with which the stores are registered. */
+/** A failover writes the past of each partition that it touches, so all partitions share this many openings that follow a start. */
+const STARTS_IN_ALL = 512;
+
+/** `starts`: the nonces with which the stores are registered. `partitions`: how many the cluster has. */
 export function pastAfter(
   past: Removals | undefined,
   outcome: FenceOutcome,
   starts: ReadonlyMap<StoreId, string>,
+  partitions: number,
 ): Removals {
-  const { partition, asked, before, result, endSeq, at } = outcome;
+  const { partition, asked, before, result, endSeq, best, at } = outcome;
+  const startsMax = Math.min(KEPT_MAX, Math.ceil(STARTS_IN_ALL / partitions));
   const byStore = new Map([...result.members, ...asked, ...before.members].map((one) => [one.store, one]));
   const members = [...byStore.values()];
   const removed = members
@@ -62,8 +69,13 @@ export function pastAfter(
   const opened = { partition, configuration: { ...result, members }, committed: endSeq, wholeSince };
   return {
     ...removalsAfter(past, result, removed),
-    ...withOpening(past ?? {}, opened, (store) => starts.get(store)),
-    owners: withOwner(past?.owners, outcome, at),
+    ...withOpening(
+      openingsInForce(past ?? {}, before, best),
+      opened,
+      (store) => starts.get(store),
+      startsMax,
+    ),
+    owners: withOwner(past?.owners, outcome, at, 2 * startsMax),
     wholeSince,
   };
 }

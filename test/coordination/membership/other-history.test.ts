@@ -3,6 +3,7 @@ import { expect } from 'chai';
 
 import { epoch } from '../../../src/common/ids.ts';
 import { after } from '../../../src/common/time.ts';
+import { forcedEpochAfter } from '../../../src/common/view.ts';
 import { letDepartedGo } from '../../../src/coordination/membership/departed.ts';
 import {
   type CoordinatorBench,
@@ -67,7 +68,7 @@ describe('a cluster whose machines have all started again', () => {
   /** The owner changes, and every member that stays has a log of this length. */
   function fenceAt(bench: CoordinatorBench, names: readonly string[], seq: number): void {
     bench.wait(bench.settings.windowMs);
-    for (const name of names) bench.answers(name, { end: { epoch: epoch(1), seq } });
+    for (const name of names) bench.answers(name, { end: { epoch: bench.configuration.epoch, seq } });
     bench.persist();
   }
 
@@ -129,6 +130,47 @@ describe('a cluster whose machines have all started again', () => {
   it('does not compare lengths if its members may have lost entries', () => {
     const { refusalOf } = restarted({ isForgotten: true, durability: 'os' });
     expect(refusalOf({ committed: 100 })).to.equal(undefined);
+  });
+
+  it('takes members that have committed a tail which an earlier fence had left out', () => {
+    const { bench } = restarted({ isNamed: true });
+    const [owner, follower] = bench.members;
+    start(bench, owner);
+    bench.wait(bench.settings.windowMs);
+    bench.answers(owner, { end: { epoch: epoch(1), seq: 11 } });
+    bench.answers(follower, { end: { epoch: epoch(1), seq: 6 } });
+    bench.persist();
+    const { configuration: now } = bench;
+    const last = { epoch: epoch(1), seq: 11, stamp: WALL_AT_ZERO };
+    start(bench, follower, {
+      epoch: now.epoch,
+      adopted: [{ partition: P, configuration: now, committed: 11, last }],
+    });
+    bench.persist();
+    expect(bench.sent(follower, 'refused')).to.deep.equal([]);
+  });
+
+  it('takes members with the result of a fence that a forced quorum has lost, whatever the clocks say', () => {
+    const { bench } = restarted({ isNamed: true });
+    const [owner, follower] = bench.members;
+    start(bench, owner);
+    bench.wait(bench.settings.windowMs);
+    const lost = { ...bench.configuration, epoch: bench.state.lastNumber, ownerNonce: bench.nonceOf(owner) };
+    expect(lost.epoch).to.be.above(bench.configuration.epoch);
+    const forced = bench.restart();
+    forced.state.lastNumber = epoch(forcedEpochAfter(lost.epoch, WALL_AT_ZERO));
+    const last = { epoch: lost.epoch, seq: 46, stamp: WALL_AT_ZERO - 24 * 3_600_000 };
+    const adopted = [{ partition: P, configuration: lost, committed: 46, last }];
+    for (const name of [owner, follower]) {
+      start(forced, name, { epoch: lost.epoch, adopted });
+      forced.persist();
+      expect(forced.sent(name, 'refused')).to.deep.equal([]);
+    }
+    forced.wait(forced.settings.windowMs);
+    for (const name of [owner, follower]) forced.answers(name, { adopted: lost, end: last });
+    forced.persist();
+    expect(forced.configuration.epoch).to.be.above(lost.epoch);
+    expect([owner, follower].flatMap((name) => forced.sent(name, 'refused'))).to.deep.equal([]);
   });
 
   it('stops if a member has gone on from its metadata log, which is then an old copy', () => {

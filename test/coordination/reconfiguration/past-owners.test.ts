@@ -12,7 +12,7 @@ function pastOf(nonces: readonly string[]): PastOwners {
   const configurations = nonces.map((nonce, at) => configuration(10 * (at + 1), 'abc', nonce));
   let past;
   for (const [at, result] of configurations.slice(1).entries())
-    past = withOwner(past, { before: configurations[at], result }, 0);
+    past = withOwner(past, { before: configurations[at], result }, 0, 32);
   return past;
 }
 
@@ -47,7 +47,7 @@ describe('the past owners of a partition', () => {
 
   it('begin anew with a configuration that a member has brought in', () => {
     const fence = { before: configuration(25, 'abc', 'c.7'), result: configuration(30, 'abc', 'a.3') };
-    const past = withOwner(pastOf(['a.1', 'a.2']), fence, 0);
+    const past = withOwner(pastOf(['a.1', 'a.2']), fence, 0, 32);
     expect([isUnknown(past, 25, 'c.7'), isUnknown(past, 22, 'b.5')]).to.deep.equal([false, false]);
   });
 });

@@ -4,6 +4,7 @@ import { contradictsOpenings } from '../../../src/coordination/reconfiguration/p
 import {
   isOfOtherHistory,
   pastAfter,
+  type Removals,
   removalsAfter,
 } from '../../../src/coordination/reconfiguration/removals.ts';
 import { configuration, P, storeOf } from '../../support/fakes/slave-bench.ts';
@@ -63,7 +64,13 @@ describe('the openings of fences', () => {
     let past = removalsAfter(undefined, configuration(5, 'abc'), []);
     for (const [at, endSeq] of ends.entries()) {
       const [before, result] = [5, 6].map((epoch) => configuration(epoch + at, 'abc'));
-      past = pastAfter(past, { partition: P, asked: before.members, before, result, endSeq, at: 0 }, starts);
+      const best = { epoch: before.epoch, seq: endSeq ?? 0 };
+      past = pastAfter(
+        past,
+        { partition: P, asked: before.members, before, result, endSeq, best, at: 0 },
+        starts,
+        1,
+      );
     }
     return past;
   }
@@ -86,3 +93,46 @@ describe('the openings of fences', () => {
     expect(verdicts).to.deep.equal([false, true]);
   });
 });
+
+for (const partitions of [1, 256, 4_096])
+  describe(`the past of one of ${partitions} partitions`, () => {
+    /** All that stay have started anew before this fence. The others are away. */
+    function fenced(
+      past: Removals | undefined,
+      epoch: number,
+      [were, stay]: readonly string[],
+      seq: number,
+    ): Removals {
+      const before = configuration(epoch - 1, were, `a.${epoch - 1}`);
+      const result = configuration(epoch, stay, `a.${epoch}`);
+      const starts = new Map([...stay].map((name) => [storeOf(name), `${name}.${epoch}`]));
+      const best = { epoch: before.epoch, seq };
+      const outcome = { partition: P, asked: before.members, before, result, endSeq: seq, best, at: 0 };
+      return pastAfter(past, outcome, starts, partitions);
+    }
+
+    function afterRestarts(first: Removals): Removals {
+      let past = first;
+      for (let epoch = 8; epoch < 50; epoch += 1) past = fenced(past, epoch, ['ac', 'ac'], 100 * epoch);
+      return past;
+    }
+
+    it('keeps the opening that a member has missed after it had returned by a grow', () => {
+      const grown = removalsAfter(fenced(undefined, 5, ['abc', 'ac'], 10), configuration(6, 'acb'), []);
+      const past = afterRestarts(fenced(grown, 7, ['acb', 'ac'], 50));
+      const verdicts = [50, 100].map((seq) => contradictsOpenings(held(6, 'acb', seq, 'a.5'), past));
+      expect(verdicts).to.deep.equal([false, true]);
+    });
+
+    it('keeps the opening of members that were put back while another was away', () => {
+      const past = afterRestarts(fenced(fenced(undefined, 6, ['abc', 'ac'], 100), 7, ['ac', 'ac'], 50));
+      const verdicts = [50, 100].map((seq) => contradictsOpenings(held(5, 'abc', seq, 'a.5'), past));
+      expect(verdicts).to.deep.equal([false, true]);
+    });
+
+    it('is the shorter the more partitions a failover has to write', () => {
+      const { elections, owners } = afterRestarts(fenced(undefined, 7, ['ac', 'ac'], 50));
+      const kept = { 1: [16, 32], 256: [2, 4], 4_096: [1, 2] }[partitions];
+      expect([elections.length, owners.list.length]).to.deep.equal(kept);
+    });
+  });
