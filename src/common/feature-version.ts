@@ -10,7 +10,7 @@
 import { isFounded, type View } from './view.ts';
 
 /** What this version can. */
-export const FEATURE_VERSION = 9;
+export const FEATURE_VERSION = 10;
 
 /** The feature version that brings each feature. At feature version 0 one directory keeps the journal. */
 const FEATURE_VERSIONS = {
@@ -100,6 +100,9 @@ const FEATURE_VERSIONS = {
   'replicas-to-write': 9,
   /** Slaves note between two checkpoints how far their logs are committed. */
   'commit-marks': 9,
+
+  /** JSON documents. */
+  json: 10,
 } as const;
 
 export type Feature = keyof typeof FEATURE_VERSIONS;

@@ -131,7 +131,7 @@ export function route(
   const slots =
     spec.splits === undefined
       ? (command.keys ?? keysOf(spec, command.args)).map((name) => slotOf(name))
-      : slotsOfWords(command.args);
+      : slotsOfWords(command.args, spec.keys[0]?.last);
   const slot = partitions === 1 && isSwapdb(spec) ? slotAt(0) : slots[0];
   if (slot === undefined) return refusalWithoutKeys(spec, command.args);
   if (slots.every((other) => other === slot))

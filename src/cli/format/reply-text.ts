@@ -7,7 +7,7 @@
  *        2) (empty array)
  */
 import { quoted } from '../../common/text/quoted.ts';
-import { Double, Encoded, Failure, Pairs, type Reply, Simple } from '../../common/reply.ts';
+import { Double, Encoded, Failure, Pairs, PerProtocol, type Reply, Simple } from '../../common/reply.ts';
 import { elementsOf } from '../../redis/protocol/writer.ts';
 import { isUtf8 } from '../../common/io/plain-text.ts';
 
@@ -19,6 +19,7 @@ export function replyText(reply: Reply): string {
   if (reply instanceof Simple) return reply.text;
   if (reply instanceof Failure) return `(error) ${reply.text}`;
   if (reply instanceof Encoded) return replyText(reply.plain());
+  if (reply instanceof PerProtocol) return replyText(reply.resp3);
   if (reply instanceof Double) return `(double) ${reply.value}`;
   if (reply instanceof Pairs) return pairsText(reply);
   return listText(elementsOf(reply, 3));
@@ -58,6 +59,7 @@ export function jsonReply(reply: Reply): string {
   if (reply instanceof Simple) return JSON.stringify(reply.text);
   if (reply instanceof Failure) return JSON.stringify({ error: reply.text });
   if (reply instanceof Encoded) return jsonReply(reply.plain());
+  if (reply instanceof PerProtocol) return jsonReply(reply.resp2);
   if (reply instanceof Double) return JSON.stringify(`${reply.value}`);
   if (reply instanceof Pairs)
     return `{${reply.entries.map(([name, value]) => `${JSON.stringify(String(name))}:${jsonReply(value)}`).join(',')}}`;

@@ -1,5 +1,5 @@
 /**
- * Splits a command whose arguments are all keys into one for each slot; `merge.ts` combines their answers.
+ * Splits a command with many keys into one for each slot; `merge.ts` combines their answers.
  *
  * There may be millions of keys, and nobody is served meanwhile. So they are gone through in their order, which is that in
  * memory, and no object is kept for any of them.
@@ -25,15 +25,17 @@ interface SlotPart {
   at: number;
 }
 
-/** `args` begin with the command's name. */
-export const slotsOfWords = (args: readonly Buffer[]): readonly Slot[] =>
-  args.slice(1).map((word) => slotOf(key(word)));
+/** `args` begin with the command's name. `last`: the place of the last key, counted from the end. */
+export const slotsOfWords = (args: readonly Buffer[], last = -1): readonly Slot[] =>
+  args.slice(1, args.length + last + 1).map((word) => slotOf(key(word)));
 
+/** What stands behind the keys, such as the path of `JSON.MGET`, goes into each part. */
 export function split(
   args: readonly Buffer[],
   slots: readonly Slot[],
   partitions: number,
 ): readonly RoutedPart[] {
+  const tail = args.slice(1 + slots.length);
   const bySlot = new Map<Slot, SlotPart>();
   const parts = slots.map((slot, place) => {
     let part = bySlot.get(slot);
@@ -42,24 +44,29 @@ export function split(
     part.length += bulkBytes(args[place + 1]?.length ?? 0);
     return part;
   });
-  const bytes = begun(args[0] ?? EMPTY, [...bySlot.values()]);
+  const bytes = begun(args[0] ?? EMPTY, [...bySlot.values()], tail);
   parts.forEach((part, place) => (part.at = putWord(bytes, part.at, args[place + 1] ?? EMPTY)));
   return Array.from(bySlot, ([slot, { places, from, at }]) => ({
     partition: partitionOf(slot, partitions),
-    bytes: bytes.subarray(from, at),
+    bytes: bytes.subarray(
+      from,
+      tail.reduce((end, word) => putWord(bytes, end, word), at),
+    ),
     places,
   }));
 }
 
 /** One buffer for all parts, with what stands before the keys of each. */
-function begun(name: Buffer, parts: readonly SlotPart[]): Buffer {
+function begun(name: Buffer, parts: readonly SlotPart[], tail: readonly Buffer[]): Buffer {
+  const wordsBeside = 1 + tail.length;
+  const bytesBeside = [name, ...tail].reduce((sum, { length }) => sum + bulkBytes(length), 0);
   let end = 0;
   for (const part of parts) {
     part.from = end;
-    end += headerBytes(1 + part.places.length) + bulkBytes(name.length) + part.length;
+    end += headerBytes(wordsBeside + part.places.length) + bytesBeside + part.length;
   }
   const bytes = Buffer.alloc(end);
   for (const part of parts)
-    part.at = putWord(bytes, putCount(bytes, part.from, 1 + part.places.length), name);
+    part.at = putWord(bytes, putCount(bytes, part.from, wordsBeside + part.places.length), name);
   return bytes;
 }

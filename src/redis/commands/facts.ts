@@ -54,6 +54,33 @@ export const isNoKey = ({ flags }: KeySearch): boolean => flags.includes('not_ke
 
 /** Commands that Valkey does not have, or only as a Sentinel. A line about a command of Valkey replaces what Valkey says. */
 const ourFacts = `
+json.arrappend -4 json 1.0.0 write denyoom module @write @json 1=RW,access,update
+json.arrindex -4 json 1.0.0 readonly module @read @json 1=RO,access
+json.arrinsert -5 json 1.0.0 write denyoom module @write @json 1=RW,access,update
+json.arrlen -2 json 1.0.0 readonly module @read @json 1=RO,access
+json.arrpop -2 json 1.0.0 write module @write @json 1=RW,access,delete
+json.arrtrim 5 json 1.0.0 write module @write @json 1=RW,delete
+json.clear -2 json 2.0.0 write module @write @json 1=RW,delete
+json.debug -2 json 1.0.0 module @json
+json.debug|help 2 json 1.0.0 module @json
+json.debug|memory -3 json 1.0.0 readonly module @read @json 2=RO
+json.del -2 json 1.0.0 write module @write @json 1=RW,delete
+json.forget -2 json 1.0.0 write module @write @json 1=RW,delete
+json.get -2 json 1.0.0 readonly module @read @json 1=RO,access
+json.merge -4 json 2.6.0 write denyoom module @write @json 1=RW,update
+json.mget -3 json 1.0.0 readonly module @read @json 1:-2=RO,access
+json.mset -4 json 2.6.0 write denyoom module @write @json 1:-1:3=RW,update
+json.numincrby 4 json 1.0.0 write module @write @json 1=RW,access,update
+json.nummultby 4 json 1.0.0 write module @write @json 1=RW,access,update
+json.numpowby 4 json 1.0.0 write module @write @json 1=RW,access,update
+json.objkeys -2 json 1.0.0 readonly module @read @json 1=RO,access
+json.objlen -2 json 1.0.0 readonly module @read @json 1=RO,access
+json.resp -2 json 1.0.0 readonly module @read @json 1=RO,access
+json.set -4 json 1.0.0 write denyoom module @write @json 1=RW,update
+json.strappend -3 json 1.0.0 write denyoom module @write @json 1=RW,access,update
+json.strlen -2 json 1.0.0 readonly module @read @json 1=RO,access
+json.toggle 3 json 2.0.0 write module @write @json 1=RW,access,update
+json.type -2 json 1.0.0 readonly module @read @json 1=RO,access
 keyrange 1 cluster 0.1.0 stale @slow ~nondeterministic_output
 keyrange_read 1 cluster 0.1.0 stale @slow ~nondeterministic_output
 sentinel -2 server 2.8.4 loading stale no_auth @slow

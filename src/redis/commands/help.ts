@@ -46,6 +46,7 @@ const helps: ReadonlyMap<string, Reply> = new Map(
       'HELP',
       '    Prints this help.',
     ],
+    'json.debug': ['MEMORY <key> [path] - reports memory usage', 'HELP                - this message'],
     memory: [
       'MEMORY <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',
       'DOCTOR',

@@ -42,11 +42,10 @@ const advices: ReadonlyMap<string, string> = new Map(
 );
 
 /** The modules that come with Redis 8. */
-const OF_MODULE = /^(?:json|bf|cf|cms|topk|tdigest|ts|ft)\./;
+const OF_MODULE = /^(?:bf|cf|cms|topk|tdigest|ts|ft)\./;
 export const isOfModule = (name: string): boolean => OF_MODULE.test(name);
 
-const NO_MODULE =
-  'JSON, search, time series and probabilistic types other than HyperLogLog are not supported';
+const NO_MODULE = 'search, time series and probabilistic types other than HyperLogLog are not supported';
 
 /** `name`: as `psync` or `cluster|meet`, in any case. Undefined if Redis has no such command either. */
 export function adviceFor(name: string): string | undefined {

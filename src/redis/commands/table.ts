@@ -13,6 +13,7 @@ import { genericCommands } from '../types/generic/commands.ts';
 import { geoCommands } from '../types/geo/commands.ts';
 import { hashCommands } from '../types/hash/commands.ts';
 import { hyperLogLogCommands } from '../types/hyperloglog/commands.ts';
+import { jsonCommands } from '../types/json/commands.ts';
 import { listCommands } from '../types/list/commands.ts';
 import { setCommands } from '../types/set/commands.ts';
 import { streamCommands } from '../types/stream/commands.ts';
@@ -28,6 +29,7 @@ export const table: readonly Row[] = [
   ...streamCommands,
   ...geoCommands,
   ...hyperLogLogCommands,
+  ...jsonCommands,
   ...blockingPops,
   ...genericCommands,
   migrateRow,

@@ -7,6 +7,7 @@ import {
   VALUE_BYTES_MAX,
   wholeWrittenBytesMax,
 } from '../commands/limits.ts';
+import type { LayoutCache } from '../types/json/document/layouts.ts';
 import type { DatabaseMap } from './database-map.ts';
 import type { EncodingLimits } from './encoding-limits.ts';
 import type { Effect } from './entry.ts';
@@ -30,6 +31,8 @@ export interface Conditions {
   /** Redis' `proto-max-bulk-len`. */
   readonly stringBytesMax?: number | undefined;
   readonly encodingLimits?: EncodingLimits | undefined;
+  /** What the server remembers of large JSON documents. Left out: each command reads the whole document. */
+  readonly layouts?: LayoutCache | undefined;
   /** Valkey's `rdb-version-check`: whether RESTORE refuses a later format even if it knows the type. */
   readonly isRdbVersionStrict?: boolean | undefined;
   /** Whether anybody hears what commands do to keys. Left out: yes. */

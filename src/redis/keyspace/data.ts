@@ -6,6 +6,7 @@ import { EMPTY } from '../../common/util/empty.ts';
 import type { Prng } from '../../common/util/prng.ts';
 import type { Stamp } from '../../common/time.ts';
 import type { AnswerPart } from '../types/answer-part.ts';
+import type { LayoutCache } from '../types/json/document/layouts.ts';
 import type { Elements, Kind } from './elements.ts';
 import type { EncodingLimits } from './encoding-limits.ts';
 import type { AllKeys, Entry } from './entry.ts';
@@ -57,6 +58,11 @@ export interface Data extends Time {
   /** Redis' `proto-max-bulk-len`: no string grows beyond it. */
   readonly stringBytesMax: number;
   readonly encodingLimits: EncodingLimits;
+  /** From which size on a collection is kept on pages. */
+  readonly recordBytes: number;
+  readonly layouts: LayoutCache | undefined;
+  /** Starts the time that a long search may take. The function says whether that is over. */
+  timer(): () => boolean;
   /** Whether a script has called the command. */
   readonly isInScript: boolean;
   /** Runs a script that `args` call. */

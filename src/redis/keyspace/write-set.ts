@@ -189,6 +189,10 @@ export class WriteSet implements Data, ReadView {
     return this.#readView.isRdbVersionStrict;
   }
 
+  get layouts(): ReadView['layouts'] {
+    return this.#readView.layouts;
+  }
+
   get scripts(): Scripts | undefined {
     return this.#readView.scripts;
   }

@@ -12,6 +12,7 @@ import { flat } from '../../common/util/add-to.ts';
 import {
   Double,
   Encoded,
+  PerProtocol,
   Failure,
   isList,
   type Listing,
@@ -55,13 +56,15 @@ export function valueOf(run: Run, reply: Reply): Value {
   return valueOfRare(run, reply);
 }
 
-type Rare = bigint | Double | Encoded | Pairs | Members | Rows | Push | Listing | readonly Reply[];
+type Rare =
+  bigint | Double | Encoded | PerProtocol | Pairs | Members | Rows | Push | Listing | readonly Reply[];
 
 function valueOfRare(run: Run, reply: Rare): Value {
   if (typeof reply === 'bigint') return Number(reply);
   if (reply instanceof Double)
     return run.protocol === 3 ? tableOf({ double: reply.value }) : (reply.text ?? doubleText(reply.value));
   if (reply instanceof Encoded) return valueOf(run, reply.plain());
+  if (reply instanceof PerProtocol) return valueOf(run, reply.in(run.protocol));
   if (reply instanceof Pairs) return valueOfPairs(run, reply);
   if (reply instanceof Members && run.protocol === 3) return valueOfSet(run, reply);
   if (reply instanceof Rows) return valueOfList(run, run.protocol === 3 ? reply.rows : flat(reply.rows));

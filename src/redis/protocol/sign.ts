@@ -25,8 +25,8 @@ export const SIGN = {
   push: sign('>'),
 } as const;
 
-/** Replies of Redis are nested to a depth of about eight. */
-export const DEPTH_MAX = 32;
+/** `JSON.RESP` nests as deeply as its document, which has 128 levels, and may stand in the reply to a transaction. */
+export const DEPTH_MAX = 160;
 
 /** No status, error or number is longer. Without a limit, a line that never ends would fill the memory. */
 export const LINE_BYTES_MAX = 64 * 1024;

@@ -30,6 +30,8 @@ export interface TypeDescriptor<Name extends string = string> extends RecordForm
   readonly restore: RestoreForm;
   /** What all servers must know before this record is stored, besides collections. */
   readonly featureOf?: (record: Buffer) => Feature;
+  /** Whether this record is not moved to pages, however long it is. */
+  readonly staysRecord?: (record: Packed) => boolean;
   /** Left out: it is exported as the list of its texts. */
   readonly json?: JsonForm;
   /** A record, or a part of one, with the times in it so much later: dumps go by the wall clock. Left out: it has none. */

@@ -3,13 +3,14 @@ import { invariant } from '../../common/invariant.ts';
 import { hasTimes } from '../keyspace/record.ts';
 import type { TypeDescriptor } from './descriptor.ts';
 import { hashType, timedHashType } from './hash/type.ts';
+import { jsonType } from './json/type.ts';
 import { listType } from './list/type.ts';
 import { setType } from './set/type.ts';
 import { streamType } from './stream/type.ts';
 import { pagedStringType } from './string/paged-type.ts';
 import { sortedSetType } from './zset/type.ts';
 
-export const COLLECTION_TYPES = [hashType, listType, setType, sortedSetType, streamType] as const;
+export const COLLECTION_TYPES = [hashType, listType, setType, sortedSetType, streamType, jsonType] as const;
 
 export type CollectionType = (typeof COLLECTION_TYPES)[number]['name'];
 

@@ -27,6 +27,7 @@ import type { State } from '../state.ts';
 import { PageReadAhead } from '../tables/page-read-ahead.ts';
 import type { StoredValue } from '../tables/record.ts';
 import { checkComplete, databaseMapOf, emptyTable, lookup } from '../tables/tables.ts';
+import { LayoutCache } from '../../redis/types/json/document/layouts.ts';
 import { isReplaceable } from './damage-replies.ts';
 import { committedOf, storedAt } from './scan.ts';
 
@@ -96,6 +97,10 @@ export class PartitionReadView implements ReadView {
 
   get encodingLimits(): EncodingLimits | undefined {
     return this.#state.encodingLimits;
+  }
+
+  get layouts(): LayoutCache {
+    return (this.#state.layouts ??= new LayoutCache());
   }
 
   get isRdbVersionStrict(): boolean | undefined {

@@ -16,6 +16,7 @@ import {
   Members,
   NO_LIST,
   Pairs,
+  PerProtocol,
   type Reply,
   Rows,
   Simple,
@@ -30,6 +31,7 @@ import {
   type ReadView,
   type Scripts,
 } from '../../../src/redis/keyspace/write-set.ts';
+import { LayoutCache } from '../../../src/redis/types/json/document/layouts.ts';
 import { runOf } from '../../../src/redis/commands/registry.ts';
 import type { Run } from '../../../src/redis/commands/row.ts';
 import { runOn } from '../../../src/redis/commands/run.ts';
@@ -46,6 +48,7 @@ export class Model implements ReadView {
   hasStringsOnly = false;
   recordBytes = 4_096;
   encodingLimits = ENCODING_LIMITS_PRESET;
+  layouts = new LayoutCache();
 
   /** `scripts`: of several models, which then compile each script once. */
   constructor(scripts = interpreter().within(1_000)) {
@@ -103,6 +106,7 @@ export function textOf(reply: Reply): string {
   // A bigint is an integer too: see integerReply.
   if (typeof reply === 'number' || typeof reply === 'bigint') return String(reply);
   if (reply instanceof Double) return String(reply.value);
+  if (reply instanceof PerProtocol) return textOf(reply.resp2);
   if (reply instanceof Members) return `~${textOf(reply.elements)}`;
   if (reply instanceof Rows) return textOf(reply.rows);
   if (reply instanceof Pairs)

@@ -1,0 +1,64 @@
+/** Compares values, for filters and `JSON.ARRINDEX`. */
+import { type Budget, checkMatches } from './budget.ts';
+import * as nodes from './document/node.ts';
+import type { Node } from './document/node.ts';
+import { isIntegerText, numberOf } from './text/numbers.ts';
+import { unquoted } from './text/strings.ts';
+
+/** Below 0, 0 or above 0; NaN for containers, and for values of different kinds. Strings go by their bytes. */
+export function orderOf(one: Node, other: Node, budget: Budget): number {
+  if (nodes.isNumber(one) && nodes.isNumber(other)) return orderOfNumbers(one, other);
+  if (nodes.isBoolean(one) && nodes.isBoolean(other)) return one.first - other.first;
+  if (nodes.isNull(one) && nodes.isNull(other)) return 0;
+  if (!nodes.isString(one) || !nodes.isString(other)) return Number.NaN;
+  budget.spend(lengthOf(one) + lengthOf(other));
+  return unquoted(nodes.textOf(one)).compare(unquoted(nodes.textOf(other)));
+}
+
+function orderOfNumbers(one: Node, other: Node): number {
+  const first = numberOf(nodes.digitsOf(one));
+  const second = numberOf(nodes.digitsOf(other));
+  return first < second ? -1 : Number(first > second);
+}
+
+const lengthOf = ({ at, end }: Node): number => end - at;
+
+/** `by-value`: 1 equals 1.0. The order of members does not matter. */
+export type Equality = 'by-value' | 'by-type';
+
+export function areEqual(one: Node, other: Node, equality: Equality, budget: Budget): boolean {
+  budget.spend();
+  if (nodes.isNumber(one) && nodes.isNumber(other))
+    return (
+      orderOfNumbers(one, other) === 0 && (equality === 'by-value' || isInteger(one) === isInteger(other))
+    );
+  if (one.first !== other.first) return false;
+  if (nodes.isString(one)) return lengthOf(one) === lengthOf(other) && haveSameText(one, other, budget);
+  if (!nodes.isContainer(one)) return true;
+  if (nodes.countOf(one) !== nodes.countOf(other)) return false;
+  const counterpartOf = counterpartsIn(other, budget);
+  return nodes.everyChild(one, (child) => {
+    const counterpart = counterpartOf(child);
+    return counterpart !== undefined && areEqual(child, counterpart, equality, budget);
+  });
+}
+
+const isInteger = (node: Node): boolean => isIntegerText(nodes.digitsOf(node));
+
+function haveSameText(one: Node, other: Node, budget: Budget): boolean {
+  budget.spend(lengthOf(one));
+  return nodes.textOf(one).equals(nodes.textOf(other));
+}
+
+/** Finds the child with the index or the name of another container's child. */
+function counterpartsIn(container: Node, budget: Budget): (child: Node) => Node | undefined {
+  const keyOf = (child: Node): number | string =>
+    nodes.isArray(container) ? child.index : nodes.nameOf(child).toString('latin1');
+  const children = new Map<number | string, Node>();
+  checkMatches(nodes.countOf(container));
+  nodes.forEachChild(container, (child) => {
+    budget.spend();
+    children.set(keyOf(child), child);
+  });
+  return (child) => children.get(keyOf(child));
+}

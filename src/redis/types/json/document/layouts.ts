@@ -1,0 +1,75 @@
+/**
+ * What a slave remembers of large documents, so that a command reads only the pieces that it needs.
+ *
+ * A layout is found by the version of its document, which is a digest of the text's history (`record.ts`). So a layout is never
+ * outdated, whatever is rolled back, copied or restored, and one that is missing is only made again.
+ */
+import type { Outline } from './outline.ts';
+
+export interface Layout {
+  /** The offset of each piece, and at last the length of the text. */
+  readonly starts: Uint32Array;
+  readonly outline: Outline | undefined;
+}
+
+/** The least recently used layouts beyond these bytes are forgotten. The last one stays, however large it is. */
+const LATEST_BYTES_MAX = 24 << 20;
+
+/** The same for layouts of documents that have changed since. They serve a command that is rolled back, or evaluated again. */
+const EARLIER_BYTES_MAX = 8 << 20;
+
+const ENTRY_BYTES = 512;
+
+const weightOf = ({ starts, outline }: Layout): number =>
+  ENTRY_BYTES + starts.byteLength + (outline?.weight ?? 0);
+
+export class LayoutCache {
+  readonly #latest = new Recent(LATEST_BYTES_MAX);
+  readonly #earlier = new Recent(EARLIER_BYTES_MAX);
+
+  get(version: string): Layout | undefined {
+    return this.#latest.get(version) ?? this.#earlier.get(version);
+  }
+
+  /** `replaced`: the version from which this one was made. It must not push other documents out. */
+  set(version: string, layout: Layout, replaced?: string): void {
+    const earlier = replaced === undefined ? undefined : this.#latest.take(replaced);
+    if (replaced !== undefined && earlier !== undefined) this.#earlier.set(replaced, earlier);
+    this.#latest.set(version, layout);
+  }
+}
+
+class Recent {
+  /** The least recently used first. */
+  readonly #layouts = new Map<string, Layout>();
+  readonly #bytesMax: number;
+  #bytes = 0;
+
+  constructor(bytesMax: number) {
+    this.#bytesMax = bytesMax;
+  }
+
+  get(version: string): Layout | undefined {
+    const layout = this.#layouts.get(version);
+    if (layout !== undefined) this.set(version, layout);
+    return layout;
+  }
+
+  take(version: string): Layout | undefined {
+    const layout = this.#layouts.get(version);
+    if (layout !== undefined) this.#bytes -= weightOf(layout);
+    this.#layouts.delete(version);
+    return layout;
+  }
+
+  set(version: string, layout: Layout): void {
+    this.take(version);
+    this.#layouts.set(version, layout);
+    this.#bytes += weightOf(layout);
+    if (this.#bytes <= this.#bytesMax) return;
+    for (const oldest of this.#layouts.keys()) {
+      if (this.#bytes <= this.#bytesMax || oldest === version) return;
+      this.take(oldest);
+    }
+  }
+}

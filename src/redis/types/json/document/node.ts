@@ -1,0 +1,188 @@
+/** A value within a document: a range of its text. Nothing is decoded or read before a command asks for it. */
+import { noteProgress } from '../../../../common/progress.ts';
+import { isIntegerText } from '../text/numbers.ts';
+import { hashOfName } from '../text/repeated-names.ts';
+import * as sign from '../text/signs.ts';
+import { endOfString, endOfValue } from '../text/skip.ts';
+import type { Block, LongChild, Outline } from './outline.ts';
+import { Excerpt, sliceOf, type Text } from './text.ts';
+
+export interface Node {
+  readonly parent: Node | undefined;
+  /** Its place among the children of its parent. */
+  readonly index: number;
+  /** Where its name begins. Without a name that is `at`. */
+  readonly childAt: number;
+  readonly at: number;
+  readonly end: number;
+  /** The first byte of its text, which tells its kind. */
+  readonly first: number;
+  readonly source: Text;
+  readonly outline: Outline | undefined;
+}
+
+export function rootOf(source: Text, length: number, outline: Outline | undefined): Node {
+  const opening = outline?.isObject === true ? sign.OPEN_OBJECT : sign.OPEN_ARRAY;
+  const first = outline === undefined ? (source.excerpt(0, 1).bytes[0] ?? sign.END) : opening;
+  return { parent: undefined, index: 0, childAt: 0, at: 0, end: length, first, source, outline };
+}
+
+/** For a compact text in memory. */
+export const nodeOf = (text: Buffer, outline?: Outline): Node =>
+  rootOf(new Excerpt(text), text.length, outline);
+
+export const isArray = ({ first }: Node): boolean => first === sign.OPEN_ARRAY;
+export const isObject = ({ first }: Node): boolean => first === sign.OPEN_OBJECT;
+export const isContainer = ({ first }: Node): boolean => sign.isOpening(first);
+export const isString = ({ first }: Node): boolean => first === sign.QUOTE;
+export const isNumber = ({ first }: Node): boolean => first === sign.MINUS || sign.isDigit(first);
+export const isBoolean = ({ first }: Node): boolean => first === sign.TRUE || first === sign.FALSE;
+export const isTrue = ({ first }: Node): boolean => first === sign.TRUE;
+export const isNull = ({ first }: Node): boolean => first === sign.NULL;
+
+/** Of an array or an object. */
+export const isEmpty = ({ at, end }: Node): boolean => end - at === 2;
+
+export const textOf = ({ source, at, end }: Node): Buffer => sliceOf(source, at, end);
+
+/** Of a number. */
+export function digitsOf({ source, at, end }: Node): string {
+  const { bytes, start } = source.excerpt(at, end);
+  return bytes.toString('latin1', at - start, end - start);
+}
+
+/** Of a member, as a compact string with its quotes. */
+export const nameOf = ({ source, childAt, at }: Node): Buffer => sliceOf(source, childAt, at - 1);
+
+/** As `JSON.TYPE` says it. */
+export function typeOf(node: Node): string {
+  if (isNumber(node)) return isIntegerText(digitsOf(node)) ? 'integer' : 'number';
+  if (isContainer(node)) return isArray(node) ? 'array' : 'object';
+  if (isString(node)) return 'string';
+  return isNull(node) ? 'null' : 'boolean';
+}
+
+/** How many arrays and objects are around it. */
+export const depthOf = ({ parent }: Node): number => (parent === undefined ? 0 : 1 + depthOf(parent));
+
+/** Returns whether to go on. */
+type Visit = (child: Node) => boolean;
+
+/** Tells from a block, and from the index of its first child, whether it may have a child that is looked for. */
+type IsWanted = (block: Block, index: number) => boolean;
+
+/** Visits the children in their order, and may leave out the blocks that are not wanted. Returns false if a visit did. */
+export function everyChild(parent: Node, visit: Visit, isWanted?: IsWanted): boolean {
+  const { outline, at, end } = parent;
+  if (outline === undefined)
+    return !isContainer(parent) || everyIn(parent, { from: at + 1, to: end - 1, index: 0 }, visit);
+  let from = at + 1;
+  let index = 0;
+  for (const block of outline.blocks) {
+    if (isWanted?.(block, index) !== false) {
+      const span = { from, to: from + block.bytes, index };
+      const { long } = block;
+      if (!(long === undefined ? everyIn(parent, span, visit) : visit(longChild(parent, span, long))))
+        return false;
+    }
+    from += block.bytes + 1;
+    index += block.count;
+  }
+  return true;
+}
+
+export function forEachChild(parent: Node, visit: (child: Node) => void, isWanted?: IsWanted): void {
+  const goesOn = (child: Node): boolean => {
+    visit(child);
+    return true;
+  };
+  everyChild(parent, goesOn, isWanted);
+}
+
+/** The first child for which this is true. */
+export function findChild(
+  parent: Node,
+  isIt: (child: Node) => boolean,
+  isWanted?: IsWanted,
+): Node | undefined {
+  let found: Node | undefined;
+  const goesOn = (child: Node): boolean => {
+    if (isIt(child)) found = child;
+    return found === undefined;
+  };
+  everyChild(parent, goesOn, isWanted);
+  return found;
+}
+
+/** For the children from one index up to another, which is not included. */
+export const between =
+  (from: number, to: number): IsWanted =>
+  ({ count }, index) =>
+    index < to && index + count > from;
+
+export const childAt = (parent: Node, index: number): Node | undefined =>
+  findChild(parent, (child) => child.index === index, between(index, index + 1));
+
+/** `name`: a compact string with its quotes. */
+export function memberOf(parent: Node, name: Buffer): Node | undefined {
+  if (!isObject(parent)) return undefined;
+  const hash = parent.outline && hashOfName(name, 0, name.length);
+  return findChild(
+    parent,
+    (child) => hasName(child, name),
+    ({ hashes }) => hashes.includes(hash ?? 0),
+  );
+}
+
+export function countOf(parent: Node): number {
+  if (parent.outline !== undefined) return parent.outline.count;
+  let count = 0;
+  forEachChild(parent, () => (count += 1));
+  return count;
+}
+
+function hasName({ source, childAt: from, at }: Node, name: Buffer): boolean {
+  if (at - 1 - from !== name.length) return false;
+  const { bytes, start } = source.excerpt(from, at);
+  // Names that are alike usually differ at their ends.
+  for (let index = name.length - 2; index > 0; index -= 1)
+    if (bytes[from - start + index] !== name[index]) return false;
+  return true;
+}
+
+/** Children, with the index of the first. */
+interface Span {
+  readonly from: number;
+  readonly to: number;
+  readonly index: number;
+}
+
+function everyIn(parent: Node, span: Span, visit: Visit): boolean {
+  const source = parent.source.excerpt(span.from, span.to);
+  const { bytes, start } = source;
+  const hasNames = isObject(parent);
+  for (let { from, index } = span; from < span.to; index += 1) {
+    noteProgress();
+    const at = hasNames ? start + endOfString(bytes, from - start) + 1 : from;
+    const end = start + endOfValue(bytes, at - start);
+    const first = bytes[at - start] ?? sign.END;
+    if (!visit({ parent, index, childAt: from, at, end, first, source, outline: undefined })) return false;
+    from = end + 1;
+  }
+  return true;
+}
+
+const longChild = (
+  parent: Node,
+  { from, to, index }: Span,
+  { nameBytes, first, outline }: LongChild,
+): Node => ({
+  parent,
+  index,
+  childAt: from,
+  at: from + nameBytes,
+  end: to,
+  first,
+  source: parent.source,
+  outline,
+});

@@ -1,0 +1,71 @@
+/**
+ * The outline of a changed text, from the outline before the change. Only the blocks that a splice touches are read again.
+ *
+ * Each splice replaces, adds or removes whole children, or lies within one string. So a container loses both its brackets, or none.
+ */
+import { addAll } from '../../../../common/util/add-to.ts';
+import { type Block, blocksOf, type Outline, outlineWith } from './outline.ts';
+import { growthOf, sliceOf, type Splice, type Text } from './text.ts';
+
+export class OutlineUpdate {
+  /** The text after the change. */
+  readonly #text: Text;
+  readonly #splices: readonly Splice[];
+  readonly #blockBytes: number;
+  /** How many splices were passed, and how far they have moved what follows them. */
+  #passed = 0;
+  #shift = 0;
+
+  constructor(changed: Text, splices: readonly Splice[], blockBytes: number) {
+    this.#text = changed;
+    this.#splices = splices;
+    this.#blockBytes = blockBytes;
+  }
+
+  /** `from` and `to`: where the container was before the change. It must have kept its brackets. */
+  of({ isObject, blocks: before }: Outline, from: number, to: number): Outline {
+    const blocks: Block[] = [];
+    // From this offset in the changed text on, no block covers the children yet.
+    let uncovered = this.#moved(from) + 1;
+    const scanUpTo = (end: number): void => {
+      if (end > uncovered)
+        addAll(blocks, blocksOf(sliceOf(this.#text, uncovered, end), isObject, this.#blockBytes));
+    };
+    let blockAt = from + 1;
+    for (const block of before) {
+      const isBehindSplice = (this.#splices[this.#passed]?.to ?? Infinity) <= blockAt;
+      const movedAt = this.#moved(blockAt);
+      const kept = this.#kept(block, blockAt, isBehindSplice);
+      blockAt += block.bytes + 1;
+      if (kept === undefined) continue;
+      scanUpTo(movedAt - 1);
+      blocks.push(kept);
+      uncovered = movedAt + kept.bytes + 1;
+    }
+    scanUpTo(this.#moved(to - 1));
+    return outlineWith(isObject, blocks);
+  }
+
+  /** Undefined if the block must be read again. So is a run beside a splice, which takes in children that are added there. */
+  #kept(block: Block, from: number, isBehindSplice: boolean): Block | undefined {
+    const to = from + block.bytes;
+    const nextAt = this.#splices[this.#passed]?.from ?? Infinity;
+    const { long } = block;
+    if (long === undefined) return nextAt > to && !isBehindSplice ? block : undefined;
+    if (nextAt >= to) return block;
+    const valueAt = from + long.nameBytes;
+    if (long.outline === undefined || nextAt <= valueAt) return undefined;
+    const shift = this.#shift;
+    const outline = this.of(long.outline, valueAt, to);
+    return { ...block, bytes: block.bytes + this.#shift - shift, long: { ...long, outline } };
+  }
+
+  /** Where the byte at this offset is now. Offsets must be asked for in rising order. */
+  #moved(offset: number): number {
+    for (let next = this.#splices[this.#passed]; next !== undefined && next.to <= offset;) {
+      this.#shift += growthOf(next);
+      next = this.#splices[(this.#passed += 1)];
+    }
+    return offset + this.#shift;
+  }
+}

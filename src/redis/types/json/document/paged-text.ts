@@ -1,0 +1,124 @@
+/** The text of a document on pages. Reading or changing a part of it costs only the pieces of that part. */
+import { noteProgress } from '../../../../common/progress.ts';
+import { EMPTY } from '../../../../common/util/empty.ts';
+import { joined } from '../../../../common/util/slices.ts';
+import { countWhile } from '../../../keyspace/packed.ts';
+import type { Tree } from '../../../keyspace/pages/tree.ts';
+import { cut } from './record.ts';
+import { Excerpt, growthOf, type Splice, spliced, type Text } from './text.ts';
+
+/** The place of the first piece among the elements. The version stands before it. */
+const FIRST = 1;
+
+const NOTHING = new Excerpt(EMPTY);
+
+/** The pieces from `first` up to `end`, which is not included, and what takes their place. */
+interface Rewrite {
+  readonly first: number;
+  readonly end: number;
+  readonly pieces: readonly Buffer[];
+}
+
+export function piecesOn(tree: Tree, first = 0, end = tree.size - FIRST): readonly Buffer[] {
+  return tree.slice(FIRST + first, FIRST + end).map(([piece = EMPTY]) => piece);
+}
+
+export function startsOf(pieces: readonly Buffer[]): Uint32Array {
+  const starts = new Uint32Array(pieces.length + 1);
+  pieces.forEach(({ length }, index) => (starts[index + 1] = (starts[index] ?? 0) + length));
+  return starts;
+}
+
+export class PagedText implements Text {
+  /** The offset of each piece, and at last the length of the text. */
+  readonly starts: Uint32Array;
+  readonly #tree: Tree;
+  /** A command tends to read the same place several times. */
+  #last = NOTHING;
+
+  constructor(tree: Tree, starts: Uint32Array) {
+    this.#tree = tree;
+    this.starts = starts;
+  }
+
+  excerpt(from: number, to: number): Excerpt {
+    const { start, bytes } = this.#last;
+    if (from >= to) return NOTHING;
+    if (from >= start && to <= start + bytes.length) return this.#last;
+    const first = this.#pieceAt(from);
+    const pieces = piecesOn(this.#tree, first, this.#pieceAt(to - 1) + 1);
+    this.#last = new Excerpt(
+      pieces.length === 1 ? (pieces[0] ?? EMPTY) : joined(pieces),
+      this.#startOf(first),
+    );
+    return this.#last;
+  }
+
+  /** Changes the tree, and returns the text that it has then. This text must not be used any more. */
+  changed(splices: readonly Splice[], pieceBytes: number): PagedText {
+    const rewrites = this.#rewritesFor(splices, pieceBytes);
+    for (const rewrite of rewrites.toReversed()) this.#apply(rewrite);
+    return new PagedText(this.#tree, this.#startsAfter(rewrites));
+  }
+
+  get #count(): number {
+    return this.starts.length - 1;
+  }
+
+  #startOf(piece: number): number {
+    return this.starts[piece] as number; // In bounds.
+  }
+
+  #pieceAt(offset: number): number {
+    return countWhile(this.#count, (piece) => this.#startOf(piece) <= offset) - 1;
+  }
+
+  /** Splices that share a piece are made together. What becomes short is united with the next piece. */
+  #rewritesFor(splices: readonly Splice[], pieceBytes: number): readonly Rewrite[] {
+    const rewrites: Rewrite[] = [];
+    for (let next = 0; next < splices.length;) {
+      const firstSplice = next;
+      const first = this.#pieceAt(splices[next]?.from ?? 0);
+      let end = first + 1;
+      let growth = 0;
+      for (;;) {
+        noteProgress();
+        const splice = splices[next];
+        const isAtEnd = end === this.#count;
+        if (splice !== undefined && (splice.from < this.#startOf(end) || isAtEnd)) {
+          end = Math.max(end, this.#pieceAt(splice.to - 1) + 1);
+          growth += growthOf(splice);
+          next += 1;
+        } else if (!isAtEnd && this.#startOf(end) - this.#startOf(first) + growth < pieceBytes / 4) end += 1;
+        else break;
+      }
+      const text = spliced(this, this.#startOf(first), this.#startOf(end), splices.slice(firstSplice, next));
+      rewrites.push({ first, end, pieces: cut(text, pieceBytes) });
+    }
+    return rewrites;
+  }
+
+  #apply({ first, end, pieces }: Rewrite): void {
+    const tree = this.#tree;
+    tree.cut(FIRST + first + pieces.length, FIRST + end);
+    pieces.forEach((piece, index) => {
+      if (first + index < end) tree.replace(FIRST + first + index, [piece]);
+      else tree.insert(FIRST + first + index, [piece]);
+    });
+  }
+
+  #startsAfter(rewrites: readonly Rewrite[]): Uint32Array {
+    const added = rewrites.reduce((sum, { first, end, pieces }) => sum + pieces.length - (end - first), 0);
+    const starts = new Uint32Array(this.starts.length + added);
+    let count = 0;
+    let offset = 0;
+    let kept = 0;
+    for (const { first, end, pieces } of [...rewrites, { first: this.#count, end: 0, pieces: [] }]) {
+      for (; kept < first; kept += 1)
+        starts[(count += 1)] = offset += this.#startOf(kept + 1) - this.#startOf(kept);
+      for (const { length } of pieces) starts[(count += 1)] = offset += length;
+      kept = end;
+    }
+    return starts;
+  }
+}

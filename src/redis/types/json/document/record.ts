@@ -1,0 +1,61 @@
+/**
+ * The elements of a document, in a record as on pages:
+ *
+ *     version │ piece …          the pieces, joined, are the compact text
+ *
+ * A short document is one piece, and its version is empty. A longer one has a version, by which its layout is cached (`layouts.ts`): a
+ * SHA-1 of the text, or of the version before and the change, with the size of the pieces. Equal versions mean equal pieces.
+ */
+import { EMPTY } from '../../../../common/util/empty.ts';
+import { putBytes, roomFor } from '../../../../common/util/short-copy.ts';
+import { RECORD_BYTES_MAX, VALUE_BYTES_MAX } from '../../../commands/limits.ts';
+import { sha1 } from '../../../lua/sha1.ts';
+import type { Splice } from './text.ts';
+
+export const DOCUMENT_BYTES_MAX = VALUE_BYTES_MAX;
+
+export interface Sizes {
+  /** A page with one piece still fits into a page of LMDB. The blocks of outlines have this size, too. */
+  readonly pieceBytes: number;
+  /** Up to this length a change writes the whole text again, and a path walks it without an outline. */
+  readonly shortBytes: number;
+  /** Up to this length a text that is set as a whole stays one piece, until a part of it is changed. */
+  readonly uncutBytes: number;
+}
+
+/** `recordBytes`: from which size on collections are kept on pages. Only tests have another than the default. */
+export function sizesFor(recordBytes = RECORD_BYTES_MAX): Sizes {
+  const unit = Math.max(8, Math.min(recordBytes, RECORD_BYTES_MAX));
+  return { pieceBytes: Math.min(unit, 4_000), shortBytes: 4 * unit, uncutBytes: 64 * unit };
+}
+
+/** For a text that is set as a whole. */
+export function elementsOf(text: Buffer, sizes = sizesFor()): readonly Buffer[] {
+  if (text.length <= sizes.shortBytes) return [EMPTY, text];
+  if (text.length <= sizes.uncutBytes) return [versionOf(text, 0), text];
+  return [versionOf(text, sizes.pieceBytes), ...cut(text, sizes.pieceBytes)];
+}
+
+/** Into as few pieces as possible, of equal length. */
+export function cut(text: Buffer, pieceBytes: number): readonly Buffer[] {
+  const count = Math.ceil(text.length / pieceBytes);
+  const startOf = (index: number): number => Math.ceil((index * text.length) / count);
+  return Array.from({ length: count }, (_, index) => text.subarray(startOf(index), startOf(index + 1)));
+}
+
+const SPLICE_HEAD_BYTES = 12;
+
+export function versionAfter(version: Buffer, splices: readonly Splice[], pieceBytes: number): Buffer {
+  const length = splices.reduce((sum, { bytes }) => sum + SPLICE_HEAD_BYTES + bytes.length, 0);
+  const history = roomFor(1 + version.length + length);
+  // No JSON text begins with a zero byte, so no text has the version of a change.
+  let at = putBytes(history, history.writeUInt8(0), version);
+  for (const { from, to, bytes } of splices) {
+    for (const number of [from, to, bytes.length]) at = history.writeUInt32BE(number, at);
+    at = putBytes(history, at, bytes);
+  }
+  return versionOf(history, pieceBytes);
+}
+
+const versionOf = (history: Buffer, pieceBytes: number): Buffer =>
+  Buffer.from(sha1(history) + pieceBytes.toString(16).padStart(4, '0'), 'hex');

@@ -1,0 +1,54 @@
+/** The compact text of a document, whether it is in memory or on pages, and the changes that are made to it. */
+import { putBytes, roomFor } from '../../../../common/util/short-copy.ts';
+
+export interface Text {
+  /** Has at least the bytes between these offsets. */
+  excerpt(from: number, to: number): Excerpt;
+}
+
+/** A part of a text, in memory. */
+export class Excerpt implements Text {
+  readonly bytes: Buffer;
+  /** The offset of its first byte in the whole text. */
+  readonly start: number;
+
+  constructor(bytes: Buffer, start = 0) {
+    this.bytes = bytes;
+    this.start = start;
+  }
+
+  excerpt(): this {
+    return this;
+  }
+}
+
+export function sliceOf(text: Text, from: number, to: number): Buffer {
+  const { bytes, start } = text.excerpt(from, to);
+  return bytes.subarray(from - start, to - start);
+}
+
+/** Replaces the bytes between two offsets. Several splices are sorted by `from`, and do not overlap. */
+export interface Splice {
+  readonly from: number;
+  readonly to: number;
+  readonly bytes: Buffer;
+}
+
+export const growthOf = ({ from, to, bytes }: Splice): number => bytes.length - (to - from);
+
+export const totalGrowthOf = (splices: readonly Splice[]): number =>
+  splices.reduce((sum, splice) => sum + growthOf(splice), 0);
+
+/** What the text between two offsets becomes by splices within it. What they replace is not read. */
+export function spliced(text: Text, from: number, to: number, splices: readonly Splice[]): Buffer {
+  const result = roomFor(to - from + totalGrowthOf(splices));
+  let keptFrom = from;
+  let end = 0;
+  for (const splice of splices) {
+    end = putBytes(result, end, sliceOf(text, keptFrom, splice.from));
+    end = putBytes(result, end, splice.bytes);
+    keptFrom = splice.to;
+  }
+  putBytes(result, end, sliceOf(text, keptFrom, to));
+  return result;
+}

@@ -1,0 +1,28 @@
+/** Why a JSON command is refused. Programs match the texts of RedisJSON, so these have its words, also where they lack `ERR`. */
+import { fault } from '../../../common/fault.ts';
+import { Failure } from '../../../common/reply.ts';
+import { Refusal } from '../../keyspace/refusal.ts';
+
+export const refusal = (text: string): Refusal => new Refusal(new Failure(text));
+
+export const WRONG_KEY_TYPE = refusal('Existing key has wrong Redis type');
+export const NO_KEY = refusal("ERR could not perform this operation on a key that doesn't exist");
+export const NOT_AT_ROOT = refusal('ERR new objects must be created at the root');
+export const NO_PATH = refusal('ERR Path does not exist');
+export const TOO_DEEP = refusal('ERR recursion limit exceeded');
+export const NOT_AN_INTEGER = refusal("Couldn't parse as integer");
+
+export const noPathOr = (other: string): Refusal => refusal(`ERR Path does not exist or ${other}`);
+
+export const wrongValueType = (expected: string): Refusal =>
+  refusal(`WRONGTYPE wrong type of path value - expected ${expected}`);
+
+export const limit = (text: string): Refusal => new Refusal(fault('LIMIT', text));
+
+export const DOCUMENT_TOO_LARGE = limit('a JSON document has at most 128 MiB');
+
+/** @throws Refusal if it is a failure. */
+export function orRefuse<Value>(value: Value | Failure): Value {
+  if (value instanceof Failure) throw new Refusal(value);
+  return value;
+}

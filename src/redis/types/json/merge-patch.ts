@@ -1,0 +1,75 @@
+/** JSON Merge Patch (RFC 7396), as splices. Only the members that a patch names are looked at. */
+import { addAll } from '../../../common/util/add-to.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { type Budget, checkMatches } from './budget.ts';
+import { addition, byOffset, insertion, removals, replacement } from './changes.ts';
+import * as nodes from './document/node.ts';
+import type { Node } from './document/node.ts';
+import { outlineOf } from './document/outline.ts';
+import { sizesFor } from './document/record.ts';
+import { sliceOf, type Splice, spliced } from './document/text.ts';
+import { listed } from './text/joining.ts';
+import { hashOfName } from './text/repeated-names.ts';
+
+/** Returns what makes the splices for a value that this compact text is merged into. */
+export function mergePatch(text: Buffer, budget: Budget): (target: Node) => readonly Splice[] {
+  const patch = nodes.nodeOf(text, outlineOf(text, sizesFor().pieceBytes));
+  return (target) => {
+    const splices: Splice[] = [];
+    mergeInto(target, patch, splices, budget);
+    // A patch that changes nothing is still a write, which WATCH sees.
+    return splices.length > 0 ? splices.sort(byOffset) : [insertion(target.at + 1, EMPTY)];
+  };
+}
+
+function mergeInto(target: Node, patch: Node, splices: Splice[], budget: Budget): void {
+  if (!nodes.isObject(target) || !nodes.isObject(patch))
+    return void checkMatches(splices.push(replacement(target, withoutNulls(patch, patch.at, budget))));
+  const members = membersOf(patch, budget);
+  const removed: Node[] = [];
+  const hashes = new Set(Array.from(members.values(), hashOfMember));
+  const visit = (child: Node): void => {
+    budget.spend();
+    const name = keyOf(child);
+    const member = members.get(name);
+    if (member === undefined) return;
+    members.delete(name);
+    if (nodes.isNull(member)) removed.push(child);
+    else mergeInto(child, member, splices, budget);
+  };
+  nodes.forEachChild(target, visit, (block) => block.hashes.some((hash) => hashes.has(hash)));
+  addAll(splices, removals(removed));
+  const added = [...members.values()].filter((member) => !nodes.isNull(member));
+  if (added.length === 0) return;
+  const texts = added.map((member) => withoutNulls(member, member.childAt, budget));
+  splices.push(addition(target, listed(texts), nodes.countOf(target) > removed.length));
+}
+
+const keyOf = (member: Node): string => nodes.nameOf(member).toString('latin1');
+
+function hashOfMember(member: Node): number {
+  const name = nodes.nameOf(member);
+  return hashOfName(name, 0, name.length);
+}
+
+function membersOf(object: Node, budget: Budget): Map<string, Node> {
+  const members = new Map<string, Node>();
+  nodes.forEachChild(object, (member) => {
+    budget.spend(member.at - member.childAt);
+    checkMatches(members.set(keyOf(member), member).size);
+  });
+  return members;
+}
+
+/** What a patch makes of nothing: itself, without the members that are null. `from`: its start, or that of its name. */
+function withoutNulls(patch: Node, from: number, budget: Budget): Buffer {
+  const nulls: Node[] = [];
+  const collect = (child: Node): void => {
+    budget.spend();
+    if (nodes.isNull(child)) checkMatches(nulls.push(child));
+    else if (nodes.isObject(child)) nodes.forEachChild(child, collect);
+  };
+  if (nodes.isObject(patch)) nodes.forEachChild(patch, collect);
+  if (nulls.length === 0) return sliceOf(patch.source, from, patch.end);
+  return spliced(patch.source, from, patch.end, removals(nulls));
+}

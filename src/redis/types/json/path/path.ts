@@ -1,0 +1,41 @@
+/** A parsed JSONPath: steps that lead from a set of values to the next. */
+import type { Node } from '../document/node.ts';
+
+export interface Path {
+  /** Whether it is written as in RedisJSON 1, without `$`. Commands then answer with one result, and not with a list. */
+  readonly isLegacy: boolean;
+  readonly steps: readonly Step[];
+}
+
+export type Step =
+  /** Compact strings with their quotes. */
+  | { readonly kind: 'names'; readonly names: readonly Buffer[] }
+  | { readonly kind: 'indices'; readonly indices: readonly number[] }
+  | { readonly kind: 'slice'; readonly start: number; readonly end: number; readonly stride: number }
+  | { readonly kind: 'wildcard' }
+  | { readonly kind: 'filter'; readonly filter: Filter }
+  /** `..`: the value itself, and all containers within it. Another step always follows. */
+  | { readonly kind: 'descendants' };
+
+/** Longer operators come first, so that a parser finds them before their beginnings. */
+export const OPERATORS = ['>=', '<=', '==', '!=', '=~', '>', '<'] as const;
+
+export type Operator = (typeof OPERATORS)[number];
+
+export type Filter =
+  | { readonly kind: 'any' | 'all'; readonly filters: readonly Filter[] }
+  | { readonly kind: 'exists'; readonly term: Term }
+  | { readonly kind: 'comparison'; readonly left: Term; readonly operator: Operator; readonly right: Term };
+
+export type Term =
+  | { readonly kind: 'constant'; readonly node: Node }
+  /** `@…` and `$…` */
+  | { readonly kind: 'current' | 'root'; readonly steps: readonly Step[] };
+
+/** Whether it names at most one value, so that a missing member can be added there. */
+export const isStatic = ({ steps }: Path): boolean =>
+  steps.every(
+    (step) =>
+      (step.kind === 'names' && step.names.length === 1) ||
+      (step.kind === 'indices' && step.indices.length === 1),
+  );

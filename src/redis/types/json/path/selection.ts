@@ -1,0 +1,138 @@
+/** Finds the values that a path matches, in the order of RedisJSON. A value is found twice if the path names it twice. */
+import { unreachable } from '../../../../common/invariant.ts';
+import { type Budget, checkMatches } from '../budget.ts';
+import { areEqual, orderOf } from '../comparison.ts';
+import * as nodes from '../document/node.ts';
+import type { Node } from '../document/node.ts';
+import type { Filter, Operator, Step, Term } from './path.ts';
+import { Patterns } from './patterns.ts';
+
+/** @throws Refusal if it takes too long, or finds too many. */
+export const select = (root: Node, steps: readonly Step[], budget: Budget): readonly Node[] =>
+  new Selection(root, budget).from(root, steps);
+
+type Add = (node: Node | undefined) => void;
+
+/** RedisJSON takes an index before the start for the first one. */
+const placeOf = (index: number, count: number): number =>
+  index < 0 ? Math.max(0, count + index) : Math.min(index, count);
+
+class Selection {
+  readonly #root: Node;
+  readonly #budget: Budget;
+  #patterns: Patterns | undefined;
+  /** What the `$…` terms of filters have found. They are the same for each child. */
+  #fromRoot: Map<Term, readonly Node[]> | undefined;
+  #keptFromRoot = 0;
+
+  constructor(root: Node, budget: Budget) {
+    this.#root = root;
+    this.#budget = budget;
+  }
+
+  from(start: Node, steps: readonly Step[]): readonly Node[] {
+    let found = [start];
+    const add: Add = (node) => {
+      this.#budget.spend();
+      if (node !== undefined) checkMatches(found.push(node));
+    };
+    for (const step of steps) {
+      const parents = found;
+      if (parents.length === 0) break;
+      found = [];
+      for (const parent of parents) {
+        this.#budget.spend();
+        if (nodes.isContainer(parent)) this.#step(parent, step, add);
+      }
+    }
+    return found;
+  }
+
+  #step(parent: Node, step: Step, add: Add): void {
+    switch (step.kind) {
+      case 'names':
+        return step.names.forEach((name) => add(nodes.memberOf(parent, name)));
+      case 'indices':
+        return nodes.isArray(parent)
+          ? step.indices.forEach((index) => add(elementAt(parent, index)))
+          : undefined;
+      case 'slice':
+        return nodes.isArray(parent) ? addSlice(parent, step, add) : undefined;
+      case 'wildcard':
+        return nodes.forEachChild(parent, add);
+      case 'filter':
+        return nodes.forEachChild(parent, (child) =>
+          add(this.#holds(step.filter, child) ? child : undefined),
+        );
+      case 'descendants':
+        return addContainers(parent, add);
+      default:
+        return unreachable(step);
+    }
+  }
+
+  #holds(filter: Filter, child: Node): boolean {
+    this.#budget.spend();
+    switch (filter.kind) {
+      case 'any':
+        return filter.filters.some((one) => this.#holds(one, child));
+      case 'all':
+        return filter.filters.every((one) => this.#holds(one, child));
+      case 'exists':
+        return this.#valuesOf(filter.term, child).length > 0;
+      case 'comparison': {
+        // A comparison holds if it does for any pair. `!=` is the opposite of `==`, so it holds for a missing value.
+        const { operator } = filter;
+        const rights = this.#valuesOf(filter.right, child);
+        const isMet = (left: Node): boolean => rights.some((right) => this.#compares(left, operator, right));
+        return this.#valuesOf(filter.left, child).some(isMet) !== (operator === '!=');
+      }
+      default:
+        return unreachable(filter);
+    }
+  }
+
+  #valuesOf(term: Term, child: Node): readonly Node[] {
+    if (term.kind === 'constant') return [term.node];
+    if (term.kind === 'current') return this.from(child, term.steps);
+    const known = (this.#fromRoot ??= new Map<Term, readonly Node[]>()).get(term);
+    if (known !== undefined) return known;
+    const found = this.from(this.#root, term.steps);
+    checkMatches((this.#keptFromRoot += found.length));
+    this.#fromRoot.set(term, found);
+    return found;
+  }
+
+  #compares(left: Node, operator: Operator, right: Node): boolean {
+    const budget = this.#budget;
+    budget.spend();
+    if (operator === '==' || operator === '!=') return areEqual(left, right, 'by-value', budget);
+    if (operator === '=~')
+      return (
+        nodes.isString(left) &&
+        nodes.isString(right) &&
+        (this.#patterns ??= new Patterns(budget)).matches(left, right)
+      );
+    const order = orderOf(left, right, budget);
+    if (order === 0) return operator.endsWith('=');
+    return operator.startsWith('<') ? order < 0 : order > 0;
+  }
+}
+
+const elementAt = (array: Node, index: number): Node | undefined =>
+  nodes.childAt(array, index < 0 ? placeOf(index, nodes.countOf(array)) : index);
+
+function addSlice(array: Node, { start, end, stride }: Extract<Step, { kind: 'slice' }>, add: Add): void {
+  const count = nodes.countOf(array);
+  const from = placeOf(start, count);
+  const to = placeOf(end, count);
+  const isIn = ({ index }: Node): boolean => index >= from && index < to && (index - from) % stride === 0;
+  nodes.forEachChild(array, (child) => add(isIn(child) ? child : undefined), nodes.between(from, to));
+}
+
+function addContainers(container: Node, add: Add): void {
+  add(container);
+  nodes.forEachChild(container, (child) =>
+    nodes.isContainer(child) ? addContainers(child, add) : add(undefined),
+  );
+}

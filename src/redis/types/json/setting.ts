@@ -1,0 +1,159 @@
+/** The commands that put or remove whole values: `JSON.SET`, `MSET`, `MERGE`, `DEL` and `CLEAR`. */
+import { type Key, key } from '../../../common/ids.ts';
+import { OK, type Reply } from '../../../common/reply.ts';
+import { syntaxError, wrongArity } from '../../commands/errors.ts';
+import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
+import { argument } from '../../keyspace/data.ts';
+import type { Write, WriteSet } from '../../keyspace/write-set.ts';
+import { Budget } from './budget.ts';
+import { addition, changeEach, outermost, removals, replacement } from './changes.ts';
+import { Document, documentAt, entryOfDocument, storeText } from './document/document.ts';
+import * as nodes from './document/node.ts';
+import { NOT_AT_ROOT, orRefuse, refusal } from './errors.ts';
+import { mergePatch } from './merge-patch.ts';
+import { parsePath } from './path/parser.ts';
+import { isStatic, type Path } from './path/path.ts';
+import { checkNesting, existing, pathIn, type Target, targetIn, targetOf, valueIn } from './target.ts';
+import type { Compact } from './text/compact.ts';
+import { listed, member } from './text/joining.ts';
+
+const NOT_STATIC = refusal('Err wrong static path');
+const OUT_OF_RANGE = refusal('ERR array index out of range');
+const WRONG_FORMAT = refusal('ERR wrong format');
+const NO_BSON = refusal('ERR FORMAT BSON is not supported: send the value as JSON');
+const WRONG_FLOAT_TYPE = refusal('ERR invalid FPHA type');
+
+type Condition = 'nx' | 'xx' | undefined;
+
+interface Assignment {
+  readonly name: Key;
+  readonly path: Path;
+  readonly value: Compact;
+  readonly condition?: Condition;
+}
+
+/** `key path value` at this index. */
+const assignmentAt = (args: readonly Buffer[], index: number, condition?: Condition): Assignment => ({
+  name: key(argument(args, index)),
+  value: valueIn(argument(args, index + 2)),
+  path: orRefuse(parsePath(argument(args, index + 1))),
+  condition,
+});
+
+/** `FPHA` lets Redis 8.8 round the numbers of arrays to save memory. Here they stay as they were written. */
+export const set: Write = (args, writeSet) => {
+  const parser = new ArgumentParser(args, 4);
+  let condition: Condition;
+  while (parser.hasMore) {
+    if (parser.take('format', 1)) checkFormat(parser.text());
+    else if (parser.take('fpha', 1)) checkFloatType(parser.text());
+    else if (condition !== undefined) return syntaxError;
+    else if ((condition = parser.takeOneOf(['nx', 'xx'])) === undefined) return syntaxError;
+  }
+  return assign(assignmentAt(args, 1, condition), writeSet, new Budget(writeSet));
+};
+
+function checkFormat(format: string): void {
+  if (format !== 'JSON' && format !== 'STRING') throw format === 'BSON' ? NO_BSON : WRONG_FORMAT;
+}
+
+function checkFloatType(type: string): void {
+  if (!/^(?:bf16|fp16|fp32|fp64)$/i.test(type)) throw WRONG_FLOAT_TYPE;
+}
+
+export const mset: Write = (args, writeSet) => {
+  if (args.length % 3 !== 1) return wrongArity('json.mset');
+  const budget = new Budget(writeSet);
+  for (let index = 1; index < args.length; index += 3) assign(assignmentAt(args, index), writeSet, budget);
+  return OK;
+};
+
+function assign({ name, path, value, condition }: Assignment, writeSet: WriteSet, budget: Budget): Reply {
+  const found = entryOfDocument(name, writeSet);
+  if (found === undefined && condition === 'xx') return undefined;
+  if (path.steps.length === 0) {
+    if (found !== undefined && condition === 'nx') return undefined;
+    storeText(name, value.text, writeSet, found?.expiresAt);
+    return OK;
+  }
+  if (found === undefined) throw NOT_AT_ROOT;
+  const target = targetIn(new Document(name, found, writeSet), path, budget);
+  if (condition !== 'nx' && target.matches.length > 0) return replaceAll(target, value, writeSet);
+  return condition === 'xx' ? undefined : addMember(target, value, writeSet);
+}
+
+function replaceAll(target: Target, { text, nesting }: Compact, writeSet: WriteSet): Reply {
+  changeEach({ ...target, matches: outermost(target.matches) }, writeSet, (match) => {
+    checkNesting(match, nesting);
+    return { splices: [replacement(match, text)], result: true };
+  });
+  return OK;
+}
+
+/** Only the last name of a path is added, and only to an object that is there. */
+function addMember({ document, path, matches, budget }: Target, value: Compact, writeSet: WriteSet): Reply {
+  if (!isStatic(path)) throw NOT_STATIC;
+  if (matches.length > 0) return undefined;
+  const last = path.steps.at(-1);
+  if (last?.kind !== 'names') throw OUT_OF_RANGE;
+  const [parent] = targetIn(document, { ...path, steps: path.steps.slice(0, -1) }, budget).matches;
+  if (parent === undefined || !nodes.isObject(parent)) return undefined;
+  checkNesting(parent, 1 + value.nesting);
+  const added = listed(last.names.map((name) => member(name, value.text)));
+  document.change([addition(parent, added, !nodes.isEmpty(parent))], writeSet);
+  return OK;
+}
+
+export const merge: Write = (args, writeSet) => {
+  const parser = new ArgumentParser(args, 4);
+  while (parser.take('format', 1)) checkFormat(parser.text());
+  if (parser.hasMore) return syntaxError;
+  const assignment = assignmentAt(args, 1);
+  const { name, path, value } = assignment;
+  const budget = new Budget(writeSet);
+  const document = documentAt(name, writeSet);
+  if (document === undefined) return assign(assignment, writeSet, budget);
+  const target = targetIn(document, path, budget);
+  if (target.matches.length === 0) return addMember(target, value, writeSet);
+  const splicesFor = mergePatch(value.text, budget);
+  changeEach(
+    target,
+    writeSet,
+    (match) => {
+      checkNesting(match, value.nesting);
+      return { splices: splicesFor(match), result: true };
+    },
+    'outer',
+  );
+  return OK;
+};
+
+export const del: Write = (args, writeSet) => {
+  const name = key(argument(args, 1));
+  const found = entryOfDocument(name, writeSet);
+  if (found === undefined) return 0;
+  const path = orRefuse(pathIn(args[2]));
+  if (path.steps.length === 0) return Number(writeSet.delete(name));
+  const { document, matches } = targetIn(new Document(name, found, writeSet), path, new Budget(writeSet));
+  const removed = outermost(matches);
+  if (removed.length > 0) document.change(removals(removed), writeSet);
+  return removed.length;
+};
+
+const CLEARED = { array: Buffer.from('[]'), object: Buffer.from('{}'), number: Buffer.from('0') };
+
+/** Undefined if there is nothing to clear. */
+function clearedTextOf(match: nodes.Node): Buffer | undefined {
+  if (nodes.isNumber(match)) return Number(nodes.digitsOf(match)) === 0 ? undefined : CLEARED.number;
+  if (!nodes.isContainer(match) || nodes.isEmpty(match)) return undefined;
+  return nodes.isArray(match) ? CLEARED.array : CLEARED.object;
+}
+
+export const clear: Write = (args, writeSet) => {
+  const target = existing(targetOf(args, writeSet));
+  const results = changeEach({ ...target, matches: outermost(target.matches) }, writeSet, (match) => {
+    const text = clearedTextOf(match);
+    return text && { splices: [replacement(match, text)], result: true };
+  });
+  return results.filter(Boolean).length;
+};

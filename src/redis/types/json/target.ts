@@ -1,0 +1,77 @@
+/** What nearly each JSON command begins with: its document, its path, and the values that the path matches. */
+import { key } from '../../../common/ids.ts';
+import { Failure, type Reply } from '../../../common/reply.ts';
+import { integerOf } from '../../commands/parse/integer.ts';
+import { argument, type Data } from '../../keyspace/data.ts';
+import { Budget } from './budget.ts';
+import { type Document, documentAt } from './document/document.ts';
+import { depthOf, type Node } from './document/node.ts';
+import { NO_KEY, NOT_AN_INTEGER, orRefuse, TOO_DEEP } from './errors.ts';
+import { isLegacy, LEGACY_ROOT, parsePath } from './path/parser.ts';
+import type { Path } from './path/path.ts';
+import { select } from './path/selection.ts';
+import { type Compact, compact, NESTING_MAX } from './text/compact.ts';
+
+export interface Target {
+  readonly document: Document;
+  readonly path: Path;
+  readonly matches: readonly Node[];
+  readonly budget: Budget;
+}
+
+/** A command without a path means the legacy root. */
+export const pathIn = (word: Buffer | undefined): Path | Failure =>
+  word === undefined ? LEGACY_ROOT : parsePath(word);
+
+export const isLegacyWord = (word: Buffer | undefined): boolean => word === undefined || isLegacy(word);
+
+/** @throws Refusal if the path takes too long. */
+export const targetIn = (document: Document, path: Path, budget: Budget): Target => ({
+  document,
+  path,
+  matches: select(document.root, path.steps, budget),
+  budget,
+});
+
+/**
+ * The key is the command's first argument. Undefined if nothing is there.
+ * @throws Refusal if something else is there, or if the path is wrong.
+ */
+export function targetOf(args: readonly Buffer[], data: Data, path = args[2]): Target | undefined {
+  const document = documentAt(key(argument(args, 1)), data);
+  return document && targetIn(document, orRefuse(pathIn(path)), new Budget(data));
+}
+
+/** @throws Refusal also if nothing is there. */
+export function existing(target: Target | undefined): Target {
+  if (target === undefined) throw NO_KEY;
+  return target;
+}
+
+/** For a legacy path the reply for its first match, and otherwise the list of all. */
+export function repliesFor(
+  { path, matches, budget }: Target,
+  replyFor: (match: Node) => Reply,
+  missing: Reply,
+): Reply {
+  if (path.isLegacy) return matches[0] === undefined ? missing : replyFor(matches[0]);
+  return matches.map((match) => {
+    budget.spend(match.outline === undefined ? match.end - match.at : 0);
+    return replyFor(match);
+  });
+}
+
+/** @throws Refusal if it is no JSON. */
+export const valueIn = (word: Buffer): Compact => orRefuse(compact(word));
+
+/** @throws Refusal if a value that nests so deeply cannot take the place of this one. */
+export function checkNesting(place: Node, nesting: number): void {
+  if (nesting > 0 && depthOf(place) + nesting > NESTING_MAX) throw TOO_DEEP;
+}
+
+/** @throws Refusal if it is no integer. */
+export function indexIn(word: Buffer): number {
+  const index = integerOf(word);
+  if (index === undefined) throw NOT_AN_INTEGER;
+  return Number(index);
+}

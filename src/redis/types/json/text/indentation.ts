@@ -1,0 +1,51 @@
+/** Lays compact text out for people, as `JSON.GET` does with INDENT, NEWLINE and SPACE. */
+import { noteProgress } from '../../../../common/progress.ts';
+import { putBytes, putPart, roomFor } from '../../../../common/util/short-copy.ts';
+import { Gathering } from '../../gathering.ts';
+import { COLON, COMMA, END, isClosing, isOpening, QUOTE } from './signs.ts';
+import { endOfString } from './skip.ts';
+
+export interface Indentation {
+  readonly indent: Buffer;
+  readonly newline: Buffer;
+  readonly space: Buffer;
+}
+
+/** Stands for the depth of a gap that follows a colon, and is no line break. */
+const AFTER_COLON = -1;
+
+/** @throws Refusal if no answer could hold it. */
+export function indented(text: Buffer, { indent, newline, space }: Indentation): Buffer {
+  if (indent.length + newline.length + space.length === 0) return text;
+  const gathering = new Gathering();
+  gathering.add(text.length);
+  forEachGap(text, (_, depth) =>
+    gathering.add(depth === AFTER_COLON ? space.length : newline.length + depth * indent.length),
+  );
+  const output = roomFor(gathering.bytes);
+  let from = 0;
+  let end = 0;
+  forEachGap(text, (to, depth) => {
+    end = putPart(output, end, { bytes: text, from, to });
+    end = putBytes(output, end, depth === AFTER_COLON ? space : newline);
+    for (let level = 0; level < depth && indent.length > 0; level += 1) end = putBytes(output, end, indent);
+    from = to;
+  });
+  putBytes(output, end, text.subarray(from));
+  return output;
+}
+
+/** Calls back with each place before which white space belongs. An empty array or object has none. */
+function forEachGap(text: Buffer, visit: (at: number, depth: number) => void): void {
+  let depth = 0;
+  for (let at = 0; at < text.length; at += 1) {
+    noteProgress();
+    const byte = text[at] ?? END;
+    if (byte === QUOTE) at = endOfString(text, at) - 1;
+    else if (byte === COLON) visit(at + 1, AFTER_COLON);
+    else if (byte === COMMA) visit(at + 1, depth);
+    else if (isClosing(byte)) visit(at, (depth -= 1));
+    else if (isOpening(byte) && isClosing(text[at + 1] ?? END)) at += 1;
+    else if (isOpening(byte)) visit(at + 1, (depth += 1));
+  }
+}

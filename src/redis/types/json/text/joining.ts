@@ -1,0 +1,24 @@
+/** Makes compact text from its parts. */
+import { noteProgress } from '../../../../common/progress.ts';
+import { putBytes, putText, roomFor } from '../../../../common/util/short-copy.ts';
+import { COLON, COMMA } from './signs.ts';
+
+/** With commas between them, and within these brackets. */
+export function listed(texts: readonly Buffer[], brackets: '' | '[]' | '{}' = ''): Buffer {
+  const commas = Math.max(0, texts.length - 1);
+  const bytes = roomFor(texts.reduce((sum, { length }) => sum + length, commas + brackets.length));
+  let at = putText(bytes, 0, brackets.slice(0, 1));
+  texts.forEach((text, index) => {
+    noteProgress();
+    at = putBytes(bytes, index === 0 ? at : bytes.writeUInt8(COMMA, at), text);
+  });
+  putText(bytes, at, brackets.slice(1));
+  return bytes;
+}
+
+/** `name`: a compact string with its quotes. */
+export function member(name: Buffer, value: Buffer): Buffer {
+  const bytes = listed([name, value]);
+  bytes[name.length] = COLON;
+  return bytes;
+}

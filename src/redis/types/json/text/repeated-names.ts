@@ -1,0 +1,58 @@
+/** An object that has a name twice keeps the last value, at the place of the first, as in RedisJSON and JavaScript. */
+import { noteProgress } from '../../../../common/progress.ts';
+import { fnv1aOfBytes } from '../../../../common/util/hash.ts';
+import { putBytes, roomFor } from '../../../../common/util/short-copy.ts';
+import { COMMA } from './signs.ts';
+import { endOfString, endOfValue } from './skip.ts';
+
+/** Of a name with its quotes. It has 30 bits, so that arrays of hashes hold small integers. */
+export const hashOfName = (bytes: Buffer, from: number, to: number): number =>
+  fnv1aOfBytes(bytes, from, to) >>> 2;
+
+/** Up to so many hashes are compared pair by pair, and more are sorted. */
+const PAIRED_MAX = 24;
+
+/** The hashes that occur more than once from this index on; undefined if none does. */
+export function repeatedIn(hashes: readonly number[], from: number): ReadonlySet<number> | undefined {
+  if (hashes.length - from <= PAIRED_MAX && areDistinct(hashes, from)) return undefined;
+  const sorted = Int32Array.from(hashes.slice(from)).sort();
+  const repeated = sorted.filter((hash, index) => hash === sorted[index - 1]);
+  return repeated.length === 0 ? undefined : new Set(repeated);
+}
+
+function areDistinct(hashes: readonly number[], from: number): boolean {
+  for (let one = from + 1; one < hashes.length; one += 1)
+    for (let other = from; other < one; other += 1) if (hashes[one] === hashes[other]) return false;
+  return true;
+}
+
+/** `members`: compact, with commas between them, and without the braces. Only names with a suspected hash are compared. */
+export function withoutRepeated(members: Buffer, suspected: ReadonlySet<number>): Buffer {
+  const latest = new Map<string, Buffer>();
+  forEachMember(members, suspected, (from, to, name) => {
+    if (name !== undefined) latest.set(name, members.subarray(from, to));
+  });
+  const kept = roomFor(members.length + 1);
+  let end = 0;
+  forEachMember(members, suspected, (from, to, name) => {
+    const member = name === undefined ? members.subarray(from, to) : latest.get(name);
+    if (name !== undefined) latest.delete(name);
+    if (member !== undefined) end = kept.writeUInt8(COMMA, putBytes(kept, end, member));
+  });
+  return kept.subarray(0, end - 1);
+}
+
+function forEachMember(
+  members: Buffer,
+  suspected: ReadonlySet<number>,
+  visit: (from: number, to: number, suspectedName: string | undefined) => void,
+): void {
+  for (let from = 0; from < members.length;) {
+    noteProgress();
+    const nameEnd = endOfString(members, from);
+    const to = endOfValue(members, nameEnd + 1);
+    const isSuspected = suspected.has(hashOfName(members, from, nameEnd));
+    visit(from, to, isSuspected ? members.toString('latin1', from, nameEnd) : undefined);
+    from = to + 1;
+  }
+}
