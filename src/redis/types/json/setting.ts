@@ -1,6 +1,6 @@
 /** The commands that put or remove whole values: `JSON.SET`, `MSET`, `MERGE`, `DEL` and `CLEAR`. */
 import { type Key, key } from '../../../common/ids.ts';
-import { OK, type Reply } from '../../../common/reply.ts';
+import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { syntaxError, wrongArity } from '../../commands/errors.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 import { argument } from '../../keyspace/data.ts';
@@ -17,8 +17,8 @@ import { checkNesting, existing, pathIn, type Target, targetIn, targetOf, valueI
 import type { Compact } from './text/compact.ts';
 import { listed, member } from './text/joining.ts';
 
-const NOT_STATIC = refusal('Err wrong static path');
-const OUT_OF_RANGE = refusal('ERR array index out of range');
+const notStatic = new Failure('Err wrong static path');
+const outOfRange = new Failure('ERR array index out of range');
 const WRONG_FORMAT = refusal('ERR wrong format');
 const NO_BSON = refusal('ERR FORMAT BSON is not supported: send the value as JSON');
 const WRONG_FLOAT_TYPE = refusal('ERR invalid FPHA type');
@@ -61,10 +61,23 @@ function checkFloatType(type: string): void {
   if (!/^(?:bf16|fp16|fp32|fp64)$/i.test(type)) throw WRONG_FLOAT_TYPE;
 }
 
+/** As in RedisJSON, a path that was right before the command is passed over if an earlier value has taken its place away. */
 export const mset: Write = (args, writeSet) => {
   if (args.length % 3 !== 1) return wrongArity('json.mset');
   const budget = new Budget(writeSet);
-  for (let index = 1; index < args.length; index += 3) assign(assignmentAt(args, index), writeSet, budget);
+  const names = new Set<Key>();
+  const assignments = Array.from({ length: (args.length - 1) / 3 }, (_, index) => {
+    const assignment = assignmentAt(args, 1 + 3 * index);
+    const { name, path } = assignment;
+    const document = names.has(name) && path.steps.length > 0 ? documentAt(name, writeSet) : undefined;
+    names.add(name);
+    const wasRight = document !== undefined && failureOfPath(targetIn(document, path, budget)) === undefined;
+    return { assignment, wasRight };
+  });
+  for (const { assignment, wasRight } of assignments) {
+    const reply = assign(assignment, writeSet, budget);
+    if (!wasRight) orRefuse(reply);
+  }
   return OK;
 };
 
@@ -90,12 +103,19 @@ function replaceAll(target: Target, { text, nesting }: Compact, writeSet: WriteS
   return OK;
 }
 
-/** Only the last name of a path is added, and only to an object that is there. */
-function addMember({ document, path, matches, budget }: Target, value: Compact, writeSet: WriteSet): Reply {
-  if (!isStatic(path)) throw NOT_STATIC;
+/** Why a path neither matches a value nor names a member that could be added. */
+function failureOfPath({ path, matches }: Target): Failure | undefined {
   if (matches.length > 0) return undefined;
+  if (!isStatic(path)) return notStatic;
+  return path.steps.at(-1)?.kind === 'names' ? undefined : outOfRange;
+}
+
+/** Only the last name of a path is added, and only to an object that is there. */
+function addMember(target: Target, value: Compact, writeSet: WriteSet): Reply {
+  const { document, path, matches, budget } = target;
   const last = path.steps.at(-1);
-  if (last?.kind !== 'names') throw OUT_OF_RANGE;
+  if (!isStatic(path)) return notStatic;
+  if (matches.length > 0 || last?.kind !== 'names') return failureOfPath(target);
   const [parent] = targetIn(document, { ...path, steps: path.steps.slice(0, -1) }, budget).matches;
   if (parent === undefined || !nodes.isObject(parent)) return undefined;
   checkNesting(parent, 1 + value.nesting);

@@ -11,13 +11,14 @@ import { Failure } from '../../../../common/reply.ts';
 import { nodeOf } from '../document/node.ts';
 import { compactNumber } from '../text/numbers.ts';
 import { quoted } from '../text/strings.ts';
+import { NOT_UTF8 } from '../text/tokens.ts';
 import { type Filter, OPERATORS, type Path, type Step, type Term } from './path.ts';
 
 const PATH_BYTES_MAX = 1 << 20;
 const FILTER_NESTING_MAX = 64;
 
 const tooLong = fault('LIMIT', 'a JSON path has at most 1 MiB');
-const notUtf8 = new Failure("Couldn't parse as UTF-8 string");
+const notUtf8 = new Failure(NOT_UTF8);
 
 const NAME = /[\w\-`~+#%$^/:\u0080-\uffff]+/y;
 const INTEGER = /-?(?:0|[1-9]\d*)/y;
@@ -204,6 +205,8 @@ class Parser {
   }
 
   #expected(what: string): PathSyntaxError {
-    return new PathSyntaxError(`Error occurred at position ${this.#at} of the JSON path: expected ${what}`);
+    return new PathSyntaxError(
+      `Error occurred at position ${this.#at}, expected one of the following: ${what}`,
+    );
   }
 }

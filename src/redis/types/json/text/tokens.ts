@@ -10,6 +10,8 @@ export class JsonSyntaxError extends Error {
   override readonly name = 'JsonSyntaxError';
 }
 
+export const NOT_UTF8 = "Couldn't parse as UTF-8 string";
+
 const SPACE = 0x20;
 const LINE_FEED = 0x0a;
 const POINT = 0x2e;
@@ -89,7 +91,8 @@ export class Tokens {
     const isAtEnd = unfinished !== undefined && this.#at >= this.#input.length;
     const line = before.reduce((lines, byte) => lines + Number(byte === LINE_FEED), 1);
     const column = before.length - before.lastIndexOf(LINE_FEED) - 1;
-    const what = isAtEnd ? `EOF while parsing ${unfinished}` : message;
+    const isBinary = (this.#input[this.#at] ?? 0) >= 0x80 && characterBytesAt(this.#input, this.#at) === 0;
+    const what = isAtEnd ? `EOF while parsing ${unfinished}` : isBinary ? NOT_UTF8 : message;
     return new JsonSyntaxError(`${what} at line ${line} column ${column}`);
   }
 
@@ -113,7 +116,7 @@ export class Tokens {
   #copyCharacter(): void {
     const from = this.#at;
     this.#at += characterBytesAt(this.#input, from);
-    if (this.#at === from) throw this.problem("Couldn't parse as UTF-8 string");
+    if (this.#at === from) throw this.problem(NOT_UTF8);
     this.#copyFrom(from);
   }
 
