@@ -23,6 +23,8 @@ export interface RunPlan {
   readonly durability: Durability;
   /** With a bound, such as `4mb`, further clients use the cluster as a cache, and keys that expire may go early. */
   readonly maxmemory?: string;
+  /** Further clients keep a ledger in JSON documents, which is archived. */
+  readonly hasDocuments?: true;
   /** Names or families; empty: the usual ones. */
   readonly faults: readonly string[];
   /** Keep history and logs also when all is well. */
@@ -49,6 +51,7 @@ export function planOf(args: readonly string[], anySeed: number): RunPlan {
       replication: { type: 'string', default: 'successor' },
       durability: { type: 'string', default: 'fsync' },
       maxmemory: { type: 'string' },
+      documents: { type: 'boolean', default: false },
       faults: { type: 'string', default: '' },
       keep: { type: 'boolean', default: false },
     },
@@ -69,6 +72,7 @@ export function planOf(args: readonly string[], anySeed: number): RunPlan {
     replication,
     durability: oneOf('durability', values.durability, ['fsync', 'os'] as const),
     ...(values.maxmemory !== undefined && { maxmemory: memoryValue(values.maxmemory) }),
+    ...(values.documents && { hasDocuments: true as const }),
     faults: values.faults.split(',').filter((name) => name !== ''),
     keep: values.keep,
   };

@@ -11,6 +11,7 @@ import { hasTool } from '../support/processes/tools.ts';
 import { attack, type Outcome } from './attack.ts';
 import { Clients } from './clients.ts';
 import { Cluster } from './cluster.ts';
+import { Documents } from './documents.ts';
 import { type Fault, type FaultDeps } from './fault.ts';
 import { choiceOf, faultsNamed, nameOf, type Skipped, usualFaults } from './faults.ts';
 import { prepareClocks } from './faults/clock.ts';
@@ -84,10 +85,12 @@ export async function perform({ plan, dir, noRoom }: Trial): Promise<boolean> {
       isCache: plan.maxmemory !== undefined,
     });
     clients.start();
+    const documents = plan.hasDocuments && new Documents(cluster, story, dir);
     const outcome = await attacked({ plan, story, cluster, had, deps });
     await recovers(cluster, story);
     await pause(AFTERMATH_MS);
     await clients.stop();
+    await documents?.finish();
     story.tell('clients have ended; every key is read');
     for (const unread of await clients.readAll()) story.finding(`could not be read in the end: ${unread}`);
     if (plan.maxmemory !== undefined) await tellEvictions(cluster, story);

@@ -1,0 +1,123 @@
+/**
+ * JSON commands on documents of 1 kB, 100 kB and 10 MB, at the master of three `piazza-server`, beside Valkey with valkey-json.
+ *
+ *   npm run bench -- json [--module PATH/json.so] [--rounds 5] [--seconds 1] [--only 'SET|GET']
+ *
+ * Valkey has no replica, and flushes each write to its append-only file. Without `--module` it is left out. The servers take turns in
+ * each work; the first round warms up, and of the others the median is shown. µs: the processor time of all servers for one command.
+ */
+import { parseArgs } from 'node:util';
+
+import { Redis } from 'ioredis';
+
+import { HOST } from '../support/processes/cluster-processes.ts';
+import { startValkey } from '../support/processes/real-redis.ts';
+import { closedLoad } from './closed-load.ts';
+import { type Contender, processorMsAt, startShape } from './everyday-contenders.ts';
+import { redisBenchmark } from './redis-benchmark.ts';
+import { machineFacts, progress, publish, spreadOf, table } from './report.ts';
+
+const { values } = parseArgs({
+  options: {
+    module: { type: 'string' },
+    rounds: { type: 'string', default: '5' },
+    seconds: { type: 'string', default: '1' },
+    only: { type: 'string', default: '' },
+  },
+});
+
+const SIZES = { '1 kB': 1_000, '100 kB': 100_000, '10 MB': 10_000_000 };
+const CONNECTIONS = 50;
+
+/** No longer word can be given to `redis-benchmark`. */
+const WORD_BYTES_MAX = 128 << 10;
+
+interface Work {
+  readonly name: string;
+  readonly document: string;
+  readonly words: readonly string[];
+}
+
+function worksAt(size: string, bytes: number): readonly Work[] {
+  const item = (id: number): object => ({
+    id,
+    name: `item ${id}`,
+    price: id + 0.25,
+    tags: ['red', 'large'],
+    note: 'a few words about it',
+  });
+  const items = Array.from({ length: Math.round(bytes / 100) }, (_, id) => item(id));
+  const document = JSON.stringify({ items });
+  const middle = `$.items[${items.length >> 1}]`;
+  return [
+    ['SET', 'string', document],
+    ['JSON.SET', 'document', '$', document],
+    ['JSON.GET', 'document', `${middle}.name`],
+    ['JSON.NUMINCRBY', 'document', `${middle}.id`, '1'],
+    ['JSON.ARRAPPEND', 'document', '$.items', '0'],
+  ].map((words) => ({ name: `${words[0]} ${size}`, document, words }));
+}
+
+interface Figures {
+  readonly rate: number;
+  readonly micros: number;
+}
+
+/** The document grows by what is appended, so a round appends no more than its size. */
+const countFor = ({ words, document }: Work, last: Figures | undefined): number =>
+  Math.min(
+    Math.max(4 * CONNECTIONS, Math.ceil((last?.rate ?? 0) * Number(values.seconds))),
+    words[0] === 'JSON.ARRAPPEND' ? document.length : Infinity,
+  );
+
+async function figuresOf({ document, words }: Work, at: Contender, requests: number): Promise<Figures> {
+  const client = new Redis(at.port, at.host);
+  await client.call('JSON.SET', 'document', '$', document);
+  await client.call('JSON.TYPE', 'document', '$.items');
+  const before = processorMsAt(at);
+  const isLong = words.some(({ length }) => length > WORD_BYTES_MAX);
+  let count = isLong ? 0 : requests;
+  const ask = (): Promise<unknown> => client.call(words[0], ...words.slice(1)).then(() => (count += 1));
+  const { perSecond } = isLong
+    ? await closedLoad([{ ask, end: () => undefined }], 1_000 * Number(values.seconds))
+    : await redisBenchmark({ ...at, connections: CONNECTIONS, pipeline: 1, requests, keys: 1, rest: words });
+  client.disconnect();
+  return { rate: perSecond, micros: (1_000 * (processorMsAt(at) - before)) / count };
+}
+
+async function startOracle(module: string): Promise<Contender> {
+  const server = await startValkey('--loadmodule', module, '--appendonly', 'yes', '--appendfsync', 'always');
+  return {
+    host: HOST,
+    port: server.port,
+    pids: [server.pid ?? 0],
+    stop: () => Promise.resolve(server.stop()),
+  };
+}
+
+const works = Object.entries(SIZES)
+  .flatMap(([size, bytes]) => worksAt(size, bytes))
+  .filter(({ name }) => new RegExp(values.only).test(name));
+const contenders = [await startShape('server', 'dist')];
+const data = works.map((): Figures[][] => [[], []]);
+try {
+  if (values.module !== undefined) contenders.push(await startOracle(values.module));
+  for (let round = 1; round <= Number(values.rounds); round += 1) {
+    progress(`round ${round}`);
+    for (const [index, work] of works.entries())
+      for (const [side, at] of contenders.entries())
+        data[index][side].push(await figuresOf(work, at, countFor(work, data[index][side].at(-1))));
+  }
+} finally {
+  await Promise.all(contenders.map((one) => one.stop()));
+}
+
+const medians = (rounds: readonly Figures[]): readonly string[] =>
+  (['rate', 'micros'] as const).map((field) =>
+    rounds.length < 2 ? '' : spreadOf(rounds.slice(1).map((one) => one[field])).median.toFixed(0),
+  );
+const text = table([
+  ['work', 'a second', 'µs', 'valkey-json', 'µs'],
+  ...works.map(({ name }, index) => [name, ...data[index].flatMap(medians)]),
+]);
+publish({ name: 'json', title: 'JSON documents', facts: machineFacts(), text, data });
