@@ -78,11 +78,16 @@ export interface Row extends Omit<Writing, 'takes'> {
 }
 
 /** A command that reads a partition's data. */
-export const read = (name: string, run: Read, summary: string, more: Reading = {}): Row => ({
+export const read = (
+  name: string,
+  run: Read,
+  summary: string,
+  { awaitsWrites, ...more }: Reading & { readonly awaitsWrites?: true } = {},
+): Row => ({
   name,
   kind: 'read',
   summary,
-  run: { kind: 'read', read: run },
+  run: awaitsWrites ? { kind: 'read', read: run, awaitsWrites } : { kind: 'read', read: run },
   ...more,
 });
 

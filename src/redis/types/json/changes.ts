@@ -4,6 +4,7 @@
  * All splices are computed before any is made. Only where matches lie within each other, or repeat, does one change depend on another.
  * Then the changes are made in rounds, and each round finds its matches again. A refusal in any round undoes the whole command.
  */
+import { noteProgress } from '../../../common/progress.ts';
 import { addAll, addTo } from '../../../common/util/add-to.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
@@ -71,7 +72,13 @@ function changeTogether<Result>(
   return results;
 }
 
-export const byOffset = (one: Splice, other: Splice): number => one.from - other.from;
+/** A path may match millions of values, in any order. */
+function difference(one: number, other: number): number {
+  noteProgress();
+  return one - other;
+}
+
+export const byOffset = (one: Splice, other: Splice): number => difference(one.from, other.from);
 
 const areApart = (matches: readonly Node[]): boolean => outermost(matches).length === matches.length;
 
@@ -79,7 +86,7 @@ const areApart = (matches: readonly Node[]): boolean => outermost(matches).lengt
 export function outermost(matches: readonly Node[]): readonly Node[] {
   if (matches.length < 2) return matches;
   const kept: Node[] = [];
-  for (const match of matches.toSorted((one, other) => one.at - other.at))
+  for (const match of matches.toSorted((one, other) => difference(one.at, other.at)))
     if (match.at >= (kept.at(-1)?.end ?? 0)) kept.push(match);
   return kept;
 }
@@ -105,6 +112,7 @@ function roundsOf({ matches, budget }: Target, first: 'outer' | 'inner'): readon
 }
 
 export function locationOf(node: Node): Location {
+  noteProgress();
   const location: (Buffer | number)[] = [];
   for (let child = node; child.parent !== undefined; child = child.parent)
     location.push(isArray(child.parent) ? child.index : nameOf(child));
@@ -141,6 +149,7 @@ export function removals(children: readonly Node[]): readonly Splice[] {
   const splices: Splice[] = [];
   let first: Node | undefined;
   children.forEach((child, index) => {
+    noteProgress();
     first ??= child;
     if (children[index + 1]?.childAt === child.end + 1) return;
     splices.push(removalOfRun(first, child));

@@ -1,5 +1,6 @@
 /** The commands of JSON documents, as RedisJSON 2.8 has them. */
 import { read, type Row, write } from '../../commands/row.ts';
+import type { Read } from '../../keyspace/data.ts';
 import type { Write } from '../../keyspace/write-set.ts';
 import { arrAppend, arrInsert, arrPop, arrTrim } from './arrays.ts';
 import { get, mget } from './getting.ts';
@@ -11,6 +12,13 @@ import { clear, del, merge, mset, set } from './setting.ts';
 const change = (name: string, run: Write, summary: string, more: Parameters<typeof write>[3] = {}): Row =>
   write(name, run, summary, { event: name, ...more });
 
+/**
+ * A read of a document that is being changed is evaluated behind those changes. The version that is committed may be thousands of
+ * changes older, and its layout forgotten, so each read would walk the whole text.
+ */
+const look = (name: string, run: Read, summary: string, more: Parameters<typeof read>[3] = {}): Row =>
+  read(name, run, summary, { awaitsWrites: true, ...more });
+
 const DELETION = { event: 'json.del', deletion: 'json.del' };
 const SHAPED = { shaped: true };
 
@@ -21,11 +29,11 @@ export const jsonCommands: readonly Row[] = [
   change('json.del', del, 'Delete the values at a path', DELETION),
   change('json.forget', del, 'Another name of JSON.DEL', DELETION),
   change('json.clear', clear, 'Empty the arrays and objects at a path, and set its numbers to 0'),
-  read('json.get', get, 'Get the values at paths as JSON text', SHAPED),
-  read('json.mget', mget, 'Get the values at a path of several documents', { splits: 'mget' }),
-  read('json.type', type, 'Get the types of the values at a path', SHAPED),
-  read('json.resp', resp, 'Get the values at a path in the types of RESP', SHAPED),
-  read('json.debug', debug, 'Inspect a JSON document', {
+  look('json.get', get, 'Get the values at paths as JSON text', SHAPED),
+  look('json.mget', mget, 'Get the values at a path of several documents', { splits: 'mget' }),
+  look('json.type', type, 'Get the types of the values at a path', SHAPED),
+  look('json.resp', resp, 'Get the values at a path in the types of RESP', SHAPED),
+  look('json.debug', debug, 'Inspect a JSON document', {
     subcommands: { memory: 'Get the bytes that the values at a path take' },
   }),
   change('json.numincrby', numIncrBy, 'Add to the numbers at a path', SHAPED),
@@ -33,7 +41,7 @@ export const jsonCommands: readonly Row[] = [
   change('json.numpowby', numPowBy, 'Raise the numbers at a path to a power', SHAPED),
   change('json.toggle', toggle, 'Invert the booleans at a path', SHAPED),
   change('json.strappend', strAppend, 'Append to the strings at a path', SHAPED),
-  read('json.strlen', strLen, 'Get the lengths of the strings at a path', SHAPED),
+  look('json.strlen', strLen, 'Get the lengths of the strings at a path', SHAPED),
   change('json.arrappend', arrAppend, 'Append values to the arrays at a path', SHAPED),
   change('json.arrinsert', arrInsert, 'Insert values into the arrays at a path', SHAPED),
   change('json.arrpop', arrPop, 'Remove an element of each array at a path, and return it', {
@@ -41,8 +49,8 @@ export const jsonCommands: readonly Row[] = [
     takes: true,
   }),
   change('json.arrtrim', arrTrim, 'Keep only a range of each array at a path', SHAPED),
-  read('json.arrindex', arrIndex, 'Find a value in the arrays at a path', SHAPED),
-  read('json.arrlen', arrLen, 'Get the lengths of the arrays at a path', SHAPED),
-  read('json.objkeys', objKeys, 'Get the names in the objects at a path', SHAPED),
-  read('json.objlen', objLen, 'Count the members of the objects at a path', SHAPED),
+  look('json.arrindex', arrIndex, 'Find a value in the arrays at a path', SHAPED),
+  look('json.arrlen', arrLen, 'Get the lengths of the arrays at a path', SHAPED),
+  look('json.objkeys', objKeys, 'Get the names in the objects at a path', SHAPED),
+  look('json.objlen', objLen, 'Count the members of the objects at a path', SHAPED),
 ];

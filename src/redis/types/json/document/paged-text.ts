@@ -102,6 +102,7 @@ export class PagedText implements Text {
     const tree = this.#tree;
     tree.cut(FIRST + first + pieces.length, FIRST + end);
     pieces.forEach((piece, index) => {
+      noteProgress();
       if (first + index < end) tree.replace(FIRST + first + index, [piece]);
       else tree.insert(FIRST + first + index, [piece]);
     });

@@ -6,6 +6,7 @@
  * A short document is one piece, and its version is empty. A longer one has a version, by which its layout is cached (`layouts.ts`): a
  * SHA-1 of the text, or of the version before and the change, with the size of the pieces. Equal versions mean equal pieces.
  */
+import { noteProgress } from '../../../../common/progress.ts';
 import { EMPTY } from '../../../../common/util/empty.ts';
 import { putBytes, roomFor } from '../../../../common/util/short-copy.ts';
 import { RECORD_BYTES_MAX, VALUE_BYTES_MAX } from '../../../commands/limits.ts';
@@ -51,6 +52,7 @@ export function versionAfter(version: Buffer, splices: readonly Splice[], pieceB
   // No JSON text begins with a zero byte, so no text has the version of a change.
   let at = putBytes(history, history.writeUInt8(0), version);
   for (const { from, to, bytes } of splices) {
+    noteProgress();
     for (const number of [from, to, bytes.length]) at = history.writeUInt32BE(number, at);
     at = putBytes(history, at, bytes);
   }

@@ -51,11 +51,9 @@ class Selection {
   #step(parent: Node, step: Step, add: Add): void {
     switch (step.kind) {
       case 'names':
-        return step.names.forEach((name) => add(nodes.memberOf(parent, name)));
+        return step.names.forEach((name) => add(this.#lookUp(parent, name)));
       case 'indices':
-        return nodes.isArray(parent)
-          ? step.indices.forEach((index) => add(elementAt(parent, index)))
-          : undefined;
+        return step.indices.forEach((index) => add(this.#lookUp(parent, index)));
       case 'slice':
         return nodes.isArray(parent) ? addSlice(parent, step, add) : undefined;
       case 'wildcard':
@@ -69,6 +67,14 @@ class Selection {
       default:
         return unreachable(step);
     }
+  }
+
+  /** In a large container that goes through its outline. */
+  #lookUp(parent: Node, key: Buffer | number): Node | undefined {
+    this.#budget.spend(parent.outline?.weight);
+    if (typeof key !== 'number') return nodes.memberOf(parent, key);
+    if (!nodes.isArray(parent)) return undefined;
+    return nodes.childAt(parent, key < 0 ? placeOf(key, nodes.countOf(parent)) : key);
   }
 
   #holds(filter: Filter, child: Node): boolean {
@@ -118,9 +124,6 @@ class Selection {
     return operator.startsWith('<') ? order < 0 : order > 0;
   }
 }
-
-const elementAt = (array: Node, index: number): Node | undefined =>
-  nodes.childAt(array, index < 0 ? placeOf(index, nodes.countOf(array)) : index);
 
 function addSlice(array: Node, { start, end, stride }: Extract<Step, { kind: 'slice' }>, add: Add): void {
   const count = nodes.countOf(array);
