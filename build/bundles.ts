@@ -2,20 +2,31 @@
  * Builds all that is bundled: the programs and the library (`programs.ts`), and in dist/dashboard the pages of the
  * dashboard and of the laboratory.
  *
- *     ring.js     the dashboard                    lab.js      the laboratory's page
- *     style.css   for both                         world.js    its worker: the simulator (`world.ts`)
+ *     ring.js, style.css   the dashboard
+ *     tree.js, tree.css    its tree of a JSON document, which is loaded when a document is opened
+ *     lab.js, lab.css      the laboratory's page
+ *     world.js             its worker: the simulator (`world.ts`)
  *
- * The laboratory also works as a static page, without a server of ours: copy lab.html, lab.js, world.js and style.css.
+ * The laboratory also works as a static page, without a server of ours: copy lab.html, lab.js, world.js and lab.css.
  */
 import { createHash } from 'node:crypto';
 import { copyFile, mkdir, readFile } from 'node:fs/promises';
 
-import { build } from 'esbuild';
+import { build, type Plugin } from 'esbuild';
 
 import { buildPrograms } from './programs.ts';
 import { forBrowsers, worldOptions } from './world.ts';
 
 const TARGET = 'dist/dashboard';
+
+/** Leaves the tree out of the dashboard's bundle. */
+const treeApart: Plugin = {
+  name: 'tree-apart',
+  setup: (bundler) =>
+    bundler.onResolve({ filter: /\/tree\/io\/entry\.tsx$/ }, ({ kind }) =>
+      kind === 'dynamic-import' ? { path: './tree.js', external: true } : undefined,
+    ),
+};
 
 await mkdir(TARGET, { recursive: true });
 await Promise.all([buildPrograms('dist'), build(worldOptions(TARGET))]);
@@ -25,11 +36,13 @@ await Promise.all([
   build({
     ...forBrowsers,
     outdir: TARGET,
-    entryPoints: {
-      ring: 'src/dashboard/io/main.tsx',
-      lab: 'src/dashboard/lab/io/main.tsx',
-      style: 'src/dashboard/page/style.css',
-    },
+    entryPoints: [
+      { out: 'ring', in: 'src/dashboard/io/main.tsx' },
+      { out: 'tree', in: 'src/dashboard/data/tree/io/entry.tsx' },
+      { out: 'lab', in: 'src/dashboard/lab/io/main.tsx' },
+      ...['style', 'tree', 'lab'].map((name) => ({ out: name, in: `src/dashboard/page/${name}.css` })),
+    ],
+    plugins: [treeApart],
     // Links to a run are valid for one build of the world.
     define: { BUILD: JSON.stringify(createHash('sha256').update(world).digest('hex').slice(0, 8)) },
   }),

@@ -18,6 +18,6 @@ export async function serveWorldWith(name: string, folder: string): Promise<Boun
   const bug = bugs.find((one) => one.name === name);
   if (bug === undefined) throw new Error(`there is no bug ${name}`);
   await build(worldOptions(folder, [plantedIn(bug)]));
-  for (const file of ['lab.html', 'lab.js', 'style.css']) copyFileSync(join(PAGES, file), join(folder, file));
+  for (const file of ['lab.html', 'lab.js', 'lab.css']) copyFileSync(join(PAGES, file), join(folder, file));
   return serveFolder(folder);
 }

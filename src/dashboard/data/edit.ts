@@ -9,7 +9,7 @@ import { isCut, type Text } from '../answers.ts';
 
 export interface Check {
   readonly command: Command;
-  /** Its reply, or the number in a list of one. Undefined: nil. */
+  /** Its reply, or what is in a list of one. Undefined: nil. */
   readonly is: Text | undefined;
   /** What the user is told otherwise. */
   readonly otherwise: string;
@@ -30,6 +30,21 @@ export const unchanged = (command: Command, is: Text | undefined): Check => ({
   otherwise: CHANGED,
 });
 
+/**
+ * The element at this place, its equal neighbours, and the first other one on each side. All are checked, because an equal
+ * element may have moved to its index.
+ */
+export function withNeighbours<One>(
+  all: readonly One[],
+  at: number,
+  contentOf: (one: One) => Text | undefined,
+): readonly One[] {
+  const marks = all.map((one) => markOf(contentOf(one)));
+  const before = marks.findLastIndex((mark, index) => index < at && mark !== marks[at]);
+  const after = marks.findIndex((mark, index) => index > at && mark !== marks[at]);
+  return all.slice(Math.max(0, before), after === -1 ? undefined : after + 1);
+}
+
 /** ARGV has for each step what it expects, the number of its words, and these. Returns the number of the check that failed, or 0. */
 const SCRIPT = `local at, step = 1, 1
 while ARGV[at] do
@@ -37,7 +52,8 @@ while ARGV[at] do
   local reply = redis.call(unpack(ARGV, at + 2, at + 1 + count))
   if expected ~= '' then
     local found = '-'
-    if type(reply) == 'table' then reply = string.format('%.0f', reply[1]) end
+    if type(reply) == 'table' then reply = reply[1] end
+    if type(reply) == 'number' then reply = string.format('%.0f', reply) end
     if reply then found = expected:sub(1, 1) == '#' and '#' .. redis.sha1hex(reply) or '=' .. reply end
     if found ~= expected then return step end
   end

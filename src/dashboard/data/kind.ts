@@ -61,3 +61,20 @@ export interface Kind {
   change?(key: string, chosen: Chosen, cells: readonly string[]): Edit;
   remove(key: string, chosen: Chosen): Edit;
 }
+
+/** What the dialog of an element needs: `add` for a new one, and `change` and `remove` for one that was chosen. */
+export type Editing = Pick<Kind, 'units' | 'columns'> & Partial<Kind>;
+
+export const HEAD = 'at the head';
+
+/** Where a new element of a list or an array can go. */
+export const ENDS = ['at the tail', HEAD];
+
+export const INDEX_HINT = 'Go to index; -1 is the last';
+
+/** Throws what to tell the user if something else was typed. */
+export function indexIn(search: string, size: number): number {
+  if (!/^(-?\d{1,15})?$/.test(search)) throw new Error('An index is a whole number.');
+  const index = Number(search);
+  return index < 0 ? Math.max(0, size + index) : index;
+}

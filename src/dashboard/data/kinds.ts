@@ -2,8 +2,18 @@
 import type { Command } from '../../common/message/console.ts';
 import { inGroupsOf, isCut, listOf, scalarOf, startOf, type Text, textsOf, wordOf } from '../answers.ts';
 import { compareKeys, isPattern } from '../keys.ts';
-import { type Check, type Edit, markOf, unchanged } from './edit.ts';
-import { type Chosen, type Kind, NO_EXPIRY, type Reader, type Row } from './kind.ts';
+import { type Check, type Edit, unchanged, withNeighbours } from './edit.ts';
+import {
+  type Chosen,
+  ENDS,
+  HEAD,
+  INDEX_HINT,
+  indexIn,
+  type Kind,
+  NO_EXPIRY,
+  type Reader,
+  type Row,
+} from './kind.ts';
 import { stream } from './stream.ts';
 
 export const SCORE = 'Score';
@@ -108,8 +118,6 @@ const zset: Kind = {
   }),
 };
 
-const HEAD = 'at the head';
-
 /** Redis cannot remove by index. So the element gets this value, which is then removed. It is random, so no list has it. */
 const TOMBSTONE = 'piazza:removed:5c1f0a7e9b3d4c62a8e4d0f7b6193e2d';
 
@@ -118,14 +126,12 @@ const list: Kind & Required<Pick<Kind, 'change'>> = {
   count: 'LLEN',
   id: 'Index',
   columns: ['Element'],
-  searchHint: 'Go to index; -1 is the last',
-  reader(key, search, size) {
-    if (!/^(-?\d{1,15})?$/.test(search)) throw new Error('An index is a whole number.');
-    const index = Number(search);
-    const first = `${index < 0 ? Math.max(0, size + index) : index}`;
-    return { ...range((from, to) => ['LRANGE', key, from, to], 1, size), first };
-  },
-  places: ['at the tail', HEAD],
+  searchHint: INDEX_HINT,
+  reader: (key, search, size) => ({
+    ...range((from, to) => ['LRANGE', key, from, to], 1, size),
+    first: `${indexIn(search, size)}`,
+  }),
+  places: ENDS,
   add: (key, [element = ''], place) => ({
     checks: [],
     writes: [[place === HEAD ? 'LPUSH' : 'RPUSH', key, element]],
@@ -146,15 +152,10 @@ const list: Kind & Required<Pick<Kind, 'change'>> = {
 /** By what TYPE says. */
 export const KINDS: ReadonlyMap<string, Kind> = new Map(Object.entries({ hash, list, set, zset, stream }));
 
-/** The element, its equal neighbours, and the first other one on each side. An equal element may have moved to its index. */
 function unmoved(key: string, { row, rows }: Chosen): readonly Check[] {
   const at = rows.findIndex(({ id }) => id === row.id);
-  const differs = ({ cells }: Row): boolean => markOf(cells[0]) !== markOf(rows[at]?.cells[0]);
-  const before = rows.findLastIndex((one, index) => index < at && differs(one));
-  const after = rows.findIndex((one, index) => index > at && differs(one));
-  return rows
-    .slice(Math.max(0, before), after === -1 ? undefined : after + 1)
-    .map(({ id = '', cells }) => unchanged(['LINDEX', key, id], cells[0]));
+  const checked = withNeighbours(rows, at, ({ cells }) => cells[0]);
+  return checked.map(({ id = '', cells }) => unchanged(['LINDEX', key, id], cells[0]));
 }
 
 const isName = (search: string): boolean => search !== '' && !isPattern(search);

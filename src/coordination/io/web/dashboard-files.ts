@@ -33,7 +33,9 @@ const POLICY = [
 const FILES: ReadonlyMap<string, string> = new Map([
   ['/', 'index.html'],
   ['/lab', 'lab.html'],
-  ...['style.css', 'ring.js', 'lab.js', 'world.js'].map((name) => [`/${name}`, name] as const),
+  ...['style.css', 'ring.js', 'tree.css', 'tree.js', 'lab.css', 'lab.js', 'world.js'].map(
+    (name) => [`/${name}`, name] as const,
+  ),
 ]);
 
 export function dashboardFiles(folder: URL, otherwise: Route): ReadonlyMap<string, Route> {

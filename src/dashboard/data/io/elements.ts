@@ -8,7 +8,7 @@ import { type Kind, NO_EXPIRY, type Page, PAGE_ROWS, type Reader, type Row } fro
 import { askFitting, type Located, PER_SCAN } from './keyspace.ts';
 
 /** More than a line of a table shows. */
-const CELL_BYTES = 512;
+export const CELL_BYTES = 512;
 /** After so many commands a search says how far it has got. */
 const SCANS_MAX = 20;
 

@@ -8,6 +8,8 @@ import { KINDS } from '../kinds.ts';
 const LOOKED_AT = 20_000;
 export const PER_SCAN = 1_000;
 
+export const TOO_LARGE = 'This is too large to be shown here.';
+
 export interface Counted {
   readonly answer: Answer;
   readonly count: number;
@@ -23,7 +25,7 @@ export async function askFitting(
   const error = errorIn(answer);
   if (error !== undefined && !error.startsWith('LIMIT ')) throw new Error(error);
   if (error === undefined && !isPartial(answer)) return { answer, count };
-  if (count === 1) throw new Error('This is too large to be shown here.');
+  if (count === 1) throw new Error(TOO_LARGE);
   return askFitting(commandFor, Math.ceil(count / 8), options);
 }
 
@@ -50,12 +52,16 @@ export async function findKeys(database: number, pattern: string, from = '0'): P
 export interface Facts {
   /** As TYPE says it. */
   readonly type: string;
-  /** Elements, or the bytes of a string. */
+  /** Elements, or the bytes of a string or a document. */
   readonly size: number;
   readonly ttlMs: number;
 }
 
 export const STRING = 'string';
+export const DOCUMENT = 'ReJSON-RL';
+
+const sizeCommand = (type: string, key: string): Command =>
+  type === DOCUMENT ? ['JSON.DEBUG', 'MEMORY', key] : [KINDS.get(type)?.count ?? 'STRLEN', key];
 
 /** For each key its facts, the error that says why they are unknown, or undefined if it is gone. */
 export async function factsOf(
@@ -64,14 +70,11 @@ export async function factsOf(
 ): Promise<readonly (Facts | string | undefined)[]> {
   const types = await runAll(
     keys.map((key) => ['TYPE', key]),
-    database,
+    { database },
   );
   const answers = await runAll(
-    keys.flatMap((key, at) => [
-      [KINDS.get(wordOf(types[at]))?.count ?? 'STRLEN', key],
-      ['PTTL', key],
-    ]),
-    database,
+    keys.flatMap((key, at) => [sizeCommand(wordOf(types[at]), key), ['PTTL', key]]),
+    { database },
   );
   return types.map((type, at) => {
     const size = answers[2 * at];
@@ -90,14 +93,15 @@ const GONE = -2;
 const REQUEST_BYTES = 1024 * 1024;
 
 /** In as many requests as it takes. */
-async function runAll(commands: readonly Command[], database: number): Promise<readonly Answer[]> {
+export async function runAll(commands: readonly Command[], options: Options): Promise<readonly Answer[]> {
   if (commands.length === 0) return [];
-  const bytes = commands.reduce((sum, [, key = '']) => sum + key.length, 0);
-  if (commands.length <= COMMANDS_MAX && bytes <= REQUEST_BYTES) return run(commands, { database });
+  const bytes = commands.flat().reduce((sum, word) => sum + word.length, 0);
+  if (commands.length === 1 || (commands.length <= COMMANDS_MAX && bytes <= REQUEST_BYTES))
+    return run(commands, options);
   const half = Math.ceil(commands.length / 2);
   return [
-    ...(await runAll(commands.slice(0, half), database)),
-    ...(await runAll(commands.slice(half), database)),
+    ...(await runAll(commands.slice(0, half), options)),
+    ...(await runAll(commands.slice(half), options)),
   ];
 }
 

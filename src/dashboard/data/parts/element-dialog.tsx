@@ -7,14 +7,14 @@ import { Dialog, Refusal } from '../../parts/widgets.tsx';
 import type { Edit } from '../edit.ts';
 import { apply } from '../io/elements.ts';
 import type { Located } from '../io/keyspace.ts';
-import type { Chosen, Kind } from '../kind.ts';
+import type { Chosen, Editing } from '../kind.ts';
 import { cellOf } from '../kinds.ts';
 import { type Draft, draftOf, valuesOf } from '../value-draft.ts';
 import { BLANK, Delete, Fields, PairButtons } from './fields.tsx';
 
 interface ElementDialogProps {
   readonly located: Located;
-  readonly kind: Kind;
+  readonly kind: Editing;
   /** Undefined for a new one. */
   readonly chosen: Chosen | undefined;
   /** Also after a refusal, which may mean that the page is out of date. */
@@ -32,13 +32,15 @@ export function ElementDialog({ located, kind, chosen, onChanged, onClose }: Ele
   const [drafts, setDrafts] = useState(untouched);
   const [place, setPlace] = useState(places?.[0]);
   const { start, isRunning, error } = useAction();
-  const carryOut = (edit: () => Edit): void =>
+  const carryOut = (editOf: () => Edit | undefined): void =>
     start(async () => {
-      await apply(located, edit()).finally(onChanged);
+      const edit = editOf();
+      if (edit === undefined) return;
+      await apply(located, edit).finally(onChanged);
       onClose();
     });
-  const saving = (): Edit =>
-    (chosen && kind.change?.(key, chosen, valuesOf(drafts))) ?? kind.add(key, valuesOf(drafts), place);
+  const saving = (): Edit | undefined =>
+    chosen ? kind.change?.(key, chosen, valuesOf(drafts)) : kind.add?.(key, valuesOf(drafts), place);
   const isUntouched = chosen !== undefined && drafts.every(({ text }, at) => text === untouched[at]?.text);
   const isFixed = stored !== undefined && (kind.change === undefined || stored.some(isCut));
   return (
@@ -55,7 +57,7 @@ export function ElementDialog({ located, kind, chosen, onChanged, onClose }: Ele
         {chosen === undefined ? (
           places && <Places places={places} onChoose={setPlace} />
         ) : (
-          <Delete what={units[0]} onDelete={() => carryOut(() => kind.remove(key, chosen))} />
+          <Delete what={units[0]} onDelete={() => carryOut(() => kind.remove?.(key, chosen))} />
         )}
         <span class="gap" />
         <button type="button" onClick={onClose}>

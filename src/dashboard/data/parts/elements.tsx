@@ -6,15 +6,15 @@ import { inGroupsOf, isCut, shownText, type Text } from '../../answers.ts';
 import { useAction, useAsked } from '../../io/asking.ts';
 import { bytesOf } from '../../keys.ts';
 import { dateAndTime } from '../../io/clock.ts';
-import { Form, Refusal } from '../../parts/widgets.tsx';
-import { grouped } from '../../words.ts';
+import { Refusal } from '../../parts/widgets.tsx';
 import { markOf } from '../edit.ts';
 import { readPage, type ReadRow, wholeRow, withExpiries } from '../io/elements.ts';
 import type { Facts, Located } from '../io/keyspace.ts';
-import { type Chosen, type Kind, type Page, PAGE_ROWS, type Reader } from '../kind.ts';
+import type { Chosen, Kind } from '../kind.ts';
 import { cellOf } from '../kinds.ts';
 import { timeInId } from '../stream.ts';
 import { ElementDialog } from './element-dialog.tsx';
+import { FIRST_PAGE, Pager, Search, type Shown } from './paging.tsx';
 
 interface ElementsProps {
   readonly located: Located;
@@ -23,28 +23,16 @@ interface ElementsProps {
   readonly onChanged: () => void;
 }
 
-/** `trail`: the positions of the pages that the user has gone to since the first one. */
-interface PagePosition {
-  readonly search: string;
-  readonly trail: readonly string[];
-}
-
-interface Shown extends Page<ReadRow>, Pick<Reader, 'manner'> {
-  readonly from: string;
-  readonly place: PagePosition;
-}
-
 export function Elements({ located, kind, facts, onChanged }: ElementsProps) {
   const { database, key } = located;
-  const [typed, type] = useState('');
-  const [place, go] = useState<PagePosition>({ search: '', trail: [] });
+  const [place, go] = useState(FIRST_PAGE);
   const [opened, open] = useState<{ readonly chosen?: Chosen }>();
   const opening = useAction();
   const {
     value: page,
     error,
     isWaiting,
-  } = useAsked(async (): Promise<Shown> => {
+  } = useAsked(async (): Promise<Shown<ReadRow>> => {
     const reader = kind.reader(key, bytesOf(place.search), facts.size);
     const from = place.trail.at(-1) ?? reader.first;
     const { rows, next } = await readPage(database, reader, from);
@@ -57,23 +45,12 @@ export function Elements({ located, kind, facts, onChanged }: ElementsProps) {
     });
   return (
     <>
-      <Form class="tools" onSubmit={() => go({ search: typed, trail: [] })}>
-        <input
-          type="search"
-          value={typed}
-          placeholder={kind.searchHint}
-          aria-label={kind.searchHint}
-          onInput={({ currentTarget: { value } }) => {
-            type(value);
-            if (value === '') go({ search: '', trail: [] });
-          }}
-        />
-        <button>Find</button>
+      <Search hint={kind.searchHint} go={go}>
         <span class="gap" />
         <button type="button" class="main" onClick={() => open({})}>
           Add {kind.units[0]}
         </button>
-      </Form>
+      </Search>
       <Refusal text={error ?? opening.error} />
       {page && (
         <>
@@ -169,45 +146,6 @@ const Pairs = ({ cells }: Pick<ReadRow, 'cells'>) => (
     ))}
   </td>
 );
-
-interface PagerProps {
-  readonly page: Shown;
-  readonly size: number;
-  readonly go: (place: PagePosition) => void;
-}
-
-function Pager({ page, size, go }: PagerProps) {
-  const { from, next, manner, place } = page;
-  const { search, trail } = place;
-  const to = (position: number): readonly string[] => [`${Math.max(0, position)}`];
-  const forward = next === undefined ? undefined : [...trail, next];
-  const isIndexed = manner === 'indexed';
-  const isFirst = isIndexed ? from === '0' : trail.length === 0;
-  const button = (name: string, target: readonly string[] | undefined): preact.JSX.Element => (
-    <button disabled={target === undefined} onClick={() => go({ search, trail: target ?? [] })}>
-      {name}
-    </button>
-  );
-  const [first, previous] = isIndexed ? [to(0), to(Number(from) - PAGE_ROWS)] : [[], trail.slice(0, -1)];
-  return (
-    <div class="tools pager">
-      <span class="soft gap" role="status">
-        {pageText(page, size)}
-      </span>
-      {button('First', isFirst ? undefined : first)}
-      {button('Previous', isFirst ? undefined : previous)}
-      {button('Next', forward)}
-      {isIndexed ? button('Last', forward && to(size - PAGE_ROWS)) : undefined}
-    </div>
-  );
-}
-
-function pageText({ rows, from, next, manner, place }: Shown, size: number): string {
-  if (rows.length === 0)
-    return next === undefined ? 'Nothing found.' : 'Nothing found so far. Next scans further.';
-  if (manner !== 'indexed') return `Page ${place.trail.length + 1} · ${rows.length} shown`;
-  return `${grouped(Number(from) + 1)}–${grouped(Number(from) + rows.length)} of ${grouped(size)}`;
-}
 
 function Id({ id = '' }: { readonly id: string | undefined }) {
   const at = timeInId(id);

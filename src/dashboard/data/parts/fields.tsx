@@ -4,8 +4,17 @@ import { useState } from 'preact/hooks';
 import { WHOLE_BYTES_MAX } from '../../../common/message/console.ts';
 import { bytesText } from '../../../common/text/amounts.ts';
 import { isCut, type Text } from '../../answers.ts';
+import type { Facts, Located } from '../io/keyspace.ts';
 import { SCORE } from '../kinds.ts';
 import type { Draft } from '../value-draft.ts';
+
+/** Of the parts that show the value of a key. */
+export interface ValueProps {
+  readonly located: Located;
+  /** Another object after each reload. */
+  readonly facts: Facts;
+  readonly onChanged: () => void;
+}
 
 export const Type = ({ type }: { readonly type: string }) => <span class={`type ${type}`}>{type}</span>;
 

@@ -10,10 +10,11 @@ import { shown } from '../../keys.ts';
 import { Form, Refusal } from '../../parts/widgets.tsx';
 import type { Scene } from '../../scene.ts';
 import { amount, placeText, slotsText } from '../../words.ts';
-import { deleteKey, type Facts, factsOf, type Located, setExpiry } from '../io/keyspace.ts';
+import { deleteKey, DOCUMENT, factsOf, type Located, setExpiry } from '../io/keyspace.ts';
 import { KINDS } from '../kinds.ts';
+import { DocumentValue } from './document-value.tsx';
 import { Elements } from './elements.tsx';
-import { Delete, Seconds, Type } from './fields.tsx';
+import { Delete, Seconds, Type, type ValueProps } from './fields.tsx';
 import { Groups } from './groups.tsx';
 import { StringValue } from './string-value.tsx';
 
@@ -59,15 +60,9 @@ export function KeyPanel({ scene, theme, located, onEdited, onDeleted }: KeyPane
 
 const GONE = 'This key is gone.';
 
-interface ValueProps {
-  readonly located: Located;
-  /** Another object after each reload. */
-  readonly facts: Facts;
-  readonly onChanged: () => void;
-}
-
 function Value(props: ValueProps) {
   const { type } = props.facts;
+  if (type === DOCUMENT) return <DocumentValue {...props} />;
   const kind = KINDS.get(type);
   return kind === undefined ? <StringValue {...props} /> : <Elements {...props} key={type} kind={kind} />;
 }

@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import { useAction } from '../../io/asking.ts';
 import { Dialog, Refusal } from '../../parts/widgets.tsx';
 import { apply } from '../io/elements.ts';
-import { STRING } from '../io/keyspace.ts';
+import { DOCUMENT, STRING } from '../io/keyspace.ts';
 import { KINDS } from '../kinds.ts';
 import { type Draft, valuesOf } from '../value-draft.ts';
 import { BLANK, Field, Fields, PairButtons, Seconds } from './fields.tsx';
@@ -27,7 +27,9 @@ export function NewKey({ database, onAdded, onClose }: NewKeyProps) {
     kind?.hasPairs && typed.length > columns.length ? typed : columns.map((_, at) => typed[at] ?? BLANK);
   const save = async (): Promise<void> => {
     const [key = '', ...cells] = valuesOf([name, ...drafts]);
-    const writes = kind?.add(key, cells, undefined).writes ?? [['SET', key, ...cells]];
+    const writes = kind?.add(key, cells, undefined).writes ?? [
+      type === DOCUMENT ? ['JSON.SET', key, '$', ...cells] : ['SET', key, ...cells],
+    ];
     await apply(
       { database, key },
       {
@@ -48,7 +50,7 @@ export function NewKey({ database, onAdded, onClose }: NewKeyProps) {
       <Field name="Name" draft={name} onChange={setName} />
       <div class="tools">
         <select aria-label="Type" onChange={({ currentTarget }) => setType(currentTarget.value)}>
-          {[STRING, ...KINDS.keys()].map((one) => (
+          {[STRING, ...KINDS.keys(), DOCUMENT].map((one) => (
             <option key={one}>{one}</option>
           ))}
         </select>

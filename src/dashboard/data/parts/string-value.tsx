@@ -8,15 +8,9 @@ import { Form, Refusal } from '../../parts/widgets.tsx';
 import { amount } from '../../words.ts';
 import { unchanged } from '../edit.ts';
 import { apply } from '../io/elements.ts';
-import type { Facts, Located } from '../io/keyspace.ts';
+import type { Located } from '../io/keyspace.ts';
 import { type Draft, draftOf, valuesOf } from '../value-draft.ts';
-import { Field } from './fields.tsx';
-
-interface StringValueProps {
-  readonly located: Located;
-  readonly facts: Facts;
-  readonly onChanged: () => void;
-}
+import { Field, type ValueProps } from './fields.tsx';
 
 /** What was typed, and over which value. It is shown as long as the server has that value. */
 interface Typed {
@@ -24,7 +18,7 @@ interface Typed {
   readonly draft: Draft;
 }
 
-export function StringValue({ located, facts, onChanged }: StringValueProps) {
+export function StringValue({ located, facts, onChanged }: ValueProps) {
   const { database, key } = located;
   const asked = useAsked(async () => scalarOf(await runOne(['GET', key], { database })), [facts]);
   const stored = asked.value;

@@ -1,0 +1,15 @@
+/** The place of a JSON document's tree. The tree's code is loaded only now, so that the dashboard opens fast. */
+import { useEffect, useRef } from 'preact/hooks';
+
+import { useAsked } from '../../io/asking.ts';
+import { Refusal } from '../../parts/widgets.tsx';
+import type { ValueProps } from './fields.tsx';
+
+export function DocumentValue(props: ValueProps) {
+  const place = useRef<HTMLDivElement>(null);
+  const { value: tree, error } = useAsked(() => import('../tree/io/entry.tsx'), []);
+  useEffect(() => {
+    if (place.current) tree?.show(place.current, props);
+  }, [tree, props.facts]);
+  return error === undefined ? <div class="rows" ref={place} /> : <Refusal text={error} />;
+}

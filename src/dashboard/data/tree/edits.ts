@@ -1,0 +1,68 @@
+/** The changes of a JSON document. What was typed goes to the server as it is, which refuses it if it is no JSON. */
+import type { Command } from '../../../common/message/console.ts';
+import type { Text } from '../../answers.ts';
+import { type Check, type Edit, unchanged } from '../edit.ts';
+import { type Editing, ENDS, HEAD } from '../kind.ts';
+import { placeIn, type Value } from './value.ts';
+
+const MEMBERS = ['member', 'members'] as const;
+const ELEMENTS = ['element', 'elements'] as const;
+const DOCUMENTS = ['document', 'documents'] as const;
+
+const JSON_VALUE = 'Value as JSON';
+
+/** What an object or an array has. */
+export const unitsIn = ({ type }: Value): Editing['units'] => (type === 'array' ? ELEMENTS : MEMBERS);
+
+/** For a value that was opened. `match`: what JSON.GET answered then. */
+export function changing(value: Value, match: Text): Editing {
+  const { path, step } = value;
+  const ifUnchanged = (key: string, write: Command): Edit =>
+    editOf(value, [unchanged(['JSON.GET', key, path], match)], write);
+  const units = typeof step === 'number' ? ELEMENTS : MEMBERS;
+  return {
+    units: step === undefined ? DOCUMENTS : units,
+    columns: [JSON_VALUE],
+    change: (key, _, [json = '']) => ifUnchanged(key, ['JSON.SET', key, path, json]),
+    remove: (key) => ifUnchanged(key, ['JSON.DEL', key, path]),
+  };
+}
+
+/** For a new member or element. */
+export const addingTo = (parent: Value): Editing =>
+  parent.type === 'array' ? addingToArray(parent) : addingToObject(parent);
+
+const addingToArray = (array: Value): Editing => ({
+  units: ELEMENTS,
+  columns: [JSON_VALUE],
+  places: ENDS,
+  add: (key, [json = ''], end) =>
+    editOf(
+      array,
+      [sameType(key, array)],
+      end === HEAD
+        ? ['JSON.ARRINSERT', key, array.path, '0', json]
+        : ['JSON.ARRAPPEND', key, array.path, json],
+    ),
+});
+
+const addingToObject = (object: Value): Editing => ({
+  units: MEMBERS,
+  columns: ['Name', JSON_VALUE],
+  add(key, [name = '', json = '']) {
+    const { path } = placeIn(object, name);
+    const absent: Check = {
+      command: ['JSON.TYPE', key, path],
+      is: undefined,
+      otherwise: 'There is such a member already. Nothing was written.',
+    };
+    return editOf(object, [sameType(key, object), absent], ['JSON.SET', key, path, json]);
+  },
+});
+
+const sameType = (key: string, { path, type }: Value): Check => unchanged(['JSON.TYPE', key, path], type);
+
+function editOf({ guards }: Value, checks: readonly Check[], write: Command): Edit {
+  const edit = { checks: [...guards, ...checks], writes: [write] };
+  return guards.length === 0 ? edit : { ...edit, isByIndex: true };
+}

@@ -1,0 +1,44 @@
+/** The text of a JSON value for people. It is never parsed, so the order of members and every digit stay as they are. */
+import { isCut, quotedText, shownText, type Text } from '../../answers.ts';
+import type { Place } from './value.ts';
+
+/** This control character is the only one that the server does not escape. */
+const visible = (json: string): string => json.replaceAll('\x7f', '\\u007f');
+
+/** The value in what JSON.GET has answered for a path with one match. */
+export const textIn = (match: Text): Text =>
+  isCut(match)
+    ? { ...match, start: visible(match.start.slice(1)), bytes: match.bytes - 2 }
+    : visible(match.slice(1, -1));
+
+/** A string, an empty container, or a sign. */
+const TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|\[\]|\{\}|[[\]{},:]/g;
+
+/** A text field with many thousands of lines is slow. */
+const INDENTED_BYTES_MAX = 32 * 1024;
+const INDENTS_MAX = 16;
+
+/** A compact text with a line for each member and element, unless it is long. */
+export function indented(json: Text): Text {
+  if (isCut(json) || json.length > INDENTED_BYTES_MAX) return json;
+  let depth = 0;
+  const lineBreak = (change: number): string => `\n${'  '.repeat(Math.min((depth += change), INDENTS_MAX))}`;
+  return json.replace(TOKENS, (token) => {
+    if (token === '[' || token === '{') return token + lineBreak(1);
+    if (token === ']' || token === '}') return lineBreak(-1) + token;
+    if (token === ',') return token + lineBreak(0);
+    return token === ':' ? ': ' : token;
+  });
+}
+
+/** More than a line shows. */
+const LABEL_LENGTH = 200;
+
+const shortened = (text: string): string =>
+  text.length > LABEL_LENGTH ? `${text.slice(0, LABEL_LENGTH)}…` : text;
+
+/** A name has quotes, which tell it from an index. */
+export const stepText = (step: Place['step']): string =>
+  typeof step === 'string' ? shortened(quotedText(step)) : `${step ?? '$'}`;
+
+export const pathText = (path: string): string => shortened(shownText(path));
