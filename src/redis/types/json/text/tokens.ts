@@ -22,6 +22,15 @@ const LETTER_E = 0x65;
 const isSpace = (byte: number): boolean =>
   byte === SPACE || byte === LINE_FEED || byte === 0x0d || byte === 0x09;
 
+function linesIn(text: Buffer): number {
+  let lines = 1;
+  for (let at = text.indexOf(LINE_FEED); at !== -1; at = text.indexOf(LINE_FEED, at + 1)) {
+    noteProgress();
+    lines += 1;
+  }
+  return lines;
+}
+
 /** Strings are copied in runs of so many bytes, between which progress is noted. */
 const RUN_BYTES = 1 << 16;
 
@@ -89,7 +98,7 @@ export class Tokens {
   problem(message: string, unfinished?: string): JsonSyntaxError {
     const before = this.#input.subarray(0, this.#at + 1);
     const isAtEnd = unfinished !== undefined && this.#at >= this.#input.length;
-    const line = before.reduce((lines, byte) => lines + Number(byte === LINE_FEED), 1);
+    const line = linesIn(before);
     const column = before.length - before.lastIndexOf(LINE_FEED) - 1;
     const isBinary = (this.#input[this.#at] ?? 0) >= 0x80 && characterBytesAt(this.#input, this.#at) === 0;
     const what = isAtEnd ? `EOF while parsing ${unfinished}` : isBinary ? NOT_UTF8 : message;
