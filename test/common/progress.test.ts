@@ -8,6 +8,8 @@ import { expect } from 'chai';
 import type { CommandSpec } from '../../src/redis/commands/registry.ts';
 import { encodeCommand } from '../../src/redis/protocol/writer.ts';
 import { ALLOWANCES_A_TURN } from '../../src/slave/control/watchdog.ts';
+import { requestOf } from '../support/fakes/dispatcher-client.ts';
+import { DOCUMENT_COMMANDS, settingOf } from '../support/largest/documents.ts';
 import { formsOf, listedForms, rows } from '../support/largest/forms.ts';
 import { Machine } from '../support/largest/machines.ts';
 import { type Shape, shapesOf, smallestOf } from '../support/largest/shapes.ts';
@@ -17,13 +19,26 @@ import { type Stretches, stretchesOf } from '../support/largest/stretches.ts';
 const STRETCH_MS_MAX = 600;
 const TOTAL_MS_MAX = 25_000;
 
+/** The work of a JSON command has no other bound than the time limit. */
+const JSON_TIME_LIMIT_MS = 1_000;
+
 const SHARES = [1 / 64, 1 / 16, 1 / 4, 1];
 
 function measured(shape: Shape, share: number, isMaster: boolean): Promise<Stretches> {
-  const machine = new Machine(isMaster);
   const requests = shape.commandsAt(share).map((args) => ({ args, raw: encodeCommand(args) }));
+  const machine = new Machine(
+    isMaster,
+    requests[0].args[0].includes('json.') ? JSON_TIME_LIMIT_MS : undefined,
+  );
   return stretchesOf(() => requests.forEach((request) => machine.take(request)));
 }
+
+const callsIn = (stack: string): string =>
+  stack
+    .split('\n')
+    .slice(4)
+    .map((line) => /at (\S+)/.exec(line)?.[1])
+    .join(' < ');
 
 /** Undefined if it is fast enough. */
 async function complaintAbout(shape: Shape, isMaster: boolean): Promise<string | undefined> {
@@ -34,11 +49,7 @@ async function complaintAbout(shape: Shape, isMaster: boolean): Promise<string |
       longestMs <= part * STRETCH_MS_MAX + allowanceMs &&
       totalMs <= part * TOTAL_MS_MAX + ALLOWANCES_A_TURN * allowanceMs;
     if (fits(share)) return undefined;
-    const calls = stack
-      .split('\n')
-      .slice(4)
-      .map((line) => /at (\S+)/.exec(line)?.[1]);
-    complaint = `${shape.name}, at ${share} of its size: ${Math.round(longestMs)} of ${Math.round(totalMs)} ms, before ${calls.join(' < ')}`;
+    complaint = `${shape.name}, at ${share} of its size: ${Math.round(longestMs)} of ${Math.round(totalMs)} ms, before ${callsIn(stack)}`;
     if (!fits(1)) break;
   }
   return complaint;
@@ -72,4 +83,21 @@ describe('the largest arguments', function () {
       it(`leave no long stretch without progress in ${form}`, async () => {
         expect(await complaintsAbout(spec, form)).to.deep.equal([]);
       });
+});
+
+/** The time limit bounds the whole, so only stretches count. A short command has no allowance, however large its document is. */
+describe('the largest JSON documents', function () {
+  this.timeout(0);
+
+  for (const [document, command] of DOCUMENT_COMMANDS)
+    it(`leave no long stretch without progress in ${command}, of ${document}`, async () => {
+      for (const share of SHARES) {
+        const machine = new Machine(true, share * TOTAL_MS_MAX + JSON_TIME_LIMIT_MS);
+        machine.take(requestOf(settingOf(document, share)));
+        const { longestMs, stack } = await stretchesOf(() => machine.take(requestOf(command)));
+        expect(machine.replies.join()).to.match(/^\+OK\r\n,([^-]|-LIMIT)/);
+        if (longestMs <= share * STRETCH_MS_MAX) return;
+        expect(longestMs, `at ${share} of its size, before ${callsIn(stack)}`).to.be.at.most(STRETCH_MS_MAX);
+      }
+    });
 });

@@ -150,6 +150,8 @@ export class SlaveBench {
 
   /** So long it takes until a script looks at the clock again. */
   lookMs = 0;
+  /** The clock of time limits, if it is to be a real one. */
+  realClock: (() => number) | undefined;
   #looks = 0;
 
   constructor(
@@ -177,7 +179,7 @@ export class SlaveBench {
       ...backlog,
       copyRate,
       cacheBytes: CACHE_BYTES,
-      scripts: interpreter(() => this.now + (this.#looks += this.lookMs)),
+      scripts: interpreter(() => this.realClock?.() ?? this.now + (this.#looks += this.lookMs)),
     };
     this.state = init(config, tables, { now: instant(now), wall: stamp(WALL_AT_START + now) });
     recover(this.state, disk);

@@ -7,7 +7,7 @@
  *     N          the number of repetitions
  *     ;          the next command
  *
- * The keys `string`, `hash`, `list`, `set`, `zset`, `geo`, `stream` and `hyperloglog` hold such a value, with the element `1`.
+ * The keys `string`, `hash`, `list`, `set`, `zset`, `geo`, `stream`, `hyperloglog` and `json` hold such a value, with the element `1`.
  */
 import { commands, type CommandSpec } from '../../../src/redis/commands/registry.ts';
 
@@ -21,6 +21,7 @@ export const SEEDS: readonly string[] = [
   'XADD stream 1 1 1',
   'XGROUP CREATE stream 1 0',
   'PFADD hyperloglog 1',
+  'JSON.SET json $ {"1":1,"a":[1],"s":"1"}',
 ];
 
 /** Those that `plainFormOf` would get wrong, and those with several ways to grow. */
@@ -92,6 +93,19 @@ georadiusbymember geo 1 1 km [STORE @]
 pfcount [hyperloglog]
 pfcount [@]
 pfmerge to [hyperloglog]
+json.set json $.@ 1 [FORMAT JSON]
+json.mset [@ $ 1]
+json.mset [json $.@ 1]
+json.merge json $.@ 1
+json.get json [$.@]
+json.get json [$..*..*]
+json.get json INDENT @ NEWLINE @ SPACE @ $
+json.mget [@] $
+json.mget [json] $..*..*
+json.strappend json $.s "@"
+json.arrappend json $.a [#]
+json.arrinsert json $.a 0 [#]
+json.arrindex json $.a 1 0 1
 expire string 100 [NX]
 copy string to [REPLACE]
 sort list [GET @]

@@ -20,6 +20,7 @@ import { HandClock } from '../fakes/hand-clock.ts';
 import { WALL_AT_START } from '../fakes/slave-bench.ts';
 import { SlaveDispatcher } from '../fakes/slave-dispatcher.ts';
 import { SEEDS } from './forms.ts';
+import { processorMs } from './stretches.ts';
 
 const nothing = (): undefined => undefined;
 
@@ -27,12 +28,15 @@ const nothing = (): undefined => undefined;
 export class Machine {
   /** The beginning of each reply. */
   readonly replies: string[] = [];
-  readonly #slave = new SlaveDispatcher();
+  readonly #slave: SlaveDispatcher;
   readonly #gateway: GatewayCommands;
   readonly #connection: DispatcherClient['connection'];
 
-  constructor(isMaster: boolean) {
+  /** `scriptTimeLimitMs`: of processor time. Without it, time stands still. */
+  constructor(isMaster: boolean, scriptTimeLimitMs?: number) {
+    this.#slave = new SlaveDispatcher(scriptTimeLimitMs === undefined ? {} : { scriptTimeLimitMs });
     const { bench, commands } = this.#slave;
+    if (scriptTimeLimitMs !== undefined) bench.realClock = processorMs;
     // The bench would check invariants, keep answers as text and fill a store, and none of that notes progress.
     bench.feed = (input) => this.#perform(step(bench.state, { ...input, ...NOW }));
     const accounts = new Accounts({ passwords, isProtected: false });

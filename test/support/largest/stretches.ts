@@ -27,7 +27,7 @@ interface Stretch {
 /** Asking for the processor time is a call of the system, so shorter stretches are measured together. */
 const LOOK_MS = 2;
 
-function processorMs(): number {
+export function processorMs(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1_000;
 }
