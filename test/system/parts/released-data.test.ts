@@ -15,6 +15,7 @@
  *     format-11   commit 08b132f: one `piazza-server` with a table of a later generation, and a flush and patches in the log
  *     format-12   commit c4ba6560: `format-11` with two discarded databases, of which one was not swept yet
  *     format-13   commit 86b18915: `format-12` with the order of a paged hash, a set's encoding, XNACK and a rule about databases
+ *     format-14   commit COMMIT14: `format-13` with JSON documents: short, in one long piece, and on pages
  *
  * Commit dcd115b2 has format 8, too:
  *
@@ -283,6 +284,20 @@ async function checkLevel9(redis: Redis): Promise<void> {
   }
 }
 
+/** The documents `changed:…` are in the tables, and their last change is only in the log. */
+async function checkDocuments(redis: Redis): Promise<void> {
+  await redis.select(5);
+  for (const prefix of ['stored', 'logged', 'changed'])
+    for (const [form, count] of Object.entries({ short: 3, uncut: 1_000, paged: 10_000 })) {
+      const name = `${prefix}:json:${form}`;
+      const items = range(0, count).map((at) => `{"at":${at},"text":"größe ${at}"}`);
+      if (prefix === 'changed') items.splice(1, 0, 'null');
+      const text = `{"z":1.0,"id":9007199254740993,"items":[${items.join(',')}]}`;
+      expect(await redis.call('JSON.GET', name), name).to.equal(text);
+      expect(await redis.call('JSON.NUMINCRBY', name, '$.items[-1].at', 1), name).to.deep.equal([count]);
+    }
+}
+
 /** The collections `changed:…` are in the tables, and the removal of their first elements is only in the log. */
 async function checkChanged(redis: Redis): Promise<void> {
   await redis.select(5);
@@ -306,6 +321,7 @@ const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)
   'format-11.tar.gz': [checkPatched],
   'format-12.tar.gz': [checkPatched, checkDiscarded],
   'format-13.tar.gz': [checkPatched, checkDiscarded, checkLevel9],
+  'format-14.tar.gz': [checkPatched, checkDiscarded, checkLevel9, checkDocuments],
   'format-11-0.2.0.tar.gz': [
     checkPatched,
     checkLevel5,
