@@ -52,31 +52,35 @@ export interface Facts {
 /** A shard channel stands where a key would, so that clients find its slot. */
 export const isNoKey = ({ flags }: KeySearch): boolean => flags.includes('not_key');
 
-/** Commands that Valkey does not have, or only as a Sentinel. A line about a command of Valkey replaces what Valkey says. */
+/**
+ * Commands that Valkey does not have, or only as a Sentinel. A line about a command of Valkey replaces what Valkey says.
+ *
+ * Each JSON command needs the right to read its keys, because a filter in its path tells what a document holds.
+ */
 const ourFacts = `
 json.arrappend -4 json 1.0.0 write denyoom module @write @json 1=RW,access,update
 json.arrindex -4 json 1.0.0 readonly module @read @json 1=RO,access
 json.arrinsert -5 json 1.0.0 write denyoom module @write @json 1=RW,access,update
 json.arrlen -2 json 1.0.0 readonly module @read @json 1=RO,access
 json.arrpop -2 json 1.0.0 write module @write @json 1=RW,access,delete
-json.arrtrim 5 json 1.0.0 write module @write @json 1=RW,delete
-json.clear -2 json 2.0.0 write module @write @json 1=RW,delete
+json.arrtrim 5 json 1.0.0 write module @write @json 1=RW,access,delete
+json.clear -2 json 2.0.0 write module @write @json 1=RW,access,delete
 json.debug -2 json 1.0.0 module @json
 json.debug|help 2 json 1.0.0 module @json
-json.debug|memory -3 json 1.0.0 readonly module @read @json 2=RO
-json.del -2 json 1.0.0 write module @write @json 1=RW,delete
-json.forget -2 json 1.0.0 write module @write @json 1=RW,delete
+json.debug|memory -3 json 1.0.0 readonly module @read @json 2=RO,access
+json.del -2 json 1.0.0 write module @write @json 1=RW,access,delete
+json.forget -2 json 1.0.0 write module @write @json 1=RW,access,delete
 json.get -2 json 1.0.0 readonly module @read @json 1=RO,access
-json.merge -4 json 2.6.0 write denyoom module @write @json 1=RW,update
+json.merge -4 json 2.6.0 write denyoom module @write @json 1=RW,access,update
 json.mget -3 json 1.0.0 readonly module @read @json 1:-2=RO,access
-json.mset -4 json 2.6.0 write denyoom module @write @json 1:-1:3=RW,update
+json.mset -4 json 2.6.0 write denyoom module @write @json 1:-1:3=RW,access,update
 json.numincrby 4 json 1.0.0 write module @write @json 1=RW,access,update
 json.nummultby 4 json 1.0.0 write module @write @json 1=RW,access,update
 json.numpowby 4 json 1.0.0 write module @write @json 1=RW,access,update
 json.objkeys -2 json 1.0.0 readonly module @read @json 1=RO,access
 json.objlen -2 json 1.0.0 readonly module @read @json 1=RO,access
 json.resp -2 json 1.0.0 readonly module @read @json 1=RO,access
-json.set -4 json 1.0.0 write denyoom module @write @json 1=RW,update
+json.set -4 json 1.0.0 write denyoom module @write @json 1=RW,access,update
 json.strappend -3 json 1.0.0 write denyoom module @write @json 1=RW,access,update
 json.strlen -2 json 1.0.0 readonly module @read @json 1=RO,access
 json.toggle 3 json 2.0.0 write module @write @json 1=RW,access,update

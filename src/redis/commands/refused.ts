@@ -23,7 +23,10 @@ const GROUPS: readonly (readonly [names: string, advice: string])[] = [
     'use piazza-client status instead',
   ],
   ['clusterscan', 'use SCAN, which covers all keys at the gateway and at piazza-server'],
-  ['module|load module|loadex module|unload', 'there are no modules: use scripts or functions instead'],
+  [
+    'module|load module|loadex module|unload',
+    'JSON is built in, and no other module can be loaded: use scripts or functions instead',
+  ],
   ['debug pfdebug pfselftest memory|malloc-stats', 'it is about the internals of Redis: use INFO instead'],
   ['hotkeys', 'use SLOWLOG, INFO commandstats or the dashboard instead'],
   [
@@ -41,7 +44,7 @@ const advices: ReadonlyMap<string, string> = new Map(
   GROUPS.flatMap(([names, advice]) => names.split(/\s+/).map((name) => [name, advice] as const)),
 );
 
-/** The modules that come with Redis 8. */
+/** The modules that come with Redis 8, except JSON. */
 const OF_MODULE = /^(?:bf|cf|cms|topk|tdigest|ts|ft)\./;
 export const isOfModule = (name: string): boolean => OF_MODULE.test(name);
 

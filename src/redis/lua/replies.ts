@@ -110,7 +110,8 @@ export const failureOf = (text: string): Failure => new Failure(line(text));
  * Deeper replies would be taken for nonsense by whoever passes them on (`protocol/sign.ts`), and they may be in the list of a
  * transaction. A table can also be in itself: then the text of Redis stands where this ends.
  */
-const DEPTH_MAX = 24;
+const DEPTH_MAX = 152;
+const EARLIER_DEPTH_MAX = 24;
 const tooDeep = new Failure('ERR reached lua stack limit');
 
 /** A type that only RESP3 has. */
@@ -143,7 +144,8 @@ export function replyOf(run: Run, value: Value, depth = 0): Reply {
   if (typeof value === 'number') return integerOf(value);
   if (typeof value === 'boolean' && run.protocol === 3) return value ? TRUE : FALSE;
   if (!(value instanceof Table)) return value === true ? 1 : undefined;
-  return depth === DEPTH_MAX ? tooDeep : replyOfTable(run, value, depth + 1);
+  const depthMax = run.host.hasEarlierServers === true ? EARLIER_DEPTH_MAX : DEPTH_MAX;
+  return depth === depthMax ? tooDeep : replyOfTable(run, value, depth + 1);
 }
 
 function integerOf(value: number): Reply {

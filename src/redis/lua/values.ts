@@ -79,14 +79,16 @@ export const NOWHERE: Site = { chunk: { name: '?', source: '?' }, line: 0, name:
 
 /** What a script asks of whoever runs it. */
 export interface Host {
-  /** Runs a command of `redis.call`. What it throws ends the script, and cannot be caught there. */
-  readonly call: (args: readonly Buffer[]) => Reply;
+  /** Runs a command of `redis.call`, and replies as to a client of this protocol. What it throws ends the script, and cannot be caught there. */
+  readonly call: (args: readonly Buffer[], protocol: 2 | 3) => Reply;
   /** Whether the script's user may run this command; `undefined` if there is no such command. */
   readonly mayCall: (args: readonly Buffer[]) => boolean | undefined;
   /** A line for the server's log. The levels go from 0, for debugging, to 3, a warning. */
   readonly log: (level: number, text: string) => void;
   /** The processor time so far, for `os.clock`. */
   readonly processorMs: () => number;
+  /** Whether a server of an earlier version may pass the script's reply on. Those take fewer levels. */
+  readonly hasEarlierServers?: boolean;
 }
 
 /** The settings of `cjson`, which a script may change for itself. */

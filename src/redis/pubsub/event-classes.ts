@@ -12,6 +12,7 @@ const classes: readonly (readonly [letter: string, events: RegExp])[] = [
   ['h', /^h/],
   ['z', /^(z|geo)/],
   ['t', /^x/],
+  ['d', /^json\./],
 ];
 
 const classOf = (event: string): string => classes.find(([, events]) => events.test(event))?.[0] ?? 'g';

@@ -15,6 +15,7 @@ import { matchesGlob } from '../commands/glob.ts';
 import { commandOf, commands, type CommandSpec, specIn, subcommandOf } from '../commands/registry.ts';
 import { integerOf } from '../commands/parse/integer.ts';
 import { isWord } from '../commands/parse/word.ts';
+import { moduleNameOf } from './modules.ts';
 import type { SessionCommand } from './session.ts';
 
 const unknown = new Failure('ERR Invalid command specified');
@@ -133,11 +134,13 @@ function docs(names: readonly Buffer[], known: Specs): Reply {
 
 function documentation(spec: CommandSpec): readonly [string, Reply] {
   noteProgress();
+  const module = moduleNameOf(spec);
   const entries: (readonly [string, Reply])[] = [
     ['summary', Buffer.from(spec.summary)],
     ['since', Buffer.from(spec.since)],
-    ['group', Buffer.from(spec.group)],
+    ['group', Buffer.from(module === undefined ? spec.group : 'module')],
   ];
+  if (module !== undefined) entries.push(['module', Buffer.from(module)]);
   if (spec.subcommands) entries.push(['subcommands', new Pairs(spec.subcommands.map(documentation))]);
   return [spec.name, new Pairs(entries)];
 }
@@ -157,7 +160,7 @@ function filterOf(options: readonly Buffer[]): ((spec: CommandSpec) => boolean) 
   const text = value.toString('latin1');
   switch (kind.toString('latin1').toLowerCase()) {
     case 'module':
-      return () => false;
+      return (spec) => moduleNameOf(spec)?.toLowerCase() === text.toLowerCase();
     case 'aclcat':
       return (spec) => spec.categories.includes(`@${text.toLowerCase()}`);
     case 'pattern':

@@ -8,6 +8,7 @@ import { REDIS_VERSION } from '../../common/redis-version.ts';
 import { histogramsReply } from './info/latency-monitor.ts';
 import { fieldsOf } from './info/merged-info.ts';
 import { histogramsOf, wholeInfo } from './info/whole-info.ts';
+import { moduleList } from './modules.ts';
 import { helpOf } from './scripting.ts';
 import type { SessionCommand, SessionDeps } from './session.ts';
 import { roleOf } from './standalone.ts';
@@ -44,7 +45,9 @@ const latencyHelp = helpOf('LATENCY', [
 ]);
 
 export const modules: SessionCommand = ([, word = EMPTY]) =>
-  isWord(word, 'help') ? helpOf('MODULE', ['LIST', '    There are no modules.']) : [];
+  isWord(word, 'help')
+    ? helpOf('MODULE', ['LIST', '    Return the modules, which are built in.'])
+    : moduleList;
 
 export const lolwut: SessionCommand = (_, __, { version }) =>
   Buffer.from(`Piazza ver. ${version}, Redis ver. ${REDIS_VERSION}\n`);

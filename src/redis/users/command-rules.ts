@@ -120,6 +120,8 @@ export class CommandRulesDraft {
   #isIdle(rule: string): boolean {
     const target = rule.slice(1);
     if (target.startsWith('@')) return false;
+    // These changed nothing in earlier versions, and a file must give the same lines in all (`declared-lines.ts`).
+    if (target.startsWith(OF_JSON)) return true;
     if (isFirstArgument(target)) return this.#allows(commandIn(target));
     return powersNamed(target).every((name) => this.#allows(name) === rule.startsWith('+'));
   }
@@ -136,10 +138,13 @@ export class CommandRulesDraft {
   }
 }
 
+/** Earlier versions took a rule about any name that begins so. Their users and configuration files stay valid. */
+const OF_JSON = 'json.';
+
 function troubleWith(rule: string): Trouble | undefined {
   const target = rule.slice(1);
   if (target.startsWith('@')) return isCategory(target.slice(1)) ? undefined : 'unknown';
-  if (powers.has(target) || isOfModule(target)) return undefined;
+  if (powers.has(target) || isOfModule(target) || target.startsWith(OF_JSON)) return undefined;
   const [command = '', argument, ...more] = target.split('|');
   if (!powers.has(command) || rule.startsWith('-')) return 'unknown';
   if (more.length > 0) return powers.has(`${command}|${argument}`) ? 'too-deep' : 'unknown';
@@ -148,6 +153,6 @@ function troubleWith(rule: string): Trouble | undefined {
 }
 
 /** Rules from Redis 8 may name these, too. */
-const OF_REDIS_8 = 'array bloom cms cuckoo json search tdigest timeseries topk'.split(' ');
+const OF_REDIS_8 = 'array bloom cms cuckoo search tdigest timeseries topk'.split(' ');
 
 const isCategory = (name: string): boolean => [...CATEGORIES, ...OF_REDIS_8].includes(name);

@@ -29,6 +29,7 @@ export const CATEGORIES = [
   'connection',
   'transaction',
   'scripting',
+  'json',
 ] as const;
 
 const present: ReadonlySet<string> = new Set(

@@ -12,6 +12,14 @@ interface Refusal {
   readonly instead: string;
 }
 
+/** The files of RedisJSON and valkey-json, in any folder, and with any version or platform in their names. */
+const JSON_MODULE =
+  /(?:^|\/)(?:lib)?(?:re|redis[-_]?|valkey[-_]?)?json(?:[-.][^/]*)?\.(?:so|dylib)(?:\.\d+)*$/i;
+
+/** Whether the directive loads a module whose commands Piazza has. */
+export const loadsBuiltInModule = (name: string, [file]: readonly Buffer[]): boolean =>
+  name === 'loadmodule' && JSON_MODULE.test(file?.toString() ?? '');
+
 const replica: Refusal = {
   harmless: 'no one',
   instead:
@@ -22,7 +30,13 @@ export const refused: ReadonlyMap<string, Refusal> = new Map<string, Refusal>([
   ['replicaof', replica],
   ['slaveof', replica],
   ['gopher-enabled', { harmless: 'no', instead: 'Piazza does not speak Gopher' }],
-  ['loadmodule', { instead: 'Piazza has no modules: remove the line if no client uses their commands' }],
+  [
+    'loadmodule',
+    {
+      instead:
+        'JSON is the only module that Piazza has: remove the line if no client uses the commands of this one',
+    },
+  ],
   ['sentinel', { instead: 'every piazza-server is a Sentinel already, at its port + 20000' }],
   ['client-default-resp', { harmless: '2', instead: 'let clients send HELLO 3 instead' }],
   ['import-mode', { harmless: 'no', instead: 'bring data over with piazza-client restore instead' }],

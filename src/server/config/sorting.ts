@@ -16,7 +16,7 @@ import { namesOf, type Setting } from '../../common/config/setting.ts';
 import { zoneSetting } from '../../common/config/zone-setting.ts';
 import { isName } from '../../common/ids.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
-import { passedOver, refused } from './other-directives.ts';
+import { loadsBuiltInModule, passedOver, refused } from './other-directives.ts';
 import type { Reader } from '../../redis/session/config/setting-values.ts';
 import { tunedReaderOf } from '../../redis/session/config/settings.ts';
 import { EVENTS, tuned } from '../../redis/session/config/tuning.ts';
@@ -168,7 +168,8 @@ function takeOther(sorted: Sorted, directive: Directive): Complaint | undefined 
   const { name, args } = directive;
   const refusal = refused.get(name);
   if (refusal === undefined && !passedOver.has(name)) return unknown(directive);
-  if (refusal !== undefined && refusal.harmless !== valueOf(directive).toLowerCase())
+  const isHarmless = refusal?.harmless === valueOf(directive).toLowerCase() || loadsBuiltInModule(name, args);
+  if (refusal !== undefined && !isHarmless)
     return complaintAbout(directive, `not supported: ${refusal.instead}`);
   if (args.length === 0) return wrongCount(directive);
   sorted.passedOver.set(name, valueOf(directive));

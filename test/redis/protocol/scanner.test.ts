@@ -75,7 +75,7 @@ const offences: readonly { readonly title: string; readonly wire: string }[] = [
   { title: 'a null that says something', wire: '_x\r\n' },
   { title: 'a double that is none', wire: ',1.2.3\r\n' },
   { title: 'a stream without a length', wire: '$?\r\n' },
-  { title: 'arrays nested too deeply', wire: nested(33) },
+  { title: 'arrays nested too deeply', wire: nested(161) },
   { title: 'a bulk string longer than any answer', wire: `$${REPLY_BYTES_MAX}\r\nabc` },
 ];
 
@@ -108,9 +108,9 @@ describe('reply scanner', () => {
   });
 
   it('takes as deep a nest as the decoder does', () => {
-    expect(scannedFrom([bytes(nested(32))])).to.deep.equal([nested(32)]);
-    expect(decodeReply(bytes(nested(32)))).not.to.be.instanceOf(Failure);
-    expect(decodeReply(bytes(nested(33)))).to.be.instanceOf(Failure);
+    expect(scannedFrom([bytes(nested(160))])).to.deep.equal([nested(160)]);
+    expect(decodeReply(bytes(nested(160)))).not.to.be.instanceOf(Failure);
+    expect(decodeReply(bytes(nested(161)))).to.be.instanceOf(Failure);
   });
 
   it('gathers a large array in time that grows with its length, not with its square', () => {

@@ -5,7 +5,7 @@ import { fakeSession, depsOf, wireOf } from '../commands/fake-session.ts';
 describe('the small commands about a server', () => {
   it('answer as Valkey does where nothing is monitored or loaded', () => {
     const table: Readonly<Record<string, string>> = {
-      'MODULE LIST': '*0',
+      'MODULE LIST': '*1 *8 $4 name $6 ReJSON $3 ver :20809 $4 path $0  $4 args *0',
       'LATENCY HISTOGRAM get': '*0',
       'CLIENT NO-TOUCH on': '+OK',
       'CLIENT NO-TOUCH maybe': '-ERR syntax error',

@@ -136,14 +136,14 @@ export type Makers = Readonly<Record<string, () => Args>>;
 
 /**
  * OBJECT, MEMORY and DUMP tell how a value is kept, which is not as in Redis. Scripts have texts of their own, and a real Redis
- * would wait.
+ * would wait. Valkey has no JSON.
  */
 const isCompared = ({ name, kind, group, subcommands, blocks }: CommandSpec): boolean =>
   ['read', 'write'].includes(kind) &&
   subcommands === undefined &&
   !(
     blocks !== undefined ||
-    ['scripting', 'stream'].includes(group) ||
+    ['scripting', 'stream', 'json'].includes(group) ||
     ['dump', 'migrate', 'swapdb'].includes(name) ||
     ONLY_IN_REDIS.has(name)
   );

@@ -103,6 +103,22 @@ describe('the setup of piazza-server', () => {
       expect(complaints('user a on +@all -@search -@array -json.del')).to.equal('');
     });
 
+    it('passes over the modules for JSON', () => {
+      for (const file of [
+        '/opt/redis-stack/lib/rejson.so',
+        './librejson.dylib',
+        '/usr/lib/valkey/libjson.so json.max-path-limit 128',
+        'json.so',
+        'redisjson.so.2.8',
+        'rejson.Linux-x86_64.2.8.9.so',
+      ])
+        expect([...setup(`loadmodule ${file}`).passedOver.keys()], file).to.deep.equal(['loadmodule']);
+      expect([...setup('', ['--loadmodule', 'rejson.so']).passedOver.keys()]).to.deep.equal(['loadmodule']);
+      expect(complaints('loadmodule rejson.so\nloadmodule redisbloom.so')).to.match(
+        /:2: loadmodule: not supported/,
+      );
+    });
+
     it('ranks below the environment, and that below the flags', () => {
       const env = { PIAZZA_PORT: '2', PIAZZA_DATABASES: '2' };
       const { config } = setup('port 1\ndatabases 1\ndir /d', ['--port', '3'], env);
@@ -153,6 +169,9 @@ describe('the setup of piazza-server', () => {
       ['replicaof a 1', /replicaof: not supported: .*--servers/],
       ['SLAVEOF a 1', /slaveof: not supported/],
       ['loadmodule /m.so', /loadmodule: not supported/],
+      ['loadmodule /rejson.so/redisearch.so', /loadmodule: not supported/],
+      ['loadmodule /geojson.so', /loadmodule: not supported/],
+      ['loadmodule /m.so json.so', /loadmodule: not supported/],
       ['rename-command nosuch x', /rename-command: No such command/],
       ['rename-command config|get x', /rename-command: No such command/],
       ['rename-command get SET', /rename-command: Target command name already exists/],

@@ -21,6 +21,9 @@ const hasRedis = spawnSync('redis-server', ['--version']).status === 0;
 const name = 'users beside a real Redis';
 const RANDOM = 3_000;
 
+/** That Redis has no JSON. */
+const SHARED_CATEGORIES = CATEGORIES.filter((category) => category !== 'json');
+
 type Words = readonly Buffer[];
 
 const wordsOf = (line: string): Words => line.split(' ').map((word) => Buffer.from(word, 'latin1'));
@@ -62,7 +65,7 @@ const wordsOf = (line: string): Words => line.split(' ').map((word) => Buffer.fr
     });
 
     it('may run the same commands of each category', async () => {
-      const rules = CATEGORIES.flatMap((category) => [`+@${category}`, `+@all -@${category}`]);
+      const rules = SHARED_CATEGORIES.flatMap((category) => [`+@${category}`, `+@all -@${category}`]);
       await expectSame(
         'admin',
         rules.map((rule, index) => wordsOf(`ACL SETUSER u${index} ~* &* ${rule}`)),
@@ -78,9 +81,11 @@ const wordsOf = (line: string): Words => line.split(' ').map((word) => Buffer.fr
     });
 
     it('may have rules about any command of Redis', async () => {
-      const lists = await theirs.admin.ask(CATEGORIES.map((category) => wordsOf(`ACL CAT ${category}`)));
+      const lists = await theirs.admin.ask(
+        SHARED_CATEGORIES.map((category) => wordsOf(`ACL CAT ${category}`)),
+      );
       const namesIn = (list: Buffer): readonly string[] => list.toString().match(/^[a-z][^\r]*/gm) ?? [];
-      for (const [index, category] of CATEGORIES.entries())
+      for (const [index, category] of SHARED_CATEGORIES.entries())
         expect(powersIn(category), category).to.include.members([...namesIn(lists[index] ?? Buffer.of())]);
       const names = new Set(lists.flatMap(namesIn));
       expect(names.size).to.be.above(300);
@@ -124,6 +129,7 @@ const asOfRedis7 = (answer: string): string =>
       /^-NOPERM No permissions to access a (\w+)/,
       '-NOPERM this user has no permissions to access one of the $1s used as arguments',
     )
+    .replace(/^\*22 (\$8 keyspace .*) \$4 json$/, '*21 $1')
     .replace(/^\*14 (\$5 flags)/, '*12 $1')
     .replaceAll('*8 $8 commands', '*6 $8 commands')
     .replaceAll(' $9 databases $6 alldbs', '');

@@ -44,10 +44,13 @@ function takeNamesOnly(parser: ArgumentParser, command: string): boolean {
   return word !== undefined;
 }
 
+/** Returns the name as TYPE spells it. */
 function takeType(parser: ArgumentParser): string {
   const typed = parser.text();
-  if (!TYPES.includes(typed.toLowerCase())) parser.fail(echoing(`ERR unknown type name '${typed}'`));
-  return typed.toLowerCase();
+  const lower = typed.toLowerCase();
+  const type = TYPES.find((name) => name.toLowerCase() === lower);
+  if (type === undefined) parser.fail(echoing(`ERR unknown type name '${typed}'`));
+  return type ?? typed;
 }
 
 function optionsOf(words: readonly Buffer[], command: string): ScanOptions | Failure {

@@ -83,7 +83,9 @@ export const server: readonly Row[] = [
     remark: 'only for `redis-cli --rdb`, at `piazza-server` or the gateway, one at a time',
   }),
   command('server', 'replconf', 'Prepare a SYNC', { remark: 'only for `redis-cli --rdb`' }),
-  command('server', 'module', 'Commands about modules', { subcommands: { list: 'There are no modules' } }),
+  command('server', 'module', 'Commands about modules', {
+    subcommands: { list: 'The modules, which are built in' },
+  }),
   command('server', 'lolwut', 'Show the version'),
 ];
 

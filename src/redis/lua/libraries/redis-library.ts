@@ -36,7 +36,7 @@ function wordsOf(run: Run, args: readonly Value[]): readonly Buffer[] | string {
 
 function called(run: Run, args: readonly Value[]): Reply {
   const words = wordsOf(run, args);
-  return typeof words === 'string' ? new Failure(`ERR ${words}`) : run.host.call(words);
+  return typeof words === 'string' ? new Failure(`ERR ${words}`) : run.host.call(words, run.protocol);
 }
 
 const call: LuaFunction = (run, ...args) => {

@@ -1,5 +1,5 @@
 /** Reports the times and sizes of one connection's commands, for INFO, SLOWLOG and COMMANDLOG. */
-import type { Reply } from '../../../common/reply.ts';
+import { type Reply, replyIn } from '../../../common/reply.ts';
 import { firstRequestIn, type WireRequest } from '../request.ts';
 import type { ConnectionDeps } from './connection-deps.ts';
 import type { Input } from '../../../common/wire/in-place.ts';
@@ -13,6 +13,7 @@ type Logged = Holder &
   Limited &
   Parameters<NonNullable<CommandFigures['onError']>>[0] &
   Parameters<CommandFigures['noteSizes']>[0]['client'] & {
+    readonly protocol: 2 | 3;
     readonly user: User | undefined;
     readonly figures: CommandFigures | undefined;
   };
@@ -47,7 +48,7 @@ export class CommandLogs<Client extends Logged> {
     const args = command.realArgs ?? command.args;
     // Anybody could fill the reports with such names.
     if (user === undefined && figures?.knows(args) === false) return;
-    const error = figures?.note(args, tookMs, reply, raw);
+    const error = figures?.note(args, tookMs, replyIn(client.protocol, reply), raw);
     if (error !== undefined) figures?.onError?.(client, args, error);
     if (tookMs >= this.#deps.guard.limits.slowMs) this.#deps.handler.slow?.(client, args, tookMs);
   }

@@ -1,0 +1,41 @@
+/**
+ * The modules of Redis whose commands are built in. Programs look for their names before they use those commands.
+ *
+ * They are also named while an upgrade of the cluster is unfinished. Programs ask once, when they connect, and would remember a
+ * refusal, while a write that comes too early says what to do.
+ */
+import { Pairs, type Reply } from '../../common/reply.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import type { Facts } from '../commands/facts.ts';
+import type { InfoField } from './info/info.ts';
+
+interface Module {
+  readonly name: string;
+  /** 20809 is 2.8.9. */
+  readonly version: number;
+  /** That of its commands in `facts.ts`. */
+  readonly group: string;
+}
+
+const MODULES: readonly Module[] = [{ name: 'ReJSON', version: 20_809, group: 'json' }];
+
+/** Undefined for a command of Redis itself. */
+export const moduleNameOf = ({ group }: Facts): string | undefined =>
+  MODULES.find((module) => module.group === group)?.name;
+
+/** For `MODULE LIST` and `HELLO`. As in Redis, a module that is built in has an empty path. */
+export const moduleList: Reply = MODULES.map(
+  ({ name, version }) =>
+    new Pairs([
+      ['name', Buffer.from(name)],
+      ['ver', version],
+      ['path', EMPTY],
+      ['args', []],
+    ]),
+);
+
+/** For `INFO modules`. */
+export const moduleFields: readonly InfoField[] = MODULES.map(({ name, version }) => [
+  'module',
+  `name=${name},ver=${version},api=1,filters=0,usedby=[],using=[],options=[]`,
+]);
