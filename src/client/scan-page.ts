@@ -1,13 +1,15 @@
 /** Parses the reply to `PIAZZA SCAN`: a cursor, then a key, its value and its expiry time for each record. */
-import { type Collection, decodeCollection } from '../redis/types/collection.ts';
+import { type Collection, decodeCollection, encodeCollection } from '../redis/types/collection.ts';
+import { typeNamed } from '../redis/types/table.ts';
 import type { KeyRecord } from '../common/key-record.ts';
 import type { Reply } from '../common/reply.ts';
+import { EMPTY } from '../common/util/empty.ts';
 
 /** A key with what it holds. */
 export type FoundKey = Pick<KeyRecord, 'key' | 'expiresAtMs'> &
   (
     | { readonly value: Buffer; readonly collection?: undefined }
-    /** A hash, a list, a set or a sorted set. */
+    /** A hash, a list, a set or a sorted set. A JSON document is a collection of one text. */
     | { readonly value?: undefined; readonly collection: Collection }
   );
 
@@ -38,7 +40,19 @@ export function scanPageOf(reply: Reply): ScanPage | undefined {
 function foundIn({ isCollection, value, ...about }: KeyRecord): FoundKey | undefined {
   if (isCollection !== true) return { ...about, value };
   const collection = decodeCollection(value);
-  return collection && { ...about, collection };
+  return collection && { ...about, collection: shown(collection) };
+}
+
+function shown(collection: Collection): Collection {
+  const { asText } = typeNamed(collection.type);
+  return asText === undefined ? collection : { ...collection, texts: [asText.textOf(collection.texts)] };
+}
+
+/** The record of a collection that a scan has found. */
+export function recordOfFound(collection: Collection): Buffer {
+  const { texts } = collection;
+  const elements = typeNamed(collection.type).asText?.elementsOf(texts[0] ?? EMPTY);
+  return encodeCollection({ ...collection, texts: elements ?? texts });
 }
 
 /** Each record takes three replies. Undefined if these are no records. */

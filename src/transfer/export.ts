@@ -7,7 +7,7 @@
 import { randomBytes } from 'node:crypto';
 
 import { RefusedError } from '../client/errors.ts';
-import { encodeCollection } from '../redis/types/collection.ts';
+import { recordOfFound } from '../client/scan-page.ts';
 import { databasesWithKeys, isDisabled, totalOf } from './cluster/databases.ts';
 import { librariesFor } from './cluster/dumped-libraries.ts';
 import type { Context } from './context.ts';
@@ -72,7 +72,7 @@ async function* scanned(context: Context): AsyncGenerator<RecordBatch> {
       yield page.records.map(({ key, expiresAtMs, value, collection }) =>
         collection === undefined
           ? { key, expiresAtMs, database, value }
-          : { key, expiresAtMs, database, value: encodeCollection(collection), isCollection: true },
+          : { key, expiresAtMs, database, value: recordOfFound(collection), isCollection: true },
       );
       ({ cursor } = page);
     } while (cursor !== FIRST);

@@ -32,6 +32,8 @@ const kinds = {
   'module value': 'module values',
   array: 'arrays',
   'value of a later format': 'values of a later format',
+  'invalid JSON document': 'invalid JSON documents',
+  'JSON document of more than 128 levels': 'JSON documents of more than 128 levels',
   [BAD_LIBRARY]: 'function libraries that cannot be loaded',
   'key of a missing database': 'keys of missing databases',
   'value of more than 128 MiB': 'values of more than 128 MiB',

@@ -12,7 +12,7 @@ import type { Form, Tree } from '../keyspace/pages/tree.ts';
 import type { Contents, RecordForm } from '../keyspace/record.ts';
 import type { Family } from '../rdb/opening.ts';
 import type { RdbWriter } from '../rdb/plain.ts';
-import type { Encodings } from '../rdb/values/encoding.ts';
+import type { Encodings, Read } from '../rdb/values/encoding.ts';
 import type { Items } from '../rdb/values/items.ts';
 import type { RestoreCommand } from './restore-commands.ts';
 
@@ -32,10 +32,19 @@ export interface TypeDescriptor<Name extends string = string> extends RecordForm
   readonly featureOf?: (record: Buffer) => Feature;
   /** Whether this record is not moved to pages, however long it is. */
   readonly staysRecord?: (record: Packed) => boolean;
+  /** Of a type whose value is one text, which is never stored or exported in parts. Left out: its elements stand for themselves. */
+  readonly asText?: TextForm;
   /** Left out: it is exported as the list of its texts. */
   readonly json?: JsonForm;
   /** A record, or a part of one, with the times in it so much later: dumps go by the wall clock. Left out: it has none. */
   readonly shifted?: (record: Buffer, ms: number) => Buffer;
+}
+
+export interface TextForm {
+  /** Of all elements. */
+  readonly textOf: (elements: readonly Buffer[]) => Buffer;
+  /** Of a text that `textOf` has given. */
+  readonly elementsOf: (text: Buffer) => readonly Buffer[];
 }
 
 /** The value in a line of `export` and `import`. Texts are in the line's encoding. */
@@ -79,6 +88,8 @@ export interface TreeForm extends Form {
 export interface RdbForm {
   /** Redis and Valkey give the same numbers to different encodings. */
   readonly readers: Readonly<Record<Family, Encodings>>;
+  /** Of a type that Redis has from a module: by the number that names the type and its encoding (`rdb/values/module.ts`). */
+  readonly moduleReaders?: ReadonlyMap<bigint, Read>;
   readonly writer: RdbWriter;
   /** Left out: Valkey reads what Redis does. */
   readonly writerForValkey?: RdbWriter;

@@ -31,6 +31,9 @@ export interface CheckOptions {
   readonly spoolFreeBytes: number | undefined;
 }
 
+/** Modules whose work Piazza does itself: Valkey's scripts, and the JSON of Redis and of Valkey. */
+const BUILT_IN: ReadonlySet<string> = new Set(['lua', 'ReJSON', 'json']);
+
 const SEVERITIES: readonly CheckFinding['severity'][] = ['obstacle', 'warning', 'note'];
 
 /** The worst come first. */
@@ -95,8 +98,7 @@ async function sourceFacts(server: CheckedSource): Promise<SourceFacts> {
   const major = Number.parseInt(info.get('redis_version') ?? '', 10);
   const sendsScripts = major < 5 || (major < 7 && textOf(effects) === 'no');
   const keyCounts = new Map(Array.from(await keyspaceOf(server), ([number, { keys }]) => [number, keys]));
-  // Valkey has its scripts in a module.
-  const others = modules.filter((name) => name !== 'lua');
+  const others = modules.filter((name) => !BUILT_IN.has(name));
   return { name: server.name, info, keyCounts, modules: others, sendsScripts };
 }
 

@@ -1,6 +1,7 @@
 /** Says how a key differs between this cluster (`here`) and the other side (`there`). */
 import { counted } from '../../common/text/amounts.ts';
 import { libraryNameIn } from '../../redis/scripting/libraries.ts';
+import { jsonType } from '../../redis/types/json/type.ts';
 import type { Digest } from './digest.ts';
 
 /** Redis 6.2 tells only durations, and the clock of a partition may be a little ahead. */
@@ -34,7 +35,7 @@ export const isUnchanged = (before: Pair, after: Pair): boolean =>
 
 function valueDifference(here: Digest, there: Digest): string | undefined {
   if (here.size === there.size && here.elements === there.elements) return undefined;
-  if (here.type === 'string') return 'another value';
+  if (here.type === 'string' || here.type === jsonType.name) return 'another value';
   if (here.size === there.size) return `other elements in this ${here.type}`;
   return `${counted(here.size, 'element', 'elements')} here, ${there.size} there`;
 }

@@ -14,6 +14,7 @@ import { REGISTERS } from '../../redis/types/hyperloglog/registers.ts';
 import { rowsOf } from '../../redis/types/stream/dumps/contents.ts';
 import { decodeDelivery, decodePosition, HEAD_KEY, lastIdIn, ROW } from '../../redis/types/stream/layout.ts';
 import { type Part, unpacked } from '../parts.ts';
+import { documentHashOf } from './document-hash.ts';
 
 /** The times of so many fields are kept, so that they can be compared with a tolerance. More must be equal. */
 const KEPT_TIMES_MAX = 128;
@@ -65,8 +66,13 @@ export class Digest {
 
   /** Those of a list must come in their order. */
   addPart(part: Part): void {
-    const { type, texts, scores } = part;
+    const { type, texts } = part;
     if (type.name === 'stream') return this.#addRows(part);
+    if (type.asText !== undefined) return this.#addDocument(type.name, type.asText.textOf(texts));
+    this.#addElements(part);
+  }
+
+  #addElements({ type, texts, scores }: Part): void {
     const { width } = type.layout;
     for (let at = 0; at < texts.length; at += width) {
       const name = texts[at] ?? EMPTY;
@@ -77,6 +83,11 @@ export class Digest {
       this.#addElement(width === 1 ? hash : folded(hash, texts[at + 1] ?? EMPTY));
       this.type = type.name;
     }
+  }
+
+  #addDocument(type: string, text: Buffer): void {
+    this.type = type;
+    this.#addElement(documentHashOf(text));
   }
 
   #addElement(hash: number): void {

@@ -7,6 +7,7 @@ import { type Collection, decodeCollection } from '../../redis/types/collection.
 import { typeNamed } from '../../redis/types/table.ts';
 import { isPagedString, lengthOfPieces, stringOfPieces } from '../../redis/types/string/paged-type.ts';
 import type { Sink } from '../context.ts';
+import { isOneText } from '../load/large-collection.ts';
 import type { RecordSink } from '../pipeline.ts';
 import { libraryText, partText, recordText } from './ndjson.ts';
 
@@ -68,7 +69,7 @@ export class ExportOutput implements RecordSink {
   #isTooLarge(last: KeyRecord): boolean {
     const longest = withSpare(VALUE_BYTES_MAX);
     if (isPagedString(last)) return lengthOfPieces(last.value) > longest;
-    if (this.#bytes <= JOINED_BYTES_MAX) return false;
+    if (this.#bytes <= JOINED_BYTES_MAX || isOneText(last)) return false;
     const longBytes = this.#parts.reduce(
       (sum, { value }) => sum + (value.length > PART_BYTES_MAX ? value.length : 0),
       0,

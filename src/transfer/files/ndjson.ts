@@ -11,6 +11,7 @@
  * milliseconds since 1970, and `db` the key's database, if that is not 0. Any bytes survive an export and import unchanged.
  * A hash, a list, a set or a sorted set (`zset`) has its texts as HGETALL, LRANGE, SMEMBERS or ZRANGE WITHSCORES give them in
  * RESP2: a value follows its field, and a score its member. A stream is an object (`stream/dumps/json.ts`).
+ * A JSON document (`ReJSON-RL`) is a string with its text, and always has one line.
  * If fields of a hash expire, `"fieldsExpireAt":[null,1767225600000]` has a time for each.
  * A value that is too large for a line takes several, numbered from 0, each with a record (`keyspace/record.ts`) in base64:
  *
@@ -220,7 +221,7 @@ function partIn(fields: ReadonlyMap<string, unknown>, index: number): readonly V
   const value = bytesOf(fields.get('record'), 'base64');
   if (typeof value === 'string') return value;
   const type = isKnown(value) ? typeOfRecord(value) : undefined;
-  if (type === undefined || decodeContents(type.layout, value) === undefined)
+  if (type === undefined || type.asText !== undefined || decodeContents(type.layout, value) === undefined)
     return 'is a part that is damaged, or of a later version';
   return [
     { value, isCollection: true, isRest: index > 0, ...(fields.get('goesOn') === true && { goesOn: true }) },

@@ -38,13 +38,23 @@ const NAME_BYTES_MAX = 64;
 export const takesLarge = (context: Context): Promise<boolean> =>
   clusterSupports(context, 'paged-collections');
 
+/** A JSON document always comes in one record, and is stored by one write. */
+export const isOneText = ({
+  value = EMPTY,
+  isCollection,
+}: Partial<Pick<DumpRecord, 'value' | 'isCollection'>>): boolean =>
+  isCollection === true && typeOfRecord(value)?.asText !== undefined;
+
 /** Whether one write cannot store all of it. */
 export const isPart = ({
   value = EMPTY,
+  isCollection = false,
   goesOn,
   isRest,
-}: Partial<Pick<DumpRecord, 'value' | 'goesOn' | 'isRest'>>): boolean =>
-  goesOn === true || isRest === true || value.length > PART_BYTES_MAX;
+}: Partial<Pick<DumpRecord, 'value' | 'isCollection' | 'goesOn' | 'isRest'>>): boolean =>
+  goesOn === true ||
+  isRest === true ||
+  (value.length > PART_BYTES_MAX && !isOneText({ value, isCollection }));
 
 /** To RESTORE more would stop the owner for over 50 ms. */
 const RESTORED_BYTES_MAX = 2 << 20;
@@ -52,7 +62,7 @@ const RESTORED_BYTES_MAX = 2 << 20;
 /** Whether a collection that one write could store is better stored by several. */
 export function isHeavy({ value, isCollection }: Pick<KeyRecord, 'value' | 'isCollection'>): boolean {
   const type = isCollection === true && value.length > TEXTS_MAX ? typeOfRecord(value) : undefined;
-  if (type === undefined) return false;
+  if (type === undefined || type.asText !== undefined) return false;
   if (value.length > RESTORED_BYTES_MAX) return true;
   return (decodeContents(type.layout, value)?.texts.length ?? 0) > TEXTS_MAX;
 }

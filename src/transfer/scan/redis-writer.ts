@@ -1,5 +1,6 @@
 /** Writes into a Redis, a Valkey or a Redis Cluster, with plain commands. */
 import { Failure } from '../../common/reply.ts';
+import { MODULE_VALUE } from '../../redis/rdb/values/module.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { Server } from '../remote/server.ts';
 import type { Store } from '../remote/store.ts';
@@ -38,7 +39,7 @@ export class RedisWriter implements Writer {
       ...unnamed.map((server) => server.ask(['CLIENT', 'SETNAME', this.#name])),
       ...commands.map(async (command) => {
         const reply = await database.serverOf(command.key).ask(command.words);
-        if (reply instanceof Failure) throw notStored(number, command, reply.text);
+        if (reply instanceof Failure) throw notStored(number, command, explained(reply.text, command));
       }),
     ]);
   }
@@ -56,6 +57,14 @@ export class RedisWriter implements Writer {
         `${this.#store.name} has evicted keys: raise its maxmemory, and run this again`,
       );
   }
+}
+
+/** Redis does not say that it lacks the module of a value. */
+function explained(error: string, { words: [name, , , payload] }: KeyCommand): string {
+  const isDocument = name === 'RESTORE' && payload?.[0] === MODULE_VALUE;
+  return isDocument && error.includes('Bad data format')
+    ? `${error}; a JSON document needs a JSON module there`
+    : error;
 }
 
 const evictedAt = (store: Store): Promise<number | undefined> => store.sumOf('stats', 'evicted_keys');

@@ -93,11 +93,11 @@ describe('the check of a move', () => {
 
   it('names the commands that Piazza lacks, with its advice, and not those of replicas', async () => {
     const info = {
-      ...used('debug', 'JSON.SET', 'json.get', 'get', 'client|id', 'psync', 'replconf'),
+      ...used('debug', 'BF.ADD', 'bf.exists', 'json.set', 'get', 'client|id', 'psync', 'replconf'),
       cmdstat_xnack: 'calls=0',
     };
     expect(await linesOf({ info })).to.deep.equal([
-      'warning: Piazza lacks JSON.GET (3 calls), JSON.SET (2 calls): JSON, search, time series and probabilistic types other than HyperLogLog are not supported',
+      'warning: Piazza lacks BF.EXISTS (3 calls), BF.ADD (2 calls): search, time series and probabilistic types other than HyperLogLog are not supported',
       'note: Piazza lacks DEBUG (1 call): it is about the internals of Redis: use INFO instead',
     ]);
   });
@@ -118,11 +118,14 @@ describe('the check of a move', () => {
   });
 
   it('finds keys that Piazza cannot hold, unless they are skipped', async () => {
-    const sides = { info: { db0: 'keys=3' }, keys: { doc: 'ReJSON-RL', row: 'array', jobs: 'stream' } };
+    const sides = {
+      info: { db0: 'keys=4' },
+      keys: { seen: 'MBbloom--', row: 'array', jobs: 'stream', doc: 'ReJSON-RL' },
+    };
     expect(await linesOf(sides)).to.deep.equal([
-      'obstacle: Piazza cannot hold 1 module value, 1 array: "doc", "row"; --skip leaves keys out',
+      'obstacle: Piazza cannot hold 1 module value, 1 array: "seen", "row"; --skip leaves keys out',
     ]);
-    expect(await linesOf({ ...sides, skip: ['doc', 'r*'] })).to.deep.equal([]);
+    expect(await linesOf({ ...sides, skip: ['seen', 'r*'] })).to.deep.equal([]);
   });
 
   it('finds keys in a database that the cluster lacks', async () => {

@@ -32,6 +32,11 @@ const PACKED_TIMES = 4;
 /** No text that is read as it stands there takes more in a record. */
 const SHORT_BYTES = 64;
 
+/** Values of a known type that Piazza cannot hold, although the dump around them is whole. */
+export const FLAWS = ['invalid JSON document', 'JSON document of more than 128 levels'] as const;
+
+export type Flaw = (typeof FLAWS)[number];
+
 /** Takes a collection that is too large for one record. */
 export interface Parts {
   /** The most texts in a record. */
@@ -54,6 +59,7 @@ export class Items {
   #bytes = roomFor(FIRST_BYTES);
   #end = HEAD_BYTES;
   #isOver = false;
+  #flaw: Flaw | undefined;
   #count = 0;
   /** Where the last element begins that was added by itself. Its score or time comes first. */
   #last = HEAD_BYTES;
@@ -76,6 +82,11 @@ export class Items {
     return this.#isOver;
   }
 
+  /** Why it has given up, if not for the size. */
+  get flaw(): Flaw | undefined {
+    return this.#flaw;
+  }
+
   /** How long the next text may be. */
   get room(): number {
     if (this.#isOver) return -1;
@@ -94,8 +105,9 @@ export class Items {
     return this.room * PACKED_TIMES;
   }
 
-  /** A text was too long, or a string with several. */
-  giveUp(): void {
+  /** Without a flaw: a text was too long, or a string with several. */
+  giveUp(flaw?: Flaw): void {
+    this.#flaw ??= flaw;
     this.#isOver = true;
     this.#bytes = EMPTY;
   }
@@ -112,6 +124,16 @@ export class Items {
     if (isFirst) this.#last = this.#end;
     this.#end = putText(this.#bytes, from, text);
     this.#count += 1;
+  }
+
+  /** Texts without scores that must stay in one record, even if that is larger than a part. */
+  addTogether(texts: readonly Buffer[]): void {
+    this.#count += texts.length;
+    if (!this.#hasRoom(texts.reduce((end, text) => end + textBytes(text), this.#end))) return;
+    for (const text of texts) {
+      noteProgress();
+      this.#end = putText(this.#bytes, this.#end, text);
+    }
   }
 
   /** Several texts, as they stand in a record. Not for sorted sets. */

@@ -1,28 +1,50 @@
-/** Values of modules in a dump, such as vector sets. Each part says what it is, so that they can be read over without the module. */
+/**
+ * Values of modules in a dump, such as JSON documents and vector sets:
+ *
+ *     id │ kind, part │ kind, part … │ end
+ *
+ * Each part says what it is, so that they can be read over without the module.
+ */
 import type { Arrivals, Reading } from '../arrivals.ts';
-import { nonsense, readLength, skipString } from '../strings.ts';
-import { type Encodings, fixed, many, row, type Skip, skipLength } from './encoding.ts';
+import { nonsense, readLength, readString, skipString } from '../strings.ts';
+import { fixed, many, row, type Skip, skipLength } from './encoding.ts';
 
-const END = 0;
+/** The number that stands before the key. */
+export const MODULE_VALUE = 7;
 
-const parts: ReadonlyMap<number, Skip> = new Map([
-  [1, skipLength],
-  [2, skipLength],
-  [3, fixed(4)],
-  [4, fixed(8)],
-  [5, skipString],
+export const PART_KIND = { end: 0, signed: 1, unsigned: 2, float: 3, double: 4, string: 5 } as const;
+
+const NAME_LETTERS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
+
+/** Six bits for each of the nine letters of the type's name, and ten for the version of its encoding. */
+export function moduleIdOf(typeName: string, encoding: number): bigint {
+  const name = typeName
+    .split('')
+    .reduce((bits, letter) => (bits << 6n) | BigInt(NAME_LETTERS.indexOf(letter)), 0n);
+  return (name << 10n) | BigInt(encoding);
+}
+
+const parts: ReadonlyMap<number, Skip> = new Map<number, Skip>([
+  [PART_KIND.signed, skipLength],
+  [PART_KIND.unsigned, skipLength],
+  [PART_KIND.float, fixed(4)],
+  [PART_KIND.double, fixed(8)],
+  [PART_KIND.string, skipString],
 ]);
 
 export function* skipParts(bytes: Arrivals): Reading<void> {
-  for (let kind = yield* readLength(bytes); kind !== END; kind = yield* readLength(bytes)) {
+  for (let kind = yield* readLength(bytes); kind !== PART_KIND.end; kind = yield* readLength(bytes)) {
     const skip = parts.get(kind);
     if (skip === undefined) throw nonsense(bytes);
     yield* skip(bytes);
   }
 }
 
-/** The name of the module's type and its version are in the first number. */
-export const moduleValues: Encodings<Skip> = [[7, row(skipLength, skipParts)]];
+/** As `readString`. */
+export function* readStringPart(bytes: Arrivals, bytesMax: number): Reading<Buffer | number> {
+  if ((yield* readLength(bytes)) !== PART_KIND.string) throw nonsense(bytes);
+  return yield* readString(bytes, bytesMax);
+}
 
 /** From Redis 8.6, this stands before a key to which modules have attached something. The key is whole without that. */
 export const KEY_METADATA = 243;

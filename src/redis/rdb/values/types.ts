@@ -3,7 +3,7 @@ import { COLLECTION_TYPES, type CollectionType } from '../../types/table.ts';
 import type { Arrivals, Reading } from '../arrivals.ts';
 import { damaged } from '../dump-error.ts';
 import type { Family } from '../opening.ts';
-import { nonsense, readString } from '../strings.ts';
+import { nonsense, readExactLength, readString } from '../strings.ts';
 import type { Templates } from '../templates.ts';
 import { arrays } from './array.ts';
 import type { Encodings, Read, Skip } from './encoding.ts';
@@ -11,12 +11,12 @@ import { timedHashType } from '../../types/hash/type.ts';
 import type { EncodingLimits } from '../../keyspace/encoding-limits.ts';
 import { withoutExpired } from '../../keyspace/field-times.ts';
 import { stamp } from '../../../common/time.ts';
-import { Items } from './items.ts';
-import { moduleValues } from './module.ts';
+import { FLAWS, Items } from './items.ts';
+import { MODULE_VALUE, skipParts } from './module.ts';
 import type { TypeDescriptor } from '../../types/descriptor.ts';
 import { partsOfString } from '../../types/string/paged-type.ts';
 
-const LACKING = ['module value', 'array', 'value of a later format'] as const;
+const LACKING = ['module value', 'array', 'value of a later format', ...FLAWS] as const;
 
 /** What Piazza does not store. */
 export type LackingType = (typeof LACKING)[number];
@@ -41,8 +41,6 @@ const byNumber = <Type, Way>(
 ): ReadonlyMap<number, readonly [Type, Way]> =>
   new Map(types.flatMap(([type, ways]) => ways.map(([number, way]) => [number, [type, way]] as const)));
 
-const OTHERS = [['module value', moduleValues]] as const;
-
 type Descriptor = TypeDescriptor<CollectionType>;
 
 const collectionsOf = (family: Family): ReadonlyMap<number, readonly [Descriptor, Read]> =>
@@ -52,13 +50,22 @@ const collectionsOf = (family: Family): ReadonlyMap<number, readonly [Descriptor
 
 const collections = { redis: collectionsOf('redis'), valkey: collectionsOf('valkey') };
 
+const ofModules: ReadonlyMap<bigint, readonly [Descriptor, Read]> = new Map(
+  COLLECTION_TYPES.flatMap((type: Descriptor) =>
+    Array.from(type.rdb.moduleReaders ?? [], ([id, read]) => [id, [type, read]] as const),
+  ),
+);
+
 const others = {
-  redis: byNumber<LackingType, Skip>(...OTHERS, ['array', arrays]),
-  valkey: byNumber<LackingType, Skip>(...OTHERS),
+  redis: byNumber<LackingType, Skip>(['array', arrays]),
+  valkey: byNumber<LackingType, Skip>(),
 };
 
 export const isType = (number: number, family: Family): boolean =>
-  number === STRING || collections[family].has(number) || others[family].has(number);
+  number === STRING ||
+  number === MODULE_VALUE ||
+  collections[family].has(number) ||
+  others[family].has(number);
 
 export interface Limits {
   readonly family: Family;
@@ -82,6 +89,7 @@ export interface Limits {
 export function* readValue(number: number, bytes: Arrivals, limits: Limits): Reading<DumpValue | undefined> {
   const collection = collections[limits.family].get(number);
   if (collection !== undefined) return yield* readCollection(collection, bytes, limits);
+  if (number === MODULE_VALUE) return yield* readModuleValue(bytes, limits);
   const other = others[limits.family].get(number);
   if (other !== undefined) {
     const [type, read] = other;
@@ -97,6 +105,13 @@ export function* readValue(number: number, bytes: Arrivals, limits: Limits): Rea
   );
   for (const part of parts.slice(0, -1)) limits.take?.(part);
   return parts.at(-1);
+}
+
+function* readModuleValue(bytes: Arrivals, limits: Limits): Reading<DumpValue | undefined> {
+  const collection = ofModules.get(yield* readExactLength(bytes));
+  if (collection !== undefined) return yield* readCollection(collection, bytes, limits);
+  yield* skipParts(bytes);
+  return { type: 'module value', value: undefined, isCollection: false };
 }
 
 function* readCollection(
@@ -118,6 +133,12 @@ function* readCollection(
   items.templates = templates ?? items.templates;
   items.encodingLimits = encodingLimits ?? items.encodingLimits;
   yield* read(bytes, items);
-  if (items.isOver) return { type, value: undefined, isCollection: true };
+  if (items.isOver) return givenUp(type, items);
   return items.count === 0 && !descriptor.keepsEmpty ? undefined : valueOf(items.toRecord());
 }
+
+const givenUp = (type: CollectionType, { flaw }: Items): DumpValue => ({
+  type: flaw ?? type,
+  value: undefined,
+  isCollection: flaw === undefined,
+});

@@ -5,6 +5,7 @@
  */
 import { type Family, isLater } from '../../rdb/opening.ts';
 import { formatOfPayload, isIntact, payloadOf, valueIn } from '../../rdb/payload.ts';
+import { FLAWS } from '../../rdb/values/items.ts';
 import { isLacking } from '../../rdb/values/types.ts';
 import { type Key, key } from '../../../common/ids.ts';
 import { scaledToMemory } from '../../../common/memory-limit.ts';
@@ -161,6 +162,7 @@ function restored(payload: Buffer, writeSet: WriteSet): Value | Failure {
   if (found === undefined) return badFormat;
   const { type, value, isCollection } = found;
   if (value !== undefined) return { value, isCollection };
+  if (FLAWS.some((flaw) => flaw === type)) return new Failure(`ERR this ${type} cannot be restored`);
   if (isLacking(type)) return notStored(type);
   if (!takesLarge) return tooLargeYet;
   return wholeBytesMax() < STRING_BYTES_MAX ? TOO_LITTLE_MEMORY.failure : tooLarge;

@@ -1,7 +1,24 @@
 /** How a JSON document is stored: as a list of its version and the pieces of its text (`document/record.ts`). */
+import { joined } from '../../../common/util/slices.ts';
 import { TEXTS } from '../../keyspace/record.ts';
-import type { TypeDescriptor } from '../descriptor.ts';
-import { plainWriter } from '../../rdb/plain.ts';
+import type { JsonForm, TypeDescriptor } from '../descriptor.ts';
+import { elementsOf } from './document/record.ts';
+import { addDocument, documentReaders, TYPE_NAME } from './dumps/rdb-reader.ts';
+import { documentWriter } from './dumps/rdb-writer.ts';
+
+const textOf = (elements: readonly Buffer[]): Buffer => joined(elements.slice(1));
+
+/** A line has the document as a string, since most readers of JSON would change its numbers or the order of its members. */
+const json: JsonForm = {
+  write: ({ texts }, encoded) => encoded(textOf(texts)),
+  read(value, bytesOf, items) {
+    const text = bytesOf(value);
+    if (typeof text === 'string') return text;
+    const refusal = addDocument(text, items);
+    if (refusal !== undefined) return `is no JSON document: ${refusal.text}`;
+    return items.isOver ? 'is a JSON document of more than 128 MiB' : undefined;
+  },
+};
 
 export const jsonType: TypeDescriptor<'ReJSON-RL'> = {
   code: 7,
@@ -9,7 +26,7 @@ export const jsonType: TypeDescriptor<'ReJSON-RL'> = {
   isUnique: false,
   outgrows: undefined,
   inOrder: undefined,
-  name: 'ReJSON-RL',
+  name: TYPE_NAME,
   keepsEmpty: false,
   encodings: ['raw', 'raw'],
   pages: {
@@ -19,9 +36,14 @@ export const jsonType: TypeDescriptor<'ReJSON-RL'> = {
     copies: 1,
     decode: (page, place, texts) => texts.push(page.textAt(place)),
   },
-  rdb: { readers: { redis: [], valkey: [] }, writer: plainWriter(7, TEXTS) },
-  restore: { count: 'EXISTS', commands: () => [] },
+  rdb: { readers: { redis: [], valkey: [] }, moduleReaders: documentReaders, writer: documentWriter },
+  restore: {
+    count: 'EXISTS',
+    commands: (key, { texts }) => [{ words: ['JSON.SET', key, '$', textOf(texts)], added: 1 }],
+  },
   featureOf: () => 'json',
   // A version and one piece: pages would gain nothing.
   staysRecord: (record) => record.size <= 2,
+  asText: { textOf, elementsOf: (text) => elementsOf(text) },
+  json,
 };

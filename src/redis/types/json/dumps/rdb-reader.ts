@@ -1,0 +1,57 @@
+/**
+ * Reads a document in a dump, where it is the value of a module. RedisJSON has had these encodings, and valkey-json has the second:
+ *
+ *     2   text │ whether it is indexed │ if so, two names
+ *     3   text
+ *     4   CBOR
+ */
+import { Failure } from '../../../../common/reply.ts';
+import type { Arrivals, Reading } from '../../../rdb/arrivals.ts';
+import type { Read } from '../../../rdb/values/encoding.ts';
+import type { Items } from '../../../rdb/values/items.ts';
+import { moduleIdOf, readStringPart, skipParts } from '../../../rdb/values/module.ts';
+import { DOCUMENT_BYTES_MAX, elementsOf } from '../document/record.ts';
+import { compact } from '../text/compact.ts';
+import { textOfCbor } from './cbor.ts';
+
+export const TYPE_NAME = 'ReJSON-RL';
+
+export const TEXT_ID = moduleIdOf(TYPE_NAME, 3);
+
+const INVALID = 'invalid JSON document';
+const TOO_DEEP = 'JSON document of more than 128 levels';
+
+/** Makes the items give up if it is too large. Returns the parser's refusal, if there is one. */
+export function addDocument(written: Buffer, items: Items): Failure | undefined {
+  const parsed = compact(written);
+  if (parsed instanceof Failure) return parsed;
+  if (parsed.text.length > Math.min(items.room, DOCUMENT_BYTES_MAX)) items.giveUp();
+  else items.addTogether(elementsOf(parsed.text));
+  return undefined;
+}
+
+function addText(text: Buffer, items: Items): void {
+  const refusal = addDocument(text, items);
+  if (refusal !== undefined) items.giveUp(refusal.text.startsWith('recursion limit') ? TOO_DEEP : INVALID);
+}
+
+function addCbor(cbor: Buffer, items: Items): void {
+  const text = textOfCbor(cbor, Math.min(items.room, DOCUMENT_BYTES_MAX));
+  if (typeof text !== 'string') addText(text, items);
+  else if (text === 'too large') items.giveUp();
+  else items.giveUp(text === 'too deep' ? TOO_DEEP : INVALID);
+}
+
+function* readDocument(bytes: Arrivals, items: Items, isCbor: boolean): Reading<void> {
+  // CBOR may take eight bytes for a digit and its comma.
+  const string = yield* readStringPart(bytes, isCbor ? items.packedRoom : items.room);
+  if (typeof string === 'number') items.giveUp();
+  else (isCbor ? addCbor : addText)(string, items);
+  yield* skipParts(bytes);
+}
+
+export const documentReaders: ReadonlyMap<bigint, Read> = new Map<bigint, Read>([
+  [moduleIdOf(TYPE_NAME, 2), (bytes, items) => readDocument(bytes, items, false)],
+  [TEXT_ID, (bytes, items) => readDocument(bytes, items, false)],
+  [moduleIdOf(TYPE_NAME, 4), (bytes, items) => readDocument(bytes, items, true)],
+]);

@@ -1,0 +1,49 @@
+/** Writes a document into a dump as its text, which RedisJSON from 2.0 on and valkey-json read (`rdb-reader.ts`). */
+import { invariant } from '../../../../common/invariant.ts';
+import { putBytes } from '../../../../common/util/short-copy.ts';
+import { decodeContents, TEXTS } from '../../../keyspace/record.ts';
+import { exactLengthOf, lengthOf, type RdbWriter } from '../../../rdb/plain.ts';
+import { MODULE_VALUE, PART_KIND } from '../../../rdb/values/module.ts';
+import { TEXT_ID } from './rdb-reader.ts';
+
+const OPENING = Buffer.concat([exactLengthOf(TEXT_ID), lengthOf(PART_KIND.string)]);
+const TAIL = lengthOf(PART_KIND.end);
+
+const headOf = (textBytes: number): Buffer => Buffer.concat([OPENING, lengthOf(textBytes)]);
+
+const FRAME_BYTES_MAX = headOf(2 ** 31).length + TAIL.length;
+
+/** The first record of a document begins with its version, which is no part of the text. */
+function piecesIn(record: Buffer, isFirst: boolean): readonly Buffer[] {
+  const contents = decodeContents(TEXTS, record);
+  invariant(contents !== undefined, 'a record is whole');
+  return isFirst ? contents.texts.slice(1) : contents.texts;
+}
+
+const bytesIn = (pieces: readonly Buffer[]): number => pieces.reduce((sum, { length }) => sum + length, 0);
+
+export const documentWriter: RdbWriter = {
+  numberOf: () => MODULE_VALUE,
+  bytesMax: ({ length }) => FRAME_BYTES_MAX + length,
+  put(bytes, from, record) {
+    const pieces = piecesIn(record, true);
+    return [headOf(bytesIn(pieces)), ...pieces, TAIL].reduce((at, piece) => putBytes(bytes, at, piece), from);
+  },
+  inParts() {
+    let textBytes = 0;
+    let measured = 0;
+    let written = 0;
+    return {
+      measure(record) {
+        measured += 1;
+        textBytes += bytesIn(piecesIn(record, measured === 1));
+      },
+      head: () => ({ number: MODULE_VALUE, bytes: headOf(textBytes) }),
+      elementsOf(record) {
+        written += 1;
+        return piecesIn(record, written === 1);
+      },
+      tail: () => TAIL,
+    };
+  },
+};
