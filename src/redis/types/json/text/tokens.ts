@@ -174,7 +174,7 @@ export class Tokens {
   /** There must be at least one. Returns the place behind them. */
   #passDigits(from: number): number {
     let at = from;
-    while (isDigit(this.#input[at] ?? END)) at += 1;
+    for (; isDigit(this.#input[at] ?? END); at += 1) if (at % RUN_BYTES === 0) noteProgress();
     this.#at = at;
     if (at === from) throw this.problem('invalid number', 'a value');
     return at;
