@@ -1,6 +1,6 @@
 /**
  * The version of Redis that INFO, HELLO and scripts name. Clients decide by it which commands they can send, and 8 would promise
- * JSON and search.
+ * search.
  */
 export const REDIS_VERSION = '7.4.0';
 

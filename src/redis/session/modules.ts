@@ -7,7 +7,6 @@
 import { Pairs, type Reply } from '../../common/reply.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import type { Facts } from '../commands/facts.ts';
-import type { InfoField } from './info/info.ts';
 
 interface Module {
   readonly name: string;
@@ -35,7 +34,9 @@ export const moduleList: Reply = MODULES.map(
 );
 
 /** For `INFO modules`. */
-export const moduleFields: readonly InfoField[] = MODULES.map(({ name, version }) => [
-  'module',
-  `name=${name},ver=${version},api=1,filters=0,usedby=[],using=[],options=[]`,
-]);
+export const moduleFields: readonly (readonly [name: string, value: string])[] = MODULES.map(
+  ({ name, version }) => [
+    'module',
+    `name=${name},ver=${version},api=1,filters=0,usedby=[],using=[],options=[]`,
+  ],
+);
