@@ -7,11 +7,12 @@ import { argument } from '../../keyspace/data.ts';
 import type { Write, WriteSet } from '../../keyspace/write-set.ts';
 import { Gathering } from '../gathering.ts';
 import * as changes from './changes.ts';
-import type { Change, Location } from './changes.ts';
+import type { Change } from './changes.ts';
 import { childAt, countOf, isArray, isEmpty, type Node, textOf } from './document/node.ts';
 import type { Splice } from './document/text.ts';
 import { noPathOr, refusal } from './errors.ts';
 import { expanded, expansionIn } from './expansion.ts';
+import { keyOf } from './locations.ts';
 import { checkNesting, existing, indexIn, type Target, targetOf, valueIn } from './target.ts';
 import type { Compact } from './text/compact.ts';
 import { listed } from './text/joining.ts';
@@ -36,31 +37,34 @@ function elementsIn(words: readonly Buffer[]): Compact {
 function changeArrays(
   target: Target,
   writeSet: WriteSet,
-  changer: (array: Node) => Change<Reply>,
+  change: (array: Node) => Change<Reply>,
   lastOf = lastChanged,
 ): Reply {
-  const arrays = target.matches.filter(isArray);
-  const answering = target.path.isLegacy ? lastOf(arrays) : undefined;
-  if (target.path.isLegacy && answering === undefined) throw NO_ARRAY;
-  const results = changes.changeEach({ ...target, matches: arrays }, writeSet, (match) =>
-    isArray(match) ? changer(match) : undefined,
-  );
-  if (answering !== undefined) return results[arrays.lastIndexOf(answering)];
-  let next = -1;
-  return target.matches.map((match) => (isArray(match) ? results[(next += 1)] : undefined));
+  const answering = target.path.isLegacy ? lastOf(target) : undefined;
+  if (answering === -1) throw NO_ARRAY;
+  const results = changes.changeEach(target, writeSet, { takes: isArray, change });
+  return answering === undefined ? results : results[answering];
 }
 
-/** RedisJSON moves elements in inner arrays first, then at higher indices, and at names in their order. */
-function lastChanged(arrays: readonly Node[]): Node | undefined {
-  let last: { readonly array: Node; readonly location: Location } | undefined;
-  for (const array of arrays) {
-    const location = changes.locationOf(array);
-    if (last === undefined || !isChangedBefore(location, last.location)) last = { array, location };
+type Keys = readonly (Buffer | number)[];
+
+/** Its index among the matches, or -1. RedisJSON moves elements in inner arrays first, then at higher indices, and at names in their order. */
+function lastChanged({ matches, budget }: Target): number {
+  let last: { readonly index: number; readonly keys: Keys } | undefined;
+  for (const [index, match] of matches.entries()) {
+    if (!isArray(match)) continue;
+    const keys: (Buffer | number)[] = [];
+    for (let node = match; node.parent !== undefined; node = node.parent) {
+      budget.spend(node.at - node.childAt);
+      keys.push(keyOf(node));
+    }
+    keys.reverse();
+    if (last === undefined || !isChangedBefore(keys, last.keys)) last = { index, keys };
   }
-  return last?.array;
+  return last?.index ?? -1;
 }
 
-function isChangedBefore(one: Location, other: Location): boolean {
+function isChangedBefore(one: Keys, other: Keys): boolean {
   for (const [depth, key] of one.entries()) {
     const otherKey = other[depth];
     if (otherKey === undefined) return true;
@@ -82,7 +86,9 @@ export const arrAppend: Write = (args, writeSet) => {
       result: countOf(array) + args.length - 3,
     };
   };
-  return changeArrays(existing(targetOf(args, writeSet)), writeSet, append, (arrays) => arrays.at(-1));
+  return changeArrays(existing(targetOf(args, writeSet)), writeSet, append, ({ matches }) =>
+    matches.findLastIndex(isArray),
+  );
 };
 
 export const arrInsert: Write = (args, writeSet) => {

@@ -9,10 +9,11 @@ import { addAll, addTo } from '../../../common/util/add-to.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
 import { documentAt } from './document/document.ts';
-import { childAt, depthOf, isArray, memberOf, nameOf, type Node } from './document/node.ts';
+import { depthOf, type Node } from './document/node.ts';
 import { DOCUMENT_BYTES_MAX } from './document/record.ts';
 import type { Splice } from './document/text.ts';
 import { DOCUMENT_TOO_LARGE } from './errors.ts';
+import { locationsOf, nodesAt } from './locations.ts';
 import type { Target } from './target.ts';
 import { listed } from './text/joining.ts';
 
@@ -22,38 +23,44 @@ export interface Change<Result> {
   readonly result: Result;
 }
 
-/** Undefined: the match is of another kind than the command needs. */
-export type Changer<Result> = (match: Node) => Change<Result> | undefined;
+export interface Changer<Result> {
+  /** Whether a match is of the kind that the command changes. Left out: all are. */
+  readonly takes?: (match: Node) => boolean;
+  readonly change: (match: Node) => Change<Result>;
+  /** Which of two nested matches is changed first. Left out: the inner one. */
+  readonly first?: 'outer';
+}
 
-/** The names and indices that lead to a value. */
-export type Location = readonly (Buffer | number)[];
-
-/** Returns a result for each match. `first`: which of two nested matches is changed first. */
+/** Returns a result for each match, which is undefined for one of another kind. */
 export function changeEach<Result>(
   target: Target,
   writeSet: WriteSet,
   changer: Changer<Result>,
-  first: 'outer' | 'inner' = 'inner',
 ): readonly (Result | undefined)[] {
-  const { document, matches } = target;
-  if (areApart(matches)) return changeTogether(target, writeSet, changer);
+  const { document, matches, budget } = target;
+  const taken = matches.filter((match) => changer.takes?.(match) !== false);
+  if (outermost(taken).length === taken.length) return changeTogether(target, writeSet, changer);
   const results = new Array<Result | undefined>(matches.length).fill(undefined);
-  for (const round of roundsOf(target, first)) {
+  const locations = locationsOf(matches, budget);
+  for (const round of roundsOf(target, changer)) {
     const current = documentAt(document.name, writeSet) ?? document;
-    const found = round.flatMap(({ index, location }) => {
-      target.budget.spend();
-      const match = nodeAt(current.root, location);
-      return match === undefined ? [] : [{ index, match }];
-    });
-    const again = { ...target, document: current, matches: found.map(({ match }) => match) };
-    const ofRound = changeTogether(again, writeSet, changer);
-    found.forEach(({ index }, place) => (results[index] = ofRound[place]));
+    const found = nodesAt(
+      current.root,
+      round.flatMap((index) => locations[index] ?? []),
+      budget,
+    );
+    const ofRound = changeTogether({ document: current, matches: found, budget }, writeSet, changer);
+    round.forEach((index, place) => (results[index] = ofRound[place]));
   }
   return results;
 }
 
 function changeTogether<Result>(
-  { document, matches, budget }: Target,
+  {
+    document,
+    matches,
+    budget,
+  }: Pick<Target, 'document' | 'budget'> & { matches: readonly (Node | undefined)[] },
   writeSet: WriteSet,
   changer: Changer<Result>,
 ): readonly (Result | undefined)[] {
@@ -61,8 +68,8 @@ function changeTogether<Result>(
   let addedBytes = 0;
   const results = matches.map((match) => {
     budget.spend();
-    const change = changer(match);
-    if (change === undefined) return undefined;
+    if (match === undefined || changer.takes?.(match) === false) return undefined;
+    const change = changer.change(match);
     addAll(splices, change.splices);
     for (const { bytes } of change.splices) addedBytes += bytes.length;
     if (addedBytes > DOCUMENT_BYTES_MAX) throw DOCUMENT_TOO_LARGE;
@@ -80,8 +87,6 @@ function difference(one: number, other: number): number {
 
 export const byOffset = (one: Splice, other: Splice): number => difference(one.from, other.from);
 
-const areApart = (matches: readonly Node[]): boolean => outermost(matches).length === matches.length;
-
 /** In the order of the text, without repetitions, and without those that lie within another. */
 export function outermost(matches: readonly Node[]): readonly Node[] {
   if (matches.length < 2) return matches;
@@ -91,42 +96,22 @@ export function outermost(matches: readonly Node[]): readonly Node[] {
   return kept;
 }
 
-interface Located {
-  /** Among the matches. */
-  readonly index: number;
-  readonly location: Location;
-}
-
-/** Different values at one depth lie apart. So a round has one depth, and one occurrence of each value. */
-function roundsOf({ matches, budget }: Target, first: 'outer' | 'inner'): readonly (readonly Located[])[] {
-  const rounds = new Map<number, Located[]>();
+/** The indices of the matches in each round. Different values at one depth lie apart, so a round has one depth, and each value once. */
+function roundsOf(
+  { matches, budget }: Target,
+  { takes, first }: Changer<unknown>,
+): readonly (readonly number[])[] {
+  const rounds = new Map<number, number[]>();
   const occurrences = new Map<number, number>();
   matches.forEach((match, index) => {
     budget.spend();
+    if (takes?.(match) === false) return;
     const occurrence = occurrences.get(match.at) ?? 0;
     occurrences.set(match.at, occurrence + 1);
     const depth = first === 'outer' ? depthOf(match) : -depthOf(match);
-    addTo(rounds, depth * matches.length + occurrence, { index, location: locationOf(match) });
+    addTo(rounds, depth * matches.length + occurrence, index);
   });
   return [...rounds].sort(([one], [other]) => one - other).map(([, round]) => round);
-}
-
-export function locationOf(node: Node): Location {
-  noteProgress();
-  const location: (Buffer | number)[] = [];
-  for (let child = node; child.parent !== undefined; child = child.parent)
-    location.push(isArray(child.parent) ? child.index : nameOf(child));
-  return location.reverse();
-}
-
-function nodeAt(root: Node, location: Location): Node | undefined {
-  let node: Node | undefined = root;
-  for (const key of location) {
-    if (node === undefined) break;
-    if (typeof key === 'number') node = isArray(node) ? childAt(node, key) : undefined;
-    else node = memberOf(node, key);
-  }
-  return node;
 }
 
 export const replacement = ({ at, end }: Node, bytes: Buffer): Splice => ({ from: at, to: end, bytes });

@@ -35,6 +35,7 @@ export function areEqual(one: Node, other: Node, equality: Equality, budget: Bud
   if (one.first !== other.first) return false;
   if (nodes.isString(one)) return lengthOf(one) === lengthOf(other) && haveSameText(one, other, budget);
   if (!nodes.isContainer(one)) return true;
+  budget.spend(unoutlinedBytesOf(one) + unoutlinedBytesOf(other));
   if (nodes.countOf(one) !== nodes.countOf(other)) return false;
   const counterpartOf = counterpartsIn(other, budget);
   return nodes.everyChild(one, (child) => {
@@ -42,6 +43,9 @@ export function areEqual(one: Node, other: Node, equality: Equality, budget: Bud
     return counterpart !== undefined && areEqual(child, counterpart, equality, budget);
   });
 }
+
+/** What is read to count the children of a container. */
+const unoutlinedBytesOf = (node: Node): number => (node.outline === undefined ? lengthOf(node) : 0);
 
 const isInteger = (node: Node): boolean => isIntegerText(nodes.digitsOf(node));
 

@@ -95,7 +95,7 @@ export const resp: Read = (args, data) => {
 export const arrIndex: Read = (args, data) => {
   if (args.length > 6) return wrongArity('json.arrindex');
   const [start = 0, stop = 0] = args.slice(4).map(indexIn);
-  const wanted = nodes.nodeOf(valueIn(argument(args, 3)).text);
+  const wanted = nodes.outlinedNodeOf(valueIn(argument(args, 3)).text);
   const absences = { key: noPath, legacyKey: noPath, legacyPath: noPath, legacyKind: notAnArray };
   return inspect(args, data, absences, (match, { budget }) => {
     if (!nodes.isArray(match)) return undefined;

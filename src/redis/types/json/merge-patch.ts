@@ -5,15 +5,13 @@ import { type Budget, checkMatches } from './budget.ts';
 import { addition, byOffset, insertion, removals, replacement } from './changes.ts';
 import * as nodes from './document/node.ts';
 import type { Node } from './document/node.ts';
-import { outlineOf } from './document/outline.ts';
-import { sizesFor } from './document/record.ts';
 import { sliceOf, type Splice, spliced } from './document/text.ts';
 import { listed } from './text/joining.ts';
 import { hashOfName } from './text/repeated-names.ts';
 
 /** Returns what makes the splices for a value that this compact text is merged into. */
 export function mergePatch(text: Buffer, budget: Budget): (target: Node) => readonly Splice[] {
-  const patch = nodes.nodeOf(text, outlineOf(text, sizesFor().pieceBytes));
+  const patch = nodes.outlinedNodeOf(text);
   return (target) => {
     const splices: Splice[] = [];
     mergeInto(target, patch, splices, budget);

@@ -59,10 +59,12 @@ const arithmetic =
   (args, writeSet) => {
     const target = existing(targetOf(args, writeSet));
     let operand: string | undefined;
-    const results = changeEach(target, writeSet, (match) => {
-      if (!nodes.isNumber(match)) return undefined;
-      const result = resultOf(operation, nodes.digitsOf(match), (operand ??= operandIn(argument(args, 3))));
-      return { splices: [replacement(match, Buffer.from(result))], result };
+    const results = changeEach(target, writeSet, {
+      takes: nodes.isNumber,
+      change(match) {
+        const result = resultOf(operation, nodes.digitsOf(match), (operand ??= operandIn(argument(args, 3))));
+        return { splices: [replacement(match, Buffer.from(result))], result };
+      },
     });
     const inResp3 = results.map((result) => (result === undefined ? undefined : numberReply(result)));
     if (!target.path.isLegacy)
@@ -98,10 +100,12 @@ const FALSE = Buffer.from('false');
 
 export const toggle: Write = (args, writeSet) => {
   const target = existing(targetOf(args, writeSet));
-  const results = changeEach(target, writeSet, (match) => {
-    if (!nodes.isBoolean(match)) return undefined;
-    const isTrue = !nodes.isTrue(match);
-    return { splices: [replacement(match, isTrue ? TRUE : FALSE)], result: Number(isTrue) };
+  const results = changeEach(target, writeSet, {
+    takes: nodes.isBoolean,
+    change(match) {
+      const isTrue = !nodes.isTrue(match);
+      return { splices: [replacement(match, isTrue ? TRUE : FALSE)], result: Number(isTrue) };
+    },
   });
   if (!target.path.isLegacy) return results;
   const last = results.findLast((result) => result !== undefined);
@@ -122,14 +126,16 @@ export const strAppend: Write = (args, writeSet) => {
   const hasPath = args.length > 3;
   const target = existing(targetOf(hasPath ? args : args.slice(0, 2), writeSet));
   let suffix: ReturnType<typeof suffixIn> | undefined;
-  const results = changeEach(target, writeSet, (match) => {
-    if (!nodes.isString(match)) return undefined;
-    suffix ??= suffixIn(argument(args, hasPath ? 3 : 2));
-    target.budget.spend(match.end - match.at);
-    return {
-      splices: [insertion(match.end - 1, suffix.inner)],
-      result: lengthOfString(match) + suffix.length,
-    };
+  const results = changeEach(target, writeSet, {
+    takes: nodes.isString,
+    change(match) {
+      suffix ??= suffixIn(argument(args, hasPath ? 3 : 2));
+      target.budget.spend(match.end - match.at);
+      return {
+        splices: [insertion(match.end - 1, suffix.inner)],
+        result: lengthOfString(match) + suffix.length,
+      };
+    },
   });
   if (!target.path.isLegacy) return results;
   return results.findLast((result) => result !== undefined) ?? NO_STRING.failure;

@@ -5,11 +5,12 @@ import { syntaxError, wrongArity } from '../../commands/errors.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 import { argument } from '../../keyspace/data.ts';
 import type { Write, WriteSet } from '../../keyspace/write-set.ts';
-import { Budget } from './budget.ts';
+import { Budget, checkMatches } from './budget.ts';
 import { addition, changeEach, outermost, removals, replacement } from './changes.ts';
 import { Document, documentAt, entryOfDocument, storeText } from './document/document.ts';
 import * as nodes from './document/node.ts';
 import { NOT_AT_ROOT, orRefuse, refusal } from './errors.ts';
+import { type Location, locationsOf, nodesAt } from './locations.ts';
 import { mergePatch } from './merge-patch.ts';
 import { parsePath } from './path/parser.ts';
 import { isStatic, type Path } from './path/path.ts';
@@ -61,25 +62,34 @@ function checkFloatType(type: string): void {
   if (!/^(?:bf16|fp16|fp32|fp64)$/i.test(type)) throw WRONG_FLOAT_TYPE;
 }
 
-/** As in RedisJSON, a path that was right before the command is passed over if an earlier value has taken its place away. */
+/** As in RedisJSON, each path means the document as it was before the command. A match that has gone since is passed over. */
 export const mset: Write = (args, writeSet) => {
   if (args.length % 3 !== 1) return wrongArity('json.mset');
   const budget = new Budget(writeSet);
   const names = new Set<Key>();
+  let located = 0;
   const assignments = Array.from({ length: (args.length - 1) / 3 }, (_, index) => {
     const assignment = assignmentAt(args, 1 + 3 * index);
-    const { name, path } = assignment;
-    const document = names.has(name) && path.steps.length > 0 ? documentAt(name, writeSet) : undefined;
-    names.add(name);
-    const wasRight = document !== undefined && failureOfPath(targetIn(document, path, budget)) === undefined;
-    return { assignment, wasRight };
+    const locations = names.has(assignment.name) ? locationsFor(assignment, writeSet, budget) : [];
+    names.add(assignment.name);
+    checkMatches((located += locations.length));
+    return { assignment, locations };
   });
-  for (const { assignment, wasRight } of assignments) {
-    const reply = assign(assignment, writeSet, budget);
-    if (!wasRight) orRefuse(reply);
+  for (const { assignment, locations } of assignments) {
+    const { name, path, value } = assignment;
+    const document = locations.length > 0 ? documentAt(name, writeSet) : undefined;
+    const matches =
+      document && nodesAt(document.root, locations, budget).filter((node) => node !== undefined);
+    if (document && matches) replaceAll({ document, path, matches, budget }, value, writeSet);
+    else orRefuse(assign(assignment, writeSet, budget));
   }
   return OK;
 };
+
+function locationsFor({ name, path }: Assignment, writeSet: WriteSet, budget: Budget): readonly Location[] {
+  const document = path.steps.length > 0 ? documentAt(name, writeSet) : undefined;
+  return document === undefined ? [] : locationsOf(targetIn(document, path, budget).matches, budget);
+}
 
 function assign({ name, path, value, condition }: Assignment, writeSet: WriteSet, budget: Budget): Reply {
   const found = entryOfDocument(name, writeSet);
@@ -96,26 +106,22 @@ function assign({ name, path, value, condition }: Assignment, writeSet: WriteSet
 }
 
 function replaceAll(target: Target, { text, nesting }: Compact, writeSet: WriteSet): Reply {
-  changeEach({ ...target, matches: outermost(target.matches) }, writeSet, (match) => {
-    checkNesting(match, nesting);
-    return { splices: [replacement(match, text)], result: true };
+  const matches = outermost(target.matches);
+  changeEach({ ...target, matches }, writeSet, {
+    change(match) {
+      checkNesting(match, nesting);
+      return { splices: [replacement(match, text)], result: true };
+    },
   });
   return OK;
 }
 
-/** Why a path neither matches a value nor names a member that could be added. */
-function failureOfPath({ path, matches }: Target): Failure | undefined {
-  if (matches.length > 0) return undefined;
-  if (!isStatic(path)) return notStatic;
-  return path.steps.at(-1)?.kind === 'names' ? undefined : outOfRange;
-}
-
 /** Only the last name of a path is added, and only to an object that is there. */
-function addMember(target: Target, value: Compact, writeSet: WriteSet): Reply {
-  const { document, path, matches, budget } = target;
+function addMember({ document, path, matches, budget }: Target, value: Compact, writeSet: WriteSet): Reply {
   const last = path.steps.at(-1);
   if (!isStatic(path)) return notStatic;
-  if (matches.length > 0 || last?.kind !== 'names') return failureOfPath(target);
+  if (matches.length > 0) return undefined;
+  if (last?.kind !== 'names') return outOfRange;
   const [parent] = targetIn(document, { ...path, steps: path.steps.slice(0, -1) }, budget).matches;
   if (parent === undefined || !nodes.isObject(parent)) return undefined;
   checkNesting(parent, 1 + value.nesting);
@@ -136,15 +142,13 @@ export const merge: Write = (args, writeSet) => {
   const target = targetIn(document, path, budget);
   if (target.matches.length === 0) return addMember(target, value, writeSet);
   const splicesFor = mergePatch(value.text, budget);
-  changeEach(
-    target,
-    writeSet,
-    (match) => {
+  changeEach(target, writeSet, {
+    first: 'outer',
+    change(match) {
       checkNesting(match, value.nesting);
       return { splices: splicesFor(match), result: true };
     },
-    'outer',
-  );
+  });
   return OK;
 };
 
@@ -162,18 +166,21 @@ export const del: Write = (args, writeSet) => {
 
 const CLEARED = { array: Buffer.from('[]'), object: Buffer.from('{}'), number: Buffer.from('0') };
 
-/** Undefined if there is nothing to clear. */
-function clearedTextOf(match: nodes.Node): Buffer | undefined {
-  if (nodes.isNumber(match)) return Number(nodes.digitsOf(match)) === 0 ? undefined : CLEARED.number;
-  if (!nodes.isContainer(match) || nodes.isEmpty(match)) return undefined;
+const isFull = (match: nodes.Node): boolean =>
+  nodes.isNumber(match)
+    ? Number(nodes.digitsOf(match)) !== 0
+    : nodes.isContainer(match) && !nodes.isEmpty(match);
+
+function clearedTextOf(match: nodes.Node): Buffer {
+  if (nodes.isNumber(match)) return CLEARED.number;
   return nodes.isArray(match) ? CLEARED.array : CLEARED.object;
 }
 
 export const clear: Write = (args, writeSet) => {
-  const target = existing(targetOf(args, writeSet));
-  const results = changeEach({ ...target, matches: outermost(target.matches) }, writeSet, (match) => {
-    const text = clearedTextOf(match);
-    return text && { splices: [replacement(match, text)], result: true };
-  });
-  return results.filter(Boolean).length;
+  const { document, matches } = existing(targetOf(args, writeSet));
+  const splices = outermost(matches)
+    .filter(isFull)
+    .map((match) => replacement(match, clearedTextOf(match)));
+  if (splices.length > 0) document.change(splices, writeSet);
+  return splices.length;
 };

@@ -113,7 +113,10 @@ describe('JSON commands', () => {
       JSON.MSET a $.y 1 a $.x[5] 1 → ERR array index out of range
       JSON.MGET a b . → ["{\\"x\\":[1]}" "2"]
       JSON.MSET a $.x {} a $.x[0] 5 a $.y 1 → OK
-      JSON.GET a → {"x":{},"y":1}`);
+      JSON.GET a → {"x":{},"y":1}
+      JSON.SET a $ [{"s":"new","at":0}] → OK
+      JSON.MSET a $[?(@.s=="new")].s "done" a $[?(@.s=="new")].at 5 → OK
+      JSON.GET a → [{"s":"done","at":5}]`);
   });
 
   it('merge into matches that lie within each other', () => {
@@ -152,6 +155,29 @@ describe('JSON commands', () => {
       JSON.SET k $ [${'0,'.repeat(9_999)}0] → OK
       JSON.SET k $[*] "${'x'.repeat(20_000)}" → LIMIT a JSON document has at most 128 MiB; nothing was done
       JSON.GET k $[0] → [0]`);
+  });
+
+  it('refuse a pattern that would take long to compile', () => {
+    const model = new Model();
+    const filtered = (pattern: string): string =>
+      textOf(ask(model, 'JSON.GET', 'k', `$[?(@=~"${pattern}")]`));
+    ask(model, 'JSON.SET', 'k', '$', '["ada@example.org"]');
+    expect(filtered('(?i)^[a-zà-ÿ]{1,255}@([a-z]{1,63}[.]){1,8}[a-z]{2,63}$')).to.include('ada');
+    for (const pattern of [
+      `(?i)${'[B-\u{1e942}]'.repeat(500)}`,
+      `(${'a'.repeat(999)}){1000}`,
+      '.{1000}'.repeat(580),
+    ])
+      expect(filtered(pattern)).to.match(/^LIMIT the pattern/);
+  });
+
+  it('change many matches that lie deep within each other', () => {
+    const model = new Model();
+    ask(model, 'JSON.SET', 'k', '$', `${'['.repeat(120)}${'[],'.repeat(999)}[]${']'.repeat(120)}`);
+    expect(ask(model, 'JSON.ARRAPPEND', 'k', '$..*', '0')).to.have.length(1_119);
+    expect(textOf(ask(model, 'JSON.GET', 'k'))).to.equal(
+      `"${'['.repeat(120)}${'[0],'.repeat(1_000)}0]${',0]'.repeat(118)}]"`,
+    );
   });
 
   it('end a path that multiplies its matches when the time is over, and match any pattern in linear time', () => {

@@ -4,7 +4,8 @@ import { isIntegerText } from '../text/numbers.ts';
 import { hashOfName } from '../text/repeated-names.ts';
 import * as sign from '../text/signs.ts';
 import { endOfString, endOfValue } from '../text/skip.ts';
-import type { Block, LongChild, Outline } from './outline.ts';
+import { type Block, type LongChild, type Outline, outlineOf } from './outline.ts';
+import { sizesFor } from './record.ts';
 import { Excerpt, sliceOf, type Text } from './text.ts';
 
 export interface Node {
@@ -30,6 +31,9 @@ export function rootOf(source: Text, length: number, outline: Outline | undefine
 /** For a compact text in memory. */
 export const nodeOf = (text: Buffer, outline?: Outline): Node =>
   rootOf(new Excerpt(text), text.length, outline);
+
+/** For a command's argument, which may be as long as a document. */
+export const outlinedNodeOf = (text: Buffer): Node => nodeOf(text, outlineOf(text, sizesFor().pieceBytes));
 
 export const isArray = ({ first }: Node): boolean => first === sign.OPEN_ARRAY;
 export const isObject = ({ first }: Node): boolean => first === sign.OPEN_OBJECT;

@@ -1,24 +1,45 @@
-/** The `=~` of filters. A match cannot be interrupted, so each is bounded before it begins. */
+/** The `=~` of filters. Neither compiling nor matching can be interrupted, so each is bounded before it begins. */
 import type { Budget } from '../budget.ts';
 import { type Node, textOf } from '../document/node.ts';
 import { limit } from '../errors.ts';
 import { unquoted } from '../text/strings.ts';
 import { compilePattern, type Pattern } from './re2.ts';
 
-/** A repetition such as `{1000}` multiplies what a pattern is compiled to. */
 const PATTERN_BYTES_MAX = 4_096;
+
+/** Each unit of `compilingCostOf` takes about a microsecond, and a hundred bytes. */
+const COMPILING_COST_MAX = 100_000;
 
 /** Characters of the string times instructions of the pattern. At worst that takes a few hundred milliseconds. */
 const STEPS_MAX = 1 << 23;
 
 const TOO_LONG = limit('the pattern of =~ has at most 4 KiB');
+const TOO_COMPLEX = limit('the pattern of =~ has too many repetitions or wide ranges');
 const TOO_COSTLY = limit('the string is too long for this pattern of =~');
 
 /** Compiling counts as reading so many bytes, which makes the budget look at the clock. */
 const COMPILING_BYTES = 1 << 20;
 
 /** Patterns may come from the document, and differ for each child. */
-const KEPT_MAX = 64;
+const KEPT_MAX = 8;
+
+/** A range beyond ASCII in a pattern that ignores case is folded character by character. */
+const FOLDED_RANGE_COST = 10_000;
+const UNICODE_CLASS_COST = 1_000;
+
+/** An estimate from above. `{n}` copies what stands before it: one item, or at worst all of the pattern behind a group. */
+function compilingCostOf(source: string): number {
+  let items = source.length;
+  let copies = 1;
+  for (const [, group, least = '', most = ''] of source.matchAll(/(\)?)\{(\d+),?(\d*)\}/g)) {
+    const count = Math.max(1, Number(least), Number(most));
+    if (group === '') items += count;
+    else copies *= count;
+  }
+  const countOf = (part: RegExp): number => source.match(part)?.length ?? 0;
+  const folded = /\(\?[a-zA-Z]*i/.test(source) ? countOf(/-(?:[^ -~]|\\x)/g) : 0;
+  return items * Math.min(copies, 1_000) + FOLDED_RANGE_COST * folded + UNICODE_CLASS_COST * countOf(/\\p/gi);
+}
 
 /** The patterns of one command. */
 export class Patterns {
@@ -46,6 +67,7 @@ export class Patterns {
     if (node.end - node.at > PATTERN_BYTES_MAX) throw TOO_LONG;
     const source = unquoted(textOf(node)).toString();
     if (!this.#compiled.has(source)) {
+      if (compilingCostOf(source) > COMPILING_COST_MAX) throw TOO_COMPLEX;
       this.#budget.spend(COMPILING_BYTES);
       if (this.#compiled.size === KEPT_MAX) this.#compiled.clear();
       this.#compiled.set(source, compilePattern(source));

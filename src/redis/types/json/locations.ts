@@ -1,0 +1,49 @@
+/** Where a value is, by the names and indices that lead to it. Unlike its node, that outlasts a change of the document. */
+import type { Budget } from './budget.ts';
+import { childAt, isArray, memberOf, nameOf, type Node } from './document/node.ts';
+
+export interface Location {
+  /** Undefined for the root, whose key means nothing. Values in one container share this. */
+  readonly parent: Location | undefined;
+  /** A name as a compact string, or an index. */
+  readonly key: Buffer | number;
+}
+
+export const keyOf = (node: Node): Buffer | number =>
+  node.parent === undefined || isArray(node.parent) ? node.index : nameOf(node);
+
+export function locationsOf(nodes: readonly Node[], budget: Budget): readonly Location[] {
+  const containers = new Map<Node, Location>();
+  const ofContainer = (container: Node): Location => {
+    const location = containers.get(container) ?? ofNode(container);
+    containers.set(container, location);
+    return location;
+  };
+  const ofNode = (node: Node): Location => {
+    budget.spend();
+    return { parent: node.parent && ofContainer(node.parent), key: keyOf(node) };
+  };
+  return nodes.map(ofNode);
+}
+
+/** Undefined for a location where nothing is any more. */
+export function nodesAt(
+  root: Node,
+  locations: readonly Location[],
+  budget: Budget,
+): readonly (Node | undefined)[] {
+  const containers = new Map<Location, Node | undefined>();
+  const containerAt = (location: Location): Node | undefined => {
+    if (!containers.has(location)) containers.set(location, nodeAt(location));
+    return containers.get(location);
+  };
+  const nodeAt = ({ parent, key }: Location): Node | undefined => {
+    if (parent === undefined) return root;
+    const container = containerAt(parent);
+    if (container === undefined) return undefined;
+    budget.spend(container.outline?.weight);
+    if (typeof key !== 'number') return memberOf(container, key);
+    return isArray(container) ? childAt(container, key) : undefined;
+  };
+  return locations.map(nodeAt);
+}
