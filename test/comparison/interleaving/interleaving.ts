@@ -32,7 +32,9 @@ export class Interleaving {
   static async start(options: readonly string[] = []): Promise<Interleaving> {
     const valkey = await startValkey();
     try {
-      return new Interleaving(await startPiazzaServers(3, ['--allow-flush', 'yes', ...options]), valkey);
+      // By default a script that fails is undone, and so are its messages.
+      const asValkey = ['--allow-flush', 'yes', '--script-errors', 'keep'];
+      return new Interleaving(await startPiazzaServers(3, [...asValkey, ...options]), valkey);
     } catch (error) {
       valkey.stop();
       throw error;
