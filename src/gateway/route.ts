@@ -131,7 +131,7 @@ export function route(
   const slots =
     spec.splits === undefined
       ? (command.keys ?? keysOf(spec, command.args)).map((name) => slotOf(name))
-      : slotsOfWords(command.args, spec.keys[0]?.last);
+      : slotsOfWords(command.args, lastKeyOf(spec));
   const slot = partitions === 1 && isSwapdb(spec) ? slotAt(0) : slots[0];
   if (slot === undefined) return refusalWithoutKeys(spec, command.args);
   if (slots.every((other) => other === slot))
@@ -144,6 +144,9 @@ export function route(
   const form: Form = spec.splits === 'mget' ? { kind: 'values', count: slots.length } : { kind: 'sum' };
   return { kind: 'split', request, write: spec.kind === 'write', form, parts };
 }
+
+/** Counted from the end, for a command that is split. */
+const lastKeyOf = ({ keys }: CommandSpec): number | undefined => keys[0]?.last;
 
 const single = (request: number, spec: CommandSpec, command: Request, place: Partition): Routed => ({
   kind: 'single',

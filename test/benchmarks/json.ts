@@ -100,13 +100,18 @@ const works = Object.entries(SIZES)
   .filter(({ name }) => new RegExp(values.only).test(name));
 const contenders = [await startShape('server', 'dist')];
 const data = works.map((): Figures[][] => [[], []]);
+
+async function measureRound(): Promise<void> {
+  for (const [index, work] of works.entries())
+    for (const [side, at] of contenders.entries())
+      data[index][side].push(await figuresOf(work, at, countFor(work, data[index][side].at(-1))));
+}
+
 try {
   if (values.module !== undefined) contenders.push(await startOracle(values.module));
   for (let round = 1; round <= Number(values.rounds); round += 1) {
     progress(`round ${round}`);
-    for (const [index, work] of works.entries())
-      for (const [side, at] of contenders.entries())
-        data[index][side].push(await figuresOf(work, at, countFor(work, data[index][side].at(-1))));
+    await measureRound();
   }
 } finally {
   await Promise.all(contenders.map((one) => one.stop()));

@@ -24,6 +24,7 @@ describe('a JSON document in a move', () => {
     const spec = commandOf(Buffer.from('json.set'));
     const isCopied = (line: string): boolean | undefined =>
       spec && isInexact({ spec, args: line.split(' ').map((word) => Buffer.from(word)) });
+    expect(isCopied('json.del a $[?(@=~"x")]')).to.equal(true);
     expect(['json.set a $ [0.1] FPHA FP16', 'json.set fpha $ [0.1]'].map(isCopied)).to.deep.equal([
       true,
       false,

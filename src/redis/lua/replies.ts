@@ -61,8 +61,7 @@ type Rare =
 
 function valueOfRare(run: Run, reply: Rare): Value {
   if (typeof reply === 'bigint') return Number(reply);
-  if (reply instanceof Double)
-    return run.protocol === 3 ? tableOf({ double: reply.value }) : (reply.text ?? doubleText(reply.value));
+  if (reply instanceof Double) return valueOfDouble(run, reply);
   if (reply instanceof Encoded) return valueOf(run, reply.plain());
   if (reply instanceof PerProtocol) return valueOf(run, reply.in(run.protocol));
   if (reply instanceof Pairs) return valueOfPairs(run, reply);
@@ -70,6 +69,9 @@ function valueOfRare(run: Run, reply: Rare): Value {
   if (reply instanceof Rows) return valueOfList(run, run.protocol === 3 ? reply.rows : flat(reply.rows));
   return valueOfList(run, isList(reply) ? reply : reply.elements);
 }
+
+const valueOfDouble = ({ protocol }: Run, { value, text }: Double): Value =>
+  protocol === 3 ? tableOf({ double: value }) : (text ?? doubleText(value));
 
 function valueOfSet(run: Run, { elements }: Members): Table {
   const set = newTable(run);

@@ -120,8 +120,6 @@ export class CommandRulesDraft {
   #isIdle(rule: string): boolean {
     const target = rule.slice(1);
     if (target.startsWith('@')) return false;
-    // These changed nothing in earlier versions, and a file must give the same lines in all (`declared-lines.ts`).
-    if (target.startsWith(OF_JSON)) return true;
     if (isFirstArgument(target)) return this.#allows(commandIn(target));
     return powersNamed(target).every((name) => this.#allows(name) === rule.startsWith('+'));
   }
@@ -141,10 +139,12 @@ export class CommandRulesDraft {
 /** Earlier versions took a rule about any name that begins so. Their users and configuration files stay valid. */
 const OF_JSON = 'json.';
 
+const isCommand = (name: string): boolean => powers.has(name) || isOfModule(name) || name.startsWith(OF_JSON);
+
 function troubleWith(rule: string): Trouble | undefined {
   const target = rule.slice(1);
   if (target.startsWith('@')) return isCategory(target.slice(1)) ? undefined : 'unknown';
-  if (powers.has(target) || isOfModule(target) || target.startsWith(OF_JSON)) return undefined;
+  if (isCommand(target)) return undefined;
   const [command = '', argument, ...more] = target.split('|');
   if (!powers.has(command) || rule.startsWith('-')) return 'unknown';
   if (more.length > 0) return powers.has(`${command}|${argument}`) ? 'too-deep' : 'unknown';

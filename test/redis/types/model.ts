@@ -16,8 +16,8 @@ import {
   Members,
   NO_LIST,
   Pairs,
-  PerProtocol,
   type Reply,
+  replyIn,
   Rows,
   Simple,
 } from '../../../src/common/reply.ts';
@@ -99,14 +99,14 @@ const NOTHING: ReadonlySet<Reply> = new Set([undefined, NO_LIST]);
  * An answer as people write it: `OK`, `"text"`, `5`, `nil`, `[1 nil]`, or the error's text. What has a form of its own in RESP3 is
  * written as there: `{name:"value"}` for a map, `~[1 2]` for a set, `0.5` for a double.
  */
-export function textOf(reply: Reply): string {
+export function textOf(given: Reply): string {
+  const reply = replyIn(2, given);
   if (NOTHING.has(reply)) return 'nil';
   if (reply instanceof Buffer) return JSON.stringify(reply.toString('latin1'));
   if (reply instanceof Simple || reply instanceof Failure) return reply.text;
   // A bigint is an integer too: see integerReply.
   if (typeof reply === 'number' || typeof reply === 'bigint') return String(reply);
   if (reply instanceof Double) return String(reply.value);
-  if (reply instanceof PerProtocol) return textOf(reply.resp2);
   if (reply instanceof Members) return `~${textOf(reply.elements)}`;
   if (reply instanceof Rows) return textOf(reply.rows);
   if (reply instanceof Pairs)

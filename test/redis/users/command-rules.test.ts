@@ -38,14 +38,14 @@ describe('rules about JSON', () => {
     expect(allowedFor('%R~a +@json')).to.deep.equal(['JSON.GET a', 'JSON.DEBUG MEMORY a']);
   });
 
-  it('give the lines of earlier versions for an unchanged file, whatever commands it names', () => {
+  it('count in the lines by which servers compare their files, and may name any command', () => {
     const linesIn = (dropsIdleRules: boolean): string | undefined => {
       const text = 'user u +@all -json.del -json.nonesuch -json.debug|memory -@json +json.get';
       const users = usersIn(text, 'users.acl', { ...HASHED, dropsIdleRules });
       if (users instanceof Mistake) return users.text;
       return /\+@all.*/.exec(linesOf(users).find((line) => line.startsWith('user u ')) ?? '')?.[0];
     };
-    expect(linesIn(true)).to.equal('+@all -@json');
+    expect(linesIn(true)).to.equal('+@all -json.del -json.debug|memory -@json +json.get');
     expect(linesIn(false)).to.equal('+@all -json.del -json.nonesuch -json.debug|memory -@json +json.get');
   });
 });

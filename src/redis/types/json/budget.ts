@@ -20,13 +20,27 @@ export function checkMatches(count: number): void {
   if (count > scaledToMemory(MATCHES_MAX)) throw TOO_MANY;
 }
 
+const KEPT_BYTES_MAX = 512 << 20;
+
+const TOO_MUCH = limit(`the paths of a JSON command take at most 512 MiB of memory ${OR_LESS}`);
+
 export class Budget {
   readonly #data: Pick<Data, 'timer'>;
   #steps = 0;
+  #keptBytes = 0;
   #isLate: (() => boolean) | undefined;
 
   constructor(data: Pick<Data, 'timer'>) {
     this.#data = data;
+  }
+
+  /**
+   * Counts memory that the command needs until its end.
+   * @throws Refusal if it is too much.
+   */
+  keep(bytes: number): void {
+    this.#keptBytes += bytes;
+    if (this.#keptBytes > scaledToMemory(KEPT_BYTES_MAX)) throw TOO_MUCH;
   }
 
   /**

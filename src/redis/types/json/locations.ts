@@ -9,6 +9,9 @@ export interface Location {
   readonly key: Buffer | number;
 }
 
+/** Without its name. */
+const LOCATION_BYTES = 128;
+
 export const keyOf = (node: Node): Buffer | number =>
   node.parent === undefined || isArray(node.parent) ? node.index : nameOf(node);
 
@@ -21,6 +24,7 @@ export function locationsOf(nodes: readonly Node[], budget: Budget): readonly Lo
   };
   const ofNode = (node: Node): Location => {
     budget.spend();
+    budget.keep(LOCATION_BYTES + node.at - node.childAt);
     return { parent: node.parent && ofContainer(node.parent), key: keyOf(node) };
   };
   return nodes.map(ofNode);

@@ -22,7 +22,7 @@ export function mergePatch(text: Buffer, budget: Budget): (target: Node) => read
 
 function mergeInto(target: Node, patch: Node, splices: Splice[], budget: Budget): void {
   if (!nodes.isObject(target) || !nodes.isObject(patch))
-    return void checkMatches(splices.push(replacement(target, withoutNulls(patch, patch.at, budget))));
+    return checkMatches(splices.push(replacement(target, withoutNulls(patch, patch.at, budget))));
   const members = membersOf(patch, budget);
   const removed: Node[] = [];
   const hashes = new Set(Array.from(members.values(), hashOfMember));

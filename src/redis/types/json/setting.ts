@@ -5,7 +5,7 @@ import { syntaxError, wrongArity } from '../../commands/errors.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 import { argument } from '../../keyspace/data.ts';
 import type { Write, WriteSet } from '../../keyspace/write-set.ts';
-import { Budget, checkMatches } from './budget.ts';
+import { Budget } from './budget.ts';
 import { addition, changeEach, outermost, removals, replacement } from './changes.ts';
 import { Document, documentAt, entryOfDocument, storeText } from './document/document.ts';
 import * as nodes from './document/node.ts';
@@ -23,6 +23,9 @@ const outOfRange = new Failure('ERR array index out of range');
 const WRONG_FORMAT = refusal('ERR wrong format');
 const NO_BSON = refusal('ERR FORMAT BSON is not supported: send the value as JSON');
 const WRONG_FLOAT_TYPE = refusal('ERR invalid FPHA type');
+
+/** A parsed path takes up to so many times the memory of its text. */
+const PARSED_PATH_FACTOR = 128;
 
 type Condition = 'nx' | 'xx' | undefined;
 
@@ -67,12 +70,11 @@ export const mset: Write = (args, writeSet) => {
   if (args.length % 3 !== 1) return wrongArity('json.mset');
   const budget = new Budget(writeSet);
   const names = new Set<Key>();
-  let located = 0;
   const assignments = Array.from({ length: (args.length - 1) / 3 }, (_, index) => {
+    budget.keep(PARSED_PATH_FACTOR * argument(args, 2 + 3 * index).length);
     const assignment = assignmentAt(args, 1 + 3 * index);
     const locations = names.has(assignment.name) ? locationsFor(assignment, writeSet, budget) : [];
     names.add(assignment.name);
-    checkMatches((located += locations.length));
     return { assignment, locations };
   });
   for (const { assignment, locations } of assignments) {

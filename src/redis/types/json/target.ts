@@ -1,6 +1,6 @@
 /** What nearly each JSON command begins with: its document, its path, and the values that the path matches. */
 import { key } from '../../../common/ids.ts';
-import { Failure, type Reply } from '../../../common/reply.ts';
+import type { Failure, Reply } from '../../../common/reply.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import { argument, type Data } from '../../keyspace/data.ts';
 import { Budget } from './budget.ts';

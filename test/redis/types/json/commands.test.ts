@@ -119,6 +119,13 @@ describe('JSON commands', () => {
       JSON.GET a → [{"s":"done","at":5}]`);
   });
 
+  it('refuse a JSON.MSET whose paths would fill the memory', () => {
+    const model = new Model();
+    ask(model, 'JSON.SET', 'k', '$', `{"${'n'.repeat(200_000)}":1}`);
+    const triples = Array.from({ length: 3_000 }, () => ['k', '$.*', '2']);
+    expect(textOf(ask(model, 'JSON.MSET', ...triples.flat()))).to.match(/^LIMIT the paths/);
+  });
+
   it('merge into matches that lie within each other', () => {
     expectJsonTalk(`
       JSON.SET k $ {"a":{"a":{}}} → OK
@@ -166,6 +173,7 @@ describe('JSON commands', () => {
     for (const pattern of [
       `(?i)${'[B-\u{1e942}]'.repeat(500)}`,
       `(${'a'.repeat(999)}){1000}`,
+      `(${'a'.repeat(999)})\\\\Q\\\\E{1000}`,
       '.{1000}'.repeat(580),
     ])
       expect(filtered(pattern)).to.match(/^LIMIT the pattern/);

@@ -27,13 +27,16 @@ const KEPT_MAX = 8;
 const FOLDED_RANGE_COST = 10_000;
 const UNICODE_CLASS_COST = 1_000;
 
-/** An estimate from above. `{n}` copies what stands before it: one item, or at worst all of the pattern behind a group. */
+/** What plainly is a single item before a repetition. `\E` is none: it may end a quotation of nothing. */
+const SINGLE_ITEM = /[\w\].](?<!\\E)$/;
+
+/** An estimate from above. `{n}` copies a single item, or else at worst all of the pattern. */
 function compilingCostOf(source: string): number {
   let items = source.length;
   let copies = 1;
-  for (const [, group, least = '', most = ''] of source.matchAll(/(\)?)\{(\d+),?(\d*)\}/g)) {
+  for (const { 1: least, 2: most, index } of source.matchAll(/\{(\d+),?(\d*)\}/g)) {
     const count = Math.max(1, Number(least), Number(most));
-    if (group === '') items += count;
+    if (SINGLE_ITEM.test(source.slice(Math.max(0, index - 2), index))) items += count;
     else copies *= count;
   }
   const countOf = (part: RegExp): number => source.match(part)?.length ?? 0;
