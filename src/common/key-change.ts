@@ -16,14 +16,18 @@ export interface KeyChange {
 /** A marked command has run, and its reply follows. This comes before what it has done, and names no key. */
 export const RAN: readonly string[] = ['ran'];
 
+/** A marked command has found nothing, and its client is blocked. It names no key. */
+export const WAITS: readonly string[] = ['waits'];
+
 /** A marked command has read the key, for a client that caches it. */
 export const READ: readonly string[] = ['read'];
 
-/** Whether it is one of these two, which concern only the server that has made the mark. */
-export const isReport = ({ events: [event] }: KeyChange): boolean => event === RAN[0] || event === READ[0];
+/** Whether it is one of these three, which concern only the server that has made the mark. */
+export const isReport = ({ events: [event] }: KeyChange): boolean =>
+  event === RAN[0] || event === READ[0] || event === WAITS[0];
 
 /** Redis counts none of these as a write: they concern consumer groups, or only say what a command has looked at. */
-const NO_WRITES = /^(?:xgroup-|xsetid$|keymiss$|ran$|read$)/;
+const NO_WRITES = /^(?:xgroup-|xsetid$|keymiss$|ran$|read$|waits$)/;
 
 /** Whether caches must drop the key. */
 export const isModification = ({ events }: KeyChange): boolean =>

@@ -1,6 +1,6 @@
 /** What a request adds to the news (`replication/key-changes.ts`): its events, and its report if it is marked (protocol, M10). */
 import { key } from '../../common/ids.ts';
-import { type KeyChange, RAN } from '../../common/key-change.ts';
+import { type KeyChange, RAN, WAITS } from '../../common/key-change.ts';
 import { isTracked, type Mark } from '../../common/mark.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { EMPTY } from '../../common/util/empty.ts';
@@ -39,5 +39,5 @@ export function newsOf(
   });
   // Messages must not wait behind the reply of a client that stays blocked.
   const staysBlocked = lookups.isBlocked || (lookups.wouldBlock && spec?.blocks !== undefined);
-  return staysBlocked ? marked : [{ key: NO_KEY, events: RAN, by }, ...marked];
+  return [{ key: NO_KEY, events: staysBlocked ? WAITS : RAN, by }, ...marked];
 }

@@ -48,6 +48,8 @@ class Client {
   id = '';
   /** How many of its commands have no reply yet. */
   owed = 0;
+  /** With BCAST and NOLOOP. */
+  isSpared = false;
   #isBroadcast = false;
   #replies: string[] = [];
   #pushes: (readonly [string, string])[] = [];
@@ -61,6 +63,7 @@ class Client {
     this.owed += lines.length;
     const tracking = lines.findLast((line) => line.startsWith('CLIENT TRACKING'));
     if (tracking !== undefined) this.#isBroadcast = tracking.includes('BCAST');
+    if (tracking !== undefined) this.isSpared = this.#isBroadcast && tracking.includes('NOLOOP');
     this.connection.send(lines.map((line) => line.split(' ')));
   }
 
@@ -134,6 +137,11 @@ export class Side {
   /** Resolves when the commands are answered, or the last one waits at the owner. */
   async send(index: number, lines: readonly string[]): Promise<void> {
     const client = this.clients[index];
+    // Valkey forgets another client's write if this one writes the key in the same turn of its loop. Piazza tells of it.
+    if (client.isSpared && lines.length > 1) {
+      for (const line of lines) await this.send(index, [line]);
+      return;
+    }
     const operator = this.#operators[client.machine];
     client.send(lines);
     await until(async () => client.isAnswered || (client.owed === 1 && (await this.#isBlocked(client))));

@@ -119,6 +119,9 @@ describe('clients that hear of changes', () => {
         talk(redis, neighbour, 'PING');
         neighbour.send('SET k 1');
         expect(talk(redis, anna, 'SET k 2')).to.include('[invalidate [k]]');
+        talk(redis, anna, 'RPUSH l a b');
+        neighbour.send('RPUSH l c');
+        expect(talk(redis, anna, 'BLPOP l 0')).to.include('[invalidate [l]]');
       });
 
       it('are told while they are blocked, and of their own move behind its reply', () => {

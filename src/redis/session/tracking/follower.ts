@@ -23,8 +23,8 @@ export class Follower {
   /** Undefined until it has been set. */
   mode: TrackingMode | undefined;
   isNoLoop = false;
-  /** The number of its last command that may block. */
-  lastBlocking = 0;
+  /** The number of its last command that has had to wait. */
+  lastBlocked = 0;
   readonly prefixes = new Prefixes();
   readonly outbox: Outbox;
   /** CLIENT CACHING applies to the next command, or to the transaction that begins with it. */
@@ -114,7 +114,7 @@ export class Follower {
    * write that serves a blocked command counts as one with that command, as in Redis.
    */
   ran(number: number): void {
-    if (this.isNoLoop && number !== this.lastBlocking) this.send();
+    if (this.isNoLoop && number !== this.lastBlocked) this.send();
     this.outbox.ran(number);
   }
 

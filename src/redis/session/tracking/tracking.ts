@@ -9,7 +9,7 @@
  * Invariant: no cached value outlives the message about its change. If changes may have been missed, clients are told to forget all.
  */
 import { type Key, nameOf } from '../../../common/ids.ts';
-import { isModification, type KeyChange, RAN, READ } from '../../../common/key-change.ts';
+import { isModification, isReport, type KeyChange, RAN, READ } from '../../../common/key-change.ts';
 import { isMarkOf, isScriptMark, type Mark, type Marked, markedBy, markOf } from '../../../common/mark.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import type { CommandSpec } from '../../commands/registry.ts';
@@ -81,7 +81,6 @@ export class Tracking {
     const follower = this.followers.get(client.id);
     const named = follower?.take(spec, args);
     const isTracked = named !== undefined;
-    if (follower !== undefined && spec.blocks !== undefined) follower.lastBlocking = number;
     follower?.outbox.begin(number, server === undefined && isTracked);
     if (server === undefined) {
       this.#noteNamed(client.id, named);
@@ -106,8 +105,7 @@ export class Tracking {
       if (change.by !== mark) marked = isMarkOf(change.by, server) ? markedBy(change.by) : undefined;
       mark = change.by;
       const [event] = change.events;
-      if (marked !== undefined && event === RAN[0]) this.followers.get(marked.client)?.ran(marked.number);
-      else if (marked !== undefined && event === READ[0]) this.#onRead(nameOf(change.key), marked, origin);
+      if (marked !== undefined && isReport(change)) this.#onReport(change, marked, origin);
       else if (event === undefined ? origin.areFollowersRead : isModification(change))
         this.#onChange(change, marked, origin);
     }
@@ -134,6 +132,13 @@ export class Tracking {
   loseTarget(id: number): void {
     for (const follower of this.followers.loseTarget(id)) this.#tell(follower, undefined);
     this.#send();
+  }
+
+  #onReport({ key, events: [event] }: KeyChange, marked: Marked, origin: Origin): void {
+    const follower = this.followers.get(marked.client);
+    if (event === READ[0]) this.#onRead(nameOf(key), marked, origin);
+    else if (event === RAN[0]) follower?.ran(marked.number);
+    else if (follower !== undefined) follower.lastBlocked = marked.number;
   }
 
   #onRead(key: Key, { client, number }: Marked, { source }: Origin): void {
