@@ -57,21 +57,9 @@ export interface SettledOptions {
   readonly writtenAt?: number | undefined;
 }
 
-/** The options of a coordination server that a line `min-replicas-to-write` decides. */
-export interface Copies {
-  readonly replicas: number | 'all';
-  readonly minCopies: number;
-}
-
 /** CONFIG REWRITE tells the coordination server of its machine before it replaces the file, and afterwards. */
 export type RewriteStep =
-  | {
-      readonly kind: 'writing' | 'written';
-      readonly settled: SettledOptions;
-      /** Left out unless this rewrite changes a line that decides them. */
-      readonly copies?: Copies;
-    }
-  | { readonly kind: 'failed' };
+  { readonly kind: 'writing' | 'written'; readonly settled: SettledOptions } | { readonly kind: 'failed' };
 
 export const NO_MAXMEMORY: Maxmemory = { bytes: 0, policy: 'noeviction' };
 

@@ -13,7 +13,6 @@ import { coordinationFindings, type Findings, slaveFindings } from '../common/co
 import { resolve } from '../common/config/resolve.ts';
 import type { Configs, CoordinationConfig, ServerConfig, SlaveConfig } from '../common/config/schema.ts';
 import { invariant } from '../common/invariant.ts';
-import type { Copies } from '../common/maxmemory.ts';
 import type { Additions } from './config/setup.ts';
 
 export const DISTANCES = { coordination: 10_000, peers: 10_001, reads: 10_002 };
@@ -123,7 +122,7 @@ export function followersOf(config: ServerConfig): number {
 }
 
 /** The options of the coordination server that follow from `min-replicas-to-write`. */
-export const copiesOf = (config: ServerConfig): Copies => ({
+const copiesOf = (config: ServerConfig): Pick<Parts['coordination'], 'replicas' | 'minCopies'> => ({
   replicas: replicasOf(config),
   minCopies: Math.max(1, config.minCopies),
 });

@@ -9,7 +9,7 @@ import { StartJournals } from '../../src/coordination/io/start-journals.ts';
 import type { Journal } from '../../src/coordination/journal.ts';
 import { directivesIn } from '../../src/server/config/directives.ts';
 import { type Setup, setupOf } from '../../src/server/config/setup.ts';
-import { copiesOf, type Parts, partsOf } from '../../src/server/parts.ts';
+import { type Parts, partsOf } from '../../src/server/parts.ts';
 import { createMemoryStore, type MemoryStore } from '../../src/storage/memory/memory-store.ts';
 
 const log = createLog({ format: 'text', level: 'error' });
@@ -68,14 +68,15 @@ describe('min-replicas-to-write in a file', () => {
     expect(lead(await start(b, GUARD, 'maxmemory 100')).users?.maxmemory?.bytes).to.equal(5_000);
   });
 
-  it('is no new option if CONFIG REWRITE has written it, unlike a later edit', async () => {
+  it('reaches the journal after CONFIG REWRITE, for a machine with a new directory and for a rollback', async () => {
     const [founder, other] = [await start(a), await start(b)];
     lead(founder);
-    const step = { kind: 'written', settled: { options: NO_MAXMEMORY } } as const;
-    await other.noteRewrite({ ...step, copies: copiesOf(configOf(GUARD)) });
-    await other.noteRewrite(step);
-    expect(lead(await start(b, GUARD)).settings.minCopies).to.equal(1);
-    expect(lead(await start(b, 'min-replicas-to-write 1')).settings.minCopies).to.equal(2);
+    await other.noteRewrite({ kind: 'written', settled: { options: NO_MAXMEMORY } });
+    expect(lead(await start(b, GUARD)).settings.minCopies).to.equal(3);
+  });
+
+  it('leaves --min-replicas 1 as it is if it is 0', () => {
+    expect(configOf('min-replicas 1', 'min-replicas-to-write 0').minCopies).to.equal(1);
   });
 
   it('overrules an earlier line for --min-replicas, as after CONFIG REWRITE', () => {

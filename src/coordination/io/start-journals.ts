@@ -9,7 +9,6 @@ import type { CoordinationConfig } from '../../common/config/schema.ts';
 import type { Log } from '../../common/io/log.ts';
 import { keepOptions, type OwnDirectory } from '../../common/journal/io/own-directory.ts';
 import {
-  type Copies,
   isSameMaxmemory,
   type Maxmemory,
   type MaxmemoryEdit,
@@ -58,8 +57,6 @@ export class StartJournals {
   /** Undefined: the options were edited, and an earlier version has not kept what they were. */
   #settled: SettledOptions | undefined;
   #writing: SettledOptions | undefined;
-  /** What CONFIG REWRITE has made of them since this start. */
-  #copies: Copies | undefined;
   /** Until it has counted, or a later change has replaced it. */
   #edit: MaxmemoryEdit | undefined;
   /** What was in force when this start first heard a leader. */
@@ -175,11 +172,10 @@ export class StartJournals {
     void this.#keep();
   }
 
-  /** What CONFIG REWRITE writes is no change of the options (M8). The step is durable when the promise resolves. */
+  /** The `maxmemory` that CONFIG REWRITE writes is no change of the options (M8). The step is durable when the promise resolves. */
   noteRewrite(step: RewriteStep): Promise<void> {
     this.#writing = step.kind === 'writing' ? step.settled : undefined;
     if (step.kind === 'written') {
-      this.#copies = step.copies ?? this.#copies;
       const mark = this.#markWith(step.settled.options);
       if (this.#counted === this.#mark) this.#counted = mark;
       this.#mark = mark;
@@ -190,12 +186,7 @@ export class StartJournals {
   }
 
   #markWith({ bytes, policy }: Maxmemory): string {
-    const config = {
-      ...this.#options.config,
-      ...this.#copies,
-      maxmemoryBytes: bytes,
-      maxmemoryPolicy: policy,
-    };
+    const config = { ...this.#options.config, maxmemoryBytes: bytes, maxmemoryPolicy: policy };
     return markOfOptions(config, this.declarations.own.users);
   }
 

@@ -24,22 +24,27 @@ export function withEquivalents(directives: Directives): Directives {
   const isGuardOff = isSo(last(MAX_LAG, 'min-slaves-max-lag'), '0');
   // Under its other name, the option would have to agree with a line that CONFIG REWRITE adds.
   const option = last('min-replicas')?.name ?? 'min-copies';
+  // `min-replicas 1` also waives the two members of three machines, and a guard of 0 must not undo that.
+  const least = isSo(last(option), '1') ? 1 : 0;
   return [
     // As the first line of a file, it yields to any other number.
     ...(isSo(cluster, 'yes') ? [inPlaceOf(cluster, 'partitions', PARTITIONS)] : []),
     ...directives
       .filter((one) => typeof one === 'string' || !dropped.includes(one.name))
-      .flatMap((one) => (typeof one === 'string' || isGuardOff ? [one] : [one, ...asCopies(one, option)])),
+      .flatMap((one) =>
+        typeof one === 'string' || isGuardOff ? [one] : [one, ...asCopies(one, option, least)],
+      ),
     ...(isUnbound ? [inPlaceOf(bind, 'port', '0')] : []),
   ];
 }
 
 /** `min-replicas-to-write` as this option. Redis counts the replicas, and Piazza the owner, too. The default is 0 for both. */
-function asCopies(directive: Directive, option: string): readonly Directive[] {
+function asCopies(directive: Directive, option: string, least: number): readonly Directive[] {
   if (firstNameOf(directive.name) !== REPLICAS_TO_WRITE) return [];
   const replicas = directive.args.join(' ');
   if (!/^\d+$/.test(replicas)) return [];
-  const copies = Number(replicas) === 0 ? 0 : Math.min(Number(replicas) + 1, serverSettings.minCopies.max);
+  const copies =
+    Number(replicas) === 0 ? least : Math.min(Number(replicas) + 1, serverSettings.minCopies.max);
   return [{ ...directive, name: option, args: [Buffer.from(`${copies}`)] }];
 }
 

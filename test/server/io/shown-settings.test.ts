@@ -43,6 +43,11 @@ describe('min-replicas-to-write of a server', () => {
     expect(afterSet(settings, 'min-replicas-max-lag', 10)).to.equal(2);
   });
 
+  it('is not turned off by setting it, where only the file has a lag of 0', () => {
+    const settings = startedWith('min-replicas 3', 'min-replicas-max-lag 0');
+    expect(afterSet(settings, 'min-replicas-to-write', 2)).to.equal(undefined);
+  });
+
   it('is turned off when a lag of 0 is set', () => {
     expect(afterSet(startedWith('min-replicas-to-write 2'), 'min-replicas-max-lag', 0)).to.equal(0);
   });

@@ -83,11 +83,11 @@ const CLIENTS_BYTES_MIN = 128 * 1_024;
 
 type IsSet = (name: string) => boolean;
 
-/** A lag of 0 turns the guard off. Another lag does not, even at a machine whose own file asks for no replicas. */
+/** A client's lag of 0 turns the guard off, and a file's leaves `minCopies` in force. Another lag does not, even at a machine whose own file asks for no replicas. */
 function replicasToWriteOf(numberOf: (name: string) => number, isSet: IsSet): number | undefined {
   if (!isSet(REPLICAS_TO_WRITE) && !isSet(MAX_LAG)) return undefined;
-  if (numberOf(MAX_LAG) === 0) return 0;
   const count = numberOf(REPLICAS_TO_WRITE);
+  if (numberOf(MAX_LAG) === 0) return isSet(MAX_LAG) || count === 0 ? 0 : undefined;
   return isSet(REPLICAS_TO_WRITE) || count > 0 ? count : undefined;
 }
 

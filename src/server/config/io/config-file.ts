@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { wallNow } from '../../../common/io/clock.ts';
 import type { Log } from '../../../common/io/log.ts';
 import { plainBytes, savedLike } from '../../../common/io/plain-text.ts';
-import { type Copies, maxmemoryOf, type RewriteStep } from '../../../common/maxmemory.ts';
+import { maxmemoryOf, type RewriteStep } from '../../../common/maxmemory.ts';
 import type { DeclaredUsers } from '../../../common/message/servers.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import {
@@ -21,9 +21,8 @@ import {
   type Rewrite,
 } from '../../../redis/session/config/rewrites.ts';
 import { normalFormsOf, OF_CLUSTER, type Settings } from '../../../redis/session/config/settings.ts';
-import { MAX_LAG, REPLICAS_TO_WRITE } from '../../../redis/session/config/tuning.ts';
 import type { Accounts } from '../../../redis/users/accounts.ts';
-import { copiesOf, followersOf } from '../../parts.ts';
+import { followersOf } from '../../parts.ts';
 import { ABOUT_USERS, rewritten, userValuesOf, valuesIn } from '../rewriting.ts';
 import type { Setup } from '../setup.ts';
 import type { MainFile } from './command-line.ts';
@@ -130,14 +129,7 @@ export class RedisConf implements ConfigFile {
       await this.#replace(path, fresh);
       if (!('complaints' in after)) this.#adopt(after, changed);
     }
-    const copies = 'complaints' in after ? undefined : this.#copiesIn(after, changed);
-    await coordination.noteRewrite({ kind: 'written', settled, ...(copies && { copies }) });
-  }
-
-  /** Only as far as the rewrite has changed them: what a person has edited in the file must count at the next start. */
-  #copiesIn({ config: { minCopies } }: Setup, changed: readonly Named[]): Copies | undefined {
-    const isChanged = changed.some(([name]) => name === REPLICAS_TO_WRITE || name === MAX_LAG);
-    return isChanged ? copiesOf({ ...this.#deps.setup.config, minCopies }) : undefined;
+    await coordination.noteRewrite({ kind: 'written', settled });
   }
 
   /** `known`: the number of mistakes that the file has had before. @throws an Error for a person. */
