@@ -11,6 +11,7 @@ import { parseArgs } from 'node:util';
 import { Redis } from 'ioredis';
 
 import { HOST } from '../support/processes/cluster-processes.ts';
+import { pause } from '../support/processes/program.ts';
 import { startValkey } from '../support/processes/real-redis.ts';
 import { closedLoad } from './closed-load.ts';
 import { type Contender, processorMsAt, startShape } from './everyday-contenders.ts';
@@ -28,6 +29,8 @@ const { values } = parseArgs({
 
 const SIZES = { '1 kB': 1_000, '100 kB': 100_000, '10 MB': 10_000_000 };
 const CONNECTIONS = 50;
+const IDLE_LOOK_MS = 250;
+const IDLE_LOOKS_MAX = 40;
 
 /** No longer word can be given to `redis-benchmark`. */
 const WORD_BYTES_MAX = 128 << 10;
@@ -64,16 +67,27 @@ interface Figures {
 }
 
 /** The document grows by what is appended, so a round appends no more than its size. */
-const countFor = ({ words, document }: Work, last: Figures | undefined): number =>
-  Math.min(
-    Math.max(4 * CONNECTIONS, Math.ceil((last?.rate ?? 0) * Number(values.seconds))),
-    words[0] === 'JSON.ARRAPPEND' ? document.length : Infinity,
-  );
+function countFor({ words, document }: Work, last: Figures | undefined): number {
+  const first = words.includes(document) && document.length > 10_000 ? 4 * CONNECTIONS : 5_000;
+  const count = Math.max(first, Math.ceil((last?.rate ?? 0) * Number(values.seconds)));
+  return words[0] === 'JSON.ARRAPPEND' ? Math.min(count, document.length) : count;
+}
+
+/** Checkpoints and the removal of old pages follow a large write, and must not count for the next work. */
+async function untilIdle(at: Contender): Promise<void> {
+  for (let before = -Infinity, left = IDLE_LOOKS_MAX; left > 0; left -= 1) {
+    const now = processorMsAt(at);
+    if (now - before < IDLE_LOOK_MS / 5) return;
+    before = now;
+    await pause(IDLE_LOOK_MS);
+  }
+}
 
 async function figuresOf({ document, words }: Work, at: Contender, requests: number): Promise<Figures> {
   const client = new Redis(at.port, at.host);
   await client.call('JSON.SET', 'document', '$', document);
   await client.call('JSON.TYPE', 'document', '$.items');
+  await untilIdle(at);
   const before = processorMsAt(at);
   const isLong = words.some(({ length }) => length > WORD_BYTES_MAX);
   let count = isLong ? 0 : requests;
