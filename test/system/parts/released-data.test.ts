@@ -15,7 +15,7 @@
  *     format-11   commit 08b132f: one `piazza-server` with a table of a later generation, and a flush and patches in the log
  *     format-12   commit c4ba6560: `format-11` with two discarded databases, of which one was not swept yet
  *     format-13   commit 86b18915: `format-12` with the order of a paged hash, a set's encoding, XNACK and a rule about databases
- *     format-14   commit 2265308e: `format-13` with JSON documents: short, in one long piece, and on pages
+ *     format-14   commit c1462dc3: `format-13` with JSON documents: short, in one long piece, and on pages
  *
  * Commit dcd115b2 has format 8, too:
  *
