@@ -3,6 +3,7 @@
  *
  * Reading takes nothing from other readers, so a new entry wakes each XREAD. The consumers of a group compete, so they are a queue.
  */
+import { noteProgress } from '../../../common/progress.ts';
 import { Failure, isList, type Reply } from '../../../common/reply.ts';
 import { mayAddElements } from '../../blocking/pops.ts';
 import type { BlockingRule } from '../../blocking/rule.ts';
@@ -34,6 +35,7 @@ const resolve: BlockingRule['resolve'] = (args, query, then) => {
   let failure: Failure | undefined;
   if (open === 0) return then(args);
   for (const place of places) {
+    noteProgress();
     query('xrevrange', [argument(args, place - count), ...LAST_ENTRY], (reply) => {
       if (reply instanceof Failure) failure ??= reply;
       resolved[place] = topIdIn(reply);

@@ -83,6 +83,7 @@ export function everyChild(parent: Node, visit: Visit, isWanted?: IsWanted): boo
   let from = at + 1;
   let index = 0;
   for (const block of outline.blocks) {
+    noteProgress();
     if (isWanted?.(block, index) !== false) {
       const span = { from, to: from + block.bytes, index };
       const { long } = block;
