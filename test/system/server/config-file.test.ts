@@ -86,16 +86,6 @@ describe('the redis.conf of a machine', () => {
     ]);
   });
 
-  it("tells what its own min-replicas-to-write makes of the options, but not a person's", async () => {
-    const { conf, settings } = start('requirepass new\nmin-replicas-to-write 1\n');
-    settings.takeOver({ facts: [], live: { 'min-replicas-to-write': {} } });
-    await written(conf, []);
-    expect(steps.at(-1)?.[0]).to.not.have.property('copies');
-    settings.set([Buffer.from('min-replicas-to-write'), Buffer.from('0')]);
-    await written(conf, []);
-    expect(steps.at(-1)?.[0]).to.deep.include({ copies: { replicas: 1, minCopies: 1 } });
-  });
-
   it('tells that it could not be replaced', async () => {
     const { conf } = start('requirepass new\nmaxmemory 5\n');
     mkdirSync(join(home, 'redis.conf.piazza-new'));

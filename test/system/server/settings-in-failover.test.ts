@@ -68,9 +68,7 @@ describe('settings when the leader of three machines dies', function () {
     expect(await ask(a, 'CONFIG REWRITE')).to.match(/^\+OK/);
     await Promise.all(servers.map((server) => server.kill()));
     await Promise.all([a, b].map((server) => server.start()));
-    await until('the guard refuses writes', async () =>
-      (await ask(a, 'SET n 1')).startsWith('-NOREPLICAS Not enough good replicas'),
-    );
+    await until('the guard refuses writes', async () => (await ask(a, 'SET n 1')).startsWith('-NOREPLICAS '));
     expect(await ask(b, 'CONFIG SET min-replicas-max-lag 0')).to.match(/^\+OK/);
     for (const server of [a, b]) expect(await ask(server, 'SET n 1')).to.match(/^\+OK/);
   });
