@@ -14,7 +14,7 @@ export const caching: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/serving/command-news.ts',
-        find: '[{ key: NO_KEY, events: RAN, by }, ...marked]',
+        find: '[{ key: NO_KEY, events: staysBlocked ? WAITS : RAN, by }, ...marked]',
         replace: 'marked',
       },
     ],
