@@ -207,7 +207,7 @@ const boundOf = (config: CoordinationConfig): readonly Maxmemory[] =>
 interface JournalStoreDeps {
   /** A takeover changes no setting (J14). Only a server does that was started with other options than before. */
   readonly areOptionsNew: boolean;
-  /** Of `maxmemory` and its policy, if no leader has taken it since the start of this server (M8). */
+  /** An edit of `maxmemory` and its policy that no leader has taken since the start of this server (M8). */
   readonly edit?: MaxmemoryEdit | undefined;
   /** An operator has forced the quorum (J13). */
   readonly isForced: boolean;

@@ -47,7 +47,7 @@ const declaredIn = ({ users }: Journal): Declared => ({
 });
 
 export class StartJournals {
-  /** Of this server, for people. */
+  /** This server's name, as messages for people give it. */
   readonly name: string;
   readonly declarations: HeardDeclarations;
   readonly #options: Options;

@@ -36,7 +36,7 @@ interface PastOpening extends Pick<Configuration, 'epoch' | 'ownerNonce'> {
   readonly missedBy?: readonly StoreId[] | undefined;
 }
 
-/** So many openings are kept of each kind: the latest elections, those that follow a start, and the first that somebody has missed. */
+/** The most openings that the journal keeps of each kind: the latest elections, those that follow a start, and the first that somebody has missed. */
 export const KEPT_MAX = 16;
 
 /** `startOf`: the nonce with which that store is registered; undefined if it is away. `startsMax`: so many that follow a start are kept. */

@@ -9,7 +9,7 @@ import { isCut, type Text } from '../answers.ts';
 
 export interface Check {
   readonly command: Command;
-  /** Its reply, or what is in a list of one. Undefined: nil. */
+  /** The reply that `command` must give, alone or in a list of one. Undefined: nil. */
   readonly is: Text | undefined;
   /** What the user is told otherwise. */
   readonly otherwise: string;

@@ -33,9 +33,9 @@ const FINGERPRINT_BYTES = DIGEST_BYTES + 8;
 /** What the last step has made of a key. */
 export const FATES = {
   gone: 0,
-  /** It stays, because it was written at this owner since its dump. */
+  /** The key stays, because it was written at this owner since its dump. */
   written: 1,
-  /** It stays, because it was restored since its dump, or this owner cannot tell. */
+  /** The key stays, because it was restored since its dump, or this owner cannot tell. */
   doubted: 2,
 } as const;
 

@@ -8,7 +8,7 @@ import type { Facts, Located } from '../io/keyspace.ts';
 import { SCORE } from '../kinds.ts';
 import type { Draft } from '../value-draft.ts';
 
-/** Of the parts that show the value of a key. */
+/** The props of the components that show the value of a key. */
 export interface ValueProps {
   readonly located: Located;
   /** Another object after each reload. */

@@ -12,7 +12,7 @@ export interface Found extends Place {
   /** As JSON.TYPE says it. */
   readonly type: string;
   readonly bytes: number;
-  /** Of members or elements. Undefined for other values. */
+  /** The number of an object's members or an array's elements. Undefined for other values. */
   readonly count: number | undefined;
   /** What JSON.GET has answered: the text in brackets. Undefined if the value is too long to be read for a row. */
   readonly match: Text | undefined;
