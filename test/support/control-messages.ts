@@ -213,6 +213,7 @@ export const toServers: fc.Arbitrary<ToServer> = fc.oneof(
     store: stores,
     others: lists(fc.record({ store: stores, host: phrases, port: ports })),
     info: fc.option(lists(infoParts), { nil: undefined }),
+    entry: fc.option(phrases, { nil: undefined }),
   }),
   fc.record({ ...kind('leads'), ...places, term: epochs, clusterId: names, view: views }),
   fc.record({ ...kind('lost'), partitions: lists(partitions) }),

@@ -330,6 +330,7 @@ const toServer = union<ToServer>({
     store,
     others: list(record<ServerPlace>({ store, host: phrase, port }), MEMBERS_MAX),
     info: optional(list(infoPart, INFO_MAX)),
+    entry: optional(phrase),
   },
   leads: { term: epoch, clusterId: name, view, ...serverPorts },
   lost: { partitions: perPartition(partition) },

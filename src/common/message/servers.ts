@@ -108,13 +108,14 @@ export interface InfoPart {
 export type ToServer =
   /**
    * The answer to `attend` and `hears`. `store`: the server's own directory. `others`: who else is connected. `info`: what it says
-   * of the cluster in INFO, if it leads.
+   * of the cluster in INFO, if it leads. `entry`: its own address in the list of servers, if it knows that.
    */
   | {
       readonly kind: 'attended';
       readonly store: StoreId;
       readonly others: readonly ServerPlace[];
       readonly info?: readonly InfoPart[] | undefined;
+      readonly entry?: string | undefined;
     }
   /** It leads under this term. Changes follow as `view`, as slaves get them. */
   | ({

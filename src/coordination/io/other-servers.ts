@@ -68,6 +68,8 @@ interface Other {
   heardAt: Instant;
 }
 
+type Attended = ToServer & { readonly kind: 'attended' };
+
 /** Another server that the settings name. `store`: the directory that has last answered there. */
 export type ListedServer = Readonly<Pick<Other, 'address' | 'store'>>;
 
@@ -246,7 +248,8 @@ export class OtherServers {
     }
     if (message.kind === 'refused') return this.#onRefused(name, message);
     if (message.kind === 'attended') {
-      if (this.#isMisled(link, other, message.store)) return link.destroy('its name leads to another server');
+      if (this.#isMisled(link, other, message))
+        return this.#hangUp(other, message.store, 'its name leads to another server');
       this.#onWelcome(other, message);
     }
     if (other.link === link)
@@ -254,17 +257,29 @@ export class OtherServers {
   }
 
   /**
-   * Notes who has answered for a name (I18). Returns whether that is the server of another name, and a further address is worth a
-   * try. If none is, the answer is taken, since two servers may have changed their names for good.
+   * Notes who has answered for a name (I18), and returns whether the link should be dropped because that is the server of another
+   * name. The wrong server is kept only while the name has no further address to try, and no other link reaches that server.
    */
-  #isMisled(link: Link, other: Other, store: StoreId): boolean {
+  #isMisled(link: Link, other: Other, { store, entry }: Attended): boolean {
     if (store === this.#options.own) return false;
-    const isOfOther = [...this.#others.values()].some((one) => !one.isMet && one.expected === store);
-    if (store === other.expected) link.noteProven();
-    else if (isOfOther)
-      return other.store !== store && names.hasUntried(other.address.host, link.remoteAddress ?? '');
-    else if (link.notePlausible()) other.expected = store;
-    return false;
+    const { host } = other.address;
+    const listed = [...this.#others.values()].filter(({ isMet }) => !isMet);
+    const claimed = isName(host) ? listed.find(({ address }) => formatAddress(address) === entry) : undefined;
+    // Servers of earlier releases do not tell their entries, so their directories have to.
+    const known = claimed ?? [other, ...listed].find(({ expected }) => expected === store);
+    if (known === other) link.noteProven();
+    if (known === other || (known === undefined && link.notePlausible())) {
+      other.expected = store;
+      return false;
+    }
+    if (claimed?.link !== undefined && claimed.store === store) return true;
+    return other.store !== store && names.hasUntried(host, link.remoteAddress ?? '');
+  }
+
+  /** Drops a link that has reached the wrong server, so that the name is dialled again. */
+  #hangUp(other: Other, store: StoreId, why: string): void {
+    if (other.store === store) other.store = undefined;
+    other.link?.destroy(why);
   }
 
   /** It keeps refusing, but the log says it once. */
@@ -275,7 +290,7 @@ export class OtherServers {
     this.#refusal = why;
   }
 
-  #onWelcome(other: Other, { store, others }: ToServer & { kind: 'attended' }): void {
+  #onWelcome(other: Other, { store, others }: Attended): void {
     other.redial.reset();
     other.store = store;
     this.#missNoMore(formatAddress(other.address), store);
@@ -291,10 +306,8 @@ export class OtherServers {
     const name = formatAddress(other.address);
     const place = this.#options.servers.findIndex((address) => formatAddress(address) === name);
     // The name of another server may have led to an address that this one has taken over.
-    if (place >= 0 && this.#place >= 0 && place !== this.#place && isName(other.address.host)) {
-      other.store = undefined;
-      return other.link?.destroy('its name leads to this server');
-    }
+    if (place >= 0 && this.#place >= 0 && place !== this.#place && isName(other.address.host))
+      return this.#hangUp(other, this.#options.own, 'its name leads to this server');
     this.#forget(other);
     if (this.#place < 0) this.#place = place;
   }

@@ -120,6 +120,7 @@ export class Peers {
     } = options;
     this.standbys = new Standbys({
       own: own.store,
+      entry: place < 0 ? undefined : options.address,
       ports,
       forwardedRequest,
       published,

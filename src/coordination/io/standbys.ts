@@ -35,6 +35,8 @@ export interface Court {
 
 export interface StandbysOptions {
   readonly own: StoreId;
+  /** This server's address in the list of servers. Undefined if it has not found itself there. */
+  readonly entry: string | undefined;
   readonly ports: () => ServerPorts;
   readonly send: (link: LinkId, message: ToServer | ToSlave) => void;
   /** The address from which a link comes. */
@@ -114,7 +116,8 @@ export class Standbys {
     this.#tellWaiting();
     const others = [...this.#known.values()].flatMap((other) => (other === known ? [] : [other.place]));
     const info = this.#court && this.#options.info().map(partOf);
-    this.#options.send(link, { kind: 'attended', store: this.#options.own, others, info });
+    const { own: store, entry } = this.#options;
+    this.#options.send(link, { kind: 'attended', store, others, info, entry });
   }
 
   #greet(link: LinkId, serverHello: ServerHello): void {

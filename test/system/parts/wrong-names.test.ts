@@ -185,4 +185,25 @@ describe('a name that leads to another server', function () {
     expect(told).to.deep.equal([`${host}:${port} ${b}`]);
     expectRight();
   });
+
+  it('is dialled again until its own server has started, although the wrong one has answered first', async () => {
+    const [b, c] = [newStoreKey().store, newStoreKey().store];
+    const message = { kind: 'attended', store: c, others: [], entry: '' };
+    const { port, links } = await answering(WRONG, 0, message);
+    message.entry = `${WRONG}:${port}`;
+    const greeting = () => [{ kind: 'published', words: [] }];
+    const events = { greeting, sign: () => greeting()[0], told: nothing, lost: nothing, absences: nothing };
+    const servers = [host, WRONG].map((one) => ({ host: one, port }));
+    const others = new OtherServers({ own: 'ours', servers, place: -1, log, events });
+    const signs = setInterval(() => others.giveSigns(), 100);
+    ends.push(
+      () => others.close(),
+      () => clearInterval(signs),
+    );
+    others.begin();
+    await until('the wrong server has answered again and again', () => links.size > 3);
+    await answering(RIGHT, port, { kind: 'attended', store: b, others: [], entry: `${host}:${port}` });
+    await until('both are reached', () => others.stores.join() === `${b},${c}`);
+    expectRight();
+  });
 });
