@@ -48,10 +48,12 @@ function contradictsFences(state: State, store: StoreId, claim: HeldPartition): 
   // A member may know what came after this journal's last configuration: then it is the journal that is old (N4).
   const { epoch: newest } = state.concluding.get(partition) ?? configurationAt(state, partition);
   if (configuration.epoch <= newest) return isUnknown;
-  // A forced quorum may have lost the result of a fence. No wall clock must decide about that.
-  const isAcrossForce = forcedAtOf(configuration.epoch) !== forcedAtOf(state.lastNumber);
-  return isUnknown && !isAcrossForce && predatesOwner(claim, past?.owners);
+  return isUnknown && !isAcrossForce(state, claim) && predatesOwner(claim, past?.owners);
 }
+
+/** A forced quorum may have lost the result of a fence. So a claim from before it may be ahead of the journal in this history. */
+const isAcrossForce = ({ lastNumber }: State, { configuration }: HeldPartition): boolean =>
+  forcedAtOf(configuration.epoch) !== forcedAtOf(lastNumber);
 
 /** Where fences remove members, a slave leaves a configuration only for a later one that is in the journal. */
 const leftUnknown = (state: State, former: readonly HeldPartition[]): readonly HeldPartition[] =>
@@ -102,21 +104,23 @@ export function expelOtherHistories(state: State, partitions: ReadonlySet<Partit
 }
 
 /**
- * Undefined if its claims fit. `unproven`: no member of such a partition is here, so it may be this journal that is an old copy (N4).
+ * Undefined if its claims fit. `unproven`: it may be this journal that is behind, as an old copy while no member of such a partition
+ * is here (N4), or after a forced quorum.
  */
 export function verdictOnHistory(
   state: State,
   { clusterId, store, adopted, former = [] }: Registration,
 ): 'other' | 'unproven' | undefined {
   if (clusterId !== state.view.clusterId) return undefined;
+  const left = leftUnknown(state, former);
   // The codec has checked the store's form.
   const claims = [
     ...contradicting(state, store as StoreId, [...adopted, ...former]),
-    ...leftUnknown(state, former),
+    ...left.filter((claim) => !isAcrossForce(state, claim)),
   ];
   const isHere = (member: Member): boolean =>
     member.store !== store && state.sessions.get(member.slave)?.store === member.store;
-  if (claims.length === 0) return undefined;
+  if (claims.length + left.length === 0) return undefined;
   return claims.some(({ partition }) => configurationAt(state, partition).members.some(isHere))
     ? 'other'
     : 'unproven';

@@ -27,6 +27,8 @@ export interface PastOpenings {
 interface PastOpening extends Pick<Configuration, 'epoch' | 'ownerNonce'> {
   /** Where the owner's log ended when it opened. */
   readonly endSeq: number;
+  /** Only after a fence: the epoch of that log's last entry. */
+  readonly endEpoch?: Epoch | undefined;
   readonly opening?: Opening | undefined;
   /** Only after a fence: configurations before this epoch may have had entries that were rightly lost since. */
   readonly wholeSince?: Epoch | undefined;
@@ -39,10 +41,15 @@ interface PastOpening extends Pick<Configuration, 'epoch' | 'ownerNonce'> {
 /** The most openings that the journal keeps of each kind: the latest elections, those that follow a start, and the first that somebody has missed. */
 export const KEPT_MAX = 16;
 
+interface Opened extends HeldPartition, Pick<PastOpening, 'wholeSince' | 'endEpoch'> {
+  /** Stores that were members once, and may return with what they had then. */
+  readonly formerMembers?: readonly StoreId[];
+}
+
 /** `startOf`: the nonce with which that store is registered; undefined if it is away. `startsMax`: so many that follow a start are kept. */
 export function withOpening(
   { elections: earlier = [], starts: known = {} }: PastOpenings,
-  { configuration, committed: endSeq, opening, wholeSince }: HeldPartition & Pick<PastOpening, 'wholeSince'>,
+  { configuration, committed: endSeq, endEpoch, opening, wholeSince, formerMembers = [] }: Opened,
   startOf: (store: StoreId) => string | undefined,
   startsMax = KEPT_MAX,
 ): PastOpenings {
@@ -54,11 +61,13 @@ export function withOpening(
     if (start !== undefined) starts[store] = start;
   }
   const followsStart = members.some(({ store }) => starts[store] !== known[store]);
-  // A shorter log convicts more, so those who are away are named again if the members were put back.
-  const missing = new Set(missedIn(earlier.filter((one) => one.endSeq <= endSeq)));
-  const stores = new Set([...members.map(({ store }) => store), ...missedIn(earlier)]);
+  // A shorter or older log convicts more, so those who are away are named again if the members were put back.
+  const convictsAsMuch = (one: PastOpening): boolean =>
+    one.endSeq <= endSeq && (one.endEpoch ?? 0) <= (endEpoch ?? epoch);
+  const missing = new Set(missedIn(earlier.filter(convictsAsMuch)));
+  const stores = new Set([...members.map(({ store }) => store), ...formerMembers, ...missedIn(earlier)]);
   const missedBy = [...stores].filter((store) => !missing.has(store));
-  const begun = wholeSince === undefined ? { opening } : { wholeSince };
+  const begun = wholeSince === undefined ? { opening } : { wholeSince, endEpoch };
   const elections = [...earlier, { epoch, ownerNonce, endSeq, ...begun, followsStart, missedBy }].map(
     (one) => ({ ...one, missedBy: (one.missedBy ?? []).filter((store) => startOf(store) === undefined) }),
   );
@@ -116,8 +125,8 @@ export function contradictsOpenings(claim: HeldPartition, past: PastOpenings | u
   });
 }
 
-const hasPlaceInLog = (entry: LogEnd, { epoch, endSeq }: PastOpening): boolean =>
-  entry.epoch >= epoch || entry.seq <= endSeq;
+const hasPlaceInLog = (entry: LogEnd, { epoch, endSeq, endEpoch = epoch }: PastOpening): boolean =>
+  entry.epoch >= epoch || (entry.epoch <= endEpoch && entry.seq <= endSeq);
 
 function hasPlaceFor(entry: StampedEntry, ours: PastOpening): boolean {
   const { epoch, opening } = ours;

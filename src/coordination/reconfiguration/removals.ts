@@ -66,9 +66,17 @@ export function pastAfter(
     .slice(result.members.length)
     .map(({ store }) => ({ store, epoch: result.epoch, known: before.epoch, size: before.members.length }));
   const wholeSince = endSeq === undefined ? result.epoch : (past?.wholeSince ?? before.epoch);
-  const opened = { partition, configuration: { ...result, members }, committed: endSeq, wholeSince };
+  const removals = removalsAfter(past, result, removed);
+  const opened = {
+    partition,
+    configuration: { ...result, members },
+    committed: endSeq,
+    endEpoch: best.epoch,
+    wholeSince,
+    formerMembers: removals.list.map(({ store }) => store),
+  };
   return {
-    ...removalsAfter(past, result, removed),
+    ...removals,
     ...withOpening(
       openingsInForce(past ?? {}, before, best),
       opened,

@@ -173,6 +173,33 @@ describe('a cluster whose machines have all started again', () => {
     expect([owner, follower].flatMap((name) => forced.sent(name, 'refused'))).to.deep.equal([]);
   });
 
+  it('only postpones a member that has left by a fence whose result a forced quorum has lost', () => {
+    const { bench, roles } = founded('ab');
+    const [left, stayed] = roles;
+    const first = bench.configuration;
+    bench.says(left, { kind: 'step-down' });
+    bench.wait(100);
+    const lost = {
+      epoch: bench.state.lastNumber,
+      members: [first.members[1]],
+      ownerNonce: bench.nonceOf(stayed),
+    };
+    const forced = bench.restart();
+    forced.state.lastNumber = epoch(forcedEpochAfter(lost.epoch, WALL_AT_ZERO));
+    forced.register(stayed, {
+      epoch: lost.epoch,
+      adopted: [{ partition: P, configuration: lost, committed: 50 }],
+    });
+    forced.persist();
+    forced.reboot(left);
+    forced.register(left, {
+      epoch: lost.epoch,
+      former: [{ partition: P, configuration: first, committed: 40 }],
+    });
+    forced.persist();
+    expect(forced.sent(left, 'refused').map(({ isFinal }) => isFinal)).to.deep.equal([false]);
+  });
+
   it('stops if a member has gone on from its metadata log, which is then an old copy', () => {
     const { bench, first, refusalOf } = restarted({ isNamed: true });
     const later = { ...first, epoch: epoch(50), ownerNonce: 'a later start' };

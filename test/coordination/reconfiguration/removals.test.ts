@@ -102,11 +102,12 @@ for (const partitions of [1, 256, 4_096])
       epoch: number,
       [were, stay]: readonly string[],
       seq: number,
+      { endEpoch = epoch - 1, here = stay } = {},
     ): Removals {
       const before = configuration(epoch - 1, were, `a.${epoch - 1}`);
       const result = configuration(epoch, stay, `a.${epoch}`);
-      const starts = new Map([...stay].map((name) => [storeOf(name), `${name}.${epoch}`]));
-      const best = { epoch: before.epoch, seq };
+      const starts = new Map([...here].map((name) => [storeOf(name), `${name}.${epoch}`]));
+      const best = { epoch: endEpoch, seq };
       const outcome = { partition: P, asked: before.members, before, result, endSeq: seq, best, at: 0 };
       return pastAfter(past, outcome, starts, partitions);
     }
@@ -128,6 +129,19 @@ for (const partitions of [1, 256, 4_096])
       const past = afterRestarts(fenced(fenced(undefined, 6, ['abc', 'ac'], 100), 7, ['ac', 'ac'], 50));
       const verdicts = [50, 100].map((seq) => contradictsOpenings(held(5, 'abc', seq, 'a.5'), past));
       expect(verdicts).to.deep.equal([false, true]);
+    });
+
+    it('keeps that opening also if the other was still registered when it was removed', () => {
+      const removed = fenced(undefined, 6, ['abc', 'ac'], 100, { here: 'abc' });
+      const past = afterRestarts(fenced(removed, 7, ['ac', 'ac'], 50, { endEpoch: 5 }));
+      const verdicts = [50, 100].map((seq) => contradictsOpenings(held(5, 'abc', seq, 'a.5'), past));
+      expect(verdicts).to.deep.equal([false, true]);
+    });
+
+    it('convicts a committed entry of a later epoch than the log had, although that log was longer', () => {
+      const past = afterRestarts(fenced(undefined, 7, ['ab', 'a'], 60, { endEpoch: 4 }));
+      const claims = [4, 5].map((epoch) => ({ ...held(6, 'ba', 55), last: { epoch, seq: 55, stamp: 1 } }));
+      expect(claims.map((claim) => contradictsOpenings(claim, past))).to.deep.equal([false, true]);
     });
 
     it('is the shorter the more partitions a failover has to write', () => {
