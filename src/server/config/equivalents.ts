@@ -32,7 +32,9 @@ export function withEquivalents(directives: Directives): Directives {
     ...directives
       .filter((one) => typeof one === 'string' || !dropped.includes(one.name))
       .flatMap((one) =>
-        typeof one === 'string' || isGuardOff ? [one] : [one, ...asCopies(one, option, least)],
+        typeof one === 'string' || (isGuardOff && !isSo(one, '0'))
+          ? [one]
+          : [one, ...asCopies(one, option, least)],
       ),
     ...(isUnbound ? [inPlaceOf(bind, 'port', '0')] : []),
   ];

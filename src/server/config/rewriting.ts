@@ -87,8 +87,9 @@ export function rewritten(text: string, values: readonly Named[]): string {
     const fresh = linesFor(value, lastInclude >= 0).join(end) + end;
     const last = names.lastIndexOf(value[0]);
     for (const [at, name] of names.entries()) if (name === value[0]) lines[at] = '';
-    // A file that is included later would win.
-    if (last > lastInclude) lines[last] = fresh;
+    const lastRival = value[0] === REPLICAS_TO_WRITE ? names.findLastIndex(saysMinReplicas) : -1;
+    // A later line that says the same would win, and so would a file that is included later.
+    if (last > Math.max(lastInclude, lastRival)) lines[last] = fresh;
     else added.push(fresh);
   }
   const kept = lines.join('');
@@ -96,6 +97,9 @@ export function rewritten(text: string, values: readonly Named[]): string {
   const gap = kept === '' || /[\r\n]$/.test(kept) ? '' : end;
   return [kept, gap, kept.includes(MARK) ? '' : MARK + end, ...added].join('');
 }
+
+const saysMinReplicas = (name: string | undefined): boolean =>
+  name === 'min-replicas' || name === 'min-copies';
 
 function nameIn(line: string): string | undefined {
   const [directive] = directivesIn('', [line.replace(/[\r\n]+$/, '')]);

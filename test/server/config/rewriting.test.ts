@@ -48,6 +48,12 @@ describe('a rewritten configuration', () => {
     ).to.equal(`include more.conf\n${MARK}\nhz 2\nsave ""\nsave 5 5 6 6\n`);
   });
 
+  it('has min-replicas-to-write behind the option that says the same', () => {
+    expect(rewritten('min-replicas-to-write 2\nmin-replicas 3\n', [['min-replicas-to-write', '0']])).to.equal(
+      `min-replicas 3\n${MARK}\nmin-replicas-to-write 0\n`,
+    );
+  });
+
   it('gives every password back byte for byte', () => {
     for (const password of ['', 'a b', '"', "it's", '\\x41', '#', 'a\nport 1', '\xff\0'])
       expect(

@@ -76,6 +76,9 @@ describe('the setup of piazza-server', () => {
       expect(setup('min-replicas-to-write 1').warnings.join()).to.include('NOREPLICAS');
       expect(setup('min-slaves-to-write 1000').config.minCopies).to.equal(16);
       expect(setup('min-replicas-max-lag 0\nmin-replicas-to-write 1').config.minCopies).to.equal(0);
+      expect(
+        setup('min-replicas 3\nmin-replicas-max-lag 0\nmin-replicas-to-write 0').config.minCopies,
+      ).to.equal(0);
       expect(setup('min-slaves-to-write 1000').warnings.join()).to.include('names 16 machines');
       expect(setup('min-replicas-max-lag 0\nmin-replicas-to-write 1').warnings).to.deep.equal([]);
     });

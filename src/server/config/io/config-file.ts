@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { wallNow } from '../../../common/io/clock.ts';
 import type { Log } from '../../../common/io/log.ts';
 import { plainBytes, savedLike } from '../../../common/io/plain-text.ts';
-import { maxmemoryOf, type RewriteStep } from '../../../common/maxmemory.ts';
+import { type Maxmemory, maxmemoryOf, type RewriteStep } from '../../../common/maxmemory.ts';
 import type { DeclaredUsers } from '../../../common/message/servers.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import {
@@ -119,17 +119,24 @@ export class RedisConf implements ConfigFile {
     if (fresh.length > FILE_BYTES_MAX) throw new Error('it would be too large: move the users to an aclfile');
     const after = this.#file.setupWith(fresh);
     this.#check(after, 'complaints' in before ? before.complaints.length : 0);
-    // The command line wins over the file. A file with mistakes will say what is in force once they are mended.
-    const settled = {
-      options: 'complaints' in after ? settings.maxmemory : maxmemoryOf(after.config),
-      writtenAt,
-    };
+    const settled = { options: this.#maxmemoryAtStart(after), writtenAt };
     if (changed.length > 0) {
       await coordination.noteRewrite({ kind: 'writing', settled });
       await this.#replace(path, fresh);
       if (!('complaints' in after)) this.#adopt(after, changed);
     }
     await coordination.noteRewrite({ kind: 'written', settled });
+  }
+
+  /**
+   * The command line wins over the file. A file with mistakes will say what is in force once they are mended.
+   * @throws an Error for a person.
+   */
+  #maxmemoryAtStart(after: ReturnType<MainFile['setupWith']>): Maxmemory {
+    if (!('complaints' in after)) return maxmemoryOf(after.config);
+    const mended = this.#file.setupWith(Buffer.from(rewritten('', this.#inForce(OF_CLUSTER)), 'latin1'));
+    if ('complaints' in mended) throw new Error(`mend the file first: ${after.complaints.join('; ')}`);
+    return maxmemoryOf(mended.config);
   }
 
   /** `known`: the number of mistakes that the file has had before. @throws an Error for a person. */
