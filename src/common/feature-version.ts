@@ -103,6 +103,8 @@ const FEATURE_VERSIONS = {
 
   /** JSON documents. */
   json: 10,
+  /** Slaves report a marked command that stays blocked. */
+  waits: 10,
 } as const;
 
 export type Feature = keyof typeof FEATURE_VERSIONS;

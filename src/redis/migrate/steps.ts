@@ -6,7 +6,8 @@
  *     MIGRATE "" COPY "" family "" KEYS key …             → the same for keys that will not be deleted
  *     MIGRATE "" DEL "" family fingerprints KEYS key …    → for each key its `FATES`
  *
- * A fingerprint has two parts: the digest of the value and its expiry time, and the key's version (`dumped-keys.ts`).
+ * A fingerprint has the digest of the value and its expiry time, the key's version (`dumped-keys.ts`), and whether fields of the
+ * value expire.
  */
 import { type Key, key } from '../../common/ids.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
@@ -15,6 +16,7 @@ import { syntaxError } from '../commands/errors.ts';
 import { isWord } from '../commands/parse/word.ts';
 import { type Row, write } from '../commands/row.ts';
 import { argument } from '../keyspace/data.ts';
+import { hasTimes } from '../keyspace/record.ts';
 import { tooEarly } from '../keyspace/refusal.ts';
 import { NEVER } from '../keyspace/time.ts';
 import type { Write, WriteSet } from '../keyspace/write-set.ts';
@@ -28,7 +30,8 @@ import { firstMigratedIn } from './options.ts';
 type Args = readonly Buffer[];
 
 const DIGEST_BYTES = 20;
-const FINGERPRINT_BYTES = DIGEST_BYTES + 8;
+const FIELD_TIMES_AT = DIGEST_BYTES + 8;
+const FINGERPRINT_BYTES = FIELD_TIMES_AT + 1;
 
 /** What the last step has made of a key. */
 export const FATES = {
@@ -67,6 +70,8 @@ interface Dump {
   readonly ttlMs: number;
   readonly payload: Buffer;
   readonly digest: Buffer;
+  /** A hash whose fields expire changes without a write. */
+  readonly hasFieldTimes: boolean;
 }
 
 function dumpAt(name: Key, { family, writeSet }: Step): Dump | undefined {
@@ -78,12 +83,14 @@ function dumpAt(name: Key, { family, writeSet }: Step): Dump | undefined {
     ttlMs: expiresAt === NEVER ? 0 : Math.max(1, Math.floor(expiresAt - writeSet.now)),
     payload,
     digest: Buffer.from(sha1(Buffer.from(`${expiresAt} ${sha1(payload)}`)), 'hex'),
+    hasFieldTimes: entry.isCollection && hasTimes(entry.value),
   };
 }
 
-function fingerprintOf(digest: Buffer, version = 0): Buffer {
+function fingerprintOf({ digest, hasFieldTimes }: Dump, version = 0): Buffer {
   const fingerprint = Buffer.concat([digest], FINGERPRINT_BYTES);
   fingerprint.writeDoubleBE(version, DIGEST_BYTES);
+  fingerprint[FIELD_TIMES_AT] = Number(hasFieldTimes);
   return fingerprint;
 }
 
@@ -95,7 +102,7 @@ function dumpAll(step: Step): Reply {
     const dump = dumpAt(name, step);
     gathering.add(dump?.payload.length ?? 0);
     if (dump === undefined) return undefined;
-    return [dump.ttlMs, dump.payload, fingerprintOf(dump.digest, dumpedKeys?.note(writeSet.keyOf(name)))];
+    return [dump.ttlMs, dump.payload, fingerprintOf(dump, dumpedKeys?.note(writeSet.keyOf(name)))];
   });
 }
 
@@ -104,7 +111,8 @@ function fateOf(name: Key, sent: Buffer, step: Step): number {
   if (dump === undefined) return FATES.gone;
   const version = step.dumpedKeys?.versionOf(step.writeSet.keyOf(name));
   if (version !== sent.readDoubleBE(DIGEST_BYTES)) return FATES.doubted;
-  return dump.digest.equals(sent.subarray(0, DIGEST_BYTES)) ? FATES.gone : FATES.written;
+  if (dump.digest.equals(sent.subarray(0, DIGEST_BYTES))) return FATES.gone;
+  return sent[FIELD_TIMES_AT] === 1 ? FATES.doubted : FATES.written;
 }
 
 function deleteUnchanged(fingerprints: Buffer, step: Step): Reply {

@@ -39,5 +39,6 @@ export function newsOf(
   });
   // Messages must not wait behind the reply of a client that stays blocked.
   const staysBlocked = lookups.isBlocked || (lookups.wouldBlock && spec?.blocks !== undefined);
+  if (staysBlocked && !writeSet.supports('waits')) return marked;
   return [{ key: NO_KEY, events: staysBlocked ? WAITS : RAN, by }, ...marked];
 }

@@ -16,7 +16,7 @@ function migrated(
     [...owner.client.sayWords(words.map((word) => Buffer.from(word))), ...owner.say()].join();
   ask(['SET', 'k', 'value']);
   const [, payload = '', fingerprint = ''] =
-    /^\*1 \*3 :0 \$\d+ (.+) \$28 (.{28})$/s.exec(ask(dumpStepOf('redis', KEYS))) ?? [];
+    /^\*1 \*3 :0 \$\d+ (.+) \$29 (.{29})$/s.exec(ask(dumpStepOf('redis', KEYS))) ?? [];
   expect(ask(meanwhile(Buffer.from(payload, 'latin1')))).to.equal('+OK');
   if (isDumpedAgain) ask(dumpStepOf('redis', KEYS));
   return [ask(deleteStepOf('redis', KEYS, [Buffer.from(fingerprint, 'latin1')])), ask(['EXISTS', 'k'])];
@@ -44,6 +44,16 @@ describe('the last step of a MIGRATE', () => {
 
   it('deletes a key that another MIGRATE has only dumped', () => {
     expect(migrated(() => ['SET', 'other', '1'], true)).to.deep.equal(['*1 :0', ':0']);
+  });
+
+  it('does not take the expiry of a field for a write, after which the target would be overwritten', () => {
+    const owner = new SlaveDispatcher();
+    const ask = (words: readonly Buffer[]): string =>
+      [...owner.client.sayWords(words), ...owner.say()].join();
+    owner.say('HSET k a 1 f 2', 'HPEXPIRE k 5 FIELDS 1 f');
+    const fingerprint = Buffer.from(ask(dumpStepOf('redis', KEYS)).slice(-29), 'latin1');
+    owner.bench.wait(10);
+    expect(ask(deleteStepOf('redis', KEYS, [fingerprint]))).to.equal('*1 :2');
   });
 
   it('is refused without a fingerprint for each key', () => {
