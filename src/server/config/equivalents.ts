@@ -32,7 +32,7 @@ export function withEquivalents(directives: Directives): Directives {
     ...directives
       .filter((one) => typeof one === 'string' || !dropped.includes(one.name))
       .flatMap((one) =>
-        typeof one === 'string' || (isGuardOff && !isSo(one, '0'))
+        typeof one === 'string' || (isGuardOff && one.args.join() !== '0')
           ? [one]
           : [one, ...asCopies(one, option, least)],
       ),
