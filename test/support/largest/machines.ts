@@ -31,12 +31,13 @@ export class Machine {
   readonly #slave: SlaveDispatcher;
   readonly #gateway: GatewayCommands;
   readonly #connection: DispatcherClient['connection'];
+  #restedMs = 0;
 
   /** `scriptTimeLimitMs`: of processor time. Without it, time stands still. */
   constructor(isMaster: boolean, scriptTimeLimitMs?: number) {
     this.#slave = new SlaveDispatcher(scriptTimeLimitMs === undefined ? {} : { scriptTimeLimitMs });
     const { bench, commands } = this.#slave;
-    if (scriptTimeLimitMs !== undefined) bench.realClock = processorMs;
+    if (scriptTimeLimitMs !== undefined) bench.realClock = () => processorMs() + this.#restedMs;
     // The bench would check invariants, keep answers as text and fill a store, and none of that notes progress.
     bench.feed = (input) => this.#perform(step(bench.state, { ...input, ...NOW }));
     const accounts = new Accounts({ passwords, isProtected: false });
@@ -56,6 +57,8 @@ export class Machine {
   }
 
   take(request: Request): void {
+    // Nothing ticks here, so a command that came in the rest after a slow one would stay parked (B2).
+    this.#restedMs += this.#slave.bench.state.config.scripts.restMs;
     this.#gateway.dispatcher.commands(this.#connection, [request]);
     this.#slave.say();
   }
