@@ -109,12 +109,27 @@ for (const server of [valkey9(), redis8(), redis7()])
       }
     }
 
+    async function trimAlike(recordBytes: number): Promise<void> {
+      const model = Object.assign(new Model(), { recordBytes });
+      const draw = drawFrom(prng(SEED + recordBytes));
+      await connection.ask([argsOf('FLUSHALL')]);
+      for (const long of [1, 20, 70, 300, 5_000]) {
+        const text = (): string => draw.pick(['7', '-300', '70000', '5000000000', 'v', 'v'.repeat(long)]);
+        const fields = (): string => draw.pick([`event ${text()}`, `event ${text()} id ${text()}`]);
+        const adding = (at: number): string => `XADD s${long} MAXLEN ~ 20 ${37 * at}-${at % 200} ${fields()}`;
+        const lines = Array.from({ length: 1_000 }, (_, at) => [adding(at + 1), `XLEN s${long}`]);
+        await expectAlike(model, lines.flat().map(argsOf));
+      }
+    }
+
     for (const [recordBytes, form] of [
       [4_096, 'in records'],
       [0, 'on pages'],
     ] as const) {
       if (server.name === valkey9().name)
         it(`answer random commands alike, ${form}`, () => answerAlike(recordBytes, [undefined, TIMED_FORMS]));
+      if (server.name === valkey9().name)
+        it(`trim the same whole nodes of unlike entries, ${form}`, () => trimAlike(recordBytes));
       if (server.name !== redis8().name) continue;
       it(`delete alike what groups refer to, ${form}`, () => answerAlike(recordBytes, [REDIS_8_FORMS]));
       it(`give the same ids back, ${form}`, () => answerAlike(recordBytes, [NACK_FORMS], 20));

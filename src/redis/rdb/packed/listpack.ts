@@ -9,6 +9,7 @@
  *     110nnnnn nnnnnnnn    the integer n         11110001 and up    an integer of 2, 3, 4 or 8 bytes follows
  */
 import { putBytes, roomFor } from '../../../common/util/short-copy.ts';
+import { integerOf } from '../../commands/parse/integer.ts';
 import { COUNT_UNKNOWN, digitsOf, END, packed, type ReadPosition, takeInteger, takeText } from './unpack.ts';
 
 const HEAD_BYTES = 6;
@@ -75,6 +76,23 @@ export function listpackOf(items: readonly ListpackItem[]): Buffer {
   at = bytes.writeUInt8(END, at);
   bytes.writeUInt16LE(Math.min(items.length, COUNT_UNKNOWN), bytes.writeUInt32LE(at));
   return bytes.subarray(0, at);
+}
+
+export const EMPTY_LISTPACK_BYTES = HEAD_BYTES + 1;
+
+/** What an item takes in a listpack of Redis, which stores a text that spells an integer as that. */
+export function listpackBytesOf(item: ListpackItem): number {
+  const stored = Buffer.isBuffer(item) ? (integerOf(item) ?? item) : item;
+  const bytes = Buffer.isBuffer(stored) ? textBytesOf(stored) : integerBytesOf(Number(stored));
+  return bytes + lengthBytes(bytes, undefined);
+}
+
+const textBytesOf = ({ length }: Buffer): number => length + (length < 0x40 ? 1 : length < 0x1000 ? 2 : 5);
+
+function integerBytesOf(integer: number): number {
+  const fits = (bits: number): boolean => integer >= -(2 ** (bits - 1)) && integer < 2 ** (bits - 1);
+  if (integer >= 0 && integer < 0x80) return 1;
+  return fits(13) ? 2 : 1 + (INTEGER_BYTES.find((size) => fits(8 * size)) ?? 8);
 }
 
 function putText(bytes: Buffer, at: number, text: Buffer): number {

@@ -12,7 +12,7 @@ import type { Group } from './group.ts';
 import { idText } from './id.ts';
 import { lagOf, type Summary } from './lag.ts';
 import { type Consumer, GROUPS, NEVER_ACTIVE, type StreamRow, UNKNOWN } from './layout.ts';
-import { nodeEntriesOf } from './nodes.ts';
+import { nodeCountOf } from './nodes.ts';
 import { nowOf, streamAt } from './opening.ts';
 import { firstOf, type Range, sizeOf } from './sorted-rows.ts';
 import type { Stream } from './stream.ts';
@@ -21,7 +21,7 @@ type Facts = Pairs['entries'];
 
 function factsOfStream(stream: Stream, { encodingLimits }: Data): Facts {
   const { length, firstId, lastId, maxDeletedId, entriesAdded } = stream.summary;
-  const nodes = Math.ceil(length / nodeEntriesOf(stream, encodingLimits.streamNode));
+  const nodes = nodeCountOf(stream, encodingLimits.streamNode);
   return [
     ['length', length],
     ['radix-tree-keys', nodes],

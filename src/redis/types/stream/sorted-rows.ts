@@ -2,7 +2,7 @@
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { Held } from '../../keyspace/held.ts';
 import { countWhile, Packed } from '../../keyspace/packed.ts';
-import { asOnePage, type ItemAt, type Items, ItemsOn, type Visited } from '../../keyspace/pages/items.ts';
+import { asOnePage, type ItemAt, ItemsOn, type Visited } from '../../keyspace/pages/items.ts';
 import type { StreamRow } from './layout.ts';
 
 /** Places of rows. The second is not included. */
@@ -43,7 +43,7 @@ export class SortedRows {
     return form instanceof Packed ? asOnePage(form) : form.elements;
   }
 
-  get items(): Items<StreamRow> {
+  get items(): ItemsOn<StreamRow> {
     return new ItemsOn(this.pages, rowAt);
   }
 
