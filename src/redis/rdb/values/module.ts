@@ -6,7 +6,7 @@
  * Each part says what it is, so that they can be read over without the module.
  */
 import type { Arrivals, Reading } from '../arrivals.ts';
-import { nonsense, readLength, readString, skipString } from '../strings.ts';
+import { nonsense, readExactLength, readLength, readString, skipString } from '../strings.ts';
 import { fixed, many, row, type Skip, skipLength } from './encoding.ts';
 
 /** The number that stands before the key. */
@@ -44,6 +44,18 @@ export function* skipParts(bytes: Arrivals): Reading<void> {
 export function* readStringPart(bytes: Arrivals, bytesMax: number): Reading<Buffer | number> {
   if ((yield* readLength(bytes)) !== PART_KIND.string) throw nonsense(bytes);
   return yield* readString(bytes, bytesMax);
+}
+
+/** Redis writes signed integers as unsigned ones, too. */
+export function* readIntegerPart(bytes: Arrivals): Reading<bigint> {
+  const kind = yield* readLength(bytes);
+  if (kind !== PART_KIND.signed && kind !== PART_KIND.unsigned) throw nonsense(bytes);
+  return BigInt.asIntN(64, yield* readExactLength(bytes));
+}
+
+export function* readDoublePart(bytes: Arrivals): Reading<number> {
+  if ((yield* readLength(bytes)) !== PART_KIND.double) throw nonsense(bytes);
+  return (yield* bytes.take(8)).readDoubleLE();
 }
 
 /** From Redis 8.6, this stands before a key to which modules have attached something. The key is whole without that. */

@@ -40,6 +40,22 @@ describe('a JSON document in a dump', () => {
     expect(found([id(3), 5, 0xc0, 42, 0])).to.deep.equal(documentRecord('42'));
   });
 
+  it('is read from the tree of RedisJSON 1', () => {
+    const values = [
+      [2, 1],
+      [2, 2, 5, '\xc3\xa9"'],
+      [2, 4, 4, Buffer.from('000000000000f03f', 'hex')],
+      [2, 8, 2, Buffer.from('818000000000000001', 'hex')],
+      [2, 16, 5, 0xc0, 1],
+      [2, 16, 5, '0'],
+      [2, 32, 2, 0],
+    ];
+    const member = [2, 0x40, 128, 5, 'a', 2, 0x40, 64, 2, values.length, ...values.flat()];
+    expect(found([id(0), 2, 32, 2, 1, ...member, 0])).to.deep.equal(
+      documentRecord('{"a":[null,"é\\"",1.0,-9223372036854775807,true,false,{}]}'),
+    );
+  });
+
   it('is named if Piazza cannot hold it', () => {
     const deep = 'JSON document of more than 128 levels';
     expect(found(asText(nested(127)))).to.deep.equal(documentRecord(nested(127)));
@@ -47,7 +63,12 @@ describe('a JSON document in a dump', () => {
     expect(found([id(4), 5, `${'\x81'.repeat(127)}\x80`, 0])).to.equal(deep);
     expect(found(asText('{"a":'))).to.equal('invalid JSON document');
     expect(found([id(4), 5, '\x82\x01', 0])).to.equal('invalid JSON document');
-    expect(found([id(0), 2, 1, 0])).to.equal('module value');
+    expect(
+      found([id(0), ...Array.from({ length: 128 }, () => [2, 0x40, 64, 2, 1]).flat(), 2, 1, 0]),
+    ).to.equal(deep);
+    expect(found([id(0), 2, 3, 2, 1, 0])).to.equal('invalid JSON document');
+    expect(found([id(0), 2, 2, 5, '\xff', 0])).to.equal('invalid JSON document');
+    expect(found([id(1), 2, 1, 0])).to.equal('module value');
     expect(found([id(5), 5, '1', 0])).to.equal('module value');
     expect(() => found([id(3), 2, 1, 0])).to.throw('makes no sense');
   });

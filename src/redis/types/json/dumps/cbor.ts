@@ -5,41 +5,24 @@
  */
 import { type Token, Tokenizer, Type } from 'cborg';
 
-import { noteProgress } from '../../../../common/progress.ts';
-import { joined } from '../../../../common/util/slices.ts';
 import { NESTING_MAX } from '../text/compact.ts';
+import { type Flaw, FlawError, Printout } from './printout.ts';
 import { floatText, NUMBER_TYPES } from './typed-arrays.ts';
-
-/** Why there is no text. */
-export type CborFlaw = 'invalid' | 'too deep' | 'too large';
 
 const OPTIONS = { allowBigInt: true, allowIndefinite: false, allowUndefined: false, rejectInvalidUtf8: true };
 
 /** How the library's messages about its input begin. */
 const DECODE_ERROR = 'CBOR decode error';
 
-/** So many characters are escaped at once, and gathered before they become bytes. */
-const RUN_LENGTH = 1 << 16;
-
 /** Their values are printed as JavaScript prints them. */
 const PLAIN: ReadonlySet<Type> = new Set([Type.uint, Type.negint, Type.true, Type.false, Type.null]);
 
-class Stop extends Error {
-  override readonly name = 'Stop';
-  readonly flaw: CborFlaw;
-
-  constructor(flaw: CborFlaw) {
-    super(flaw);
-    this.flaw = flaw;
-  }
-}
-
 /** `bytesMax`: of the text. */
-export function textOfCbor(cbor: Buffer, bytesMax: number): Buffer | CborFlaw {
+export function textOfCbor(cbor: Buffer, bytesMax: number): Buffer | Flaw {
   try {
     return new Printer(cbor, bytesMax).print();
   } catch (error) {
-    if (error instanceof Stop) return error.flaw;
+    if (error instanceof FlawError) return error.flaw;
     if (error instanceof Error && error.message.startsWith(DECODE_ERROR)) return 'invalid';
     throw error;
   }
@@ -47,86 +30,58 @@ export function textOfCbor(cbor: Buffer, bytesMax: number): Buffer | CborFlaw {
 
 class Printer {
   readonly #tokens: Tokenizer;
-  readonly #runs: Buffer[] = [];
-  #run = '';
-  #bytesLeft: number;
+  readonly #printout: Printout;
 
   constructor(cbor: Buffer, bytesMax: number) {
     this.#tokens = new Tokenizer(cbor, OPTIONS);
-    this.#bytesLeft = bytesMax;
+    this.#printout = new Printout(bytesMax, 'utf8');
   }
 
   print(): Buffer {
     this.#value(0);
-    if (!this.#tokens.done()) throw new Stop('invalid');
-    this.#endRun();
-    return joined(this.#runs);
+    if (!this.#tokens.done()) throw new FlawError('invalid');
+    return this.#printout.end();
   }
 
   #value(depth: number): void {
     const token = this.#tokens.next();
     const { type } = token;
-    if (PLAIN.has(type)) this.#put(String(token.value));
-    else if (type === Type.float) this.#put(floatText(Number(token.value)));
-    else if (type === Type.string) this.#string(token);
-    else if (depth === NESTING_MAX) throw new Stop('too deep');
+    if (PLAIN.has(type)) this.#printout.put(String(token.value));
+    else if (type === Type.float) this.#printout.put(floatText(Number(token.value)));
+    else if (type === Type.string) this.#printout.putString(String(token.value));
+    else if (depth === NESTING_MAX) throw new FlawError('too deep');
     else if (type === Type.array) this.#list('[]', Number(token.value), () => this.#value(depth + 1));
     else if (type === Type.map) this.#list('{}', Number(token.value), () => this.#member(depth + 1));
     else if (type === Type.tag) this.#typedArray(token);
-    else throw new Stop('invalid');
+    else throw new FlawError('invalid');
   }
 
   /** Each element takes at least a byte, so a wrong count ends with the input. */
   #list(brackets: '[]' | '{}', count: number, putElement: (index: number) => void): void {
-    this.#put(brackets.charAt(0));
+    this.#printout.put(brackets.charAt(0));
     for (let index = 0; index < count; index += 1) {
-      if (index > 0) this.#put(',');
+      if (index > 0) this.#printout.put(',');
       putElement(index);
     }
-    this.#put(brackets.charAt(1));
+    this.#printout.put(brackets.charAt(1));
   }
 
   #member(depth: number): void {
     const name = this.#tokens.next();
-    if (name.type !== Type.string) throw new Stop('invalid');
-    this.#string(name);
-    this.#put(':');
+    if (name.type !== Type.string) throw new FlawError('invalid');
+    this.#printout.putString(String(name.value));
+    this.#printout.put(':');
     this.#value(depth);
-  }
-
-  #string(token: Token): void {
-    const string = String(token.value);
-    this.#put('"');
-    for (let from = 0; from < string.length;) {
-      const last = from + RUN_LENGTH - 1;
-      // A surrogate pair stays together.
-      const to = last + ((string.codePointAt(last) ?? 0) > 0xff_ff ? 2 : 1);
-      this.#put(JSON.stringify(string.slice(from, to)).slice(1, -1));
-      from = to;
-    }
-    this.#put('"');
   }
 
   #typedArray(tag: Token): void {
     const type = NUMBER_TYPES.get(tag.value);
     const content: unknown = this.#tokens.next().value;
     if (type === undefined || !(content instanceof Uint8Array) || content.length % type.bytes > 0)
-      throw new Stop('invalid');
+      throw new FlawError('invalid');
     const bytes = Buffer.from(content.buffer, content.byteOffset, content.length);
-    this.#list('[]', bytes.length / type.bytes, (index) => this.#put(type.textAt(bytes, index * type.bytes)));
-  }
-
-  #put(text: string): void {
-    this.#run += text;
-    if (this.#run.length >= RUN_LENGTH) this.#endRun();
-  }
-
-  #endRun(): void {
-    noteProgress();
-    const bytes = Buffer.from(this.#run);
-    this.#bytesLeft -= bytes.length;
-    if (this.#bytesLeft < 0) throw new Stop('too large');
-    this.#runs.push(bytes);
-    this.#run = '';
+    this.#list('[]', bytes.length / type.bytes, (index) =>
+      this.#printout.put(type.textAt(bytes, index * type.bytes)),
+    );
   }
 }

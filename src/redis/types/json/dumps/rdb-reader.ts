@@ -1,6 +1,7 @@
 /**
- * Reads a document in a dump, where it is the value of a module. RedisJSON has had these encodings, and valkey-json has the second:
+ * Reads a document in a dump, where it is the value of a module. RedisJSON has had these encodings, and valkey-json has encoding 3:
  *
+ *     0   a tree
  *     2   text │ whether it is indexed │ if so, two names
  *     3   text
  *     4   CBOR
@@ -13,6 +14,8 @@ import { moduleIdOf, readStringPart, skipParts } from '../../../rdb/values/modul
 import { DOCUMENT_BYTES_MAX, elementsOf } from '../document/record.ts';
 import { compact } from '../text/compact.ts';
 import { textOfCbor } from './cbor.ts';
+import type { Flaw } from './printout.ts';
+import { readTree } from './tree.ts';
 
 export const TYPE_NAME = 'ReJSON-RL';
 
@@ -21,11 +24,13 @@ export const TEXT_ID = moduleIdOf(TYPE_NAME, 3);
 const INVALID = 'invalid JSON document';
 const TOO_DEEP = 'JSON document of more than 128 levels';
 
+const roomIn = (items: Items): number => Math.min(items.room, DOCUMENT_BYTES_MAX);
+
 /** Makes the items give up if it is too large. Returns the parser's refusal, if there is one. */
 export function addDocument(written: Buffer, items: Items): Failure | undefined {
   const parsed = compact(written);
   if (parsed instanceof Failure) return parsed;
-  if (parsed.text.length > Math.min(items.room, DOCUMENT_BYTES_MAX)) items.giveUp();
+  if (parsed.text.length > roomIn(items)) items.giveUp();
   else items.addTogether(elementsOf(parsed.text));
   return undefined;
 }
@@ -35,8 +40,7 @@ function addText(text: Buffer, items: Items): void {
   if (refusal !== undefined) items.giveUp(refusal.text.startsWith('recursion limit') ? TOO_DEEP : INVALID);
 }
 
-function addCbor(cbor: Buffer, items: Items): void {
-  const text = textOfCbor(cbor, Math.min(items.room, DOCUMENT_BYTES_MAX));
+function addPrinted(text: Buffer | Flaw, items: Items): void {
   if (typeof text !== 'string') addText(text, items);
   else if (text === 'too large') items.giveUp();
   else items.giveUp(text === 'too deep' ? TOO_DEEP : INVALID);
@@ -46,11 +50,17 @@ function* readDocument(bytes: Arrivals, items: Items, isCbor: boolean): Reading<
   // CBOR may take eight bytes for a digit and its comma.
   const string = yield* readStringPart(bytes, isCbor ? items.packedRoom : items.room);
   if (typeof string === 'number') items.giveUp();
-  else (isCbor ? addCbor : addText)(string, items);
+  else addPrinted(isCbor ? textOfCbor(string, roomIn(items)) : string, items);
+  yield* skipParts(bytes);
+}
+
+function* readDocumentTree(bytes: Arrivals, items: Items): Reading<void> {
+  addPrinted(yield* readTree(bytes, roomIn(items)), items);
   yield* skipParts(bytes);
 }
 
 export const documentReaders: ReadonlyMap<bigint, Read> = new Map<bigint, Read>([
+  [moduleIdOf(TYPE_NAME, 0), readDocumentTree],
   [moduleIdOf(TYPE_NAME, 2), (bytes, items) => readDocument(bytes, items, false)],
   [TEXT_ID, (bytes, items) => readDocument(bytes, items, false)],
   [moduleIdOf(TYPE_NAME, 4), (bytes, items) => readDocument(bytes, items, true)],

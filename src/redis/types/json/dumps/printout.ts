@@ -1,0 +1,64 @@
+/** The JSON text that a reader of a dump writes piece by piece, up to a limit. */
+import { noteProgress } from '../../../../common/progress.ts';
+import { joined } from '../../../../common/util/slices.ts';
+
+/** Why there is no text. */
+export type Flaw = 'invalid' | 'too deep' | 'too large';
+
+/** So many characters are escaped at once, and gathered before they become bytes. */
+const RUN_LENGTH = 1 << 16;
+
+export class FlawError extends Error {
+  override readonly name = 'FlawError';
+  readonly flaw: Flaw;
+
+  constructor(flaw: Flaw) {
+    super(flaw);
+    this.flaw = flaw;
+  }
+}
+
+/** Its methods throw a FlawError when the text becomes too long. */
+export class Printout {
+  readonly #runs: Buffer[] = [];
+  readonly #encoding: 'utf8' | 'latin1';
+  #run = '';
+  #bytesLeft: number;
+
+  /** `latin1`: strings come with a character for each byte. */
+  constructor(bytesMax: number, encoding: 'utf8' | 'latin1') {
+    this.#bytesLeft = bytesMax;
+    this.#encoding = encoding;
+  }
+
+  put(text: string): void {
+    this.#run += text;
+    if (this.#run.length >= RUN_LENGTH) this.#endRun();
+  }
+
+  putString(string: string): void {
+    this.put('"');
+    for (let from = 0; from < string.length;) {
+      const last = from + RUN_LENGTH - 1;
+      // A surrogate pair stays together.
+      const to = last + ((string.codePointAt(last) ?? 0) > 0xff_ff ? 2 : 1);
+      this.put(JSON.stringify(string.slice(from, to)).slice(1, -1));
+      from = to;
+    }
+    this.put('"');
+  }
+
+  end(): Buffer {
+    this.#endRun();
+    return joined(this.#runs);
+  }
+
+  #endRun(): void {
+    noteProgress();
+    const bytes = Buffer.from(this.#run, this.#encoding);
+    this.#bytesLeft -= bytes.length;
+    if (this.#bytesLeft < 0) throw new FlawError('too large');
+    this.#runs.push(bytes);
+    this.#run = '';
+  }
+}

@@ -1,0 +1,72 @@
+/**
+ * Turns the tree in which RedisJSON 1 dumps a document into JSON text. Each value is parts of a module's value, and begins with
+ * its kind:
+ *
+ *     null     boolean │ "0" or "1"     integer │ n     number │ double     string │ text
+ *     array │ count │ value …           object │ count │ each: member │ name │ value
+ */
+import type { Arrivals, Reading } from '../../../rdb/arrivals.ts';
+import { readDoublePart, readIntegerPart, readStringPart } from '../../../rdb/values/module.ts';
+import { NESTING_MAX } from '../text/compact.ts';
+import { type Flaw, FlawError, Printout } from './printout.ts';
+import { floatText } from './typed-arrays.ts';
+
+const KIND = {
+  null: 1n,
+  string: 2n,
+  number: 4n,
+  integer: 8n,
+  boolean: 16n,
+  object: 32n,
+  array: 64n,
+  member: 128n,
+};
+
+/** `bytesMax`: of the text. After a flaw, the rest of the parts is still to be read. */
+export function* readTree(bytes: Arrivals, bytesMax: number): Reading<Buffer | Flaw> {
+  const printout = new Printout(bytesMax, 'latin1');
+
+  function* readText(): Reading<string> {
+    const string = yield* readStringPart(bytes, bytesMax);
+    if (typeof string === 'number') throw new FlawError('too large');
+    return string.toString('latin1');
+  }
+
+  function* putName(): Reading<void> {
+    if ((yield* readIntegerPart(bytes)) !== KIND.member) throw new FlawError('invalid');
+    printout.putString(yield* readText());
+    printout.put(':');
+  }
+
+  function* putContainer(isObject: boolean, depth: number): Reading<void> {
+    if (depth > NESTING_MAX) throw new FlawError('too deep');
+    const count = Number(yield* readIntegerPart(bytes));
+    printout.put(isObject ? '{' : '[');
+    for (let index = 0; index < count; index += 1) {
+      if (index > 0) printout.put(',');
+      if (isObject) yield* putName();
+      yield* putValue(depth);
+    }
+    printout.put(isObject ? '}' : ']');
+  }
+
+  function* putValue(depth: number): Reading<void> {
+    const kind = yield* readIntegerPart(bytes);
+    if (kind === KIND.null) printout.put('null');
+    else if (kind === KIND.string) printout.putString(yield* readText());
+    else if (kind === KIND.number) printout.put(floatText(yield* readDoublePart(bytes)));
+    else if (kind === KIND.integer) printout.put(String(yield* readIntegerPart(bytes)));
+    else if (kind === KIND.boolean) printout.put(String((yield* readText()) === '1'));
+    else if (kind === KIND.object || kind === KIND.array)
+      yield* putContainer(kind === KIND.object, depth + 1);
+    else throw new FlawError('invalid');
+  }
+
+  try {
+    yield* putValue(0);
+    return printout.end();
+  } catch (error) {
+    if (error instanceof FlawError) return error.flaw;
+    throw error;
+  }
+}
