@@ -1,7 +1,13 @@
-/** Bounds the work of a command whose cost can grow faster than its document, as with `$..*..*`. */
+/**
+ * Bounds the time and the memory of a command whose cost can grow faster than its document, as with `$..*..*`.
+ *
+ * Whoever puts a node, a splice or a location into a list or a map counts it here. All of them share one limit.
+ */
 import { OR_LESS, scaledToMemory } from '../../../common/memory-limit.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import type { Data } from '../../keyspace/data.ts';
+import type { Node } from './document/node.ts';
+import type { Text } from './document/text.ts';
 import { limit } from './errors.ts';
 
 const TOO_SLOW = limit('the JSON path takes more processor time than --script-time-limit allows');
@@ -10,7 +16,6 @@ const TOO_SLOW = limit('the JSON path takes more processor time than --script-ti
 const STEPS_BETWEEN_CHECKS = 256;
 const BYTES_A_STEP = 1_024;
 
-/** Each takes a hundred bytes of memory. */
 const MATCHES_MAX = 1 << 22;
 
 const TOO_MANY = limit(`a JSON command handles at most ${MATCHES_MAX} values one by one ${OR_LESS}`);
@@ -20,14 +25,23 @@ export function checkMatches(count: number): void {
   if (count > scaledToMemory(MATCHES_MAX)) throw TOO_MANY;
 }
 
-const KEPT_BYTES_MAX = 512 << 20;
+const KEPT_BYTES_MAX = 2 ** 30;
+const NODE_BYTES = 100;
+const MAP_ENTRY_BYTES = 64;
 
-const TOO_MUCH = limit(`the paths of a JSON command take at most 512 MiB of memory ${OR_LESS}`);
+/** With the object of its bytes. */
+const SPLICE_BYTES = 160;
+
+const TOO_MUCH = limit(`a JSON command takes at most 1 GiB of memory ${OR_LESS}`);
 
 export class Budget {
   readonly #data: Pick<Data, 'timer'>;
   #steps = 0;
   #keptBytes = 0;
+  /** The part of those that `briefly` does not give back. */
+  #lastingBytes = 0;
+  /** Of the node that was counted last. */
+  #source: Text | undefined;
   #isLate: (() => boolean) | undefined;
 
   constructor(data: Pick<Data, 'timer'>) {
@@ -35,12 +49,46 @@ export class Budget {
   }
 
   /**
-   * Counts memory that the command needs until its end.
-   * @throws Refusal if it is too much.
+   * Counts memory that the command needs until its end, or until that of `briefly`.
+   * @throws Refusal if it is too much. So do the other methods that keep something.
    */
   keep(bytes: number): void {
     this.#keptBytes += bytes;
     if (this.#keptBytes > scaledToMemory(KEPT_BYTES_MAX)) throw TOO_MUCH;
+  }
+
+  /** A node also keeps the text around it in memory, which it shares with its neighbours. */
+  keepNode({ source }: Node): void {
+    this.keep(NODE_BYTES + (source === this.#source ? 0 : source.loadedBytes));
+    this.#source = source;
+  }
+
+  /** For a node that a map has under its name or index. */
+  keepNamed(node: Node): void {
+    this.keepNode(node);
+    this.keep(MAP_ENTRY_BYTES + node.at - node.childAt);
+  }
+
+  keepSplices(count: number): void {
+    this.keep(count * SPLICE_BYTES);
+  }
+
+  /** For work that lets go of what it has kept. */
+  briefly<Result>(work: () => Result): Result {
+    const passingBytes = this.#keptBytes - this.#lastingBytes;
+    const source = this.#source;
+    const result = work();
+    this.#keptBytes = passingBytes + this.#lastingBytes;
+    this.#source = source;
+    return result;
+  }
+
+  /** For work within `briefly` whose result outlasts that. */
+  lastingly<Result>(work: () => Result): Result {
+    const passingBytes = this.#keptBytes - this.#lastingBytes;
+    const result = work();
+    this.#lastingBytes = this.#keptBytes - passingBytes;
+    return result;
   }
 
   /**

@@ -1,5 +1,5 @@
 /** Compares values, for filters and `JSON.ARRINDEX`. */
-import { type Budget, checkMatches } from './budget.ts';
+import type { Budget } from './budget.ts';
 import * as nodes from './document/node.ts';
 import type { Node } from './document/node.ts';
 import { isIntegerText, numberOf } from './text/numbers.ts';
@@ -37,6 +37,10 @@ export function areEqual(one: Node, other: Node, equality: Equality, budget: Bud
   if (!nodes.isContainer(one)) return true;
   budget.spend(unoutlinedBytesOf(one) + unoutlinedBytesOf(other));
   if (nodes.countOf(one) !== nodes.countOf(other)) return false;
+  return budget.briefly(() => haveEqualChildren(one, other, equality, budget));
+}
+
+function haveEqualChildren(one: Node, other: Node, equality: Equality, budget: Budget): boolean {
   const counterpartOf = counterpartsIn(other, budget);
   return nodes.everyChild(one, (child) => {
     const counterpart = counterpartOf(child);
@@ -59,9 +63,9 @@ function counterpartsIn(container: Node, budget: Budget): (child: Node) => Node 
   const keyOf = (child: Node): number | string =>
     nodes.isArray(container) ? child.index : nodes.nameOf(child).toString('latin1');
   const children = new Map<number | string, Node>();
-  checkMatches(nodes.countOf(container));
   nodes.forEachChild(container, (child) => {
     budget.spend();
+    budget.keepNamed(child);
     children.set(keyOf(child), child);
   });
   return (child) => children.get(keyOf(child));

@@ -30,6 +30,11 @@ export function locationsOf(nodes: readonly Node[], budget: Budget): readonly Lo
   return nodes.map(ofNode);
 }
 
+function childWith(key: Location['key'], container: Node): Node | undefined {
+  if (typeof key !== 'number') return memberOf(container, key);
+  return isArray(container) ? childAt(container, key) : undefined;
+}
+
 /** Undefined for a location where nothing is any more. */
 export function nodesAt(
   root: Node,
@@ -46,8 +51,9 @@ export function nodesAt(
     const container = containerAt(parent);
     if (container === undefined) return undefined;
     budget.spend(container.outline?.weight);
-    if (typeof key !== 'number') return memberOf(container, key);
-    return isArray(container) ? childAt(container, key) : undefined;
+    const node = childWith(key, container);
+    if (node !== undefined) budget.keepNode(node);
+    return node;
   };
   return locations.map(nodeAt);
 }

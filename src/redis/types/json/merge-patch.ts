@@ -1,7 +1,7 @@
 /** JSON Merge Patch (RFC 7396), as splices. Only the members that a patch names are looked at. */
 import { addAll } from '../../../common/util/add-to.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
-import { type Budget, checkMatches } from './budget.ts';
+import type { Budget } from './budget.ts';
 import { addition, byOffset, insertion, removals, replacement } from './changes.ts';
 import * as nodes from './document/node.ts';
 import type { Node } from './document/node.ts';
@@ -14,15 +14,18 @@ export function mergePatch(text: Buffer, budget: Budget): (target: Node) => read
   const patch = nodes.outlinedNodeOf(text);
   return (target) => {
     const splices: Splice[] = [];
-    mergeInto(target, patch, splices, budget);
+    budget.briefly(() => mergeInto(target, patch, splices, budget));
     // A patch that changes nothing is still a write, which WATCH sees.
     return splices.length > 0 ? splices.sort(byOffset) : [insertion(target.at + 1, EMPTY)];
   };
 }
 
 function mergeInto(target: Node, patch: Node, splices: Splice[], budget: Budget): void {
-  if (!nodes.isObject(target) || !nodes.isObject(patch))
-    return checkMatches(splices.push(replacement(target, withoutNulls(patch, patch.at, budget))));
+  budget.keepSplices(1);
+  if (!nodes.isObject(target) || !nodes.isObject(patch)) {
+    splices.push(replacement(target, withoutNulls(patch, patch.at, budget)));
+    return;
+  }
   const members = membersOf(patch, budget);
   const removed: Node[] = [];
   const hashes = new Set(Array.from(members.values(), hashOfMember));
@@ -32,8 +35,9 @@ function mergeInto(target: Node, patch: Node, splices: Splice[], budget: Budget)
     const member = members.get(name);
     if (member === undefined) return;
     members.delete(name);
-    if (nodes.isNull(member)) removed.push(child);
-    else mergeInto(child, member, splices, budget);
+    if (!nodes.isNull(member)) return mergeInto(child, member, splices, budget);
+    budget.keepNode(child);
+    removed.push(child);
   };
   nodes.forEachChild(target, visit, (block) => block.hashes.some((hash) => hashes.has(hash)));
   addAll(splices, removals(removed));
@@ -54,7 +58,8 @@ function membersOf(object: Node, budget: Budget): Map<string, Node> {
   const members = new Map<string, Node>();
   nodes.forEachChild(object, (member) => {
     budget.spend(member.at - member.childAt);
-    checkMatches(members.set(keyOf(member), member).size);
+    budget.keepNamed(member);
+    members.set(keyOf(member), member);
   });
   return members;
 }
@@ -64,8 +69,10 @@ function withoutNulls(patch: Node, from: number, budget: Budget): Buffer {
   const nulls: Node[] = [];
   const collect = (child: Node): void => {
     budget.spend();
-    if (nodes.isNull(child)) checkMatches(nulls.push(child));
-    else if (nodes.isObject(child)) nodes.forEachChild(child, collect);
+    if (nodes.isObject(child)) return nodes.forEachChild(child, collect);
+    if (!nodes.isNull(child)) return;
+    budget.keepNode(child);
+    nulls.push(child);
   };
   if (nodes.isObject(patch)) nodes.forEachChild(patch, collect);
   if (nulls.length === 0) return sliceOf(patch.source, from, patch.end);

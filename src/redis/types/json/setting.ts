@@ -1,5 +1,6 @@
 /** The commands that put or remove whole values: `JSON.SET`, `MSET`, `MERGE`, `DEL` and `CLEAR`. */
 import { type Key, key } from '../../../common/ids.ts';
+import { invariant } from '../../../common/invariant.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { syntaxError, wrongArity } from '../../commands/errors.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
@@ -77,20 +78,35 @@ export const mset: Write = (args, writeSet) => {
     names.add(assignment.name);
     return { assignment, locations };
   });
-  for (const { assignment, locations } of assignments) {
-    const { name, path, value } = assignment;
-    const document = locations.length > 0 ? documentAt(name, writeSet) : undefined;
-    const matches =
-      document && nodesAt(document.root, locations, budget).filter((node) => node !== undefined);
-    if (document && matches) replaceAll({ document, path, matches, budget }, value, writeSet);
-    else orRefuse(assign(assignment, writeSet, budget));
-  }
+  for (const { assignment, locations } of assignments)
+    if (locations !== undefined) budget.briefly(() => assignAt(locations, assignment, writeSet, budget));
   return OK;
 };
 
-function locationsFor({ name, path }: Assignment, writeSet: WriteSet, budget: Budget): readonly Location[] {
+/** None if the value is the root or a new member. Undefined if the parent of a new member is missing. */
+function locationsFor(
+  { name, path }: Assignment,
+  writeSet: WriteSet,
+  budget: Budget,
+): readonly Location[] | undefined {
   const document = path.steps.length > 0 ? documentAt(name, writeSet) : undefined;
-  return document === undefined ? [] : locationsOf(targetIn(document, path, budget).matches, budget);
+  if (document === undefined) return [];
+  const target = targetIn(document, path, budget);
+  if (target.matches.length > 0) return locationsOf(target.matches, budget);
+  return orRefuse(parentForNew(target)) && [];
+}
+
+function assignAt(
+  locations: readonly Location[],
+  assignment: Assignment,
+  writeSet: WriteSet,
+  budget: Budget,
+): Reply {
+  const { name, path, value } = assignment;
+  const document = locations.length > 0 ? documentAt(name, writeSet) : undefined;
+  if (document === undefined) return orRefuse(assign(assignment, writeSet, budget));
+  const matches = nodesAt(document.root, locations, budget).filter((node) => node !== undefined);
+  return replaceAll({ document, path, matches, budget }, value, writeSet);
 }
 
 function assign({ name, path, value, condition }: Assignment, writeSet: WriteSet, budget: Budget): Reply {
@@ -119,13 +135,20 @@ function replaceAll(target: Target, { text, nesting }: Compact, writeSet: WriteS
 }
 
 /** Only the last name of a path is added, and only to an object that is there. */
-function addMember({ document, path, matches, budget }: Target, value: Compact, writeSet: WriteSet): Reply {
-  const last = path.steps.at(-1);
+function parentForNew({ document, path, matches, budget }: Target): nodes.Node | Failure | undefined {
   if (!isStatic(path)) return notStatic;
   if (matches.length > 0) return undefined;
-  if (last?.kind !== 'names') return outOfRange;
+  if (path.steps.at(-1)?.kind !== 'names') return outOfRange;
   const [parent] = targetIn(document, { ...path, steps: path.steps.slice(0, -1) }, budget).matches;
-  if (parent === undefined || !nodes.isObject(parent)) return undefined;
+  return parent !== undefined && nodes.isObject(parent) ? parent : undefined;
+}
+
+function addMember(target: Target, value: Compact, writeSet: WriteSet): Reply {
+  const { document, path } = target;
+  const parent = parentForNew(target);
+  if (parent === undefined || parent instanceof Failure) return parent;
+  const last = path.steps.at(-1);
+  invariant(last?.kind === 'names', 'only a name has a parent for a new member');
   checkNesting(parent, 1 + value.nesting);
   const added = listed(last.names.map((name) => member(name, value.text)));
   document.change([addition(parent, added, !nodes.isEmpty(parent))], writeSet);

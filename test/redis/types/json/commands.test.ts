@@ -1,6 +1,7 @@
 /** What the JSON commands answer. `document.test.ts` compares their changes with a tree. */
 import { expect } from 'chai';
 
+import { limitMemoryTo } from '../../../../src/common/memory-limit.ts';
 import { Failure, type Reply } from '../../../../src/common/reply.ts';
 import { stamp } from '../../../../src/common/time.ts';
 import { encodeReply } from '../../../../src/redis/protocol/writer.ts';
@@ -116,14 +117,10 @@ describe('JSON commands', () => {
       JSON.GET a → {"x":{},"y":1}
       JSON.SET a $ [{"s":"new","at":0}] → OK
       JSON.MSET a $[?(@.s=="new")].s "done" a $[?(@.s=="new")].at 5 → OK
-      JSON.GET a → [{"s":"done","at":5}]`);
-  });
-
-  it('refuse a JSON.MSET whose paths would fill the memory', () => {
-    const model = new Model();
-    ask(model, 'JSON.SET', 'k', '$', `{"${'n'.repeat(200_000)}":1}`);
-    const triples = Array.from({ length: 3_000 }, () => ['k', '$.*', '2']);
-    expect(textOf(ask(model, 'JSON.MSET', ...triples.flat()))).to.match(/^LIMIT the paths/);
+      JSON.GET a → [{"s":"done","at":5}]
+      JSON.MSET a $[0].at 6 a $[?(@.at==6)] 0 → Err wrong static path
+      JSON.MSET a $[0].m {} a $[0].m.n 1 → OK
+      JSON.GET a → [{"s":"done","at":5,"m":{}}]`);
   });
 
   it('merge into matches that lie within each other', () => {
@@ -195,5 +192,50 @@ describe('JSON commands', () => {
     expect(textOf(ask(model, 'JSON.GET', 'k', '$[?(@=~"(a+)+$")]'))).to.equal('"[]"');
     const reply = ask(model, 'JSON.DEL', 'k', `$${'..*'.repeat(8)}`);
     expect(reply instanceof Failure && reply.text).to.match(/^LIMIT .* --script-time-limit/);
+  });
+});
+
+describe('a JSON command on a server with 256 MiB', function () {
+  this.timeout(60_000);
+  beforeEach(() => limitMemoryTo(256 << 20));
+  afterEach(() => limitMemoryTo(Infinity));
+
+  const times = (count: number, text: string): string => Array<string>(count).fill(text).join();
+
+  function answerAt(document: string, ...words: readonly string[]): string {
+    const model = new Model();
+    ask(model, 'JSON.SET', 'k', '$', document);
+    return textOf(ask(model, ...words)).slice(0, 50);
+  }
+
+  const TOO_MUCH = /^LIMIT a JSON command takes at most/;
+
+  it('is refused if its locations would fill the memory', () => {
+    const triples = Array.from({ length: 3_000 }, () => ['k', '$.*', '2']);
+    expect(answerAt(`{"${'n'.repeat(200_000)}":1}`, 'JSON.MSET', ...triples.flat())).to.match(TOO_MUCH);
+  });
+
+  it('is refused if the text around its matches would', () => {
+    const document = `{"a":1,"${'n'.repeat(1 << 20)}":1,"z":"${'z'.repeat(5_000)}","y":1}`;
+    expect(answerAt(document, 'JSON.GET', 'k', `$[${times(200, '"a","y"')}]`)).to.match(TOO_MUCH);
+  });
+
+  it('is refused if the matches of nested filters together would', () => {
+    const filter = `${'@[?('.repeat(20)}@${')]==@..*'.repeat(20)}`;
+    const document = `${'['.repeat(30)}${times(100_000, '0')}${']'.repeat(30)}`;
+    expect(answerAt(document, 'JSON.GET', 'k', `$[?(${filter})]`)).to.match(TOO_MUCH);
+  });
+
+  it('is refused if the changes of all its matches together would', () => {
+    const object = (value: number): string =>
+      `{${[...'abcdefghij'].map((name) => `"${name}":${value}`).join()}}`;
+    expect(answerAt(`[${times(90_000, object(0))}]`, 'JSON.MERGE', 'k', '$[*]', object(1))).to.match(
+      TOO_MUCH,
+    );
+  });
+
+  it('does not count what a filter has let go of', () => {
+    const document = `[${times(3_000, `[${times(500, '0')}]`)},[1]]`;
+    expect(answerAt(document, 'JSON.GET', 'k', '$[?(@.*==1)]')).to.equal('"[[1]]"');
   });
 });

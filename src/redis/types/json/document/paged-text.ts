@@ -32,6 +32,7 @@ export function startsOf(pieces: readonly Buffer[]): Uint32Array {
 export class PagedText implements Text {
   /** The offset of each piece, and at last the length of the text. */
   readonly starts: Uint32Array;
+  readonly loadedBytes = 0;
   readonly #tree: Tree;
   /** A command tends to read the same place several times. */
   #last = NOTHING;
@@ -47,10 +48,8 @@ export class PagedText implements Text {
     if (from >= start && to <= start + bytes.length) return this.#last;
     const first = this.#pieceAt(from);
     const pieces = piecesOn(this.#tree, first, this.#pieceAt(to - 1) + 1);
-    this.#last = new Excerpt(
-      pieces.length === 1 ? (pieces[0] ?? EMPTY) : joined(pieces),
-      this.#startOf(first),
-    );
+    const loaded = pieces.length === 1 ? (pieces[0] ?? EMPTY) : joined(pieces);
+    this.#last = new Excerpt(loaded, this.#startOf(first), loaded.length);
     return this.#last;
   }
 

@@ -3,6 +3,8 @@ import { noteProgress } from '../../../../common/progress.ts';
 import { putBytes, roomFor } from '../../../../common/util/short-copy.ts';
 
 export interface Text {
+  /** How many bytes were read from pages for it, and stay in memory as long as it does. */
+  readonly loadedBytes: number;
   /** Has at least the bytes between these offsets. */
   excerpt(from: number, to: number): Excerpt;
 }
@@ -12,8 +14,10 @@ export class Excerpt implements Text {
   readonly bytes: Buffer;
   /** The offset of its first byte in the whole text. */
   readonly start: number;
+  readonly loadedBytes: number;
 
-  constructor(bytes: Buffer, start = 0) {
+  constructor(bytes: Buffer, start = 0, loadedBytes = 0) {
+    this.loadedBytes = loadedBytes;
     this.bytes = bytes;
     this.start = start;
   }

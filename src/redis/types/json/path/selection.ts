@@ -23,7 +23,6 @@ class Selection {
   #patterns: Patterns | undefined;
   /** What the `$…` terms of filters have found. They are the same for each child. */
   #fromRoot: Map<Term, readonly Node[]> | undefined;
-  #keptFromRoot = 0;
 
   constructor(root: Node, budget: Budget) {
     this.#root = root;
@@ -34,7 +33,9 @@ class Selection {
     let found = [start];
     const add: Add = (node) => {
       this.#budget.spend();
-      if (node !== undefined) checkMatches(found.push(node));
+      if (node === undefined) return;
+      this.#budget.keepNode(node);
+      checkMatches(found.push(node));
     };
     for (const step of steps) {
       const parents = found;
@@ -60,7 +61,7 @@ class Selection {
         return nodes.forEachChild(parent, add);
       case 'filter':
         return nodes.forEachChild(parent, (child) =>
-          add(this.#holds(step.filter, child) ? child : undefined),
+          add(this.#budget.briefly(() => this.#holds(step.filter, child)) ? child : undefined),
         );
       case 'descendants':
         return addContainers(parent, add);
@@ -103,8 +104,7 @@ class Selection {
     if (term.kind === 'current') return this.from(child, term.steps);
     const known = (this.#fromRoot ??= new Map<Term, readonly Node[]>()).get(term);
     if (known !== undefined) return known;
-    const found = this.from(this.#root, term.steps);
-    checkMatches((this.#keptFromRoot += found.length));
+    const found = this.#budget.lastingly(() => this.from(this.#root, term.steps));
     this.#fromRoot.set(term, found);
     return found;
   }
