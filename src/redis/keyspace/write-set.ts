@@ -471,7 +471,7 @@ export class WriteSet implements Data, ReadView {
    */
   end(): void {
     this.#opened?.writeAll();
-    this.#checkBytes();
+    this.checkBytes();
   }
 
   /** The command was refused. What it found expired remains so. */
@@ -511,7 +511,7 @@ export class WriteSet implements Data, ReadView {
     if (part.#effects !== undefined) for (const effect of part.#effects.list()) this.#take(effect);
     if (part.#messages !== undefined) addAll((this.#messages ??= []), part.#messages);
     this.#opened?.closeIfFull();
-    this.#checkBytes();
+    this.checkBytes();
   }
 
   #take(effect: Effect): void {
@@ -519,7 +519,8 @@ export class WriteSet implements Data, ReadView {
     this.#add(effect);
   }
 
-  #checkBytes(bytes = this.#bytes): void {
+  /** @throws Refusal if it has written too much. A command that can write far more than it was given asks on its way. */
+  checkBytes(bytes = this.#bytes): void {
     if (bytes > this.writtenBytesMax) throw TOO_MUCH;
   }
 
@@ -529,7 +530,7 @@ export class WriteSet implements Data, ReadView {
     // A short record is what it would become again.
     const isShort = record.length <= Math.min(this.recordBytes, RECORD_BYTES_MAX);
     if (type === undefined || isShort || isLarge(record)) return record;
-    this.#checkBytes(record.length);
+    this.checkBytes(record.length);
     return new Held(type, record, this.#collections).save();
   }
 

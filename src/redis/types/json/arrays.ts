@@ -9,7 +9,7 @@ import { Gathering } from '../gathering.ts';
 import * as changes from './changes.ts';
 import type { Change } from './changes.ts';
 import { childAt, countOf, isArray, isEmpty, type Node, textOf } from './document/node.ts';
-import type { Splice } from './document/text.ts';
+import { detached, type Splice } from './document/text.ts';
 import { noPathOr, refusal } from './errors.ts';
 import { expanded, expansionIn } from './expansion.ts';
 import { keyOf } from './locations.ts';
@@ -123,7 +123,8 @@ export const arrPop: Write = (args, writeSet) => {
     const element = childAt(array, nearest(index, countOf(array)));
     if (element === undefined) return { splices: [], result: undefined };
     gathering.add(element.end - element.at, 1);
-    const result = expansion === undefined ? textOf(element) : expanded(element, { expansion, gathering });
+    const result =
+      expansion === undefined ? detached(textOf(element)) : expanded(element, { expansion, gathering });
     return { splices: [changes.removalOfRun(element, element)], result };
   });
 };

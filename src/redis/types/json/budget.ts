@@ -32,6 +32,9 @@ const MAP_ENTRY_BYTES = 64;
 /** With the object of its bytes. */
 const SPLICE_BYTES = 160;
 
+/** What a change adds is copied on its way to the pages and the log. */
+const ADDED_COPIES = 4;
+
 const TOO_MUCH = limit(`a JSON command takes at most 1 GiB of memory ${OR_LESS}`);
 
 export class Budget {
@@ -69,8 +72,9 @@ export class Budget {
     this.keep(MAP_ENTRY_BYTES + node.at - node.childAt);
   }
 
-  keepSplices(count: number): void {
-    this.keep(count * SPLICE_BYTES);
+  /** `addedBytes`: what these splices put into the document. */
+  keepSplices(count: number, addedBytes = 0): void {
+    this.keep(count * SPLICE_BYTES + ADDED_COPIES * addedBytes);
   }
 
   /** For work that lets go of what it has kept. */

@@ -70,9 +70,11 @@ function changeTogether<Result>(
     budget.spend();
     if (match === undefined || changer.takes?.(match) === false) return undefined;
     const change = changer.change(match);
-    budget.keepSplices(change.splices.length);
     addAll(splices, change.splices);
-    for (const { bytes } of change.splices) addedBytes += bytes.length;
+    for (const { bytes } of change.splices) {
+      addedBytes += bytes.length;
+      budget.keepSplices(1, bytes.length);
+    }
     if (addedBytes > DOCUMENT_BYTES_MAX) throw DOCUMENT_TOO_LARGE;
     return change.result;
   });

@@ -3,6 +3,7 @@ import { Encoded, Pairs, type Reply, Simple } from '../../../common/reply.ts';
 import type { Gathering } from '../gathering.ts';
 import * as nodes from './document/node.ts';
 import type { Node } from './document/node.ts';
+import { detached } from './document/text.ts';
 import { refusal } from './errors.ts';
 import { numberReply } from './scalars.ts';
 import { type Indentation, indented } from './text/indentation.ts';
@@ -38,7 +39,10 @@ export function expanded(node: Node, how: Expanding): Reply {
   const { expansion, gathering, indentation } = how;
   if (nodes.isBoolean(node)) return counted(nodes.isTrue(node) ? TRUE : FALSE, gathering);
   if (expansion === 'EXPAND1' && (nodes.isContainer(node) || nodes.isString(node)))
-    return counted(indentation ? indented(nodes.textOf(node), indentation) : nodes.textOf(node), gathering);
+    return countedText(
+      indentation ? indented(nodes.textOf(node), indentation) : nodes.textOf(node),
+      gathering,
+    );
   if (!nodes.isContainer(node)) return scalarReply(node, gathering);
   const children: (readonly [Buffer, Reply])[] = [];
   const elements: Reply[] = [];
@@ -72,12 +76,14 @@ export function respOf(node: Node, gathering: Gathering): Reply {
 }
 
 export const nameReply = (member: Node, gathering: Gathering): Buffer =>
-  counted(unquoted(nodes.nameOf(member)), gathering);
+  countedText(unquoted(nodes.nameOf(member)), gathering);
 
 function scalarReply(node: Node, gathering: Gathering): Reply {
-  if (nodes.isString(node)) return counted(unquoted(nodes.textOf(node)), gathering);
+  if (nodes.isString(node)) return countedText(unquoted(nodes.textOf(node)), gathering);
   return counted(nodes.isNull(node) ? undefined : numberReply(nodes.digitsOf(node)), gathering);
 }
+
+const countedText = (text: Buffer, gathering: Gathering): Buffer => detached(counted(text, gathering));
 
 function counted<Counted extends Reply>(reply: Counted, gathering: Gathering): Counted {
   gathering.add(Buffer.isBuffer(reply) ? reply.length : 0, 1);

@@ -9,6 +9,7 @@ import { Gathering } from '../gathering.ts';
 import { Budget } from './budget.ts';
 import { Document, documentAt, isDocument } from './document/document.ts';
 import { textOf } from './document/node.ts';
+import { detached } from './document/text.ts';
 import { NO_PATH, orRefuse } from './errors.ts';
 import { expanded, type Expansion, expansionIn } from './expansion.ts';
 import { isLegacy, parsePath } from './path/parser.ts';
@@ -100,8 +101,8 @@ class Answer {
 
   /** The first match, or the array of all. Undefined if the first is wanted, and there is none. */
   textAt(document: Document, path: Path, isFirstWanted: boolean): Buffer | undefined {
-    const texts = this.#textsAt(document, path, isFirstWanted ? 1 : Infinity);
-    return isFirstWanted ? texts[0] : listed(texts, '[]');
+    const texts = this.#budget.briefly(() => this.#textsAt(document, path, isFirstWanted ? 1 : Infinity));
+    return isFirstWanted ? texts[0] && detached(texts[0]) : listed(texts, '[]');
   }
 
   expanded(

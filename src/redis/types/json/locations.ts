@@ -1,6 +1,7 @@
 /** Where a value is, by the names and indices that lead to it. Unlike its node, that outlasts a change of the document. */
 import type { Budget } from './budget.ts';
 import { childAt, isArray, memberOf, nameOf, type Node } from './document/node.ts';
+import { detached } from './document/text.ts';
 
 export interface Location {
   /** Undefined for the root, whose key means nothing. Values in one container share this. */
@@ -25,7 +26,11 @@ export function locationsOf(nodes: readonly Node[], budget: Budget): readonly Lo
   const ofNode = (node: Node): Location => {
     budget.spend();
     budget.keep(LOCATION_BYTES + node.at - node.childAt);
-    return { parent: node.parent && ofContainer(node.parent), key: keyOf(node) };
+    const key = keyOf(node);
+    return {
+      parent: node.parent && ofContainer(node.parent),
+      key: typeof key === 'number' ? key : detached(key),
+    };
   };
   return nodes.map(ofNode);
 }

@@ -78,8 +78,10 @@ export const mset: Write = (args, writeSet) => {
     names.add(assignment.name);
     return { assignment, locations };
   });
-  for (const { assignment, locations } of assignments)
+  for (const { assignment, locations } of assignments) {
     if (locations !== undefined) budget.briefly(() => assignAt(locations, assignment, writeSet, budget));
+    writeSet.checkBytes();
+  }
   return OK;
 };
 
@@ -134,19 +136,19 @@ function replaceAll(target: Target, { text, nesting }: Compact, writeSet: WriteS
   return OK;
 }
 
-/** Only the last name of a path is added, and only to an object that is there. */
+/** Only the last name of a path is added, and only to a value that is there. */
 function parentForNew({ document, path, matches, budget }: Target): nodes.Node | Failure | undefined {
   if (!isStatic(path)) return notStatic;
   if (matches.length > 0) return undefined;
   if (path.steps.at(-1)?.kind !== 'names') return outOfRange;
-  const [parent] = targetIn(document, { ...path, steps: path.steps.slice(0, -1) }, budget).matches;
-  return parent !== undefined && nodes.isObject(parent) ? parent : undefined;
+  return targetIn(document, { ...path, steps: path.steps.slice(0, -1) }, budget).matches[0];
 }
 
 function addMember(target: Target, value: Compact, writeSet: WriteSet): Reply {
   const { document, path } = target;
   const parent = parentForNew(target);
   if (parent === undefined || parent instanceof Failure) return parent;
+  if (!nodes.isObject(parent)) return undefined;
   const last = path.steps.at(-1);
   invariant(last?.kind === 'names', 'only a name has a parent for a new member');
   checkNesting(parent, 1 + value.nesting);

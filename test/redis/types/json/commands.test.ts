@@ -120,7 +120,8 @@ describe('JSON commands', () => {
       JSON.GET a → [{"s":"done","at":5}]
       JSON.MSET a $[0].at 6 a $[?(@.at==6)] 0 → Err wrong static path
       JSON.MSET a $[0].m {} a $[0].m.n 1 → OK
-      JSON.GET a → [{"s":"done","at":5,"m":{}}]`);
+      JSON.MSET a $[0].at {} a $[0].at.n 1 → OK
+      JSON.GET a → [{"s":"done","at":{"n":1},"m":{}}]`);
   });
 
   it('merge into matches that lie within each other', () => {
@@ -232,6 +233,20 @@ describe('a JSON command on a server with 256 MiB', function () {
     expect(answerAt(`[${times(90_000, object(0))}]`, 'JSON.MERGE', 'k', '$[*]', object(1))).to.match(
       TOO_MUCH,
     );
+  });
+
+  it('is refused if what it adds would', () => {
+    expect(answerAt(`[${times(1_000, '0')}]`, 'JSON.SET', 'k', '$[*]', `"${'x'.repeat(100_000)}"`)).to.match(
+      TOO_MUCH,
+    );
+  });
+
+  it('answers with no slice that would keep a whole document in memory', () => {
+    const model = new Model();
+    ask(model, 'JSON.SET', 'k', '$', `{"id":"a","l":["b"],"s":"${'s'.repeat(250_000)}"}`);
+    const lines = ['JSON.MGET k .id', 'JSON.OBJKEYS k .', 'JSON.RESP k .id', 'JSON.ARRPOP k .l'];
+    for (const text of lines.flatMap((line) => model.answer(argsOf(line))))
+      expect(text.buffer.byteLength).to.be.at.most(Buffer.poolSize);
   });
 
   it('does not count what a filter has let go of', () => {

@@ -1,6 +1,6 @@
 /** The compact text of a document, whether it is in memory or on pages, and the changes that are made to it. */
 import { noteProgress } from '../../../../common/progress.ts';
-import { putBytes, roomFor } from '../../../../common/util/short-copy.ts';
+import { copyOfPart, putBytes, roomFor } from '../../../../common/util/short-copy.ts';
 
 export interface Text {
   /** How many bytes were read from pages for it, and stay in memory as long as it does. */
@@ -31,6 +31,10 @@ export function sliceOf(text: Text, from: number, to: number): Buffer {
   const { bytes, start } = text.excerpt(from, to);
   return bytes.subarray(from - start, to - start);
 }
+
+/** For a slice that outlasts its command or its path. A small one is copied, or it would keep all the text around it in memory. */
+export const detached = (slice: Buffer): Buffer =>
+  2 * slice.length < slice.buffer.byteLength ? copyOfPart(slice, 0, slice.length) : slice;
 
 /** Replaces the bytes between two offsets. Several splices are sorted by `from`, and do not overlap. */
 export interface Splice {

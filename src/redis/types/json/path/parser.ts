@@ -6,6 +6,7 @@
  * A legacy path lacks the `$`, and perhaps the first dot. Spaces may stand between any two parts.
  */
 import { fault } from '../../../../common/fault.ts';
+import { OR_LESS, scaledToMemory } from '../../../../common/memory-limit.ts';
 import { noteProgress } from '../../../../common/progress.ts';
 import { Failure } from '../../../../common/reply.ts';
 import { nodeOf } from '../document/node.ts';
@@ -17,7 +18,7 @@ import { type Filter, OPERATORS, type Path, type Step, type Term } from './path.
 const PATH_BYTES_MAX = 1 << 20;
 const FILTER_NESTING_MAX = 64;
 
-const tooLong = fault('LIMIT', 'a JSON path has at most 1 MiB');
+const tooLong = fault('LIMIT', `a JSON path has at most 1 MiB ${OR_LESS}`);
 const notUtf8 = new Failure(NOT_UTF8);
 
 const NAME = /[\w\-`~+#%$^/:\u0080-\uffff]+/y;
@@ -39,7 +40,7 @@ export const isLegacy = (path: Buffer): boolean =>
 export function parsePath(bytes: Buffer): Path | Failure {
   if (bytes.length === 1 && bytes[0] === DOLLAR) return ROOT;
   if (bytes.length === 1 && bytes[0] === DOT) return LEGACY_ROOT;
-  if (bytes.length > PATH_BYTES_MAX) return tooLong;
+  if (bytes.length > scaledToMemory(PATH_BYTES_MAX)) return tooLong;
   const text = bytes.toString();
   if (text.includes('\ufffd') && !Buffer.from(text).equals(bytes)) return notUtf8;
   const prefix = isLegacy(bytes) ? (bytes[0] === DOT ? '$' : '$.') : '';
