@@ -1,6 +1,7 @@
 /** The finding of a cluster without a leader. Little else is known then. */
 import { replicasAt } from '../../common/message/process-reports.ts';
 import { type Finding, type Impact, listed } from './finding.ts';
+import { otherHistoryFinding } from './histories.ts';
 import { isLed, isOneRedis } from './machines.ts';
 import { nameOf, type Observations, reachOf, type NamedReport, namedReportsOf } from './observations.ts';
 
@@ -35,14 +36,22 @@ function noQuorum(trouble: string, seen: Observations): Finding {
   const silent = namedReportsOf(status).filter(isSilent);
   const names = listed(silent.map(nameOf));
   const why = isOneRedis(status) && status.slaves.length > 0 ? 'there is no quorum' : trouble;
+  const impact = status.slaves.length === 0 ? STARTING : impactWithout(silent);
+  const finding = { level: 'error', check: 'quorum', impact } as const;
+  const refused = silent.filter((report) => otherHistoryFinding(report, seen) !== undefined);
+  if (refused.length > 0)
+    return {
+      ...finding,
+      text: `${why} (no answer from ${names}), and there are two histories: the cluster has refused ${listed(refused.map(nameOf))}`,
+      advice:
+        'keep all directories, and see "two histories" in docs/troubleshooting.md. A refused machine does not start',
+    };
   return {
-    level: 'error',
-    check: 'quorum',
+    ...finding,
     text: silent.length === 0 ? trouble : `${why} (no answer from ${names})`,
     advice:
       `start ${names || 'the machines that are down'}, or mend the network. If they run, this server's log says why they refuse it. ` +
       `Only if they are gone for good${silent.length === 0 ? ', or most have lost their directories' : ''}: piazza-client force-quorum explains the way out`,
-    impact: status.slaves.length === 0 ? STARTING : impactWithout(silent),
   };
 }
 
