@@ -168,6 +168,11 @@ export class WriteSet implements Data, ReadView {
     return this.#readView.recordBytes ?? RECORD_BYTES_MAX;
   }
 
+  /** Without the collections that are still open. */
+  get writtenBytes(): number {
+    return this.#bytes;
+  }
+
   get writtenBytesMax(): number {
     return Math.max(this.#readView.writtenBytesMax ?? WRITTEN_BYTES_MAX, this.#wholeBytesMax);
   }
@@ -471,7 +476,7 @@ export class WriteSet implements Data, ReadView {
    */
   end(): void {
     this.#opened?.writeAll();
-    this.checkBytes();
+    this.#checkBytes();
   }
 
   /** The command was refused. What it found expired remains so. */
@@ -511,7 +516,7 @@ export class WriteSet implements Data, ReadView {
     if (part.#effects !== undefined) for (const effect of part.#effects.list()) this.#take(effect);
     if (part.#messages !== undefined) addAll((this.#messages ??= []), part.#messages);
     this.#opened?.closeIfFull();
-    this.checkBytes();
+    this.#checkBytes();
   }
 
   #take(effect: Effect): void {
@@ -519,8 +524,7 @@ export class WriteSet implements Data, ReadView {
     this.#add(effect);
   }
 
-  /** @throws Refusal if it has written too much. A command that can write far more than it was given asks on its way. */
-  checkBytes(bytes = this.#bytes): void {
+  #checkBytes(bytes = this.#bytes): void {
     if (bytes > this.writtenBytesMax) throw TOO_MUCH;
   }
 
@@ -530,7 +534,7 @@ export class WriteSet implements Data, ReadView {
     // A short record is what it would become again.
     const isShort = record.length <= Math.min(this.recordBytes, RECORD_BYTES_MAX);
     if (type === undefined || isShort || isLarge(record)) return record;
-    this.checkBytes(record.length);
+    this.#checkBytes(record.length);
     return new Held(type, record, this.#collections).save();
   }
 

@@ -39,12 +39,12 @@ function noQuorum(trouble: string, seen: Observations): Finding {
   const impact = status.slaves.length === 0 ? STARTING : impactWithout(silent);
   const finding = { level: 'error', check: 'quorum', impact } as const;
   const refused = silent.filter((report) => otherHistoryFinding(report, seen) !== undefined);
+  const others = listed(silent.filter((report) => !refused.includes(report)).map(nameOf));
   if (refused.length > 0)
     return {
       ...finding,
       text: `${why} (no answer from ${names}), and there are two histories: the cluster has refused ${listed(refused.map(nameOf))}`,
-      advice:
-        'keep all directories, and see "two histories" in docs/troubleshooting.md. A refused machine does not start',
+      advice: `${others && `start ${others}. If that does not help, `}keep all directories, and see "two histories" in docs/troubleshooting.md`,
     };
   return {
     ...finding,

@@ -32,8 +32,8 @@ const MAP_ENTRY_BYTES = 64;
 /** With the object of its bytes. */
 const SPLICE_BYTES = 160;
 
-/** What a change adds is copied on its way to the pages and the log. */
-const ADDED_COPIES = 4;
+/** What a command writes is copied on its way to the pages and the log. */
+const WRITTEN_COPIES = 4;
 
 const TOO_MUCH = limit(`a JSON command takes at most 1 GiB of memory ${OR_LESS}`);
 
@@ -60,9 +60,10 @@ export class Budget {
     if (this.#keptBytes > scaledToMemory(KEPT_BYTES_MAX)) throw TOO_MUCH;
   }
 
-  /** A node also keeps the text around it in memory, which it shares with its neighbours. */
-  keepNode({ source }: Node): void {
-    this.keep(NODE_BYTES + (source === this.#source ? 0 : source.loadedBytes));
+  /** A node also keeps the text around it in memory, which it may share with its neighbour or its parent. */
+  keepNode({ source, parent }: Node): void {
+    const isShared = source === this.#source || source === parent?.source;
+    this.keep(NODE_BYTES + (isShared ? 0 : source.loadedBytes));
     this.#source = source;
   }
 
@@ -72,9 +73,12 @@ export class Budget {
     this.keep(MAP_ENTRY_BYTES + node.at - node.childAt);
   }
 
-  /** `addedBytes`: what these splices put into the document. */
-  keepSplices(count: number, addedBytes = 0): void {
-    this.keep(count * SPLICE_BYTES + ADDED_COPIES * addedBytes);
+  keepSplice(): void {
+    this.keep(SPLICE_BYTES);
+  }
+
+  keepWritten(bytes: number): void {
+    this.keep(WRITTEN_COPIES * bytes);
   }
 
   /** For work that lets go of what it has kept. */

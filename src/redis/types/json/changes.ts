@@ -73,7 +73,8 @@ function changeTogether<Result>(
     addAll(splices, change.splices);
     for (const { bytes } of change.splices) {
       addedBytes += bytes.length;
-      budget.keepSplices(1, bytes.length);
+      budget.keepSplice();
+      budget.keepWritten(bytes.length);
     }
     if (addedBytes > DOCUMENT_BYTES_MAX) throw DOCUMENT_TOO_LARGE;
     return change.result;

@@ -21,7 +21,7 @@ export function mergePatch(text: Buffer, budget: Budget): (target: Node) => read
 }
 
 function mergeInto(target: Node, patch: Node, splices: Splice[], budget: Budget): void {
-  budget.keepSplices(1);
+  budget.keepSplice();
   if (!nodes.isObject(target) || !nodes.isObject(patch)) {
     splices.push(replacement(target, withoutNulls(patch, patch.at, budget)));
     return;

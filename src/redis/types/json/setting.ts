@@ -74,13 +74,16 @@ export const mset: Write = (args, writeSet) => {
   const assignments = Array.from({ length: (args.length - 1) / 3 }, (_, index) => {
     budget.keep(PARSED_PATH_FACTOR * argument(args, 2 + 3 * index).length);
     const assignment = assignmentAt(args, 1 + 3 * index);
-    const locations = names.has(assignment.name) ? locationsFor(assignment, writeSet, budget) : [];
+    const locations = names.has(assignment.name)
+      ? budget.briefly(() => locationsFor(assignment, writeSet, budget))
+      : [];
     names.add(assignment.name);
     return { assignment, locations };
   });
   for (const { assignment, locations } of assignments) {
+    const { writtenBytes } = writeSet;
     if (locations !== undefined) budget.briefly(() => assignAt(locations, assignment, writeSet, budget));
-    writeSet.checkBytes();
+    budget.keepWritten(writeSet.writtenBytes - writtenBytes);
   }
   return OK;
 };
@@ -94,7 +97,7 @@ function locationsFor(
   const document = path.steps.length > 0 ? documentAt(name, writeSet) : undefined;
   if (document === undefined) return [];
   const target = targetIn(document, path, budget);
-  if (target.matches.length > 0) return locationsOf(target.matches, budget);
+  if (target.matches.length > 0) return budget.lastingly(() => locationsOf(target.matches, budget));
   return orRefuse(parentForNew(target)) && [];
 }
 

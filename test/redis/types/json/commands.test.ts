@@ -241,6 +241,23 @@ describe('a JSON command on a server with 256 MiB', function () {
     );
   });
 
+  it('is refused if the documents that it writes again would', () => {
+    const model = new Model();
+    const names = Array.from({ length: 150 }, (_, at) => `k${at}`);
+    ask(model, 'JSON.SET', 'k', '$', `{"n":1,"s":"${'s'.repeat(250_000)}"}`);
+    for (const name of names) ask(model, 'COPY', 'k', name);
+    expect(textOf(ask(model, 'JSON.MSET', ...names.flatMap((name) => [name, '$.n', '2'])))).to.match(
+      TOO_MUCH,
+    );
+  });
+
+  it('counts the text around a match once, however many steps and paths lead there', () => {
+    const document = `[${times(2_000, `{"a":{"b":1},"t":"${'t'.repeat(2_000)}"}`)}]`;
+    expect(answerAt(document, 'JSON.GET', 'k', `$[*]${'[?(@)]'.repeat(2)}`)).to.match(/^"\[1,1,/);
+    const triples = Array.from({ length: 12 }, () => ['k', '$[*].a.b', '2']);
+    expect(answerAt(document, 'JSON.MSET', ...triples.flat())).to.equal('OK');
+  });
+
   it('answers with no slice that would keep a whole document in memory', () => {
     const model = new Model();
     ask(model, 'JSON.SET', 'k', '$', `{"id":"a","l":["b"],"s":"${'s'.repeat(250_000)}"}`);
