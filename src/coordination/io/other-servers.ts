@@ -68,6 +68,9 @@ interface Other {
   heardAt: Instant;
 }
 
+const isLinkedTo = (other: Other, store: StoreId): boolean =>
+  other.link !== undefined && other.store === store;
+
 type Attended = ToServer & { readonly kind: 'attended' };
 
 /** Another server that the settings name. `store`: the directory that has last answered there. */
@@ -123,6 +126,10 @@ export class OtherServers {
   }
 
   get listed(): readonly ListedServer[] {
+    return this.#listed;
+  }
+
+  get #listed(): readonly Other[] {
     return [...this.#others.values()].filter(({ isMet }) => !isMet);
   }
 
@@ -262,18 +269,20 @@ export class OtherServers {
    */
   #isMisled(link: Link, other: Other, { store, entry }: Attended): boolean {
     if (store === this.#options.own) return false;
-    const { host } = other.address;
-    const listed = [...this.#others.values()].filter(({ isMet }) => !isMet);
-    const claimed = isName(host) ? listed.find(({ address }) => formatAddress(address) === entry) : undefined;
+    const claimed = isName(other.address.host) ? this.#listedAs(entry) : undefined;
     // Servers of earlier releases do not tell their entries, so their directories have to.
-    const known = claimed ?? [other, ...listed].find(({ expected }) => expected === store);
+    const known = claimed ?? [other, ...this.#listed].find(({ expected }) => expected === store);
     if (known === other) link.noteProven();
     if (known === other || (known === undefined && link.notePlausible())) {
       other.expected = store;
       return false;
     }
-    if (claimed?.link !== undefined && claimed.store === store) return true;
-    return other.store !== store && names.hasUntried(host, link.remoteAddress ?? '');
+    if (claimed !== undefined && isLinkedTo(claimed, store)) return true;
+    return other.store !== store && names.hasUntried(other.address.host, link.remoteAddress ?? '');
+  }
+
+  #listedAs(entry: string | undefined): Other | undefined {
+    return this.#listed.find(({ address }) => formatAddress(address) === entry);
   }
 
   /** Drops a link that has reached the wrong server, so that the name is dialled again. */

@@ -104,6 +104,8 @@ export class WriteSet implements Data, ReadView {
   expiredFields = 0;
   /** How many keys it has deleted by giving them a time that has passed. */
   expiredKeys = 0;
+  /** The size of its effects. */
+  writtenBytes = 0;
   readonly wantsChanges: boolean;
   /** Whoever changes it writes its record, too. */
   databaseMap: DatabaseMap;
@@ -118,8 +120,6 @@ export class WriteSet implements Data, ReadView {
   #expired: KeyMap<Key> | undefined;
   #changes: KeyChange[] | undefined;
   #messages: Message[] | undefined;
-  /** Of its effects. */
-  #bytes = 0;
   #wholeBytesMax = 0;
   #isLate: (() => boolean) | undefined;
 
@@ -166,11 +166,6 @@ export class WriteSet implements Data, ReadView {
 
   get recordBytes(): number {
     return this.#readView.recordBytes ?? RECORD_BYTES_MAX;
-  }
-
-  /** Without the collections that are still open. */
-  get writtenBytes(): number {
-    return this.#bytes;
   }
 
   get writtenBytesMax(): number {
@@ -482,7 +477,7 @@ export class WriteSet implements Data, ReadView {
   /** The command was refused. What it found expired remains so. */
   undo(): void {
     this.#effects = this.#opened = this.#changed = this.#changes = this.#messages = undefined;
-    this.#bytes = this.expiredFields = this.expiredKeys = 0;
+    this.writtenBytes = this.expiredFields = this.expiredKeys = 0;
     this.databaseMap = this.#readView.databaseMap ?? UNSWAPPED;
   }
 
@@ -524,7 +519,7 @@ export class WriteSet implements Data, ReadView {
     this.#add(effect);
   }
 
-  #checkBytes(bytes = this.#bytes): void {
+  #checkBytes(bytes = this.writtenBytes): void {
     if (bytes > this.writtenBytesMax) throw TOO_MUCH;
   }
 
@@ -544,13 +539,13 @@ export class WriteSet implements Data, ReadView {
     this.#changed?.note(effect);
     const effects = (this.#effects ??= new KeyMap<Effect>());
     const replaced = effects.get(effect.key);
-    if (replaced !== undefined) this.#bytes -= bytesOfEffect(replaced);
+    if (replaced !== undefined) this.writtenBytes -= bytesOfEffect(replaced);
     const isMadeHere = effect.kind === 'delete' && replaced !== undefined;
     if (isMadeHere && this.#readView.find(effect.key) === undefined) {
       effects.delete(effect.key);
       return this.lookups?.vanished(effect.key);
     }
-    this.#bytes += bytesOfEffect(effect);
+    this.writtenBytes += bytesOfEffect(effect);
     effects.set(effect.key, effect);
   }
 }

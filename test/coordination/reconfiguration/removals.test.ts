@@ -96,19 +96,18 @@ describe('the openings of fences', () => {
 
 for (const partitions of [1, 256, 4_096])
   describe(`the past of one of ${partitions} partitions`, () => {
-    /** All that stay have started anew before this fence. The others are away. */
+    /** Those that are here have started anew before this fence. `end`: of the best log, or only its length. */
     function fenced(
       past: Removals | undefined,
       epoch: number,
-      [were, stay]: readonly string[],
-      seq: number,
-      { endEpoch = epoch - 1, here = stay } = {},
+      [were, stay, here = stay]: readonly string[],
+      end: number | { readonly epoch: number; readonly seq: number },
     ): Removals {
       const before = configuration(epoch - 1, were, `a.${epoch - 1}`);
       const result = configuration(epoch, stay, `a.${epoch}`);
       const starts = new Map([...here].map((name) => [storeOf(name), `${name}.${epoch}`]));
-      const best = { epoch: endEpoch, seq };
-      const outcome = { partition: P, asked: before.members, before, result, endSeq: seq, best, at: 0 };
+      const best = typeof end === 'number' ? { epoch: before.epoch, seq: end } : end;
+      const outcome = { partition: P, asked: before.members, before, result, endSeq: best.seq, best, at: 0 };
       return pastAfter(past, outcome, starts, partitions);
     }
 
@@ -132,14 +131,14 @@ for (const partitions of [1, 256, 4_096])
     });
 
     it('keeps that opening also if the other was still registered when it was removed', () => {
-      const removed = fenced(undefined, 6, ['abc', 'ac'], 100, { here: 'abc' });
-      const past = afterRestarts(fenced(removed, 7, ['ac', 'ac'], 50, { endEpoch: 5 }));
+      const removed = fenced(undefined, 6, ['abc', 'ac', 'abc'], 100);
+      const past = afterRestarts(fenced(removed, 7, ['ac', 'ac'], { epoch: 5, seq: 50 }));
       const verdicts = [50, 100].map((seq) => contradictsOpenings(held(5, 'abc', seq, 'a.5'), past));
       expect(verdicts).to.deep.equal([false, true]);
     });
 
     it('convicts a committed entry of a later epoch than the log had, although that log was longer', () => {
-      const past = afterRestarts(fenced(undefined, 7, ['ab', 'a'], 60, { endEpoch: 4 }));
+      const past = afterRestarts(fenced(undefined, 7, ['ab', 'a'], { epoch: 4, seq: 60 }));
       const claims = [4, 5].map((epoch) => ({ ...held(6, 'ba', 55), last: { epoch, seq: 55, stamp: 1 } }));
       expect(claims.map((claim) => contradictsOpenings(claim, past))).to.deep.equal([false, true]);
     });

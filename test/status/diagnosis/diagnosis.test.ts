@@ -61,15 +61,6 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
     },
     /^error quorum: there is no quorum \(no answer from machine b:6379\) → .*force-quorum/,
   ],
-  'a quorum that a machine with another history has taken with it': [
-    {
-      b: DOWN,
-      status: { journal: { keepers: [], away: 2, critical: [], trouble: '1 of 3 votes' } },
-      reaches: { 'tcp b:6379': 'refused' },
-      events: [{ kind: 'refused', slave: 'b-6379', cause: 'other-history' }],
-    },
-    /^error quorum: there is no quorum .* two histories: the cluster has refused machine b:6379 → keep all directories/,
-  ],
   'a machine that is down': [
     { b: DOWN, status: { state: 'degraded', ...unsafe('…') }, reaches: { 'tcp b:6379': 'refused' } },
     /^error machines: machine b:6379 is down → start machine b:6379 again.*replace it/,

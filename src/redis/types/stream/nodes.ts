@@ -84,12 +84,14 @@ export function inWholeNodes(stream: Stream, most: number, given: NodeLimits): n
   if (bytes > READ_BYTES_MAX) return most;
   // An entry takes more as a row than in a node, so entries whose rows would fit into a node do.
   if (gone + most < limits.entries && bytes < limits.bytes) return 0;
-  let [whole, passed] = [0, 0];
+  let whole = 0;
+  let passed = 0;
   let node: StreamNode | undefined;
   for (const { page, from, to } of runs)
     for (let place = from; place < to; place += 1, passed += 1) {
       noteProgress();
-      const [id, fields] = [idIn(page.textAt(place)), decodeFields(page.valueAt(place))];
+      const id = idIn(page.textAt(place));
+      const fields = decodeFields(page.valueAt(place));
       if (node?.hasRoomFor(fields, limits) !== true) {
         node = new StreamNode(id, fields, passed === 0 ? gone : 0);
         whole = passed;
