@@ -10,6 +10,8 @@ const NOT_KNOWN: Impact = {
   effect: 'nothing fails over, and it is not known whether commands succeed',
 };
 
+const SEE_HISTORIES = 'keep all directories, and see "two histories" in docs/troubleshooting.md';
+
 export const STARTING: Impact = { condition: 'starting', effect: 'commands wait, or fail' };
 
 export function quorumFindings(seen: Observations): readonly Finding[] {
@@ -36,24 +38,22 @@ function noQuorum(trouble: string, seen: Observations): Finding {
   const silent = namedReportsOf(status).filter(isSilent);
   const names = listed(silent.map(nameOf));
   const why = isOneRedis(status) && status.slaves.length > 0 ? 'there is no quorum' : trouble;
-  const impact = status.slaves.length === 0 ? STARTING : impactWithout(silent);
-  const finding = { level: 'error', check: 'quorum', impact } as const;
   const refused = silent.filter((report) => otherHistoryFinding(report, seen) !== undefined);
-  const others = listed(silent.filter((report) => !refused.includes(report)).map(nameOf));
-  if (refused.length > 0)
-    return {
-      ...finding,
-      text: `${why} (no answer from ${names}), and there are two histories: the cluster has refused ${listed(refused.map(nameOf))}`,
-      advice: `${others && `start ${others}. If that does not help, `}keep all directories, and see "two histories" in docs/troubleshooting.md`,
-    };
+  const others = silent.filter((report) => !refused.includes(report));
+  const text = silent.length === 0 ? trouble : `${why} (no answer from ${names})`;
+  const impact = status.slaves.length === 0 ? STARTING : impactWithout(silent);
+  const finding = { level: 'error', check: 'quorum', text, advice: adviceAbout(others), impact } as const;
+  if (refused.length === 0) return finding;
   return {
     ...finding,
-    text: silent.length === 0 ? trouble : `${why} (no answer from ${names})`,
-    advice:
-      `start ${names || 'the machines that are down'}, or mend the network. If they run, this server's log says why they refuse it. ` +
-      `Only if they are gone for good${silent.length === 0 ? ', or most have lost their directories' : ''}: piazza-client force-quorum explains the way out`,
+    text: `${text}, and there are two histories: the cluster has refused ${listed(refused.map(nameOf))}`,
+    advice: others.length === 0 ? SEE_HISTORIES : `${finding.advice}. Before that, ${SEE_HISTORIES}`,
   };
 }
+
+const adviceAbout = (silent: readonly NamedReport[]): string =>
+  `start ${listed(silent.map(nameOf)) || 'the machines that are down'}, or mend the network. If they run, this server's log says why they refuse it. ` +
+  `Only if they are gone for good${silent.length === 0 ? ', or most have lost their directories' : ''}: piazza-client force-quorum explains the way out`;
 
 /** Slaves go on without a leader, as long as they have all their replicas. */
 const impactWithout = (silent: readonly NamedReport[]): Impact =>

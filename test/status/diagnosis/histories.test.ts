@@ -42,7 +42,7 @@ describe('a quorum that is lost beside a machine with another history', () => {
       /^error quorum: there is no quorum .* two histories: the cluster has refused machine b:6379, machine c:6379 → keep all/,
     );
     expect(lineFor('b-6379')).to.match(
-      /has refused machine b:6379 → start machine c:6379\. If that does not help/,
+      /has refused machine b:6379 → start machine c:6379, or .*force-quorum.* keep all/,
     );
   });
 });

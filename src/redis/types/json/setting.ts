@@ -97,6 +97,8 @@ function locationsFor(
   const document = path.steps.length > 0 ? documentAt(name, writeSet) : undefined;
   if (document === undefined) return [];
   const target = targetIn(document, path, budget);
+  // Short buffers that are kept may share Node's pool with text that was loaded for this path, and then keep all of the pool.
+  budget.lastingly(() => budget.keep(Buffer.poolSize));
   if (target.matches.length > 0) return budget.lastingly(() => locationsOf(target.matches, budget));
   return orRefuse(parentForNew(target)) && [];
 }
