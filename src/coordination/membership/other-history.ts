@@ -47,8 +47,18 @@ function contradictsFences(state: State, store: StoreId, claim: HeldPartition): 
   if (!isNamed(state, partition, store)) return isUnknown || isOfOtherHistory(claim, store, past);
   // A member may know what came after this journal's last configuration: then it is the journal that is old (N4).
   const { epoch: newest } = state.concluding.get(partition) ?? configurationAt(state, partition);
-  if (configuration.epoch <= newest) return isUnknown;
+  if (configuration.epoch <= newest || hasEndedOwner(state, claim)) return isUnknown;
   return isUnknown && !isAcrossForce(state, claim) && predatesOwner(claim, past?.owners);
+}
+
+/** Whether its owner is a start that has been the owner here, and that a later start has replaced. No later fence can choose that. */
+function hasEndedOwner(state: State, { partition, configuration }: HeldPartition): boolean {
+  const { members, ownerNonce } = configuration;
+  const record = members[0] && state.view.slaves.get(members[0].slave);
+  const tenures = state.removals.get(partition)?.owners?.list ?? [];
+  const isReplaced =
+    record !== undefined && record.store === members[0]?.store && record.boot.nonce !== ownerNonce;
+  return isReplaced && tenures.some(({ nonce }) => nonce === ownerNonce);
 }
 
 /** A forced quorum may have lost the result of a fence. So a claim from before it may be ahead of the journal in this history. */

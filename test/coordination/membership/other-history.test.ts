@@ -119,6 +119,13 @@ describe('a cluster whose machines have all started again', () => {
       });
   }
 
+  it('keeps that of a member whose later epoch has an owner that has ended here, whatever the clocks say', () => {
+    const { bench, first, refusalOf } = restarted({ isNamed: true });
+    const later = { ...first, epoch: epoch(50) };
+    const last = { epoch: later.epoch, seq: 46, stamp: WALL_AT_ZERO + bench.now };
+    expect(refusalOf({ configuration: later, committed: 46, last })).to.include({ hasOtherHistory: true });
+  });
+
   it('has an old directory of its own history set aside, or takes it if it is forgotten', () => {
     const claim = { committed: 6, last: { epoch: epoch(1), seq: 6, stamp: 1 } };
     const refusal = restarted().refusalOf(claim);
