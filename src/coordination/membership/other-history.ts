@@ -51,14 +51,15 @@ function contradictsFences(state: State, store: StoreId, claim: HeldPartition): 
   return isUnknown && !isAcrossForce(state, claim) && predatesOwner(claim, past?.owners);
 }
 
-/** Whether its owner is a start that has been the owner here, and that a later start has replaced. No later fence can choose that. */
+/** Whether its owner is a start that has been the owner here, before a later start of that store was. No later fence can choose it. */
 function hasEndedOwner(state: State, { partition, configuration }: HeldPartition): boolean {
   const { members, ownerNonce } = configuration;
-  const record = members[0] && state.view.slaves.get(members[0].slave);
-  const tenures = state.removals.get(partition)?.owners?.list ?? [];
-  const isReplaced =
-    record !== undefined && record.store === members[0]?.store && record.boot.nonce !== ownerNonce;
-  return isReplaced && tenures.some(({ nonce }) => nonce === ownerNonce);
+  const latest = members[0] && state.view.slaves.get(members[0].slave);
+  if (latest === undefined || latest.store !== members[0]?.store) return false;
+  const owners = state.removals.get(partition)?.owners?.list.map(({ nonce }) => nonce) ?? [];
+  return (
+    latest.boot.nonce !== ownerNonce && owners.includes(ownerNonce) && owners.includes(latest.boot.nonce)
+  );
 }
 
 /** A forced quorum may have lost the result of a fence. So a claim from before it may be ahead of the journal in this history. */

@@ -5,6 +5,7 @@ import { epoch } from '../../../src/common/ids.ts';
 import { after } from '../../../src/common/time.ts';
 import { forcedEpochAfter } from '../../../src/common/view.ts';
 import { letDepartedGo } from '../../../src/coordination/membership/departed.ts';
+import { startFences } from '../../../src/coordination/reconfiguration/fencing.ts';
 import {
   type CoordinatorBench,
   founded,
@@ -178,6 +179,34 @@ describe('a cluster whose machines have all started again', () => {
     forced.persist();
     expect(forced.configuration.epoch).to.be.above(lost.epoch);
     expect([owner, follower].flatMap((name) => forced.sent(name, 'refused'))).to.deep.equal([]);
+  });
+
+  it('takes restarted members with a lost result that had handed the partition back to an earlier owner', () => {
+    const { bench, roles } = founded('ab');
+    const first = bench.configuration;
+    const transferTo = (want: readonly string[]): void => {
+      const ask = bench.configuration.members;
+      startFences(bench.state, [{ kind: 'fence', partition: P, ask, want, without: [], urgency: 'heal' }]);
+      bench.wait(1);
+      bench.persist();
+    };
+    transferTo(roles.toReversed());
+    for (const name of roles) bench.answers(name, { end: { epoch: first.epoch, seq: 6 } });
+    bench.persist();
+    if (!bench.state.fences.has(P)) transferTo(roles);
+    const lost = { ...first, epoch: bench.state.lastNumber };
+    expect([bench.configuration.ownerNonce === first.ownerNonce, lost.epoch]).to.deep.equal([false, 3]);
+    const forced = bench.restart();
+    forced.state.lastNumber = epoch(forcedEpochAfter(lost.epoch, WALL_AT_ZERO));
+    for (const name of roles) {
+      forced.reboot(name);
+      start(forced, name, {
+        epoch: lost.epoch,
+        adopted: [{ partition: P, configuration: lost, committed: 6 }],
+      });
+      forced.persist();
+      expect(forced.sent(name, 'refused')).to.deep.equal([]);
+    }
   });
 
   it('only postpones a member that has left by a fence whose result a forced quorum has lost', () => {
