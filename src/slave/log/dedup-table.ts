@@ -222,10 +222,20 @@ export class DedupTable {
 
   #markDone({ writer, start, number }: Once, at: Stamp): DedupEntry {
     const dedupEntry = this.#dedupEntryOf(writer, start, at);
-    // What is in the reply cache was for the start before.
-    if (dedupEntry.done === 0 && !isOfClient(dedupEntry)) this.#clearReplyCache(writer, Infinity, at);
+    if (dedupEntry.done === 0 && !isOfClient(dedupEntry)) this.#restartReplyCache(writer, at);
     this.#setDone(dedupEntry, number);
     return dedupEntry;
+  }
+
+  /** A new start of the writer numbers its writes anew. Followers take no answer below the `done` of the start before. */
+  #restartReplyCache(writer: WriterId, at: Stamp): void {
+    const before = this.#find(replyCacheOf(writer));
+    if (before !== undefined && before.done > 0) this.#setDone(this.#replyCacheAfter(before, at), 0);
+  }
+
+  /** An empty one, which takes its place. */
+  #replyCacheAfter({ writer, start }: DedupEntry, at: Stamp): DedupEntry {
+    return this.#dedupEntryOf(writer, Math.max(start + 1, replyCacheStartAt(at)), at);
   }
 
   #cacheReply(writer: WriterId, number: number, answer: Buffer, at: Stamp): void {
@@ -427,11 +437,7 @@ export class DedupTable {
     // What is left is logged once more. With long answers that waits until as much is forgotten.
     const left = answers.slice(firstLeft).filter(isLong);
     if (2 * left.reduce((sum, { length }) => sum + length, 0) > longBytes) return false;
-    const replyCache = this.#dedupEntryOf(
-      before.writer,
-      Math.max(before.start + 1, replyCacheStartAt(at)),
-      at,
-    );
+    const replyCache = this.#replyCacheAfter(before, at);
     this.#setDone(replyCache, done);
     for (let place = firstLeft; place < numbers.length; place += 1)
       this.#keep(replyCache, numbers[place] ?? 0, answers[place] ?? FORGOTTEN);

@@ -186,6 +186,30 @@ describe('dedup entries of gateways', () => {
       }
     });
 
+    it('reach a follower from every start of the gateway, whatever it has heard before', () => {
+      const steps = fc.array(fc.constantFrom('take', 'take', 'write', 'hear', 'restart', 'log'), {
+        size: 'medium',
+      });
+      const law = fc.property(steps, (all) => {
+        const [owner, follower] = [new DedupTable(), new DedupTable()];
+        let last = once(0, 0, hears);
+        let owed: Once[] = [];
+        for (const step of [...all, 'log']) {
+          if (step === 'restart') [last, owed] = [{ ...last, start: last.start + 1, number: 0 }, []];
+          else if (step === 'hear') owed = owner.hear(last, last.number, NOW) ? [] : owed;
+          else if (step === 'log') taken(owner.takeUnlogged().encode(), follower);
+          else {
+            last = { ...last, number: last.number + 1 };
+            owner.note(last, value(`${last.start} ${last.number}`), NOW, step === 'take');
+            if (step === 'take') owed.push(last);
+          }
+        }
+        for (const one of owed)
+          expect(follower.judge(one)).to.deep.equal(done(value(`${one.start} ${one.number}`)));
+      });
+      fc.assert(law);
+    });
+
     it('know the next ones, though a copy has not forgotten an idle reply cache yet', () => {
       dedupTable.note(once(1, 0, hears), value('a'), NOW, true);
       const copy = follow(new DedupTable());
