@@ -220,27 +220,34 @@ export class DedupTable {
       .filter(({ number }) => number > heard);
   }
 
-  #markDone({ writer, start, number }: Once, at: Stamp): DedupEntry {
+  #markDone({ writer, start, number, hears }: Once, at: Stamp): DedupEntry {
     const dedupEntry = this.#dedupEntryOf(writer, start, at);
-    if (dedupEntry.done === 0 && !isOfClient(dedupEntry)) this.#restartReplyCache(writer, at);
+    // Another replica may still have a reply cache of the start before, although this one has forgotten it.
+    const isNewStart = dedupEntry.done === 0 && !isOfClient(dedupEntry);
+    if (isNewStart && (hears === true || this.#dedupEntries.has(replyCacheOf(writer))))
+      this.#restartReplyCache(writer, at);
     this.#setDone(dedupEntry, number);
     return dedupEntry;
   }
 
   /** A new start of the writer numbers its writes anew. Followers take no answer below the `done` of the start before. */
-  #restartReplyCache(writer: WriterId, at: Stamp): void {
-    const before = this.#find(replyCacheOf(writer));
-    if (before !== undefined && before.done > 0) this.#setDone(this.#replyCacheAfter(before, at), 0);
+  #restartReplyCache(writer: WriterId, at: Stamp): DedupEntry {
+    const replyCache = this.#nextReplyCache(writer, at);
+    this.#setDone(replyCache, 0);
+    return replyCache;
   }
 
-  /** An empty one, which takes its place. */
-  #replyCacheAfter({ writer, start }: DedupEntry, at: Stamp): DedupEntry {
-    return this.#dedupEntryOf(writer, Math.max(start + 1, replyCacheStartAt(at)), at);
+  /** An empty one, which takes the place of the writer's present one at every replica. */
+  #nextReplyCache(writer: WriterId, at: Stamp): DedupEntry {
+    const { start = 0 } = this.#find(replyCacheOf(writer)) ?? {};
+    return this.#dedupEntryOf(replyCacheOf(writer), Math.max(start + 1, replyCacheStartAt(at)), at);
   }
 
   #cacheReply(writer: WriterId, number: number, answer: Buffer, at: Stamp): void {
+    const known = this.#find(replyCacheOf(writer));
+    // An owner of an earlier release has left the `done` of the start before.
     const replyCache =
-      this.#find(replyCacheOf(writer)) ?? this.#dedupEntryOf(replyCacheOf(writer), replyCacheStartAt(at), at);
+      known !== undefined && known.done < number ? known : this.#restartReplyCache(writer, at);
     replyCache.at = laterStamp(replyCache.at, at);
     this.#setDone(replyCache, number);
     this.#keep(replyCache, number, answer);
@@ -437,7 +444,7 @@ export class DedupTable {
     // What is left is logged once more. With long answers that waits until as much is forgotten.
     const left = answers.slice(firstLeft).filter(isLong);
     if (2 * left.reduce((sum, { length }) => sum + length, 0) > longBytes) return false;
-    const replyCache = this.#replyCacheAfter(before, at);
+    const replyCache = this.#nextReplyCache(writer, at);
     this.#setDone(replyCache, done);
     for (let place = firstLeft; place < numbers.length; place += 1)
       this.#keep(replyCache, numbers[place] ?? 0, answers[place] ?? FORGOTTEN);

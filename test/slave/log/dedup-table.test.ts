@@ -210,6 +210,15 @@ describe('dedup entries of gateways', () => {
       fc.assert(law);
     });
 
+    it('are dropped for a newer start also by a copy that has not forgotten an idle reply cache yet', () => {
+      dedupTable.note(once(2, 0, hears), value('old'), NOW, true);
+      const copy = follow(new DedupTable());
+      const [later, newer] = [stamp(NOW + 200_000), { ...hears, start: 2 }];
+      dedupTable.forgetIdle(later, 30_000);
+      dedupTable.note(once(2, 0, newer), value('not taken'), later);
+      expect(follow(copy).judge(once(2, 0, newer))).to.deep.equal(LOST);
+    });
+
     it('know the next ones, though a copy has not forgotten an idle reply cache yet', () => {
       dedupTable.note(once(1, 0, hears), value('a'), NOW, true);
       const copy = follow(new DedupTable());
