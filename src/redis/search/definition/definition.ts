@@ -1,0 +1,73 @@
+/** The definition of an index, as FT.CREATE and FT.ALTER give it. All texts of search have one character for each byte. */
+
+export interface Definition {
+  readonly name: string;
+  readonly keyType: 'HASH' | 'JSON';
+  /** An index of all keys has the empty prefix. */
+  readonly prefixes: readonly string[];
+  /** An expression, as in the FILTER of FT.AGGREGATE. */
+  readonly filter: string | undefined;
+  /** In lower case. */
+  readonly language: string;
+  readonly languageField: string | undefined;
+  readonly score: number;
+  readonly scoreField: string | undefined;
+  readonly payloadField: string | undefined;
+  readonly options: ReadonlySet<IndexOption>;
+  /** In lower case. Without STOPWORDS, this is the default list. */
+  readonly stopwords: ReadonlySet<string>;
+  readonly fields: readonly Field[];
+}
+
+export type IndexOption = 'NOFREQS' | 'NOFIELDS' | 'NOOFFSETS' | 'NOHL' | 'MAXTEXTFIELDS';
+
+export type FieldFlag =
+  | 'SORTABLE'
+  | 'UNF'
+  | 'NOSTEM'
+  | 'NOINDEX'
+  | 'CASESENSITIVE'
+  | 'WITHSUFFIXTRIE'
+  | 'INDEXEMPTY'
+  | 'INDEXMISSING';
+
+interface FieldOf<Kind extends string> {
+  readonly kind: Kind;
+  /** The field's position in `Definition.fields`. */
+  readonly place: number;
+  /** The field of a hash, or a JSON path. */
+  readonly identifier: string;
+  /** The name that queries use. */
+  readonly name: string;
+  readonly flags: ReadonlySet<FieldFlag>;
+}
+
+export interface TextField extends FieldOf<'TEXT'> {
+  readonly weight: number;
+}
+
+export interface TagField extends FieldOf<'TAG'> {
+  /** Empty if a value is not split, which is the default for JSON. */
+  readonly separator: string;
+}
+
+export type NumericField = FieldOf<'NUMERIC'>;
+
+export type GeoField = FieldOf<'GEO'>;
+
+export interface VectorField extends FieldOf<'VECTOR'> {
+  readonly algorithm: 'FLAT' | 'HNSW';
+  readonly type: 'FLOAT32' | 'FLOAT64' | 'FLOAT16' | 'BFLOAT16';
+  readonly dimensions: number;
+  readonly metric: 'L2' | 'IP' | 'COSINE';
+  /** The parameters of HNSW, with their defaults for FLAT. */
+  readonly m: number;
+  readonly efConstruction: number;
+  readonly efRuntime: number;
+  readonly epsilon: number;
+}
+
+export type Field = TextField | TagField | NumericField | GeoField | VectorField;
+
+export const fieldNamed = ({ fields }: Definition, name: string): Field | undefined =>
+  fields.find((field) => field.name === name);

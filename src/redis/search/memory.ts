@@ -1,0 +1,42 @@
+/**
+ * The bound on the memory of search (protocol, Q8). Each index, query and cursor has an account, and takes bytes from it before it
+ * allocates them. Accounts share a pool, and give everything back when they are closed.
+ */
+import type { Refusal } from '../keyspace/refusal.ts';
+
+export interface MemoryPool {
+  bytes: number;
+  readonly bytesMax: number;
+  /** Is thrown when the pool is exhausted. */
+  readonly refusal: Refusal;
+}
+
+export class MemoryAccount {
+  readonly #pool: MemoryPool;
+  #bytes = 0;
+
+  constructor(pool: MemoryPool) {
+    this.#pool = pool;
+  }
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** @throws Refusal if the pool has no room. The account's owner is dropped then, so it may be left half changed. */
+  take(bytes: number): void {
+    const pool = this.#pool;
+    if (pool.bytes + bytes > pool.bytesMax) throw pool.refusal;
+    pool.bytes += bytes;
+    this.#bytes += bytes;
+  }
+
+  release(bytes: number): void {
+    this.#pool.bytes -= bytes;
+    this.#bytes -= bytes;
+  }
+
+  close(): void {
+    this.release(this.#bytes);
+  }
+}

@@ -1,0 +1,22 @@
+/** The settings of FT.CONFIG that change what a query does, with the defaults of RediSearch. */
+
+export interface SearchSettings {
+  readonly defaultDialect: number;
+  readonly minPrefix: number;
+  readonly maxPrefixExpansions: number;
+  readonly maxSearchResults: number;
+  readonly maxAggregateResults: number;
+  readonly cursorMaxIdleMs: number;
+  /** 0: a query may take any time. */
+  readonly timeoutMs: number;
+}
+
+export const SEARCH_SETTINGS_PRESET: SearchSettings = {
+  defaultDialect: 1,
+  minPrefix: 2,
+  maxPrefixExpansions: 200,
+  maxSearchResults: 1_000_000,
+  maxAggregateResults: Infinity,
+  cursorMaxIdleMs: 300_000,
+  timeoutMs: 0,
+};
