@@ -1,0 +1,98 @@
+/** The value of a property of a result, and its conversions. A property that a result lacks is `undefined`, which is no value. */
+import type { Reply } from '../../../common/reply.ts';
+import { fixed, general, infinite, numberIn } from '../../lua/numbers.ts';
+
+/** JSON's null, the key of a group whose documents lack the property, or what a function gives for a wrong type. */
+export const NULL = Symbol('NULL');
+
+/** What a JSON path finds from dialect 3 on. Computations use the first match, and a reply has the JSON text of all. */
+export class MultiValue {
+  readonly first: Value;
+  readonly text: string;
+  constructor(first: Value, text: string) {
+    this.first = first;
+    this.text = text;
+  }
+}
+
+/** A string has one character for each byte. */
+export type Value = number | string | typeof NULL | MultiValue | readonly Value[];
+
+export const isArray = (value: Value | undefined): value is readonly Value[] => Array.isArray(value);
+
+export const singleOf = (value: Value): Value => (value instanceof MultiValue ? value.first : value);
+
+/** Whole numbers of 64 bits have all their digits, and other numbers twelve. */
+export function numberText(value: number): string {
+  if (Number.isSafeInteger(value)) return String(value);
+  if (Number.isInteger(value) && value >= -(2 ** 63) && value < 2 ** 63) return BigInt(value).toString();
+  const shortest = String(value);
+  return shortest.length <= 13 && Math.abs(value) >= 1e-4 && Math.abs(value) < 1e12
+    ? shortest
+    : general(value, 12);
+}
+
+/** A string is read as by C's `strtod`, for which the empty string is 0. */
+export function numberOf(value: Value | undefined): number | undefined {
+  if (typeof value === 'number') return value;
+  if (value instanceof MultiValue) return numberOf(value.first);
+  if (typeof value !== 'string') return undefined;
+  if (value === '') return 0;
+  const number = value.charCodeAt(value.length - 1) <= 32 ? undefined : numberIn(value);
+  const isOverflow = (number === Infinity || number === -Infinity) && /\d/.test(value);
+  return isOverflow ? undefined : number;
+}
+
+export function textOf(value: Value): string {
+  const single = singleOf(value);
+  if (typeof single === 'number') return numberText(single);
+  return typeof single === 'string' ? single : '';
+}
+
+export function isTrue(value: Value): boolean {
+  if (typeof value === 'number') return value !== 0;
+  if (value instanceof MultiValue) return isTrue(value.first);
+  return value !== NULL && value.length > 0;
+}
+
+const order = <T extends number | string>(a: T, b: T): number => (a < b ? -1 : Number(a > b));
+
+/** The order of SORTBY. NULL is the least, and arrays go by their first elements. */
+export function compareValues(a: Value, b: Value): number {
+  if (typeof a === 'number' && typeof b === 'number') return order(a, b);
+  if (typeof a === 'string' && typeof b === 'string') return order(a, b);
+  return compareMixed(singleOf(a), singleOf(b));
+}
+
+function compareMixed(a: Value, b: Value): number {
+  if (a === NULL || b === NULL) return Number(b === NULL) - Number(a === NULL);
+  if (isArray(a) && isArray(b)) return compareArrays(a, b);
+  if (typeof a === 'number' || typeof b === 'number') {
+    const left = numberOf(a);
+    const right = numberOf(b);
+    if (left !== undefined && right !== undefined) return order(left, right);
+  }
+  return order(comparedTextOf(a), comparedTextOf(b));
+}
+
+const compareArrays = (a: readonly Value[], b: readonly Value[]): number =>
+  a[0] === undefined || b[0] === undefined ? order(a.length, b.length) : compareValues(a[0], b[0]);
+
+function comparedTextOf(value: Value): string {
+  if (typeof value !== 'number') return textOf(value);
+  return Number.isFinite(value) ? fixed(value, 6) : infinite(value);
+}
+
+export function replyOf(value: Value): Reply {
+  if (value === NULL) return undefined;
+  if (isArray(value)) return value.map(replyOf);
+  return Buffer.from(value instanceof MultiValue ? value.text : textOf(value), 'latin1');
+}
+
+/** About how many bytes it takes to keep the value. */
+export function weightOf(value: Value | undefined): number {
+  if (typeof value === 'string') return 32 + value.length;
+  if (typeof value !== 'object') return 24;
+  if (value instanceof MultiValue) return 64 + value.text.length + weightOf(value.first);
+  return value.reduce<number>((sum, element) => sum + weightOf(element), 56);
+}
