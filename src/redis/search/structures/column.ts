@@ -1,0 +1,46 @@
+/** A typed array that grows, and pays for its memory. */
+import type { MemoryAccount } from '../memory.ts';
+
+type Numbers = Uint8Array | Uint32Array | Float32Array | Float64Array;
+
+const CAPACITY_MIN = 16;
+
+export class Column<A extends Numbers> {
+  /** Is replaced when the column grows, and may be longer than `length`. */
+  values: A;
+  length = 0;
+  readonly #type: new (length: number) => A;
+  readonly #memory: MemoryAccount;
+
+  constructor(type: new (length: number) => A, memory: MemoryAccount) {
+    this.#type = type;
+    this.#memory = memory;
+    this.values = new type(0);
+  }
+
+  at(index: number): number {
+    return index < this.length ? (this.values[index] ?? 0) : 0;
+  }
+
+  push(value: number): void {
+    this.set(this.length, value);
+  }
+
+  set(index: number, value: number): void {
+    if (index >= this.values.length) this.reserve(index + 1);
+    if (index >= this.length) this.length = index + 1;
+    this.values[index] = value;
+  }
+
+  /** Makes `values` at least so long, for a loop that writes there and sets `length` itself. */
+  reserve(capacity: number): void {
+    const old = this.values;
+    if (capacity <= old.length) return;
+    // The factor varies, or all columns of an index would be copied for the same document.
+    const factor = 1.5 + (this.#memory.bytes % 251) / 1000;
+    const length = Math.max(capacity, Math.ceil(old.length * factor), CAPACITY_MIN);
+    this.#memory.take((length - old.length) * old.BYTES_PER_ELEMENT);
+    this.values = new this.#type(length);
+    this.values.set(old);
+  }
+}

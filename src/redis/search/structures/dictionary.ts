@@ -1,0 +1,163 @@
+/**
+ * Gives texts dense ids, and keeps them in byte order, outside the JavaScript heap.
+ *
+ * The ids are in sorted pages, where a binary search finds any text. A hash table in front of them is only a cache. So the table
+ * grows by starting empty, without a pause, and texts that are made to collide cost no more than a search.
+ */
+import { finalise, fnv1aOfBytes } from '../../../common/util/hash.ts';
+import { bytesOfText } from '../../../common/util/short-copy.ts';
+import type { MemoryAccount } from '../memory.ts';
+import { type Part, Texts } from './texts.ts';
+
+const PAGE_LENGTH = 512;
+const ID_BYTES = 4;
+/** Includes what V8 needs for the page's objects. */
+const PAGE_BYTES = PAGE_LENGTH * ID_BYTES + 250;
+const CACHE_LENGTH_MAX = 1 << 20;
+
+interface Page {
+  readonly ids: Uint32Array;
+  length: number;
+}
+
+/** Where a text is, or would be inserted. */
+interface Place {
+  readonly page: number;
+  readonly at: number;
+  readonly id: number | undefined;
+}
+
+const partOf = (bytes: Buffer): Part => ({ bytes, from: 0, to: bytes.length });
+
+export class Dictionary {
+  readonly #memory: MemoryAccount;
+  readonly #texts: Texts;
+  readonly #pages: Page[] = [];
+  /** The first id of each page but the first. */
+  readonly #bounds: number[] = [];
+  /** Has id + 1, or 0. */
+  #cache = new Uint32Array(16);
+  /** During a search: how many bytes the text shares with its nearest known neighbours. Comparisons skip those. */
+  #sharedBelow = 0;
+  #sharedAbove = 0;
+
+  constructor(memory: MemoryAccount) {
+    this.#memory = memory;
+    this.#texts = new Texts(memory);
+  }
+
+  get size(): number {
+    return this.#texts.size;
+  }
+
+  add(text: string): number {
+    return this.addBytes(bytesOfText(text), 0, text.length);
+  }
+
+  addBytes(bytes: Buffer, from: number, to: number): number {
+    const part = { bytes, from, to };
+    const found = this.#find(part);
+    return typeof found === 'number' ? found : this.#insert(part, found);
+  }
+
+  idOf(text: string): number | undefined {
+    const found = this.#find(partOf(bytesOfText(text)));
+    return typeof found === 'number' ? found : undefined;
+  }
+
+  textOf(id: number): string {
+    return this.#texts.textOf(id);
+  }
+
+  /** The result is a view, which nobody may change. */
+  bytesOf(id: number): Buffer {
+    return this.#texts.bytesOf(id);
+  }
+
+  /** The ids in the order of their texts, from this text on. Texts may be added meanwhile. */
+  *from(text: string): Generator<number, void, undefined> {
+    let { page, at } = this.#placeOf(partOf(bytesOfText(text)));
+    for (let current = this.#pages[page]; current !== undefined; current = this.#pages[page]) {
+      if (at === current.length) {
+        page += 1;
+        at = 0;
+        continue;
+      }
+      const id = current.ids[at] ?? 0;
+      const { size } = this;
+      yield id;
+      if (this.size !== size) ({ page, at } = this.#placeOf(partOf(this.bytesOf(id))));
+      at += 1;
+    }
+  }
+
+  /** The id of a text, or the place for it. */
+  #find(part: Part): number | Place {
+    const slot = finalise(fnv1aOfBytes(part.bytes, part.from, part.to)) & (this.#cache.length - 1);
+    const cached = (this.#cache[slot] ?? 0) - 1;
+    if (cached >= 0 && this.#texts.compare(cached, part, 0) === 0) return cached;
+    const place = this.#placeOf(part);
+    if (place.id === undefined) return place;
+    this.#cache[slot] = place.id + 1;
+    return place.id;
+  }
+
+  #placeOf(part: Part): Place {
+    this.#sharedBelow = 0;
+    this.#sharedAbove = 0;
+    const bound = this.#search(this.#bounds, this.#bounds.length, part);
+    if (bound >= 0) return { page: bound + 1, at: 0, id: this.#bounds[bound] };
+    const page = this.#pages[~bound];
+    if (page === undefined) return { page: 0, at: 0, id: undefined };
+    const at = this.#search(page.ids, page.length, part);
+    return at >= 0 ? { page: ~bound, at, id: page.ids[at] } : { page: ~bound, at: ~at, id: undefined };
+  }
+
+  /** The position of a text among these ids, or the complement of the position that it would get. */
+  #search(ids: ArrayLike<number>, length: number, part: Part): number {
+    let low = 0;
+    let high = length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      const shared = Math.min(this.#sharedBelow, this.#sharedAbove);
+      const order = this.#texts.compare(ids[middle] ?? 0, part, shared);
+      if (order === 0) return middle;
+      if (order < 0) {
+        low = middle + 1;
+        this.#sharedBelow = -order - 1;
+      } else {
+        high = middle;
+        this.#sharedAbove = order - 1;
+      }
+    }
+    return ~low;
+  }
+
+  #insert(part: Part, place: Place): number {
+    const page = this.#pages[place.page] ?? this.#addPage(0);
+    const id = this.#texts.add(part);
+    page.ids.copyWithin(place.at + 1, place.at, page.length);
+    page.ids[place.at] = id;
+    page.length += 1;
+    if (page.length === PAGE_LENGTH) this.#split(page, place.page);
+    if (4 * id >= this.#cache.length && this.#cache.length < CACHE_LENGTH_MAX) {
+      this.#memory.take(this.#cache.byteLength);
+      this.#cache = new Uint32Array(2 * this.#cache.length);
+    }
+    return id;
+  }
+
+  #split(page: Page, index: number): void {
+    const upper = this.#addPage(index + 1);
+    page.length = upper.length = PAGE_LENGTH / 2;
+    upper.ids.set(page.ids.subarray(page.length));
+    this.#bounds.splice(index, 0, upper.ids[0] ?? 0);
+  }
+
+  #addPage(index: number): Page {
+    this.#memory.take(PAGE_BYTES);
+    const page = { ids: new Uint32Array(PAGE_LENGTH), length: 0 };
+    this.#pages.splice(index, 0, page);
+    return page;
+  }
+}

@@ -1,0 +1,78 @@
+/** Finds the words or tags that a pattern stands for, within MINPREFIX and MAXPREFIXEXPANSIONS. */
+import { matcherOf } from '../../commands/glob.ts';
+import type { Pattern } from '../query/query.ts';
+import type { SearchSettings } from '../settings.ts';
+import type { Work } from '../work.ts';
+import type { Dictionary } from './dictionary.ts';
+
+export interface Expansion {
+  readonly ids: number[];
+  /** More texts match than MAXPREFIXEXPANSIONS allows. */
+  readonly isCut: boolean;
+}
+
+/** A step reads so many bytes, where each text counts some more than it has. */
+const BYTES_PER_STEP = 16_384;
+const BYTES_PER_TEXT = 48;
+
+export function* expand(
+  dictionary: Dictionary,
+  pattern: Pattern,
+  settings: SearchSettings,
+  isWanted: (id: number) => boolean,
+): Work<Expansion> {
+  if (pattern.kind === 'term') {
+    const id = dictionary.idOf(pattern.text);
+    return { ids: id !== undefined && isWanted(id) ? [id] : [], isCut: false };
+  }
+  if (pattern.kind !== 'wildcard' && pattern.text.length < settings.minPrefix)
+    return { ids: [], isCut: false };
+  const matches = testOf(pattern);
+  const isTaken = (id: number, text: string): boolean => matches(text) && isWanted(id);
+  return yield* withPrefix(dictionary, prefixOf(pattern), isTaken, settings.maxPrefixExpansions);
+}
+
+/** Collects ids in the order of their texts. */
+export function* withPrefix(
+  dictionary: Dictionary,
+  prefix: string,
+  isTaken: (id: number, text: string) => boolean,
+  countMax: number,
+): Work<Expansion> {
+  const ids: number[] = [];
+  let bytes = 0;
+  for (const id of dictionary.from(prefix)) {
+    const text = dictionary.textOf(id);
+    if (!text.startsWith(prefix)) break;
+    if (isTaken(id, text)) {
+      if (ids.length >= countMax) return { ids, isCut: true };
+      ids.push(id);
+    }
+    bytes += text.length + BYTES_PER_TEXT;
+    if (bytes < BYTES_PER_STEP) continue;
+    bytes = 0;
+    yield;
+  }
+  return { ids, isCut: false };
+}
+
+function prefixOf({ kind, text }: Pattern): string {
+  if (kind === 'wildcard') return text.slice(0, text.search(/[*?\\]|$/));
+  return kind === 'prefix' ? text : '';
+}
+
+/** The test for texts that have the pattern's prefix. */
+function testOf({ kind, text }: Pattern): (candidate: string) => boolean {
+  if (kind === 'prefix') return () => true;
+  if (kind === 'suffix') return (candidate) => candidate.endsWith(text);
+  // `includes` can take pattern × text.
+  if (kind === 'infix') return matcherOf(`*${text.replace(/[*?[\\]/g, '\\$&')}*`);
+  const glob = text.replace(/\\[^]|\[/g, (found) => (found === '[' ? '\\[' : found));
+  if (!glob.includes('?')) return matcherOf(glob);
+  const matches = matcherOf(decoded(glob));
+  return (candidate) => matches(decoded(candidate));
+}
+
+/** A `?` stands for a character, and not for a byte. */
+const decoded = (text: string): string =>
+  /[\x80-\xff]/.test(text) ? Buffer.from(text, 'latin1').toString() : text;

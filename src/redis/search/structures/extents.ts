@@ -1,0 +1,50 @@
+/** Says for each of many numbered items where it is: in which chunk, at which offset, and how long. Growing copies at most one page. */
+import type { MemoryAccount } from '../memory.ts';
+
+const PAGE_BITS = 14;
+const PAGE_MASK = (1 << PAGE_BITS) - 1;
+const WIDTH = 3;
+const NO_PAGE = new Uint32Array(0);
+
+export class Extents {
+  readonly #memory: MemoryAccount;
+  readonly #pages: Uint32Array[] = [];
+
+  constructor(memory: MemoryAccount) {
+    this.#memory = memory;
+  }
+
+  chunkOf(id: number): number {
+    return this.#pageOf(id)[(id & PAGE_MASK) * WIDTH] ?? 0;
+  }
+
+  offsetOf(id: number): number {
+    return this.#pageOf(id)[(id & PAGE_MASK) * WIDTH + 1] ?? 0;
+  }
+
+  lengthOf(id: number): number {
+    return this.#pageOf(id)[(id & PAGE_MASK) * WIDTH + 2] ?? 0;
+  }
+
+  set(id: number, chunk: number, offset: number, length: number): void {
+    const at = (id & PAGE_MASK) * WIDTH;
+    if (at >= this.#pageOf(id).length) this.#grow(id);
+    const page = this.#pageOf(id);
+    page[at] = chunk;
+    page[at + 1] = offset;
+    page[at + 2] = length;
+  }
+
+  #pageOf(id: number): Uint32Array {
+    return this.#pages[id >>> PAGE_BITS] ?? NO_PAGE;
+  }
+
+  #grow(id: number): void {
+    const old = this.#pageOf(id);
+    const length = Math.min(2 * id + 4, PAGE_MASK + 1) * WIDTH;
+    this.#memory.take((length - old.length) * old.BYTES_PER_ELEMENT);
+    const page = new Uint32Array(length);
+    page.set(old);
+    this.#pages[id >>> PAGE_BITS] = page;
+  }
+}

@@ -1,0 +1,77 @@
+/** Numbered texts outside the JavaScript heap. A text never moves, so growing copies none. */
+import { EMPTY } from '../../../common/util/empty.ts';
+import { putPart } from '../../../common/util/short-copy.ts';
+import type { MemoryAccount } from '../memory.ts';
+import { Extents } from './extents.ts';
+
+const CHUNK_BYTES_MIN = 256;
+const CHUNK_BYTES_MAX = 1 << 20;
+
+export interface Part {
+  readonly bytes: Buffer;
+  readonly from: number;
+  readonly to: number;
+}
+
+export class Texts {
+  size = 0;
+  readonly #memory: MemoryAccount;
+  readonly #extents: Extents;
+  readonly #chunks: Buffer[] = [EMPTY];
+  /** How much of the last chunk is used. */
+  #used = 0;
+
+  constructor(memory: MemoryAccount) {
+    this.#memory = memory;
+    this.#extents = new Extents(memory);
+  }
+
+  /** Returns the text's id. */
+  add(part: Part): number {
+    const length = part.to - part.from;
+    const chunk = this.#chunkWithRoom(length);
+    this.#extents.set(this.size, this.#chunks.length - 1, this.#used, length);
+    this.#used = putPart(chunk, this.#used, part);
+    return this.size++;
+  }
+
+  textOf(id: number): string {
+    const offset = this.#extents.offsetOf(id);
+    return this.#chunkOf(id).toString('latin1', offset, offset + this.#extents.lengthOf(id));
+  }
+
+  bytesOf(id: number): Buffer {
+    const offset = this.#extents.offsetOf(id);
+    return this.#chunkOf(id).subarray(offset, offset + this.#extents.lengthOf(id));
+  }
+
+  /**
+   * Compares a text with a part whose first `equal` bytes are known to be the same. The sign gives the order, and the magnitude
+   * the position of the first difference, counted from 1.
+   */
+  compare(id: number, { bytes, from, to }: Part, equal: number): number {
+    const chunk = this.#chunkOf(id);
+    const offset = this.#extents.offsetOf(id);
+    const length = this.#extents.lengthOf(id);
+    const end = Math.min(length, to - from);
+    let at = equal;
+    while (at < end && chunk[offset + at] === bytes[from + at]) at += 1;
+    const order = at < end ? (chunk[offset + at] ?? 0) - (bytes[from + at] ?? 0) : length - (to - from);
+    return Math.sign(order) * (at + 1);
+  }
+
+  #chunkOf(id: number): Buffer {
+    return this.#chunks[this.#extents.chunkOf(id)] ?? EMPTY;
+  }
+
+  #chunkWithRoom(length: number): Buffer {
+    const last = this.#chunks[this.#chunks.length - 1] ?? EMPTY;
+    if (this.#used + length <= last.length) return last;
+    const bytes = Math.max(length, CHUNK_BYTES_MIN, Math.min(2 * last.length, CHUNK_BYTES_MAX));
+    this.#memory.take(bytes);
+    const chunk = Buffer.alloc(bytes);
+    this.#chunks.push(chunk);
+    this.#used = 0;
+    return chunk;
+  }
+}
