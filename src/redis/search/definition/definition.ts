@@ -19,17 +19,24 @@ export interface Definition {
   readonly fields: readonly Field[];
 }
 
-export type IndexOption = 'NOFREQS' | 'NOFIELDS' | 'NOOFFSETS' | 'NOHL' | 'MAXTEXTFIELDS';
+/** In the order of FT.INFO. */
+export const INDEX_OPTIONS = ['NOFREQS', 'NOFIELDS', 'NOOFFSETS', 'NOHL', 'MAXTEXTFIELDS'] as const;
 
-export type FieldFlag =
-  | 'SORTABLE'
-  | 'UNF'
-  | 'NOSTEM'
-  | 'NOINDEX'
-  | 'CASESENSITIVE'
-  | 'WITHSUFFIXTRIE'
-  | 'INDEXEMPTY'
-  | 'INDEXMISSING';
+export type IndexOption = (typeof INDEX_OPTIONS)[number];
+
+/** In the order of FT.INFO. */
+export const FIELD_FLAGS = [
+  'CASESENSITIVE',
+  'SORTABLE',
+  'UNF',
+  'NOSTEM',
+  'NOINDEX',
+  'WITHSUFFIXTRIE',
+  'INDEXEMPTY',
+  'INDEXMISSING',
+] as const;
+
+export type FieldFlag = (typeof FIELD_FLAGS)[number];
 
 interface FieldOf<Kind extends string> {
   readonly kind: Kind;
@@ -71,3 +78,13 @@ export type Field = TextField | TagField | NumericField | GeoField | VectorField
 
 export const fieldNamed = ({ fields }: Definition, name: string): Field | undefined =>
   fields.find((field) => field.name === name);
+
+/** A definition without STOPWORDS has this very object. */
+export const STOPWORDS_PRESET: ReadonlySet<string> = new Set(
+  [
+    'a an and are as at be but by for if in into is it no not of on or such',
+    'that the their then there these they this to was will with',
+  ].flatMap((line) => line.split(' ')),
+);
+
+export const HNSW_PRESET = { m: 16, efConstruction: 200, efRuntime: 10, epsilon: 0.01 } as const;

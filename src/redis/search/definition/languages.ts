@@ -1,0 +1,24 @@
+/** The languages of RediSearch, and which of them have a stemmer here. */
+import { unsupported } from '../errors.ts';
+
+export const LANGUAGE_PRESET = 'english';
+
+/** In the order of their numbers in RediSearch's dumps. */
+export const LANGUAGES: readonly string[] = [
+  'english arabic basque catalan chinese danish dutch finnish french german greek hindi hungarian italian indonesian',
+  'irish lithuanian nepali norwegian portuguese romanian russian spanish swedish tamil turkish armenian serbian yiddish',
+].flatMap((line) => line.split(' '));
+
+const UNSUPPORTED = 'chinese greek hindi indonesian lithuanian nepali serbian yiddish'.split(' ');
+
+/** The name in lower case, if the language is supported. */
+export function languageNamed(text: string): string | undefined {
+  const name = text.toLowerCase();
+  return LANGUAGES.includes(name) && !UNSUPPORTED.includes(name) ? name : undefined;
+}
+
+/** @throws Refusal if only RediSearch has the language. */
+export function refuseUnsupportedLanguage(text: string): void {
+  const name = text.toLowerCase();
+  if (UNSUPPORTED.includes(name)) throw unsupported(`LANGUAGE ${name}`);
+}

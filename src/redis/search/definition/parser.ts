@@ -1,0 +1,163 @@
+/** Parses FT.CREATE and FT.ALTER, with the errors of RediSearch. The parser does not know which indexes exist. */
+import { Failure } from '../../../common/reply.ts';
+import { parsePath } from '../../types/json/path/parser.ts';
+import { searchError, unsupported } from '../errors.ts';
+import { lowerCaseOf } from '../text/case.ts';
+import { Arguments } from './arguments.ts';
+import {
+  type Definition,
+  type Field,
+  INDEX_OPTIONS,
+  type IndexOption,
+  STOPWORDS_PRESET,
+} from './definition.ts';
+import { parseField } from './field-parser.ts';
+import { LANGUAGE_PRESET, languageNamed, refuseUnsupportedLanguage } from './languages.ts';
+import { wordsOf } from './words.ts';
+
+/** The bounds of RediSearch. */
+const FIELDS_MAX = 1024;
+const TEXT_FIELDS_MAX = 128;
+/** With more text fields, FT.INFO shows MAXTEXTFIELDS. */
+const NARROW_TEXT_FIELDS_MAX = 32;
+
+/** Each written key is compared with each prefix. */
+const PREFIXES_MAX = 1024;
+/** A definition is parsed in one step, and is kept on the heap. */
+const BYTES_MAX = 256 << 10;
+const WORD_OVERHEAD_BYTES = 8;
+
+const SETTINGS = [
+  'ON',
+  'FILTER',
+  'LANGUAGE',
+  'LANGUAGE_FIELD',
+  'SCORE',
+  'SCORE_FIELD',
+  'PAYLOAD_FIELD',
+] as const;
+
+/** What stands before SCHEMA. */
+interface Head {
+  readonly settings: Partial<Record<(typeof SETTINGS)[number], string>>;
+  readonly lists: Partial<Record<'PREFIX' | 'STOPWORDS', readonly string[]>>;
+  readonly options: Set<IndexOption>;
+}
+
+/** @throws Refusal */
+export function parseDefinition(command: readonly Buffer[]): Definition {
+  checkSize(command);
+  const args = new Arguments(command.slice(1));
+  const name = args.text('FT.CREATE');
+  const head: Head = { settings: {}, lists: {}, options: new Set() };
+  while (!args.accept('SCHEMA')) parseOption(args, head);
+  const definition = definitionOf(name, head);
+  if (args.isAtEnd()) throw searchError('Fields arguments are missing');
+  return withFields(definition, args);
+}
+
+/** @throws Refusal */
+export function alteredBy(definition: Definition, command: readonly Buffer[]): Definition {
+  checkSize(command);
+  const args = new Arguments(command.slice(2));
+  if (args.accept('SKIPINITIALSCAN')) throw unsupported('SKIPINITIALSCAN');
+  if (!args.accept('SCHEMA')) throw searchError('ALTER must be followed by SCHEMA');
+  if (!args.accept('ADD')) throw searchError('Unknown action passed to ALTER SCHEMA');
+  if (args.isAtEnd()) throw searchError('No fields provided');
+  return withFields(definition, args);
+}
+
+function parseOption(args: Arguments, { settings, lists, options }: Head): void {
+  const option = args.accept(...INDEX_OPTIONS);
+  if (option !== undefined) {
+    options.add(option);
+    if (option === 'NOOFFSETS') options.add('NOHL');
+    return;
+  }
+  const name = args.accept('PREFIX', 'STOPWORDS', ...SETTINGS);
+  if (name === undefined) skipIdleOption(args);
+  else if (name === 'PREFIX' || name === 'STOPWORDS') lists[name] = args.list(name);
+  else settings[name] = args.text(name);
+}
+
+/** Passes over an option that changes nothing in RediSearch either, and refuses any other. */
+function skipIdleOption(args: Arguments): void {
+  if (args.accept('NOSCOREIDX', 'ASYNC')) return;
+  const refused = args.accept('TEMPORARY', 'SKIPINITIALSCAN', 'INDEXALL');
+  if (refused !== undefined) throw unsupported(refused);
+  throw searchError(args.isAtEnd() ? 'No schema found' : `Unknown argument \`${args.text('FT.CREATE')}\``);
+}
+
+function definitionOf(name: string, { settings, lists, options }: Head): Definition {
+  const { PREFIX: prefixes = [], STOPWORDS: stopwords } = lists;
+  if (prefixes.length > PREFIXES_MAX)
+    throw searchError(`LIMIT an index has at most ${PREFIXES_MAX} prefixes`);
+  return {
+    name,
+    keyType: keyTypeOf(settings.ON),
+    prefixes: prefixes.length === 0 ? [''] : prefixes,
+    filter: settings.FILTER,
+    score: scoreOf(settings.SCORE),
+    scoreField: settings.SCORE_FIELD,
+    language: languageOf(settings.LANGUAGE),
+    languageField: settings.LANGUAGE_FIELD,
+    payloadField: settings.PAYLOAD_FIELD,
+    options,
+    stopwords: stopwords === undefined ? STOPWORDS_PRESET : new Set(stopwords.map(lowerCaseOf).sort()),
+    fields: [],
+  };
+}
+
+function keyTypeOf(text = 'HASH'): Definition['keyType'] {
+  const type = text.toUpperCase();
+  if (type !== 'HASH' && type !== 'JSON') throw searchError(`Invalid rule type: ${text}`);
+  return type;
+}
+
+function scoreOf(text = '1'): number {
+  const score = Number.parseFloat(text);
+  if (!(score >= 0 && score <= 1)) throw searchError('Invalid score');
+  return Math.abs(score);
+}
+
+function languageOf(text = LANGUAGE_PRESET): string {
+  refuseUnsupportedLanguage(text);
+  const language = languageNamed(text);
+  if (language === undefined) throw searchError('Invalid language');
+  return language;
+}
+
+function withFields(before: Definition, args: Arguments): Definition {
+  const fields = [...before.fields];
+  while (!args.isAtEnd()) {
+    if (fields.length === FIELDS_MAX) throw searchError(`Schema is limited to ${FIELDS_MAX} fields`);
+    const field = parseField(args, before.keyType, fields);
+    if (before.keyType === 'JSON') checkPath(field, before.name);
+    fields.push(field);
+  }
+  const texts = fields.filter(isIndexedText).length;
+  if (texts > TEXT_FIELDS_MAX) throw searchError(`Schema is limited to ${TEXT_FIELDS_MAX} TEXT fields`);
+  const options = new Set(before.options);
+  if (texts > NARROW_TEXT_FIELDS_MAX && !options.has('NOFIELDS')) options.add('MAXTEXTFIELDS');
+  const definition = { ...before, options, fields };
+  // The stored form may be longer than the command, and must parse again.
+  checkSize(wordsOf(definition));
+  return definition;
+}
+
+const isIndexedText = ({ kind, flags }: Field): boolean => kind === 'TEXT' && !flags.has('NOINDEX');
+
+/** RediSearch checks only these paths. A malformed path of another field finds nothing. */
+function checkPath(field: Field, index: string): void {
+  const { kind, identifier, name } = field;
+  const isChecked = kind === 'VECTOR' || (isIndexedText(field) && name !== identifier);
+  if (isChecked && parsePath(Buffer.from(identifier, 'latin1')) instanceof Failure) {
+    throw searchError(`Invalid JSONPath '${identifier}' in attribute '${name}' in index '${index}'`);
+  }
+}
+
+function checkSize(command: readonly Buffer[]): void {
+  const bytes = command.reduce((sum, word) => sum + word.length + WORD_OVERHEAD_BYTES, 0);
+  if (bytes > BYTES_MAX)
+    throw searchError(`LIMIT the definition of an index has at most ${BYTES_MAX >> 10} KiB`);
+}
