@@ -1,0 +1,104 @@
+/** Reads the arguments of a query one after the other, with RediSearch's rules for numbers and its words for mistakes. */
+import { noteProgress } from '../../../common/progress.ts';
+import { endOf } from '../../commands/parse/double.ts';
+import type { Refusal } from '../../keyspace/refusal.ts';
+import { searchError } from '../errors.ts';
+
+/** No keyword or number is longer. */
+const WORD_BYTES_MAX = 400;
+
+const UNSIGNED_MAX = 2 ** 32 - 1;
+
+const MISSING = 'Expected an argument, but none provided';
+const NO_NUMBER = 'Could not convert argument to expected type';
+const OUT_OF_BOUNDS = 'Value is outside acceptable bounds';
+
+const badArguments = (option: string, why: string): Refusal =>
+  searchError(`Bad arguments for ${option}: ${why}`);
+
+/** Methods with an `option` throw a `Refusal` that names it. */
+export class Arguments {
+  readonly #args: readonly Buffer[];
+  #at = 0;
+
+  constructor(args: readonly Buffer[]) {
+    this.#args = args;
+  }
+
+  get remaining(): number {
+    return this.#args.length - this.#at;
+  }
+
+  /** The next argument in upper case, without taking it. The text is empty at the end. */
+  get keyword(): string {
+    return this.#args[this.#at]?.toString('latin1', 0, WORD_BYTES_MAX).toUpperCase() ?? '';
+  }
+
+  /** Takes the next argument if it is this keyword. */
+  accept(keyword: string): boolean {
+    if (this.#args[this.#at]?.length !== keyword.length || this.keyword !== keyword) return false;
+    this.skip();
+    return true;
+  }
+
+  skip(): void {
+    noteProgress();
+    this.#at += 1;
+  }
+
+  bytes(option: string): Buffer {
+    const bytes = this.#args[this.#at];
+    if (bytes === undefined) throw badArguments(option, MISSING);
+    this.skip();
+    return bytes;
+  }
+
+  text(option: string): string {
+    return this.bytes(option).toString('latin1');
+  }
+
+  double(option: string): number {
+    const value = finiteIn(this.bytes(option));
+    if (value === undefined) throw badArguments(option, NO_NUMBER);
+    return value;
+  }
+
+  integer(option: string, min = 0, max = UNSIGNED_MAX): number {
+    const value = this.double(option);
+    if (!Number.isInteger(value)) throw badArguments(option, NO_NUMBER);
+    if (value < min || value > max) throw badArguments(option, OUT_OF_BOUNDS);
+    return value;
+  }
+
+  /** Takes the next argument if it is a whole number from 0 on. */
+  acceptCount(): number | undefined {
+    const value = finiteIn(this.#args[this.#at]);
+    if (value === undefined || !Number.isInteger(value) || value < 0 || value > 2 ** 63) return undefined;
+    this.skip();
+    return value;
+  }
+
+  /** Takes a count, and so many arguments. */
+  list(option: string): Arguments {
+    const count = this.integer(option);
+    if (count > this.remaining) throw badArguments(option, MISSING);
+    this.#at += count;
+    return new Arguments(this.#args.slice(this.#at - count, this.#at));
+  }
+
+  /** Takes all remaining arguments. */
+  texts(): string[] {
+    return Array.from({ length: this.remaining }, () => this.text(''));
+  }
+
+  /** The error for a next argument that is no option. */
+  unknown(within = '<main>'): Refusal {
+    const word = this.#args[this.#at]?.toString('latin1', 0, WORD_BYTES_MAX) ?? '';
+    return searchError(`Unknown argument \`${word}\` at position ${this.#at} for ${within}`);
+  }
+}
+
+export function finiteIn(bytes: Buffer | undefined): number | undefined {
+  const value = bytes === undefined || bytes.length > WORD_BYTES_MAX ? undefined : endOf(bytes);
+  return Number.isFinite(value) ? value : undefined;
+}

@@ -1,0 +1,116 @@
+/** Reads the values of properties from documents, for RETURN, LOAD and SORTBY. */
+import { noteProgress } from '../../../common/progress.ts';
+import { Failure } from '../../../common/reply.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { doubleOf } from '../../commands/parse/double.ts';
+import * as nodes from '../../types/json/document/node.ts';
+import type { Node } from '../../types/json/document/node.ts';
+import { parsePath } from '../../types/json/path/parser.ts';
+import { listed } from '../../types/json/text/joining.ts';
+import { unquoted } from '../../types/json/text/strings.ts';
+import { type Definition, type Field, fieldNamed } from '../definition/definition.ts';
+import type { SearchDocument } from '../document.ts';
+import { searchError } from '../errors.ts';
+import { MultiValue, NULL, type Value } from '../expressions/value.ts';
+import type { Snapshot } from '../index/snapshot.ts';
+import type { Arguments } from './arguments.ts';
+
+/** Matches of a path may contain each other, so their text may be far longer than the document, and than a string can be. */
+const MATCHES_BYTES_MAX = 256 << 20;
+
+const PROPERTIES_MAX = 4096;
+
+export interface Property {
+  /** The name of a field of the index, a field of a hash, a JSON path, or `__key`. */
+  readonly source: string;
+  readonly name: string;
+}
+
+export type Loader = (document: SearchDocument, row: number) => Value | undefined;
+
+/** Reads `source [AS name] …`. Only LOAD allows `@` before a source. */
+export function readProperties(list: Arguments, option: 'RETURN' | 'LOAD'): Property[] {
+  const properties: Property[] = [];
+  while (list.remaining > 0) {
+    if (properties.length === PROPERTIES_MAX)
+      throw searchError(`LIMIT ${option} takes at most ${PROPERTIES_MAX} properties`);
+    const word = list.text(option);
+    const source = option === 'LOAD' && word.startsWith('@') ? word.slice(1) : word;
+    properties.push({ source, name: list.accept('AS') ? readAlias(list, option) : source });
+  }
+  return properties;
+}
+
+function readAlias(list: Arguments, option: string): string {
+  if (list.remaining === 0) throw searchError(`${option} path AS name - must be accompanied with NAME`);
+  if (list.accept('AS')) throw searchError(`Alias for ${option} cannot be \`AS\``);
+  return list.text(option);
+}
+
+/** Replies never show the fields that hold a document's language, score and payload. */
+export const isHidden = ({ languageField, scoreField, payloadField }: Definition, name: string): boolean =>
+  name === languageField || name === scoreField || name === payloadField;
+
+export function loaderOf(source: string, snapshot: Snapshot, isMultiValued: boolean): Loader {
+  const field = fieldNamed(snapshot.definition, source);
+  const identifier = field?.identifier ?? source;
+  if (identifier === '__key') return (_, row) => snapshot.keyOf(row).toString('latin1');
+  return snapshot.definition.keyType === 'HASH'
+    ? hashLoaderOf(identifier, field)
+    : jsonLoaderOf(identifier, field, isMultiValued);
+}
+
+/** All fields of a hash as strings, or a JSON document under the name `$`. */
+export function loadAll(document: SearchDocument, isMultiValued: boolean): (readonly [string, Value])[] {
+  if (document.kind === 'JSON') {
+    const text = document.text().toString('latin1');
+    return [['$', isMultiValued ? new MultiValue(text, `[${text}]`) : text]];
+  }
+  const all = document.all();
+  const textAt = (at: number): string => (all[at] ?? EMPTY).toString('latin1');
+  return Array.from({ length: all.length / 2 }, (_, pair) => {
+    noteProgress();
+    return [textAt(2 * pair), textAt(2 * pair + 1)];
+  });
+}
+
+function hashLoaderOf(identifier: string, field: Field | undefined): Loader {
+  return (document) => {
+    const bytes = document.kind === 'HASH' ? document.get(identifier) : undefined;
+    if (bytes === undefined) return undefined;
+    return (field?.kind === 'NUMERIC' ? doubleOf(bytes) : undefined) ?? bytes.toString('latin1');
+  };
+}
+
+function jsonLoaderOf(identifier: string, field: Field | undefined, isMultiValued: boolean): Loader {
+  const path = identifier.startsWith('$') ? parsePath(Buffer.from(identifier, 'latin1')) : undefined;
+  if (path === undefined || path instanceof Failure) return () => undefined;
+  const isSortable = field?.flags.has('SORTABLE') === true;
+  return (document) => {
+    const matches = document.kind === 'JSON' ? document.select(path) : [];
+    const [first] = matches;
+    if (first === undefined) return undefined;
+    if (!isMultiValued) return valueOf(first);
+    // RediSearch answers with its sort key here, which has no brackets for a single value.
+    if (isSortable && matches.length === 1 && !nodes.isContainer(first))
+      return nodes.isBoolean(first) ? String(nodes.isTrue(first)) : valueOf(first);
+    return multiValueOf(first, matches);
+  };
+}
+
+function multiValueOf(first: Node, matches: readonly Node[]): MultiValue | undefined {
+  const single = nodes.isArray(first) ? nodes.childAt(first, 0) : first;
+  if (single === undefined) return undefined;
+  if (matches.reduce((sum, { at, end }) => sum + end - at + 1, 0) > MATCHES_BYTES_MAX)
+    throw searchError(`LIMIT the matches of a path have at most ${MATCHES_BYTES_MAX >> 20} MiB`);
+  return new MultiValue(valueOf(single), listed(matches.map(nodes.textOf), '[]').toString('latin1'));
+}
+
+/** A boolean is 0 or 1, and a container is its JSON text. */
+export function valueOf(node: Node): Value {
+  if (nodes.isNumber(node)) return Number(nodes.digitsOf(node));
+  if (nodes.isBoolean(node)) return Number(nodes.isTrue(node));
+  if (nodes.isNull(node)) return NULL;
+  const text = nodes.textOf(node);
+  return (nodes.isString(node) ? unquoted(text) : text).toString('latin1');
+}

@@ -1,0 +1,262 @@
+/** The options that FT.SEARCH and FT.AGGREGATE share: how they are read, and the query that they make. */
+import { type Definition, fieldNamed, type TextField } from '../definition/definition.ts';
+import { languageNamed } from '../definition/languages.ts';
+import { searchError, unsupported } from '../errors.ts';
+import type { MatchOptions } from '../matching/matches.ts';
+import { scorerNamed } from '../matching/scorers.ts';
+import { parseQuery } from '../query/parser.ts';
+import type { Query } from '../query/query.ts';
+import type { SearchSettings } from '../settings.ts';
+import { KeyMap } from '../../../common/util/key-map.ts';
+import type { Arguments } from './arguments.ts';
+
+const DIALECT_MAX = 4;
+
+/** From this dialect on, a JSON path gives all its matches. */
+const MULTI_VALUE_DIALECT = 3;
+
+/** A `Map` takes quadratic time for much longer names. */
+const PARAMETER_NAME_BYTES_MAX = 4096;
+
+const FLAGS = [
+  'INORDER',
+  'VERBATIM',
+  'NOSTOPWORDS',
+  'NOCONTENT',
+  'WITHSCORES',
+  'ADDSCORES',
+  'WITHSORTKEYS',
+  'WITHPAYLOADS',
+] as const;
+
+export type QueryFlag = (typeof FLAGS)[number];
+
+/** The options that have been read so far. */
+export interface QueryOptions {
+  readonly text: string;
+  readonly flags: Set<QueryFlag>;
+  readonly params: Map<string, Buffer>;
+  dialect?: number;
+  timeoutMs?: number;
+  isExpanded?: boolean;
+  isCounted?: boolean;
+  inKeys?: readonly string[];
+  inFields?: readonly string[];
+  slop?: number;
+  language?: string;
+  scorer?: string;
+  payload?: Buffer;
+}
+
+export interface QueryRequest {
+  readonly query: Query;
+  readonly matchOptions: MatchOptions;
+  readonly flags: ReadonlySet<QueryFlag>;
+  readonly dialect: number;
+  readonly timeoutMs: number | undefined;
+  /** FORMAT EXPAND */
+  readonly isExpanded: boolean;
+  /** Whether a JSON path gives all its matches, and not only the first. */
+  readonly isMultiValued: boolean;
+  /** False with WITHOUTCOUNT, which is the default of dialect 4. */
+  readonly isCounted: boolean;
+  /** The properties under which results have the distances of vector queries. */
+  readonly distanceNames: readonly string[];
+}
+
+export interface Limit {
+  readonly offset: number;
+  readonly count: number;
+}
+
+type Reader = (args: Arguments, options: QueryOptions) => unknown;
+
+const refused = (name: string): [string, Reader] => [
+  name,
+  () => {
+    throw unsupported(name);
+  },
+];
+
+const GENERAL_OPTIONS: ReadonlyMap<string, Reader> = new Map<string, Reader>([
+  ['PARAMS', readParams],
+  ['DIALECT', readDialect],
+  ['TIMEOUT', readTimeout],
+  ['FORMAT', readFormat],
+  ...['WITHRAWIDS', '_NUM_SSTRING', '_REQUIRED_FIELDS', 'BM25STD_TANH_FACTOR'].map(refused),
+]);
+
+const QUERY_OPTIONS: ReadonlyMap<string, Reader> = new Map<string, Reader>([
+  ...GENERAL_OPTIONS,
+  ...FLAGS.map((flag): [string, Reader] => [flag, (_, { flags }) => flags.add(flag)]),
+  ['INKEYS', (args, options) => (options.inKeys = args.list('INKEYS').texts())],
+  ['INFIELDS', (args, options) => (options.inFields = args.list('INFIELDS').texts())],
+  ['SLOP', (args, options) => (options.slop = Math.trunc(args.double('SLOP')))],
+  ['LANGUAGE', (args, options) => (options.language = args.text('LANGUAGE'))],
+  ['SCORER', (args, options) => (options.scorer = args.text('SCORER'))],
+  ['PAYLOAD', (args, options) => (options.payload = args.bytes('PAYLOAD'))],
+  ['WITHCOUNT', (_, options) => (options.isCounted = true)],
+  ['WITHOUTCOUNT', (_, options) => (options.isCounted = false)],
+  ...['EXPLAINSCORE', 'EXPANDER'].map(refused),
+]);
+
+/** Takes the text of the query, which is the first argument behind the name of the index. */
+export function readQueryText(args: Arguments): QueryOptions {
+  if (args.remaining === 0) throw searchError('No query string provided');
+  return { text: args.text('query'), flags: new Set(), params: new Map() };
+}
+
+const readerOf =
+  (readers: ReadonlyMap<string, Reader>) =>
+  (args: Arguments, options: QueryOptions): boolean => {
+    const read = readers.get(args.keyword);
+    if (read === undefined) return false;
+    args.skip();
+    read(args, options);
+    return true;
+  };
+
+/** Reads the next option if it is a shared one, and says whether it was. */
+export const readQueryOption = readerOf(QUERY_OPTIONS);
+
+/** The same for the options that may also follow a step of FT.AGGREGATE. */
+export const readGeneralOption = readerOf(GENERAL_OPTIONS);
+
+/** Reads what follows the word LIMIT. */
+export function readLimit(args: Arguments, countMax: number, { maxSearchResults }: SearchSettings): Limit {
+  if (args.remaining < 2) throw searchError('LIMIT requires two arguments');
+  const offset = args.acceptCount();
+  const count = args.acceptCount();
+  if (offset === undefined || count === undefined) throw searchError('LIMIT needs two numeric arguments');
+  if (count > countMax) throw searchError(`LIMIT exceeds maximum of ${countMax}`);
+  if (count > 0 && offset > maxSearchResults)
+    throw searchError(`OFFSET exceeds maximum of ${maxSearchResults}`);
+  return { offset, count };
+}
+
+function readParams(args: Arguments, { params }: QueryOptions): void {
+  const list = args.list('PARAMS');
+  if (params.size > 0)
+    throw searchError('Multiple PARAMS are not allowed. Parameters can be defined only once');
+  if (list.remaining === 0 || list.remaining % 2 === 1)
+    throw searchError('Parameters must be specified in PARAM VALUE pairs');
+  while (list.remaining > 0) {
+    const name = list.text('PARAMS');
+    if (name.length > PARAMETER_NAME_BYTES_MAX)
+      throw searchError(`LIMIT the name of a parameter has at most ${PARAMETER_NAME_BYTES_MAX} bytes`);
+    if (params.has(name)) throw searchError(`Duplicate parameter \`${name}\``);
+    params.set(name, list.bytes('PARAMS'));
+  }
+}
+
+function readDialect(args: Arguments, options: QueryOptions): void {
+  if (args.remaining === 0) throw searchError('Need an argument for DIALECT');
+  const dialect = args.acceptCount() ?? 0;
+  if (dialect < 1 || dialect > DIALECT_MAX)
+    throw searchError(`DIALECT requires a non negative integer >=1 and <= ${DIALECT_MAX}`);
+  if (options.isExpanded === true && dialect < MULTI_VALUE_DIALECT)
+    throw searchError(`EXPAND format requires dialect ${MULTI_VALUE_DIALECT} or greater`);
+  options.dialect = dialect;
+}
+
+function readTimeout(args: Arguments, options: QueryOptions): void {
+  if (args.remaining === 0) throw searchError('Need argument for TIMEOUT');
+  const timeoutMs = args.acceptCount();
+  if (timeoutMs === undefined) throw searchError('TIMEOUT requires a non negative integer');
+  options.timeoutMs = timeoutMs;
+}
+
+function readFormat(args: Arguments, options: QueryOptions): void {
+  if (args.remaining === 0) throw searchError('Need an argument for FORMAT');
+  options.isExpanded = args.accept('EXPAND');
+  if (!options.isExpanded && !args.accept('STRING'))
+    throw searchError(`FORMAT ${args.text('FORMAT')} is not supported`);
+}
+
+/** Parses the query once all options are read. A document must also match each of the `filters`. */
+export function queryRequestOf(
+  options: QueryOptions,
+  definition: Definition,
+  settings: SearchSettings,
+  filters: readonly Query[] = [],
+): QueryRequest {
+  const {
+    text,
+    flags,
+    params,
+    timeoutMs,
+    inKeys,
+    dialect = settings.defaultDialect,
+    isExpanded = false,
+  } = options;
+  const matchOptions = matchOptionsOf(options, definition);
+  if (isExpanded && definition.keyType !== 'JSON')
+    throw searchError('EXPAND format is only supported with JSON');
+  const parsed = parseQuery(text, { definition, dialect, params, hasStopwords: !flags.has('NOSTOPWORDS') });
+  return {
+    query: filtered(parsed, inKeys === undefined ? filters : [{ kind: 'keys', keys: inKeys }, ...filters]),
+    matchOptions,
+    flags,
+    dialect,
+    timeoutMs,
+    isExpanded,
+    isMultiValued: isExpanded || dialect >= MULTI_VALUE_DIALECT,
+    isCounted: options.isCounted ?? dialect < DIALECT_MAX,
+    distanceNames: distanceNamesOf(parsed, definition),
+  };
+}
+
+function matchOptionsOf(options: QueryOptions, definition: Definition): MatchOptions {
+  const { flags, payload, slop = -1, inFields = [], scorer: scorerName = 'TFIDF' } = options;
+  const language = options.language === undefined ? definition.language : languageNamed(options.language);
+  if (language === undefined) throw searchError('No such language');
+  const scorer = scorerNamed(scorerName);
+  if (scorer === undefined) throw searchError(`No such scorer ${scorerName}`);
+  return {
+    language,
+    scorer,
+    payload,
+    isVerbatim: flags.has('VERBATIM'),
+    isInOrder: flags.has('INORDER'),
+    slop: slop < 0 ? undefined : slop,
+    textFields: inFields.length === 0 ? undefined : textFieldsNamed(definition, inFields),
+  };
+}
+
+function textFieldsNamed({ fields }: Definition, names: readonly string[]): readonly TextField[] {
+  const wanted = KeyMap.of(names);
+  return fields.filter((field): field is TextField => field.kind === 'TEXT' && wanted.has(field.name));
+}
+
+/** The filters join an intersection at the root, since scores depend on the shape of the tree. KNN chooses among what passes them. */
+function filtered(query: Query, filters: readonly Query[]): Query {
+  if (filters.length === 0) return query;
+  if (query.kind === 'nearest') {
+    const children = query.filter.kind === 'all' ? filters : [...filters, query.filter];
+    return { ...query, filter: { kind: 'intersection', children } };
+  }
+  if (query.kind === 'intersection') return { ...query, children: [...filters, ...query.children] };
+  return { kind: 'intersection', children: [...filters, query] };
+}
+
+function distanceNamesOf(query: Query, definition: Definition): readonly string[] {
+  const names = new KeyMap<string, string>();
+  const visit = (node: Query): void => {
+    const name = 'distanceName' in node ? node.distanceName : undefined;
+    if (name !== undefined) {
+      if (fieldNamed(definition, name) !== undefined)
+        throw searchError(`Property \`${name}\` already exists in schema`);
+      if (names.has(name)) throw searchError(`Property \`${name}\` specified more than once`);
+      names.set(name, name);
+    }
+    childrenOf(node).forEach(visit);
+  };
+  visit(query);
+  return names.list();
+}
+
+export function childrenOf(query: Query): readonly Query[] {
+  if ('children' in query) return query.children;
+  if ('child' in query) return [query.child];
+  return query.kind === 'nearest' ? [query.filter] : [];
+}

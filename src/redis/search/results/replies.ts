@@ -1,0 +1,205 @@
+/**
+ * The reply to a query: a flat list in RESP2, and nested maps in RESP3. The client's protocol is not known here, so each result is
+ * kept once, mostly as encoded bytes, and gets its frame when the reply is written.
+ */
+import { noteProgress } from '../../../common/progress.ts';
+import {
+  Double,
+  Encoded,
+  Failure,
+  Listing,
+  type ListingWriter,
+  Pairs,
+  PerProtocol,
+  type Reply,
+  Simple,
+} from '../../../common/reply.ts';
+import { flat } from '../../../common/util/add-to.ts';
+import { bytesOfText } from '../../../common/util/short-copy.ts';
+import { replyTooLarge } from '../../commands/reply-size.ts';
+import { Refusal } from '../../keyspace/refusal.ts';
+import { general } from '../../lua/numbers.ts';
+import { decodeReply, REPLY_BYTES_MAX } from '../../protocol/scanner.ts';
+import { encodeCommand, headerBytes, weightOf } from '../../protocol/writer.ts';
+import * as nodes from '../../types/json/document/node.ts';
+import { unquoted } from '../../types/json/text/strings.ts';
+import { isArray, MultiValue, replyOf, singleOf, type Value } from '../expressions/value.ts';
+import type { MemoryAccount } from '../memory.ts';
+import { valueOf } from './loading.ts';
+
+/** What an object in a reply takes on the heap. That is more than a frame or a name around it takes in RESP3. */
+const OBJECT_BYTES = 128;
+
+const ATTRIBUTES = Buffer.from('extra_attributes');
+const VALUES = Buffer.from('values');
+const STRING = new Simple('STRING');
+const EXPAND = new Simple('EXPAND');
+const NEEDS_RESP3 = new Failure('EXPAND format is only supported with RESP3');
+
+/** What a result may have before its attributes. */
+export type HeadName = 'id' | 'score' | 'payload' | 'sortkey';
+
+export interface Envelope {
+  readonly total: number;
+  readonly warnings: readonly string[];
+  readonly isExpanded: boolean;
+}
+
+interface Result {
+  readonly head: readonly Reply[];
+  readonly attributes: EncodedPairs | Pairs | undefined;
+}
+
+export class ResultList {
+  readonly #headNames: readonly Buffer[];
+  readonly #memory: MemoryAccount;
+  readonly #results: Result[] = [];
+  #elements = 0;
+  #weight = 0;
+
+  constructor(headNames: readonly HeadName[], memory: MemoryAccount) {
+    this.#headNames = headNames.map(bytesOfText);
+    this.#memory = memory;
+  }
+
+  /** The bytes that the list has taken from its account. */
+  get weight(): number {
+    return this.#weight;
+  }
+
+  /** `head` has a value for each of the head's names. `attributes` are names and values in turn, and are absent with NOCONTENT. */
+  add(head: readonly Reply[], attributes: readonly Reply[] | undefined): void {
+    const isEncodable = attributes?.every((reply) => Buffer.isBuffer(reply)) === true;
+    const objects = 2 + head.length + (isEncodable ? 0 : (attributes?.length ?? 0));
+    const weight = objects * OBJECT_BYTES + weightOf(head) + weightOf(attributes);
+    if (this.#weight + weight > REPLY_BYTES_MAX) throw new Refusal(replyTooLarge);
+    this.#memory.take(weight);
+    this.#weight += weight;
+    this.#elements += head.length + Number(attributes !== undefined);
+    this.#results.push({
+      head,
+      attributes: isEncodable ? new EncodedPairs(attributes) : attributes && pairsOf(attributes),
+    });
+  }
+
+  reply({ total, warnings, isExpanded }: Envelope): PerProtocol {
+    const resp3 = new Pairs([
+      ['attributes', []],
+      ['format', isExpanded ? EXPAND : STRING],
+      ['results', this.#maps()],
+      ['total_results', total],
+      ['warning', warnings.map((warning) => new Simple(warning))],
+    ]);
+    return new PerProtocol(isExpanded ? NEEDS_RESP3 : this.#flatList(total), resp3);
+  }
+
+  #flatList(total: number): Listing {
+    return new Listing({
+      weight: OBJECT_BYTES + this.#weight,
+      elements: () => [total, ...flat(this.#results.map(partsOf))],
+      writeTo: (writer) => {
+        writer.writeHeader('*', 1 + this.#elements);
+        writer.write(total, 2);
+        for (const { head, attributes } of this.#results) {
+          noteProgress();
+          for (const part of head) writer.write(part, 2);
+          if (attributes !== undefined) writeAttributes(writer, attributes, 2);
+        }
+      },
+    });
+  }
+
+  #maps(): Listing {
+    const named = (part: Reply, at: number): [Buffer, Reply] => [this.#headNames[at] ?? ATTRIBUTES, part];
+    return new Listing({
+      weight: OBJECT_BYTES + this.#weight,
+      elements: () => this.#results.map((result) => new Pairs([...partsOf(result).map(named), [VALUES, []]])),
+      writeTo: (writer) => {
+        writer.writeHeader('*', this.#results.length);
+        for (const result of this.#results) this.#writeMap(writer, result);
+      },
+    });
+  }
+
+  #writeMap(writer: ListingWriter, { head, attributes }: Result): void {
+    noteProgress();
+    writer.writeHeader('%', head.length + Number(attributes !== undefined) + 1);
+    head.forEach((part, at) => {
+      writer.write(this.#headNames[at], 3);
+      writer.write(part, 3);
+    });
+    if (attributes !== undefined) {
+      writer.write(ATTRIBUTES, 3);
+      writeAttributes(writer, attributes, 3);
+    }
+    writer.write(VALUES, 3);
+    writer.writeHeader('*', 0);
+  }
+}
+
+/** Bulk strings are the same in both protocols, so only the header before them differs. */
+class EncodedPairs {
+  readonly #bytes: Buffer;
+  readonly #count: number;
+
+  constructor(strings: readonly Buffer[]) {
+    this.#bytes = encodeCommand(strings);
+    this.#count = strings.length;
+  }
+
+  writeTo(writer: ListingWriter, protocol: 2 | 3): void {
+    if (protocol === 3) writer.writeHeader('%', this.#count / 2);
+    const bytes = protocol === 3 ? this.#bytes.subarray(headerBytes(this.#count)) : this.#bytes;
+    writer.write(new Encoded(bytes, protocol, () => undefined), protocol);
+  }
+
+  decoded(): Pairs {
+    // The constructor has encoded an array.
+    return pairsOf(decodeReply(this.#bytes) as readonly Reply[]);
+  }
+}
+
+function writeAttributes(writer: ListingWriter, attributes: EncodedPairs | Pairs, protocol: 2 | 3): void {
+  if (attributes instanceof Pairs) writer.write(attributes, protocol);
+  else attributes.writeTo(writer, protocol);
+}
+
+function partsOf({ head, attributes }: Result): readonly Reply[] {
+  noteProgress();
+  if (attributes === undefined) return head;
+  return [...head, attributes instanceof Pairs ? attributes : attributes.decoded()];
+}
+
+/** Every other element is a name, which is a Buffer. */
+const pairsOf = (list: readonly Reply[]): Pairs =>
+  new Pairs(
+    Array.from({ length: list.length / 2 }, (_, pair) => [list[2 * pair] as Buffer, list[2 * pair + 1]]),
+  );
+
+/** For WITHSORTKEYS. The first character tells a number from a string. */
+export function sortKeyReplyOf(value: Value | undefined): Reply {
+  const single = value === undefined ? undefined : singleOf(value);
+  if (typeof single === 'number') return bytesOfText(`#${general(single, 17)}`);
+  return typeof single === 'string' ? bytesOfText(`$${single}`) : undefined;
+}
+
+/** A value in FORMAT EXPAND, where numbers, arrays and objects have the types of RESP3. */
+export function expandedReplyOf(value: Value, memory: MemoryAccount): Reply {
+  if (typeof value === 'number')
+    return Number.isInteger(value) && Math.abs(value) < 2 ** 63 ? BigInt(value) : new Double(value);
+  if (isArray(value)) return value.map((element) => expandedReplyOf(element, memory));
+  return value instanceof MultiValue
+    ? expandedNode(nodes.outlinedNodeOf(bytesOfText(value.text)), memory)
+    : replyOf(value);
+}
+
+function expandedNode(node: nodes.Node, memory: MemoryAccount): Reply {
+  memory.take(2 * OBJECT_BYTES);
+  if (!nodes.isContainer(node)) return expandedReplyOf(valueOf(node), memory);
+  const list: Reply[] = [];
+  nodes.forEachChild(node, (child) => {
+    if (nodes.isObject(node)) list.push(unquoted(nodes.nameOf(child)));
+    list.push(expandedNode(child, memory));
+  });
+  return nodes.isObject(node) ? pairsOf(list) : list;
+}
