@@ -16,6 +16,7 @@ const standIns: Plugin = {
     build.onResolve({ filter: /\/sha1\.ts$/ }, () => ({ path: here('sha1.ts') }));
     build.onResolve({ filter: /\/xxh3\.ts$/ }, () => ({ path: here('xxh3.ts') }));
     build.onResolve({ filter: /\/re2\.ts$/ }, () => ({ path: here('re2.ts') }));
+    build.onResolve({ filter: /\/snowball\.ts$/ }, () => ({ path: here('snowball.ts') }));
     build.onResolve({ filter: /\/cbor\.ts$/ }, () => ({ path: here('cbor.ts') }));
     // What the machines import of the rest is never called there.
     build.onResolve({ filter: /^node:/ }, ({ path }) => ({ path, external: true, sideEffects: false }));

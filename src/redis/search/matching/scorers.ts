@@ -1,0 +1,8 @@
+/** The scoring functions, by their names in SCORER. */
+
+const SCORERS = ['TFIDF', 'TFIDF.DOCNORM', 'BM25', 'BM25STD', 'DISMAX', 'DOCSCORE', 'HAMMING'] as const;
+
+export type Scorer = (typeof SCORERS)[number];
+
+/** Case matters, as in RediSearch. */
+export const scorerNamed = (name: string): Scorer | undefined => SCORERS.find((scorer) => scorer === name);
