@@ -9,7 +9,7 @@ const SORTED_ROWS_MAX = 2048;
 /** Beginning with a list takes as long as so many rows do. */
 const ROWS_PER_LIST = 16;
 
-type Scope = Pick<Snapshot, 'memory' | 'visible' | 'end' | 'count'>;
+export type Scope = Pick<Snapshot, 'memory' | 'visible' | 'end' | 'count'>;
 
 /** Writes those of a step's rows that stay to the start of the target, and returns their number. */
 export type RowFilter = (rows: RowList, target: Uint32Array) => number;
@@ -75,13 +75,18 @@ export function* ordered(parts: readonly Uint32Array[], snapshot: Scope): Work<R
   return rows;
 }
 
-export function* filtered(rows: RowList, filter: RowFilter, snapshot: Scope): Work<RowList> {
+export function* filtered(
+  rows: RowList,
+  filter: RowFilter,
+  snapshot: Scope,
+  step = ROWS_PER_STEP,
+): Work<RowList> {
   if (rows.length === 0) return rows;
   const target = allocate(rows.length, snapshot);
   let length = 0;
-  for (let at = 0; at < rows.length; at += ROWS_PER_STEP) {
+  for (let at = 0; at < rows.length; at += step) {
     if (at > 0) yield;
-    length += filter(rows.subarray(at, at + ROWS_PER_STEP), target.subarray(length));
+    length += filter(rows.subarray(at, at + step), target.subarray(length));
   }
   if (length < rows.length && length > rows.length / 8) return target.subarray(0, length);
   // A query with many operands would otherwise keep a long array for each short or unchanged result.

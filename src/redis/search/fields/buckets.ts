@@ -1,0 +1,90 @@
+/**
+ * Pairs of a number and a row, in buckets that are ordered by their numbers. Within a bucket the pairs are as they came.
+ *
+ * A bucket only grows. A full one is replaced by two new ones, so a paused query can go on with the buckets that it has.
+ */
+import type { MemoryAccount } from '../memory.ts';
+import { Column } from '../structures/column.ts';
+
+const BUCKET_LENGTH_MAX = 1024;
+/** What V8 needs for a bucket's objects. */
+const BUCKET_BYTES = 560;
+
+export interface Bucket {
+  readonly numbers: Column<Float64Array>;
+  readonly rows: Column<Uint32Array>;
+}
+
+export interface Range {
+  readonly min: number;
+  readonly max: number;
+  readonly includesMin: boolean;
+  readonly includesMax: boolean;
+}
+
+export const isInRange = (value: number, range: Range): boolean =>
+  (range.includesMin ? value >= range.min : value > range.min) &&
+  (range.includesMax ? value <= range.max : value < range.max);
+
+export class Buckets {
+  readonly #memory: MemoryAccount;
+  readonly #buckets: Bucket[] = [];
+  /** The number between each bucket and the next. Both buckets may have it. */
+  readonly #bounds: number[] = [];
+
+  constructor(memory: MemoryAccount) {
+    this.#memory = memory;
+  }
+
+  add(value: number, row: number): void {
+    const index = this.#boundsBelow(value, true);
+    const bucket = (this.#buckets[index] ??= this.#newBucket(0));
+    bucket.numbers.push(value);
+    bucket.rows.push(row);
+    if (bucket.rows.length === BUCKET_LENGTH_MAX) this.#split(bucket, index);
+  }
+
+  /** Only the first and the last of these buckets can have numbers outside the range. */
+  covering({ min, max, includesMin, includesMax }: Range): readonly Bucket[] {
+    return this.#buckets.slice(this.#boundsBelow(min, !includesMin), this.#boundsBelow(max, includesMax) + 1);
+  }
+
+  #boundsBelow(value: number, countsEqual: boolean): number {
+    let low = 0;
+    let high = this.#bounds.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      const bound = this.#bounds[middle] ?? 0;
+      if (bound < value || (countsEqual && bound === value)) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  #split({ numbers, rows }: Bucket, index: number): void {
+    const half = BUCKET_LENGTH_MAX / 2;
+    const sorted = numbers.values.slice(0, numbers.length).sort();
+    const median = sorted[half] ?? 0;
+    const lower = this.#newBucket(half);
+    const upper = this.#newBucket(half);
+    let lowerMedians = half - sorted.indexOf(median);
+    for (let at = 0; at < numbers.length; at += 1) {
+      const value = numbers.at(at);
+      const target = value < median || (value === median && lowerMedians-- > 0) ? lower : upper;
+      target.numbers.push(value);
+      target.rows.push(rows.at(at));
+    }
+    this.#buckets.splice(index, 1, lower, upper);
+    this.#bounds.splice(index, 0, median);
+    this.#memory.release(numbers.values.byteLength + rows.values.byteLength + BUCKET_BYTES);
+  }
+
+  #newBucket(capacity: number): Bucket {
+    this.#memory.take(BUCKET_BYTES);
+    const numbers = new Column<Float64Array>(Float64Array, this.#memory);
+    const rows = new Column<Uint32Array>(Uint32Array, this.#memory);
+    numbers.reserve(capacity);
+    rows.reserve(capacity);
+    return { numbers, rows };
+  }
+}

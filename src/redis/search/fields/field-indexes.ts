@@ -1,0 +1,235 @@
+/** The indexes of all fields of a definition. A document is read and checked as a whole before anything of it is added. */
+import { invariant, unreachable } from '../../../common/invariant.ts';
+import { Refusal } from '../../keyspace/refusal.ts';
+import type {
+  Definition,
+  Field,
+  GeoField,
+  NumericField,
+  TagField,
+  TextField,
+  VectorField,
+} from '../definition/definition.ts';
+import { languageNamed } from '../definition/languages.ts';
+import type { SearchDocument } from '../document.ts';
+import type { RowList } from '../index/snapshot.ts';
+import type { MemoryAccount } from '../memory.ts';
+import { Column } from '../structures/column.ts';
+import { Lists } from '../structures/lists.ts';
+import { TextIndex } from '../text/text-index.ts';
+import { VectorIndex } from '../vectors/vector-index.ts';
+import { GeoIndex, pointsOf } from './geo-index.ts';
+import { NumericIndex } from './numeric-index.ts';
+import { SortValues } from './sort-values.ts';
+import { TagIndex } from './tag-index.ts';
+import { type Reading, ValueReader } from './values.ts';
+
+export interface IndexingFailure {
+  readonly field: Field | undefined;
+  /** Has one character for each byte. */
+  readonly message: string;
+}
+
+/** What is to be added for a row, if none of its fields fails. */
+interface Draft {
+  readonly row: number;
+  readonly document: SearchDocument;
+  readonly texts: { field: TextField; values: readonly Buffer[] }[];
+  readonly additions: (() => void)[];
+  records: number;
+  language: string;
+  score: number;
+}
+
+/** What V8 needs for the objects of one field's index. */
+const FIELD_BYTES = 1500;
+/** No language has a longer name. */
+const LANGUAGE_BYTES_MAX = 32;
+
+const firstOf = <Value>(reading: Reading<Value>): Value | undefined =>
+  typeof reading === 'object' ? reading.first : undefined;
+
+export class FieldIndexes {
+  readonly text: TextIndex;
+  readonly #definition: Definition;
+  readonly #memory: MemoryAccount;
+  readonly #readers: readonly { field: Field; reader: ValueReader }[];
+  readonly #languageReader: ValueReader | undefined;
+  readonly #scoreReader: ValueReader | undefined;
+  /** These arrays and lists go by the places of the fields. */
+  readonly #indexes: readonly (TagIndex | NumericIndex | GeoIndex | VectorIndex | undefined)[];
+  readonly #sortValues: readonly (SortValues | undefined)[];
+  readonly #missing: Lists;
+  /** Stays empty without SCORE_FIELD. */
+  readonly #scores: Column<Float32Array>;
+  #records = 0;
+
+  constructor(definition: Definition, memory: MemoryAccount) {
+    const { fields, languageField, scoreField } = definition;
+    memory.take(fields.length * FIELD_BYTES);
+    this.text = new TextIndex(definition, memory);
+    this.#definition = definition;
+    this.#memory = memory;
+    this.#readers = fields.map((field) => ({ field, reader: new ValueReader(field.identifier, definition) }));
+    this.#languageReader =
+      languageField === undefined ? undefined : new ValueReader(languageField, definition);
+    this.#scoreReader = scoreField === undefined ? undefined : new ValueReader(scoreField, definition);
+    this.#indexes = fields.map((field) => this.#newIndex(field));
+    this.#sortValues = fields.map((field) =>
+      field.kind === 'NUMERIC' || field.flags.has('SORTABLE') ? new SortValues(field, memory) : undefined,
+    );
+    this.#missing = new Lists(memory);
+    this.#scores = new Column<Float32Array>(Float32Array, memory);
+  }
+
+  get figures(): { terms: number; records: number } {
+    return { terms: this.text.terms, records: this.text.records + this.#records };
+  }
+
+  /**
+   * Rows ascend. The row of a document that fails may be used again.
+   * @throws Refusal if the memory is exhausted.
+   */
+  add(row: number, document: SearchDocument): IndexingFailure | undefined {
+    const { language, score } = this.#definition;
+    const draft: Draft = { row, document, texts: [], additions: [], records: 0, language, score };
+    const failure = this.#read(draft);
+    if (failure !== undefined) return failure;
+    for (const add of draft.additions) add();
+    this.text.add(row, draft.texts, draft.language);
+    if (this.#scoreReader !== undefined) this.#scores.set(row, draft.score);
+    this.#records += draft.records;
+    return undefined;
+  }
+
+  tags(field: TagField): TagIndex {
+    return this.#indexOf(field, TagIndex);
+  }
+
+  numbers(field: NumericField): NumericIndex {
+    return this.#indexOf(field, NumericIndex);
+  }
+
+  geo(field: GeoField): GeoIndex {
+    return this.#indexOf(field, GeoIndex);
+  }
+
+  vectors(field: VectorField): VectorIndex {
+    return this.#indexOf(field, VectorIndex);
+  }
+
+  /** The rows that lack a field with INDEXMISSING, also invisible ones. A null is not missing. */
+  missing({ place }: Field): RowList {
+    return this.#missing.of(place);
+  }
+
+  lengthOf(row: number): number {
+    return this.text.lengthOf(row);
+  }
+
+  /** RediSearch keeps a document's score in 32 bits. */
+  scoreOf(row: number): number {
+    return this.#scoreReader === undefined ? Math.fround(this.#definition.score) : this.#scores.at(row);
+  }
+
+  /** Only SORTABLE and NUMERIC fields have such values. */
+  sortValueOf({ place }: Field, row: number): number | string | undefined {
+    return this.#sortValues[place]?.of(row);
+  }
+
+  #newIndex(field: Field): TagIndex | NumericIndex | GeoIndex | VectorIndex | undefined {
+    if (field.kind === 'TAG') return new TagIndex(field, this.#memory);
+    if (field.kind === 'NUMERIC') return new NumericIndex(this.#memory);
+    if (field.kind === 'GEO') return new GeoIndex(this.#memory);
+    return field.kind === 'VECTOR' ? new VectorIndex(field, this.#memory) : undefined;
+  }
+
+  #indexOf<Index>({ place }: Field, type: new (...args: never[]) => Index): Index {
+    const index = this.#indexes[place];
+    invariant(index instanceof type, 'a field belongs to the definition of its index');
+    return index;
+  }
+
+  #read(draft: Draft): IndexingFailure | undefined {
+    let current: Field | undefined;
+    try {
+      this.#readLanguageAndScore(draft);
+      for (const { field, reader } of this.#readers) {
+        current = field;
+        const message = this.#readField(draft, field, reader);
+        if (message !== undefined) return { field, message };
+        if (field.flags.has('INDEXMISSING') && !reader.isIn(draft.document))
+          draft.additions.push(() => this.#missing.push(field.place, draft.row));
+      }
+      return undefined;
+    } catch (thrown) {
+      // A path that finds too much fails this document, and not the index.
+      if (thrown instanceof Refusal) return { field: current, message: thrown.failure.text };
+      throw thrown;
+    }
+  }
+
+  /** A value that is no language or no number leaves the index's default. */
+  #readLanguageAndScore(draft: Draft): void {
+    const name = firstOf(this.#languageReader?.strings(draft.document))?.toString(
+      'latin1',
+      0,
+      LANGUAGE_BYTES_MAX,
+    );
+    if (name !== undefined) draft.language = languageNamed(name) ?? draft.language;
+    draft.score = firstOf(this.#scoreReader?.numbers(draft.document)) ?? draft.score;
+  }
+
+  /** Returns the indexing error, as the methods below do. */
+  #readField(draft: Draft, field: Field, reader: ValueReader): string | undefined {
+    const { row, document } = draft;
+    switch (field.kind) {
+      case 'TEXT':
+        return this.#plan(draft, field, reader.strings(document), (values) =>
+          draft.texts.push({ field, values }),
+        );
+      case 'TAG':
+        return this.#plan(draft, field, reader.tags(document), (values) => this.tags(field).add(row, values));
+      case 'NUMERIC':
+        return this.#plan(draft, field, reader.numbers(document), (values) =>
+          this.numbers(field).add(row, values),
+        );
+      case 'GEO':
+        return this.#readPoints(draft, field, reader.strings(document));
+      case 'VECTOR':
+        return this.#readVectors(draft, field);
+      default:
+        return unreachable(field);
+    }
+  }
+
+  #readPoints(draft: Draft, field: GeoField, reading: Reading<Buffer>): string | undefined {
+    const points = typeof reading === 'object' ? pointsOf(reading.all) : reading;
+    if (typeof points !== 'object') return points;
+    return this.#plan(draft, field, reading, () => this.geo(field).add(draft.row, points));
+  }
+
+  #readVectors(draft: Draft, field: VectorField): string | undefined {
+    const vectors = this.vectors(field).read(draft.document);
+    if (typeof vectors !== 'object') return vectors;
+    draft.additions.push(() => this.vectors(field).add(draft.row, vectors));
+    draft.records += 1;
+    return undefined;
+  }
+
+  #plan<Value extends number | Buffer>(
+    draft: Draft,
+    field: Field,
+    reading: Reading<Value>,
+    index: (values: readonly Value[]) => void,
+  ): string | undefined {
+    if (typeof reading !== 'object') return reading;
+    const isIndexed = reading.all.length > 0 && !field.flags.has('NOINDEX');
+    if (isIndexed && field.kind !== 'TEXT') draft.records += field.kind === 'TAG' ? 1 : reading.all.length;
+    draft.additions.push(() => {
+      this.#sortValues[field.place]?.add(draft.row, reading);
+      if (isIndexed) index(reading.all);
+    });
+    return undefined;
+  }
+}

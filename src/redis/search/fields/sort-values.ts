@@ -1,0 +1,46 @@
+/** The value of each row in one field, so that sorting and grouping need not open documents. */
+import type { Field } from '../definition/definition.ts';
+import type { MemoryAccount } from '../memory.ts';
+import { Column } from '../structures/column.ts';
+import { Texts } from '../structures/texts.ts';
+import type { Values } from './values.ts';
+
+/** A longer text keeps its case, because folding makes several copies on the heap. */
+const FOLDED_BYTES_MAX = 1 << 20;
+
+export class SortValues {
+  readonly #keepsCase: boolean;
+  /** For each row its number, or the id of its text, or NaN. */
+  readonly #cells: Column<Float64Array>;
+  readonly #texts: Texts;
+
+  constructor({ flags }: Field, memory: MemoryAccount) {
+    this.#keepsCase = flags.has('UNF');
+    this.#cells = new Column<Float64Array>(Float64Array, memory);
+    this.#texts = new Texts(memory);
+  }
+
+  /** As in RediSearch, the first of several texts keeps its case. */
+  add(row: number, { first, isMulti }: Values<number | Buffer>): void {
+    if (first === undefined) return;
+    while (this.#cells.length < row) this.#cells.push(NaN);
+    if (typeof first === 'number') return this.#cells.push(first);
+    const bytes = this.#keepsCase || isMulti || first.length > FOLDED_BYTES_MAX ? first : folded(first);
+    this.#cells.push(this.#texts.add({ bytes, from: 0, to: bytes.length }));
+  }
+
+  of(row: number): number | string | undefined {
+    const cell = row < this.#cells.length ? (this.#cells.values[row] ?? NaN) : NaN;
+    if (Number.isNaN(cell)) return undefined;
+    return this.#texts.size === 0 ? cell : this.#texts.textOf(cell);
+  }
+}
+
+/** Unicode's case folding, by which `ß` is `ss`. Bytes that are not UTF-8 stay as they are. */
+function folded(bytes: Buffer): Buffer {
+  const text = bytes.toString();
+  if (text.includes('\ufffd') && !Buffer.from(text).equals(bytes)) return bytes;
+  const lower = text.toLowerCase();
+  if (text.length === bytes.length) return lower === text ? bytes : Buffer.from(lower);
+  return Buffer.from(lower.replace(/[^ı]+/g, (run) => run.toUpperCase().toLowerCase()).replaceAll('ς', 'σ'));
+}

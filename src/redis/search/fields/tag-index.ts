@@ -1,0 +1,98 @@
+/** The index of a TAG field: a list of rows for each tag. */
+import { noteProgress } from '../../../common/progress.ts';
+import type { TagField } from '../definition/definition.ts';
+import type { RowList, Snapshot } from '../index/snapshot.ts';
+import type { MemoryAccount } from '../memory.ts';
+import type { Pattern } from '../query/query.ts';
+import { Dictionary } from '../structures/dictionary.ts';
+import { expand, withPrefix } from '../structures/expansion.ts';
+import { Lists } from '../structures/lists.ts';
+import { hasVisibleRow, type Scope } from '../structures/row-lists.ts';
+import { lowerCaseOf } from '../text/case.ts';
+import type { Work } from '../work.ts';
+
+/** A longer tag is cut, because a query matches a pattern with a tag in one step. */
+const TAG_BYTES_MAX = 65_535;
+/** What V8 needs for a view of bytes or of rows. */
+const VIEW_BYTES = 120;
+
+const isBlank = (byte = 0): boolean => byte === 0x20 || (byte >= 0x09 && byte <= 0x0d);
+
+function mayHaveCapitals(bytes: Buffer, from: number, to: number): boolean {
+  for (let at = from; at < to; at += 1) {
+    const byte = bytes[at] ?? 0;
+    if (byte >= 0x80 || (byte >= 0x41 && byte <= 0x5a)) return true;
+  }
+  return false;
+}
+
+export class TagIndex {
+  readonly #field: TagField;
+  readonly #isCaseSensitive: boolean;
+  readonly #tags: Dictionary;
+  readonly #rows: Lists;
+
+  constructor(field: TagField, memory: MemoryAccount) {
+    this.#field = field;
+    this.#isCaseSensitive = field.flags.has('CASESENSITIVE');
+    this.#tags = new Dictionary(memory);
+    this.#rows = new Lists(memory);
+  }
+
+  /** Without a separator, a value is one tag, with its blanks. */
+  add(row: number, values: readonly Buffer[]): void {
+    for (const value of values) {
+      noteProgress();
+      if (this.#field.separator === '') this.#addTag(row, value, 0, value.length);
+      else this.#addSeparated(row, value);
+    }
+  }
+
+  /** The rows of each matching tag that a visible row has. The lists have invisible rows too. */
+  *listsOf(
+    { kind, text }: Pattern,
+    snapshot: Scope & Pick<Snapshot, 'settings'>,
+  ): Work<{ lists: RowList[]; isCut: boolean }> {
+    const pattern = { kind, text: this.#isCaseSensitive ? text : lowerCaseOf(text) };
+    const isWanted = (id: number): boolean => hasVisibleRow(this.#rows.of(id), snapshot);
+    const { ids, isCut } = yield* expand(this.#tags, pattern, snapshot.settings, isWanted);
+    snapshot.memory.take(ids.length * VIEW_BYTES);
+    return { lists: ids.map((id) => this.#rows.of(id)), isCut };
+  }
+
+  /** The tags of the visible rows, in byte order. */
+  *values(snapshot: Scope): Work<Buffer[]> {
+    const values: Buffer[] = [];
+    const take = (id: number, { length }: string): boolean => {
+      if (!hasVisibleRow(this.#rows.of(id), snapshot)) return false;
+      snapshot.memory.take(VIEW_BYTES + length);
+      values.push(this.#tags.bytesOf(id));
+      return true;
+    };
+    yield* withPrefix(this.#tags, '', take, Infinity);
+    return values;
+  }
+
+  #addSeparated(row: number, value: Buffer): void {
+    const separator = this.#field.separator.charCodeAt(0);
+    for (let from = 0; from <= value.length;) {
+      noteProgress();
+      while (from < value.length && isBlank(value[from])) from += 1;
+      let end = from;
+      while (end < value.length && value[end] !== separator) end += 1;
+      let to = end;
+      while (to > from && isBlank(value[to - 1])) to -= 1;
+      if (to > from || this.#field.flags.has('INDEXEMPTY')) this.#addTag(row, value, from, to);
+      from = end + 1;
+    }
+  }
+
+  #addTag(row: number, bytes: Buffer, from: number, end: number): void {
+    const to = Math.min(end, from + TAG_BYTES_MAX);
+    const id =
+      !this.#isCaseSensitive && mayHaveCapitals(bytes, from, to)
+        ? this.#tags.add(lowerCaseOf(bytes.toString('latin1', from, to)))
+        : this.#tags.addBytes(bytes, from, to);
+    if (this.#rows.lastOf(id) !== row) this.#rows.push(id, row);
+  }
+}

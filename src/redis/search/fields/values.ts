@@ -1,0 +1,120 @@
+/** Reads the values that a document has for a field, and checks their types. A result that is a string is the indexing error. */
+import { Failure } from '../../../common/reply.ts';
+import { doubleOf } from '../../commands/parse/double.ts';
+import { checkMatches } from '../../types/json/budget.ts';
+import * as json from '../../types/json/document/node.ts';
+import { parsePath } from '../../types/json/path/parser.ts';
+import type { Path } from '../../types/json/path/path.ts';
+import { unquoted } from '../../types/json/text/strings.ts';
+import type { Definition } from '../definition/definition.ts';
+import type { JsonDocument, SearchDocument } from '../document.ts';
+
+export interface Values<Value> {
+  /** JSON's nulls are left out. */
+  readonly all: readonly Value[];
+  /** The value by which the document is sorted. There is none if a null comes first. */
+  readonly first: Value | undefined;
+  /** The values come from an array, or from several matches of a path. */
+  readonly isMulti: boolean;
+}
+
+/** Undefined if the document lacks the field. */
+export type Reading<Value> = Values<Value> | string | undefined;
+
+interface JsonType<Value> {
+  /** Undefined for a node of another type. */
+  readonly valueOf: (node: json.Node) => Value | undefined;
+  readonly elementError: string;
+}
+
+const STRINGS: JsonType<Buffer> = {
+  valueOf: (node) => (json.isString(node) ? unquoted(json.textOf(node)) : undefined),
+  elementError: 'TEXT/TAG fields can only contain strings or nulls',
+};
+
+const NUMBERS: JsonType<number> = {
+  valueOf: (node) => (json.isNumber(node) ? Number(json.digitsOf(node)) : undefined),
+  elementError: 'NUMERIC fields can only contain numeric or nulls',
+};
+
+/** An index keeps its last error, so that quotes only the start of a value. */
+const QUOTED_BYTES_MAX = 256;
+
+export class ValueReader {
+  readonly #identifier: string;
+  readonly #path: Path | undefined;
+
+  constructor(identifier: string, { keyType }: Definition) {
+    const path = keyType === 'JSON' ? parsePath(Buffer.from(identifier, 'latin1')) : undefined;
+    this.#identifier = identifier;
+    this.#path = path instanceof Failure ? undefined : path;
+  }
+
+  isIn(document: SearchDocument): boolean {
+    if (document.kind === 'JSON') return this.#nodesIn(document).length > 0;
+    return document.get(this.#identifier) !== undefined;
+  }
+
+  strings(document: SearchDocument): Reading<Buffer> {
+    if (document.kind === 'JSON') return valuesOf(this.#nodesIn(document), STRINGS);
+    const bytes = document.get(this.#identifier);
+    return bytes && single(bytes);
+  }
+
+  /** A boolean is a tag too, but only if it stands alone. */
+  tags(document: SearchDocument): Reading<Buffer> {
+    if (document.kind === 'HASH') return this.strings(document);
+    const nodes = this.#nodesIn(document);
+    const only = nodes.length === 1 ? nodes[0] : undefined;
+    return only && json.isBoolean(only) ? single(json.textOf(only)) : valuesOf(nodes, STRINGS);
+  }
+
+  numbers(document: SearchDocument): Reading<number> {
+    if (document.kind === 'JSON') return valuesOf(this.#nodesIn(document), NUMBERS);
+    const bytes = document.get(this.#identifier);
+    if (bytes === undefined) return undefined;
+    const value = doubleOf(bytes);
+    if (value !== undefined) return single(value);
+    return `Invalid numeric value: '${bytes.toString('latin1', 0, QUOTED_BYTES_MAX)}'`;
+  }
+
+  #nodesIn(document: JsonDocument): readonly json.Node[] {
+    return this.#path === undefined ? [] : document.select(this.#path);
+  }
+}
+
+const single = <Value>(value: Value): Values<Value> => ({ all: [value], first: value, isMulti: false });
+
+function valuesOf<Value>(nodes: readonly json.Node[], type: JsonType<Value>): Reading<Value> {
+  const node = nodes[0];
+  if (node === undefined) return undefined;
+  if (nodes.length > 1 || json.isNull(node)) return multiple((visit) => nodes.every(visit), type);
+  if (json.isArray(node)) return multiple((visit) => json.everyChild(node, visit), type);
+  const value = type.valueOf(node);
+  return value === undefined ? `Invalid JSON type: ${useOf(node)}` : single(value);
+}
+
+/** @throws Refusal if there are too many values. */
+function multiple<Value>(
+  every: (visit: (node: json.Node) => boolean) => boolean,
+  type: JsonType<Value>,
+): Reading<Value> {
+  const all: Value[] = [];
+  let first: Value | undefined;
+  let count = 0;
+  const isValid = every((node) => {
+    const value = type.valueOf(node);
+    if (count === 0) first = value;
+    checkMatches((count += 1));
+    if (value !== undefined) all.push(value);
+    return value !== undefined || json.isNull(node);
+  });
+  return isValid ? { all, first, isMulti: true } : type.elementError;
+}
+
+function useOf(node: json.Node): string {
+  if (json.isString(node)) return 'String type can represent only TEXT, TAG, GEO or GEOMETRY field';
+  if (json.isNumber(node)) return 'Numeric type can represent only NUMERIC field';
+  if (json.isBoolean(node)) return 'Boolean type can be represent only TAG field';
+  return 'Object type can represent only GEOMETRY fields';
+}
