@@ -1,0 +1,37 @@
+/** The checks that need the whole tree of a query. */
+import { type Definition, type Field, fieldNamed } from '../definition/definition.ts';
+import { searchError } from '../errors.ts';
+import type { Query } from './query.ts';
+
+const isEmptyTerm = (query: Query): boolean => query.kind === 'term' && query.text === '';
+
+/** `outer`: the text fields to which the nodes above limit this one. */
+export function checkEmptyValues(query: Query, outer?: readonly Field[]): void {
+  const fields = query.textFields?.filter((field) => outer?.includes(field) ?? true) ?? outer;
+  if (isEmptyTerm(query)) requireIndexEmpty(fields ?? []);
+  if (query.kind === 'tags' && query.patterns.some(isEmptyTerm)) requireIndexEmpty([query.field]);
+  for (const child of childrenOf(query)) checkEmptyValues(child, fields);
+}
+
+export function checkDistanceNames(nodes: Iterable<Query>, definition: Definition): void {
+  const names = new Set<string>();
+  for (const node of nodes) {
+    const name = 'distanceName' in node ? node.distanceName : undefined;
+    if (name === undefined) continue;
+    if (fieldNamed(definition, name) !== undefined)
+      throw searchError(`Property \`${name}\` already exists in schema`);
+    if (names.has(name)) throw searchError(`Property \`${name}\` specified more than once`);
+    names.add(name);
+  }
+}
+
+function requireIndexEmpty(fields: readonly Field[]): void {
+  if (fields.length > 0 && !fields.some(({ flags }) => flags.has('INDEXEMPTY')))
+    throw searchError('Use `INDEXEMPTY` in field creation in order to index and query for empty strings');
+}
+
+function childrenOf(query: Query): readonly Query[] {
+  if ('children' in query) return query.children;
+  if ('child' in query) return [query.child];
+  return query.kind === 'nearest' ? [query.filter] : [];
+}

@@ -1,0 +1,138 @@
+/** A query that is being read: its next token, its parameters, and the bounds on its size. */
+import { noteProgress } from '../../../common/progress.ts';
+import type { Refusal } from '../../keyspace/refusal.ts';
+import type { Definition } from '../definition/definition.ts';
+import { searchError } from '../errors.ts';
+import { lowerCaseOf } from '../text/case.ts';
+import { Lexer, type Token, type TokenKind, tokenOf } from './lexer.ts';
+
+export interface QueryContext {
+  readonly definition: Definition;
+  readonly dialect: number;
+  readonly params: ReadonlyMap<string, Buffer>;
+  readonly hasStopwords: boolean;
+}
+
+/** A query is parsed without a pause, so a larger one is refused. A list of 100,000 UUIDs fits. */
+export const TOKENS_MAX = 250_000;
+export const QUERY_BYTES_MAX = 4 * 1024 * 1024;
+
+const OPERATOR = /[\t-\r ]*([!=<>]=|[<>])[\t-\r ]*(?=[+-]?(?:[\d$]|inf))/iy;
+
+export class QueryReader {
+  readonly definition: Definition;
+  /** Dialect 1 has a grammar of its own, and the later dialects share one. */
+  readonly isLegacy: boolean;
+  readonly #context: QueryContext;
+  readonly #text: string;
+  readonly #lexer: Lexer;
+  #token = tokenOf('end', '', 0, 0);
+  #previousEnd = 0;
+  /** At a sign, RediSearch's errors quote the last token that has a text. */
+  #lastText = '';
+  #tokens = 0;
+  #bytes = 0;
+
+  constructor(text: string, context: QueryContext) {
+    this.definition = context.definition;
+    this.isLegacy = context.dialect < 2;
+    this.#context = context;
+    this.#text = text;
+    this.#lexer = new Lexer(text, this.isLegacy);
+    this.#countBytes(text.length);
+    this.next();
+  }
+
+  peek(): Token {
+    return this.#token;
+  }
+
+  peekSecond(): Token | undefined {
+    return this.#lexer.tokenFrom(this.#token.end);
+  }
+
+  isAt(kind: TokenKind): boolean {
+    return this.#token.kind === kind;
+  }
+
+  /** The keyword is in lower case. */
+  isAtKeyword(keyword: string): boolean {
+    const { kind, text } = this.#token;
+    return kind === 'word' && text.length === keyword.length && text.toLowerCase() === keyword;
+  }
+
+  next(): Token {
+    this.countToken();
+    const taken = this.#token;
+    const token = this.#lexer.tokenFrom(taken.end) ?? tokenOf('end', '', taken.at, this.#text.length);
+    const { kind, text, at, end } = token;
+    const isStopword = this.isLegacy && kind === 'word' && this.isStopword(text);
+    if (text !== '' || kind === 'word') this.#lastText = text;
+    this.#token = isStopword ? tokenOf('stopword', text, at, end) : token;
+    this.#previousEnd = taken.end;
+    return taken;
+  }
+
+  skip(kind: TokenKind): boolean {
+    if (!this.isAt(kind)) return false;
+    this.next();
+    return true;
+  }
+
+  expect(kind: TokenKind): Token {
+    if (!this.isAt(kind)) throw this.syntaxError();
+    return this.next();
+  }
+
+  /** A term is a word or a number, and from dialect 2 on also a quoted text or a parameter. */
+  isAtTerm(): boolean {
+    const { kind } = this.#token;
+    return (
+      kind === 'word' || kind === 'number' || kind === 'quoted' || (kind === 'parameter' && !this.isLegacy)
+    );
+  }
+
+  expectTerm(): Token {
+    if (!this.isAtTerm()) throw this.syntaxError();
+    return this.next();
+  }
+
+  /** The comparison operator behind the token that was just taken. Operators are no tokens, since they count only behind a field. */
+  operator(): string | undefined {
+    OPERATOR.lastIndex = this.#previousEnd;
+    return this.isLegacy ? undefined : OPERATOR.exec(this.#text)?.[1];
+  }
+
+  isStopword(text: string): boolean {
+    return this.#context.hasStopwords && this.definition.stopwords.has(lowerCaseOf(text));
+  }
+
+  parameterOf({ text }: Token): Buffer {
+    const value = this.#context.params.get(text);
+    if (value === undefined) throw searchError(`No such parameter \`${text}\``);
+    this.#countBytes(value.length);
+    return value;
+  }
+
+  /** The token's text, or the value of its parameter. */
+  textOf(token: Token): string {
+    return token.isParameter ? this.parameterOf(token).toString('latin1') : token.text;
+  }
+
+  syntaxError(): Refusal {
+    return searchError(`Syntax error at offset ${this.#token.at} near ${this.#lastText}`);
+  }
+
+  countToken(): void {
+    noteProgress();
+    this.#tokens += 1;
+    if (this.#tokens > TOKENS_MAX)
+      throw searchError(`Query is too wide: it has more than ${TOKENS_MAX} words and signs`);
+  }
+
+  #countBytes(bytes: number): void {
+    this.#bytes += bytes;
+    if (this.#bytes > QUERY_BYTES_MAX)
+      throw searchError(`Query is too long: with its parameters it has more than ${QUERY_BYTES_MAX} bytes`);
+  }
+}

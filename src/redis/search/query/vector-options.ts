@@ -1,0 +1,75 @@
+/**
+ * The options of KNN and VECTOR_RANGE. All are checked as RediSearch checks them, but EPSILON and BATCH_SIZE have no effect: they tune
+ * the search in a graph, and there is none.
+ */
+import type { VectorField } from '../definition/definition.ts';
+import { searchError } from '../errors.ts';
+import type { Attribute } from './attributes.ts';
+import { floatOf, integerOf } from './numbers.ts';
+
+/** A hybrid query is KNN with a filter. */
+export type VectorUse = 'knn' | 'hybrid' | 'range';
+
+interface Rule {
+  readonly needsHnsw: boolean;
+  readonly uses: readonly VectorUse[];
+  readonly wrongUse: string;
+  readonly isValid: (value: string) => boolean;
+  readonly wrongValue?: string;
+}
+
+const UNKNOWN = 'Invalid option';
+const NOT_HYBRID = 'hybrid query attributes were sent for a non-hybrid query';
+
+const isCount = (value: string): boolean => (integerOf(value) ?? 0) > 0;
+
+const RULES: ReadonlyMap<string, Rule> = new Map(
+  Object.entries<Rule>({
+    ef_runtime: { needsHnsw: true, uses: ['knn', 'hybrid'], wrongUse: UNKNOWN, isValid: isCount },
+    batch_size: { needsHnsw: false, uses: ['hybrid'], wrongUse: NOT_HYBRID, isValid: isCount },
+    epsilon: {
+      needsHnsw: true,
+      uses: ['range'],
+      wrongUse: 'range query attributes were sent for a non-range query',
+      isValid: (value) => (floatOf(value) ?? 0) > 0,
+    },
+    hybrid_policy: {
+      needsHnsw: false,
+      uses: ['hybrid'],
+      wrongUse: NOT_HYBRID,
+      isValid: (value) => /^(batches|adhoc_bf)$/i.test(value),
+      wrongValue: 'invalid hybrid policy was given',
+    },
+  }),
+);
+
+export const isVectorOption = (name: string): boolean => RULES.has(name.toLowerCase());
+
+/** Returns the values by their names, both in lower case. */
+export function checkedOptions(
+  options: readonly Attribute[],
+  field: VectorField,
+  use: VectorUse,
+): ReadonlyMap<string, string> {
+  const values = new Map<string, string>();
+  for (const { name, value } of options) {
+    const rule = ruleOf(name, field, use);
+    if (values.has(name.toLowerCase())) refuse('Parameter was specified twice');
+    if (!rule.isValid(value)) refuse(rule.wrongValue ?? 'Invalid value was given');
+    values.set(name.toLowerCase(), value.toLowerCase());
+  }
+  if (values.get('hybrid_policy') !== 'adhoc_bf') return values;
+  if (values.has('batch_size')) refuse("'batch size' is irrelevant for 'ADHOC_BF' policy");
+  if (values.has('ef_runtime')) refuse("'EF_RUNTIME' is irrelevant for 'ADHOC_BF' policy");
+  return values;
+}
+
+function ruleOf(name: string, field: VectorField, use: VectorUse): Rule {
+  const rule = RULES.get(name.toLowerCase());
+  if (rule === undefined || (rule.needsHnsw && field.algorithm !== 'HNSW')) refuse(UNKNOWN);
+  return rule.uses.includes(use) ? rule : refuse(rule.wrongUse);
+}
+
+function refuse(reason: string): never {
+  throw searchError(`Error parsing vector similarity parameters: ${reason}`);
+}
