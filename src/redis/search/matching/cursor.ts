@@ -1,0 +1,129 @@
+/**
+ * Follows an evaluated plan through ascending rows, and tells for each which nodes match it, and with what postings. Nothing is
+ * allocated for a row. All kinds of nodes share one class, which keeps the loops over them monomorphic.
+ */
+import type { RowList } from '../index/snapshot.ts';
+import { NO_ROWS, seek } from '../structures/row-lists.ts';
+import type { ByField } from '../text/occurrences.ts';
+import type { Work } from '../work.ts';
+import { matchedBy, type Operator, type Plan } from './plan.ts';
+import type { Traversal } from './traversal.ts';
+
+/** A union with more children keeps them in a heap, so that a row does not cost a look at each of 10,000 tags. */
+const SCANNED_CHILDREN_MAX = 8;
+
+/** Is above all rows, and still a small integer for V8. */
+const NO_ROW = 2 ** 31 - 1;
+
+export class Cursor {
+  readonly kind: Operator['kind'];
+  readonly plan: Plan;
+  /** The first `hitCount` of these are the children that match the present row, in their order. */
+  readonly hits: Cursor[];
+  hitCount = 0;
+  /** For a word: its posting in the present row, and what an occurrence in each field counts. */
+  posting = 0;
+  readonly fieldWeights: ByField<number> = [];
+  /** The scorer keeps the node's part here, because V8 allocates a fraction that a recursive function returns. */
+  score = NaN;
+
+  readonly #children: Cursor[];
+  readonly #traversal: Traversal;
+  readonly #matched: RowList;
+  #matchedAt = 0;
+  readonly #termRows: RowList = NO_ROWS;
+  readonly #postings: Uint32Array = NO_ROWS;
+  #postingAt = 0;
+  /** The keys in the parent's heap: no row before `#next` is still to match, and `#rank` is the place among the children. */
+  #next = -1;
+  #rank = 0;
+
+  constructor(plan: Plan, children: Cursor[], traversal: Traversal) {
+    const { operator } = plan;
+    this.kind = operator.kind;
+    this.plan = plan;
+    this.hits = children.slice();
+    this.#children = children;
+    this.#traversal = traversal;
+    this.#matched = matchedBy(plan);
+    for (const [rank, child] of children.entries()) child.#rank = rank;
+    if (operator.kind !== 'word') return;
+    const { text } = traversal.snapshot.fields;
+    this.fieldWeights = text.weightsOf(operator.term);
+    this.#termRows = operator.rows;
+    this.#postings = text.postingsOf(operator.term);
+  }
+
+  /** The node must match the row. Returns the node, or for an optional one its child if that matches. */
+  moveTo(row: number): Cursor {
+    if (this.kind !== 'word') return this.#moveChildrenTo(row);
+    const at = seek(this.#termRows, row, this.#postingAt);
+    this.posting = this.#postings[at] ?? 0;
+    this.#postingAt = at + 1;
+    return this;
+  }
+
+  #moveChildrenTo(row: number): Cursor {
+    const children = this.#children;
+    const needsAll = this.kind === 'intersection';
+    this.hitCount = 0;
+    if (needsAll || children.length <= SCANNED_CHILDREN_MAX) {
+      this.#traversal.effort += children.length;
+      for (const child of children) {
+        if (needsAll || child.#skipTo(row)) this.hits[this.hitCount++] = child.moveTo(row);
+      }
+    } else {
+      this.#moveHeapTo(row);
+    }
+    return this.kind === 'optional' && this.hitCount > 0 ? (this.hits[0] ?? this) : this;
+  }
+
+  /** Returns whether the node matches the row. */
+  #skipTo(row: number): boolean {
+    if (this.#next < row) {
+      const at = seek(this.#matched, row, this.#matchedAt);
+      this.#next = at < this.#matched.length ? (this.#matched[at] ?? 0) : NO_ROW;
+      this.#matchedAt = at + 1;
+    }
+    return this.#next === row;
+  }
+
+  #moveHeapTo(row: number): void {
+    for (let top = this.#children[0]; top !== undefined && top.#next <= row; top = this.#children[0]) {
+      const isHit = top.#next === row;
+      if (isHit) this.hits[this.hitCount++] = top.moveTo(row);
+      top.#skipTo(isHit ? row + 1 : row);
+      this.#siftDown(top);
+    }
+  }
+
+  #siftDown(top: Cursor): void {
+    const heap = this.#children;
+    let at = 0;
+    for (let below = 1; below < heap.length; below = 2 * at + 1) {
+      this.#traversal.effort++;
+      if (below + 1 < heap.length && (heap[below + 1] ?? top).#precedes(heap[below] ?? top)) below++;
+      const least = heap[below] ?? top;
+      if (top.#precedes(least)) break;
+      heap[at] = least;
+      at = below;
+    }
+    heap[at] = top;
+  }
+
+  #precedes(other: Cursor): boolean {
+    return this.#next === other.#next ? this.#rank < other.#rank : this.#next < other.#next;
+  }
+}
+
+export function* cursorOf(plan: Plan, traversal: Traversal): Work<Cursor> {
+  const children: Cursor[] = [];
+  for (const child of plan.operator.kind === 'not' ? [] : plan.children) {
+    if (matchedBy(child).length > 0) children.push(yield* cursorOf(child, traversal));
+    yield;
+  }
+  return new Cursor(plan, children, traversal);
+}
+
+/** How many of the hits count for the score. */
+export const scoredCountOf = ({ kind, hitCount }: Cursor): number => (kind === 'expansion' ? 1 : hitCount);

@@ -1,0 +1,95 @@
+/** The rows that a query matches. Their scores and terms cost nothing until they are asked for. */
+import { addAll } from '../../../common/util/add-to.ts';
+import type { RowList, Snapshot } from '../index/snapshot.ts';
+import type { Query } from '../query/query.ts';
+import { seek } from '../structures/row-lists.ts';
+import { STEM_PREFIX } from '../text/vocabulary.ts';
+import type { Distances } from '../vectors/vector-index.ts';
+import type { Work } from '../work.ts';
+import { evaluate, evaluateOptionals } from './evaluation.ts';
+import type { MatchOptions } from './options.ts';
+import { matchedBy, nodeOf, type Plan, type Word } from './plan.ts';
+import { Planner } from './planner.ts';
+import { scoresOf } from './scores.ts';
+import { plainIdf } from './statistics.ts';
+import { Traversal } from './traversal.ts';
+
+export type { MatchOptions };
+
+export interface MatchedTerm {
+  readonly text: string;
+  readonly isStem: boolean;
+  readonly idf: number;
+}
+
+export interface Matches {
+  readonly rows: RowList;
+  /** For each name, the distances beside the rows. NaN: the row has none. */
+  readonly distances: ReadonlyMap<string, Float64Array>;
+  readonly warnings: readonly string[];
+  /** Beside the rows. */
+  scores(): Work<Float64Array>;
+  /** The words and stems by which a row matches. */
+  termsOf(row: number): Work<readonly MatchedTerm[]>;
+}
+
+export function* match(query: Query, options: MatchOptions, snapshot: Snapshot): Work<Matches> {
+  const planner = new Planner(options, snapshot);
+  const scope = { textFields: undefined, isVerbatim: options.isVerbatim };
+  const plan = (yield* planner.plan(query, scope)) ?? nodeOf({ kind: 'union' }, 0);
+  const rows = yield* evaluate(plan, undefined, snapshot);
+  if (planner.distances.size > 0) yield* evaluateOptionals(plan, snapshot);
+  const distances = new Map<string, Float64Array>();
+  for (const [name, found] of planner.distances)
+    distances.set(name, yield* distancesBeside(rows, found, snapshot));
+  const described = new Map<number, MatchedTerm>();
+  return {
+    rows,
+    distances,
+    warnings: planner.terms.isCut ? ['Max prefix expansions limit was reached'] : [],
+    scores: () => scoresOf(plan, options, snapshot),
+    termsOf: (row) => termsOf(plan, row, described, snapshot),
+  };
+}
+
+function* distancesBeside(rows: RowList, found: Distances, snapshot: Snapshot): Work<Float64Array> {
+  if (found.rows === rows) return found.distances;
+  snapshot.memory.take(rows.length * Float64Array.BYTES_PER_ELEMENT);
+  const distances = new Float64Array(rows.length);
+  let at = 0;
+  yield* new Traversal(snapshot).visit(rows, (row, place) => {
+    at = seek(found.rows, row, at);
+    distances[place] = found.rows[at] === row ? (found.distances[at] ?? NaN) : NaN;
+  });
+  return distances;
+}
+
+function* termsOf(
+  plan: Plan,
+  row: number,
+  described: Map<number, MatchedTerm>,
+  snapshot: Snapshot,
+): Work<MatchedTerm[]> {
+  yield* evaluateOptionals(plan, snapshot);
+  const terms: MatchedTerm[] = [];
+  const pending = [plan];
+  for (let node = pending.pop(); node !== undefined; node = pending.pop()) {
+    yield;
+    const rows = matchedBy(node);
+    if (rows[seek(rows, row, 0)] !== row) continue;
+    addAll(pending, node.children.toReversed());
+    if (node.operator.kind !== 'word') continue;
+    const term = described.get(node.operator.term) ?? (yield* describe(node.operator, snapshot));
+    described.set(node.operator.term, term);
+    terms.push(term);
+  }
+  return terms;
+}
+
+function* describe({ term, rows }: Word, snapshot: Snapshot): Work<MatchedTerm> {
+  const { vocabulary, documentFrequencies } = snapshot.fields.text;
+  const isStem = vocabulary.isStem(term);
+  const text = vocabulary.dictionary.textOf(term).slice(isStem ? STEM_PREFIX.length : 0);
+  snapshot.memory.take(text.length);
+  return { text, isStem, idf: plainIdf(yield* documentFrequencies.of(rows, term, snapshot), snapshot.count) };
+}

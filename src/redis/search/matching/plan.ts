@@ -1,0 +1,80 @@
+/**
+ * A *plan* is a query whose words and tags are looked up in the index. Its tree has the shape of RediSearch's iterators, because
+ * scores depend on that shape. Terms that no visible row has are left out, so the shape is the same at all replicas.
+ */
+import type { RowList } from '../index/snapshot.ts';
+import { NO_ROWS } from '../structures/row-lists.ts';
+import type { ByField } from '../text/occurrences.ts';
+import type { Work } from '../work.ts';
+
+export interface Word {
+  readonly kind: 'word';
+  readonly term: number;
+  readonly rows: RowList;
+  /** Undefined if all occurrences count. */
+  readonly fields: ByField<boolean> | undefined;
+}
+
+interface Tag {
+  readonly kind: 'tag';
+  readonly rows: RowList;
+  /** For `DocumentFrequencies`. */
+  readonly key: string | undefined;
+}
+
+/** The kinds differ only in their scores. */
+export interface Filter {
+  readonly kind: 'range' | 'unscored';
+  readonly find: (among: RowList | undefined) => Work<RowList>;
+}
+
+export interface Intersection {
+  readonly kind: 'intersection';
+  /** How many other words may be between those of the children. Undefined if positions do not matter. */
+  readonly slop: number | undefined;
+  readonly isInOrder: boolean;
+}
+
+/** An `expansion` is the union of a pattern's terms. Only the first of them that a row has counts for its score. */
+export type Operator =
+  Word | Tag | Filter | Intersection | { readonly kind: 'all' | 'union' | 'expansion' | 'not' | 'optional' };
+
+export interface Plan {
+  readonly operator: Operator;
+  children: readonly Plan[];
+  /** About how many rows match, invisible ones included. The cheapest child of an intersection is evaluated first. */
+  readonly cost: number;
+  weight: number;
+  /** After evaluation, the matching rows among those that were still in question. */
+  matched: RowList | undefined;
+  /** The inverse document frequency of a word or tag, once scores are asked for. */
+  idf: number;
+}
+
+export const nodeOf = (
+  operator: Operator,
+  cost: number,
+  weight = 1,
+  children: readonly Plan[] = [],
+): Plan => ({
+  operator,
+  children,
+  cost,
+  weight,
+  matched: undefined,
+  idf: 1,
+});
+
+export function unionNodeOf(
+  kind: 'union' | 'expansion',
+  children: readonly Plan[],
+  weight = 1,
+): Plan | undefined {
+  const cost = children.reduce((sum, child) => sum + child.cost, 0);
+  return children.length === 0 ? undefined : nodeOf({ kind }, cost, weight, children);
+}
+
+export const matchedBy = ({ matched }: Plan): RowList => matched ?? NO_ROWS;
+
+/** What a node takes of the heap, with its views and its cursor. */
+export const NODE_BYTES = 800;

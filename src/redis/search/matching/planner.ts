@@ -1,0 +1,174 @@
+/** Turns a query into a plan, or into undefined if the query cannot match. */
+import { unreachable } from '../../../common/invariant.ts';
+import type { RowList, Snapshot } from '../index/snapshot.ts';
+import type { GeoRadius, Nearest, NumericRange, Query, VectorRange } from '../query/query.ts';
+import { Column } from '../structures/column.ts';
+import { NO_ROWS, ordered, restricted } from '../structures/row-lists.ts';
+import type { Distances } from '../vectors/vector-index.ts';
+import type { Work } from '../work.ts';
+import type { MatchOptions } from './options.ts';
+import { type Filter, NODE_BYTES, nodeOf, type Plan, unionNodeOf } from './plan.ts';
+import { isAmong, type Scope, TermPlanner } from './term-planner.ts';
+
+type Planning = Work<Plan | undefined>;
+type Compound = Extract<Query, { children: unknown }>;
+type Unary = Extract<Query, { child: unknown }>;
+
+const NO_DISTANCES: Distances = { rows: NO_ROWS, distances: new Float64Array(0) };
+
+export class Planner {
+  readonly terms: TermPlanner;
+  /** Has all names of distances after planning, and gets their values during evaluation. */
+  readonly distances = new Map<string, Distances>();
+  readonly #options: MatchOptions;
+  readonly #snapshot: Snapshot;
+
+  constructor(options: MatchOptions, snapshot: Snapshot) {
+    this.terms = new TermPlanner(options, snapshot);
+    this.#options = options;
+    this.#snapshot = snapshot;
+  }
+
+  *plan(query: Query, outer: Scope): Planning {
+    this.#snapshot.memory.take(NODE_BYTES);
+    const scope = scopeOf(query, outer);
+    if (query.kind === 'term') return this.terms.word(query, scope);
+    if ('text' in query) return yield* this.terms.pattern(query, scope);
+    if ('children' in query) return yield* this.#compound(query, scope);
+    if ('child' in query) return yield* this.#unary(query, scope);
+    return yield* this.#other(query, scope);
+  }
+
+  *#other(query: Exclude<Query, Compound | Unary | { text: string }>, scope: Scope): Planning {
+    switch (query.kind) {
+      case 'none':
+        return undefined;
+      case 'all':
+        return nodeOf({ kind: 'all' }, this.#snapshot.end);
+      case 'tags':
+        return yield* this.terms.tags(query);
+      case 'numeric':
+        return this.#range(query, this.#snapshot.fields.numbers(query.field));
+      case 'geo':
+        return this.#range(query, this.#snapshot.fields.geo(query.field));
+      case 'missing':
+        return this.#list(this.#snapshot.fields.missing(query.field));
+      case 'keys':
+        return this.#list(yield* rowsOfKeys(query.keys, this.#snapshot));
+      case 'vector-range':
+        return this.#vectorRange(query);
+      case 'nearest':
+        return yield* this.#nearest(query, scope);
+      default:
+        return unreachable(query);
+    }
+  }
+
+  /** A single child stands for its parent, whose weight is lost then, as in RediSearch. */
+  *#compound(query: Compound, scope: Scope): Planning {
+    const children: Plan[] = [];
+    for (const child of query.children) {
+      const plan = yield* this.plan(child, scope);
+      if (plan !== undefined) children.push(plan);
+      yield;
+    }
+    if (query.kind === 'union')
+      return children.length === 1 ? children[0] : unionNodeOf('union', children, query.weight);
+    if (query.children.length <= 1) return children[0];
+    // An intersection that cannot match still counts as a child of a union.
+    return children.length < query.children.length
+      ? this.#list(NO_ROWS)
+      : this.#intersection(query, children);
+  }
+
+  #intersection(query: Compound, children: readonly Plan[]): Plan {
+    const isPhrase = query.kind === 'phrase';
+    const isInOrder = isPhrase || query.isInOrder === true || this.#options.isInOrder;
+    const given = [query.slop, this.#options.slop].find((slop) => slop !== undefined && slop >= 0);
+    const slop = isPhrase ? 0 : (given ?? (isInOrder ? Infinity : undefined));
+    const cost = children.reduce((least, child) => Math.min(least, child.cost), Infinity);
+    return nodeOf({ kind: 'intersection', slop, isInOrder }, cost, query.weight, children);
+  }
+
+  *#unary({ kind, child, weight = 1 }: Unary, scope: Scope): Planning {
+    const plan = yield* this.plan(child, scope);
+    const isOptional = kind === 'optional';
+    const node = nodeOf(
+      { kind },
+      isOptional ? Infinity : this.#snapshot.end,
+      1,
+      plan === undefined ? [] : [plan],
+    );
+    if (isOptional) replaceWeight(node, weight);
+    return node;
+  }
+
+  #range<Range extends NumericRange | GeoRadius>(query: Range, index: RangeIndex<Range>): Plan {
+    const find: Filter['find'] = (among) => index.match(query, among, this.#snapshot);
+    return nodeOf({ kind: 'range', find }, index.estimate(query));
+  }
+
+  #list(rows: RowList): Plan {
+    return nodeOf(
+      { kind: 'unscored', find: (among) => restricted(rows, among, this.#snapshot) },
+      rows.length,
+    );
+  }
+
+  #vectorRange(query: VectorRange): Plan {
+    const index = this.#snapshot.fields.vectors(query.field);
+    return this.#vectors(query, (among) => index.inRange(query, among, this.#snapshot));
+  }
+
+  /** KNN is the last child of an intersection, so it chooses among the rows of its filter (protocol, Q19). */
+  *#nearest(query: Nearest, scope: Scope): Planning {
+    const index = this.#snapshot.fields.vectors(query.field);
+    const nearest = this.#vectors(query, (among) => index.nearest(query, among, this.#snapshot));
+    if (query.filter.kind === 'all') return nearest;
+    const filter = yield* this.plan(query.filter, scope);
+    return (
+      filter && nodeOf({ kind: 'intersection', slop: undefined, isInOrder: false }, 0, 1, [filter, nearest])
+    );
+  }
+
+  /** Distances cost most, so all other conditions come first. */
+  #vectors(
+    { distanceName }: Nearest | VectorRange,
+    measure: (among: RowList | undefined) => Work<Distances>,
+  ): Plan {
+    const { distances } = this;
+    if (distanceName !== undefined) distances.set(distanceName, NO_DISTANCES);
+    function* find(among: RowList | undefined): Work<RowList> {
+      const found = yield* measure(among);
+      if (distanceName !== undefined) distances.set(distanceName, found);
+      return found.rows;
+    }
+    return nodeOf({ kind: 'unscored', find }, Infinity);
+  }
+}
+
+interface RangeIndex<Range> {
+  estimate(query: Range): number;
+  match(query: Range, among: RowList | undefined, snapshot: Snapshot): Work<RowList>;
+}
+
+const scopeOf = (query: Query, outer: Scope): Scope => ({
+  textFields: query.textFields?.filter((field) => isAmong(field, outer.textFields)) ?? outer.textFields,
+  isVerbatim: outer.isVerbatim || query.isVerbatim === true || query.kind === 'phrase',
+});
+
+/** The weight of an optional node takes the place of its child's. */
+function replaceWeight(plan: Plan, weight: number): void {
+  plan.weight = weight;
+  if (plan.operator.kind === 'optional') for (const child of plan.children) replaceWeight(child, weight);
+}
+
+function* rowsOfKeys(keys: readonly string[], snapshot: Snapshot): Work<RowList> {
+  const rows = new Column(Uint32Array, snapshot.memory);
+  for (const key of keys) {
+    const row = snapshot.rowOf(key);
+    if (row !== undefined) rows.push(row);
+    yield;
+  }
+  return yield* ordered([rows.values.subarray(0, rows.length)], snapshot);
+}

@@ -1,0 +1,163 @@
+/**
+ * How near to each other the words of a row are. Each child of a node gives a *run*: the ascending positions of all words below
+ * it. The runs lie one after the other in one array, which serves all rows.
+ */
+import { noteProgress } from '../../../common/progress.ts';
+import { Column } from '../structures/column.ts';
+import { type Occurrences, positionOf } from '../text/occurrences.ts';
+import { type Cursor, scoredCountOf } from './cursor.ts';
+import type { Traversal } from './traversal.ts';
+
+/** A longer run is sorted by the library, which needs a view of it. */
+const INSERTION_SORT_MAX = 48;
+
+export class Proximity {
+  readonly #traversal: Traversal;
+  readonly #occurrences: Occurrences;
+  readonly #hasOffsets: boolean;
+  readonly #positions: Column<Uint32Array>;
+  /** For each run, where it is being read, and where it ends. */
+  readonly #heads: number[] = [];
+  readonly #ends: number[] = [];
+  #runs = 0;
+
+  constructor(traversal: Traversal) {
+    const { definition, fields, memory } = traversal.snapshot;
+    this.#traversal = traversal;
+    this.#occurrences = fields.text.occurrences;
+    this.#hasOffsets = !definition.options.has('NOOFFSETS');
+    this.#positions = new Column(Uint32Array, memory);
+  }
+
+  /** Whether at most `slop` other words are between those of the children. Children without words play no part. */
+  isWithin(node: Cursor, slop: number, isInOrder: boolean): boolean {
+    this.#readRuns(node, false);
+    if (this.#runs < 2) return true;
+    return isInOrder ? this.#isWithinInOrder(slop) : this.#isWithinInAnyOrder(slop);
+  }
+
+  /** What TFIDF and BM25 divide by: the Euclidean length of the least distances between neighbouring children. */
+  penaltyOf(node: Cursor): number {
+    if (scoredCountOf(node) < 2) return 1;
+    this.#readRuns(node, true);
+    let sum = 0;
+    for (let run = 1; run < this.#runs; run++) sum += this.#distanceBefore(run) ** 2;
+    return sum === 0 ? node.hitCount - 1 : Math.floor(Math.sqrt(sum));
+  }
+
+  #readRuns({ hits, hitCount }: Cursor, isForScore: boolean): void {
+    const positions = this.#positions;
+    positions.length = 0;
+    this.#runs = 0;
+    for (let index = 0; index < hitCount; index++) {
+      const hit = hits[index];
+      if (hit === undefined) break;
+      const from = positions.length;
+      if (this.#hasOffsets) this.#readPositions(hit, isForScore);
+      if (positions.length === from && !(isForScore && hasEmptyRun(hit))) continue;
+      if (hit.kind !== 'word') sort(positions.values, from, positions.length);
+      this.#heads[this.#runs] = from;
+      this.#ends[this.#runs++] = positions.length;
+    }
+    this.#traversal.effort += positions.length;
+  }
+
+  #readPositions(node: Cursor, isForScore: boolean): void {
+    if (node.kind === 'word') return this.#readPosting(node.posting);
+    const count = isForScore ? scoredCountOf(node) : node.hitCount;
+    for (let index = 0; index < count; index++) this.#readPositions(node.hits[index] ?? node, isForScore);
+  }
+
+  #readPosting(posting: number): void {
+    const positions = this.#positions;
+    const count = this.#occurrences.countOf(posting);
+    const from = positions.length;
+    positions.length += count;
+    if (positions.length > positions.values.length) positions.reserve(positions.length);
+    for (let index = 0; index < count; index++)
+      positions.values[from + index] = positionOf(this.#occurrences.at(posting, index));
+  }
+
+  /** The position at which a run is being read, or -1 at its end. */
+  #headOf(run: number): number {
+    const at = this.#heads[run] ?? 0;
+    return at === this.#ends[run] ? -1 : (this.#positions.values[at] ?? 0);
+  }
+
+  #advance(run: number): number {
+    this.#heads[run] = (this.#heads[run] ?? 0) + 1;
+    return this.#headOf(run);
+  }
+
+  /** One word of the row may serve neighbouring children, as in RediSearch. */
+  #isWithinInOrder(slop: number): boolean {
+    for (let first = this.#headOf(0); first >= 0; first = this.#advance(0)) {
+      noteProgress();
+      let last = first;
+      let run = 1;
+      for (; run < this.#runs; run++) {
+        let position = this.#headOf(run);
+        while (position >= 0 && position < last) position = this.#advance(run);
+        if (position < 0) return false;
+        if (position - first - run > slop) break;
+        last = position;
+      }
+      if (run === this.#runs) return true;
+    }
+    return false;
+  }
+
+  #isWithinInAnyOrder(slop: number): boolean {
+    while (true) {
+      noteProgress();
+      this.#traversal.effort += this.#runs;
+      let lowest = 0;
+      let max = 0;
+      for (let run = 0; run < this.#runs; run++) {
+        if (this.#headOf(run) < this.#headOf(lowest)) lowest = run;
+        max = Math.max(max, this.#headOf(run));
+      }
+      const width = max - this.#headOf(lowest);
+      if (width > 0 && width - (this.#runs - 1) <= slop) return true;
+      if (this.#advance(lowest) < 0) return false;
+    }
+  }
+
+  /** The least distance between a run and the one before it. The search ends at 1, even if 0 would follow. */
+  #distanceBefore(run: number): number {
+    const start = this.#heads[run] ?? 0;
+    let left = this.#headOf(run - 1);
+    let right = this.#headOf(run);
+    let least = Math.abs(right - left);
+    while (least > 1 && left >= 0 && right >= 0) {
+      least = Math.min(least, Math.abs(right - left));
+      if (right > left) left = this.#advance(run - 1);
+      else right = this.#advance(run);
+    }
+    this.#heads[run] = start;
+    return least;
+  }
+}
+
+/** RediSearch scores a group without words, such as `@tag:{a|b}`, as if it were at position -1, unless it only negates or is `*`. */
+function hasEmptyRun({ hits, hitCount }: Cursor): boolean {
+  for (let index = 0; index < hitCount; index++) {
+    const kind = hits[index]?.kind;
+    if (kind !== 'not' && kind !== 'optional' && kind !== 'all' && kind !== 'unscored') return true;
+  }
+  return false;
+}
+
+function sort(values: Uint32Array, from: number, to: number): void {
+  if (to - from > INSERTION_SORT_MAX) {
+    noteProgress();
+    values.subarray(from, to).sort();
+    return;
+  }
+  for (let next = from + 1; next < to; next++) {
+    const value = values[next] ?? 0;
+    let at = next;
+    for (; at > from && (values[at - 1] ?? 0) > value; at--) values[at] = values[at - 1] ?? 0;
+    values[at] = value;
+  }
+}

@@ -1,0 +1,140 @@
+/** Plans words with their stems, patterns and tags. A plan is undefined if no visible row has any of its terms. */
+import type { TextField } from '../definition/definition.ts';
+import { searchError } from '../errors.ts';
+import type { Snapshot } from '../index/snapshot.ts';
+import type { Pattern, Query, Tags } from '../query/query.ts';
+import { expand, type Expansion } from '../structures/expansion.ts';
+import { hasVisibleRow } from '../structures/row-lists.ts';
+import { lowerCaseOf } from '../text/case.ts';
+import { expandFuzzy } from '../text/fuzzy.ts';
+import type { ByField } from '../text/occurrences.ts';
+import type { TextIndex } from '../text/text-index.ts';
+import { STEM_PREFIX } from '../text/vocabulary.ts';
+import type { Work } from '../work.ts';
+import type { MatchOptions } from './options.ts';
+import { NODE_BYTES, nodeOf, type Plan, unionNodeOf } from './plan.ts';
+
+/** What a node and those above it say about its words. */
+export interface Scope {
+  readonly textFields: readonly TextField[] | undefined;
+  readonly isVerbatim: boolean;
+}
+
+/** The index keeps the keys of common tags on the heap, so a longer tag gets none. */
+const KEY_LENGTH_MAX = 256;
+
+export const isAmong = (field: TextField, fields: readonly TextField[] | undefined): boolean =>
+  fields?.some(({ place }) => place === field.place) ?? true;
+
+const hasSuffixTrie = ({ flags }: TextField): boolean => flags.has('WITHSUFFIXTRIE');
+
+export class TermPlanner {
+  /** A pattern has more terms than MAXPREFIXEXPANSIONS allows. */
+  isCut = false;
+  readonly #options: MatchOptions;
+  readonly #snapshot: Snapshot;
+  readonly #index: TextIndex;
+
+  constructor(options: MatchOptions, snapshot: Snapshot) {
+    this.#options = options;
+    this.#snapshot = snapshot;
+    this.#index = snapshot.fields.text;
+  }
+
+  /** A word also finds the words that have its stem, and the stem as a word. The weight applies only to the word itself. */
+  word({ text, weight }: Query & Pattern, { textFields, isVerbatim }: Scope): Plan | undefined {
+    const exact = this.#lookUp(text, this.#maskOf(textFields), weight);
+    const stemmed = textFields?.filter(({ flags }) => !flags.has('NOSTEM'));
+    if (isVerbatim || text === '' || stemmed?.length === 0) return exact;
+    const stem = this.#index.vocabulary.stemOf(text, this.#options.language);
+    const fields = this.#maskOf(stemmed);
+    const children = [
+      exact,
+      this.#lookUp(STEM_PREFIX + stem, fields),
+      stem === text ? undefined : this.#lookUp(stem, fields),
+    ].filter((child) => child !== undefined);
+    return children.length === 1 ? children[0] : unionNodeOf('union', children);
+  }
+
+  *pattern(query: Extract<Query, { text: string }>, { textFields }: Scope): Work<Plan | undefined> {
+    const fields = this.#maskOf(textFields);
+    const { ids, isCut } = yield* this.#expand(query, textFields, fields);
+    this.isCut ||= isCut;
+    const children: Plan[] = [];
+    for (const term of ids) {
+      children.push(this.#wordNodeOf(term, fields));
+      yield;
+    }
+    return unionNodeOf('expansion', children, query.weight);
+  }
+
+  /** With several patterns, RediSearch applies the weight to each and to their union. */
+  *tags(query: Query & Tags): Work<Plan | undefined> {
+    const children: Plan[] = [];
+    for (const pattern of query.patterns) {
+      const child = yield* this.#tag(query, pattern);
+      if (child !== undefined) children.push(child);
+    }
+    return query.patterns.length === 1 ? children[0] : unionNodeOf('union', children, query.weight);
+  }
+
+  *#tag({ field, weight }: Query & Tags, pattern: Pattern): Work<Plan | undefined> {
+    const snapshot = this.#snapshot;
+    const { lists, isCut } = yield* snapshot.fields.tags(field).listsOf(pattern, snapshot);
+    this.isCut ||= isCut;
+    snapshot.memory.take(lists.length * NODE_BYTES);
+    const isExact = pattern.kind === 'term';
+    const tag = field.flags.has('CASESENSITIVE') ? pattern.text : lowerCaseOf(pattern.text);
+    const key = isExact && tag.length <= KEY_LENGTH_MAX ? `${field.place} ${tag}` : undefined;
+    const children = lists
+      .filter((rows) => hasVisibleRow(rows, snapshot))
+      .map((rows) => nodeOf({ kind: 'tag', rows, key }, rows.length, isExact ? weight : 1));
+    yield;
+    return children.length === 1 ? children[0] : unionNodeOf('expansion', children, weight);
+  }
+
+  /** Patterns match stems too, unless RediSearch would read its suffix trie, which has none. */
+  #expand(
+    query: Extract<Query, { text: string }>,
+    named: Scope['textFields'],
+    fields: ByField<boolean>,
+  ): Work<Expansion> {
+    const { settings, visible } = this.#snapshot;
+    const { vocabulary } = this.#index;
+    const { dictionary } = vocabulary;
+    const occurs = (term: number): boolean => this.#index.occursIn(term, fields, visible);
+    if (query.kind === 'fuzzy') return expandFuzzy(dictionary, query, settings.maxPrefixExpansions, occurs);
+    const readsTrie = query.kind !== 'prefix' && this.#index.fields.some(hasSuffixTrie);
+    if (readsTrie && named?.every(hasSuffixTrie) === false)
+      throw searchError('Contains query on fields without WITHSUFFIXTRIE support');
+    const empty = dictionary.idOf('');
+    return expand(
+      dictionary,
+      query,
+      settings,
+      (term) => term !== empty && !(readsTrie && vocabulary.isStem(term)) && occurs(term),
+    );
+  }
+
+  #maskOf(named: Scope['textFields']): ByField<boolean> {
+    const { fields } = this.#index;
+    this.#snapshot.memory.take(fields.length * Float64Array.BYTES_PER_ELEMENT);
+    const isAny = this.#snapshot.definition.options.has('NOFIELDS');
+    return fields.map(
+      (field) => isAny || (isAmong(field, named) && isAmong(field, this.#options.textFields)),
+    );
+  }
+
+  #lookUp(text: string, fields: ByField<boolean>, weight = 1): Plan | undefined {
+    const term = this.#index.vocabulary.dictionary.idOf(text);
+    if (term === undefined || !this.#index.occursIn(term, fields, this.#snapshot.visible)) return undefined;
+    return this.#wordNodeOf(term, fields, weight);
+  }
+
+  #wordNodeOf(term: number, wanted: ByField<boolean>, weight = 1): Plan {
+    this.#snapshot.memory.take(NODE_BYTES);
+    const rows = this.#index.rowsOf(term);
+    const fields = this.#index.mayOccurOutside(term, wanted) ? wanted : undefined;
+    return nodeOf({ kind: 'word', term, rows, fields }, rows.length, weight);
+  }
+}

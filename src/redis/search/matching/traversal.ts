@@ -1,0 +1,26 @@
+/** A pass over matching rows. Rows differ much in what they cost, so a step ends after a certain effort. */
+import type { RowList, Snapshot } from '../index/snapshot.ts';
+import { ROWS_PER_STEP, type Work } from '../work.ts';
+
+type Visitor = (row: number, place: number) => void;
+
+export class Traversal {
+  readonly snapshot: Snapshot;
+  /** The rows, nodes and positions that this step has read. */
+  effort = 0;
+
+  constructor(snapshot: Snapshot) {
+    this.snapshot = snapshot;
+  }
+
+  *visit(rows: RowList, visitor: Visitor): Work {
+    for (let place = 0; place < rows.length; place = this.#step(rows, place, visitor)) yield;
+  }
+
+  #step(rows: RowList, from: number, visitor: Visitor): number {
+    let place = from;
+    for (this.effort = 0; place < rows.length && this.effort++ < ROWS_PER_STEP; place++)
+      visitor(rows[place] ?? 0, place);
+    return place;
+  }
+}

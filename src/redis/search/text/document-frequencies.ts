@@ -1,0 +1,83 @@
+/**
+ * Counts the visible rows of a term or a tag. Replicas differ in their invisible rows, and scores must not.
+ *
+ * A list with more than a 32nd of all rows gets a bitmap when it is first counted. The bitmap is about as large as the list at
+ * most, and only grows, so all snapshots share it. No later count reads more than one value for each 32 rows of the index.
+ */
+import { isVisible, type RowList, type Snapshot } from '../index/snapshot.ts';
+import type { MemoryAccount } from '../memory.ts';
+import { Column } from '../structures/column.ts';
+import { seek } from '../structures/row-lists.ts';
+import { ROWS_PER_STEP, type Work } from '../work.ts';
+
+interface Bitmap {
+  readonly words: Column<Uint32Array>;
+  /** How many rows of the list are in the bitmap. */
+  length: number;
+}
+
+type Scope = Pick<Snapshot, 'visible' | 'end' | 'count'>;
+
+export class DocumentFrequencies {
+  readonly #bitmaps = new Map<number | string, Bitmap>();
+  readonly #memory: MemoryAccount;
+
+  constructor(memory: MemoryAccount) {
+    this.#memory = memory;
+  }
+
+  /** The key names the list for the life of the index. A list without a key gets no bitmap. */
+  *of(rows: RowList, key: number | string | undefined, { visible, end, count }: Scope): Work<number> {
+    const length = seek(rows, end, 0);
+    if (count === end) return length;
+    if (key === undefined || length <= Math.max(ROWS_PER_STEP, end / 32))
+      return yield* sumInSteps(length, (from, to) => countVisible(rows, visible, from, to));
+    const words = yield* this.#bitmapOf(rows, key);
+    const shared = Math.min(words.length, visible.length);
+    return yield* sumInSteps(shared, (from, to) => countCommon(words, visible, from, to));
+  }
+
+  *#bitmapOf(rows: RowList, key: number | string): Work<Uint32Array> {
+    const bitmap = this.#bitmaps.get(key) ?? { words: new Column(Uint32Array, this.#memory), length: 0 };
+    this.#bitmaps.set(key, bitmap);
+    bitmap.words.reserve(((rows.at(-1) ?? 0) >>> 5) + 1);
+    while (bitmap.length < rows.length) {
+      const part = rows.subarray(bitmap.length, bitmap.length + ROWS_PER_STEP);
+      setBits(bitmap.words.values, part);
+      bitmap.length += part.length;
+      yield;
+    }
+    return bitmap.words.values;
+  }
+}
+
+export function countBits(word: number): number {
+  const pairs = (word - ((word >>> 1) & 0x5555_5555)) | 0;
+  const nibbles = (pairs & 0x3333_3333) + ((pairs >>> 2) & 0x3333_3333);
+  return Math.imul((nibbles + (nibbles >>> 4)) & 0x0f0f_0f0f, 0x0101_0101) >>> 24;
+}
+
+function* sumInSteps(length: number, sumOf: (from: number, to: number) => number): Work<number> {
+  let sum = 0;
+  for (let from = 0; from < length; from += ROWS_PER_STEP) {
+    sum += sumOf(from, Math.min(from + ROWS_PER_STEP, length));
+    yield;
+  }
+  return sum;
+}
+
+function countVisible(rows: RowList, visible: Uint32Array, from: number, to: number): number {
+  let count = 0;
+  for (let at = from; at < to; at++) if (isVisible(visible, rows[at] ?? 0)) count++;
+  return count;
+}
+
+function countCommon(words: Uint32Array, visible: Uint32Array, from: number, to: number): number {
+  let count = 0;
+  for (let at = from; at < to; at++) count += countBits((words[at] ?? 0) & (visible[at] ?? 0));
+  return count;
+}
+
+function setBits(words: Uint32Array, rows: RowList): void {
+  for (const row of rows) words[row >>> 5] = (words[row >>> 5] ?? 0) | (1 << row);
+}

@@ -1,0 +1,81 @@
+/**
+ * Where terms occur in rows. An *occurrence* is a position and the number of a text field, in 30 bits. A *posting* stands for all
+ * occurrences of one term in one row. Most terms occur once in a row, and then the posting holds the occurrence itself. Otherwise
+ * the posting is odd, and points into a store that has the count, the frequency and the occurrences.
+ */
+import type { MemoryAccount } from '../memory.ts';
+import { Column } from '../structures/column.ts';
+
+/** An index has at most 128 text fields. */
+const FIELD_BITS = 7;
+const FIELD_MASK = (1 << FIELD_BITS) - 1;
+
+/** All later words of a document share this position. */
+const POSITION_MAX = 2 ** (30 - FIELD_BITS) - 1;
+
+/** Frequencies and lengths stop here. RediSearch has as many bits for them. */
+export const FREQUENCY_MAX = 2 ** 24 - 1;
+
+const FREQUENCY = 1;
+const HEADER = 2;
+
+/** A value for each text field, by its number. */
+export type ByField<Value> = readonly Value[];
+
+export const occurrenceOf = (position: number, field: number): number =>
+  (Math.min(position, POSITION_MAX) << FIELD_BITS) | field;
+
+export const fieldOf = (occurrence: number): number => occurrence & FIELD_MASK;
+
+export const positionOf = (occurrence: number): number => occurrence >>> FIELD_BITS;
+
+export const singlePostingOf = (occurrence: number): number => occurrence << 1;
+
+export const isStored = (posting: number): boolean => (posting & 1) === 1;
+
+export class Occurrences {
+  readonly #store: Column<Uint32Array>;
+
+  constructor(memory: MemoryAccount) {
+    this.#store = new Column(Uint32Array, memory);
+  }
+
+  /** Returns an empty posting with room for so many occurrences. */
+  reserve(count: number): number {
+    const at = this.#store.length;
+    this.#store.set(at + HEADER + count - 1, 0);
+    return at * 2 + 1;
+  }
+
+  append(posting: number, occurrence: number, weight: number): void {
+    const { values } = this.#store;
+    const at = posting >>> 1;
+    const count = values[at] ?? 0;
+    values[at] = count + 1;
+    values[at + FREQUENCY] = Math.min((values[at + FREQUENCY] ?? 0) + weight, FREQUENCY_MAX);
+    values[at + HEADER + count] = occurrence;
+  }
+
+  countOf(posting: number): number {
+    return isStored(posting) ? (this.#store.values[posting >>> 1] ?? 0) : 1;
+  }
+
+  /** Occurrences are in the order of their positions. */
+  at(posting: number, index: number): number {
+    return isStored(posting) ? (this.#store.values[(posting >>> 1) + HEADER + index] ?? 0) : posting >>> 1;
+  }
+
+  /** Each occurrence counts with the weight of its field. */
+  frequencyOf(posting: number, weights: ByField<number>): number {
+    const at = posting >>> 1;
+    return (isStored(posting) ? this.#store.values[at + FREQUENCY] : weights[fieldOf(at)]) ?? 0;
+  }
+
+  isInFields(posting: number, fields: ByField<boolean>): boolean {
+    const count = this.countOf(posting);
+    for (let index = 0; index < count; index++) {
+      if (fields[fieldOf(this.at(posting, index))] === true) return true;
+    }
+    return false;
+  }
+}

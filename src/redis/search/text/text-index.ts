@@ -1,0 +1,205 @@
+/**
+ * The inverted index of all TEXT fields: for each term a list of rows, and beside it a list of postings (`occurrences.ts`).
+ * Positions run on from one field to the next, and stop words have none.
+ */
+import { noteProgress } from '../../../common/progress.ts';
+import type { Definition, TextField } from '../definition/definition.ts';
+import { isVisible, type RowList } from '../index/snapshot.ts';
+import type { MemoryAccount } from '../memory.ts';
+import { Column } from '../structures/column.ts';
+import { Lists } from '../structures/lists.ts';
+import { DocumentFrequencies } from './document-frequencies.ts';
+import {
+  type ByField,
+  fieldOf,
+  FREQUENCY_MAX,
+  isStored,
+  occurrenceOf,
+  Occurrences,
+  singlePostingOf,
+} from './occurrences.ts';
+import { Tokenizer } from './tokenizer.ts';
+import { type Stems, Vocabulary } from './vocabulary.ts';
+
+export interface FieldText {
+  readonly field: TextField;
+  readonly values: readonly Buffer[];
+}
+
+/** So many positions are left free between the values of a JSON array, so that no phrase spans two of them. */
+const VALUE_GAP = 99;
+
+const STEM_WEIGHT = 0.2;
+
+const wholeWeightOf = (weight: number): number =>
+  Math.min(Math.max(1, Math.floor(Math.fround(weight))), FREQUENCY_MAX) | 0;
+
+export class TextIndex {
+  terms = 0;
+  records = 0;
+  readonly fields: ByField<TextField>;
+  readonly vocabulary: Vocabulary;
+  readonly occurrences: Occurrences;
+  readonly documentFrequencies: DocumentFrequencies;
+  readonly #wordWeights: ByField<number>;
+  readonly #stemWeights: ByField<number>;
+  readonly #rows: Lists;
+  readonly #postings: Lists;
+  /** For each term, a bit for each field that it occurs in. Fields that are 32 apart share their bit. */
+  readonly #fieldBits: Column<Uint32Array>;
+  readonly #lengths: Column<Uint32Array>;
+  readonly #topFrequencies: Column<Uint32Array>;
+
+  /** The terms and occurrences of the row that is being added, in turn. */
+  readonly #tokens: Column<Uint32Array>;
+  #tokensEnd = 0;
+  #position = 0;
+  /** For each term of that row, twice its count at first, and its stored posting later. Between rows all are 0. */
+  readonly #pending: Column<Uint32Array>;
+
+  constructor(definition: Definition, memory: MemoryAccount) {
+    this.fields = definition.fields
+      .filter((field) => field.kind === 'TEXT')
+      .filter(({ flags }) => !flags.has('NOINDEX'));
+    this.vocabulary = new Vocabulary(definition.stopwords, memory);
+    this.occurrences = new Occurrences(memory);
+    this.documentFrequencies = new DocumentFrequencies(memory);
+    this.#wordWeights = this.fields.map(({ weight }) => wholeWeightOf(weight));
+    this.#stemWeights = this.fields.map(({ weight }) => wholeWeightOf(weight * STEM_WEIGHT));
+    this.#rows = new Lists(memory);
+    this.#postings = new Lists(memory);
+    this.#fieldBits = new Column(Uint32Array, memory);
+    this.#lengths = new Column(Uint32Array, memory);
+    this.#topFrequencies = new Column(Uint32Array, memory);
+    this.#tokens = new Column(Uint32Array, memory);
+    this.#pending = new Column(Uint32Array, memory);
+  }
+
+  /** Rows ascend, and texts are in the order of the schema. */
+  add(row: number, texts: readonly FieldText[], language: string): void {
+    this.#tokensEnd = 0;
+    this.#position = 0;
+    let length = 0;
+    for (const text of texts) length += this.#readField(text, language);
+    if (length === 0) return;
+    this.#lengths.set(row, Math.min(length, FREQUENCY_MAX));
+    this.#topFrequencies.set(row, this.#writeTokens(row));
+  }
+
+  /** The number of words, each counted with the weight of its field. */
+  lengthOf(row: number): number {
+    return this.#lengths.values[row] ?? 0;
+  }
+
+  /** The frequency of the row's most frequent term. */
+  topFrequencyOf(row: number): number {
+    return this.#topFrequencies.values[row] ?? 0;
+  }
+
+  rowsOf(term: number): RowList {
+    return this.#rows.of(term);
+  }
+
+  postingsOf(term: number): Uint32Array {
+    return this.#postings.of(term);
+  }
+
+  weightsOf(term: number): ByField<number> {
+    return this.vocabulary.isStem(term) ? this.#stemWeights : this.#wordWeights;
+  }
+
+  /** If this is false, the postings of the term need not be checked for these fields. */
+  mayOccurOutside(term: number, fields: ByField<boolean>): boolean {
+    const bits = this.#fieldBits.at(term);
+    return fields.some((isWanted, field) => !isWanted && ((bits >>> field) & 1) === 1);
+  }
+
+  /** Whether a visible row has the term in one of the fields. The latest rows are the most likely to be visible. */
+  occursIn(term: number, fields: ByField<boolean>, visible: Uint32Array): boolean {
+    const bits = this.#fieldBits.at(term);
+    if (!fields.some((isWanted, field) => isWanted && ((bits >>> field) & 1) === 1)) return false;
+    const rows = this.rowsOf(term);
+    const postings = this.postingsOf(term);
+    for (let at = rows.length - 1; at >= 0; at--) {
+      if (isVisible(visible, rows[at] ?? 0) && this.occurrences.isInFields(postings[at] ?? 0, fields))
+        return true;
+    }
+    return false;
+  }
+
+  /** Returns what the field adds to the row's length. */
+  #readField({ field, values }: FieldText, language: string): number {
+    const number = this.fields.findIndex(({ place }) => place === field.place);
+    if (number < 0) return 0;
+    const stems = field.flags.has('NOSTEM') ? undefined : this.vocabulary.stemsIn(language);
+    let words = 0;
+    for (const [index, value] of values.entries()) {
+      if (index > 0) this.#position += VALUE_GAP;
+      words += value.length > 0 ? this.#readWords(value, number, stems) : this.#readEmpty(field, number);
+    }
+    return words * (this.#wordWeights[number] ?? 1);
+  }
+
+  #readWords(value: Buffer, field: number, stems: Stems | undefined): number {
+    const { vocabulary } = this;
+    const start = this.#position;
+    const tokenizer = new Tokenizer(value);
+    while (tokenizer.next()) {
+      const { normalized, from, to } = tokenizer;
+      const word =
+        normalized === undefined ? vocabulary.addBytes(value, from, to) : vocabulary.add(normalized);
+      if (vocabulary.isStopword(word)) continue;
+      const occurrence = occurrenceOf(++this.#position, field);
+      this.#addToken(word, occurrence);
+      const stem = stems === undefined ? word : vocabulary.addStemOf(word, stems);
+      if (stem !== word) this.#addToken(stem, occurrence);
+    }
+    return this.#position - start;
+  }
+
+  /** An empty value takes a position even if it is not indexed. */
+  #readEmpty({ flags }: TextField, field: number): number {
+    this.#position++;
+    if (!flags.has('INDEXEMPTY')) return 0;
+    this.#addToken(this.vocabulary.add(''), occurrenceOf(this.#position, field));
+    return 1;
+  }
+
+  #addToken(term: number, occurrence: number): void {
+    this.#tokens.set(this.#tokensEnd++, term);
+    this.#tokens.set(this.#tokensEnd++, occurrence);
+    this.#pending.set(term, this.#pending.at(term) + 2);
+    const bits = this.#fieldBits.at(term);
+    if (bits === 0) this.terms++;
+    this.#fieldBits.set(term, bits | (1 << fieldOf(occurrence)));
+  }
+
+  /** Returns the highest frequency. */
+  #writeTokens(row: number): number {
+    const tokens = this.#tokens.values;
+    let top = 0;
+    for (let at = 0; at < this.#tokensEnd; at += 2) {
+      noteProgress();
+      top = Math.max(top, this.#writeToken(row, tokens[at] ?? 0, tokens[at + 1] ?? 0));
+    }
+    for (let at = 0; at < this.#tokensEnd; at += 2) this.#pending.values[tokens[at] ?? 0] = 0;
+    return top;
+  }
+
+  /** Returns the term's frequency so far. */
+  #writeToken(row: number, term: number, occurrence: number): number {
+    const pending = this.#pending.values;
+    let posting = pending[term] ?? 0;
+    if (!isStored(posting)) {
+      const count = posting >>> 1;
+      posting = count === 1 ? singlePostingOf(occurrence) : this.occurrences.reserve(count);
+      pending[term] = posting;
+      this.#rows.push(term, row);
+      this.#postings.push(term, posting);
+      this.records++;
+    }
+    const weights = this.weightsOf(term);
+    if (isStored(posting)) this.occurrences.append(posting, occurrence, weights[fieldOf(occurrence)] ?? 1);
+    return this.occurrences.frequencyOf(posting, weights);
+  }
+}

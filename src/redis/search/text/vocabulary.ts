@@ -1,0 +1,94 @@
+/**
+ * The terms of a text index. A *term* is a word, or a stem with a plus sign before it. Stemming is slow, so each word is stemmed
+ * once for each language. Stop words have ids too, which spares a second lookup for each word of a document.
+ */
+import type { MemoryAccount } from '../memory.ts';
+import { Column } from '../structures/column.ts';
+import { Dictionary } from '../structures/dictionary.ts';
+import { STEMMED_LENGTH_MIN, type Stemmer, stemmerOf } from './stemmer.ts';
+
+export const STEM_PREFIX = '+';
+
+/** The kinds of terms. */
+const WORD = 0;
+const SHORT_WORD = 1;
+const STOP_WORD = 2;
+const STEM = 3;
+
+export interface Stems {
+  readonly stemmer: Stemmer;
+  /** For each word, one more than the id of its stem, or than its own id if the two are equal. 0: not stemmed yet. */
+  readonly ids: Column<Uint32Array>;
+}
+
+export class Vocabulary {
+  readonly dictionary: Dictionary;
+  readonly #kinds: Column<Uint8Array>;
+  readonly #stems = new Map<string, Stems>();
+  readonly #stopwords: ReadonlySet<string>;
+  readonly #memory: MemoryAccount;
+
+  constructor(stopwords: ReadonlySet<string>, memory: MemoryAccount) {
+    this.dictionary = new Dictionary(memory);
+    this.#kinds = new Column(Uint8Array, memory);
+    this.#stopwords = stopwords;
+    this.#memory = memory;
+  }
+
+  add(text: string): number {
+    return this.#classified(this.dictionary.add(text));
+  }
+
+  addBytes(bytes: Buffer, from: number, to: number): number {
+    return this.#classified(this.dictionary.addBytes(bytes, from, to));
+  }
+
+  isStopword(term: number): boolean {
+    return this.#kinds.values[term] === STOP_WORD;
+  }
+
+  isStem(term: number): boolean {
+    return this.#kinds.values[term] === STEM;
+  }
+
+  stemsIn(language: string): Stems {
+    const known = this.#stems.get(language);
+    if (known !== undefined) return known;
+    const stems = { stemmer: stemmerOf(language), ids: new Column(Uint32Array, this.#memory) };
+    this.#stems.set(language, stems);
+    return stems;
+  }
+
+  /** Returns the id of the stem, or that of the word if no stem is indexed with it. */
+  addStemOf(word: number, { stemmer, ids }: Stems): number {
+    if (this.#kinds.values[word] !== WORD) return word;
+    const known = ids.values[word] ?? 0;
+    if (known > 0) return known - 1;
+    const text = this.dictionary.textOf(word);
+    const stem = stemmer(text);
+    const id = stem === text ? word : this.add(STEM_PREFIX + stem);
+    ids.set(word, id + 1);
+    return id;
+  }
+
+  /** The stem of a query's word, without the plus sign. */
+  stemOf(text: string, language: string): string {
+    const stems = this.#stems.get(language);
+    if (stems === undefined) return stemmerOf(language)(text);
+    const word = this.dictionary.idOf(text);
+    const stem = word === undefined ? -1 : stems.ids.at(word) - 1;
+    if (stem < 0) return stems.stemmer(text);
+    return stem === word ? text : this.dictionary.textOf(stem).slice(STEM_PREFIX.length);
+  }
+
+  #classified(term: number): number {
+    if (term === this.#kinds.length) this.#kinds.push(this.#kindOf(this.dictionary.textOf(term)));
+    return term;
+  }
+
+  #kindOf(text: string): number {
+    if (this.#stopwords.has(text)) return STOP_WORD;
+    if (text.startsWith(STEM_PREFIX)) return STEM;
+    return text.length < STEMMED_LENGTH_MIN ? SHORT_WORD : WORD;
+  }
+}
