@@ -1,6 +1,6 @@
 /** The options that FT.SEARCH and FT.AGGREGATE share: how they are read, and the query that they make. */
 import { type Definition, fieldNamed, type TextField } from '../definition/definition.ts';
-import { languageNamed } from '../definition/languages.ts';
+import { languageNamed, refuseUnsupportedLanguage } from '../definition/languages.ts';
 import { searchError, unsupported } from '../errors.ts';
 import type { MatchOptions } from '../matching/matches.ts';
 import { scorerNamed } from '../matching/scorers.ts';
@@ -208,6 +208,7 @@ export function queryRequestOf(
 
 function matchOptionsOf(options: QueryOptions, definition: Definition): MatchOptions {
   const { flags, payload, slop = -1, inFields = [], scorer: scorerName = 'TFIDF' } = options;
+  if (options.language !== undefined) refuseUnsupportedLanguage(options.language);
   const language = options.language === undefined ? definition.language : languageNamed(options.language);
   if (language === undefined) throw searchError('No such language');
   const scorer = scorerNamed(scorerName);

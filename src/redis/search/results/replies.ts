@@ -15,12 +15,12 @@ import {
   Simple,
 } from '../../../common/reply.ts';
 import { flat } from '../../../common/util/add-to.ts';
-import { bytesOfText } from '../../../common/util/short-copy.ts';
+import { bytesOfText, roomFor } from '../../../common/util/short-copy.ts';
 import { replyTooLarge } from '../../commands/reply-size.ts';
 import { Refusal } from '../../keyspace/refusal.ts';
 import { general } from '../../lua/numbers.ts';
 import { decodeReply, REPLY_BYTES_MAX } from '../../protocol/scanner.ts';
-import { encodeCommand, headerBytes, weightOf } from '../../protocol/writer.ts';
+import { bulkBytes, headerBytes, putCount, putWord, weightOf } from '../../protocol/writer.ts';
 import * as nodes from '../../types/json/document/node.ts';
 import { unquoted } from '../../types/json/text/strings.ts';
 import { isArray, MultiValue, replyOf, singleOf, type Value } from '../expressions/value.ts';
@@ -143,7 +143,14 @@ class EncodedPairs {
   readonly #count: number;
 
   constructor(strings: readonly Buffer[]) {
-    this.#bytes = encodeCommand(strings);
+    this.#bytes = roomFor(
+      strings.reduce((sum, { length }) => sum + bulkBytes(length), headerBytes(strings.length)),
+    );
+    let at = putCount(this.#bytes, 0, strings.length);
+    for (const string of strings) {
+      noteProgress();
+      at = putWord(this.#bytes, at, string);
+    }
     this.#count = strings.length;
   }
 
@@ -188,10 +195,11 @@ export function expandedReplyOf(value: Value, memory: MemoryAccount): Reply {
   if (typeof value === 'number')
     return Number.isInteger(value) && Math.abs(value) < 2 ** 63 ? BigInt(value) : new Double(value);
   if (isArray(value)) return value.map((element) => expandedReplyOf(element, memory));
-  return value instanceof MultiValue
-    ? expandedNode(nodes.outlinedNodeOf(bytesOfText(value.text)), memory)
-    : replyOf(value);
+  return value instanceof MultiValue ? expandedJsonOf(bytesOfText(value.text), memory) : replyOf(value);
 }
+
+export const expandedJsonOf = (text: Buffer, memory: MemoryAccount): Reply =>
+  expandedNode(nodes.outlinedNodeOf(text), memory);
 
 function expandedNode(node: nodes.Node, memory: MemoryAccount): Reply {
   memory.take(2 * OBJECT_BYTES);

@@ -1,0 +1,44 @@
+/** FILTER and GEOFILTER, which are older ways to write a range and a radius. Nothing passes a filter on a field of another type. */
+import { type Definition, fieldNamed } from '../definition/definition.ts';
+import { searchError } from '../errors.ts';
+import type { Query } from '../query/query.ts';
+import { type Arguments, finiteIn } from './arguments.ts';
+
+const METERS = new Map(Object.entries({ m: 1, km: 1000, ft: 0.3048, mi: 1609.34 }));
+
+const INFINITE = { lower: /^-inf$/i, upper: /^\+?inf$/i };
+
+export function readNumericFilter(args: Arguments, definition: Definition): Query {
+  if (args.remaining < 3) throw searchError('FILTER requires 3 arguments');
+  const field = fieldNamed(definition, args.text('FILTER'));
+  const [min, includesMin] = boundOf(args.text('FILTER'), 'lower');
+  const [max, includesMax] = boundOf(args.text('FILTER'), 'upper');
+  return field?.kind === 'NUMERIC'
+    ? { kind: 'numeric', field, min, max, includesMin, includesMax }
+    : { kind: 'none' };
+}
+
+function boundOf(word: string, end: 'lower' | 'upper'): [value: number, isIncluded: boolean] {
+  const isIncluded = !word.startsWith('(');
+  const text = isIncluded ? word : word.slice(1);
+  if (INFINITE[end].test(text)) return [end === 'lower' ? -Infinity : Infinity, isIncluded];
+  const value = finiteIn(Buffer.from(text, 'latin1'));
+  if (value === undefined) throw searchError(`Bad ${end} range: ${text}`);
+  return [value, isIncluded];
+}
+
+export function readGeoFilter(args: Arguments, definition: Definition): Query {
+  if (args.remaining < 5) throw searchError('GEOFILTER requires 5 arguments');
+  const field = fieldNamed(definition, args.text('GEOFILTER'));
+  const longitude = args.double('<lon>');
+  const latitude = args.double('<lat>');
+  const radius = args.double('<radius>');
+  const unit = args.text('GEOFILTER');
+  const unitMeters = METERS.get(unit.toLowerCase());
+  if (unitMeters === undefined) throw searchError(`Unknown distance unit ${unit}`);
+  if (Math.abs(longitude) > 180 || Math.abs(latitude) > 90) throw searchError('Invalid GeoFilter lat/lon');
+  if (radius <= 0) throw searchError('Invalid GeoFilter radius');
+  return field?.kind === 'GEO'
+    ? { kind: 'geo', field, longitude, latitude, meters: radius * unitMeters }
+    : { kind: 'none' };
+}

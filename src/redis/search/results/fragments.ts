@@ -1,0 +1,137 @@
+/** Makes the text of HIGHLIGHT and SUMMARIZE from the places of the matching words. Texts are cut where RediSearch cuts them. */
+import { noteProgress } from '../../../common/progress.ts';
+import type { MemoryAccount } from '../memory.ts';
+import { Tokenizer } from '../text/tokenizer.ts';
+import { ROWS_PER_STEP, type Work } from '../work.ts';
+import type { Style, Summary } from './highlight-options.ts';
+import { sortedPlaces } from './sorting.ts';
+
+/** Matches that are more words apart belong to different fragments. */
+const DISTANCE_MAX = 8;
+
+/** The context of a fragment is asked for in words, and measured in bytes. */
+const WORD_BYTES = 6;
+
+function isSeparator(byte: number): boolean {
+  const tokenizer = new Tokenizer(Buffer.from([0x61, byte]));
+  return tokenizer.next() && tokenizer.to === 1;
+}
+
+interface Range {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** A word of the text that matches a term of the query. */
+export interface Hit extends Range {
+  /** Stop words are not counted. */
+  readonly position: number;
+  readonly term: { readonly idf: number };
+}
+
+interface Fragment extends Range {
+  readonly hits: readonly Hit[];
+  /** How many words between the hits do not match. */
+  readonly otherWords: number;
+  readonly score: number;
+}
+
+export function* styledText(
+  text: string,
+  hits: readonly Hit[],
+  { tags, summary }: Style,
+  memory: MemoryAccount,
+): Work<string> {
+  if (summary === undefined) return yield* tagged(text, { from: 0, to: text.length }, hits, tags);
+  if (hits.length === 0) return tags === undefined ? beginningOf(text, summary) : text;
+  const fragments = yield* bestOf(yield* fragmentsOf(hits), summary.fragmentsMax, memory);
+  let result = '';
+  for (const [at, fragment] of fragments.entries()) {
+    const bounds = { from: fragments[at - 1]?.to ?? 0, to: fragments[at + 1]?.from ?? text.length - 1 };
+    const range = contextOf(text, fragment, bounds, summary.contextWords);
+    result += singleSpaced(yield* tagged(text, range, fragment.hits, tags)) + summary.separator;
+    yield;
+  }
+  return result;
+}
+
+function* tagged(
+  text: string,
+  range: Range,
+  hits: readonly Hit[],
+  [open, close]: Style['tags'] = ['', ''],
+): Work<string> {
+  let result = '';
+  let end = range.from;
+  for (const [at, { from, to }] of hits.entries()) {
+    result += text.slice(end, from) + open + text.slice(from, to) + close;
+    end = to;
+    if ((at + 1) % ROWS_PER_STEP === 0) yield;
+  }
+  return result + text.slice(end, range.to);
+}
+
+function* fragmentsOf(all: readonly Hit[]): Work<readonly Fragment[]> {
+  const fragments: Fragment[] = [];
+  const terms = new Set<Hit['term']>();
+  let hits: Hit[] = [];
+  for (const [at, hit] of all.entries()) {
+    if ((at + 1) % ROWS_PER_STEP === 0) yield;
+    hits.push(hit);
+    terms.add(hit.term);
+    if ((all[at + 1]?.position ?? Infinity) - hit.position <= DISTANCE_MAX) continue;
+    const { from, position } = hits[0] ?? hit;
+    const score = [...terms].reduce((sum, { idf }) => sum + idf, 0);
+    fragments.push({ from, to: hit.to, hits, score, otherWords: hit.position - position + 1 - hits.length });
+    hits = [];
+    terms.clear();
+  }
+  return fragments;
+}
+
+/** The fragments keep the order of the text. */
+function* bestOf(
+  fragments: readonly Fragment[],
+  count: number,
+  memory: MemoryAccount,
+): Work<readonly Fragment[]> {
+  const scoreAt = (place: number): number => fragments[place]?.score ?? 0;
+  const best = new Set(
+    yield* sortedPlaces(fragments.length, count, (a, b) => scoreAt(b) - scoreAt(a), memory),
+  );
+  return fragments.filter((_, place) => best.has(place));
+}
+
+/** The outermost word on each side is dropped, since it may be cut. */
+function contextOf(text: string, fragment: Fragment, bounds: Range, contextWords: number): Range {
+  if (contextWords <= fragment.otherWords) return fragment;
+  const bytes = Math.floor((contextWords - fragment.otherWords) / 2) * WORD_BYTES;
+  const last = Math.max(fragment.to, Math.min(fragment.to + bytes, bounds.to));
+  return {
+    from: nextWord(text, Math.max(fragment.from - bytes, bounds.from), fragment.from),
+    to: nextWord(text, last, fragment.to) + 1,
+  };
+}
+
+/** Goes forward or backward over a word and the separators behind it, at most to `limit`. */
+const nextWord = (text: string, from: number, limit: number): number =>
+  skipped(text, skipped(text, from, limit, 'word'), limit, 'separators');
+
+function skipped(text: string, from: number, limit: number, what: 'word' | 'separators'): number {
+  let at = from;
+  while (at !== limit && isSeparator(text.charCodeAt(at)) === (what === 'separators')) {
+    noteProgress();
+    at += Math.sign(limit - from);
+  }
+  return at;
+}
+
+/** The summary of a text without a match ends at a separator, if the text has one. */
+function beginningOf(text: string, { contextWords, fragmentsMax }: Summary): string {
+  const head = singleSpaced(text.slice(0, (contextWords * fragmentsMax + 1) * WORD_BYTES));
+  const last = skipped(head, head.length - 1, -1, 'word');
+  return last < 0 ? head : head.slice(0, head[last] === ' ' ? last : last + 1);
+}
+
+/** `\s` would also match a byte of some UTF-8 characters. */
+const singleSpaced = (text: string): string => text.replace(/[ \t-\r]{2,}|[\t-\r]/g, ' ');

@@ -1,0 +1,85 @@
+/** The arguments of HIGHLIGHT and SUMMARIZE, and what they mean for each field. */
+import { KeyMap } from '../../../common/util/key-map.ts';
+import { type Definition, fieldNamed, type TextField } from '../definition/definition.ts';
+import { searchError } from '../errors.ts';
+import type { Arguments } from './arguments.ts';
+import type { Property } from './loading.ts';
+
+export interface Summary {
+  readonly fragmentsMax: number;
+  /** The words around the matches of one fragment. */
+  readonly contextWords: number;
+  readonly separator: string;
+}
+
+export interface Style {
+  readonly tags?: readonly [open: string, close: string];
+  readonly summary?: Summary;
+}
+
+export interface StyleOption {
+  /** Without names, the style is the default. */
+  readonly names: readonly string[];
+  readonly style: Style;
+}
+
+export interface FieldStyle extends Style {
+  readonly field: TextField;
+  /** The name under which results have the field. */
+  readonly name: string;
+}
+
+export function readHighlight(args: Arguments): StyleOption {
+  const names = readNames(args, 'HIGHLIGHT');
+  let tags: Style['tags'] = ['<b>', '</b>'];
+  while (args.accept('TAGS')) tags = [readText(args, 'HIGHLIGHT'), readText(args, 'HIGHLIGHT')];
+  return { names, style: { tags } };
+}
+
+export function readSummarize(args: Arguments): StyleOption {
+  const names = readNames(args, 'SUMMARIZE');
+  const summary = { fragmentsMax: 3, contextWords: 20, separator: '... ' };
+  while (true) {
+    if (args.accept('FRAGS')) summary.fragmentsMax = args.acceptCount() ?? refuse('SUMMARIZE');
+    else if (args.accept('LEN')) summary.contextWords = args.acceptCount() ?? refuse('SUMMARIZE');
+    else if (args.accept('SEPARATOR')) summary.separator = readText(args, 'SUMMARIZE');
+    else return { names, style: { summary } };
+  }
+}
+
+function readNames(args: Arguments, option: string): readonly string[] {
+  const length = args.accept('FIELDS') ? args.acceptCount() : 0;
+  if (length === undefined || length > args.remaining) return refuse(option);
+  return Array.from({ length }, () => args.text(option));
+}
+
+const readText = (args: Arguments, option: string): string =>
+  args.remaining > 0 ? args.text(option) : refuse(option);
+
+function refuse(option: string): never {
+  throw searchError(`Bad arguments for ${option}`);
+}
+
+/** The default style is for the fields of RETURN, or else for those that any option names, or else for all. */
+export function fieldStylesOf(
+  options: readonly StyleOption[],
+  returned: readonly Property[] | undefined,
+  definition: Definition,
+): readonly FieldStyle[] {
+  if (definition.options.has('NOHL') || definition.options.has('NOOFFSETS'))
+    throw searchError('Cannot use highlight/summarize because NOOFSETS was specified at index level');
+  let preset: Style | undefined;
+  const named = new KeyMap<Style, string>();
+  for (const { names, style } of options) {
+    if (names.length === 0) preset = { ...preset, ...style };
+    for (const name of names) named.set(name, { ...named.get(name), ...style });
+  }
+  const names = named.size > 0 ? [...named.keys()] : definition.fields.map(({ name }) => name);
+  return (returned ?? names.map((name) => ({ source: name, name }))).flatMap(({ source, name }) => {
+    if (preset === undefined && !named.has(name)) return [];
+    const field = fieldNamed(definition, source) ?? fieldNamed(definition, name);
+    if (field === undefined)
+      throw searchError(returned ? `Property \`${name}\` is not in schema` : `No such property \`${name}\``);
+    return field.kind === 'TEXT' ? [{ field, name, ...preset, ...named.get(name) }] : [];
+  });
+}

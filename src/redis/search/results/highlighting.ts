@@ -1,0 +1,104 @@
+/** HIGHLIGHT and SUMMARIZE. The index keeps no byte offsets, so the matching words are found by tokenizing the text again. */
+import type { Reply } from '../../../common/reply.ts';
+import { KeyMap } from '../../../common/util/key-map.ts';
+import { bytesOfText } from '../../../common/util/short-copy.ts';
+import type { TextField } from '../definition/definition.ts';
+import { languageNamed } from '../definition/languages.ts';
+import { searchError } from '../errors.ts';
+import type { Snapshot } from '../index/snapshot.ts';
+import type { Matches } from '../matching/matches.ts';
+import { STEMMED_LENGTH_MIN } from '../text/stemmer.ts';
+import { Tokenizer } from '../text/tokenizer.ts';
+import type { Work } from '../work.ts';
+import { type Hit, styledText } from './fragments.ts';
+import type { FieldStyle } from './highlight-options.ts';
+import { loaderOf } from './loading.ts';
+
+const WORDS_PER_STEP = 128;
+
+/** A hit, its fragment, and its pieces of the new text. */
+const HIT_BYTES = 256;
+
+/** A text is copied a few times in one step, and long tags could make it longer than a string can be. */
+const STYLED_BYTES_MAX = 64 << 20;
+
+interface Source {
+  readonly snapshot: Snapshot;
+  readonly matches: Matches;
+  readonly row: number;
+}
+
+type TermOf = (word: string, field: TextField) => Hit['term'] | undefined;
+
+/** Takes and returns the attributes of a result, as names and values in turn. */
+export function* highlighted(
+  attributes: readonly Reply[],
+  styles: KeyMap<FieldStyle, string>,
+  source: Source,
+): Work<readonly Reply[]> {
+  // A document's own bytes are not valid beyond this step.
+  const result = attributes.map((reply) => (Buffer.isBuffer(reply) ? Buffer.from(reply) : reply));
+  const termOf = yield* termFinderOf(source);
+  for (let at = 0; at < result.length; at += 2) {
+    const [name, text] = result.slice(at, at + 2);
+    const style = Buffer.isBuffer(name) ? styles.get(name.toString('latin1')) : undefined;
+    if (style !== undefined && Buffer.isBuffer(text))
+      result[at + 1] = yield* styled(text, style, termOf, source.snapshot);
+    yield;
+  }
+  return result;
+}
+
+function* styled(text: Buffer, style: FieldStyle, termOf: TermOf, snapshot: Snapshot): Work<Buffer> {
+  const { field, tags: [open, close] = ['', ''], summary } = style;
+  const hits = field.flags.has('NOINDEX') ? [] : yield* hitsIn(text, field, termOf, snapshot);
+  const bytes = text.length + hits.length * (open.length + close.length + (summary?.separator.length ?? 0));
+  if (bytes > STYLED_BYTES_MAX)
+    throw searchError(`LIMIT a highlighted text has at most ${STYLED_BYTES_MAX >> 20} MiB`);
+  snapshot.memory.take(bytes);
+  const result = yield* styledText(text.toString('latin1'), hits, style, snapshot.memory);
+  snapshot.memory.release(hits.length * HIT_BYTES + bytes);
+  snapshot.memory.take(result.length);
+  return bytesOfText(result);
+}
+
+function* hitsIn(
+  text: Buffer,
+  field: TextField,
+  termOf: TermOf,
+  { definition, memory }: Snapshot,
+): Work<readonly Hit[]> {
+  const hits: Hit[] = [];
+  const tokenizer = new Tokenizer(text);
+  for (let count = 1, position = 0; tokenizer.next(); count += 1) {
+    if (count % WORDS_PER_STEP === 0) yield;
+    const { word, from, to } = tokenizer;
+    if (definition.stopwords.has(word)) continue;
+    position += 1;
+    const term = termOf(word, field);
+    if (term === undefined) continue;
+    memory.take(HIT_BYTES);
+    hits.push({ from, to, position, term });
+  }
+  return hits;
+}
+
+function* termFinderOf({ snapshot, matches, row }: Source): Work<TermOf> {
+  const words = new KeyMap<Hit['term'], string>();
+  const stems = new KeyMap<Hit['term'], string>();
+  for (const term of yield* matches.termsOf(row)) (term.isStem ? stems : words).set(term.text, term);
+  const language = languageOf(row, snapshot);
+  return (word, { flags }) => {
+    const term = words.get(word);
+    if (term !== undefined || stems.size === 0 || flags.has('NOSTEM') || word.length < STEMMED_LENGTH_MIN)
+      return term;
+    return stems.get(snapshot.fields.text.vocabulary.stemOf(word, language));
+  };
+}
+
+function languageOf(row: number, snapshot: Snapshot): string {
+  const { language, languageField } = snapshot.definition;
+  if (languageField === undefined) return language;
+  const value = loaderOf(languageField, snapshot, false)(snapshot.documentOf(row), row);
+  return (typeof value === 'string' ? languageNamed(value) : undefined) ?? language;
+}

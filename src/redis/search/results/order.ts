@@ -1,0 +1,87 @@
+/** The order of the results of FT.SEARCH. A *place* is a position in `Matches.rows`, so a lower place has an older document. */
+import { fieldNamed } from '../definition/definition.ts';
+import { compareValues, singleOf, type Value, weightOf } from '../expressions/value.ts';
+import type { Snapshot } from '../index/snapshot.ts';
+import type { Matches } from '../matching/matches.ts';
+import type { Query } from '../query/query.ts';
+import type { Work } from '../work.ts';
+import { loaderOf } from './loading.ts';
+import { childrenOf } from './query-options.ts';
+import type { SearchRequest } from './search-request.ts';
+import { type Comparison, sortedPlaces } from './sorting.ts';
+
+const DOCUMENTS_PER_STEP = 16;
+
+type KeyAt = (place: number) => Value | undefined;
+
+export interface Page {
+  readonly places: Uint32Array;
+  /** By place, if the request needs them. */
+  readonly scores: Float64Array | undefined;
+  readonly sortKeyAt: KeyAt;
+}
+
+export function* pageOf(matches: Matches, request: SearchRequest, snapshot: Snapshot): Work<Page> {
+  const {
+    limit: { offset, count },
+    sortBy,
+    flags,
+  } = request;
+  const { length } = matches.rows;
+  const end = Math.min(offset + count, snapshot.settings.maxSearchResults, length);
+  if (end <= offset) return { places: new Uint32Array(0), scores: undefined, sortKeyAt: noKey };
+  const isRanked = sortBy === undefined && (request.isCounted || hasWords(request.query));
+  const scores = (isRanked && length > 1) || flags.has('WITHSCORES') ? yield* matches.scores() : undefined;
+  const sortKeyAt = sortBy ? yield* sortKeysOf(sortBy.name, matches, request, snapshot) : noKey;
+  const compare = sortBy ? byKey(sortKeyAt, sortBy.isDescending) : byScore(isRanked ? scores : undefined);
+  const places = yield* sortedPlaces(sortBy || isRanked ? length : end, end, compare, snapshot.memory);
+  return { places: places.subarray(offset), scores, sortKeyAt };
+}
+
+export function distanceAt(distances: Float64Array | undefined, place: number): number | undefined {
+  const distance = distances?.[place];
+  return Number.isNaN(distance) ? undefined : distance;
+}
+
+const noKey: KeyAt = () => undefined;
+
+/** With WITHOUTCOUNT, only words are ranked. */
+const hasWords = (query: Query): boolean => 'text' in query || childrenOf(query).some(hasWords);
+
+const byScore =
+  (scores: Float64Array | undefined): Comparison =>
+  (a, b) =>
+    (scores?.[b] ?? 0) - (scores?.[a] ?? 0);
+
+/** DESC also reverses ties. Documents without the key are last in both directions. */
+function byKey(keyAt: KeyAt, isDescending: boolean): Comparison {
+  const sign = isDescending ? -1 : 1;
+  return (a, b) => {
+    const left = keyAt(a);
+    const right = keyAt(b);
+    if (left !== undefined && right !== undefined) return sign * (compareValues(left, right) || a - b);
+    return Number(left === undefined) - Number(right === undefined) || sign * (a - b);
+  };
+}
+
+function* sortKeysOf(
+  name: string,
+  { rows, distances }: Matches,
+  { isMultiValued }: SearchRequest,
+  snapshot: Snapshot,
+): Work<KeyAt> {
+  const field = fieldNamed(snapshot.definition, name);
+  const column = distances.get(name);
+  if (field === undefined) return (place) => distanceAt(column, place);
+  if (field.kind === 'NUMERIC' || field.flags.has('SORTABLE'))
+    return (place) => snapshot.fields.sortValueOf(field, rows[place] ?? 0);
+  const load = loaderOf(name, snapshot, isMultiValued);
+  const keys: (Value | undefined)[] = [];
+  for (const row of rows) {
+    const value = load(snapshot.documentOf(row), row);
+    const key = value === undefined ? undefined : singleOf(value);
+    snapshot.memory.take(weightOf(key));
+    if (keys.push(key) % DOCUMENTS_PER_STEP === 0) yield;
+  }
+  return (place) => keys[place];
+}

@@ -1,0 +1,71 @@
+/** FT.SEARCH: matches the query, chooses a page of the matches, and reads the documents of that page. */
+import { Double, type Reply } from '../../../common/reply.ts';
+import type { Snapshot } from '../index/snapshot.ts';
+import { match } from '../matching/matches.ts';
+import type { Work } from '../work.ts';
+import { AttributeReader, type Found } from './attributes.ts';
+import { pageOf } from './order.ts';
+import type { QueryFlag } from './query-options.ts';
+import { type HeadName, ResultList, sortKeyReplyOf } from './replies.ts';
+import type { SearchRequest } from './search-request.ts';
+
+export { parseSearch, type SearchRequest } from './search-request.ts';
+
+/** A step ends when it has added so much to the reply. */
+const WEIGHT_PER_STEP = 16 * 1024;
+
+interface HeadPart {
+  readonly name: HeadName;
+  readonly flag?: QueryFlag;
+  readonly replyOf: (found: Found, row: number, place: number) => Reply;
+}
+
+const HEAD: readonly HeadPart[] = [
+  { name: 'id', replyOf: ({ snapshot }, row) => snapshot.keyOf(row) },
+  {
+    name: 'score',
+    flag: 'WITHSCORES',
+    replyOf: ({ page }, _, place) => new Double(page.scores?.[place] ?? 0),
+  },
+  { name: 'payload', flag: 'WITHPAYLOADS', replyOf: payloadOf },
+  {
+    name: 'sortkey',
+    flag: 'WITHSORTKEYS',
+    replyOf: ({ page }, _, place) => sortKeyReplyOf(page.sortKeyAt(place)),
+  },
+];
+
+export function* search(request: SearchRequest, snapshot: Snapshot): Work<Reply> {
+  const matches = yield* match(request.query, request.matchOptions, snapshot);
+  const page = yield* pageOf(matches, request, snapshot);
+  const results = yield* resultsOf({ request, snapshot, matches, page });
+  const total = request.isCounted ? matches.rows.length : page.places.length;
+  return results.reply({ total, warnings: matches.warnings, isExpanded: request.isExpanded });
+}
+
+function* resultsOf(found: Found): Work<ResultList> {
+  const { request, snapshot, matches, page } = found;
+  const parts = HEAD.filter(({ flag }) => flag === undefined || request.flags.has(flag));
+  const names = parts.map(({ name }) => name);
+  const results = new ResultList(names, snapshot.memory);
+  const reader = request.content && new AttributeReader(request.content, found);
+  let stepEnd = WEIGHT_PER_STEP;
+  for (const place of page.places) {
+    const row = matches.rows[place] ?? 0;
+    const head = parts.map(({ replyOf }) => replyOf(found, row, place));
+    results.add(head, reader && (yield* reader.read(row, place)));
+    if (results.weight < stepEnd) continue;
+    stepEnd = results.weight + WEIGHT_PER_STEP;
+    yield;
+  }
+  return results;
+}
+
+/** Only hashes have payloads. */
+function payloadOf({ snapshot }: Found, row: number): Reply {
+  const { payloadField } = snapshot.definition;
+  if (payloadField === undefined) return undefined;
+  const document = snapshot.documentOf(row);
+  const payload = document.kind === 'HASH' ? document.get(payloadField) : undefined;
+  return payload === undefined || payload.length === 0 ? undefined : Buffer.from(payload);
+}
