@@ -1,7 +1,7 @@
 /** Turns a query into a plan, or into undefined if the query cannot match. */
 import { unreachable } from '../../../common/invariant.ts';
 import type { RowList, Snapshot } from '../index/snapshot.ts';
-import type { GeoRadius, Nearest, NumericRange, Query, VectorRange } from '../query/query.ts';
+import type { Nearest, Query, VectorRange } from '../query/query.ts';
 import { Column } from '../structures/column.ts';
 import { NO_ROWS, ordered, restricted } from '../structures/row-lists.ts';
 import type { Distances } from '../vectors/vector-index.ts';
@@ -103,7 +103,7 @@ export class Planner {
     return node;
   }
 
-  #range<Range extends NumericRange | GeoRadius>(query: Range, index: RangeIndex<Range>): Plan {
+  #range<Range>(query: Range, index: RangeIndex<Range>): Plan {
     const find: Filter['find'] = (among) => index.match(query, among, this.#snapshot);
     return nodeOf({ kind: 'range', find }, index.estimate(query));
   }

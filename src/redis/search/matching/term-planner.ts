@@ -4,7 +4,6 @@ import { searchError } from '../errors.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import type { Pattern, Query, Tags } from '../query/query.ts';
 import { expand, type Expansion } from '../structures/expansion.ts';
-import { hasVisibleRow } from '../structures/row-lists.ts';
 import { lowerCaseOf } from '../text/case.ts';
 import { expandFuzzy } from '../text/fuzzy.ts';
 import type { ByField } from '../text/occurrences.ts';
@@ -86,9 +85,9 @@ export class TermPlanner {
     const isExact = pattern.kind === 'term';
     const tag = field.flags.has('CASESENSITIVE') ? pattern.text : lowerCaseOf(pattern.text);
     const key = isExact && tag.length <= KEY_LENGTH_MAX ? `${field.place} ${tag}` : undefined;
-    const children = lists
-      .filter((rows) => hasVisibleRow(rows, snapshot))
-      .map((rows) => nodeOf({ kind: 'tag', rows, key }, rows.length, isExact ? weight : 1));
+    const children = lists.map((rows) =>
+      nodeOf({ kind: 'tag', rows, key }, rows.length, isExact ? weight : 1),
+    );
     yield;
     return children.length === 1 ? children[0] : unionNodeOf('expansion', children, weight);
   }

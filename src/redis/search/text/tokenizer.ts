@@ -23,6 +23,8 @@ const CLASSES = Uint8Array.from({ length: 256 }, (_, byte) => {
   return byte >= 0x41 && byte <= 0x5a ? CAPITAL : PLAIN;
 });
 
+export const isSeparator = (byte: number): boolean => CLASSES[byte] === SEPARATOR;
+
 export class Tokenizer {
   /** Where the present word is in the text. */
   from = 0;
