@@ -90,9 +90,11 @@ export function replyOf(value: Value): Reply {
 }
 
 /** About how many bytes it takes to keep the value. */
-export function weightOf(value: Value | undefined): number {
+export function weightOf(value: Value | undefined | readonly (Value | undefined)[]): number {
   if (typeof value === 'string') return 32 + value.length;
   if (typeof value !== 'object') return 24;
   if (value instanceof MultiValue) return 64 + value.text.length + weightOf(value.first);
-  return value.reduce<number>((sum, element) => sum + weightOf(element), 56);
+  let weight = 56;
+  for (const element of value) weight += weightOf(element);
+  return weight;
 }

@@ -1,0 +1,93 @@
+/** FT.AGGREGATE: finds the documents, and sends them through the pipeline. */
+import type { Prng } from '../../../common/util/prng.ts';
+import { searchError } from '../errors.ts';
+import { Budget } from '../expressions/budget.ts';
+import { EvaluationError } from '../expressions/evaluation-error.ts';
+import type { Snapshot } from '../index/snapshot.ts';
+import { match, type Matches } from '../matching/matches.ts';
+import { sortedPlaces } from '../results/sorting.ts';
+import type { Work } from '../work.ts';
+import { Aggregated } from './aggregated.ts';
+import { Grouping } from './grouping.ts';
+import { Pipeline } from './pipeline.ts';
+import type { AggregateRequest } from './request.ts';
+import { Result, type Source } from './stage.ts';
+
+export type { Aggregated } from './aggregated.ts';
+export { type AggregateRequest, parseAggregate } from './request.ts';
+
+export function* aggregate(request: AggregateRequest, snapshot: Snapshot, random: Prng): Work<Aggregated> {
+  const { memory, definition, settings } = snapshot;
+  const resources = { memory, random, budget: new Budget(memory) };
+  const pipeline = new Pipeline(request, snapshot, resources);
+  if (request.cursor === undefined) pipeline.lastStage.limit(0, settings.maxAggregateResults);
+  const matches = yield* match(request.query, request.matchOptions, snapshot);
+  const output = new Aggregated(request, pipeline.properties.names, definition, resources);
+  output.warnings = matches.warnings;
+  const resultAt = yield* matchReader(request, matches, pipeline, snapshot);
+  const source: Source = {
+    length: matches.rows.length,
+    resultAt: (place) => {
+      output.total += 1;
+      return resultAt(place);
+    },
+    complete: pipeline.needsTerms ? (result) => addTerms(result, matches) : undefined,
+  };
+  try {
+    yield* run(pipeline, source, output);
+  } catch (error) {
+    if (!(error instanceof EvaluationError)) throw error;
+    const refusal = searchError(error.message);
+    if (output.length === 0) throw refusal;
+    // RediSearch has begun its reply by now, so programs expect the results so far, with a warning.
+    output.failure = refusal.message;
+  }
+  return output;
+}
+
+function* run({ stages, lastStage }: Pipeline, documents: Source, output: Aggregated): Work {
+  let source = documents;
+  for (const { stage, sink } of stages) {
+    yield* stage.run(source, sink);
+    source = yield* sink.finish();
+    if (sink instanceof Grouping) output.total = source.length;
+  }
+  yield* lastStage.run(source, output);
+}
+
+/** The matches of KNN come by their distances, and all others by their rows. */
+function* matchReader(
+  { flags, query, distanceNames }: AggregateRequest,
+  matches: Matches,
+  { firstProperties }: Pipeline,
+  { memory }: Snapshot,
+): Work<Source['resultAt']> {
+  const { rows, distances } = matches;
+  const scores = flags.has('ADDSCORES') || flags.has('WITHSCORES') ? yield* matches.scores() : undefined;
+  const columns = distanceNames.map((name) => distances.get(name));
+  if (flags.has('ADDSCORES')) columns.push(scores);
+  const nearness = query.kind === 'nearest' ? distances.get(query.distanceName ?? '') : undefined;
+  const order =
+    nearness &&
+    (yield* sortedPlaces(
+      rows.length,
+      rows.length,
+      (a, b) => (nearness[a] ?? 0) - (nearness[b] ?? 0),
+      memory,
+    ));
+  return (place) => {
+    const at = order?.[place] ?? place;
+    const result = new Result(rows[at] ?? 0, firstProperties.names.length);
+    if (scores !== undefined) result.score = scores[at] ?? 0;
+    for (let slot = 0; slot < columns.length; slot += 1) {
+      const value = columns[slot]?.[at];
+      if (!Number.isNaN(value)) result.values[slot] = value;
+    }
+    return result;
+  };
+}
+
+function* addTerms(result: Result, matches: Matches): Work {
+  const terms = yield* matches.termsOf(result.row);
+  result.terms = terms.map(({ text, isStem }) => (isStem ? `+${text}` : text));
+}

@@ -1,0 +1,136 @@
+/**
+ * The finished results of FT.AGGREGATE, and the replies for them. A cursor keeps this, so nothing here refers to the index.
+ *
+ * The total of a reply is not the number of its results. RediSearch counts the documents that it reads for the reply, or the groups
+ * that it makes. In RESP2 it sends that count as soon as it has the first result, and in RESP3 after the last.
+ */
+import { noteProgress } from '../../../common/progress.ts';
+import { Double, PerProtocol, type Reply } from '../../../common/reply.ts';
+import { bytesOfText } from '../../../common/util/short-copy.ts';
+import type { Definition } from '../definition/definition.ts';
+import { isArray, replyOf, type Value, weightOf } from '../expressions/value.ts';
+import { isHidden } from '../results/loading.ts';
+import type { Limit } from '../results/query-options.ts';
+import { expandedReplyOf, type HeadName, ResultList, sortKeyReplyOf } from '../results/replies.ts';
+import type { Work } from '../work.ts';
+import { type AggregateRequest, lastArrangementOf, SORTED_COUNT_PRESET } from './request.ts';
+import type { Resources, Result } from './stage.ts';
+
+/** What the reply for an element of an array takes on the heap, beside its bytes. */
+const ELEMENT_BYTES = 128;
+
+export class Aggregated {
+  /** The documents that have been read so far, or the groups of the latest GROUPBY. */
+  total = 0;
+  warnings: readonly string[] = [];
+  /** Why the results end early. */
+  failure: string | undefined;
+  readonly #results: Result[] = [];
+  /** The total at the time of each result. */
+  readonly #totals: number[] = [];
+  /** The names by slots. A hidden property has none. */
+  readonly #names: readonly (Buffer | undefined)[];
+  readonly #heads = new Map<HeadName, (result: Result) => Reply>();
+  readonly #request: Pick<AggregateRequest, 'flags' | 'isExpanded'>;
+  /** With WITHOUTCOUNT, the total counts only within this limit. */
+  readonly #counted: Limit = { offset: 0, count: Infinity };
+  readonly #definition: Definition;
+  readonly #resources: Resources;
+
+  constructor(
+    { flags, isExpanded, isCounted, steps }: AggregateRequest,
+    names: readonly string[],
+    definition: Definition,
+    resources: Resources,
+  ) {
+    resources.memory.take(weightOf(names));
+    this.#names = names.map((name) => (isHidden(definition, name) ? undefined : bytesOfText(name)));
+    this.#request = { flags, isExpanded };
+    this.#definition = definition;
+    this.#resources = resources;
+    const last = lastArrangementOf(steps);
+    const sortSlot = names.findIndex((name) => name === last?.keys?.[0]?.name);
+    if (flags.has('WITHSCORES')) this.#heads.set('score', ({ score }) => new Double(score));
+    if (flags.has('WITHSORTKEYS'))
+      this.#heads.set('sortkey', ({ values }) => sortKeyReplyOf(values[sortSlot]));
+    if (!isCounted)
+      this.#counted = last?.hasLimit === true ? last : { offset: 0, count: SORTED_COUNT_PRESET };
+  }
+
+  get length(): number {
+    return this.#results.length;
+  }
+
+  add(result: Result): undefined {
+    const { weight } = result;
+    this.#resources.memory.take(weight);
+    this.#resources.budget.spendTime(weight);
+    this.#results.push(result);
+    this.#totals.push(this.total);
+  }
+
+  /** The reply for these results, without a cursor's id. `to` may lie beyond the end. */
+  *page(from: number, to: number): Work<Reply> {
+    const { memory, budget } = this.#resources;
+    const bytesBefore = memory.bytes;
+    const heads = [...this.#heads.values()];
+    const list = new ResultList([...this.#heads.keys()], memory);
+    for (const result of this.#results.slice(from, to)) {
+      const attributes = this.#request.flags.has('NOCONTENT') ? undefined : yield* this.#attributesOf(result);
+      const { weight } = list;
+      list.add(
+        heads.map((head) => head(result)),
+        attributes,
+      );
+      budget.spendTime(list.weight - weight + result.values.length * ELEMENT_BYTES);
+      if (budget.settle()) yield;
+    }
+    // The reply leaves now, while a cursor's account stays open.
+    memory.release(Math.max(0, memory.bytes - bytesBefore));
+    return this.#enveloped(list, from, to);
+  }
+
+  #enveloped(list: ResultList, from: number, to: number): Reply {
+    const isLast = to >= this.length;
+    const atFirst = this.#totals[from] ?? this.total;
+    const atLast = isLast ? this.total : (this.#totals[to - 1] ?? 0);
+    const { offset, count } = this.#counted;
+    const total = Math.min(count, Math.max(0, atFirst - (this.#totals[from - 1] ?? 0) - offset));
+    const warnings = isLast && this.failure !== undefined ? [this.failure] : this.warnings;
+    const { isExpanded } = this.#request;
+    return new PerProtocol(
+      list.reply({ total, warnings, isExpanded }).resp2,
+      list.reply({ total: total + atLast - atFirst, warnings, isExpanded }).resp3,
+    );
+  }
+
+  *#attributesOf({ values, others = [] }: Result): Work<Reply[]> {
+    const attributes: Reply[] = [];
+    for (const [slot, name] of this.#names.entries()) {
+      const value = values[slot];
+      if (name !== undefined && value !== undefined)
+        attributes.push(name, isArray(value) ? yield* this.#arrayReplyOf(value) : this.#replyOf(value));
+    }
+    for (const [name, value] of others) {
+      noteProgress();
+      if (!isHidden(this.#definition, name)) attributes.push(bytesOfText(name), this.#replyOf(value));
+    }
+    return attributes;
+  }
+
+  *#arrayReplyOf(array: readonly Value[]): Work<Reply> {
+    const { memory, budget } = this.#resources;
+    const replies: Reply[] = [];
+    memory.take(array.length * ELEMENT_BYTES);
+    for (const value of array) {
+      replies.push(isArray(value) ? yield* this.#arrayReplyOf(value) : this.#replyOf(value));
+      budget.spendTime(ELEMENT_BYTES + weightOf(value));
+      if (budget.settle()) yield;
+    }
+    return replies;
+  }
+
+  #replyOf(value: Value): Reply {
+    return this.#request.isExpanded ? expandedReplyOf(value, this.#resources.memory) : replyOf(value);
+  }
+}

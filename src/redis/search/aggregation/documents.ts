@@ -1,0 +1,115 @@
+/** Gives results the values of their documents: those that LOAD names, and those that other steps may use without it. */
+import { type Field, fieldNamed } from '../definition/definition.ts';
+import type { SearchDocument } from '../document.ts';
+import type { Budget } from '../expressions/budget.ts';
+import { numberOf, type Value, weightOf } from '../expressions/value.ts';
+import type { Snapshot } from '../index/snapshot.ts';
+import { loadAll, loaderOf, type Property } from '../results/loading.ts';
+import { Properties } from './properties.ts';
+import type { Operation, Result } from './stage.ts';
+
+type Reader = (result: Result) => Value | undefined;
+
+export class Documents {
+  readonly properties = new Properties();
+  readonly #snapshot: Snapshot;
+  readonly #isMultiValued: boolean;
+  readonly #budget: Budget;
+  readonly #append: (operation: Operation) => void;
+  /** The slots with a sort value, which may have lost its case. LOAD replaces these, and no others. */
+  readonly #sortValues = new Set<number>();
+  #hasLoadedAll = false;
+
+  constructor(
+    snapshot: Snapshot,
+    isMultiValued: boolean,
+    budget: Budget,
+    append: (operation: Operation) => void,
+  ) {
+    this.#snapshot = snapshot;
+    this.#isMultiValued = isMultiValued;
+    this.#budget = budget;
+    this.#append = append;
+  }
+
+  /** Makes a field of the index a property, and returns its slot. An expression may not load one that is not SORTABLE. */
+  provide(name: string, mayLoad: boolean): number | undefined {
+    const { definition } = this.#snapshot;
+    const field = fieldNamed(definition, name);
+    if (field === undefined) return undefined;
+    const isLoaded = this.#hasLoadedAll && definition.keyType === 'HASH';
+    const isSortable = field.flags.has('SORTABLE');
+    if (!isSortable && !isLoaded && !mayLoad) return undefined;
+    const slot = this.properties.add(name);
+    if (isLoaded && field.identifier === name) return slot;
+    if (isSortable) this.#sortValues.add(slot);
+    this.#fill(slot, isSortable ? this.#sortValueReader(field) : this.#loader(name));
+    return slot;
+  }
+
+  noteComputed(slot: number): void {
+    this.#sortValues.delete(slot);
+  }
+
+  load({ source, name }: Property): void {
+    const known = this.properties.slotOf(name);
+    if (known === undefined || this.#sortValues.delete(known))
+      this.#fill(known ?? this.properties.add(name), this.#loader(source));
+  }
+
+  loadAll(): void {
+    if (this.#hasLoadedAll) return;
+    this.#hasLoadedAll = true;
+    const isFinal = this.properties.names.map((_, slot) => !this.#sortValues.has(slot));
+    const numeric = new Set(
+      this.#snapshot.definition.fields.filter(({ kind }) => kind === 'NUMERIC').map(({ name }) => name),
+    );
+    this.#append((result) => {
+      const all = loadAll(this.#documentOf(result), this.#isMultiValued);
+      const others: [string, Value][] = [];
+      this.#budget.loaded(all);
+      for (const [name, text] of all) {
+        const value = numeric.has(name) ? (numberOf(text) ?? text) : text;
+        const slot = this.properties.slotOf(name);
+        if (slot === undefined) others.push([name, value]);
+        else if (isFinal[slot] !== true) result.values[slot] = value;
+      }
+      result.others = others;
+      return true;
+    });
+  }
+
+  #fill(slot: number, read: Reader): void {
+    this.#append((result) => {
+      result.values[slot] = read(result);
+      return true;
+    });
+  }
+
+  #loader(source: string): Reader {
+    const snapshot = this.#snapshot;
+    if (source === '__key') return ({ row }) => this.#budget.loaded(snapshot.keyOf(row).toString('latin1'));
+    const field = fieldNamed(snapshot.definition, source);
+    if (field !== undefined && snapshot.definition.keyType === 'HASH' && isKeptUnchanged(field))
+      return this.#sortValueReader(field);
+    const load = loaderOf(source, snapshot, this.#isMultiValued);
+    return (result) => this.#budget.loaded(load(this.#documentOf(result), result.row));
+  }
+
+  #sortValueReader(field: Field): Reader {
+    const { fields } = this.#snapshot;
+    return ({ row }) => {
+      const value = fields.sortValueOf(field, row);
+      this.#budget.spend(weightOf(value));
+      return value;
+    };
+  }
+
+  #documentOf(result: Result): SearchDocument {
+    return (result.document ??= this.#snapshot.documentOf(result.row));
+  }
+}
+
+/** Whether the index has the value of a hash's field, so that the document need not be opened. */
+const isKeptUnchanged = ({ kind, flags }: Field): boolean =>
+  flags.has('SORTABLE') ? flags.has('UNF') : kind === 'NUMERIC' && !flags.has('NOINDEX');

@@ -1,0 +1,73 @@
+/**
+ * Numbers distinct values from 0, in the order in which they come. A `Map` is fastest, but pauses the thread when a large one grows
+ * and is slow for long strings. So it has only the first short values, and a dictionary has the rest.
+ */
+import { type Budget, OPERATION_BYTES } from '../expressions/budget.ts';
+import { isArray, singleOf, type Value, weightOf } from '../expressions/value.ts';
+import type { MemoryAccount } from '../memory.ts';
+import { Column } from '../structures/column.ts';
+import { Dictionary } from '../structures/dictionary.ts';
+import type { Resources } from './stage.ts';
+
+const MAP_SIZE_MAX = 1 << 17;
+const MAPPED_WEIGHT_MAX = 1024;
+const ENTRY_BYTES = 64;
+const EMPTY_DICTIONARY_BYTES = 2048;
+
+/** The cost of a search in the dictionary. */
+const SEARCH_BYTES = 32 * OPERATION_BYTES;
+
+/** The pairing of two numbers below this one is exact. */
+const PAIRED_MAX = 2 ** 25;
+
+export class Numbering {
+  size = 0;
+  readonly #memory: MemoryAccount;
+  readonly #budget: Budget;
+  readonly #map = new Map<Value, number>();
+  #rest: { readonly texts: Dictionary; readonly ids: Column<Uint32Array> } | undefined;
+
+  constructor({ memory, budget }: Resources) {
+    this.#memory = memory;
+    this.#budget = budget;
+  }
+
+  idOf(value: Value): number {
+    const single = singleOf(value);
+    const weight = weightOf(single);
+    this.#budget.spend(weight);
+    if (weight > MAPPED_WEIGHT_MAX || isArray(single)) return this.#search(single);
+    const known = this.#map.get(single);
+    if (known !== undefined) return known;
+    if (this.#map.size === MAP_SIZE_MAX) return this.#search(single);
+    this.#memory.take(ENTRY_BYTES + weight);
+    this.#map.set(single, this.size);
+    return this.size++;
+  }
+
+  /** Cantor's pairing makes a small integer of two small ids, which a `Map` finds fastest. */
+  idOfPair(a: number, b: number): number {
+    return this.idOf(a < PAIRED_MAX && b < PAIRED_MAX ? ((a + b) * (a + b + 1)) / 2 + b : [a, b]);
+  }
+
+  #search(value: Value): number {
+    const memory = this.#memory;
+    this.#budget.spend(SEARCH_BYTES);
+    if (this.#rest === undefined) memory.take(EMPTY_DICTIONARY_BYTES);
+    const { texts, ids } = (this.#rest ??= {
+      texts: new Dictionary(memory),
+      ids: new Column<Uint32Array>(Uint32Array, memory),
+    });
+    const place = texts.add(identityOf(value));
+    if (place === ids.length) ids.push(this.size++);
+    return ids.at(place);
+  }
+}
+
+/** A text that only equal values share. */
+function identityOf(value: Value): string {
+  const single = singleOf(value);
+  if (typeof single === 'string') return `${single.length}:${single}`;
+  if (typeof single === 'number') return `${single};`;
+  return isArray(single) ? `[${single.map(identityOf).join('')}]` : '_';
+}

@@ -1,0 +1,143 @@
+/** Builds the stages for the steps of a request, and finds the slot of each property that they name. */
+import { unreachable } from '../../../common/invariant.ts';
+import { searchError } from '../errors.ts';
+import { evaluatorOf } from '../expressions/evaluation.ts';
+import { parseExpression } from '../expressions/parser.ts';
+import { isTrue, type Value } from '../expressions/value.ts';
+import type { Snapshot } from '../index/snapshot.ts';
+import type { Property } from '../results/loading.ts';
+import { Documents } from './documents.ts';
+import { Grouping } from './grouping.ts';
+import { Properties } from './properties.ts';
+import { reducerOf } from './reducers/table.ts';
+import type { AggregateRequest, Arrangement, GroupBy, Step } from './request.ts';
+import { Sorter } from './sorter.ts';
+import { type Operation, type Resources, type Result, Stage } from './stage.ts';
+
+/** About what the objects of one step, key or reducer take before the first result. */
+const PART_BYTES = 1024;
+
+/** About what a byte of an expression takes once it is parsed. */
+const EXPRESSION_FACTOR = 200;
+
+export class Pipeline {
+  /** The stages that end in GROUPBY or SORTBY. */
+  readonly stages: { readonly stage: Stage; readonly sink: Grouping | Sorter }[] = [];
+  lastStage: Stage;
+  /** The properties before any GROUPBY. The first are the distances, and then the score of ADDSCORES. */
+  readonly firstProperties: Properties;
+  properties: Properties;
+  needsTerms = false;
+  readonly #resources: Resources;
+  /** Groups have no documents. */
+  #documents: Documents | undefined;
+
+  constructor(request: AggregateRequest, snapshot: Snapshot, resources: Resources) {
+    this.#resources = resources;
+    this.lastStage = new Stage(resources.budget);
+    this.#documents = new Documents(snapshot, request.isMultiValued, resources.budget, (operation) =>
+      this.#append(operation),
+    );
+    this.properties = this.firstProperties = this.#documents.properties;
+    for (const name of request.distanceNames) this.properties.add(name);
+    if (request.flags.has('ADDSCORES')) this.properties.add('__score');
+    for (const step of request.steps) this.#add(step);
+  }
+
+  #add(step: Step): void {
+    switch (step.kind) {
+      case 'load':
+        return this.#load(step.properties);
+      case 'apply':
+        return this.#apply(step.expression, step.name);
+      case 'filter': {
+        const evaluate = this.#evaluatorOf(step.expression);
+        return this.#append((result) => isTrue(evaluate(result)));
+      }
+      case 'group':
+        return this.#group(step);
+      case 'arrange':
+        return this.#arrange(step);
+      default:
+        return unreachable(step);
+    }
+  }
+
+  #load(properties: readonly Property[] | 'all'): void {
+    if (this.#documents === undefined)
+      throw searchError('LOAD cannot be applied after projectors or reducers');
+    if (properties === 'all') this.#documents.loadAll();
+    else for (const property of properties) this.#documents.load(property);
+  }
+
+  #apply(expression: string, name: string): void {
+    const evaluate = this.#evaluatorOf(expression);
+    const slot = this.properties.slotOf(name) ?? this.properties.add(name);
+    this.#documents?.noteComputed(slot);
+    this.#append((result) => {
+      result.values[slot] = evaluate(result);
+      return true;
+    });
+  }
+
+  #group({ names, reductions }: GroupBy): void {
+    this.#resources.memory.take((names.length + reductions.length) * PART_BYTES);
+    const properties = new Properties();
+    const slots = names.map((name) => {
+      properties.add(name);
+      return this.#slotOf(name, true) ?? refuse(`No such property \`${name}\``);
+    });
+    const reducers = reductions.map((reduction) => {
+      const reducer = reducerOf(reduction, (name) => this.#slotOf(name, true), this.#resources);
+      properties.add(reduction.name);
+      return reducer;
+    });
+    this.#endStage(new Grouping(slots, reducers, this.#resources));
+    this.properties = properties;
+    this.#documents = undefined;
+  }
+
+  #arrange({ keys, offset, count }: Arrangement): void {
+    const orders = keys?.map(({ name, isDescending }) => ({
+      slot: this.#slotOf(name, true) ?? refuse(`Property \`${name}\` not loaded nor in schema`),
+      sign: isDescending ? -1 : 1,
+    }));
+    // A count of 0 asks for the total, so the source must be read to its end.
+    if (count === 0) return this.#append(() => false);
+    if (orders !== undefined) this.#endStage(new Sorter(orders, offset + count, this.#resources));
+    this.lastStage.limit(offset, count);
+  }
+
+  #evaluatorOf(expression: string): (result: Result) => Value {
+    this.#resources.memory.take(expression.length * EXPRESSION_FACTOR);
+    return evaluatorOf<Result>(parseExpression(expression), {
+      budget: this.#resources.budget,
+      readerOf: (name) => {
+        const slot = this.#slotOf(name, false) ?? refuse(`Property \`${name}\` not loaded nor in pipeline`);
+        return ({ values }) => values[slot];
+      },
+      termsReader: () => {
+        this.needsTerms = true;
+        return ({ terms = [] }) => terms;
+      },
+    });
+  }
+
+  #slotOf(name: string, mayLoad: boolean): number | undefined {
+    return this.properties.slotOf(name) ?? this.#documents?.provide(name, mayLoad);
+  }
+
+  #append(operation: Operation): void {
+    this.#resources.memory.take(PART_BYTES);
+    this.lastStage.operations.push(operation);
+  }
+
+  #endStage(sink: Grouping | Sorter): void {
+    this.stages.push({ stage: this.lastStage, sink });
+    this.lastStage = new Stage(this.#resources.budget);
+  }
+}
+
+function refuse(message: string): never {
+  throw searchError(message);
+}

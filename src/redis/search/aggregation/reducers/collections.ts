@@ -1,0 +1,149 @@
+/** The reducers that keep values of their results. */
+import { below } from '../../../../common/util/prng.ts';
+import { compareValues, NULL, numberOf, type Value, weightOf } from '../../expressions/value.ts';
+import { sortedPlaces } from '../../results/sorting.ts';
+import { Column } from '../../structures/column.ts';
+import { Numbering } from '../numbering.ts';
+import type { Resources } from '../stage.ts';
+import { checkListLength, type Reducer } from './reducer.ts';
+import { count } from './statistics.ts';
+
+/** V8 gives an array room for 17 elements with its first. */
+const LIST_BYTES = 200;
+
+/** A list of values for each group, whose memory is paid for. */
+class GroupLists<Element extends Value> {
+  readonly all: Element[][] = [];
+  readonly #resources: Resources;
+
+  constructor(resources: Resources) {
+    this.#resources = resources;
+  }
+
+  of(group: number): readonly Element[] {
+    return this.all[group] ?? [];
+  }
+
+  /** Appends the value, or replaces the one at a place. */
+  put(group: number, value: Element, at = this.of(group).length): void {
+    const { memory, budget } = this.#resources;
+    const weight = weightOf(value);
+    checkListLength(at);
+    budget.spend(weight);
+    memory.take(weight + Math.max(0, group + 1 - this.all.length) * LIST_BYTES);
+    const list = (this.all[group] ??= []);
+    if (at < list.length) memory.release(weightOf(list[at]));
+    list[at] = value;
+  }
+}
+
+/** The test says whether a group has a value for the first time. */
+function noveltyTest(resources: Resources): (group: number, value: Value) => boolean {
+  const values = new Numbering(resources);
+  const pairs = new Numbering(resources);
+  return (group, value) => {
+    const { size } = pairs;
+    return pairs.idOfPair(group, values.idOf(value)) === size;
+  };
+}
+
+export function countDistinct(slot: number, resources: Resources): Reducer {
+  const isNew = noveltyTest(resources);
+  const counter = count(resources);
+  return {
+    slot,
+    add: (group, value, values) => {
+      if (value !== undefined && value !== NULL && isNew(group, value)) counter.add(group, value, values);
+    },
+    resultOf: (group) => counter.resultOf(group),
+  };
+}
+
+export function toList(slot: number, resources: Resources): Reducer {
+  const isNew = noveltyTest(resources);
+  const lists = new GroupLists(resources);
+  return {
+    slot,
+    takesElements: true,
+    add: (group, value) => {
+      if (value !== undefined && isNew(group, value)) lists.put(group, value);
+    },
+    resultOf: (group) => lists.of(group),
+  };
+}
+
+/** Reservoir sampling gives each value the same chance. */
+export function randomSample(slot: number, size: number, resources: Resources): Reducer {
+  const counts = new Column<Float64Array>(Float64Array, resources.memory);
+  const samples = new GroupLists(resources);
+  return {
+    slot,
+    add: (group, value) => {
+      if (value === undefined) return;
+      const seen = counts.at(group);
+      const at = seen < size ? seen : below(resources.random, seen + 1);
+      counts.set(group, seen + 1);
+      if (at < size) samples.put(group, value, at);
+    },
+    resultOf: (group) => samples.of(group),
+  };
+}
+
+/** The exact quantile, by the nearest rank. */
+export function quantile(slot: number, share: number, resources: Resources): Reducer {
+  const lists = new GroupLists<number>(resources);
+  const quantiles = new Column<Float64Array>(Float64Array, resources.memory);
+  return {
+    slot,
+    takesElements: true,
+    add: (group, value) => {
+      const number = numberOf(value) ?? NaN;
+      if (!Number.isNaN(number)) lists.put(group, number);
+    },
+    *finish() {
+      for (const group of lists.all.keys()) {
+        const list = lists.of(group);
+        const rank = Math.max(1, Math.ceil(share * list.length));
+        const places = yield* sortedPlaces(
+          list.length,
+          rank,
+          (a, b) => (list[a] ?? 0) - (list[b] ?? 0),
+          resources.memory,
+        );
+        quantiles.push(list[places.at(-1) ?? 0] ?? 0);
+        yield;
+      }
+    },
+    resultOf: (group) => quantiles.at(group),
+  };
+}
+
+export function firstValue(slot: number, resources: Resources): Reducer {
+  const firsts = new GroupLists(resources);
+  return {
+    slot,
+    add: (group, value) => {
+      if (firsts.of(group).length === 0) firsts.put(group, value ?? NULL);
+    },
+    resultOf: (group) => firsts.of(group)[0] ?? NULL,
+  };
+}
+
+/** The sign is -1 for a descending order. A result without a key comes last in both orders. */
+export function firstValueBy(slot: number, keySlot: number, sign: 1 | -1, resources: Resources): Reducer {
+  const firsts = new GroupLists(resources);
+  const isBefore = (a: Value, b: Value): boolean =>
+    a !== NULL && (b === NULL || sign * compareValues(a, b) < 0);
+  return {
+    slot,
+    add: (group, value, values) => {
+      const key = values[keySlot] ?? NULL;
+      const best = firsts.of(group)[1];
+      resources.budget.spend(weightOf(key));
+      if (value === undefined || (best !== undefined && !isBefore(key, best))) return;
+      firsts.put(group, value, 0);
+      firsts.put(group, key, 1);
+    },
+    resultOf: (group) => firsts.of(group)[0] ?? NULL,
+  };
+}

@@ -1,0 +1,179 @@
+/** The arguments of FT.AGGREGATE. The names of properties and the arguments of reducers are checked when the pipeline is built. */
+import type { Definition } from '../definition/definition.ts';
+import { searchError, unsupported } from '../errors.ts';
+import { asciiLowerCaseOf } from '../expressions/functions/strings.ts';
+import { checkExpressionBytes } from '../expressions/parser.ts';
+import { Arguments } from '../results/arguments.ts';
+import { type Property, readProperties } from '../results/loading.ts';
+import {
+  type QueryRequest,
+  queryRequestOf,
+  readGeneralOption,
+  readLimit,
+  readQueryOption,
+  readQueryText,
+} from '../results/query-options.ts';
+import type { SearchSettings } from '../settings.ts';
+
+export interface SortKey {
+  readonly name: string;
+  isDescending: boolean;
+}
+
+/** As in RediSearch, SORTBY and LIMIT between two GROUPBYs are a single step, which stands where the first of them does. */
+export interface Arrangement {
+  readonly kind: 'arrange';
+  keys?: readonly SortKey[];
+  offset: number;
+  count: number;
+  /** Without LIMIT, the count is that of MAX or the default. */
+  hasLimit: boolean;
+}
+
+export interface Reduction {
+  readonly reducer: string;
+  readonly args: readonly string[];
+  readonly name: string;
+}
+
+export interface GroupBy {
+  readonly kind: 'group';
+  readonly names: readonly string[];
+  readonly reductions: readonly Reduction[];
+}
+
+export type Step =
+  | { readonly kind: 'load'; readonly properties: readonly Property[] | 'all' }
+  | { readonly kind: 'apply'; readonly expression: string; readonly name: string }
+  | { readonly kind: 'filter'; readonly expression: string }
+  | GroupBy
+  | Arrangement;
+
+interface Plan {
+  readonly steps: Step[];
+  cursor: { readonly count: number; readonly maxIdleMs: number } | undefined;
+}
+
+export type AggregateRequest = QueryRequest & Readonly<Plan>;
+
+export const SORTED_COUNT_PRESET = 10;
+const CURSOR_COUNT_PRESET = 1000;
+const SORT_KEYS_MAX = 8;
+
+/** A query cannot pause while it builds its pipeline, or while a result passes through it. */
+const STEP_ARGUMENTS_MAX = 16_384;
+
+export function parseAggregate(
+  argv: readonly Buffer[],
+  definition: Definition,
+  settings: SearchSettings,
+): AggregateRequest {
+  const args = new Arguments(argv.slice(2));
+  const options = readQueryText(args);
+  const plan: Plan = { steps: [], cursor: undefined };
+  while (readQueryOption(args, options) || readPlanOption(args, plan, settings));
+  if (['RETURN', 'HIGHLIGHT', 'SUMMARIZE'].includes(args.keyword))
+    throw searchError(`${args.keyword} is not supported on FT.AGGREGATE`);
+  if (options.flags.has('WITHPAYLOADS')) throw unsupported('WITHPAYLOADS of FT.AGGREGATE');
+  let stepArguments = 0;
+  while (args.remaining > 0) {
+    const { remaining } = args;
+    if (readGeneralOption(args, options)) continue;
+    if (!readPlanOption(args, plan, settings)) plan.steps.push(readStep(args));
+    stepArguments += remaining - args.remaining;
+    if (stepArguments > STEP_ARGUMENTS_MAX)
+      throw searchError(`LIMIT the steps of FT.AGGREGATE have at most ${STEP_ARGUMENTS_MAX} arguments`);
+  }
+  checkExpressionBytes(
+    plan.steps.reduce((sum, step) => sum + ('expression' in step ? step.expression.length : 0), 0),
+  );
+  return Object.assign(plan, queryRequestOf(options, definition, settings));
+}
+
+/** The arrangement behind the last GROUPBY. */
+export function lastArrangementOf(steps: readonly Step[]): Arrangement | undefined {
+  const last = steps.findLast(({ kind }) => kind === 'arrange' || kind === 'group');
+  return last?.kind === 'arrange' ? last : undefined;
+}
+
+function openArrangement({ steps }: Plan): Arrangement {
+  const last = lastArrangementOf(steps);
+  if (last !== undefined) return last;
+  const added: Arrangement = { kind: 'arrange', offset: 0, count: SORTED_COUNT_PRESET, hasLimit: false };
+  steps.push(added);
+  return added;
+}
+
+/** Reads one of the options that may stand anywhere, and says whether there was one. */
+function readPlanOption(args: Arguments, plan: Plan, settings: SearchSettings): boolean {
+  if (args.accept('LIMIT')) {
+    const limit = readLimit(args, settings.maxAggregateResults, settings);
+    Object.assign(openArrangement(plan), limit, { hasLimit: true });
+  } else if (args.accept('SORTBY')) readSortBy(args, openArrangement(plan));
+  else if (args.accept('WITHCURSOR')) plan.cursor = readCursor(args, settings);
+  else return false;
+  return true;
+}
+
+function readCursor(args: Arguments, { cursorMaxIdleMs }: SearchSettings): Plan['cursor'] {
+  const cursor = { count: CURSOR_COUNT_PRESET, maxIdleMs: cursorMaxIdleMs };
+  while (true) {
+    if (args.accept('COUNT')) cursor.count = args.integer('COUNT', 1);
+    else if (args.accept('MAXIDLE')) cursor.maxIdleMs = Math.min(args.integer('MAXIDLE', 1), cursorMaxIdleMs);
+    else return cursor;
+  }
+}
+
+function readSortBy(args: Arguments, arrangement: Arrangement): void {
+  if (arrangement.keys !== undefined)
+    throw searchError('Multiple SORTBY steps are not allowed. Sort multiple fields in a single step');
+  const keys: SortKey[] = [];
+  for (const word of args.list('SORTBY').texts()) {
+    const last = keys.at(-1);
+    if (word.startsWith('@')) keys.push({ name: word.slice(1), isDescending: false });
+    else if (!/^(?:ASC|DESC)$/i.test(word))
+      throw searchError(`MISSING ASC or DESC after sort field (${word})`);
+    else if (last !== undefined) last.isDescending = word.toUpperCase() === 'DESC';
+    if (keys.length > SORT_KEYS_MAX) throw searchError(`Cannot sort by more than ${SORT_KEYS_MAX} fields`);
+  }
+  arrangement.keys = keys;
+  if (args.accept('MAX')) arrangement.count = args.integer('MAX') || SORTED_COUNT_PRESET;
+}
+
+function readStep(args: Arguments): Step {
+  if (args.accept('GROUPBY')) return readGroupBy(args);
+  if (args.accept('LOAD')) return { kind: 'load', properties: readLoad(args) };
+  if (args.accept('FILTER')) return { kind: 'filter', expression: args.text('APPLY/FILTER') };
+  if (!args.accept('APPLY')) throw args.unknown();
+  const expression = args.text('APPLY/FILTER');
+  if (!args.accept('AS')) return { kind: 'apply', expression, name: expression };
+  if (args.remaining === 0) throw searchError('AS needs argument');
+  return { kind: 'apply', expression, name: args.text('AS') };
+}
+
+function readLoad(args: Arguments): readonly Property[] | 'all' {
+  if (args.accept('*')) return 'all';
+  if (!Number.isInteger(Number(args.keyword)))
+    throw searchError('Bad arguments for LOAD: Expected number of fields or `*`');
+  return readProperties(args.list('LOAD'), 'LOAD');
+}
+
+function readGroupBy(args: Arguments): GroupBy {
+  const words = args.list('GROUPBY').texts();
+  const bare = words.find((word) => !word.startsWith('@'));
+  if (bare !== undefined)
+    throw searchError(`Bad arguments for GROUPBY: Unknown property \`${bare}\`. Did you mean \`@${bare}\`?`);
+  const reductions: Reduction[] = [];
+  while (reductions.length < STEP_ARGUMENTS_MAX && args.accept('REDUCE'))
+    reductions.push(readReduction(args));
+  return { kind: 'group', names: words.map((word) => word.slice(1)), reductions };
+}
+
+function readReduction(args: Arguments): Reduction {
+  const reducer = args.text('REDUCE');
+  const words = args.list(reducer).texts();
+  if (args.accept('AS')) return { reducer, args: words, name: args.text('AS') };
+  checkExpressionBytes(words.reduce((sum, word) => sum + word.length, reducer.length));
+  const name = `__generated_alias${reducer}${words.map((word) => word.replace(/^@+/, '')).join(',')}`;
+  return { reducer, args: words, name: asciiLowerCaseOf(name) };
+}

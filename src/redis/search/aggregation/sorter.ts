@@ -1,0 +1,101 @@
+/** SORTBY. The sorter holds at most about twice as many results as are wanted, and then drops the worse half. */
+import { noteProgress } from '../../../common/progress.ts';
+import { invariant } from '../../../common/invariant.ts';
+import { compareValues } from '../expressions/value.ts';
+import { sortedPlaces } from '../results/sorting.ts';
+import type { Work } from '../work.ts';
+import type { Resources, Result, Source } from './stage.ts';
+
+/** Dropping fewer results at a time is not worth a sort. */
+const SURPLUS_MIN = 64;
+
+export interface Order {
+  readonly slot: number;
+  /** -1 for a descending order. */
+  readonly sign: number;
+}
+
+export class Sorter {
+  readonly #orders: readonly Order[];
+  readonly #count: number;
+  readonly #resources: Resources;
+  #results: (Result | undefined)[] = [];
+  #weight = 0;
+  /** The worst result that the latest sort has kept. */
+  #bound: Result | undefined;
+
+  constructor(orders: readonly Order[], count: number, resources: Resources) {
+    this.#orders = orders;
+    this.#count = count;
+    this.#resources = resources;
+  }
+
+  add(result: Result): Work | undefined {
+    if (this.#bound !== undefined && this.#compare(result, this.#bound) >= 0) return undefined;
+    const weight = this.#weigh(result);
+    this.#resources.memory.take(weight);
+    this.#weight += weight;
+    return this.#results.push(result) < 2 * this.#count + SURPLUS_MIN ? undefined : this.#sort();
+  }
+
+  *finish(): Work<Source> {
+    yield* this.#sort();
+    return { length: this.#results.length, resultAt: (place) => this.#remove(place) };
+  }
+
+  *#sort(): Work {
+    const { memory, budget } = this.#resources;
+    const places = yield* sortedPlaces(
+      this.#results.length,
+      this.#count,
+      (a, b) => this.#compare(this.#at(a), this.#at(b)),
+      memory,
+    );
+    const kept: Result[] = [];
+    let weight = 0;
+    for (const place of places) {
+      kept.push(this.#at(place));
+      weight += this.#weigh(this.#at(place));
+      if (budget.settle()) yield;
+    }
+    memory.release(places.byteLength + this.#weight - weight);
+    this.#results = kept;
+    this.#weight = weight;
+    this.#bound = kept.at(-1);
+  }
+
+  /** A result without a value comes last in both directions. Ties go by the rows, in the direction of the last key. */
+  #compare(a: Result, b: Result): number {
+    noteProgress();
+    let lastSign = 0;
+    for (const { slot, sign } of this.#orders) {
+      const left = a.values[slot];
+      const right = b.values[slot];
+      const order =
+        left === undefined || right === undefined
+          ? Number(left === undefined) - Number(right === undefined)
+          : sign * compareValues(left, right);
+      if (order !== 0) return order;
+      lastSign = sign;
+    }
+    return lastSign === 0 ? b.score - a.score : lastSign * (a.row - b.row);
+  }
+
+  #remove(place: number): Result {
+    const result = this.#at(place);
+    this.#results[place] = undefined;
+    this.#resources.memory.release(result.weight);
+    return result;
+  }
+
+  #weigh({ weight }: Result): number {
+    this.#resources.budget.spendTime(weight);
+    return weight;
+  }
+
+  #at(place: number): Result {
+    const result = this.#results[place];
+    invariant(result !== undefined, 'a sorted result leaves once');
+    return result;
+  }
+}

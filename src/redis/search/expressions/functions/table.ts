@@ -1,0 +1,19 @@
+/** The functions of expressions, by their names in lower case. */
+import { type Builtin, checkCount } from './arguments.ts';
+import { DATE_FUNCTIONS } from './dates.ts';
+import { NUMBER_FUNCTIONS } from './numbers.ts';
+import { STRING_FUNCTIONS } from './strings.ts';
+
+/** Only a property can lack a value, and the evaluation answers for that itself. */
+const exists: Builtin = (args) => {
+  checkCount('exists', args, 1);
+  return 1;
+};
+
+export const FUNCTIONS: ReadonlyMap<string, Builtin> = new Map(
+  Object.entries({ exists, ...NUMBER_FUNCTIONS, ...STRING_FUNCTIONS, ...DATE_FUNCTIONS }),
+);
+
+/** `case` and `matched_terms` need more than the values of their arguments, so they are part of the evaluation. */
+export const isFunction = (name: string): boolean =>
+  FUNCTIONS.has(name) || name === 'case' || name === 'matched_terms';

@@ -1,0 +1,46 @@
+/** The tokens of an expression. As in RediSearch, punctuation without a meaning is skipped, and a minus before a digit is a sign. */
+
+export interface Token {
+  readonly kind: 'number' | 'property' | 'name' | 'string' | 'sign' | 'invalid' | 'end';
+  /** A string has its quotes, and a property has no `@`. */
+  readonly text: string;
+  readonly offset: number;
+}
+
+const PATTERN =
+  /(-?\d+(?:\.\d+)?(?:[eE]-?\d+)?|[-+]?inf)|@((?:[\w\x80-\xff]|\\[\t-\r -/:-@[-`{-~])+)|([a-zA-Z]\w*)|(["'])|([=!<>]=|&&|\|\||[-+*/%^(),!<>])|([\x80-\xff])/g;
+
+/** What each group of the pattern finds. */
+const KINDS = ['number', 'property', 'name', 'string', 'sign', 'invalid'] as const;
+
+export function* tokensOf(source: string): Generator<Token, undefined> {
+  const pattern = new RegExp(PATTERN);
+  while (true) {
+    const found = pattern.exec(source);
+    if (found === null) return;
+    const offset = found.index;
+    const group = KINDS.findIndex((_, at) => found[at + 1] !== undefined);
+    const kind = KINDS[group] ?? 'invalid';
+    if (kind !== 'string') yield { kind, text: found[group + 1] ?? '', offset };
+    else {
+      pattern.lastIndex = closingQuoteOf(source, offset) + 1;
+      if (pattern.lastIndex > offset + 1)
+        yield { kind, text: source.slice(offset, pattern.lastIndex), offset };
+    }
+  }
+}
+
+/** A quote behind a backslash closes the string only if the line has no later one. Without any, the result is `opening`. */
+function closingQuoteOf(source: string, opening: number): number {
+  let closing = opening;
+  for (let at = opening + 1; at < source.length; at += 1) {
+    if (source[at] === source[opening]) closing = at;
+    if ((closing === at || source[at] === '\n') && source[at - 1] !== '\\') break;
+  }
+  return closing;
+}
+
+export const stringIn = ({ text }: Token): string =>
+  text.slice(1, -1).replace(/\\(?=[\t-\r -/:-@[-`{-~])/g, '');
+
+export const numberIn = ({ text }: Token): number => Number(text.replace('inf', 'Infinity'));
