@@ -4,6 +4,7 @@
  *
  *     ring.js, style.css   the dashboard
  *     tree.js, tree.css    its tree of a JSON document, which is loaded when a document is opened
+ *     search.js            its page about search, which is loaded when it is visited
  *     lab.js, lab.css      the laboratory's page
  *     world.js             its worker: the simulator (`world.ts`)
  *
@@ -19,12 +20,14 @@ import { forBrowsers, worldOptions } from './world.ts';
 
 const TARGET = 'dist/dashboard';
 
-/** Leaves the tree out of the dashboard's bundle. */
-const treeApart: Plugin = {
-  name: 'tree-apart',
+/** Leaves the tree and the page about search out of the dashboard's bundle. */
+const entriesApart: Plugin = {
+  name: 'entries-apart',
   setup: (bundler) =>
-    bundler.onResolve({ filter: /\/tree\/io\/entry\.tsx$/ }, ({ kind }) =>
-      kind === 'dynamic-import' ? { path: './tree.js', external: true } : undefined,
+    bundler.onResolve({ filter: /\/io\/entry\.tsx$/ }, ({ kind, path }) =>
+      kind === 'dynamic-import'
+        ? { path: `./${path.split('/').at(-3) ?? ''}.js`, external: true }
+        : undefined,
     ),
 };
 
@@ -39,10 +42,11 @@ await Promise.all([
     entryPoints: [
       { out: 'ring', in: 'src/dashboard/io/main.tsx' },
       { out: 'tree', in: 'src/dashboard/data/tree/io/entry.tsx' },
+      { out: 'search', in: 'src/dashboard/search/io/entry.tsx' },
       { out: 'lab', in: 'src/dashboard/lab/io/main.tsx' },
       ...['style', 'tree', 'lab'].map((name) => ({ out: name, in: `src/dashboard/page/${name}.css` })),
     ],
-    plugins: [treeApart],
+    plugins: [entriesApart],
     // Links to a run are valid for one build of the world.
     define: { BUILD: JSON.stringify(createHash('sha256').update(world).digest('hex').slice(0, 8)) },
   }),

@@ -697,3 +697,20 @@ tests:
       - alertname: PiazzaNoBackup
         eval_time: 65m
         exp_alerts: []
+
+  - name: PiazzaIndexOverLimit is quiet during a build, and fires when the index is unloaded
+    interval: 1m
+    input_series:
+      - { series: 'piazza_indexes{job="piazza", slave="s1", state="building"}', values: 1x10 0x10 }
+      - { series: 'piazza_indexes{job="piazza", slave="s1", state="over-limit"}', values: 0x10 1x10 }
+    alert_rule_test:
+      - alertname: PiazzaIndexOverLimit
+        eval_time: 10m
+        exp_alerts: []
+      - alertname: PiazzaIndexOverLimit
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { job: piazza, slave: s1, severity: critical }
+            exp_annotations:
+              summary: A search index at s1 has outgrown --index-memory
+              description: Its searches fail there, and writes go on. piazza-client doctor names the index.

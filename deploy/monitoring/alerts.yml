@@ -104,12 +104,20 @@ groups:
 
       # Such as damaged data, a sick machine, or OOM. What is down has the alerts above.
       - alert: PiazzaDoctorError
-        expr: max by (namespace, job, check, machine) (piazza_findings{level="error", check!="machines"}) > 0
+        expr: max by (namespace, job, check, machine) (piazza_findings{level="error", check!~"machines|indexes"}) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: The check "{{ $labels.check }}" fails at {{ or $labels.machine $labels.job }}
           description: piazza-client doctor says what clients notice, why, and what to do.
+
+      - alert: PiazzaIndexOverLimit
+        expr: max by (namespace, job, slave) (piazza_indexes{state="over-limit"}) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: A search index at {{ $labels.slave }} has outgrown --index-memory
+          description: Its searches fail there, and writes go on. piazza-client doctor names the index.
 
       - alert: PiazzaDiskLow
         expr: max by (namespace, job, machine) (piazza_findings{level="warning", check="disk"}) > 0

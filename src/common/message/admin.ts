@@ -45,6 +45,7 @@ import { type ArchiveStatus, archiveStatusShape } from './archive.ts';
 import { decoderOf } from './json.ts';
 import { type WriteTimes, writeTimes } from './trace.ts';
 import { type DatabaseCount, databaseCounts } from './database-count.ts';
+import { type IndexSummary, indexSummary } from './index-summary.ts';
 import { type UncertainCount, uncertainCounts } from './uncertain-count.ts';
 import { type Usage, usage } from './usage.ts';
 import { type Sickness, SICKNESSES } from './health.ts';
@@ -97,6 +98,8 @@ export interface SlaveStatus {
   readonly damage?: { readonly why: string; readonly partitions: readonly number[] };
   /** When its scrub last ended a pass over all its data, in milliseconds since 1970 by its clock. Left out before the first one. */
   readonly scrubbedAt?: number;
+  /** Its copies of the search indexes. Left out if it has none. */
+  readonly indexes?: IndexSummary;
   /** How long writes took for which it was the owner, since it started. */
   readonly writeTimes?: WriteTimes;
   /** How often its own clients were told that the outcome of a write is not known, since it started. */
@@ -413,6 +416,7 @@ const slaveStatus = record<SlaveStatus>({
   space: optional(oneOf('ok', 'low')),
   damage: optional(record<NonNullable<SlaveStatus['damage']>>({ why: phrase, partitions: all(count) })),
   scrubbedAt: optional(count),
+  indexes: optional(indexSummary),
   writeTimes: optional(writeTimes),
   uncertain: optional(uncertainCounts),
   usage: optional(usage),

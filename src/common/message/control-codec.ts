@@ -40,6 +40,7 @@ import type { Boot, ClusterSettings, Configuration, Member, SlaveRecord, WireVie
 import { epochHistory, move } from './value-shapes.ts';
 import { writeTimes } from './trace.ts';
 import { databaseCounts, databaseSettings } from './database-count.ts';
+import { indexSummary } from './index-summary.ts';
 import { uncertainCounts } from './uncertain-count.ts';
 import { type UsageReport, usageReport } from './usage.ts';
 import type {
@@ -287,6 +288,7 @@ const fromSlave = union<FromSlave>({
     isStopping: optional(flag),
     isLowOnSpace: flag,
     scrubbedAt: optional(ms),
+    indexes: optional(indexSummary),
     commands: count,
     copiedBytes: count,
     writeTimes,

@@ -20,6 +20,7 @@ import type { DatabaseCount } from './database-count.ts';
 import type { UncertainCount } from './uncertain-count.ts';
 import type { UsageReport } from './usage.ts';
 import type { HealthReport } from './health.ts';
+import type { IndexSummary } from './index-summary.ts';
 
 /** The lines of all users together. They are sent to each slave in one message. */
 export const USERS_BYTES_MAX = 8 * 1024 * 1024;
@@ -185,6 +186,8 @@ export interface SlaveReport {
   readonly isLowOnSpace: boolean;
   /** When its scrub last ended a pass, by its wall clock. Left out before the first one. */
   readonly scrubbedAt?: number | undefined;
+  /** Left out if it has no search index. */
+  readonly indexes?: IndexSummary | undefined;
   readonly commands: number;
   /** The bytes of keys and values that it has sent to learners since it started, repetitions included. */
   readonly copiedBytes: number;

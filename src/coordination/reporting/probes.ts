@@ -11,6 +11,7 @@
 import { isLoading } from '../../common/dump-load.ts';
 import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
 import { isBlocking } from '../../common/message/health.ts';
+import { counted } from '../../common/text/amounts.ts';
 import { areMajority } from '../../common/journal/votes.ts';
 import { type Configuration, replicasMinOf } from '../../common/view.ts';
 import { complaints } from '../health/heartbeat-tally.ts';
@@ -83,7 +84,8 @@ export function whyNotSafe(state: State, contacts: Contacts, asker?: StoreId): P
     whyInDoubt(state, contacts) ??
     firstOf(own?.slaves ?? [], (slave) => whyIncomplete(state, slave)) ??
     whyUnsettled(state) ??
-    whyNeeded(state, contacts, machines.map(domainOf));
+    whyNeeded(state, contacts, machines.map(domainOf)) ??
+    whyIndexing(state);
   return why && phrase`${why}${downPhrase(state, contacts)}`;
 }
 
@@ -202,6 +204,15 @@ function whyUnsettled(state: State): Phrase | undefined {
     return phrase`${partitionsPhrase(short)} ${short === 1 ? 'has' : 'have'} fewer than ${wanted} replicas`;
   return undefined;
 }
+
+/** A rolling restart that went on now could leave no member that can search (Q7). */
+const whyIndexing = (state: State): Phrase | undefined =>
+  firstOf(state.sessions.values(), ({ slave, report }) => {
+    const count = report?.indexes?.counts.building ?? 0;
+    return count > 0 && isAlive(state, slave)
+      ? phrase`${namedSlave(slave)} is still building ${counted(count, 'search index', 'search indexes')}`
+      : undefined;
+  });
 
 /** What the cluster would lack without one of these. */
 function whyNeeded(state: State, contacts: Contacts, domains: readonly FailureDomain[]): Phrase | undefined {

@@ -254,7 +254,7 @@ const tablesOf = (held: Held, report?: SlaveReport): Pick<SlaveStatus, 'own' | '
 });
 
 const reported = (report: SlaveReport): Partial<SlaveStatus> => {
-  const { commands, isLowOnSpace, writeTimes, uncertain, ownElsewhere, scrubbedAt } = report;
+  const { commands, isLowOnSpace, writeTimes, uncertain, ownElsewhere, scrubbedAt, indexes } = report;
   return {
     commands,
     space: isLowOnSpace ? 'low' : 'ok',
@@ -262,6 +262,7 @@ const reported = (report: SlaveReport): Partial<SlaveStatus> => {
     ...(uncertain && { uncertain }),
     ...(ownElsewhere && { ownElsewhere }),
     ...(scrubbedAt !== undefined && { scrubbedAt }),
+    ...(indexes && { indexes }),
   };
 };
 

@@ -17,6 +17,7 @@ import { Header, type Page, PAGES } from './header.tsx';
 import { Machines } from './machines.tsx';
 import { Overview } from './overview.tsx';
 import type { RingProps } from './ring.tsx';
+import { SearchPage } from './search-page.tsx';
 import { SlowLog } from './slow-log.tsx';
 import { Statistics } from './statistics.tsx';
 import { VisitorNote } from './visitor.tsx';
@@ -86,6 +87,7 @@ function Tools({ page, scene, theme, present }: ToolsProps) {
           {choice}
         </Data>
       ) : undefined}
+      {page === 'search' ? <SearchPage status={status} /> : undefined}
       {page === 'clients' && lastStatus ? <Clients isOneList={isOneRedis(lastStatus)} /> : undefined}
       {page === 'slowlog' ? <SlowLog isOneList={hasOneList(present)} /> : undefined}
       <CommandLine scene={scene} isShown={page === 'cli'} database={database} onSelect={select}>

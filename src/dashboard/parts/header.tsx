@@ -14,6 +14,7 @@ export const PAGES = [
   { page: 'ring', name: 'Overview', address: './#ring' },
   { page: 'machines', name: 'Machines', address: './#machines' },
   { page: 'data', name: 'Data', address: './#data' },
+  { page: 'search', name: 'Search', address: './#search' },
   { page: 'clients', name: 'Clients', address: './#clients' },
   { page: 'statistics', name: 'Statistics', address: './#statistics' },
   { page: 'slowlog', name: 'Slow log', address: './#slowlog' },

@@ -13,6 +13,7 @@ import { dnsFindings } from './dns.ts';
 import { type Finding, levels } from './finding.ts';
 import { guardFindings } from './guards.ts';
 import { type Headline, headlineOf } from './headline.ts';
+import { indexFindings } from './indexes.ts';
 import { isLed } from './machines.ts';
 import { lossyLinkFindings } from './lossy-links.ts';
 import { maintenanceFindings } from './maintenance.ts';
@@ -45,6 +46,7 @@ const WITH_LEADER = [
   networkFindings,
   dnsFindings,
   resourceFindings,
+  indexFindings,
   archiveFindings,
 ];
 

@@ -24,6 +24,7 @@ export const checks = [
   'fsync',
   'memory',
   'maxmemory',
+  'indexes',
   'backups',
   'archive',
   'loading',

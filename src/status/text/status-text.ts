@@ -5,6 +5,7 @@ import { isLed, isOneRedis } from '../diagnosis/machines.ts';
 import type { Status } from '../../common/message/admin.ts';
 import { counted, durationText } from '../../common/text/amounts.ts';
 import { briefLines } from './findings-text.ts';
+import { indexesText } from './indexes-text.ts';
 import { keepingText } from './keeping-text.ts';
 import { wordingOf } from './machine-words.ts';
 import { safetyText, zoneSafetyText } from './machines-text.ts';
@@ -26,7 +27,7 @@ export function statusText(status: Status, diagnosis: Diagnosis, paint: Paint, p
     text === undefined || said.has(text) ? [] : paint(text, color),
   );
   const lines = [...briefLines(diagnosis, paint), ...details, ...(progress === undefined ? [] : [progress])];
-  return `${lines.join('\n')}\n\n${statusTables(status, paint)}`;
+  return `${lines.join('\n')}\n\n${statusTables(status, paint)}${indexesText(status, paint)}`;
 }
 
 function detailsOf(status: Status, { archived }: Diagnosis): readonly Detail[] {

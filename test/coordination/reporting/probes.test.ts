@@ -8,6 +8,7 @@ import type { ClusterSettings } from '../../../src/common/view.ts';
 import type { Contacts, ServerContact } from '../../../src/coordination/reporting/machines.ts';
 import { whyNotReady, whyNotSafe, whyNotZoneSafe } from '../../../src/coordination/reporting/probes.ts';
 import { type CoordinatorBench, founded, obey } from '../../support/fakes/coordinator-bench.ts';
+import { summaryOf } from '../../support/fakes/index-summaries.ts';
 import { SETTINGS, storeOf } from '../../support/fakes/slave-bench.ts';
 import { ringText } from '../../../src/common/text/phrase.ts';
 
@@ -125,6 +126,15 @@ describe('whether it is safe to lose a machine', () => {
     report(bench, copy);
     obey(bench);
     expect(safe(bench, {}, copy)).to.equal('ok');
+  });
+
+  it('is not so while any member builds a search index, but does not wait for one that has no room', () => {
+    const { bench, owner, copy } = cluster();
+    report(bench, copy, { indexes: summaryOf({ state: 'building' }) });
+    expect(safe(bench, {}, owner)).to.equal(`slave ${copy} is still building 1 search index`);
+    expect(ready(bench, {}, copy)).to.equal('ok');
+    report(bench, copy, { indexes: summaryOf({ state: 'over-limit' }) });
+    expect(safe(bench, {}, owner)).to.equal('ok');
   });
 
   it('is not so after a quick restart of the master, until it serves again', () => {

@@ -16,6 +16,7 @@ import type { View } from '../../../common/view.ts';
 import type { GatewayCounters, OwnFigures } from '../../../gateway/io/port.ts';
 import type { LinkCounters } from '../control-links.ts';
 import { clusterTable, findingsTable } from './cluster-metrics.ts';
+import { indexTable } from './index-metrics.ts';
 import { ALERTED_CODES, type Process, processTable } from './process-metrics.ts';
 import { createMetrics, fromZero, type Metrics, type Table, textOf } from './registry.ts';
 
@@ -84,6 +85,7 @@ export function serverMetrics(sources: Sources): Metrics {
     return [
       textOf(serverTable, sources),
       status && textOf(clusterTable, status),
+      status && textOf(indexTable, status),
       status && textOf(findingsTable, sources.findings(status)),
       textOf(processTable, processes),
       own?.gateway && textOf(gatewayTable, own.gateway),

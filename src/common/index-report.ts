@@ -1,0 +1,20 @@
+/** What a slave knows about its copy of one search index. */
+
+export const INDEX_STATES = ['over-limit', 'building', 'ready'] as const;
+
+/** `over-limit`: the index has outgrown `--index-memory`, and is unloaded (protocol, Q8). */
+export type IndexState = (typeof INDEX_STATES)[number];
+
+export interface IndexReport {
+  /** Has one character for each byte. */
+  readonly name: string;
+  readonly documents: number;
+  readonly bytes: number;
+  /** From 0 to 1. */
+  readonly progress: number;
+  readonly state: IndexState;
+  /** How often a document could not be indexed. */
+  readonly failures: number;
+  /** The last indexing error, without the document's key. */
+  readonly lastFailure?: string | undefined;
+}

@@ -1,0 +1,67 @@
+/** A slave's search indexes in its report and in the status. The summary stays small also with thousands of indexes. */
+import { INDEX_STATES, type IndexReport, type IndexState } from '../index-report.ts';
+import { quoted } from '../text/quoted.ts';
+import { hash32 } from '../util/hash.ts';
+import { list, number, oneOf, optional, record, text } from '../wire/shape.ts';
+
+/** Further indexes are only counted. Each listed one is four series of metrics for each slave. */
+const LISTED_MAX = 100;
+const TEXT_BYTES_MAX = 80;
+/** An escaped byte has up to four characters, and a cut text ends in a hash. */
+const TEXT_LENGTH_MAX = 4 * TEXT_BYTES_MAX + 16;
+
+export interface IndexSummary {
+  readonly counts: Readonly<Record<IndexState, number>>;
+  /** The memory of all indexes. */
+  readonly bytes: number;
+  /** Those that are not ready come first, then those with failures, then the largest. Their texts are escaped as in redis-cli. */
+  readonly listed: readonly IndexReport[];
+}
+
+const amount = number(0, Number.MAX_SAFE_INTEGER);
+
+export const indexSummary = record<IndexSummary>({
+  counts: record({ 'over-limit': amount, building: amount, ready: amount }),
+  bytes: amount,
+  listed: list(
+    record<IndexReport>({
+      name: text(TEXT_LENGTH_MAX),
+      documents: amount,
+      bytes: amount,
+      progress: number(0, 1),
+      state: oneOf(...INDEX_STATES),
+      failures: amount,
+      lastFailure: optional(text(TEXT_LENGTH_MAX)),
+    }),
+    LISTED_MAX,
+  ),
+});
+
+export function indexSummaryOf(reports: readonly IndexReport[]): IndexSummary {
+  const counts = { 'over-limit': 0, building: 0, ready: 0 };
+  for (const { state } of reports) counts[state] += 1;
+  return {
+    counts,
+    bytes: reports.reduce((sum, { bytes }) => sum + bytes, 0),
+    listed: reports.toSorted(byUrgency).slice(0, LISTED_MAX).map(published),
+  };
+}
+
+const byUrgency = (a: IndexReport, b: IndexReport): number =>
+  INDEX_STATES.indexOf(a.state) - INDEX_STATES.indexOf(b.state) ||
+  Math.sign(b.failures) - Math.sign(a.failures) ||
+  b.bytes - a.bytes;
+
+/** Behind its colon an error may quote a document, which a reader of the status need not have the right to see. */
+const published = ({ name, progress, lastFailure, ...figures }: IndexReport): IndexReport => ({
+  name: printable(name),
+  progress: Math.min(progress, 1),
+  ...figures,
+  ...(lastFailure !== undefined && { lastFailure: printable(lastFailure.split(':', 1).join('')) }),
+});
+
+/** The hash keeps long names apart, as the labels of metrics must be. */
+function printable(bytes: string): string {
+  const start = quoted(Buffer.from(bytes.slice(0, TEXT_BYTES_MAX), 'latin1')).slice(1, -1);
+  return bytes.length > TEXT_BYTES_MAX ? `${start}…${hash32(bytes).toString(16)}` : start;
+}

@@ -1,0 +1,61 @@
+/** The page about search: a query to try, and the indexes as the status has them. */
+import type { Status } from '../../../common/message/admin.ts';
+import { bytesText } from '../../../common/text/amounts.ts';
+import {
+  INDEX_HEADINGS,
+  indexCountOf,
+  type IndexRow,
+  indexRowsOf,
+} from '../../../status/text/indexes-text.ts';
+import { listOf, wordOf } from '../../answers.ts';
+import { useAsked } from '../../io/asking.ts';
+import { runOne } from '../../io/commands.ts';
+import { compareKeys } from '../../keys.ts';
+import { Table } from '../../parts/report-page.tsx';
+import { Refusal } from '../../parts/widgets.tsx';
+import { amount, grouped } from '../../words.ts';
+import { QueryForm } from './query-form.tsx';
+
+export function Indexes({ status }: { readonly status: Status | undefined }) {
+  const rows = (status ? indexRowsOf(status) : []).toSorted((a, b) =>
+    compareKeys(a.index.name, b.index.name),
+  );
+  const count = status ? indexCountOf(status) : 0;
+  // The status has only some of many names, and has cut the long ones.
+  const { value: names, error } = useAsked(
+    async () =>
+      listOf(await runOne(['FT._LIST']))
+        .map(wordOf)
+        .sort(compareKeys),
+    [count, rows.map(({ index }) => index.name).join()],
+  );
+  return (
+    <>
+      <h2>
+        Search <small>{status && amount(count, 'index', 'indexes')}</small>
+      </h2>
+      <Refusal text={error} />
+      {names && <QueryForm names={names} />}
+      {rows.length > 0 && (
+        <Table label="Indexes" headings={INDEX_HEADINGS}>
+          {rows.map((row) => (
+            <Line key={row.index.name} {...row} />
+          ))}
+        </Table>
+      )}
+      {count > rows.length && <p class="soft">{grouped(count - rows.length)} more are not listed.</p>}
+    </>
+  );
+}
+
+const Line = ({ index, stateText }: IndexRow) => (
+  <tr>
+    <td class="key">{index.name}</td>
+    <td>{grouped(index.documents)}</td>
+    <td>{bytesText(index.bytes)}</td>
+    <td>
+      {grouped(index.failures)} <span class="soft">{index.lastFailure}</span>
+    </td>
+    <td>{stateText}</td>
+  </tr>
+);

@@ -1,0 +1,42 @@
+/** Findings about search indexes: those that have no room, are being built, or leave documents out. */
+import type { IndexReport } from '../../common/index-report.ts';
+import { bytesText } from '../../common/text/amounts.ts';
+import { type Finding, listed } from './finding.ts';
+import { type NamedReport, namedReportsOf, type Observations } from './observations.ts';
+
+export const indexFindings = ({ status }: Observations): readonly Finding[] =>
+  namedReportsOf(status).flatMap(findingsAt);
+
+function findingsAt({ slave, name, machine }: NamedReport): readonly Finding[] {
+  if (slave?.indexes === undefined) return [];
+  const { listed: indexes, bytes } = slave.indexes;
+  const isMaster = slave.own.partitions > 0;
+  const unloaded = listed(indexes.filter(({ state }) => state === 'over-limit').map((index) => index.name));
+  const building = listed(indexes.filter(({ state }) => state === 'building').map(progressText));
+  // All members fail at the same documents.
+  const failing = listed(indexes.filter(({ failures }) => isMaster && failures > 0).map(failuresText));
+  const findings: Finding[] = [];
+  if (unloaded !== '') {
+    const effect = isMaster ? 'fail' : 'would fail after a failover';
+    const text = `${name} has no room for index ${unloaded}, whose searches ${effect}; its other indexes take ${bytesText(bytes)}`;
+    const advice = 'restart it with more --index-memory, or index less (docs/troubleshooting.md)';
+    findings.push({ level: 'error', check: 'indexes', text, advice, machine });
+  }
+  if (building !== '') {
+    const text = `${name} is building index ${building}`;
+    const advice = `${isMaster ? 'searches wait for that; ' : ''}stop no machine until /safez answers ok`;
+    findings.push({ level: 'note', check: 'indexes', text, advice, machine });
+  }
+  if (failing !== '') {
+    const text = `documents could not be added to index ${failing}`;
+    const advice = 'searches miss them until they fit the schema: FT.INFO names the last one';
+    findings.push({ level: 'note', check: 'indexes', text, advice });
+  }
+  return findings;
+}
+
+const progressText = ({ name, progress, bytes }: IndexReport): string =>
+  `${name} (${Math.floor(100 * progress)}%, ${bytesText(bytes)})`;
+
+const failuresText = ({ name, failures, lastFailure = 'unknown' }: IndexReport): string =>
+  `${name} (${failures}, last: ${lastFailure})`;

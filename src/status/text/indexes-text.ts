@@ -1,0 +1,60 @@
+/** The search indexes of a cluster as a table, for the status and the dashboard. Each member has its own copy of an index. */
+import type { IndexReport } from '../../common/index-report.ts';
+import type { Status } from '../../common/message/admin.ts';
+import { bytesText } from '../../common/text/amounts.ts';
+import { addTo } from '../../common/util/add-to.ts';
+import { listed } from '../diagnosis/finding.ts';
+import type { Paint } from './paint.ts';
+import { columns } from './table.ts';
+
+/** A terminal shows so many, the most urgent ones. */
+const PRINTED_MAX = 20;
+
+export const INDEX_HEADINGS = ['Index', 'Documents', 'Memory', 'Failures', 'State'];
+
+interface Copy extends IndexReport {
+  readonly address: string;
+}
+
+export interface IndexRow {
+  /** The master's copy, if it has reported one. */
+  readonly index: IndexReport;
+  /** Names the members whose copies are not ready. */
+  readonly stateText: string;
+}
+
+export function indexRowsOf({ slaves }: Status): readonly IndexRow[] {
+  const byName = new Map<string, Copy[]>();
+  for (const { address, indexes } of slaves.toSorted((a, b) => b.own.partitions - a.own.partitions))
+    for (const index of indexes?.listed ?? []) addTo(byName, index.name, { address, ...index });
+  return [...byName.values()].flatMap((copies) =>
+    copies.slice(0, 1).map((index) => ({ index, stateText: listed(copies.flatMap(troubleOf)) || 'ready' })),
+  );
+}
+
+export const indexCountOf = ({ slaves }: Status): number =>
+  Math.max(
+    0,
+    ...slaves.map(({ indexes }) => Object.values<number>(indexes?.counts ?? {}).reduce((a, b) => a + b, 0)),
+  );
+
+function troubleOf({ state, progress, address }: Copy): readonly string[] {
+  if (state === 'building') return [`${Math.floor(100 * progress)}% built at ${address}`];
+  return state === 'over-limit' ? [`over --index-memory at ${address}`] : [];
+}
+
+/** Begins with an empty line. Without indexes the text is empty. */
+export function indexesText(status: Status, paint: Paint): string {
+  const rows = indexRowsOf(status).slice(0, PRINTED_MAX);
+  if (rows.length === 0) return '';
+  const cells = rows.map(({ index: { name, documents, bytes, failures }, stateText }) => [
+    name,
+    `${documents}`,
+    bytesText(bytes),
+    `${failures}`,
+    paint(stateText, stateText === 'ready' ? 'green' : 'yellow'),
+  ]);
+  const table = columns([INDEX_HEADINGS.map((heading) => heading.toUpperCase()), ...cells]);
+  const more = indexCountOf(status) - rows.length;
+  return `\n${table}${more > 0 ? `and ${more} more (FT._LIST names them all)\n` : ''}`;
+}

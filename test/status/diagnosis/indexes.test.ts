@@ -1,0 +1,38 @@
+import { expect } from 'chai';
+
+import type { IndexReport } from '../../../src/common/index-report.ts';
+import { indexesText } from '../../../src/status/text/indexes-text.ts';
+import { summaryOf } from '../../support/fakes/index-summaries.ts';
+import { linesOf, type Scene, statusOf } from './scenes.ts';
+
+const having = (index: Partial<IndexReport>) => ({ slave: { indexes: summaryOf(index) } });
+const said = (scene: Scene): string => linesOf(scene).join('\n');
+
+describe('a search index', () => {
+  it('is no finding while it is ready', () => {
+    expect(said({ a: having({}) })).to.equal('');
+  });
+
+  it('is an error wherever it has outgrown its memory', () => {
+    const full = having({ state: 'over-limit' });
+    expect(said({ a: full })).to.match(
+      /^error indexes: machine a:6379 .* jobs, whose searches fail.*--index-memory/,
+    );
+    expect(said({ b: full })).to.match(/^error indexes: machine b:6379 .* would fail after a failover/);
+  });
+
+  it('has its failures noted once for all members', () => {
+    const failing = having({ failures: 3, lastFailure: 'Invalid geo string' });
+    expect(said({ a: failing, b: failing })).to.match(
+      /^note indexes: .* jobs \(3, last: Invalid geo string\).*$/,
+    );
+  });
+
+  it("has the master's figures in the status, and the progress of a member that builds it", () => {
+    const scene = { a: having({}), b: having({ state: 'building', progress: 0.999, documents: 2 }) };
+    expect(said(scene)).to.match(/^note indexes: machine b:6379 is building index jobs \(99%/);
+    expect(indexesText(statusOf(scene), (text) => text)).to.match(
+      /\njobs +7 +900 \w+ +0 +99% built at b:6379\n$/,
+    );
+  });
+});
