@@ -32,7 +32,7 @@ export class NumericIndex {
   }
 
   add(row: number, values: readonly number[]): void {
-    while (this.#ends.length < row) this.#ends.push(this.#numbers.length);
+    this.#ends.padTo(row, this.#numbers.length);
     for (const value of values) {
       noteProgress();
       this.#numbers.push(value);

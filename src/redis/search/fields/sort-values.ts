@@ -23,7 +23,7 @@ export class SortValues {
   /** As in RediSearch, the first of several texts keeps its case. */
   add(row: number, { first, isMulti }: Values<number | Buffer>): void {
     if (first === undefined) return;
-    while (this.#cells.length < row) this.#cells.push(NaN);
+    this.#cells.padTo(row, NaN);
     if (typeof first === 'number') return this.#cells.push(first);
     const bytes = this.#keepsCase || isMulti || first.length > FOLDED_BYTES_MAX ? first : folded(first);
     this.#cells.push(this.#texts.add({ bytes, from: 0, to: bytes.length }));

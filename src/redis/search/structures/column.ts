@@ -32,6 +32,14 @@ export class Column<A extends Numbers> {
     this.values[index] = value;
   }
 
+  /** Appends the value until the column is so long. */
+  padTo(length: number, value: number): void {
+    if (length <= this.length) return;
+    this.reserve(length + 1);
+    this.values.fill(value, this.length, length);
+    this.length = length;
+  }
+
   /** Makes `values` at least so long, for a loop that writes there and sets `length` itself. */
   reserve(capacity: number): void {
     const old = this.values;

@@ -1,0 +1,96 @@
+import { expect } from 'chai';
+import fc from 'fast-check';
+
+import type { TagField } from '../../../../src/redis/search/definition/definition.ts';
+import { parseDefinition } from '../../../../src/redis/search/definition/parser.ts';
+import type { SearchDocument } from '../../../../src/redis/search/document.ts';
+import { FieldIndexes } from '../../../../src/redis/search/fields/field-indexes.ts';
+import { Budget } from '../../../../src/redis/types/json/budget.ts';
+import { nodeOf } from '../../../../src/redis/types/json/document/node.ts';
+import { select } from '../../../../src/redis/types/json/path/selection.ts';
+import { accountOf, finished, scopeOf } from '../structures/scopes.ts';
+
+function documentOf(kind: 'HASH' | 'JSON', members: object): SearchDocument {
+  if (kind === 'HASH')
+    return { kind, all: () => [], get: (name) => (name in members ? Buffer.from(members[name]) : undefined) };
+  const text = Buffer.from(JSON.stringify(members));
+  const budget = new Budget({ timer: () => () => false });
+  return { kind, text: () => text, select: ({ steps }) => select(nodeOf(text), steps, budget) };
+}
+
+/** Indexes a document for each value, which it has as `v`, beside the tag `t`. The results are about the first field. */
+function indexed(words: string, ...values: readonly unknown[]) {
+  const definition = parseDefinition(`FT.CREATE i ON ${words}`.split(' ').map((word) => Buffer.from(word)));
+  const field = definition.fields[0] as TagField;
+  const indexes = new FieldIndexes(definition, accountOf());
+  const documents = values.map((v) => documentOf(definition.keyType, v === undefined ? {} : { t: 'x', v }));
+  return {
+    errors: documents.map((document, row) => indexes.add(row, document)?.message),
+    sortValues: values.map((_, row) => indexes.sortValueOf(field, row)),
+    scores: values.map((_, row) => indexes.scoreOf(row)),
+    missing: [...indexes.missing(field)],
+    tags: (visible?: number[]) =>
+      finished(indexes.tags(field).values(scopeOf(values.length, visible))).map(String),
+    rowsOf: (text: string) =>
+      finished(indexes.tags(field).listsOf({ kind: 'term', text }, scopeOf(values.length))).lists.join(),
+  };
+}
+
+describe('the indexes of fields', () => {
+  it('split, trim and lower the tags of hashes', () => {
+    const texts = fc.array(fc.string({ unit: fc.constantFrom('a', 'A', 'Ü', ';', ' ', '\t') }));
+    const check = (values: string[], hasEmpty: boolean): void => {
+      const { tags, rowsOf } = indexed(
+        `HASH SCHEMA v TAG SEPARATOR ;${hasEmpty ? ' INDEXEMPTY' : ''}`,
+        ...values,
+      );
+      const model = values.map((value) => value.split(';').map((tag) => tag.trim().toLowerCase()));
+      expect(tags()).to.deep.equal([...new Set(model.flat())].filter((tag) => hasEmpty || tag).sort());
+      expect(rowsOf('A')).to.equal(model.flatMap((own, row) => (own.includes('a') ? row : [])).join());
+    };
+    fc.assert(fc.property(texts, fc.boolean(), check));
+  });
+
+  it('take strings of JSON whole, and booleans, and list only the tags of visible rows', () => {
+    const { tags } = indexed('JSON SCHEMA $.v TAG CASESENSITIVE', ' A,"b', true, ['c', null], null);
+    expect(tags()).to.deep.equal([' A,"b', 'c', 'true']);
+    expect(tags([1])).to.deep.equal(['true']);
+  });
+
+  it('count neither a null nor an empty array as missing', () => {
+    expect(indexed('JSON SCHEMA $.v TAG INDEXMISSING', null, [], undefined, '').missing).to.deep.equal([2]);
+  });
+
+  for (const [words, value, error] of [
+    ['HASH SCHEMA t TAG v NUMERIC', '1 ', "Invalid numeric value: '1 '"],
+    ['HASH SCHEMA t TAG v GEO', '12', 'Invalid geo string'],
+    ['HASH SCHEMA t TAG v GEO', '1, 86', 'Invalid geo coordinates: 1.000000, 86.000000'],
+    ['JSON SCHEMA $.t TAG $.v NUMERIC', '1', 'Invalid JSON type: String'],
+    ['JSON SCHEMA $.t TAG $.v NUMERIC', [1, [2]], 'NUMERIC fields can only contain'],
+    ['JSON SCHEMA $.t TAG $.v TEXT', true, 'Invalid JSON type: Boolean'],
+    ['JSON SCHEMA $.t TAG $.v[*] TAG', ['a', true], 'TEXT/TAG fields can only contain'],
+  ] as const) {
+    it(`add nothing of a document with ${JSON.stringify(value)} to ${words}`, () => {
+      const { errors, tags } = indexed(words, value);
+      expect(errors[0]).to.include(error);
+      expect(tags()).to.deep.equal([]);
+    });
+  }
+
+  it('fold sort values unless they are UNF, and keep them with NOINDEX', () => {
+    const { sortValues, tags } = indexed('HASH SCHEMA v TAG SORTABLE NOINDEX', undefined, 'Maß, B', '');
+    expect(sortValues).to.deep.equal([undefined, 'mass, b', '']);
+    expect(tags()).to.deep.equal([]);
+    expect(indexed('HASH SCHEMA v TEXT SORTABLE UNF', 'Ab').sortValues).to.deep.equal(['Ab']);
+  });
+
+  it('sort by the first of several numbers', () => {
+    const { sortValues } = indexed('JSON SCHEMA $.v NUMERIC', [3, 1], [null, 2], 0, []);
+    expect(sortValues).to.deep.equal([3, undefined, 0, undefined]);
+  });
+
+  it("take a document's score if it is a number", () => {
+    const { scores } = indexed('HASH SCORE 0.5 SCORE_FIELD v SCHEMA t TAG', '0', 'high', undefined);
+    expect(scores).to.deep.equal([0, 0.5, 0.5]);
+  });
+});
