@@ -10,7 +10,7 @@
 import { isFounded, type View } from './view.ts';
 
 /** What this version can. */
-export const FEATURE_VERSION = 10;
+export const FEATURE_VERSION = 11;
 
 /** The feature version that brings each feature. At feature version 0 one directory keeps the journal. */
 const FEATURE_VERSIONS = {
@@ -105,6 +105,9 @@ const FEATURE_VERSIONS = {
   json: 10,
   /** Slaves report a marked command that stays blocked. */
   waits: 10,
+
+  /** The catalog of search indexes, and their commands. */
+  search: 11,
 } as const;
 
 export type Feature = keyof typeof FEATURE_VERSIONS;

@@ -62,7 +62,7 @@ export class OpenReads {
 
   /** Whether this read goes as a transaction. The answer to one that lists elements may be too long for one piece. */
   isNumbered(spec: CommandSpec): boolean {
-    if (this.#lacksReplicas) return false;
+    if (this.#lacksReplicas || spec.group === 'search') return false;
     return this.#writes > 0 && this.mayWrite && !spec.lists && this.#shortAnswersDue.get(spec) === 0;
   }
 

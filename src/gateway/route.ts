@@ -8,12 +8,11 @@
  * A slave of the version before accepts only keys of one slot in a command, so a command is split by slot, not by partition.
  * Owners and lanes are not known here.
  */
-import { isSwapdb } from '../redis/types/generic/swap.ts';
 import { carrying, type Extras } from '../redis/commands/piazza/elsewhere.ts';
 import { crossSlot } from '../redis/commands/errors.ts';
 import { keysOf } from '../redis/commands/check.ts';
 import { partitionIn } from '../redis/commands/parse/place-words.ts';
-import type { CommandSpec } from '../redis/commands/registry.ts';
+import { type CommandSpec, isOnOnlyPartition } from '../redis/commands/registry.ts';
 import { refusalWithoutKeys } from '../redis/commands/run.ts';
 import { fault } from '../common/fault.ts';
 import { type Key, key, type Partition, partition, type SlaveId, slot as slotAt } from '../common/ids.ts';
@@ -132,7 +131,9 @@ export function route(
     spec.splits === undefined
       ? (command.keys ?? keysOf(spec, command.args)).map((name) => slotOf(name))
       : slotsOfWords(command.args, lastKeyOf(spec));
-  const slot = partitions === 1 && isSwapdb(spec) ? slotAt(0) : slots[0];
+  if (partitions === 1 && isOnOnlyPartition(spec))
+    return atOwner(single(request, spec, command, partitionOf(slotAt(0), 1)));
+  const [slot] = slots;
   if (slot === undefined) return refusalWithoutKeys(spec, command.args);
   if (slots.every((other) => other === slot))
     return single(request, spec, command, partitionOf(slot, partitions));

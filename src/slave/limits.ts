@@ -39,6 +39,8 @@ export interface Limits {
   readonly recordBytes: number;
   /** An answer with more elements or bytes comes in parts, and each has so many (`serving/long-answers.ts`). */
   readonly answer: { readonly wholeElements: number; readonly elements: number; readonly bytes: number };
+  /** A slice of search ends after so many steps, if its time is not over first. An index with less garbage is not compacted. */
+  readonly search: { readonly sliceSteps: number; readonly garbageBytes: number };
 }
 
 export const LIMITS: Limits = {
@@ -59,4 +61,5 @@ export const LIMITS: Limits = {
   damagedBytes: 128 << 20,
   recordBytes: RECORD_BYTES_MAX,
   answer: { wholeElements: 4_096, elements: 512, bytes: 1 << 20 },
+  search: { sliceSteps: 10_000, garbageBytes: 256 << 10 },
 };

@@ -17,7 +17,7 @@ const { httpPort, replication, minCopies, allowFlush, rejoinGraceMs } = coordina
 const { heartbeatMs, windowMs, promiseMs, requestTimeoutMs, scriptTimeLimitMs } = coordinationSettings;
 const { scriptErrors } = coordinationSettings;
 const { zone, copyRate, drainTimeoutMs, durability, scrubIntervalMs, salvage } = slaveSettings;
-const { compact, logKeepBytes, backlogSizeBytes } = slaveSettings;
+const { compact, logKeepBytes, backlogSizeBytes, indexMemoryBytes } = slaveSettings;
 
 export const serverSettings = {
   bind: {
@@ -124,6 +124,7 @@ export const serverSettings = {
   compact,
   logKeepBytes,
   backlogSizeBytes,
+  indexMemoryBytes,
   ...socketsSettings,
   ...logSettings,
 } as const satisfies Settings;

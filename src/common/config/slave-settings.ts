@@ -179,6 +179,17 @@ export const slaveSettings = {
     what: 'bytes of write-ahead log to retain, also in memory',
     why: 'A replica that missed no more catches up without a full sync.',
   },
+  indexMemoryBytes: {
+    kind: 'integer',
+    option: 'index-memory',
+    group: 'Advanced',
+    preset: 0,
+    min: 0,
+    max: 1_099_511_627_776,
+    unit: 'bytes',
+    what: 'bytes of memory for all search indexes; 0: a quarter of the memory',
+    why: 'An index that outgrows it answers `LIMIT`, and writes go on.',
+  },
   backlogSizeBytes: {
     kind: 'integer',
     option: 'backlog-size',

@@ -109,6 +109,14 @@ export class Forwarder {
     return encodeCommand(isAsked ? ['PIAZZA', 'THREE', ...words] : words);
   }
 
+  /** The command as its slave gets it. Only the slave knows the keys of an index, so it checks the user's right to them. */
+  encodedFor(connection: Asker, { shaped, group }: CommandSpec, request: Request): Request {
+    const { args } = request;
+    if (group !== 'search') return shaped ? { args, raw: this.shaped(connection, args) } : request;
+    const as = inNameOf(connection.user, this.#deps.dispatcher.accounts.names);
+    return { args, raw: this.shaped(connection, [...as, ...args]) };
+  }
+
   command(connection: Asker, way: Way | undefined, spec: CommandSpec, request: Request): void {
     const step = way?.transactionFor({ spec, args: request.args, database: connection.database });
     if (step === undefined) return this.#onKeys(connection, spec, request);
@@ -119,9 +127,7 @@ export class Forwarder {
 
   #onKeys(connection: Asker, spec: CommandSpec, request: Request): void {
     if (isScript(spec)) return this.script(connection, [], { spec, args: request.args }, AS_IT_IS);
-    const command = spec.shaped
-      ? { args: request.args, raw: this.shaped(connection, request.args) }
-      : request;
+    const command = this.encodedFor(connection, spec, request);
     // One Redis does MGET and DEL at one instant.
     const isWhole =
       this.#deps.options.isStandalone === true &&
@@ -154,7 +160,9 @@ export class Forwarder {
   #onStep(connection: Asker, step: OwnerStep, wrap: TicketWrapper | undefined): void {
     const named = allByName(step.kind === 'execute' ? step.commands : NOTHING, this.#scripts);
     const { commands: done, scripts } = named;
-    const findsKeys = done.some(({ spec }) => isScript(spec) || spec.kind === 'ring');
+    const findsKeys = done.some(
+      ({ spec }) => isScript(spec) || spec.kind === 'ring' || spec.group === 'search',
+    );
     const as = findsKeys ? inNameOf(connection.user, this.#deps.dispatcher.accounts.names) : [];
     const encode =
       findsKeys || done.some(({ spec }) => spec.shaped)

@@ -58,6 +58,27 @@ export const isNoKey = ({ flags }: KeySearch): boolean => flags.includes('not_ke
  * Each JSON command needs the right to read its keys, because a filter in its path tells what a document holds.
  */
 const ourFacts = `
+ft._aliasaddifnx 3 search 2.0.0 write denyoom module @write @search
+ft._aliasdelifx 2 search 2.0.0 write module @write @search
+ft._alterifnx -5 search 2.0.0 write denyoom module @write @search
+ft._catalog 1 search 2.0.0 readonly module @read @search @slow
+ft._createifnx -5 search 2.0.0 write denyoom module @write @search
+ft._dropifx -2 search 2.0.0 write module @write @search @slow @dangerous
+ft._dropindexifx -2 search 2.0.0 write module @write @search @slow @dangerous
+ft._list -1 search 2.0.0 readonly module @read @search @slow
+ft.aggregate -3 search 2.0.0 readonly module @read @search
+ft.aliasadd 3 search 2.0.0 write denyoom module @write @search
+ft.aliasdel 2 search 2.0.0 write module @write @search
+ft.aliasupdate 3 search 2.0.0 write denyoom module @write @search
+ft.alter -5 search 2.0.0 write denyoom module @write @search
+ft.config -3 search 2.0.0 write module @admin @search @dangerous
+ft.create -5 search 2.0.0 write denyoom module @write @search
+ft.cursor -4 search 2.0.0 readonly module @read @search
+ft.drop -2 search 2.0.0 write module @write @search @slow @dangerous
+ft.dropindex -2 search 2.0.0 write module @write @search @slow @dangerous
+ft.info -2 search 2.0.0 readonly module @read @search
+ft.search -3 search 2.0.0 readonly module @read @search
+ft.tagvals -3 search 2.0.0 readonly module @read @search @slow
 json.arrappend -4 json 1.0.0 write denyoom module @write @json 1=RW,access,update
 json.arrindex -4 json 1.0.0 readonly module @read @json 1=RO,access
 json.arrinsert -5 json 1.0.0 write denyoom module @write @json 1=RW,access,update

@@ -19,7 +19,13 @@ const READING_FIRST = namesIn('copy');
 const MOVING = namesIn('rename renamenx move smove');
 
 function mannerFor({ name, kind, group, grows, splits }: CommandSpec): Manner {
-  if ((kind !== 'read' && kind !== 'write') || group === 'scripting' || name === 'memory') return UNNOTICED;
+  if (
+    (kind !== 'read' && kind !== 'write') ||
+    group === 'scripting' ||
+    group === 'search' ||
+    name === 'memory'
+  )
+    return UNNOTICED;
   return {
     counted: kind === 'read' || READING.has(name) ? Infinity : Number(READING_FIRST.has(name)),
     touches: name === 'touch' ? 'always' : GLANCING.has(name) ? 'never' : 'usually',

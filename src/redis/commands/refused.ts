@@ -25,7 +25,7 @@ const GROUPS: readonly (readonly [names: string, advice: string])[] = [
   ['clusterscan', 'use SCAN, which covers all keys at the gateway and at piazza-server'],
   [
     'module|load module|loadex module|unload',
-    'JSON is built in, and no other module can be loaded: use scripts or functions instead',
+    'JSON and search are built in, and no other module can be loaded: use scripts or functions instead',
   ],
   ['debug pfdebug pfselftest memory|malloc-stats', 'it is about the internals of Redis: use INFO instead'],
   ['hotkeys', 'use SLOWLOG, INFO commandstats or the dashboard instead'],
@@ -44,14 +44,17 @@ const advices: ReadonlyMap<string, string> = new Map(
   GROUPS.flatMap(([names, advice]) => names.split(/\s+/).map((name) => [name, advice] as const)),
 );
 
-/** The modules that come with Redis 8, except JSON. */
+/** The modules that come with Redis 8, except JSON, which is built in as a whole. */
 const OF_MODULE = /^(?:bf|cf|cms|topk|tdigest|ts|ft)\./;
 export const isOfModule = (name: string): boolean => OF_MODULE.test(name);
 
-const NO_MODULE = 'search, time series and probabilistic types other than HyperLogLog are not supported';
+const NO_MODULE = 'time series and probabilistic types other than HyperLogLog are not supported';
+
+const NO_SEARCH = 'this command of search is not supported';
 
 /** `name`: as `psync` or `cluster|meet`, in any case. Undefined if Redis has no such command either. */
 export function adviceFor(name: string): string | undefined {
   const lower = name.toLowerCase();
+  if (lower.startsWith('ft.')) return NO_SEARCH;
   return advices.get(lower) ?? (isOfModule(lower) ? NO_MODULE : undefined);
 }

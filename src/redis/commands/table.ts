@@ -19,6 +19,7 @@ import { setCommands } from '../types/set/commands.ts';
 import { streamCommands } from '../types/stream/commands.ts';
 import { stringCommands } from '../types/string/commands.ts';
 import { sortedSetCommands } from '../types/zset/commands.ts';
+import { searchCommands } from '../search/rows.ts';
 
 export const table: readonly Row[] = [
   ...stringCommands,
@@ -30,6 +31,7 @@ export const table: readonly Row[] = [
   ...geoCommands,
   ...hyperLogLogCommands,
   ...jsonCommands,
+  ...searchCommands,
   ...blockingPops,
   ...genericCommands,
   migrateRow,

@@ -67,6 +67,8 @@ export interface Data extends Time {
   readonly isInScript: boolean;
   /** Runs a script that `args` call. */
   script(args: readonly Buffer[]): Reply;
+  /** Runs a command of search. */
+  search(args: readonly Buffer[]): Reply;
 }
 
 export type Read = (args: readonly Buffer[], data: Data) => Reply;

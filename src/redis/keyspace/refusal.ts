@@ -47,6 +47,11 @@ export const ELSEWHERE = new Refusal(
 export const SPREAD = new Refusal(
   new Failure('ERR a script can look at all keys only if they are together, as with --partitions 1'),
 );
+export const NO_SEARCH = new Refusal(
+  new Failure(
+    'ERR search needs all keys in one partition: move the data into a cluster of piazza-server without --partitions',
+  ),
+);
 export const TOO_MANY_KEYS = new Refusal(
   fault(
     'LIMIT',

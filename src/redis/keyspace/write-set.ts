@@ -58,7 +58,7 @@ import type { Pages } from './pages/open-pages.ts';
 import type { PageId } from './pages/page.ts';
 import { copyOf } from './pages/whole-collection.ts';
 import type { Underlying } from './underlying.ts';
-import { ELSEWHERE, TOO_LONG, TOO_MUCH } from './refusal.ts';
+import { ELSEWHERE, TOO_LONG, TOO_MUCH, NO_SEARCH } from './refusal.ts';
 import { typeOfRecord } from '../types/table.ts';
 import type { Data } from './data.ts';
 import { isPast, NEVER, NO_TIME } from './time.ts';
@@ -74,6 +74,8 @@ export interface Scripts {
 /** What a write set lies on, and who runs its scripts. */
 export interface ReadView extends Underlying {
   readonly scripts?: Scripts | undefined;
+  /** Runs a command of search on a write set that lies on this view. */
+  search?(args: readonly Buffer[], writeSet: WriteSet): Reply;
 }
 
 export type Write = (args: readonly Buffer[], writeSet: WriteSet) => Reply;
@@ -446,6 +448,16 @@ export class WriteSet implements Data, ReadView {
 
   script(args: readonly Buffer[]): Reply {
     return this.scripts === undefined ? noScripts : this.scripts.run(args, this);
+  }
+
+  search(args: readonly Buffer[], writeSet: WriteSet = this): Reply {
+    if (this.holdsAll !== true) throw NO_SEARCH;
+    return this.#readView.search?.(args, writeSet);
+  }
+
+  /** Whether its command is part of a transaction or a script. */
+  get isPart(): boolean {
+    return this.#lender !== undefined;
   }
 
   /** A write set for a script that this one runs. It can be dropped, whatever it has done. */

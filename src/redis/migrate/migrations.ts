@@ -1,5 +1,4 @@
 /** The MIGRATE commands of a dispatcher's clients. A client's later commands wait for its migration (`migration.ts`), and nobody else does. */
-import { noteProgress } from '../../common/progress.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
 import type { BlockingClient, Router } from '../blocking/blocking-command.ts';
@@ -10,6 +9,7 @@ import { requestOf } from '../protocol/request.ts';
 import { decodeReply } from '../protocol/scanner.ts';
 import { type Heard, migration, type Question, type Words } from './migration.ts';
 import { type MigrateOptions, migrateOptionsOf } from './options.ts';
+import { keptWords } from '../protocol/kept-words.ts';
 
 /** A connection to the target of a MIGRATE. */
 export interface Target {
@@ -68,7 +68,7 @@ export class Migrations<C extends { readonly connection: BlockingClient; readonl
   #begin(client: C, spec: CommandSpec, args: readonly Buffer[]): void {
     const { connection } = client;
     const { database } = connection;
-    const options = migrateOptionsOf(args.map(kept));
+    const options = migrateOptionsOf(keptWords(args));
     if (options instanceof Failure) return connection.reply(options);
     const steps = migration(options, { database, clusterId: this.#deps.clusterId() });
     const ticket = connection.defer();
@@ -136,10 +136,4 @@ export class Migrations<C extends { readonly connection: BlockingClient; readonl
     link?.cancelClosing?.();
     link?.target.close();
   }
-}
-
-/** The bytes of a request are gone after this turn. */
-function kept(word: Buffer): Buffer {
-  noteProgress();
-  return Buffer.from(word);
 }

@@ -12,8 +12,9 @@ export interface MemoryPool {
 }
 
 export class MemoryAccount {
-  readonly #pool: MemoryPool;
+  #pool: MemoryPool;
   #bytes = 0;
+  #holders = 1;
 
   constructor(pool: MemoryPool) {
     this.#pool = pool;
@@ -36,7 +37,16 @@ export class MemoryAccount {
     this.#bytes -= bytes;
   }
 
+  /** The account stays open until `close` is called once more. */
+  retain(): void {
+    this.#holders += 1;
+  }
+
+  /** A paused query may still add rows to an index that is closed. Those are bounded, but count for no other account. */
   close(): void {
+    this.#holders -= 1;
+    if (this.#holders > 0) return;
     this.release(this.#bytes);
+    this.#pool = { ...this.#pool, bytes: 0 };
   }
 }

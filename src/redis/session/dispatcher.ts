@@ -64,6 +64,7 @@ import { UnknownCommands } from './unknown-commands.ts';
 import { Queueing } from './transactions/queueing.ts';
 import type { Queued } from './transactions/transaction.ts';
 import type { DatasetState } from './dataset-state.ts';
+import { Stepping } from '../search/stepping.ts';
 
 export type { Client, DispatcherConnection, DispatcherOptions, Finish, RoleCommands } from './role.ts';
 
@@ -90,6 +91,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   readonly #monitorFeed: MonitorFeed;
   readonly #scriptCalls: ScriptCalls;
   readonly #migrations: Migrations<C> | undefined;
+  readonly #stepping: Stepping<C>;
   readonly #unknown: UnknownCommands<C>;
   #commands = 0;
 
@@ -109,6 +111,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     this.scanBook = new ScanBook(1 + Math.floor(random() * 2 ** 31));
     this.#aclGuard = new AclGuard(accounts, dataset, clock, this);
     this.#migrations = options.migrating && new Migrations(role, { clock, ...options.migrating });
+    this.#stepping = new Stepping(role, options);
     this.#unknown = new UnknownCommands({
       role,
       server: this,
@@ -168,6 +171,10 @@ export class Dispatcher<C extends Client> implements SessionDeps {
 
   get databases(): number | undefined {
     return this.#role.databases();
+  }
+
+  get hasSearch(): boolean {
+    return this.#role.partitions?.() === 1;
   }
 
   get clusterId(): string | undefined {
@@ -337,6 +344,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     this.#resting.forget(connection);
     this.#aclGuard.forget(connection);
     this.#migrations?.forget(connection);
+    this.#stepping.forget(connection);
     this.#clients.delete(connection.id);
     if (client !== undefined) this.#role.closed(client);
   }
@@ -422,7 +430,8 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     const { args } = request;
     // The clients of a gateway are blocked there.
     if (spec.blocks !== undefined && !client.isServer && this.#blocks(client, spec, args)) return;
-    if (this.#migrations?.takes(client, spec, args) === true) return;
+    if (this.#migrations?.takes(client, spec, args) === true || this.#stepping.takes(client, spec, args))
+      return;
     if (isKeyless(spec, args)) this.#settle(client, { spec, args });
     else this.#role.onKeys(client, spec, request);
   }

@@ -16,27 +16,37 @@ interface Module {
   readonly group: string;
 }
 
-const MODULES: readonly Module[] = [{ name: 'ReJSON', version: 20_809, group: 'json' }];
+const MODULES: readonly Module[] = [
+  { name: 'ReJSON', version: 20_809, group: 'json' },
+  { name: 'search', version: 21_020, group: 'search' },
+];
+
+interface Server {
+  readonly hasSearch?: boolean;
+}
+
+const modulesOf = ({ hasSearch = false }: Server): readonly Module[] =>
+  MODULES.filter(({ group }) => hasSearch || group !== 'search');
 
 /** Undefined for a command of Redis itself. */
 export const moduleNameOf = ({ group }: Facts): string | undefined =>
   MODULES.find((module) => module.group === group)?.name;
 
 /** For `MODULE LIST` and `HELLO`. As in Redis, a module that is built in has an empty path. */
-export const moduleList: Reply = MODULES.map(
-  ({ name, version }) =>
-    new Pairs([
-      ['name', Buffer.from(name)],
-      ['ver', version],
-      ['path', EMPTY],
-      ['args', []],
-    ]),
-);
+export const moduleListOf = (server: Server): Reply =>
+  modulesOf(server).map(
+    ({ name, version }) =>
+      new Pairs([
+        ['name', Buffer.from(name)],
+        ['ver', version],
+        ['path', EMPTY],
+        ['args', []],
+      ]),
+  );
 
 /** For `INFO modules`. */
-export const moduleFields: readonly (readonly [name: string, value: string])[] = MODULES.map(
-  ({ name, version }) => [
+export const moduleFieldsOf = (server: Server): readonly (readonly [name: string, value: string])[] =>
+  modulesOf(server).map(({ name, version }) => [
     'module',
     `name=${name},ver=${version},api=1,filters=0,usedby=[],using=[],options=[]`,
-  ],
-);
+  ]);

@@ -76,6 +76,8 @@ export interface RoleCommands<C extends Client> extends Router<C> {
   clientOf(connection: C['connection']): C;
   /** How many databases there are (`commands/database.ts`); undefined if that is not known yet. */
   databases(): number | undefined;
+  /** How many partitions the cluster has; undefined if that is not known yet. */
+  partitions?(): number | undefined;
   /** Undefined, or left out, where it is a node of a cluster. */
   standalone?(): Standalone | undefined;
   /** Holds the client back and returns true if keys of this batch must first come from the disk. */

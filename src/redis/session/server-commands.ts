@@ -8,7 +8,7 @@ import { REDIS_VERSION } from '../../common/redis-version.ts';
 import { histogramsReply } from './info/latency-monitor.ts';
 import { fieldsOf } from './info/merged-info.ts';
 import { histogramsOf, wholeInfo } from './info/whole-info.ts';
-import { moduleList } from './modules.ts';
+import { moduleListOf } from './modules.ts';
 import { helpOf } from './scripting.ts';
 import type { SessionCommand, SessionDeps } from './session.ts';
 import { roleOf } from './standalone.ts';
@@ -44,10 +44,10 @@ const latencyHelp = helpOf('LATENCY', [
   '    Forget the samples of these events (default: of all).',
 ]);
 
-export const modules: SessionCommand = ([, word = EMPTY]) =>
+export const modules: SessionCommand = ([, word = EMPTY], _, server) =>
   isWord(word, 'help')
     ? helpOf('MODULE', ['LIST', '    Return the modules, which are built in.'])
-    : moduleList;
+    : moduleListOf(server);
 
 export const lolwut: SessionCommand = (_, __, { version }) =>
   Buffer.from(`Piazza ver. ${version}, Redis ver. ${REDIS_VERSION}\n`);

@@ -23,7 +23,7 @@ import { commands, type CommandSpec } from '../commands/registry.ts';
 import { isWord } from '../commands/parse/word.ts';
 import { sentinelHelp } from '../sentinel/sentinel.ts';
 import { functions } from './functions.ts';
-import { moduleList } from './modules.ts';
+import { moduleListOf } from './modules.ts';
 import { bgrewriteaof, bgsave, lastsave } from './saving.ts';
 import { script } from './scripting.ts';
 import { commandlog, latency, lolwut, modules, role, time } from './server-commands.ts';
@@ -180,7 +180,7 @@ const greeting = (session: Session, deps: SessionDeps): Reply =>
     ['id', session.id],
     ['mode', Buffer.from(deps.standalone === undefined ? 'cluster' : 'standalone')],
     ['role', Buffer.from(deps.standalone !== undefined && session.isForReads ? 'replica' : 'master')],
-    ['modules', moduleList],
+    ['modules', moduleListOf(deps)],
     ...zoneField(deps.settings),
     ['piazza_version', Buffer.from(deps.version)],
     ...(deps.clusterId === undefined ? [] : [['piazza_cluster', Buffer.from(deps.clusterId)] as const]),

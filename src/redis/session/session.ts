@@ -99,6 +99,8 @@ export interface SessionDeps {
   readonly nowMs: number;
   /** How many databases there are; undefined if that is not known yet. */
   readonly databases: number | undefined;
+  /** Search needs a cluster with one partition. */
+  readonly hasSearch?: boolean;
   /** Undefined before the server has joined. */
   readonly clusterId?: string | undefined;
   /** Undefined: it is a node of a cluster. */

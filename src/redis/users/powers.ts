@@ -30,6 +30,7 @@ export const CATEGORIES = [
   'transaction',
   'scripting',
   'json',
+  'search',
 ] as const;
 
 const present: ReadonlySet<string> = new Set(

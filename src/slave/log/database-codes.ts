@@ -2,7 +2,7 @@
  * The codes of databases in the log and in the store. Those that were in use while there were 256 databases have stayed, so the
  * further databases lie behind the hidden ones.
  *
- *     0 … 255 │ pages │ abandoned │ field notes of 0 … 255 │ marks │ swaps │ 256 … 16,383 │ their field notes
+ *     0 … 255 │ pages │ abandoned │ field notes of 0 … 255 │ marks │ swaps │ 256 … 16,383 │ their field notes │ indexes
  *
  * Invariant: each number below `ALL_DATABASES` is the code of exactly one database.
  */
@@ -13,15 +13,17 @@ import {
   FIELD_NOTES,
   APPLIED_OFFSETS,
   PAGES,
+  INDEXES,
 } from '../../common/ids.ts';
 
 /** Runs of databases, in the order of their codes. */
 const RUNS = [
   { from: 0, to: FEW },
   { from: PAGES, to: FIELD_NOTES + FEW },
-  { from: APPLIED_OFFSETS, to: ALL_DATABASES },
+  { from: APPLIED_OFFSETS, to: INDEXES },
   { from: FEW, to: DATABASES_MAX },
   { from: FIELD_NOTES + FEW, to: APPLIED_OFFSETS },
+  { from: INDEXES, to: ALL_DATABASES },
 ] as const;
 
 export function codeOf(database: number): number {

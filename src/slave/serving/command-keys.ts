@@ -1,7 +1,6 @@
 /** Finds the keys at which a client's command runs, and answers commands and scripts that need none. */
-import { isSwapdb } from '../../redis/types/generic/swap.ts';
 import { keysOf, slotOfKeys } from '../../redis/commands/check.ts';
-import type { CommandSpec } from '../../redis/commands/registry.ts';
+import { type CommandSpec, isOnOnlyPartition } from '../../redis/commands/registry.ts';
 import { WriteSet } from '../../redis/keyspace/write-set.ts';
 import { nowhere } from '../../redis/keyspace/nowhere.ts';
 import { refusalWithoutKeys } from '../../redis/commands/run.ts';
@@ -40,7 +39,7 @@ export class CommandKeys {
     const keys = keysIn(database, keysOf(spec, args));
     const { scripts } = this.#host.state.config;
     if (keys.length > 0) return keys;
-    if (isSwapdb(spec) && (this.#host.state.view?.settings.partitions ?? 1) === 1) return [ANYWHERE];
+    if (isOnOnlyPartition(spec) && (this.#host.state.view?.settings.partitions ?? 1) === 1) return [ANYWHERE];
     if (spec.group !== 'scripting') {
       connection.reply(refusalWithoutKeys(spec, args));
       return undefined;

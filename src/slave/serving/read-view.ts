@@ -9,7 +9,7 @@ import { type Feature, supports } from '../../common/feature-version.ts';
 import { databasesOf } from '../../redis/commands/database.ts';
 import type { EncodingLimits } from '../../redis/keyspace/encoding-limits.ts';
 import type { Changed, Committed } from '../../redis/keyspace/entry.ts';
-import type { ReadView, Scripts } from '../../redis/keyspace/write-set.ts';
+import type { ReadView, Scripts, WriteSet } from '../../redis/keyspace/write-set.ts';
 import type { Time } from '../../redis/keyspace/time.ts';
 import { EARLIER_WRITTEN_BYTES_MAX, WRITTEN_BYTES_MAX } from '../../redis/commands/limits.ts';
 import { DumpedKeys } from '../../redis/migrate/dumped-keys.ts';
@@ -17,7 +17,7 @@ import { scriptTimeLimitMsFor } from '../../common/busy.ts';
 import { isHidden, type Key } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { Prng } from '../../common/util/prng.ts';
-import type { Failure } from '../../common/reply.ts';
+import type { Failure, Reply } from '../../common/reply.ts';
 import { partitionOf, slotOf } from '../../common/slot.ts';
 import type { Stamp } from '../../common/time.ts';
 import { unlessBroken } from '../replication/table-damage.ts';
@@ -30,6 +30,8 @@ import { checkComplete, databaseMapOf, emptyTable, lookup } from '../tables/tabl
 import { LayoutCache } from '../../redis/types/json/document/layouts.ts';
 import { isReplaceable } from './damage-replies.ts';
 import { committedOf, storedAt } from './scan.ts';
+import { runSearchCommand } from '../../redis/search/commands/commands.ts';
+import { SlaveSearchHost } from '../search/search-host.ts';
 
 /** A part of a partition's data as it was at one moment. */
 export interface FrozenReadView extends ReadView {
@@ -128,6 +130,16 @@ export class PartitionReadView implements ReadView {
   get scripts(): Scripts {
     const { config, view } = this.#state;
     return config.scripts.within(this.#timeLimitMs, this.refusalToGrow, view?.settings.scriptErrors);
+  }
+
+  search(args: readonly Buffer[], writeSet: WriteSet): Reply {
+    // A dry run only looks for pages to prefetch, and must leave no cursor.
+    if (this.dryRun !== undefined) return undefined;
+    return runSearchCommand(
+      args,
+      writeSet,
+      new SlaveSearchHost(this.#state, this.#replica, this, this.#isCommitted),
+    );
   }
 
   timer(): () => boolean {

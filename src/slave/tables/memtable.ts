@@ -60,6 +60,29 @@ export function seedMemtables(random: number): void {
 /** Where the name and the value of a row are. */
 export type Row = Omit<Written, 'key'>;
 
+/** Shows a memtable as it was: it had so many rows, and these have been replaced since. */
+export interface Pin {
+  readonly size: number;
+  readonly replaced: Map<number, Row>;
+}
+
+/** Undefined if the key is deleted. @throws BrokenStore if its value is lost. */
+export function storedIn({
+  isDeleted,
+  buffer,
+  from,
+  to,
+  isCollection,
+  expiresAt,
+}: Row): StoredValue | undefined {
+  return isDeleted ? undefined : { value: unlessLost(buffer).subarray(from, to), isCollection, expiresAt };
+}
+
+function unlessLost(bytes: Buffer): Buffer {
+  if (bytes === LOST) throw new BrokenStore('a damaged record has been changed since');
+  return bytes;
+}
+
 export class Memtable {
   size = 0;
   /** What its keys and their last values take. */
@@ -77,6 +100,17 @@ export class Memtable {
   readonly #buffers: Buffer[] = [];
   /** The last of them that several rows may point into. */
   #shared = 0;
+  #pins: readonly Pin[] = [];
+
+  pin(): Pin {
+    const pin = { size: this.size, replaced: new Map<number, Row>() };
+    this.#pins = [...this.#pins, pin];
+    return pin;
+  }
+
+  unpin(pin: Pin): void {
+    this.#pins = this.#pins.filter((other) => other !== pin);
+  }
 
   /** Returns what it had of the key before. */
   put(written: Row): 'nothing' | 'collection' | 'other' {
@@ -89,7 +123,7 @@ export class Memtable {
     const before = this.#word(row, ABOUT) & KIND_BITS;
     if (row < this.counted && (before === DELETED) !== isDeleted)
       this.#noteAdded(database, isDeleted ? -1 : 1);
-    if (known !== NO_ROW) this.#dropOwnBuffer(row);
+    if (known !== NO_ROW) this.#dropValue(row);
     this.#setValue(row, written);
     if (known === NO_ROW) return 'nothing';
     return before === COLLECTION ? 'collection' : 'other';
@@ -155,8 +189,7 @@ export class Memtable {
   storedAt(row: number): StoredValue | undefined {
     const kind = this.#word(row, ABOUT) & KIND_BITS;
     if (kind === DELETED) return undefined;
-    const bytes = this.#buffer(row, VALUE_BUFFER);
-    if (bytes === LOST) throw new BrokenStore('a damaged record has been changed since');
+    const bytes = unlessLost(this.#buffer(row, VALUE_BUFFER));
     const value = bytes.subarray(this.#word(row, VALUE_FROM), this.#word(row, VALUE_TO));
     return { value, isCollection: kind === COLLECTION, expiresAt: this.expiryAt(row) };
   }
@@ -204,8 +237,10 @@ export class Memtable {
     this.#expiries[row] = isDeleted ? 0 : expiresAt;
   }
 
-  /** A value that begins its buffer is not in the log, and no other row has it. A key that is patched often would pile them up. */
-  #dropOwnBuffer(row: number): void {
+  #dropValue(row: number): void {
+    for (const { size, replaced } of this.#pins)
+      if (row < size && !replaced.has(row)) replaced.set(row, this.at(row));
+    // A value that begins its buffer is not in the log, and no other row has it. A key that is patched often would pile them up.
     if (this.#word(row, VALUE_FROM) === 0) this.#buffers[this.#word(row, VALUE_BUFFER)] = EMPTY;
   }
 

@@ -1,6 +1,6 @@
 /** Reads the tables back when a slave starts, and verifies them against their checksums. */
 import { DATABASE_MAP_KEY, DatabaseMap } from '../../redis/keyspace/database-map.ts';
-import type { Partition } from '../../common/ids.ts';
+import { type Partition, INDEXES } from '../../common/ids.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { keyAbove, type OrderedStore, type StoredRecord } from '../../common/store/ordered-store.ts';
 import { type AllCounted, checkSum, TableAudit } from './audit.ts';
@@ -102,7 +102,9 @@ function recoverRecords(store: Store, table: Table): void {
   table.bytes = bytes;
   table.expiring = expiring;
   table.elsewhere = new DatabaseCounts(elsewhere);
-  table.hasPages = table.elsewhere.hidden.keys > 0;
+  const catalogRecords = table.elsewhere.list.find(([database]) => database === INDEXES)?.[1].keys ?? 0;
+  table.hasCatalog = catalogRecords > 0;
+  table.hasPages = table.elsewhere.hidden.keys > catalogRecords;
   if (totals === undefined) return;
   table.assumed = { count: table.count, digest: table.digest, bytes };
   table.paged.isPartial = table.hasPages;

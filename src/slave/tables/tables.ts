@@ -30,6 +30,7 @@ import {
   keyBytes,
   type Partition,
   SWAPS,
+  INDEXES,
 } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import type { TableDigest } from '../../common/message/control.ts';
@@ -53,6 +54,7 @@ import { DatabaseCounts } from '../../common/database-counts.ts';
 import type { StoredDedupEntries } from './long-dedup-entries.ts';
 import type { TableScrub } from './table-scrub.ts';
 import type { Prefetch, TableStore } from '../../storage/table-store.ts';
+import { noteWritten, type TableIndexes } from '../search/table-indexes.ts';
 
 /** What an earlier table may have left in the store. */
 export interface Leftovers {
@@ -87,6 +89,10 @@ export interface Table {
   /** Whether it may have collections on pages, or other hidden keys. */
   hasPages: boolean;
   readonly paged: PagedKeys;
+  /** Whether the table may have records of the search catalog. */
+  hasCatalog: boolean;
+  /** Undefined until a tick or a search needs the table's indexes. */
+  search: TableIndexes | undefined;
   /** As of `applied`. Undefined: its record is damaged. */
   databaseMap: DatabaseMap | undefined;
   /** How many records in the store have a time to live. */
@@ -137,6 +143,8 @@ export const emptyTable = (
   longDedupEntries: new Map(),
   hasPages: false,
   paged: new PagedKeys(),
+  hasCatalog: false,
+  search: undefined,
   databaseMap: UNSWAPPED,
   expiring: 0,
   elsewhere: new DatabaseCounts(),
@@ -285,13 +293,18 @@ function hold(table: Table, written: Written, { records }: Memory): void {
   if (before === 'nothing' && !records.isEmpty) records.forget(written.key);
   if (written.isCollection || before !== 'other') table.paged.note(written);
   if (written.database >= DATABASES_MAX) holdHidden(table, written);
+  if (table.search !== undefined) noteWritten(table.search, written);
   const { isDeleted, expiresAt } = written;
   if (!isDeleted && expiresAt > 0 && expiresAt < table.heldExpiry) table.heldExpiry = expiresAt;
 }
 
 function holdHidden(table: Table, written: Written): void {
-  table.hasPages ||= written.database !== APPLIED_OFFSETS;
-  if (written.database === SWAPS) table.databaseMap = mapIn(written);
+  const { database } = written;
+  if (database === INDEXES) table.hasCatalog = true;
+  else table.hasPages ||= database !== APPLIED_OFFSETS;
+  if (database !== SWAPS) return;
+  table.databaseMap = mapIn(written);
+  if (table.search?.database !== table.databaseMap.stored(0)) table.search = undefined;
 }
 
 const mapIn = ({ isDeleted, buffer, from, to }: Written): DatabaseMap =>

@@ -169,7 +169,7 @@ const mapOf = (entries: Entries): Reply =>
 const bulkOf = (text: string): Reply => Buffer.from(text, 'latin1');
 
 /** RediSearch sends simple strings, which cannot hold every byte. */
-function textOf(text: string | undefined): Reply {
+export function textOf(text: string | undefined): Reply {
   if (text === undefined) return undefined;
   return /[^ -~]/.test(text) ? bulkOf(text) : new Simple(text);
 }

@@ -6,6 +6,7 @@ import type { DatasetState } from '../dataset-state.ts';
 import type { Session, SessionDeps } from '../session.ts';
 import type { InfoField, InfoSection } from './info.ts';
 import { withHuman } from './memory-fields.ts';
+import { moduleFieldsOf } from '../modules.ts';
 
 const DENIALS = [
   ['auth', 'acl_access_denied_auth'],
@@ -25,6 +26,7 @@ export const dispatcherSections = (dispatcher: Described): readonly InfoSection[
   ['Server', [['availability_zone', dispatcher.settings.zone]]],
   ['Clients', clientCounts(dispatcher)],
   ['Persistence', [['loading', Number(dispatcher.dataset.isLoading)], ...(dispatcher.saving?.info ?? [])]],
+  ['Modules', moduleFieldsOf(dispatcher)],
   ...dispatcher.subscribers.info(),
   ...(dispatcher.otherReports === undefined ? [] : [subscriptionsAtAll(dispatcher.pubsub)]),
   ...dispatcher.figures.info(),

@@ -11,7 +11,6 @@ import { REDIS_VERSION } from '../../../common/redis-version.ts';
 import type { Maxmemory } from '../../../common/maxmemory.ts';
 import type { ExpiringKeys } from '../../../common/message/usage.ts';
 import type { Dismissals } from '../../protocol/client-limits.ts';
-import { moduleFields } from '../modules.ts';
 import { type MemoryFacts, memoryFields, withHuman, withShares } from './memory-fields.ts';
 
 /** The name of a section as it is printed (`Server`), and its fields in order. */
@@ -193,8 +192,8 @@ function commonSections(facts: ProcessFacts): readonly InfoSection[] {
     // owners.
     ['Replication', [['role', 'master'], ['connected_slaves', 0], ['master_repl_offset', 0], ...NO_BACKLOG]],
     ['CPU', processorFields(facts)],
-    ['Modules', facts.role === 'sentinel' ? [] : moduleFields],
     // What comes from elsewhere has its place in the order of Redis, too.
+    ['Modules', []],
     ['Commandstats', []],
     ['Errorstats', []],
     ['Latencystats', []],

@@ -16,6 +16,7 @@ import { DATABASE_MAP_KEY } from '../../keyspace/database-map.ts';
 import type { Entry } from '../../keyspace/entry.ts';
 import { TOO_MANY_KEYS, TOO_MUCH } from '../../keyspace/refusal.ts';
 import { writeMap } from './swap.ts';
+import { flushCatalog } from '../../search/catalog.ts';
 
 export const flushNotAllowed = new Failure(
   'ERR this would delete every key of the cluster: to allow it, start this server with --allow-flush yes',
@@ -50,6 +51,7 @@ const DELETION_BYTES = 8;
 function flush(args: readonly Buffer[], writeSet: WriteSet, which: 'selected' | 'all'): Reply {
   const refusal = flushRefusal(args, writeSet.user?.mayFlush === true);
   if (refusal !== undefined) return refusal;
+  flushCatalog(writeSet, which === 'all');
   if (emptyBesideOthers(writeSet, which === 'all')) return OK;
   const isLate = writeSet.timer();
   let count = 0;

@@ -13,6 +13,7 @@ import { type Config, init, replicasOf, type State } from '../../state.ts';
 import { interpreterFor } from '../interpreter.ts';
 import { type Taken, takeIdentity } from '../store-identity.ts';
 import { BacklogOnDisk } from './backlog-files.ts';
+import { memoryLimitBytes } from '../../../common/io/resources.ts';
 
 /** No slave writes so many records of its log in a millisecond. */
 const RECORDS_A_MS = 1_000;
@@ -42,6 +43,7 @@ export async function readStore(
         logKeepBytes,
         backlogFiles,
         backlogSizeBytes,
+        indexMemoryBytes: config.indexMemoryBytes || memoryLimitBytes / 4,
         copyRate,
         scrubIntervalMs,
         scripts: interpreterFor(log),

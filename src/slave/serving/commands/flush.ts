@@ -24,6 +24,7 @@ import type { Changed } from '../../../redis/keyspace/entry.ts';
 import type { State } from '../../state.ts';
 import { latestOf } from '../read-view.ts';
 import type { ClientCommand } from '../request.ts';
+import { catalogOf, flushCatalog, outlastsFlush } from '../../../redis/search/catalog.ts';
 
 /** `words`: what follows FLUSH. */
 export function flushWriteIn(state: State, [index, word, swaps]: readonly Buffer[]): ClientCommand | Failure {
@@ -62,10 +63,12 @@ export function emptyingWrite(
   const wanted = flushWrite(state, partition, database);
   if (state.view?.settings.partitions !== 1) return wanted;
   const isOfAll = database === undefined;
-  const empties = (writeSet: WriteSet): boolean =>
-    deleteIfFew(writeSet, isOfAll, FEW) ||
-    flush(state, partition, writeSet, database) ||
-    emptyBesideOthers(writeSet, isOfAll);
+  const empties = (writeSet: WriteSet): boolean => {
+    const areFew = deleteIfFew(writeSet, isOfAll, FEW);
+    if (!areFew && flush(state, partition, writeSet, database)) return true;
+    flushCatalog(writeSet, isOfAll);
+    return areFew || emptyBesideOthers(writeSet, isOfAll);
+  };
   return {
     ...wanted,
     database: database ?? 0,
@@ -89,9 +92,9 @@ function flush(
   const { view, replicas } = state;
   const replica = replicas[partition];
   if (replica === undefined || view === undefined || !supports(view, 'table-generations')) return false;
+  const changed: Changed = new KeyMap();
+  const committed = latestOf(state, replica, changed);
   if (database !== undefined) {
-    const changed: Changed = new KeyMap();
-    const committed = latestOf(state, replica, changed);
     const written = [...changed].map(([key]) => key);
     const used = [...committed.databases(), ...written.filter((key) => !isHidden(key)).map(databaseOf)];
     const { databaseMap } = writeSet;
@@ -99,6 +102,8 @@ function flush(
       return false;
   }
   const map = writeSet.find(DATABASE_MAP_KEY);
-  writeSet.flush(map === undefined ? [] : [{ ...map, kind: 'put', key: DATABASE_MAP_KEY }]);
+  const kept = catalogOf({ committed, changed }).filter(([key]) => outlastsFlush(key, database));
+  if (map !== undefined) kept.unshift([DATABASE_MAP_KEY, map]);
+  writeSet.flush(kept.map(([key, entry]) => ({ ...entry, kind: 'put', key })));
   return true;
 }

@@ -1,0 +1,36 @@
+/** What a command of search works with. */
+import type { Reply } from '../../../common/reply.ts';
+import type { ReadView, WriteSet } from '../../keyspace/write-set.ts';
+import type { Indexes } from '../index/indexes.ts';
+import type { Step } from '../steps.ts';
+import type { SearchState } from './search-state.ts';
+
+/** What the slave provides, for the data on which a command is evaluated. */
+export interface SearchHost {
+  readonly state: SearchState;
+  /** The indexes of what is committed, unless the write set sees a flush or a swap that is not. */
+  indexesFor(writeSet: WriteSet): Indexes | undefined;
+  /** Whether the slave will drop the reply, because what the write set has relied on needs the log first. */
+  isTentative(writeSet: WriteSet): boolean;
+  /** All data as it is now, until the view is closed. */
+  freeze(): ReadView & { close(): void };
+}
+
+export interface Call {
+  /** The command's name in lower case. */
+  readonly name: string;
+  /** The name comes first, and the step is taken out. */
+  readonly args: readonly Buffer[];
+  readonly writeSet: WriteSet;
+  readonly host: SearchHost;
+  /** Undefined if the command must run at once, as in a transaction or script. */
+  readonly step: Step | undefined;
+}
+
+export type SearchCommand = (call: Call) => Reply;
+
+/** Longer than any name or keyword, and short enough for the key of a record. */
+const WORD_BYTES_MAX = 1_010;
+
+export const wordAt = ({ args }: Call, index: number): string =>
+  args[index]?.toString('latin1', 0, WORD_BYTES_MAX) ?? '';

@@ -1,0 +1,52 @@
+/** Passes each command of search (`../rows.ts`) to its function, or continues its job. */
+import { invariant } from '../../../common/invariant.ts';
+import type { Reply } from '../../../common/reply.ts';
+import { argument } from '../../keyspace/data.ts';
+import type { WriteSet } from '../../keyspace/write-set.ts';
+import { isStepped, stepIn } from '../steps.ts';
+import type { SearchCommand, SearchHost } from './call.ts';
+import { ftConfig } from './config.ts';
+import * as definitions from './definitions.ts';
+import { ftDrop } from './dropping.ts';
+import { ftAggregate, ftCursor, ftInfo, ftSearch, ftTagvals } from './queries.ts';
+import { runJob } from './running.ts';
+import { keptWords } from '../../protocol/kept-words.ts';
+
+const COMMANDS = new Map<string, SearchCommand>([
+  ['ft.create', definitions.ftCreate],
+  ['ft._createifnx', definitions.ftCreateIfMissing],
+  ['ft.alter', definitions.ftAlter],
+  ['ft._alterifnx', definitions.ftAlterIfMissing],
+  ['ft.aliasadd', definitions.ftAliasAdd],
+  ['ft._aliasaddifnx', definitions.ftAliasAddIfMissing],
+  ['ft.aliasupdate', definitions.ftAliasUpdate],
+  ['ft.aliasdel', definitions.ftAliasDel],
+  ['ft._aliasdelifx', definitions.ftAliasDelIfPresent],
+  ['ft._list', definitions.ftList],
+  ['ft._catalog', definitions.ftCatalog],
+  ['ft.dropindex', ftDrop],
+  ['ft._dropindexifx', ftDrop],
+  ['ft.drop', ftDrop],
+  ['ft._dropifx', ftDrop],
+  ['ft.config', ftConfig],
+  ['ft.info', ftInfo],
+  ['ft.tagvals', ftTagvals],
+  ['ft.search', ftSearch],
+  ['ft.aggregate', ftAggregate],
+  ['ft.cursor', ftCursor],
+]);
+
+export function runSearchCommand(words: readonly Buffer[], writeSet: WriteSet, host: SearchHost): Reply {
+  const name = argument(words, 0).toString('latin1').toLowerCase();
+  const command = COMMANDS.get(name);
+  invariant(command !== undefined, 'each row of search has a function');
+  const step = writeSet.isPart || !isStepped({ name, group: 'search' }) ? undefined : stepIn(words[1]);
+  const call = { name, args: words, writeSet, host, step };
+  const job = step && host.state.jobs.take(step, writeSet.user?.name);
+  if (job !== undefined) return runJob(call, job, step?.progress);
+  // A cursor has its rows already. All else reads records that the command does not name (protocol, L8).
+  if (command !== ftCursor) writeSet.stray();
+  // A job outlives the bytes of its request.
+  if (step !== undefined) call.args = keptWords(words.toSpliced(1, 1));
+  return command(call);
+}

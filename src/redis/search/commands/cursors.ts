@@ -1,0 +1,123 @@
+/**
+ * The cursors of FT.AGGREGATE (protocol, Q15). A cursor has all its rows from the start, and lives in the owner's memory. So it
+ * gives the rows of one moment, or the error that it is gone.
+ */
+import { fault } from '../../../common/fault.ts';
+import type { Reply } from '../../../common/reply.ts';
+import { below, type Prng } from '../../../common/util/prng.ts';
+import { Refusal } from '../../keyspace/refusal.ts';
+import type { Aggregated } from '../aggregation/aggregate.ts';
+import type { Definition } from '../definition/definition.ts';
+import { searchError } from '../errors.ts';
+import type { MemoryAccount } from '../memory.ts';
+import type { Work } from '../work.ts';
+
+export const CURSORS_MAX = 128;
+
+/** A cursor remembers the pages of so many commands. */
+const READS_KEPT = 64;
+
+/** Ids have 46 bits, which Lua still prints as whole numbers. */
+const ID_HALVES = 2 ** 23;
+
+const TOO_MANY = searchError(`INDEX_CURSOR_LIMIT of ${CURSORS_MAX} has been reached for an index`);
+const TOO_LARGE = new Refusal(
+  fault('LIMIT', 'the open cursors take too much memory: read them to their end, or delete them'),
+);
+
+interface Opening {
+  readonly definition: Definition;
+  readonly rows: Aggregated;
+  /** The rows of a page. The first page has been sent. */
+  readonly count: number;
+  readonly maxIdleMs: number;
+}
+
+export interface Cursor extends Opening {
+  readonly id: number;
+  readonly memory: MemoryAccount;
+  count: number;
+  next: number;
+  usedAt: number;
+  /** Where the pages of the last commands began, by their tokens. A read may be evaluated twice, and must not skip a page then. */
+  readonly starts: Map<string, number>;
+}
+
+export class Cursors {
+  readonly #clock: () => number;
+  readonly #bytesMax: number;
+  readonly #open = new Map<number, Cursor>();
+
+  constructor(clock: () => number, bytesMax: number) {
+    this.#clock = clock;
+    this.#bytesMax = bytesMax;
+  }
+
+  get size(): number {
+    return this.#open.size;
+  }
+
+  countOf(index: string): number {
+    return [...this.#open.values()].filter(({ definition }) => definition.name === index).length;
+  }
+
+  /** Returns the cursor's id. The cursor takes over the memory of its query. */
+  open(opening: Opening, memory: MemoryAccount, random: Prng): number {
+    this.forgetIdle();
+    if (this.countOf(opening.definition.name) >= CURSORS_MAX) throw TOO_MANY;
+    if ([...this.#open.values()].reduce((sum, one) => sum + one.memory.bytes, memory.bytes) > this.#bytesMax)
+      throw TOO_LARGE;
+    let id = 0;
+    while (id === 0 || this.#open.has(id))
+      id = below(random, ID_HALVES) * ID_HALVES + below(random, ID_HALVES);
+    memory.retain();
+    this.#open.set(id, {
+      id,
+      memory,
+      next: opening.count,
+      usedAt: this.#clock(),
+      starts: new Map(),
+      ...opening,
+    });
+    return id;
+  }
+
+  get(id: number): Cursor | undefined {
+    const cursor = this.#open.get(id);
+    return cursor !== undefined && this.#isIdle(cursor) ? undefined : cursor;
+  }
+
+  /** The next page, with the id that follows it. A page that fails ends the cursor, which would otherwise lack it. */
+  *read(cursor: Cursor, token: string): Work<Reply> {
+    const { starts, rows } = cursor;
+    const from = starts.get(token) ?? cursor.next;
+    const to = Math.min(rows.length, from + cursor.count);
+    cursor.next = Math.max(cursor.next, to);
+    cursor.usedAt = this.#clock();
+    starts.set(token, from);
+    if (starts.size > READS_KEPT) starts.delete(starts.keys().next().value ?? token);
+    let isOpen = false;
+    try {
+      const page = yield* rows.page(from, to);
+      isOpen = to < rows.length;
+      return [page, isOpen ? cursor.id : 0];
+    } finally {
+      if (!isOpen) this.close(cursor);
+    }
+  }
+
+  close({ id, memory }: Cursor): void {
+    if (this.#open.delete(id)) memory.close();
+  }
+
+  /** Returns how many cursors have ended. */
+  forgetIdle(): number {
+    const { size } = this;
+    for (const cursor of this.#open.values()) if (this.#isIdle(cursor)) this.close(cursor);
+    return size - this.size;
+  }
+
+  #isIdle({ usedAt, maxIdleMs }: Cursor): boolean {
+    return this.#clock() - usedAt > maxIdleMs;
+  }
+}

@@ -1,0 +1,112 @@
+/** The commands that change or list the catalog. Those that begin with `_` are how RediSearch replicates the others. */
+import { Members, OK } from '../../../common/reply.ts';
+import { bytesOfText } from '../../../common/util/short-copy.ts';
+import {
+  aliasKeyOf,
+  catalogOf,
+  commandsIn,
+  definitionKeyOf,
+  isDefinitionKey,
+  nameIn,
+  store,
+} from '../catalog.ts';
+import { type Definition, fieldNamed } from '../definition/definition.ts';
+import { textOf } from '../definition/info.ts';
+import { alteredBy, parseDefinition } from '../definition/parser.ts';
+import { wordsOf } from '../definition/words.ts';
+import { searchError } from '../errors.ts';
+import { type Call, type SearchCommand, wordAt } from './call.ts';
+import { checkAccess, indexNamed, indexOfAlias, mayAccess, targetOf } from './target.ts';
+
+/** Names stay in `SearchState.created` if their writes are undone, so that set is emptied at this size. */
+const CREATED_MAX = 1_024;
+
+/** LangGraph sends FT.CREATE before each write, so this error is made once. */
+const EXISTS = searchError('Index already exists');
+
+const ALL_KEYS = { prefixes: [''] };
+
+function define({ writeSet, host }: Call, definition: Definition): void {
+  const { created } = host.state;
+  store(writeSet, definitionKeyOf(definition.name), wordsOf(definition));
+  if (created.size >= CREATED_MAX) created.clear();
+  created.add(definition.name);
+}
+
+const exists = (call: Call): boolean => call.writeSet.find(definitionKeyOf(wordAt(call, 1))) !== undefined;
+
+export const ftCreate: SearchCommand = (call) => {
+  if (call.writeSet.database !== 0) throw searchError('Cannot create index on db != 0');
+  if (exists(call)) throw EXISTS;
+  const definition = parseDefinition(call.args);
+  checkAccess(call, definition, 'write');
+  // The new index hides an alias of the same name from that alias's users.
+  targetOf(call, wordAt(call, 1), 'write');
+  define(call, definition);
+  return OK;
+};
+
+export const ftCreateIfMissing: SearchCommand = (call) => (exists(call) ? OK : ftCreate(call));
+
+export const ftAlter: SearchCommand = (call) => {
+  const target = targetOf(call, wordAt(call, 1), 'write');
+  if (target === undefined) throw searchError('Unknown index name');
+  define(call, alteredBy(target.definition, call.args));
+  return OK;
+};
+
+/** `FT._ALTERIFNX index SCHEMA ADD identifier [AS name] …` */
+export const ftAlterIfMissing: SearchCommand = (call) => {
+  const definition = targetOf(call, wordAt(call, 1), 'write')?.definition;
+  const name = wordAt(call, wordAt(call, 5).toUpperCase() === 'AS' ? 6 : 4);
+  return definition !== undefined && fieldNamed(definition, name) !== undefined ? OK : ftAlter(call);
+};
+
+export const ftAliasUpdate: SearchCommand = (call) => {
+  const alias = wordAt(call, 1);
+  const target = indexNamed(call, wordAt(call, 2));
+  if (target === undefined) throw searchError('Unknown index name (or name is an alias itself)');
+  for (const { definition } of [target, indexOfAlias(call, alias) ?? target])
+    checkAccess(call, definition, 'write');
+  store(call.writeSet, aliasKeyOf(alias), [
+    'FT.ALIASUPDATE',
+    bytesOfText(alias),
+    bytesOfText(target.definition.name),
+  ]);
+  return OK;
+};
+
+export const ftAliasAdd: SearchCommand = (call) => {
+  const isTaken = indexOfAlias(call, wordAt(call, 1)) !== undefined;
+  if (isTaken && indexNamed(call, wordAt(call, 2)) !== undefined) throw searchError('Alias already exists');
+  return ftAliasUpdate(call);
+};
+
+export const ftAliasAddIfMissing: SearchCommand = (call) =>
+  indexOfAlias(call, wordAt(call, 1))?.definition.name === wordAt(call, 2) ? OK : ftAliasAdd(call);
+
+export const ftAliasDel: SearchCommand = (call) => {
+  const target = indexOfAlias(call, wordAt(call, 1));
+  if (target === undefined)
+    throw searchError(exists(call) ? 'Alias does not belong to provided spec' : 'Alias does not exist');
+  checkAccess(call, target.definition, 'write');
+  store(call.writeSet, aliasKeyOf(wordAt(call, 1)), undefined);
+  return OK;
+};
+
+export const ftAliasDelIfPresent: SearchCommand = (call) =>
+  indexOfAlias(call, wordAt(call, 1)) === undefined ? OK : ftAliasDel(call);
+
+export const ftList: SearchCommand = (call) => {
+  const names = catalogOf(call.writeSet.allKeys()).flatMap(([key]) =>
+    isDefinitionKey(key) ? [nameIn(key)] : [],
+  );
+  const isShown = (name: string): boolean =>
+    mayAccess(call, indexNamed(call, name)?.definition ?? ALL_KEYS, 'read');
+  return new Members((mayAccess(call, ALL_KEYS, 'read') ? names : names.filter(isShown)).sort().map(textOf));
+};
+
+export const ftCatalog: SearchCommand = (call) => {
+  checkAccess(call, ALL_KEYS, 'read');
+  return commandsIn(catalogOf(call.writeSet.allKeys()));
+};

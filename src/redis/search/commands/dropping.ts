@@ -1,0 +1,84 @@
+/**
+ * FT.DROPINDEX and FT.DROP. Documents are deleted in batches, and the definition with the last batch (protocol, Q2). So a drop that
+ * is cut short leaves an index by which it can be repeated.
+ */
+import { key, keyElsewhere } from '../../../common/ids.ts';
+import { OK, type Reply } from '../../../common/reply.ts';
+import { checksum } from '../../../common/util/checksum.ts';
+import { wrongArity } from '../../commands/errors.ts';
+import { catalogOf, definitionKeyOf, isAliasKey, store } from '../catalog.ts';
+import { searchError } from '../errors.ts';
+import { Moment } from '../index/moment.ts';
+import { isVisible, type Snapshot } from '../index/snapshot.ts';
+import { SEARCH_SETTINGS_PRESET } from '../settings.ts';
+import { interimReply } from '../steps.ts';
+import type { Work } from '../work.ts';
+import { type Call, type SearchCommand, wordAt } from './call.ts';
+import { jobOf, momentOf } from './querying.ts';
+import { runJob } from './running.ts';
+import { aliasedIn, type Target, targetOf } from './target.ts';
+
+/** A batch has more keys than all clients can write in the same turn, or a drop might never end. */
+const BATCH = { keys: 2_048, bytes: 4 << 20 };
+
+const CHANGED = searchError(
+  'ERR the index was changed while its documents were being deleted: some of them are gone',
+);
+
+export const ftDrop: SearchCommand = (call) => {
+  if (call.args.length > 3) return wrongArity(call.name);
+  const target = targetOf(call, wordAt(call, 1), 'write');
+  if (target !== undefined)
+    return deletesDocuments(call) ? dropWithDocuments(call, target) : dropDefinition(call, target);
+  if (call.name.endsWith('ifx')) return OK;
+  throw searchError('Unknown Index name');
+};
+
+/** Clients send an empty word for no option. */
+function deletesDocuments(call: Call): boolean {
+  const option = wordAt(call, 2).toUpperCase();
+  if (option === '') return !call.name.includes('index');
+  if (!['DD', 'KEEPDOCS', '_FORCEKEEPDOCS'].includes(option))
+    throw searchError(`Unknown argument \`${wordAt(call, 2)}\``);
+  return option === 'DD';
+}
+
+function dropDefinition({ writeSet }: Call, { definition: { name } }: Target): Reply {
+  for (const [record, { value }] of catalogOf(writeSet.allKeys()))
+    if (isAliasKey(record) && aliasedIn(value) === name) store(writeSet, record, undefined);
+  store(writeSet, definitionKeyOf(name), undefined);
+  return OK;
+}
+
+function dropWithDocuments(call: Call, target: Target): Reply {
+  const { step, host } = call;
+  // Between two steps the name may come to mean another index, whose documents must stay.
+  const version = `${checksum(target.record)}`;
+  if (step !== undefined && step.progress !== '' && step.progress !== version) throw CHANGED;
+  const moment = momentOf(call, target);
+  if (!(moment instanceof Moment)) return moment;
+  function* query(snapshot: Snapshot): Work<Reply> {
+    return (yield* deleteBatch(call, snapshot))
+      ? dropDefinition(call, target)
+      : interimReply('work', version);
+  }
+  // A batch is one write, so it is not paused.
+  return runJob(
+    { ...call, step: undefined },
+    jobOf(host, moment, { target, settings: SEARCH_SETTINGS_PRESET, query }),
+  );
+}
+
+/** Returns whether no document is left. A command that does not come in steps has only one batch. */
+function* deleteBatch({ writeSet, step }: Call, snapshot: Snapshot): Work<boolean> {
+  const { visible, end } = snapshot;
+  let deleted = 0;
+  for (let row = 0; row < end; row += visible[row >>> 5] === 0 ? 32 : 1) {
+    if (!isVisible(visible, row)) continue;
+    if (step !== undefined && (deleted >= BATCH.keys || writeSet.writtenBytes >= BATCH.bytes)) return false;
+    writeSet.delete(keyElsewhere(0, key(snapshot.keyOf(row))));
+    deleted += 1;
+    yield;
+  }
+  return true;
+}

@@ -1,0 +1,73 @@
+/** Jobs: queries that are paused until their next step comes (`../steps.ts`). */
+import type { Reply } from '../../../common/reply.ts';
+import type { Step } from '../steps.ts';
+import type { Work } from '../work.ts';
+
+/** Each job keeps a snapshot of the store. Further long queries wait. */
+const JOBS_MAX = 32;
+
+/** The next step comes at once, unless the client or its server is gone. */
+const IDLE_MS_MAX = 5_000;
+
+export interface Job {
+  readonly work: Work<Reply>;
+  /** How much more time the work may take. */
+  leftMs: number;
+  /** Whether the work can go on after a pause. */
+  isSound(): boolean;
+  /** Is called once, before the first pause. */
+  preserve(): void;
+  /** Is called once, however the job ends. */
+  close(): void;
+}
+
+interface Paused {
+  readonly job: Job;
+  readonly progress: string;
+  readonly user: string | undefined;
+  readonly pausedAt: number;
+}
+
+export class Jobs {
+  readonly #clock: () => number;
+  /** By the tokens of their commands. */
+  readonly #paused = new Map<string, Paused>();
+
+  constructor(clock: () => number) {
+    this.#clock = clock;
+  }
+
+  get size(): number {
+    return this.#paused.size;
+  }
+
+  get isFull(): boolean {
+    return this.size >= JOBS_MAX;
+  }
+
+  /**
+   * `step.progress` must be new with each job. Only the interim reply tells it, and that reply is sent only if the job's snapshot
+   * may be shown (protocol, P4). So a job whose reply was dropped is never continued.
+   */
+  pause(job: Job, { token, progress }: Step, user: string | undefined): void {
+    this.#paused.set(token, { job, progress, user, pausedAt: this.#clock() });
+  }
+
+  /** Takes out the job that this step continues. Any other job of the same command is closed. */
+  take({ token, progress }: Step, user: string | undefined): Job | undefined {
+    const paused = this.#paused.get(token);
+    if (paused === undefined) return undefined;
+    this.#paused.delete(token);
+    if (paused.progress === progress && paused.user === user && paused.job.isSound()) return paused.job;
+    paused.job.close();
+    return undefined;
+  }
+
+  forgetIdle(): void {
+    for (const [token, { job, pausedAt }] of this.#paused) {
+      if (this.#clock() - pausedAt < IDLE_MS_MAX) continue;
+      this.#paused.delete(token);
+      job.close();
+    }
+  }
+}

@@ -1,0 +1,150 @@
+/** The commands that read an index: FT.SEARCH, FT.AGGREGATE, FT.CURSOR, FT.TAGVALS and FT.INFO. */
+import { Members, OK, type Reply } from '../../../common/reply.ts';
+import { wrongArity } from '../../commands/errors.ts';
+import { integerOf } from '../../commands/parse/integer.ts';
+import { argument } from '../../keyspace/data.ts';
+import { aggregate, parseAggregate } from '../aggregation/aggregate.ts';
+import { fieldNamed } from '../definition/definition.ts';
+import { infoOf } from '../definition/info.ts';
+import { searchError, unsupported } from '../errors.ts';
+import type { Contents } from '../index/contents.ts';
+import { Moment } from '../index/moment.ts';
+import type { Snapshot } from '../index/snapshot.ts';
+import { parseSearch, search } from '../results/search.ts';
+import type { Work } from '../work.ts';
+import { type Call, type SearchCommand, wordAt } from './call.ts';
+import { settingsOf } from './config.ts';
+import { type Cursor, CURSORS_MAX } from './cursors.ts';
+import { jobOf, momentOf, runQuery } from './querying.ts';
+import { QUERY_MS_MAX, runJob } from './running.ts';
+import { checkAccess, type Target, targetOf } from './target.ts';
+
+/** Each command has its own words for a missing index, and programs match them. */
+function queried(call: Call, missing = `${wordAt(call, 1)}: no such index`): Target {
+  const target = targetOf(call, wordAt(call, 1), 'read');
+  if (target === undefined) throw searchError(missing);
+  return target;
+}
+
+function noteUse({ index }: Target, dialect?: number): void {
+  if (index === undefined) return;
+  index.uses += 1;
+  if (dialect !== undefined) index.dialects.add(dialect);
+}
+
+export const ftSearch: SearchCommand = (call) => {
+  const target = queried(call);
+  const settings = settingsOf(call.writeSet);
+  const request = parseSearch(call.args, target.definition, settings);
+  const query = (snapshot: Snapshot): Work<Reply> => {
+    noteUse(target, request.dialect);
+    return search(request, snapshot);
+  };
+  return runQuery(call, { target, settings, timeoutMs: request.timeoutMs, query });
+};
+
+export const ftAggregate: SearchCommand = (call) => {
+  const target = queried(call);
+  const { definition } = target;
+  const { random } = call.writeSet;
+  const settings = settingsOf(call.writeSet);
+  const request = parseAggregate(call.args, definition, settings);
+  function* query(snapshot: Snapshot): Work<Reply> {
+    noteUse(target, request.dialect);
+    const { cursor } = request;
+    const rows = yield* aggregate(request, snapshot, random);
+    const page = yield* rows.page(0, Math.min(rows.length, cursor?.count ?? Infinity));
+    if (cursor === undefined) return page;
+    if (rows.length <= cursor.count) return [page, 0];
+    return [page, call.host.state.cursors.open({ definition, rows, ...cursor }, snapshot.memory, random)];
+  }
+  return runQuery(call, { target, settings, timeoutMs: request.timeoutMs, query });
+};
+
+export const ftCursor: SearchCommand = (call) => {
+  const { cursors } = call.host.state;
+  const action = wordAt(call, 1).toUpperCase();
+  const id = integerOf(argument(call.args, 3));
+  if (id === undefined) throw searchError('Bad cursor ID');
+  if (action === 'GC') return cursors.forgetIdle();
+  if (action !== 'READ' && action !== 'DEL') throw searchError('Unknown subcommand');
+  const cursor = cursors.get(Number(id));
+  if (cursor === undefined)
+    throw searchError(action === 'READ' ? 'Cursor not found' : 'Cursor does not exist');
+  checkAccess(call, cursor.definition, 'read');
+  if (action === 'READ') return readCursor(call, cursor);
+  cursors.close(cursor);
+  return OK;
+};
+
+function readCursor(call: Call, cursor: Cursor): Reply {
+  const { args, step, host } = call;
+  // A transaction or script may be evaluated twice, and has no token by which the cursor could tell.
+  if (step === undefined) throw unsupported('FT.CURSOR READ in a transaction or script');
+  const count = args.length === 4 ? 0 : integerOf(argument(args, 5));
+  if (count === undefined || count < 0) throw searchError('Bad value for COUNT');
+  if (count > 0) cursor.count = Number(count);
+  const work = host.state.cursors.read(cursor, step.token);
+  const nothing = (): void => undefined;
+  return runJob(call, { work, leftMs: QUERY_MS_MAX, isSound: () => true, preserve: nothing, close: nothing });
+}
+
+export const ftTagvals: SearchCommand = (call) => {
+  if (call.args.length !== 3) return wrongArity(call.name);
+  const target = queried(call, 'Unknown Index name');
+  const field = fieldNamed(target.definition, argument(call.args, 2).toString('latin1'));
+  if (field?.kind !== 'TAG') throw searchError(field === undefined ? 'No such field' : 'Not a tag field');
+  return runQuery(call, {
+    target,
+    settings: settingsOf(call.writeSet),
+    *query(snapshot) {
+      return new Members(yield* snapshot.fields.tags(field).values(snapshot));
+    },
+  });
+};
+
+/** Programs name new keys after `num_docs`, so FT.INFO waits for a build like a search, unless a client has just caused it (Q10). */
+export const ftInfo: SearchCommand = (call) => {
+  const { host, writeSet } = call;
+  const target = queried(call, 'Unknown index name');
+  const { index } = target;
+  const moment = momentOf(call, target);
+  if (!(moment instanceof Moment)) {
+    const progress = index?.isNew === true ? host.indexesFor(writeSet)?.progressOf(index) : undefined;
+    if (index === undefined || progress === undefined) return moment;
+    return infoReply(call, target, index.contents, { documents: index.contents.live.count, progress });
+  }
+  const { contents } = moment;
+  function* query({ count }: Snapshot): Work<Reply> {
+    return infoReply(call, target, contents, { documents: count, progress: undefined });
+  }
+  return runJob(call, jobOf(host, moment, { target, settings: settingsOf(writeSet), timeoutMs: 0, query }));
+};
+
+function infoReply(
+  {
+    host: {
+      state: { cursors },
+    },
+  }: Call,
+  target: Target,
+  { fields, end, memory }: Contents,
+  counts: { readonly documents: number; readonly progress: number | undefined },
+): Reply {
+  noteUse(target);
+  const { definition, index } = target;
+  const { uses = 1, dialects = new Set<number>(), failures, fieldFailures = new Map() } = index ?? {};
+  return infoOf(definition, {
+    rows: end,
+    bytes: memory.bytes,
+    indexingMs: 0,
+    uses,
+    dialects,
+    cursors: { ofIndex: cursors.countOf(definition.name), ofIndexMax: CURSORS_MAX, all: cursors.size },
+    failures,
+    fieldFailures,
+    isOutOfMemory: false,
+    ...fields.figures,
+    ...counts,
+  });
+}

@@ -1,0 +1,112 @@
+/** Brings a command to the snapshot of its index, or tells it to come again (protocol, Q9 to Q12). */
+import { nameOf } from '../../../common/ids.ts';
+import type { Reply, Simple } from '../../../common/reply.ts';
+import { KeyMap } from '../../../common/util/key-map.ts';
+import { type AllKeys, type Changed, bytesOfEffect } from '../../keyspace/entry.ts';
+import { Contents } from '../index/contents.ts';
+import type { Indexes } from '../index/indexes.ts';
+import { Moment } from '../index/moment.ts';
+import { covers } from '../index/prefix-tree.ts';
+import type { SearchIndex } from '../index/search-index.ts';
+import type { Snapshot } from '../index/snapshot.ts';
+import { MemoryAccount } from '../memory.ts';
+import type { SearchSettings } from '../settings.ts';
+import { interimReply } from '../steps.ts';
+import type { Work } from '../work.ts';
+import type { Call, SearchHost } from './call.ts';
+import type { Job } from './jobs.ts';
+import { QUERY_MS_MAX, runJob, SLICE_MS, TOO_SLOW } from './running.ts';
+import type { Target } from './target.ts';
+
+/** A build that fails again costs much, so searches cause one at most so often. */
+const RELOAD_EVERY_MS = 60_000;
+
+/** Many commands may wait for a build, and the slave works on it anyway. This is enough for a small database. */
+const BUILD_SLICE_MS = 0.2;
+
+export interface Querying {
+  readonly target: Target;
+  readonly settings: SearchSettings;
+  readonly timeoutMs?: number | undefined;
+  readonly query: (snapshot: Snapshot) => Work<Reply>;
+}
+
+export function runQuery(call: Call, querying: Querying): Reply {
+  const moment = momentOf(call, querying.target);
+  return moment instanceof Moment ? runJob(call, jobOf(call.host, moment, querying)) : moment;
+}
+
+/** Returns an interim reply if the command comes in steps and cannot begin yet. */
+export function momentOf(call: Call, target: Target): Moment | Simple {
+  const { writeSet, host, step } = call;
+  const { index } = target;
+  const keys = writeSet.allKeys();
+  const indexes = host.indexesFor(writeSet);
+  const again = (): Simple => interimReply('again', step?.progress);
+  if (index === undefined || indexes === undefined)
+    return step === undefined ? fromDocuments(call, target, keys) : again();
+  if (!catchUp(call, indexes, index)) {
+    if (step === undefined) throw TOO_SLOW;
+    return index.contents.isFilled ? again() : interimReply('wait', step.progress);
+  }
+  const moment = new Moment(index.contents, writeSet, keys.changed);
+  return step !== undefined && host.isTentative(writeSet) ? again() : moment;
+}
+
+function catchUp({ host: { state }, step, writeSet }: Call, indexes: Indexes, index: SearchIndex): boolean {
+  if (
+    index.unloaded !== undefined &&
+    state.clock() - state.reloadedAt >= RELOAD_EVERY_MS &&
+    indexes.reload(index)
+  )
+    state.reloadedAt = state.clock();
+  if (step === undefined) return indexes.catchUp(index, writeSet.timer());
+  // While searches wait, the slave's ticks index the backlog.
+  const isShort = !index.contents.isFilled || index.isAwaited;
+  return indexes.catchUp(index, state.sliceTimer(isShort ? BUILD_SLICE_MS : SLICE_MS));
+}
+
+/** For a transaction or script that searches an index which it has just created: every document gets a provisional row. */
+function fromDocuments(
+  { writeSet, host }: Call,
+  { definition }: Target,
+  { committed, changed, isLate }: AllKeys,
+): Moment {
+  const all: Changed = new KeyMap();
+  const memory = new MemoryAccount(host.state.pool);
+  try {
+    for (const [key, entry] of committed.entriesIn(writeSet.databaseMap.stored(0), 0)) {
+      if (isLate()) throw TOO_SLOW;
+      if (!entry.isCollection || changed.has(key) || !covers(definition, nameOf(key))) continue;
+      memory.take(bytesOfEffect({ kind: 'put', key, ...entry }));
+      all.set(key, entry);
+    }
+  } finally {
+    memory.close();
+  }
+  for (const [key, entry] of changed) all.set(key, entry);
+  return new Moment(new Contents(definition, host.state.pool), writeSet, all);
+}
+
+export function jobOf(
+  host: SearchHost,
+  moment: Moment,
+  { target, settings, timeoutMs = settings.timeoutMs, query }: Querying,
+): Job {
+  const memory = new MemoryAccount(host.state.pool);
+  let frozen: ReturnType<SearchHost['freeze']> | undefined;
+  function* work(): Work<Reply> {
+    return yield* query(yield* moment.snapshot(settings, memory));
+  }
+  return {
+    work: work(),
+    leftMs: Math.min(timeoutMs || Infinity, QUERY_MS_MAX),
+    isSound: () => moment.contents.broken === undefined,
+    preserve: () => moment.preserveIn((frozen = host.freeze())),
+    close() {
+      memory.close();
+      frozen?.close();
+      if (target.index === undefined) moment.contents.memory.close();
+    },
+  };
+}

@@ -1,0 +1,49 @@
+/** Runs the work of a command: a slice of it if the command comes in steps, and otherwise all, within the time of a script. */
+import { fault } from '../../../common/fault.ts';
+import type { Reply } from '../../../common/reply.ts';
+import { below } from '../../../common/util/prng.ts';
+import { Refusal } from '../../keyspace/refusal.ts';
+import { searchError } from '../errors.ts';
+import { interimReply } from '../steps.ts';
+import { advance } from '../work.ts';
+import type { Call } from './call.ts';
+import type { Job } from './jobs.ts';
+
+/** A new query gets a whole slice, and all paused queries share one. Other clients wait about so long in each turn. */
+export const SLICE_MS = 4;
+
+/** The time of a query without TIMEOUT. Its snapshot keeps the store from reusing space meanwhile. */
+export const QUERY_MS_MAX = 300_000;
+
+/** RediSearch would by default answer with what it has found so far, which looks like a whole result. */
+const TIMED_OUT = searchError('Timeout limit was reached');
+
+export const TOO_SLOW = new Refusal(
+  fault(
+    'LIMIT',
+    'the search, or the build of its index, takes longer than --script-time-limit: send it outside of transactions and scripts',
+  ),
+);
+
+/** `progress`: the name of the job, if it was paused before. */
+export function runJob({ step, host: { state }, writeSet }: Call, job: Job, progress?: string): Reply {
+  const end = state.clock() + job.leftMs;
+  const sliceMs = progress === undefined ? SLICE_MS : SLICE_MS / (state.jobs.size + 1);
+  const isLate = step === undefined ? writeSet.timer() : state.sliceTimer(sliceMs);
+  let isPaused = false;
+  try {
+    const { done, value } = advance(job.work, () => isLate() || state.clock() > end);
+    if (done === true) return value;
+    job.leftMs = end - state.clock();
+    if (job.leftMs < 0) throw TIMED_OUT;
+    if (step === undefined) throw TOO_SLOW;
+    if (state.jobs.isFull) return interimReply('wait');
+    if (progress === undefined) job.preserve();
+    const name = progress ?? `${below(writeSet.random, 2 ** 30)}-${below(writeSet.random, 2 ** 30)}`;
+    state.jobs.pause(job, { token: step.token, progress: name }, writeSet.user?.name);
+    isPaused = true;
+    return interimReply('work', name);
+  } finally {
+    if (!isPaused) job.close();
+  }
+}

@@ -1,0 +1,55 @@
+/** What a slave keeps of queries between two commands. None of it is replicated. */
+import { fault } from '../../../common/fault.ts';
+import { scaledToAmpleMemory } from '../../../common/memory-limit.ts';
+import { Refusal } from '../../keyspace/refusal.ts';
+import type { MemoryPool } from '../memory.ts';
+import { Cursors } from './cursors.ts';
+import { Jobs } from './jobs.ts';
+
+const QUERY_BYTES_MAX = 2 ** 30;
+
+const TOO_MUCH = new Refusal(
+  fault(
+    'LIMIT',
+    'all queries and cursors together take at most 1 GiB (less on a server with under 4 GiB of memory)',
+  ),
+);
+
+export interface Pacing {
+  /** Milliseconds that also pass within a step of the slave. */
+  readonly clock: () => number;
+  /** A slice also ends after so many steps. The simulation needs that, since its clock stands still during a slice. */
+  readonly sliceSteps: number;
+}
+
+export class SearchState {
+  readonly pool: MemoryPool = { bytes: 0, bytesMax: scaledToAmpleMemory(QUERY_BYTES_MAX), refusal: TOO_MUCH };
+  readonly jobs: Jobs;
+  readonly cursors: Cursors;
+  /** The indexes that clients have lately created or altered here, until that is committed. */
+  readonly created = new Set<string>();
+  /** When an unloaded index was last built again. */
+  reloadedAt = -Infinity;
+  readonly clock: () => number;
+  readonly #sliceSteps: number;
+
+  constructor({ clock, sliceSteps }: Pacing) {
+    this.clock = clock;
+    this.#sliceSteps = sliceSteps;
+    this.jobs = new Jobs(clock);
+    this.cursors = new Cursors(clock, this.pool.bytesMax / 2);
+  }
+
+  /** Starts a slice. The function says whether the slice is over. */
+  sliceTimer(ms: number): () => boolean {
+    const end = this.clock() + ms;
+    let steps = 0;
+    return () => (steps += 1) > this.#sliceSteps || this.clock() >= end;
+  }
+
+  /** To be called from time to time. */
+  forgetIdle(): void {
+    this.jobs.forgetIdle();
+    this.cursors.forgetIdle();
+  }
+}

@@ -1,0 +1,78 @@
+/** Finds the index that a command names, and checks the user's right to it. */
+import { Failure } from '../../../common/reply.ts';
+import { Refusal } from '../../keyspace/refusal.ts';
+import { hasDatabase, type KeyPattern } from '../../users/rights.ts';
+import { matchesExactly } from '../../commands/glob.ts';
+import { aliasKeyOf, commandIn, definitionKeyOf } from '../catalog.ts';
+import type { Definition } from '../definition/definition.ts';
+import { parseDefinition } from '../definition/parser.ts';
+import type { SearchIndex } from '../index/search-index.ts';
+import type { Call } from './call.ts';
+import { endOfClass } from '../../commands/glob-places.ts';
+
+export interface Target {
+  readonly definition: Definition;
+  readonly record: Buffer;
+  /** Undefined if the command sees a definition, a flush or a swap that is not committed yet. */
+  readonly index: SearchIndex | undefined;
+}
+
+/** Whoever changes an index changes what its readers find, and so must be allowed to write its documents. */
+export type Access = 'read' | 'write';
+
+const NO_PERMISSION = new Refusal(
+  new Failure('NOPERM User does not have the required permissions to query the index'),
+);
+
+/** The index of this name, which must not be an alias. */
+export function indexNamed({ writeSet, host }: Call, name: string): Target | undefined {
+  const record = writeSet.find(definitionKeyOf(name))?.value;
+  if (record === undefined) return undefined;
+  const index = host.indexesFor(writeSet)?.byName.get(name);
+  if (index?.record.equals(record) === true) return { definition: index.definition, record, index };
+  return { definition: parseDefinition(commandIn(record)), record, index: undefined };
+}
+
+/** The name of the index to which an alias leads. */
+export const aliasedIn = (record: Buffer): string => commandIn(record)[2]?.toString('latin1') ?? '';
+
+export function indexOfAlias(call: Call, alias: string): Target | undefined {
+  const record = call.writeSet.find(aliasKeyOf(alias))?.value;
+  return record && indexNamed(call, aliasedIn(record));
+}
+
+/** @throws Refusal if the user has no right to the index. */
+export function targetOf(call: Call, name: string, access: Access): Target | undefined {
+  const target = indexNamed(call, name) ?? indexOfAlias(call, name);
+  if (target !== undefined) checkAccess(call, target.definition, access);
+  return target;
+}
+
+export function checkAccess(call: Call, definition: Pick<Definition, 'prefixes'>, access: Access): void {
+  if (!mayAccess(call, definition, access)) throw NO_PERMISSION;
+}
+
+/** One selector must allow the command, database 0, and every key that the prefixes can begin (protocol, Q16). */
+export function mayAccess(
+  { writeSet: { user }, name }: Call,
+  { prefixes }: Pick<Definition, 'prefixes'>,
+  access: Access,
+): boolean {
+  if (user === undefined || user.mayDoAll) return true;
+  const allows = ({ glob, mayRead, mayWrite }: KeyPattern, prefix: string): boolean =>
+    mayRead && (mayWrite || access === 'read') && matchesAllWith(glob, prefix);
+  return user.grants.some(
+    (grant) =>
+      grant.allowed.has(name) &&
+      hasDatabase(grant, 0) &&
+      prefixes.every((prefix) => grant.keys.some((pattern) => allows(pattern, prefix))),
+  );
+}
+
+/** A pattern that matches a prefix matches all that begins with it, if the pattern ends in a star that is not escaped or in brackets. */
+function matchesAllWith(glob: string, prefix: string): boolean {
+  let at = 0;
+  while (at < glob.length - 1)
+    at = glob[at] === '[' ? endOfClass(glob, at) : at + (glob[at] === '\\' ? 2 : 1);
+  return at === glob.length - 1 && glob.endsWith('*') && matchesExactly(glob, prefix);
+}

@@ -1,0 +1,255 @@
+/**
+ * The contents of an index: its keys, their rows, and the indexes of its fields.
+ *
+ *     a commit ─► the key is stale ─► its document is read ─► the old row dies, and a new one is appended
+ *
+ * Nothing is ever removed, so a paused query stays right. Dead rows and deleted keys go when the index is compacted into new contents.
+ *
+ * Invariants
+ *   1. Once `isFilled`, a committed document of the index is stale, or has exactly one live row, which is of its present version.
+ *   2. Stale keys get their rows in the order of their last writes, and behind all others (protocol, Q14).
+ *   3. After an error of any kind but an indexing failure, the contents are `broken`, and answer nothing.
+ */
+import type { Key } from '../../../common/ids.ts';
+import { Deque } from '../../../common/util/deque.ts';
+import { KeyMap } from '../../../common/util/key-map.ts';
+import type { Entry } from '../../keyspace/entry.ts';
+import { isTimed } from '../../keyspace/field-times.ts';
+import { isLarge } from '../../keyspace/pages/large.ts';
+import { Refusal } from '../../keyspace/refusal.ts';
+import type { ReadView } from '../../keyspace/write-set.ts';
+import type { Definition } from '../definition/definition.ts';
+import { filterOf } from '../expressions/index-filter.ts';
+import { FieldIndexes, type IndexingFailure } from '../fields/field-indexes.ts';
+import { MemoryAccount, type MemoryPool } from '../memory.ts';
+import { Column } from '../structures/column.ts';
+import { Dictionary } from '../structures/dictionary.ts';
+import { documentOf, entryAt, isOfKeyType } from './documents.ts';
+import { Expiries } from './expiries.ts';
+import { LiveRows } from './live-rows.ts';
+
+/** A row for a version that is not committed yet. Only the queries that see this version see the row. */
+interface Provisional {
+  readonly row: number;
+  /** A copy of the record. The record of a paged document does not say all, so there the write itself is compared. */
+  readonly version: Buffer | Entry;
+}
+
+/** Weights estimate what keys and rows take, to tell which share of the memory is garbage. */
+const KEY_WEIGHT = 32;
+const ROW_WEIGHT = 32;
+const FIELD_RECORD_WEIGHT = 12;
+
+const STALE_BYTES = 16;
+const PROVISIONAL_BYTES = 200;
+
+export class Contents {
+  readonly definition: Definition;
+  readonly memory: MemoryAccount;
+  readonly keys: Dictionary;
+  readonly fields: FieldIndexes;
+  readonly live = new LiveRows();
+  readonly expiries: Expiries;
+  /** Whether `keys` has all keys under the prefixes, of any type (Q17). With the empty prefix, every SET would pay for that. */
+  readonly listsKeys: boolean;
+  /** Whether `fill` was called for every key that is older than these contents. */
+  isFilled = false;
+  broken: { readonly error: unknown } | undefined;
+  onFailure: ((name: Key, failure: IndexingFailure) => void) | undefined;
+  liveWeight = 0;
+  totalWeight = 0;
+  readonly #pool: MemoryPool;
+  readonly #filter: ReturnType<typeof filterOf>;
+  readonly #rowWeight: number;
+  /** By row. */
+  readonly #keyIds: Column<Uint32Array>;
+  readonly #rowWeights: Column<Uint32Array>;
+  /** Plus 1: the row of the same key before each row, and the last row of each key. */
+  readonly #earlierRows: Column<Uint32Array>;
+  readonly #lastRows: Column<Uint32Array>;
+  /** By the id of a key: its live row plus 1, its part of `liveWeight`, and how often it is in `#stale`. */
+  readonly #rows: Column<Uint32Array>;
+  readonly #weights: Column<Uint32Array>;
+  readonly #marks: Column<Uint32Array>;
+  readonly #stale = new Deque<number>();
+  readonly #provisional = new KeyMap<Provisional>();
+
+  constructor(definition: Definition, pool: MemoryPool) {
+    const memory = (this.memory = new MemoryAccount(pool));
+    this.definition = definition;
+    this.listsKeys = !definition.prefixes.includes('');
+    this.#pool = pool;
+    this.#filter = filterOf(definition);
+    this.#rowWeight = definition.fields.reduce(
+      (sum, field) => sum + (field.kind === 'VECTOR' ? field.dimensions : 0),
+      ROW_WEIGHT,
+    );
+    this.keys = new Dictionary(memory);
+    this.fields = new FieldIndexes(definition, memory);
+    this.expiries = new Expiries(memory);
+    this.#keyIds = new Column(Uint32Array, memory);
+    this.#rowWeights = new Column(Uint32Array, memory);
+    this.#earlierRows = new Column(Uint32Array, memory);
+    this.#lastRows = new Column(Uint32Array, memory);
+    this.#rows = new Column(Uint32Array, memory);
+    this.#weights = new Column(Uint32Array, memory);
+    this.#marks = new Column(Uint32Array, memory);
+  }
+
+  /** The number of rows, dead ones included. */
+  get end(): number {
+    return this.#keyIds.length;
+  }
+
+  get backlog(): number {
+    return this.#stale.length;
+  }
+
+  keyIdOf(row: number): number {
+    return this.#keyIds.at(row);
+  }
+
+  nameOf(id: number): Key {
+    return this.keys.textOf(id) as Key; // The dictionary has only keys.
+  }
+
+  liveRowOf(name: string): number | undefined {
+    const id = this.keys.idOf(name);
+    return id === undefined || this.#rows.at(id) === 0 ? undefined : this.#rows.at(id) - 1;
+  }
+
+  /** The row that a key has in a snapshot. */
+  rowAmong(visible: LiveRows, name: string): number | undefined {
+    const id = this.keys.idOf(name);
+    let row = id === undefined ? -1 : this.#lastRows.at(id) - 1;
+    while (row >= 0 && !visible.has(row)) row = this.#earlierRows.at(row) - 1;
+    return row < 0 ? undefined : row;
+  }
+
+  /** Whether the key existed when it was last read, or is stale. */
+  mayExist(id: number): boolean {
+    return this.#weights.at(id) > 0 || this.#marks.at(id) > 0;
+  }
+
+  /** A write to this key is committed. `isCollection`: it may have left a document. */
+  mark(name: Key, isCollection: boolean): void {
+    this.#change(() => {
+      const id = isCollection || this.listsKeys ? this.#idOf(name) : this.keys.idOf(name);
+      if (id === undefined) return;
+      this.memory.take(STALE_BYTES);
+      this.#marks.set(id, this.#marks.at(id) + 1);
+      this.#stale.push(id);
+    });
+  }
+
+  /** Indexes a key that is older than these contents, unless they have seen it since. */
+  fill(name: Key, committed: ReadView): void {
+    this.#change(() => {
+      const id = this.#idOf(name);
+      if (!this.mayExist(id)) this.#refresh(id, name, committed);
+    });
+  }
+
+  /** Takes the oldest mark. */
+  refreshNext(committed: ReadView): void {
+    this.#change(() => {
+      const id = this.#stale.shift();
+      if (id === undefined) return;
+      this.memory.release(STALE_BYTES);
+      this.#marks.set(id, this.#marks.at(id) - 1);
+      if (this.#marks.at(id) === 0) this.#refresh(id, this.nameOf(id), committed);
+    });
+  }
+
+  /** A row that is not live, for a document as one query sees it. The row becomes live if this version is committed. */
+  provisionalRowOf(name: Key, entry: Entry, view: ReadView): number | undefined {
+    const known = this.#provisional.get(name);
+    if (isOfVersion(known, entry)) return known.row;
+    return this.#change(() => {
+      const row = this.#append(this.#idOf(name), name, entry, view);
+      if (typeof row !== 'number') return undefined;
+      // Which fields of a hash have expired depends on the time of the query.
+      if (!isTimed(entry))
+        this.#remember(name, { row, version: isLarge(entry.value) ? entry : Buffer.from(entry.value) });
+      return row;
+    });
+  }
+
+  #remember(name: Key, provisional: Provisional | undefined): void {
+    const bytesOf = (one: Provisional | undefined): number =>
+      one === undefined
+        ? 0
+        : PROVISIONAL_BYTES + name.length + (Buffer.isBuffer(one.version) ? one.version.length : 0);
+    const more = bytesOf(provisional) - bytesOf(this.#provisional.get(name));
+    if (more > 0) this.memory.take(more);
+    else this.memory.release(-more);
+    this.totalWeight += more;
+    if (provisional === undefined) this.#provisional.delete(name);
+    else this.#provisional.set(name, provisional);
+  }
+
+  /** Whoever keeps the contents looks at `broken` afterwards, and decides what the error means. */
+  #change<Result>(change: () => Result): Result | undefined {
+    try {
+      return this.broken === undefined ? change() : undefined;
+    } catch (error) {
+      this.broken = { error };
+      return undefined;
+    }
+  }
+
+  #idOf(name: Key): number {
+    const { size } = this.keys;
+    const id = this.keys.add(name);
+    if (id === size) this.totalWeight += KEY_WEIGHT + name.length;
+    return id;
+  }
+
+  #refresh(id: number, name: Key, committed: ReadView): void {
+    const entry = entryAt(name, committed);
+    const old = this.#rows.at(id) - 1;
+    if (old >= 0) this.live.delete(old, this.fields.lengthOf(old));
+    const row = isOfKeyType(entry, this.definition) ? this.#addLive(id, name, entry, committed) : undefined;
+    if (this.#provisional.size > 0) this.#remember(name, undefined);
+    this.#rows.set(id, row === undefined ? 0 : row + 1);
+    const weight =
+      entry === undefined ? 0 : KEY_WEIGHT + name.length + (row === undefined ? 0 : this.#rowWeights.at(row));
+    this.liveWeight += weight - this.#weights.at(id);
+    this.#weights.set(id, weight);
+  }
+
+  #addLive(id: number, name: Key, entry: Entry, committed: ReadView): number | undefined {
+    const known = this.#provisional.get(name);
+    const row = isOfVersion(known, entry) ? known.row : this.#append(id, name, entry, committed);
+    if (typeof row === 'object') this.onFailure?.(name, row);
+    if (typeof row !== 'number') return undefined;
+    this.live.add(row, this.fields.lengthOf(row));
+    this.expiries.add(row, entry);
+    return row;
+  }
+
+  /** Returns undefined if the index's FILTER rejects the document. */
+  #append(id: number, name: Key, entry: Entry, view: ReadView): number | IndexingFailure | undefined {
+    const row = this.end;
+    const { records } = this.fields.figures;
+    try {
+      const document = documentOf(name, entry, view);
+      if (this.#filter?.(name, document) === false) return undefined;
+      const failure = this.fields.add(row, document);
+      if (failure !== undefined) return failure;
+    } catch (error) {
+      if (!(error instanceof Refusal) || error === this.#pool.refusal) throw error;
+      return { field: undefined, message: error.message };
+    }
+    const weight = this.#rowWeight + FIELD_RECORD_WEIGHT * (this.fields.figures.records - records);
+    this.#keyIds.push(id);
+    this.#earlierRows.push(this.#lastRows.at(id));
+    this.#lastRows.set(id, row + 1);
+    this.#rowWeights.push(weight);
+    this.totalWeight += weight;
+    return row;
+  }
+}
+
+const isOfVersion = (known: Provisional | undefined, entry: Entry): known is Provisional =>
+  Buffer.isBuffer(known?.version) ? known.version.equals(entry.value) : known?.version === entry;

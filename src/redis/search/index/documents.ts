@@ -1,0 +1,74 @@
+/** Opens the hash or JSON document that a key holds, for indexing and for results. */
+import type { Key } from '../../../common/ids.ts';
+import { bytesOfText } from '../../../common/util/short-copy.ts';
+import { type Entry, isOfType } from '../../keyspace/entry.ts';
+import { isTimed } from '../../keyspace/field-times.ts';
+import { packedIn } from '../../keyspace/held.ts';
+import type { Packed } from '../../keyspace/packed.ts';
+import { isLarge } from '../../keyspace/pages/large.ts';
+import { type ReadView, WriteSet } from '../../keyspace/write-set.ts';
+import { Hash } from '../../types/hash/hash.ts';
+import { withTimes } from '../../types/hash/timed-hash.ts';
+import { hashType } from '../../types/hash/type.ts';
+import { Budget } from '../../types/json/budget.ts';
+import { Document } from '../../types/json/document/document.ts';
+import { select } from '../../types/json/path/selection.ts';
+import { jsonType } from '../../types/json/type.ts';
+import type { Definition } from '../definition/definition.ts';
+import type { HashDocument, JsonDocument, SearchDocument } from '../document.ts';
+
+/** What a key of database 0 holds, also if it has expired. */
+export const entryAt = (name: Key, view: ReadView): Entry | undefined =>
+  view.find(view.databaseMap?.storedKey(name) ?? name);
+
+export const isOfKeyType = (entry: Entry | undefined, { keyType }: Definition): entry is Entry =>
+  isOfType(entry, keyType === 'HASH' ? hashType : jsonType);
+
+/** Each document gets a write set of its own, because a write set keeps all pages that it has read. */
+export function documentOf(name: Key, entry: Entry, view: ReadView): SearchDocument {
+  if (!isOfType(entry, hashType)) return jsonOf(name, entry, new WriteSet(view));
+  const isPlain = !isLarge(entry.value) && !isTimed(entry);
+  return isPlain ? new PlainHash(packedIn(hashType, entry.value)) : hashOf(name, new WriteSet(view));
+}
+
+/** A hash that is one record without expiry times, as most are. */
+class PlainHash implements HashDocument {
+  readonly kind = 'HASH';
+  readonly #record: Packed;
+
+  constructor(record: Packed) {
+    this.#record = record;
+  }
+
+  get(field: string): Buffer | undefined {
+    const place = this.#record.placeOf(bytesOfText(field));
+    return place < 0 ? undefined : this.#record.valueAt(place);
+  }
+
+  all(): readonly Buffer[] {
+    const record = this.#record;
+    const texts: Buffer[] = [];
+    for (let place = 0; place < record.size; place += 1)
+      texts.push(record.textAt(place), record.valueAt(place));
+    return texts;
+  }
+}
+
+function hashOf(name: Key, data: WriteSet): HashDocument {
+  const hash = withTimes(data.open(name, Hash), data);
+  return {
+    kind: 'HASH',
+    get: (field) => hash.get(bytesOfText(field)),
+    all: () => hash.fields.slice().flat(),
+  };
+}
+
+function jsonOf(name: Key, entry: Entry, data: WriteSet): JsonDocument {
+  const document = new Document(name, entry, data);
+  const budget = new Budget(data);
+  return {
+    kind: 'JSON',
+    text: () => document.text(),
+    select: ({ steps }) => select(document.root, steps, budget),
+  };
+}

@@ -1,0 +1,81 @@
+/** When rows expire. An index keeps a row until its key is deleted, so each query asks which rows are due (protocol, Q13). */
+import type { Entry } from '../../keyspace/entry.ts';
+import { lifetimeOf } from '../../keyspace/field-times.ts';
+import { NEVER } from '../../keyspace/time.ts';
+import type { MemoryAccount } from '../memory.ts';
+import { Column } from '../structures/column.ts';
+import type { LiveRows } from './live-rows.ts';
+
+const BLOCK_ROWS = 256;
+
+export interface DueRows {
+  /** Their documents have expired as a whole. */
+  readonly gone: readonly number[];
+  /** Their hashes have lost some fields. */
+  readonly changed: readonly number[];
+}
+
+const NONE: DueRows = { gone: [], changed: [] };
+
+const sooner = (one: number, other: number): number =>
+  one === NEVER || other === NEVER ? one + other : Math.min(one, other);
+
+/** When the key expires, or its last field does. */
+export const endOf = (entry: Entry): number => sooner(entry.expiresAt, lifetimeOf(entry).last);
+
+export class Expiries {
+  /** By row: when its first part expires, and when all of it has. */
+  readonly #firsts: Column<Float64Array>;
+  readonly #ends: Column<Float64Array>;
+  /** No live row of a block is due before the block's time, and none at all before `#next`. */
+  readonly #blocks: Column<Float64Array>;
+  #next = NEVER;
+
+  constructor(memory: MemoryAccount) {
+    this.#firsts = new Column(Float64Array, memory);
+    this.#ends = new Column(Float64Array, memory);
+    this.#blocks = new Column(Float64Array, memory);
+  }
+
+  /** To be called when the row becomes live. */
+  add(row: number, entry: Entry): void {
+    const first = sooner(entry.expiresAt, lifetimeOf(entry).first);
+    if (first === NEVER) return;
+    const block = Math.floor(row / BLOCK_ROWS);
+    this.#firsts.set(row, first);
+    this.#ends.set(row, endOf(entry));
+    this.#blocks.set(block, sooner(this.#blocks.at(block), first));
+    this.#next = sooner(this.#next, first);
+  }
+
+  endOf(row: number): number {
+    return this.#ends.at(row);
+  }
+
+  dueAt(now: number, live: LiveRows): DueRows {
+    const isDue = (time: number): boolean => time !== NEVER && time <= now;
+    if (!isDue(this.#next)) return NONE;
+    const gone: number[] = [];
+    const changed: number[] = [];
+    this.#next = NEVER;
+    for (let block = 0; block < this.#blocks.length; block += 1) {
+      if (isDue(this.#blocks.at(block)))
+        this.#visit(block, live, (row) => {
+          if (isDue(this.#firsts.at(row))) (isDue(this.#ends.at(row)) ? gone : changed).push(row);
+        });
+      this.#next = sooner(this.#next, this.#blocks.at(block));
+    }
+    return { gone, changed };
+  }
+
+  /** Visits the live rows of a block, and corrects the block's time. */
+  #visit(block: number, live: LiveRows, visit: (row: number) => void): void {
+    let next = NEVER;
+    for (let row = block * BLOCK_ROWS; row < (block + 1) * BLOCK_ROWS; row += 1) {
+      if (!live.has(row)) continue;
+      next = sooner(next, this.#firsts.at(row));
+      visit(row);
+    }
+    this.#blocks.set(block, next);
+  }
+}

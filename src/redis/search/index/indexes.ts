@@ -1,0 +1,245 @@
+/**
+ * All indexes of one table. They are derived from what is committed, at every member, and are never stored (protocol, Q5 to Q8).
+ *
+ *     a commit ─► `mark`, `define` ─► `work`, a slice in each tick ─► `catchUp`, before each search
+ *
+ * One pass over the table builds all indexes that need it. No error here stops the slave or a write, except those of its store:
+ * the same data would stop all replicas.
+ */
+import { fault } from '../../../common/fault.ts';
+import { type Key, nameOf, SLOTS } from '../../../common/ids.ts';
+import { noteProgress } from '../../../common/progress.ts';
+import { Failure } from '../../../common/reply.ts';
+import { slotOf } from '../../../common/slot.ts';
+import { bytesOfText } from '../../../common/util/short-copy.ts';
+import type { Entry } from '../../keyspace/entry.ts';
+import { Refusal } from '../../keyspace/refusal.ts';
+import type { ReadView } from '../../keyspace/write-set.ts';
+import { commandIn } from '../catalog.ts';
+import { parseDefinition } from '../definition/parser.ts';
+import type { MemoryPool } from '../memory.ts';
+import type { Contents } from './contents.ts';
+import { isOfKeyType } from './documents.ts';
+import { covers, PrefixTree } from './prefix-tree.ts';
+import { SearchIndex } from './search-index.ts';
+
+export interface IndexSource {
+  /** Shows what is committed at the time of each read, and takes nothing for expired. */
+  readonly committed: ReadView;
+  /** The keys of database 0 in the order of their slots. A key that is written meanwhile may be left out. */
+  scan(): Iterable<readonly [Key, Entry]>;
+  readonly bytesMax: number;
+  /** Less garbage is not worth a compaction. */
+  readonly garbageMin: number;
+  /** Hears of an error that has broken an index. It throws those that concern the whole slave. */
+  onError(error: unknown): void;
+}
+
+export const OVER_LIMIT = new Refusal(
+  fault('LIMIT', 'the index has outgrown --index-memory: raise that, drop an index, or delete documents'),
+);
+const FAILED = new Refusal(
+  new Failure('ERR the index has failed by an internal error, see the log of the slave'),
+);
+
+/** From this share of the limit on, the largest index yields. At the limit itself, the one that happens to grow is lost too. */
+const FULL_SHARE = 0.9;
+
+/** An index that yields is rebuilt at once if that leaves at most this share of it. */
+const REBUILT_SHARE_MAX = 0.75;
+
+/** Beyond this backlog, or when a search waits, indexing keeps pace with the writers (Q6), for up to so many marks a turn. */
+const BACKLOG_MAX = 10_000;
+const PACED_MARKS_MAX = 2_048;
+
+interface Pass {
+  readonly entries: Iterator<readonly [Key, Entry]>;
+  /** An index that is reset during the pass has other contents, and waits for the next pass. */
+  readonly filling: Map<SearchIndex, Contents>;
+  last: Key | undefined;
+}
+
+export class Indexes {
+  readonly byName = new Map<string, SearchIndex>();
+  readonly #source: IndexSource;
+  readonly #pool: MemoryPool;
+  readonly #tree = new PrefixTree<SearchIndex>();
+  readonly #busy = new Set<SearchIndex>();
+  readonly #unbuilt = new Set<SearchIndex>();
+  /** Unloaded indexes that might fit by now, since a key of theirs was written, or another index has gone. */
+  readonly #worthReloading = new Set<SearchIndex>();
+  #pass: Pass | undefined;
+
+  constructor(source: IndexSource) {
+    this.#source = source;
+    this.#pool = { bytes: 0, bytesMax: source.bytesMax, refusal: OVER_LIMIT };
+  }
+
+  get hasWork(): boolean {
+    return this.#busy.size > 0 || this.#unbuilt.size > 0;
+  }
+
+  /** Takes a change of the catalog. Without a record the index is dropped. */
+  define(name: string, record: Buffer | undefined, isNew = false): void {
+    const old = this.byName.get(name);
+    if (old !== undefined) this.#drop(old);
+    if (record === undefined) return;
+    const index = new SearchIndex(parseDefinition(commandIn(record)), Buffer.from(record), this.#pool);
+    index.isNew = isNew;
+    this.byName.set(name, index);
+    this.#tree.add(index);
+    this.#unbuilt.add(index);
+  }
+
+  /** Takes a write to the key of database 0 whose name is between these offsets. */
+  mark(bytes: Buffer, from: number, to: number, isCollection: boolean): void {
+    const candidates = this.#tree.candidatesFor(bytes, from, to);
+    if (candidates.length === 0) return;
+    const name = bytes.toString('latin1', from, to) as Key; // Any bytes can be a key.
+    for (const index of candidates) {
+      if (!covers(index.definition, name)) continue;
+      if (index.unloaded === undefined) index.mark(name, isCollection);
+      else this.#worthReloading.add(index);
+      if (index.hasWork || index.broken !== undefined) this.#busy.add(index);
+    }
+  }
+
+  /** The indexes that cover all keys that begin so. */
+  covering(name: string): readonly SearchIndex[] {
+    return this.#tree
+      .candidatesFor(bytesOfText(name), 0, name.length)
+      .filter(({ definition }) => covers(definition, name));
+  }
+
+  /** Works for a slice on stale keys and compactions, and for another on builds, so that neither starves the other. */
+  work(sliceTimer: () => () => boolean): void {
+    const isLate = sliceTimer();
+    for (const index of [...this.#busy]) {
+      this.#workOn(index, () => !index.hasWork, isLate);
+      // The next slice begins with another index.
+      this.#busy.delete(index);
+      if (index.hasWork) this.#busy.add(index);
+    }
+    const isBuildLate = sliceTimer();
+    while (this.#unbuilt.size > 0 && !isBuildLate()) this.#build();
+  }
+
+  /**
+   * Returns whether the index shows all that is committed, after working on that until `isLate`.
+   * @throws Refusal if the index is unloaded.
+   */
+  catchUp(index: SearchIndex, isLate: () => boolean): boolean {
+    this.#check(index);
+    while (this.#unbuilt.has(index) && !isLate()) this.#build();
+    this.#workOn(index, () => index.isCurrent || !index.hasWork, isLate);
+    if (index.hasWork) this.#busy.add(index);
+    if (index.unloaded !== undefined) throw index.unloaded;
+    index.isAwaited = !index.isCurrent;
+    return index.isCurrent;
+  }
+
+  /** From 0 to 1; undefined unless the index is being built. */
+  progressOf(index: SearchIndex): number | undefined {
+    if (!this.#unbuilt.has(index)) return undefined;
+    const last = this.#pass?.filling.has(index) === true ? this.#pass.last : undefined;
+    return last === undefined ? 0 : slotOf(last) / SLOTS;
+  }
+
+  /** Builds an unloaded index again if it might fit by now. Returns whether it does so. */
+  reload(index: SearchIndex): boolean {
+    if (!this.#worthReloading.has(index)) return false;
+    this.#reset(index, undefined);
+    return true;
+  }
+
+  #workOn(index: SearchIndex, isDone: () => boolean, isLate: () => boolean): void {
+    const isPaced = index.isAwaited || index.contents.backlog > BACKLOG_MAX;
+    let owed = isPaced ? Math.min(index.newMarks, PACED_MARKS_MAX) : 0;
+    index.newMarks = 0;
+    // The one step beyond those that are owed makes the backlog shrink.
+    for (; !isDone() && (owed >= 0 || !isLate()); owed -= 1) {
+      noteProgress();
+      index.work(this.#source.committed);
+      this.#check(index);
+    }
+    this.#check(index);
+    index.compactIfDue(this.#source.garbageMin, this.#roomBytes);
+  }
+
+  /** Takes the next key of the pass. */
+  #build(): void {
+    noteProgress();
+    const pass = (this.#pass ??= {
+      entries: this.#source.scan()[Symbol.iterator](),
+      filling: new Map([...this.#unbuilt].map((index) => [index, index.contents])),
+      last: undefined,
+    });
+    // A scan that has thrown would seem to have reached its end.
+    this.#pass = undefined;
+    const next = pass.filling.size === 0 ? undefined : pass.entries.next();
+    if (next === undefined || next.done === true) return this.#endPass(pass);
+    this.#pass = pass;
+    const [key, entry] = next.value;
+    pass.last = nameOf(key);
+    const indexes = this.covering(pass.last);
+    for (const index of indexes) {
+      const contents = pass.filling.get(index);
+      if (contents?.listsKeys === true || isOfKeyType(entry, index.definition))
+        contents?.fill(pass.last, this.#source.committed);
+    }
+    for (const index of indexes) this.#check(index);
+  }
+
+  #endPass({ filling }: Pass): void {
+    for (const [index, contents] of filling) {
+      contents.isFilled = true;
+      this.#unbuilt.delete(index);
+      this.#busy.add(index);
+    }
+  }
+
+  get #roomBytes(): number {
+    return FULL_SHARE * this.#pool.bytesMax - this.#pool.bytes;
+  }
+
+  /** To be called after each change of an index. */
+  #check(index: SearchIndex): void {
+    const error = index.broken?.error;
+    if (error !== undefined && error !== OVER_LIMIT) {
+      this.#reset(index, FAILED);
+      return this.#source.onError(error);
+    }
+    if (error === OVER_LIMIT) this.#shrink(index);
+    else if (this.#roomBytes < 0 && index.unloaded === undefined) {
+      const loaded = [...this.byName.values()].filter(({ unloaded }) => unloaded === undefined);
+      this.#shrink(loaded.reduce((largest, one) => (one.bytes > largest.bytes ? one : largest), index));
+    }
+  }
+
+  #shrink(index: SearchIndex): void {
+    this.#reset(index, index.liveBytes < REBUILT_SHARE_MAX * index.bytes ? undefined : OVER_LIMIT);
+  }
+
+  #reset(index: SearchIndex, unloaded: Refusal | undefined): void {
+    this.#forget(index);
+    index.reset();
+    index.unloaded = unloaded;
+    if (unloaded === undefined) this.#unbuilt.add(index);
+  }
+
+  #drop(index: SearchIndex): void {
+    this.#forget(index);
+    index.close();
+    this.#tree.delete(index);
+    this.byName.delete(index.definition.name);
+    for (const other of this.byName.values())
+      if (other.unloaded !== undefined) this.#worthReloading.add(other);
+  }
+
+  #forget(index: SearchIndex): void {
+    this.#busy.delete(index);
+    this.#unbuilt.delete(index);
+    this.#worthReloading.delete(index);
+    this.#pass?.filling.delete(index);
+  }
+}

@@ -1,0 +1,54 @@
+/** A set of rows, as a bit for each. Copies share their bits until one of them changes. */
+import { isVisible } from './snapshot.ts';
+
+export class LiveRows {
+  bits = new Uint32Array(0);
+  count = 0;
+  /** The sum of the lengths of their texts, which BM25 needs. */
+  totalLength = 0;
+  #isShared = false;
+
+  has(row: number): boolean {
+    return isVisible(this.bits, row);
+  }
+
+  add(row: number, length: number): void {
+    if (this.has(row)) return;
+    this.#flip(row);
+    this.count += 1;
+    this.totalLength += length;
+  }
+
+  delete(row: number, length: number): void {
+    if (!this.has(row)) return;
+    this.#flip(row);
+    this.count -= 1;
+    this.totalLength -= length;
+  }
+
+  /** The copy must be dropped before this set changes, unless `preserve` is called first. */
+  borrow(): LiveRows {
+    const copy = new LiveRows();
+    copy.bits = this.bits;
+    copy.count = this.count;
+    copy.totalLength = this.totalLength;
+    copy.#isShared = true;
+    return copy;
+  }
+
+  /** Keeps the copies so far valid. Most queries end before the next write, and so cause no copying. */
+  preserve(): void {
+    this.#isShared = true;
+  }
+
+  #flip(row: number): void {
+    const word = row >>> 5;
+    const old = this.bits;
+    if (this.#isShared || word >= old.length) {
+      this.bits = new Uint32Array(word < old.length ? old.length : word + (word >>> 2) + 1);
+      this.bits.set(old);
+      this.#isShared = false;
+    }
+    this.bits[word] = (this.bits[word] ?? 0) ^ (1 << (row & 31));
+  }
+}

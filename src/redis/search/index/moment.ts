@@ -1,0 +1,117 @@
+/**
+ * Takes the snapshot of an index that one command sees (protocol, Q9). The index shows what is committed. The command may also see
+ * writes that are not committed yet, its own transaction's among them (Q12), and some documents have expired by its time (Q13).
+ *
+ *     live rows ─► without those of changed and expired keys ─► with provisional rows for what those keys hold now
+ *
+ * The first two stages happen at once, in the constructor. The last can be paused, like the query behind it.
+ */
+import { databaseOf, type Key, nameOf } from '../../../common/ids.ts';
+import { invariant } from '../../../common/invariant.ts';
+import { noteProgress } from '../../../common/progress.ts';
+import type { Changed, Entry } from '../../keyspace/entry.ts';
+import { isGone, lifetimeOf } from '../../keyspace/field-times.ts';
+import { isPast } from '../../keyspace/time.ts';
+import type { ReadView, WriteSet } from '../../keyspace/write-set.ts';
+import type { MemoryAccount } from '../memory.ts';
+import type { SearchSettings } from '../settings.ts';
+import type { Work } from '../work.ts';
+import type { Contents } from './contents.ts';
+import { documentOf, entryAt, isOfKeyType } from './documents.ts';
+import { endOf } from './expiries.ts';
+import type { LiveRows } from './live-rows.ts';
+import { covers } from './prefix-tree.ts';
+import type { Snapshot } from './snapshot.ts';
+
+export class Moment {
+  readonly contents: Contents;
+  /** Where documents are read. Before a pause, a frozen view of the same data takes the place of the command's write set. */
+  #view: ReadView;
+  readonly #rows: LiveRows;
+  /** The keys that need provisional rows. */
+  readonly #pending: Key[] = [];
+
+  /** The contents must be current. The write set hears of each expiry time on which the snapshot relies (H1). */
+  constructor(contents: Contents, writeSet: WriteSet, changed: Changed) {
+    this.contents = contents;
+    this.#view = writeSet;
+    this.#rows = contents.live.borrow();
+    const database = writeSet.databaseMap.stored(0);
+    for (const [key, entry] of changed) {
+      noteProgress();
+      if (databaseOf(key) === database && covers(contents.definition, nameOf(key)))
+        this.#replace(nameOf(key), entry, writeSet);
+    }
+    this.#expire(writeSet);
+  }
+
+  /** To be called before anything else is committed, if the query goes on afterwards. */
+  preserveIn(frozen: ReadView): void {
+    this.contents.live.preserve();
+    this.#view = frozen;
+  }
+
+  *snapshot(settings: SearchSettings, memory: MemoryAccount): Work<Snapshot> {
+    const { contents } = this;
+    const { definition, fields } = contents;
+    for (const name of this.#pending) {
+      const row = contents.provisionalRowOf(name, this.#entryAt(name), this.#view);
+      if (contents.broken !== undefined) throw contents.broken.error;
+      if (row !== undefined) this.#rows.add(row, fields.lengthOf(row));
+      yield;
+    }
+    const { bits: visible, count, totalLength } = this.#rows;
+    return {
+      definition,
+      fields,
+      settings,
+      memory,
+      visible,
+      end: contents.end,
+      count,
+      totalLength,
+      keyOf: (row) => contents.keys.bytesOf(contents.keyIdOf(row)),
+      rowOf: (name) => contents.rowAmong(this.#rows, name),
+      documentOf: (row) => {
+        const name = contents.nameOf(contents.keyIdOf(row));
+        return documentOf(name, this.#entryAt(name), this.#view);
+      },
+    };
+  }
+
+  #entryAt(name: Key): Entry {
+    const entry = entryAt(name, this.#view);
+    invariant(isOfKeyType(entry, this.contents.definition), 'a visible row has its document');
+    return entry;
+  }
+
+  #replace(name: Key, entry: Entry | undefined, writeSet: WriteSet): void {
+    const row = this.contents.liveRowOf(name);
+    if (row !== undefined) this.#hide(row);
+    if (!isOfKeyType(entry, this.contents.definition)) return;
+    const now = writeSet.expiredUpTo;
+    if (isGone(entry, now)) return writeSet.noteLapse(endOf(entry));
+    if (isPast(lifetimeOf(entry).first, now)) writeSet.noteLapse(now);
+    this.#pending.push(name);
+  }
+
+  #expire(writeSet: WriteSet): void {
+    const { contents } = this;
+    const { gone, changed } = contents.expiries.dueAt(writeSet.expiredUpTo, contents.live);
+    for (const row of gone) {
+      this.#hide(row);
+      writeSet.noteLapse(contents.expiries.endOf(row));
+    }
+    for (const row of changed) {
+      if (!this.#rows.has(row)) continue;
+      this.#hide(row);
+      writeSet.noteLapse(writeSet.expiredUpTo);
+      this.#pending.push(contents.nameOf(contents.keyIdOf(row)));
+    }
+  }
+
+  #hide(row: number): void {
+    noteProgress();
+    this.#rows.delete(row, this.contents.fields.lengthOf(row));
+  }
+}

@@ -1,0 +1,60 @@
+/** Finds the indexes that cover a key. A key outside of all indexes costs a look at its first bytes, however many indexes there are. */
+import type { Definition } from '../definition/definition.ts';
+
+/** Longer prefixes share the node of their beginning, so that they cost no node for each byte. */
+const DEPTH_MAX = 64;
+
+const NONE: readonly never[] = [];
+
+interface Defined {
+  readonly definition: Definition;
+}
+
+interface Node<Index> {
+  indexes: readonly Index[];
+  readonly children: Map<number, Node<Index>>;
+}
+
+export const covers = ({ prefixes }: Definition, name: string): boolean =>
+  prefixes.some((prefix) => name.startsWith(prefix));
+
+export class PrefixTree<Index extends Defined> {
+  readonly #root: Node<Index> = { indexes: NONE, children: new Map() };
+
+  add(index: Index): void {
+    for (const prefix of index.definition.prefixes)
+      change(this.#root, prefix.slice(0, DEPTH_MAX), (all) => [...all, index]);
+  }
+
+  delete(index: Index): void {
+    for (const prefix of index.definition.prefixes)
+      change(this.#root, prefix.slice(0, DEPTH_MAX), (all) => all.filter((one) => one !== index));
+  }
+
+  /** The indexes that may cover the name between these offsets; `covers` decides. One may come several times. */
+  candidatesFor(bytes: Buffer, from: number, to: number): readonly Index[] {
+    let found: readonly Index[] = NONE;
+    let node: Node<Index> | undefined = this.#root;
+    for (let at = from; node !== undefined; at += 1) {
+      if (node.indexes.length > 0) found = found === NONE ? node.indexes : found.concat(node.indexes);
+      node = at < to ? node.children.get(bytes[at] ?? 0) : undefined;
+    }
+    return found;
+  }
+}
+
+function change<Index>(
+  node: Node<Index>,
+  path: string,
+  changed: (all: readonly Index[]) => readonly Index[],
+): void {
+  if (path === '') {
+    node.indexes = changed(node.indexes);
+    return;
+  }
+  const byte = path.charCodeAt(0);
+  const child = node.children.get(byte) ?? { indexes: NONE, children: new Map<number, Node<Index>>() };
+  change(child, path.slice(1), changed);
+  if (child.indexes.length + child.children.size > 0) node.children.set(byte, child);
+  else node.children.delete(byte);
+}

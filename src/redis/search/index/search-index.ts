@@ -1,0 +1,150 @@
+/**
+ * One index at one member: its contents, their compaction, and its figures.
+ *
+ * When half of the contents are garbage, the live documents are indexed into new contents, in their order. The old contents go on
+ * answering until the new ones have caught up.
+ */
+import type { Key } from '../../../common/ids.ts';
+import type { Refusal } from '../../keyspace/refusal.ts';
+import type { ReadView } from '../../keyspace/write-set.ts';
+import type { Definition } from '../definition/definition.ts';
+import type { Failures } from '../definition/info.ts';
+import type { IndexingFailure } from '../fields/field-indexes.ts';
+import type { MemoryPool } from '../memory.ts';
+import { Contents } from './contents.ts';
+
+/** A compaction takes so many steps for each stale key, so that it gains on any writers. */
+const COMPACTION_STEPS = 3;
+
+/** A step of a compaction passes over so many dead rows or keys. */
+const SKIPPED_MAX = 256;
+
+interface Compaction {
+  readonly next: Contents;
+  readonly ids: Iterator<number | undefined, void>;
+}
+
+export class SearchIndex {
+  readonly definition: Definition;
+  /** The definition as the catalog has it. */
+  readonly record: Buffer;
+  contents: Contents;
+  /** The error that searches get while the index is unloaded. Its contents stay empty then. */
+  unloaded: Refusal | undefined;
+  /** Whether a client has just created or altered it here. Only then does FT.INFO show a build (protocol, Q10). */
+  isNew = false;
+  /** Whether a search has had to wait for the backlog, and how many marks have come since that was last worked on. */
+  isAwaited = false;
+  newMarks = 0;
+  uses = 0;
+  readonly dialects = new Set<number>();
+  failures: Failures | undefined;
+  readonly fieldFailures = new Map<number, Failures>();
+  readonly #pool: MemoryPool;
+  #compaction: Compaction | undefined;
+
+  constructor(definition: Definition, record: Buffer, pool: MemoryPool) {
+    this.definition = definition;
+    this.record = record;
+    this.#pool = pool;
+    this.contents = this.#counting(new Contents(definition, pool));
+  }
+
+  get bytes(): number {
+    return this.contents.memory.bytes + (this.#compaction?.next.memory.bytes ?? 0);
+  }
+
+  /** An estimate of `bytes` without the garbage. */
+  get liveBytes(): number {
+    const { memory, liveWeight, totalWeight, isFilled } = this.contents;
+    return isFilled ? (memory.bytes * liveWeight) / Math.max(1, totalWeight) : memory.bytes;
+  }
+
+  get broken(): Contents['broken'] {
+    return this.contents.broken ?? this.#compaction?.next.broken;
+  }
+
+  /** Whether the index shows all that is committed. */
+  get isCurrent(): boolean {
+    return this.contents.isFilled && this.contents.backlog === 0 && this.broken === undefined;
+  }
+
+  get hasWork(): boolean {
+    return this.contents.isFilled && (this.contents.backlog > 0 || this.#compaction !== undefined);
+  }
+
+  mark(name: Key, isCollection: boolean): void {
+    this.contents.mark(name, isCollection);
+    this.#compaction?.next.mark(name, isCollection);
+    this.newMarks += 1;
+  }
+
+  /** Indexes one stale key, and goes on with a compaction. */
+  work(committed: ReadView): void {
+    this.contents.refreshNext(committed);
+    if (this.contents.backlog === 0) this.isNew = false;
+    for (let step = 0; step < COMPACTION_STEPS && this.#compaction !== undefined; step += 1)
+      this.#compact(this.#compaction, committed);
+  }
+
+  compactIfDue(garbageMin: number, roomBytes: number): void {
+    const { isFilled, liveWeight, totalWeight } = this.contents;
+    const isDue = isFilled && totalWeight - liveWeight >= Math.max(liveWeight, garbageMin);
+    if (isDue && this.liveBytes < roomBytes)
+      this.#compaction ??= { next: new Contents(this.definition, this.#pool), ids: keyIdsOf(this.contents) };
+  }
+
+  /** Starts again with empty contents. */
+  reset(): void {
+    this.close();
+    this.isNew = false;
+    this.failures = undefined;
+    this.fieldFailures.clear();
+    this.contents = this.#counting(new Contents(this.definition, this.#pool));
+  }
+
+  close(): void {
+    this.contents.memory.close();
+    this.#compaction?.next.memory.close();
+    this.#compaction = undefined;
+  }
+
+  #compact({ next, ids }: Compaction, committed: ReadView): void {
+    const { done, value: id } = ids.next();
+    if (done !== true) return id === undefined ? undefined : next.fill(this.contents.nameOf(id), committed);
+    next.isFilled = true;
+    if (next.backlog > this.contents.backlog) return next.refreshNext(committed);
+    if (this.broken !== undefined) return;
+    this.contents.memory.close();
+    this.contents = this.#counting(next);
+    this.#compaction = undefined;
+  }
+
+  #counting(contents: Contents): Contents {
+    contents.onFailure = (lastKey, { field, message: lastMessage }: IndexingFailure) => {
+      const after = (before: Failures | undefined): Failures => ({
+        count: (before?.count ?? 0) + 1,
+        lastMessage,
+        lastKey,
+      });
+      this.failures = after(this.failures);
+      if (field !== undefined)
+        this.fieldFailures.set(field.place, after(this.fieldFailures.get(field.place)));
+    };
+    return contents;
+  }
+}
+
+/** The keys of the live rows in their order, and then all that may exist. Undefined stands for some that were passed over. */
+function* keyIdsOf(contents: Contents): Generator<number | undefined, void> {
+  const {
+    end,
+    keys: { size },
+  } = contents;
+  for (let row = 0; row < end; row += 1)
+    if (contents.live.has(row)) yield contents.keyIdOf(row);
+    else if (row % SKIPPED_MAX === 0) yield undefined;
+  for (let id = 0; id < size; id += 1)
+    if (contents.mayExist(id)) yield id;
+    else if (id % SKIPPED_MAX === 0) yield undefined;
+}

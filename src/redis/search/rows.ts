@@ -1,0 +1,36 @@
+/**
+ * The commands of search, as RediSearch 2.10 has them. Their functions are in `commands`, and are reached through the write set,
+ * so that only a slave loads them.
+ */
+import { read, type Row, write } from '../commands/row.ts';
+import type { Read } from '../keyspace/data.ts';
+
+const run: Read = (args, data) => data.search(args);
+
+const SHAPED = { shaped: true };
+
+export const searchCommands: readonly Row[] = [
+  write('ft.create', run, 'Create an index of hashes or JSON documents'),
+  write('ft.alter', run, 'Add fields to an index'),
+  write('ft.dropindex', run, 'Drop an index, and with DD its documents'),
+  write('ft.drop', run, 'Drop an index, and without KEEPDOCS its documents'),
+  write('ft.aliasadd', run, 'Give an index another name'),
+  write('ft.aliasupdate', run, 'Add an alias, or move it to another index'),
+  write('ft.aliasdel', run, 'Remove an alias'),
+  write('ft.config', run, 'Get or set the settings of search', SHAPED),
+  read('ft._list', run, 'List the indexes', SHAPED),
+  read('ft.info', run, 'Get the definition and the figures of an index', SHAPED),
+  read('ft.tagvals', run, 'List the tags that a field has', SHAPED),
+  read('ft.search', run, 'Find documents', SHAPED),
+  read('ft.aggregate', run, 'Group, transform and sort what a query finds', SHAPED),
+  read('ft.cursor', run, 'Read or delete the cursor of an aggregation', SHAPED),
+  read('ft._catalog', run, 'List the commands that recreate all indexes, aliases and settings', {
+    remark: 'Only Piazza has it.',
+  }),
+  write('ft._createifnx', run, 'FT.CREATE, unless the index exists'),
+  write('ft._alterifnx', run, 'FT.ALTER, unless the field exists'),
+  write('ft._dropindexifx', run, 'FT.DROPINDEX, if the index exists'),
+  write('ft._dropifx', run, 'FT.DROP, if the index exists'),
+  write('ft._aliasaddifnx', run, 'FT.ALIASADD, unless the index has the alias'),
+  write('ft._aliasdelifx', run, 'FT.ALIASDEL, if the alias exists'),
+];

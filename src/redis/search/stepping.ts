@@ -1,0 +1,94 @@
+/**
+ * Sends the steps (`steps.ts`) of the search commands of a dispatcher's clients. A client's later commands wait meanwhile, so none
+ * overtakes the search, and the search may begin anew after a failover.
+ */
+import { fault } from '../../common/fault.ts';
+import type { Reply } from '../../common/reply.ts';
+import type { Clock } from '../../common/runner.ts';
+import type { BlockingClient, Router } from '../blocking/blocking-command.ts';
+import type { CommandSpec } from '../commands/registry.ts';
+import type { Ticket } from '../protocol/answer-queue.ts';
+import { requestOf } from '../protocol/request.ts';
+import { decodeReply } from '../protocol/scanner.ts';
+import { type Interim, interimIn, isStepped, withStep } from './steps.ts';
+import { keptWords } from '../protocol/kept-words.ts';
+
+/** A command waits so long for its index (protocol, Q10), and asks so often meanwhile. */
+const WAIT_MS_MAX = 120_000;
+const POLL_MS = 20;
+
+const PLUS = 0x2b;
+
+const notReady = fault('TRYAGAIN', 'the index is still being built, or busy with other long queries');
+
+interface SteppingDeps {
+  readonly clock: Clock;
+  readonly random: () => number;
+}
+
+interface Running<C> {
+  readonly client: C;
+  readonly spec: CommandSpec;
+  readonly args: readonly Buffer[];
+  readonly token: string;
+  readonly ticket: Ticket;
+  /** When the command came, or last got on. */
+  workedAt: number;
+}
+
+export class Stepping<C extends { readonly connection: BlockingClient; readonly isServer: boolean }> {
+  readonly #router: Pick<Router<C>, 'ask'>;
+  readonly #deps: SteppingDeps;
+  readonly #clients = new Set<BlockingClient>();
+
+  constructor(router: Pick<Router<C>, 'ask'>, deps: SteppingDeps) {
+    this.#router = router;
+    this.#deps = deps;
+  }
+
+  /** Returns false, and does nothing, unless this command goes in steps. What a gateway sends is a step already. */
+  takes(client: C, spec: CommandSpec, words: readonly Buffer[]): boolean {
+    if (!isStepped(spec) || client.isServer) return false;
+    const { connection } = client;
+    const { clock, random } = this.#deps;
+    const token = `${Math.floor(random() * 2 ** 53)}`;
+    this.#clients.add(connection);
+    this.#send(
+      { client, spec, args: keptWords(words), token, ticket: connection.defer(), workedAt: clock.now() },
+      '',
+    );
+    if (this.#clients.has(connection)) connection.holdBack();
+    return true;
+  }
+
+  /** The client is gone. The owner drops a job for which nobody asks. */
+  forget(connection: BlockingClient): void {
+    this.#clients.delete(connection);
+  }
+
+  #send(running: Running<C>, progress: string): void {
+    const { client, spec, args, token, ticket } = running;
+    if (!this.#clients.has(client.connection)) return;
+    const answer = (reply: Reply): void => {
+      const interim = interimIn(reply);
+      if (interim === undefined) this.#end(running, () => ticket.answer(reply));
+      else this.#goOn(running, interim);
+    };
+    const answerRaw = (raw: Buffer): void =>
+      raw[0] === PLUS ? answer(decodeReply(raw)) : this.#end(running, () => ticket.answerRaw(raw));
+    this.#router.ask(client, spec, requestOf(withStep(args, { token, progress })), { answer, answerRaw });
+  }
+
+  #goOn(running: Running<C>, { kind, progress }: Interim): void {
+    const { clock } = this.#deps;
+    if (kind === 'work') running.workedAt = clock.now();
+    if (clock.now() - running.workedAt > WAIT_MS_MAX)
+      this.#end(running, () => running.ticket.answer(notReady));
+    else clock.after(kind === 'wait' ? POLL_MS : 0, () => this.#send(running, progress));
+  }
+
+  #end({ client: { connection } }: Running<C>, answer: () => void): void {
+    answer();
+    if (this.#clients.delete(connection)) connection.letGo();
+  }
+}

@@ -1,0 +1,58 @@
+/**
+ * How a client's server and the owner share a long command of search (protocol, Q11). The server sends the command again and again,
+ * with a *step* as its first argument, until the owner's reply is no *interim reply*.
+ *
+ *     FT.SEARCH "\0step TOKEN " …       ─► +STEP work 7    the query is paused as job 7
+ *     FT.SEARCH "\0step TOKEN 7" …      ─► +STEP wait      a new owner lacks that job, and still builds the index
+ *     FT.SEARCH "\0step TOKEN " …       ─► the results
+ *
+ * Each step is an ordinary command, so leases, retries and failovers treat it like any other.
+ */
+import { type Reply, Simple } from '../../common/reply.ts';
+
+export interface Step {
+  /** Is the same in all steps of one command, so the owner recognises a repetition. */
+  readonly token: string;
+  /** What the last interim reply has said. It is empty at first. */
+  readonly progress: string;
+}
+
+export interface Interim {
+  /** `work`: the command is under way. `again`: it could not begin, but soon can. `wait`: that may take a while. */
+  readonly kind: 'work' | 'again' | 'wait';
+  readonly progress: string;
+}
+
+const STEP = /^\0step (\w+) ([\w-]*)$/;
+const STEP_BYTES_MAX = 128;
+const INTERIM = /^STEP (work|again|wait) ([\w-]*)$/;
+
+const STEPPED: ReadonlySet<string> = new Set([
+  'ft.search',
+  'ft.aggregate',
+  'ft.cursor',
+  'ft.info',
+  'ft.tagvals',
+  'ft.dropindex',
+  'ft.drop',
+]);
+
+export const isStepped = ({ name, group }: { readonly name: string; readonly group: string }): boolean =>
+  group === 'search' && STEPPED.has(name);
+
+export const withStep = (args: readonly Buffer[], { token, progress }: Step): readonly Buffer[] =>
+  args.toSpliced(1, 0, Buffer.from(`\0step ${token} ${progress}`));
+
+export function stepIn(word: Buffer | undefined): Step | undefined {
+  if (word?.[0] !== 0 || word.length > STEP_BYTES_MAX) return undefined;
+  const [, token, progress = ''] = STEP.exec(word.toString('latin1')) ?? [];
+  return token === undefined ? undefined : { token, progress };
+}
+
+export const interimReply = (kind: Interim['kind'], progress = ''): Simple =>
+  new Simple(`STEP ${kind} ${progress}`);
+
+export function interimIn(reply: Reply): Interim | undefined {
+  const [, kind, progress = ''] = (reply instanceof Simple ? INTERIM.exec(reply.text) : undefined) ?? [];
+  return kind === undefined ? undefined : { kind: kind as Interim['kind'], progress }; // The pattern has only these.
+}

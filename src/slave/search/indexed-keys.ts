@@ -1,0 +1,53 @@
+/** Answers KEYS from the sorted names that an index keeps, where the pattern begins with one of its prefixes (protocol, Q17). */
+import type { Key } from '../../common/ids.ts';
+import { type Table, databaseMapOf, lookup } from '../tables/tables.ts';
+import type { SnapshotPart } from '../tables/snapshot-part.ts';
+import type { TableStore } from '../../storage/table-store.ts';
+import { noteProgress } from '../../common/progress.ts';
+
+/** A copy of each value is read, as in any scan. */
+const BYTES_MAX = 32 << 20;
+
+/** All records of database 0 that the pattern may match, as the only part of a scan. Undefined if the table must be scanned. */
+export function indexedPartOf(
+  store: TableStore,
+  table: Table,
+  pattern: string,
+  countMax: number,
+): SnapshotPart | undefined {
+  const names = namesOf(table, pattern, countMax);
+  const records: SnapshotPart['records'][number][] = [];
+  let bytes = 0;
+  for (const name of names ?? []) {
+    noteProgress();
+    const key = databaseMapOf(table).storedKey(name);
+    const stored = lookup(store, table, key);
+    if (stored === undefined) continue;
+    records.push({ key, stored });
+    bytes += stored.value.length;
+    if (bytes > BYTES_MAX) return undefined;
+  }
+  return names && { records, next: undefined, last: undefined };
+}
+
+/** The names that the pattern may match, some of them deleted. Undefined if no index knows them, or if there are more than `countMax`. */
+function namesOf(
+  { search, isDamaged }: Table,
+  pattern: string,
+  countMax: number,
+): readonly Key[] | undefined {
+  if (search === undefined || isDamaged) return undefined;
+  const [start = ''] = pattern.split(/[*?[\\]/, 1);
+  const contents = search.indexes
+    .covering(start)
+    .map((index) => index.contents)
+    .find(({ listsKeys, isFilled, broken }) => listsKeys && isFilled && broken === undefined);
+  if (contents === undefined) return undefined;
+  const names: Key[] = [];
+  for (const id of contents.keys.from(start)) {
+    const name = contents.nameOf(id);
+    if (!name.startsWith(start)) break;
+    if (names.push(name) > countMax) return undefined;
+  }
+  return names;
+}

@@ -1,0 +1,84 @@
+/** Makes the search indexes of a member's table, and works on them in each tick. Only a cluster with one partition has any. */
+import { scriptTimeLimitMsFor } from '../../common/busy.ts';
+import { INDEXES } from '../../common/ids.ts';
+import { StoreFailure } from '../../common/store/ordered-store.ts';
+import { BrokenStore } from '../../common/store/sealed.ts';
+import { nowhere } from '../../redis/keyspace/nowhere.ts';
+import { NO_TIME } from '../../redis/keyspace/time.ts';
+import { isDefinitionKey, nameIn } from '../../redis/search/catalog.ts';
+import { SLICE_MS } from '../../redis/search/commands/running.ts';
+import { SearchState } from '../../redis/search/commands/search-state.ts';
+import { Indexes, type IndexSource } from '../../redis/search/index/indexes.ts';
+import { LayoutCache } from '../../redis/types/json/document/layouts.ts';
+import type { Replica } from '../replication/replica.ts';
+import { unlessBroken } from '../replication/table-damage.ts';
+import { committedOf } from '../serving/scan.ts';
+import type { State } from '../state.ts';
+import { checkComplete, databaseMapOf, lookup } from '../tables/tables.ts';
+
+export const searchStateOf = (state: State): SearchState =>
+  (state.search ??= new SearchState({
+    clock: state.config.scripts.clock,
+    sliceSteps: state.host.limits.search.sliceSteps,
+  }));
+
+/** The replica that keeps indexes. A learner's table may still lack the pages of a document. */
+export function indexedReplicaOf({ replicas }: State): Replica | undefined {
+  const replica = replicas[0];
+  if (replica?.table.hasCatalog !== true || replica.table.isDamaged) return undefined;
+  return replica.role.kind === 'owner' || replica.role.kind === 'follower' ? replica : undefined;
+}
+
+/** @throws BrokenStore if the table is damaged, since its indexes may lack documents (protocol, K3). */
+export function indexesOf(state: State, replica: Replica): Indexes {
+  const { table } = replica;
+  checkComplete(table);
+  if (table.search !== undefined) return table.search.indexes;
+  const { created } = searchStateOf(state);
+  const indexes = new Indexes(sourceOf(state, replica));
+  for (const [key, { value }] of committedOf(state, replica).entriesIn(INDEXES, 0))
+    if (isDefinitionKey(key)) indexes.define(nameIn(key), value, created.delete(nameIn(key)));
+  table.search = { indexes, database: databaseMapOf(table).stored(0), created };
+  return indexes;
+}
+
+export function isIndexingDue(state: State): boolean {
+  const table = indexedReplicaOf(state)?.table;
+  return table !== undefined && table.search?.indexes.hasWork !== false;
+}
+
+export function indexSome(state: State): void {
+  state.search?.forgetIdle();
+  const replica = indexedReplicaOf(state);
+  if (replica === undefined || !isIndexingDue(state)) return;
+  const search = searchStateOf(state);
+  unlessBroken(state.host, replica.table, () =>
+    indexesOf(state, replica).work(() => search.sliceTimer(SLICE_MS)),
+  );
+  state.isReportDue = true;
+}
+
+function sourceOf(state: State, replica: Replica): IndexSource {
+  const { table } = replica;
+  const { host, config } = state;
+  const { scripts, onBug, indexMemoryBytes = Infinity } = config;
+  const databaseMap = databaseMapOf(table);
+  return {
+    committed: {
+      ...nowhere(NO_TIME),
+      databaseMap,
+      layouts: (state.layouts ??= new LayoutCache()),
+      recordBytes: host.limits.recordBytes,
+      // The caches are left to what clients read.
+      find: (key) => lookup(host.tables, table, key),
+      timer: () => scripts.timer(scriptTimeLimitMsFor(scripts.long.thresholdMs)),
+    },
+    scan: () => committedOf(state, replica).entriesIn(databaseMap.stored(0), 0),
+    bytesMax: indexMemoryBytes,
+    garbageMin: host.limits.search.garbageBytes,
+    onError(error) {
+      if (onBug === undefined || error instanceof StoreFailure || error instanceof BrokenStore) throw error;
+      onBug('indexing', error);
+    },
+  };
+}

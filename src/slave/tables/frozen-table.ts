@@ -1,0 +1,37 @@
+/** All that a table has committed at one moment, for a reader that takes many turns. Making one copies nothing. */
+import type { Key } from '../../common/ids.ts';
+import type { TableStore } from '../../storage/table-store.ts';
+import { dataKey } from '../log/store-layout.ts';
+import { NO_ROW, storedIn } from './memtable.ts';
+import { heldIn } from './memtables.ts';
+import { decodeRecord, type StoredValue } from './record.ts';
+import { checkComplete, type Table } from './tables.ts';
+
+export interface FrozenTable {
+  lookup(key: Key): StoredValue | undefined;
+  /** To be called once, and nothing is read afterwards. */
+  close(): void;
+}
+
+export function freezeTable(store: TableStore, table: Table): FrozenTable {
+  const { active, frozen } = table.memtables;
+  // What an earlier table has left in the store does not count.
+  const snapshot = table.hasLeftovers ? undefined : store.snapshot();
+  const pin = active.pin();
+  return {
+    lookup(key) {
+      checkComplete(table);
+      const row = active.rowOf(key);
+      if (row !== NO_ROW && row < pin.size) return storedIn(pin.replaced.get(row) ?? active.at(row));
+      const held = heldIn(frozen, key);
+      if (held !== undefined) return held.stored;
+      const storeKey = dataKey(table.id, key);
+      const record = snapshot?.get(storeKey);
+      return record && decodeRecord(storeKey, record);
+    },
+    close() {
+      active.unpin(pin);
+      snapshot?.close();
+    },
+  };
+}
