@@ -1,7 +1,8 @@
 /** The checks that need the whole tree of a query. */
-import { type Definition, type Field, fieldNamed } from '../definition/definition.ts';
+import type { Field } from '../definition/definition.ts';
 import { searchError } from '../errors.ts';
 import type { Query } from './query.ts';
+import type { QueryReader } from './reader.ts';
 
 const isEmptyTerm = (query: Query): boolean => query.kind === 'term' && query.text === '';
 
@@ -13,12 +14,12 @@ export function checkEmptyValues(query: Query, outer?: readonly Field[]): void {
   for (const child of childrenOf(query)) checkEmptyValues(child, fields);
 }
 
-export function checkDistanceNames(nodes: Iterable<Query>, definition: Definition): void {
+export function checkDistanceNames(nodes: Iterable<Query>, reader: QueryReader): void {
   const names = new Set<string>();
   for (const node of nodes) {
     const name = 'distanceName' in node ? node.distanceName : undefined;
     if (name === undefined) continue;
-    if (fieldNamed(definition, name) !== undefined)
+    if (reader.fieldOf(name) !== undefined)
       throw searchError(`Property \`${name}\` already exists in schema`);
     if (names.has(name)) throw searchError(`Property \`${name}\` specified more than once`);
     names.add(name);

@@ -2,7 +2,7 @@
  * The grammar of queries, in dialects 1 to 4. The parser changes its nodes in place until it returns the tree, so that a long
  * list takes linear time. A part that has only stop words is undefined, and the operators around it vanish with it.
  */
-import { fieldNamed, type TextField } from '../definition/definition.ts';
+import type { TextField } from '../definition/definition.ts';
 import { searchError } from '../errors.ts';
 import { optionsOf, readAttributes } from './attributes.ts';
 import { checkDistanceNames, checkEmptyValues } from './checks.ts';
@@ -51,7 +51,7 @@ class Parser {
     if (root === undefined) return { kind: 'none' };
     for (const [node, clause] of this.#clauses) Object.assign(node, vectorNodeOf(reader, clause));
     checkEmptyValues(root);
-    checkDistanceNames(this.#clauses.keys(), reader.definition);
+    checkDistanceNames(this.#clauses.keys(), reader);
     return root;
   }
 
@@ -116,7 +116,7 @@ class Parser {
 
   #fieldClause(name: string): Part {
     const reader = this.#reader;
-    const field = fieldNamed(reader.definition, name);
+    const field = reader.fieldOf(name);
     const operator = reader.operator();
     if (operator !== undefined) return readComparison(reader, field, operator);
     if (!reader.skip(':')) return this.#inFields(readFieldList(reader, name));
@@ -131,7 +131,7 @@ class Parser {
     const node = this.#operand('field');
     this.#isInField = false;
     if (node === undefined) return undefined;
-    const named = new Set(names.map((name) => fieldNamed(this.#reader.definition, name)));
+    const named = new Set(names.map((name) => this.#reader.fieldOf(name)));
     const textFields = (node.textFields ?? [...named]).filter(
       (field): field is TextField =>
         field?.kind === 'TEXT' && !field.flags.has('NOINDEX') && named.has(field),
@@ -177,7 +177,7 @@ function readFieldList(reader: QueryReader, first: string): string[] {
 function readMissing(reader: QueryReader): Query {
   reader.next();
   reader.expect('(');
-  const field = fieldNamed(reader.definition, unescaped(reader.expect('field').text));
+  const field = reader.fieldOf(unescaped(reader.expect('field').text));
   reader.expect(')');
   if (field === undefined) return { kind: 'none' };
   if (!field.flags.has('INDEXMISSING'))

@@ -13,7 +13,7 @@ interface Bound {
 const LOWEST: Bound = { value: -Infinity, isIncluded: true };
 const HIGHEST: Bound = { value: Infinity, isIncluded: true };
 
-const METERS: ReadonlyMap<string, number> = new Map([
+export const METERS: ReadonlyMap<string, number> = new Map([
   ['m', 1],
   ['km', 1000],
   ['ft', 0.3048],

@@ -1,7 +1,7 @@
 /** A query that is being read: its next token, its parameters, and the bounds on its size. */
 import { noteProgress } from '../../../common/progress.ts';
 import type { Refusal } from '../../keyspace/refusal.ts';
-import type { Definition } from '../definition/definition.ts';
+import { type Definition, type Field, fieldNamed } from '../definition/definition.ts';
 import { searchError } from '../errors.ts';
 import { lowerCaseOf } from '../text/case.ts';
 import { Lexer, type Token, type TokenKind, tokenOf } from './lexer.ts';
@@ -20,7 +20,6 @@ export const QUERY_BYTES_MAX = 4 * 1024 * 1024;
 const OPERATOR = /[\t-\r ]*([!=<>]=|[<>])[\t-\r ]*(?=[+-]?(?:[\d$]|inf))/iy;
 
 export class QueryReader {
-  readonly definition: Definition;
   /** Dialect 1 has a grammar of its own, and the later dialects share one. */
   readonly isLegacy: boolean;
   readonly #context: QueryContext;
@@ -32,9 +31,9 @@ export class QueryReader {
   #lastText = '';
   #tokens = 0;
   #bytes = 0;
+  #fields: ReadonlyMap<string, Field> | undefined;
 
   constructor(text: string, context: QueryContext) {
-    this.definition = context.definition;
     this.isLegacy = context.dialect < 2;
     this.#context = context;
     this.#text = text;
@@ -103,8 +102,16 @@ export class QueryReader {
     return this.isLegacy ? undefined : OPERATOR.exec(this.#text)?.[1];
   }
 
+  /** A map of the fields pays only once the query has more tokens than the index has fields. */
+  fieldOf(name: string): Field | undefined {
+    const { definition } = this.#context;
+    if (this.#tokens < definition.fields.length) return fieldNamed(definition, name);
+    this.#fields ??= new Map(definition.fields.map((field) => [field.name, field]));
+    return this.#fields.get(name);
+  }
+
   isStopword(text: string): boolean {
-    return this.#context.hasStopwords && this.definition.stopwords.has(lowerCaseOf(text));
+    return this.#context.hasStopwords && this.#context.definition.stopwords.has(lowerCaseOf(text));
   }
 
   parameterOf({ text }: Token): Buffer {

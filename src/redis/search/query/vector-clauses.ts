@@ -1,6 +1,5 @@
 /** KNN and VECTOR_RANGE. Their attributes may follow much later, so a clause becomes a node only when the whole query is read. */
 import type { Refusal } from '../../keyspace/refusal.ts';
-import { fieldNamed } from '../definition/definition.ts';
 import { searchError, unsupported } from '../errors.ts';
 import { vectorBytesOf } from '../vectors/elements.ts';
 import type { Attribute } from './attributes.ts';
@@ -77,7 +76,7 @@ export function vectorNodeOf(reader: QueryReader, clause: VectorClause): Query {
   const vector = reader.parameterOf(clause.vector);
   const size = 'radius' in extent ? numberOf(reader, extent.radius) : countOf(reader, extent.count);
   const distanceName = distanceNameOf(clause);
-  const field = fieldNamed(reader.definition, clause.fieldName);
+  const field = reader.fieldOf(clause.fieldName);
   if (field?.kind !== 'VECTOR') return { kind: 'none' };
   const bytes = vectorBytesOf(field);
   if (vector.length !== bytes)

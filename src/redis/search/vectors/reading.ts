@@ -1,6 +1,5 @@
 /** Reads the vectors of one field from documents, with RediSearch's words for those that cannot be indexed. */
 import { Failure } from '../../../common/reply.ts';
-import { Refusal } from '../../keyspace/refusal.ts';
 import {
   childAt,
   countOf,
@@ -45,7 +44,7 @@ export class VectorReader {
 
   #readJson(document: JsonDocument): Vectors | undefined | string {
     const path = (this.#path ??= parsePath(Buffer.from(this.#field.identifier, 'latin1')));
-    if (path instanceof Failure) throw new Refusal(path);
+    if (path instanceof Failure) return undefined;
     const nodes = document.select(path);
     const [node] = nodes;
     if (node === undefined) return undefined;

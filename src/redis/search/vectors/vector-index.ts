@@ -1,78 +1,188 @@
-/** The index of one vector field. */
+/**
+ * The index of one vector field. There is no graph: a search scans compressed vectors, and computes from the documents each
+ * distance that could count (protocol, Q18). Results are therefore exact, except where bits choose the rows of a large HNSW
+ * search first (Q19).
+ */
+import { invariant } from '../../../common/invariant.ts';
+import { noteProgress } from '../../../common/progress.ts';
 import type { VectorField } from '../definition/definition.ts';
 import type { SearchDocument } from '../document.ts';
-import type { RowList, Snapshot } from '../index/snapshot.ts';
+import { isVisible, type RowList, type Snapshot } from '../index/snapshot.ts';
 import type { MemoryAccount } from '../memory.ts';
 import type { Nearest, VectorRange } from '../query/query.ts';
+import { sortedPlaces } from '../results/sorting.ts';
 import { Column } from '../structures/column.ts';
-import { restricted } from '../structures/row-lists.ts';
+import { NO_ROWS, seek } from '../structures/row-lists.ts';
 import type { Work } from '../work.ts';
+import { Codes } from './codes.ts';
 import { distanceOf, normalize } from './distance.ts';
 import { decodeVector } from './elements.ts';
 import { VectorReader, type Vectors } from './reading.ts';
+import { type Distances, inSteps, retain, retainNearest } from './row-distances.ts';
+import { scan, type ScanTask } from './scan.ts';
+import { fixedThreshold, KthSmallest, type Threshold } from './threshold.ts';
 
-export type { Vectors };
+export type { Distances, Vectors };
 
-export interface Distances {
-  readonly rows: RowList;
-  readonly distances: Float64Array;
-}
+export type VectorScope = Pick<Snapshot, 'memory' | 'visible' | 'end' | 'documentOf'>;
+
+/** Bits are used from so many vectors on, counted after the filter. */
+const BITS_VECTORS_MIN = 50_000;
+/** Bits choose this share of the rows for the ten nearest, and never fewer rows than this for each one that is asked for. */
+const SHARE_FOR_TEN = 0.02;
+const CHOSEN_PER_RESULT_MIN = 20;
+/** Beyond this share, bits save no time. */
+const SHARE_MAX = 0.2;
+
+const COPIES_PER_STEP = 512;
 
 export class VectorIndex {
   readonly #field: VectorField;
   readonly #reader: VectorReader;
+  readonly #codes: Codes;
+  /** For each vector, its row and a checksum of all vectors of that row. */
   readonly #rows: Column<Uint32Array>;
+  readonly #checksums: Column<Uint32Array>;
 
   constructor(field: VectorField, memory: MemoryAccount) {
     this.#field = field;
     this.#reader = new VectorReader(field);
+    this.#codes = new Codes(field, memory);
     this.#rows = new Column(Uint32Array, memory);
+    this.#checksums = new Column(Uint32Array, memory);
   }
 
+  /** Gives undefined if the document lacks the field, and a text if its value cannot be indexed. */
   read(document: SearchDocument): Vectors | undefined | string {
     return this.#reader.read(document);
   }
 
+  /** Rows ascend. The vectors may be overwritten. */
   add(row: number, vectors: Vectors): void {
-    if (vectors.length > 0) this.#rows.push(row);
+    const checksum = checksumOf(vectors);
+    this.#forEachNormalized(vectors, (vector) => {
+      this.#codes.push(vector);
+      this.#rows.push(row);
+      this.#checksums.push(checksum);
+    });
   }
 
-  *nearest(query: Nearest, among: RowList | undefined, snapshot: Snapshot): Work<Distances> {
-    const all = yield* this.#measure(query.vector, among, snapshot);
-    return distancesOf(
-      all
-        .sort((a, b) => a[1] - b[1])
-        .slice(0, query.count)
-        .sort((a, b) => a[0] - b[0]),
-    );
-  }
-
-  *inRange(query: VectorRange, among: RowList | undefined, snapshot: Snapshot): Work<Distances> {
-    const all = yield* this.#measure(query.vector, among, snapshot);
-    return distancesOf(all.filter(([, distance]) => distance <= query.radius));
-  }
-
-  *#measure(blob: Buffer, among: RowList | undefined, snapshot: Snapshot): Work<[number, number][]> {
-    const field = this.#field;
-    const target = normalize(decodeVector(blob, field), field);
-    const all: [number, number][] = [];
-    for (const row of yield* restricted(this.#rows.values.subarray(0, this.#rows.length), among, snapshot)) {
-      const vectors = this.read(snapshot.documentOf(row));
-      if (typeof vectors !== 'object') continue;
-      let least = Infinity;
-      for (let at = 0; at < vectors.length; at += field.dimensions)
-        least = Math.min(
-          least,
-          distanceOf(normalize(vectors.subarray(at, at + field.dimensions), field), target, field),
-        );
-      all.push([row, least]);
-      yield;
+  *nearest(query: Nearest, among: RowList | undefined, snapshot: VectorScope): Work<Distances> {
+    const { memory } = snapshot;
+    const task = this.#taskOf(query.vector, snapshot);
+    let ids = yield* idsOf(task.rows, among, snapshot);
+    const count = Math.min(query.count, ids.length);
+    if (count === 0) return { rows: NO_ROWS, distances: new Float64Array(0) };
+    const chosen = chosenCountOf(query, ids.length);
+    if (this.#codes.bitBytes > 0 && ids.length >= BITS_VECTORS_MIN && chosen <= SHARE_MAX * ids.length) {
+      const { rows } = yield* scan(task, ids, 'bits', new KthSmallest(chosen, memory));
+      ids = yield* idsOf(task.rows, rows, snapshot);
     }
-    return all;
+    const candidates = yield* scan(task, ids, 'bytes', new KthSmallest(count, memory));
+    const last = new KthSmallest(count, memory);
+    yield* this.#measure(candidates, task, last, snapshot);
+    return yield* retainNearest(candidates, count, last.value);
+  }
+
+  *inRange(query: VectorRange, among: RowList | undefined, snapshot: VectorScope): Work<Distances> {
+    const task = this.#taskOf(query.vector, snapshot);
+    // The radius is rounded like the distances, so that a distance from a reply includes its own row.
+    const radius = fixedThreshold(this.#field.type === 'FLOAT64' ? query.radius : Math.fround(query.radius));
+    const candidates = yield* scan(task, yield* idsOf(task.rows, among, snapshot), 'bytes', radius);
+    yield* this.#measure(candidates, task, radius, snapshot);
+    return yield* retain(candidates, (distance) => distance <= radius.value);
+  }
+
+  #taskOf(blob: Buffer, { memory }: VectorScope): ScanTask {
+    const target = normalize(decodeVector(blob, this.#field), this.#field);
+    return { codes: this.#codes, rows: this.#rows.values.subarray(0, this.#rows.length), target, memory };
+  }
+
+  /**
+   * Replaces lower bounds by exact distances, from the smallest on, until the others are beyond the threshold.
+   * Rows that agree in their checksum and in all 64 bits of their bound are copies, of which one is read.
+   */
+  *#measure(
+    { rows, distances }: Distances,
+    task: ScanTask,
+    threshold: Threshold,
+    snapshot: VectorScope,
+  ): Work {
+    const byBound = (a: number, b: number): number => (distances[a] ?? 0) - (distances[b] ?? 0) || a - b;
+    const order = yield* sortedPlaces(rows.length, rows.length, byBound, snapshot.memory);
+    let known = { lower: NaN, checksum: 0, distance: NaN };
+    for (const [index, place] of order.entries()) {
+      const row = rows[place] ?? 0;
+      const lower = distances[place] ?? 0;
+      if (lower > threshold.value) return;
+      const checksum = this.#checksums.at(seek(task.rows, row, 0));
+      const isCopy = lower === known.lower && checksum === known.checksum && lower > -Infinity;
+      if (!isCopy)
+        known = {
+          lower,
+          checksum,
+          distance: lower === Infinity ? NaN : this.#distanceTo(snapshot.documentOf(row), task.target),
+        };
+      distances[place] = known.distance;
+      threshold.offer(known.distance);
+      if (!isCopy || index % COPIES_PER_STEP === 0) yield;
+    }
+  }
+
+  #distanceTo(document: SearchDocument, target: Float64Array): number {
+    const vectors = this.read(document);
+    invariant(typeof vectors === 'object', 'a row has the vectors with which it was indexed');
+    let least = NaN;
+    this.#forEachNormalized(vectors, (vector) => {
+      const distance = distanceOf(vector, target, this.#field);
+      if (distance < least || Number.isNaN(least)) least = distance;
+    });
+    return least;
+  }
+
+  #forEachNormalized(vectors: Vectors, visit: (vector: Float64Array) => void): void {
+    const { dimensions } = this.#field;
+    for (let at = 0; at < vectors.length; at += dimensions) {
+      noteProgress();
+      visit(normalize(vectors.subarray(at, at + dimensions), this.#field));
+    }
   }
 }
 
-const distancesOf = (pairs: readonly [number, number][]): Distances => ({
-  rows: Uint32Array.from(pairs, ([row]) => row),
-  distances: Float64Array.from(pairs, ([, distance]) => distance),
-});
+function chosenCountOf({ count, efRuntime }: Nearest, vectors: number): number {
+  const asked = Math.max(count, efRuntime, 10);
+  return Math.ceil(Math.max(vectors * SHARE_FOR_TEN * Math.sqrt(asked / 10), asked * CHOSEN_PER_RESULT_MIN));
+}
+
+/** The ids of the vectors of some rows, or of all visible ones. `rows` has the row of each vector. */
+function* idsOf(
+  rows: Uint32Array,
+  among: RowList | undefined,
+  { memory, visible, end }: VectorScope,
+): Work<Uint32Array> {
+  const ids = new Column(Uint32Array, memory);
+  const length = among?.length ?? seek(rows, end, 0);
+  ids.reserve(length);
+  yield* inSteps(length, (from, to) => {
+    if (among !== undefined) return addIdsOf(among.subarray(from, to), rows, ids);
+    const { values } = ids;
+    for (let id = from; id < to; id += 1) if (isVisible(visible, rows[id] ?? 0)) values[ids.length++] = id;
+  });
+  return ids.values.subarray(0, ids.length);
+}
+
+function addIdsOf(among: RowList, rows: Uint32Array, ids: Column<Uint32Array>): void {
+  let id = 0;
+  for (const row of among)
+    for (id = seek(rows, row, id); id < rows.length && rows[id] === row; id += 1) ids.push(id);
+}
+
+function checksumOf({ buffer, byteOffset, length }: Vectors): number {
+  const words = new Int32Array(buffer, byteOffset, 2 * length);
+  let sum = 1;
+  for (let at = 0; at < words.length; at += 1) {
+    sum = Math.imul(sum ^ (words[at] ?? 0), 0x9e3779b1);
+    sum ^= sum >>> 15;
+  }
+  return sum;
+}

@@ -1,0 +1,150 @@
+/**
+ * A query's vector, encoded for the pages around one centre. From bytes it gives bounds within which the exact distance lies
+ * (protocol, Q18), and from bits an estimate.
+ *
+ * L2 and COSINE follow from the Euclidean distance, which rounding changes by no more than the two errors. For IP, the part of the
+ * query along the centre is multiplied exactly, and the Cauchy-Schwarz inequality bounds the error of the rest.
+ */
+import {
+  CODE_MAX,
+  type Codes,
+  DOUBLE_ERROR,
+  ERROR,
+  FIGURES,
+  LENGTH,
+  type Page,
+  PRODUCT,
+  STEP,
+} from './codes.ts';
+import { dotOf } from './distance.ts';
+import { differingBits, dotProducts } from './loops.ts';
+import { addMultiple, isBounded, quantize, type Rounding, writeSigns } from './quantization.ts';
+
+/** The room for one page's results, beside its places. Both bounds are infinite for a distance that is known to be NaN. */
+export interface Bounds {
+  readonly sums: Int32Array;
+  readonly lower: Float64Array;
+  readonly upper: Float64Array;
+}
+
+/** Exact distances are computed with 32-bit floats. These exceed their relative error, and what they lose by underflow. */
+const FLOAT_ERROR = 2e-6;
+const UNDERFLOW = 1e-40;
+
+/** The share of signs in which two vectors differ estimates the angle between them. */
+const ANGLES = 2048;
+const COSINES = Float64Array.from({ length: ANGLES + 1 }, (_, at) => Math.cos((Math.PI * at) / ANGLES));
+
+export class Probe {
+  readonly centre: Float64Array;
+  readonly #codes: Int16Array;
+  readonly #bits: Uint8Array;
+  readonly #rounding: Rounding;
+  readonly #isIp: boolean;
+  /** A distance is `constant + productFactor * PRODUCT + factor * (the centred vectors' product or squared distance)`. */
+  readonly #terms: { constant: number; productFactor: number; factor: number };
+  /** The error of floats is at most `fixed + perLength * (the centred vector's length)`, apart from the relative one of L2. */
+  readonly #slack: { fixed: number; perLength: number };
+
+  constructor(
+    rotated: Float64Array,
+    square: number,
+    centre: Float64Array,
+    { field, width, bitBytes }: Codes,
+  ) {
+    const along = dotOf(rotated, centre);
+    const centreSquare = dotOf(centre, centre);
+    const share = field.metric === 'IP' ? along / (centreSquare + UNDERFLOW) : 1;
+    const centred = addMultiple(rotated.slice(), centre, -share);
+    this.centre = centre;
+    this.#isIp = field.metric === 'IP';
+    this.#codes = new Int16Array(width);
+    this.#bits = new Uint8Array(bitBytes);
+    if (bitBytes > 0) writeSigns(centred, this.#bits);
+    // A whole product must fit into 32 bits.
+    const { step, length, error } = quantize(
+      centred,
+      this.#codes,
+      Math.min(0x7fff, Math.floor(0x7fffffff / CODE_MAX / width)),
+    );
+    const size = Math.sqrt(square);
+    // An unbounded query's error is infinite, or NaN if its square is.
+    this.#rounding = {
+      step,
+      length,
+      error: isBounded(square, field) ? error + DOUBLE_ERROR * size : square * Infinity,
+    };
+    if (field.metric === 'IP') {
+      this.#terms = { constant: 1 - along, productFactor: -share, factor: -1 };
+      this.#slack = {
+        fixed: FLOAT_ERROR * (1 + size * Math.sqrt(centreSquare)),
+        perLength: FLOAT_ERROR * size,
+      };
+    } else if (field.metric === 'COSINE') {
+      this.#terms = { constant: 1 - square / 2, productFactor: -0.5, factor: 0.5 };
+      this.#slack = { fixed: 2 * FLOAT_ERROR, perLength: 0 };
+    } else {
+      this.#terms = { constant: 0, productFactor: 0, factor: 1 };
+      this.#slack = { fixed: UNDERFLOW, perLength: 0 };
+    }
+  }
+
+  boundByBytes(page: Page, places: Uint32Array, bounds: Bounds): void {
+    const { sums, lower, upper } = bounds;
+    const { constant, productFactor, factor } = this.#terms;
+    const figures = page.figures.values;
+    dotProducts(this.#codes, page.bytes.values, places, sums);
+    for (let index = 0; index < places.length; index += 1) {
+      const at = (places[index] ?? 0) * FIGURES;
+      const length = figures[at + LENGTH] ?? 0;
+      const error = figures[at + ERROR] ?? 0;
+      const measure = this.#measureOf(
+        (sums[index] ?? 0) * (figures[at + STEP] ?? 0) * this.#rounding.step,
+        length,
+      );
+      const middle = constant + productFactor * (figures[at + PRODUCT] ?? 0) + factor * measure;
+      const margin = this.#marginOf(measure, length, error);
+      lower[index] = middle - margin;
+      upper[index] = middle + margin;
+      widenIfUnbounded(bounds, index, error + this.#rounding.error);
+    }
+  }
+
+  /** Gives each estimate as both bounds. */
+  estimateByBits(page: Page, places: Uint32Array, bounds: Bounds): void {
+    const { sums, lower, upper } = bounds;
+    const { constant, productFactor, factor } = this.#terms;
+    const figures = page.figures.values;
+    const anglesPerBit = ANGLES / this.#codes.length;
+    differingBits(this.#bits, page.bits.values, places, sums);
+    for (let index = 0; index < places.length; index += 1) {
+      const at = (places[index] ?? 0) * FIGURES;
+      const length = figures[at + LENGTH] ?? 0;
+      const cosine = COSINES[((sums[index] ?? 0) * anglesPerBit) | 0] ?? 0;
+      const measure = this.#measureOf(cosine * length * this.#rounding.length, length);
+      lower[index] = upper[index] =
+        constant + productFactor * (figures[at + PRODUCT] ?? 0) + factor * measure;
+      widenIfUnbounded(bounds, index, (figures[at + ERROR] ?? 0) + this.#rounding.error);
+    }
+  }
+
+  #measureOf(product: number, length: number): number {
+    const own = this.#rounding.length;
+    return this.#isIp ? product : Math.abs(length * length + own * own - 2 * product);
+  }
+
+  #marginOf(measure: number, length: number, error: number): number {
+    const own = this.#rounding;
+    const { fixed, perLength } = this.#slack;
+    if (this.#isIp) return fixed + error * own.length + (length + error) * (own.error + perLength);
+    // The last term covers both the relative error of floats, and the digits that the subtraction in the measure cancels.
+    const errors = error + own.error + FLOAT_ERROR * (length + own.length);
+    return fixed + this.#terms.factor * errors * (2 * Math.sqrt(measure) + errors);
+  }
+}
+
+function widenIfUnbounded({ lower, upper }: Bounds, index: number, error: number): void {
+  if (error < Infinity) return;
+  lower[index] = Number.isNaN(error) ? Infinity : -Infinity;
+  upper[index] = Infinity;
+}

@@ -1,0 +1,84 @@
+/** Turns a vector into small integers and into bits. */
+import type { VectorField } from '../definition/definition.ts';
+import { ALIGNMENT } from './loops.ts';
+
+/** The rounded vector is its integers times `step`. */
+export interface Rounding {
+  readonly step: number;
+  /** The length of the rounded vector. */
+  readonly length: number;
+  /** The distance between the vector and the rounded one. */
+  readonly error: number;
+}
+
+/** The inverse of a step must be finite. */
+const STEP_MIN = 1e-100;
+
+export const aligned = (bytes: number): number => Math.ceil(bytes / ALIGNMENT) * ALIGNMENT;
+
+/** Tells from the square of a vector's length whether its distances are safe from overflow. Only then do bounds hold. */
+export const isBounded = (square: number, { type }: VectorField): boolean =>
+  square < (type === 'FLOAT64' ? 1e200 : 1e36);
+
+/**
+ * Writes a fixed rotation of the vector: random signs, then Hadamard transforms over interleaved elements. A rotation keeps all
+ * distances and evens out the elements, so that each byte and bit tells about as much as any other.
+ */
+export function rotate(vector: Float64Array, target: Float64Array): Float64Array {
+  const width = target.length;
+  const powerOfTwo = width & -width;
+  const scale = 1 / Math.sqrt(powerOfTwo);
+  let random = 1;
+  for (let at = 0; at < vector.length; at += 1) {
+    random = (Math.imul(random, 1664525) + 1013904223) | 0;
+    target[at] = (vector[at] ?? 0) * scale * ((random >> 31) | 1);
+  }
+  target.fill(0, vector.length);
+  for (let stride = width / powerOfTwo; stride < width; stride *= 2) mixPairs(target, stride | 0);
+  return target;
+}
+
+function mixPairs(vector: Float64Array, stride: number): void {
+  for (let start = 0; start < vector.length; start += 2 * stride) {
+    for (let at = start; at < start + stride; at += 1) {
+      const a = vector[at] ?? 0;
+      const b = vector[at + stride] ?? 0;
+      vector[at] = a + b;
+      vector[at + stride] = a - b;
+    }
+  }
+}
+
+export function addMultiple(target: Float64Array, vector: Float64Array, factor: number): Float64Array {
+  for (let at = 0; at < target.length; at += 1) target[at] = (target[at] ?? 0) + factor * (vector[at] ?? 0);
+  return target;
+}
+
+/** Writes integers from `-codeMax` to `codeMax`. */
+export function quantize(vector: Float64Array, codes: Uint8Array | Int16Array, codeMax: number): Rounding {
+  let largest = 0;
+  for (let at = 0; at < vector.length; at += 1) {
+    const size = Math.abs(vector[at] ?? 0);
+    if (size > largest) largest = size;
+  }
+  const step = Math.max(largest / codeMax, STEP_MIN);
+  const inverse = 1 / step;
+  let squares = 0;
+  let errors = 0;
+  for (let at = 0; at < vector.length; at += 1) {
+    const exact = (vector[at] ?? 0) * inverse;
+    const code = Math.floor(exact + 0.5);
+    codes[at] = code;
+    squares += code * code;
+    errors += (exact - code) * (exact - code);
+  }
+  return { step, length: step * Math.sqrt(squares), error: step * Math.sqrt(errors) };
+}
+
+export function writeSigns(vector: Float64Array, bits: Uint8Array): void {
+  for (let at = 0; at < vector.length; at += 8) {
+    let byte = 0;
+    for (let bit = 0; bit < 8; bit += 1) byte |= Number((vector[at + bit] ?? 0) > 0) << bit;
+    bits[at >> 3] = byte;
+  }
+}
