@@ -106,7 +106,8 @@ export class Aggregated {
 
   *#attributesOf({ values, others = [] }: Result): Work<Reply[]> {
     const attributes: Reply[] = [];
-    for (const [slot, name] of this.#names.entries()) {
+    for (let slot = 0; slot < values.length; slot += 1) {
+      const name = this.#names[slot];
       const value = values[slot];
       if (name !== undefined && value !== undefined)
         attributes.push(name, isArray(value) ? yield* this.#arrayReplyOf(value) : this.#replyOf(value));

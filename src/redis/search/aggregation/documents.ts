@@ -47,20 +47,18 @@ export class Documents {
     return slot;
   }
 
-  noteComputed(slot: number): void {
-    this.#sortValues.delete(slot);
-  }
-
   load({ source, name }: Property): void {
     const known = this.properties.slotOf(name);
-    if (known === undefined || this.#sortValues.delete(known))
-      this.#fill(known ?? this.properties.add(name), this.#loader(source));
+    if (known !== undefined && this.#isFinal(known)) return;
+    const slot = known ?? this.properties.add(name);
+    this.#sortValues.delete(slot);
+    this.#fill(slot, this.#loader(source));
   }
 
   loadAll(): void {
     if (this.#hasLoadedAll) return;
     this.#hasLoadedAll = true;
-    const isFinal = this.properties.names.map((_, slot) => !this.#sortValues.has(slot));
+    const isFinal = this.properties.names.map((_, slot) => this.#isFinal(slot));
     const numeric = new Set(
       this.#snapshot.definition.fields.filter(({ kind }) => kind === 'NUMERIC').map(({ name }) => name),
     );
@@ -77,6 +75,10 @@ export class Documents {
       result.others = others;
       return true;
     });
+  }
+
+  #isFinal(slot: number): boolean {
+    return !this.#sortValues.has(slot) || this.properties.applied.has(slot);
   }
 
   #fill(slot: number, read: Reader): void {

@@ -34,9 +34,9 @@ export class Grouping {
   }
 
   add({ values }: Result): Work | undefined {
-    for (const value of values) if (isArray(value)) return this.#addWithArrays(values);
+    if (values.some(isArray)) return this.#addWithArrays(values);
     const group = this.#groupOf(values);
-    for (const reducer of this.#reducers) reducer.add(group, values[reducer.slot], values);
+    this.#reducers.forEach((reducer) => reducer.add(group, values[reducer.slot], values));
     return undefined;
   }
 
@@ -67,7 +67,7 @@ export class Grouping {
   }
 
   #groupOf(values: Values): number {
-    this.#resources.budget.spend(this.#reducers.length * OPERATION_BYTES);
+    this.#resources.budget.spendTime(this.#reducers.length * OPERATION_BYTES);
     let group = 0;
     for (const key of this.#keys) {
       const id = key.values.idOf(values[key.slot] ?? NULL);

@@ -3,7 +3,7 @@ import { unreachable } from '../../../common/invariant.ts';
 import { searchError } from '../errors.ts';
 import { evaluatorOf } from '../expressions/evaluation.ts';
 import { parseExpression } from '../expressions/parser.ts';
-import { isTrue, type Value } from '../expressions/value.ts';
+import { isTrue, type Value, weightOf } from '../expressions/value.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import type { Property } from '../results/loading.ts';
 import { Documents } from './documents.ts';
@@ -73,9 +73,11 @@ export class Pipeline {
   #apply(expression: string, name: string): void {
     const evaluate = this.#evaluatorOf(expression);
     const slot = this.properties.slotOf(name) ?? this.properties.add(name);
-    this.#documents?.noteComputed(slot);
+    this.properties.applied.add(slot);
     this.#append((result) => {
-      result.values[slot] = evaluate(result);
+      const value = evaluate(result);
+      this.#resources.budget.spend(weightOf(value));
+      result.values[slot] = value;
       return true;
     });
   }
@@ -90,7 +92,8 @@ export class Pipeline {
     const reducers = reductions.map((reduction) => {
       const reducer = reducerOf(reduction, (name) => this.#slotOf(name, true), this.#resources);
       properties.add(reduction.name);
-      return reducer;
+      // RediSearch takes only the arrays of an earlier reducer apart, so TOLIST of `split` is a list of lists.
+      return this.properties.applied.has(reducer.slot) ? { ...reducer, takesElements: false } : reducer;
     });
     this.#endStage(new Grouping(slots, reducers, this.#resources));
     this.properties = properties;

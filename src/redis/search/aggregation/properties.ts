@@ -4,6 +4,8 @@ import { searchError } from '../errors.ts';
 
 export class Properties {
   readonly names: string[] = [];
+  /** The slots that APPLY fills. */
+  readonly applied = new Set<number>();
   readonly #slots = new KeyMap<number, string>();
 
   slotOf(name: string): number | undefined {

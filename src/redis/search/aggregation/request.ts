@@ -6,6 +6,7 @@ import { checkExpressionBytes } from '../expressions/parser.ts';
 import { Arguments } from '../results/arguments.ts';
 import { type Property, readProperties } from '../results/loading.ts';
 import {
+  type QueryOptions,
   type QueryRequest,
   queryRequestOf,
   readGeneralOption,
@@ -75,6 +76,13 @@ export function parseAggregate(
   if (['RETURN', 'HIGHLIGHT', 'SUMMARIZE'].includes(args.keyword))
     throw searchError(`${args.keyword} is not supported on FT.AGGREGATE`);
   if (options.flags.has('WITHPAYLOADS')) throw unsupported('WITHPAYLOADS of FT.AGGREGATE');
+  // DIALECT 4 implies WITHOUTCOUNT only if it stands before the steps.
+  options.isCounted ??= (options.dialect ?? settings.defaultDialect) < 4;
+  readSteps(args, plan, options, settings);
+  return Object.assign(plan, queryRequestOf(options, definition, settings));
+}
+
+function readSteps(args: Arguments, plan: Plan, options: QueryOptions, settings: SearchSettings): void {
   let stepArguments = 0;
   while (args.remaining > 0) {
     const { remaining } = args;
@@ -87,7 +95,6 @@ export function parseAggregate(
   checkExpressionBytes(
     plan.steps.reduce((sum, step) => sum + ('expression' in step ? step.expression.length : 0), 0),
   );
-  return Object.assign(plan, queryRequestOf(options, definition, settings));
 }
 
 /** The arrangement behind the last GROUPBY. */

@@ -103,8 +103,8 @@ export class Stage {
   }
 
   #pass(result: Result, sink: Sink): Work | undefined {
-    this.#budget.spend((this.operations.length + result.values.length) * OPERATION_BYTES);
-    for (const operation of this.operations) if (!operation(result)) return undefined;
+    this.#budget.spendTime((this.operations.length + result.values.length) * OPERATION_BYTES);
+    if (!this.operations.every((operation) => operation(result))) return undefined;
     result.document = undefined;
     return sink.add(result);
   }

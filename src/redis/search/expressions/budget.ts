@@ -34,7 +34,10 @@ export class Budget {
   spend(bytes: number): void {
     noteProgress();
     this.#resultBytes += bytes;
-    if (this.#resultBytes <= this.#takenBytes) return;
+    if (this.#resultBytes > this.#takenBytes) this.#take();
+  }
+
+  #take(): void {
     if (this.#resultBytes > RESULT_MIB_MAX * 2 ** 20)
       throw searchError(`LIMIT one result reads and builds at most ${RESULT_MIB_MAX} MiB`);
     this.#memory?.take(this.#resultBytes - this.#takenBytes);

@@ -76,7 +76,7 @@ function chainOf<Result>(
   }));
   return (result) => {
     let value = start(result);
-    scope.budget.spend(links.length * OPERATION_BYTES);
+    scope.budget.spendTime(links.length * OPERATION_BYTES);
     for (const { operator, compute, right } of links) {
       if (operator === '||' && isTrue(value)) value = 1;
       else if (operator === '&&' && !isTrue(value)) value = 0;

@@ -8,7 +8,7 @@ export interface Token {
 }
 
 const PATTERN =
-  /(-?\d+(?:\.\d+)?(?:[eE]-?\d+)?|[-+]?inf)|@((?:[\w\x80-\xff]|\\[\t-\r -/:-@[-`{-~])+)|([a-zA-Z]\w*)|(["'])|([=!<>]=|&&|\|\||[-+*/%^(),!<>])|([\x80-\xff])/g;
+  /(-?\d+(?:\.\d+)?(?:[eE]-?\d+)?|[-+]inf)|@((?:[\w\x80-\xff]|\\[\t-\r -/:-@[-`{-~])+)|([a-zA-Z]\w*)|(["'])|([=!<>]=|&&|\|\||[-+*/%^(),!<>])|([\x80-\xff])/g;
 
 /** What each group of the pattern finds. */
 const KINDS = ['number', 'property', 'name', 'string', 'sign', 'invalid'] as const;

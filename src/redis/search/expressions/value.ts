@@ -1,5 +1,6 @@
 /** The value of a property of a result, and its conversions. A property that a result lacks is `undefined`, which is no value. */
 import type { Reply } from '../../../common/reply.ts';
+import { bytesOfText } from '../../../common/util/short-copy.ts';
 import { fixed, general, infinite, numberIn } from '../../lua/numbers.ts';
 
 /** JSON's null, the key of a group whose documents lack the property, or what a function gives for a wrong type. */
@@ -32,14 +33,21 @@ export function numberText(value: number): string {
     : general(value, 12);
 }
 
-/** A string is read as by C's `strtod`, for which the empty string is 0. */
 export function numberOf(value: Value | undefined): number | undefined {
   if (typeof value === 'number') return value;
   if (value instanceof MultiValue) return numberOf(value.first);
-  if (typeof value !== 'string') return undefined;
-  if (value === '') return 0;
-  const number = value.charCodeAt(value.length - 1) <= 32 ? undefined : numberIn(value);
-  const isOverflow = (number === Infinity || number === -Infinity) && /\d/.test(value);
+  return typeof value === 'string' ? parseNumber(value) : undefined;
+}
+
+/** `numberIn` takes quadratic time for many digits that are followed by something else. */
+const NUMERAL_BYTES_MAX = 128;
+
+/** Reads like C's `strtod`, for which the empty string is 0. */
+function parseNumber(text: string): number | undefined {
+  if (text === '') return 0;
+  if (text.length > NUMERAL_BYTES_MAX || text.charCodeAt(text.length - 1) <= 32) return undefined;
+  const number = numberIn(text);
+  const isOverflow = (number === Infinity || number === -Infinity) && /\d/.test(text);
   return isOverflow ? undefined : number;
 }
 
@@ -86,13 +94,16 @@ function comparedTextOf(value: Value): string {
 export function replyOf(value: Value): Reply {
   if (value === NULL) return undefined;
   if (isArray(value)) return value.map(replyOf);
-  return Buffer.from(value instanceof MultiValue ? value.text : textOf(value), 'latin1');
+  return bytesOfText(value instanceof MultiValue ? value.text : textOf(value));
 }
 
 /** About how many bytes it takes to keep the value. */
 export function weightOf(value: Value | undefined | readonly (Value | undefined)[]): number {
   if (typeof value === 'string') return 32 + value.length;
-  if (typeof value !== 'object') return 24;
+  return typeof value === 'object' ? objectWeightOf(value) : 24;
+}
+
+function objectWeightOf(value: MultiValue | readonly (Value | undefined)[]): number {
   if (value instanceof MultiValue) return 64 + value.text.length + weightOf(value.first);
   let weight = 56;
   for (const element of value) weight += weightOf(element);
