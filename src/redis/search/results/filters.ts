@@ -2,9 +2,8 @@
 import { type Definition, fieldNamed } from '../definition/definition.ts';
 import { searchError } from '../errors.ts';
 import type { Query } from '../query/query.ts';
+import { METERS } from '../query/ranges.ts';
 import { type Arguments, finiteIn } from './arguments.ts';
-
-const METERS = new Map(Object.entries({ m: 1, km: 1000, ft: 0.3048, mi: 1609.34 }));
 
 const INFINITE = { lower: /^-inf$/i, upper: /^\+?inf$/i };
 

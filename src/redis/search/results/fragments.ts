@@ -1,7 +1,7 @@
 /** Makes the text of HIGHLIGHT and SUMMARIZE from the places of the matching words. Texts are cut where RediSearch cuts them. */
 import { noteProgress } from '../../../common/progress.ts';
 import type { MemoryAccount } from '../memory.ts';
-import { Tokenizer } from '../text/tokenizer.ts';
+import { isSeparator } from '../text/tokenizer.ts';
 import { ROWS_PER_STEP, type Work } from '../work.ts';
 import type { Style, Summary } from './highlight-options.ts';
 import { sortedPlaces } from './sorting.ts';
@@ -11,11 +11,6 @@ const DISTANCE_MAX = 8;
 
 /** The context of a fragment is asked for in words, and measured in bytes. */
 const WORD_BYTES = 6;
-
-function isSeparator(byte: number): boolean {
-  const tokenizer = new Tokenizer(Buffer.from([0x61, byte]));
-  return tokenizer.next() && tokenizer.to === 1;
-}
 
 interface Range {
   readonly from: number;

@@ -78,7 +78,8 @@ export function fieldStylesOf(
   return (returned ?? names.map((name) => ({ source: name, name }))).flatMap(({ source, name }) => {
     if (preset === undefined && !named.has(name)) return [];
     const field = fieldNamed(definition, source) ?? fieldNamed(definition, name);
-    if (field === undefined)
+    const isLoaded = returned !== undefined || definition.keyType === 'HASH';
+    if (field === undefined || (!isLoaded && named.has(name)))
       throw searchError(returned ? `Property \`${name}\` is not in schema` : `No such property \`${name}\``);
     return field.kind === 'TEXT' ? [{ field, name, ...preset, ...named.get(name) }] : [];
   });

@@ -37,7 +37,7 @@ export function* highlighted(
   source: Source,
 ): Work<readonly Reply[]> {
   // A document's own bytes are not valid beyond this step.
-  const result = attributes.map((reply) => (Buffer.isBuffer(reply) ? Buffer.from(reply) : reply));
+  const result = attributes.map((reply): Reply => (Buffer.isBuffer(reply) ? Buffer.from(reply) : reply));
   const termOf = yield* termFinderOf(source);
   for (let at = 0; at < result.length; at += 2) {
     const [name, text] = result.slice(at, at + 2);
