@@ -141,7 +141,8 @@ export const evictionSections = (
 export function infoSections(facts: ProcessFacts, extra: readonly InfoSection[]): readonly InfoSection[] {
   const found = new Map<string, InfoField[]>();
   for (const [name, fields] of [...commonSections(facts), ...extra]) {
-    found.set(name, [...new Map([...(found.get(name) ?? []), ...fields])]);
+    // The fields of all modules have the same name.
+    found.set(name, name === 'Modules' ? [...fields] : [...new Map([...(found.get(name) ?? []), ...fields])]);
   }
   return Array.from(found, ([name, fields]) => [name, name === 'Memory' ? withShares(fields) : fields]);
 }
