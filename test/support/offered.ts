@@ -6,6 +6,7 @@ import { commandNames } from '../../src/cli/commands/index.ts';
 import { programs } from '../../src/common/config/schema.ts';
 import { namesOf } from '../../src/common/config/setting.ts';
 import { clusterTable, findingsTable } from '../../src/coordination/io/metrics/cluster-metrics.ts';
+import { indexTable } from '../../src/coordination/io/metrics/index-metrics.ts';
 import { processTable } from '../../src/coordination/io/metrics/process-metrics.ts';
 import { createMetrics } from '../../src/coordination/io/metrics/registry.ts';
 import { gatewayTable, serverTable } from '../../src/coordination/io/metrics/server-metrics.ts';
@@ -73,6 +74,7 @@ async function metrics(): Promise<readonly string[]> {
     ...serverTable,
     ...clusterTable,
     ...findingsTable,
+    ...indexTable,
     ...processTable,
     ...gatewayTable,
   });

@@ -33,7 +33,8 @@ export class Dictionary {
   readonly #memory: MemoryAccount;
   readonly #texts: Texts;
   readonly #pages: Page[] = [];
-  /** The first id of each page but the first. */
+  /** Copies of the first text of each page but the first. They lie together, and so stay in the processor's cache. */
+  readonly #boundTexts: Texts;
   readonly #bounds: number[] = [];
   /** Has id + 1, or 0. */
   #cache = new Uint32Array(16);
@@ -44,6 +45,7 @@ export class Dictionary {
   constructor(memory: MemoryAccount) {
     this.#memory = memory;
     this.#texts = new Texts(memory);
+    this.#boundTexts = new Texts(memory);
   }
 
   get size(): number {
@@ -105,22 +107,22 @@ export class Dictionary {
   #placeOf(part: Part): Place {
     this.#sharedBelow = 0;
     this.#sharedAbove = 0;
-    const bound = this.#search(this.#bounds, this.#bounds.length, part);
-    if (bound >= 0) return { page: bound + 1, at: 0, id: this.#bounds[bound] };
+    const bound = this.#search(this.#boundTexts, this.#bounds, this.#bounds.length, part);
+    if (bound >= 0) return { page: bound + 1, at: 0, id: this.#pages[bound + 1]?.ids[0] };
     const page = this.#pages[~bound];
     if (page === undefined) return { page: 0, at: 0, id: undefined };
-    const at = this.#search(page.ids, page.length, part);
+    const at = this.#search(this.#texts, page.ids, page.length, part);
     return at >= 0 ? { page: ~bound, at, id: page.ids[at] } : { page: ~bound, at: ~at, id: undefined };
   }
 
   /** The position of a text among these ids, or the complement of the position that it would get. */
-  #search(ids: ArrayLike<number>, length: number, part: Part): number {
+  #search(texts: Texts, ids: ArrayLike<number>, length: number, part: Part): number {
     let low = 0;
     let high = length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       const shared = Math.min(this.#sharedBelow, this.#sharedAbove);
-      const order = this.#texts.compare(ids[middle] ?? 0, part, shared);
+      const order = texts.compare(ids[middle] ?? 0, part, shared);
       if (order === 0) return middle;
       if (order < 0) {
         low = middle + 1;
@@ -151,7 +153,7 @@ export class Dictionary {
     const upper = this.#addPage(index + 1);
     page.length = upper.length = PAGE_LENGTH / 2;
     upper.ids.set(page.ids.subarray(page.length));
-    this.#bounds.splice(index, 0, upper.ids[0] ?? 0);
+    this.#bounds.splice(index, 0, this.#boundTexts.add(partOf(this.bytesOf(upper.ids[0] ?? 0))));
   }
 
   #addPage(index: number): Page {

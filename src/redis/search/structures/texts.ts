@@ -57,7 +57,8 @@ export class Texts {
     let at = equal;
     while (at < end && chunk[offset + at] === bytes[from + at]) at += 1;
     const order = at < end ? (chunk[offset + at] ?? 0) - (bytes[from + at] ?? 0) : length - (to - from);
-    return Math.sign(order) * (at + 1);
+    if (order === 0) return 0;
+    return order < 0 ? -at - 1 : at + 1;
   }
 
   #chunkOf(id: number): Buffer {
