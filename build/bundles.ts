@@ -4,7 +4,7 @@
  *
  *     ring.js, style.css   the dashboard
  *     tree.js, tree.css    its tree of a JSON document, which is loaded when a document is opened
- *     search.js            its page about search, which is loaded when it is visited
+ *     reports.js           its pages Search and Slow log, which are loaded when one is visited
  *     lab.js, lab.css      the laboratory's page
  *     world.js             its worker: the simulator (`world.ts`)
  *
@@ -20,7 +20,7 @@ import { forBrowsers, worldOptions } from './world.ts';
 
 const TARGET = 'dist/dashboard';
 
-/** Leaves the tree and the page about search out of the dashboard's bundle. */
+/** Leaves the tree and the reports out of the dashboard's bundle. */
 const entriesApart: Plugin = {
   name: 'entries-apart',
   setup: (bundler) =>
@@ -42,7 +42,7 @@ await Promise.all([
     entryPoints: [
       { out: 'ring', in: 'src/dashboard/io/main.tsx' },
       { out: 'tree', in: 'src/dashboard/data/tree/io/entry.tsx' },
-      { out: 'search', in: 'src/dashboard/search/io/entry.tsx' },
+      { out: 'reports', in: 'src/dashboard/reports/io/entry.tsx' },
       { out: 'lab', in: 'src/dashboard/lab/io/main.tsx' },
       ...['style', 'tree', 'lab'].map((name) => ({ out: name, in: `src/dashboard/page/${name}.css` })),
     ],

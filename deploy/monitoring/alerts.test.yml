@@ -698,19 +698,19 @@ tests:
         eval_time: 65m
         exp_alerts: []
 
-  - name: PiazzaIndexOverLimit is quiet during a build, and fires when the index is unloaded
+  - name: PiazzaIndexUnloaded is quiet during a build, and fires when the index is unloaded
     interval: 1m
     input_series:
       - { series: 'piazza_indexes{job="piazza", slave="s1", state="building"}', values: 1x10 0x10 }
       - { series: 'piazza_indexes{job="piazza", slave="s1", state="over-limit"}', values: 0x10 1x10 }
     alert_rule_test:
-      - alertname: PiazzaIndexOverLimit
+      - alertname: PiazzaIndexUnloaded
         eval_time: 10m
         exp_alerts: []
-      - alertname: PiazzaIndexOverLimit
+      - alertname: PiazzaIndexUnloaded
         eval_time: 15m
         exp_alerts:
-          - exp_labels: { job: piazza, slave: s1, severity: critical }
+          - exp_labels: { job: piazza, slave: s1, state: over-limit, severity: critical }
             exp_annotations:
-              summary: A search index at s1 has outgrown --index-memory
+              summary: A search index at s1 is unloaded (over-limit)
               description: Its searches fail there, and writes go on. piazza-client doctor names the index.

@@ -111,12 +111,12 @@ groups:
           summary: The check "{{ $labels.check }}" fails at {{ or $labels.machine $labels.job }}
           description: piazza-client doctor says what clients notice, why, and what to do.
 
-      - alert: PiazzaIndexOverLimit
-        expr: max by (namespace, job, slave) (piazza_indexes{state="over-limit"}) > 0
+      - alert: PiazzaIndexUnloaded
+        expr: max by (namespace, job, slave, state) (piazza_indexes{state=~"over-limit|failed"}) > 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: A search index at {{ $labels.slave }} has outgrown --index-memory
+          summary: A search index at {{ $labels.slave }} is unloaded ({{ $labels.state }})
           description: Its searches fail there, and writes go on. piazza-client doctor names the index.
 
       - alert: PiazzaDiskLow

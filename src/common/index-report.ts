@@ -1,8 +1,8 @@
 /** What a slave knows about its copy of one search index. */
 
-export const INDEX_STATES = ['over-limit', 'building', 'ready'] as const;
+export const INDEX_STATES = ['failed', 'over-limit', 'building', 'ready'] as const;
 
-/** `over-limit`: the index has outgrown `--index-memory`, and is unloaded (protocol, Q8). */
+/** An index is unloaded if it has `failed` by an internal error, or is `over-limit` of `--index-memory` (protocol, Q8). */
 export type IndexState = (typeof INDEX_STATES)[number];
 
 export interface IndexReport {

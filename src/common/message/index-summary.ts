@@ -21,7 +21,7 @@ export interface IndexSummary {
 const amount = number(0, Number.MAX_SAFE_INTEGER);
 
 export const indexSummary = record<IndexSummary>({
-  counts: record({ 'over-limit': amount, building: amount, ready: amount }),
+  counts: record({ failed: amount, 'over-limit': amount, building: amount, ready: amount }),
   bytes: amount,
   listed: list(
     record<IndexReport>({
@@ -38,7 +38,7 @@ export const indexSummary = record<IndexSummary>({
 });
 
 export function indexSummaryOf(reports: readonly IndexReport[]): IndexSummary {
-  const counts = { 'over-limit': 0, building: 0, ready: 0 };
+  const counts = { failed: 0, 'over-limit': 0, building: 0, ready: 0 };
   for (const { state } of reports) counts[state] += 1;
   return {
     counts,

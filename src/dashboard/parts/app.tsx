@@ -14,11 +14,10 @@ import { Clients } from './clients.tsx';
 import { CommandLine } from './command-line.tsx';
 import { Banner } from './findings.tsx';
 import { Header, type Page, PAGES } from './header.tsx';
+import { LazyReport } from './lazy-report.tsx';
 import { Machines } from './machines.tsx';
 import { Overview } from './overview.tsx';
 import type { RingProps } from './ring.tsx';
-import { SearchPage } from './search-page.tsx';
-import { SlowLog } from './slow-log.tsx';
 import { Statistics } from './statistics.tsx';
 import { VisitorNote } from './visitor.tsx';
 import { DatabaseChoice } from './widgets.tsx';
@@ -87,9 +86,10 @@ function Tools({ page, scene, theme, present }: ToolsProps) {
           {choice}
         </Data>
       ) : undefined}
-      {page === 'search' ? <SearchPage status={status} /> : undefined}
       {page === 'clients' && lastStatus ? <Clients isOneList={isOneRedis(lastStatus)} /> : undefined}
-      {page === 'slowlog' ? <SlowLog isOneList={hasOneList(present)} /> : undefined}
+      {page === 'search' || page === 'slowlog' ? (
+        <LazyReport page={page} status={status} isOneList={hasOneList(present)} />
+      ) : undefined}
       <CommandLine scene={scene} isShown={page === 'cli'} database={database} onSelect={select}>
         {choice}
       </CommandLine>

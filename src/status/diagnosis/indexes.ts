@@ -1,4 +1,4 @@
-/** Findings about search indexes: those that have no room, are being built, or leave documents out. */
+/** Findings about search indexes: those that are unloaded, are being built, or leave documents out. */
 import type { IndexReport } from '../../common/index-report.ts';
 import { bytesText } from '../../common/text/amounts.ts';
 import { type Finding, listed } from './finding.ts';
@@ -11,13 +11,19 @@ function findingsAt({ slave, name, machine }: NamedReport): readonly Finding[] {
   if (slave?.indexes === undefined) return [];
   const { listed: indexes, bytes } = slave.indexes;
   const isMaster = slave.own.partitions > 0;
+  const failed = listed(indexes.filter(({ state }) => state === 'failed').map((index) => index.name));
   const unloaded = listed(indexes.filter(({ state }) => state === 'over-limit').map((index) => index.name));
   const building = listed(indexes.filter(({ state }) => state === 'building').map(progressText));
   // All members fail at the same documents.
-  const failing = listed(indexes.filter(({ failures }) => isMaster && failures > 0).map(failuresText));
+  const incomplete = listed(indexes.filter(({ failures }) => isMaster && failures > 0).map(failuresText));
+  const effect = isMaster ? 'fail' : 'would fail after a failover';
   const findings: Finding[] = [];
+  if (failed !== '') {
+    const text = `${name} had an internal error in index ${failed}, whose searches ${effect}`;
+    const advice = 'restart it, and report the error in its log';
+    findings.push({ level: 'error', check: 'indexes', text, advice, machine });
+  }
   if (unloaded !== '') {
-    const effect = isMaster ? 'fail' : 'would fail after a failover';
     const text = `${name} has no room for index ${unloaded}, whose searches ${effect}; its other indexes take ${bytesText(bytes)}`;
     const advice = 'restart it with more --index-memory, or index less (docs/troubleshooting.md)';
     findings.push({ level: 'error', check: 'indexes', text, advice, machine });
@@ -27,8 +33,8 @@ function findingsAt({ slave, name, machine }: NamedReport): readonly Finding[] {
     const advice = `${isMaster ? 'searches wait for that; ' : ''}stop no machine until /safez answers ok`;
     findings.push({ level: 'note', check: 'indexes', text, advice, machine });
   }
-  if (failing !== '') {
-    const text = `documents could not be added to index ${failing}`;
+  if (incomplete !== '') {
+    const text = `documents could not be added to index ${incomplete}`;
     const advice = 'searches miss them until they fit the schema: FT.INFO names the last one';
     findings.push({ level: 'note', check: 'indexes', text, advice });
   }

@@ -40,6 +40,7 @@ export const indexCountOf = ({ slaves }: Status): number =>
 
 function troubleOf({ state, progress, address }: Copy): readonly string[] {
   if (state === 'building') return [`${Math.floor(100 * progress)}% built at ${address}`];
+  if (state === 'failed') return [`failed at ${address}`];
   return state === 'over-limit' ? [`over --index-memory at ${address}`] : [];
 }
 

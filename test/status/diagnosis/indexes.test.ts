@@ -21,6 +21,12 @@ describe('a search index', () => {
     expect(said({ b: full })).to.match(/^error indexes: machine b:6379 .* would fail after a failover/);
   });
 
+  it('is an error after an internal error', () => {
+    expect(said({ a: having({ state: 'failed' }) })).to.match(
+      /^error indexes: .* internal error in index jobs/,
+    );
+  });
+
   it('has its failures noted once for all members', () => {
     const failing = having({ failures: 3, lastFailure: 'Invalid geo string' });
     expect(said({ a: failing, b: failing })).to.match(

@@ -17,7 +17,7 @@ const perIndex =
 export const indexTable: Table<Status> = {
   indexes: {
     kind: 'gauge',
-    help: 'Search indexes of a slave, by state: ready, building, or over-limit',
+    help: 'Search indexes of a slave, by state: ready, building, over-limit, or failed',
     read: (status) =>
       reporting(status).flatMap(({ id: slave, indexes }) =>
         INDEX_STATES.map((state): Series => [{ slave, state }, indexes?.counts[state] ?? 0]),

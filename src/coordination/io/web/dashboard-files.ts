@@ -33,7 +33,7 @@ const POLICY = [
 const FILES: ReadonlyMap<string, string> = new Map([
   ['/', 'index.html'],
   ['/lab', 'lab.html'],
-  ...['style.css', 'ring.js', 'tree.css', 'tree.js', 'search.js', 'lab.css', 'lab.js', 'world.js'].map(
+  ...['style.css', 'ring.js', 'tree.css', 'tree.js', 'reports.js', 'lab.css', 'lab.js', 'world.js'].map(
     (name) => [`/${name}`, name] as const,
   ),
 ]);

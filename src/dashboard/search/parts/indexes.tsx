@@ -30,7 +30,7 @@ export function Indexes({ status }: { readonly status: Status | undefined }) {
     [count, rows.map(({ index }) => index.name).join()],
   );
   return (
-    <>
+    <main class="page report">
       <h2>
         Search <small>{status && amount(count, 'index', 'indexes')}</small>
       </h2>
@@ -44,7 +44,7 @@ export function Indexes({ status }: { readonly status: Status | undefined }) {
         </Table>
       )}
       {count > rows.length && <p class="soft">{grouped(count - rows.length)} more are not listed.</p>}
-    </>
+    </main>
   );
 }
 

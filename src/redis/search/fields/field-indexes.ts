@@ -63,10 +63,11 @@ export class FieldIndexes {
   /** Stays empty without SCORE_FIELD. */
   readonly #scores: Column<Float32Array>;
   #records = 0;
+  /** The first document pays for the objects, because the constructor must not throw. */
+  #isEmpty = true;
 
   constructor(definition: Definition, memory: MemoryAccount) {
     const { fields, languageField, scoreField } = definition;
-    memory.take(fields.length * FIELD_BYTES);
     this.text = new TextIndex(definition, memory);
     this.#definition = definition;
     this.#memory = memory;
@@ -95,6 +96,8 @@ export class FieldIndexes {
     const draft: Draft = { row, document, texts: [], additions: [], records: 0, language, score };
     const failure = this.#read(draft);
     if (failure !== undefined) return failure;
+    if (this.#isEmpty) this.#memory.take(this.#readers.length * FIELD_BYTES);
+    this.#isEmpty = false;
     for (const add of draft.additions) add();
     this.text.add(row, draft.texts, draft.language);
     if (this.#scoreReader !== undefined) this.#scores.set(row, draft.score);

@@ -7,16 +7,22 @@ import type { Values } from './values.ts';
 
 /** A longer text keeps its case, because folding makes several copies on the heap. */
 const FOLDED_BYTES_MAX = 1 << 20;
+/** The first short texts are also kept as strings. A field by which people group has few, and then a query makes no new ones. */
+const SHARED = { countMax: 1024, lengthMax: 64, bytesEach: 160 };
 
 export class SortValues {
   readonly #keepsCase: boolean;
   /** For each row its number, or the id of its text, or NaN. */
   readonly #cells: Column<Float64Array>;
   readonly #texts: Texts;
+  readonly #memory: MemoryAccount;
+  readonly #sharedIds = new Map<string, number>();
+  readonly #sharedTexts: string[] = [];
 
   constructor({ flags }: Field, memory: MemoryAccount) {
     this.#keepsCase = flags.has('UNF');
     this.#cells = new Column<Float64Array>(Float64Array, memory);
+    this.#memory = memory;
     this.#texts = new Texts(memory);
   }
 
@@ -26,13 +32,26 @@ export class SortValues {
     this.#cells.padTo(row, NaN);
     if (typeof first === 'number') return this.#cells.push(first);
     const bytes = this.#keepsCase || isMulti || first.length > FOLDED_BYTES_MAX ? first : folded(first);
-    this.#cells.push(this.#texts.add({ bytes, from: 0, to: bytes.length }));
+    this.#cells.push(this.#idOf(bytes));
   }
 
   of(row: number): number | string | undefined {
     const cell = row < this.#cells.length ? (this.#cells.values[row] ?? NaN) : NaN;
     if (Number.isNaN(cell)) return undefined;
-    return this.#texts.size === 0 ? cell : this.#texts.textOf(cell);
+    return this.#texts.size === 0 ? cell : (this.#sharedTexts[cell] ?? this.#texts.textOf(cell));
+  }
+
+  #idOf(bytes: Buffer): number {
+    const text = bytes.length <= SHARED.lengthMax ? bytes.toString('latin1') : undefined;
+    const known = text === undefined ? undefined : this.#sharedIds.get(text);
+    if (known !== undefined) return known;
+    const id = this.#texts.add({ bytes, from: 0, to: bytes.length });
+    if (text !== undefined && id < SHARED.countMax) {
+      this.#memory.take(SHARED.bytesEach);
+      this.#sharedIds.set(text, id);
+      this.#sharedTexts[id] = text;
+    }
+    return id;
   }
 }
 

@@ -84,6 +84,20 @@ describe('the indexes of fields', () => {
     expect(indexed('HASH SCHEMA v TEXT SORTABLE UNF', 'Ab').sortValues).to.deep.equal(['Ab']);
   });
 
+  it('keep the sort values of repeated, many and long texts', () => {
+    const values = Array.from({ length: 3_000 }, (_, at) => `${at % 1_300}`.repeat(at % 7 ? 1 : 70));
+    expect(indexed('HASH SCHEMA v TAG SORTABLE', ...values).sortValues).to.deep.equal(values);
+  });
+
+  it('take no memory before the first document', () => {
+    const schema =
+      'a TEXT b TAG SORTABLE c NUMERIC d GEO e VECTOR FLAT 6 TYPE FLOAT32 DIM 4 DISTANCE_METRIC L2';
+    const definition = parseDefinition(
+      `FT.CREATE i SCHEMA ${schema}`.split(' ').map((word) => Buffer.from(word)),
+    );
+    expect(() => new FieldIndexes(definition, accountOf(0))).not.to.throw();
+  });
+
   it('sort by the first of several numbers', () => {
     const { sortValues } = indexed('JSON SCHEMA $.v NUMERIC', [3, 1], [null, 2], 0, []);
     expect(sortValues).to.deep.equal([3, undefined, 0, undefined]);

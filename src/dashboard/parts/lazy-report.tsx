@@ -1,0 +1,15 @@
+/** The place of a page whose code is loaded only now, so that the dashboard opens fast. */
+import { useEffect, useRef } from 'preact/hooks';
+
+import { useAsked } from '../io/asking.ts';
+import type { ReportProps } from '../reports/io/entry.tsx';
+import { Refusal } from './widgets.tsx';
+
+export function LazyReport(props: ReportProps) {
+  const place = useRef<HTMLDivElement>(null);
+  const { value: reports, error } = useAsked(() => import('../reports/io/entry.tsx'), []);
+  useEffect(() => {
+    if (place.current) reports?.show(place.current, props);
+  });
+  return error === undefined ? <div class="lazy" ref={place} /> : <Refusal text={error} />;
+}

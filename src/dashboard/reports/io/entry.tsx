@@ -1,0 +1,15 @@
+/** Where the bundle of the pages Search and Slow log begins. Like the tree's bundle, it has its own Preact, and needs no removal. */
+import { render } from 'preact';
+
+import type { Status } from '../../../common/message/admin.ts';
+import { SlowLog } from '../../parts/slow-log.tsx';
+import { Indexes } from '../../search/parts/indexes.tsx';
+
+export interface ReportProps {
+  readonly page: 'search' | 'slowlog';
+  readonly status: Status | undefined;
+  readonly isOneList: boolean;
+}
+
+export const show = (place: Element, { page, status, isOneList }: ReportProps): void =>
+  render(page === 'search' ? <Indexes status={status} /> : <SlowLog isOneList={isOneList} />, place);
