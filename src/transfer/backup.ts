@@ -1,5 +1,5 @@
 /**
- * Writes all keys as a Redis dump, while clients write, and with them the functions and the users.
+ * Writes all keys as a Redis dump, while clients write, and with them the search indexes, the functions and the users.
  *
  * Each partition is as it was at one instant during the command, with everything that was acknowledged before it began
  * (docs/guarantees.md). If it is exact, all partitions are as they were at the same instant. The file appears under its name when it is

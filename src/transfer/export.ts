@@ -1,5 +1,5 @@
 /**
- * Writes every library of functions and every key as NDJSON.
+ * Writes every library of functions, every search index and every key as NDJSON.
  *
  * The file appears under its name when it is complete. It is not a snapshot of one instant: each key is as it was at
  * some moment during the export. While a partition is lost, an export fails.
@@ -17,6 +17,7 @@ import { Progress } from './progress.ts';
 import { LostPartitions } from './snapshot/lost-partitions.ts';
 import { SnapshotWords } from './snapshot/snapshot-words.ts';
 import { Snapshots } from './snapshot/snapshots.ts';
+import { catalogOf } from './indexes/loading.ts';
 
 /** Keys per request. The server returns fewer if the values are large. */
 const PAGE_KEYS = 512;
@@ -65,6 +66,10 @@ async function* recordsOf(context: Context, words: SnapshotWords): AsyncGenerato
 
 async function* scanned(context: Context): AsyncGenerator<RecordBatch> {
   const { cluster, call } = context;
+  const catalog = await catalogOf(context);
+  if (catalog === undefined)
+    context.world.complain('the export is without search indexes: this user may not see them');
+  else yield { catalog };
   for (const database of await databasesWithKeys(context)) {
     let cursor = FIRST;
     do {

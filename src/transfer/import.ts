@@ -11,11 +11,16 @@ import { isUtf8, NOT_UTF8 } from '../common/io/plain-text.ts';
 import type { Context, Report, Source } from './context.ts';
 import { linesOf, LineTooLong } from './files/lines.ts';
 import { isWithoutRecord, parseRecord } from './files/ndjson.ts';
+import { loadCatalog } from './indexes/loading.ts';
 import { type Item, nameOf } from './load/batches.ts';
 import { isPart, takesLarge } from './load/large-collection.ts';
 import { Loader } from './load/loader.ts';
 import { TOO_EARLY } from './misfits.ts';
 import { Progress } from './progress.ts';
+import type { CatalogItem } from '../redis/rdb/indexes/catalog-item.ts';
+
+/** So many lines of search are loaded together, because each load reads all indexes of the cluster. */
+const SEARCH_LINES_MAX = 256;
 
 /** Resolves with whether all is stored. It has complained otherwise, and throws the error of a write that has failed. */
 export async function importKeys(context: Context, source: Source, report: Report): Promise<boolean> {
@@ -28,6 +33,8 @@ class Load {
   readonly #context: Context;
   readonly #source: Source;
   readonly #loader: Loader;
+  /** The lines of search that are read and not loaded yet. */
+  readonly #catalog: CatalogItem[] = [];
   readonly #progress: Progress;
   #line = 0;
   #bytes = 0;
@@ -58,6 +65,7 @@ class Load {
         if (!(await this.#take(line))) return;
         this.#showProgress();
       }
+      if (!(await this.#loadCatalog())) return;
       const [begun] = this.#unfinished.values();
       if (begun !== undefined)
         this.#complaint = `ends the file, but the value of line ${begun} lacks its last parts`;
@@ -87,6 +95,9 @@ class Load {
     const text = line.toString('utf8');
     if (isWithoutRecord(text)) return true;
     const parsed = parseRecord(text);
+    if (parsed.kind === 'search')
+      return this.#catalog.push(parsed.item) < SEARCH_LINES_MAX || this.#loadCatalog();
+    if (this.#catalog.length > 0 && !(await this.#loadCatalog())) return false;
     if (parsed.kind === 'complaint') {
       this.#complaint = parsed.text;
       return false;
@@ -118,6 +129,14 @@ class Load {
       this.#complaint = `has functions that were answered with "${error.message}"`;
       return false;
     }
+  }
+
+  /** An index of the same name is replaced, and keeps its aliases. Returns false to stop. */
+  async #loadCatalog(): Promise<boolean> {
+    const refusal = await loadCatalog(this.#context, this.#catalog.splice(0), 'replace');
+    if (refusal !== undefined)
+      this.#complaint = `ends the lines of search, one of which is refused: ${refusal}`;
+    return refusal === undefined;
   }
 
   /** Returns false to stop. */

@@ -27,6 +27,8 @@ export const VALUE_TOO_EARLY = 'value that is too large until piazza-client upgr
 /** Only who loads it knows (`dumped-libraries.ts`). */
 export const BAD_LIBRARY = 'function library that cannot be loaded';
 
+export const BAD_INDEX = 'search index that cannot be loaded';
+
 /** One and many of a kind. */
 const kinds = {
   'module value': 'module values',
@@ -35,6 +37,7 @@ const kinds = {
   'invalid JSON document': 'invalid JSON documents',
   'JSON document of more than 128 levels': 'JSON documents of more than 128 levels',
   [BAD_LIBRARY]: 'function libraries that cannot be loaded',
+  [BAD_INDEX]: 'search indexes that cannot be loaded',
   'key of a missing database': 'keys of missing databases',
   'value of more than 128 MiB': 'values of more than 128 MiB',
   'key of more than 64 KiB': 'keys of more than 64 KiB',

@@ -3,14 +3,19 @@ import { RefusedError } from '../client/errors.ts';
 import type { KeyRecord } from '../common/key-record.ts';
 import { isKnown } from '../redis/types/collection.ts';
 import type { Progress } from './progress.ts';
+import type { CatalogItem } from '../redis/rdb/indexes/catalog-item.ts';
+
+/** Keys, or the search indexes that come before them. */
+export type Contents = readonly KeyRecord[] | { readonly catalog: readonly CatalogItem[] };
 
 /** Records; or that those since the last such word are a `whole` partition, or that its snapshot is `torn`. */
-export type RecordBatch = readonly KeyRecord[] | 'whole' | 'torn';
+export type RecordBatch = Contents | 'whole' | 'torn';
 
 export interface RecordSink {
   readonly keys: number;
   /** All of them are in one database. The parts of a value follow each other, also from one call to the next. */
   add(records: readonly KeyRecord[]): Promise<void>;
+  addCatalog(items: readonly CatalogItem[]): Promise<void>;
   /** What was added stays. */
   keep(): Promise<void>;
   /** Forgets what will come again. */
@@ -27,6 +32,7 @@ export async function pour(
     for await (const found of source) {
       if (found === 'whole') await sink.keep();
       else if (found === 'torn') await sink.takeBack();
+      else if ('catalog' in found) await sink.addCatalog(found.catalog);
       else if (found.some(isOfLater))
         throw new RefusedError('ERR', 'the cluster has values of a later version: use its piazza-client');
       else await sink.add(found);

@@ -20,7 +20,9 @@ import { DumpedLibraries, librariesText } from './cluster/dumped-libraries.ts';
 import { addUsers } from './cluster/dumped-users.ts';
 import { findsKeys, hasKeys, isWritable } from './cluster/databases.ts';
 import { isPart, takesLarge } from './load/large-collection.ts';
-import { clusterSupports } from './cluster/features.ts';
+import { clusterSupports, partitionsOf } from './cluster/features.ts';
+import { loadCatalog, indexesText } from './indexes/loading.ts';
+import { skipping } from './skipped-keys.ts';
 import { Loader } from './load/loader.ts';
 import {
   BAD_LIBRARY,
@@ -35,6 +37,9 @@ import {
   VALUE_TOO_EARLY,
 } from './misfits.ts';
 import type { Context, KeptSource, Report } from './context.ts';
+import type { CatalogItem } from '../redis/rdb/indexes/catalog-item.ts';
+import { fitting, withoutSkipped } from './indexes/fitness.ts';
+import { isIndex } from './indexes/differences.ts';
 
 export interface RestoreOptions {
   /** Undefined: the cluster must be empty. */
@@ -44,6 +49,8 @@ export interface RestoreOptions {
   readonly isStringsOnly: boolean;
   /** Which keys to take, as in KEYS. Undefined: all. */
   readonly match: string | undefined;
+  /** Patterns of the search indexes to leave out. */
+  readonly skippedIndexes?: readonly string[];
   /** Whether to add the users that are only in the dump. */
   readonly users: boolean;
 }
@@ -75,6 +82,8 @@ export class Restore {
   /** The number of keys and libraries that the check has found fit to be restored. */
   #fit = 0;
   readonly #libraries = new DumpedLibraries();
+  /** The search indexes that the check has found fit. */
+  #catalog: readonly CatalogItem[] = [];
   #leftOut = 0;
   /** Which databases the cluster has, as far as that was asked. */
   readonly #databases = new Map<number, boolean>();
@@ -107,7 +116,9 @@ export class Restore {
       this.#context.world.complain(`${complaint}; nothing was restored`);
       return false;
     }
-    const refusal = await this.#libraries.load(this.#context, options.merge);
+    const refusal =
+      (await loadCatalog(this.#context, this.#catalog, options.merge)) ??
+      (await this.#libraries.load(this.#context, options.merge));
     if (refusal !== undefined) {
       this.#context.world.complain(`${refusal}; no key was restored`);
       return false;
@@ -132,7 +143,7 @@ export class Restore {
     }
     const libraries = this.#libraries.count;
     const keys = this.#fit - libraries;
-    const all = counted(keys, 'key', 'keys') + (libraries === 0 ? '' : ` and ${librariesText(libraries)}`);
+    const all = this.#withIndexes(keys) + (libraries === 0 ? '' : ` and ${librariesText(libraries)}`);
     await report({ keys, libraries }, `${this.#name} is whole: ${all} can be restored`);
     return this.#done;
   }
@@ -203,7 +214,24 @@ export class Restore {
     } catch (error) {
       return `${this.#name} ${await dumpComplaint(error, this.#source)}`;
     }
+    await this.#checkCatalog(options, options.isPartly ? leftOut : stopping);
     return this.#verdict(options, stopping, leftOut);
+  }
+
+  /** Whoever names keys, or wants only strings, wants no indexes. */
+  async #checkCatalog(
+    { match, isStringsOnly, skippedIndexes = [] }: RestoreOptions,
+    misfits: Misfits,
+  ): Promise<void> {
+    const items = withoutSkipped(this.#reader.catalog, skipping(skippedIndexes));
+    if (items.length === 0 || match !== undefined || isStringsOnly) return;
+    const partitions = this.#isWithoutCluster ? 1 : await partitionsOf(this.#context);
+    this.#catalog = fitting(items, partitions, misfits);
+  }
+
+  #withIndexes(keys: number): string {
+    const indexes = this.#catalog.filter(isIndex).length;
+    return counted(keys, 'key', 'keys') + (indexes === 0 ? '' : ` and ${indexesText(indexes)}`);
   }
 
   /** Why a file that is whole cannot be restored. If it can, this says what will be missing. */
@@ -277,7 +305,7 @@ export class Restore {
     const leftOut = this.#leftOut;
     const libraries = this.#libraries.loaded;
     const line = [
-      `restored ${counted(restored, 'key', 'keys')}`,
+      `restored ${this.#withIndexes(restored)}`,
       `${refused} refused`,
       ...(kept === 0 ? [] : [`${kept} kept as they were`]),
       ...(expired === 0 ? [] : [`${expired} had expired`]),

@@ -1,10 +1,24 @@
-/** The keys that `--skip` leaves out. Patterns are those of KEYS, and are compared byte by byte. */
+/** The keys that `--skip` leaves out, and the search indexes of `--skip-index`. Patterns are those of KEYS, and are compared byte by byte. */
 import { matchesExactly } from '../redis/commands/glob.ts';
 
 /** `key` has one character for each byte. */
 export type IsSkipped = (key: string) => boolean;
 
+/** A move keeps both kinds of patterns in one list. No argument of a program has this character. */
+const INDEX_MARK = '\0';
+
+export const indexPattern = (pattern: string): string => INDEX_MARK + pattern;
+
+const isOfKeys = (pattern: string): boolean => !pattern.startsWith(INDEX_MARK);
+
+export const skipsKeys = (patterns: readonly string[]): boolean => patterns.some(isOfKeys);
+
+export const skippingIndexes = (patterns: readonly string[]): IsSkipped =>
+  skipping(
+    patterns.filter((pattern) => !isOfKeys(pattern)).map((pattern) => pattern.slice(INDEX_MARK.length)),
+  );
+
 export function skipping(patterns: readonly string[]): IsSkipped {
-  const inBytes = patterns.map((pattern) => Buffer.from(pattern).toString('latin1'));
+  const inBytes = patterns.filter(isOfKeys).map((pattern) => Buffer.from(pattern).toString('latin1'));
   return inBytes.length === 0 ? () => false : (key) => inBytes.some((one) => matchesExactly(one, key));
 }

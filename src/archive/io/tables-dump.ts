@@ -6,7 +6,7 @@ import type { Family } from '../../redis/rdb/opening.ts';
 import { USERS_FIELD } from '../../redis/rdb/users-field.ts';
 import { placeIn } from '../../slave/serving/backup/snapshots.ts';
 import { StoredDatabases } from '../../slave/serving/backup/stored-databases.ts';
-import { badPlace, storedPageOf } from '../../slave/serving/scan.ts';
+import { badPlace } from '../../slave/serving/scan.ts';
 import { aboutOf } from '../../transfer/backup.ts';
 import type { Sink } from '../../transfer/context.ts';
 import { BackupOutput, type Made } from '../../transfer/files/backup-output.ts';
@@ -16,6 +16,7 @@ import { ArchiveError } from '../error.ts';
 import type { Settings } from '../objects.ts';
 import type { Replay, Scratch } from '../replay.ts';
 import { Meter, type Onlooker } from './restoring.ts';
+import { backupPageOf } from '../../slave/serving/backup/backup-page.ts';
 
 export type ScratchTable = Pick<Replay['tables'][number], 'id' | 'aheadMs' | 'stamp' | 'count'>;
 
@@ -43,7 +44,7 @@ export async function writeTables(onlooker: Onlooker, sink: Sink, dumped: Tables
       // Each table is read over all slots, so it need not be known which ones it has.
       const words = pagesIn(store, table, index);
       for await (const page of pagesOf({ words, index: 0, partitions: 1, name: Buffer.alloc(0) })) {
-        await output.add(page);
+        await ('catalog' in page ? output.addCatalog(page.catalog) : output.add(page));
         await output.keep();
         meter.show(output.keys / Math.max(1, records), `${output.keys} keys`);
       }
@@ -64,7 +65,7 @@ function pagesIn(store: Scratch, table: ScratchTable, index: number): Pick<Snaps
     read(_index, _name, from, database) {
       const words = from.map((word) => Buffer.from(word));
       const place = placeIn(words, partition(0), 1);
-      const reply = place === undefined ? badPlace : storedPageOf({ ...part, database, time }, place);
+      const reply = place === undefined ? badPlace : backupPageOf({ ...part, database, time }, place);
       const page = pageOf(reply);
       if (page !== undefined) return Promise.resolve(page);
       throw new ArchiveError(

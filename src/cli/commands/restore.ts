@@ -4,6 +4,7 @@ import { UsageError } from '../../client/errors.ts';
 import { plainWord } from '../shield.ts';
 import { exit } from '../world.ts';
 import { type Command, ofAllDatabases, reportOf } from './command.ts';
+import { SKIP_INDEX_OPTION } from './moving/options.ts';
 
 export const restore: Command = (parser, run) =>
   parser.command(
@@ -30,6 +31,7 @@ export const restore: Command = (parser, run) =>
           requiresArg: true,
           describe: 'take only the keys that match this pattern, as in KEYS',
         })
+        .options(SKIP_INDEX_OPTION)
         .option('users', {
           type: 'boolean',
           describe: 'also add the users that are in the backup, but not in the cluster',
@@ -53,6 +55,7 @@ export const restore: Command = (parser, run) =>
             isPartly: partly === true,
             isStringsOnly: stringsOnly === true,
             match: pattern,
+            skippedIndexes: global['skip-index']?.map(plainWord) ?? [],
             users,
           };
           if (check) return (await work.check(options, reportOf(context))) ? exit.done : exit.refused;

@@ -3,6 +3,7 @@
  *
  * Only its end shows whether a transaction is finished. So whoever applies the commands reads the file a second time, up to `end`.
  */
+import { quoted } from '../../common/text/quoted.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { isWord } from '../commands/parse/word.ts';
 import { DumpError } from '../rdb/dump-error.ts';
@@ -23,7 +24,7 @@ export class AofReader {
     this.#limits = limits;
   }
 
-  /** MULTI and EXEC are not given. @throws DumpError */
+  /** MULTI and EXEC are not given. The search indexes of the dump come as commands. @throws DumpError */
   *push(chunk: Buffer): Generator<AofItem> {
     if (this.#pushed === 0 && chunk.length > 0) this.#open(chunk);
     const before = this.#pushed;
@@ -37,6 +38,11 @@ export class AofReader {
     yield* this.#recordsIn(dump, chunk);
     const { length } = dump;
     if (length === undefined) return;
+    for (const { name, command, lack } of dump.catalog) {
+      if (lack !== undefined)
+        throw new DumpError(`has the search index ${quoted(Buffer.from(name, 'latin1'))}: ${lack}`);
+      yield { args: command, offset: 0 };
+    }
     this.#commands = new CommandSplitter(length);
     yield* this.#commandsIn(this.#commands, chunk.subarray(length - before));
   }

@@ -20,8 +20,10 @@ import { nonsense, readLength, readString, skipString } from './strings.ts';
 import { Templates } from './templates.ts';
 import { USERS_FIELD } from './users-field.ts';
 import { many, row, skipLength } from './values/encoding.ts';
-import { skipKeyMetadata, skipParts } from './values/module.ts';
+import { skipKeyMetadata } from './values/module.ts';
 import { type DumpValue, isType, type Limits, readValue } from './values/types.ts';
+import { type CatalogItem, INDEXES_FIELD } from './indexes/catalog-item.ts';
+import { DumpedCatalog } from './indexes/dumped-catalog.ts';
 
 export interface DumpRecord extends Omit<DumpValue, 'type'> {
   /** Functions belong to no database, and are given with 0. Their value is the text of their library. */
@@ -98,7 +100,7 @@ const STREAM_DATABASE_FIELD = 'repl-stream-db';
 const ABOUT_FIELDS = ['ctime', 'repl-id', 'repl-offset', 'piazza-time'];
 const ABOUT_BYTES_MAX = 64;
 
-const FIELD_NAME_BYTES_MAX = Math.max(USERS_FIELD.length, STREAM_DATABASE_FIELD.length);
+const FIELD_NAME_BYTES_MAX = Math.max(USERS_FIELD.length, INDEXES_FIELD.length, STREAM_DATABASE_FIELD.length);
 
 const IS_BASE =
   'is only the base of an append-only directory, without the writes since then (redis-cli --rdb gets a whole dump)';
@@ -114,6 +116,7 @@ export class DumpReader {
   #valueLimits: Limits;
   readonly #bytes = new Arrivals();
   readonly #templates = new Templates();
+  readonly #catalog = new DumpedCatalog();
   readonly #records = this.#read();
   /** What was read of a large collection, and not given yet: no more than a chunk has. */
   readonly #parts: DumpRecord[] = [];
@@ -165,6 +168,11 @@ export class DumpReader {
   /** What a backup of Piazza has before its first key. */
   get users(): Buffer | undefined {
     return this.#users;
+  }
+
+  /** The search indexes that were read so far. */
+  get catalog(): readonly CatalogItem[] {
+    return this.#catalog.items;
   }
 
   /** The database in which the replication stream behind this dump begins. */
@@ -335,9 +343,7 @@ export class DumpReader {
         yield* this.#field();
         return;
       default:
-        // What a module keeps besides its keys. Without its values it is of no use.
-        yield* readLength(bytes);
-        yield* skipParts(bytes);
+        yield* this.#catalog.readModule(bytes);
     }
   }
 
@@ -350,6 +356,7 @@ export class DumpReader {
   /** What the dump says about itself. */
   *#field(): Reading<void> {
     const name = (yield* readString(this.#bytes, FIELD_NAME_BYTES_MAX)).toString();
+    if (name === INDEXES_FIELD) return yield* this.#catalog.readField(this.#bytes);
     const value = yield* readString(this.#bytes, this.#limits.bytesMax);
     if (!Buffer.isBuffer(value)) return;
     // A copy, because the chunk may be written over.

@@ -13,6 +13,7 @@ import { Crc64 } from './crc64.ts';
 import { type Family, OPENING_BYTES, openingOf, VERSIONS } from './opening.ts';
 import { lengthOf, type PartsWriter, putText, textBytes, textOf, type ValueHead } from './plain.ts';
 import { formatFor, partsWriterOf, putValue, typeNumberOf, valueBytesMax } from './value-writer.ts';
+import { type CatalogItem, fieldOf, INDEXES_FIELD } from './indexes/catalog-item.ts';
 
 const OPCODE = { functions: 0xf5, aux: 0xfa, expiryMs: 0xfc, selectDb: 0xfe, end: 0xff } as const;
 
@@ -35,15 +36,15 @@ export class DumpWriter {
 
   /** `about`: fields that Redis skips if it does not know them. `libraries`: the texts of those with functions. */
   begin(about: Readonly<Record<string, string | Buffer>>, libraries: readonly Buffer[] = []): Buffer {
-    const fields = Object.entries(about).flatMap(([name, value]) => [
-      Buffer.from([OPCODE.aux]),
-      textOf(Buffer.from(name)),
-      textOf(typeof value === 'string' ? Buffer.from(value) : value),
-    ]);
+    const fields = Object.entries(about).flatMap(([name, value]) => auxOf(name, value));
     const functions = libraries.flatMap((text) => [Buffer.from([OPCODE.functions]), textOf(text)]);
     if (libraries.length > 0) this.#named = Math.max(this.#named, VERSIONS.withFunctions);
     const magic = openingOf(this.#named);
     return this.#summed(Buffer.concat([magic, ...fields, ...functions, Buffer.from([OPCODE.selectDb, 0])]));
+  }
+
+  catalog(items: readonly CatalogItem[]): Buffer {
+    return this.#summed(Buffer.concat(items.flatMap((item) => auxOf(INDEXES_FIELD, fieldOf(item)))));
   }
 
   /** All of them are in one database, and each is a whole value. */
@@ -122,6 +123,12 @@ export class DumpWriter {
     return bytes;
   }
 }
+
+const auxOf = (name: string, value: string | Buffer): readonly Buffer[] => [
+  Buffer.from([OPCODE.aux]),
+  textOf(Buffer.from(name)),
+  textOf(typeof value === 'string' ? Buffer.from(value) : value),
+];
 
 /** With its expiry time, and the number of its encoding. Returns the place behind it. */
 function putKey(bytes: Buffer, from: number, { key, expiresAtMs }: KeyRecord, number: number): number {

@@ -12,13 +12,13 @@ interface Refusal {
   readonly instead: string;
 }
 
-/** The files of RedisJSON and valkey-json, in any folder, and with any version or platform in their names. */
-const JSON_MODULE =
-  /(?:^|\/)(?:lib)?(?:re|redis[-_]?|valkey[-_]?)?json(?:[-.][^/]*)?\.(?:so|dylib)(?:\.\d+)*$/i;
+/** The files of the JSON and search modules, in any folder, and with any version or platform in their names. */
+const BUILT_IN_MODULE =
+  /(?:^|\/)(?:lib)?(?:re|redis?[-_]?|valkey[-_]?)?(?:json|search)(?:[-.][^/]*)?\.(?:so|dylib)(?:\.\d+)*$/i;
 
 /** Whether the directive loads a module whose commands Piazza has. */
 export const loadsBuiltInModule = (name: string, [file]: readonly Buffer[]): boolean =>
-  name === 'loadmodule' && JSON_MODULE.test(file?.toString() ?? '');
+  name === 'loadmodule' && BUILT_IN_MODULE.test(file?.toString() ?? '');
 
 const replica: Refusal = {
   harmless: 'no one',
@@ -34,7 +34,7 @@ export const refused: ReadonlyMap<string, Refusal> = new Map<string, Refusal>([
     'loadmodule',
     {
       instead:
-        'JSON is the only module that Piazza has: remove the line if no client uses the commands of this one',
+        'JSON and search are the only modules that Piazza has: remove the line if no client uses the commands of this one',
     },
   ],
   ['sentinel', { instead: 'every piazza-server is a Sentinel already, at its port + 20000' }],

@@ -14,6 +14,7 @@ import { isWord } from '../../redis/commands/parse/word.ts';
 import type { Part } from '../../redis/commands/part.ts';
 import { runOf } from '../../redis/commands/registry.ts';
 import { isFlush } from '../../redis/types/generic/flush.ts';
+import { isOnIndex, translated } from '../../transfer/indexes/logged-commands.ts';
 
 export type Step =
   | { readonly kind: 'write'; readonly partition: number; readonly command: Part }
@@ -33,6 +34,8 @@ export interface ReplayOptions {
 const SCRIPT_BYTES_MAX = 64 << 20;
 
 const NAME_BYTES_MAX = 256;
+
+const DROP_ADVICE = 'to go without the index, run FT.DROPINDEX and BGREWRITEAOF in Redis';
 
 const OTHER_NAMES: ReadonlyMap<string, string> = new Map([['restore-asking', 'restore']]);
 
@@ -64,11 +67,22 @@ export class Replay {
     const [, first = EMPTY] = args;
     if (name === 'select') return this.#select(first);
     if (name === 'function') return [{ kind: 'function', args }];
+    if (isOnIndex(name)) return this.#onIndex(name, args);
     if (name === 'evalsha')
       return this.#write([Buffer.from('EVAL'), this.#scriptOf(first), ...args.slice(2)]);
     if (name === 'eval') this.#remember(first);
     if (name === 'script' && isWord(first, 'load')) this.#remember(args.at(-1) ?? EMPTY);
     return PASSED_OVER.has(name) ? [] : this.#write(decided(name, args));
+  }
+
+  #onIndex(name: string, logged: readonly Buffer[]): readonly Step[] {
+    const { partitions } = this.#options;
+    const command = translated(name, logged, {
+      partitions,
+      isIndexSkipped: () => false,
+      advice: DROP_ADVICE,
+    });
+    return command === undefined ? [] : [{ kind: 'write', partition: 0, command }];
   }
 
   #select(word: Buffer): readonly Step[] {

@@ -18,7 +18,7 @@ import type { Context } from '../context.ts';
 import { PiazzaError, RefusedError } from '../../client/errors.ts';
 import type { Words } from '../../client/words.ts';
 import { MoveApi } from '../cluster/move-api.ts';
-import { type IsSkipped, skipping } from '../skipped-keys.ts';
+import { type IsSkipped, skipping, skippingIndexes } from '../skipped-keys.ts';
 import { ApplyError } from './apply-error.ts';
 import { limitsFor, PartitionQueues, type QueueLimits } from './partition-queues.ts';
 import { offsetAt, positionInStream, type ResumePoint } from './positions.ts';
@@ -67,6 +67,8 @@ export class Applier {
   readonly #spool: SpoolReader;
   readonly #options: ApplyOptions;
   readonly #isSkipped: IsSkipped;
+  /** Each master of a Redis Cluster has all search indexes, so they are taken from the first source alone. */
+  readonly #isIndexSkipped: IsSkipped | undefined;
   /** Its reason is the first failure. */
   readonly #halt = new AbortController();
   readonly #stale = new StaleKeys();
@@ -84,6 +86,7 @@ export class Applier {
     this.#spool = spool;
     this.#options = options;
     this.#isSkipped = skipping(options.skip);
+    this.#isIndexSkipped = options.source === 0 ? skippingIndexes(options.skip) : undefined;
     this.#isChecked = spool.resumePoint !== undefined;
     const { copier } = options;
     this.#rounds = new StaleRounds({ stale: this.#stale, spool, copier, world: context.world, signal });
@@ -126,6 +129,7 @@ export class Applier {
       queues: sender.queues,
       stale: this.#stale,
       isSkipped: this.#isSkipped,
+      isIndexSkipped: this.#isIndexSkipped,
       canSwap: api.canSwap,
       onRefusal: this.#options.onRefusal,
     }));
@@ -168,6 +172,8 @@ export class Applier {
       spool: this.#spool,
       signal,
       isSkipped: this.#isSkipped,
+      isIndexSkipped: this.#isIndexSkipped,
+      partitions: api.partitions,
       databases,
       sweepBytes,
       splitsHeavy,

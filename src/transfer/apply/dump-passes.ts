@@ -17,11 +17,16 @@ import { SlotOrder } from './slot-order.ts';
 import type { BatchSender } from './batch-sender.ts';
 import { commandsOf } from './record-commands.ts';
 import type { SpoolReader } from './spool-reader.ts';
+import type { CatalogItem } from '../../redis/rdb/indexes/catalog-item.ts';
+import { withoutSkipped, obstacleIn } from '../indexes/fitness.ts';
 
 export interface DumpDeps {
   readonly spool: SpoolReader;
   readonly signal: AbortSignal;
   readonly isSkipped: IsSkipped;
+  /** Undefined: the search indexes come from another source. */
+  readonly isIndexSkipped: IsSkipped | undefined;
+  readonly partitions: number;
   /** How many the cluster has. */
   readonly databases: number;
   readonly sweepBytes: number;
@@ -51,7 +56,9 @@ export class DumpPass {
     await this.#read((records) => {
       for (const record of records) if (record.goesOn !== true && this.#isWanted(record)) this.#fits(record);
     });
-    return this.#misfits.count > 0 ? this.#unfit() : undefined;
+    if (this.#misfits.count > 0) return this.#unfit();
+    const obstacle = obstacleIn(this.#catalog, this.#deps.partitions);
+    return obstacle === undefined ? undefined : new ApplyError(obstacle);
   }
 
   /** Resolves when all of it is in the queues, with the database in which the stream begins. */
@@ -86,8 +93,19 @@ export class DumpPass {
     });
     order.end();
     while (!queueDue()) await sender.untilRoom();
+    for (const { command } of this.#catalog) {
+      queues.add(0, partOf(command, 0));
+      position += 1;
+      queues.endAt(position);
+      await sender.untilRoom();
+    }
     sender.sendDue();
     return this.#reader.streamDatabase;
+  }
+
+  get #catalog(): readonly CatalogItem[] {
+    const { isIndexSkipped } = this.#deps;
+    return isIndexSkipped === undefined ? [] : withoutSkipped(this.#reader.catalog, isIndexSkipped);
   }
 
   /** `take` gets the records of each chunk. A promise for each record would cost as much as to read it. */

@@ -26,6 +26,8 @@ import type { Batch, PartitionQueues } from './partition-queues.ts';
 import { offsetAt, positionInStream, type ResumePoint } from './positions.ts';
 import { isDivisible, type Routes, routesOf, type Routing, writtenKeysOf } from './routing.ts';
 import type { StaleKeys } from './stale-keys.ts';
+import { SKIP_ADVICE } from '../indexes/fitness.ts';
+import { isOnIndex, translated, type IndexRouting } from '../indexes/logged-commands.ts';
 
 /** Why the reader does not go on by itself. */
 export type Pause =
@@ -41,6 +43,8 @@ export interface StreamDeps {
   readonly queues: PartitionQueues;
   readonly stale: StaleKeys;
   readonly isSkipped: IsSkipped;
+  /** Undefined: the search indexes come from another source. */
+  readonly isIndexSkipped: IsSkipped | undefined;
   readonly canSwap: boolean;
   /** Hears of each command that Piazza refuses, and whose keys are copied instead. */
   readonly onRefusal: (name: string, why: string) => void;
@@ -67,6 +71,7 @@ export class StreamReader {
   readonly #queues: PartitionQueues;
   readonly #routing: Routing;
   readonly #canSwap: boolean;
+  readonly #indexRouting: IndexRouting | undefined;
   readonly #stale: StaleKeys;
   readonly #onRefusal: StreamDeps['onRefusal'];
   readonly #parser = new RequestParser(LIMITS);
@@ -82,12 +87,20 @@ export class StreamReader {
   /** Whether it is read to its end, and only waits for its functions or its keys. */
   #isWaiting = false;
 
-  constructor(from: ResumePoint, { queues, stale, isSkipped, canSwap, onRefusal }: StreamDeps) {
+  constructor(
+    from: ResumePoint,
+    { queues, stale, isSkipped, isIndexSkipped, canSwap, onRefusal }: StreamDeps,
+  ) {
     this.#canSwap = canSwap;
     this.#queues = queues;
     this.#stale = stale;
     this.#onRefusal = onRefusal;
     this.#routing = { partitions: queues.partitions, isSkipped };
+    this.#indexRouting = isIndexSkipped && {
+      partitions: queues.partitions,
+      isIndexSkipped,
+      advice: SKIP_ADVICE,
+    };
     this.#point = from;
     this.#pushed = from.offset;
     this.#database = from.database;
@@ -150,6 +163,7 @@ export class StreamReader {
     if (name === 'multi' || name === 'exec') this.#onBracket(name);
     else if (name === 'select') this.#select(args);
     else if (name === 'function') this.#functions.push(args);
+    else if (isOnIndex(name)) this.#onIndex(name, args);
     else if (!PASSED_OVER.has(name)) return this.#onWrite(name, decided(name, args));
     return undefined;
   }
@@ -168,6 +182,13 @@ export class StreamReader {
     if (database instanceof Failure)
       throw new ApplyError(`database ${nameText(word)} is used, and Piazza has at most ${DATABASES_MAX}`);
     this.#database = database;
+  }
+
+  #onIndex(name: string, args: readonly Buffer[]): void {
+    const command = this.#indexRouting && translated(name, args, this.#indexRouting);
+    this.counts.commands += 1;
+    if (command === undefined) this.counts.skipped += 1;
+    else this.#queues.add(0, command);
   }
 
   #onWrite(name: string, args: readonly Buffer[]): Pause | undefined {

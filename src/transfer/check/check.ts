@@ -10,7 +10,7 @@ import type { Context } from '../context.ts';
 import { RefusedError } from '../../client/errors.ts';
 import { numberSetting } from '../cluster/number-setting.ts';
 import { NOT_EMPTY, MoveApi } from '../cluster/move-api.ts';
-import { skipping } from '../skipped-keys.ts';
+import { skipping, skippingIndexes } from '../skipped-keys.ts';
 import type { Server } from '../remote/server.ts';
 import { keyspaceOf } from '../remote/keyspace.ts';
 import { capacityFindings } from './capacity.ts';
@@ -18,6 +18,11 @@ import { type CheckFinding, type ClusterFacts, type SourceFacts } from './findin
 import { sourceFindings } from './source-findings.ts';
 import { commandFindings } from './used-commands.ts';
 import { sampleKeys, type Sampling } from './key-sample.ts';
+import { isIndex } from '../indexes/differences.ts';
+import { catalogOf } from '../indexes/loading.ts';
+import type { IndexRouting } from '../indexes/logged-commands.ts';
+import { indexFindings } from './index-findings.ts';
+import { addAll } from '../../common/util/add-to.ts';
 
 export type { CheckFinding };
 
@@ -31,26 +36,31 @@ export interface CheckOptions {
   readonly spoolFreeBytes: number | undefined;
 }
 
-/** Modules whose work Piazza does itself: Valkey's scripts, and the JSON of Redis and of Valkey. */
-const BUILT_IN: ReadonlySet<string> = new Set(['lua', 'ReJSON', 'json']);
+/** Modules whose work Piazza does itself: Valkey's scripts, and the JSON and search of Redis and of Valkey. */
+const BUILT_IN: ReadonlySet<string> = new Set(['lua', 'ReJSON', 'json', 'search']);
 
 const SEVERITIES: readonly CheckFinding['severity'][] = ['obstacle', 'warning', 'note'];
 
 /** The worst come first. */
 export async function checkMove(context: Context, options: CheckOptions): Promise<readonly CheckFinding[]> {
   const api = await MoveApi.open(context);
-  const isInUse = !isUnderWay(await api.state()) && (await api.hasKeys());
+  const isNew = !isUnderWay(await api.state());
+  const isInUse = isNew && (await api.hasKeys());
+  const hasIndexes = isNew && (await catalogOf(context))?.some(isIndex) === true;
   const cluster = await clusterFacts(context);
   const sampling = {
     databases: cluster.databases,
     isSkipped: skipping(options.skip),
     misfits: new Misfits(),
+    partitions: api.partitions,
+    isIndexSkipped: skippingIndexes(options.skip),
   };
   const checked = await Promise.all(options.sources.map((server) => checkSource(server, sampling)));
   const sources = checked.flatMap(({ facts }) => facts ?? []);
   const { misfits } = sampling;
   const obstacles = [
     ...(isInUse ? [NOT_EMPTY] : []),
+    ...(hasIndexes ? ['a move needs an empty cluster, and this one has search indexes'] : []),
     ...(misfits.count > 0 ? [`Piazza cannot hold ${misfits.text}; --skip leaves keys out`] : []),
   ];
   const findings = [
@@ -73,12 +83,16 @@ interface Checked {
   readonly findings: readonly CheckFinding[];
 }
 
-async function checkSource(server: CheckedSource, sampling: Omit<Sampling, 'used'>): Promise<Checked> {
+async function checkSource(
+  server: CheckedSource,
+  sampling: Omit<Sampling, 'used'> & Omit<IndexRouting, 'advice'>,
+): Promise<Checked> {
   let findings: CheckFinding[] = [];
   let facts: SourceFacts | undefined;
   try {
     facts = await sourceFacts(server);
     findings = sourceFindings(facts, sampling.databases);
+    addAll(findings, await indexFindings(server, sampling.partitions, sampling.isIndexSkipped));
     if (!(await sampleKeys(server, { ...sampling, used: [...facts.keyCounts.keys()] })))
       findings.push({
         severity: 'note',

@@ -9,7 +9,15 @@ import type { CheckFinding, SourceFacts } from './finding.ts';
 const PREFIX = 'cmdstat_';
 
 /** Replicas and moves send these. */
-const NOT_OF_APPLICATIONS = new Set(['psync', 'sync', 'replconf', 'piazza']);
+const NOT_OF_APPLICATIONS = new Set([
+  'psync',
+  'sync',
+  'replconf',
+  'piazza',
+  'ft.syndump',
+  'ft.explain',
+  'ft.aliaslist',
+]);
 
 export type Calls = readonly (readonly [name: string, calls: number])[];
 

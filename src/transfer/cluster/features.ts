@@ -12,3 +12,13 @@ export async function clusterSupports({ cluster, call }: Context, feature: Featu
     throw error;
   }
 }
+
+/** A Redis counts as one partition. */
+export async function partitionsOf({ cluster, call }: Context): Promise<number> {
+  try {
+    return (await cluster.status(call)).partitions;
+  } catch (error) {
+    if (error instanceof RefusedError) return 1;
+    throw error;
+  }
+}

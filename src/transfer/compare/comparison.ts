@@ -28,10 +28,13 @@ export interface Outcome {
   readonly differences: readonly Difference[];
   /** A line for each function library that differs. Undefined: they could not be compared. */
   readonly libraries: readonly string[] | undefined;
+  /** The same for search indexes and their aliases. */
+  readonly indexes: readonly string[] | undefined;
 }
 
 export interface ComparisonOptions extends SidesDeps {
   readonly isSkipped: IsSkipped;
+  readonly isIndexSkipped: IsSkipped;
   readonly onProgress: (keys: number, share: number) => void;
 }
 
@@ -58,7 +61,11 @@ export class Comparison {
     // Whatever the counts say, database 0 is looked at.
     const numbers = new Set([0, ...counts.map(([number]) => number)]);
     for (const number of [...numbers].sort((one, other) => one - other)) await this.#compare(number);
-    return { ...this.#found, libraries: await this.#sides.libraries() };
+    return {
+      ...this.#found,
+      libraries: await this.#sides.libraries(),
+      indexes: await this.#sides.indexes(this.#options.isIndexSkipped),
+    };
   }
 
   async #compare(number: number): Promise<void> {

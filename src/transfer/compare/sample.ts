@@ -6,7 +6,7 @@ import type { Reply } from '../../common/reply.ts';
 import { addAll } from '../../common/util/add-to.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import type { Context } from '../context.ts';
-import { skipping } from '../skipped-keys.ts';
+import { skipping, skippingIndexes, skipsKeys } from '../skipped-keys.ts';
 import type { Endpoint } from '../remote/server.ts';
 import { type Database, pageIn } from '../remote/database.ts';
 import { inScope } from '../tasks.ts';
@@ -61,7 +61,8 @@ export function sampleDifferences(context: Context, options: SampleOptions): Pro
       for (const { key, what } of differences) lines.push(`${keyText(number, key)}: ${what}`);
       for (const key of changing) lines.push(`${keyText(number, key)}: it is still being written`);
     }
-    return [...lines, ...((await sides.libraries()) ?? [])];
+    const indexes = await sides.indexes(skippingIndexes(options.skip));
+    return [...lines, ...((await sides.libraries()) ?? []), ...(indexes ?? [])];
   });
 }
 
@@ -84,7 +85,7 @@ async function countDifferences(
       before: keysIn(before),
       after: keysIn(after),
       target: keysIn(copied),
-      missingMax: skip.length > 0 ? Infinity : expiring,
+      missingMax: skipsKeys(skip) ? Infinity : expiring,
       surplusMax: mayKeepExpired ? (copied.get(database)?.expiring ?? Infinity) : 0,
     });
     return difference ?? [];

@@ -15,6 +15,10 @@ import { Tracking } from '../remote/tracking.ts';
 import { type Value, valuesOf } from '../remote/values.ts';
 import { differenceOf, isUnchanged, libraryDifferences, type Pair, sendsDurations } from './difference.ts';
 import { Digest } from './digest.ts';
+import { ALL_INDEXES, isUnread } from '../../redis/rdb/indexes/catalog-item.ts';
+import { withoutSkipped } from '../indexes/fitness.ts';
+import { catalogDifferences } from '../indexes/differences.ts';
+import type { IsSkipped } from '../skipped-keys.ts';
 
 /** How often a key is given the time to hold still. */
 const TRIES = 3;
@@ -39,6 +43,8 @@ export interface SidesDeps {
   readonly catchUp: () => Promise<void>;
   readonly signal: AbortSignal;
 }
+
+type Lines = readonly string[] | undefined;
 
 interface Suspect extends Pair {
   readonly key: Key;
@@ -71,15 +77,30 @@ export class Sides {
   }
 
   /** One line for each function library that differs. Undefined: a side does not show its libraries. */
-  async libraries(): Promise<readonly string[] | undefined> {
-    const { here, there, catchUp } = this.#deps;
-    const read = async (): Promise<readonly string[] | undefined> => {
+  libraries(): Promise<Lines> {
+    const { here, there } = this.#deps;
+    return this.#lasting(async () => {
       const [ours, theirs] = await Promise.all([here.libraries(), there.libraries()]);
       return ours && theirs && libraryDifferences(ours, theirs);
-    };
+    });
+  }
+
+  /** The same for search indexes and their aliases. */
+  indexes(isSkipped: IsSkipped): Promise<Lines> {
+    const { here, there } = this.#deps;
+    return this.#lasting(async () => {
+      const ours = withoutSkipped(await here.catalog(), isSkipped);
+      const theirs = withoutSkipped(await there.catalog(ours), isSkipped);
+      const isHidden = [...ours, ...theirs].some((item) => isUnread(item) && item.name === ALL_INDEXES);
+      return isHidden ? undefined : catalogDifferences(ours, theirs);
+    });
+  }
+
+  /** The differences that are still there when the move has caught up. */
+  async #lasting(read: () => Promise<Lines>): Promise<Lines> {
     const first = await read();
     if (first === undefined || first.length === 0) return first;
-    await catchUp();
+    await this.#deps.catchUp();
     return read();
   }
 

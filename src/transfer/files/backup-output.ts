@@ -12,6 +12,7 @@ import type { KeyRecord } from '../../common/key-record.ts';
 import type { Sink } from '../context.ts';
 import type { RecordSink } from '../pipeline.ts';
 import { KeptParts } from './kept-parts.ts';
+import type { CatalogItem } from '../../redis/rdb/indexes/catalog-item.ts';
 
 const HELD_BYTES_MAX = 64 * 1024 * 1024;
 
@@ -76,6 +77,10 @@ export class BackupOutput implements RecordSink {
       }
     }
     await this.#addWhole(whole);
+  }
+
+  addCatalog(items: readonly CatalogItem[]): Promise<void> {
+    return this.#put(this.#writer.catalog(items));
   }
 
   /** Gives up a value that has not ended. */

@@ -9,7 +9,8 @@ import { isPagedString, lengthOfPieces, stringOfPieces } from '../../redis/types
 import type { Sink } from '../context.ts';
 import { isOneText } from '../load/large-collection.ts';
 import type { RecordSink } from '../pipeline.ts';
-import { libraryText, partText, recordText } from './ndjson.ts';
+import { libraryText, partText, recordText, searchText } from './ndjson.ts';
+import type { CatalogItem } from '../../redis/rdb/indexes/catalog-item.ts';
 
 /** Of a collection in one line. An element that is long by itself costs little, and counts as a string does. */
 const JOINED_BYTES_MAX = 32 << 20;
@@ -34,6 +35,10 @@ export class ExportOutput implements RecordSink {
 
   addLibraries(texts: readonly Buffer[]): Promise<void> {
     return this.#write(texts.map(libraryText));
+  }
+
+  addCatalog(items: readonly CatalogItem[]): Promise<void> {
+    return this.#write(items.map(searchText));
   }
 
   async add(records: readonly KeyRecord[]): Promise<void> {

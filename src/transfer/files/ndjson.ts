@@ -5,7 +5,8 @@
  *     {"key":"photo","value":"/9j/4AAQ","encoding":"base64","expiresAt":1767225600000}
  *     {"key":"colour","value":"umber","encoding":"utf8","db":1}
  *     {"key":"user:7","type":"hash","value":["name","Ada","born","1815"],"encoding":"utf8"}
- *     {"library":"#!lua name=shop\n…","encoding":"utf8"}                  functions: the only line without a key
+ *     {"library":"#!lua name=shop\n…","encoding":"utf8"}                  functions
+ *     {"search":["FT.CREATE","jobs","ON","HASH",…],"encoding":"utf8"}     an index, an alias or a setting of search
  *
  * `encoding` is that of the value. A key that is not valid UTF-8 also has `"keyEncoding":"base64"`. `expiresAt` is in
  * milliseconds since 1970, and `db` the key's database, if that is not 0. Any bytes survive an export and import unchanged.
@@ -44,12 +45,14 @@ import { doubleOf } from '../../redis/commands/parse/double.ts';
 import { ELEMENTS_MAX, PART_BYTES_MAX, VALUE_BYTES_MAX } from '../../redis/commands/limits.ts';
 import { general } from '../../redis/lua/numbers.ts';
 import type { FoundKey } from '../../client/scan-page.ts';
+import { type CatalogItem, itemOf } from '../../redis/rdb/indexes/catalog-item.ts';
 
 export type ParsedRecord =
   /** Several if it is a collection that is too large for one write. */
   | { readonly kind: 'records'; readonly records: readonly Part[] }
   | { readonly kind: 'part'; readonly record: Part; readonly index: number }
   | { readonly kind: 'library'; readonly text: Buffer }
+  | { readonly kind: 'search'; readonly item: CatalogItem }
   | { readonly kind: 'complaint'; readonly text: string };
 
 /** All but the last one say that the collection goes on, and all but the first that some of it was in the one before. */
@@ -143,6 +146,11 @@ export function libraryText(text: Buffer): string {
   return JSON.stringify({ library: text.toString(encoding), encoding });
 }
 
+export function searchText({ command }: CatalogItem): string {
+  const { written, encoding } = encoded((textOf) => command.map(textOf));
+  return JSON.stringify({ search: written, encoding });
+}
+
 /** The score of a member follows it. */
 const textsOf = ({ type, texts, scores }: Collection): readonly Buffer[] =>
   typeNamed(type).layout.fixedBytes === 0
@@ -170,7 +178,18 @@ export function parseRecord(line: string): ParsedRecord {
   const twice = contradictionIn(written.filter(({ name }) => FIELDS.has(name)));
   if (twice !== undefined) return complaint(`has "${twice}" twice, and not with the same value`);
   const fields = new Map<string, unknown>(Object.entries(content));
+  if (fields.has('search') && !fields.has('key')) return searchOf(fields);
   return fields.has('library') && !fields.has('key') ? libraryOf(fields) : recordOf(fields, written);
+}
+
+function searchOf(fields: ReadonlyMap<string, unknown>): ParsedRecord {
+  const words = [fields.get('search')].flat().map((word) => bytesOf(word, fields.get('encoding') ?? 'utf8'));
+  const item = words.every((word) => typeof word !== 'string') ? itemOf(words) : undefined;
+  return item === undefined
+    ? complaint(
+        'has no valid "search", which must list the words of FT.CREATE, FT.ALIASUPDATE or FT.CONFIG SET',
+      )
+    : { kind: 'search', item };
 }
 
 function libraryOf(fields: ReadonlyMap<string, unknown>): ParsedRecord {

@@ -3,12 +3,17 @@ import { isList } from '../../common/reply.ts';
 import type { Context } from '../context.ts';
 import type { CheckFinding } from '../check/finding.ts';
 import { type Calls, callsAt } from '../check/used-commands.ts';
+import { nameText } from '../apply/apply-error.ts';
 import { MoveApi } from '../cluster/move-api.ts';
 import type { Endpoint, Server } from '../remote/server.ts';
 import { inScope } from '../tasks.ts';
 import { keysInAll } from '../remote/keyspace.ts';
 import { ownEndpoints, Store } from '../remote/store.ts';
 import { outFindings } from './findings.ts';
+import { ALL_INDEXES } from '../../redis/rdb/indexes/catalog-item.ts';
+import { withoutSkipped } from '../indexes/fitness.ts';
+import { isIndex } from '../indexes/differences.ts';
+import { skippingIndexes, skipsKeys } from '../skipped-keys.ts';
 
 export function checkMoveOut(
   context: Context,
@@ -32,15 +37,23 @@ export function checkMoveOut(
       dividesKeys: partitions === 1 && (await first.info('cluster')).get('cluster_enabled') === '1',
       keys: keysInAll(await other.counts()),
       libraries: (await other.libraries())?.length ?? 0,
+      indexes: (await other.catalog()).filter((item) => item.name !== ALL_INDEXES).length,
+      unfitIndexes: await unfitIndexes(own, other, skip),
       missingDatabases: await missingDatabases(own, other),
       evictsBy: mayEvict ? policy : undefined,
       countsEvictions: other.isPiazza || (await other.sumOf('stats', 'evicted_keys')) !== undefined,
       aheadMs: await aheadMsOf(own, other),
       lacking: await lackingCommands(own.main.first, first),
       lacksFieldTimes: !abilities.hasFieldTimes && keyspace.some((text) => text.includes('volatile_items')),
-      skips: skip.length > 0,
+      skips: skipsKeys(skip),
     });
   });
+}
+
+async function unfitIndexes(own: Store, other: Store, skip: readonly string[]): Promise<readonly string[]> {
+  const indexes = withoutSkipped(await own.catalog(), skippingIndexes(skip)).filter(isIndex);
+  if (indexes.length === 0 || isList(await other.main.first.ask(['FT._LIST']))) return [];
+  return indexes.map(({ name }) => nameText(Buffer.from(name, 'latin1')));
 }
 
 async function missingDatabases(own: Store, other: Store): Promise<readonly number[]> {
@@ -64,8 +77,8 @@ async function wallMsAt(server: Server): Promise<number | undefined> {
   return seconds === undefined ? undefined : 1_000 * seconds + (microseconds ?? 0) / 1_000;
 }
 
-/** A move sends `PIAZZA` and `XRESTORE` itself, and tries `HPEXPIRETIME`. */
-const OF_MOVES = /^(piazza|xrestore|hpexpiretime)\b/;
+/** A move sends `PIAZZA`, `FT._CATALOG` and `XRESTORE` itself, and tries `HPEXPIRETIME`. */
+const OF_MOVES = /^(piazza|ft\._catalog|xrestore|hpexpiretime)\b/;
 
 async function lackingCommands(own: Server, other: Server): Promise<Calls> {
   const used = callsAt([{ info: await own.info('commandstats') }]).filter(([name]) => !OF_MOVES.test(name));

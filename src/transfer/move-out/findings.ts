@@ -2,6 +2,7 @@
 import { counted, durationText } from '../../common/text/amounts.ts';
 import type { CheckFinding } from '../check/finding.ts';
 import { type Calls, callsText } from '../check/used-commands.ts';
+import { SKIP_ADVICE } from '../indexes/fitness.ts';
 
 /** The first that has streams and functions as Piazza writes them. */
 const VERSION_MIN = 7;
@@ -17,6 +18,9 @@ export interface OutFacts {
   readonly dividesKeys: boolean;
   readonly keys: number;
   readonly libraries: number;
+  readonly indexes: number;
+  /** The quoted names of the search indexes of the source, if the target has no search. */
+  readonly unfitIndexes: readonly string[];
   /** Those in which the source has keys. */
   readonly missingDatabases: readonly number[];
   /** Its `maxmemory-policy`, if it evicts. */
@@ -42,11 +46,25 @@ export function outFindings(facts: OutFacts): readonly CheckFinding[] {
     .map(([, severity, text]) => ({ severity, text: `${facts.name} ${text}` }));
 }
 
-function obstaclesOf({ keys, libraries, version, isReplica, aheadMs = 0 }: OutFacts): readonly Rule[] {
+function obstaclesOf({
+  keys,
+  libraries,
+  indexes,
+  unfitIndexes,
+  version,
+  isReplica,
+  aheadMs = 0,
+}: OutFacts): readonly Rule[] {
   const empty = 'a move needs an empty target';
   return [
     [keys > 0, 'obstacle', `has ${counted(keys, 'key', 'keys')}: ${empty}`],
     [libraries > 0, 'obstacle', `has functions: ${empty}`],
+    [indexes > 0, 'obstacle', `has search indexes: ${empty}`],
+    [
+      unfitIndexes.length > 0,
+      'obstacle',
+      `has no search, which is needed for ${unfitIndexes.join(', ')}: ${SKIP_ADVICE}`,
+    ],
     [
       parseInt(version) < VERSION_MIN,
       'obstacle',

@@ -15,6 +15,9 @@ import { AnswerError, RefusedError, UnreachableError } from '../../client/errors
 import { aboutDataServer, type Endpoint, type Master, mastersOf, refusalOf, Server } from './server.ts';
 import { type Abilities, Database, NO_KEY } from './database.ts';
 import { COUNTED_TOGETHER, type KeyCount, type Keyspace, keyspaceOf, sumOfKeyspaces } from './keyspace.ts';
+import type { CatalogItem } from '../../redis/rdb/indexes/catalog-item.ts';
+import { byTitle } from '../indexes/differences.ts';
+import { catalogOfPiazza, catalogOfRedis } from '../indexes/remote-catalog.ts';
 
 /** A gateway answers late during a failover. */
 const SILENCE_MS_MIN = 30_000;
@@ -140,6 +143,13 @@ export class Store {
     if (texts === undefined || texts instanceof Failure)
       throw new AnswerError(`${this.name} does not answer FUNCTION DUMP as Redis does`);
     return [...texts].sort();
+  }
+
+  /** The search indexes and aliases of all masters. `others`: those of the other side. */
+  async catalog(others: readonly CatalogItem[] = []): Promise<readonly CatalogItem[]> {
+    if (this.isPiazza) return catalogOfPiazza(this.main.first);
+    const all = await Promise.all(this.main.servers.map((server) => catalogOfRedis(server, others)));
+    return [...byTitle(all.flat()).values()];
   }
 
   /**

@@ -3,6 +3,7 @@ import type { Key } from '../../common/ids.ts';
 import type { Keyspace } from '../remote/keyspace.ts';
 import type { Listener } from '../remote/tracking.ts';
 import type { RemoteKey } from '../remote/values.ts';
+import type { CatalogItem } from '../../redis/rdb/indexes/catalog-item.ts';
 
 export type Pages = AsyncIterable<readonly Key[]>;
 
@@ -22,12 +23,15 @@ export interface Source extends End {
   read(database: number, keys: readonly Key[]): AsyncIterable<readonly RemoteKey[]>;
   /** Undefined: it does not show them. */
   libraries(): Promise<readonly string[] | undefined>;
+  /** The search indexes and aliases that are to be moved. */
+  catalog(): Promise<readonly CatalogItem[]>;
 }
 
 export interface Destination extends End {
   /** Replaces or deletes each key. No two calls under way may have a key in common. */
   write(database: number, found: readonly RemoteKey[]): Promise<void>;
   setLibraries(texts: readonly string[]): Promise<void>;
+  setCatalog(items: readonly CatalogItem[]): Promise<void>;
   /** Rejects if a link has broken, or if it has lost keys. */
   check(): Promise<void>;
 }

@@ -2,7 +2,7 @@
 import type { Context } from '../context.ts';
 import { MoveApi } from '../cluster/move-api.ts';
 import { withSignal } from '../tasks.ts';
-import { skipping } from '../skipped-keys.ts';
+import { skipping, skippingIndexes } from '../skipped-keys.ts';
 import type { Endpoint } from '../remote/server.ts';
 import { ownEndpoints, Store } from '../remote/store.ts';
 import type { OpenEnds } from './ends.ts';
@@ -43,7 +43,13 @@ export function scanMoverIn(context: Context, options: MoveInOptions): ScanMover
     const writer = await PiazzaWriter.open(await targetOf(context, signal), options.moveId);
     const store = await openSource(signal);
     const wallMs = () => context.world.wallMs();
-    const source = await StoreSource.open({ store, listener, wallMs, signal });
+    const source = await StoreSource.open({
+      store,
+      listener,
+      wallMs,
+      signal,
+      isIndexSkipped: skippingIndexes(options.skip),
+    });
     return { source, target: new StoreDestination(own, writer) };
   });
 }
@@ -60,6 +66,7 @@ export function scanMoverOut(context: Context, options: MoveOutOptions): ScanMov
     const source = await StoreSource.open({
       store: await Store.open(ownEndpoints(context), signal),
       listener: markers,
+      isIndexSkipped: skippingIndexes(options.skip),
       wallMs: () => context.world.wallMs(),
       signal,
       awaitLastReports: () => markers.awaitReports(fenceId),

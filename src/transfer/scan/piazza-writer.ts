@@ -3,6 +3,7 @@ import { partitionOfKey } from '../../common/slot.ts';
 import { BatchWriter } from '../apply/batch-writer.ts';
 import { partOf } from '../apply/dump-passes.ts';
 import type { MoveApi } from '../cluster/move-api.ts';
+import { ONE_PARTITION } from '../indexes/fitness.ts';
 import { type KeyCommand, notStored, type Writer } from './store-destination.ts';
 
 export class PiazzaWriter implements Writer {
@@ -45,6 +46,17 @@ export class PiazzaWriter implements Writer {
 
   restoreFunctions(dump: Buffer): Promise<void> {
     return this.#api.changeFunctions(this.#id, ['RESTORE', dump, 'FLUSH']);
+  }
+
+  async changeIndex(command: readonly Buffer[]): Promise<string | undefined> {
+    if (this.#api.partitions > 1) return `ERR ${ONE_PARTITION}`;
+    await this.#batches.untilCommitted();
+    const outcome = await this.#api.write({
+      id: this.#id,
+      partition: 0,
+      commands: [{ words: command, database: 0 }],
+    });
+    return outcome.kind === 'done' ? undefined : outcome.error;
   }
 
   /** It evicts nothing during a move. */

@@ -49,6 +49,12 @@ export class RedisWriter implements Writer {
     await Promise.all(servers.map((server) => server.demand(['FUNCTION', 'RESTORE', dump, 'FLUSH'])));
   }
 
+  /** In a Redis Cluster, the search module passes the command on to the other masters. */
+  async changeIndex(command: readonly Buffer[]): Promise<string | undefined> {
+    const reply = await this.#store.main.first.ask(command);
+    return reply instanceof Failure ? reply.text : undefined;
+  }
+
   async check(): Promise<void> {
     const evicted = await evictedAt(this.#store);
     if (evicted !== undefined && evicted > (this.#evicted ?? evicted))

@@ -61,6 +61,7 @@ export class Rounds {
     tally.keysInAll = keysInAll(ours);
     tally.hasRescanned ||= theirs.size > 0;
     await this.#copyLibraries();
+    await target.setCatalog(await source.catalog());
     for (const database of theirs.keys())
       await this.#scanOne(target.scan(database), (keys) => this.#prune(database, keys));
     // Whatever the counts say, database 0 is looked at.
@@ -82,8 +83,9 @@ export class Rounds {
 
   /** Copies what the source does not report. */
   async copyUnreported(): Promise<void> {
-    const { source } = this.#ends;
+    const { source, target } = this.#ends;
     await this.#copyLibraries();
+    await target.setCatalog(await source.catalog());
     for (const database of source.reports === 'not-groups' ? this.#databases : []) {
       const known = this.#streams.keysIn(database);
       for await (const page of known === undefined ? source.scan(database, 'stream') : [known])

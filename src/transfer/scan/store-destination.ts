@@ -10,6 +10,10 @@ import type { RemoteKey } from '../remote/values.ts';
 import { keyText } from '../key-text.ts';
 import type { Destination, Pages } from './ends.ts';
 import { type Dialect, replacementOf } from './replacing.ts';
+import { type CatalogItem, ALL_INDEXES, isUnread } from '../../redis/rdb/indexes/catalog-item.ts';
+import { SKIP_ADVICE } from '../indexes/fitness.ts';
+import { changesBetween } from '../indexes/differences.ts';
+import { refusalText } from '../indexes/loading.ts';
 
 export interface KeyCommand {
   readonly key: Key;
@@ -22,6 +26,8 @@ export interface Writer {
   send(database: number, commands: readonly KeyCommand[]): Promise<void>;
   /** `dump`: as of FUNCTION DUMP. It replaces all libraries. */
   restoreFunctions(dump: Buffer): Promise<void>;
+  /** Runs a command on a search index, and returns its error. */
+  changeIndex(command: readonly Buffer[]): Promise<string | undefined>;
   /** @throws RefusedError if the store has lost keys. */
   check(): Promise<void>;
 }
@@ -29,6 +35,8 @@ export interface Writer {
 export class StoreDestination implements Destination {
   readonly #store: Store;
   readonly #writer: Writer;
+  /** The catalog as it was last copied. A Redis does not list the aliases that it was given. */
+  #copied: readonly CatalogItem[] = [];
 
   constructor(store: Store, writer: Writer) {
     this.#store = store;
@@ -66,6 +74,21 @@ export class StoreDestination implements Destination {
     const before = await this.#store.libraries();
     if (JSON.stringify(before ?? []) !== JSON.stringify(texts))
       await this.#writer.restoreFunctions(dumpOf(texts));
+  }
+
+  async setCatalog(items: readonly CatalogItem[]): Promise<void> {
+    const before = await this.#store.catalog([...this.#copied, ...items]);
+    // Of a target that does not list its indexes, only what was copied is known.
+    const isHidden = before.some((item) => isUnread(item) && item.name === ALL_INDEXES);
+    for (const command of changesBetween(isHidden ? this.#copied : before, items)) {
+      const error = await this.#writer.changeIndex(command);
+      if (error !== undefined)
+        throw new RefusedError(
+          codeOf(error),
+          `at the target, ${refusalText(command, error)}; ${SKIP_ADVICE}`,
+        );
+    }
+    this.#copied = items;
   }
 
   async check(): Promise<void> {

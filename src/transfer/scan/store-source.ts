@@ -5,10 +5,15 @@ import type { Store } from '../remote/store.ts';
 import { type Listener, Tracking } from '../remote/tracking.ts';
 import { type RemoteKey, valuesOf } from '../remote/values.ts';
 import type { Pages, Source } from './ends.ts';
+import type { CatalogItem } from '../../redis/rdb/indexes/catalog-item.ts';
+import { withoutSkipped, obstacleIn } from '../indexes/fitness.ts';
+import { moveError } from '../move-error.ts';
+import type { IsSkipped } from '../skipped-keys.ts';
 
 export interface SourceOptions {
   readonly store: Store;
   readonly listener: Listener;
+  readonly isIndexSkipped: IsSkipped;
   readonly wallMs: () => number;
   readonly signal: AbortSignal;
   /** For a store whose replies do not prove that all changes are reported. */
@@ -59,6 +64,14 @@ export class StoreSource implements Source {
     const database = await store.database(number);
     if (database === undefined) yield keys.map((key) => ({ key, value: undefined }));
     else yield* valuesOf(database, keys, wallMs);
+  }
+
+  async catalog(): Promise<readonly CatalogItem[]> {
+    const { store, isIndexSkipped } = this.#options;
+    const items = withoutSkipped(await store.catalog(), isIndexSkipped);
+    const obstacle = obstacleIn(items, 1);
+    if (obstacle !== undefined) throw moveError(obstacle);
+    return items;
   }
 
   libraries(): Promise<readonly string[] | undefined> {

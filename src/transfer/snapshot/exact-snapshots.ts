@@ -12,12 +12,12 @@
  */
 import { addTo } from '../../common/util/add-to.ts';
 import { RefusedError } from '../../client/errors.ts';
-import type { KeyRecord } from '../../common/key-record.ts';
 import type { Context } from '../context.ts';
 import { Backoff } from './backoff.ts';
 import { pagesOf } from './snapshot-pages.ts';
 import type { SnapshotWords } from './snapshot-words.ts';
 import type { Plan } from './snapshots.ts';
+import type { Contents } from '../pipeline.ts';
 
 /** How often slaves are asked to hold their writes back. Each time, clients wait. */
 const TRIES = 3;
@@ -48,7 +48,7 @@ export class ExactSnapshots {
   }
 
   /** @throws RefusedError before anything is given if there is no such instant. */
-  async *records(): AsyncGenerator<readonly KeyRecord[]> {
+  async *records(): AsyncGenerator<Contents> {
     try {
       await this.#takeAll();
       const lanes = this.#shares.map((share) => this.#pages(share));
@@ -57,7 +57,7 @@ export class ExactSnapshots {
       for (let lane = lanes.shift(); lane !== undefined; lane = lanes.shift()) {
         const page = await lane.next();
         if (page.done === true) continue;
-        const last = page.value.at(-1);
+        const last = 'catalog' in page.value ? undefined : page.value.at(-1);
         if (last !== undefined) isInValue = last.goesOn === true;
         if (isInValue) lanes.unshift(lane);
         else lanes.push(lane);
@@ -139,7 +139,7 @@ export class ExactSnapshots {
       : `${this.#shares[place]?.owner ?? ''} has transferred partitions to another owner`;
   }
 
-  async *#pages({ partitions, name }: Share): AsyncGenerator<readonly KeyRecord[], undefined> {
+  async *#pages({ partitions, name }: Share): AsyncGenerator<Contents, undefined> {
     const source = { words: this.#words, partitions: this.#plan.partitions, name };
     for (const index of partitions) yield* pagesOf({ ...source, index });
   }

@@ -10,6 +10,7 @@ import { key, partition } from '../../common/ids.ts';
 import { slotOf, slotsOf } from '../../common/slot.ts';
 import type { KeyRecord } from '../../common/key-record.ts';
 import type { SnapshotWords } from './snapshot-words.ts';
+import type { Contents } from '../pipeline.ts';
 
 /** A snapshot has ended before everything was read that must be of the same instant. */
 export class TornSnapshot extends Error {
@@ -30,12 +31,13 @@ interface Source {
 export async function* pagesOf(
   source: Source,
   databases: readonly number[] = [0],
-): AsyncGenerator<readonly KeyRecord[], void> {
+): AsyncGenerator<Contents, void> {
   const { words, index, name, after } = source;
   for (const database of databases) {
     for (let from: Words | undefined = startOf(source, database); from !== undefined;) {
       const page = await words.read(index, name, from, database);
       if (page === undefined) throw new TornSnapshot();
+      if (page.catalog.length > 0) yield { catalog: page.catalog };
       if (database >= (after?.database ?? 0))
         yield database === 0 ? page.records : page.records.map((record) => ({ database, ...record }));
       from = page.rest;

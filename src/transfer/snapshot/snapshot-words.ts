@@ -14,6 +14,7 @@ import type { Words } from '../../client/words.ts';
 import type { Context } from '../context.ts';
 import { Backoff } from './backoff.ts';
 import { Throttle } from './throttle.ts';
+import { type CatalogItem, itemsIn } from '../../redis/rdb/indexes/catalog-item.ts';
 
 const SNAPSHOT = [admin.word, admin.snapshot] as const;
 
@@ -42,6 +43,8 @@ export interface Page {
   readonly records: readonly KeyRecord[];
   /** The last page of database 0 tells which others the partition has. */
   readonly others: readonly number[];
+  /** The first page of a partition has its search indexes. */
+  readonly catalog: readonly CatalogItem[];
 }
 
 export class SnapshotWords {
@@ -159,14 +162,21 @@ function waitingIfLate(error: unknown): Reply {
   throw error;
 }
 
+const isPlace = (next: Reply): next is Buffer | undefined => next === undefined || Buffer.isBuffer(next);
+
 export function pageOf(reply: Reply): Page | undefined {
-  if (!Array.isArray(reply) || reply.length < 2 || reply.length > 3) return undefined;
-  const [next, flat, others = []] = reply as readonly Reply[]; // Array.isArray loses the type's readonly.
-  if (!Array.isArray(others)) return undefined;
+  if (!Array.isArray(reply) || ![2, 3, 4].includes(reply.length)) return undefined;
+  const [next, flat, others = [], commands = []] = reply as readonly Reply[]; // Array.isArray loses the type's readonly.
+  const catalog = itemsIn(commands);
+  if (!Array.isArray(others) || catalog === undefined) return undefined;
   const records = Array.isArray(flat) ? recordsOf(flat) : undefined;
-  const isPlace = next === undefined || Buffer.isBuffer(next);
-  if (records === undefined || !isPlace) return undefined;
-  return { rest: next && restOf(next, flat as readonly Reply[]), records, others: others.map(Number) };
+  if (records === undefined || !isPlace(next)) return undefined;
+  return {
+    rest: next && restOf(next, flat as readonly Reply[]),
+    records,
+    others: others.map(Number),
+    catalog,
+  };
 }
 
 /** If the last record of the page is a part of a collection, it says from which element on the next one is. */

@@ -89,7 +89,7 @@ export class Snapshots {
       const after = this.#lastKeys.get(index);
       for await (const records of pagesOf({ words, index, partitions, name, after })) {
         isBegun = true;
-        this.#noteLastKey(index, records);
+        if (!('catalog' in records)) this.#noteLastKey(index, records);
         yield records;
       }
       this.#left.delete(index);

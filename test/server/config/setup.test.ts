@@ -106,12 +106,14 @@ describe('the setup of piazza-server', () => {
       expect(complaints('user a on +@all -@search -@array -json.del')).to.equal('');
     });
 
-    it('passes over the modules for JSON', () => {
+    it('passes over the modules for JSON and search', () => {
       for (const file of [
         '/opt/redis-stack/lib/rejson.so',
         './librejson.dylib',
         '/usr/lib/valkey/libjson.so json.max-path-limit 128',
         'json.so',
+        '/opt/redis-stack/lib/redisearch.so MAXSEARCHRESULTS 10000',
+        '/usr/lib/valkey/libsearch.so',
         'redisjson.so.2.8',
         'rejson.Linux-x86_64.2.8.9.so',
       ])
@@ -172,7 +174,7 @@ describe('the setup of piazza-server', () => {
       ['replicaof a 1', /replicaof: not supported: .*--servers/],
       ['SLAVEOF a 1', /slaveof: not supported/],
       ['loadmodule /m.so', /loadmodule: not supported/],
-      ['loadmodule /rejson.so/redisearch.so', /loadmodule: not supported/],
+      ['loadmodule /rejson.so/redisbloom.so', /loadmodule: not supported/],
       ['loadmodule /geojson.so', /loadmodule: not supported/],
       ['loadmodule /m.so json.so', /loadmodule: not supported/],
       ['rename-command nosuch x', /rename-command: No such command/],

@@ -112,6 +112,7 @@ export class ScanScene {
         await step();
         yield keys.map((key) => found(database, key));
       },
+      catalog: () => step().then(() => []),
       libraries: () => step().then(() => this.libraries.source),
     };
   }
@@ -129,6 +130,7 @@ export class ScanScene {
         await step();
       },
       setLibraries: (texts) => step().then(() => void (this.libraries.target = texts)),
+      setCatalog: step,
       check: step,
     };
   }

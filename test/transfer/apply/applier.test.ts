@@ -325,10 +325,7 @@ describe('the applier', () => {
       });
 
     const stops: readonly (readonly [readonly string[], RegExp])[] = [
-      [
-        ['bf.add doc 1'],
-        /^Piazza cannot apply "BF.ADD" of "doc": search, .* not supported; --skip leaves keys out$/,
-      ],
+      [['bf.add doc 1'], /^Piazza cannot apply "BF.ADD" of "doc": .* not supported; --skip leaves keys out$/],
       [['RESTORE-ASKING a 0 x'], /^keys are moving between the masters/],
       [['EVAL x 1 a'], /set lua-replicate-commands to yes/],
       [['SELECT 16384'], /^database "16384" is used/],

@@ -65,6 +65,7 @@ async function allLinesOf(sides: Sides): Promise<readonly string[]> {
         ? Promise.resolve(held[database])
         : Promise.reject(new RefusedError('ERR', 'DB index is out of range'));
     if (words.join(' ') === 'PIAZZA MOVE') return Promise.resolve(move ?? []);
+    if (words[0] === 'FT._CATALOG') return Promise.resolve([]);
     expect(words.slice(0, 2)).to.deep.equal(['CONFIG', 'GET']);
     return Promise.resolve([OK, Buffer.from(`${words[2] === 'databases' ? 16 : maxmemory}`)]);
   };
@@ -97,7 +98,7 @@ describe('the check of a move', () => {
       cmdstat_xnack: 'calls=0',
     };
     expect(await linesOf({ info })).to.deep.equal([
-      'warning: Piazza lacks BF.EXISTS (3 calls), BF.ADD (2 calls): search, time series and probabilistic types other than HyperLogLog are not supported',
+      'warning: Piazza lacks BF.EXISTS (3 calls), BF.ADD (2 calls): time series and probabilistic types other than HyperLogLog are not supported',
       'note: Piazza lacks DEBUG (1 call): it is about the internals of Redis: use INFO instead',
     ]);
   });

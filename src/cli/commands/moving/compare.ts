@@ -4,15 +4,14 @@ import { counted } from '../../../common/text/amounts.ts';
 import { RefusedError } from '../../../client/errors.ts';
 import { awaitBarrier } from '../../../transfer/compare/barrier.ts';
 import { Comparison, type Outcome } from '../../../transfer/compare/comparison.ts';
-import { SKIP_OPTION } from './options.ts';
-import { skipping } from '../../../transfer/skipped-keys.ts';
+import { SKIP_OPTION, skipOf } from './options.ts';
+import { skipping, skippingIndexes } from '../../../transfer/skipped-keys.ts';
 import { endpointOf, endpointOptions } from './endpoint.ts';
 import type { Endpoint } from '../../../transfer/remote/server.ts';
 import { inScope } from '../../../transfer/tasks.ts';
 import { ownEndpoints, Store } from '../../../transfer/remote/store.ts';
 import { keyText } from '../../../transfer/key-text.ts';
 import { Progress } from '../../../transfer/progress.ts';
-import { plainWord } from '../../shield.ts';
 import { exit, type ExitStatus } from '../../world.ts';
 import { type Command, type Context, ofAllDatabases, printJson } from '../command.ts';
 
@@ -28,10 +27,10 @@ export const compare: Command = (parser, run) =>
         ...endpointOptions('with', 'the other side, or any node of a Redis Cluster'),
         ...SKIP_OPTION,
       }),
-    ({ skip = [], ...words }) =>
+    (words) =>
       run(ofAllDatabases(words), async (context) => {
         const { endpoint } = await endpointOf('with', words, context);
-        return report(context, await outcomeOf(context, endpoint, skip.map(plainWord)));
+        return report(context, await outcomeOf(context, endpoint, skipOf(words) ?? []));
       }),
   );
 
@@ -64,6 +63,7 @@ function outcomeOf(context: Context, other: Endpoint, skip: readonly string[]): 
       catchUp,
       wallMs: () => world.wallMs(),
       isSkipped: skipping(skip),
+      isIndexSkipped: skippingIndexes(skip),
       onProgress: (keys, share) => progress.show({ keys, share }),
     }).run();
   }).finally(() => progress.end());
@@ -71,23 +71,25 @@ function outcomeOf(context: Context, other: Endpoint, skip: readonly string[]): 
 
 async function report(context: Context, outcome: Outcome): Promise<ExitStatus> {
   const { world, json } = context;
-  const { keys, different, changing, differences, libraries = [] } = outcome;
+  const { keys, different, changing, differences, libraries = [], indexes = [] } = outcome;
   if (outcome.libraries === undefined)
     world.complain('functions were not compared: FUNCTION DUMP is forbidden');
+  if (outcome.indexes === undefined)
+    world.complain('search indexes were not compared: a side forbids listing them');
   if (json) {
     const named = differences.map(({ database, key, what }) => ({
       database,
       what,
       ...nameOf(keyBytes(key)),
     }));
-    await printJson(context, { keys, different, changing, differences: named, libraries });
+    await printJson(context, { keys, different, changing, differences: named, libraries, indexes });
   } else {
     const lines = differences.map(({ database, key, what }) => `${keyText(database, key)}: ${what}`);
     const more = different > lines.length ? [`… and ${different - lines.length} more`] : [];
-    await world.out([...lines, ...more, ...libraries].map((line) => `${line}\n`).join(''));
+    await world.out([...lines, ...more, ...libraries, ...indexes].map((line) => `${line}\n`).join(''));
     world.complain(summaryOf(outcome));
   }
-  return different + libraries.length === 0 ? exit.done : exit.refused;
+  return different + libraries.length + indexes.length === 0 ? exit.done : exit.refused;
 }
 
 /** As in `export`. */
@@ -96,12 +98,15 @@ function nameOf(bytes: Buffer): { readonly key: string; readonly keyEncoding?: '
   return Buffer.from(key).equals(bytes) ? { key } : { key: bytes.toString('base64'), keyEncoding: 'base64' };
 }
 
-function summaryOf({ keys, different, changing, libraries = [] }: Outcome): string {
+function summaryOf({ keys, different, changing, libraries = [], indexes = [] }: Outcome): string {
   return [
     `compared ${counted(keys, 'key', 'keys')}: ${different === 0 ? 'none differs' : counted(different, 'differs', 'differ')}`,
     ...(changing === 0 ? [] : [`${changing} never held still`]),
     ...(libraries.length === 0
       ? []
       : [counted(libraries.length, 'function library differs', 'function libraries differ')]),
+    ...(indexes.length === 0
+      ? []
+      : [counted(indexes.length, 'search index or alias differs', 'search indexes or aliases differ')]),
   ].join('; ');
 }

@@ -3,7 +3,7 @@ import { giveUpWithoutSpool } from '../../../transfer/move-in/endings.ts';
 import { MoveIn, type MoveInOptions, reportDone } from '../../../transfer/move-in/move-in.ts';
 import { findingsAbout } from '../../../transfer/move-in/check.ts';
 import { holdOrOrder } from '../../../transfer/move/launch.ts';
-import { millisecondsOf, orderOf, ORDER_OPTIONS, SKIP_OPTION } from './options.ts';
+import { millisecondsOf, orderOf, ORDER_OPTIONS, SKIP_OPTION, skipOf } from './options.ts';
 import { Reporter } from '../../../transfer/move/reporter.ts';
 import { endpointOf, endpointOptions } from './endpoint.ts';
 import { Sources } from '../../../transfer/remote/sources.ts';
@@ -64,7 +64,7 @@ export const moveIn: Command = (parser, run) =>
         const options: MoveInOptions = {
           source: (kept) => endpointOf('from', words, context, kept),
           by: words.by,
-          skip: words.skip?.map(plainWord),
+          skip: skipOf(words),
           order,
           listenMs: millisecondsOf('listen', words.listen ?? `${order === undefined ? LISTEN_SECONDS : 0}`),
         };

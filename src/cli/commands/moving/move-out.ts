@@ -10,7 +10,7 @@ import {
   reportDone,
 } from '../../../transfer/move-out/move-out.ts';
 import { holdOrOrder } from '../../../transfer/move/launch.ts';
-import { ORDER_OPTIONS, orderOf, SKIP_OPTION } from './options.ts';
+import { ORDER_OPTIONS, orderOf, SKIP_OPTION, skipOf } from './options.ts';
 import { Reporter } from '../../../transfer/move/reporter.ts';
 import { endpointOf, endpointOptions } from './endpoint.ts';
 import { Misuse } from '../../run-errors.ts';
@@ -43,7 +43,7 @@ export const moveOut: Command = (parser, run) =>
         const order = orderOf(words);
         const options: MoveOutOptions = {
           target: (kept) => endpointOf('to', words, context, kept),
-          skip: words.skip?.map(plainWord),
+          skip: skipOf(words),
           order,
         };
         if (words.check === true) return check(context, options);

@@ -2,9 +2,20 @@
 import { Misuse } from '../../run-errors.ts';
 import { UsageError } from '../../../client/errors.ts';
 import type { OrderOptions } from '../../../transfer/move/orders.ts';
+import { indexPattern } from '../../../transfer/skipped-keys.ts';
+import { plainWord } from '../../shield.ts';
 
 const PAUSE_SECONDS = 3;
 const SECONDS_MAX = 86_400;
+
+export const SKIP_INDEX_OPTION = {
+  'skip-index': {
+    type: 'string',
+    array: true,
+    nargs: 1,
+    describe: 'leave out the search indexes whose names match this pattern; repeat it for several',
+  },
+} as const;
 
 export const SKIP_OPTION = {
   skip: {
@@ -13,7 +24,17 @@ export const SKIP_OPTION = {
     requiresArg: true,
     describe: 'leave out the keys that match this pattern, as in KEYS; repeat it for several',
   },
+  ...SKIP_INDEX_OPTION,
 } as const;
+
+/** Undefined if neither option is given. */
+export function skipOf({
+  skip = [],
+  'skip-index': indexes = [],
+}: Partial<Record<keyof typeof SKIP_OPTION, readonly string[] | undefined>>): readonly string[] | undefined {
+  const patterns = [...skip.map(plainWord), ...indexes.map(plainWord).map(indexPattern)];
+  return patterns.length === 0 ? undefined : patterns;
+}
 
 export const ORDER_OPTIONS = {
   'cut-over': {

@@ -40,6 +40,39 @@ export function* skipParts(bytes: Arrivals): Reading<void> {
   }
 }
 
+/** A string has one character for each byte. */
+export type ModulePart = number | string;
+
+const PART_WEIGHT = 16;
+
+/** Reads up to the end. `parts` is undefined if they would take more than `weightMax` bytes of memory. */
+export function* readParts(
+  bytes: Arrivals,
+  weightMax: number,
+): Reading<{ readonly parts: readonly ModulePart[] | undefined; readonly weight: number }> {
+  const found: ModulePart[] = [];
+  let weight = 0;
+  for (let kind = yield* readLength(bytes); kind !== PART_KIND.end; kind = yield* readLength(bytes)) {
+    const part = yield* readPart(kind, bytes, weightMax);
+    weight += PART_WEIGHT + (typeof part === 'string' ? part.length : 0);
+    if (part === undefined || weight > weightMax) {
+      yield* skipParts(bytes);
+      return { parts: undefined, weight: 0 };
+    }
+    found.push(part);
+  }
+  return { parts: found, weight };
+}
+
+function* readPart(kind: number, bytes: Arrivals, bytesMax: number): Reading<ModulePart | undefined> {
+  if (kind === PART_KIND.signed || kind === PART_KIND.unsigned) return yield* readLength(bytes);
+  if (kind === PART_KIND.float) return (yield* bytes.take(4)).readFloatLE();
+  if (kind === PART_KIND.double) return (yield* bytes.take(8)).readDoubleLE();
+  if (kind !== PART_KIND.string) throw nonsense(bytes);
+  const text = yield* readString(bytes, bytesMax);
+  return typeof text === 'number' ? undefined : text.toString('latin1');
+}
+
 /** As `readString`. */
 export function* readStringPart(bytes: Arrivals, bytesMax: number): Reading<Buffer | number> {
   if ((yield* readLength(bytes)) !== PART_KIND.string) throw nonsense(bytes);

@@ -3,8 +3,9 @@
  * `title TEXT SORTABLE weight NUMERIC` has two.
  */
 import { searchError, unsupported } from '../errors.ts';
-import type { Arguments } from './arguments.ts';
+import type { Arguments } from '../results/arguments.ts';
 import type { Definition, Field, FieldFlag } from './definition.ts';
+import { accepted } from './keywords.ts';
 import { parseVector } from './vector-parser.ts';
 import { NEXT_FIELD } from './words.ts';
 
@@ -29,8 +30,8 @@ export function parseField(args: Arguments, keyType: KeyType, earlier: readonly 
 }
 
 function parseType(args: Arguments, name: string, flags: Set<FieldFlag>, keyType: KeyType) {
-  if (args.isAtEnd()) throw searchError(`Field \`${name}\` does not have a type`);
-  const kind = args.accept('TEXT', 'TAG', 'NUMERIC', 'GEO', 'VECTOR', 'GEOSHAPE');
+  if (args.remaining === 0) throw searchError(`Field \`${name}\` does not have a type`);
+  const kind = accepted(args, 'TEXT', 'TAG', 'NUMERIC', 'GEO', 'VECTOR', 'GEOSHAPE');
   if (kind === undefined) throw searchError(`Invalid field type for field \`${name}\``);
   if (kind === 'GEOSHAPE') throw unsupported(kind);
   if (kind === 'TEXT') return { kind, ...parseText(args, flags) };
@@ -41,10 +42,10 @@ function parseType(args: Arguments, name: string, flags: Set<FieldFlag>, keyType
 function parseText(args: Arguments, flags: Set<FieldFlag>): { weight: number } {
   let weight = 1;
   while (true) {
-    const option = args.accept('WEIGHT', 'PHONETIC', 'NOSTEM', ...STRING_FLAGS);
+    const option = accepted(args, 'WEIGHT', 'PHONETIC', 'NOSTEM', ...STRING_FLAGS);
     if (option === undefined) return { weight };
     if (option === 'PHONETIC') throw unsupported(option);
-    if (option === 'WEIGHT') weight = args.number('weight');
+    if (option === 'WEIGHT') weight = args.double('weight');
     else flags.add(option);
   }
 }
@@ -52,7 +53,7 @@ function parseText(args: Arguments, flags: Set<FieldFlag>): { weight: number } {
 function parseTag(args: Arguments, flags: Set<FieldFlag>, keyType: KeyType): { separator: string } {
   let separator = keyType === 'JSON' ? '' : ',';
   while (true) {
-    const option = args.accept('SEPARATOR', 'CASESENSITIVE', ...STRING_FLAGS);
+    const option = accepted(args, 'SEPARATOR', 'CASESENSITIVE', ...STRING_FLAGS);
     if (option === undefined) return { separator };
     if (option === 'SEPARATOR') separator = parseSeparator(args);
     else flags.add(option);
@@ -67,7 +68,7 @@ function parseSeparator(args: Arguments): string {
 
 function parseLastFlags(args: Arguments, flags: Set<FieldFlag>, isNeverNormalized: boolean): void {
   while (true) {
-    const flag = args.accept('SORTABLE', 'NOINDEX');
+    const flag = accepted(args, 'SORTABLE', 'NOINDEX');
     if (flag === undefined) return;
     flags.add(flag);
     if (flag === 'SORTABLE' && (args.accept('UNF') || isNeverNormalized)) flags.add('UNF');
@@ -75,6 +76,6 @@ function parseLastFlags(args: Arguments, flags: Set<FieldFlag>, isNeverNormalize
 }
 
 function argumentOf(option: string, args: Arguments): string {
-  if (args.isAtEnd()) throw searchError(`${option} requires an argument`);
+  if (args.remaining === 0) throw searchError(`${option} requires an argument`);
   return args.text(option);
 }

@@ -2,8 +2,9 @@
 import { Failure } from '../../../common/reply.ts';
 import { parsePath } from '../../types/json/path/parser.ts';
 import { searchError, unsupported } from '../errors.ts';
+import { filterOf } from '../expressions/index-filter.ts';
 import { lowerCaseOf } from '../text/case.ts';
-import { Arguments } from './arguments.ts';
+import { Arguments } from '../results/arguments.ts';
 import {
   type Definition,
   type Field,
@@ -11,6 +12,7 @@ import {
   type IndexOption,
   STOPWORDS_PRESET,
 } from './definition.ts';
+import { accepted } from './keywords.ts';
 import { parseField } from './field-parser.ts';
 import { LANGUAGE_PRESET, languageNamed, refuseUnsupportedLanguage } from './languages.ts';
 import { wordsOf } from './words.ts';
@@ -49,11 +51,16 @@ export function parseDefinition(command: readonly Buffer[]): Definition {
   checkSize(command);
   const args = new Arguments(command.slice(1));
   const name = args.text('FT.CREATE');
-  const head: Head = { settings: {}, lists: {}, options: new Set() };
-  while (!args.accept('SCHEMA')) parseOption(args, head);
-  const definition = definitionOf(name, head);
-  if (args.isAtEnd()) throw searchError('Fields arguments are missing');
-  return withFields(definition, args);
+  const definition = definitionOf(name, parseHead(args));
+  const refused = accepted(args, 'TEMPORARY', 'SKIPINITIALSCAN', 'INDEXALL');
+  if (refused !== undefined) throw unsupported(refused);
+  if (args.remaining === 0) throw searchError('No schema found');
+  if (!args.accept('SCHEMA')) throw searchError(`Unknown argument \`${args.text('FT.CREATE')}\``);
+  if (args.remaining === 0) throw searchError('Fields arguments are missing');
+  const whole = withFields(definition, args);
+  // Compiling the filter finds its syntax errors.
+  filterOf(whole);
+  return whole;
 }
 
 /** @throws Refusal */
@@ -63,29 +70,23 @@ export function alteredBy(definition: Definition, command: readonly Buffer[]): D
   if (args.accept('SKIPINITIALSCAN')) throw unsupported('SKIPINITIALSCAN');
   if (!args.accept('SCHEMA')) throw searchError('ALTER must be followed by SCHEMA');
   if (!args.accept('ADD')) throw searchError('Unknown action passed to ALTER SCHEMA');
-  if (args.isAtEnd()) throw searchError('No fields provided');
+  if (args.remaining === 0) throw searchError('No fields provided');
   return withFields(definition, args);
 }
 
-function parseOption(args: Arguments, { settings, lists, options }: Head): void {
-  const option = args.accept(...INDEX_OPTIONS);
-  if (option !== undefined) {
-    options.add(option);
+function parseHead(args: Arguments): Head {
+  const { settings, lists, options }: Head = { settings: {}, lists: {}, options: new Set() };
+  while (true) {
+    const option = accepted(args, ...INDEX_OPTIONS);
+    if (option !== undefined) options.add(option);
     if (option === 'NOOFFSETS') options.add('NOHL');
-    return;
+    // These two words change nothing in RediSearch either.
+    if (option !== undefined || accepted(args, 'NOSCOREIDX', 'ASYNC')) continue;
+    const name = accepted(args, 'PREFIX', 'STOPWORDS', ...SETTINGS);
+    if (name === undefined) return { settings, lists, options };
+    if (name === 'PREFIX' || name === 'STOPWORDS') lists[name] = args.list(name).texts();
+    else settings[name] = args.text(name);
   }
-  const name = args.accept('PREFIX', 'STOPWORDS', ...SETTINGS);
-  if (name === undefined) skipIdleOption(args);
-  else if (name === 'PREFIX' || name === 'STOPWORDS') lists[name] = args.list(name);
-  else settings[name] = args.text(name);
-}
-
-/** Passes over an option that changes nothing in RediSearch either, and refuses any other. */
-function skipIdleOption(args: Arguments): void {
-  if (args.accept('NOSCOREIDX', 'ASYNC')) return;
-  const refused = args.accept('TEMPORARY', 'SKIPINITIALSCAN', 'INDEXALL');
-  if (refused !== undefined) throw unsupported(refused);
-  throw searchError(args.isAtEnd() ? 'No schema found' : `Unknown argument \`${args.text('FT.CREATE')}\``);
 }
 
 function definitionOf(name: string, { settings, lists, options }: Head): Definition {
@@ -129,7 +130,7 @@ function languageOf(text = LANGUAGE_PRESET): string {
 
 function withFields(before: Definition, args: Arguments): Definition {
   const fields = [...before.fields];
-  while (!args.isAtEnd()) {
+  while (args.remaining > 0) {
     if (fields.length === FIELDS_MAX) throw searchError(`Schema is limited to ${FIELDS_MAX} fields`);
     const field = parseField(args, before.keyType, fields);
     if (before.keyType === 'JSON') checkPath(field, before.name);

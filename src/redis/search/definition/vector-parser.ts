@@ -1,7 +1,8 @@
 /** Parses what follows VECTOR in a schema. */
 import { searchError, unsupported } from '../errors.ts';
-import type { Arguments } from './arguments.ts';
+import type { Arguments } from '../results/arguments.ts';
 import { HNSW_PRESET, type NumericField, type VectorField } from './definition.ts';
+import { accepted, expected } from './keywords.ts';
 
 /** Embeddings have some thousand dimensions. One vector is indexed in one step, so its length needs a bound. */
 const DIMENSIONS_MAX = 32_768;
@@ -22,7 +23,7 @@ const EVEN_NUMBER = {
 
 export function parseVector(args: Arguments): Parameters {
   if (args.accept('SVS-VAMANA')) throw unsupported('SVS-VAMANA');
-  const algorithm = args.oneOf('vector similarity algorithm', ['FLAT', 'HNSW']);
+  const algorithm = expected(args, 'vector similarity algorithm', ['FLAT', 'HNSW']);
   const { type, dimensions, metric, ...tuning } = parseParameters(args, algorithm);
   const missing = (name: string) =>
     searchError(
@@ -45,14 +46,14 @@ function parseParameters(args: Arguments, algorithm: Algorithm): Partial<Paramet
   }
   const given: Partial<Parameters> = {};
   for (let read = 0; read < count; read += 2) {
-    if (args.isAtEnd()) throw searchError(`Expected ${count} parameters but got ${read}`);
+    if (args.remaining === 0) throw searchError(`Expected ${count} parameters but got ${read}`);
     Object.assign(given, parseParameter(args, algorithm));
   }
   return given;
 }
 
 function parseParameter(args: Arguments, algorithm: Algorithm): Partial<Parameters> {
-  const name = args.accept(...NAMES[algorithm]);
+  const name = accepted(args, ...NAMES[algorithm]);
   if (name === undefined)
     throw searchError(`Bad arguments for algorithm ${algorithm}: ${args.text(algorithm)}`);
   const subject = `vector similarity ${algorithm} index \`${name}\``;
@@ -62,7 +63,7 @@ function parseParameter(args: Arguments, algorithm: Algorithm): Partial<Paramete
     case 'DIM':
       return { dimensions: args.integer(subject, 1) };
     case 'DISTANCE_METRIC':
-      return { metric: args.oneOf(subject, ['L2', 'IP', 'COSINE']) };
+      return { metric: expected(args, subject, ['L2', 'IP', 'COSINE']) };
     case 'M':
       return { m: args.integer(subject, 1) };
     case 'EF_CONSTRUCTION':
@@ -70,7 +71,7 @@ function parseParameter(args: Arguments, algorithm: Algorithm): Partial<Paramete
     case 'EF_RUNTIME':
       return { efRuntime: args.integer(subject, 1) };
     case 'EPSILON':
-      return { epsilon: args.number(subject, 0) };
+      return { epsilon: parseEpsilon(args, subject) };
     // The last two only tell RediSearch how to allocate memory.
     case 'INITIAL_CAP':
     case 'BLOCK_SIZE':
@@ -80,7 +81,13 @@ function parseParameter(args: Arguments, algorithm: Algorithm): Partial<Paramete
 }
 
 function parseType(args: Arguments, subject: string): VectorField['type'] {
-  const refused = args.accept('INT8', 'UINT8');
+  const refused = accepted(args, 'INT8', 'UINT8');
   if (refused !== undefined) throw unsupported(`TYPE ${refused}`);
-  return args.oneOf(subject, ['FLOAT32', 'FLOAT64', 'FLOAT16', 'BFLOAT16']);
+  return expected(args, subject, ['FLOAT32', 'FLOAT64', 'FLOAT16', 'BFLOAT16']);
+}
+
+function parseEpsilon(args: Arguments, subject: string): number {
+  const epsilon = args.double(subject);
+  if (epsilon < 0) throw searchError(`Bad arguments for ${subject}: Value is outside acceptable bounds`);
+  return Math.abs(epsilon);
 }

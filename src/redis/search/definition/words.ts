@@ -4,6 +4,7 @@ import {
   type Field,
   FIELD_FLAGS,
   type FieldFlag,
+  HNSW_PRESET,
   INDEX_OPTIONS,
   STOPWORDS_PRESET,
   type VectorField,
@@ -28,6 +29,9 @@ export const commandOf = (words: readonly Word[]): Buffer[] =>
 /** An option with its value, or nothing. */
 export const optional = (name: string, value: Word | undefined): Word[] =>
   value === undefined ? [] : [name, value];
+
+/** An option with the number of its values before them. */
+export const listed = (name: string, words: readonly Word[]): Word[] => [name, words.length, ...words];
 
 /** The flags that a field has, in the order in which FT.CREATE accepts them. */
 export const flagWordsOf = (has: (flag: FieldFlag) => boolean): Word[] => FLAGS_IN_ORDER.filter(has);
@@ -61,9 +65,7 @@ function headOf(definition: Definition): Word[] {
     name,
     'ON',
     keyType,
-    'PREFIX',
-    prefixes.length,
-    ...prefixes,
+    ...listed('PREFIX', prefixes),
     ...optional('FILTER', definition.filter),
     ...(language === LANGUAGE_PRESET ? [] : ['LANGUAGE', language]),
     ...optional('LANGUAGE_FIELD', definition.languageField),
@@ -71,7 +73,7 @@ function headOf(definition: Definition): Word[] {
     ...optional('SCORE_FIELD', definition.scoreField),
     ...optional('PAYLOAD_FIELD', definition.payloadField),
     ...INDEX_OPTIONS.filter((option) => options.has(option)),
-    ...(stopwords === STOPWORDS_PRESET ? [] : ['STOPWORDS', stopwords.size, ...stopwords]),
+    ...(stopwords === STOPWORDS_PRESET ? [] : listed('STOPWORDS', [...stopwords])),
   ];
 }
 
@@ -90,7 +92,8 @@ function settingsOf(field: Field): Word[] {
 function wordsOfVector(field: VectorField): Word[] {
   const { algorithm, type, dimensions, metric, m, efConstruction, efRuntime, epsilon } = field;
   const words = ['TYPE', type, 'DIM', dimensions, 'DISTANCE_METRIC', metric];
-  if (algorithm === 'HNSW')
-    words.push('M', m, 'EF_CONSTRUCTION', efConstruction, 'EF_RUNTIME', efRuntime, 'EPSILON', epsilon);
-  return [algorithm, words.length, ...words];
+  if (algorithm === 'HNSW') words.push('M', m, 'EF_CONSTRUCTION', efConstruction, 'EF_RUNTIME', efRuntime);
+  // valkey-search does not know EPSILON.
+  if (epsilon !== HNSW_PRESET.epsilon) words.push('EPSILON', epsilon);
+  return listed(algorithm, words);
 }

@@ -48,10 +48,11 @@ import { unlessBroken } from '../../replication/table-damage.ts';
 import type { Answering } from '../../../redis/session/local-slave.ts';
 import { isHeldNow, TOO_SHORT } from './pause.ts';
 import { Rests } from './rests.ts';
-import { badPlace, GONE, storedPageOf, type StoredPlace, WAIT } from '../scan.ts';
+import { badPlace, GONE, type StoredPlace, WAIT } from '../scan.ts';
 import { type Asked, StoredSnapshot } from './stored-snapshot.ts';
 import { StoredDatabases } from './stored-databases.ts';
 import { Salvage } from './salvage.ts';
+import { backupPageOf } from './backup-page.ts';
 
 /** The dumps of three machines, and a backup. */
 const SNAPSHOTS_MAX = 4;
@@ -351,7 +352,7 @@ export class Snapshots {
     if (part.table.applied.seq < part.seq) return WAIT;
     const store = (part.salvage ??= new Salvage(this.#host.state.host.tables, part.table));
     const databases = (part.databases ??= new StoredDatabases(store, part.table.id, part.table.databaseMap));
-    return storedPageOf({ store, id: part.table.id, check: undefined, databases, ...asked }, from);
+    return backupPageOf({ store, id: part.table.id, check: undefined, databases, ...asked }, from);
   }
 
   /** Of a damaged slave. After GONE, the reader begins again at the next owner, or salvages. */

@@ -1,5 +1,7 @@
 /** Which databases of a partition have keys in a snapshot, and where they were stored at its moment. */
 import { DATABASE_MAP_KEY, DatabaseMap } from '../../../redis/keyspace/database-map.ts';
+import { commandsIn } from '../../../redis/search/catalog.ts';
+import { INDEXES } from '../../../common/ids.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import {
   databaseOfData,
@@ -9,7 +11,7 @@ import {
   type TableId,
   visibleSpans,
 } from '../../log/store-layout.ts';
-import { checkRecord, decodeRecord } from '../../tables/record.ts';
+import { checkRecord, decodeRecord, keyOfRecord } from '../../tables/record.ts';
 import type { StoreSnapshot } from '../../../storage/table-store.ts';
 
 type Store = Pick<StoreSnapshot, 'get' | 'range'>;
@@ -19,6 +21,7 @@ export class StoredDatabases {
   readonly #store: Store;
   readonly #id: TableId;
   #withKeys: readonly number[] | undefined;
+  #catalog: readonly (readonly Buffer[])[] | undefined;
 
   /** `map`: if it is known otherwise. */
   constructor(store: Store, id: TableId, map = mapIn(store, id)) {
@@ -35,6 +38,17 @@ export class StoredDatabases {
       .map((stored) => this.map.selected(stored))
       .sort((a, b) => a - b);
     return this.#withKeys.filter((other) => other > database);
+  }
+
+  /** The commands that recreate the search indexes. The catalog is bounded, so it is read at once. */
+  catalog(): readonly (readonly Buffer[])[] {
+    const { from, to } = databaseSpan(this.#id, INDEXES);
+    return (this.#catalog ??= commandsIn(
+      this.#store.range(from, to, { records: Infinity, bytes: Infinity }).map((record) => {
+        const { value } = decodeRecord(record.key, record.value);
+        return [keyOfRecord(record), { value: Buffer.from(value) }];
+      }),
+    ));
   }
 
   #within({ from: start, to }: Span): readonly number[] {

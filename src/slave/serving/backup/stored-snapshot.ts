@@ -7,10 +7,11 @@ import { isDataKey, sumKey, type TableId, tableOfKey } from '../../log/store-lay
 import type { Replica } from '../../replication/replica.ts';
 import { ColdRanges, Misses } from '../../tables/cold-ranges.ts';
 import { SnapshotCheck } from '../../tables/snapshot-check.ts';
-import { GONE, storedPageOf, type StoredPart, type StoredPlace } from '../scan.ts';
+import { GONE, type StoredPart, type StoredPlace } from '../scan.ts';
 import { lacksPages } from './collection-probe.ts';
 import { StoredDatabases } from './stored-databases.ts';
 import type { LongSnapshot, TableStore } from '../../../storage/table-store.ts';
+import { backupPageOf } from './backup-page.ts';
 
 /** Some of the page is made. It is to be asked for again without a pause, or writers could add keys faster than it passes them. */
 const AGAIN = new Simple('AGAIN');
@@ -56,7 +57,7 @@ export class StoredSnapshot {
       const databases = this.#databases.get(id) ?? new StoredDatabases(store, id);
       this.#databases.set(id, databases);
       const check = this.#checks.get(id);
-      return storedPageOf({ store, id, check, databases, limitFor, isAwaited, ...asked }, from);
+      return backupPageOf({ store, id, check, databases, limitFor, isAwaited, ...asked }, from);
     };
     const page = store.attempt(read);
     this.#wasInterrupted = page === undefined;

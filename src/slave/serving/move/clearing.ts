@@ -5,6 +5,7 @@ import { Failure, type Reply } from '../../../common/reply.ts';
 import { slotsOf } from '../../../common/slot.ts';
 import { type Batch, clearingIn } from '../../../redis/commands/piazza/batch.ts';
 import type { WriteSet } from '../../../redis/keyspace/write-set.ts';
+import { flushCatalog } from '../../../redis/search/catalog.ts';
 import { CLUSTERDOWN } from '../../replication/history.ts';
 import type { Replica } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
@@ -48,6 +49,7 @@ export function clearSome(
   const replica = state.replicas[partition];
   if (replica === undefined) return CLUSTERDOWN;
   writeSet.isFromSource = true;
+  if (state.view?.settings.partitions === 1 && (database ?? 0) === 0) flushCatalog(writeSet, true);
   let deleted = 0;
   let cost = 0;
   for (const key of keysOf(

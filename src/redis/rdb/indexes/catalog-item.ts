@@ -1,0 +1,82 @@
+/** A definition, an alias or a setting of search on its way between stores, and its form in the dumps of Piazza. */
+import { isList, type Reply } from '../../../common/reply.ts';
+
+export interface CatalogItem {
+  readonly kind: 'index' | 'alias' | 'setting';
+  readonly name: string;
+  /** The index that the item defines or points to. */
+  readonly index: string | undefined;
+  /** FT.CREATE, FT.ALIASUPDATE or FT.CONFIG SET. */
+  readonly command: readonly Buffer[];
+  /** Why the command does not recreate the index. */
+  readonly lack?: string | undefined;
+}
+
+/** A dump has this field once for each item. Redis skips it. */
+export const INDEXES_FIELD = 'piazza-indexes';
+
+/** Stands for the indexes of a store that does not show their names. */
+export const ALL_INDEXES = '*';
+
+export const unreadIndex = (name: string, lack: string): CatalogItem => ({
+  kind: 'index',
+  name,
+  index: name,
+  command: [],
+  lack,
+});
+
+export const isUnread = ({ command }: CatalogItem): boolean => command.length === 0;
+
+/** Undefined for any other command, so that a file cannot make its reader run one. */
+export function itemOf(command: readonly Buffer[]): CatalogItem | undefined {
+  const [word, first, second] = command.slice(0, 3).map((bytes) => bytes.toString('latin1'));
+  if (word === undefined || first === undefined || second === undefined) return undefined;
+  switch (word.toUpperCase()) {
+    case 'FT.CREATE':
+      return { kind: 'index', name: first, index: first, command };
+    case 'FT.ALIASUPDATE':
+      return { kind: 'alias', name: first, index: second, command };
+    case 'FT.CONFIG':
+      return first.toUpperCase() === 'SET'
+        ? { kind: 'setting', name: second, index: undefined, command }
+        : undefined;
+    default:
+      return undefined;
+  }
+}
+
+export function aliasItem(name: string, index: string): CatalogItem {
+  const command = ['FT.ALIASUPDATE', name, index].map((word) => Buffer.from(word, 'latin1'));
+  return { kind: 'alias', name, index, command };
+}
+
+/** Reads a list of commands, as FT._CATALOG gives it. */
+export function itemsIn(reply: Reply): readonly CatalogItem[] | undefined {
+  if (!isList(reply)) return undefined;
+  const items = reply.map((words) =>
+    isList(words) && words.every((word) => Buffer.isBuffer(word)) ? itemOf(words) : undefined,
+  );
+  return items.every((item) => item !== undefined) ? items : undefined;
+}
+
+/** Each word follows its length in four bytes. */
+export const fieldOf = ({ command }: CatalogItem): Buffer =>
+  Buffer.concat(
+    command.flatMap((word) => {
+      const length = Buffer.alloc(4);
+      length.writeUInt32BE(word.length);
+      return [length, word];
+    }),
+  );
+
+export function itemInField(value: Buffer): CatalogItem | undefined {
+  const command: Buffer[] = [];
+  let at = 0;
+  while (at + 4 <= value.length) {
+    const from = at + 4;
+    at = from + value.readUInt32BE(at);
+    command.push(Buffer.from(value.subarray(from, at)));
+  }
+  return at === value.length ? itemOf(command) : undefined;
+}

@@ -1,0 +1,36 @@
+/** Findings about the search indexes of one source. */
+import { isUnread } from '../../redis/rdb/indexes/catalog-item.ts';
+import { obstacleIn, withoutSkipped } from '../indexes/fitness.ts';
+import { listIn, textIn } from '../indexes/info-reader.ts';
+import { catalogOfRedis, hidesAliases } from '../indexes/remote-catalog.ts';
+import type { Server } from '../remote/server.ts';
+import type { IsSkipped } from '../skipped-keys.ts';
+import type { CheckFinding } from './finding.ts';
+
+export async function indexFindings(
+  server: Pick<Server, 'name' | 'ask'>,
+  partitions: number,
+  isSkipped: IsSkipped,
+): Promise<readonly CheckFinding[]> {
+  const items = withoutSkipped(await catalogOfRedis(server), isSkipped);
+  const [first] = items;
+  if (first === undefined) return [];
+  const findings: CheckFinding[] = [];
+  const warn = (text: string): void => void findings.push({ severity: 'warning', text });
+  // A dump has the definitions that FT.INFO does not show.
+  const obstacle = obstacleIn(
+    items.filter((item) => !isUnread(item)),
+    partitions,
+  );
+  if (obstacle !== undefined) findings.push({ severity: 'obstacle', text: obstacle });
+  const lack = items.find(isUnread)?.lack;
+  if (lack !== undefined) warn(`not all search indexes were checked, and a move by scan would stop: ${lack}`);
+  else if (await hidesAliases(server, first.name))
+    warn(
+      `${server.name} cannot list the aliases of its search indexes: after a move by scan, add them again`,
+    );
+  const [setting] = listIn(await server.ask(['FT.CONFIG', 'GET', 'DEFAULT_DIALECT']));
+  const dialect = Number(textIn(listIn(setting)[1]));
+  if (dialect > 1) warn(`settings are not copied: Piazza needs FT.CONFIG SET DEFAULT_DIALECT ${dialect}`);
+  return findings;
+}

@@ -1,0 +1,76 @@
+/** How two catalogs of search differ, and the commands that make one into the other. No command deletes a document. */
+import { quoted } from '../../common/text/quoted.ts';
+import { type CatalogItem, fieldOf, isUnread } from '../../redis/rdb/indexes/catalog-item.ts';
+import { type Field, HNSW_PRESET } from '../../redis/search/definition/definition.ts';
+import { commandOf, portableCommandsOf, wordsOf } from '../../redis/search/definition/words.ts';
+import { definitionOf } from './fitness.ts';
+
+type Items = readonly CatalogItem[];
+type Command = readonly Buffer[];
+
+/** `search index "jobs"`. No two items of a catalog have the same. */
+export const titleOf = ({ kind, name }: CatalogItem): string =>
+  `search ${kind} ${quoted(Buffer.from(name, 'latin1'))}`;
+
+export const byTitle = (items: Items): ReadonlyMap<string, CatalogItem> =>
+  new Map(items.map((item) => [titleOf(item), item]));
+
+/** Items are equal if FT.INFO could not tell them apart. An index whose definition is not shown is compared by its name. */
+export function areEqual(one: CatalogItem, other: CatalogItem | undefined): boolean {
+  if (other === undefined) return false;
+  return one === other || isUnread(one) || isUnread(other) || shownOf(one).equals(shownOf(other));
+}
+
+function shownOf(item: CatalogItem): Buffer {
+  if (item.kind !== 'index') return fieldOf(item);
+  const definition = definitionOf(item);
+  if (typeof definition === 'string') return Buffer.from(definition);
+  // Earlier versions of RediSearch do not show NOHL.
+  const options = new Set([...definition.options].filter((option) => option !== 'NOHL'));
+  return fieldOf({
+    ...item,
+    command: wordsOf({ ...definition, options, fields: definition.fields.map(shownField) }),
+  });
+}
+
+const shownField = (field: Field): Field =>
+  field.kind === 'VECTOR'
+    ? { ...field, efRuntime: HNSW_PRESET.efRuntime, epsilon: HNSW_PRESET.epsilon }
+    : field;
+
+/** One line for each item that differs. */
+export function catalogDifferences(here: Items, there: Items): readonly string[] {
+  const ours = byTitle(here);
+  const theirs = byTitle(there);
+  return [...byTitle([...here, ...there]).keys()].flatMap((title) => {
+    const item = ours.get(title);
+    if (item === undefined) return [`${title}: only there`];
+    if (!theirs.has(title)) return [`${title}: only here`];
+    return areEqual(item, theirs.get(title)) ? [] : [`${title}: another definition`];
+  });
+}
+
+/** RediSearch understands these commands too. */
+export function changesBetween(before: Items, after: Items): readonly Command[] {
+  const wanted = byTitle(after);
+  const changed = new Set(before.filter((item) => !areEqual(item, wanted.get(titleOf(item)))));
+  const dropped = new Set<string | undefined>([...changed].filter(isIndex).map(({ name }) => name));
+  // An index that is dropped loses its aliases.
+  const kept = byTitle(before.filter((item) => !changed.has(item) && !dropped.has(item.index)));
+  const added = after.filter((item) => !kept.has(titleOf(item)));
+  const removals = (kind: CatalogItem['kind'], word: string): Command[] =>
+    [...changed].filter((item) => item.kind === kind).map(({ name }) => commandOf([word, name]));
+  return [
+    ...removals('alias', 'FT.ALIASDEL'),
+    ...removals('index', 'FT.DROPINDEX'),
+    ...added.filter(isIndex).flatMap(creationOf),
+    ...added.filter((item) => !isIndex(item)).map(({ command }) => command),
+  ];
+}
+
+export const isIndex = ({ kind }: CatalogItem): boolean => kind === 'index';
+
+function creationOf(item: CatalogItem): readonly Command[] {
+  const definition = definitionOf(item);
+  return typeof definition === 'string' ? [item.command] : portableCommandsOf(definition);
+}

@@ -1,0 +1,48 @@
+/** Which search indexes a Piazza can hold. Any other stops a load or a move, unless it is skipped by name (protocol, Q4). */
+import { Refusal } from '../../redis/keyspace/refusal.ts';
+import type { CatalogItem } from '../../redis/rdb/indexes/catalog-item.ts';
+import type { Definition } from '../../redis/search/definition/definition.ts';
+import { parseDefinition } from '../../redis/search/definition/parser.ts';
+import { BAD_INDEX, Misfits } from '../misfits.ts';
+import type { IsSkipped } from '../skipped-keys.ts';
+
+export const SKIP_ADVICE = '--skip-index leaves indexes out';
+
+export const ONE_PARTITION = 'search needs a cluster with one partition';
+
+/** The definition of an index, or why Piazza cannot have it. */
+export function definitionOf({ command, lack }: Pick<CatalogItem, 'command' | 'lack'>): Definition | string {
+  try {
+    return lack ?? parseDefinition(command);
+  } catch (error) {
+    if (error instanceof Refusal) return error.failure.text.replace(/^(ERR|LIMIT) /, '');
+    throw error;
+  }
+}
+
+/** An index takes its aliases with it. */
+export const withoutSkipped = (items: readonly CatalogItem[], isSkipped: IsSkipped): readonly CatalogItem[] =>
+  items.filter(({ index }) => index === undefined || !isSkipped(index));
+
+/** Returns the items that a cluster can hold, and adds the other indexes to `misfits`. */
+export function fitting(
+  items: readonly CatalogItem[],
+  partitions: number,
+  misfits: Misfits,
+): readonly CatalogItem[] {
+  const unfit = new Set<string>();
+  for (const item of items.filter(({ kind }) => kind === 'index')) {
+    const why = partitions > 1 ? ONE_PARTITION : definitionOf(item);
+    if (typeof why !== 'string') continue;
+    misfits.add(BAD_INDEX, Buffer.from(item.name, 'latin1'), why);
+    unfit.add(item.name);
+  }
+  return partitions > 1 ? [] : withoutSkipped(items, (index) => unfit.has(index));
+}
+
+/** Undefined if a cluster can hold all of the items. */
+export function obstacleIn(items: readonly CatalogItem[], partitions: number): string | undefined {
+  const misfits = new Misfits();
+  fitting(items, partitions, misfits);
+  return misfits.count === 0 ? undefined : `the source has ${misfits.text}; ${SKIP_ADVICE}`;
+}

@@ -1,0 +1,112 @@
+/** Turns the reply to FT.INFO of RediSearch or valkey-search, in RESP2, back into FT.CREATE. */
+import { isList, type Reply, Simple } from '../../common/reply.ts';
+import { type CatalogItem, unreadIndex } from '../../redis/rdb/indexes/catalog-item.ts';
+import { FIELD_FLAGS, STOPWORDS_PRESET } from '../../redis/search/definition/definition.ts';
+import {
+  commandOf,
+  flagWordsOf,
+  listed,
+  optional,
+  schemaOf,
+  type Word,
+} from '../../redis/search/definition/words.ts';
+
+/** The names are in upper case, without underscores, because the two modules spell them differently. */
+type Entries = ReadonlyMap<string, Reply>;
+
+export const listIn = (reply: Reply): readonly Reply[] => (isList(reply) ? reply : []);
+
+/** The text has one character for each byte. */
+export function textIn(reply: Reply): string {
+  if (reply instanceof Simple) return Buffer.from(reply.text).toString('latin1');
+  if (typeof reply === 'number') return `${reply}`;
+  return Buffer.isBuffer(reply) ? reply.toString('latin1') : '';
+}
+
+export function itemOfInfo(name: string, reply: Reply): CatalogItem {
+  const info = entriesIn(reply);
+  const rule = entriesIn(info.get('INDEXDEFINITION'));
+  const fields = listIn(info.get('ATTRIBUTES')).map((field) => wordsOfField(entriesIn(field)));
+  if (fields.length === 0 || !fields.every((words) => words !== undefined))
+    return unreadIndex(name, 'FT.INFO does not show all of its fields, so it needs --by psync');
+  const command = commandOf([
+    'FT.CREATE',
+    name,
+    ...optionsOf(rule, {
+      ON: 'KEYTYPE',
+      FILTER: 'FILTER',
+      LANGUAGE: 'DEFAULTLANGUAGE',
+      LANGUAGE_FIELD: 'LANGUAGEFIELD',
+      SCORE_FIELD: 'SCOREFIELD',
+      PAYLOAD_FIELD: 'PAYLOADFIELD',
+    }),
+    'SCORE',
+    textIn(rule.get('DEFAULTSCORE') ?? 0),
+    ...listed('PREFIX', listIn(rule.get('PREFIXES')).map(textIn)),
+    ...listIn(info.get('INDEXOPTIONS')).map(textIn),
+    ...stopwordsOf(info),
+    ...schemaOf(fields),
+  ]);
+  return { kind: 'index', name, index: name, command };
+}
+
+/** valkey-search also lists the default words. */
+function stopwordsOf(info: Entries): Word[] {
+  const list = info.get('STOPWORDSLIST') ?? info.get('STOPWORDS');
+  const words = listIn(list).map(textIn);
+  const isPreset =
+    info.has('STOPWORDS') &&
+    words.length === STOPWORDS_PRESET.size &&
+    words.every((word) => STOPWORDS_PRESET.has(word));
+  return list === undefined || isPreset ? [] : listed('STOPWORDS', words);
+}
+
+function wordsOfField(field: Entries): Word[] | undefined {
+  const type = textIn(field.get('TYPE'));
+  const settings =
+    type === 'VECTOR' ? wordsOfVector(field) : optionsOf(field, { WEIGHT: 'WEIGHT', SEPARATOR: 'SEPARATOR' });
+  const flags = flagWordsOf((flag) => textIn(field.get(flag)) === '1');
+  return (
+    settings && [
+      textIn(field.get('IDENTIFIER')),
+      'AS',
+      textIn(field.get('ATTRIBUTE')),
+      type,
+      ...settings,
+      ...flags,
+    ]
+  );
+}
+
+/** valkey-search nests the parameters. Early versions of RediSearch show none. */
+function wordsOfVector(field: Entries): Word[] | undefined {
+  const index = entriesIn(field.get('INDEX'));
+  const all = new Map([...field, ...index, ...entriesIn(index.get('ALGORITHM'))]);
+  const algorithm = textIn(all.get('NAME') ?? all.get('ALGORITHM'));
+  const parameters = optionsOf(all, {
+    TYPE: 'DATATYPE',
+    DIM: all.has('DIM') ? 'DIM' : 'DIMENSIONS',
+    DISTANCE_METRIC: 'DISTANCEMETRIC',
+    M: 'M',
+    EF_CONSTRUCTION: 'EFCONSTRUCTION',
+    EF_RUNTIME: 'EFRUNTIME',
+  });
+  return algorithm === '' ? undefined : listed(algorithm, parameters);
+}
+
+/** `names` has the entry for each option. */
+const optionsOf = (entries: Entries, names: Readonly<Record<string, string>>): Word[] =>
+  Object.entries(names).flatMap(([option, name]) => optional(option, textIn(entries.get(name)) || undefined));
+
+/** A flag stands alone in RediSearch, and has 0 or 1 behind it in valkey-search. */
+function entriesIn(reply: Reply): Entries {
+  const list = listIn(reply);
+  const entries = new Map<string, Reply>();
+  for (let at = 0; at < list.length;) {
+    const name = textIn(list[at]).toUpperCase().replaceAll('_', '');
+    const isAlone = FIELD_FLAGS.some((flag) => flag === name) && !/^[01]$/.test(textIn(list[at + 1]));
+    entries.set(name, isAlone ? 1 : list[at + 1]);
+    at += isAlone ? 1 : 2;
+  }
+  return entries;
+}

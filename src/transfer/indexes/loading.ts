@@ -1,0 +1,67 @@
+/** Adds the search indexes of a file to a cluster. They come before the first key, so a refusal leaves no data without its indexes. */
+import { AnswerError, RefusedError } from '../../client/errors.ts';
+import { counted } from '../../common/text/amounts.ts';
+import { type CatalogItem, itemsIn } from '../../redis/rdb/indexes/catalog-item.ts';
+import { nameText } from '../apply/apply-error.ts';
+import type { Context } from '../context.ts';
+import { areEqual, byTitle, changesBetween, titleOf } from './differences.ts';
+import { Misfits } from '../misfits.ts';
+import { fitting } from './fitness.ts';
+import { lacksSearch } from './remote-catalog.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+
+export const indexesText = (count: number): string => counted(count, 'search index', 'search indexes');
+
+export const refusalText = ([word = EMPTY, name = EMPTY]: readonly Buffer[], error: string): string =>
+  `${word.toString()} ${nameText(name)} was answered with "${error.replace(/,? with args beginning.*/s, '')}"`;
+
+/** Undefined if this user may not see the catalog. */
+export async function catalogOf({ cluster, call }: Context): Promise<readonly CatalogItem[] | undefined> {
+  try {
+    const items = itemsIn((await cluster.command(['FT._CATALOG'], { ...call, purpose: 'read' })) ?? []);
+    if (items === undefined) throw new AnswerError('FT._CATALOG was answered with something unexpected');
+    return items;
+  } catch (error) {
+    if (!(error instanceof RefusedError)) throw error;
+    if (error.code === 'NOPERM') return undefined;
+    if (lacksSearch(error.message)) return [];
+    throw error;
+  }
+}
+
+/** Returns why the items cannot be loaded. `merge` says what becomes of one that the cluster has in another form. */
+export async function loadCatalog(
+  context: Context,
+  items: readonly CatalogItem[],
+  merge: 'keep' | 'replace' | undefined,
+): Promise<string | undefined> {
+  if (items.length === 0) return undefined;
+  // No index is dropped for a definition that the cluster would refuse.
+  const misfits = new Misfits();
+  fitting(items, 1, misfits);
+  if (misfits.count > 0) return misfits.text;
+  const before = (await catalogOf(context)) ?? [];
+  const known = byTitle(before);
+  const conflict = items.find(
+    (item) => item.kind !== 'setting' && !areEqual(item, known.get(titleOf(item)) ?? item),
+  );
+  if (merge === undefined && conflict !== undefined)
+    return `the cluster has another ${titleOf(conflict)}: --merge keep leaves it as it is, --merge replace overwrites it`;
+  const after = [...byTitle(merge === 'keep' ? [...items, ...before] : [...before, ...items]).values()];
+  return runAll(context, changesBetween(before, after));
+}
+
+async function runAll(
+  { cluster, call }: Context,
+  commands: readonly (readonly Buffer[])[],
+): Promise<string | undefined> {
+  for (const command of commands) {
+    try {
+      await cluster.command(command, call);
+    } catch (error) {
+      if (error instanceof RefusedError) return refusalText(command, `${error.code} ${error.message}`);
+      throw error;
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,81 @@
+/** The commands on search indexes in a replication stream or an append-only file. They have no keys, and belong to partition 0. */
+import { EMPTY } from '../../common/util/empty.ts';
+import { Failure } from '../../common/reply.ts';
+import { checkCommand } from '../../redis/commands/check.ts';
+import type { Part } from '../../redis/commands/part.ts';
+import { isWord } from '../../redis/commands/parse/word.ts';
+import { commandOf } from '../../redis/search/definition/words.ts';
+import { ApplyError, nameText } from '../apply/apply-error.ts';
+import type { IsSkipped } from '../skipped-keys.ts';
+import { definitionOf, ONE_PARTITION } from './fitness.ts';
+
+type Args = readonly Buffer[];
+
+/** RediSearch logs forms such as FT._CREATEIFNX, and from version 8 puts `_` before them. */
+const NAME =
+  /^_?ft\._?(create|alter|drop|dropindex|aliasadd|aliasupdate|aliasdel|synupdate|internal_update)(?:ifn?x)?$/;
+
+/** `name`: in lower case. */
+export const isOnIndex = (name: string): boolean => NAME.test(name);
+
+export interface IndexRouting {
+  readonly partitions: number;
+  readonly isIndexSkipped: IsSkipped;
+  /** Ends the message about an index that Piazza cannot hold. */
+  readonly advice: string;
+}
+
+/**
+ * The command that Piazza runs for a logged one, if any.
+ *
+ * @throws ApplyError if Piazza cannot hold the index.
+ */
+export function translated(name: string, logged: Args, routing: IndexRouting): Part | undefined {
+  const args = wordsFor(name, logged, routing);
+  if (args === undefined) return undefined;
+  const checked = checkCommand(args);
+  if (checked instanceof Failure)
+    throw new ApplyError(`Piazza cannot apply ${name.toUpperCase()}: ${checked.text}`);
+  // RediSearch lets a client change an index from any database.
+  return { spec: checked.spec, args, database: 0 };
+}
+
+function wordsFor(
+  name: string,
+  args: Args,
+  { partitions, isIndexSkipped, advice }: IndexRouting,
+): Args | undefined {
+  const action = NAME.exec(name)?.[1] ?? '';
+  const index = indexIn(action, args);
+  if (index === undefined || isIndexSkipped(index.toString('latin1')))
+    return partitions > 1 ? undefined : removalOf(action, args);
+  const why = partitions > 1 ? ONE_PARTITION : refusalOf(action, args);
+  if (why !== undefined)
+    throw new ApplyError(`Piazza cannot hold the search index ${nameText(index)}: ${why}; ${advice}`);
+  return [Buffer.from(name.replace(/^_/, '').toUpperCase()), ...args.slice(1)];
+}
+
+/** The index to which the command adds something. */
+function indexIn(action: string, [, first = EMPTY, second = EMPTY]: Args): Buffer | undefined {
+  if (action === 'aliasdel' || action.startsWith('drop')) return undefined;
+  return action.startsWith('alias') ? second : first;
+}
+
+/** An alias that is turned to a skipped index is removed too. */
+function removalOf(action: string, [, name = EMPTY, option = EMPTY]: Args): Args | undefined {
+  if (action.startsWith('alias')) return [Buffer.from('FT._ALIASDELIFX'), name];
+  if (!action.startsWith('drop')) return undefined;
+  // RediSearch logs a DEL for each document, and then _FORCEKEEPDOCS. Only its early versions leave the deletion to the replica.
+  const deletes = action === 'drop' ? option.length === 0 : isWord(option, 'dd');
+  return [Buffer.from('FT._DROPINDEXIFX'), name, ...commandOf(deletes ? ['DD'] : [])];
+}
+
+function refusalOf(action: string, args: Args): string | undefined {
+  if (action === 'synupdate') return 'synonyms are not supported';
+  if (action === 'internal_update') return 'those of valkey-search need move-in --by scan';
+  if (action.startsWith('alias')) return undefined;
+  // Without ADD, the words of FT.ALTER define an index of the new fields.
+  const addAt = action === 'alter' ? args.findIndex((word, at) => at > 2 && isWord(word, 'add')) : -1;
+  const found = definitionOf({ command: args.filter((_, at) => at !== addAt) });
+  return typeof found === 'string' ? found : undefined;
+}

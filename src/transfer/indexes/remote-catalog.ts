@@ -1,0 +1,88 @@
+/**
+ * Reads the search indexes and aliases of one side of a move. Settings are left out, as all settings are.
+ *
+ * RediSearch before 8.10 cannot list aliases. It is therefore asked about those that the other side has.
+ */
+import { AnswerError, RefusedError } from '../../client/errors.ts';
+import { Failure, type Reply } from '../../common/reply.ts';
+import { addAll } from '../../common/util/add-to.ts';
+import {
+  aliasItem,
+  ALL_INDEXES,
+  type CatalogItem,
+  itemsIn,
+  unreadIndex,
+} from '../../redis/rdb/indexes/catalog-item.ts';
+import { commandOf } from '../../redis/search/definition/words.ts';
+import { codeOf, detailOf } from '../../client/retry.ts';
+import type { Server } from '../remote/server.ts';
+import { itemOfInfo, listIn, textIn } from './info-reader.ts';
+
+type Asked = Pick<Server, 'name' | 'ask'>;
+type Items = readonly CatalogItem[];
+
+const NO_INDEX = /unknown index|no such index|not found/i;
+
+/** Whether this error is that of a server without search, such as a ring. */
+export const lacksSearch = (error: string): boolean =>
+  /unknown command|not (available|supported)|search needs all keys/i.test(error);
+
+export async function catalogOfPiazza(server: Asked): Promise<Items> {
+  const reply = await server.ask(['FT._CATALOG']);
+  if (reply instanceof Failure) return refused(server, 'FT._CATALOG', ALL_INDEXES, reply);
+  const items = itemsIn(reply);
+  if (items === undefined)
+    throw new AnswerError(`${server.name} answers FT._CATALOG with something unexpected`);
+  return items.filter(({ kind }) => kind !== 'setting');
+}
+
+/** `others`: the catalog of the other side. */
+export async function catalogOfRedis(server: Asked, others: Items = []): Promise<Items> {
+  const names = await server.ask(['FT._LIST']);
+  if (names instanceof Failure) return refused(server, 'FT._LIST', ALL_INDEXES, names);
+  const items = (await Promise.all(listIn(names).map((name) => indexAt(server, textIn(name))))).flat();
+  const known = new Set(items.map(({ name }) => name));
+  const aliases = others.filter(({ kind, name }) => kind === 'alias' && !known.has(name));
+  addAll(items, (await Promise.all(aliases.map(({ name }) => aliasAt(server, name)))).flat());
+  return items;
+}
+
+export const hidesAliases = async (server: Asked, index: string): Promise<boolean> =>
+  (await server.ask(commandOf(['FT.ALIASLIST', index]))) instanceof Failure;
+
+async function indexAt(server: Asked, name: string): Promise<Items> {
+  const ask = (word: string, ...rest: string[]): Promise<Reply> =>
+    server.ask(commandOf([word, name, ...rest]));
+  const [info, synonyms, plan, aliases] = await Promise.all([
+    ask('FT.INFO'),
+    ask('FT.SYNDUMP'),
+    ask('FT.EXPLAIN', 'piazza'),
+    ask('FT.ALIASLIST'),
+  ]);
+  // An index may be dropped after it was listed.
+  if (info instanceof Failure) return NO_INDEX.test(info.text) ? [] : refused(server, 'FT.INFO', name, info);
+  const item = itemOfInfo(name, info);
+  return [
+    { ...item, lack: item.lack ?? lackIn(synonyms, plan) },
+    ...listIn(aliases).map((alias) => aliasItem(textIn(alias), name)),
+  ];
+}
+
+/** FT.INFO shows neither feature. The plan of a query marks the phonetic form of a word with `<`. */
+function lackIn(synonyms: Reply, plan: Reply): string | undefined {
+  if (listIn(synonyms).length > 0) return 'synonyms are not supported';
+  return /<\w+\(expanded\)/.test(textIn(plan)) ? 'PHONETIC is not supported' : undefined;
+}
+
+async function aliasAt(server: Asked, name: string): Promise<Items> {
+  const [, index] = listIn(await server.ask(commandOf(['FT.INFO', name])));
+  return index === undefined ? [] : [aliasItem(name, textIn(index))];
+}
+
+/** A server without the command has no indexes. One that forbids the command may have some. */
+function refused(server: Asked, command: string, index: string, { text }: Failure): Items {
+  if (lacksSearch(text)) return [];
+  if (['NOPERM', 'ERR'].includes(codeOf(text)))
+    return [unreadIndex(index, `${server.name} forbids ${command}`)];
+  throw new RefusedError(codeOf(text), `${server.name} refuses ${command}: ${detailOf(text)}`);
+}

@@ -1,0 +1,157 @@
+/** Search indexes and their aliases go wherever the data goes. */
+import { copyFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+
+import { expect } from 'chai';
+import { Redis } from 'ioredis';
+
+import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
+import { DumpWriter } from '../../../src/redis/rdb/writer.ts';
+import { archiveOutput, startArchiver, untilArchived } from '../../support/archive/programs.ts';
+import {
+  type PiazzaServer,
+  piazzaServers,
+  startPiazzaServers,
+} from '../../support/processes/piazza-servers.ts';
+import { Program } from '../../support/processes/program.ts';
+import { itemsOf, JOBS, NOTES, REDISEARCH_DUMP } from '../../support/search-catalogs.ts';
+
+const FILLING = [JOBS, NOTES, 'FT.ALIASADD work jobs', 'HSET job:1 owner Ada pay 7'];
+
+const addressOf = ({ host, port }: PiazzaServer): string => `${host}:${port}`;
+
+/** Resolves with the last reply. */
+async function call(server: PiazzaServer, ...lines: readonly string[]): Promise<unknown> {
+  const redis = new Redis(addressOf(server), { protocol: 2 });
+  const replies = lines.map((line) => line.split(' ')).map(([name, ...args]) => redis.call(name, ...args));
+  return (await Promise.all(replies).finally(() => redis.disconnect())).at(-1);
+}
+
+describe('search indexes', function () {
+  this.timeout(60_000);
+  let server: PiazzaServer, other: PiazzaServer, file: string, catalog: unknown;
+  let program: Program | undefined;
+
+  async function client(...words: readonly string[]): Promise<void> {
+    const { status, err } = await server.client(...words);
+    expect(status, err).to.equal(0);
+  }
+
+  async function expectAllAt(target: PiazzaServer): Promise<void> {
+    expect(await call(target, 'FT._CATALOG')).to.have.deep.members(catalog as unknown[]);
+    expect(await call(target, 'FT.SEARCH work @owner:{Ada} NOCONTENT')).to.deep.equal([1, 'job:1']);
+  }
+
+  before(async () => {
+    [server] = await startPiazzaServers(1);
+  });
+
+  beforeEach(async () => {
+    [other] = piazzaServers(1);
+    file = join(other.dir, 'file');
+    catalog = await call(server, 'FLUSHALL', ...FILLING, 'FT._CATALOG');
+  });
+
+  afterEach(async () => {
+    await program?.kill();
+    await other.remove();
+  });
+
+  after(() => server.remove());
+
+  it('come back from a backup, and replace others only when told to', async () => {
+    await client('backup', '--exact', file);
+    await call(server, 'FLUSHALL', 'FT.CREATE jobs SCHEMA x TAG');
+    expect((await server.client('restore', file)).err).to.include('has another search index "jobs"');
+    await client('restore', '--merge', 'replace', file);
+    await expectAllAt(server);
+  });
+
+  it('come back from an export', async () => {
+    await client('export', file);
+    await call(server, 'FLUSHALL');
+    await client('import', file);
+    await expectAllAt(server);
+  });
+
+  it('come from a dump of RediSearch once those that Piazza refuses are skipped', async () => {
+    writeFileSync(file, REDISEARCH_DUMP);
+    await call(server, 'FLUSHALL');
+    expect((await server.client('restore', file)).err).to.match(
+      /3 search indexes .*PHONETIC.*nothing was restored/,
+    );
+    await client('restore', '--skip-index', 'old-*', file);
+    await expectAllAt(server);
+  });
+
+  it('come back from the archive as they were before FT.DROPINDEX DD', async () => {
+    const archive = join(other.dir, 'archive');
+    const redis = new Redis(addressOf(server));
+    try {
+      program = startArchiver(
+        '--connect',
+        addressOf(server),
+        '--to',
+        archive,
+        '--dir',
+        join(other.dir, 'spool'),
+      );
+      await untilArchived(redis, program);
+      catalog = await call(server, 'FT.ALTER jobs SCHEMA ADD late TAG', 'FT._CATALOG');
+      const before = new Date(Date.now() + 500).toISOString();
+      await pause(1_000);
+      await call(server, 'FT.DROPINDEX jobs DD');
+      await untilArchived(redis, program, Date.now() + 100);
+      await archiveOutput('dump', file, '--from', archive, '--at', before);
+    } finally {
+      redis.disconnect();
+    }
+    await client('restore', file);
+    await expectAllAt(server);
+  });
+
+  it('are in a new server that starts with the dump of SAVE', async () => {
+    await call(server, 'SAVE');
+    copyFileSync(join(server.dir, 'dump.rdb'), join(other.dir, 'dump.rdb'));
+    await other.start();
+    await expectAllAt(other);
+  });
+
+  it('are replayed from an append-only file, in which a flush removes them', async () => {
+    const writer = new DumpWriter();
+    const base = [writer.begin({}), writer.catalog(itemsOf('FT.CREATE jobs SCHEMA x TAG')), writer.end()];
+    const logged = FILLING.map((line) => line.replace(/^FT\.(\w+)/, '_FT._$1IFNX'));
+    const lines = ['FT._ALIASADDIFNX early jobs', 'FLUSHDB', ...logged, 'SELECT 1', 'FLUSHDB'];
+    writeFileSync(
+      join(other.dir, 'appendonly.aof'),
+      Buffer.concat([...base, ...lines.map((line) => encodeCommand(line.split(' ')))]),
+    );
+    other.args = ['--appendonly', 'yes'];
+    await other.start();
+    await expectAllAt(other);
+  });
+
+  it('move out with the changes made meanwhile, and are compared', async () => {
+    const url = `redis://${addressOf(other)}`;
+    await other.start();
+    program = new Program('piazza-client', [
+      '--connect',
+      addressOf(server),
+      'move-out',
+      '--to',
+      url,
+      '--dir',
+      file,
+    ]);
+    await program.line('caught up');
+    catalog = await call(server, 'FT.ALTER jobs SCHEMA ADD late TAG', 'FT.DROPINDEX notes', 'FT._CATALOG');
+    await client('move-out', '--dir', file, '--cut-over', '--pause', '30');
+    await expectAllAt(other);
+    await call(other, 'FT.ALIASDEL work');
+    expect(await server.client('compare', '--with', url)).to.include({
+      status: 1,
+      out: 'search alias "work": only here\n',
+    });
+  });
+});

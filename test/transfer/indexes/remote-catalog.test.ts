@@ -1,0 +1,73 @@
+import { expect } from 'chai';
+
+import type { Words } from '../../../src/client/words.ts';
+import { Failure, type Reply } from '../../../src/common/reply.ts';
+import { decodeReply } from '../../../src/redis/protocol/decoder.ts';
+import { encodeReply } from '../../../src/redis/protocol/writer.ts';
+import { catalogDifferences } from '../../../src/transfer/indexes/differences.ts';
+import { obstacleIn } from '../../../src/transfer/indexes/fitness.ts';
+import { catalogOfRedis } from '../../../src/transfer/indexes/remote-catalog.ts';
+import { infoAfter, itemsOf, JOBS, NOTES } from '../../support/search-catalogs.ts';
+
+const list = (line: string): Reply[] => line.split(' ').map((word) => Buffer.from(word));
+
+const serverWith = (replies: Record<string, Reply>) => ({
+  name: 'old',
+  ask: (words: Words) =>
+    Promise.resolve(
+      decodeReply(encodeReply(replies[words.slice(0, 2).join(' ')] ?? new Failure('ERR unknown command'), 2)),
+    ),
+});
+
+const infoWith = (...fields: Reply[]): Reply => [
+  ...list('index_name jobs index_definition'),
+  list('key_type HASH default_score 1'),
+  ...list('attributes'),
+  fields,
+];
+
+describe('the search indexes of a Redis', () => {
+  const jobs = { 'FT._LIST': list('jobs'), 'FT.INFO jobs': infoAfter(JOBS) };
+
+  it('are read from FT.INFO, with the aliases that the other side knows', async () => {
+    const server = serverWith({
+      ...jobs,
+      'FT._LIST': list('jobs notes'),
+      'FT.INFO notes': infoAfter(NOTES),
+      'FT.INFO work': infoAfter(JOBS),
+    });
+    const ours = itemsOf(JOBS, NOTES, 'FT.ALIASUPDATE work jobs', 'FT.ALIASUPDATE gone jobs');
+    const theirs = await catalogOfRedis(server, ours);
+    expect(obstacleIn(theirs, 1)).to.equal(undefined);
+    expect(catalogDifferences(ours, theirs)).to.deep.equal(['search alias "gone": only here']);
+  });
+
+  it('are read in the form of valkey-search', async () => {
+    const vector = [
+      ...list('dimensions 3 distance_metric L2 data_type FLOAT32 algorithm'),
+      list('name HNSW m 8'),
+    ];
+    const info = infoWith(list('identifier t attribute t type TEXT WITH_SUFFIX_TRIE 0 NO_STEM 1'), [
+      ...list('identifier v attribute v type VECTOR index'),
+      vector,
+    ]);
+    const [{ command }] = await catalogOfRedis(serverWith({ ...jobs, 'FT.INFO jobs': info }));
+    expect(command.join(' ')).to.include(
+      'SCHEMA t AS t TEXT NOSTEM v AS v VECTOR HNSW 8 TYPE FLOAT32 DIM 3 DISTANCE_METRIC L2 M 8',
+    );
+  });
+
+  it('are none without the module', async () => {
+    expect(await catalogOfRedis(serverWith({}))).to.deep.equal([]);
+  });
+
+  for (const [why, replies] of Object.entries({
+    synonyms: { 'FT.SYNDUMP jobs': list('car 1') },
+    PHONETIC: { 'FT.EXPLAIN jobs': Buffer.from('UNION {\n  piazza\n  <PS(expanded)\n}') },
+    'forbids FT._LIST': { 'FT._LIST': new Failure('NOPERM no') },
+    '--by psync': { 'FT.INFO jobs': infoWith(list('identifier v attribute v type VECTOR')) },
+  }))
+    it(`stop a move by scan with: ${why}`, async () => {
+      expect(obstacleIn(await catalogOfRedis(serverWith({ ...jobs, ...replies })), 1)).to.include(why);
+    });
+});
