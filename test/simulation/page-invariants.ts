@@ -13,6 +13,8 @@ import {
   type Key,
   nameOf,
   type Partition,
+  databaseOf,
+  INDEXES,
 } from '../../src/common/ids.ts';
 import { invariant } from '../../src/common/invariant.ts';
 import { lifetimeOf } from '../../src/redis/keyspace/field-times.ts';
@@ -28,7 +30,8 @@ export function checkPages(partition: Partition, records: ReadonlyMap<Key, Store
   for (const [key, stored] of records)
     if (!isHidden(key)) ways.push(...rootsAt(stored));
     else if (pageKey(nameOf(key)) === key) left.set(key, stored);
-    else if (!isFieldNote(key) && !isAppliedOffset(key)) ways.push(nameOf(key));
+    else if (!isFieldNote(key) && !isAppliedOffset(key) && databaseOf(key) !== INDEXES)
+      ways.push(nameOf(key));
   for (let id = ways.pop(); id !== undefined; id = ways.pop()) {
     const page = left.get(pageKey(id));
     invariant(page !== undefined, `partition ${partition} lacks a page, or two ways lead to it`);

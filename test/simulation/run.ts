@@ -8,6 +8,7 @@
  * `--store` tries the storage engine alone, on a disk that fails much more often (`storage/trial.ts`).
  * `--reverts` puts machines back to snapshots, while DNS is slow (`reverts.ts`).
  * `--waits` has clients that block and watch at every machine of one Redis (`waits.ts`).
+ * `--search` has clients that write documents and search there (`searches.ts`).
  * `--sequel power-failure` says what follows damage there, and `--turns 2` how many sicknesses a run has.
  * `--troubled 20000` makes the trouble last for so many milliseconds, for more seeds in the same time.
  * `--story` tells each run; `--shrink` looks for a shorter plan that fails too, and tells that one; `--twice`
@@ -28,7 +29,9 @@ import { type Frame, SpaceTime } from './space-time.ts';
 import { storyOf } from './story.ts';
 import { attempt, complaintOf, type Outcome } from './trial.ts';
 import { runStoreTrials } from './storage/run.ts';
-import { runWaitTrials } from './waits.ts';
+import { WaitTrial } from './waits.ts';
+import { runMachineTrials } from './three-machines.ts';
+import { SearchTrial } from './searches.ts';
 
 const { values } = parseArgs({
   options: {
@@ -39,6 +42,7 @@ const { values } = parseArgs({
     shrink: { type: 'boolean', default: false },
     reverts: { type: 'boolean', default: false },
     waits: { type: 'boolean', default: false },
+    search: { type: 'boolean', default: false },
     twice: { type: 'boolean', default: false },
     servers: { type: 'string' },
     slaves: { type: 'string' },
@@ -204,5 +208,6 @@ const replications = REPLICATIONS.filter((one) => (values.replication ?? one) ==
 
 if (values.store) process.exitCode = runStoreTrials(seeds(), values.story) ? 0 : 1;
 else if (values.reverts) process.exitCode = runRevertTrials(seeds(), replications) ? 0 : 1;
-else if (values.waits) process.exitCode = runWaitTrials(seeds(), replications) ? 0 : 1;
+else if (values.waits) process.exitCode = runMachineTrials(WaitTrial, seeds(), replications) ? 0 : 1;
+else if (values.search) process.exitCode = runMachineTrials(SearchTrial, seeds(), replications) ? 0 : 1;
 else main();

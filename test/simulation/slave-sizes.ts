@@ -40,6 +40,7 @@ export const SLAVE_LIMITS: readonly Limits[] = [
     recordBytes: 0,
     stepBytes: 400,
     answer: { wholeElements: 1, elements: 1, bytes: 1 },
+    search: { sliceSteps: 2, garbageBytes: 1 },
   },
 ];
 

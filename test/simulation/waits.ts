@@ -11,71 +11,28 @@
 import { invariant } from '../../src/common/invariant.ts';
 import type { Replication } from '../../src/common/replication.ts';
 import { Failure, isList, type Reply } from '../../src/common/reply.ts';
-import { QUIET_POLICY } from '../../src/coordination/membership/grace.ts';
-import { Cluster } from './cluster.ts';
-import type { Connection } from './connection.ts';
-import { strike } from './faults.ts';
-import { crashMachine, MACHINES, slaveAt, startMachine } from './machines.ts';
-import { USUAL_PACE } from './plan.ts';
+import type { Cluster } from './cluster.ts';
+import { MACHINES, slaveAt } from './machines.ts';
 import type { SlaveProcess } from './slave.ts';
-import { World } from './world.ts';
+import type { World } from './world.ts';
+import { type Caller, FAULTS, SETTINGS, ThreeMachines } from './three-machines.ts';
 
-const SETTINGS = { ...USUAL_PACE, minCopies: 1, membersMin: 2, tokens: 32, replicas: 3, partitions: 1 };
-const ARRANGEMENT = { servers: 3, slaves: 3, readFrom: 'owner', zones: 0, graces: QUIET_POLICY } as const;
-
-const FAULTS = ['crash', 'silent-death', 'pause', 'broken-links', 'cut', 'step-down', 'hang-ups'] as const;
 const ROUNDS = 4;
 
 /** A write counts on a gateway that was heard 10 ms before it, and messages take up to 2 ms. */
 const UNNOTICED_MS = 15;
 /** A gateway gives up a link that is silent for twice the request timeout. */
 const SILENT_LINK_MS = 2 * SETTINGS.requestTimeoutMs + 2_000;
-const SETTLED_MS = 40_000;
 
 interface Span {
   readonly from: number;
   readonly to: number;
 }
 
-/** One connection, with one command in flight, or one transaction. */
-class Caller {
-  readonly slave: SlaveProcess;
-  readonly #nonce: string;
-  readonly #connection: Connection;
-  readonly #expected: ((reply: Reply) => void)[] = [];
-
-  constructor(slave: SlaveProcess) {
-    this.slave = slave;
-    this.#nonce = slave.nonce;
-    this.#connection = slave.gateway.accept((reply) => this.#expected.shift()?.(reply));
-  }
-
-  get isOpen(): boolean {
-    return this.#connection.isOpen && this.slave.nonce === this.#nonce;
-  }
-
-  get isAsking(): boolean {
-    return this.#expected.length > 0;
-  }
-
-  /** `hear` gets the reply to the last. */
-  send(lines: readonly string[], hear: (reply: Reply) => void): void {
-    const { gateway, process } = this.slave;
-    for (const [index, line] of lines.entries()) {
-      this.#expected.push(index === lines.length - 1 ? hear : () => undefined);
-      const args = line.split(' ').map((word) => Buffer.from(word));
-      this.#connection.carry(() => process.to(() => this.isOpen && gateway.take(this.#connection, args)));
-    }
-  }
-
-  hangUp(): void {
-    this.slave.gateway.hangUp(this.#connection);
-  }
-}
-
 export class WaitTrial {
   readonly cluster: Cluster;
   readonly counts = { given: 0, excused: 0, executed: 0, aborted: 0 };
+  readonly #machines: ThreeMachines;
   readonly #world: World;
   /** When each acknowledged element was sent. */
   readonly #pushed = new Map<string, number>();
@@ -85,27 +42,27 @@ export class WaitTrial {
   readonly #toggles: Span[] = [];
   readonly #executed: Span[] = [];
   #consumers: Caller[] = [];
-  #victim: SlaveProcess | undefined;
+  #victims: readonly SlaveProcess[] = [];
   #isBusy = false;
   #sent = 0;
 
   constructor(seed: number, replication: Replication) {
-    this.#world = new World(seed);
-    this.cluster = new Cluster(this.#world, { ...SETTINGS, replication }, ARRANGEMENT);
-    for (const place of MACHINES) this.cluster.addSlave(slaveAt(place));
+    this.#machines = new ThreeMachines(seed, replication);
+    this.cluster = this.#machines.cluster;
+    this.#world = this.cluster.world;
   }
 
   run(): this {
     const world = this.#world;
-    this.#settle();
+    this.#machines.settle();
     for (let round = 0; round < ROUNDS; round += 1) {
       this.#begin();
-      this.#pass(world.between(200, 800));
+      this.#machines.pass(world.between(200, 800));
       this.#strike(world.pick(FAULTS), world.between(0, 2));
-      this.#pass(world.between(1_500, 3_000));
+      this.#machines.pass(world.between(1_500, 3_000));
       this.#isBusy = false;
-      this.#settle();
-      this.#pass(SILENT_LINK_MS, () => this.#isAllGiven);
+      this.#machines.settle();
+      this.#machines.pass(SILENT_LINK_MS, () => this.#isAllGiven);
       this.#audit();
     }
     return this;
@@ -113,21 +70,17 @@ export class WaitTrial {
 
   #begin(): void {
     this.#isBusy = true;
-    this.#victim = undefined;
+    this.#victims = [];
     for (const place of MACHINES) {
       for (let count = this.#world.between(0, 3); count > 0; count -= 1) this.#addConsumer(place);
-      this.#push(this.#callerAt(place), this.#world.pick([20, 150, 600]));
-      this.#watch(this.#callerAt(place));
+      this.#push(this.#machines.callerAt(place), this.#world.pick([20, 150, 600]));
+      this.#watch(this.#machines.callerAt(place));
     }
-    this.#toggle(this.#callerAt(this.#world.between(0, 2)));
-  }
-
-  #callerAt(place: number): Caller {
-    return new Caller(this.cluster.slaves.get(slaveAt(place)));
+    this.#toggle(this.#machines.callerAt(this.#world.between(0, 2)));
   }
 
   #addConsumer(place: number): void {
-    const caller = this.#callerAt(place);
+    const caller = this.#machines.callerAt(place);
     this.#consumers.push(caller);
     this.#consume(caller);
   }
@@ -136,8 +89,9 @@ export class WaitTrial {
     const timeout = this.#isBusy ? this.#world.pick([0, 0, 0.01, 0.05, 0.4]) : 0;
     caller.send([`BLPOP ${this.#world.pick(['q', 'empty q'])} ${timeout}`], (reply) => {
       if (isList(reply)) this.#onElement(String(reply[1]));
-      // Only the machine that is struck may not know what has become of its own writes.
-      else if (isUncertain(reply) && caller.slave === this.#victim) this.#unknownUntil.push(this.#world.now);
+      // Only a machine that is struck may not know what has become of its own writes.
+      else if (isUncertain(reply) && this.#victims.includes(caller.slave))
+        this.#unknownUntil.push(this.#world.now);
       this.#world.in(this.#world.between(0, 10), () => caller.isOpen && this.#consume(caller));
     });
   }
@@ -189,20 +143,10 @@ export class WaitTrial {
   }
 
   #strike(fault: (typeof FAULTS)[number], place: number): void {
-    const { cluster } = this;
-    const victim = (this.#victim = cluster.slaves.get(slaveAt(place)));
-    const others = [...cluster.slaves.values()].filter((slave) => slave !== victim);
-    const ms = this.#world.pick([100, 400, 1_500]);
-    const usual = { at: this.#world.now, slave: place + 1, other: ((place + 1) % 3) + 1, ms };
-    cluster.say(`── ${fault} ${victim.id}`);
-    if (fault === 'hang-ups') return this.#abandon(victim, (caller) => caller.hangUp());
-    if (fault === 'broken-links') return others.forEach((slave) => slave.gateway.breakLinks(victim));
-    if (fault !== 'crash' && fault !== 'silent-death') return strike(cluster, { kind: fault, ...usual });
-    this.#abandon(victim, () => undefined);
-    // The others notice a crash at once, and a silent death only by their timeouts.
-    if (fault === 'silent-death') victim.process.pause(ms);
-    this.#world.in(fault === 'crash' ? 0 : ms - 1, () => crashMachine(cluster, place));
-    this.#world.in(ms + 1_000, () => startMachine(cluster, place));
+    const victim = this.cluster.slaves.get(slaveAt(place));
+    this.#victims = this.#machines.strike(fault, place);
+    if (fault === 'hang-ups') this.#abandon(victim, (caller) => caller.hangUp());
+    if (fault === 'crash' || fault === 'silent-death') this.#abandon(victim, () => undefined);
   }
 
   /** The consumers of this machine hear nothing more. */
@@ -221,7 +165,7 @@ export class WaitTrial {
   }
 
   #audit(): void {
-    const left = this.#ask('LRANGE q 0 -1').map(String);
+    const left = this.#machines.ask('LRANGE q 0 -1').map(String);
     // Clients of a machine that has stepped down, or was cut off, are sent away.
     for (const caller of this.#consumers)
       if (!caller.isOpen && caller.isAsking) this.#unknownUntil.push(this.#world.now);
@@ -237,8 +181,8 @@ export class WaitTrial {
       invariant(missed === undefined, () => `the WATCH of ${from} has missed the write of ${missed?.from}`);
     }
     for (const caller of this.#consumers.splice(0)) caller.hangUp();
-    this.#pass(100);
-    this.#ask('DEL q');
+    this.#machines.pass(100);
+    this.#machines.ask('DEL q');
   }
 
   #auditLosses(): void {
@@ -252,50 +196,6 @@ export class WaitTrial {
     this.#pushed.clear();
     this.#unknownUntil = [];
   }
-
-  #ask(line: string): Reply {
-    const heard: Reply[] = [];
-    this.#callerAt(0).send([line], (reply) => heard.push(reply));
-    this.#pass(SETTLED_MS, () => heard.length > 0);
-    invariant(heard.length > 0 && !(heard[0] instanceof Failure), () => `${line}: ${heard[0]?.text}`);
-    return heard[0];
-  }
-
-  #settle(): void {
-    const { cluster } = this;
-    const isCalm = (): boolean =>
-      cluster.health === 'healthy' && [...cluster.slaves.values()].every(({ isUp }) => isUp);
-    for (const patience of [3_000, 2_000]) {
-      this.#pass(SETTLED_MS, isCalm);
-      invariant(isCalm(), 'the cluster does not heal');
-      this.#pass(patience);
-    }
-  }
-
-  #pass(ms: number, isDone?: () => boolean): void {
-    this.#world.runUntil(this.#world.now + ms, isDone);
-  }
 }
 
 const isUncertain = (reply: Reply): boolean => reply instanceof Failure && reply.text.startsWith('UNCERTAIN');
-
-/** Returns whether all seeds pass. */
-export function runWaitTrials(seeds: Iterable<number>, replications: readonly Replication[]): boolean {
-  const counts = { given: 0, excused: 0, executed: 0, aborted: 0, passed: 0, failed: 0 };
-  for (const seed of seeds) {
-    const replication = replications[seed % replications.length];
-    const trial = new WaitTrial(seed, replication);
-    try {
-      for (const [name, count] of Object.entries(trial.run().counts)) counts[name] += count;
-      counts.passed += 1;
-    } catch (error) {
-      counts.failed += 1;
-      console.log(`seed ${seed}, ${replication}: ${error.message}`);
-      if (counts.failed === 1) console.log(`${trial.cluster.story.join('\n')}\n${error.stack}`);
-    }
-  }
-  console.log(`${counts.given} elements given, ${counts.excused} on their way to a client that died`);
-  console.log(`${counts.executed} transactions ran, ${counts.aborted} did not`);
-  console.log(`${counts.passed} passed, ${counts.failed} failed`);
-  return counts.failed === 0;
-}

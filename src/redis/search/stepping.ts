@@ -40,6 +40,7 @@ export class Stepping<C extends { readonly connection: BlockingClient; readonly 
   readonly #router: Pick<Router<C>, 'ask'>;
   readonly #deps: SteppingDeps;
   readonly #clients = new Set<BlockingClient>();
+  #commands = 0;
 
   constructor(router: Pick<Router<C>, 'ask'>, deps: SteppingDeps) {
     this.#router = router;
@@ -51,7 +52,7 @@ export class Stepping<C extends { readonly connection: BlockingClient; readonly 
     if (!isStepped(spec) || client.isServer) return false;
     const { connection } = client;
     const { clock, random } = this.#deps;
-    const token = `${Math.floor(random() * 2 ** 53)}`;
+    const token = `${Math.floor(random() * 2 ** 53)}_${(this.#commands += 1)}`;
     this.#clients.add(connection);
     this.#send(
       { client, spec, args: keptWords(words), token, ticket: connection.defer(), workedAt: clock.now() },

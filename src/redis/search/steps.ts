@@ -11,7 +11,7 @@
 import { type Reply, Simple } from '../../common/reply.ts';
 
 export interface Step {
-  /** Is the same in all steps of one command, so the owner recognises a repetition. */
+  /** The token is the same in all steps of one command, so a cursor recognises a repetition. */
   readonly token: string;
   /** What the last interim reply has said. It is empty at first. */
   readonly progress: string;

@@ -42,7 +42,7 @@ export function runSearchCommand(words: readonly Buffer[], writeSet: WriteSet, h
   invariant(command !== undefined, 'each row of search has a function');
   const step = writeSet.isPart || !isStepped({ name, group: 'search' }) ? undefined : stepIn(words[1]);
   const call = { name, args: words, writeSet, host, step };
-  const job = step && host.state.jobs.take(step, writeSet.user?.name);
+  const job = step && host.state.jobs.take(step.progress, writeSet.user?.name);
   if (job !== undefined) return runJob(call, job, step?.progress);
   // A cursor has its rows already. All else reads records that the command does not name (protocol, L8).
   if (command !== ftCursor) writeSet.stray();

@@ -1,6 +1,5 @@
 /** Jobs: queries that are paused until their next step comes (`../steps.ts`). */
 import type { Reply } from '../../../common/reply.ts';
-import type { Step } from '../steps.ts';
 import type { Work } from '../work.ts';
 
 /** Each job keeps a snapshot of the store. Further long queries wait. */
@@ -23,14 +22,12 @@ export interface Job {
 
 interface Paused {
   readonly job: Job;
-  readonly progress: string;
   readonly user: string | undefined;
   readonly pausedAt: number;
 }
 
 export class Jobs {
   readonly #clock: () => number;
-  /** By the tokens of their commands. */
   readonly #paused = new Map<string, Paused>();
 
   constructor(clock: () => number) {
@@ -46,27 +43,27 @@ export class Jobs {
   }
 
   /**
-   * `step.progress` must be new with each job. Only the interim reply tells it, and that reply is sent only if the job's snapshot
-   * may be shown (protocol, P4). So a job whose reply was dropped is never continued.
+   * Only an interim reply tells the name, and that reply is sent only if the job's snapshot may be shown (protocol, P4). So a job
+   * whose reply was dropped is never continued.
    */
-  pause(job: Job, { token, progress }: Step, user: string | undefined): void {
-    this.#paused.set(token, { job, progress, user, pausedAt: this.#clock() });
+  pause(job: Job, name: string, user: string | undefined): void {
+    this.#paused.set(name, { job, user, pausedAt: this.#clock() });
   }
 
-  /** Takes out the job that this step continues. Any other job of the same command is closed. */
-  take({ token, progress }: Step, user: string | undefined): Job | undefined {
-    const paused = this.#paused.get(token);
-    if (paused === undefined) return undefined;
-    this.#paused.delete(token);
-    if (paused.progress === progress && paused.user === user && paused.job.isSound()) return paused.job;
+  /** Takes out a job to continue it. */
+  take(name: string, user: string | undefined): Job | undefined {
+    const paused = this.#paused.get(name);
+    if (paused === undefined || paused.user !== user) return undefined;
+    this.#paused.delete(name);
+    if (paused.job.isSound()) return paused.job;
     paused.job.close();
     return undefined;
   }
 
   forgetIdle(): void {
-    for (const [token, { job, pausedAt }] of this.#paused) {
+    for (const [name, { job, pausedAt }] of this.#paused) {
       if (this.#clock() - pausedAt < IDLE_MS_MAX) continue;
-      this.#paused.delete(token);
+      this.#paused.delete(name);
       job.close();
     }
   }

@@ -40,7 +40,7 @@ export function runJob({ step, host: { state }, writeSet }: Call, job: Job, prog
     if (state.jobs.isFull) return interimReply('wait');
     if (progress === undefined) job.preserve();
     const name = progress ?? `${below(writeSet.random, 2 ** 30)}-${below(writeSet.random, 2 ** 30)}`;
-    state.jobs.pause(job, { token: step.token, progress: name }, writeSet.user?.name);
+    state.jobs.pause(job, name, writeSet.user?.name);
     isPaused = true;
     return interimReply('work', name);
   } finally {
