@@ -1,0 +1,28 @@
+import { expect } from 'chai';
+
+import { parseDefinition } from '../../../../src/redis/search/definition/parser.ts';
+import { filterOf } from '../../../../src/redis/search/expressions/index-filter.ts';
+import { argsOf } from '../../types/model.ts';
+
+describe('the filter of an index', () => {
+  const passes = (key: string, fields: Record<string, string>) =>
+    filterOf(
+      parseDefinition(argsOf('FT.CREATE i FILTER @__key=="guest"||@age>17 SCHEMA years AS age NUMERIC')),
+    )?.(key, {
+      kind: 'HASH',
+      get: (name) => (fields[name] === undefined ? undefined : Buffer.from(fields[name])),
+      all: () => [],
+    });
+
+  it('reads the key, and fields by their names in the schema', () => {
+    expect([passes('guest', {}), passes('a', { years: '18' }), passes('a', { years: '9' })]).to.deep.equal([
+      true,
+      true,
+      false,
+    ]);
+  });
+
+  it('leaves out a document for which it has no value', () => {
+    expect([passes('a', {}), passes('a', { years: 'many' })]).to.deep.equal([false, false]);
+  });
+});
