@@ -205,14 +205,20 @@ function whyUnsettled(state: State): Phrase | undefined {
   return undefined;
 }
 
-/** A rolling restart that went on now could leave no member that can search (Q7). */
-const whyIndexing = (state: State): Phrase | undefined =>
-  firstOf(state.sessions.values(), ({ slave, report }) => {
-    const count = report?.indexes?.counts.building ?? 0;
-    return count > 0 && isAlive(state, slave)
+/** A rolling restart that went on now could leave no member that can search (Q7). Only a cluster of one partition has indexes. */
+function whyIndexing(state: State): Phrase | undefined {
+  const members = state.view.configurations.slice(0, 1).flatMap((only) => holdersOf(state, only, 0));
+  const indexesAt = (slave: SlaveId) => state.sessions.get(slave)?.report?.indexes;
+  if (members.every((slave) => indexesAt(slave) === undefined)) return undefined;
+  return firstOf(members, (slave) => {
+    const count = indexesAt(slave)?.counts.building;
+    // A new member's last report may be from its time as a learner, which keeps no indexes.
+    if (count === undefined) return phrase`${namedSlave(slave)} has not reported its search indexes yet`;
+    return count > 0
       ? phrase`${namedSlave(slave)} is still building ${counted(count, 'search index', 'search indexes')}`
       : undefined;
   });
+}
 
 /** What the cluster would lack without one of these. */
 function whyNeeded(state: State, contacts: Contacts, domains: readonly FailureDomain[]): Phrase | undefined {

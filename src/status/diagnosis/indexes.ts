@@ -9,7 +9,7 @@ export const indexFindings = ({ status }: Observations): readonly Finding[] =>
 
 function findingsAt({ slave, name, machine }: NamedReport): readonly Finding[] {
   if (slave?.indexes === undefined) return [];
-  const { listed: indexes, bytes } = slave.indexes;
+  const indexes = slave.indexes.listed;
   const isMaster = slave.own.partitions > 0;
   const failed = listed(indexes.filter(({ state }) => state === 'failed').map((index) => index.name));
   const unloaded = listed(indexes.filter(({ state }) => state === 'over-limit').map((index) => index.name));
@@ -24,7 +24,7 @@ function findingsAt({ slave, name, machine }: NamedReport): readonly Finding[] {
     findings.push({ level: 'error', check: 'indexes', text, advice, machine });
   }
   if (unloaded !== '') {
-    const text = `${name} has no room for index ${unloaded}, whose searches ${effect}; its other indexes take ${bytesText(bytes)}`;
+    const text = `${name} has no room for index ${unloaded}, whose searches ${effect}`;
     const advice = 'restart it with more --index-memory, or index less (docs/troubleshooting.md)';
     findings.push({ level: 'error', check: 'indexes', text, advice, machine });
   }

@@ -130,6 +130,8 @@ describe('whether it is safe to lose a machine', () => {
 
   it('is not so while any member builds a search index, but does not wait for one that has no room', () => {
     const { bench, owner, copy } = cluster();
+    for (const name of 'abc'.replace(copy, '')) report(bench, name, { indexes: summaryOf({}) });
+    expect(safe(bench, {}, owner)).to.equal(`slave ${copy} has not reported its search indexes yet`);
     report(bench, copy, { indexes: summaryOf({ state: 'building' }) });
     expect(safe(bench, {}, owner)).to.equal(`slave ${copy} is still building 1 search index`);
     expect(ready(bench, {}, copy)).to.equal('ok');
