@@ -32,6 +32,7 @@ import { writes } from './bugs/writes.ts';
 import { users } from './bugs/users.ts';
 import { zones } from './bugs/zones.ts';
 import { sickness } from './bugs/sickness.ts';
+import { search } from './bugs/search.ts';
 
 export const bugs: readonly Bug[] = [
   ...writes,
@@ -39,6 +40,7 @@ export const bugs: readonly Bug[] = [
   ...direct,
   ...work,
   ...waits,
+  ...search,
   ...pages,
   ...streams,
   ...fields,

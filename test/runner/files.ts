@@ -50,6 +50,7 @@ export const longUnitFiles: readonly string[] = [
     'lab/lab-world',
     'leaving',
     'moving',
+    'searches',
     'servers',
     'sick/course',
     'sick/onset',

@@ -50,6 +50,7 @@ export function isIndexingDue(state: State): boolean {
 export function indexSome(state: State): void {
   state.search?.forgetIdle();
   const replica = indexedReplicaOf(state);
+  replica?.table.search?.indexes.reload(state.host.now);
   if (replica === undefined || !isIndexingDue(state)) return;
   const search = searchStateOf(state);
   unlessBroken(state.host, replica.table, () =>

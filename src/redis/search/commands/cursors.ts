@@ -89,9 +89,9 @@ export class Cursors {
 
   /** The next page, with the id that follows it. A page that fails ends the cursor, which would otherwise lack it. */
   *read(cursor: Cursor, token: string): Work<Reply> {
-    const { starts, rows } = cursor;
+    const { starts, rows, count } = cursor;
     const from = starts.get(token) ?? cursor.next;
-    const to = Math.min(rows.length, from + cursor.count);
+    const to = Math.min(rows.length, from + count);
     cursor.next = Math.max(cursor.next, to);
     cursor.usedAt = this.#clock();
     starts.set(token, from);
@@ -99,7 +99,8 @@ export class Cursors {
     let isOpen = false;
     try {
       const page = yield* rows.page(from, to);
-      isOpen = to < rows.length;
+      // As in RediSearch, only a page that is not full is the last one.
+      isOpen = to - from === count;
       return [page, isOpen ? cursor.id : 0];
     } finally {
       if (!isOpen) this.close(cursor);

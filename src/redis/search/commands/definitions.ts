@@ -29,6 +29,8 @@ const ALL_KEYS = { prefixes: [''] };
 function define({ writeSet, host }: Call, definition: Definition): void {
   const { created } = host.state;
   store(writeSet, definitionKeyOf(definition.name), wordsOf(definition));
+  // The table's indexes are made now, so that they see the order of the writes that are committed together with this one (Q14).
+  host.indexesFor(writeSet);
   if (created.size >= CREATED_MAX) created.clear();
   created.add(definition.name);
 }

@@ -55,7 +55,7 @@ export const ftAggregate: SearchCommand = (call) => {
     const rows = yield* aggregate(request, snapshot, random);
     const page = yield* rows.page(0, Math.min(rows.length, cursor?.count ?? Infinity));
     if (cursor === undefined) return page;
-    if (rows.length <= cursor.count) return [page, 0];
+    if (rows.length < cursor.count) return [page, 0];
     return [page, call.host.state.cursors.open({ definition, rows, ...cursor }, snapshot.memory, random)];
   }
   return runQuery(call, { target, settings, timeoutMs: request.timeoutMs, query });

@@ -18,9 +18,6 @@ import type { Job } from './jobs.ts';
 import { QUERY_MS_MAX, runJob, SLICE_MS, TOO_SLOW } from './running.ts';
 import type { Target } from './target.ts';
 
-/** A build that fails again costs much, so searches cause one at most so often. */
-const RELOAD_EVERY_MS = 60_000;
-
 /** Many commands may wait for a build, and the slave works on it anyway. This is enough for a small database. */
 const BUILD_SLICE_MS = 0.2;
 
@@ -54,12 +51,6 @@ export function momentOf(call: Call, target: Target): Moment | Simple {
 }
 
 function catchUp({ host: { state }, step, writeSet }: Call, indexes: Indexes, index: SearchIndex): boolean {
-  if (
-    index.unloaded !== undefined &&
-    state.clock() - state.reloadedAt >= RELOAD_EVERY_MS &&
-    indexes.reload(index)
-  )
-    state.reloadedAt = state.clock();
   if (step === undefined) return indexes.catchUp(index, writeSet.timer());
   // While searches wait, the slave's ticks index the backlog.
   const isShort = !index.contents.isFilled || index.isAwaited;

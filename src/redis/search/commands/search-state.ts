@@ -28,8 +28,6 @@ export class SearchState {
   readonly cursors: Cursors;
   /** The indexes that clients have lately created or altered here, until that is committed. */
   readonly created = new Set<string>();
-  /** When an unloaded index was last built again. */
-  reloadedAt = -Infinity;
   readonly clock: () => number;
   readonly #sliceSteps: number;
 

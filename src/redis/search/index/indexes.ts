@@ -52,6 +52,9 @@ const REBUILT_SHARE_MAX = 0.75;
 const BACKLOG_MAX = 10_000;
 const PACED_MARKS_MAX = 2_048;
 
+/** A build that fails again is wasted, so the pause before the next one doubles. */
+const RELOAD_MS = { first: 30_000, most: 1_800_000 };
+
 interface Pass {
   readonly entries: Iterator<readonly [Key, Entry]>;
   /** An index that is reset during the pass has other contents, and waits for the next pass. */
@@ -66,8 +69,8 @@ export class Indexes {
   readonly #tree = new PrefixTree<SearchIndex>();
   readonly #busy = new Set<SearchIndex>();
   readonly #unbuilt = new Set<SearchIndex>();
-  /** Unloaded indexes that might fit by now, since a key of theirs was written, or another index has gone. */
-  readonly #worthReloading = new Set<SearchIndex>();
+  /** Unloaded indexes that might fit by now, because a key of theirs was written or another index has gone, and since when. */
+  readonly #worthReloading = new Map<SearchIndex, number | undefined>();
   #pass: Pass | undefined;
 
   constructor(source: IndexSource) {
@@ -99,7 +102,7 @@ export class Indexes {
     for (const index of candidates) {
       if (!covers(index.definition, name)) continue;
       if (index.unloaded === undefined) index.mark(name, isCollection);
-      else this.#worthReloading.add(index);
+      else this.#noteWorthReloading(index);
       if (index.hasWork || index.broken !== undefined) this.#busy.add(index);
     }
   }
@@ -145,11 +148,18 @@ export class Indexes {
     return last === undefined ? 0 : slotOf(last) / SLOTS;
   }
 
-  /** Builds an unloaded index again if it might fit by now. Returns whether it does so. */
-  reload(index: SearchIndex): boolean {
-    if (!this.#worthReloading.has(index)) return false;
-    this.#reset(index, undefined);
-    return true;
+  /** Builds unloaded indexes again that might fit by now. To be called from time to time. */
+  reload(nowMs: number): void {
+    for (const [index, since = nowMs] of this.#worthReloading) {
+      this.#worthReloading.set(index, since);
+      if (nowMs - since < Math.min(RELOAD_MS.first * 2 ** index.reloads, RELOAD_MS.most)) continue;
+      index.reloads += 1;
+      this.#reset(index, undefined);
+    }
+  }
+
+  #noteWorthReloading(index: SearchIndex): void {
+    if (!this.#worthReloading.has(index)) this.#worthReloading.set(index, undefined);
   }
 
   #workOn(index: SearchIndex, isDone: () => boolean, isLate: () => boolean): void {
@@ -233,7 +243,7 @@ export class Indexes {
     this.#tree.delete(index);
     this.byName.delete(index.definition.name);
     for (const other of this.byName.values())
-      if (other.unloaded !== undefined) this.#worthReloading.add(other);
+      if (other.unloaded !== undefined) this.#noteWorthReloading(other);
   }
 
   #forget(index: SearchIndex): void {

@@ -36,6 +36,8 @@ export class SearchIndex {
   /** Whether a search has had to wait for the backlog, and how many marks have come since that was last worked on. */
   isAwaited = false;
   newMarks = 0;
+  /** How often the index was built again after it had been unloaded. */
+  reloads = 0;
   uses = 0;
   readonly dialects = new Set<number>();
   failures: Failures | undefined;

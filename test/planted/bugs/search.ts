@@ -1,0 +1,100 @@
+/** Search indexes. */
+import type { Bug } from '../bug.ts';
+
+const SEARCH = 'src/redis/search';
+const SIMULATION = 'test/simulation/searches.test.ts';
+const COMMANDS = 'test/slave/search/search-host.test.ts';
+const INDEXING = 'test/slave/search/indexing.test.ts';
+
+export const search: readonly Bug[] = [
+  {
+    name: 'indexing-behind-writers',
+    rule: 'Q6',
+    leavesOut: 'Slices stay short whatever the writers do, and a search waits until they stop.',
+    test: INDEXING,
+    edits: [{ file: `${SEARCH}/index/indexes.ts`, find: 'index.isAwaited || ', replace: '' }],
+  },
+  {
+    name: 'search-beside-stale-keys',
+    rule: 'Q9',
+    leavesOut: 'A search begins while keys are stale, and misses acknowledged writes.',
+    test: SIMULATION,
+    edits: [
+      { file: `${SEARCH}/index/search-index.ts`, find: ' && this.contents.backlog === 0 &&', replace: ' &&' },
+    ],
+  },
+  {
+    name: 'paused-search-reads-new-documents',
+    rule: 'Q9',
+    leavesOut: 'A paused search loads documents that have changed since they matched.',
+    test: COMMANDS,
+    edits: [{ file: 'src/slave/tables/frozen-table.ts', find: 'pin.replaced.get(row) ?? ', replace: '' }],
+  },
+  {
+    name: 'search-during-a-build',
+    rule: 'Q10',
+    leavesOut: 'A search answers from an index that has only some of the documents.',
+    test: SIMULATION,
+    edits: [
+      {
+        file: `${SEARCH}/index/search-index.ts`,
+        find: 'this.contents.isFilled && this.contents.backlog',
+        replace: 'this.contents.backlog',
+      },
+    ],
+  },
+  {
+    name: 'documents-counted-during-a-rebuild',
+    rule: 'Q10',
+    leavesOut: 'FT.INFO counts the documents that a rebuild has come to so far.',
+    test: INDEXING,
+    edits: [
+      {
+        file: `${SEARCH}/commands/queries.ts`,
+        find: 'index?.isNew === true',
+        replace: 'index !== undefined',
+      },
+    ],
+  },
+  {
+    name: 'write-overtakes-a-search',
+    rule: 'Q11',
+    leavesOut: 'A search that has to wait sees what its client has sent behind it.',
+    test: COMMANDS,
+    edits: [{ file: `${SEARCH}/stepping.ts`, find: 'connection.holdBack();', replace: 'void 0;' }],
+  },
+  {
+    name: 'search-without-uncommitted-writes',
+    rule: 'Q12',
+    leavesOut: 'A search misses the writes of its own transaction or pipeline.',
+    test: SIMULATION,
+    edits: [{ file: `${SEARCH}/index/moment.ts`, find: '    this.#pending.push(name);\n', replace: '' }],
+  },
+  {
+    name: 'search-finds-what-has-expired',
+    rule: 'Q13',
+    leavesOut: 'A search finds documents and fields until the sweep has deleted them.',
+    test: SIMULATION,
+    edits: [{ file: `${SEARCH}/index/moment.ts`, find: '    this.#expire(writeSet);\n', replace: '' }],
+  },
+  {
+    name: 'search-expires-without-the-log',
+    rule: 'Q13',
+    leavesOut: 'A search omits a key that the next owner, whose clock is behind, has again.',
+    test: COMMANDS,
+    edits: [
+      {
+        file: `${SEARCH}/index/moment.ts`,
+        find: 'writeSet.noteLapse(contents.expiries.endOf(row));',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'repeated-read-skips-a-page',
+    rule: 'Q15',
+    leavesOut: 'A read of a cursor that is evaluated twice loses a page.',
+    test: COMMANDS,
+    edits: [{ file: `${SEARCH}/commands/cursors.ts`, find: 'starts.get(token) ?? ', replace: '' }],
+  },
+];

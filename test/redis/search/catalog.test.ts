@@ -1,0 +1,44 @@
+import { expectTalk } from '../types/model.ts';
+import { searchModel } from './model.ts';
+
+describe('the catalog of search', () => {
+  it('has indexes and aliases, with the errors that programs match', () => {
+    expectTalk(
+      `FT.CREATE i SCHEMA t TAG → OK
+       FT.CREATE i SCHEMA t TAG → Index already exists
+       FT._CREATEIFNX i SCHEMA u TAG → OK
+       FT.ALIASADD a i → OK
+       FT.ALIASADD a i → Alias already exists
+       FT._ALIASADDIFNX a i → OK
+       FT.ALIASADD b a → Unknown index name (or name is an alias itself)
+       FT.ALTER a SCHEMA ADD x AS u TAG → OK
+       FT._ALTERIFNX i SCHEMA ADD x AS u TAG → OK
+       HSET k x One → 1
+       FT.TAGVALS a u → ~["one"]
+       FT._LIST → ~[i]
+       FT.DROPINDEX i DDD → Unknown argument \`DDD\`
+       FT.DROP a KEEPDOCS → OK
+       EXISTS k → 1
+       FT.ALIASDEL a → Alias does not exist
+       FT.DROPINDEX i → Unknown Index name
+       FT._DROPINDEXIFX i → OK
+       FT.INFO i → Unknown index name
+       FT.SEARCH i * → i: no such index
+       FT._CATALOG → []`,
+      searchModel(),
+    );
+  });
+
+  it('has the settings that differ from their defaults', () => {
+    expectTalk(
+      `FT.CONFIG SET DEFAULT_DIALECT 2 → OK
+       FT.CONFIG SET maxsearchresults -1 → OK
+       FT.CONFIG GET MAXSEARCHRESULTS → {MAXSEARCHRESULTS:"unlimited"}
+       FT.CONFIG SET DEFAULT_DIALECT 5 → Default dialect version cannot be higher than 4
+       FT.CONFIG SET ON_TIMEOUT return → ERR ON_TIMEOUT other than fail is not supported
+       FT.CONFIG SET MAXSEARCHRESULTS 1000000 → OK
+       FT._CATALOG → [["FT.CONFIG" "SET" "DEFAULT_DIALECT" "2"]]`,
+      searchModel(),
+    );
+  });
+});

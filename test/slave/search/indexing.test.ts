@@ -1,0 +1,104 @@
+import { expect } from 'chai';
+
+import { below, prng } from '../../../src/common/util/prng.ts';
+import { indexReportsOf } from '../../../src/slave/search/reports.ts';
+import { documents, SearchingSlave } from './searching-slave.ts';
+
+const CREATE = 'FT.CREATE i PREFIX 1 d: SCHEMA n NUMERIC';
+const COUNT = 'FT.SEARCH i * LIMIT 0 0';
+
+const figureIn = (info: string, name: string): string => new RegExp(`${name} :?(\\S+)`).exec(info)[1];
+
+describe('the indexes of a table', () => {
+  it('keep the order of last writes through compactions, and stay small', () => {
+    const slave = new SearchingSlave({ sliceSteps: 3 });
+    const random = prng(1);
+    const keys = new Set<string>();
+    slave.say(CREATE, COUNT);
+    for (let turn = 0; turn < 600; turn += 1) {
+      const key = `d:${below(random, 20) + (turn >> 3)}`;
+      const isPut = below(random, 3) > 0;
+      keys.delete(key);
+      if (isPut) keys.add(key);
+      slave.write(`DEL ${key}`, isPut ? `HSET ${key} n 1` : `SET ${key} text`);
+      if (below(random, 4) === 0) slave.turn();
+      if (below(random, 6) === 0)
+        expect(slave.say('FT.AGGREGATE i * LOAD 1 __key')[0].match(/d:\d+/g) ?? []).to.deep.equal([...keys]);
+    }
+    expect(slave.indexNamed('i').contents.end).to.be.below(4 * keys.size);
+  });
+
+  it('catch up for a search while writers are faster than the slices', () => {
+    const slave = new SearchingSlave();
+    const client = slave.client();
+    slave.say(CREATE, COUNT);
+    slave.write(...documents(20));
+    const heard = [...client.say(COUNT)];
+    for (let turn = 0; turn < 30 && heard.length === 0; turn += 1) {
+      slave.write(...documents(20));
+      slave.turn();
+      heard.push(...client.heard());
+    }
+    expect(heard).to.deep.equal(['*1 :20']);
+  });
+
+  it('show the progress of a new index, but let FT.INFO wait for any other build', () => {
+    const slave = new SearchingSlave();
+    expect(figureIn(slave.say(...documents(40), CREATE, 'FT.INFO i').at(-1), ' indexing')).to.equal('1');
+    expect(slave.say(COUNT, 'SWAPDB 0 1', COUNT, 'SWAPDB 0 1')).to.deep.equal([
+      '*1 :40',
+      '+OK',
+      '*1 :0',
+      '+OK',
+    ]);
+    expect(indexReportsOf(slave.state)[0].state).to.equal('building');
+    expect(figureIn(slave.say('FT.INFO i')[0], 'num_docs')).to.equal('40');
+  });
+
+  for (const count of [2, 2_500])
+    for (const flush of [['FLUSHALL'], ['FLUSHDB'], ['MULTI', 'FLUSHDB', 'EXEC']])
+      it(`are dropped by ${flush.join(' ')} of ${count} keys, and the settings stay`, () => {
+        const slave = new SearchingSlave();
+        slave.say(CREATE, 'FT.ALIASADD a i', 'FT.CONFIG SET MINPREFIX 1', ...documents(count), ...flush);
+        expect(slave.say('FT._CATALOG', CREATE, COUNT)).to.deep.equal([
+          '*1 *4 FT.CONFIG SET MINPREFIX 1',
+          '+OK',
+          '*1 :0',
+        ]);
+      });
+
+  it('outlast a FLUSHDB of another database that takes a new table', () => {
+    const slave = new SearchingSlave();
+    slave.say(CREATE, 'SELECT 1', ...documents(2_500), 'FLUSHDB');
+    expect(slave.say('HSET d:1 n 1', COUNT)).to.deep.equal([':1', '*1 :1']);
+  });
+
+  it('unload the one that outgrows their memory, take writes, and load it when it fits again', () => {
+    const slave = new SearchingSlave({ sliceSteps: Infinity, indexMemoryBytes: 150_000 });
+    const many = documents(3_000);
+    slave.say(CREATE, 'FT.CREATE small PREFIX 1 s: SCHEMA n NUMERIC', 'HSET s:1 n 1');
+    slave.write(...many);
+    expect(slave.say(COUNT, 'FT.SEARCH small * LIMIT 0 0').join()).to.match(
+      /^-LIMIT .*--index-memory.*,\*1 :1$/,
+    );
+    expect(indexReportsOf(slave.state).map(({ state }) => state)).to.have.members(['over-limit', 'ready']);
+    slave.write(...many.slice(5).map((line) => `DEL ${line.split(' ')[1]}`));
+    slave.turn();
+    slave.slave.bench.now += 30_000;
+    slave.turn();
+    expect(slave.say(COUNT)).to.deep.equal(['*1 :5']);
+  });
+
+  it('answer KEYS under their prefixes without a scan, for keys of any type', () => {
+    const slave = new SearchingSlave();
+    slave.say('SET d:1:old 1', 'SET d:1:gone 1', 'SET d:2 1', CREATE, COUNT);
+    slave.write('LPUSH d:1:list x', 'DEL d:1:gone');
+    slave.state.host.tables.checkedRange = () => expect.fail('the table is scanned');
+    expect(slave.say('KEYS d:1:*')).to.deep.equal(['*2 d:1:list d:1:old']);
+  });
+
+  it('count the documents that cannot be indexed', () => {
+    const info = new SearchingSlave().say(CREATE, 'HSET d:1 n 1', 'HSET d:2 n x', COUNT, 'FT.INFO i').at(-1);
+    expect([figureIn(info, 'num_docs'), figureIn(info, 'hash_indexing_failures')]).to.deep.equal(['1', '1']);
+  });
+});

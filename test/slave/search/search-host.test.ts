@@ -1,0 +1,200 @@
+import { expect } from 'chai';
+
+import { changedByAll } from '../../../src/redis/users/rules.ts';
+import { NO_RULES, userWith } from '../../../src/redis/users/user.ts';
+import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
+import { documents, SearchingSlave } from './searching-slave.ts';
+
+const CREATE = 'FT.CREATE i PREFIX 1 d: SCHEMA n NUMERIC';
+const COUNT = 'FT.SEARCH i * LIMIT 0 0';
+
+function indexed(count: number, options?: ConstructorParameters<typeof SearchingSlave>[0]): SearchingSlave {
+  const slave = new SearchingSlave(options);
+  slave.say(CREATE, ...documents(count), COUNT);
+  return slave;
+}
+
+describe('a search', () => {
+  it('finds the writes before it in a pipeline, and none behind it', () => {
+    const heard = new SearchingSlave().say(
+      ...documents(30),
+      CREATE,
+      COUNT,
+      'DEL d:1 d:2 d:3',
+      COUNT,
+      'DEL d:4',
+    );
+    expect(heard.slice(-4)).to.deep.equal(['*1 :30', ':3', '*1 :27', ':1']);
+  });
+
+  for (const recordBytes of [4_096, 0])
+    it(`shows the documents of its beginning, with records of ${recordBytes} bytes`, () => {
+      const slave = indexed(200, { recordBytes });
+      const query = 'FT.AGGREGATE i * LOAD *';
+      const before = slave.say(query);
+      const client = slave.client();
+      expect(client.say(query)).to.deep.equal([]);
+      slave.write('HSET d:199 n -1', 'DEL d:198', 'HSET d:new n 1');
+      slave.slave.bench.feed({ kind: 'snapshot', request: { kind: 'checkpoint', partitions: [0] } });
+      slave.turn();
+      slave.write('DEL d:197', 'FLUSHALL');
+      expect([slave.state.search.jobs.size, slave.hear(client, 1)]).to.deep.equal([1, before]);
+      expect(slave.state.search.pool.bytes).to.equal(0);
+    });
+
+  it('leaves nothing behind when its client has gone', () => {
+    const slave = indexed(200);
+    const { jobs, pool } = slave.state.search;
+    const client = slave.client();
+    client.say('FT.AGGREGATE i * LOAD *');
+    client.leave();
+    expect(jobs.size).to.equal(1);
+    slave.slave.bench.realClock = () => 1e9;
+    slave.turn();
+    expect([jobs.size, pool.bytes]).to.deep.equal([0, 0]);
+  });
+
+  it('waits for its turn among more long queries than can be paused', () => {
+    const slave = indexed(100);
+    const query = 'FT.SEARCH i * LIMIT 0 100';
+    const clients = Array.from({ length: 40 }, () => slave.client());
+    for (const client of clients) client.say(query);
+    expect(slave.state.search.jobs.size).to.equal(32);
+    expect([...new Set(clients.flatMap((client) => slave.hear(client, 1)))]).to.deep.equal(slave.say(query));
+  });
+
+  it('fails at its TIMEOUT, and shows no part of its results', () => {
+    const slave = indexed(200);
+    slave.slave.bench.lookMs = 1;
+    expect(slave.say('FT.AGGREGATE i * LOAD * TIMEOUT 2')).to.deep.equal(['-Timeout limit was reached']);
+  });
+
+  it('sees the writes of its transaction, and nobody sees those of a script that was undone', () => {
+    const slave = indexed(2);
+    const query = 'FT.SEARCH i * NOCONTENT SORTBY n';
+    const script = "redis.call('HSET','d:8','n',8);redis.call('FT.SEARCH','i','*');error('undone')";
+    expect(slave.say('MULTI', 'DEL d:0', 'HSET d:7 n 7', query, 'EXEC').at(-1)).to.equal(
+      '*3 :1 :1 *3 :2 d:1 d:7',
+    );
+    expect(slave.say(`EVAL ${script} 0`, query).join()).to.match(/^-.*undone.*,\*3 :2 d:1 d:7$/);
+  });
+
+  it('can use an index that its transaction has created', () => {
+    const slave = new SearchingSlave();
+    expect(slave.say(...documents(3), 'MULTI', CREATE, 'DEL d:0', COUNT, 'EXEC').at(-1)).to.equal(
+      '*3 +OK :1 *1 :2',
+    );
+    expect(slave.state.search.pool.bytes).to.equal(0);
+  });
+
+  for (const expire of ['PEXPIRE d:0 50', 'HPEXPIRE d:0 50 FIELDS 1 n'])
+    it(`omits what has expired once the log has that time, after ${expire}`, () => {
+      const slave = indexed(2, { sliceSteps: Infinity });
+      const { table } = slave.state.replicas[0];
+      slave.write('HSET d:0 other 1', expire);
+      const expiresAt = table.stamp + 50;
+      slave.slave.bench.now += 60;
+      expect(slave.slave.say('FT.SEARCH i @n:[0\t9] LIMIT 0 0')).to.deep.equal(['*1 :1']);
+      expect(table.stamp).to.be.at.least(expiresAt);
+    });
+
+  it('says what to do in a ring, and before an upgrade is finished', () => {
+    expect(new SlaveDispatcher({ partitions: 4 }).say(CREATE, COUNT).join()).to.match(
+      /^(-ERR search needs all keys in one partition.*){2}$/,
+    );
+    expect(new SlaveDispatcher({ level: 10 }).say(CREATE)[0]).to.include('needs a finished upgrade');
+  });
+});
+
+describe('a cursor', () => {
+  const opened = (slave: SearchingSlave): string =>
+    slave.say('FT.AGGREGATE i * LOAD 1 n WITHCURSOR COUNT 2')[0].split(':').at(-1);
+
+  it('gives the rows of one moment, and is gone after the last', () => {
+    const slave = indexed(3);
+    const read = `FT.CURSOR READ i ${opened(slave)}`;
+    expect(slave.say('DEL d:2', read, read).join()).to.match(/^:1,.* n 2 :0,-Cursor not found$/);
+    expect(slave.state.search.pool.bytes).to.equal(0);
+  });
+
+  it('gives the same page to a read that a gateway repeats', () => {
+    const slave = indexed(9, { sliceSteps: Infinity });
+    const id = opened(slave);
+    const gateway = slave.client();
+    gateway.say('PIAZZA READER');
+    const read = (token: string): string =>
+      gateway.sayWords(
+        ['FT.CURSOR', `\0step ${token} `, 'READ', 'i', id].map((word) => Buffer.from(word)),
+      )[0];
+    expect(['a', 'b', 'a', 'c'].map((token) => /n \$1 (\d)/.exec(read(token))[1])).to.deep.equal([
+      '2',
+      '4',
+      '2',
+      '6',
+    ]);
+  });
+});
+
+describe('FT.DROPINDEX DD', () => {
+  it('deletes the documents in batches, and the definition last', () => {
+    const slave = indexed(2_100, { sliceSteps: Infinity });
+    const client = slave.client();
+    slave.write('SET d:text 1', 'HSET d:failed n x', 'FT.ALIASADD a i');
+    client.say('FT.DROPINDEX a DD');
+    slave.write();
+    expect(slave.slave.say(COUNT)).to.deep.equal(['*1 :52']);
+    expect([...slave.hear(client, 1), ...slave.say('DBSIZE', 'FT._CATALOG')]).to.deep.equal([
+      '+OK',
+      ':2',
+      '*0',
+    ]);
+  });
+
+  it('spares another index that its alias has come to mean', () => {
+    const slave = indexed(2_100, { sliceSteps: Infinity });
+    const client = slave.client();
+    slave.write('FT.ALIASADD a i', 'FT.CREATE j PREFIX 1 e: SCHEMA n NUMERIC', 'HSET e:1 n 1');
+    client.say('FT.DROPINDEX a DD');
+    slave.write('FT.ALIASUPDATE a j');
+    expect([...slave.hear(client, 1), ...slave.say('EXISTS e:1')].join()).to.match(
+      /^-ERR the index was changed.*,:1$/,
+    );
+  });
+});
+
+describe('the right to an index', () => {
+  function isAllowed(rules: string, line: string): boolean {
+    const slave = indexed(1);
+    const client = slave.client();
+    client.connection.user = userWith('u', changedByAll(NO_RULES, rules.split(' '), {}));
+    return !slave.sayAs(client, line)[0].includes('NOPERM');
+  }
+
+  it('needs a pattern for all keys under its prefixes', () => {
+    const patterns = [
+      '~*',
+      '~d*',
+      '~d:*',
+      '%R~?:*',
+      '~d:',
+      '~d:0*',
+      '~d:\\*',
+      '~d[:*',
+      '%W~*',
+      '~* db=1',
+      '~x (~* +get)',
+    ];
+    expect(patterns.filter((one) => isAllowed(`+@all ${one}`, COUNT))).to.deep.equal(patterns.slice(0, 4));
+  });
+
+  it('holds in scripts, and changes need the right to write', () => {
+    const changes = [
+      'FT.DROPINDEX i DD',
+      'FT.ALIASADD a i',
+      'FT.ALTER i SCHEMA ADD m TAG',
+      'FT.CREATE j SCHEMA n TAG',
+    ];
+    expect(changes.filter((line) => isAllowed('+@all %R~*', line))).to.deep.equal([]);
+    expect(isAllowed('+@all ~x*', "EVAL return(redis.call('FT.SEARCH','i','*')) 0")).to.equal(false);
+  });
+});
