@@ -74,9 +74,12 @@ ft.alter -5 search 2.0.0 write denyoom module @write @search
 ft.config -3 search 2.0.0 write module @admin @search @dangerous
 ft.create -5 search 2.0.0 write denyoom module @write @search
 ft.cursor -4 search 2.0.0 readonly module @read @search
+ft.del -3 search 1.0.0 write module @write @search 2=RM,delete
 ft.drop -2 search 2.0.0 write module @write @search @slow @dangerous
 ft.dropindex -2 search 2.0.0 write module @write @search @slow @dangerous
+ft.get -3 search 1.0.0 readonly module @read @search
 ft.info -2 search 2.0.0 readonly module @read @search
+ft.mget -3 search 1.0.0 readonly module @read @search
 ft.search -3 search 2.0.0 readonly module @read @search
 ft.tagvals -3 search 2.0.0 readonly module @read @search @slow
 json.arrappend -4 json 1.0.0 write denyoom module @write @json 1=RW,access,update

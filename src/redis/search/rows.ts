@@ -24,6 +24,9 @@ export const searchCommands: readonly Row[] = [
   read('ft.search', run, 'Find documents', SHAPED),
   read('ft.aggregate', run, 'Group, transform and sort what a query finds', SHAPED),
   read('ft.cursor', run, 'Read or delete the cursor of an aggregation', SHAPED),
+  read('ft.get', run, 'Get the fields of a hash that an index has', SHAPED),
+  read('ft.mget', run, 'Get the fields of several hashes that an index has', SHAPED),
+  write('ft.del', run, 'Delete a document'),
   read('ft._catalog', run, 'List the commands that recreate all indexes, aliases and settings', {
     remark: 'Only Piazza has it.',
   }),

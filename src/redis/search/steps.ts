@@ -33,6 +33,8 @@ const STEPPED: ReadonlySet<string> = new Set([
   'ft.cursor',
   'ft.info',
   'ft.tagvals',
+  'ft.get',
+  'ft.mget',
   'ft.dropindex',
   'ft.drop',
 ]);

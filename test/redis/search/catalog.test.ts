@@ -15,6 +15,9 @@ describe('the catalog of search', () => {
        FT._ALTERIFNX i SCHEMA ADD x AS u TAG → OK
        HSET k x One → 1
        FT.TAGVALS a u → ~["one"]
+       HSET l x Two → 1
+       FT.DEL i l → 1
+       FT.MGET i k l → [["x" "One"] nil]
        FT._LIST → ~[i]
        FT.DROPINDEX i DDD → Unknown argument \`DDD\`
        FT.DROP a KEEPDOCS → OK

@@ -11,6 +11,7 @@ import { ftDrop } from './dropping.ts';
 import { ftAggregate, ftCursor, ftInfo, ftSearch, ftTagvals } from './queries.ts';
 import { runJob } from './running.ts';
 import { keptWords } from '../../protocol/kept-words.ts';
+import { ftDel, ftGet } from './legacy.ts';
 
 const COMMANDS = new Map<string, SearchCommand>([
   ['ft.create', definitions.ftCreate],
@@ -34,6 +35,9 @@ const COMMANDS = new Map<string, SearchCommand>([
   ['ft.search', ftSearch],
   ['ft.aggregate', ftAggregate],
   ['ft.cursor', ftCursor],
+  ['ft.del', ftDel],
+  ['ft.get', ftGet],
+  ['ft.mget', ftGet],
 ]);
 
 export function runSearchCommand(words: readonly Buffer[], writeSet: WriteSet, host: SearchHost): Reply {

@@ -17,14 +17,7 @@ import { settingsOf } from './config.ts';
 import { type Cursor, CURSORS_MAX } from './cursors.ts';
 import { jobOf, momentOf, runQuery } from './querying.ts';
 import { QUERY_MS_MAX, runJob } from './running.ts';
-import { checkAccess, type Target, targetOf } from './target.ts';
-
-/** Each command has its own words for a missing index, and programs match them. */
-function queried(call: Call, missing = `${wordAt(call, 1)}: no such index`): Target {
-  const target = targetOf(call, wordAt(call, 1), 'read');
-  if (target === undefined) throw searchError(missing);
-  return target;
-}
+import { checkAccess, type Target, queried } from './target.ts';
 
 function noteUse({ index }: Target, dialect?: number): void {
   if (index === undefined) return;

@@ -7,8 +7,9 @@ import { aliasKeyOf, commandIn, definitionKeyOf } from '../catalog.ts';
 import type { Definition } from '../definition/definition.ts';
 import { parseDefinition } from '../definition/parser.ts';
 import type { SearchIndex } from '../index/search-index.ts';
-import type { Call } from './call.ts';
+import { type Call, wordAt } from './call.ts';
 import { endOfClass } from '../../commands/glob-places.ts';
+import { searchError } from '../errors.ts';
 
 export interface Target {
   readonly definition: Definition;
@@ -45,6 +46,13 @@ export function indexOfAlias(call: Call, alias: string): Target | undefined {
 export function targetOf(call: Call, name: string, access: Access): Target | undefined {
   const target = indexNamed(call, name) ?? indexOfAlias(call, name);
   if (target !== undefined) checkAccess(call, target.definition, access);
+  return target;
+}
+
+/** Each command has its own words for a missing index, and programs match them. */
+export function queried(call: Call, missing = `${wordAt(call, 1)}: no such index`): Target {
+  const target = targetOf(call, wordAt(call, 1), 'read');
+  if (target === undefined) throw searchError(missing);
   return target;
 }
 

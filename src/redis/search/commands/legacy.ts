@@ -1,0 +1,39 @@
+/** FT.DEL, FT.GET and FT.MGET, which RediSearch keeps from its version 1. redis-py still sends them. */
+import { key } from '../../../common/ids.ts';
+import type { Reply } from '../../../common/reply.ts';
+import { wrongArity } from '../../commands/errors.ts';
+import { argument } from '../../keyspace/data.ts';
+import { weightOf } from '../../protocol/writer.ts';
+import type { Snapshot } from '../index/snapshot.ts';
+import type { Work } from '../work.ts';
+import type { SearchCommand } from './call.ts';
+import { settingsOf } from './config.ts';
+import { runQuery } from './querying.ts';
+import { queried } from './target.ts';
+
+const MISSING = 'Unknown Index name';
+
+/** `FT.DEL index key [DD]` deletes the key, with or without DD. */
+export const ftDel: SearchCommand = (call) => {
+  if (call.args.length > 4) return wrongArity(call.name);
+  queried(call, MISSING);
+  return Number(call.writeSet.delete(key(argument(call.args, 2))));
+};
+
+export const ftGet: SearchCommand = (call) => {
+  const isSingle = call.name === 'ft.get';
+  if (isSingle && call.args.length !== 3) return wrongArity(call.name);
+  function* query(snapshot: Snapshot): Work<Reply> {
+    const replies: Reply[] = [];
+    for (const name of call.args.slice(2)) {
+      const row = snapshot.rowOf(key(name));
+      const document = row === undefined ? undefined : snapshot.documentOf(row);
+      const fields = document?.kind === 'JSON' ? [] : document?.all();
+      snapshot.memory.take(weightOf(fields));
+      replies.push(fields);
+      yield;
+    }
+    return isSingle ? replies[0] : replies;
+  }
+  return runQuery(call, { target: queried(call, MISSING), settings: settingsOf(call.writeSet), query });
+};
