@@ -10,7 +10,10 @@ import { childrenOf } from './query-options.ts';
 import type { SearchRequest } from './search-request.ts';
 import { type Comparison, sortedPlaces } from './sorting.ts';
 
-const DOCUMENTS_PER_STEP = 16;
+const KEYS_PER_STEP = 32;
+
+/** From this share of the matches on, sorting reads a text so often that keeping it as a string pays. */
+const KEPT_KEYS_SHARE_MIN = 0.01;
 
 type KeyAt = (place: number) => Value | undefined;
 
@@ -48,17 +51,20 @@ const noKey: KeyAt = () => undefined;
 /** With WITHOUTCOUNT, only words are ranked. */
 const hasWords = (query: Query): boolean => 'text' in query || childrenOf(query).some(hasWords);
 
-const byScore =
-  (scores: Float64Array | undefined): Comparison =>
-  (a, b) =>
-    (scores?.[b] ?? 0) - (scores?.[a] ?? 0);
+function byScore(scores: Float64Array | undefined): Comparison {
+  return scores === undefined ? () => 0 : (a, b) => (scores[b] ?? 0) - (scores[a] ?? 0);
+}
 
 /** DESC also reverses ties. Documents without the key are last in both directions. */
 function byKey(keyAt: KeyAt, isDescending: boolean): Comparison {
   const sign = isDescending ? -1 : 1;
+  let last = -1;
+  let right: Value | undefined;
   return (a, b) => {
     const left = keyAt(a);
-    const right = keyAt(b);
+    // Most comparisons are with the worst result so far.
+    if (b !== last) right = keyAt(b);
+    last = b;
     if (left !== undefined && right !== undefined) return sign * (compareValues(left, right) || a - b);
     return Number(left === undefined) - Number(right === undefined) || sign * (a - b);
   };
@@ -67,21 +73,31 @@ function byKey(keyAt: KeyAt, isDescending: boolean): Comparison {
 function* sortKeysOf(
   name: string,
   { rows, distances }: Matches,
-  { isMultiValued }: SearchRequest,
+  { isMultiValued, limit }: SearchRequest,
   snapshot: Snapshot,
 ): Work<KeyAt> {
   const field = fieldNamed(snapshot.definition, name);
   const column = distances.get(name);
   if (field === undefined) return (place) => distanceAt(column, place);
-  if (field.kind === 'NUMERIC' || field.flags.has('SORTABLE'))
-    return (place) => snapshot.fields.sortValueOf(field, rows[place] ?? 0);
+  const indexed: KeyAt = (place) => snapshot.fields.sortValueOf(field, rows[place] ?? 0);
+  if (field.kind === 'NUMERIC') return indexed;
+  if (field.flags.has('SORTABLE')) {
+    const isFew = limit.offset + limit.count < rows.length * KEPT_KEYS_SHARE_MIN;
+    return isFew ? indexed : yield* kept(indexed, rows.length, snapshot);
+  }
   const load = loaderOf(name, snapshot, isMultiValued);
+  const loaded = (row = 0): Value | undefined => load(snapshot.documentOf(row), row);
+  return yield* kept((place) => loaded(rows[place]), rows.length, snapshot);
+}
+
+/** Reads each key once. */
+function* kept(keyAt: KeyAt, length: number, { memory }: Snapshot): Work<KeyAt> {
   const keys: (Value | undefined)[] = [];
-  for (const row of rows) {
-    const value = load(snapshot.documentOf(row), row);
+  while (keys.length < length) {
+    const value = keyAt(keys.length);
     const key = value === undefined ? undefined : singleOf(value);
-    snapshot.memory.take(weightOf(key));
-    if (keys.push(key) % DOCUMENTS_PER_STEP === 0) yield;
+    memory.take(weightOf(key));
+    if (keys.push(key) % KEYS_PER_STEP === 0) yield;
   }
   return (place) => keys[place];
 }
