@@ -45,7 +45,7 @@ const FAILED = new Refusal(
 /** From this share of the limit on, the largest index yields. At the limit itself, the one that happens to grow is lost too. */
 const FULL_SHARE = 0.9;
 
-/** An index that yields is rebuilt at once if that leaves at most this share of it. */
+/** An index that yields is rebuilt at once if that may leave at most this share of it. */
 const REBUILT_SHARE_MAX = 0.75;
 
 /** Beyond this backlog, or when a search waits, indexing keeps pace with the writers (Q6), for up to so many marks a turn. */
@@ -203,6 +203,7 @@ export class Indexes {
   #endPass({ filling }: Pass): void {
     for (const [index, contents] of filling) {
       contents.isFilled = true;
+      index.builtBytes = index.bytes;
       this.#unbuilt.delete(index);
       this.#busy.add(index);
     }
@@ -227,7 +228,13 @@ export class Indexes {
   }
 
   #shrink(index: SearchIndex): void {
-    this.#reset(index, index.liveBytes < REBUILT_SHARE_MAX * index.bytes ? undefined : OVER_LIMIT);
+    const { isFilled, liveWeight, totalWeight } = index.contents;
+    // Weights are estimates, so with any garbage all growth since the last build may be garbage.
+    const leastBytes = Math.min(
+      index.liveBytes,
+      isFilled && liveWeight < totalWeight ? index.builtBytes : Infinity,
+    );
+    this.#reset(index, leastBytes < REBUILT_SHARE_MAX * index.bytes ? undefined : OVER_LIMIT);
   }
 
   #reset(index: SearchIndex, unloaded: Refusal | undefined): void {

@@ -38,6 +38,8 @@ export class SearchIndex {
   newMarks = 0;
   /** How often the index was built again after it had been unloaded. */
   reloads = 0;
+  /** The size of the contents when they were built or compacted, and so had no garbage. */
+  builtBytes = 0;
   uses = 0;
   readonly dialects = new Set<number>();
   failures: Failures | undefined;
@@ -119,6 +121,7 @@ export class SearchIndex {
     if (this.broken !== undefined) return;
     this.contents.memory.close();
     this.contents = this.#counting(next);
+    this.builtBytes = next.memory.bytes;
     this.#compaction = undefined;
   }
 
