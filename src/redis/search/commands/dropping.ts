@@ -9,7 +9,7 @@ import { wrongArity } from '../../commands/errors.ts';
 import { catalogOf, definitionKeyOf, isAliasKey, store } from '../catalog.ts';
 import { searchError } from '../errors.ts';
 import { Moment } from '../index/moment.ts';
-import { isVisible, type Snapshot } from '../index/snapshot.ts';
+import type { Snapshot } from '../index/snapshot.ts';
 import { SEARCH_SETTINGS_PRESET } from '../settings.ts';
 import { interimReply } from '../steps.ts';
 import type { Work } from '../work.ts';
@@ -17,6 +17,7 @@ import { type Call, type SearchCommand, wordAt } from './call.ts';
 import { jobOf, momentOf } from './querying.ts';
 import { runJob } from './running.ts';
 import { aliasedIn, type Target, targetOf } from './target.ts';
+import { isVisible } from '../index/visible-rows.ts';
 
 /** A batch has more keys than all clients can write in the same turn, or a drop might never end. */
 const BATCH = { keys: 2_048, bytes: 4 << 20 };

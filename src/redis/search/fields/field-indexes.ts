@@ -12,7 +12,7 @@ import type {
 } from '../definition/definition.ts';
 import { languageNamed } from '../definition/languages.ts';
 import type { SearchDocument } from '../document.ts';
-import type { RowList } from '../index/snapshot.ts';
+import type { RowList } from '../index/visible-rows.ts';
 import type { MemoryAccount } from '../memory.ts';
 import { Column } from '../structures/column.ts';
 import { Lists } from '../structures/lists.ts';

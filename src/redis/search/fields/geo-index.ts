@@ -3,7 +3,7 @@ import { noteProgress } from '../../../common/progress.ts';
 import { endOf } from '../../commands/parse/double.ts';
 import { cellOf, DEPTH_MAX, isOnMap, type Point, pointOf, scoresIn } from '../../types/geo/geohash.ts';
 import { circle, type Shape } from '../../types/geo/shapes.ts';
-import type { RowList } from '../index/snapshot.ts';
+import type { RowList } from '../index/visible-rows.ts';
 import type { MemoryAccount } from '../memory.ts';
 import type { GeoRadius } from '../query/query.ts';
 import type { Scope } from '../structures/row-lists.ts';

@@ -3,7 +3,7 @@
  * of a range, and by row, for testing the few rows that the rest of a query has left.
  */
 import { noteProgress } from '../../../common/progress.ts';
-import type { RowList } from '../index/snapshot.ts';
+import type { RowList } from '../index/visible-rows.ts';
 import type { MemoryAccount } from '../memory.ts';
 import { Column } from '../structures/column.ts';
 import { filtered, ordered, restricted, type Scope } from '../structures/row-lists.ts';

@@ -1,7 +1,7 @@
 /** The index of a TAG field: a list of rows for each tag. */
 import { noteProgress } from '../../../common/progress.ts';
 import type { TagField } from '../definition/definition.ts';
-import type { RowList, Snapshot } from '../index/snapshot.ts';
+import type { RowList, VisibleRows } from '../index/visible-rows.ts';
 import type { MemoryAccount } from '../memory.ts';
 import type { Pattern } from '../query/query.ts';
 import { Dictionary } from '../structures/dictionary.ts';
@@ -51,7 +51,7 @@ export class TagIndex {
   /** The rows of each matching tag that a visible row has. The lists have invisible rows too. */
   *listsOf(
     { kind, text }: Pattern,
-    snapshot: Scope & Pick<Snapshot, 'settings'>,
+    snapshot: Scope & Pick<VisibleRows, 'settings'>,
   ): Work<{ lists: RowList[]; isCut: boolean }> {
     const pattern = { kind, text: this.#isCaseSensitive ? text : lowerCaseOf(text) };
     const isWanted = (id: number): boolean => hasVisibleRow(this.#rows.of(id), snapshot);

@@ -1,5 +1,5 @@
 /** A set of rows, as a bit for each. Copies share their bits until one of them changes. */
-import { isVisible } from './snapshot.ts';
+import { isVisible } from './visible-rows.ts';
 
 export class LiveRows {
   bits = new Uint32Array(0);

@@ -1,38 +1,7 @@
-/**
- * An index and its documents at one moment, which is all that a query sees.
- *
- * Each version of a document is a *row*, numbered from 0 in the order of indexing. The indexes of the fields only ever grow: they
- * keep the rows of old versions, and get new rows while a query is paused. The snapshot says which rows count.
- */
-import type { Definition } from '../definition/definition.ts';
-import type { SearchDocument } from '../document.ts';
+/** An index and its documents at one moment, which is all that a query sees. */
 import type { FieldIndexes } from '../fields/field-indexes.ts';
-import type { MemoryAccount } from '../memory.ts';
-import type { SearchSettings } from '../settings.ts';
+import type { VisibleRows } from './visible-rows.ts';
 
-/** Rows in ascending order, each once. The array may be a view of an index, so nobody changes it. */
-export type RowList = Uint32Array;
-
-export interface Snapshot {
-  readonly definition: Definition;
+export interface Snapshot extends VisibleRows {
   readonly fields: FieldIndexes;
-  readonly settings: SearchSettings;
-  /** For what the query itself keeps. The account is closed when the query ends. */
-  readonly memory: MemoryAccount;
-  /** A bit for each row that counts. */
-  readonly visible: Uint32Array;
-  /** No row from this one on is visible. */
-  readonly end: number;
-  /** How many rows are visible. If that equals `end`, all below it are. */
-  readonly count: number;
-  /** The sum of `fields.lengthOf` over the visible rows. */
-  readonly totalLength: number;
-  keyOf(row: number): Buffer;
-  /** The visible row of a key. */
-  rowOf(key: string): number | undefined;
-  /** The document of a visible row, in the version that was indexed. Opening one takes some microseconds. */
-  documentOf(row: number): SearchDocument;
 }
-
-export const isVisible = (visible: Uint32Array, row: number): boolean =>
-  (((visible[row >>> 5] ?? 0) >>> (row & 31)) & 1) === 1;

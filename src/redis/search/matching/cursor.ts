@@ -2,12 +2,12 @@
  * Follows an evaluated plan through ascending rows, and tells for each which nodes match it, and with what postings. Nothing is
  * allocated for a row. All kinds of nodes share one class, which keeps the loops over them monomorphic.
  */
-import type { RowList } from '../index/snapshot.ts';
 import { NO_ROWS, seek } from '../structures/row-lists.ts';
 import type { ByField } from '../text/occurrences.ts';
 import type { Work } from '../work.ts';
 import { matchedBy, type Operator, type Plan } from './plan.ts';
 import type { Traversal } from './traversal.ts';
+import type { RowList } from '../index/visible-rows.ts';
 
 /** A union with more children keeps them in a heap, so that a row does not cost a look at each of 10,000 tags. */
 const SCANNED_CHILDREN_MAX = 8;

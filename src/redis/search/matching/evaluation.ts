@@ -3,7 +3,7 @@
  * ones have left, so the cost follows the most selective condition. Undefined stands for all visible rows.
  */
 import { unreachable } from '../../../common/invariant.ts';
-import type { RowList, Snapshot } from '../index/snapshot.ts';
+import type { Snapshot } from '../index/snapshot.ts';
 import { Column } from '../structures/column.ts';
 import { allRows, filtered, NO_ROWS, restricted, seek, unionOf, without } from '../structures/row-lists.ts';
 import type { Work } from '../work.ts';
@@ -11,6 +11,7 @@ import { cursorOf } from './cursor.ts';
 import { type Intersection, matchedBy, type Plan, type Word } from './plan.ts';
 import { Proximity } from './proximity.ts';
 import { Traversal } from './traversal.ts';
+import type { RowList } from '../index/visible-rows.ts';
 
 type Among = RowList | undefined;
 

@@ -1,6 +1,6 @@
 /** The rows that a query matches. Their scores and terms cost nothing until they are asked for. */
 import { addAll } from '../../../common/util/add-to.ts';
-import type { RowList, Snapshot } from '../index/snapshot.ts';
+import type { Snapshot } from '../index/snapshot.ts';
 import type { Query } from '../query/query.ts';
 import { seek } from '../structures/row-lists.ts';
 import { STEM_PREFIX } from '../text/vocabulary.ts';
@@ -13,6 +13,7 @@ import { Planner } from './planner.ts';
 import { scoresOf } from './scores.ts';
 import { plainIdf } from './statistics.ts';
 import { Traversal } from './traversal.ts';
+import type { RowList } from '../index/visible-rows.ts';
 
 export type { MatchOptions };
 

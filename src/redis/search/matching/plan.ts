@@ -2,10 +2,10 @@
  * A *plan* is a query whose words and tags are looked up in the index. Its tree has the shape of RediSearch's iterators, because
  * scores depend on that shape. Terms that no visible row has are left out, so the shape is the same at all replicas.
  */
-import type { RowList } from '../index/snapshot.ts';
 import { NO_ROWS } from '../structures/row-lists.ts';
 import type { ByField } from '../text/occurrences.ts';
 import type { Work } from '../work.ts';
+import type { RowList } from '../index/visible-rows.ts';
 
 export interface Word {
   readonly kind: 'word';

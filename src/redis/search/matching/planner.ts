@@ -1,6 +1,6 @@
 /** Turns a query into a plan, or into undefined if the query cannot match. */
 import { unreachable } from '../../../common/invariant.ts';
-import type { RowList, Snapshot } from '../index/snapshot.ts';
+import type { Snapshot } from '../index/snapshot.ts';
 import type { Nearest, Query, VectorRange } from '../query/query.ts';
 import { Column } from '../structures/column.ts';
 import { NO_ROWS, ordered, restricted } from '../structures/row-lists.ts';
@@ -9,6 +9,7 @@ import type { Work } from '../work.ts';
 import type { MatchOptions } from './options.ts';
 import { type Filter, NODE_BYTES, nodeOf, type Plan, unionNodeOf } from './plan.ts';
 import { isAmong, type Scope, TermPlanner } from './term-planner.ts';
+import type { RowList } from '../index/visible-rows.ts';
 
 type Planning = Work<Plan | undefined>;
 type Compound = Extract<Query, { children: unknown }>;

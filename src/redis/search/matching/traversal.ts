@@ -1,6 +1,7 @@
 /** A pass over matching rows. Rows differ much in what they cost, so a step ends after a certain effort. */
-import type { RowList, Snapshot } from '../index/snapshot.ts';
+import type { Snapshot } from '../index/snapshot.ts';
 import { ROWS_PER_STEP, type Work } from '../work.ts';
+import type { RowList } from '../index/visible-rows.ts';
 
 type Visitor = (row: number, place: number) => void;
 

@@ -1,5 +1,5 @@
 /** Intersection, union and difference of lists of rows. A result may be one of the given lists, or a view of one. */
-import { isVisible, type RowList, type Snapshot } from '../index/snapshot.ts';
+import { isVisible, type RowList, type VisibleRows } from '../index/visible-rows.ts';
 import { ROWS_PER_STEP, type Work } from '../work.ts';
 
 export const NO_ROWS: RowList = new Uint32Array(0);
@@ -9,7 +9,7 @@ const SORTED_ROWS_MAX = 2048;
 /** Beginning with a list takes as long as so many rows do. */
 const ROWS_PER_LIST = 16;
 
-export type Scope = Pick<Snapshot, 'memory' | 'visible' | 'end' | 'count'>;
+export type Scope = Pick<VisibleRows, 'memory' | 'visible' | 'end' | 'count'>;
 
 /** Writes those of a step's rows that stay to the start of the target, and returns their number. */
 export type RowFilter = (rows: RowList, target: Uint32Array) => number;

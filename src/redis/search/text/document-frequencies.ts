@@ -4,7 +4,7 @@
  * A list with more than a 32nd of all rows gets a bitmap when it is first counted. The bitmap is about as large as the list at
  * most, and only grows, so all snapshots share it. No later count reads more than one value for each 32 rows of the index.
  */
-import { isVisible, type RowList, type Snapshot } from '../index/snapshot.ts';
+import { isVisible, type RowList, type VisibleRows } from '../index/visible-rows.ts';
 import type { MemoryAccount } from '../memory.ts';
 import { Column } from '../structures/column.ts';
 import { seek } from '../structures/row-lists.ts';
@@ -16,7 +16,7 @@ interface Bitmap {
   length: number;
 }
 
-type Scope = Pick<Snapshot, 'visible' | 'end' | 'count'>;
+type Scope = Pick<VisibleRows, 'visible' | 'end' | 'count'>;
 
 export class DocumentFrequencies {
   readonly #bitmaps = new Map<number | string, Bitmap>();

@@ -4,7 +4,7 @@
  */
 import { noteProgress } from '../../../common/progress.ts';
 import type { Definition, TextField } from '../definition/definition.ts';
-import { isVisible, type RowList } from '../index/snapshot.ts';
+import { isVisible, type RowList } from '../index/visible-rows.ts';
 import type { MemoryAccount } from '../memory.ts';
 import { Column } from '../structures/column.ts';
 import { Lists } from '../structures/lists.ts';

@@ -1,5 +1,5 @@
 /** A query's list of ascending rows, each with its distance or with a lower bound of it. */
-import type { RowList } from '../index/snapshot.ts';
+import type { RowList } from '../index/visible-rows.ts';
 import { ROWS_PER_STEP, type Work } from '../work.ts';
 
 export interface Distances {

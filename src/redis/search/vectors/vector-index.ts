@@ -7,7 +7,7 @@ import { invariant } from '../../../common/invariant.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import type { VectorField } from '../definition/definition.ts';
 import type { SearchDocument } from '../document.ts';
-import { isVisible, type RowList, type Snapshot } from '../index/snapshot.ts';
+import { isVisible, type RowList, type VisibleRows } from '../index/visible-rows.ts';
 import type { MemoryAccount } from '../memory.ts';
 import type { Nearest, VectorRange } from '../query/query.ts';
 import { sortedPlaces } from '../results/sorting.ts';
@@ -24,7 +24,7 @@ import { fixedThreshold, KthSmallest, type Threshold } from './threshold.ts';
 
 export type { Distances, Vectors };
 
-export type VectorScope = Pick<Snapshot, 'memory' | 'visible' | 'end' | 'documentOf'>;
+export type VectorScope = Pick<VisibleRows, 'memory' | 'visible' | 'end' | 'documentOf'>;
 
 /** Bits are used from so many vectors on, counted after the filter. */
 const BITS_VECTORS_MIN = 50_000;
