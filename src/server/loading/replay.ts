@@ -64,10 +64,13 @@ export class Replay {
     const written = nameIn(logged[0]);
     const name = OTHER_NAMES.get(written) ?? this.#options.realNameOf(written);
     const args = name === written ? logged : [Buffer.from(name), ...logged.slice(1)];
+    return isOnIndex(name) ? this.#onIndex(name, args) : this.#onCommand(name, args);
+  }
+
+  #onCommand(name: string, args: readonly Buffer[]): readonly Step[] {
     const [, first = EMPTY] = args;
     if (name === 'select') return this.#select(first);
     if (name === 'function') return [{ kind: 'function', args }];
-    if (isOnIndex(name)) return this.#onIndex(name, args);
     if (name === 'evalsha')
       return this.#write([Buffer.from('EVAL'), this.#scriptOf(first), ...args.slice(2)]);
     if (name === 'eval') this.#remember(first);
