@@ -23,19 +23,24 @@ const ZERO = 0x30;
 
 /** The integer that these bytes spell; undefined if they do not spell one. */
 export function integerOf(bytes: Buffer): Integer | undefined {
-  const negative = bytes[0] === MINUS;
-  const from = negative ? 1 : 0;
-  const digits = bytes.length - from;
+  return integerIn(bytes, 0, bytes.length);
+}
+
+/** Reads a part of these bytes as `integerOf` does, without making a Buffer of it. */
+export function integerIn(bytes: Buffer, start: number, end: number): Integer | undefined {
+  const negative = bytes[start] === MINUS;
+  const from = negative ? start + 1 : start;
+  const digits = end - from;
   if (digits < 1 || digits > DIGITS_MAX) return undefined;
-  if (bytes[from] === ZERO) return bytes.length === 1 ? 0 : undefined;
+  if (bytes[from] === ZERO) return end - start === 1 ? 0 : undefined;
   let value = 0;
-  for (let index = from; index < bytes.length; index += 1) {
+  for (let index = from; index < end; index += 1) {
     const digit = (bytes[index] ?? 0) - ZERO;
     if (digit < 0 || digit > 9) return undefined;
     value = value * 10 + digit;
   }
   if (digits <= SAFE_DIGITS) return negative ? -value : value;
-  return inRange(BigInt(bytes.toString('latin1')));
+  return inRange(BigInt(bytes.toString('latin1', start, end)));
 }
 
 /** The sum; undefined if it needs more than 64 bits. */

@@ -9,7 +9,7 @@
  *     110nnnnn nnnnnnnn    the integer n         11110001 and up    an integer of 2, 3, 4 or 8 bytes follows
  */
 import { putBytes, roomFor } from '../../../common/util/short-copy.ts';
-import { integerOf } from '../../commands/parse/integer.ts';
+import { integerIn } from '../../commands/parse/integer.ts';
 import { COUNT_UNKNOWN, digitsOf, END, packed, type ReadPosition, takeInteger, takeText } from './unpack.ts';
 
 const HEAD_BYTES = 6;
@@ -80,20 +80,26 @@ export function listpackOf(items: readonly ListpackItem[]): Buffer {
 
 export const EMPTY_LISTPACK_BYTES = HEAD_BYTES + 1;
 
-/** What an item takes in a listpack of Redis, which stores a text that spells an integer as that. */
-export function listpackBytesOf(item: ListpackItem): number {
-  const stored = Buffer.isBuffer(item) ? (integerOf(item) ?? item) : item;
-  const bytes = Buffer.isBuffer(stored) ? textBytesOf(stored) : integerBytesOf(Number(stored));
-  return bytes + lengthBytes(bytes, undefined);
+const withLength = (bytes: number): number => bytes + lengthBytes(bytes, undefined);
+
+/** Returns the bytes that a text takes in a listpack of Redis, which stores a text that spells an integer as that. */
+export function packedTextBytes(bytes: Buffer, from: number, to: number): number {
+  const integer = integerIn(bytes, from, to);
+  if (integer !== undefined) return packedIntegerBytes(Number(integer));
+  const length = to - from;
+  return withLength(length + (length < 0x40 ? 1 : length < 0x1000 ? 2 : 5));
 }
 
-const textBytesOf = ({ length }: Buffer): number => length + (length < 0x40 ? 1 : length < 0x1000 ? 2 : 5);
+/** Redis also has a form of 13 bits, which `putInteger` does not write. */
+export const packedIntegerBytes = (integer: number): number =>
+  withLength(isOneByte(integer) ? 1 : fits(integer, 13) ? 2 : 1 + widthOf(integer));
 
-function integerBytesOf(integer: number): number {
-  const fits = (bits: number): boolean => integer >= -(2 ** (bits - 1)) && integer < 2 ** (bits - 1);
-  if (integer >= 0 && integer < 0x80) return 1;
-  return fits(13) ? 2 : 1 + (INTEGER_BYTES.find((size) => fits(8 * size)) ?? 8);
-}
+const isOneByte = (integer: number | bigint): boolean => integer >= 0 && integer < 0x80;
+
+const fits = (integer: number, bits: number): boolean => (integer << (32 - bits)) >> (32 - bits) === integer;
+
+const widthOf = (integer: number): number =>
+  INTEGER_BYTES.find((size) => size < 8 && fits(integer, 8 * size)) ?? 8;
 
 function putText(bytes: Buffer, at: number, text: Buffer): number {
   const { length } = text;
@@ -103,12 +109,9 @@ function putText(bytes: Buffer, at: number, text: Buffer): number {
 }
 
 function putInteger(bytes: Buffer, at: number, integer: number | bigint): number {
-  if (integer >= 0 && integer < 0x80) return bytes.writeUInt8(Number(integer), at);
-  const kind = INTEGER_BYTES.findIndex(
-    (size) => size === 8 || Math.abs(Number(integer)) < 2 ** (8 * size - 1),
-  );
-  const size = INTEGER_BYTES[kind] ?? 8;
-  bytes[at] = INTEGERS + kind;
+  if (isOneByte(integer)) return bytes.writeUInt8(Number(integer), at);
+  const size = widthOf(Number(integer));
+  bytes[at] = INTEGERS + INTEGER_BYTES.indexOf(size);
   return size === 8
     ? bytes.writeBigInt64LE(BigInt.asIntN(64, BigInt(integer)), at + 1)
     : bytes.writeIntLE(Number(integer), at + 1, size);

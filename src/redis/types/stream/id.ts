@@ -7,7 +7,7 @@ import { roomFor } from '../../../common/util/short-copy.ts';
 export type Id = Buffer;
 
 export const ID_BYTES = 16;
-const PART_BYTES = 8;
+export const PART_BYTES = 8;
 const PART_MAX = 2n ** 64n - 1n;
 const WORD = 2 ** 32;
 
@@ -36,6 +36,11 @@ export const partsOf = (id: Id): readonly [ms: bigint, sequence: bigint] => [
   id.readBigUInt64BE(0),
   id.readBigUInt64BE(PART_BYTES),
 ];
+
+/** Returns how far the part of an id at `at` is above that at `baseAt`. A difference of more than 53 bits is rounded. */
+export const partAbove = (bytes: Buffer, at: number, base: Id, baseAt: number): number =>
+  (bytes.readUInt32BE(at) - base.readUInt32BE(baseAt)) * WORD +
+  (bytes.readUInt32BE(at + 4) - base.readUInt32BE(baseAt + 4));
 
 /** The first id of this millisecond. */
 export function idAtTime(ms: number): Id {

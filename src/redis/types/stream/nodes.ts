@@ -7,9 +7,12 @@
 import { noteProgress } from '../../../common/progress.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { EncodingLimits } from '../../keyspace/encoding-limits.ts';
-import { EMPTY_LISTPACK_BYTES, listpackBytesOf } from '../../rdb/packed/listpack.ts';
-import { type Id, partsOf } from './id.ts';
+import type { Packed } from '../../keyspace/packed.ts';
+import { lengthAt } from '../../keyspace/record.ts';
+import { EMPTY_LISTPACK_BYTES, packedIntegerBytes, packedTextBytes } from '../../rdb/packed/listpack.ts';
+import { type Id, ID_BYTES, PART_BYTES, partAbove } from './id.ts';
 import { decodeFields, idIn } from './layout.ts';
+import { hasNames, namesOf } from './node-names.ts';
 import { firstOf, sizeOf } from './sorted-rows.ts';
 import type { Stream } from './stream.ts';
 
@@ -21,7 +24,7 @@ const NODE_BYTES_MAX = 2 ** 30;
 /** A trim of more than so many bytes does not read them to find the end of a node. */
 const READ_BYTES_MAX = 1 << 20;
 
-/** What the small integers take: three counts and a zero in a node's head, and the flags and a count in an entry. */
+/** The small integers take so many bytes: three counts and a zero in a node's head, and the flags and a count in an entry. */
 const HEAD_BYTES = 8;
 const ENTRY_BYTES = 4;
 
@@ -34,42 +37,60 @@ const inForce = ({ entries, bytes }: NodeLimits): NodeLimits => ({
 });
 
 const bytesOf = (texts: readonly Buffer[]): number =>
-  texts.reduce((sum, text) => sum + listpackBytesOf(text), 0);
+  texts.reduce((sum, text) => sum + packedTextBytes(text, 0, text.length), 0);
 
+/** A node measures entries where they are on their pages, since each XADD with `~` may go through the whole first node. */
 class StreamNode {
-  #entries: number;
+  #entries = 0;
   #bytes: number;
-  readonly #base: readonly [ms: bigint, sequence: bigint];
+  readonly #limits: NodeLimits;
+  readonly #base: Id;
   readonly #names: readonly Buffer[];
 
-  /** It has the id and the names of its first entry. `gone`: how many entries it had before that one. */
-  constructor(id: Id, fields: readonly Buffer[], gone: number) {
-    this.#entries = gone;
-    this.#base = partsOf(id);
-    this.#names = fields.filter((_, at) => at % 2 === 0);
+  /** The entry at this place begins the node, and gives it its id and its names. */
+  constructor(page: Packed, place: number, limits: NodeLimits) {
+    this.#limits = limits;
+    this.#base = idIn(page.textAt(place));
+    this.#names = namesOf(page.valueAt(place));
     this.#bytes = EMPTY_LISTPACK_BYTES + HEAD_BYTES + bytesOf(this.#names);
+    this.add(page, place);
   }
 
-  hasRoomFor(fields: readonly Buffer[], { entries, bytes }: NodeLimits): boolean {
-    return this.#entries < entries && fields.reduce((sum, { length }) => sum + length, this.#bytes) < bytes;
-  }
-
-  add(id: Id, fields: readonly Buffer[]): void {
-    const names = this.#names;
-    const [ms, sequence] = partsOf(id);
-    const hasSameNames =
-      fields.length === 2 * names.length && names.every((name, at) => fields[2 * at]?.equals(name));
-    this.#entries += 1;
+  /** Returns false if the node had no room for the entry. As in Redis, that goes by the plain lengths of its texts. */
+  add(page: Packed, place: number): boolean {
+    const { bytes } = page;
+    const next = { at: page.valueStartAt(place) };
+    const end = page.startOf(place + 1);
+    const hasSameNames = hasNames(this.#names, bytes, next.at, end);
+    let needed = this.#bytes;
+    let texts = 0;
+    for (; next.at < end; texts += 1) {
+      const length = lengthAt(bytes, next) ?? end;
+      if (!hasSameNames || texts % 2 === 1) this.#bytes += packedTextBytes(bytes, next.at, next.at + length);
+      needed += length;
+      next.at += length;
+    }
     this.#bytes +=
-      ENTRY_BYTES + listpackBytesOf(ms - this.#base[0]) + listpackBytesOf(sequence - this.#base[1]);
-    this.#bytes += bytesOf(fields) + (hasSameNames ? -bytesOf(names) : listpackBytesOf(fields.length / 2));
+      ENTRY_BYTES + this.#idBytesOf(page, place) + (hasSameNames ? 0 : packedIntegerBytes(texts / 2));
+    this.#entries += 1;
+    return this.#entries <= this.#limits.entries && needed < this.#limits.bytes;
+  }
+
+  #idBytesOf(page: Packed, place: number): number {
+    const at = page.textEndAt(place) - ID_BYTES;
+    const ms = partAbove(page.bytes, at, this.#base, 0);
+    const sequence = partAbove(page.bytes, at + PART_BYTES, this.#base, PART_BYTES);
+    return packedIntegerBytes(ms) + packedIntegerBytes(sequence);
   }
 }
 
-/** How many entries the first node has lost. That can be told only where nodes end by their number of entries. */
-function goneFromFirst(stream: Stream, { entries, bytes }: NodeLimits): number {
+/**
+ * Returns how many entries the first node has lost, if that ends it within `most` entries. The loss can be told only where nodes end
+ * by their number of entries.
+ */
+function goneFromFirst(stream: Stream, most: number, { entries, bytes }: NodeLimits): number {
   const gone = entries === Infinity ? 0 : Number(stream.head.removed % BigInt(entries));
-  if (gone === 0) return 0;
+  if (gone === 0 || gone + most < entries) return 0;
   const first = firstOf(stream.entries, entries);
   const meanBytes = stream.rows.items.runsOf(first, READ_BYTES_MAX).bytes / sizeOf(first);
   return meanBytes * entries < bytes ? gone : 0;
@@ -79,7 +100,7 @@ function goneFromFirst(stream: Stream, { entries, bytes }: NodeLimits): number {
 export function inWholeNodes(stream: Stream, most: number, given: NodeLimits): number {
   if (most >= stream.size) return most;
   const limits = inForce(given);
-  const gone = goneFromFirst(stream, limits);
+  const gone = goneFromFirst(stream, most, limits);
   const { runs, bytes } = stream.rows.items.runsOf(firstOf(stream.entries, most + 1), READ_BYTES_MAX);
   if (bytes > READ_BYTES_MAX) return most;
   // An entry takes more as a row than in a node, so entries whose rows would fit into a node do.
@@ -90,13 +111,12 @@ export function inWholeNodes(stream: Stream, most: number, given: NodeLimits): n
   for (const { page, from, to } of runs)
     for (let place = from; place < to; place += 1, passed += 1) {
       noteProgress();
-      const id = idIn(page.textAt(place));
-      const fields = decodeFields(page.valueAt(place));
-      if (node?.hasRoomFor(fields, limits) !== true) {
-        node = new StreamNode(id, fields, passed === 0 ? gone : 0);
-        whole = passed;
-      }
-      node.add(id, fields);
+      if (node?.add(page, place) === true) continue;
+      node = new StreamNode(page, place, {
+        entries: limits.entries - (passed === 0 ? gone : 0),
+        bytes: limits.bytes,
+      });
+      whole = passed;
     }
   return whole;
 }

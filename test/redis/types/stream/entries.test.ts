@@ -85,6 +85,25 @@ describe('XTRIM with ~', () => {
     );
   });
 
+  it('ends nodes where Valkey does, with integers of each width and names that change', () => {
+    const model = filled(0);
+    for (let at = 1; at <= 400; at += 1) {
+      const fields = `${at % 4 > 0 ? 'job' : 'event'} ${(-at) ** 3} text ${'v'.repeat(1 + (at % 70))}`;
+      model.answer(argsOf(`XADD s ${50 * at}-${at % 3} ${fields}`));
+    }
+    for (const count of [79, 62, 76, 72]) expectTalk(`XTRIM s MAXLEN ~ 0 LIMIT 100 → ${count}`, model);
+  });
+
+  it('reads no page behind the entries that may go, though the first node has lost some', () => {
+    const pagesAfter = (lost: number): number => {
+      const model = filled(0);
+      for (let id = 1; id <= 200; id += 1) model.answer(argsOf(`XADD s ${id} f ${'v'.repeat(500)}`));
+      model.answer(argsOf(`XTRIM s MAXLEN ${200 - lost}`));
+      return pagesReadBy(model, `XTRIM s MAXLEN ~ ${199 - lost}`);
+    };
+    expect(pagesAfter(1)).to.be.at.most(pagesAfter(0));
+  });
+
   it('keeps few entries too many if they are long', () => {
     const model = filled(0);
     for (let added = 0; added < 50; added += 1)

@@ -11,6 +11,7 @@ import { integerOf } from '../../../commands/parse/integer.ts';
 import { listpack, listpackOf, type ListpackItem } from '../../../rdb/packed/listpack.ts';
 import { type Id, idOf, partsOf } from '../id.ts';
 import { decodeFields, idIn, type StreamRow } from '../layout.ts';
+import { hasNames, namesOf } from '../node-names.ts';
 
 const IS_DELETED = 1;
 const HAS_SAME_FIELDS = 2;
@@ -77,12 +78,11 @@ function sumOf(base: Id, msItem: Buffer = EMPTY, sequenceItem: Buffer = EMPTY): 
 
 /** The listpack of these entries. The node has the id and the fields of the first one. */
 export function packNode(base: Id, entries: readonly StreamRow[]): Buffer {
-  const names = decodeFields(entries[0]?.[1] ?? EMPTY).filter((_, index) => index % 2 === 0);
+  const names = namesOf(entries[0]?.[1] ?? EMPTY);
   const [baseMs, baseSequence] = partsOf(base);
   const items = entries.flatMap(([key, value]): readonly ListpackItem[] => {
     const fields = decodeFields(value);
-    const isSame =
-      fields.length === 2 * names.length && names.every((name, index) => fields[2 * index]?.equals(name));
+    const isSame = hasNames(names, value);
     const rest = isSame ? fields.filter((_, index) => index % 2 === 1) : [fields.length / 2, ...fields];
     const [ms, sequence] = partsOf(idIn(key));
     return [
