@@ -12,9 +12,8 @@
 import type { DeclaredUsers } from '../../common/message/servers.ts';
 import { fullLinesOf } from '../../redis/users/declared-lines.ts';
 import { DEFAULT_USER, userWith } from '../../redis/users/user.ts';
-import { isOpen, linesOf, openUsers, type Users } from '../../redis/users/users.ts';
+import { isOpen, linesOf, type Users } from '../../redis/users/users.ts';
 import {
-  type Configured,
   type Declaration,
   type Declarations,
   type Declarers,
@@ -22,7 +21,8 @@ import {
   NO_DECLARERS,
   withPresent,
 } from './declarers.ts';
-import { merged, passwordsIn, restricted, usersBy, type ConfiguredUsers } from './merged-users.ts';
+import { merged, restricted, usersBy, type ConfiguredUsers } from './merged-users.ts';
+import { outvotedAfter, passwordsOf } from './outvoted-passwords.ts';
 
 export interface Declared {
   readonly all: Users;
@@ -36,7 +36,8 @@ export function settled({ all, declarers }: Declared, declarations: Declarations
   const news = declarations.present.filter((one) => isNews(before, one));
   const seen = withPresent(before, declarations);
   if (news.length === 0 && !isReworded(before, seen)) return undefined;
-  const after = { ...seen, retired: retiredAfter(before, seen, declarations) };
+  const withRetired = { ...seen, retired: retiredAfter(before, seen, declarations) };
+  const after = { ...withRetired, outvoted: outvotedAfter(before, withRetired, declarations) };
   // A leader of an earlier version keeps no record, so beside one any difference may be a change of run time.
   if (declarers === undefined && (declarations.hasEarlier === true || after.configurations.length === 0)) {
     const users = closed(all, after);
@@ -89,9 +90,12 @@ const withOverride = (declarers: Declarers, isOverridden: boolean): Declarers =>
   overridden: isOverridden ? declarers.configurations.map(({ digest }) => digest) : [],
 });
 
-const wantedBy = (inForce: Users, { configurations, named, retired }: Declarers): ConfiguredUsers => ({
+const wantedBy = (
+  inForce: Users,
+  { configurations, named, retired, outvoted = [] }: Declarers,
+): ConfiguredUsers => ({
   each: configurations.map(({ declared }) => usersBy(declared, inForce, named)),
-  retired: new Set(retired),
+  retired: new Set([...retired, ...outvoted]),
 });
 
 const byConfigurations = (inForce: Users, declarers: Declarers): Users =>
@@ -149,24 +153,17 @@ function retiredAfter(
   after: Declarers,
   { present, listed }: Declarations,
 ): readonly string[] {
-  const passwordsOf = (all: readonly Configured[], digest: string | undefined): ReadonlySet<string> => {
-    const declared = all.find((one) => one.digest === digest)?.declared;
-    return new Set(declared && passwordsIn(usersBy(declared, openUsers, [])));
-  };
   const retired = new Set(before.retired);
-  const here = present.map(({ digest }) => passwordsOf(after.configurations, digest));
+  const here = present.map(({ digest }) => passwordsOf(after, digest));
   const isMajority = 2 * present.length > listed;
   present.forEach((one, at) => {
     if (!isChanged(before, one) || one.digest === undefined) return;
-    const had = passwordsOf(
-      before.configurations,
-      before.servers.find(({ store }) => store === one.store)?.digest,
-    );
+    const had = passwordsOf(before, before.servers.find(({ store }) => store === one.store)?.digest);
     for (const password of here[at] ?? []) if (!had.has(password)) retired.delete(password);
     for (const password of had)
       if (isMajority && !here.some((all) => all.has(password))) retired.add(password);
   });
-  const known = after.configurations.map(({ digest }) => passwordsOf(after.configurations, digest));
+  const known = after.configurations.map(({ digest }) => passwordsOf(after, digest));
   return [...retired].filter((password) => known.some((all) => all.has(password)));
 }
 

@@ -34,7 +34,7 @@ export interface KnownDeclarer extends Declarer {
   readonly isGone?: boolean;
 }
 
-export interface Configured {
+interface Configured {
   readonly digest: string;
   readonly declared: DeclaredUsers;
 }
@@ -48,6 +48,8 @@ export interface Declarers {
   readonly named: readonly string[];
   /** Passwords that were replaced while a server that still has them was away. */
   readonly retired: readonly string[];
+  /** These passwords were saved by a minority of the servers, and do not count. Earlier versions leave the field out. */
+  readonly outvoted?: readonly string[];
   /** The digests at the time of the last change of run time. */
   readonly overridden: readonly string[];
 }

@@ -254,6 +254,32 @@ describe('the users of the configurations', () => {
     expect(machines.restart(0, lines(ADMIN, 'app on')).logins).to.equal('app: default:a');
   });
 
+  describe('after a machine has saved a later password than the others', () => {
+    function late(saved = '>b'): Machines {
+      const machines = three(password('>a')).kill(2).setUser(`default resetpass ${saved}`);
+      machines.edit(0, password(saved), true).edit(1, password(saved), true);
+      return machines.setUser('default resetpass >c').restart(2).edit(2, password('>c'), true);
+    }
+
+    it("have only the others' password once all have restarted", () => {
+      expect(stepsOf(late())).to.deep.equal(['default:c', 'default:b', 'default:b']);
+      expect(stepsOf(late('>a'))).to.deep.equal(['default:c', 'default:a', 'default:a']);
+    });
+
+    it('have the later one when the others save it, too', () => {
+      const machines = late().edit(0, password('>c'), true).edit(1, password('>c'), true);
+      expect(stepsOf(machines)).to.deep.equal(Array(3).fill('default:c'));
+    });
+
+    it('have both while an operator rolls the later one out', () => {
+      expect(late().restart(1).restart(0, password('>c')).logins).to.equal('default:bc');
+    });
+
+    it('have the later one if the others name none', () => {
+      expect(stepsOf(late('nopass'))).to.deep.equal(Array(3).fill('default:c'));
+    });
+  });
+
   describe('through restarts and failovers in any order', () => {
     const FILES = [
       undefined,

@@ -120,7 +120,7 @@ describe('the settings of three machines', function () {
     expect(await ask(a, ['AUTH', 'new'], set('requirepass', ''), REWRITE)).to.equal('OK');
   });
 
-  it('are written by a machine that returns as they are by then', async () => {
+  it('are those of the REWRITE after a restart of all, though a machine has returned after later changes', async () => {
     const [a, , c] = servers;
     await c.kill();
     expect(await ask(a, set('maxmemory', '1000000000'), set('requirepass', 'old'), REWRITE)).to.equal('OK');
@@ -130,10 +130,17 @@ describe('the settings of three machines', function () {
     await until('it has written', () => textOf(c).includes('maxmemory'));
     expect(textOf(c).split('\n')).to.include.members([
       'maxmemory 2000000000',
-      'timeout 80',
+      'timeout 79',
       'requirepass new',
     ]);
-    expect(await ask(a, ['AUTH', 'new'], set('requirepass', ''), REWRITE)).to.equal('OK');
+    expect(await atAll(['AUTH', 'new'], get('timeout'))).to.deep.equal(thrice('timeout,80'));
+    // This change is durable only behind what the machine has declared.
+    expect(await ask(c, ['AUTH', 'new'], set('maxmemory', '3000000000'))).to.equal('OK');
+    await Promise.all(servers.map((server) => server.kill()));
+    await startAll(servers);
+    expect(await atAll(['AUTH', 'old'], get('timeout'))).to.deep.equal(thrice('timeout,79'));
+    for (const reply of await atAll(['AUTH', 'new'])) expect(reply).to.match(/^WRONGPASS/);
+    expect(await ask(a, ['AUTH', 'old'], set('requirepass', ''), REWRITE)).to.equal('OK');
   });
 
   it('name the machine that cannot write its file', async () => {

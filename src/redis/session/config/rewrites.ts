@@ -1,5 +1,5 @@
 /**
- * CONFIG REWRITE at all machines (protocol, M8). Each has a file of its own, and writes into it what is in force by then:
+ * CONFIG REWRITE at all machines (protocol, M8). Each has a file of its own, and writes the same settings into it:
  *
  *     REWRITE ─► this machine's file ─► a rewrite with a new version ─► every other machine, also one that returns later
  *                                                                        └─► its file, unless that was edited afterwards
@@ -33,7 +33,7 @@ export interface ConfigFile {
   rewriteAfter(latest: Rewrite): Omit<Rewrite, 'recordVersion'>;
   /** Whether somebody has changed the file since that CONFIG REWRITE. */
   isEditedAfter(rewrite: Rewrite): boolean;
-  /** Writes the values in force, of the settings that `rewrite` names or clients have set, and of the cluster's record at `recordVersion`. */
+  /** Writes the values of `rewrite`, and the users and `maxmemory` of the cluster's record at `recordVersion`. */
   write(rewrite: Rewrite, done: Done): void;
 }
 

@@ -223,7 +223,7 @@ export class Settings {
   /** Takes what a configuration says. What a client has set, also at another server, stays in force. */
   startWith(given: readonly Named[]): void {
     for (const [name, value] of normalFormsOf(given))
-      if (this.#takes(name, value)) this.#put(this.#given, name, value);
+      if (this.takes(name, value)) this.#put(this.#given, name, value);
   }
 
   /** CONFIG REWRITE has written these settings, so their values count as a client's (M8). */
@@ -238,12 +238,13 @@ export class Settings {
     const [found] = normalFormsOf([[typed, text]]);
     if (found === undefined) return false;
     this.#postponed.delete(found[0]);
-    if (this.#takes(...found)) this.#put(this.#kept, ...found);
+    if (this.takes(...found)) this.#put(this.#kept, ...found);
     else this.#postponed.set(...found);
     return true;
   }
 
-  #takes(name: string, value: string): boolean {
+  /** Tells whether this server can put a value in its normal form into force. */
+  takes(name: string, value: string): boolean {
     return this.#live?.[name] !== undefined || 'value' in this.#read(name, Buffer.from(value), false);
   }
 
@@ -252,6 +253,15 @@ export class Settings {
     values.set(name, name === OUTPUT_LIMITS ? mergedOutputLimits(before, value) : value);
     this.#live?.[name]?.apply?.(this.shownOf(name));
     this.#retune();
+  }
+
+  /** Returns the tuning that would be in force if clients had set only these values. */
+  tuningWith(values: readonly Named[]): Tuning {
+    const wanted = new Map(values);
+    return tuningOf(
+      (name) => wanted.get(name) ?? this.#given.get(name) ?? this.#facts.get(name) ?? '',
+      (name) => wanted.has(name),
+    );
   }
 
   #tuningNow(): Tuning {

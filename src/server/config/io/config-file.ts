@@ -82,11 +82,12 @@ export class RedisConf implements ConfigFile {
 
   async #write(rewrite: Rewrite): Promise<string | undefined> {
     const { log } = this.#deps;
-    const names = this.#namesFor(rewrite);
+    const values = this.#valuesOf(rewrite);
+    const names = values.map(([name]) => name);
     try {
-      await this.#edit(names, rewrite.recordVersion);
+      await this.#edit(values, rewrite.recordVersion);
       await keepText(this.#record, `${[rewrite.version, ...names].join(' ')}\n`);
-      log.info(`CONFIG REWRITE: ${this.#file.path} has the settings in force`);
+      log.info(`CONFIG REWRITE: ${this.#file.path} is written`);
       return undefined;
     } catch (error) {
       log.warn(`CONFIG REWRITE has failed: ${messageOf(error)}`);
@@ -101,24 +102,33 @@ export class RedisConf implements ConfigFile {
     ];
   }
 
+  /** What clients have set since that rewrite stays out, or the files would differ. */
+  #valuesOf({ values }: Rewrite): readonly Named[] {
+    const { settings } = this.#deps;
+    return normalFormsOf(values).map(([name, value]) => [
+      name,
+      settings.takes(name, value) ? value : settings.shownOf(name),
+    ]);
+  }
+
   #inForce(names: readonly string[]): readonly Named[] {
     return names.map((name) => [name, this.#deps.settings.shownOf(name)]);
   }
 
   /** Rejects with an Error for a person, which has no value of any setting. */
-  async #edit(names: readonly string[], writtenAt: number): Promise<void> {
+  async #edit(wanted: readonly Named[], writtenAt: number): Promise<void> {
     const { settings, accounts, coordination } = this.#deps;
     const { path, bytes } = await contentOf(this.#file.path);
     const before = this.#file.setupWith(bytes);
     const said = 'complaints' in before ? undefined : valuesIn(before);
     const users = userValuesOf(this.#setup, accounts, settings.passwords.inForceFor(accounts));
-    const values = [...this.#inForce([...names, ...OF_CLUSTER]), ...users];
+    const values = [...wanted, ...this.#inForce(OF_CLUSTER), ...users];
     const changed = values.filter(([name, value]) => said?.get(name) !== value);
     const text = rewritten(plainBytes(bytes).toString('latin1'), changed);
     const fresh = changed.length === 0 ? bytes : savedLike(bytes, Buffer.from(text, 'latin1'));
     if (fresh.length > FILE_BYTES_MAX) throw new Error('it would be too large: move the users to an aclfile');
     const after = this.#file.setupWith(fresh);
-    this.#check(after, 'complaints' in before ? before.complaints.length : 0);
+    this.#check(after, 'complaints' in before ? before.complaints.length : 0, wanted);
     const settled = { options: this.#maxmemoryAtStart(after), writtenAt };
     if (changed.length > 0) {
       await coordination.noteRewrite({ kind: 'writing', settled });
@@ -140,11 +150,11 @@ export class RedisConf implements ConfigFile {
   }
 
   /** `known`: the number of mistakes that the file has had before. @throws an Error for a person. */
-  #check(after: ReturnType<MainFile['setupWith']>, known: number): void {
+  #check(after: ReturnType<MainFile['setupWith']>, known: number, values: readonly Named[]): void {
     if ('complaints' in after && after.complaints.length > known)
       throw new Error(`the server would not start with it: ${after.complaints.join('; ')}`);
     // At a start, such a value is refused, or raises the number of replicas.
-    const wanted = this.#deps.settings.tuning.replicasToWrite ?? 0;
+    const wanted = this.#deps.settings.tuningWith(values).replicasToWrite ?? 0;
     if (wanted > followersOf(this.#deps.setup.config))
       throw new Error(`min-replicas-to-write ${wanted} is more than there are replicas: lower it first`);
   }
