@@ -74,7 +74,13 @@ export const streams: readonly Bug[] = [
     rule: 'X7',
     leavesOut: 'A change without an event wakes consumers, too.',
     test: `${TESTS}/blocking.test.ts`,
-    edits: [{ file: `${SOURCES}/blocking.ts`, find: 'events.length > 0', replace: 'true' }],
+    edits: [
+      {
+        file: `${SOURCES}/blocking.ts`,
+        find: '!events.every(',
+        replace: 'events.length === 0 || !events.every(',
+      },
+    ],
   },
   {
     name: 'each-poll-is-a-write',

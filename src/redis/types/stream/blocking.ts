@@ -58,13 +58,20 @@ export const readerBlocking: BlockingRule = {
 /** An entry becomes idle without any change. So with CLAIM a consumer asks four times within its idle time, in these bounds. */
 const CLAIM_RETRY_MS = { min: 50, max: 1_000 };
 
+/** As in Valkey, a consumer stays blocked through these events, also if XGROUP SETID has given its group entries to read. */
+const WAKES_NO_CONSUMER: ReadonlySet<string> = new Set(
+  'xgroup-setid xgroup-createconsumer xgroup-delconsumer xgroup-create xsetid xdel xtrim expire persist'.split(
+    ' ',
+  ),
+);
+
 export const groupBlocking: BlockingRule = {
   timeout,
   type: 'stream',
   endsWithKey: true,
   wakes: 'first',
   // Reading, claiming and acknowledging have no event. If they woke consumers, these would wake each other.
-  isWokenBy: (events) => events.length > 0,
+  isWokenBy: (events) => !events.every((event) => WAKES_NO_CONSUMER.has(event)),
   queue(args) {
     const options = readOptionsOf(args);
     // Those that claim find what others do not.

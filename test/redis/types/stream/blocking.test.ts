@@ -114,8 +114,16 @@ describe('a blocked XREADGROUP', () => {
     expect(scene.asked).to.equal(asked);
   });
 
+  it('gets what XGROUP SETID has put before it only with the next entry', () => {
+    const scene = waiting('g ann').run('XGROUP SETID s g 0');
+    scene.run('XGROUP CREATE s i 0', 'XGROUP CREATECONSUMER s g bob', 'XGROUP DELCONSUMER s g bob');
+    expect(scene.run('XSETID s 2', 'EXPIRE s 100', 'PERSIST s').told).to.deep.equal([]);
+    expect(scene.run('XADD s 3 f v').told).to.deep.equal([got('s', 1, 3)]);
+  });
+
   for (const [line, reply] of [
     ['DEL s', 'NOGROUP'],
+    ['EXPIRE s 0', 'NOGROUP'],
     ['XGROUP DESTROY s g', 'NOGROUP'],
     ['SET s 1', 'WRONGTYPE'],
   ] as const)
