@@ -10,7 +10,7 @@ export interface KeyCount {
   readonly expiring: number;
   /** The mean time that those have left, if it was estimated. */
   readonly meanTtlMs?: number;
-  /** How many are hashes with fields that expire, if any are. */
+  /** So many keys are hashes with fields that expire. The gateway of a ring does not know that number. */
   readonly withFieldTimes?: number;
 }
 

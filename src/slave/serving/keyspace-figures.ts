@@ -35,7 +35,7 @@ export class KeyspaceFigures {
     return counts.map(([database, count]) => {
       const stored = map?.stored(database) ?? database;
       const meanTtlMs = meanTtlIn(expiries, stored, nowMs);
-      return [database, { ...count, expiring: expiries.countOf(stored), meanTtlMs }];
+      return [database, { withFieldTimes: 0, ...count, expiring: expiries.countOf(stored), meanTtlMs }];
     });
   }
 }

@@ -84,9 +84,18 @@ for (const count of [1, 3])
         String(info).replace(/avg_ttl=[1-9]\d*/, 'avg_ttl=some'),
       );
       expect(fieldsIn(lines)).to.deep.equal({
-        db0: 'keys=2,expires=0,avg_ttl=0',
-        db3: 'keys=1,expires=1,avg_ttl=some',
+        db0: 'keys=2,expires=0,avg_ttl=0,keys_with_volatile_items=0',
+        db3: 'keys=1,expires=1,avg_ttl=some,keys_with_volatile_items=0',
       });
+    });
+
+    it('count the hashes whose fields expire', async () => {
+      const client = connect(here);
+      await client.multi().select(5).hset('h', 'f', 1).call('HEXPIRE', 'h', 100, 'FIELDS', 1, 'f').exec();
+      await client.swapdb(5, 6);
+      expect(await fieldAtAll('db6')).to.equal('keys=1,expires=0,avg_ttl=0,keys_with_volatile_items=1');
+      await client.multi().select(6).call('HPERSIST', 'h', 'FIELDS', 1, 'f').exec();
+      expect(await fieldAtAll('db6')).to.equal('keys=1,expires=0,avg_ttl=0,keys_with_volatile_items=0');
     });
 
     it('count each command once, also those of scripts, until a reset at any machine', async () => {
