@@ -1,6 +1,5 @@
 /** The commands that put or remove whole values: `JSON.SET`, `MSET`, `MERGE`, `DEL` and `CLEAR`. */
 import { type Key, key } from '../../../common/ids.ts';
-import { invariant } from '../../../common/invariant.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { syntaxError, wrongArity } from '../../commands/errors.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
@@ -100,7 +99,7 @@ function locationsFor(
   // Short buffers that are kept may share Node's pool with text that was loaded for this path, and then keep all of the pool.
   budget.lastingly(() => budget.keep(Buffer.poolSize));
   if (target.matches.length > 0) return budget.lastingly(() => locationsOf(target.matches, budget));
-  return orRefuse(parentForNew(target)) && [];
+  return orRefuse(placeForNew(target)) && [];
 }
 
 function assignAt(
@@ -141,24 +140,29 @@ function replaceAll(target: Target, { text, nesting }: Compact, writeSet: WriteS
   return OK;
 }
 
+interface NewPlace {
+  readonly parent: nodes.Node;
+  readonly names: readonly Buffer[];
+}
+
 /** Only the last name of a path is added, and only to a value that is there. */
-function parentForNew({ document, path, matches, budget }: Target): nodes.Node | Failure | undefined {
+function placeForNew({ document, path, matches, budget }: Target): NewPlace | Failure | undefined {
   if (!isStatic(path)) return notStatic;
   if (matches.length > 0) return undefined;
-  if (path.steps.at(-1)?.kind !== 'names') return outOfRange;
-  return targetIn(document, { ...path, steps: path.steps.slice(0, -1) }, budget).matches[0];
+  const last = path.steps.at(-1);
+  if (last?.kind !== 'names') return outOfRange;
+  const [parent] = targetIn(document, { ...path, steps: path.steps.slice(0, -1) }, budget).matches;
+  return parent && { parent, names: last.names };
 }
 
 function addMember(target: Target, value: Compact, writeSet: WriteSet): Reply {
-  const { document, path } = target;
-  const parent = parentForNew(target);
-  if (parent === undefined || parent instanceof Failure) return parent;
+  const place = placeForNew(target);
+  if (place === undefined || place instanceof Failure) return place;
+  const { parent, names } = place;
   if (!nodes.isObject(parent)) return undefined;
-  const last = path.steps.at(-1);
-  invariant(last?.kind === 'names', 'only a name has a parent for a new member');
   checkNesting(parent, 1 + value.nesting);
-  const added = listed(last.names.map((name) => member(name, value.text)));
-  document.change([addition(parent, added, !nodes.isEmpty(parent))], writeSet);
+  const added = listed(names.map((name) => member(name, value.text)));
+  target.document.change([addition(parent, added, !nodes.isEmpty(parent))], writeSet);
   return OK;
 }
 
