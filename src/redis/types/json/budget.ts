@@ -29,7 +29,7 @@ const KEPT_BYTES_MAX = 2 ** 30;
 const NODE_BYTES = 100;
 const MAP_ENTRY_BYTES = 64;
 
-/** With the object of its bytes. */
+/** A splice takes so much memory, together with the Buffer object of its text. */
 const SPLICE_BYTES = 160;
 
 /** What a command writes is copied on its way to the pages and the log. */
@@ -41,9 +41,9 @@ export class Budget {
   readonly #data: Pick<Data, 'timer'>;
   #steps = 0;
   #keptBytes = 0;
-  /** The part of those that `briefly` does not give back. */
+  /** `briefly` does not give back this part of the kept bytes. */
   #lastingBytes = 0;
-  /** Of the node that was counted last. */
+  /** The node that was counted last lies in this text. */
   #source: Text | undefined;
   #isLate: (() => boolean) | undefined;
 
@@ -67,7 +67,7 @@ export class Budget {
     this.#source = source;
   }
 
-  /** For a node that a map has under its name or index. */
+  /** Counts a node that a map has under its name or index. */
   keepNamed(node: Node): void {
     this.keepNode(node);
     this.keep(MAP_ENTRY_BYTES + node.at - node.childAt);
@@ -81,7 +81,7 @@ export class Budget {
     this.keep(WRITTEN_COPIES * bytes);
   }
 
-  /** For work that lets go of what it has kept. */
+  /** Runs work that lets go of what it has kept. */
   briefly<Result>(work: () => Result): Result {
     const passingBytes = this.#keptBytes - this.#lastingBytes;
     const source = this.#source;
@@ -91,7 +91,7 @@ export class Budget {
     return result;
   }
 
-  /** For work within `briefly` whose result outlasts that. */
+  /** Runs work within `briefly` whose result outlasts that. */
   lastingly<Result>(work: () => Result): Result {
     const passingBytes = this.#keptBytes - this.#lastingBytes;
     const result = work();

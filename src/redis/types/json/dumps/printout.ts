@@ -2,7 +2,7 @@
 import { noteProgress } from '../../../../common/progress.ts';
 import { joined } from '../../../../common/util/slices.ts';
 
-/** Why there is no text. */
+/** A flaw is the reason why a dump gives no JSON text. */
 export type Flaw = 'invalid' | 'too deep' | 'too large';
 
 /** So many characters are escaped at once, and gathered before they become bytes. */
@@ -18,14 +18,14 @@ export class FlawError extends Error {
   }
 }
 
-/** Its methods throw a FlawError when the text becomes too long. */
+/** A printout throws a FlawError when its text becomes too long. */
 export class Printout {
   readonly #runs: Buffer[] = [];
   readonly #encoding: 'utf8' | 'latin1';
   #run = '';
   #bytesLeft: number;
 
-  /** `latin1`: strings come with a character for each byte. */
+  /** With the encoding `latin1`, strings come with a character for each byte. */
   constructor(bytesMax: number, encoding: 'utf8' | 'latin1') {
     this.#bytesLeft = bytesMax;
     this.#encoding = encoding;
