@@ -16,9 +16,9 @@ export class BulkClient {
   readonly #connection: ClientConnection;
   readonly #waiters = new Deque<Waiter>();
 
-  constructor(port: number) {
+  constructor(port: number, host = '127.0.0.1') {
     this.#connection = new ClientConnection(
-      { host: '127.0.0.1', port, keepAliveMs: 0 },
+      { host, port, keepAliveMs: 0 },
       {
         opened: () => undefined,
         replies: (replies) => replies.forEach((reply) => this.#hear(reply)),
@@ -41,13 +41,18 @@ export class BulkClient {
     return this.#send([['MULTI'], ...commands, ['EXEC']]);
   }
 
+  /** Sends `count` commands that are encoded already, and gives the last reply. */
+  askEncoded(bytes: Buffer, count = 1): Promise<Buffer> {
+    this.#connection.send(bytes);
+    return new Promise((resolve, reject) => this.#waiters.push({ left: count, resolve, reject }));
+  }
+
   close(): void {
     this.#connection.close('the test is over');
   }
 
   #send(commands: readonly Words[]): Promise<Buffer> {
-    this.#connection.send(Buffer.concat(commands.map(encodeCommand)));
-    return new Promise((resolve, reject) => this.#waiters.push({ left: commands.length, resolve, reject }));
+    return this.askEncoded(Buffer.concat(commands.map(encodeCommand)), commands.length);
   }
 
   #hear(reply: Buffer): void {
