@@ -2,7 +2,7 @@
 import { type Field, fieldNamed } from '../definition/definition.ts';
 import type { SearchDocument } from '../document.ts';
 import type { Budget } from '../expressions/budget.ts';
-import { numberOf, type Value, weightOf } from '../expressions/value.ts';
+import { MultiValue, numberOf, type Value, weightOf } from '../expressions/value.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import { loadAll, loaderOf, type Property } from '../results/loading.ts';
 import { Properties } from './properties.ts';
@@ -59,21 +59,27 @@ export class Documents {
     if (this.#hasLoadedAll) return;
     this.#hasLoadedAll = true;
     const isFinal = this.properties.names.map((_, slot) => this.#isFinal(slot));
-    const numeric = new Set(
-      this.#snapshot.definition.fields.filter(({ kind }) => kind === 'NUMERIC').map(({ name }) => name),
-    );
     this.#append((result) => {
       const all = loadAll(this.#documentOf(result), this.#isMultiValued);
       const others: [string, Value][] = [];
       this.#budget.loaded(all);
-      for (const [name, text] of all) {
-        const value = numeric.has(name) ? (numberOf(text) ?? text) : text;
+      for (const [name, value] of all) {
         const slot = this.properties.slotOf(name);
         if (slot === undefined) others.push([name, value]);
         else if (isFinal[slot] !== true) result.values[slot] = value;
       }
       result.others = others;
       return true;
+    });
+  }
+
+  /** `LOAD *` gives strings, by which 10 would sort before 9. A NUMERIC field sorts by its number, and keeps its text for the reply. */
+  prepareSorting(slot: number): void {
+    const field = fieldNamed(this.#snapshot.definition, this.properties.names[slot] ?? '');
+    if (!this.#hasLoadedAll || field?.kind !== 'NUMERIC' || this.properties.applied.has(slot)) return;
+    this.#fill(slot, ({ values }) => {
+      const value = values[slot];
+      return typeof value === 'string' ? new MultiValue(numberOf(value) ?? value, value) : value;
     });
   }
 

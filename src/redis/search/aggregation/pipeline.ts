@@ -107,6 +107,7 @@ export class Pipeline {
     }));
     // A count of 0 asks for the total, so the source must be read to its end.
     if (count === 0) return this.#append(() => false);
+    for (const { slot } of orders ?? []) this.#documents?.prepareSorting(slot);
     if (orders !== undefined) this.#endStage(new Sorter(orders, offset + count, this.#resources));
     this.lastStage.limit(offset, count);
   }

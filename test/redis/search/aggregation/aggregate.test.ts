@@ -15,9 +15,9 @@ import { accountOf, finished, scopeOf, upTo } from '../structures/scopes.ts';
 
 const FRUIT = `
   FT.CREATE i SCHEMA kind TAG SORTABLE price NUMERIC SORTABLE stock NUMERIC note TEXT v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2
-  HSET a kind Pear price 3 stock 6 note sweet,green v \\x00\\x00\\x00\\x40
+  HSET a kind Pear price 3 stock 16 note sweet,green v \\x00\\x00\\x00\\x40
   HSET b kind Fig price 8.0 note sweet
-  HSET c kind pear price 5 stock 1 note hard v \\x00\\x00\\x80\\x3f
+  HSET c kind pear price 5 stock 2 note hard v \\x00\\x00\\x80\\x3f
   FT.CREATE j ON JSON FILTER @n<9 SCHEMA $.n AS n NUMERIC $.tags[*] AS tag TAG
   JSON.SET d $ {"n":2,"tags":["x","y"],"none":null}
   JSON.SET e $ {"n":9}`;
@@ -63,8 +63,8 @@ function aggregated(numbers: readonly number[], steps: string, bytesMax = Infini
 describe('FT.AGGREGATE', () => {
   it('loads from hashes, and has sortable fields without LOAD', () => {
     expectAggregations(`
-      i hard LOAD 5 @__key stock AS left nothing → [1 [__key c left 1]]
-      i @kind:{fig} LOAD * APPLY upper(@note) AS note → [1 [note SWEET kind Fig price 8]]
+      i hard LOAD 5 @__key stock AS left nothing → [1 [__key c left 2]]
+      i @kind:{fig} LOAD * APPLY upper(@note) AS note → [1 [note SWEET kind Fig price 8.0]]
       i * FILTER @kind=="fig" → [2 [kind fig]]
       i * FILTER @kind=="fig" LOAD 1 kind → [2 [kind Fig]]
     `);
@@ -80,8 +80,8 @@ describe('FT.AGGREGATE', () => {
   it('groups and reduces', () => {
     expectAggregations(`
       i * GROUPBY 1 @kind REDUCE AVG 1 @price → [2 [kind pear __generated_aliasavgprice 4] [kind fig __generated_aliasavgprice 8]]
-      i * GROUPBY 1 @stock → [3 [stock 6] [stock nil] [stock 1]]
-      i * GROUPBY 0 REDUCE MIN 1 stock AS a REDUCE MAX 1 stock AS b REDUCE STDDEV 1 price AS c → [1 [a 1 b 6 c 2.51661147842]]
+      i * GROUPBY 1 @stock → [3 [stock 16] [stock nil] [stock 2]]
+      i * GROUPBY 0 REDUCE MIN 1 stock AS a REDUCE MAX 1 stock AS b REDUCE STDDEV 1 price AS c → [1 [a 2 b 16 c 2.51661147842]]
       i * GROUPBY 0 REDUCE FIRST_VALUE 1 price AS a REDUCE FIRST_VALUE 4 price BY price DESC AS b → [1 [a 3 b 8]]
       i * GROUPBY 0 REDUCE TOLIST 1 kind AS a REDUCE RANDOM_SAMPLE 2 kind 5 AS b → [1 [a [pear fig] b [pear fig pear]]]
       i * GROUPBY 1 @kind REDUCE TOLIST 1 price AS a GROUPBY 0 REDUCE TOLIST 1 a AS b → [1 [b [3 5 8]]]
@@ -92,9 +92,10 @@ describe('FT.AGGREGATE', () => {
 
   it('sorts results without a value last, and limits', () => {
     expectAggregations(`
-      i * SORTBY 1 @stock → [3 [stock 1] [stock 6] []]
+      i * SORTBY 1 @stock → [3 [stock 2] [stock 16] []]
       i * SORTBY 4 @kind DESC @price ASC MAX 1 → [3 [kind pear price 3]]
       i * LIMIT 1 1 SORTBY 1 @price → [3 [price 5]]
+      i * LOAD * SORTBY 1 @stock MAX 1 GROUPBY 1 @stock → [1 [stock 2]]
       i * LIMIT 0 0 → [3]
     `);
   });
