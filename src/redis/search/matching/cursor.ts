@@ -36,9 +36,9 @@ export class Cursor {
   #postingAt = 0;
   /** The keys in the parent's heap: no row before `#next` is still to match, and `#rank` is the place among the children. */
   #next = -1;
-  #rank = 0;
+  readonly #rank: number;
 
-  constructor(plan: Plan, children: Cursor[], traversal: Traversal) {
+  constructor(plan: Plan, children: Cursor[], traversal: Traversal, rank: number) {
     const { operator } = plan;
     this.kind = operator.kind;
     this.plan = plan;
@@ -46,7 +46,7 @@ export class Cursor {
     this.#children = children;
     this.#traversal = traversal;
     this.#matched = matchedBy(plan);
-    for (const [rank, child] of children.entries()) child.#rank = rank;
+    this.#rank = rank;
     if (operator.kind !== 'word') return;
     const { text } = traversal.snapshot.fields;
     this.fieldWeights = text.weightsOf(operator.term);
@@ -69,7 +69,8 @@ export class Cursor {
     this.hitCount = 0;
     if (needsAll || children.length <= SCANNED_CHILDREN_MAX) {
       this.#traversal.effort += children.length;
-      for (const child of children) {
+      for (let index = 0; index < children.length; index++) {
+        const child = children[index] ?? this;
         if (needsAll || child.#skipTo(row)) this.hits[this.hitCount++] = child.moveTo(row);
       }
     } else {
@@ -116,13 +117,13 @@ export class Cursor {
   }
 }
 
-export function* cursorOf(plan: Plan, traversal: Traversal): Work<Cursor> {
+export function* cursorOf(plan: Plan, traversal: Traversal, rank = 0): Work<Cursor> {
   const children: Cursor[] = [];
   for (const child of plan.operator.kind === 'not' ? [] : plan.children) {
-    if (matchedBy(child).length > 0) children.push(yield* cursorOf(child, traversal));
+    if (matchedBy(child).length > 0) children.push(yield* cursorOf(child, traversal, children.length));
     yield;
   }
-  return new Cursor(plan, children, traversal);
+  return new Cursor(plan, children, traversal, rank);
 }
 
 /** How many of the hits count for the score. */

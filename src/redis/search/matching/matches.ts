@@ -8,7 +8,7 @@ import type { Distances } from '../vectors/vector-index.ts';
 import type { Work } from '../work.ts';
 import { evaluate, evaluateOptionals } from './evaluation.ts';
 import type { MatchOptions } from './options.ts';
-import { matchedBy, nodeOf, type Plan, type Word } from './plan.ts';
+import { emptyNode, matchedBy, type Plan, type Word } from './plan.ts';
 import { Planner } from './planner.ts';
 import { scoresOf } from './scores.ts';
 import { plainIdf } from './statistics.ts';
@@ -37,7 +37,7 @@ export interface Matches {
 export function* match(query: Query, options: MatchOptions, snapshot: Snapshot): Work<Matches> {
   const planner = new Planner(options, snapshot);
   const scope = { textFields: undefined, isVerbatim: options.isVerbatim };
-  const plan = (yield* planner.plan(query, scope)) ?? nodeOf({ kind: 'union' }, 0);
+  const plan = (yield* planner.plan(query, scope)) ?? emptyNode();
   const rows = yield* evaluate(plan, undefined, snapshot);
   if (planner.distances.size > 0) yield* evaluateOptionals(plan, snapshot);
   const distances = new Map<string, Float64Array>();

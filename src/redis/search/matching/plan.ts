@@ -74,6 +74,8 @@ export function unionNodeOf(
   return children.length === 0 ? undefined : nodeOf({ kind }, cost, weight, children);
 }
 
+export const emptyNode = (): Plan => nodeOf({ kind: 'union' }, 0);
+
 export const matchedBy = ({ matched }: Plan): RowList => matched ?? NO_ROWS;
 
 /** What a node takes of the heap, with its views and its cursor. */

@@ -7,7 +7,7 @@ import { NO_ROWS, ordered, restricted } from '../structures/row-lists.ts';
 import type { Distances } from '../vectors/vector-index.ts';
 import type { Work } from '../work.ts';
 import type { MatchOptions } from './options.ts';
-import { type Filter, NODE_BYTES, nodeOf, type Plan, unionNodeOf } from './plan.ts';
+import { emptyNode, type Filter, NODE_BYTES, nodeOf, type Plan, unionNodeOf } from './plan.ts';
 import { isAmong, type Scope, TermPlanner } from './term-planner.ts';
 import type { RowList } from '../index/visible-rows.ts';
 
@@ -77,9 +77,7 @@ export class Planner {
       return children.length === 1 ? children[0] : unionNodeOf('union', children, query.weight);
     if (query.children.length <= 1) return children[0];
     // An intersection that cannot match still counts as a child of a union.
-    return children.length < query.children.length
-      ? this.#list(NO_ROWS)
-      : this.#intersection(query, children);
+    return children.length < query.children.length ? emptyNode() : this.#intersection(query, children);
   }
 
   #intersection(query: Compound, children: readonly Plan[]): Plan {

@@ -2,9 +2,8 @@
  * How near to each other the words of a row are. Each child of a node gives a *run*: the ascending positions of all words below
  * it. The runs lie one after the other in one array, which serves all rows.
  */
-import { noteProgress } from '../../../common/progress.ts';
 import { Column } from '../structures/column.ts';
-import { type Occurrences, positionOf } from '../text/occurrences.ts';
+import type { Occurrences } from '../text/occurrences.ts';
 import { type Cursor, scoredCountOf } from './cursor.ts';
 import type { Traversal } from './traversal.ts';
 
@@ -41,7 +40,10 @@ export class Proximity {
     if (scoredCountOf(node) < 2) return 1;
     this.#readRuns(node, true);
     let sum = 0;
-    for (let run = 1; run < this.#runs; run++) sum += this.#distanceBefore(run) ** 2;
+    for (let run = 1; run < this.#runs; run++) {
+      const distance = this.#distanceBefore(run);
+      sum += distance * distance;
+    }
     return sum === 0 ? node.hitCount - 1 : Math.floor(Math.sqrt(sum));
   }
 
@@ -59,7 +61,6 @@ export class Proximity {
       this.#heads[this.#runs] = from;
       this.#ends[this.#runs++] = positions.length;
     }
-    this.#traversal.effort += positions.length;
   }
 
   #readPositions(node: Cursor, isForScore: boolean): void {
@@ -72,10 +73,10 @@ export class Proximity {
     const positions = this.#positions;
     const count = this.#occurrences.countOf(posting);
     const from = positions.length;
+    this.#traversal.spend(count);
     positions.length += count;
     if (positions.length > positions.values.length) positions.reserve(positions.length);
-    for (let index = 0; index < count; index++)
-      positions.values[from + index] = positionOf(this.#occurrences.at(posting, index));
+    this.#occurrences.copyPositions(posting, positions.values, from);
   }
 
   /** The position at which a run is being read, or -1 at its end. */
@@ -92,7 +93,6 @@ export class Proximity {
   /** One word of the row may serve neighbouring children, as in RediSearch. */
   #isWithinInOrder(slop: number): boolean {
     for (let first = this.#headOf(0); first >= 0; first = this.#advance(0)) {
-      noteProgress();
       let last = first;
       let run = 1;
       for (; run < this.#runs; run++) {
@@ -102,6 +102,7 @@ export class Proximity {
         if (position - first - run > slop) break;
         last = position;
       }
+      this.#traversal.spend(run);
       if (run === this.#runs) return true;
     }
     return false;
@@ -109,8 +110,7 @@ export class Proximity {
 
   #isWithinInAnyOrder(slop: number): boolean {
     while (true) {
-      noteProgress();
-      this.#traversal.effort += this.#runs;
+      this.#traversal.spend(this.#runs);
       let lowest = 0;
       let max = 0;
       for (let run = 0; run < this.#runs; run++) {
@@ -125,16 +125,18 @@ export class Proximity {
 
   /** The least distance between a run and the one before it. The search ends at 1, even if 0 would follow. */
   #distanceBefore(run: number): number {
-    const start = this.#heads[run] ?? 0;
-    let left = this.#headOf(run - 1);
-    let right = this.#headOf(run);
-    let least = Math.abs(right - left);
-    while (least > 1 && left >= 0 && right >= 0) {
-      least = Math.min(least, Math.abs(right - left));
-      if (right > left) left = this.#advance(run - 1);
-      else right = this.#advance(run);
+    const { values } = this.#positions;
+    const middle = this.#heads[run] ?? 0;
+    const end = this.#ends[run] ?? 0;
+    let left = this.#heads[run - 1] ?? 0;
+    let right = middle;
+    let least = Math.abs(this.#headOf(run) - this.#headOf(run - 1));
+    while (least > 1 && left < middle && right < end) {
+      const difference = (values[right] ?? 0) - (values[left] ?? 0);
+      least = Math.min(least, Math.abs(difference));
+      if (difference > 0) left++;
+      else right++;
     }
-    this.#heads[run] = start;
     return least;
   }
 }
@@ -150,7 +152,6 @@ function hasEmptyRun({ hits, hitCount }: Cursor): boolean {
 
 function sort(values: Uint32Array, from: number, to: number): void {
   if (to - from > INSERTION_SORT_MAX) {
-    noteProgress();
     values.subarray(from, to).sort();
     return;
   }

@@ -1,9 +1,13 @@
 /** A pass over matching rows. Rows differ much in what they cost, so a step ends after a certain effort. */
+import { searchError } from '../errors.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import { ROWS_PER_STEP, type Work } from '../work.ts';
 import type { RowList } from '../index/visible-rows.ts';
 
 type Visitor = (row: number, place: number) => void;
+
+/** A row is read in one step, so a query is refused if it reads more positions than this in one document. */
+const ROW_EFFORT_MAX = 2 ** 22;
 
 export class Traversal {
   readonly snapshot: Snapshot;
@@ -12,6 +16,13 @@ export class Traversal {
 
   constructor(snapshot: Snapshot) {
     this.snapshot = snapshot;
+  }
+
+  /** For effort that grows with the product of a query's and a document's length. */
+  spend(effort: number): void {
+    this.effort += effort;
+    if (this.effort > ROW_EFFORT_MAX)
+      throw searchError('LIMIT the words of the query occur too often in one document');
   }
 
   *visit(rows: RowList, visitor: Visitor): Work {

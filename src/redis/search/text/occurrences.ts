@@ -27,7 +27,7 @@ export const occurrenceOf = (position: number, field: number): number =>
 
 export const fieldOf = (occurrence: number): number => occurrence & FIELD_MASK;
 
-export const positionOf = (occurrence: number): number => occurrence >>> FIELD_BITS;
+const positionOf = (occurrence: number): number => occurrence >>> FIELD_BITS;
 
 export const singlePostingOf = (occurrence: number): number => occurrence << 1;
 
@@ -60,8 +60,13 @@ export class Occurrences {
     return isStored(posting) ? (this.#store.values[posting >>> 1] ?? 0) : 1;
   }
 
-  /** Occurrences are in the order of their positions. */
-  at(posting: number, index: number): number {
+  /** The positions ascend. */
+  copyPositions(posting: number, target: Uint32Array, from: number): void {
+    const count = this.countOf(posting);
+    for (let index = 0; index < count; index++) target[from + index] = positionOf(this.#at(posting, index));
+  }
+
+  #at(posting: number, index: number): number {
     return isStored(posting) ? (this.#store.values[(posting >>> 1) + HEADER + index] ?? 0) : posting >>> 1;
   }
 
@@ -74,7 +79,7 @@ export class Occurrences {
   isInFields(posting: number, fields: ByField<boolean>): boolean {
     const count = this.countOf(posting);
     for (let index = 0; index < count; index++) {
-      if (fields[fieldOf(this.at(posting, index))] === true) return true;
+      if (fields[fieldOf(this.#at(posting, index))] === true) return true;
     }
     return false;
   }
