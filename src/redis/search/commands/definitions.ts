@@ -28,7 +28,10 @@ const ALL_KEYS = { prefixes: [''] };
 
 function define({ writeSet, host }: Call, definition: Definition): void {
   const { created } = host.state;
-  store(writeSet, definitionKeyOf(definition.name), wordsOf(definition));
+  const words = wordsOf(definition);
+  // Every replica parses the stored words when they are committed, where an error would end it.
+  parseDefinition(words);
+  store(writeSet, definitionKeyOf(definition.name), words);
   // The table's indexes are made now, so that they see the order of the writes that are committed together with this one (Q14).
   host.indexesFor(writeSet);
   if (created.size >= CREATED_MAX) created.clear();

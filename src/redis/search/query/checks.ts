@@ -1,7 +1,7 @@
 /** The checks that need the whole tree of a query. */
 import type { Field } from '../definition/definition.ts';
 import { searchError } from '../errors.ts';
-import type { Query } from './query.ts';
+import { type Query, childrenOf } from './query.ts';
 import type { QueryReader } from './reader.ts';
 
 const isEmptyTerm = (query: Query): boolean => query.kind === 'term' && query.text === '';
@@ -29,10 +29,4 @@ export function checkDistanceNames(nodes: Iterable<Query>, reader: QueryReader):
 function requireIndexEmpty(fields: readonly Field[]): void {
   if (fields.length > 0 && !fields.some(({ flags }) => flags.has('INDEXEMPTY')))
     throw searchError('Use `INDEXEMPTY` in field creation in order to index and query for empty strings');
-}
-
-function childrenOf(query: Query): readonly Query[] {
-  if ('children' in query) return query.children;
-  if ('child' in query) return [query.child];
-  return query.kind === 'nearest' ? [query.filter] : [];
 }

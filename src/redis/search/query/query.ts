@@ -89,3 +89,9 @@ export type Query = NodeOptions &
     | VectorRange
     | Nearest
   );
+
+export function childrenOf(query: Query): readonly Query[] {
+  if ('children' in query) return query.children;
+  if ('child' in query) return [query.child];
+  return query.kind === 'nearest' ? [query.filter] : [];
+}

@@ -3,10 +3,9 @@ import { fieldNamed } from '../definition/definition.ts';
 import { compareValues, singleOf, type Value, weightOf } from '../expressions/value.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import type { Matches } from '../matching/matches.ts';
-import type { Query } from '../query/query.ts';
+import { type Query, childrenOf } from '../query/query.ts';
 import type { Work } from '../work.ts';
 import { loaderOf } from './loading.ts';
-import { childrenOf } from './query-options.ts';
 import type { SearchRequest } from './search-request.ts';
 import { type Comparison, sortedPlaces } from './sorting.ts';
 

@@ -1,14 +1,15 @@
 /** The options that FT.SEARCH and FT.AGGREGATE share: how they are read, and the query that they make. */
-import { type Definition, fieldNamed, type TextField } from '../definition/definition.ts';
+import { type Definition, type TextField } from '../definition/definition.ts';
 import { languageNamed, refuseUnsupportedLanguage } from '../definition/languages.ts';
 import { searchError, unsupported } from '../errors.ts';
 import type { MatchOptions } from '../matching/matches.ts';
 import { scorerNamed } from '../matching/scorers.ts';
 import { parseQuery } from '../query/parser.ts';
-import type { Query } from '../query/query.ts';
+import { type Query, childrenOf } from '../query/query.ts';
 import type { SearchSettings } from '../settings.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 import type { Arguments } from './arguments.ts';
+import { flat } from '../../../common/util/add-to.ts';
 
 const DIALECT_MAX = 4;
 
@@ -202,7 +203,7 @@ export function queryRequestOf(
     isExpanded,
     isMultiValued: isExpanded || dialect >= MULTI_VALUE_DIALECT,
     isCounted: options.isCounted ?? dialect < DIALECT_MAX,
-    distanceNames: distanceNamesOf(parsed, definition),
+    distanceNames: distanceNamesOf(parsed),
   };
 }
 
@@ -240,24 +241,7 @@ function filtered(query: Query, filters: readonly Query[]): Query {
   return { kind: 'intersection', children: [...filters, query] };
 }
 
-function distanceNamesOf(query: Query, definition: Definition): readonly string[] {
-  const names = new KeyMap<string, string>();
-  const visit = (node: Query): void => {
-    const name = 'distanceName' in node ? node.distanceName : undefined;
-    if (name !== undefined) {
-      if (fieldNamed(definition, name) !== undefined)
-        throw searchError(`Property \`${name}\` already exists in schema`);
-      if (names.has(name)) throw searchError(`Property \`${name}\` specified more than once`);
-      names.set(name, name);
-    }
-    childrenOf(node).forEach(visit);
-  };
-  visit(query);
-  return names.list();
-}
-
-export function childrenOf(query: Query): readonly Query[] {
-  if ('children' in query) return query.children;
-  if ('child' in query) return [query.child];
-  return query.kind === 'nearest' ? [query.filter] : [];
+function distanceNamesOf(query: Query): readonly string[] {
+  const below = flat(childrenOf(query).map(distanceNamesOf));
+  return 'distanceName' in query && query.distanceName !== undefined ? [query.distanceName, ...below] : below;
 }
