@@ -1,16 +1,19 @@
-/** A part of a long answer: a command that lists elements answers with those that are wanted (`slave/serving/long-answers.ts`). */
+/**
+ * Long replies in parts: a command that lists elements returns only the requested part
+ * (`slave/serving/long-answers.ts`).
+ */
 import type { Items } from '../keyspace/pages/items.ts';
 
-/** Which elements of an answer are wanted: from this one on, as many as fit. */
+/** The requested part of a reply: the elements from index `from` on, up to the limits `elements` and `bytes`. */
 export interface AnswerPart {
   readonly from: number;
   readonly elements: number;
-  /** It may have more if a single element has. */
+  /** A soft limit: the last element of the part may exceed it. */
   readonly bytes: number;
-  /** How many there are in all, and with which the next part begins. The command says it. */
+  /** Set by the command: the number of elements in the whole reply, and the index at which the next part begins. */
   total: number;
   next: number;
-  /** The places of fields that have expired. The first part finds them, and they are kept for the others. */
+  /** The positions of expired hash fields. They are found for the first part, and reused for the later parts. */
   skipped: readonly number[] | undefined;
 }
 
@@ -23,10 +26,10 @@ export const partFrom = (from: number, limits: Pick<AnswerPart, 'elements' | 'by
   skipped: undefined,
 });
 
-/** The places that are listed, by default all. */
+/** The range of positions to list; by default all. */
 export interface Places {
   readonly from?: number;
-  /** Not included. */
+  /** Exclusive. */
   readonly to?: number;
   /** The last element comes first, and places count from it. */
   readonly isReversed?: boolean;
@@ -34,10 +37,10 @@ export interface Places {
 
 export type Listable = Buffer | readonly Buffer[] | { readonly member: Buffer };
 
-/** So many are read together. */
+/** The number of elements that are read in one batch. */
 const RUN = 16;
 
-/** The elements with which a command answers, in their order. Without `part` all of them. */
+/** The elements for a command's reply, in order: those of `part`, or the whole range if `part` is undefined. */
 export function listed<Item extends Listable>(
   items: Items<Item>,
   part: AnswerPart | undefined,

@@ -4,13 +4,13 @@ import { type CollectionType, typeOfRecord, typeWith } from './table.ts';
 
 export interface Collection {
   readonly type: CollectionType;
-  /** Whether Redis would no longer keep it as a listpack or an intset, as `OBJECT ENCODING` tells. */
+  /** Whether Redis would no longer keep the collection as a listpack or an intset, as `OBJECT ENCODING` shows. */
   readonly isOutgrown: boolean;
-  /** Of a set that Redis would keep as a hash table, although its members may not tell. */
+  /** True for a set that Redis would keep as a hash table, even if its members would fit a compact encoding. */
   readonly isTable?: boolean;
-  /** Of a hash, fields and values in turn. */
+  /** The elements. In a hash, fields and values alternate. */
   readonly texts: readonly Buffer[];
-  /** Of a sorted set: as many as there are texts. Of a hash with fields that expire: the time of each, or 0. */
+  /** In a sorted set, the score of each text. In a hash with fields that expire, each field's expiry time, or 0. */
   readonly scores: readonly number[];
 }
 
@@ -24,14 +24,17 @@ export function encodeCollection(collection: Collection): Buffer {
   return record;
 }
 
-/** The type alone; undefined if it is one of a later version. */
+/** Reads only a record's type. Returns undefined for a type from a later version of Piazza. */
 export const typeOfCollection = (bytes: Buffer): CollectionType | 'string' | undefined =>
   typeOfRecord(bytes)?.name;
 
-/** Whether it is of no type and in no form of a later version. */
+/** Whether this version of Piazza knows both the type and the form of a record. */
 export const isKnown = (bytes: Buffer): boolean => typeOfRecord(bytes) !== undefined && hasKnownForm(bytes);
 
-/** Texts are parts of `bytes`. Undefined if these are damaged, of a later version, or the pieces of a string. */
+/**
+ * Decodes a record; the texts share memory with `bytes`. Returns undefined if the record is damaged, comes from a later
+ * version, or holds the pieces of a string.
+ */
 export function decodeCollection(bytes: Buffer): Collection | undefined {
   const type = typeOfRecord(bytes);
   if (type === undefined || type.name === 'string' || !hasKnownForm(bytes)) return undefined;
@@ -39,6 +42,6 @@ export function decodeCollection(bytes: Buffer): Collection | undefined {
   return contents && { type: type.name, isOutgrown: isOutgrown(bytes), ...contents };
 }
 
-/** A record with the times in it so much later: from the partition's clock to the wall clock, or back. */
+/** Adds `ms` to the times in a record, to convert them from the partition's clock to the wall clock, or back. */
 export const shiftedRecord = (record: Buffer, ms: number): Buffer =>
   ms === 0 ? record : (typeOfRecord(record)?.shifted?.(record, ms) ?? record);

@@ -1,6 +1,6 @@
 /**
- * What the rest of Piazza needs to know about a collection type. Each type has one in `type.ts` of its folder, and `table.ts`
- * lists them. Nothing outside that folder asks for a type by its name.
+ * What the rest of Piazza needs to know about a collection type. Each type has a descriptor in `type.ts` of its folder,
+ * and `table.ts` lists them. No code outside that folder asks for a type by its name.
  *
  * Descriptors set their fields in this order: objects of the same shape are read faster.
  */
@@ -17,40 +17,51 @@ import type { Items } from '../rdb/values/items.ts';
 import type { RestoreCommand } from './restore-commands.ts';
 
 export interface TypeDescriptor<Name extends string = string> extends RecordForm {
-  /** As TYPE says it. */
+  /** The name that TYPE returns. */
   readonly name: Name;
-  /** Whether its key stays when the last element has gone. */
+  /** Whether the key still exists after its last element is removed. */
   readonly keepsEmpty: boolean;
-  /** As OBJECT ENCODING says it, before and after it has outgrown the compact one. */
+  /** What OBJECT ENCODING returns before and after a collection has outgrown its compact encoding. */
   readonly encodings: readonly [compact: string, outgrown: string];
   readonly pages: PagedForm;
-  /** Whether the pages for this record get an index with the order of its elements. Left out: any index is of another kind. */
+  /**
+   * Whether this record gets an index of insertion order when it moves to pages. Omitted by types that have no index,
+   * or another kind of index.
+   */
   readonly keepsArrivals?: ((record: Packed, limits: EncodingLimits) => boolean) | undefined;
   readonly rdb: RdbForm;
   readonly restore: RestoreForm;
-  /** What all servers must know before this record is stored, besides collections. */
+  /** The feature that all servers must support, besides collections, before this record may be stored. */
   readonly featureOf?: (record: Buffer) => Feature;
   /** Whether this record is not moved to pages, however long it is. */
   readonly staysRecord?: (record: Packed) => boolean;
-  /** Of a type whose value is one text, which is never stored or exported in parts. Left out: its elements stand for themselves. */
+  /**
+   * Set for a type whose value is a single text, which is never stored or exported in parts. Omitted by types whose
+   * elements are independent of each other.
+   */
   readonly asText?: TextForm;
-  /** Left out: it is exported as the list of its texts. */
+  /** A custom export format. By default a collection is exported as the list of its texts. */
   readonly json?: JsonForm;
-  /** A record, or a part of one, with the times in it so much later: dumps go by the wall clock. Left out: it has none. */
+  /**
+   * Adds `ms` to the times in a record or partial record, because dumps use the wall clock. Omitted by types that store
+   * no times.
+   */
   readonly shifted?: (record: Buffer, ms: number) => Buffer;
 }
 
 export interface TextForm {
-  /** Of all elements. */
+  /** Builds the value's text from all its elements. */
   readonly textOf: (elements: readonly Buffer[]) => Buffer;
-  /** Of a text that `textOf` has given. */
+  /** Splits a text from `textOf` into elements again. */
   readonly elementsOf: (text: Buffer) => readonly Buffer[];
 }
 
 /** The value in a line of `export` and `import`. Texts are in the line's encoding. */
 export interface JsonForm {
   readonly write: (contents: Contents, textOf: (bytes: Buffer) => string) => unknown;
-  /** Adds the elements to `items`, or says what is wrong with the value. So does `bytesOf` of a text. */
+  /**
+   * Adds the value's elements to `items`, or returns an error message. `bytesOf` also returns a message for a bad text.
+   */
   readonly read: (
     value: unknown,
     bytesOf: (text: unknown) => Buffer | string,
@@ -62,17 +73,20 @@ export interface JsonForm {
 export interface PagedForm {
   readonly elements: TreeForm;
   readonly index: TreeForm | undefined;
-  /** Whether it is the index that has the elements in the order of a record. */
+  /** Whether the index, rather than the element tree, has the elements in the same order as a record. */
   readonly isListedByIndex: boolean;
-  /** Its elements in the order in which clients see them. Left out, or undefined: that of the tree. */
+  /**
+   * The elements in the order in which clients see them. If this is omitted or returns undefined, the tree's order is
+   * used.
+   */
   readonly listedOf?: ((large: Trees) => Visited | undefined) | undefined;
   /** How many times each element is stored, for MEMORY USAGE. */
   readonly copies: number;
-  /** Appends an element of the tree that lists them, as a record has it. */
+  /** Reads one element from a page of the listing tree, and appends it to `texts` and `scores` in record form. */
   readonly decode: (page: Packed, place: number, texts: Buffer[], scores: number[]) => void;
 }
 
-/** Of a large collection. */
+/** The trees of a large collection. */
 export interface Trees {
   isOutgrown: boolean;
   readonly elements: Tree;
@@ -80,18 +94,21 @@ export interface Trees {
 }
 
 export interface TreeForm extends Form {
-  /** The elements of this tree for those of a record, in their order. */
+  /** Converts the elements of a record into elements of this tree, in tree order. */
   readonly elementsOf: (record: Packed) => Iterable<Element>;
 }
 
-/** In dump files, and for DUMP and RESTORE. */
+/** How a type is encoded in dump files, and for DUMP and RESTORE. */
 export interface RdbForm {
   /** Redis and Valkey give the same numbers to different encodings. */
   readonly readers: Readonly<Record<Family, Encodings>>;
-  /** Of a type that Redis has from a module: by the number that names the type and its encoding (`rdb/values/module.ts`). */
+  /**
+   * Readers for a type that a Redis module provides, keyed by the id of the type and its encoding
+   * (`rdb/values/module.ts`).
+   */
   readonly moduleReaders?: ReadonlyMap<bigint, Read>;
   readonly writer: RdbWriter;
-  /** Left out: Valkey reads what Redis does. */
+  /** Needed only if Valkey cannot read the output of `writer`. */
   readonly writerForValkey?: RdbWriter;
 }
 

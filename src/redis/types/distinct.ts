@@ -1,16 +1,22 @@
-/** Gathers the members of a union, each once. A map of strings would not do: it finds long ones by their lengths alone. */
+/**
+ * Collects the members of a union without duplicates. A map of strings would be slow: V8 hashes long strings by their
+ * length alone.
+ */
 import { checksum } from '../../common/util/checksum.ts';
 import type { Elements } from '../keyspace/elements.ts';
 import { checkCount, Gathering } from './gathering.ts';
 
-/** Such numbers need no memory of their own. */
+/** V8 stores integers up to this size without allocating memory. */
 const SMALL_INTEGER = 2 ** 30 - 1;
 
 export class Distinct {
-  /** In the order in which they came. */
+  /** The members, in insertion order. */
   readonly members: Buffer[] = [];
   readonly #gathering = new Gathering();
-  /** The place of the last member with each checksum, and for each member that of the one before it; or -1. */
+  /**
+   * Hash chains: `#last` maps a checksum to the index of its latest member, and `#before` links each member to the
+   * previous one with the same checksum, or to -1.
+   */
   readonly #last = new Map<number, number>();
   readonly #before: number[] = [];
 
@@ -20,8 +26,8 @@ export class Distinct {
   }
 
   /**
-   * Returns its place in `members`.
-   * @throws Refusal if they are too many.
+   * Adds a member unless it is already present, and returns its index in `members`.
+   * @throws Refusal if there are too many members.
    */
   add(member: Buffer): number {
     const sum = checksum(member) & SMALL_INTEGER;

@@ -1,8 +1,8 @@
 /**
  * HSCAN, SSCAN and ZSCAN: `key cursor [MATCH pattern] [COUNT count] [NOVALUES | NOSCORES]`.
  *
- * What Redis would keep in a compact encoding comes in one answer, whatever the cursor and the count. Any other elements
- * come by the checksums of their names, and the cursor is the next checksum.
+ * A collection that Redis would keep in a compact encoding is returned in one reply, whatever the cursor and the count.
+ * Otherwise elements are returned in the order of their names' checksums, and the cursor is the next checksum.
  */
 import { addAll } from '../../common/util/add-to.ts';
 import { EMPTY } from '../../common/util/empty.ts';
@@ -16,7 +16,7 @@ import { answerBytesMax, gatheredBytesOf } from './gathering.ts';
 
 const CHECKSUMS = 2n ** 32n;
 
-/** So many elements are read together. Those that do not match are not kept. */
+/** The number of elements that are read in one batch. Elements that do not match the pattern are not kept. */
 const PART_ELEMENTS = 256;
 
 type RowOf<Item> = (item: Item) => readonly [Buffer, ...Buffer[]];
@@ -25,13 +25,16 @@ interface Scanned<Item> extends Elements {
   part(scan: Scan): Part<Item>;
 }
 
-/** `open` is called when Redis would look at the key. The pattern is for the first text of each row. */
+/**
+ * Runs a scan command. `open` is called at the point where Redis looks up the key. MATCH applies to the first text of
+ * each row.
+ */
 export function scanOf<Item>(
   [name = EMPTY, , cursor = EMPTY, ...words]: readonly Buffer[],
   open: () => Scanned<Item>,
   rowOf: RowOf<Item>,
 ): Reply {
-  // Redis looks at the key between the two.
+  // Redis looks up the key after it parses the cursor, but before it parses the options.
   const bare = elementScanOptionsOf(name, [cursor]);
   if (bare instanceof Failure) return bare;
   const elements = open();
@@ -40,7 +43,7 @@ export function scanOf<Item>(
   return options instanceof Failure ? options : pageOf(elements, options, rowOf);
 }
 
-/** It ends early where a longer answer might be refused. */
+/** One page of a scan. The page ends early if a longer reply might be refused as too large. */
 function pageOf<Item>(elements: Scanned<Item>, options: ScanOptions, rowOf: RowOf<Item>): Reply {
   const matches = matcherOf(options.match);
   const found: Buffer[] = [];

@@ -1,4 +1,4 @@
-/** What a command gathers in memory, to answer with it or to store it. Its bytes bound it. */
+/** Limits the bytes that a command may collect in memory for its reply, or for a result that it stores. */
 import { OR_LESS, scaledToMemory } from '../../common/memory-limit.ts';
 import { fault } from '../../common/fault.ts';
 import { noteProgress } from '../../common/progress.ts';
@@ -6,7 +6,7 @@ import { Refusal } from '../keyspace/refusal.ts';
 
 export const answerBytesMax = (): number => scaledToMemory(512 << 20);
 
-/** Each element counts so many bytes more: it is an object, too. */
+/** The overhead that is counted for each element, which is also an object in memory. */
 const ELEMENT_BYTES = 64;
 
 export const TOO_LONG_AN_ANSWER = new Refusal(
@@ -16,18 +16,18 @@ export const TOO_LONG_AN_ANSWER = new Refusal(
   ),
 );
 
-/** What these texts count. */
+/** The bytes that these texts count towards the limit. */
 export const gatheredBytesOf = (texts: readonly Buffer[]): number =>
   texts.reduce((sum, { length }) => sum + length + ELEMENT_BYTES, 0);
 
-/** @throws Refusal if so many elements are too much, however short they are. */
+/** @throws Refusal if `count` elements exceed the limit, however short they are. */
 export function checkCount(count: number): void {
   if (count * ELEMENT_BYTES > answerBytesMax()) throw TOO_LONG_AN_ANSWER;
 }
 
-/** Its methods throw a refusal when it is too much. */
+/** Counts what a command has collected, and throws a `Refusal` when the limit is exceeded. */
 export class Gathering {
-  /** Of the texts alone. */
+  /** The bytes of the texts, without the overhead per element. */
   bytes = 0;
   #count = 0;
   readonly #bytesMax = answerBytesMax();
@@ -37,7 +37,7 @@ export class Gathering {
     this.add(0, count);
   }
 
-  /** `count`: of elements that were not known before. */
+  /** Counts `bytes` more bytes, and `count` elements that have not been counted yet. */
   add(bytes: number, count = 0): void {
     noteProgress();
     this.bytes += bytes;

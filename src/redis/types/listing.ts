@@ -1,6 +1,7 @@
 /**
- * Answers that list a range of a collection. One that fits in a single part goes from its pages into the client's buffer, without an
- * object for each element. Long ones, and those for scripts and transactions, are ordinary replies.
+ * Replies that list a range of a collection. A reply that fits in a single part (`answer-part.ts`) is written from the
+ * pages straight into the client's buffer, without an object for each element. Longer replies, and those for scripts
+ * and transactions, are built as ordinary `Reply` values.
  */
 import { flat } from '../../common/util/add-to.ts';
 import {
@@ -19,7 +20,7 @@ import { type AnswerPart, type Listable, listed, type Places } from './answer-pa
 
 type Listed = Pairs | Members | Rows | readonly Reply[];
 
-/** Where an element is written to, and how its page has it. */
+/** Where an element is written to, and how it is stored on its page. */
 export interface Target {
   readonly writer: ListingWriter;
   readonly protocol: Protocol;
@@ -27,7 +28,7 @@ export interface Target {
   readonly prefixBytes: number;
 }
 
-/** The same answer in both ways: as a reply, and as what is written for it. */
+/** Two ways to produce the same reply: as a `Reply` value, or written directly as RESP. */
 export interface Shape<Item> {
   replyOf(items: readonly Item[]): Listed;
   writeHeader(to: Target, count: number): void;
@@ -36,7 +37,7 @@ export interface Shape<Item> {
   framesAt?(page: Packed, place: number): number;
 }
 
-/** More than the RESP around a text, or that of a score with its digits. */
+/** An upper bound for the RESP framing of a text, or for a whole score with its framing. */
 const FRAME_BYTES = 32;
 
 export const writeArrayHeader = ({ writer }: Target, count: number): void => writer.writeHeader('*', count);
@@ -49,14 +50,14 @@ export function writeValue({ writer }: Target, page: Packed, place: number): voi
   writer.writePart(page.bytes, page.valueStartAt(place), page.startOf(place + 1));
 }
 
-/** An array of the elements' first texts. */
+/** The shape of a reply that is an array of each element's first text, such as a field's name. */
 export const namesBy = <Item>(nameOf: (item: Item) => Buffer): Shape<Item> => ({
   replyOf: (items) => items.map(nameOf),
   writeHeader: writeArrayHeader,
   writeElement: writeName,
 });
 
-/** As `listed`, but returns the whole answer. */
+/** Like `listed`, but returns the finished reply instead of the elements. */
 export function listing<Item extends Listable>(
   items: Items<Item>,
   part: AnswerPart | undefined,
@@ -69,7 +70,10 @@ export function listing<Item extends Listable>(
 
 const isOnPages = <Item>(items: Items<Item>): items is ItemsOn<Item> => items instanceof ItemsOn;
 
-/** Undefined if the range is empty, or more than a part. */
+/**
+ * A reply that is written straight from the pages. Returns undefined if the range is empty, or does not fit in one
+ * part.
+ */
 function wholeOf<Item>(
   items: ItemsOn<Item>,
   part: AnswerPart,

@@ -10,15 +10,15 @@ import { Gathering } from './gathering.ts';
 import type { Items } from '../keyspace/pages/items.ts';
 import { Refusal } from '../keyspace/refusal.ts';
 
-/** An answer has at most so many. Each can be a large one. */
+/** The maximum number of elements in a reply that allows repeats. Each element can be large. */
 const REPEATED_MAX = 1 << 20;
 
-/** For a count that does not fit twice into 64 bits, where each element brings its value or score. */
+/** The error for a count that overflows 64 bits when it is doubled for WITHVALUES or WITHSCORES. */
 export const outOfRange = new Failure('ERR value is out of range');
 const outOfBounds = new Failure(`${outOfRange.text}, value must between ${-INTEGER_MAX} and ${INTEGER_MAX}`);
 const TOO_MANY = new Refusal(fault('LIMIT', `an answer has at most ${REPEATED_MAX} random elements`));
 
-/** How many a client wants. Below 0: so many, and each may come again. */
+/** Parses the count argument. A negative count asks for that many elements, with repeats allowed. */
 export function wantedOf(argument: Buffer): number | Failure {
   const wanted = integerOf(argument);
   if (wanted === undefined) return notAnInteger;
@@ -28,8 +28,8 @@ export function wantedOf(argument: Buffer): number | Failure {
 export const fitsTwice = (wanted: number): boolean => Math.abs(wanted) < 2 ** 62;
 
 /**
- * The elements keep their order, unless they may come again.
- * @throws Refusal if no answer could hold so many.
+ * Chooses random elements. They keep their order, unless `wanted` is negative, which allows repeats.
+ * @throws Refusal if they are too many for a reply.
  */
 export function chosenFrom<T extends Listable>(
   elements: Items<T>,
@@ -47,7 +47,8 @@ export function chosenFrom<T extends Listable>(
     return element;
   };
   if (wanted < 0) return Array.from({ length: -wanted }, () => elementAt(below(random, length)));
-  // Each step chooses among one more, and takes the last one if it comes upon a chosen one. So all choices are equally likely.
+  // Floyd's sampling algorithm, which makes all subsets equally likely: each step draws from a range that is one
+  // longer, and takes the range's last index if the drawn one is already chosen.
   const places = new Set<number>();
   for (let last = length - wanted; last < length; last += 1) {
     noteProgress();
@@ -62,6 +63,6 @@ function inOrder(one: number, other: number): number {
   return one - other;
 }
 
-/** There must be one. */
+/** One random element. `elements` must not be empty. */
 export const oneOf = <T>(elements: Items<T>, random: Prng): T =>
   elements.at(below(random, elements.length)) as T; // In bounds.

@@ -3,18 +3,18 @@ import { checksum } from '../../common/util/checksum.ts';
 
 export interface RestoreCommand {
   readonly words: readonly [name: string, ...(Buffer | string)[]];
-  /** How many elements it adds. */
+  /** The number of elements that the command adds. */
   readonly added: number;
 }
 
 /** The arguments that add one element. */
 type Element = readonly (Buffer | string)[];
 
-/** Other clients wait while a slave adds so much. */
+/** The limits for one command, because other clients wait while a slave runs it. */
 const ELEMENTS_MAX = 4_096;
 const BYTES_MAX = 1 << 20;
 
-/** `name key element …`, as often as it takes. */
+/** Yields as many commands `name key element …` as the elements need. */
 export function* batchesOf(
   name: string,
   key: Buffer,
@@ -24,8 +24,8 @@ export function* batchesOf(
 }
 
 /**
- * In the order in which slaves keep names (`keyspace/pages/names.ts`). So a command changes few of their pages, and not nearly all.
- * Few elements keep their order, which clients may see.
+ * Sorts elements into the order in which slaves store names (`keyspace/pages/names.ts`), so that each command changes
+ * few pages instead of nearly all. A small collection keeps its order, which clients may see.
  */
 export function inStoredOrder(
   names: readonly Buffer[],
@@ -37,7 +37,7 @@ export function inStoredOrder(
   return placed.map(({ element }) => element);
 }
 
-/** As many elements as go into one command. */
+/** Splits the elements into runs that each fit into one command. */
 export function* runsOf<One extends Element>(elements: readonly One[]): Generator<readonly One[]> {
   let run: One[] = [];
   let bytes = 0;

@@ -18,7 +18,7 @@ type Descriptor = TypeDescriptor<CollectionType>;
 
 const byName = new Map<unknown, Descriptor>(COLLECTION_TYPES.map((type) => [type.name, type]));
 
-/** To clients, a string on pages is no collection. */
+/** All stored types. A string on pages is stored like a collection, but clients do not see it as one. */
 const STORED_TYPES = [...COLLECTION_TYPES, pagedStringType];
 
 const byCode = Array.from({ length: 256 }, (_, code) => STORED_TYPES.find((type) => type.code === code));
@@ -30,15 +30,15 @@ invariant(
 
 export const isCollectionType = (word: unknown): word is CollectionType => byName.has(word);
 
-export const typeNamed = (name: CollectionType): Descriptor => byName.get(name) as Descriptor; // Each name has one.
+export const typeNamed = (name: CollectionType): Descriptor => byName.get(name) as Descriptor; // All names are mapped.
 
-/** Undefined if it is a type of a later version. */
+/** The descriptor of a record's type, or undefined for a type from a later version of Piazza. */
 export function typeOfRecord(record: Buffer): Descriptor | typeof pagedStringType | undefined {
   const type = byCode[record[0] ?? 0];
   if (!hasTimes(record)) return type;
   return type === hashType ? timedHashType : undefined;
 }
 
-/** Of a collection that has these scores. Those of a hash are the expiry times of its fields. */
+/** The descriptor for a collection with these scores. In a hash, the scores are the expiry times of its fields. */
 export const typeWith = (name: CollectionType, scores: readonly number[]): Descriptor =>
   name === hashType.name && scores.length > 0 ? timedHashType : typeNamed(name);

@@ -1,6 +1,6 @@
 /**
- * XXH3, with which Redis compares values and recognizes messages. It protects nothing. The laboratory's page has no Node, and gets
- * `build/xxh3.ts` instead.
+ * The XXH3 hash, which Redis uses to compare values and to recognize stream messages. It is not used for security. The
+ * dashboard's laboratory runs in a browser, and uses `build/xxh3.ts` instead.
  */
 // eslint-disable-next-line no-restricted-imports -- it loads pure functions
 import { createRequire } from 'node:module';
@@ -11,7 +11,10 @@ interface Library {
 
 const load = createRequire(import.meta.url);
 
-/** It is native code that most processes never need, and Node keeps it once it is loaded. The cast names what is used of it. */
+/**
+ * Loads the native library on demand, because most processes never need it; Node then caches it. The cast declares the
+ * functions that are used.
+ */
 const loaded = (): Library['xxh3'] => (load('@node-rs/xxhash') as Library).xxh3;
 
 export const xxh64 = (bytes: Buffer): bigint => loaded().xxh64(bytes);

@@ -1,7 +1,10 @@
 /**
- * KEYS, SCAN, DBSIZE and RANDOMKEY as parts of a transaction or a script, where one partition has all keys. They see what the parts
- * before them did. By themselves they are scatter-gather commands (`../../commands/key-listing.ts`), between whose questions others
- * are served. SCAN and RANDOMKEY are the same ones here, with the same cursors, and their questions are answered at once.
+ * KEYS, SCAN, DBSIZE and RANDOMKEY inside a transaction or a script, when one partition has all keys. They see the
+ * changes of the commands before them.
+ *
+ * Elsewhere they are scatter-gather commands (`../../commands/key-listing.ts`), and other clients are served between
+ * their requests. SCAN and RANDOMKEY reuse that code here, with the same cursors, but its requests are answered
+ * synchronously.
  */
 import { databaseOf, type Key, keyBytes, nameOf } from '../../../common/ids.ts';
 import { invariant } from '../../../common/invariant.ts';
@@ -36,7 +39,7 @@ function* unchanged(all: AllKeys, slot: number, after?: Key): Iterable<Found> {
   }
 }
 
-/** The others. */
+/** The keys with uncommitted writes, each with its position in the store's order. */
 function* written(
   all: AllKeys,
   position: ScanPosition,
@@ -44,11 +47,11 @@ function* written(
   const place = all.committed.placeOf(all.database, position);
   for (const [at, key] of all.writtenFrom(position.after === undefined ? place : `${place}\0`)) {
     if (databaseOf(key) !== all.database) return;
-    yield [at, [key, all.changed.get(key) as Entry]]; // It exists.
+    yield [at, [key, all.changed.get(key) as Entry]]; // `writtenFrom` yields only keys that exist.
   }
 }
 
-/** Both, in the order of the store. */
+/** Merges the unchanged and the written keys, in the order of the store. */
 function* inOrder(all: AllKeys, position: ScanPosition): Iterable<Found> {
   const others = written(all, position);
   let other = others.next().value;
@@ -97,7 +100,7 @@ const answering =
       database: all.database,
       book: all.committed.book,
       random: name === 'scan' ? 0 : below(data.random, RANDOM_STEPS) / RANDOM_STEPS,
-      isVisible: (one) => all.isVisible(one as Key), // It is the name of a key.
+      isVisible: (one) => all.isVisible(one as Key), // The argument is the name of a key.
     });
     if (asking === undefined || asking instanceof Failure) return asking;
     for (let replies: readonly Reply[] = []; ;) {

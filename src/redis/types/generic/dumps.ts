@@ -1,7 +1,7 @@
 /**
  * DUMP and RESTORE: a value as bytes that any Redis from 5 on can take, and back (`redis/rdb/payload.ts`).
  *
- * RESTORE checks what it is given in the order of Redis, because clients compare the errors.
+ * RESTORE validates its arguments in the same order as Redis, because clients compare the errors.
  */
 import { type Family, isLater } from '../../rdb/opening.ts';
 import { formatOfPayload, isIntact, payloadOf, valueIn } from '../../rdb/payload.ts';
@@ -46,7 +46,10 @@ const badFrequency = new Failure('ERR Invalid FREQ value, must be >= 0 and <= 25
 const notStored = (type: string): Failure =>
   new Failure(`ERR this ${type} cannot be restored: Piazza has no such type`);
 
-/** DUMP gives no more (`../gathering.ts`), and a slave needs many seconds to put so many on pages. */
+/**
+ * The maximum number of texts in a restored value. DUMP never returns more (`../gathering.ts`), and a slave needs many
+ * seconds to put this many on pages.
+ */
 const RESTORED_TEXTS_MAX = 16 << 20;
 
 type Value = Pick<Entry, 'value' | 'isCollection'>;
@@ -61,7 +64,7 @@ const dump: Read = (args, data) => {
   return entry && dumpOf(entry, data, 'redis');
 };
 
-/** The family matters only where Redis and Valkey have no format in common. */
+/** The DUMP payload of an entry. `family` matters only where Redis and Valkey have no format in common. */
 export const dumpOf = (entry: Entry, data: Data, family: Family): Buffer =>
   packedPayloadIn(entry, data) ?? payloadOf(shifted(data.whole(entry), -data.aheadMs), family);
 
@@ -87,7 +90,7 @@ const restore: Write = (args, writeSet) => {
   if (expiresAt instanceof Failure) return expiresAt;
   writeSet.writeWhole();
   const { value } = found;
-  // What it replaces does not count as expired.
+  // The replaced key counts as deleted, not as expired.
   if (isPast(expiresAt, writeSet.expiredUpTo)) writeSet.delete(name);
   else if (needsPages(found, argument(args, 3)))
     storePieces(name, writeSet, { length: value.length, parts: [[0, value]] }, expiresAt);
@@ -104,11 +107,14 @@ function noteRestored(stored: Key, { idleSeconds, frequency }: Options, writeSet
   writeSet.lookups?.restored(stored, idleSeconds, frequency);
 }
 
-/** A string that no record holds, or a long one that may have gaps. Any other takes less time and memory as one record. */
+/**
+ * Whether a restored string goes to pages: it is too long for a record, or is long and may be sparse. Any other string
+ * takes less time and memory as one record.
+ */
 const needsPages = ({ value: { length }, isCollection }: Value, payload: Buffer): boolean =>
   !isCollection && length > PART_BYTES_MAX && (length > VALUE_BYTES_MAX || length > 2 * payload.length);
 
-/** @throws Refusal if a server of the cluster does not know such a value. */
+/** @throws Refusal if a server of the cluster does not support this kind of value. */
 function store(writeSet: WriteSet, name: Key, found: Value, expiresAt: number): void {
   const type = found.isCollection ? typeOfRecord(found.value) : undefined;
   if (type?.featureOf !== undefined && !writeSet.supports(type.featureOf(found.value)))
@@ -146,7 +152,7 @@ function optionsOf(words: readonly Buffer[]): Options | Failure {
   return parser.finish({ replaces, isAbsolute, idleSeconds, frequency });
 }
 
-/** What a payload has. Whatever DUMP gives is taken. */
+/** Decodes the value in a payload. Every payload that DUMP can produce is accepted. */
 function restored(payload: Buffer, writeSet: WriteSet): Value | Failure {
   if (!isIntact(payload)) return badPayload;
   if (writeSet.isRdbVersionStrict === true && !writeSet.isFromSource && isLater(formatOfPayload(payload)))

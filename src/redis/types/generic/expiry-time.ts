@@ -1,8 +1,8 @@
 /**
- * Turns the time argument of a command, such as "in ten seconds", into a stamp, and a stamp into what clients are told.
+ * Converts a command's time argument, such as "in ten seconds", to a stamp, and a stamp to the time that clients see.
  *
- * Clients name instants by the wall clock, and entries expire by the clock of their partition, which may be ahead of it.
- * Without the difference, a write with an instant that has not come yet would delete its key.
+ * Clients give instants by the wall clock, but entries expire by their partition's clock, which may be ahead. Without
+ * correcting for the difference, a write with an expiry time in the future could delete its key.
  *
  * Redis counts milliseconds in 64 bits and refuses what does not fit. A stamp is a double, which is exact up to the
  * year 287,396. Later instants are stored as that last exact one; nobody will live to see the difference.
@@ -14,7 +14,7 @@ import { NEVER, type Time } from '../../keyspace/time.ts';
 
 export interface TimeForm {
   readonly unitMs: 1 | 1000;
-  /** True: counted from now. False: counted from 1970. */
+  /** Whether the time is counted from now, rather than from 1970. */
   readonly relative: boolean;
 }
 
@@ -30,18 +30,20 @@ export type FormName = keyof typeof FORMS;
 export interface TimeContext {
   readonly form: TimeForm;
   readonly time: Time;
-  /** For the error message. */
+  /** The command's name, for the error message. */
   readonly command: string;
 }
 
-/** For SET, SETEX and GETEX, which need a number above zero. */
+/** Parses the expiry time of SET, SETEX and GETEX, which need a number above zero. */
 export function positiveInstantOf(bytes: Buffer, context: TimeContext): number | Failure {
   const count = integerOf(bytes);
   if (count === undefined) return notAnInteger;
   return count <= 0 ? invalidExpire(context.command) : instantOf(count, context);
 }
 
-/** For EXPIRE and its relatives, which take any number, as long as the instant fits into 64 bits. */
+/**
+ * Parses the expiry time of EXPIRE and its relatives, which take any number as long as the instant fits into 64 bits.
+ */
 export function anyInstantOf(bytes: Buffer, context: TimeContext): number | Failure {
   const count = integerOf(bytes);
   return count === undefined ? notAnInteger : instantOf(count, context);

@@ -37,7 +37,7 @@ const pexpire = expiringCommand('pexpire', FORMS.px);
 const expireat = expiringCommand('expireat', FORMS.exat);
 const pexpireat = expiringCommand('pexpireat', FORMS.pxat);
 
-/** Those after `EXPIRE key time`. */
+/** Parses the conditions that follow `EXPIRE key time`. */
 export function conditionsOf(args: readonly Buffer[]): ReadonlySet<Condition> | Failure {
   if (args.length === 3) return NO_CONDITIONS;
   const conditions = new Set<Condition>();

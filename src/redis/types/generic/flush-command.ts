@@ -1,4 +1,7 @@
-/** FLUSHALL and FLUSHDB by themselves: scatter-gather commands that delete a few keys, and give a partition with more an empty table. */
+/**
+ * FLUSHALL and FLUSHDB outside transactions and scripts, as scatter-gather commands. A partition with few keys has them
+ * deleted; a partition with more gets a new, empty table.
+ */
 import { isUncertain, uncertain } from '../../../common/fault.ts';
 import { key, type Partition, partition, SLOTS } from '../../../common/ids.ts';
 import { type Feature, supports } from '../../../common/feature-version.ts';
@@ -25,8 +28,8 @@ import type { ScanPosition } from '../../commands/scan-book.ts';
 import { flushNotAllowed } from './flush.ts';
 
 /**
- * Why FLUSHALL or FLUSHDB cannot be queued in a transaction. That is said at once, so that the rest is not done without it. A slave
- * of an earlier version would leave it out.
+ * The error if FLUSHALL or FLUSHDB cannot be part of a transaction. It is returned when the command is queued, so that
+ * the rest of the transaction does not run without the flush. A slave of an earlier version would skip the flush.
  */
 export function refusalToQueueFlush(
   { name }: CommandSpec,
@@ -46,8 +49,8 @@ export function refusalToQueueFlush(
 }
 
 /**
- * What a flush deletes: the selected database, or all of them (undefined). While there is only database 0 there may be servers
- * that are not asked for others.
+ * The database that a flush empties, or undefined for all databases. While only database 0 exists, FLUSHALL names just
+ * that one, because some servers may not support requests for the others.
  */
 export const flushedBy = (
   { name }: CommandSpec,
@@ -61,20 +64,23 @@ export type Supports = (feature: Feature) => boolean;
 /** A partition with no more keys than this, or than its share of a page, is not worth a new table. */
 const FEW_KEYS = 32;
 
-/** A scan is repeated while more is left behind it than can go at once. Each is usually shorter than the one before. */
+/**
+ * The maximum number of scans. A scan is repeated while it leaves more keys than can be deleted atomically. Each scan
+ * is usually shorter than the one before.
+ */
 const SCANS_MAX = 8;
 const TOO_MANY = 0;
 
 /**
- * A single partition is emptied at one instant. If that takes too many deletions, most keys go before, by a scan. What that has
- * missed, such as a key that was renamed meanwhile, goes with the rest.
+ * Runs a flush. A single partition is emptied atomically. If that takes too many deletions, a scan first deletes most
+ * keys. The final atomic step deletes what the scan has missed, such as a key that was renamed meanwhile.
  */
 export function* flush(partitions: number, database: number | undefined, has: Supports): ScatterGather {
   if (isAtOnce(partitions, has)) {
     const [reply] = yield [{ kind: 'flush', partition: partition(0), database }];
     if (reply !== TOO_MANY) return reply instanceof Failure ? reply : OK;
   }
-  // Once for all scans: a later one must not take a swapped database for its own.
+  // Read the SWAPDB state once for all scans, so that a later scan does not empty a database that was swapped in.
   const swaps = yield* swapsNow(partitions, !has('partition-flush'));
   if (swaps instanceof Failure) return swaps;
   for (let left = SCANS_MAX; left > 0; left -= 1) {
@@ -87,7 +93,10 @@ export function* flush(partitions: number, database: number | undefined, has: Su
 
 const isAtOnce = (partitions: number, has: Supports): boolean => partitions === 1 && has('table-generations');
 
-/** After a SWAPDB it would empty a database that the scan has not begun with. */
+/**
+ * The request to flush one partition. It carries `swaps`, because after a SWAPDB it would otherwise empty a different
+ * database from the one that was scanned.
+ */
 const flushOf = ({ database, swaps = NO_SWAPS }: Flushing, index: Partition): Question => ({
   kind: 'flush',
   partition: index,
@@ -102,15 +111,15 @@ function* flushRest(flushing: Flushing): ScatterGather {
 }
 
 /**
- * Deletes all keys of a database that exist when it begins, and perhaps some that are written while it runs. `database`
- * undefined: those of all databases. If SWAPDB comes in between, it cannot say which keys are gone.
+ * Deletes all keys that exist in a database when the scan begins, and perhaps some that are written while it runs. An
+ * undefined `database` means all databases. If a SWAPDB intervenes, the reply says that the outcome is uncertain.
  */
 function* flushByScan(
   wanted: Pick<Flushing, 'partitions' | 'database' | 'swaps'>,
   has: Supports,
 ): ScatterGather {
   const { partitions, database, swaps } = wanted;
-  // There may be slaves that name no expired keys, and delete in one slot at a time.
+  // Slaves of earlier versions do not list expired keys, and delete in only one slot at a time.
   const isSlotBySlot = !has('partition-flush');
   const left = yield* populated(partitions, database);
   if (left instanceof Failure) return left;
@@ -129,14 +138,17 @@ interface Flushing {
   readonly partitions: number;
   readonly isSlotBySlot: boolean;
   readonly swaps: Page['swaps'];
-  /** Undefined: all. */
+  /** The database to empty, or undefined for all. */
   readonly database: number | undefined;
   hasDeleted: boolean;
 }
 
 type Asking<Result> = Generator<readonly Question[], Result | Failure, readonly Reply[]>;
 
-/** Returns where keys are left. */
+/**
+ * Deletes one page of keys per partition, and flushes the partitions that have more. Returns the positions where keys
+ * remain.
+ */
 function* flushAtOnce(flushing: Flushing, database: number, places: ScanPosition[]): Asking<ScanPosition[]> {
   const { partitions } = flushing;
   const count = Math.max(FEW_KEYS, Math.floor(PAGE_KEYS / partitions));
@@ -165,7 +177,7 @@ function* flushKeyByKey(flushing: Flushing, database: number, places: ScanPositi
   return undefined;
 }
 
-/** Deletes one page from each of these places on. Returns where more keys follow. */
+/** Deletes one page of keys from each scan position. Returns the positions where more keys follow. */
 function* deletePages(
   flushing: Flushing,
   page: Pick<KeysQuery, 'database' | 'count'>,
@@ -187,7 +199,7 @@ function failureAmong(replies: readonly Reply[], flushing: Flushing): Failure | 
 
 const mayHaveDeleted = (reply: Reply): boolean => !(reply instanceof Failure) || isUncertain(reply);
 
-/** Only the databases of a single partition can be swapped. */
+/** Reads the current SWAPDB state. Databases can be swapped only if there is a single partition. */
 function* swapsNow(
   partitions: number,
   isSlotBySlot: boolean,
@@ -197,7 +209,7 @@ function* swapsNow(
   return round instanceof Failure ? round : round.swaps;
 }
 
-/** One for each of so many equal runs of slots that has keys. */
+/** Divides the slots into `runs` equal ranges, and returns one delete request for each range that has keys. */
 function deletionsOf(
   keys: readonly Buffer[],
   { partitions, database }: Pick<KeysQuery, 'partitions' | 'database'>,

@@ -1,7 +1,7 @@
 /**
- * FLUSHDB and FLUSHALL as parts of a transaction or a script, where one partition has all keys. They delete each key or discard
- * the database, so they take effect together with the other parts. By themselves they are scatter-gather commands (`flush-command.ts`), between whose questions
- * others are served.
+ * FLUSHDB and FLUSHALL inside a transaction or a script, when one partition has all keys. They delete each key or
+ * discard the database, so they take effect together with the other commands. Elsewhere they are scatter-gather
+ * commands (`flush-command.ts`), and other clients are served between their requests.
  */
 import { databaseOf, isHidden, type Key } from '../../../common/ids.ts';
 import { noteProgress } from '../../../common/progress.ts';
@@ -40,12 +40,15 @@ export const flushdb: Write = (args, writeSet) => flush(args, writeSet, 'selecte
 
 export const flushall: Write = (args, writeSet) => flush(args, writeSet, 'all');
 
-/** So much is deleted key by key, in some tenths of a second at most. After a discard, reads of database 0 lack their fast path. */
+/**
+ * The most that is deleted key by key, which takes a few tenths of a second at worst. A larger database is discarded,
+ * after which reads of database 0 lose their fast path.
+ */
 const DELETED_MAX = { records: 10_000, bytes: 32 << 20 };
 
 const KEYS_BETWEEN_LOOKS = 256;
 
-/** What a deletion takes in the log besides its key, at most. */
+/** The maximum bytes that a deletion takes in the log, besides its key. */
 const DELETION_BYTES = 8;
 
 function flush(args: readonly Buffer[], writeSet: WriteSet, which: 'selected' | 'all'): Reply {
@@ -68,7 +71,10 @@ function flush(args: readonly Buffer[], writeSet: WriteSet, which: 'selected' | 
   return OK;
 }
 
-/** Deletes the keys of the write set's database, or of all. Returns false, and deletes none, if it would have to read more than so much. */
+/**
+ * Deletes the keys of the write set's database, or of all databases. Returns false, and deletes nothing, if they exceed
+ * `limit`.
+ */
 export function deleteIfFew(writeSet: WriteSet, isOfAll: boolean, limit: RangeLimit): boolean {
   const keys: Key[] = [];
   let bytes = 0;
@@ -108,7 +114,7 @@ function discard(writeSet: WriteSet, isOfAll: boolean): boolean {
   return true;
 }
 
-/** Also those that have expired. */
+/** The entries of the write set's database, or of all databases, including expired entries. */
 function* entriesIn(writeSet: WriteSet, isOfAll: boolean): Iterable<readonly [Key, Entry]> {
   const { committed, changed, database: own } = writeSet.allKeys();
   const isWanted = (database: number): boolean =>

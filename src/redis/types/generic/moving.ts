@@ -1,6 +1,6 @@
 /**
- * RENAME, RENAMENX, COPY and MOVE: a value gets another key in the same slot, or the same one in another database, and keeps
- * its time to live.
+ * RENAME, RENAMENX, COPY and MOVE: a value gets another key in the same partition, or the same key in another database,
+ * and keeps its time to live.
  */
 import { key, type Key, keyElsewhere } from '../../../common/ids.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
@@ -59,7 +59,7 @@ const move: Write = (args, writeSet) => {
   return 1;
 };
 
-/** The key of this name in another database, or in that of the command. */
+/** The key for `name` in `database`, which may be the command's own database. */
 const keyFor = (database: number, name: Key, writeSet: WriteSet): Key =>
   database === writeSet.database ? name : keyElsewhere(database, name);
 

@@ -1,7 +1,8 @@
 /**
  * OBJECT and MEMORY USAGE: how a value is stored.
  *
- * Encodings are those that the value would have in Redis. For a string or a list, that is if it had just been set.
+ * The reported encoding is the one that the value would have in Redis. A string or a list is treated as if it had just
+ * been written.
  */
 import { isOutgrown } from '../../keyspace/record.ts';
 import { type Key, key } from '../../../common/ids.ts';
@@ -28,7 +29,10 @@ const noIdleTimes = new Failure(
   `ERR An LFU maxmemory policy is selected, idle time not tracked. ${SWITCHING}`,
 );
 
-/** A list's elements take two bytes more than their texts. `list-max-listpack-size` has five classes of sizes, each twice the last. */
+/**
+ * Listpack sizes in Redis. An element takes two bytes more than its text. `list-max-listpack-size` has five size
+ * classes, each twice the previous one.
+ */
 const LISTPACK = { headBytes: 7, elementBytes: 2, smallestBytes: 4_096, classes: 5, countedBytes: 8_192 };
 
 function isShortList({ texts }: List, listSize: number): boolean {
@@ -68,7 +72,7 @@ function idleSecondsOf(name: Key, data: Data): number | Failure {
   return lookups?.isLfu === true ? noIdleTimes : (lookups?.idleSecondsOf(data.keyOf(name)) ?? 0);
 }
 
-/** `MEMORY USAGE key [SAMPLES count]`: what it counts for `maxmemory`. */
+/** `MEMORY USAGE key [SAMPLES count]`: the bytes that the key counts towards `maxmemory`. */
 const memory: Read = (args, data) => {
   const parser = new ArgumentParser(args, 3);
   if (parser.remaining === 2 && parser.take('samples')) parser.integer();
@@ -81,7 +85,7 @@ const memory: Read = (args, data) => {
   return weightOf(data.keyOf(name), found) + onPages;
 };
 
-/** Redis looks at as many elements if it is not told otherwise. */
+/** The number of elements that are sampled, which is the default of Redis. */
 const SAMPLES = 5;
 
 export const objectCommands: readonly Row[] = [

@@ -1,8 +1,8 @@
 /**
  * The options of SORT: `[BY pattern] [LIMIT offset count] [GET pattern …] [ASC|DESC] [ALPHA] [STORE destination]`.
  *
- * One names a key, and others make the command read keys that it does not name. So whoever asks where the keys of a command are,
- * or what its user may read, looks here, too. Each option may come again: GET adds a pattern, and of the others the last one counts.
+ * STORE names a key, and BY and GET read keys that the command does not name. So routing and ACL checks use this file,
+ * too. Options may be repeated: each GET adds a pattern, and for any other option the last occurrence wins.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { Failure } from '../../../common/reply.ts';
@@ -10,16 +10,16 @@ import { isWord } from '../../commands/parse/word.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 
 export interface SortOptions {
-  /** The pattern of `BY`. Undefined: elements are sorted by themselves. */
+  /** The pattern of `BY`. Without it, elements are sorted by their own values. */
   readonly by?: Buffer;
-  /** After a `BY` without a star, which would be the same for all, elements keep their order. */
+  /** Set by a `BY` pattern without a star: all elements would have the same weight, so they keep their order. */
   readonly keepsOrder?: boolean;
   readonly gets: readonly Buffer[];
   readonly offset: number;
-  /** Below 0: all. */
+  /** The count of LIMIT. A negative count means all elements. */
   readonly count: number;
   readonly isDescending?: boolean;
-  /** By their bytes, and not by the numbers that they spell. */
+  /** ALPHA: elements are compared as bytes, not as numbers. */
   readonly isByText?: boolean;
   readonly destination?: Buffer;
 }
@@ -50,12 +50,12 @@ function sortBy(pattern: Buffer, options: Parsed): void {
   else options.keepsOrder = true;
 }
 
-/** The key that SORT would write, whatever is wrong with its other words. */
+/** The key that SORT would write, even if its other arguments are invalid. */
 export function destinationIn(args: readonly Buffer[]): Buffer | undefined {
   let found: Buffer | undefined;
   const parser = new ArgumentParser(args, 2);
   while (parser.hasMore) {
-    // As in Redis, what follows it may be an option again.
+    // As in Redis, the word after STORE is not skipped, so it may be read as an option, too.
     if (parser.take('store', 1)) found = args[args.length - parser.remaining];
     else if (parser.take('limit')) parser.several(2);
     else {

@@ -1,11 +1,11 @@
 /**
- * What the patterns of SORT find for an element, which takes the place of their first star:
+ * Looks up the BY and GET patterns of SORT. The element replaces the first star of the pattern:
  *
  *     weight_*        the string at that key
  *     user_*->name    the field `name` of the hash at that key
  *     #               the element itself
  *
- * Without a star they find nothing, and so they do where something of another type is.
+ * A pattern finds nothing if it has no star, or if the key holds another type.
  */
 import { Hash, valueOfField } from '../hash/hash.ts';
 import { withTimes } from '../hash/timed-hash.ts';
@@ -28,12 +28,12 @@ export function searchFor(pattern: Buffer, data: Data): Search {
   if (star === -1) return () => undefined;
   const arrow = pattern.indexOf(ARROW, star);
   const fieldStart = arrow + ARROW.length;
-  // An arrow before nothing is a part of the key.
+  // An arrow at the very end of the pattern is part of the key.
   const hasField = arrow !== -1 && fieldStart < pattern.length;
   const before = nameOf(pattern.subarray(0, star));
   const behind = nameOf(pattern.subarray(star + 1, hasField ? arrow : undefined));
   const valueOf = hasField ? fieldAt(pattern.subarray(fieldStart), data) : stringAt(data);
-  // Like a key, it has one character for each byte.
+  // The cast is safe: like a key, the string has one character for each byte.
   return (element) => valueOf(`${before}${nameOf(element)}${behind}` as Key);
 }
 

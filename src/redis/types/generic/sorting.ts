@@ -29,7 +29,7 @@ interface Sortable extends Pick<Items<Buffer>, 'length' | 'slice'> {
   readonly hasOrder: boolean;
 }
 
-/** @throws Refusal if there is something that has no elements to sort. */
+/** @throws Refusal if the key holds a type that cannot be sorted. */
 function elementsAt(name: Key, data: Data): Sortable {
   const found = data.entry(name);
   if (isOfType(found, SortedSet.type)) {
@@ -71,21 +71,21 @@ function inOrder(elements: readonly Buffer[], ordering: Ordering, data: Data): r
   return weighed.map(({ element }) => element);
 }
 
-/** An element, and by what it is sorted: first by the number, then by the text. */
+/** An element with its sort key: first the number, then the text. */
 interface Weighed {
   readonly element: Buffer;
   readonly number: number;
-  /** With one character for each byte: it is quicker to compare than bytes. */
+  /** A string with one character per byte, because strings compare faster than buffers. */
   readonly text: string;
 }
 
 type Weigh = (element: Buffer, weight: Buffer | undefined) => Weighed;
 
-/** Elements without a weight come first. Those with the same one keep their order. */
+/** Elements without a weight come first. Elements with equal weights keep their order. */
 const weighedByText: Weigh = (element, weight) =>
   weight === undefined ? { element, number: -1, text: '' } : { element, number: 0, text: nameOf(weight) };
 
-/** @throws Refusal if the weight is no number. */
+/** @throws Refusal if the weight is not a number. */
 const weighedByNumber: Weigh = (element, weight = EMPTY) => {
   const number = integerOf(weight) ?? weightOf(weight);
   if (number === undefined) throw NO_NUMBER;
@@ -111,7 +111,7 @@ function found(
   return elements.flatMap((element) => searches.map((search) => search(element)));
 }
 
-/** One large value may be found for each element. */
+/** Counts a search's results towards the memory limit, because it may find a large value for every element. */
 const bounded =
   (gathering: Gathering, search: Search): Search =>
   (element) => {

@@ -68,7 +68,7 @@ const geodist: Read = (args, data) => {
   return from && to && distanceReply(distanceOf(from, to) / unit);
 };
 
-/** COUNT without ANY means the nearest ones. */
+/** The matches of a query, sorted and limited. COUNT without ANY selects the nearest matches. */
 function selected(set: SortedSet, { shape, order, count, takesAny }: Query): readonly Match[] {
   const matches = matchesIn(set, shape, takesAny ? count : Infinity);
   if (order === undefined && (takesAny || count === Infinity)) return matches;

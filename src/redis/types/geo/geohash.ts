@@ -9,7 +9,7 @@ export interface Point {
   readonly latitude: number;
 }
 
-/** In degrees. */
+/** A bounding box, in degrees. */
 export interface Bounds {
   readonly west: number;
   readonly east: number;
@@ -79,7 +79,7 @@ const geohashOf = ({ column, row }: Cell): number =>
 
 export const scoreOf = (point: Point): number => geohashOf(cellOf(point, DEPTH_MAX));
 
-/** The scores within a cell. The second is not included. */
+/** The range of scores within a cell; `to` is exclusive. */
 export function scoresIn(cell: Cell): readonly [from: number, to: number] {
   const count = 4 ** (DEPTH_MAX - cell.depth);
   return [geohashOf(cell) * count, (geohashOf(cell) + 1) * count];
@@ -87,7 +87,7 @@ export function scoresIn(cell: Cell): readonly [from: number, to: number] {
 
 const within = (degrees: number, max: number): number => Math.max(-max, Math.min(degrees, max));
 
-/** The centre of its cell. A score that is no geohash gives some point, too. */
+/** The centre of a score's cell. A score that is not a geohash still gives some point. */
 export function pointOf(score: number): Point {
   const high = Math.floor(Math.trunc(score) / WORD);
   const low = score >>> 0;

@@ -25,9 +25,9 @@ const STORES = ['store', 'storedist'] as const;
 export interface Options {
   readonly details: Set<(typeof DETAILS)[number]>;
   order: (typeof ORDERS)[number] | undefined;
-  /** Infinity: all matches. */
+  /** The maximum number of matches, or Infinity for all. */
   count: number;
-  /** The first matches that are found will do. */
+  /** ANY: take the first matches that are found, rather than the nearest. */
   takesAny: boolean;
   destination: Buffer | undefined;
   storesDistances: boolean;
@@ -35,7 +35,7 @@ export interface Options {
 
 export interface Query extends Readonly<Options> {
   readonly shape: Shape;
-  /** In metres. */
+  /** The length of the query's unit, in metres. */
   readonly unit: number;
 }
 
@@ -51,7 +51,7 @@ interface Centre {
   readonly point: Point;
 }
 
-/** Any centre will do where there are no members. */
+/** A placeholder centre, for a search in an empty set. */
 const ANYWHERE: Point = { longitude: 0, latitude: 0 };
 
 const NO_EXTENT: Extent = { kind: 'radius', unit: 1, around: (centre) => circle(centre, 0) };
@@ -96,7 +96,7 @@ export function searchQueryOf(args: readonly Buffer[], set: SortedSet, stores: b
   return finish(parser, { shape: around(area.centre?.point ?? ANYWHERE), unit, ...options });
 }
 
-/** An option may be repeated, and then the last one counts. A polygon has its own centre. */
+/** The search area as parsed so far. If an option is repeated, the last one wins. A polygon has its own centre. */
 interface Area {
   centre: Centre | undefined;
   extent: Extent | undefined;
@@ -170,7 +170,7 @@ const defaultOptions = (destination?: Buffer): Options => ({
   storesDistances: false,
 });
 
-/** One of those that all these commands have. */
+/** Parses one of the options that all search commands share. */
 function nextOption(parser: ArgumentParser, options: Options): void {
   const detail = parser.takeOneOf(DETAILS);
   if (detail !== undefined) options.details.add(detail);

@@ -1,8 +1,8 @@
 /**
  * Finds the members of a sorted set that lie within a shape.
  *
- * It reads the cell of the centre and up to eight neighbours, each a range of scores. Cells have the size and the order that
- * they have in Redis, because an unsorted answer, and one with `COUNT … ANY`, depend on both.
+ * A search reads the cell of the centre and up to eight neighbours, each a range of scores. Cells have the same size
+ * and order as in Redis, because unsorted replies and replies to `COUNT … ANY` depend on both.
  */
 import { noteProgress } from '../../../common/progress.ts';
 import { Gathering } from '../gathering.ts';
@@ -11,11 +11,11 @@ import { boundsOf, type Cell, cellOf, DEPTH_MAX, pointOf, scoresIn } from './geo
 import { distanceOf, type Shape } from './shapes.ts';
 
 export interface Match extends Scored {
-  /** From the centre, in metres. */
+  /** The distance from the centre, in metres. */
   readonly distance: number;
 }
 
-/** @throws Refusal if no answer could hold them. */
+/** @throws Refusal if the matches are too large for a reply. */
 export function matchesIn(set: SortedSet, shape: Shape, countMax: number): Match[] {
   const matches: Match[] = [];
   const gathering = new Gathering();
@@ -30,7 +30,7 @@ export function matchesIn(set: SortedSet, shape: Shape, countMax: number): Match
   return matches;
 }
 
-/** So many candidates are read together. */
+/** The number of candidates that are read in one batch. */
 const RUN = 256;
 
 function* candidatesIn(set: SortedSet, cells: readonly Cell[]): Iterable<Scored> {

@@ -2,7 +2,7 @@
 import { noteProgress } from '../../../common/progress.ts';
 import type { Bounds, Point } from './geohash.ts';
 
-/** The one that Redis uses. */
+/** The value that Redis uses. */
 const EARTH_RADIUS = 6_372_797.560856;
 
 const DEGREE = Math.PI / 180;
@@ -10,7 +10,7 @@ const DEGREE = Math.PI / 180;
 export interface Shape {
   readonly centre: Point;
   readonly bounds: Bounds;
-  /** No point in it is farther from the centre. */
+  /** No point of the shape is farther than this from the centre. */
   readonly radius: number;
   readonly contains: (point: Point) => boolean;
 }
@@ -18,7 +18,7 @@ export interface Shape {
 const northSouthDistance = (a: Point, b: Point): number =>
   EARTH_RADIUS * Math.abs(b.latitude * DEGREE - a.latitude * DEGREE);
 
-/** By the haversine formula. */
+/** The great-circle distance, by the haversine formula. */
 export function distanceOf(a: Point, b: Point): number {
   const across = Math.sin((b.longitude * DEGREE - a.longitude * DEGREE) / 2);
   if (Math.abs(across) <= 1e-15) return northSouthDistance(a, b);
@@ -29,7 +29,10 @@ export function distanceOf(a: Point, b: Point): number {
   return 2 * EARTH_RADIUS * Math.asin(Math.min(1, Math.sqrt(haversine)));
 }
 
-/** It spans the most degrees of longitude at the edge that is nearer to the pole. */
+/**
+ * The bounding box around a point. The width is measured at the edge nearer to the pole, where it spans the most
+ * degrees of longitude.
+ */
 function boundsAround({ longitude, latitude }: Point, halfWidth: number, halfHeight: number): Bounds {
   const up = halfHeight / EARTH_RADIUS / DEGREE;
   const across = halfWidth / EARTH_RADIUS / Math.cos((Math.abs(latitude) + up) * DEGREE) / DEGREE;
@@ -52,7 +55,7 @@ export const box = (centre: Point, width: number, height: number): Shape => ({
     distanceOf(point, { longitude: centre.longitude, latitude: point.latitude }) <= width / 2,
 });
 
-/** Its edges are straight lines on a map of longitudes and latitudes. */
+/** A polygon whose edges are straight lines on a map of longitudes and latitudes. */
 export function polygon(vertices: readonly Point[]): Shape {
   const centre = centroidOf(vertices);
   const [west, east] = extremesOf(vertices.map(({ longitude }) => longitude));
@@ -73,7 +76,7 @@ const extremesOf = (numbers: readonly number[]): readonly [least: number, most: 
   numbers.reduce((a, b) => Math.max(a, b)),
 ];
 
-/** The direction of the sum of their unit vectors. */
+/** The centroid is the direction of the sum of the vertices' unit vectors. */
 function centroidOf(vertices: readonly Point[]): Point {
   let x = 0;
   let y = 0;

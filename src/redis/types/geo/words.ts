@@ -18,7 +18,7 @@ const METRES: ReadonlyMap<string, number> = new Map([
 export const nextDouble = (parser: ArgumentParser, invalid = notAFloat): number =>
   parser.check(doubleOf(parser.bytes()) ?? invalid) ?? 0;
 
-/** How many metres the unit has. */
+/** Parses a unit, and returns its length in metres. */
 export const nextUnit = (parser: ArgumentParser): number =>
   parser.check(METRES.get(parser.text().toLowerCase()) ?? badUnit) ?? 1;
 

@@ -30,7 +30,7 @@ const fieldNotAFloat = new Failure('ERR hash value is not a float');
 const hashOf = (args: readonly Buffer[], data: Data): Hash | TimedHash =>
   withTimes(data.open(key(argument(args, 1)), Hash), data);
 
-/** If the command has replaced fields that had expired, that is told before its own event. */
+/** If the command has replaced expired fields, emits `hexpired` before the command's own keyspace event. */
 function tellExpired(
   args: readonly Buffer[],
   writeSet: WriteSet,

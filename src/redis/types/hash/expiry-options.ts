@@ -22,11 +22,11 @@ interface Syntax<Options> {
   readonly from: number;
   /** How many words each field has. */
   readonly width: number;
-  /** Gets the command up to FIELDS. */
+  /** Parses the options. It is passed the arguments before FIELDS. */
   readonly optionsOf: (args: readonly Buffer[]) => Options | Failure;
 }
 
-/** The same with options before FIELDS. */
+/** Parses a command that has options before `FIELDS count field …`. */
 export function optionsAndFieldsOf<Options>(
   args: readonly Buffer[],
   { from, width, optionsOf }: Syntax<Options>,
@@ -72,7 +72,7 @@ export function hsetexOptionsOf(args: readonly Buffer[]): SetOptions | Failure {
   return parser.finish({ onKey, onFields, expiry });
 }
 
-/** When fields are to expire. Unlike for a key, the number may be 0, and never less. */
+/** Parses the expiry time of fields. Unlike for a key, the number may be 0, but never negative. */
 export function fieldInstantOf(bytes: Buffer, context: TimeContext): number | Failure {
   return (integerOf(bytes) ?? 0) < 0 ? invalidExpire(context.command) : anyInstantOf(bytes, context);
 }

@@ -36,26 +36,29 @@ const nameIn = (args: readonly Buffer[]): Key => key(argument(args, 1));
 const hashOf = (args: readonly Buffer[], data: Data): TimedHash =>
   new TimedHash(data.open(nameIn(args), Hash), data);
 
-/** Before anything is changed: in a transaction, that could not be undone. */
+/** Must be called before anything is changed, because in a transaction the change could not be undone. */
 function checkFeatureVersion(writeSet: WriteSet): void {
   if (!writeSet.supports('expiring-fields')) throw tooEarly('field that expires');
 }
 
-/** Gives a field that is there this time. Returns whether that deletes it. */
+/** Sets the expiry time of an existing field. Returns true if the time has passed, which deletes the field. */
 function expire(hash: TimedHash, field: Buffer, instant: number, { expiredUpTo }: WriteSet): boolean {
   if (instant > expiredUpTo) hash.setTime(field, instant);
   else if (hash.delete(field)) hash.expired += 1;
   return instant <= expiredUpTo;
 }
 
-/** Returns whether it had a time. */
+/** Removes a field's expiry time. Returns whether the field had one. */
 function persist(hash: TimedHash, field: Buffer): boolean {
   const hadTime = (hash.timeOf(field) ?? NEVER) !== NEVER;
   if (hadTime) hash.setTime(field, NEVER);
   return hadTime;
 }
 
-/** Unless it has deleted fields, the command's row names its event. */
+/**
+ * Emits the keyspace events for fields that were deleted as expired. If there are none, the event in the command table
+ * applies.
+ */
 function tellExpired(args: readonly Buffer[], writeSet: WriteSet, hash: TimedHash): void {
   if (hash.expired === 0) return;
   writeSet.tell(nameIn(args), hash.size === 0 ? ['hexpired', 'del'] : ['hexpired']);
@@ -107,14 +110,17 @@ const hpersist: Write = (args, writeSet) => {
   });
 };
 
-/** Undefined if the option names no time. */
+/** The instant that an expiry option names, or undefined if it names none. */
 function instantIn(expiry: Expiry, writeSet: WriteSet, command: string): number | Failure | undefined {
   if (typeof expiry !== 'object') return undefined;
   checkFeatureVersion(writeSet);
   return fieldInstantOf(expiry.argument, { form: expiry.form, time: writeSet, command });
 }
 
-/** The values of these fields. They are weighed before anything is changed. `isTaken`: a field that is named again is gone. */
+/**
+ * The values of these fields, checked against the reply limit before anything is changed. `isTaken` means that the
+ * command deletes the fields, so a repeated field gives nil.
+ */
 function valuesOf(hash: TimedHash, fields: readonly Buffer[], isTaken: boolean): Reply {
   const seen = new KeyMap<true>();
   return repliesTo(fields, (field) => {
@@ -144,7 +150,7 @@ const hgetex: Write = (args, writeSet) => {
   return values;
 };
 
-/** Only the word after the key can be an option without a time. */
+/** The keyspace event of HGETEX. If PERSIST is given, it is always the word after the key. */
 const hgetexEvent = (args: readonly Buffer[]): string =>
   isWord(argument(args, 2), 'persist') ? 'hpersist' : 'hexpire';
 

@@ -1,7 +1,7 @@
 /**
- * A hash as commands see it. While Redis would keep it as a listpack, its fields are in the order in which they came.
+ * A hash as commands see it. While Redis would keep it as a listpack, its fields are in insertion order.
  *
- * It knows nothing of expiry times: commands use it through `withTimes`.
+ * This class ignores expiry times, so commands use it through `withTimes`.
  */
 import type { Elements } from '../../keyspace/elements.ts';
 import type { Held } from '../../keyspace/held.ts';
@@ -47,14 +47,17 @@ export class Hash implements Elements {
       : new ItemsOn(listedOf(form), onPage, CHECKSUM_BYTES);
   }
 
-  /** Some fields with their values, by and by all of them. */
+  /** One step of a scan over the fields and their values. */
   part(scan: Scan): Part<Field> {
     const { form } = this.held;
     if (!this.held.isOutgrown) return { next: 0, items: this.fields.slice() };
     return form instanceof Packed ? partIn(form, scan, inRecord) : partOn(form.elements, scan, onPage);
   }
 
-  /** A command is going to set so many fields. Redis goes by that number, even if some of them are the same. */
+  /**
+   * Announces that a command will set `count` fields. Redis picks the encoding by that number, even if fields are
+   * repeated.
+   */
   expect(count: number): void {
     if (count > this.held.limits.hash.entries) this.held.outgrow();
   }
@@ -85,7 +88,7 @@ export class Hash implements Elements {
     if (!large.isOutgrown && elements.size > size) this.held.noteArrival(key);
   }
 
-  /** The same for a command that leaves a field its expiry time. */
+  /** Like `set`, for commands that keep a field's expiry time. The two differ only in `TimedHash`. */
   update(field: Buffer, value: Buffer): void {
     this.set(field, value);
   }
@@ -100,7 +103,10 @@ export class Hash implements Elements {
   }
 }
 
-/** The value of a field, in the record of a hash without times. It makes no other part of it, so the record must be whole. */
+/**
+ * Finds a field's value in the record of a hash without expiry times. The other fields are neither decoded nor
+ * validated, so the record must be intact.
+ */
 export function valueOfField(bytes: Buffer, field: Buffer): Buffer | undefined {
   const place = { at: HEAD_BYTES };
   while (place.at < bytes.length) {

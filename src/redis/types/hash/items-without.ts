@@ -1,4 +1,4 @@
-/** Items without those at some of their places. What is left out is not read. */
+/** A view of a list of items that skips some positions. Skipped items are not read. */
 import { addAll } from '../../../common/util/add-to.ts';
 import { countWhile } from '../../keyspace/packed.ts';
 import { boundsOf, type Items } from '../../keyspace/pages/items.ts';
@@ -10,7 +10,7 @@ export class ItemsWithout<Item extends Listable> implements Items<Item> {
   readonly #all: Items<Item>;
   readonly #skipped: readonly number[];
 
-  /** `skipped`: in order. */
+  /** `skipped` must be in ascending order. */
   constructor(all: Items<Item>, skipped: readonly number[]) {
     this.length = all.length - skipped.length;
     this.#all = all;
@@ -49,7 +49,7 @@ export class ItemsWithout<Item extends Listable> implements Items<Item> {
     });
   }
 
-  /** How many are left out before the item that has this place without them. */
+  /** The number of skipped items before position `place` of this view. */
   #skippedBefore(place: number): number {
     const skipped = this.#skipped;
     return countWhile(skipped.length, (index) => (skipped[index] ?? 0) - index <= place);

@@ -1,5 +1,5 @@
 /**
- * Hashes whose fields expire, in a dump. Neither Redis nor Valkey reads the other's.
+ * The RDB encodings of hashes whose fields expire. Redis and Valkey cannot read each other's encodings.
  *
  *     22, 23           from release candidates of Redis 7.4: 24 and 25 without the earliest time, which counts as 1
  *     24   Redis 7.4   i64 earliest time │ count │ each: length (0, or time - earliest + 1), field, value
@@ -32,10 +32,10 @@ import type { RdbForm } from '../descriptor.ts';
 
 const NONE_IN_VALKEY = -1n;
 
-/** Redis refuses a later time. It is in the year 10,889. */
+/** The latest expiry time that Redis accepts, in the year 10,889. */
 const REDIS_TIME_MAX = 2 ** 48 - 1;
 
-/** Of a field that has a time. What is no instant becomes no number, which the record refuses. */
+/** Clamps a field's expiry time from a dump. A negative time becomes NaN, which is refused when the record is built. */
 const timeOf = (ms: number): number => (ms < 0 ? NaN : Math.min(Math.max(1, ms), Number.MAX_SAFE_INTEGER));
 
 function* readTime(bytes: Arrivals): Reading<bigint> {
@@ -84,13 +84,13 @@ function addTriples(items: Items): (item: Buffer) => void {
 
 const smallOfRedis: Read = packed(triples, addTriples);
 
-/** How one family writes fields with their times. `earliest`: of all times in the hash. */
+/** How Redis or Valkey writes fields with expiry times. `earliest` is the earliest expiry time in the hash. */
 interface TimedForm {
   readonly number: number;
   readonly format: number;
-  /** What stands before the number of fields. */
+  /** The bytes that precede the number of fields. */
   readonly start: (earliest: number) => Buffer;
-  /** Both return the place behind what they write. */
+  /** Writes a field with its time. Both `putField` and `putPair` return the offset after what they wrote. */
   readonly putField: (
     to: { bytes: Buffer; at: number },
     time: number,
@@ -121,7 +121,7 @@ const OF_VALKEY: TimedForm = {
     bytes.writeBigInt64LE(time === NEVER ? NONE_IN_VALKEY : BigInt(time), putPair(at)),
 };
 
-/** The fields of one hash, in records with times and without. */
+/** Measures and writes the fields of one hash, from records with or without expiry times. */
 class TimedFields {
   hasTimes = false;
   readonly #form: TimedForm;
@@ -146,7 +146,7 @@ class TimedFields {
     });
   }
 
-  /** Returns the place behind them. */
+  /** Writes the fields of a record, and returns the offset after them. */
   put(bytes: Buffer, from: number, record: Buffer): number {
     const to = { bytes, at: from };
     forEachField(record, (time, place) => {
@@ -158,7 +158,7 @@ class TimedFields {
   }
 }
 
-/** `take` must move the place behind the field and its value. */
+/** `take` must advance `place` past the field and its value. */
 function forEachField(record: Buffer, take: (time: number, place: { at: number }) => void): void {
   const timeBytes = hasTimes(record) ? TIME_BYTES : 0;
   for (const place = { at: HEAD_BYTES }; place.at < record.length;) {
@@ -168,11 +168,17 @@ function forEachField(record: Buffer, take: (time: number, place: { at: number }
   }
 }
 
-/** A time takes a byte more than in a record at most, where a field takes ten at least. Without times, a field takes two. */
+/**
+ * An upper bound for a record's size in a dump. A time takes at most one byte more there than in a record, in which a
+ * field takes at least ten bytes, or two if the record has no times.
+ */
 const bytesMax = (record: Buffer): number =>
   plainBytesMax(record) + (hasTimes(record) ? record.length >> 3 : 4 * record.length) + TIME_BYTES;
 
-/** A part of a hash has times only if one of its own fields expires. So its encoding is known only at the end. */
+/**
+ * Writes a hash in parts. A part has times only if one of its own fields expires, so the hash's encoding is known only
+ * after all parts are measured.
+ */
 function partsWriterOf(form: TimedForm): PartsWriter {
   const timed = new TimedFields(form);
   const plain = plainHashWriter.inParts();
@@ -206,7 +212,7 @@ const writerOf = (form: TimedForm): RdbWriter => ({
 
 const plainHashWriter = plainWriter(4, PAIRS);
 
-/** For a record without times, whose hash may have some in a later part. */
+/** The writers for a record without expiry times. A later part of the same hash may still have some. */
 export const hashWriters: Pick<RdbForm, 'writer' | 'writerForValkey'> = {
   writer: { ...plainHashWriter, inParts: () => partsWriterOf(OF_REDIS) },
   writerForValkey: { ...plainHashWriter, inParts: () => partsWriterOf(OF_VALKEY) },

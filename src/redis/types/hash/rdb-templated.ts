@@ -1,4 +1,7 @@
-/** Hashes of Redis 8.10 whose field names stand apart from their values: in a template of the dump, or before them in a payload. */
+/**
+ * Reads hashes of Redis 8.10 whose field names are stored apart from the values: in a template of the dump file, or
+ * before the values in a DUMP payload.
+ */
 import type { Arrivals, Reading } from '../../rdb/arrivals.ts';
 import { damaged } from '../../rdb/dump-error.ts';
 import { listpack } from '../../rdb/packed/listpack.ts';

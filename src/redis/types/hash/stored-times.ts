@@ -11,18 +11,18 @@ import { isPast, NEVER, timeInRecord } from '../../keyspace/time.ts';
 /** Fields that have expired. */
 interface Due {
   readonly fields: readonly Buffer[];
-  /** Whether each is on other pages. */
+  /** Whether the fields lie on different pages, rather than next to each other. */
   readonly areScattered: boolean;
 }
 
 export interface StoredTimes {
-  /** NEVER also if there is no such field. */
+  /** A field's expiry time. Returns NEVER if the field has none, or does not exist. */
   timeOf(field: Buffer): number;
-  /** Of a field that is stored. */
+  /** Sets the expiry time of a field, which must be stored already. */
   put(field: Buffer, time: number): void;
   /** How many fields have expired, and when the last of them did. */
   dueAt(now: Stamp): { readonly count: number; readonly latest: number };
-  /** Where they are among all stored fields, in order. */
+  /** The positions of the expired fields among all stored fields, in ascending order. */
   placesDueAt(now: Stamp): readonly number[];
   fieldsDueAt(now: Stamp, countMax: number): Due;
 }

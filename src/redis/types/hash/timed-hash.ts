@@ -3,8 +3,8 @@
  *
  * Invariants
  *   1. A field whose time has come is absent for every command (protocol, H1).
- *   2. Whoever runs the command hears of the latest time that was taken for past.
- *   3. It never holds only fields that have expired: the last other one takes them along.
+ *   2. The latest expiry time that a command treated as past is reported to the command's caller (`noteLapse`).
+ *   3. Deleting the last live field also removes all expired fields, so that they are not left on their own.
  */
 import type { Data } from '../../keyspace/data.ts';
 import type { Held } from '../../keyspace/held.ts';
@@ -17,19 +17,22 @@ import { ItemsWithout } from './items-without.ts';
 import { type StoredTimes, storedTimesOf } from './stored-times.ts';
 import { timedHashType } from './type.ts';
 
-/** What it costs to remove a field, counted in keys; and one that shares none of its three pages with the others. */
+/**
+ * The cost of removing a field, where removing a key costs 1. A scattered field shares none of its three pages with the
+ * other removed fields.
+ */
 const FIELD_COST = 2;
 const SCATTERED_FIELD_COST = 8;
 
-/** So many bytes of a field cost as much as a key. */
+/** The number of bytes in a field and its value that add 1 to the cost. */
 const COST_BYTES = 512;
 
-/** A hash without times needs none of this. */
+/** Wraps a hash in a `TimedHash`, but only if it has expiry times. */
 export const withTimes = (hash: Hash, data: Data): Hash | TimedHash =>
   hash.held.type === timedHashType ? new TimedHash(hash, data) : hash;
 
 export class TimedHash {
-  /** How many fields that had expired it has removed or replaced. */
+  /** The number of expired fields that were removed or replaced through this object. */
   expired = 0;
   readonly #stored: Hash;
   readonly #held: Held;
@@ -67,26 +70,28 @@ export class TimedHash {
     return value === undefined || this.#isPast(this.#times.timeOf(field)) ? undefined : value;
   }
 
-  /** NEVER if it has no time; undefined if there is no such field. */
+  /** A field's expiry time: NEVER if it has none, and undefined if the field does not exist. */
   timeOf(field: Buffer): number | undefined {
     if (this.#stored.get(field) === undefined) return undefined;
     const time = this.#times.timeOf(field);
     return this.#isPast(time) ? undefined : time;
   }
 
-  /** Without a time it loses the one that it had. A time must not have come yet. */
+  /**
+   * Sets a field and its expiry time, which must be in the future. Without `time`, any earlier expiry time is removed.
+   */
   set(field: Buffer, value: Buffer, time = NEVER): void {
     if (this.#isPast(this.#times.timeOf(field))) this.expired += 1;
     this.#stored.set(field, value);
     this.setTime(field, time);
   }
 
-  /** The same, but it keeps its time. */
+  /** Sets a field, and keeps its expiry time. */
   update(field: Buffer, value: Buffer): void {
     this.set(field, value, this.timeOf(field));
   }
 
-  /** Of a field that is there. */
+  /** Sets the expiry time of an existing field. */
   setTime(field: Buffer, time: number): void {
     if (time !== NEVER) this.#held.addTimes(timedHashType);
     this.#times.put(field, time);
@@ -101,7 +106,7 @@ export class TimedHash {
     return true;
   }
 
-  /** Removes fields that have expired, until they cost so much. Returns what they cost. */
+  /** Removes expired fields until their cost reaches `budget`. Returns the cost. */
   removeExpired(budget: number): number {
     let cost = 0;
     while (cost < budget) {
@@ -110,7 +115,7 @@ export class TimedHash {
         Math.ceil((budget - cost) / FIELD_COST),
       );
       if (fields.length === 0) break;
-      // Each search leads to other pages.
+      // Each further search reads different pages, which costs extra.
       if (cost > 0) cost += SCATTERED_FIELD_COST;
       for (const field of fields) {
         const bytes = field.length + (this.#stored.get(field)?.length ?? 0);
@@ -123,7 +128,7 @@ export class TimedHash {
     return cost;
   }
 
-  /** Any use may move the hash to pages, so this is not kept. */
+  /** Not cached, because any use of the hash may move it to pages. */
   get #times(): StoredTimes {
     return storedTimesOf(this.#held);
   }

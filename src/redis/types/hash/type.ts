@@ -5,7 +5,8 @@
  *     pages    checksum and field, value …
  *     index    the order in which they came         while Redis would keep it as a listpack
  *
- * From its first expiry time on, each field in a record begins with its time, and pages have an index of times.
+ * Once a hash has had an expiry time, each field in its record begins with a time, and its pages have an index of
+ * times.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { exceeds } from '../../keyspace/encoding-limits.ts';
@@ -81,7 +82,10 @@ export const timedHashType: TypeDescriptor<'hash'> = {
   hasTimes: true,
 };
 
-/** No command gives several fields different times. */
+/**
+ * Restores fields with their expiry times. This takes a script, because no command gives several fields different
+ * times.
+ */
 const RESTORING = `
 for at = 1, #ARGV, 3 do
   redis.call('HSET', KEYS[1], ARGV[at], ARGV[at + 1])

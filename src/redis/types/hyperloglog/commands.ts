@@ -24,7 +24,7 @@ import {
 } from './encoding.ts';
 import { estimateOf, observationOf, REGISTERS } from './registers.ts';
 
-/** @throws Refusal if there is something else. */
+/** @throws Refusal if the key holds something other than a HyperLogLog. */
 function hyperLogLogAt(name: Buffer, data: Data): Entry | undefined {
   const found = data.get(key(name));
   if (found !== undefined) checkHead(found.value);
@@ -44,7 +44,7 @@ const pfadd: Write = (args, writeSet) => {
   return 1;
 };
 
-/** Undefined if no register rises. */
+/** Adds elements to a copy of a dense HyperLogLog. Returns undefined if no register changes. */
 function denseWith(before: Buffer, elements: readonly Buffer[]): Buffer | undefined {
   let value: Buffer | undefined;
   for (const element of elements) {
@@ -54,7 +54,7 @@ function denseWith(before: Buffer, elements: readonly Buffer[]): Buffer | undefi
   return value;
 }
 
-/** Undefined if no register rises. */
+/** Adds elements to a copy of a sparse HyperLogLog. Returns undefined if no register changes. */
 function sparseWith(before: Buffer, elements: readonly Buffer[], bytesMax: number): Buffer | undefined {
   if (elements.length === 0) return undefined;
   const registers = mergeInto(new Uint8Array(REGISTERS), before);
@@ -83,7 +83,7 @@ const pfcount: Read = (args, data) => {
   return cachedCountOf(value) ?? countOf(mergeInto(new Uint8Array(REGISTERS), value));
 };
 
-/** Only forged registers give more than 64 bits. Redis then answers with the lowest integer. */
+/** The estimated count. Only forged registers can overflow 64 bits, and Redis then returns the lowest integer. */
 function countOf(registers: Uint8Array): bigint {
   const estimate = estimateOf(registers);
   return estimate <= INTEGER_MAX ? BigInt(estimate) : INTEGER_MIN;

@@ -1,5 +1,5 @@
 /**
- * A HyperLogLog as the string that Redis stores, so that GET, SET and dumps carry it between the two.
+ * A HyperLogLog as the string that Redis stores, so that GET, SET and dumps can carry it between Redis and Piazza.
  *
  *     "HYLL" │ u8 0: dense, 1: sparse │ 3 unused bytes │ i64 cached count, little-endian; negative: stale │ registers
  *
@@ -35,7 +35,7 @@ export const EMPTY_HYPERLOGLOG = Buffer.from(`${MAGIC}\x01`.padEnd(HEAD_BYTES, '
 
 export const isDense = (value: Buffer): boolean => value[ENCODING_AT] === DENSE;
 
-/** @throws Refusal if this string is no HyperLogLog. Its runs are checked when they are read. */
+/** @throws Refusal if this string is not a HyperLogLog. Sparse runs are checked later, when they are read. */
 export function checkHead(value: Buffer): void {
   const isSparse = value[ENCODING_AT] === SPARSE && value.length >= HEAD_BYTES;
   const fits = isSparse || (isDense(value) && value.length === DENSE_BYTES);
@@ -47,14 +47,14 @@ export function cachedCountOf(value: Buffer): bigint | undefined {
   return count < 0n ? undefined : count;
 }
 
-/** Of a dense one. */
+/** Reads a register of a dense HyperLogLog. */
 export function rankAt(value: Buffer, index: number): number {
   const bit = index * REGISTER_BITS;
   const at = HEAD_BYTES + (bit >> 3);
   return (((value[at] ?? 0) | ((value[at + 1] ?? 0) << 8)) >> (bit & 7)) & 0x3f;
 }
 
-/** In a dense one. */
+/** Writes a register of a dense HyperLogLog. */
 export function setRank(value: Buffer, index: number, rank: number): void {
   const bit = index * REGISTER_BITS;
   const at = HEAD_BYTES + (bit >> 3);
@@ -112,7 +112,9 @@ function mergeSparse(registers: Uint8Array, value: Buffer): Uint8Array {
   return registers;
 }
 
-/** What replaces `before`. It is sparse if it then has at most so many bytes. */
+/**
+ * Encodes registers under the header of `before`. The result is sparse if that takes at most `sparseBytesMax` bytes.
+ */
 export function encoded(before: Buffer, registers: Uint8Array, sparseBytesMax: number): Buffer {
   const head = before.subarray(0, HEAD_BYTES);
   const runs = runsOf(registers, sparseBytesMax);
@@ -123,7 +125,7 @@ export function encoded(before: Buffer, registers: Uint8Array, sparseBytesMax: n
   return value;
 }
 
-/** The longest runs there are. Undefined if they do not fit into a sparse HyperLogLog. */
+/** Encodes registers as runs, each as long as possible. Returns undefined if they do not fit a sparse HyperLogLog. */
 function runsOf(registers: Uint8Array, bytesMax: number): readonly number[] | undefined {
   const bytes: number[] = [];
   for (let from = 0, to = 0; from < REGISTERS; from = to) {

@@ -9,7 +9,7 @@ import { noteProgress } from '../../../common/progress.ts';
 const INDEX_BITS = 14;
 export const REGISTERS = 1 << INDEX_BITS;
 
-/** That of a hash with 50 zeros. */
+/** The rank of a hash whose upper 50 bits are all zero. */
 const RANK_MAX = 64 - INDEX_BITS + 1;
 
 const SEED = 0xadc83b19n;
@@ -62,7 +62,7 @@ function sigma(x: number): number {
   return sum;
 }
 
-/** Its correction for registers that are full: (1 - x - Σ (1 - x^(2^-k))² · 2^-k) / 3. */
+/** The paper's correction for registers that are full: (1 - x - Σ (1 - x^(2^-k))² · 2^-k) / 3. */
 function tau(x: number): number {
   if (x === 0) return 0;
   let sum = 1 - x;

@@ -1,4 +1,4 @@
-/** The commands that change arrays. */
+/** The commands that change JSON arrays. */
 import type { Reply } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
@@ -31,7 +31,8 @@ function elementsIn(words: readonly Buffer[]): Compact {
 }
 
 /**
- * Changes each match that is an array. A legacy path answers for the one that RedisJSON changes last.
+ * Changes each match that is an array. With a legacy path, returns only the result for the array that RedisJSON changes
+ * last.
  * @throws Refusal if a legacy path matches no array.
  */
 function changeArrays(
@@ -48,7 +49,10 @@ function changeArrays(
 
 type Keys = readonly (Buffer | number)[];
 
-/** Its index among the matches, or -1. RedisJSON moves elements in inner arrays first, then at higher indices, and at names in their order. */
+/**
+ * The index among the matches of the array that RedisJSON changes last, or -1. RedisJSON changes inner arrays before
+ * outer ones, higher indices before lower ones, and members in the order of their names.
+ */
 function lastChanged({ matches, budget }: Target): number {
   let last: { readonly index: number; readonly keys: Keys } | undefined;
   for (const [index, match] of matches.entries()) {
@@ -106,7 +110,7 @@ export const arrInsert: Write = (args, writeSet) => {
   });
 };
 
-/** An index beyond either end means the element there. */
+/** Resolves an array index. An index beyond either end is clamped to that end. */
 export const nearest = (index: number, count: number): number =>
   Math.max(0, index < 0 ? count + index : Math.min(index, count - 1));
 

@@ -1,7 +1,7 @@
 /**
  * Bounds the time and the memory of a command whose cost can grow faster than its document, as with `$..*..*`.
  *
- * Whoever puts a node, a splice or a location into a list or a map counts it here. All of them share one limit.
+ * Code that puts a node, a splice or a location into a list or a map must count it here. All share one memory limit.
  */
 import { OR_LESS, scaledToMemory } from '../../../common/memory-limit.ts';
 import { noteProgress } from '../../../common/progress.ts';
@@ -12,7 +12,7 @@ import { limit } from './errors.ts';
 
 const TOO_SLOW = limit('the JSON path takes more processor time than --script-time-limit allows');
 
-/** Most commands end within so many steps, and never read the clock. */
+/** The number of steps between checks of the clock. Most commands take fewer, and never read the clock. */
 const STEPS_BETWEEN_CHECKS = 256;
 const BYTES_A_STEP = 1_024;
 
@@ -20,7 +20,7 @@ const MATCHES_MAX = 1 << 22;
 
 const TOO_MANY = limit(`a JSON command handles at most ${MATCHES_MAX} values one by one ${OR_LESS}`);
 
-/** @throws Refusal if a command cannot hold so many values. */
+/** @throws Refusal if `count` values are more than one command may hold. */
 export function checkMatches(count: number): void {
   if (count > scaledToMemory(MATCHES_MAX)) throw TOO_MANY;
 }
@@ -29,7 +29,7 @@ const KEPT_BYTES_MAX = 2 ** 30;
 const NODE_BYTES = 100;
 const MAP_ENTRY_BYTES = 64;
 
-/** A splice takes so much memory, together with the Buffer object of its text. */
+/** The memory of a splice, including its Buffer object. */
 const SPLICE_BYTES = 160;
 
 /** What a command writes is copied on its way to the pages and the log. */
@@ -41,9 +41,9 @@ export class Budget {
   readonly #data: Pick<Data, 'timer'>;
   #steps = 0;
   #keptBytes = 0;
-  /** `briefly` does not give back this part of the kept bytes. */
+  /** The part of `#keptBytes` that `briefly` does not release. */
   #lastingBytes = 0;
-  /** The node that was counted last lies in this text. */
+  /** The source text of the node that was counted last. */
   #source: Text | undefined;
   #isLate: (() => boolean) | undefined;
 
@@ -52,8 +52,8 @@ export class Budget {
   }
 
   /**
-   * Counts memory that the command needs until its end, or until that of `briefly`.
-   * @throws Refusal if it is too much. So do the other methods that keep something.
+   * Counts memory that is needed until the command ends, or until the enclosing call of `briefly` returns.
+   * @throws Refusal if the memory limit is exceeded, as do the other `keep…` methods.
    */
   keep(bytes: number): void {
     this.#keptBytes += bytes;
@@ -67,7 +67,7 @@ export class Budget {
     this.#source = source;
   }
 
-  /** Counts a node that a map has under its name or index. */
+  /** Counts a node that is stored in a map under its name or index. */
   keepNamed(node: Node): void {
     this.keepNode(node);
     this.keep(MAP_ENTRY_BYTES + node.at - node.childAt);
@@ -81,7 +81,7 @@ export class Budget {
     this.keep(WRITTEN_COPIES * bytes);
   }
 
-  /** Runs work that lets go of what it has kept. */
+  /** Runs `work`, and then releases the memory that it has counted. */
   briefly<Result>(work: () => Result): Result {
     const passingBytes = this.#keptBytes - this.#lastingBytes;
     const source = this.#source;
@@ -91,7 +91,7 @@ export class Budget {
     return result;
   }
 
-  /** Runs work within `briefly` whose result outlasts that. */
+  /** Runs `work` inside `briefly`, and keeps its memory counted after `briefly` has returned. */
   lastingly<Result>(work: () => Result): Result {
     const passingBytes = this.#keptBytes - this.#lastingBytes;
     const result = work();
@@ -99,10 +99,7 @@ export class Budget {
     return result;
   }
 
-  /**
-   * Counts a step, and the bytes that it reads.
-   * @throws Refusal if the time is over.
-   */
+  /** Counts a step, and the bytes that it reads. @throws Refusal if the time limit is exceeded. */
   spend(bytes = 0): void {
     this.#steps += 1 + Math.floor(bytes / BYTES_A_STEP);
     if (this.#steps < STEPS_BETWEEN_CHECKS) return;

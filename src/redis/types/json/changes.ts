@@ -18,20 +18,20 @@ import type { Target } from './target.ts';
 import { listed } from './text/joining.ts';
 
 export interface Change<Result> {
-  /** In their order, and within the match. */
+  /** The splices must be sorted by offset, and lie within the match. */
   readonly splices: readonly Splice[];
   readonly result: Result;
 }
 
 export interface Changer<Result> {
-  /** Whether a match is of the kind that the command changes. Left out: all are. */
+  /** Whether a match is of the kind that the command changes. By default all matches are. */
   readonly takes?: (match: Node) => boolean;
   readonly change: (match: Node) => Change<Result>;
-  /** Which of two nested matches is changed first. Left out: the inner one. */
+  /** Which of two nested matches is changed first. The default is the inner one. */
   readonly first?: 'outer';
 }
 
-/** Returns a result for each match, which is undefined for one of another kind. */
+/** Returns a result for each match: undefined for a match that `changer.takes` rejects. */
 export function changeEach<Result>(
   target: Target,
   writeSet: WriteSet,
@@ -83,7 +83,7 @@ function changeTogether<Result>(
   return results;
 }
 
-/** A path may match millions of values, in any order. */
+/** A comparator that reports progress, because a path may match millions of values in any order. */
 function difference(one: number, other: number): number {
   noteProgress();
   return one - other;
@@ -91,7 +91,7 @@ function difference(one: number, other: number): number {
 
 export const byOffset = (one: Splice, other: Splice): number => difference(one.from, other.from);
 
-/** In the order of the text, without repetitions, and without those that lie within another. */
+/** The matches in text order, without duplicates and without matches that are nested in another match. */
 export function outermost(matches: readonly Node[]): readonly Node[] {
   if (matches.length < 2) return matches;
   const kept: Node[] = [];
@@ -100,7 +100,10 @@ export function outermost(matches: readonly Node[]): readonly Node[] {
   return kept;
 }
 
-/** The indices of the matches in each round. Different values at one depth lie apart, so a round has one depth, and each value once. */
+/**
+ * The indices of the matches in each round. Different values at the same depth never overlap, so a round covers one
+ * depth, and has each value at most once.
+ */
 function roundsOf(
   { matches, budget }: Target,
   { takes, first }: Changer<unknown>,
@@ -126,14 +129,14 @@ export const insertion = (at: number, bytes: Buffer): Splice => ({ from: at, to:
 export const addition = ({ end }: Node, children: Buffer, hasOthers: boolean): Splice =>
   insertion(end - 1, hasOthers ? listed([EMPTY, children]) : children);
 
-/** Removes the children from one to another, both included, with one of the commas around them. */
+/** Removes the children from `first` to `last` inclusive, with one of the commas around them. */
 export function removalOfRun(first: Node, last: Node): Splice {
   if (first.index > 0) return { from: first.childAt - 1, to: last.end, bytes: EMPTY };
   const hasMore = last.end + 1 < (last.parent?.end ?? 0);
   return { from: first.childAt, to: hasMore ? last.end + 1 : last.end, bytes: EMPTY };
 }
 
-/** Removes children of any containers. They are in the order of the text, and lie apart. */
+/** Removes children, which may belong to different containers. They must be in text order, and must not overlap. */
 export function removals(children: readonly Node[]): readonly Splice[] {
   const splices: Splice[] = [];
   let first: Node | undefined;

@@ -8,13 +8,14 @@ import { arrIndex, arrLen, debug, objKeys, objLen, resp, strLen, type } from './
 import { numIncrBy, numMultBy, numPowBy, strAppend, toggle } from './scalars.ts';
 import { clear, del, merge, mset, set } from './setting.ts';
 
-/** The event of each change has the name of its command. */
+/** Declares a write command, whose keyspace event has the command's name. */
 const change = (name: string, run: Write, summary: string, more: Parameters<typeof write>[3] = {}): Row =>
   write(name, run, summary, { event: name, ...more });
 
 /**
- * A read of a document that is being changed is evaluated behind those changes. The version that is committed may be thousands of
- * changes older, and its layout forgotten, so each read would walk the whole text.
+ * Declares a read command. It is evaluated after any pending writes to its document. The committed version may be
+ * thousands of changes older, and its layout no longer cached, so reading that version would scan the whole text each
+ * time.
  */
 const look = (name: string, run: Read, summary: string, more: Parameters<typeof read>[3] = {}): Row =>
   read(name, run, summary, { awaitsWrites: true, ...more });

@@ -5,7 +5,10 @@ import type { Node } from './document/node.ts';
 import { isIntegerText, numberOf } from './text/numbers.ts';
 import { unquoted } from './text/strings.ts';
 
-/** Below 0, 0 or above 0; NaN for containers, and for values of different kinds. Strings go by their bytes. */
+/**
+ * Compares two values like a sort comparator; strings are compared by bytes. Returns NaN for containers, and for values
+ * of different kinds.
+ */
 export function orderOf(one: Node, other: Node, budget: Budget): number {
   if (nodes.isNumber(one) && nodes.isNumber(other)) return orderOfNumbers(one, other);
   if (nodes.isBoolean(one) && nodes.isBoolean(other)) return one.first - other.first;
@@ -48,7 +51,7 @@ function haveEqualChildren(one: Node, other: Node, equality: Equality, budget: B
   });
 }
 
-/** What is read to count the children of a container. */
+/** The number of bytes that must be read to count the children of a container. */
 const unoutlinedBytesOf = (node: Node): number => (node.outline === undefined ? lengthOf(node) : 0);
 
 const isInteger = (node: Node): boolean => isIntegerText(nodes.digitsOf(node));

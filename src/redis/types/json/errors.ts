@@ -1,4 +1,7 @@
-/** Why a JSON command is refused. Programs match the texts of RedisJSON, so these have its words, also where they lack `ERR`. */
+/**
+ * The errors of JSON commands. Programs match the texts of RedisJSON, so these are the same, even where they lack
+ * `ERR`.
+ */
 import { fault } from '../../../common/fault.ts';
 import { Failure } from '../../../common/reply.ts';
 import { Refusal } from '../../keyspace/refusal.ts';
@@ -21,7 +24,7 @@ export const limit = (text: string): Refusal => new Refusal(fault('LIMIT', text)
 
 export const DOCUMENT_TOO_LARGE = limit('a JSON document has at most 128 MiB');
 
-/** @throws Refusal if it is a failure. */
+/** @throws Refusal if `value` is a `Failure`. */
 export function orRefuse<Value>(value: Value | Failure): Value {
   if (value instanceof Failure) throw new Refusal(value);
   return value;

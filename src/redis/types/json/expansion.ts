@@ -15,8 +15,8 @@ const WRONG_FORMAT = refusal('ERR wrong reply format');
 export type Expansion = 'EXPAND' | 'EXPAND1';
 
 /**
- * Undefined for the command's word for plain text.
- * @throws Refusal if it is no format.
+ * Parses the argument of FORMAT. Returns undefined for `plain`, the command's name for plain JSON text.
+ * @throws Refusal if the format is unknown.
  */
 export function expansionIn(word: Buffer, plain: 'STRING' | 'STRINGS'): Expansion | undefined {
   const format = word.toString('latin1');
@@ -34,7 +34,7 @@ export interface Expanding {
 const TRUE = new Encoded(Buffer.from('#t\r\n'), 3, () => 1);
 const FALSE = new Encoded(Buffer.from('#f\r\n'), 3, () => 0);
 
-/** @throws Refusal if no answer could hold it. */
+/** @throws Refusal if the value is too large for a reply. */
 export function expanded(node: Node, how: Expanding): Reply {
   const { expansion, gathering, indentation } = how;
   if (nodes.isBoolean(node)) return counted(nodes.isTrue(node) ? TRUE : FALSE, gathering);
@@ -61,8 +61,8 @@ const SIGNS = {
 };
 
 /**
- * As `JSON.RESP` has it: a container is a list that begins with its bracket.
- * @throws Refusal if no answer could hold it.
+ * A value in the form of `JSON.RESP`, in which a container is a list that begins with its bracket.
+ * @throws Refusal if the value is too large for a reply.
  */
 export function respOf(node: Node, gathering: Gathering): Reply {
   if (nodes.isBoolean(node)) return counted(nodes.isTrue(node) ? SIGNS.true : SIGNS.false, gathering);

@@ -25,13 +25,13 @@ interface Options {
   readonly paths: readonly Buffer[];
   readonly indentation: Indentation;
   readonly expansion: Expansion | undefined;
-  /** RESP2 refuses a FORMAT before the first path, and ignores one behind it. */
+  /** Whether a FORMAT precedes the first path. RESP2 refuses that, but ignores a FORMAT after a path. */
   readonly needsResp3: boolean;
 }
 
 const OPTIONS = ['indent', 'newline', 'space', 'format', 'noescape'] as const;
 
-/** Undefined if an option lacks its value. */
+/** Parses the arguments of `JSON.GET`. Returns undefined if an option lacks its value. */
 function optionsOf(args: readonly Buffer[]): Options | undefined {
   const parser = new ArgumentParser(args, 2);
   const paths: Buffer[] = [];
@@ -64,7 +64,7 @@ export const get: Read = (args, data) => {
   return new PerProtocol(needsResp3 ? noFormatInResp2 : asText(), inResp3);
 };
 
-/** `key … path`. As in RedisJSON, another type, a missing path and a wrong one all give nil. */
+/** `key … path`. As in RedisJSON, a key of another type, a missing path and an invalid path all give nil. */
 export const mget: Read = (args, data) => {
   const path = parsePath(argument(args, args.length - 1));
   const answer = new Answer(new Budget(data));
@@ -76,7 +76,7 @@ export const mget: Read = (args, data) => {
   });
 };
 
-/** Its methods throw a refusal when the answer takes too long, or becomes too large. */
+/** Builds a reply, and throws a `Refusal` when that takes too long or the reply becomes too large. */
 class Answer {
   readonly #budget: Budget;
   readonly #gathering = new Gathering();
@@ -85,7 +85,10 @@ class Answer {
     this.#budget = budget;
   }
 
-  /** Several paths give an object with a member for each. RedisJSON leaves out a wrong one there. */
+  /**
+   * The reply text of `JSON.GET`. Several paths give an object with a member for each; as in RedisJSON, invalid paths
+   * are left out of it.
+   */
   textOfAll(document: Document, words: readonly Buffer[]): Buffer {
     if (words.length < 2) return this.#demandedAt(document, orRefuse(pathIn(words[0])));
     const areLegacy = words.every(isLegacy);
@@ -99,7 +102,9 @@ class Answer {
     return listed([...members.values()], '{}');
   }
 
-  /** The first match, or the array of all. Undefined if the first is wanted, and there is none. */
+  /**
+   * The text of the first match if `isFirstWanted` (undefined if there is none), or else a JSON array of all matches.
+   */
   textAt(document: Document, path: Path, isFirstWanted: boolean): Buffer | undefined {
     const texts = this.#budget.briefly(() => this.#textsAt(document, path, isFirstWanted ? 1 : Infinity));
     return isFirstWanted ? texts[0] && detached(texts[0]) : listed(texts, '[]');

@@ -1,4 +1,7 @@
-/** The commands that tell something about the values at a path. RedisJSON treats what is missing in another way for nearly each. */
+/**
+ * The commands that describe the values at a path. In RedisJSON, nearly every one treats a missing key or path
+ * differently.
+ */
 import { key } from '../../../common/ids.ts';
 import { Failure, PerProtocol, type Reply } from '../../../common/reply.ts';
 import { wrongArity } from '../../commands/errors.ts';
@@ -32,17 +35,17 @@ const notAString = wrongValueType('string').failure;
 const notAnArray = wrongValueType('array').failure;
 const notAnObject = wrongValueType('object').failure;
 
-/** What a command answers where it finds nothing to inspect. Left out: nil. */
+/** A command's errors for when it finds nothing to inspect. An omitted error means a nil reply. */
 interface Absences {
-  /** With a `$` path. A match of another kind is nil then. */
+  /** The error for a missing key with a `$` path. With such a path, a match of the wrong kind always gives nil. */
   readonly key?: Failure;
   readonly legacyKey?: Failure;
-  /** Where that is nil, a legacy path with a syntax error is nil, too. */
+  /** The error for a legacy path without a match. If omitted, a legacy path with a syntax error gives nil, too. */
   readonly legacyPath?: Failure;
   readonly legacyKind?: Failure;
 }
 
-/** Undefined: the match is of another kind. */
+/** Returns the reply for one match, or undefined if the match is of the wrong kind. */
 type Inspect = (match: Node, target: Target) => Reply;
 
 function inspect(args: readonly Buffer[], data: Data, absences: Absences, replyFor: Inspect): Reply {
@@ -108,7 +111,7 @@ export const arrIndex: Read = (args, data) => {
   });
 };
 
-/** `MEMORY key [path]`: the bytes of the value's text. */
+/** `MEMORY key [path]`: the length of the value's text in bytes. */
 export const debug: Read = (args, data) => {
   const target = targetOf(args.slice(1), data);
   if (target === undefined) return isLegacyWord(args[3]) ? 0 : [];

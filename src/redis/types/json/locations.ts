@@ -1,16 +1,19 @@
-/** Where a value is, by the names and indices that lead to it. Unlike its node, that outlasts a change of the document. */
+/**
+ * The location of a value: the names and indices that lead to it. Unlike a node, a location survives a change of the
+ * document.
+ */
 import type { Budget } from './budget.ts';
 import { childAt, isArray, memberOf, nameOf, type Node } from './document/node.ts';
 import { detached } from './document/text.ts';
 
 export interface Location {
-  /** Undefined for the root, whose key means nothing. Values in one container share this. */
+  /** The container's location, shared by all its children. Undefined for the root, whose `key` is unused. */
   readonly parent: Location | undefined;
   /** A name as a compact string, or an index. */
   readonly key: Buffer | number;
 }
 
-/** Without its name. */
+/** The memory of a location, not counting its name. */
 const LOCATION_BYTES = 128;
 
 export const keyOf = (node: Node): Buffer | number =>
@@ -40,7 +43,7 @@ function childWith(key: Location['key'], container: Node): Node | undefined {
   return isArray(container) ? childAt(container, key) : undefined;
 }
 
-/** Undefined for a location where nothing is any more. */
+/** Finds the node at each location, or undefined where the value no longer exists. */
 export function nodesAt(
   root: Node,
   locations: readonly Location[],

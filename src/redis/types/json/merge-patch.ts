@@ -9,7 +9,7 @@ import { sliceOf, type Splice, spliced } from './document/text.ts';
 import { listed } from './text/joining.ts';
 import { hashOfName } from './text/repeated-names.ts';
 
-/** Returns what makes the splices for a value that this compact text is merged into. */
+/** Returns a function that computes the splices for merging the patch `text`, in compact form, into a value. */
 export function mergePatch(text: Buffer, budget: Budget): (target: Node) => readonly Splice[] {
   const patch = nodes.outlinedNodeOf(text);
   return (target) => {
@@ -64,7 +64,10 @@ function membersOf(object: Node, budget: Budget): Map<string, Node> {
   return members;
 }
 
-/** What a patch makes of nothing: itself, without the members that are null. `from`: its start, or that of its name. */
+/**
+ * The result of merging a patch into nothing: the patch without its null members. `from` is the offset of the patch, or
+ * of its name.
+ */
 function withoutNulls(patch: Node, from: number, budget: Budget): Buffer {
   const nulls: Node[] = [];
   const collect = (child: Node): void => {

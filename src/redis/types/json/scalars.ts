@@ -19,18 +19,20 @@ const NO_BOOLEAN = noPathOr('not a bool');
 const NOT_A_STRING = wrongValueType('string');
 
 interface Operation {
-  /** Undefined if the result is no integer of a useful size. */
+  /** Returns undefined if the result would not be an integer, or would be far too large. */
   readonly onIntegers: (one: bigint, other: bigint) => bigint | undefined;
   readonly onDoubles: (one: number, other: number) => number;
 }
 
-/** Undefined unless it is an integer of 64 bits with a sign. A larger one counts as a double. */
+/** Parses a signed 64-bit integer. Returns undefined for any other number; a larger integer is treated as a double. */
 function signedOf(text: string): bigint | undefined {
   const integer = isIntegerText(text) ? BigInt(text) : undefined;
   return integer !== undefined && integer <= INTEGER_MAX ? integer : undefined;
 }
 
-/** Of compact numbers. An overflow is refused, as in Redis 8; RedisJSON 2 wraps around. */
+/**
+ * Applies an operation to two numbers in compact text. An overflow is refused, as in Redis 8; RedisJSON 2 wraps around.
+ */
 function resultOf({ onIntegers, onDoubles }: Operation, one: string, other: string): string {
   const first = signedOf(one);
   const second = signedOf(other);
@@ -44,7 +46,7 @@ function resultOf({ onIntegers, onDoubles }: Operation, one: string, other: stri
   return String(integer);
 }
 
-/** For a compact number in RESP3, and in `JSON.RESP`. */
+/** The reply for a number in compact text, in RESP3 and in `JSON.RESP`. */
 export const numberReply = (text: string): Reply =>
   signedOf(text) === undefined ? new Double(Number(text)) : numberOf(text);
 
@@ -87,7 +89,7 @@ export const numMultBy = arithmetic({
 });
 
 export const numPowBy = arithmetic({
-  // A higher power of anything but 0, 1 and -1 overflows, and would take long to compute.
+  // An exponent above 63 overflows for every base but 0, 1 and -1, and would take long to compute.
   onIntegers: (base, power) =>
     power < 0n || (power > 63n && base * base > 1n)
       ? undefined
@@ -112,7 +114,7 @@ export const toggle: Write = (args, writeSet) => {
   return last === undefined ? NO_BOOLEAN.failure : last === 1 ? TRUE : FALSE;
 };
 
-/** In bytes of UTF-8. */
+/** The length of a string in UTF-8 bytes. */
 export const lengthOfString = (string: nodes.Node): number => unquoted(nodes.textOf(string)).length;
 
 function suffixIn(word: Buffer): { readonly inner: Buffer; readonly length: number } {

@@ -24,7 +24,7 @@ const WRONG_FORMAT = refusal('ERR wrong format');
 const NO_BSON = refusal('ERR FORMAT BSON is not supported: send the value as JSON');
 const WRONG_FLOAT_TYPE = refusal('ERR invalid FPHA type');
 
-/** A parsed path takes up to so many times the memory of its text. */
+/** The maximum ratio of a parsed path's memory to the length of its text. */
 const PARSED_PATH_FACTOR = 128;
 
 type Condition = 'nx' | 'xx' | undefined;
@@ -65,7 +65,10 @@ function checkFloatType(type: string): void {
   if (!/^(?:bf16|fp16|fp32|fp64)$/i.test(type)) throw WRONG_FLOAT_TYPE;
 }
 
-/** As in RedisJSON, each path means the document as it was before the command. A match that has gone since is passed over. */
+/**
+ * As in RedisJSON, each path refers to the document as it was before the command. A match that has since been removed
+ * is skipped.
+ */
 export const mset: Write = (args, writeSet) => {
   if (args.length % 3 !== 1) return wrongArity('json.mset');
   const budget = new Budget(writeSet);
@@ -87,7 +90,10 @@ export const mset: Write = (args, writeSet) => {
   return OK;
 };
 
-/** None if the value is the root or a new member. Undefined if the parent of a new member is missing. */
+/**
+ * The locations that an assignment replaces. Empty if it sets the root or a new member, and undefined if the new
+ * member's parent is missing.
+ */
 function locationsFor(
   { name, path }: Assignment,
   writeSet: WriteSet,
@@ -145,7 +151,7 @@ interface NewPlace {
   readonly names: readonly Buffer[];
 }
 
-/** Only the last name of a path is added, and only to a value that is there. */
+/** Where a path would add a new member. Only its last name can be added, and only to an existing value. */
 function placeForNew({ document, path, matches, budget }: Target): NewPlace | Failure | undefined {
   if (!isStatic(path)) return notStatic;
   if (matches.length > 0) return undefined;

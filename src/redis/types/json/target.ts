@@ -1,4 +1,4 @@
-/** What nearly each JSON command begins with: its document, its path, and the values that the path matches. */
+/** What nearly every JSON command begins with: its document, its path, and the values that the path matches. */
 import { key } from '../../../common/ids.ts';
 import type { Failure, Reply } from '../../../common/reply.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
@@ -34,21 +34,23 @@ export const targetIn = (document: Document, path: Path, budget: Budget): Target
 });
 
 /**
- * The key is the command's first argument. Undefined if nothing is there.
- * @throws Refusal if something else is there, or if the path is wrong.
+ * The target of a command whose first argument is the key. Returns undefined if the key does not exist.
+ * @throws Refusal if the key holds another type, or if the path is invalid.
  */
 export function targetOf(args: readonly Buffer[], data: Data, path = args[2]): Target | undefined {
   const document = documentAt(key(argument(args, 1)), data);
   return document && targetIn(document, orRefuse(pathIn(path)), new Budget(data));
 }
 
-/** @throws Refusal also if nothing is there. */
+/** @throws Refusal if the key does not exist. */
 export function existing(target: Target | undefined): Target {
   if (target === undefined) throw NO_KEY;
   return target;
 }
 
-/** For a legacy path the reply for its first match, and otherwise the list of all. */
+/**
+ * Returns a list with the reply for each match. A legacy path gets only the reply for its first match, or `missing`.
+ */
 export function repliesFor(
   { path, matches, budget }: Target,
   replyFor: (match: Node) => Reply,
@@ -61,15 +63,15 @@ export function repliesFor(
   });
 }
 
-/** @throws Refusal if it is no JSON. */
+/** @throws Refusal if the argument is not valid JSON. */
 export const valueIn = (word: Buffer): Compact => orRefuse(compact(word));
 
-/** @throws Refusal if a value that nests so deeply cannot take the place of this one. */
+/** @throws Refusal if a value with `nesting` levels would exceed the nesting limit at `place`. */
 export function checkNesting(place: Node, nesting: number): void {
   if (nesting > 0 && depthOf(place) + nesting > NESTING_MAX) throw TOO_DEEP;
 }
 
-/** @throws Refusal if it is no integer. */
+/** @throws Refusal if the argument is not an integer. */
 export function indexIn(word: Buffer): number {
   const index = integerOf(word);
   if (index === undefined) throw NOT_AN_INTEGER;

@@ -8,7 +8,10 @@ import { documentWriter } from './dumps/rdb-writer.ts';
 
 const textOf = (elements: readonly Buffer[]): Buffer => joined(elements.slice(1));
 
-/** A line has the document as a string, since most readers of JSON would change its numbers or the order of its members. */
+/**
+ * An export line holds the document as a string, since most JSON parsers would change its numbers or the order of its
+ * members.
+ */
 const json: JsonForm = {
   write: ({ texts }, encoded) => encoded(textOf(texts)),
   read(value, bytesOf, items) {

@@ -31,7 +31,7 @@ const llen: Read = (args, data) => listOf(args, data).size;
 const lindex: Read = (args, data) => {
   const { texts } = listOf(args, data);
   const index = integerOf(argument(args, 2));
-  // Redis looks at the number only if there is a list.
+  // Redis validates the index only if the list exists.
   if (index === undefined) return texts.length === 0 ? undefined : notAnInteger;
   return texts.at(Number(index));
 };
@@ -41,7 +41,7 @@ function endsOf(args: readonly Buffer[]): readonly [from: number, to: number | u
   const first = integerOf(argument(args, 2));
   const last = integerOf(argument(args, 3));
   if (first === undefined || last === undefined) return notAnInteger;
-  // The last one is included. Behind -1 is the end, which has no number.
+  // `last` is inclusive. For -1, the slice runs to the end of the list, which is written as undefined.
   return [Number(first), Number(last) + 1 || undefined];
 }
 
@@ -64,7 +64,7 @@ const lpos: Read = (args, data) => {
   return options.count === undefined ? places[0] : places;
 };
 
-/** Without a count, the answer is one place and no list. */
+/** The options of LPOS. Without COUNT, the reply is a single index instead of a list. */
 type PositionOptions = Omit<Search, 'count'> & { readonly count: number | undefined };
 
 function searchOf(words: readonly Buffer[]): PositionOptions | Failure {
@@ -90,7 +90,7 @@ const pushTo =
     return list.size;
   };
 
-/** Only to a list that is there. */
+/** LPUSHX and RPUSHX, which push only to an existing list. */
 const pushMoreTo =
   (end: End): Write =>
   (args, writeSet) =>

@@ -28,23 +28,23 @@ export class List implements Elements {
     return this.#held.size;
   }
 
-  /** To search their bytes. */
+  /** The raw pages of the list, so that they can be searched without decoding. */
   get pages(): Visited {
     const { form } = this.#held;
     return form instanceof Packed ? asOnePage(form) : form.elements;
   }
 
-  /** From left to right. */
+  /** The elements, from left to right. */
   get texts(): Items<Buffer> {
     return new ItemsOn(this.pages, textAt);
   }
 
-  /** One after the other, so that the last one is at the end. */
+  /** Pushes the texts one by one, so the last text ends up outermost. */
   push(end: End, texts: readonly Buffer[]): void {
     for (const text of texts) this.insert(end === 'left' ? 0 : this.size, text);
   }
 
-  /** Takes up to so many away, the one at the end first. */
+  /** Removes up to `count` elements from one end, and returns them, the outermost first. */
   pop(end: End, count: number): readonly Buffer[] {
     const { size } = this;
     const [from, to] = end === 'left' ? [0, Math.min(count, size)] : [Math.max(0, size - count), size];
@@ -60,7 +60,7 @@ export class List implements Elements {
     this.#held.noteChange(text.length);
   }
 
-  /** Before what is at this place now. */
+  /** Inserts before the element that is now at `place`. */
   insert(place: number, text: Buffer): void {
     const form = this.#held.use();
     if (form instanceof Packed) form.put(place, place, [text]);
@@ -68,7 +68,7 @@ export class List implements Elements {
     this.#held.noteChange(text.length);
   }
 
-  /** `places`: in falling order. Neighbours go together. */
+  /** `places` must be in descending order. Adjacent elements are removed in one cut. */
   remove(places: readonly number[]): void {
     let count = 0;
     for (const [index, place] of places.entries()) {
@@ -79,7 +79,7 @@ export class List implements Elements {
     }
   }
 
-  /** Removes what `slice` would not give. */
+  /** Keeps only the elements that `slice(first, last)` would return. */
   keep(first?: number, last?: number): void {
     const { size } = this;
     const [from, to] = boundsOf(size, first, last);

@@ -9,7 +9,7 @@ import { TEXTS } from '../../keyspace/record.ts';
 import { plainWriter } from '../../rdb/plain.ts';
 import type { RdbForm } from '../descriptor.ts';
 
-/** Nodes of Redis 7.0 and later: a large item of its own, or a listpack. */
+/** The quicklist nodes of Redis 7.0 and later: a single large element, or a listpack. */
 const nodes = new Map([
   [1, text],
   [2, packed(listpack)],

@@ -2,7 +2,7 @@
 import type { Visited } from '../../keyspace/pages/items.ts';
 
 export interface Search {
-  /** 1: from the first one that is found on; 2: from the second one on. Below 0: counted from the right end, and leftwards. */
+  /** The match to start with: 1 is the first, 2 the second. A negative rank searches from right to left. */
   readonly rank: number;
   /** How many places are wanted; 0: all. */
   readonly count: number;
@@ -10,7 +10,9 @@ export interface Search {
   readonly lengthMax?: number;
 }
 
-/** In the order in which they are found. It compares the bytes where they are. */
+/**
+ * The indices of the matches, in the order in which they are found. Elements are compared in place, without copying.
+ */
 export function placesOf(
   element: Buffer,
   list: Visited,

@@ -35,7 +35,7 @@ const popFrom =
     return count === 0 ? [] : list.pop(end, count);
   };
 
-/** `LMPOP numkeys key … LEFT|RIGHT [COUNT count]`: only from the first list that is there. */
+/** `LMPOP numkeys key … LEFT|RIGHT [COUNT count]`: pops only from the first list that exists. */
 export const lmpop: Write = (args, writeSet) => {
   const popping = multiPopOf(args, ENDS);
   if (popping instanceof Failure) return popping;
@@ -58,7 +58,7 @@ export const lmove: Write = (args, writeSet) => {
   if (from === undefined || to === undefined) return syntaxError;
   const name = key(argument(args, 1));
   if (writeSet.entry(name) === undefined) return undefined;
-  // In this order, so that the events come as in Redis.
+  // The destination is opened first, so that keyspace events come in the same order as in Redis.
   const destination = writeSet.open(key(argument(args, 2)), List);
   const source = writeSet.open(name, List);
   const taken = source.pop(from, 1);
@@ -69,7 +69,7 @@ export const lmove: Write = (args, writeSet) => {
 const endsOf = ([, , , ...words]: readonly Buffer[]): readonly (End | undefined)[] =>
   words.length === 0 ? ['right', 'left'] : words.map(endOf);
 
-/** Both if an element goes from one end of a list to the other. */
+/** A push event for the destination, and a pop event for the source. A key that is both gets both events. */
 export const lmoveEvent: EventNamer = (args, name) => {
   const [from = 'right', to = 'left'] = endsOf(args);
   const source = key(argument(args, 1));

@@ -15,17 +15,20 @@ import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 const tooManyKeys = new Failure("ERR Number of keys can't be greater than number of args");
 const negativeLimit = new Failure("ERR LIMIT can't be negative");
 
-/** Each member of the result comes once, in the order in which Redis comes upon them. */
+/** Combines sets. Returns each member of the result once, in the order in which Redis finds them. */
 type Combination = (sets: readonly MemberSet[]) => readonly Buffer[];
 
-/** The set that Redis makes of the members of a result. */
+/** Gives the members of a result the encoding and order that they would have in Redis. */
 type Arrangement = (
   members: readonly Buffer[],
   limits: EncodingLimits,
   sets: readonly MemberSet[],
 ) => Arranged;
 
-/** Shows the members of a result, until `goesOn` returns false. It goes through one set, and asks the others. */
+/**
+ * Passes each member of a result to `goesOn`, until that returns false. Iterates over one set, and looks its members up
+ * in the others.
+ */
 type Search = (sets: readonly MemberSet[], goesOn: (member: Buffer) => boolean) => void;
 
 const eachOnlyInFirst: Search = ([first, ...others], goesOn) =>
@@ -59,7 +62,10 @@ const union: Combination = (sets) => {
   return distinct.members;
 };
 
-/** Where that is less work, Redis copies the first set and removes the others. The result has the encoding of that copy. */
+/**
+ * Arranges the result of SDIFFSTORE. When it is cheaper, Redis copies the first set and removes the members of the
+ * others, so the result has the encoding of that copy.
+ */
 const leftOfFirst: Arrangement = (members, limits, sets) => {
   const [first] = sets;
   const existing = sets.filter(({ size }) => size > 0);
@@ -81,7 +87,7 @@ const reading =
   ([, ...names], data) =>
     new Members(combine(setsOf(names, data)));
 
-/** That of intsets is an intset. */
+/** In Redis the union of intsets is built as an intset, so it is listed by value. */
 const sunion: Read = ([, ...names], data) => {
   const sets = setsOf(names, data);
   const members = union(sets);
@@ -117,7 +123,7 @@ const sintercard: Read = (args, data) => {
   return count;
 };
 
-/** Redis takes the word more than once. */
+/** Parses LIMIT. As in Redis, the option may be repeated. */
 function limitOf(words: readonly Buffer[]): number | Failure {
   const parser = new ArgumentParser(words);
   let limit = 0;

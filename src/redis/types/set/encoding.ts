@@ -4,9 +4,10 @@
  *     intset ── a member that is no integer ──► listpack ── too many, or a long one ──► hashtable
  *     by value                                  as they came                            in any order
  *
- * An intset with too many members becomes a hash table at once. Nothing goes back.
+ * An intset with too many members becomes a hash table directly. A set never returns to an earlier encoding.
  *
- * A record says whether it is an intset. Earlier versions have not marked hash tables, so without that mark the members tell.
+ * A record says whether it is an intset. Earlier versions of Piazza did not mark hash tables, so without that mark the
+ * encoding is inferred from the members.
  */
 import { integerOf } from '../../commands/parse/integer.ts';
 import { type EncodingLimits, exceeds } from '../../keyspace/encoding-limits.ts';
@@ -24,7 +25,7 @@ export interface Arranged {
 
 export const isInteger = (member: Buffer): boolean => integerOf(member) !== undefined;
 
-/** When a member has been added. `size` includes it. */
+/** A set's encoding after `member` is added. `size` includes the new member. */
 export function encodingWith(
   before: SetEncoding,
   size: number,
@@ -39,7 +40,7 @@ export function encodingWith(
 export const fitListpack = (members: Items<Buffer>, { set }: EncodingLimits): boolean =>
   members.length <= set.entries && members.every((member) => member.length <= set.valueBytes);
 
-/** The same for the members of a record, none of which it copies. */
+/** Like `fitListpack`, for the members of a record, without copying them. */
 export function isListpackRecord(record: Packed, { set }: EncodingLimits): boolean {
   if (record.size > set.entries) return false;
   for (let place = 0; place < record.size; place += 1)
@@ -47,7 +48,7 @@ export function isListpackRecord(record: Packed, { set }: EncodingLimits): boole
   return true;
 }
 
-/** What comes of an empty intset to which these are added in turn. None may come twice. */
+/** The set that results from adding these members, one by one, to an empty intset. They must be distinct. */
 export function addedInTurn(members: readonly Buffer[], limits: EncodingLimits): Arranged {
   let encoding: SetEncoding = 'intset';
   let integers = 0;

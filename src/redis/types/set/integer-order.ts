@@ -1,7 +1,8 @@
 /**
  * The order of an intset. Its members are stored as their digits, and each integer has one spelling, so they are compared as bytes.
  *
- * A record gets each new member in its place. Pages, and the records of earlier versions and of dumps, are sorted when they are read.
+ * A record is kept sorted as members are added. Pages, and records from earlier versions or from dumps, are sorted when
+ * they are read.
  */
 import { noteProgress } from '../../../common/progress.ts';
 import { countWhile, type Packed } from '../../keyspace/packed.ts';
@@ -11,7 +12,7 @@ import { placesBy, reordered } from '../../keyspace/pages/reordered.ts';
 
 const MINUS = 0x2d;
 
-/** Each integer stands in its bytes from a place on, and has so many characters. */
+/** The text of an integer: `length` characters of `bytes`, starting at `from`. */
 interface Digits {
   readonly bytes: Buffer;
   readonly from: number;
@@ -51,6 +52,6 @@ export function recordByValue(record: Packed): Visited {
   return stored;
 }
 
-/** The places of the members on these pages, from that of the lowest on. */
+/** The positions of the members on these pages, in ascending order of value. */
 export const placesByValue = (pages: Visited): readonly number[] =>
   placesBy(new ItemsOn(pages, (page, place) => digitsOf(nameIn(page.textAt(place)))).slice(), compareDigits);

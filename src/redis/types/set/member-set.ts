@@ -25,7 +25,7 @@ const onPage: ItemAt<Buffer> = (page, place) => nameIn(page.textAt(place));
 export class MemberSet implements Elements {
   static readonly type = setType;
   readonly #held: Held;
-  /** Once it is known for a change. */
+  /** The encoding, cached from the first change on. */
   #encoding: SetEncoding | undefined;
 
   constructor(held: Held) {
@@ -44,7 +44,7 @@ export class MemberSet implements Elements {
     return form.index !== undefined || fitListpack(this.members, limits) ? 'listpack' : 'hashtable';
   }
 
-  /** In any order. */
+  /** The members, in no particular order. */
   get members(): Items<Buffer> {
     const { form } = this.#held;
     return form instanceof Packed
@@ -52,14 +52,14 @@ export class MemberSet implements Elements {
       : new ItemsOn(form.elements, onPage, CHECKSUM_BYTES);
   }
 
-  /** In the order in which Redis lists them. */
+  /** The members, in the order in which Redis lists them. */
   get listed(): Items<Buffer> {
     const { form, isOutgrown } = this.#held;
     if (!(form instanceof Packed)) return new ItemsOn(listedOf(form), onPage, CHECKSUM_BYTES);
     return isOutgrown ? this.members : new ItemsOn(recordByValue(form), inRecord);
   }
 
-  /** Some members, by and by all of them. */
+  /** One step of a scan over the members. */
   part(scan: Scan): Part<Buffer> {
     const { form } = this.#held;
     if (this.encoding !== 'hashtable') return { next: 0, items: this.listed.slice() };
@@ -71,7 +71,10 @@ export class MemberSet implements Elements {
     return form instanceof Packed ? form.placeOf(member) >= 0 : form.elements.has(namedKey(member));
   }
 
-  /** A command is going to add so many members. Redis goes by that number, even if some are the same. */
+  /**
+   * Announces that a command will add `count` members. Redis picks the encoding by that number, even if members are
+   * repeated.
+   */
   expect(count: number, first: Buffer): void {
     const { intsetEntries, set } = this.#held.limits;
     const isNew = this.size === 0;
@@ -117,7 +120,10 @@ export class MemberSet implements Elements {
     return wasThere;
   }
 
-  /** Its encoding. A hash table without its mark gets it now, since its members may not tell afterwards. */
+  /**
+   * Prepares for a change, and returns the encoding. An unmarked hash table is marked now, since after the change its
+   * encoding may no longer follow from its members.
+   */
   #toChange(): SetEncoding {
     if (this.#encoding !== undefined) return this.#encoding;
     const encoding = (this.#encoding = this.encoding);
@@ -125,7 +131,7 @@ export class MemberSet implements Elements {
     return encoding;
   }
 
-  /** Only an intset becomes a listpack. The members that it has keep their order. */
+  /** Changes the encoding. Only an intset can become a listpack, and its members then keep their order. */
   #become(encoding: SetEncoding): void {
     const held = this.#held;
     const { form } = held;

@@ -16,7 +16,7 @@ export const rowReply = ([key, fields]: StreamRow): Reply => entryReply(idIn(key
 const FIELDS = { headBytes: 0, fixedBytes: 0, width: 1 } as const;
 const NO_FIELDS = Packed.empty(EMPTY, FIELDS);
 
-/** None if they are damaged. */
+/** The fields and values of an entry; empty if they are damaged. */
 const fieldsAt = (page: Packed, place: number): Packed => Packed.of(page.valueAt(place), FIELDS) ?? NO_FIELDS;
 
 /** The answer of XRANGE. */

@@ -18,13 +18,16 @@ const timeout: BlockingRule['timeout'] = (args) => {
 
 const LAST_ENTRY = ['+', '-', 'COUNT', '1'].map((word) => Buffer.from(word));
 
-/** In the reply to XREVRANGE. */
+/** The id of the first entry in an XREVRANGE reply, or 0-0 if there is none. */
 function topIdIn(reply: Reply): Buffer {
   const id = isList(reply) && isList(reply[0]) ? reply[0][0] : undefined;
   return Buffer.isBuffer(id) ? Buffer.from(id) : idText(ID_MIN);
 }
 
-/** `$` becomes the id of the last entry, once. If it were sent again, it would stand for the entry that has woken the reader. */
+/**
+ * Replaces `$` with the id of the last entry, once, before blocking. If `$` were sent again on a retry, it would mean
+ * the entry that woke the reader, which would then be skipped.
+ */
 const resolve: BlockingRule['resolve'] = (args, query, then) => {
   const options = readOptionsOf(args);
   if (options instanceof Failure) return then(options);
@@ -51,11 +54,15 @@ export const readerBlocking: BlockingRule = {
   wakes: 'all',
   isWokenBy: mayAddElements,
   resolve,
-  // A reader waits until its key is a stream again. With several keys, it would miss the entries of the others meanwhile.
+  // A reader of one key waits until that key is a stream again. A reader of several keys gets the error, because it
+  // would miss the entries of the other keys while it waited.
   onWrongType: (keys, _query, hear) => hear(keys.length === 1 ? 'other-type' : 'answer'),
 };
 
-/** An entry becomes idle without any change. So with CLAIM a consumer asks four times within its idle time, in these bounds. */
+/**
+ * Bounds for the polling interval with CLAIM. No write announces that an entry has become idle, so a consumer polls
+ * four times per minimum idle time.
+ */
 const CLAIM_RETRY_MS = { min: 50, max: 1_000 };
 
 /** As in Valkey, a consumer stays blocked through these events, also if XGROUP SETID has given its group entries to read. */
@@ -70,11 +77,11 @@ export const groupBlocking: BlockingRule = {
   type: 'stream',
   endsWithKey: true,
   wakes: 'first',
-  // Reading, claiming and acknowledging have no event. If they woke consumers, these would wake each other.
+  // Reading, claiming and acknowledging have no event and wake nobody, or consumers would keep waking each other.
   isWokenBy: (events) => !events.every((event) => WAKES_NO_CONSUMER.has(event)),
   queue(args) {
     const options = readOptionsOf(args);
-    // Those that claim find what others do not.
+    // Consumers with CLAIM get their own queue, because they can find entries when the others find none.
     return options instanceof Failure
       ? ''
       : `stream ${options.claimMs} group ${options.group?.toString('latin1')}`;

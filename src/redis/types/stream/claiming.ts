@@ -1,4 +1,7 @@
-/** XCLAIM and XAUTOCLAIM: a consumer takes over pending entries. An id whose entry is gone is pending no more afterwards. */
+/**
+ * XCLAIM and XAUTOCLAIM: a consumer takes over pending entries. An id whose entry was deleted is removed from the
+ * pending list.
+ */
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { echoing, textOf } from '../../commands/errors.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
@@ -22,10 +25,10 @@ interface Terms {
   readonly idleMsMin: number;
   /** The delivery time that claimed entries get. */
   deliveredAt: number;
-  /** Below 0: it grows by one, unless only ids are wanted. */
+  /** The new delivery count. If negative, the count is incremented instead, or with JUSTID left unchanged. */
   retryCount: bigint;
   isJustId: boolean;
-  /** Also what is not pending is claimed. */
+  /** FORCE: also claim entries that are not pending. */
   isForced: boolean;
 }
 
@@ -34,7 +37,7 @@ const invalid = (what: string, command = 'XCLAIM'): Failure =>
 
 const badCount = new Failure('ERR COUNT must be > 0');
 
-/** Takes `min-idle-time`. */
+/** Parses `min-idle-time`, and gives the other terms their defaults. */
 const termsOf = (parser: ArgumentParser, command: string, time: Time): Terms => ({
   idleMsMin: parser.integer(invalid('min-idle-time', command)),
   deliveredAt: nowOf(time),
@@ -109,7 +112,7 @@ function claimOf(args: Args, time: Time): Claim | Failure {
     else if (parser.take('lastid', 1)) lastId = parser.check(parseId(parser.bytes())) ?? ID_MIN;
     else parser.fail(echoing(`ERR Unrecognized XCLAIM option '${textOf(parser.bytes())}'`));
   }
-  // The client's clock may be ahead, so that is no error.
+  // A delivery time out of range is not an error, because the client's clock may be ahead.
   if (terms.deliveredAt < time.aheadMs || terms.deliveredAt > now) terms.deliveredAt = now;
   return parser.finish({ terms, ids, lastId });
 }
@@ -149,7 +152,7 @@ const xclaim: Write = (args, writeSet) => {
 const DEFAULT_COUNT = 100;
 const COUNT_MAX = 2 ** 59;
 
-/** XAUTOCLAIM looks at so many times as many ids as it may claim. */
+/** The number of pending ids that XAUTOCLAIM examines for each one that it may claim. */
 const ATTEMPTS = 10;
 
 interface Search {
@@ -183,7 +186,7 @@ const xautoclaim: Write = (args, writeSet) => {
   const claims = new Claims(stream, group, argument(args, 3), terms);
   const { claimed, deleted } = claims;
   const range = group.pendingRange({ start });
-  // Of the rows before the next pending id, only those of deleted entries go.
+  // The only rows that claiming removes before the next pending id are those of deleted entries.
   const idAt = (seen: number): Id => stream.idAt(range.from + seen - deleted.length);
   const most = Math.min(sizeOf(range), ATTEMPTS * count);
   let seen = 0;

@@ -72,7 +72,7 @@ function additionOf(args: readonly Buffer[], { isFromSource }: WriteSet): Additi
     else if (parser.take('nomkstream')) mayCreate = false;
     else if (!takeTrimming(parser, trimming)) wanted = parser.check(wantedIdOf(parser.bytes()));
   }
-  // The source of a move names the id that it has chosen.
+  // During a move from Redis, the source sends the id that it generated, so an explicit id is allowed.
   if (idempotence !== undefined && typeof wanted === 'object' && !isFromSource) parser.fail(givenId);
   parser.check(checkTrimming(trimming, false));
   const fields = takeFields(parser, wanted);
@@ -94,7 +94,10 @@ function takeFields(parser: ArgumentParser, wanted: WantedId | undefined): reado
   return fields;
 }
 
-/** Ids rise because the last one is stored. They follow the wall clock, by which clients name a MINID, not the partition's. */
+/**
+ * The id for a new entry, always above the stored last id. Ids follow the wall clock rather than the partition's clock,
+ * because clients compute MINID from the wall clock.
+ */
 function newId(wanted: WantedId, last: Id, { now, aheadMs }: Time): Id | Failure {
   if (last.equals(ID_MAX)) return exhausted;
   const id = wanted === 'any' ? idAtTime(Math.floor(now - aheadMs)) : wanted.id;
@@ -116,7 +119,10 @@ function add(stream: Stream, { name, wanted, fields, trimming }: Addition, write
   return id;
 }
 
-/** The source of a move has decided already, by its own clock: it leaves `*` as it is only in a duplicate. */
+/**
+ * Adds an entry unless it is a duplicate. During a move from Redis, the source has already decided that by its own
+ * clock: it sends `*` instead of an id only for a duplicate.
+ */
 function addOnce(
   stream: Stream,
   addition: Addition,
@@ -191,7 +197,7 @@ const fewAdded = new Failure(
 interface NewHead {
   readonly lastId: Id;
   readonly entriesAdded: bigint | undefined;
-  /** 0-0: it stays as it is. */
+  /** 0-0 leaves the stream's highest deleted id unchanged. */
   readonly maxDeletedId: Id;
 }
 

@@ -43,7 +43,7 @@ function optionsOf(args: Args, isCreate: boolean): Options | Failure {
   return parser.finish({ mayCreate, entriesRead });
 }
 
-/** With each option once. */
+/** The number of arguments if each option is given once. */
 const CREATE_ARGS_MAX = 8;
 const SETID_ARGS_MAX = 7;
 
@@ -59,7 +59,7 @@ const createGroup: Write = (args, writeSet) => {
   if (lastId instanceof Failure) return lastId;
   const failure = stream.group(name) === undefined ? checkName(name) : busyGroup;
   if (failure !== undefined) return failure;
-  // The group is no write for WATCH and for caches, but the new stream is.
+  // Creating a group does not count as a write for WATCH and client-side caches, but creating the stream does.
   if (!stream.exists)
     for (const event of ['new', 'xgroup-create']) writeSet.tell(key(argument(args, 2)), [event]);
   create(stream, writeSet);

@@ -1,8 +1,8 @@
 /**
- * A consumer group of a stream. It keeps nothing but its name, so it is never out of date.
+ * A consumer group of a stream. The object caches nothing but the group's name, so it is never out of date.
  *
- * Invariant: each pending id has a row 03, and a row 04 for the consumer that this names, who has a row 02. After XNACK it has
- * no consumer, and its row 04 has its turn.
+ * Invariant (`layout.ts` has the row numbers): each pending id has a row 03, which names its consumer, and a row 04
+ * under that consumer, who has a row 02. After XNACK the id has no consumer, and its row 04 holds its turn instead.
  */
 import { invariant } from '../../../common/invariant.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
@@ -34,7 +34,7 @@ import {
 } from './layout.ts';
 import { firstOf, type Range, sizeOf, type SortedRows } from './sorted-rows.ts';
 
-/** Both ids are included. Without a consumer, those of all. */
+/** A range of pending ids, including both ends. Without `consumer`, it covers all consumers. */
 export interface Selection {
   readonly start?: Id;
   readonly end?: Id;
@@ -43,10 +43,10 @@ export interface Selection {
 
 const ROWS_AT_ONCE = 4_096;
 
-/** To search for a row takes as long as to pass so many. */
+/** Looking up one row takes as long as scanning this many. */
 const ROWS_A_SEARCH = 16;
 
-/** Whether to pass all pending ids is faster than to search for those of one consumer. */
+/** Whether scanning all pending ids is faster than looking up each id of one consumer. */
 export const isDense = (owned: Range, all: Range): boolean => sizeOf(owned) * ROWS_A_SEARCH >= sizeOf(all);
 
 export class Group {
@@ -64,7 +64,7 @@ export class Group {
     return decodePosition(this.#existing(keyOf(ROW.group, this.name)));
   }
 
-  /** It exists from then on. */
+  /** Also creates the group if it does not exist. */
   setPosition(position: Position): void {
     this.#rows.put(keyOf(ROW.group, this.name), encodePosition(position));
   }
@@ -78,7 +78,7 @@ export class Group {
     return sizeOf(this.#rows.rangeOf(keyOf(ROW.consumer, this.name)));
   }
 
-  /** In the order of their names. */
+  /** The consumers, sorted by name. */
   get consumers(): readonly Consumer[] {
     const rows = this.#rows.slice(this.#rows.rangeOf(keyOf(ROW.consumer, this.name)));
     return rows.map(([key, value]) => ({ name: namesIn(key, 2)[1] ?? EMPTY, ...decodeActivity(value) }));
@@ -90,12 +90,12 @@ export class Group {
     return value && decodeActivity(value);
   }
 
-  /** The consumer exists from then on. */
+  /** Also creates the consumer if it does not exist. */
   setActivity(consumer: Buffer, activity: Activity): void {
     this.#rows.put(keyOf(ROW.consumer, this.name, consumer), encodeActivity(activity));
   }
 
-  /** Returns how many ids were pending for it. They are pending no more. */
+  /** Deletes a consumer and its pending ids. Returns the number of those ids. */
   deleteConsumer(consumer: Buffer): number {
     const owned = this.pendingRange({ consumer });
     if (isDense(owned, this.pendingRange()))
@@ -107,7 +107,7 @@ export class Group {
     return sizeOf(owned);
   }
 
-  /** Where the rows 03 of this consumer follow each other. */
+  /** The ranges of consecutive pending rows (03) that belong to this consumer. */
   #runsOf(consumer: Buffer): Range[] {
     const runs: { from: number; to: number }[] = [];
     this.#rows.pages.visit(this.pendingRange(), (page, from, to, before) => {
@@ -144,7 +144,7 @@ export class Group {
     return this.#rows.rangeOf(nackedPrefixOf(this.name));
   }
 
-  /** The rows of pending ids, for `pendingIn`. Any change moves them. */
+  /** The range of rows of the selected pending ids, for `pendingIn`. Any change to the stream invalidates it. */
   pendingRange({ start = ID_MIN, end = ID_MAX, consumer }: Selection = {}): Range {
     const prefix = consumer === undefined ? this.#pendingPrefix : keyOf(ROW.owned, this.name, consumer);
     return {
@@ -153,7 +153,7 @@ export class Group {
     };
   }
 
-  /** The encoded delivery, for a row of such a range. */
+  /** The encoded delivery for a row from `pendingRange`. */
   deliveryIn([key, value]: StreamRow): Buffer {
     return key[0] === ROW.pending ? value : this.#existing(withId(this.#pendingPrefix, idIn(key)));
   }
@@ -162,7 +162,7 @@ export class Group {
     return { id: idIn(row[0]), ...decodeDelivery(this.deliveryIn(row)) };
   }
 
-  /** What was last delivered at this time or before, the oldest first. It looks at all pending ids. */
+  /** The pending entries that were last delivered at or before `time`, the oldest first. Scans all pending ids. */
   deliveredBy(time: number): readonly Pending[] {
     const found: Pending[] = [];
     for (
@@ -185,7 +185,7 @@ export class Group {
     return value && decodeDelivery(value);
   }
 
-  /** The id is pending for this consumer from then on, and for no other. */
+  /** Makes an id pending for the delivery's consumer, and takes it from any previous consumer. */
   deliver(id: Id, delivery: Delivery): void {
     const before = this.deliveryOf(id);
     this.#rows.put(withId(this.#pendingPrefix, id), encodeDelivery(delivery));
@@ -194,7 +194,7 @@ export class Group {
     this.#rows.put(ownedKeyOf(this.name, delivery, id), EMPTY);
   }
 
-  /** The id is pending for nobody from then on, behind all others that were given back. */
+  /** Makes an id pending without a consumer (XNACK). It is queued after all ids that were given back earlier. */
   nack(id: Id, count: bigint): void {
     const { from, to } = this.#nackedRange();
     this.deliver(id, nackedDelivery(count, from < to ? turnIn(this.#rows.keyAt(to - 1)) + 1 : 0));

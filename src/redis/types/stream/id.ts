@@ -11,7 +11,7 @@ export const PART_BYTES = 8;
 const PART_MAX = 2n ** 64n - 1n;
 const WORD = 2 ** 32;
 
-/** Below this upper word, a part is exact as a number. */
+/** A 64-bit part of an id is exact as a number if its upper 32 bits are below this value. */
 const SAFE_WORD = 2 ** 21;
 
 export const ID_MIN: Id = Buffer.alloc(ID_BYTES);
@@ -53,7 +53,7 @@ export function idAtTime(ms: number): Id {
 export const hasSameTime = (one: Id, other: Id): boolean =>
   one.compare(other, 0, PART_BYTES, 0, PART_BYTES) === 0;
 
-/** Undefined beyond the highest or the lowest id. */
+/** The next or the previous id. Returns undefined beyond the highest or the lowest id. */
 function stepped(id: Id, step: 1 | -1): Id | undefined {
   const next = Buffer.from(id);
   for (let at = ID_BYTES - 1; at >= 0; at -= 1) {
@@ -78,7 +78,7 @@ export const idText = (id: Id): Buffer => Buffer.from(`${partAt(id, 0)}-${partAt
 const SPELLING = /^[\t-\r ]*\+?(\d+)(?:-[\t-\r ]*\+?(\d+))?$/;
 const SPELLING_BYTES_MAX = 127;
 
-/** `ms-sequence`, or `ms` alone, which gets this sequence. */
+/** Parses `ms-sequence`, or `ms` alone, which gets `missingSequence`. */
 export function parseId(word: Buffer, missingSequence = 0n): Id | Failure {
   const found =
     word.length > SPELLING_BYTES_MAX ? undefined : (SPELLING.exec(word.toString('latin1')) ?? undefined);
@@ -102,20 +102,20 @@ export function parseIds(words: readonly Buffer[]): readonly Id[] | Failure {
 export const isSign = (word: Buffer, sign: string): boolean =>
   word.length === 1 && word[0] === sign.charCodeAt(0);
 
-/** Also `-` and `+`. */
+/** Like `parseId`, but also accepts `-` and `+`. */
 export const parseBound = (word: Buffer, missingSequence = 0n): Id | Failure =>
   isSign(word, '-') ? ID_MIN : isSign(word, '+') ? ID_MAX : parseId(word, missingSequence);
 
 const isExclusive = (word: Buffer): boolean => word.length > 1 && isSign(word.subarray(0, 1), '(');
 
-/** The lowest id of an interval. `(` leaves the named one out. */
+/** Parses the start of an interval into its lowest id. A leading `(` makes the bound exclusive. */
 export function parseStart(word: Buffer): Id | Failure {
   if (!isExclusive(word)) return parseBound(word);
   const id = parseId(word.subarray(1));
   return id instanceof Failure ? id : (idAfter(id) ?? invalidStart);
 }
 
-/** The highest one. */
+/** Parses the end of an interval into its highest id. A leading `(` makes the bound exclusive. */
 export function parseEnd(word: Buffer): Id | Failure {
   if (!isExclusive(word)) return parseBound(word, PART_MAX);
   const id = parseId(word.subarray(1), PART_MAX);

@@ -33,7 +33,10 @@ function factsOfStream(stream: Stream, { encodingLimits }: Data): Facts {
   ];
 }
 
-/** Only of a stream that has had producers: clients that know no such fields may fail on them. */
+/**
+ * The fields about idempotent producers. Omitted if the stream never had any, because clients may fail on unknown
+ * fields.
+ */
 function factsOfProducers({ producers }: Stream, time: Time): Facts {
   if (!producers.areKnown) return [];
   const settings = producers.settings;
@@ -48,7 +51,7 @@ function factsOfProducers({ producers }: Stream, time: Time): Facts {
   ];
 }
 
-/** Only while there are any, for the same reason. */
+/** The `nacked-count` field. Omitted while it is 0, because clients may fail on unknown fields. */
 const factsOfNacked = ({ nackedCount }: Group): Facts =>
   nackedCount === 0 ? [] : [['nacked-count', nackedCount]];
 
@@ -125,7 +128,7 @@ function fully(stream: Stream, count: number, data: Data): Reply {
 
 const DEFAULT_COUNT = 10;
 
-/** Of `XINFO STREAM key FULL [COUNT count]`. */
+/** Parses the count of `XINFO STREAM key FULL [COUNT count]`. */
 function countOf(args: readonly Buffer[]): number | Failure {
   const parser = new ArgumentParser(args, 3);
   const isFull = parser.take('full');

@@ -1,14 +1,15 @@
 /**
- * How many entries a group has read, and how many it has not. Entries are not numbered, so that is not known where some were
- * deleted among those in question. Monitoring tools show these figures, so they are unknown exactly when they are in Valkey.
+ * How many entries a group has read, and how many it has not (its lag). Entries are not numbered, so a figure is
+ * unknown if entries were deleted in the range that it covers. Monitoring tools show these figures, so they are unknown
+ * exactly when they are unknown in Valkey.
  */
 import { type Id, ID_MIN, isBelow } from './id.ts';
 import { type Position, UNKNOWN } from './layout.ts';
 
-/** What a stream says of itself. */
+/** The counts and boundary ids of a stream. */
 export interface Summary {
   readonly length: number;
-  /** 0-0 if it is empty. */
+  /** 0-0 if the stream is empty. */
   readonly firstId: Id;
   readonly lastId: Id;
   readonly maxDeletedId: Id;
@@ -18,7 +19,7 @@ export interface Summary {
 const hasGapFrom = ({ length, maxDeletedId }: Summary, id: Id): boolean =>
   length > 0 && !maxDeletedId.equals(ID_MIN) && !isBelow(maxDeletedId, id);
 
-/** How many entries were ever added up to this id. Only at the ends of the stream is that known. */
+/** How many entries were ever added up to this id. Returns UNKNOWN except at the ends of the stream. */
 export function addedUpTo(summary: Summary, id: Id): bigint {
   const { length, firstId, lastId, maxDeletedId, entriesAdded } = summary;
   if (entriesAdded === 0n) return 0n;
@@ -30,7 +31,7 @@ export function addedUpTo(summary: Summary, id: Id): bigint {
   return entriesAdded - BigInt(id.equals(firstId) ? length - 1 : length);
 }
 
-/** Undefined if it is not known. */
+/** The number of entries that a group has not read, or undefined if that is unknown. */
 export function lagOf(summary: Summary, { lastId, entriesRead }: Position): bigint | undefined {
   if (summary.entriesAdded === 0n) return 0n;
   if (entriesRead !== UNKNOWN && !hasGapFrom(summary, lastId)) return summary.entriesAdded - entriesRead;
@@ -38,7 +39,7 @@ export function lagOf(summary: Summary, { lastId, entriesRead }: Position): bigi
   return read === UNKNOWN ? undefined : summary.entriesAdded - read;
 }
 
-/** Where a group is when it has read the next entries, which have these ids. */
+/** A group's position after it has read the next entries, which have these ids. */
 export function advanced(summary: Summary, from: Position, ids: readonly Id[]): Position {
   let { lastId, entriesRead } = from;
   for (const [index, id] of ids.entries()) {

@@ -1,5 +1,5 @@
 /**
- * How a stream is stored: as one sorted map of rows, in a record as on pages.
+ * How a stream is stored: as one sorted map of rows, both in a record and on pages.
  *
  *     00                     → id: the last one, as of the last removal │ id: the highest deleted one │ u64 entries removed
  *     00 01                  → u32 seconds │ u32 messages: how much is remembered of a producer │ u64 added │ u64 duplicates
@@ -13,8 +13,9 @@
  *     04 group 00 02 turn id → nothing, after XNACK
  *     05 id                  → field, value … as the texts of a record
  *
- * In a name a zero byte is written `00 01`, and `00 00` ends it, so rows are in the order of the names. Times are stamps of the
- * partition. Entries come last, and adding one leaves row 00 alone: that writes only the pages on the way to the end.
+ * In a name a zero byte is written `00 01`, and `00 00` ends the name, so rows sort by name. Times are stamps of the
+ * partition. Entries come last, and adding one leaves row 00 alone, so it writes only the pages on the path to the last
+ * leaf.
  */
 import { roomFor } from '../../../common/util/short-copy.ts';
 import { noteProgress } from '../../../common/progress.ts';
@@ -30,20 +31,20 @@ export const ROW = { head: 0, group: 1, consumer: 2, pending: 3, owned: 4, entry
 /** A key and its value. */
 export type StreamRow = readonly [key: Buffer, value: Buffer];
 
-/** Of a group or a consumer. Each pending id repeats both names. */
+/** The maximum length of a group's or a consumer's name. Each pending id repeats both names. */
 export const NAME_BYTES_MAX = 64 * 1_024;
 
 export const HEAD_KEY = Buffer.of(ROW.head);
 export const GROUPS = Buffer.of(ROW.group);
 export const ENTRIES = Buffer.of(ROW.entry);
 
-/** Of the row with these names, or what all rows with them begin with. */
+/** The key of the row with these names, or the common prefix of all rows with them. */
 export function keyOf(kind: number, ...names: readonly Buffer[]): Buffer {
   const written = names.map((name) => `${name.toString('latin1').replaceAll('\0', '\0\x01')}\0\0`);
   return Buffer.from(String.fromCharCode(kind) + written.join(''), 'latin1');
 }
 
-/** The names in a key that has so many; fewer if it is damaged. */
+/** Decodes the `count` names in a key. Returns fewer if the key is damaged. */
 export function namesIn(key: Buffer, count: number): readonly Buffer[] {
   const written = key
     .toString('latin1', 1)
@@ -134,16 +135,16 @@ export const decodeActivity = (value: Buffer): Activity => ({
   activeAt: value.readDoubleBE(TIME_BYTES),
 });
 
-/** Of an entry that is not acknowledged yet. */
+/** The latest delivery of a pending entry, which is one that is not acknowledged yet. */
 export interface Delivery {
   readonly consumer: Buffer;
   readonly deliveredAt: number;
   readonly count: bigint;
-  /** Only after XNACK, when it has no consumer: entries are claimed in the order of their turns. */
+  /** Set only after XNACK, when the entry has no consumer. Such entries are claimed in the order of their turns. */
   readonly turn?: number;
 }
 
-/** An entry that was given back is idle for longer than any other. */
+/** The delivery time after XNACK, which makes an entry idle for longer than any other. */
 const NACKED_AT = -Infinity;
 
 export const nackedDelivery = (count: bigint, turn: number): Delivery => ({
@@ -155,13 +156,13 @@ export const nackedDelivery = (count: bigint, turn: number): Delivery => ({
 
 export const isTurn = (turn: unknown): turn is number => Number.isInteger(turn) && Number(turn) >= 0;
 
-/** The count that `XNACK … FATAL` has set stays. */
+/** Increments a delivery count. The maximum, which `XNACK … FATAL` sets, stays unchanged. */
 export const countedOnce = (count: bigint): bigint => (count < INTEGER_MAX ? count + 1n : count);
 
-/** No name is written like this. */
+/** Stands in a key for a missing consumer. No real name is encoded like this. */
 const NO_CONSUMER = Buffer.of(0, 2);
 
-/** What the rows 04 of a group's ids without a consumer begin with. */
+/** The key prefix of a group's rows 04 for pending ids that have no consumer. */
 export const nackedPrefixOf = (group: Buffer): Buffer =>
   Buffer.concat([keyOf(ROW.owned, group), NO_CONSUMER]);
 
@@ -183,7 +184,7 @@ export interface Pending extends Delivery {
   readonly id: Id;
 }
 
-/** Without the consumer. */
+/** The length of an encoded delivery, without the consumer's name. */
 export const DELIVERY_BYTES = TIME_BYTES + COUNT_BYTES;
 
 export const encodeDelivery = ({ consumer, deliveredAt, count, turn }: Delivery): Buffer =>
@@ -205,7 +206,7 @@ export function decodeDelivery(value: Buffer): Delivery {
   return { consumer: value.subarray(DELIVERY_BYTES), deliveredAt: deliveredAtIn(value), count };
 }
 
-/** Fields and values in turn. */
+/** In `texts`, fields and values alternate. */
 export function encodeFields(texts: readonly Buffer[]): Buffer {
   const value = roomFor(bytesOfElement(texts));
   let at = 0;
@@ -213,7 +214,7 @@ export function encodeFields(texts: readonly Buffer[]): Buffer {
   return value;
 }
 
-/** None if they are damaged. */
+/** Returns an empty list if the encoded fields are damaged. */
 export function decodeFields(value: Buffer): readonly Buffer[] {
   const texts: Buffer[] = [];
   for (const place = { at: 0 }; place.at < value.length;) {

@@ -15,7 +15,10 @@ import { noKeyOrGroup } from './answers.ts';
 import { parseIds } from './id.ts';
 import { streamAt } from './opening.ts';
 
-/** What becomes of the number of deliveries: the last one does not count, it counts, or the entry is marked as hopeless. */
+/**
+ * The new delivery count in each mode: SILENT takes back the last delivery, FAIL keeps it, and FATAL marks the entry as
+ * permanently failed.
+ */
 const COUNTS = {
   silent: (count: bigint) => (count > 0n ? count - 1n : 0n),
   fail: (count: bigint) => count,
@@ -33,7 +36,7 @@ const badRetryCount = new Failure('ERR Invalid RETRYCOUNT value, must be >= 0');
 interface Nack {
   countAfter: (count: bigint) => bigint;
   words: readonly Buffer[];
-  /** Also an entry that is not pending is given back. */
+  /** FORCE: also give back entries that are not pending. */
   isForced: boolean;
 }
 
@@ -61,7 +64,7 @@ function nextIds(parser: ArgumentParser): readonly Buffer[] {
   return parser.several(count);
 }
 
-/** @throws Refusal if a server of the cluster knows no pending id without a consumer. */
+/** @throws Refusal if a server of the cluster does not support pending ids without a consumer. */
 export function checkNacking(writeSet: WriteSet): void {
   if (!writeSet.supports('nacked-entries')) throw tooEarly('pending entry without a consumer');
 }

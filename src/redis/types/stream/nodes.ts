@@ -1,8 +1,10 @@
 /**
- * Redis keeps entries in nodes, and trimming with `~` removes only whole ones. A stream here has none, so they are worked out: the
- * first entry begins a node, and each node ends where its listpack (`dumps/rdb-node.ts`) would be full.
+ * Redis keeps entries in nodes, and trimming with `~` removes only whole nodes. Piazza stores no nodes, so their
+ * boundaries are computed: the first entry begins a node, and each node ends where its listpack (`dumps/rdb-node.ts`)
+ * would be full.
  *
- * That gives the nodes of Redis as long as only whole ones were removed. Of what else was removed, only the number is known.
+ * The result matches Redis as long as only whole nodes were removed. Otherwise it is an estimate, because only the
+ * number of removed entries is known.
  */
 import { noteProgress } from '../../../common/progress.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
@@ -21,10 +23,13 @@ export type NodeLimits = EncodingLimits['streamNode'];
 /** No node of Redis is larger than a gibibyte. */
 const NODE_BYTES_MAX = 2 ** 30;
 
-/** A trim of more than so many bytes does not read them to find the end of a node. */
+/** A trim of more than this many bytes ignores node boundaries, rather than read all those entries. */
 const READ_BYTES_MAX = 1 << 20;
 
-/** The small integers take so many bytes: three counts and a zero in a node's head, and the flags and a count in an entry. */
+/**
+ * The listpack bytes of the small integers: three counts and a zero in a node's head, and the flags and a count in an
+ * entry.
+ */
 const HEAD_BYTES = 8;
 const ENTRY_BYTES = 4;
 
@@ -103,7 +108,7 @@ export function inWholeNodes(stream: Stream, most: number, given: NodeLimits): n
   const gone = goneFromFirst(stream, most, limits);
   const { runs, bytes } = stream.rows.items.runsOf(firstOf(stream.entries, most + 1), READ_BYTES_MAX);
   if (bytes > READ_BYTES_MAX) return most;
-  // An entry takes more as a row than in a node, so entries whose rows would fit into a node do.
+  // An entry is larger as a row than in a node. So if the rows would fit into one node, the entries do, too.
   if (gone + most < limits.entries && bytes < limits.bytes) return 0;
   let whole = 0;
   let passed = 0;
@@ -121,7 +126,7 @@ export function inWholeNodes(stream: Stream, most: number, given: NodeLimits): n
   return whole;
 }
 
-/** About how many nodes there are: as if all entries were like the last one. */
+/** Estimates the number of nodes, assuming that all entries are like the last one. */
 export function nodeCountOf(stream: Stream, given: NodeLimits): number {
   const { entries, bytes } = inForce(given);
   const values = decodeFields(stream.get(stream.topId) ?? EMPTY).filter((_, at) => at % 2 === 1);

@@ -8,36 +8,38 @@ import type { Group } from './group.ts';
 import { FIRST_HEAD, NEVER_ACTIVE } from './layout.ts';
 import { Stream } from './stream.ts';
 
-/** That of the key at this place among the arguments. It need not exist. */
+/** Opens the stream whose key is argument `index`. The stream need not exist. */
 export const streamAt = (args: readonly Buffer[], data: Data, index = 1): Stream =>
   data.open(key(argument(args, index)), Stream);
 
-/**
- * Makes it exist.
- * @throws Refusal if a server of the cluster knows no streams.
- */
+/** Creates the stream unless it exists. @throws Refusal if a server of the cluster does not support streams. */
 export function create(stream: Stream, writeSet: WriteSet): void {
   if (stream.exists) return;
   if (!writeSet.supports('streams')) throw tooEarly('stream');
   stream.setHead(FIRST_HEAD);
 }
 
-/** Idle times go by the partition's clock. By its wall clock, a new owner might find all pending entries idle at once. */
+/**
+ * Idle times use the partition's clock. With the wall clock, a new owner might find all pending entries idle at once.
+ */
 export const nowOf = ({ now }: Time): number => Math.floor(now);
 
-/** A consumer that gets nothing is noted only this often. Otherwise each poll would be a write to every disk. */
+/**
+ * The minimum interval between updates of the seen time of a consumer that gets nothing. Otherwise each poll would
+ * write to every replica's disk.
+ */
 const SEEN_MS = 1_000;
 
 export interface Visit {
   readonly key: Buffer;
   readonly consumer: Buffer;
-  /** Whether it has got entries that are pending for it now. */
+  /** Whether the consumer has received entries that are now pending for it. */
   readonly isActive: boolean;
 }
 
 const CREATED = ['xgroup-createconsumer'];
 
-/** Notes that a consumer has asked, and makes it if it is new. */
+/** Records a consumer's request, and creates the consumer if it is new. */
 export function noteVisit(group: Group, { key: name, consumer, isActive }: Visit, writeSet: WriteSet): void {
   const now = nowOf(writeSet);
   const before = group.activityOf(consumer);

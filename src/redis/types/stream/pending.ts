@@ -22,7 +22,7 @@ interface Query extends Selection {
 
 const ARGS_MAX = 9;
 
-/** `XPENDING key group [IDLE ms] start end count [consumer]`. Redis passes over what follows. */
+/** `XPENDING key group [IDLE ms] start end count [consumer]`. As in Redis, further arguments are ignored. */
 function queryOf(args: readonly Buffer[]): Query | Failure {
   const parser = new ArgumentParser(args, 3);
   if (parser.remaining < 3 || args.length > ARGS_MAX) return syntaxError;
@@ -35,7 +35,10 @@ function queryOf(args: readonly Buffer[]): Query | Failure {
   return parser.finish({ idleMsMin, count, start, end, consumer });
 }
 
-/** How many, the lowest and the highest id, and how many each consumer has. */
+/**
+ * The summary form of XPENDING: the number of pending ids, the lowest and the highest id, and the number for each
+ * consumer.
+ */
 function summaryOf(stream: Stream, group: Group): Reply {
   const range = group.pendingRange();
   if (sizeOf(range) === 0) return [0, undefined, undefined, NO_LIST];
@@ -43,7 +46,7 @@ function summaryOf(stream: Stream, group: Group): Reply {
   return [sizeOf(range), idText(stream.idAt(range.from)), idText(stream.idAt(range.to - 1)), consumers];
 }
 
-/** The first of these rows that were delivered at or before this time. */
+/** The first `query.count` pending rows that match the query, and were delivered at or before `latest`. */
 function idleRows(stream: Stream, group: Group, query: Query, latest: number): readonly StreamRow[] {
   const found: StreamRow[] = [];
   const gathering = new Gathering();

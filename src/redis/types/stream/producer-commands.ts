@@ -14,7 +14,7 @@ import { NAME_BYTES_MAX } from './layout.ts';
 import { streamAt } from './opening.ts';
 import { type MessageName, MESSAGES_MAX, SECONDS_MAX } from './producer-layout.ts';
 
-/** Without a name, the message is known by its fields. */
+/** The IDMP or IDMPAUTO option. IDMPAUTO gives no `name`, so the message is identified by its fields. */
 export interface Idempotence {
   readonly producer: Buffer;
   readonly name: Buffer | undefined;
@@ -25,12 +25,12 @@ const tooLong = fault('LIMIT', 'the id of a producer or of its message has at mo
 
 const isTooLong = (name: Buffer | undefined): boolean => (name?.length ?? 0) > NAME_BYTES_MAX;
 
-/** @throws Refusal if a server of the cluster knows no producers. */
+/** @throws Refusal if a server of the cluster does not support idempotent producers. */
 export function checkProducers(writeSet: WriteSet): void {
   if (!writeSet.supports('idempotent-producers')) throw tooEarly('stream with idempotent producers');
 }
 
-/** Takes the option, if it comes next. */
+/** Parses IDMP or IDMPAUTO, if it comes next. */
 export function takeIdempotence(
   parser: ArgumentParser,
   earlier: Idempotence | undefined,
@@ -57,7 +57,7 @@ const low = (bits: bigint): bigint => BigInt.asUintN(64, bits);
 
 const rotated = (word: bigint): bigint => low(word << 1n) | (word >> 63n);
 
-/** The order of the fields makes no difference. These are the bytes that Redis has in its dumps. */
+/** Hashes a message for IDMPAUTO, regardless of the order of its fields. The bytes are the same as in Redis's dumps. */
 function fingerprintOf(fields: readonly Buffer[]): Buffer {
   let lowSum = 0n;
   let highSum = 0n;
@@ -100,7 +100,10 @@ function parametersOf(args: readonly Buffer[]): Parameters | Failure {
   return parser.finish(given);
 }
 
-/** `XCFGSET key [IDMP-DURATION seconds] [IDMP-MAXSIZE count]`: with another value, all messages are forgotten. */
+/**
+ * `XCFGSET key [IDMP-DURATION seconds] [IDMP-MAXSIZE count]`. Changing either value makes the stream forget all
+ * messages.
+ */
 const xcfgset: Write = (args, writeSet) => {
   const { exists, producers } = streamAt(args, writeSet);
   if (!exists) return noSuchKey;
@@ -125,7 +128,7 @@ function flawOf({ producer, name }: MessageName): Failure | undefined {
   return isTooLong(producer) || isTooLong(name) ? tooLong : undefined;
 }
 
-/** `XIDMPRECORD key producer message id`: with it Redis rewrites its append-only file. */
+/** `XIDMPRECORD key producer message id`, which Redis emits when it rewrites its append-only file. */
 const xidmprecord: Write = (args, writeSet) => {
   const producer = argument(args, 2);
   const name = argument(args, 3);
@@ -135,7 +138,7 @@ const xidmprecord: Write = (args, writeSet) => {
   if (flaw !== undefined) return flaw;
   const stream = streamAt(args, writeSet);
   if (!stream.exists) return noSuchKey;
-  // A source remembers messages whose entries are trimmed, too.
+  // The source Redis of a move also remembers messages whose entries have been trimmed.
   if (!stream.has(id) && !writeSet.isFromSource) return noMessage;
   const known = stream.producers.idOf({ producer, name }, writeSet);
   if (known?.equals(id) === true) return OK;

@@ -16,9 +16,9 @@ export const SETTINGS_KEY = producerKey(PRODUCER_ROW.settings);
 export interface ProducerSettings {
   /** For how long a message is remembered, by the time in its entry's id. */
   readonly seconds: number;
-  /** Of each producer. */
+  /** The maximum number of remembered messages per producer. */
   readonly messagesMax: number;
-  /** How many were ever remembered, and how many came again. */
+  /** How many messages were ever remembered, and how many duplicates were detected. */
   readonly added: bigint;
   readonly duplicates: bigint;
 }
@@ -49,13 +49,13 @@ export const decodeSettings = (value: Buffer): ProducerSettings => ({
   duplicates: value.readBigUInt64BE(16),
 });
 
-/** `name`: what its producer calls it. */
+/** Identifies a message. `name` is the idempotent id that its producer gave it. */
 export interface MessageName {
   readonly producer: Buffer;
   readonly name: Buffer;
 }
 
-/** `id`: of the entry that it has become. */
+/** A remembered message, with the id of the entry that was added for it. */
 export interface Remembered extends MessageName {
   readonly id: Id;
 }
@@ -66,13 +66,13 @@ export const messageKey = ({ producer, name }: MessageName): Buffer =>
 export const orderKey = ({ producer, id, name }: Remembered): Buffer =>
   Buffer.concat([producerKey(PRODUCER_ROW.order, producer), id, name]);
 
-/** Of a row 00 02. */
+/** Decodes a message row (00 02). */
 export function rememberedBy([key, id]: StreamRow): Remembered {
   const [producer = EMPTY, name = EMPTY] = namesIn(key.subarray(1), 2);
   return { producer, name, id };
 }
 
-/** Of the key of a row 00 03. */
+/** Decodes the key of an order row (00 03). */
 export function rememberedAt(key: Buffer): Remembered {
   const [producer = EMPTY] = namesIn(key.subarray(1), 1);
   const from = producerKey(PRODUCER_ROW.order, producer).length;

@@ -1,9 +1,10 @@
 /**
  * What a stream remembers of idempotent producers: which entry each of their latest messages has become (protocol X9).
  *
- * A message whose time is over counts as forgotten. Its rows go with later messages, of any producer.
+ * An expired message counts as forgotten. Its rows are deleted lazily, when any producer adds later messages.
  *
- * Invariant: each row 00 02 has one row 00 03, and the stream has row 00 01 if it has any of them.
+ * Invariant (`layout.ts` has the row numbers): each row 00 02 has one row 00 03, and a stream with such rows has row 00
+ * 01.
  */
 import { noteProgress } from '../../../common/progress.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
@@ -30,7 +31,10 @@ import { sizeOf, type SortedRows } from './sorted-rows.ts';
 const MESSAGES = producerKey(PRODUCER_ROW.message);
 const ORDER = producerKey(PRODUCER_ROW.order);
 
-/** So many random messages are looked at for each new one. Then about a quarter of all are over, at most. */
+/**
+ * The number of random messages that are checked for expiry per new message. This keeps expired messages to about a
+ * quarter of all, at most.
+ */
 const SAMPLES = 4;
 
 export class Producers {
@@ -40,7 +44,7 @@ export class Producers {
     this.#rows = rows;
   }
 
-  /** Whether it ever had a producer, or settings for them. */
+  /** Whether the stream ever had a producer, or settings for producers. */
   get areKnown(): boolean {
     return this.#rows.has(SETTINGS_KEY);
   }
@@ -54,13 +58,13 @@ export class Producers {
     this.#rows.put(SETTINGS_KEY, encodeSettings(settings));
   }
 
-  /** Undefined if it is not remembered. */
+  /** The id of a message's entry, or undefined if the message is not remembered. */
   idOf(message: MessageName, time: Time): Id | undefined {
     const id = this.#rows.get(messageKey(message));
     return id === undefined || isBelow(id, this.#firstLiveId(time)) ? undefined : id;
   }
 
-  /** Remembers and counts a message, and forgets others for it. */
+  /** Remembers and counts a message. Forgets some expired messages, and the producer's oldest if it is at its limit. */
   add(message: Remembered, time: Time & { readonly random: Prng }): void {
     const { settings } = this;
     this.setSettings({ ...settings, added: settings.added + 1n });
@@ -71,7 +75,7 @@ export class Producers {
     this.put(message);
   }
 
-  /** Only remembers it. */
+  /** Remembers a message, without counting it or evicting others. */
   put(message: Remembered): void {
     this.#forgetName(message);
     this.#rows.put(messageKey(message), message.id);
@@ -87,7 +91,7 @@ export class Producers {
     for (const prefix of [ORDER, MESSAGES]) this.#rows.cut(this.#rows.rangeOf(prefix));
   }
 
-  /** What is remembered now. */
+  /** Counts the unexpired messages, and the producers that have any. */
   counts(time: Time): { readonly producers: number; readonly messages: number } {
     const first = this.#firstLiveId(time);
     const all = this.#rows.rangeOf(ORDER);
@@ -105,7 +109,7 @@ export class Producers {
     return { producers, messages };
   }
 
-  /** Ids follow the wall clock. */
+  /** The lowest entry id whose message has not expired. Ids follow the wall clock. */
   #firstLiveId({ now, aheadMs }: Time): Id {
     return idAtTime(Math.max(0, Math.floor(now - aheadMs) - 1_000 * this.settings.seconds));
   }

@@ -5,17 +5,17 @@ import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 import { isWord } from '../../commands/parse/word.ts';
 
 export interface ReadOptions {
-  /** For each stream. */
+  /** The maximum number of entries per stream. */
   count: number;
-  /** 0: for ever. Undefined: it does not block. */
+  /** How long to block; 0 means for ever. Undefined if the command does not block. */
   blockMs: number | undefined;
   group: Buffer | undefined;
   consumer: Buffer;
   isNoAck: boolean;
-  /** Pending entries that have been idle for so long come before new ones. */
+  /** CLAIM: pending entries that have been idle for this long are delivered before new ones. */
   claimMs: number | undefined;
   keys: readonly Buffer[];
-  /** One for each key. They are the last arguments. */
+  /** One id for each key. The ids are the command's last arguments. */
   ids: readonly Buffer[];
 }
 
@@ -35,7 +35,7 @@ const unbalanced = (isOfGroup: boolean): Failure =>
       `for each stream key an ID or '${isOfGroup ? '>' : '$'}' must be specified.`,
   );
 
-/** Redis adds the present time, in a signed integer of 64 bits. */
+/** The longest timeout. Redis adds the current time to it, and the sum must fit a signed 64-bit integer. */
 const BLOCK_MS_MAX = 2 ** 63 - 2 ** 40;
 
 export function readOptionsOf(args: readonly Buffer[]): ReadOptions | Failure {

@@ -19,10 +19,16 @@ import { type ReadOptions, readOptionsOf } from './read-options.ts';
 import { firstOf } from './sorted-rows.ts';
 import { Stream } from './stream.ts';
 
-/** A consumer gets no more of a stream at once, but one entry at least: each delivery is written, and so is the reply. */
+/**
+ * The most that one XREADGROUP reads from a stream, though always at least one entry. The limit is low because each
+ * delivery is stored, and so is the reply.
+ */
 const READ_MAX = { elements: 131_072, bytes: 16 << 20 };
 
-/** XREAD writes nothing. So it gets this much of all its streams together, and of each at least as much as a consumer. */
+/**
+ * The limits for the next stream of an XREAD. XREAD writes nothing, so its streams share a higher limit, and each gets
+ * at least `READ_MAX`.
+ */
 function roomLeft(entries: number, { bytes }: Gathering): typeof READ_MAX {
   return {
     elements: Math.max(READ_MAX.elements, scaledToMemory(1 << 20) - entries),
@@ -58,10 +64,13 @@ function entriesBehind(
   return rows;
 }
 
-/** Each field and value of a reply is an object, and short ones take far more memory than their bytes. */
+/**
+ * The limit for the fields and values in an XREAD reply. Each is an object, and short ones take far more memory than
+ * their bytes.
+ */
 const TEXTS_MAX = 8 << 20;
 
-/** The replies for the first rows, at least one, while `texts` has room. */
+/** Builds replies for rows until `texts.left` fields and values are used up, but for at least one row. */
 function repliesWithin(rows: readonly StreamRow[], texts: { left: number }): readonly Reply[] {
   const replies: Reply[] = [];
   for (const [row, encoded] of rows) {
@@ -73,7 +82,7 @@ function repliesWithin(rows: readonly StreamRow[], texts: { left: number }): rea
   return replies;
 }
 
-/** The id behind which XREAD begins. */
+/** The id after which XREAD begins. */
 function startOf(stream: Stream, word: Buffer): Id | Failure {
   if (isSign(word, '$')) return stream.lastId;
   if (isSign(word, '+')) return idBefore(stream.lastId) ?? ID_MIN;
@@ -110,7 +119,7 @@ interface Source {
   readonly name: Buffer;
   readonly stream: Stream;
   readonly group: Group;
-  /** The consumer reads its pending entries from this id on. Undefined: it wants new ones. */
+  /** The id from which the consumer rereads its pending entries, or undefined if it wants new entries. */
   readonly historyFrom: Id | undefined;
 }
 
@@ -155,7 +164,7 @@ const claimReply = (id: Id, fields: Buffer, idleMs: number, count: bigint): Repl
   countReply(count),
 ];
 
-/** An id whose entry is gone is passed over, and stays pending. */
+/** Claims idle pending entries, for the CLAIM option. An id whose entry was deleted is skipped, and stays pending. */
 function claimIdle(
   { stream, group }: Source,
   { options, now, aheadMs, gathering }: Reader,
@@ -167,7 +176,7 @@ function claimIdle(
   const entries: Reply[] = [];
   for (const pending of group.deliveredBy(claimMs === 0 ? Infinity : now - claimMs)) {
     const { id, count, turn } = pending;
-    // In Redis, an entry that was given back counts as delivered in 1970.
+    // In Redis, an entry that XNACK gave back counts as delivered in 1970.
     const idleMs = now - (turn === undefined ? pending.deliveredAt : aheadMs);
     if (turn !== undefined && idleMs < claimMs) continue;
     if (entries.length >= most || gathering.bytes >= bytesMax) break;

@@ -1,8 +1,9 @@
 /**
- * `XRESTORE key row value …`: adds rows (`layout.ts`) to a stream. With it `piazza-client` restores one that is too large for RESTORE.
+ * `XRESTORE key row value …`: adds rows (`layout.ts`) to a stream. `piazza-client` uses it for streams that are too
+ * large for RESTORE.
  *
- * Redis' own commands would take a write for each entry. And they cannot make an id pending whose entry is gone, once later entries
- * are there, which come first in a dump.
+ * Redis's own commands would take a write for each entry. They also cannot make the id of a deleted entry pending once
+ * later entries exist, and in a dump the entries come before the pending ids.
  *
  * Invariant: whatever rows a client sends, the stream is one that commands could have made.
  */
@@ -55,7 +56,7 @@ interface Shape {
   readonly names: number;
   readonly hasId: boolean;
   readonly isValue: (value: Buffer) => boolean;
-  /** The key of the row that must be there before it. */
+  /** The key of the row that must exist before this row can be added. */
   readonly parentOf?: (group: Buffer, value: Buffer) => Buffer;
 }
 
@@ -64,7 +65,7 @@ const areFields = ({ length }: readonly Buffer[]): boolean => length > 0 && leng
 const isDelivery = ({ deliveredAt, turn }: Delivery): boolean =>
   turn === undefined ? Number.isSafeInteger(deliveredAt) : isTurn(turn);
 
-/** Rows 04 follow from rows 03, and are not sent. */
+/** The valid shape of each kind of row. Rows 04 are derived from rows 03, and are not sent. */
 const SHAPES: Readonly<Record<number, Shape>> = {
   [ROW.head]: {
     names: 0,
@@ -89,7 +90,7 @@ const SHAPES: Readonly<Record<number, Shape>> = {
   [ROW.entry]: { names: 0, hasId: true, isValue: (value) => areFields(decodeFields(value)) },
 };
 
-/** Rows 00 03 follow from rows 00 02, and are not sent. */
+/** Validates a row about producers. Rows 00 03 are derived from rows 00 02, and are not sent. */
 function isSoundOfProducers(row: StreamRow, has: (key: Buffer) => boolean): boolean {
   const [key, value] = row;
   if (key.equals(SETTINGS_KEY)) return value.length === SETTINGS_BYTES && areInBounds(decodeSettings(value));

@@ -5,7 +5,7 @@ import { countWhile, Packed } from '../../keyspace/packed.ts';
 import { asOnePage, type ItemAt, ItemsOn, type Visited } from '../../keyspace/pages/items.ts';
 import type { StreamRow } from './layout.ts';
 
-/** Places of rows. The second is not included. */
+/** A range of row positions; `to` is exclusive. */
 export interface Range {
   readonly from: number;
   readonly to: number;
@@ -13,7 +13,7 @@ export interface Range {
 
 export const sizeOf = ({ from, to }: Range): number => Math.max(0, to - from);
 
-/** At most so many from its start. */
+/** The first `count` rows of a range, or all if it has fewer. */
 export const firstOf = ({ from, to }: Range, count: number): Range => ({
   from,
   to: Math.min(to, from + count),
@@ -47,12 +47,12 @@ export class SortedRows {
     return new ItemsOn(this.pages, rowAt);
   }
 
-  /** @throws Refusal if no answer could hold them. */
+  /** @throws Refusal if the rows are too large for a reply. */
   slice({ from, to }: Range): readonly StreamRow[] {
     return this.items.slice(from, to);
   }
 
-  /** There must be such a row. */
+  /** The row must exist. */
   keyAt(place: number): Buffer {
     const { form } = this.#held;
     return form instanceof Packed ? form.textAt(place) : (form.elements.at(place)?.[0] ?? EMPTY);
@@ -64,7 +64,7 @@ export class SortedRows {
     return form instanceof Packed ? placeIn(form, key) : form.elements.placeOf(key);
   }
 
-  /** The same with the row that has this key. */
+  /** The number of rows up to and including this key. */
   placeBehind(key: Buffer): number {
     return this.placeOf(Buffer.concat([key, Buffer.of(0)]));
   }
@@ -97,7 +97,7 @@ export class SortedRows {
     this.#held.noteChange(key.length + value.length);
   }
 
-  /** There must be such a row. */
+  /** The row must exist. */
   delete(key: Buffer): void {
     const form = this.#held.use();
     (form instanceof Packed ? form : form.elements).delete(key);

@@ -1,8 +1,8 @@
 /**
  * Trimming, for XADD and XTRIM: `MAXLEN|MINID [=|~] threshold [LIMIT count] [KEEPREF|DELREF|ACKED]`.
  *
- * With `~`, only whole nodes go (`nodes.ts`). So a stream that is trimmed with each XADD writes its first pages only once for each
- * node.
+ * With `~`, only whole nodes are removed (`nodes.ts`). So a stream that is trimmed with each XADD rewrites its first
+ * pages only once per node.
  */
 import { Failure } from '../../../common/reply.ts';
 import { notAnInteger } from '../../commands/errors.ts';
@@ -14,13 +14,16 @@ import { inWholeNodes, type NodeLimits } from './nodes.ts';
 import { firstOf, type Range, sizeOf } from './sorted-rows.ts';
 import type { Stream } from './stream.ts';
 
-/** About an entry that groups still need: it goes and stays pending, it goes and is pending no more, or it stays. */
+/**
+ * What happens to an entry that groups still need. KEEPREF deletes it but leaves it pending, DELREF also removes it
+ * from the pending lists, and ACKED keeps it.
+ */
 export const POLICIES = ['keepref', 'delref', 'acked'] as const;
 
 export type Policy = (typeof POLICIES)[number];
 
 export interface Trimming {
-  /** The most entries that stay, or the lowest id that does. */
+  /** The number of entries to keep (MAXLEN), or the lowest id to keep (MINID). */
   threshold: number | Id | undefined;
   isApproximate: boolean;
   limit: number | undefined;
@@ -34,7 +37,10 @@ export const noTrimming = (): Trimming => ({
   policy: undefined,
 });
 
-/** Without LIMIT, `~` removes at most so many nodes, and never more than so many entries. */
+/**
+ * The default LIMIT of `~`: a number of nodes, capped at `entries`. `withoutNodes` applies if nodes have no entry
+ * limit.
+ */
 const PRESET_LIMIT = { nodes: 100, entries: 1_000_000, withoutNodes: 10_000 };
 
 const STRATEGIES = ['maxlen', 'minid'] as const;
@@ -51,7 +57,7 @@ const limitAlone = new Failure(
 const noStrategy = new Failure('ERR syntax error, XTRIM must be called with a trimming strategy');
 const exactLimit = new Failure('ERR syntax error, LIMIT cannot be used without the special ~ option');
 
-/** Takes the next option into `trimming`. Returns false if it is none of these. */
+/** Parses the next option into `trimming`. Returns false if it is not a trimming option. */
 export function takeTrimming(parser: ArgumentParser, trimming: Trimming): boolean {
   const strategy = parser.takeOneOf(STRATEGIES, 1);
   if (strategy !== undefined) {
@@ -66,7 +72,7 @@ export function takeTrimming(parser: ArgumentParser, trimming: Trimming): boolea
   return true;
 }
 
-/** What is wrong with the options together. */
+/** The error for an invalid combination of options, if any. */
 export function checkTrimming(
   { threshold, isApproximate, limit }: Trimming,
   isNeeded: boolean,
@@ -108,7 +114,10 @@ function acknowledgeEverywhere(stream: Stream, { from, to }: Range): void {
   }
 }
 
-/** Removes up to `count` of these entries that all groups have read and acknowledged. It passes over `limit` others at most. */
+/**
+ * Removes up to `count` entries in `among` that all groups have read and acknowledged. Skips at most `limit` other
+ * entries.
+ */
 function cutAcknowledged(stream: Stream, among: Range, count: number, limit: number): number {
   const { groups } = stream;
   let { from } = among;
@@ -126,7 +135,7 @@ function cutAcknowledged(stream: Stream, among: Range, count: number, limit: num
   return removed;
 }
 
-/** Where the entry is, or would be, that has the first pending id from this one on. */
+/** The position that the entry of the group's first pending id from `start` on has, or would have if it was deleted. */
 function nextPendingPlace(stream: Stream, group: Group, start: Id): number {
   const pending = group.pendingRange({ start });
   return sizeOf(pending) === 0 ? Infinity : stream.placeOf(stream.idAt(pending.from));

@@ -9,14 +9,14 @@ import { isProducerRow, PRODUCER_ROW } from './producer-layout.ts';
 import { streamReaders } from './dumps/rdb-reader.ts';
 import { streamWriters } from './dumps/rdb-writer.ts';
 
-/** It follows from another row. */
+/** Whether a row can be derived from another row, so that a restore need not send it. */
 const isDerived = (key: Buffer): boolean =>
   key[0] === ROW.owned || (isProducerRow(key) && key[1] === PRODUCER_ROW.order);
 
 export const streamType: TypeDescriptor<'stream'> = {
   code: 5,
   layout: PAIRS,
-  // Whoever builds a record has checked more than that (`dumps/contents.ts`).
+  // No check for duplicates is needed: `StreamBuilder` has already made stricter ones (`dumps/contents.ts`).
   isUnique: false,
   outgrows: undefined,
   inOrder: (record) =>

@@ -13,14 +13,17 @@ import {
   ZERO,
 } from './long-double.ts';
 
-/** A result may be too large for the kind. It can still be compared, and `fits` tells. */
+/**
+ * The operations on one kind of number. A result may be out of range, which `fits` detects, but it can still be
+ * compared.
+ */
 export interface Arithmetic<N> {
   readonly zero: N;
   readonly least: N;
   readonly most: N;
-  /** In keyspace notifications. */
+  /** The name of the keyspace event. */
   readonly event: string;
-  /** The error if the way to a bound does not fit. */
+  /** The error if the increment that reaches a bound is itself out of range. */
   readonly overflow: Failure;
   stepOf(bytes: Buffer): N | Failure;
   boundOf(bytes: Buffer, option: string): N | Failure;
@@ -29,7 +32,7 @@ export interface Arithmetic<N> {
   difference(a: N, b: N): N;
   isBelow(a: N, b: N): boolean;
   fits(value: N): boolean;
-  /** Of a value that fits. */
+  /** Formats a value, which must be in range. */
   textOf(value: N): string;
   replyOf(value: N): Reply;
 }

@@ -30,7 +30,7 @@ const NUMBER_SIGN = 0x23;
 
 interface Field {
   readonly isSigned: boolean;
-  /** Both in bits. */
+  /** The width and the offset are in bits. */
   readonly width: number;
   readonly offset: number;
 }
@@ -76,11 +76,11 @@ function nextField(parser: ArgumentParser, data: Data): Field {
 const wrapped = ({ isSigned, width }: Field, value: bigint): bigint =>
   isSigned ? BigInt.asIntN(width, value) : BigInt.asUintN(width, value);
 
-/** The first byte that has a bit of the field, and the first one behind it. */
+/** The range of bytes that a field touches; the end is exclusive. */
 const startOf = ({ offset }: Field): number => Math.floor(offset / BITS);
 const endOf = ({ offset, width }: Field): number => Math.ceil((offset + width) / BITS);
 
-/** How many bits of its last byte are behind the field. */
+/** The number of bits after a field in its last byte. */
 const paddingOf = (field: Field): bigint => BigInt(endOf(field) * BITS - field.offset - field.width);
 
 function valueAt(string: StringBytes, field: Field): bigint {
@@ -100,9 +100,9 @@ function flip(string: WritableString, field: Field, mask: bigint): void {
   string.write(startOf(field), bytes);
 }
 
-/** What the field is to hold. Undefined if that does not fit, and must not be made to. */
+/** The field's new value, or undefined if it overflows with `OVERFLOW FAIL`. */
 function resultOf({ kind, field, operand, overflow }: Operation, before: bigint): bigint | undefined {
-  // To an unsigned field, Redis gives a negative number as a very large one.
+  // For an unsigned field, Redis treats a negative value as a very large one.
   const given = field.isSigned ? operand : BigInt.asUintN(64, operand);
   const exact = kind === 'set' ? given : before + operand;
   const result = wrapped(field, exact);

@@ -1,4 +1,7 @@
-/** BITOP. A source that is shorter than the longest one, or absent, counts as zeros. A long result is made a stretch at a time. */
+/**
+ * BITOP. Sources that are absent, or shorter than the longest, are padded with zeros. A long result is computed one
+ * stretch at a time.
+ */
 import { type Key, key } from '../../../common/ids.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure } from '../../../common/reply.ts';
@@ -12,16 +15,19 @@ import { type Pieces, storePieces, stringAt } from './in-place.ts';
 import { isZeros, PIECE_BYTES } from './paged-type.ts';
 import { NO_BYTES, type StringBytes } from './string-bytes.ts';
 
-/** Of 32 bits at a time. */
+/** Combines two 32-bit words. */
 type Combine = (a: number, b: number) => number;
 
-/** A stretch of a source. All have the same length. */
+/** A stretch of one source. The stretches of all sources have the same length. */
 type Words = Int32Array;
 
-/** It may change the sources, of which there is at least one. Each is read when its turn comes. */
+/**
+ * Combines the stretches of one or more sources, and may overwrite them. Each is read only when the iteration reaches
+ * it.
+ */
 type Operation = (sources: Iterable<Words>) => Words;
 
-/** A whole number of pieces, and of words. */
+/** The length of a stretch: a multiple of both the piece size and the word size. */
 const STRETCH_BYTES = 64 * PIECE_BYTES;
 
 const NO_WORDS = new Int32Array(0);
@@ -119,7 +125,10 @@ function store(target: Key, writeSet: WriteSet, combination: Combination): void 
   storePieces(target, writeSet, { length: bytes, parts: partsOf(combination) });
 }
 
-/** @throws Refusal if this server cannot hold them. */
+/**
+ * Yields the pieces of the result that are not all zeros.
+ * @throws Refusal if they do not fit in this server's memory.
+ */
 function* partsOf(combination: Combination): Pieces['parts'] {
   const { operation, sources, bytes } = combination;
   let bytesLeft = wholeBytesMax();

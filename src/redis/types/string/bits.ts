@@ -20,7 +20,10 @@ const notABit = new Failure('ERR The bit argument must be 1 or 0.');
 
 export const BITS = 8;
 
-/** The position of a bit, which is given in units of so many bits. Undefined if no string can be that long. */
+/**
+ * Parses an offset in units of `unit` bits into a bit position. Returns undefined if it is invalid, or beyond the
+ * longest string.
+ */
 export function offsetOf(
   word: Buffer,
   { stringBytesMax }: Pick<Data, 'stringBytesMax'>,
@@ -68,7 +71,7 @@ interface Span {
   readonly last: number;
 }
 
-/** From the ends that a client gives, in bytes or bits. Negative ones count from the end of the value. */
+/** Converts a client's range, in bytes or bits, to a span of bits. Negative ends count from the end of the value. */
 function spanOf(length: number, { start, end, isInBits }: Range): Span {
   const unit = isInBits ? 1 : BITS;
   const total = (length * BITS) / unit;
@@ -83,7 +86,7 @@ function unitOf(word: Buffer | undefined): 'byte' | 'bit' | undefined {
   return isWord(word, 'bit') ? 'bit' : undefined;
 }
 
-/** The ends as a client gives them. */
+/** A range as the client gave it. */
 interface Range {
   readonly start: Integer;
   readonly end: Integer;
@@ -167,7 +170,7 @@ function firstOneIn(string: StringBytes, whole: Span): number {
   return found;
 }
 
-/** It may also lie between two pieces. */
+/** Finds the first zero bit, which may also lie in a gap between stored pieces. */
 function firstZeroIn(string: StringBytes, whole: Span): number {
   let behindOnes = whole.first;
   visitPieces(string, whole, (piece, span, start) => {

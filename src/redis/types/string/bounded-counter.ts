@@ -73,7 +73,7 @@ function numbersOf<N>(options: Options, numbers: Arithmetic<N>): readonly [N, N,
   return numbers.isBelow(most, least) ? crossedBounds : [step, least, most];
 }
 
-/** Undefined: the key keeps the expiry time that it has. */
+/** The new expiry time, or undefined if the key keeps its current one. */
 function instantOf({ expiry, keepsTime }: Options, time: WriteSet): number | undefined | Failure {
   if (typeof expiry === 'object')
     return positiveInstantOf(expiry.argument, { form: expiry.form, time, command: 'increx' });

@@ -5,7 +5,8 @@
  *     LCS a b LEN        its length
  *     LCS a b IDX …      where its pieces are in both values, the last piece first
  *
- * The table has a bit for each pair of bytes, and an addition fills eight of them (Crochemore and others, 2001).
+ * The dynamic programming table has a bit for each pair of bytes, and one addition fills eight bits (Crochemore and
+ * others, 2001).
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { key } from '../../../common/ids.ts';
@@ -17,7 +18,10 @@ import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 import { stringIn } from './paged-string.ts';
 import { isPagedString } from './paged-type.ts';
 
-/** Redis needs so much for each pair of bytes, and refuses values whose table would be longer than a string may be. */
+/**
+ * The memory that Redis needs per pair of bytes. Redis refuses values whose table would exceed the maximum string
+ * length.
+ */
 const CELL_BYTES = 4;
 
 const tooLong = new Failure('ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len');

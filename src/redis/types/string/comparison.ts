@@ -1,4 +1,4 @@
-/** The conditions of SET and DELEX on what a key holds, and DIGEST, which tells a value by 16 hex digits. */
+/** The conditions of SET and DELEX on what a key holds, and DIGEST, which hashes a value to 16 hex digits. */
 import { key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import type { ArgumentParser } from '../../commands/parse/argument-parser.ts';
@@ -27,7 +27,7 @@ export function nextComparison(parser: ArgumentParser): Comparison | undefined {
   return name && { name, value: parser.bytes() };
 }
 
-/** @throws Refusal if a value is there to be compared with what is no digest. */
+/** @throws Refusal if the key has a value, and the digest to compare it with has the wrong length. */
 export function isMet({ name, value }: Comparison, found: Buffer | undefined): boolean {
   const wantsEqual = name === 'ifeq' || name === 'ifdeq';
   if (found === undefined) return !wantsEqual;

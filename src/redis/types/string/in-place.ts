@@ -19,25 +19,28 @@ import { PlainString, type StringBytes, type WritableString } from './string-byt
 
 const TOO_LONG = new Refusal(new Failure('ERR string exceeds maximum allowed size (proto-max-bulk-len)'));
 
-/** A string stays one record up to so many times the size of a collection's, because GET is fastest then. */
+/**
+ * The size limit for a string in one record, as a multiple of a collection's. It is higher because GET is fastest on
+ * one record.
+ */
 const RECORD_FACTOR = 4;
 
-/** @throws Refusal if there is something else. */
+/** @throws Refusal if the key holds another type. */
 function entryOfString(name: Key, data: Data): Entry | undefined {
   const found = data.entry(name);
   if (found?.isCollection === true && !isPagedString(found)) throw WRONG_TYPE;
   return found;
 }
 
-/** @throws Refusal if there is something else. */
+/** @throws Refusal if the key holds another type. */
 export function stringAt(name: Key, data: Data): StringBytes | undefined {
   const found = entryOfString(name, data);
   return found && (found.isCollection ? pagedStringIn(found, data.pages) : new PlainString(found.value));
 }
 
 /**
- * Gives `edit` the string, filled with zeros up to `lengthMin`, and stores it if it has changed.
- * @throws Refusal if there is something else, or if no string can be so long.
+ * Passes the string to `edit`, padded with zeros up to `lengthMin`, and stores it if it has changed.
+ * @throws Refusal if the key holds another type, or if `lengthMin` exceeds the maximum string length.
  */
 export function editString<Result>(
   name: Key,
@@ -55,15 +58,18 @@ export function editString<Result>(
   return result;
 }
 
-/** A string of `length` bytes, which are zeros but for these parts. Each is at its offset, and is not needed again. */
+/**
+ * A string of `length` bytes that is all zeros except for `parts`. Each part comes with its offset, and is read only
+ * once.
+ */
 export interface Pieces {
   readonly length: number;
   readonly parts: Iterable<readonly [offset: number, bytes: Buffer]>;
 }
 
 /**
- * Replaces whatever is there by a string on pages. Zeros take no room.
- * @throws Refusal if the parts do.
+ * Replaces the key's value with a string on pages. Zeros take no space.
+ * @throws Refusal if iterating over `parts` throws it.
  */
 export function storePieces(
   name: Key,
@@ -74,7 +80,7 @@ export function storePieces(
   const string = movedToPages(EMPTY, writeSet);
   for (const [offset, bytes] of parts) string.write(offset, bytes);
   string.extend(length);
-  // Only now: the parts may come from what is there.
+  // The key is replaced last, because the parts may be read from its old value.
   writeSet.putLarge(name, string.large, expiresAt);
 }
 
@@ -97,7 +103,7 @@ function extended(string: PagedString, lengthMin: number): PagedString {
   return string;
 }
 
-/** That alone is no change: nothing is written unless the command makes one. */
+/** Moves a string to pages. This does not count as a change, so nothing is written unless the command makes one. */
 function movedToPages(value: Buffer, { pages }: WriteSet): PagedString {
   const string = new PagedString(planted(pagedStringType, packedIn(pagedStringType, undefined), pages));
   string.write(0, value);

@@ -106,7 +106,7 @@ export function addLongDoubles(a: LongDouble, b: LongDouble): Finite | undefined
   return rounded && sum < 0n ? { ...rounded, mantissa: -rounded.mantissa } : rounded;
 }
 
-/** The sum, which may be infinite. At most one of the two is. */
+/** The sum, which may be infinite. At most one operand may be infinite. */
 export function sumOfLongDoubles(a: LongDouble, b: LongDouble): LongDouble {
   return addLongDoubles(a, b) ?? { kind: 'infinite', negative: isNegative(b.kind === 'infinite' ? b : a) };
 }

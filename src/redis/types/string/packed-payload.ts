@@ -8,7 +8,7 @@ import type { StringBytes } from './string-bytes.ts';
 
 const isRun = (piece: Buffer): boolean => piece.compare(piece, 0, piece.length - 1, 1) === 0;
 
-/** Undefined if it would not become much shorter. */
+/** Returns undefined if compression would not make the string much shorter. */
 export function packedPayloadOf(string: StringBytes): Buffer | undefined {
   const { length } = string;
   let plainBytes = 0;

@@ -22,7 +22,7 @@ export class PagedString implements WritableString {
     this.length = pieceKey === undefined ? 0 : offsetOfPiece(pieceKey) + last.length;
   }
 
-  /** @throws Refusal if it has more than `bytesMax`. */
+  /** @throws Refusal if the slice is longer than `bytesMax`. */
   slice(from: number, to: number, bytesMax = wholeBytesMax()): Buffer {
     const end = Math.min(to, this.length);
     if (end <= from) return EMPTY;
@@ -45,7 +45,7 @@ export class PagedString implements WritableString {
     });
   }
 
-  /** It may also make the string longer. */
+  /** Writes bytes at an offset, and extends the string if necessary. */
   write(offset: number, bytes: Buffer): void {
     for (let done = 0; done < bytes.length;) {
       noteProgress();
@@ -57,12 +57,12 @@ export class PagedString implements WritableString {
     this.isChanged = true;
   }
 
-  /** Fills it with zeros up to this length. */
+  /** Pads the string with zeros up to `lengthMin`. */
   extend(lengthMin: number): void {
     if (lengthMin > this.length) this.write(lengthMin - 1, Buffer.of(0));
   }
 
-  /** Within one piece. Zeros make no new piece, unless the string is to end with them. */
+  /** Writes bytes that lie within one piece. Zeros create no new piece, unless the string is to end with them. */
   #patch(offset: number, part: Buffer, isLast: boolean): void {
     const { elements } = this.large;
     const pieceKey = pieceKeyOf(offset);
@@ -77,13 +77,13 @@ export class PagedString implements WritableString {
   }
 }
 
-/** @throws Refusal if it is damaged. */
+/** @throws Refusal if the stored string is damaged. */
 export const pagedStringIn = ({ value }: Entry, pages: Pages): PagedString =>
   new PagedString(largeIn(value, pages));
 
 /**
- * What the key would hold if its string were one record.
- * @throws Refusal if it is too long for the memory of this server.
+ * The entry that the key would hold if its string were one record.
+ * @throws Refusal if the string is too long for this server's memory.
  */
 export const joined = (entry: Entry, pages: Pages): Entry => ({
   value: pagedStringIn(entry, pages).slice(0, Infinity),
@@ -92,8 +92,8 @@ export const joined = (entry: Entry, pages: Pages): Entry => ({
 });
 
 /**
- * For commands to which other types count as absent.
- * @throws Refusal if it is too long for the memory of this server.
+ * The string in an entry, for commands such as MGET that treat other types as absent.
+ * @throws Refusal if the string is too long for this server's memory.
  */
 export function stringIn(entry: Entry | undefined, data: { readonly pages: Pages }): Buffer | undefined {
   if (entry?.isCollection !== true) return entry?.value;

@@ -18,7 +18,7 @@ import type { KeyRecord } from '../../../common/key-record.ts';
 import type { TypeDescriptor } from '../descriptor.ts';
 import type { RestoreCommand } from '../restore-commands.ts';
 
-/** A page with one piece still fits into a page of LMDB. */
+/** The size of a piece, chosen so that a page with one piece fits into an LMDB page. */
 export const PIECE_BYTES = 4_000;
 
 const ZEROS = Buffer.alloc(PIECE_BYTES);
@@ -26,7 +26,7 @@ const ZEROS = Buffer.alloc(PIECE_BYTES);
 export const isZeros = (piece: Buffer): boolean =>
   ZEROS.compare(piece, 0, piece.length, 0, piece.length) === 0;
 
-/** Of the piece that has the byte at this offset. */
+/** The key of the piece that contains the byte at this offset. */
 export function pieceKeyOf(offset: number): Buffer {
   const bytes = roomFor(4);
   bytes.writeUInt32BE(Math.floor(offset / PIECE_BYTES));
@@ -51,7 +51,7 @@ function piecesIn(record: Buffer): readonly Piece[] {
   return piecesOf(contents);
 }
 
-/** Of the string up to the end of this record. */
+/** The length of the string up to the end of this record's last piece. */
 export const lengthOfPieces = (record: Buffer): number => endOf(piecesIn(record).at(-1));
 
 export function stringOfPieces(records: readonly Buffer[]): Buffer {
@@ -61,7 +61,7 @@ export function stringOfPieces(records: readonly Buffer[]): Buffer {
   return bytes;
 }
 
-/** A dump has it as an ordinary string. */
+/** Writes a paged string into a dump as an ordinary string. */
 const writer: RdbWriter = {
   numberOf: () => 0,
   bytesMax(record) {
@@ -94,7 +94,10 @@ const writer: RdbWriter = {
   },
 };
 
-/** One SETRANGE for each run of adjacent pieces. The part must have its first piece, or the zeros before it are not counted. */
+/**
+ * One SETRANGE for each run of adjacent pieces. The part must include its first piece even if that is all zeros, or
+ * `added` would miss the leading zeros.
+ */
 function* restoreCommands(key: Buffer, part: Contents): Iterable<RestoreCommand> {
   const pieces = piecesOf(part);
   let first = 0;
@@ -132,10 +135,15 @@ export const pagedStringType: TypeDescriptor<'string'> = {
 export const isPagedString = ({ isCollection, value }: Pick<KeyRecord, 'isCollection' | 'value'>): boolean =>
   isCollection === true && value[0] === pagedStringType.code;
 
-/** About a megabyte. Other clients wait while a slave writes so much. */
+/**
+ * The size of one part of a restore. It is only about a megabyte, because other clients wait while a slave writes it.
+ */
 const PART_BYTES = 256 * PIECE_BYTES;
 
-/** The records in which a client restores a long string. Each has its first and its last piece, and else no zeros. */
+/**
+ * Splits a long string into the records in which a client restores it. All-zero pieces are omitted, except each
+ * record's first and last.
+ */
 export const partsOfString = (value: Buffer): readonly Buffer[] =>
   Array.from({ length: Math.ceil(value.length / PART_BYTES) }, (_, index) => {
     const from = index * PART_BYTES;

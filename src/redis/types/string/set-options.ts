@@ -22,7 +22,10 @@ export interface Options {
 const CONDITIONS = ['nx', 'xx'] as const;
 const TIMES: readonly FormName[] = ['ex', 'px', 'exat', 'pxat'];
 
-/** Valkey refuses a second IFEQ. Redis takes the last of each comparison that only it has. */
+/**
+ * Whether a condition may follow an earlier one. Valkey refuses a second IFEQ. The comparisons that only Redis has may
+ * be repeated, and the last one wins.
+ */
 function mayFollow(earlier: NonNullable<Options['condition']>, later: typeof earlier): boolean {
   if (typeof earlier === 'string' || typeof later === 'string') return earlier === later;
   return earlier.name === later.name && later.name !== 'ifeq';
@@ -67,7 +70,10 @@ export function getexOptionsOf(args: readonly Buffer[]): Options | Failure {
   return parser.finish({ condition: undefined, get: false, expiry });
 }
 
-/** Takes a time, or the command's option without one. It must be of the same kind as an earlier one. */
+/**
+ * Parses an expiry option: a time, or the command's `untimed` option. It must be of the same kind as `earlier`, if that
+ * is given.
+ */
 export function nextExpiry(parser: ArgumentParser, untimed: 'keepttl' | 'persist', earlier: Expiry): Expiry {
   const name = parser.takeOneOf(TIMES, 1);
   if (name === undefined && !parser.take(untimed)) parser.fail();

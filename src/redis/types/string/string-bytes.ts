@@ -1,18 +1,21 @@
-/** A string as the commands see it that read or change a part of it. */
+/** The view of a string for commands that read or change a part of it. */
 import { EMPTY } from '../../../common/util/empty.ts';
 
 export interface StringBytes {
   readonly length: number;
-  /** The second offset is not included. Nothing behind the end is returned. */
+  /** The bytes from `from` up to `to` (exclusive), cut off at the end of the string. */
   slice(from: number, to: number): Buffer;
-  /** Shows the stored pieces around these offsets in their order, until `goesOn` returns false. Between them are zeros. */
+  /**
+   * Passes the stored pieces that overlap this range to `goesOn`, in order, until it returns false. Gaps between pieces
+   * are zeros.
+   */
   visit(from: number, to: number, goesOn: (piece: Buffer, offset: number) => boolean): void;
 }
 
 export interface WritableString extends StringBytes {
-  /** Whether it was written to, or has grown. */
+  /** Whether the string was written to, or has grown. */
   readonly isChanged: boolean;
-  /** The bytes must end within its length. */
+  /** The write must not go past the end of the string. */
   write(offset: number, bytes: Buffer): void;
 }
 
@@ -21,7 +24,7 @@ export class PlainString implements WritableString {
   value: Buffer;
   isChanged = false;
 
-  /** It is filled with zeros up to `lengthMin`. The first change makes a copy. */
+  /** Pads the string with zeros up to `lengthMin`. `value` is copied before the first change. */
   constructor(value: Buffer, lengthMin = 0) {
     this.value = value;
     if (lengthMin > value.length) this.#copy(lengthMin);

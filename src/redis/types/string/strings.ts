@@ -36,7 +36,7 @@ function partOf(value: StringBytes, start: Integer, end: Integer): Buffer {
   return first > last ? EMPTY : value.slice(first, last + 1);
 }
 
-/** The position from the start of the value. One before the start becomes 0. */
+/** Converts an index to a position from the start of the value. A position before the start becomes 0. */
 function positionOf(index: Integer, length: number): number {
   const plain = Number(index);
   return plain < 0 ? Math.max(length + plain, 0) : plain;

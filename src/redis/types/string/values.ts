@@ -19,7 +19,7 @@ import { stringIn } from './paged-string.ts';
 
 const get: Read = (args, data) => data.get(key(argument(args, 1)))?.value;
 
-/** What is no string counts as absent, as in Redis. */
+/** A key of another type counts as absent, as in Redis. */
 const mget: Read = (args, data) => repliesTo(args.slice(1), (name) => stringIn(data.entry(key(name)), data));
 
 export const set: Write = (args, writeSet) => {
@@ -106,7 +106,8 @@ const getex: Write = (args, writeSet) => {
   const existing = writeSet.get(name);
   if (existing === undefined) return undefined;
   if (instant === undefined || instant === existing.expiresAt) return existing.value;
-  // A string on pages stays there. Any other is put back as the very buffer of the reply, which then needs no caching.
+  // A string on pages stays there. Any other string is stored as the same buffer as the reply, so that the reply needs
+  // no copy in the reply cache.
   const stored = writeSet.entry(name);
   writeSet.put(name, { ...(stored?.isCollection === true ? stored : existing), expiresAt: instant });
   return existing.value;

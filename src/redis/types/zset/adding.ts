@@ -46,11 +46,11 @@ function addTo(set: SortedSet, pairs: readonly Scored[], options: ReadonlySet<Op
   let changed = 0;
   let latest: number | undefined;
   for (const { member, score: given } of pairs) {
-    // Without options, the score that it has makes no difference.
+    // Without options, the member's current score does not matter.
     const known = options.size === 0 ? undefined : set.scoreOf(member);
     const score = options.has('incr') && known !== undefined ? known + given : given;
     if (!isAllowed(options, known, score)) continue;
-    // Only INCR can come to this, and it has one pair, so nothing has changed.
+    // Only INCR can produce NaN, and it takes a single pair, so nothing has changed yet.
     if (Number.isNaN(score)) return notANumber;
     if (set.set(member, score)) changed += 1;
     latest = score;

@@ -8,7 +8,7 @@ import { namesBy, type Shape, writeName } from '../listing.ts';
 import { scoreAt, scoreIn } from './ranks.ts';
 import { collectionOfScored, type Scored, SortedSet } from './sorted-set.ts';
 
-/** That whose key is the first argument. */
+/** Opens the sorted set whose key is the first argument. */
 export const setOf = (args: readonly Buffer[], data: Data): SortedSet =>
   data.open(key(argument(args, 1)), SortedSet);
 
@@ -40,7 +40,10 @@ export const answerOf = (members: readonly Scored[], hasScores: boolean): Reply 
 export const scoreAnswer = (score: number | undefined): Reply =>
   score === undefined ? undefined : new Double(score);
 
-/** For ZUNIONSTORE and its relatives. The members replace whatever is there, and must be in their order. Returns how many they are. */
+/**
+ * Stores the result of ZUNIONSTORE or a relative in place of the key's value. `members` must be sorted. Returns their
+ * number.
+ */
 export function store(name: Key, members: readonly Scored[], writeSet: WriteSet): number {
   writeSet.store(name, collectionOfScored(members, writeSet.encodingLimits.zset));
   return members.length;

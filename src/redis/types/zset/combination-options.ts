@@ -10,17 +10,17 @@ const negativeLimit = new Failure("ERR LIMIT can't be negative");
 export type OptionName = 'weights' | 'aggregate' | 'withscores' | 'limit';
 
 export interface CombinationOptions {
-  /** One for each set, or none. */
+  /** One weight for each set; empty without WEIGHTS. */
   weights: readonly number[];
   aggregate: Aggregate;
   /** AGGREGATE COUNT: every score counts as 1. */
   isCounting: boolean;
   hasScores: boolean;
-  /** 0: none. */
+  /** 0 means no limit. */
   limit: number;
 }
 
-/** `accepted`: those that the command has. `sets`: how many sets there are. */
+/** `accepted`: the options that the command supports. `sets`: the number of input sets. */
 export function combinationOptionsOf(
   words: readonly Buffer[],
   accepted: readonly OptionName[],

@@ -18,16 +18,16 @@ export interface Operand {
 
 export interface Source {
   readonly set: Operand;
-  /** Scores are multiplied by it. */
+  /** The factor for this set's scores. */
   readonly weight: number;
 }
 
 export type Aggregate = (total: number, score: number) => number;
 
-/** Returns the members in their order. */
+/** Returns the members of the result, sorted. */
 export type Combine = (sources: readonly Source[], aggregate: Aggregate) => readonly Scored[];
 
-/** Infinity and its opposite make 0, and so do infinity and the weight 0. */
+/** Turns NaN into 0. NaN results from infinity minus infinity, and from infinity times the weight 0. */
 const numberOf = (score: number): number => (Number.isNaN(score) ? 0 : score);
 
 export const sum: Aggregate = (total, score) => numberOf(total + score);
@@ -51,7 +51,10 @@ export const union: Combine = (sources, aggregate) => {
   return inOrder(distinct.members, scores);
 };
 
-/** Shows the members of a result, until `goesOn` returns false. It goes through one set, and asks the others. */
+/**
+ * Passes each member of a result to `goesOn`, until that returns false. Iterates over one set, and looks its members up
+ * in the others.
+ */
 type Search = (sources: readonly Source[], aggregate: Aggregate, goesOn: (found: Scored) => boolean) => void;
 
 export const eachInAll: Search = (sources, aggregate, goesOn) => {
@@ -89,5 +92,5 @@ const gathering =
 
 export const intersection = gathering(eachInAll);
 
-/** The members of the first that are in no other. */
+/** The members of the first set that are in no other set. */
 export const difference = gathering(eachOnlyInFirst);

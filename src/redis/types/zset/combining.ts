@@ -24,7 +24,7 @@ import { type CombinationOptions, combinationOptionsOf, type OptionName } from '
 import { SortedSet } from './sorted-set.ts';
 
 interface Form {
-  /** Of the command. */
+  /** The command's name. */
   readonly name: string;
   readonly combine: Combine;
   readonly accepted: readonly OptionName[];
@@ -56,7 +56,7 @@ function askedIn(
   return { sources, ...options };
 }
 
-/** @throws Refusal if there is something that is no set. */
+/** @throws Refusal if the key holds neither a set nor a sorted set. */
 function operandAt(name: Key, data: Data): Operand {
   if (!isOfType(data.entry(name), MemberSet.type)) return data.open(name, SortedSet);
   const set = data.open(name, MemberSet);

@@ -3,10 +3,13 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import type { Scored } from './sorted-set.ts';
 
-/** So many bytes are a number without loss. */
+/** The number of bytes that fit exactly into a double. */
 const START_BYTES = 6;
 
-/** Numbers are compared many times faster than bytes, so the members' first bytes are one. */
+/**
+ * Sorts by score, then by bytes. Numbers compare many times faster than buffers, so each member's first bytes after the
+ * common prefix are packed into a number.
+ */
 export function inOrder(members: readonly Buffer[], scores: readonly number[]): readonly Scored[] {
   const memberAt = (place: number): Buffer => members[place] ?? EMPTY;
   const shared = sharedBytesOf(members);
@@ -29,7 +32,7 @@ export function inOrder(members: readonly Buffer[], scores: readonly number[]): 
   });
 }
 
-/** With how many bytes all of them begin alike, as names with a prefix do. */
+/** The length of the prefix that all members share. */
 function sharedBytesOf(members: readonly Buffer[]): number {
   const [first = EMPTY] = members;
   let shared = first.length;

@@ -1,7 +1,7 @@
 /**
  * Parts of a sorted set, between two ends: ranks, scores (`5`, `(5`) or members (`[a`, `(a`, `-`, `+`).
  *
- * An end lies between two members. Of which side an equal one is, `(` says.
+ * An end is a position between two members. `(` excludes the members that are equal to the end.
  */
 import { Failure } from '../../../common/reply.ts';
 import { endOf } from '../../commands/parse/double.ts';
@@ -12,13 +12,16 @@ import { countOf, type Scored, type SortedSet } from './sorted-set.ts';
 
 export type By = 'rank' | 'score' | 'member';
 
-/** A part that is not read yet: so it can be cut, counted, or read bit by bit. It holds until the sorted set changes. */
+/**
+ * A range that has not been read yet, so it can be removed, counted, or read in parts. It is valid until the sorted set
+ * changes.
+ */
 export interface Stretch {
   readonly items: Items<Scored>;
   /** The highest member comes first, and places count from it. */
   readonly isReversed: boolean;
   readonly from: number;
-  /** Behind the last member, and not below `from`. */
+  /** The exclusive end, which is never below `from`. */
   readonly to: number;
 }
 
@@ -45,12 +48,12 @@ export function rangeOf(by: By, first: Buffer, last: Buffer, isReversed = false)
   };
 }
 
-/** Below 0 they count from the other end. */
+/** Parses a range of ranks. Negative ranks count from the other end. */
 function ranksOf(first: Buffer, last: Buffer): Places | Failure {
   const from = integerOf(first);
   const to = integerOf(last);
   if (from === undefined || to === undefined) return notAnInteger;
-  // The last one is included. Behind -1 is the end, which has no number.
+  // `last` is inclusive. For -1, the range runs to the end of the set, which is written as undefined.
   return ({ size }) => boundsOf(size, Number(from), Number(to) + 1 || undefined);
 }
 
@@ -67,7 +70,7 @@ function endsOf(by: 'score' | 'member', first: Buffer, last: Buffer, isReversed:
   };
 }
 
-/** How many members are below it. */
+/** One end of a range, as the number of members below it. */
 type End = (set: SortedSet) => number;
 
 function scoreEnd(end: Buffer, isFirst: boolean): End | undefined {

@@ -1,4 +1,7 @@
-/** Scores as bytes that have the same order. Before a member, they say where it is in its sorted set. */
+/**
+ * Encodes scores as bytes that sort in the same order. A *rank* here is such a score followed by a member: the member's
+ * sort key.
+ */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { putBytes, roomFor } from '../../../common/util/short-copy.ts';
 import type { Packed } from '../../keyspace/packed.ts';
@@ -7,14 +10,14 @@ export const SCORE_BYTES = 8;
 
 export function rankOf(score: number, member = EMPTY): Buffer {
   const bytes = roomFor(SCORE_BYTES + member.length);
-  // A zero has no sign: this takes it away.
+  // Adding 0 turns -0 into 0.
   bytes.writeDoubleBE(score + 0);
   turn(bytes, score < 0);
   putBytes(bytes, SCORE_BYTES, member);
   return bytes;
 }
 
-/** Of an element in the record of a sorted set. A dump may have brought a zero with a sign. */
+/** The score of an element in a sorted set's record. Adding 0 normalizes a -0, which may have come from a dump. */
 export const scoreAt = (record: Packed, place: number): number =>
   record.bytes.readDoubleBE(record.startOf(place)) + 0;
 
@@ -24,7 +27,7 @@ const turned = Buffer.alloc(SCORE_BYTES);
 export function scoreIn(rank: Buffer, from = 0): number {
   for (let at = 0; at < SCORE_BYTES; at += 1) turned[at] = rank[from + at] ?? 0;
   turn(turned, (turned[0] ?? 0) < 0x80);
-  // An earlier version has stored a zero with a sign as bytes that are no number.
+  // An earlier version of Piazza stored -0 as bytes that decode to NaN.
   return turned.readDoubleBE() || 0;
 }
 
@@ -37,7 +40,7 @@ export function rankWith(score: Buffer, member: Buffer): Buffer {
 
 export const memberIn = (rank: Buffer): Buffer => rank.subarray(SCORE_BYTES);
 
-/** Positive numbers are in the order of their bytes but for the sign, and negative ones in the opposite order. */
+/** Flips the sign bit of a positive double, and all bits of a negative one, so that the bytes sort like the numbers. */
 function turn(bytes: Buffer, isNegative: boolean): void {
   const count = isNegative ? SCORE_BYTES : 1;
   for (let at = 0; at < count; at += 1) bytes[at] = (bytes[at] ?? 0) ^ (isNegative ? 0xff : 0x80);

@@ -9,20 +9,20 @@ import type { Items } from '../../rdb/values/items.ts';
 import { plainWriter, type Put, putText, wholeTextAt } from '../../rdb/plain.ts';
 import type { RdbForm } from '../descriptor.ts';
 
-/** Lengths of a score that stand for a number without digits. */
+/** The special values of a score's length byte, which stand for NaN and the infinities. */
 const WORDS: ReadonlyMap<number, number> = new Map([
   [253, NaN],
   [254, Infinity],
   [255, -Infinity],
 ]);
 
-/** As text with its length in one byte. */
+/** Reads a score that is stored as text after a length byte. */
 function* scoreText(bytes: Arrivals, items: Items): Reading<void> {
   const length = yield* bytes.byte();
   items.addScore(WORDS.get(length) ?? scoreOf(yield* bytes.take(length)));
 }
 
-/** Each with its score in eight bytes. */
+/** Reads members that are each followed by an eight-byte score. */
 function* members(bytes: Arrivals, items: Items): Reading<void> {
   let left = yield* readLength(bytes);
   while (left > 0) {
@@ -34,7 +34,7 @@ function* members(bytes: Arrivals, items: Items): Reading<void> {
   }
 }
 
-/** Adds the next ones if they are short and have come already, at most so many. Returns their number. */
+/** Fast path: adds up to `most` members, as long as they are short and already buffered. Returns their number. */
 function addShort(bytes: Arrivals, items: Items, most: number): number {
   const { rest } = bytes;
   let at = 0;
@@ -52,7 +52,7 @@ function addShort(bytes: Arrivals, items: Items, most: number): number {
   return count;
 }
 
-/** Members and scores in turn, and these as texts. */
+/** Returns a callback for packed items in which members alternate with their scores as text. */
 function addPairs(items: Items): (item: Buffer) => void {
   let isScore = true;
   return (item) => {
@@ -68,7 +68,7 @@ function scoreOf(digits: Buffer): number {
   return word === '-inf' ? -Infinity : Number(word);
 }
 
-/** Scores have their lowest byte first. */
+/** Writes each member followed by its score, little-endian. */
 function putMembers(bytes: Buffer, from: number, record: Buffer): Put {
   const place = { at: HEAD_BYTES };
   let at = from;

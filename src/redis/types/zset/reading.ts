@@ -56,11 +56,11 @@ const zrandmember: Read = (args, data) => {
   if (word !== undefined && !fitsTwice(wanted)) return outOfRange;
   const { members } = setOf(args, data);
   const chosen = chosenFrom(members, wanted, data.random);
-  // Redis gives all of them from the highest score on.
+  // When all members are asked for, Redis returns them by descending score.
   return answerOf(wanted >= members.length ? chosen.toReversed() : chosen, word !== undefined);
 };
 
-/** Its scores are texts, also in RESP3. */
+/** ZSCAN returns scores as strings, even in RESP3. */
 const zscan: Read = (args, data) =>
   scanOf(
     args,

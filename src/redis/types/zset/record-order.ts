@@ -1,10 +1,10 @@
-/** Puts the members of a sorted set in order: by score, and those with the same one by their bytes. */
+/** Sorts the record of a sorted set: by score, and members with equal scores by their bytes. */
 import { HEAD_BYTES, lengthAt, SCORE_BYTES, textAt } from '../../keyspace/record.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { roomFor } from '../../../common/util/short-copy.ts';
 
-/** Dumps have them in order or the other way round, and both are sorted in one pass. */
+/** Dumps have the members in ascending or descending order, and either takes the sort only one pass. */
 export function inOrder(record: Buffer): Buffer {
   const places: number[] = [];
   for (let at = HEAD_BYTES; at < record.length; at = endOf(record, at)) places.push(at);
@@ -12,7 +12,7 @@ export function inOrder(record: Buffer): Buffer {
     noteProgress();
     const one = record.readDoubleBE(a);
     const other = record.readDoubleBE(b);
-    // Infinities have no difference.
+    // The scores are not subtracted, because two equal infinities would give NaN.
     return one === other ? Buffer.compare(memberAt(record, a), memberAt(record, b)) : one < other ? -1 : 1;
   });
   const room = roomFor(record.length);

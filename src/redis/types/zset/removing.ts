@@ -31,7 +31,7 @@ const rangeRemover =
     return to - from;
   };
 
-/** The highest come in falling order. */
+/** Pops the lowest members in ascending order, or with `isMax` the highest in descending order. */
 function popped(set: SortedSet, count: number, isMax: boolean): readonly Scored[] {
   const { size } = set;
   return isMax ? set.take(Math.max(0, size - count), size).toReversed() : set.take(0, Math.min(count, size));
@@ -50,7 +50,7 @@ const popper =
     return count === undefined ? flat<Reply>(members.map(rowOf)) : answerOf(members, true);
   };
 
-/** `ZMPOP number key … MIN | MAX [COUNT count]`: from the first of these keys that has any. */
+/** `ZMPOP number key … MIN | MAX [COUNT count]`: pops from the first of these keys that has members. */
 export const zmpop: Write = (args, writeSet) => {
   const popping = multiPopOf(args, ENDS);
   if (popping instanceof Failure) return popping;

@@ -16,7 +16,7 @@ const limitOfRanks = new Failure(
 );
 const scoresOfMembers = new Failure('ERR syntax error, WITHSCORES not supported in combination with BYLEX');
 
-/** What is undefined here is for the options to say. */
+/** What a command's name fixes. Where `by` or `isReversed` is undefined, the command's options decide. */
 interface Form {
   readonly by?: By;
   readonly isReversed?: boolean;
@@ -28,7 +28,7 @@ interface Options {
   isReversed: boolean | undefined;
   hasScores: boolean;
   offset: number;
-  /** -1: all. */
+  /** The count of LIMIT; -1 means all. */
   count: number;
 }
 
@@ -64,7 +64,7 @@ function optionsOf(words: readonly Buffer[], { by, isReversed, isStored }: Form)
   return parser.finish(options);
 }
 
-/** An offset below 0 leaves nothing, and a count below 0 everything. */
+/** Applies LIMIT. A negative offset selects nothing, and a negative count everything from the offset on. */
 function limited(found: Stretch, { offset, count }: Options): Stretch {
   const from = offset < 0 ? found.to : Math.min(found.to, found.from + offset);
   return { ...found, from, to: count < 0 ? found.to : Math.min(found.to, from + count) };

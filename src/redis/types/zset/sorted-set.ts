@@ -27,14 +27,14 @@ export interface Scored {
   readonly score: number;
 }
 
-/** A new sorted set. The members must be in their order. */
+/** A new sorted set. `members` must already be sorted. */
 export function collectionOfScored(members: readonly Scored[], limits: ListpackLimits): Collection {
   const texts: Buffer[] = [];
   const scores: number[] = [];
   for (const { member, score } of members) {
     noteProgress();
     texts.push(member);
-    // A zero has no sign: this takes it away.
+    // Adding 0 turns -0 into 0.
     scores.push(score + 0);
   }
   const isOutgrown = texts.some((member) => exceeds(limits, texts.length, member));
@@ -75,14 +75,17 @@ export class SortedSet implements Elements {
       : new ItemsOn(listedTreeOf(form), byRank, SCORE_BYTES);
   }
 
-  /** Some members, by and by all of them. */
+  /** One step of a scan over the members. */
   part(scan: Scan): Part<Scored> {
     const { form } = this.#held;
     if (!this.#held.isOutgrown) return { next: 0, items: this.members.slice() };
     return form instanceof Packed ? partIn(form, scan, inRecord) : partOn(form.elements, scan, byName);
   }
 
-  /** A command is going to add these. Redis goes by them, even if some are the same or are not added. */
+  /**
+   * Announces the members that a command will add. Redis picks the encoding by them, even if some are repeated or are
+   * not added.
+   */
   expect(members: readonly Scored[]): void {
     const held = this.#held;
     if (held.isOutgrown) return;
@@ -119,7 +122,7 @@ export class SortedSet implements Elements {
         isIncluded ? scoreAt(form, at) <= score : scoreAt(form, at) < score,
       );
     const rank = rankOf(score);
-    // That of the next higher score: none lies between the two.
+    // Adding 1 to the encoded score gives the next higher double.
     if (isIncluded) rank.writeBigUInt64BE(rank.readBigUInt64BE() + 1n);
     return listedTreeOf(form).placeOf(rank);
   }
@@ -167,7 +170,7 @@ export class SortedSet implements Elements {
     this.#held.noteChange();
   }
 
-  /** The same, and returns them. */
+  /** Removes the members between these places, and returns them. */
   take(from: number, to: number): readonly Scored[] {
     const taken = this.members.slice(from, to);
     this.remove(from, to);
@@ -185,11 +188,11 @@ function setInRecord(record: Packed, member: Buffer, score: number): boolean {
     return other === score ? record.compareAt(at, member) < 0 : other < score;
   });
   record.put(place, place, [member]);
-  // A zero has no sign: this takes it away.
+  // Adding 0 turns -0 into 0.
   record.writable().writeDoubleBE(score + 0, record.startOf(place));
   return true;
 }
 
-/** How many members this is true for: first come all of them, and then those for which it is not. */
+/** Counts the members for which `isBelow` is true, by binary search. They must all come before the other members. */
 export const countOf = (members: Items<Scored>, isBelow: (element: Scored) => boolean): number =>
   countWhile(members.length, (place) => isBelow(members.at(place) as Scored)); // In bounds.

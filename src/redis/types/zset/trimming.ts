@@ -1,6 +1,7 @@
 /**
- * Removes a range of a sorted set on pages. In the tree of ranks that is one cut, but in the tree of names these members are
- * everywhere. So either each is deleted there, or that tree is made anew of those that stay: the fewer of the two decide the cost.
+ * Removes a range of a sorted set on pages. In the tree of ranks that is one cut, but in the tree of names the members
+ * are scattered. So they are either deleted there one by one, or that tree is rebuilt from the remaining members,
+ * whichever are fewer.
  */
 import { packedIn } from '../../keyspace/held.ts';
 import { type Large, listedTreeOf } from '../../keyspace/pages/large.ts';
@@ -9,7 +10,10 @@ import { memberIn } from './ranks.ts';
 import type { Tree } from '../../keyspace/pages/tree.ts';
 import { asRecord } from '../../keyspace/pages/whole-collection.ts';
 
-/** Those that stay are gathered in memory, and written again. Long ones have pages of their own, which would not change. */
+/**
+ * Limits for a rebuild, which collects the remaining members in memory and writes them again. It does not pay for long
+ * members, which have pages of their own that a deletion would leave alone.
+ */
 const KEPT_MAX = 1 << 22;
 const KEPT_BYTES_MAX = 128 << 20;
 const MEMBER_BYTES_MAX = 512;

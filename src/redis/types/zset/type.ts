@@ -21,7 +21,10 @@ function* ranksIn(record: Packed): Iterable<Element> {
     yield [rankOf(scoreAt(record, place), record.textAt(place))];
 }
 
-/** JavaScript writes any other number in fewer digits that mean the same, and much faster. */
+/**
+ * Formats a score. Only zero and the infinities need `doubleText`; for the rest, `String` is as exact, shorter and much
+ * faster.
+ */
 const scoreText = (score: number): string =>
   Number.isFinite(score) && score !== 0 ? String(score) : doubleText(score);
 

@@ -29,14 +29,14 @@ import { type Splice, spliced, totalGrowthOf } from './text.ts';
 
 export const isDocument = (entry: Entry | undefined): entry is Entry => isOfType(entry, jsonType);
 
-/** @throws Refusal if there is something else. */
+/** @throws Refusal if the key holds another type. */
 export function entryOfDocument(name: Key, data: Data): Entry | undefined {
   const found = data.entry(name);
   if (found !== undefined && !isOfType(found, jsonType)) throw WRONG_KEY_TYPE;
   return found;
 }
 
-/** @throws Refusal if there is something else. */
+/** @throws Refusal if the key holds another type. */
 export function documentAt(name: Key, data: Data): Document | undefined {
   const found = entryOfDocument(name, data);
   return found && new Document(name, found, data);
@@ -65,12 +65,12 @@ export class Document {
   readonly name: Key;
   readonly #data: Data;
   readonly #expiresAt: number;
-  /** Undefined unless it is on pages. Otherwise its record has these elements. */
+  /** A document on pages has `#large`. A document in one record has `#elements` instead. */
   readonly #large: Large | undefined;
   readonly #elements: readonly Buffer[] = [];
   #root: Node | undefined;
 
-  /** @throws Refusal if it is damaged. */
+  /** @throws Refusal if the stored document is damaged. */
   constructor(name: Key, { value, expiresAt }: Entry, data: Data) {
     this.name = name;
     this.#data = data;
@@ -80,7 +80,7 @@ export class Document {
     if ((this.#large?.elements.size ?? this.#elements.length) < 2) throw DAMAGED;
   }
 
-  /** All of it. That needs no outline. */
+  /** The whole text of the document. Reading it needs no outline. */
   text(): Buffer {
     return textOfPieces(this.#pieces());
   }

@@ -1,21 +1,24 @@
 /**
- * What a slave remembers of large documents, so that a command reads only the pieces that it needs.
+ * A slave's cache of the layouts of large documents, so that a command reads only the pieces that it needs.
  *
- * A layout is found by the version of its document, which is a digest of the text's history (`record.ts`). So a layout is never
- * outdated, whatever is rolled back, copied or restored, and one that is missing is only made again.
+ * The cache key is the document's version, a digest of the text's history (`record.ts`). So a layout is never stale,
+ * whatever is rolled back, copied or restored. A missing layout is simply rebuilt.
  */
 import type { Outline } from './outline.ts';
 
 export interface Layout {
-  /** The offset of each piece, and at last the length of the text. */
+  /** The offset of each piece, followed by the length of the text. */
   readonly starts: Uint32Array;
   readonly outline: Outline | undefined;
 }
 
-/** The least recently used layouts beyond these bytes are forgotten. The last one stays, however large it is. */
+/** The size of the LRU cache of current layouts. The newest layout stays, however large it is. */
 const LATEST_BYTES_MAX = 24 << 20;
 
-/** The same for layouts of documents that have changed since. They serve a command that is rolled back, or evaluated again. */
+/**
+ * The size of the cache for layouts of superseded versions. They are needed when a command is rolled back, or evaluated
+ * again.
+ */
 const EARLIER_BYTES_MAX = 8 << 20;
 
 const ENTRY_BYTES = 512;
@@ -31,7 +34,10 @@ export class LayoutCache {
     return this.#latest.get(version) ?? this.#earlier.get(version);
   }
 
-  /** `replaced`: the version from which this one was made. It must not push other documents out. */
+  /**
+   * `replaced` is the document's previous version. Its layout moves to `#earlier`, so that it does not evict other
+   * documents.
+   */
   set(version: string, layout: Layout, replaced?: string): void {
     const earlier = replaced === undefined ? undefined : this.#latest.take(replaced);
     if (replaced !== undefined && earlier !== undefined) this.#earlier.set(replaced, earlier);

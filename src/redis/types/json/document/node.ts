@@ -10,13 +10,13 @@ import { Excerpt, sliceOf, type Text } from './text.ts';
 
 export interface Node {
   readonly parent: Node | undefined;
-  /** Its place among the children of its parent. */
+  /** The node's position among the children of its parent. */
   readonly index: number;
-  /** Where its name begins. Without a name that is `at`. */
+  /** The offset of the member's name. Equal to `at` for a value without a name. */
   readonly childAt: number;
   readonly at: number;
   readonly end: number;
-  /** The first byte of its text, which tells its kind. */
+  /** The first byte of the value's text, which identifies its kind. */
   readonly first: number;
   readonly source: Text;
   readonly outline: Outline | undefined;
@@ -28,11 +28,11 @@ export function rootOf(source: Text, length: number, outline: Outline | undefine
   return { parent: undefined, index: 0, childAt: 0, at: 0, end: length, first, source, outline };
 }
 
-/** For a compact text in memory. */
+/** The root node of a compact text in memory. */
 export const nodeOf = (text: Buffer, outline?: Outline): Node =>
   rootOf(new Excerpt(text), text.length, outline);
 
-/** For a command's argument, which may be as long as a document. */
+/** The root node of a command's argument. It gets an outline, because an argument may be as long as a document. */
 export const outlinedNodeOf = (text: Buffer): Node => nodeOf(text, outlineOf(text, sizesFor().pieceBytes));
 
 export const isArray = ({ first }: Node): boolean => first === sign.OPEN_ARRAY;
@@ -44,21 +44,21 @@ export const isBoolean = ({ first }: Node): boolean => first === sign.TRUE || fi
 export const isTrue = ({ first }: Node): boolean => first === sign.TRUE;
 export const isNull = ({ first }: Node): boolean => first === sign.NULL;
 
-/** Of an array or an object. */
+/** Whether an array or an object has no children. */
 export const isEmpty = ({ at, end }: Node): boolean => end - at === 2;
 
 export const textOf = ({ source, at, end }: Node): Buffer => sliceOf(source, at, end);
 
-/** Of a number. */
+/** The text of a number. */
 export function digitsOf({ source, at, end }: Node): string {
   const { bytes, start } = source.excerpt(at, end);
   return bytes.toString('latin1', at - start, end - start);
 }
 
-/** Of a member, as a compact string with its quotes. */
+/** The name of an object member, as a compact string with its quotes. */
 export const nameOf = ({ source, childAt, at }: Node): Buffer => sliceOf(source, childAt, at - 1);
 
-/** As `JSON.TYPE` says it. */
+/** The type name that `JSON.TYPE` returns. */
 export function typeOf(node: Node): string {
   if (isNumber(node)) return isIntegerText(digitsOf(node)) ? 'integer' : 'number';
   if (isContainer(node)) return isArray(node) ? 'array' : 'object';
@@ -66,13 +66,13 @@ export function typeOf(node: Node): string {
   return isNull(node) ? 'null' : 'boolean';
 }
 
-/** How many arrays and objects are around it. */
+/** The number of arrays and objects that enclose a node. */
 export const depthOf = ({ parent }: Node): number => (parent === undefined ? 0 : 1 + depthOf(parent));
 
 /** Returns whether to go on. */
 type Visit = (child: Node) => boolean;
 
-/** Tells from a block, and from the index of its first child, whether it may have a child that is looked for. */
+/** Whether a block may contain a wanted child. `index` is the index of the block's first child. */
 type IsWanted = (block: Block, index: number) => boolean;
 
 /** Visits the children in their order, and may leave out the blocks that are not wanted. Returns false if a visit did. */
@@ -104,7 +104,7 @@ export function forEachChild(parent: Node, visit: (child: Node) => void, isWante
   everyChild(parent, goesOn, isWanted);
 }
 
-/** The first child for which this is true. */
+/** The first child for which `isIt` returns true. */
 export function findChild(
   parent: Node,
   isIt: (child: Node) => boolean,
@@ -119,7 +119,7 @@ export function findChild(
   return found;
 }
 
-/** For the children from one index up to another, which is not included. */
+/** Selects the blocks that contain children with indices from `from` up to `to`, exclusive. */
 export const between =
   (from: number, to: number): IsWanted =>
   ({ count }, index) =>
@@ -155,7 +155,7 @@ function hasName({ source, childAt: from, at }: Node, name: Buffer): boolean {
   return true;
 }
 
-/** Children, with the index of the first. */
+/** A byte range of consecutive children, with the index of the first child. */
 interface Span {
   readonly from: number;
   readonly to: number;

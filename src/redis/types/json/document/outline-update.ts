@@ -22,7 +22,10 @@ export class OutlineUpdate {
     this.#blockBytes = blockBytes;
   }
 
-  /** `from` and `to`: where the container was before the change. It must have kept its brackets. */
+  /**
+   * Updates a container's outline. `from` and `to` are its offsets before the change, which must not have removed its
+   * brackets.
+   */
   of({ isObject, blocks: before }: Outline, from: number, to: number): Outline {
     const blocks: Block[] = [];
     // From this offset in the changed text on, no block covers the children yet.
@@ -46,7 +49,10 @@ export class OutlineUpdate {
     return outlineWith(isObject, blocks);
   }
 
-  /** Undefined if the block must be read again. So is a run beside a splice, which takes in children that are added there. */
+  /**
+   * The block to keep in the new outline, or undefined if it must be scanned again. A run next to a splice is also
+   * scanned again, so that it absorbs children that were added there.
+   */
   #kept(block: Block, from: number, isBehindSplice: boolean): Block | undefined {
     const to = from + block.bytes;
     const nextAt = this.#splices[this.#passed]?.from ?? Infinity;

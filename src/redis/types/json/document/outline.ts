@@ -1,5 +1,5 @@
 /**
- * The outline of a large array or object, with which a child is found without reading the text before it.
+ * The outline of a large array or object: an index that finds a child without reading the text before it.
  *
  *     [ 1,2,3,…,900 , 901,…,1800 , {"long":…} , 1801,1802 ]
  *       └─ block ──┘  └─ block ─┘  └─ block ─┘  └─ block ┘
@@ -18,25 +18,25 @@ export interface Outline {
   readonly blocks: readonly Block[];
   /** How many children there are. */
   readonly count: number;
-  /** About the bytes that it takes in memory, with the outlines within it. */
+  /** The approximate memory of this outline in bytes, including nested outlines. */
   readonly weight: number;
 }
 
 export interface Block {
-  /** From its first child to the end of its last, with names, and with the commas between them. */
+  /** The length from the start of the first child to the end of the last, including names and commas. */
   readonly bytes: number;
   readonly count: number;
-  /** Of its members' names; none in an array. */
+  /** The hashes of the members' names; empty in an array. */
   readonly hashes: readonly number[];
   readonly long: LongChild | undefined;
 }
 
 export interface LongChild {
-  /** What stands before the value: the name and its colon. */
+  /** The length of what precedes the value: the name and its colon. */
   readonly nameBytes: number;
   /** The first byte of the value. */
   readonly first: number;
-  /** Undefined for a string. */
+  /** The child's own outline, or undefined if the child is a string. */
   readonly outline: Outline | undefined;
 }
 
@@ -54,14 +54,14 @@ export function outlineWith(isObject: boolean, blocks: readonly Block[]): Outlin
   return { isObject, blocks, count, weight: weight + (isObject ? HASH_WEIGHT * count : 0) };
 }
 
-/** Undefined unless the text is an array or object of more than `blockBytes`. */
+/** Builds the outline of a text. Returns undefined unless the text is an array or object longer than `blockBytes`. */
 export function outlineOf(text: Buffer, blockBytes: number): Outline | undefined {
   const scanner = new Scanner(text, blockBytes);
   scanner.passValue(0);
   return scanner.outline;
 }
 
-/** For children with commas between them, and without brackets around them. */
+/** Divides a comma-separated run of children, without enclosing brackets, into blocks. */
 export function blocksOf(children: Buffer, isObject: boolean, blockBytes: number): readonly Block[] {
   const scanner = new Scanner(children, blockBytes);
   scanner.passChildren(0, isObject);
@@ -70,9 +70,9 @@ export function blocksOf(children: Buffer, isObject: boolean, blockBytes: number
 
 /** Reads each byte once, and the names in the blocks of objects once more. */
 class Scanner {
-  /** Of the value that was passed last. */
+  /** The outline of the value that was scanned last. */
   outline: Outline | undefined = undefined;
-  /** Of all open containers. */
+  /** A stack with the blocks of all containers that are still open. */
   readonly blocks: Block[] = [];
   readonly #text: Buffer;
   readonly #blockBytes: number;
@@ -82,7 +82,7 @@ class Scanner {
     this.#blockBytes = blockBytes;
   }
 
-  /** Returns the place behind it. */
+  /** Scans one value, and returns the offset after it. */
   passValue(from: number): number {
     const text = this.#text;
     const first = text[from] ?? END;
@@ -95,7 +95,10 @@ class Scanner {
     return end;
   }
 
-  /** Returns the place behind the last child. The children of a short container get no block. */
+  /**
+   * Scans a container's children, and returns the offset after the last. The children of a short container get no
+   * block.
+   */
   passChildren(from: number, isObject: boolean): number {
     const text = this.#text;
     let blockAt = from;
@@ -118,7 +121,10 @@ class Scanner {
     return end;
   }
 
-  /** A block that has grown a little is not divided, or its end would become a tiny block each time. */
+  /**
+   * Whether to end a block here. A block that has grown only a little is not split, or each change would leave a tiny
+   * block at its end.
+   */
   #isFull(blockAt: number, end: number): boolean {
     return end - blockAt >= this.#blockBytes && 2 * (this.#text.length - end) >= this.#blockBytes;
   }

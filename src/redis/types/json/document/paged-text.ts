@@ -7,12 +7,12 @@ import type { Tree } from '../../../keyspace/pages/tree.ts';
 import { cut } from './record.ts';
 import { Excerpt, growthOf, type Splice, spliced, type Text } from './text.ts';
 
-/** The place of the first piece among the elements. The version stands before it. */
+/** The index of the first piece among the tree's elements. Element 0 is the version. */
 const FIRST = 1;
 
 const NOTHING = new Excerpt(EMPTY);
 
-/** The pieces from `first` up to `end`, which is not included, and what takes their place. */
+/** Replaces the pieces from `first` up to `end` (exclusive) with `pieces`. */
 interface Rewrite {
   readonly first: number;
   readonly end: number;
@@ -30,11 +30,11 @@ export function startsOf(pieces: readonly Buffer[]): Uint32Array {
 }
 
 export class PagedText implements Text {
-  /** The offset of each piece, and at last the length of the text. */
+  /** The offset of each piece, followed by the length of the text. */
   readonly starts: Uint32Array;
   readonly loadedBytes = 0;
   readonly #tree: Tree;
-  /** A command tends to read the same place several times. */
+  /** The last excerpt, cached because a command tends to read the same place several times. */
   #last = NOTHING;
 
   constructor(tree: Tree, starts: Uint32Array) {
@@ -53,7 +53,7 @@ export class PagedText implements Text {
     return this.#last;
   }
 
-  /** Changes the tree, and returns the text that it has then. This text must not be used any more. */
+  /** Applies splices to the tree, and returns the new text. This object must not be used afterwards. */
   changed(splices: readonly Splice[], pieceBytes: number): PagedText {
     const rewrites = this.#rewritesFor(splices, pieceBytes);
     for (const rewrite of rewrites.toReversed()) this.#apply(rewrite);
@@ -72,7 +72,10 @@ export class PagedText implements Text {
     return countWhile(this.#count, (piece) => this.#startOf(piece) <= offset) - 1;
   }
 
-  /** Splices that share a piece are made together. What becomes short is united with the next piece. */
+  /**
+   * Turns splices into rewrites. Splices that share a piece form one rewrite. A piece that becomes short is merged with
+   * the next.
+   */
   #rewritesFor(splices: readonly Splice[], pieceBytes: number): readonly Rewrite[] {
     const rewrites: Rewrite[] = [];
     for (let next = 0; next < splices.length;) {

@@ -1,10 +1,11 @@
 /**
- * The elements of a document, in a record as on pages:
+ * The elements of a document, which are the same in a record and on pages:
  *
  *     version │ piece …          the pieces, joined, are the compact text
  *
- * A short document is one piece, and its version is empty. A longer one has a version, by which its layout is cached (`layouts.ts`): a
- * SHA-1 of the text, or of the version before and the change, with the size of the pieces. Equal versions mean equal pieces.
+ * A short document is one piece, and its version is empty. A longer one has a version, under which its layout is cached
+ * (`layouts.ts`). The version is a SHA-1 followed by the piece size. The SHA-1 covers either the text, or the previous
+ * version and the change. Equal versions mean equal pieces.
  */
 import { noteProgress } from '../../../../common/progress.ts';
 import { EMPTY } from '../../../../common/util/empty.ts';
@@ -16,7 +17,10 @@ import type { Splice } from './text.ts';
 export const DOCUMENT_BYTES_MAX = VALUE_BYTES_MAX;
 
 export interface Sizes {
-  /** A page with one piece still fits into a page of LMDB. The blocks of outlines have this size, too. */
+  /**
+   * The maximum size of a piece, chosen so that a page with one piece fits into an LMDB page. Also the size of outline
+   * blocks.
+   */
   readonly pieceBytes: number;
   /** Up to this length a change writes the whole text again, and a path walks it without an outline. */
   readonly shortBytes: number;
@@ -24,20 +28,20 @@ export interface Sizes {
   readonly uncutBytes: number;
 }
 
-/** `recordBytes`: from which size on collections are kept on pages. Only tests have another than the default. */
+/** `recordBytes` is the size above which collections move to pages. Only tests change the default. */
 export function sizesFor(recordBytes = RECORD_BYTES_MAX): Sizes {
   const unit = Math.max(8, Math.min(recordBytes, RECORD_BYTES_MAX));
   return { pieceBytes: Math.min(unit, 4_000), shortBytes: 4 * unit, uncutBytes: 64 * unit };
 }
 
-/** For a text that is set as a whole. */
+/** The version and the pieces of a text that is set as a whole. */
 export function elementsOf(text: Buffer, sizes = sizesFor()): readonly Buffer[] {
   if (text.length <= sizes.shortBytes) return [EMPTY, text];
   if (text.length <= sizes.uncutBytes) return [versionOf(text, 0), text];
   return [versionOf(text, sizes.pieceBytes), ...cut(text, sizes.pieceBytes)];
 }
 
-/** Into as few pieces as possible, of equal length. */
+/** Cuts a text into as few pieces as possible, all of about equal length. */
 export function cut(text: Buffer, pieceBytes: number): readonly Buffer[] {
   const count = Math.ceil(text.length / pieceBytes);
   const startOf = (index: number): number => Math.ceil((index * text.length) / count);
@@ -49,7 +53,7 @@ const SPLICE_HEAD_BYTES = 12;
 export function versionAfter(version: Buffer, splices: readonly Splice[], pieceBytes: number): Buffer {
   const length = splices.reduce((sum, { bytes }) => sum + SPLICE_HEAD_BYTES + bytes.length, 0);
   const history = roomFor(1 + version.length + length);
-  // No JSON text begins with a zero byte, so no text has the version of a change.
+  // No JSON text begins with a zero byte, so the version of a change never equals the version of a whole text.
   let at = putBytes(history, history.writeUInt8(0), version);
   for (const { from, to, bytes } of splices) {
     noteProgress();

@@ -3,9 +3,9 @@ import { noteProgress } from '../../../../common/progress.ts';
 import { copyOfPart, putBytes, roomFor } from '../../../../common/util/short-copy.ts';
 
 export interface Text {
-  /** How many bytes were read from pages for it, and stay in memory as long as it does. */
+  /** The bytes that were read from pages for this text. They stay in memory as long as the text does. */
   readonly loadedBytes: number;
-  /** Has at least the bytes between these offsets. */
+  /** Returns an excerpt that covers at least the bytes between these offsets. */
   excerpt(from: number, to: number): Excerpt;
 }
 
@@ -32,7 +32,10 @@ export function sliceOf(text: Text, from: number, to: number): Buffer {
   return bytes.subarray(from - start, to - start);
 }
 
-/** For a slice that outlasts its command or its path. A small one is copied, or it would keep all the text around it in memory. */
+/**
+ * Prepares a slice to outlive its command or the evaluation of its path. A small slice is copied, or it would keep all
+ * the text around it in memory.
+ */
 export const detached = (slice: Buffer): Buffer =>
   2 * slice.length < slice.buffer.byteLength ? copyOfPart(slice, 0, slice.length) : slice;
 
@@ -48,7 +51,7 @@ export const growthOf = ({ from, to, bytes }: Splice): number => bytes.length - 
 export const totalGrowthOf = (splices: readonly Splice[]): number =>
   splices.reduce((sum, splice) => sum + growthOf(splice), 0);
 
-/** What the text between two offsets becomes by splices within it. What they replace is not read. */
+/** Returns the text between two offsets, with the splices in that range applied. The replaced bytes are not read. */
 export function spliced(text: Text, from: number, to: number, splices: readonly Splice[]): Buffer {
   const result = roomFor(to - from + totalGrowthOf(splices));
   let keptFrom = from;

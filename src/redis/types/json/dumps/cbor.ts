@@ -1,7 +1,7 @@
 /**
  * Turns the CBOR (RFC 8949) in which Redis 8.8 dumps a document into JSON text. It builds no tree.
  *
- * The laboratory's page gets `build/cbor.ts` instead.
+ * The browser build for the dashboard's laboratory replaces this file with `build/cbor.ts`.
  */
 import { type Token, Tokenizer, Type } from 'cborg';
 
@@ -11,13 +11,13 @@ import { floatText, NUMBER_TYPES } from './typed-arrays.ts';
 
 const OPTIONS = { allowBigInt: true, allowIndefinite: false, allowUndefined: false, rejectInvalidUtf8: true };
 
-/** How the library's messages about its input begin. */
+/** The prefix of the CBOR library's error messages about invalid input. */
 const DECODE_ERROR = 'CBOR decode error';
 
-/** Their values are printed as JavaScript prints them. */
+/** The token types whose values are printed just as JavaScript prints them. */
 const PLAIN: ReadonlySet<Type> = new Set([Type.uint, Type.negint, Type.true, Type.false, Type.null]);
 
-/** `bytesMax`: of the text. */
+/** `bytesMax` limits the length of the resulting text. */
 export function textOfCbor(cbor: Buffer, bytesMax: number): Buffer | Flaw {
   try {
     return new Printer(cbor, bytesMax).print();
@@ -56,7 +56,10 @@ class Printer {
     else throw new FlawError('invalid');
   }
 
-  /** Each element takes at least a byte, so a wrong count ends with the input. */
+  /**
+   * Prints an array or an object. Each element takes at least one byte, so even with a wrong count the loop ends with
+   * the input.
+   */
   #list(brackets: '[]' | '{}', count: number, putElement: (index: number) => void): void {
     this.#printout.put(brackets.charAt(0));
     for (let index = 0; index < count; index += 1) {

@@ -2,10 +2,10 @@
 import { noteProgress } from '../../../../common/progress.ts';
 import { joined } from '../../../../common/util/slices.ts';
 
-/** A flaw is the reason why a dump gives no JSON text. */
+/** Why a dumped document could not be turned into JSON text. */
 export type Flaw = 'invalid' | 'too deep' | 'too large';
 
-/** So many characters are escaped at once, and gathered before they become bytes. */
+/** The number of characters that are escaped at once, and that are buffered before they are encoded as bytes. */
 const RUN_LENGTH = 1 << 16;
 
 export class FlawError extends Error {
@@ -18,7 +18,7 @@ export class FlawError extends Error {
   }
 }
 
-/** A printout throws a FlawError when its text becomes too long. */
+/** Accumulates JSON text, and throws a `FlawError` when it becomes too long. */
 export class Printout {
   readonly #runs: Buffer[] = [];
   readonly #encoding: 'utf8' | 'latin1';

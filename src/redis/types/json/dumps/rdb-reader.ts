@@ -26,7 +26,10 @@ const TOO_DEEP = 'JSON document of more than 128 levels';
 
 const roomIn = (items: Items): number => Math.min(items.room, DOCUMENT_BYTES_MAX);
 
-/** Makes the items give up if it is too large. Returns the parser's refusal, if there is one. */
+/**
+ * Parses a JSON text and adds it to `items`, or calls `items.giveUp()` if it is too large. Returns the parse error, if
+ * any.
+ */
 export function addDocument(written: Buffer, items: Items): Failure | undefined {
   const parsed = compact(written);
   if (parsed instanceof Failure) return parsed;

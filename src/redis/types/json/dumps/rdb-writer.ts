@@ -1,4 +1,6 @@
-/** Writes a document into a dump as its text, which RedisJSON from 2.0 on and valkey-json read (`rdb-reader.ts`). */
+/**
+ * Writes a document into a dump as text. RedisJSON 2.0 and later and valkey-json read that encoding (`rdb-reader.ts`).
+ */
 import { invariant } from '../../../../common/invariant.ts';
 import { putBytes } from '../../../../common/util/short-copy.ts';
 import { decodeContents, TEXTS } from '../../../keyspace/record.ts';

@@ -1,6 +1,6 @@
 /**
- * Turns the tree in which RedisJSON 1 dumps a document into JSON text. Each value is parts of a module's value, and begins with
- * its kind:
+ * Turns the tree in which RedisJSON 1 dumps a document into JSON text. Each JSON value is a sequence of parts
+ * (integers, doubles and strings) in the RDB module format, and begins with its kind:
  *
  *     null     boolean │ "0" or "1"     integer │ n     number │ double     string │ text
  *     array │ count │ value …           object │ count │ each: member │ name │ value
@@ -22,7 +22,10 @@ const KIND = {
   member: 128n,
 };
 
-/** `bytesMax`: of the text. After a flaw, the rest of the parts is still to be read. */
+/**
+ * `bytesMax` limits the length of the resulting text. If a flaw is returned, the caller must still skip the remaining
+ * parts.
+ */
 export function* readTree(bytes: Arrivals, bytesMax: number): Reading<Buffer | Flaw> {
   const printout = new Printout(bytesMax, 'latin1');
 

@@ -1,4 +1,4 @@
-/** Arrays of numbers of one size in CBOR (RFC 8746), and the text of each number as RedisJSON prints it. */
+/** CBOR typed arrays (RFC 8746), and the text of each number as RedisJSON prints it. */
 import { doubleText } from '../text/numbers.ts';
 
 export interface NumberType {
@@ -6,10 +6,10 @@ export interface NumberType {
   readonly textAt: (bytes: Buffer, at: number) => string;
 }
 
-/** JSON has no number that is not finite. */
+/** JSON has no infinity or NaN, so these become `null`. */
 export const floatText = (value: number): string => (Number.isFinite(value) ? doubleText(value) : 'null');
 
-/** Rounds to ever more digits, until the result still stands for the same number of a smaller size. */
+/** Rounds to more and more digits, until the result reads back as the same 16-bit or 32-bit float (`isSame`). */
 function shortest(value: number, digitsMin: number, isSame: (rounded: number) => boolean): number {
   if (value === 0 || !Number.isFinite(value)) return value;
   for (let digits = digitsMin; ; digits += 1) {
@@ -18,7 +18,10 @@ function shortest(value: number, digitsMin: number, isSame: (rounded: number) =>
   }
 }
 
-/** From here on a float of 32 bits holds any six digits, so rounding to six finds all shorter texts, too. */
+/**
+ * The smallest normal 32-bit float. Normal floats preserve any six digits, so rounding to six also finds all shorter
+ * texts.
+ */
 const NORMAL_SINGLE_MIN = 2 ** -126;
 
 function singleText(value: number): string {
@@ -28,7 +31,10 @@ function singleText(value: number): string {
 
 const SIGN = 0x80_00;
 
-/** A float of 16 bits: a sign, an exponent, and a fraction of so many bits. Whole numbers keep all their digits. */
+/**
+ * A 16-bit float: a sign, an exponent, and a fraction of `fractionBits` bits. Whole numbers are printed with all their
+ * digits.
+ */
 function halfType(fractionBits: number): NumberType {
   const unit = 2 ** fractionBits;
   const exponentMax = SIGN / unit - 1;
@@ -64,7 +70,7 @@ const signed = (size: number): NumberType => ({
   textAt: (bytes, at) => String(size === 8 ? bytes.readBigInt64LE(at) : bytes.readIntLE(at, size)),
 });
 
-/** By their tags. RedisJSON writes the lowest byte first, and has a tag of its own for bfloat16. */
+/** The number types by CBOR tag. RedisJSON writes little-endian, and has a tag of its own for bfloat16. */
 export const NUMBER_TYPES: ReadonlyMap<unknown, NumberType> = new Map<number, NumberType>([
   [64, unsigned(1)],
   [69, unsigned(2)],

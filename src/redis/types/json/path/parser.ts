@@ -159,7 +159,7 @@ class Parser {
     return next === '"' || next === "'";
   }
 
-  /** Returns it as a compact string. A backslash escapes only itself, and the quote that encloses the string. */
+  /** Parses a quoted string into its compact form. A backslash escapes only itself, and the enclosing quote. */
   #string(): Buffer {
     if (!this.#isAtString()) throw this.#expected('a quoted name');
     const text = this.#text;
@@ -185,7 +185,7 @@ class Parser {
     return items;
   }
 
-  /** Passes over spaces, and returns the character behind them. */
+  /** Skips spaces, and returns the next character. */
   #peek(): string | undefined {
     while (this.#text[this.#at] === ' ') this.#at += 1;
     return this.#text[this.#at];

@@ -2,13 +2,13 @@
 import type { Node } from '../document/node.ts';
 
 export interface Path {
-  /** Whether it is written as in RedisJSON 1, without `$`. Commands then answer with one result, and not with a list. */
+  /** Whether the path is written as in RedisJSON 1, without `$`. Commands then return one result instead of a list. */
   readonly isLegacy: boolean;
   readonly steps: readonly Step[];
 }
 
 export type Step =
-  /** Compact strings with their quotes. */
+  /** The names are compact strings with their quotes. */
   | { readonly kind: 'names'; readonly names: readonly Buffer[] }
   | { readonly kind: 'indices'; readonly indices: readonly number[] }
   | { readonly kind: 'slice'; readonly start: number; readonly end: number; readonly stride: number }
@@ -17,7 +17,7 @@ export type Step =
   /** `..`: the value itself, and all containers within it. Another step always follows. */
   | { readonly kind: 'descendants' };
 
-/** Longer operators come first, so that a parser finds them before their beginnings. */
+/** Longer operators come first, so that the parser tries `>=` before `>`. */
 export const OPERATORS = ['>=', '<=', '==', '!=', '=~', '>', '<'] as const;
 
 export type Operator = (typeof OPERATORS)[number];
@@ -32,7 +32,7 @@ export type Term =
   /** `@…` and `$…` */
   | { readonly kind: 'current' | 'root'; readonly steps: readonly Step[] };
 
-/** Whether it names at most one value, so that a missing member can be added there. */
+/** Whether a path names at most one value, so that a missing member can be added there. */
 export const isStatic = ({ steps }: Path): boolean =>
   steps.every(
     (step) =>

@@ -10,27 +10,33 @@ const PATTERN_BYTES_MAX = 4_096;
 /** Each unit of `compilingCostOf` takes about a microsecond, and a hundred bytes. */
 const COMPILING_COST_MAX = 100_000;
 
-/** Characters of the string times instructions of the pattern. At worst that takes a few hundred milliseconds. */
+/**
+ * The limit for a string's length times the pattern's instructions. At worst such a match takes a few hundred
+ * milliseconds.
+ */
 const STEPS_MAX = 1 << 23;
 
 const TOO_LONG = limit('the pattern of =~ has at most 4 KiB');
 const TOO_COMPLEX = limit('the pattern of =~ has too many repetitions or wide ranges');
 const TOO_COSTLY = limit('the string is too long for this pattern of =~');
 
-/** Compiling counts as reading so many bytes, which makes the budget look at the clock. */
+/** Compiling is charged like reading this many bytes, which is enough to make the budget check the clock. */
 const COMPILING_BYTES = 1 << 20;
 
-/** Patterns may come from the document, and differ for each child. */
+/** The maximum number of cached patterns. Patterns may come from the document, and so differ for each child. */
 const KEPT_MAX = 8;
 
 /** A range beyond ASCII in a pattern that ignores case is folded character by character. */
 const FOLDED_RANGE_COST = 10_000;
 const UNICODE_CLASS_COST = 1_000;
 
-/** What plainly is a single item before a repetition. `\E` is none: it may end a quotation of nothing. */
+/**
+ * Matches the text before a repetition if it clearly ends in a single item. `\E` does not count: it may end an empty
+ * `\Q…\E`.
+ */
 const SINGLE_ITEM = /[\w\].](?<!\\E)$/;
 
-/** An estimate from above. `{n}` copies a single item, or else at worst all of the pattern. */
+/** An upper estimate of the cost of compiling. `{n}` copies a single item, or else at worst the whole pattern. */
 function compilingCostOf(source: string): number {
   let items = source.length;
   let copies = 1;
@@ -54,8 +60,9 @@ export class Patterns {
   }
 
   /**
-   * Both are strings. As in RedisJSON, a pattern with a syntax error matches nothing.
-   * @throws Refusal if it would take too long.
+   * Tests `string` against the pattern `source`; both must be JSON strings. As in RedisJSON, a pattern with a syntax
+   * error matches nothing.
+   * @throws Refusal if compiling or matching would take too long.
    */
   matches(string: Node, source: Node): boolean {
     const pattern = this.#patternOf(source);

@@ -7,13 +7,13 @@ import type { Node } from '../document/node.ts';
 import type { Filter, Operator, Step, Term } from './path.ts';
 import { Patterns } from './patterns.ts';
 
-/** @throws Refusal if it takes too long, or finds too many. */
+/** @throws Refusal if the search takes too long, or finds too many values. */
 export const select = (root: Node, steps: readonly Step[], budget: Budget): readonly Node[] =>
   new Selection(root, budget).from(root, steps);
 
 type Add = (node: Node | undefined) => void;
 
-/** RedisJSON takes an index before the start for the first one. */
+/** Resolves an array index. As in RedisJSON, an index before the start means the first element. */
 const placeOf = (index: number, count: number): number =>
   index < 0 ? Math.max(0, count + index) : Math.min(index, count);
 
@@ -21,7 +21,7 @@ class Selection {
   readonly #root: Node;
   readonly #budget: Budget;
   #patterns: Patterns | undefined;
-  /** What the `$…` terms of filters have found. They are the same for each child. */
+  /** The cached values of the `$…` terms of filters, which are the same for every child. */
   #fromRoot: Map<Term, readonly Node[]> | undefined;
 
   constructor(root: Node, budget: Budget) {
@@ -70,7 +70,7 @@ class Selection {
     }
   }
 
-  /** In a large container that goes through its outline. */
+  /** Finds a child by name or index. In a large container this walks the outline, which is charged to the budget. */
   #lookUp(parent: Node, key: Buffer | number): Node | undefined {
     this.#budget.spend(parent.outline?.weight);
     if (typeof key !== 'number') return nodes.memberOf(parent, key);

@@ -2,7 +2,7 @@
  * Parses a JSON text (RFC 8259) into its *compact* form, which is what documents store and what RedisJSON prints: no white space, one
  * way to write each string (`strings.ts`) and number (`numbers.ts`), and no name twice in an object. Members keep their order.
  *
- * It builds no tree, and its time grows only with the length of the text.
+ * The parser builds no tree, and takes time linear in the length of the text.
  */
 import { noteProgress } from '../../../../common/progress.ts';
 import { Failure } from '../../../../common/reply.ts';
@@ -11,22 +11,27 @@ import { hashOfName, repeatedIn, withoutRepeated } from './repeated-names.ts';
 import * as sign from './signs.ts';
 import { JsonSyntaxError, Tokens } from './tokens.ts';
 
-/** How deeply arrays and objects nest, as in Redis 8. With the values in the innermost one, a document has 128 levels. */
+/**
+ * The maximum nesting of arrays and objects, as in Redis 8. Counting the innermost values, a document has 128 levels.
+ */
 export const NESTING_MAX = 127;
 
-/** Each object with a repeated name is copied once more. Nested in each other, they may cost so many times the whole text. */
+/**
+ * Each object with a repeated name is copied again, and such objects may be nested. The copying is limited to this
+ * multiple of the text's length.
+ */
 const RECOPY_FACTOR = 8;
 const RECOPY_BYTES_MIN = 4 << 20;
 
 export interface Compact {
   readonly text: Buffer;
-  /** How deeply arrays and objects nest in it; 0 for any other value. */
+  /** The nesting depth of arrays and objects in the text; 0 for a scalar. */
   readonly nesting: number;
 }
 
 const UTF16 = new Failure('ERR the JSON text is in UTF-16: save it as UTF-8');
 
-/** A byte order mark, as editors on Windows write it, is passed over. */
+/** Parses a JSON text. A byte order mark, which Windows editors write, is skipped. */
 export function compact(input: Buffer): Compact | Failure {
   const first = input[0];
   const second = input[1];
@@ -42,7 +47,7 @@ export function compact(input: Buffer): Compact | Failure {
 
 class Parser {
   readonly #tokens: Tokens;
-  /** Of the names in all open objects. */
+  /** A stack with the hashes of the names in all objects that are still open. */
   readonly #hashes: number[] = [];
   #nesting = 0;
   #recopyBytesLeft: number;

@@ -1,4 +1,4 @@
-/** Lays compact text out for people, as `JSON.GET` does with INDENT, NEWLINE and SPACE. */
+/** Pretty-prints compact text, as `JSON.GET` does with INDENT, NEWLINE and SPACE. */
 import { noteProgress } from '../../../../common/progress.ts';
 import { putBytes, putPart, roomFor } from '../../../../common/util/short-copy.ts';
 import { Gathering } from '../../gathering.ts';
@@ -11,10 +11,10 @@ export interface Indentation {
   readonly space: Buffer;
 }
 
-/** Stands for the depth of a gap that follows a colon, and is no line break. */
+/** The depth that is reported for the gap after a colon, which gets a space instead of a line break. */
 const AFTER_COLON = -1;
 
-/** @throws Refusal if no answer could hold it. */
+/** @throws Refusal if the result is too large for a reply. */
 export function indented(text: Buffer, { indent, newline, space }: Indentation): Buffer {
   if (indent.length + newline.length + space.length === 0) return text;
   const gathering = new Gathering();

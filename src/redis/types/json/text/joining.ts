@@ -3,7 +3,7 @@ import { noteProgress } from '../../../../common/progress.ts';
 import { putBytes, putText, roomFor } from '../../../../common/util/short-copy.ts';
 import { COLON, COMMA } from './signs.ts';
 
-/** With commas between them, and within these brackets. */
+/** Joins texts with commas, and encloses them in `brackets`. */
 export function listed(texts: readonly Buffer[], brackets: '' | '[]' | '{}' = ''): Buffer {
   const commas = Math.max(0, texts.length - 1);
   const bytes = roomFor(texts.reduce((sum, { length }) => sum + length, commas + brackets.length));

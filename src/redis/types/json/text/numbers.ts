@@ -7,7 +7,7 @@ import { INTEGER_MIN } from '../../../commands/parse/integer.ts';
 
 const UNSIGNED_MAX = 2n ** 64n - 1n;
 
-/** Any integer with so many characters is exact as a double. */
+/** Any integer with at most this many characters is exact as a double. */
 export const EXACT_DIGITS_MAX = 15;
 
 /** The shortest text that reads back as this finite double. */

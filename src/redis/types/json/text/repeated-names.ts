@@ -5,11 +5,13 @@ import { putBytes, roomFor } from '../../../../common/util/short-copy.ts';
 import { COMMA } from './signs.ts';
 import { endOfString, endOfValue } from './skip.ts';
 
-/** Of a name with its quotes. It has 30 bits, so that arrays of hashes hold small integers. */
+/**
+ * Hashes a name, including its quotes. The hash has 30 bits, so that arrays of hashes hold only V8's small integers.
+ */
 export const hashOfName = (bytes: Buffer, from: number, to: number): number =>
   fnv1aOfBytes(bytes, from, to) >>> 2;
 
-/** Up to so many hashes are compared pair by pair, and more are sorted. */
+/** Up to this many hashes are compared pair by pair; more are sorted. */
 const PAIRED_MAX = 24;
 
 /** The hashes that occur more than once from this index on; undefined if none does. */
@@ -26,7 +28,10 @@ function areDistinct(hashes: readonly number[], from: number): boolean {
   return true;
 }
 
-/** `members`: compact, with commas between them, and without the braces. Only names with a suspected hash are compared. */
+/**
+ * Removes repeated names from `members`, the compact text of an object without its braces. Only names whose hash is in
+ * `suspected` are compared.
+ */
 export function withoutRepeated(members: Buffer, suspected: ReadonlySet<number>): Buffer {
   const latest = new Map<string, Buffer>();
   forEachMember(members, suspected, (from, to, name) => {

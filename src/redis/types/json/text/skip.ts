@@ -1,12 +1,12 @@
 /**
  * Finds where a value ends in compact text (`compact.ts`), without decoding it.
  *
- * Stored text is valid, so nothing is checked. Each loop still ends with the bytes.
+ * Stored text is valid, so nothing is checked. Even so, every loop stops at the end of the buffer.
  */
 import { noteProgress } from '../../../../common/progress.ts';
 import { BACKSLASH, COMMA, END, isClosing, isOpening, QUOTE } from './signs.ts';
 
-/** `from` is the place of the opening quote. Returns the place behind the closing one. */
+/** `from` is the offset of the opening quote. Returns the offset after the closing quote. */
 export function endOfString(bytes: Buffer, from: number): number {
   const { length } = bytes;
   for (let at = from + 1; at < length; at += 1) {
@@ -18,7 +18,7 @@ export function endOfString(bytes: Buffer, from: number): number {
   return length;
 }
 
-/** For a number, `true`, `false` or `null`. */
+/** The offset after a number, `true`, `false` or `null`. */
 function endOfWord(bytes: Buffer, from: number): number {
   for (let at = from + 1; ; at += 1) {
     const byte = bytes[at] ?? END;

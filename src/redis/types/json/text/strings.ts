@@ -8,7 +8,7 @@ import { BACKSLASH, END } from './signs.ts';
 
 export const LETTER_U = 0x75;
 
-/** The byte that each letter stands for behind a backslash. */
+/** The byte that each letter stands for after a backslash. */
 export const ESCAPES: ReadonlyMap<number, number> = new Map(
   Object.entries({ '"': '"', '\\': '\\', '/': '/', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t' }).map(
     ([letter, meant]) => [letter.charCodeAt(0), meant.charCodeAt(0)],

@@ -5,7 +5,7 @@ import { compactNumber, EXACT_DIGITS_MAX } from './numbers.ts';
 import { BACKSLASH, END, isDigit, MINUS, QUOTE, ZERO } from './signs.ts';
 import { characterBytesAt, ESCAPES, LETTER_U, quoted } from './strings.ts';
 
-/** The message has the words of RedisJSON's parser. */
+/** A syntax error, worded as by RedisJSON's parser. */
 export class JsonSyntaxError extends Error {
   override readonly name = 'JsonSyntaxError';
 }
@@ -31,11 +31,11 @@ function linesIn(text: Buffer): number {
   return lines;
 }
 
-/** Strings are copied in runs of so many bytes, between which progress is noted. */
+/** Strings are copied in runs of this many bytes, with a call of `noteProgress` between runs. */
 const RUN_BYTES = 1 << 16;
 
 export class Tokens {
-  /** It always has room for the rest of the input. */
+  /** The output buffer, which always has room for the rest of the input. */
   output: Buffer;
   end = 0;
   readonly #input: Buffer;
@@ -46,7 +46,7 @@ export class Tokens {
     this.output = roomFor(input.length);
   }
 
-  /** Passes over white space, and returns the byte behind it. */
+  /** Skips white space, and returns the next byte. */
   peek(): number {
     let byte = this.#input[this.#at] ?? END;
     while (byte <= SPACE && isSpace(byte)) byte = this.#input[(this.#at += 1)] ?? END;
@@ -94,7 +94,10 @@ export class Tokens {
     this.#putNumber(input.toString('latin1', from, this.#at));
   }
 
-  /** `unfinished`: what is being read, for the case that the text ends here. */
+  /**
+   * A syntax error at the current position. `unfinished` names what is being parsed, for the message if the text ends
+   * here.
+   */
   problem(message: string, unfinished?: string): JsonSyntaxError {
     const before = this.#input.subarray(0, this.#at + 1);
     const isAtEnd = unfinished !== undefined && this.#at >= this.#input.length;
@@ -105,7 +108,10 @@ export class Tokens {
     return new JsonSyntaxError(`${what} at line ${line} column ${column}`);
   }
 
-  /** Copies ASCII characters that need no escape. Returns the next byte, which may be another one. */
+  /**
+   * Copies up to `RUN_BYTES` ASCII characters that need no escape. Returns the next byte, which may be such a
+   * character, too.
+   */
   #copyPlain(): number {
     const input = this.#input;
     const { output } = this;
@@ -164,14 +170,16 @@ export class Tokens {
     return unit;
   }
 
-  /** No compact form is longer than the escape. */
+  /**
+   * Writes the character of a `\u` escape. It always fits, because its compact form is never longer than the escape.
+   */
   #putCodePoint(point: number): void {
     const character = String.fromCodePoint(point);
     if (point >= 0x80) this.end += this.output.write(character, this.end);
     else this.end = putBytes(this.output, this.end, quoted(character).subarray(1, -1));
   }
 
-  /** There must be at least one. Returns the place behind them. */
+  /** Skips one or more digits, and returns the offset after them. */
   #passDigits(from: number): number {
     let at = from;
     for (; isDigit(this.#input[at] ?? END); at += 1) if (at % RUN_BYTES === 0) noteProgress();
@@ -180,7 +188,7 @@ export class Tokens {
     return at;
   }
 
-  /** Whether the number that was just passed, which has no exponent, is plainly in its compact form. */
+  /** Whether the number just scanned, which has no exponent, is certainly in its compact form already. */
   #isCompact(digitsAt: number, pointAt: number): boolean {
     const input = this.#input;
     const end = this.#at;
@@ -204,7 +212,7 @@ export class Tokens {
     this.end = putText(this.output, this.end, text);
   }
 
-  /** Copies the few bytes that were passed since that place. */
+  /** Copies the few bytes from `from` up to the current position. */
   #copyFrom(from: number): void {
     for (let at = from; at < this.#at; at += 1, this.end += 1) this.output[this.end] = this.#input[at] ?? 0;
   }

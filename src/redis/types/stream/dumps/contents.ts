@@ -55,29 +55,32 @@ import {
 } from '../producer-layout.ts';
 import { bytesOfElement, countWhile, Packed } from '../../../keyspace/packed.ts';
 
-/** As for XSETID. A stream that has counted beyond it is dumped with this, so that the dump can be restored. */
+/** The highest `entriesAdded`, as for XSETID. A higher count is capped in a dump, so that the dump can be restored. */
 const ADDED_MAX = 2n ** 63n - 1n;
 
 const atMost = (added: bigint): bigint => (added > ADDED_MAX ? ADDED_MAX : added);
 
-/** A restored time may be the last exact one. If the partition's clock is corrected then, it moves beyond what a dump may have. */
+/**
+ * Clamps a time to the safe integers. A restored time may already be at that limit, and a correction of the partition's
+ * clock would then push it beyond what a dump may hold.
+ */
 const exact = (time: number): number =>
   Math.max(-Number.MAX_SAFE_INTEGER, Math.min(time, Number.MAX_SAFE_INTEGER));
 
 export interface WholeGroup extends Position {
   readonly name: Buffer;
   readonly consumers: Consumer[];
-  /** In the order of their ids. */
+  /** The pending entries, sorted by id. */
   readonly pending: Pending[];
 }
 
 export interface WholeProducers extends ProducerSettings {
-  /** By producer, the oldest first. */
+  /** The remembered messages, grouped by producer, the oldest first. */
   readonly messages: Remembered[];
 }
 
 export interface WholeStream {
-  /** Undefined if it never had any. */
+  /** Undefined if the stream never had idempotent producers. */
   readonly producers: WholeProducers | undefined;
   readonly summary: Summary;
   readonly entries: readonly StreamRow[];
@@ -97,13 +100,13 @@ export function contentsOf(record: Buffer): Contents {
   return contents;
 }
 
-/** Their settings are the second row. */
+/** Whether a stream has idempotent producers. If so, their settings are its second row. */
 export const hasProducers = (record: Buffer): boolean => {
   const rows = Packed.of(record, PAIRS);
   return rows !== undefined && rows.size > 1 && rows.isAt(1, SETTINGS_KEY);
 };
 
-/** Whether a pending id has no consumer. */
+/** Whether any pending id has no consumer, after XNACK. */
 export function hasNacked(record: Buffer): boolean {
   const rows = Packed.of(record, PAIRS);
   if (rows === undefined) return false;
@@ -124,7 +127,7 @@ export function wholeStreamOf(contents: Contents): WholeStream {
   return { summary, entries, groups, producers };
 }
 
-/** All of a stream but its entries, gathered from its parts in their order. */
+/** Everything in a stream except its entries, collected from the stream's parts in order. */
 export class StreamOutline implements Omit<WholeStream, 'entries'> {
   readonly #ofProducers: StreamRow[] = [];
   readonly #groups = new Map<string, WholeGroup>();
@@ -152,7 +155,7 @@ export class StreamOutline implements Omit<WholeStream, 'entries'> {
     return producersIn(this.#ofProducers);
   }
 
-  /** Returns the entries of this part. */
+  /** Adds the next part of the stream, and returns the entries in that part. */
   add(part: Contents): readonly StreamRow[] {
     const entries: StreamRow[] = [];
     for (const row of rowsOf(part)) {
@@ -190,7 +193,7 @@ function addToGroups(groups: Map<string, WholeGroup>, [key, value]: StreamRow): 
   }
 }
 
-/** The value of a row, with its times so much later. */
+/** The value of a row, with `ms` added to its times. */
 export function shiftedValue([key, value]: StreamRow, ms: number): Buffer {
   if (ms === 0) return value;
   if (key[0] === ROW.pending) {
@@ -206,8 +209,9 @@ export function shiftedValue([key, value]: StreamRow, ms: number): Buffer {
 }
 
 /**
- * Makes the rows of a stream that comes from outside: first its entries, then its head, then its groups and producers. Each method returns what
- * no stream has, if it finds that. Stored unchecked, it would break an invariant later, at one owner after the other.
+ * Builds the rows of a restored or imported stream: first its entries, then its head, then its groups and producers.
+ * Each method validates its input, and returns a description of the flaw if it finds one. If stored unchecked, an
+ * invalid stream would break an invariant later, at one owner after another.
  */
 export class StreamBuilder {
   length = 0;

@@ -1,5 +1,5 @@
 /**
- * A stream in a line of `export` and `import`. Only `entries` must be there. Counts are texts, since they have 64 bits.
+ * A stream in a line of `export` and `import`. Only `entries` is required. Counts are strings, since they have 64 bits.
  *
  *     {"entries":[["1-0","field","value"]],"lastId":"1-0","maxDeletedId":"0-0","entriesAdded":"1","groups":[{"name":"g",
  *      "lastId":"1-0","entriesRead":"1","consumers":[{"name":"c","seenAt":1767225600000,"activeAt":-1}],
@@ -62,7 +62,9 @@ const write: JsonForm['write'] = (contents, textOf) => {
 const fieldOf = (object: unknown, name: string): unknown =>
   typeof object === 'object' && object !== null ? Reflect.get(object, name) : undefined;
 
-/** Reads values of JSON, and keeps the first complaint. What it returns after one means nothing. */
+/**
+ * Reads JSON values, and keeps the first error in `complaint`. After an error, the returned values are placeholders.
+ */
 class Values {
   complaint: string | undefined;
   readonly #bytesOf: (text: unknown) => Buffer | string;

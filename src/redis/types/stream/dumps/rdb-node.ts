@@ -4,7 +4,7 @@
  *     entries │ deleted ones │ n │ n fields │ 0 │ entry …
  *     entry = flags │ ms │ sequence │ a value for each of those fields, or m and m fields with their values │ how many items that were
  *
- * The two parts of an entry's id are differences to the node's, and wrap around.
+ * Both parts of an entry's id are stored as differences from the node's id, modulo 2^64.
  */
 import { EMPTY } from '../../../../common/util/empty.ts';
 import { integerOf } from '../../../commands/parse/integer.ts';
@@ -16,24 +16,24 @@ import { hasNames, namesOf } from '../node-names.ts';
 const IS_DELETED = 1;
 const HAS_SAME_FIELDS = 2;
 
-/** The flags and the id. */
+/** The number of items for an entry's flags and id. */
 const FIXED_ITEMS = 3;
 
-/** Is given one item after the other, and then undefined. */
+/** A generator that is fed the items of a listpack one by one, and then undefined. */
 type Taking<Result> = Generator<undefined, Result, Buffer | undefined>;
 
 type Add = (id: Id, fields: readonly Buffer[]) => void;
 
-/** Gives the entries that are not deleted. Returns false if no Redis has written it. */
+/** Calls `add` for each entry that is not deleted. Returns false if the node is malformed. */
 export function unpackNode(base: Id, node: Buffer, add: Add): boolean {
   const taking: Taking<boolean | undefined> = takeNode(base, add);
   taking.next();
   const isPacked = listpack(node, (item) => void taking.next(item));
-  // If it has ended before, its result is gone.
+  // A generator that has finished early returns undefined here, so the node counts as malformed.
   return isPacked && taking.next(undefined).value === true;
 }
 
-/** -1 if it is none. */
+/** Parses an item as a count. Returns -1 if it is not an integer. */
 const countIn = (item: Buffer | undefined): number => Number(integerOf(item ?? EMPTY) ?? -1);
 
 function* takeTexts(count: number): Taking<readonly Buffer[]> {
@@ -61,7 +61,7 @@ function* takeNode(base: Id, add: Add): Taking<boolean> {
   return (yield) === undefined && found === live;
 }
 
-/** `names`: the entry has only values for them. */
+/** Reads an entry's fields and values. If `names` is given, the entry stores only the values of those fields. */
 function* takeFields(names: readonly Buffer[] | undefined): Taking<readonly Buffer[] | undefined> {
   const texts = yield* takeTexts(names?.length ?? 2 * countIn(yield));
   if (countIn(yield) !== FIXED_ITEMS + texts.length + (names === undefined ? 1 : 0)) return undefined;

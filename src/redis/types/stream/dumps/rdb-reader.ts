@@ -6,8 +6,8 @@
  *     consumer = name │ seen │ active │ raw ids
  *     producers = seconds │ most messages │ for each: name, messages with name and id │ added │ duplicates
  *
- * Type 15 has none of the first id, the deleted one and the counts, which come with 19; `active` comes with 21. In Redis, 26 ends with
- * the producers, and in 27 each group ends with the raw ids that no consumer has.
+ * Type 19 adds the first id, the highest deleted id and the counts to type 15. Type 21 adds `active`. In Redis, type 26
+ * ends with the producers, and in type 27 each group ends with the raw ids that have no consumer.
  */
 import { EMPTY } from '../../../../common/util/empty.ts';
 import type { Arrivals, Reading } from '../../../rdb/arrivals.ts';
@@ -23,7 +23,7 @@ import { type Consumer, type Delivery, nackedDelivery, NAME_BYTES_MAX } from '..
 import { FIRST_SETTINGS, type Remembered } from '../producer-layout.ts';
 import { unpackNode } from './rdb-node.ts';
 
-/** The first type that has each of these. */
+/** The RDB type number that introduced each feature. */
 const SINCE = { counts: 19, activity: 21, producers: 26, unowned: 27 } as const;
 
 /** A pending id, until its consumer is read. */
@@ -78,7 +78,10 @@ class StreamReader {
     this.#check(this.#builder.setProducers({ seconds, messagesMax, added, duplicates, messages }));
   }
 
-  /** What is too large is only read over, and so it does not add up. */
+  /**
+   * Throws if there is a flaw, unless the stream is too large: then it is only being skipped, so its counts do not add
+   * up.
+   */
   #check(flaw: string | undefined): void {
     if (flaw !== undefined && !this.#items.isOver)
       throw damaged(`is damaged: the stream at byte ${this.#bytes.place} has ${flaw}`);

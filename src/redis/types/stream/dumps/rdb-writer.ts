@@ -1,7 +1,10 @@
 /**
- * Writes a stream as type 19 (`rdb-reader.ts`), which Redis 7.0 and all later servers load. It does not say when consumers were active.
- * A stream with idempotent producers needs type 26 of Redis 8.6, and one with pending ids that XNACK has given back type 27 of Redis 8.8.
- * For Valkey it goes without producers, and those ids belong to a consumer without a name, from whom any other can claim them.
+ * Writes a stream as RDB type 19 (`rdb-reader.ts`), which Redis 7.0 and all later servers load. That type lacks the
+ * times at which consumers were active.
+ *
+ * A stream with idempotent producers needs type 26 of Redis 8.6. A stream with pending ids that XNACK has given back
+ * needs type 27 of Redis 8.8. A dump for Valkey omits the producers, and assigns those ids to a consumer with an empty
+ * name, from which any other consumer can claim them.
  */
 import { addTo } from '../../../../common/util/add-to.ts';
 import { EMPTY } from '../../../../common/util/empty.ts';
@@ -38,7 +41,7 @@ function formOf({ groups, producers }: Outline): Form {
 
 const NAMELESS = { name: EMPTY, seenAt: 0, activeAt: NEVER_ACTIVE };
 
-/** As in Redis, a node ends with so many entries or bytes. */
+/** The limits of a node, as in Redis. */
 const NODE_ENTRIES_MAX = 100;
 const NODE_BYTES_MAX = 4_096;
 
@@ -50,7 +53,7 @@ function timeBytes(time: number): Buffer {
   return bytes;
 }
 
-/** Their number, and all of them. */
+/** The number of pieces, followed by the pieces. */
 const counted = (pieces: readonly Buffer[]): Buffer => Buffer.concat([lengthOf(pieces.length), ...pieces]);
 
 /** The entries of each node. */
@@ -137,7 +140,10 @@ function streamBytes(record: Buffer, isForRedis: boolean): Buffer {
   return Buffer.concat([counted(nodesOf(stream.entries)), tailOf(stream, isForRedis)]);
 }
 
-/** Each record has nodes of its own. Groups come before the entries, and follow them in a dump, so they are kept meanwhile. */
+/**
+ * Writes a stream in parts, each record as nodes of its own. Groups are stored before the entries but dumped after
+ * them, so they are kept in memory until the end.
+ */
 function partsWriterOf(isForRedis: boolean): PartsWriter {
   const outline = new StreamOutline();
   let nodes = 0;
@@ -153,7 +159,7 @@ function partsWriterOf(isForRedis: boolean): PartsWriter {
 }
 
 function writerOf(isForRedis: boolean): RdbWriter {
-  // Its size is known only when it is made, and is asked for first.
+  // The encoded bytes are cached, because their size is asked for first, and is known only after encoding.
   const made = new WeakMap<Buffer, Buffer>();
   const bytesOf = (record: Buffer): Buffer => {
     const bytes = made.get(record) ?? streamBytes(record, isForRedis);
