@@ -1,7 +1,8 @@
 /**
  * All keys of a partition as a write set sees them: what is committed, and what has changed on top of that.
  *
- * A script keeps it up to date from its first SCAN on. So each of its pages costs what it shows, however much the script has changed.
+ * From a script's first SCAN on, this view is updated incrementally. So each SCAN costs only as much as the keys that
+ * it visits, however many the script has changed.
  */
 import { databaseOf, isHidden, type Key, nameOf } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
@@ -12,7 +13,7 @@ import type { Changed, Committed, Effect } from './entry.ts';
 import { SPREAD } from './refusal.ts';
 import type { Underlying } from './underlying.ts';
 
-/** Places have one character for each byte. */
+/** Sorts after every place (`Committed.placeOf`), because places have one character for each byte. */
 const BEHIND_ALL = '\u0100';
 
 export const placeOfKey = (committed: Committed, key: Key): string =>
@@ -21,7 +22,7 @@ export const placeOfKey = (committed: Committed, key: Key): string =>
 export class ChangedKeys {
   readonly committed: Committed;
   readonly changed: Changed;
-  /** Those that exist, by their places. Only SCAN and RANDOMKEY need them. */
+  /** The changed keys that exist, in the order of the store. Built on demand, since only SCAN and RANDOMKEY need it. */
   #written: SortedMap<Key> | undefined;
 
   constructor(committed: Committed, changed: Changed) {
@@ -51,7 +52,7 @@ export class ChangedKeys {
   }
 }
 
-/** @throws Refusal if it has only some of all keys. */
+/** @throws Refusal if the partition does not hold all keys. */
 export function changedKeysOf(data: Underlying): ChangedKeys {
   const changed: Changed = new KeyMap();
   const committed = data.below?.(changed);

@@ -1,4 +1,7 @@
-/** What the cluster and the server allow a command: their limits, their databases, and what all servers know. */
+/**
+ * The conditions under which a command runs: limits, databases, and the features that all servers of the cluster
+ * support.
+ */
 import type { Feature } from '../../common/feature-version.ts';
 import {
   EARLIER_VALUE_BYTES_MAX,
@@ -16,42 +19,49 @@ import { ONLY_SHORT_KEYS, ONLY_STRINGS, TOO_LARGE, TOO_LARGE_YET } from './refus
 export interface Conditions {
   /** How many databases there are. */
   readonly databases?: number | undefined;
-  /** Where they are stored. `find` and effects have stored keys. */
+  /** Maps selected databases to stored ones. `find` and effects use stored keys. */
   readonly databaseMap?: DatabaseMap | undefined;
   /** Whether one partition has all keys. */
   readonly holdsAll?: boolean | undefined;
   /** Whether servers of an earlier version, which know strings only, may hold the data. */
   readonly hasStringsOnly?: boolean | undefined;
-  /** A collection with more bytes is kept on pages, so that a change costs the same however large it is. */
+  /**
+   * The size above which a collection is kept on pages, so that a change costs the same however large the collection
+   * is.
+   */
   readonly recordBytes?: number | undefined;
-  /** Whether servers may hold the data that know no key above `SHORT_KEY_BYTES_MAX`. */
+  /** Whether servers of an earlier version, which support no key above `SHORT_KEY_BYTES_MAX`, may hold the data. */
   readonly hasShortKeysOnly?: boolean | undefined;
-  /** The most that is written at once. */
+  /** The maximum bytes that one command, transaction or script may write. */
   readonly writtenBytesMax?: number | undefined;
   /** Redis' `proto-max-bulk-len`. */
   readonly stringBytesMax?: number | undefined;
   readonly encodingLimits?: EncodingLimits | undefined;
-  /** What the server remembers of large JSON documents. Left out: each command reads the whole document. */
+  /** The server's cache of the layouts of large JSON documents. Without it, each command reads the whole document. */
   readonly layouts?: LayoutCache | undefined;
   /** Valkey's `rdb-version-check`: whether RESTORE refuses a later format even if it knows the type. */
   readonly isRdbVersionStrict?: boolean | undefined;
-  /** Whether anybody hears what commands do to keys. Left out: yes. */
+  /** Whether anything listens for changes to keys. The default is true. */
   readonly wantsChanges?: boolean | undefined;
   readonly isFromSource?: boolean | undefined;
-  /** Whether all servers that may hold the data know this feature. Left out: yes. */
+  /** Whether all servers that may hold the data support this feature. If omitted, all features are supported. */
   supports?(feature: Feature): boolean;
 }
 
 export const stringBytesMaxOf = ({ stringBytesMax = STRING_BYTES_MAX }: Conditions): number =>
   Math.min(STRING_BYTES_MAX, stringBytesMax);
 
-/** For a command that writes a whole string or collection. 0: no more than any other. */
+/**
+ * The higher write limit for a command that writes a whole string or collection, or 0 if only the ordinary limit
+ * applies.
+ */
 export const wholeWrittenBytesMaxOf = (conditions: Conditions): number =>
   conditions.supports?.('large-values') === false ? 0 : wholeWrittenBytesMax();
 
 /**
- * For elements that were no arguments: SORT makes them of strings, which may be longer.
- * @throws Refusal if one is too long.
+ * Checks the length of elements that did not come from arguments. SORT makes elements of string values, which may be
+ * longer.
+ * @throws Refusal if an element is too long.
  */
 export function checkLengths(texts: readonly Buffer[], conditions: Conditions): void {
   const longest = texts.reduce((most, { length }) => Math.max(most, length), 0);
@@ -60,7 +70,7 @@ export function checkLengths(texts: readonly Buffer[], conditions: Conditions): 
     throw TOO_LARGE_YET;
 }
 
-/** @throws Refusal if servers that may hold the data could not store it. */
+/** @throws Refusal if a server of an earlier version may hold the data, and could not store this effect. */
 export function checkKnown(effect: Effect, conditions: Conditions): void {
   if (effect.kind === 'put' && effect.isCollection && conditions.hasStringsOnly === true) throw ONLY_STRINGS;
   if (isLongKey(effect.key) && conditions.hasShortKeysOnly === true) throw ONLY_SHORT_KEYS;

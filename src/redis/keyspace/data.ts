@@ -1,4 +1,6 @@
-/** A command that only reads: a function of its arguments and the data. One that writes gets a write set (`write-set.ts`). */
+/**
+ * A read command is a function of its arguments and `Data`. A write command gets a write set instead (`write-set.ts`).
+ */
 import type { DatabaseMap } from './database-map.ts';
 import type { Key } from '../../common/ids.ts';
 import type { Reply } from '../../common/reply.ts';
@@ -14,60 +16,60 @@ import type { Lookups } from './lookups.ts';
 import type { Pages } from './pages/open-pages.ts';
 import type { Time } from './time.ts';
 
-/** What a command that only reads needs. */
+/** The view of the data that a read command gets. */
 export interface Data extends Time {
-  /** What expires then or earlier is gone. It is `now`, except for the commands of a move. */
-  readonly expiredUpTo: Stamp;
-  /** For commands whose answer is left to chance. */
-  readonly random: Prng;
   /**
-   * The string there.
-   * @throws Refusal if it is something else.
+   * Anything that expires at or before this time counts as gone. Equal to `now`, except for commands that a move from
+   * Redis replays.
    */
+  readonly expiredUpTo: Stamp;
+  /** The source of randomness for commands such as SRANDMEMBER. */
+  readonly random: Prng;
+  /** The string at a key. @throws Refusal if the key holds another type. */
   get(name: Key): Entry | undefined;
   /**
-   * The collection there; an empty one if there is nothing.
-   * @throws Refusal if it is something else.
+   * The collection at a key, or an empty collection if the key does not exist.
+   * @throws Refusal if the key holds another type.
    */
   open<T extends Elements>(name: Key, kind: Kind<T>): T;
-  /** Whatever is there, to look at it or to move it. */
+  /** The stored entry of a key of any type, to inspect it or to move it. */
   entry(name: Key): Entry | undefined;
   /**
-   * Such an entry with all elements of a collection, in one record.
-   * @throws Refusal if no answer could hold them.
+   * Returns an entry with its whole value in one record, even if the value is stored on pages.
+   * @throws Refusal if the value is too large for a reply.
    */
   whole(entry: Entry): Entry;
   /**
-   * Whatever is at a key that the command does not name, but comes upon.
-   * @throws Refusal if the key is in another partition, or if its script has taken too long.
+   * The entry of a key that is not among the command's arguments, such as one that a pattern of SORT finds.
+   * @throws Refusal if the key is in another partition, or if the script time limit is exceeded.
    */
   beside(name: Key): Entry | undefined;
-  /** @throws Refusal if they are in several partitions. */
+  /** @throws Refusal if the keys are spread over several partitions. */
   allKeys(): AllKeys;
-  /** It has taken a field for gone that expired at this time (protocol, H1). */
+  /** Reports that the command treated a hash field as absent because it expired at `time` (protocol, H1). */
   noteLapse(time: number): void;
-  /** Which part of a long answer is wanted. Undefined: all of it. */
+  /** The requested part of a long reply, or undefined for the whole reply. */
   readonly answerPart?: AnswerPart | undefined;
   readonly databaseMap: DatabaseMap;
-  /** Undefined where nobody asks which keys are used. */
+  /** Tracks hits, misses and uses of keys. Undefined where they are not tracked. */
   readonly lookups?: Lookups | undefined;
   /** The stored key that a command means by this name. */
   keyOf(name: Key): Key;
-  /** Those to which an entry leads. */
+  /** The pages of large values, to which their entries point. */
   readonly pages: Pages;
   /** Redis' `proto-max-bulk-len`: no string grows beyond it. */
   readonly stringBytesMax: number;
   readonly encodingLimits: EncodingLimits;
-  /** From which size on a collection is kept on pages. */
+  /** The size above which a collection is kept on pages. */
   readonly recordBytes: number;
   readonly layouts: LayoutCache | undefined;
-  /** Starts the time that a long search may take. The function says whether that is over. */
+  /** Starts the time limit for a long search. The returned function says whether the time is up. */
   timer(): () => boolean;
   /** Whether a script has called the command. */
   readonly isInScript: boolean;
   /** Runs a script that `args` call. */
   script(args: readonly Buffer[]): Reply;
-  /** Runs a command of search. */
+  /** Runs a search command (`FT.*`). */
   search(args: readonly Buffer[]): Reply;
 }
 

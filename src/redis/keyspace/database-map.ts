@@ -1,5 +1,6 @@
 /**
- * What SWAPDB and FLUSHDB have done to a partition: in which database the keys are stored that clients find in the one that they select.
+ * Maps the database that a client selects to the database in which its keys are stored. SWAPDB and FLUSHDB change a
+ * partition's map.
  *
  * A swap moves no key. It writes this one hidden record, which is logged, copied and checked like any other.
  *
@@ -26,10 +27,13 @@ import { EMPTY } from '../../common/util/empty.ts';
 
 export const DATABASE_MAP_KEY = keyElsewhere(SWAPS, key(EMPTY));
 
-/** A log entry that begins with its deletion deletes all that the partition had before. It is never stored. */
+/**
+ * A marker key that is never stored. A log entry that begins by deleting it deletes everything that the partition held
+ * before.
+ */
 export const FLUSH_KEY = keyElsewhere(SWAPS, key(Buffer.from('flush')));
 
-/** Any key may hold something else after this change. */
+/** Whether a change is a swap or flush of databases, after which any key may hold something else. */
 export const isSwap = (change: Pick<KeyChange, 'key'>): boolean => databaseOf(change.key) === SWAPS;
 
 const DISCARDED = 0x80_00;
@@ -66,7 +70,7 @@ export class DatabaseMap {
     return stored < this.#size && this.#marked(stored) >= DISCARDED;
   }
 
-  /** By their stored numbers. */
+  /** The stored numbers of the discarded databases. */
   get discarded(): readonly number[] {
     return (this.#discarded ??= [...Array(this.#size).keys()].filter((stored) => this.isDiscarded(stored)));
   }
@@ -75,7 +79,7 @@ export class DatabaseMap {
     return this.#size === 0 ? selected : keyIn(this.stored(databaseOf(selected)), nameOf(selected));
   }
 
-  /** What a command of any database calls a stored key. */
+  /** The name by which a command can address a stored key, whichever database is selected. */
   nameFor(stored: Key): Key {
     return keyElsewhere(this.selected(databaseOf(stored)), nameOf(stored));
   }
@@ -101,14 +105,14 @@ export class DatabaseMap {
   }
 
   /**
-   * The map in which an empty database stands in for this stored one. Undefined if there is none beyond the `selectable` ones.
-   * `used`: the stored ones that may have keys.
+   * Returns a map in which `stored` is discarded, and an empty database takes its place. Returns undefined if there is
+   * no spare database beyond the `selectable` ones. `used` lists the stored databases that may have keys.
    */
   discarding(stored: number, selectable: number, used: ReadonlySet<number>): DatabaseMap | undefined {
     const isSpare = (place: number): boolean =>
       place >= selectable && !used.has(this.stored(place)) && !this.isDiscarded(this.stored(place));
     const selected = this.selected(stored);
-    // Reads of a database that is stored under its own number take a faster path.
+    // First try to store the database under its own number again, because its reads then take a faster path.
     let spare = this.selected(selected);
     for (let next = DATABASES_MAX - 1; !isSpare(spare); next -= 1) {
       if (next < selectable) return undefined;

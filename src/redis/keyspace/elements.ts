@@ -15,15 +15,15 @@ export interface Elements {
   readonly size: number;
 }
 
-/** The class of such objects. */
+/** A class of collection objects, such as `Hash`. */
 export interface Kind<T extends Elements> {
   readonly type: TypeDescriptor;
   new (held: Held): T;
 }
 
 /**
- * Undefined if there is nothing.
- * @throws Refusal if there is something of another type.
+ * The record of the collection in an entry, or undefined if there is no entry.
+ * @throws Refusal if the entry has another type.
  */
 export function recordIn(found: Entry | undefined, type: TypeDescriptor): Buffer | undefined {
   if (found === undefined) return undefined;

@@ -1,11 +1,12 @@
 /**
- * Up to which size Redis keeps a collection in a compact encoding, a listpack or an intset. Clients see that: its elements have an
- * order, and one scan gives them all. How Piazza stores a collection does not depend on these limits.
+ * The sizes up to which Redis keeps a collection in a compact encoding, a listpack or an intset. Clients can observe
+ * the encoding: a compact collection has an order, and one scan returns all of it. How Piazza stores a collection does
+ * not depend on these limits.
  */
 
 export interface ListpackLimits {
   readonly entries: number;
-  /** Of each field, value or member. */
+  /** The maximum length of each field, value or member. */
   readonly valueBytes: number;
 }
 
@@ -14,7 +15,7 @@ export interface EncodingLimits {
   readonly set: ListpackLimits;
   readonly zset: ListpackLimits;
   readonly intsetEntries: number;
-  /** As `list-max-listpack-size`: a number of elements, or below 0 a class of sizes. */
+  /** `list-max-listpack-size`: a number of elements, or a size class if negative. */
   readonly listSize: number;
   /** `stream-node-max-entries` and `stream-node-max-bytes`. A limit of 0 is none. */
   readonly streamNode: { readonly entries: number; readonly bytes: number };
@@ -32,6 +33,6 @@ export const ENCODING_LIMITS_PRESET: EncodingLimits = {
   sparseBytes: 3_000,
 };
 
-/** Whether no listpack has so many elements, or this text. */
+/** Whether `size` elements are too many for a listpack, or `text` is too long for one. */
 export const exceeds = ({ entries, valueBytes }: ListpackLimits, size: number, text: Buffer): boolean =>
   size > entries || text.length > valueBytes;

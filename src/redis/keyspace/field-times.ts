@@ -1,4 +1,4 @@
-/** What the record of a hash with expiry times says about them, for whoever does not open it. */
+/** Reads the expiry times of a hash's fields from its record, without opening the hash. */
 import { noteProgress } from '../../common/progress.ts';
 import type { Stamp } from '../../common/time.ts';
 import { addAll } from '../../common/util/add-to.ts';
@@ -18,7 +18,7 @@ export const isTimed = ({ isCollection, value }: Pick<Entry, 'isCollection' | 'v
 export const isGone = (entry: Entry, now: Stamp): boolean =>
   isPast(entry.expiresAt, now) || (isTimed(entry) && isPast(lifetimeOf(entry).last, now));
 
-/** How many fields a hash has that is gone because all of them have expired; otherwise 0. */
+/** If a hash is gone because all its fields have expired, returns the number of those fields; otherwise 0. */
 export function expiredFieldsIn(entry: Entry | undefined, now: Stamp): number {
   if (entry === undefined || isPast(entry.expiresAt, now) || !isGone(entry, now)) return 0;
   return isLarge(entry.value)
@@ -42,7 +42,10 @@ function lifetimeOfRecord(record: Buffer): Lifetime {
   return { first: first === Infinity ? NEVER : first, last: last === Infinity ? NEVER : last };
 }
 
-/** A record without the fields that have expired. It has room for times only if one is left, and may have no fields. */
+/**
+ * Removes the expired fields from a record, which may leave it empty. The result stores times only if a remaining field
+ * has one.
+ */
 export function withoutExpired(record: Buffer, now: Stamp): Buffer {
   if (!hasTimes(record)) return record;
   const { first } = lifetimeOfRecord(record);

@@ -1,14 +1,17 @@
 /**
- * What it means that the commands of one request look up keys: hits and misses for INFO, and uses for eviction and OBJECT.
+ * Tracks the key look-ups of one request: hits and misses for INFO, and uses for eviction and OBJECT.
  *
- * A write set reports each look-up, and each string that is put. What the present command makes of it is in `commands/manners.ts`. It does
- * not know where uses are kept.
+ * A write set reports each look-up, and each string that is put. `commands/manners.ts` says how these count for each
+ * command. Uses are stored elsewhere, behind the `Uses` interface.
  */
 import type { Key } from '../../common/ids.ts';
 import type { Mark } from '../../common/mark.ts';
 import type { Instant } from '../../common/time.ts';
 
-/** The counter of a new key, which must outlast the next eviction, and the highest one. Both as in Redis. */
+/**
+ * The LFU counter of a new key, high enough to survive the next eviction, and the counter's maximum. Both are as in
+ * Redis.
+ */
 export const FIRST_FREQUENCY = 5;
 export const FREQUENCY_MAX = 255;
 
@@ -21,38 +24,38 @@ export interface Uses {
 }
 
 export interface Manner {
-  /** How many of its look-ups are hits or misses. */
+  /** How many of the command's look-ups count as hits or misses. */
   readonly counted: number;
-  /** `always`: also after `CLIENT NO-TOUCH`. */
+  /** Whether a look-up counts as a use of the key. `always` applies even after `CLIENT NO-TOUCH`. */
   readonly touches: 'never' | 'usually' | 'always';
-  /** Whether a key that it does not find may be there afterwards. */
+  /** Whether the command may create a key that it does not find. */
   readonly creates: boolean;
-  /** Whether a key that it looks up twice in a row was named twice. */
+  /** Whether a repeated look-up of a key counts again, because it means that the command named the key twice. */
   readonly repeats: boolean;
 }
 
-/** Of a transaction or a script itself, and of what clients do not send. */
+/** Counts nothing. Used for a transaction or a script itself, and for internal commands. */
 export const UNNOTICED: Manner = { counted: 0, touches: 'never', creates: false, repeats: false };
 
-/** What clients want to hear of a request besides its changes (`commands/looks.ts`). */
+/** What clients want to be told about a request, besides its changes (`commands/looks.ts`). */
 export interface Interest {
   readonly mark: Mark | undefined;
-  /** Whether its client caches what it reads. */
+  /** Whether the request's client uses client-side caching. */
   readonly isTracked: boolean;
-  /** The events `keymiss` and `new`. */
+  /** Whether the keyspace events `keymiss` and `new` are wanted. */
   readonly wantsMisses: boolean;
   readonly wantsNew: boolean;
 }
 
 interface LookupsDeps {
-  /** Undefined: there is none. */
+  /** Undefined if no client wants to be told anything. */
   readonly interest?: Interest | undefined;
-  /** Undefined: they are not known here. */
+  /** Undefined where the uses of keys are not tracked. */
   readonly uses: Uses | undefined;
   readonly now: Instant;
   readonly isNoTouch: boolean;
   readonly isLfu: boolean;
-  /** Whether every replica answers reads, of which the owner hears nothing. */
+  /** Whether followers also answer reads, which the owner never learns of. */
   readonly areFollowersRead: boolean;
 }
 
@@ -67,7 +70,7 @@ export class Lookups {
   readonly #deps: LookupsDeps;
   #manner = UNNOTICED;
   #countsLeft = 0;
-  /** The keys that the present command has looked up last, and the one before. */
+  /** The last two keys that the current command has looked up. */
   #last: Key | undefined;
   #beforeLast: Key | undefined;
 
@@ -84,12 +87,12 @@ export class Lookups {
     return this.#deps.interest;
   }
 
-  /** The keys of the present command's misses, if anybody wants to know them. */
+  /** The keys that the current command did not find. Collected only if `keymiss` events are wanted. */
   get missed(): readonly Key[] {
     return this.#missed ?? [];
   }
 
-  /** The next command begins. */
+  /** Must be called at the start of each command. */
   begin(manner: Manner): void {
     this.#missed = undefined;
     this.#manner = manner;
@@ -100,7 +103,7 @@ export class Lookups {
   looked(key: Key, isFound: boolean): void {
     if (!this.#isNew(key)) return;
     if (isFound) this.#touch(key);
-    // Also after `CLIENT NO-TOUCH`: a key that has expired must not pass on its age.
+    // Reset the key's usage even after `CLIENT NO-TOUCH`, so that a new key does not inherit the age of an expired one.
     else if (this.#manner.creates) this.restored(key);
     if ((this.#countsLeft -= 1) < 0) return;
     if (isFound) this.hits += 1;
@@ -111,18 +114,21 @@ export class Lookups {
     if (this.#isNew(key)) this.#touch(key);
   }
 
-  /** The key was made and deleted again, so that nothing is written. */
+  /** Forgets a key that was created and deleted again, so that nothing is written for it. */
   vanished(key: Key): void {
     this.#deps.uses?.forget(key);
   }
 
-  /** The key begins anew. `RESTORE` may say how it was used, of which the policy keeps one. */
+  /**
+   * Resets a key's usage. `RESTORE` may give an idle time or a frequency; only the one that the eviction policy uses is
+   * kept.
+   */
   restored(key: Key, idleSeconds = 0, frequency = FIRST_FREQUENCY): void {
     const { uses, now, isLfu } = this.#deps;
     uses?.restore(key, now, isLfu ? 0 : idleSeconds * 1_000, isLfu ? frequency : FIRST_FREQUENCY);
   }
 
-  /** Never more than the truth, since scripts delete keys by it. */
+  /** A key's idle time. It is never overestimated, since scripts delete keys by it. */
   idleSecondsOf(key: Key): number {
     const { uses, now, areFollowersRead } = this.#deps;
     return uses === undefined || areFollowersRead ? 0 : Math.floor(uses.idleMsOf(key, now) / 1_000);

@@ -1,4 +1,4 @@
-/** What a write set lies on where there are no keys: for what may need none. */
+/** An empty read view, for evaluating commands that may need no keys. */
 import type { Stamp } from '../../common/time.ts';
 import { prng } from '../../common/util/prng.ts';
 import type { ReadView } from './write-set.ts';

@@ -3,10 +3,12 @@
  *
  *     u8 type │ u8 form │ element …          element = [f64 score or time] │ one or two texts
  *
- * Each type says what its elements are (`types/descriptor.ts`). A text is its length, seven bits a byte and the lowest first, and
- * its bytes. Numbers are big-endian. Bit 1 of the form: the collection has outgrown what Redis calls a listpack or an intset, and
- * never goes back. Bit 2: it is a hash whose fields have expiry times (0: never). Bit 3: it is a set that has outgrown an intset and
- * a listpack, too (`types/set/encoding.ts`). The other bits are 0: whoever finds one of them set has a record of a later version.
+ * Each type says what its elements are (`types/descriptor.ts`). A text is its length as a varint (seven bits a byte,
+ * the lowest first), then its bytes. Numbers are big-endian.
+ *
+ * Bit 1 of the form: the collection has outgrown what Redis calls a listpack or an intset, and never goes back. Bit 2:
+ * it is a hash whose fields have expiry times (0: never). Bit 3: it is a set that has outgrown both an intset and a
+ * listpack (`types/set/encoding.ts`). The other bits are 0, unless the record is from a later version of Piazza.
  */
 import { noteProgress } from '../../common/progress.ts';
 import { putBytes, roomFor } from '../../common/util/short-copy.ts';
@@ -14,7 +16,7 @@ import type { EncodingLimits } from './encoding-limits.ts';
 
 export interface Layout {
   readonly headBytes: number;
-  /** Before the texts of each element. */
+  /** The number of bytes before the texts of each element, such as its score. */
   readonly fixedBytes: number;
   /** How many texts an element has: one or two. */
   readonly width: number;
@@ -22,23 +24,26 @@ export interface Layout {
 
 /** What holds for all records of a type. */
 export interface RecordForm {
-  /** Their first byte. It is stored, so it never changes. */
+  /** The first byte of the type's records. It is stored on disk, so it must never change. */
   readonly code: number;
   readonly layout: Layout;
   /** Whether no two elements have the same first text. */
   readonly isUnique: boolean;
-  /** Whether Redis would leave its compact encoding with so many elements and this text. Undefined: it has only one. */
+  /**
+   * Whether Redis would leave the compact encoding with `size` elements and this text. Undefined if the type has only
+   * one encoding.
+   */
   readonly outgrows: ((size: number, text: Buffer, limits: EncodingLimits) => boolean) | undefined;
-  /** Sorts a record that was built in another order, as from a dump. Undefined: elements stay in the order in which they came. */
+  /** Sorts a record that was built in another order, as from a dump. Undefined if the type keeps insertion order. */
   readonly inOrder: ((record: Buffer) => Buffer) | undefined;
   /** Whether each element has an expiry time in the place of a score. */
   readonly hasTimes?: true;
 }
 
-/** The elements of a record, decoded. Commands do not need them so: they search and change bytes (`packed.ts`). */
+/** The decoded elements of a record. Commands do not need this form: they search and change the bytes (`packed.ts`). */
 export interface Contents {
   readonly texts: readonly Buffer[];
-  /** One for each element, or none. */
+  /** One score for each element; empty if the type has no scores. */
   readonly scores: readonly number[];
 }
 
@@ -72,14 +77,14 @@ export function encodeContents(type: RecordForm, isOutgrown: boolean, { texts, s
   return bytes;
 }
 
-/** Returns the place behind it, as all that write do. */
+/** Writes the head, and returns the offset after it, like all `put…` functions. */
 export function putHead(bytes: Buffer, type: RecordForm, isOutgrown: boolean): number {
   bytes[0] = type.code;
   bytes[1] = (isOutgrown ? OUTGROWN : 0) | (type.hasTimes === true ? TIMED : 0);
   return HEAD_BYTES;
 }
 
-/** There must be room for it. */
+/** Writes a text with its length. `bytes` must have room for both. */
 export const putText = (bytes: Buffer, at: number, text: Buffer): number =>
   putBytes(bytes, putLength(bytes, at, text.length), text);
 
@@ -92,7 +97,7 @@ function sizeOf(texts: readonly Buffer[]): number {
   return bytes;
 }
 
-/** What a text takes in a record. */
+/** The size of a text in a record, including its length prefix. */
 export const textBytes = ({ length }: Buffer): number => lengthBytes(length) + length;
 
 const lengthBytes = (length: number): number =>
@@ -107,7 +112,7 @@ function putLength(bytes: Buffer, from: number, length: number): number {
   }
 }
 
-/** Whether it has the mark of its form: see above. */
+/** Whether a record is marked as having outgrown its compact encoding. */
 export const isOutgrown = (bytes: Buffer): boolean => ((bytes[1] ?? 0) & OUTGROWN) > 0;
 
 export const hasTimes = (bytes: Buffer): boolean => ((bytes[1] ?? 0) & TIMED) > 0;
@@ -118,10 +123,10 @@ export function markTable(bytes: Buffer): void {
   bytes[1] = (bytes[1] ?? 0) | TABLE;
 }
 
-/** Whether it is in no form of a later version. */
+/** Whether this version of Piazza knows all the bits that are set in a record's form. */
 export const hasKnownForm = (bytes: Buffer): boolean => ((bytes[1] ?? 1) & ~(OUTGROWN | TIMED | TABLE)) === 0;
 
-/** Texts are parts of `bytes`. Undefined if these are damaged. */
+/** Decodes a record; the texts share memory with `bytes`. Returns undefined if the record is damaged. */
 export function decodeContents({ fixedBytes, width }: Layout, bytes: Buffer): Contents | undefined {
   const texts: Buffer[] = [];
   const scores: number[] = [];
@@ -154,7 +159,7 @@ export function forEachTime(record: Buffer, visit: (at: number) => void): void {
   }
 }
 
-/** Moves `place` behind the text. Undefined if there is none. */
+/** Reads a text, and advances `place` past it. Returns undefined if there is no valid text. */
 export function textAt(bytes: Buffer, place: { at: number }): Buffer | undefined {
   const length = lengthAt(bytes, place);
   if (length === undefined) return undefined;
@@ -163,7 +168,7 @@ export function textAt(bytes: Buffer, place: { at: number }): Buffer | undefined
   return place.at > bytes.length ? undefined : bytes.subarray(from, place.at);
 }
 
-/** Moves `place` behind the length, where the text begins. */
+/** Reads a length prefix, and advances `place` to the start of the text. */
 export function lengthAt(bytes: Buffer, place: { at: number }): number | undefined {
   let length = 0;
   for (let shift = 0; shift < 7 * LENGTH_BYTES_MAX; shift += 7) {

@@ -1,8 +1,9 @@
 /**
  * Why a write set refuses a command that is under way.
  *
- * As in Redis, a command learns only in its midst that a key holds something else than it needs. So a refusal is thrown, and no
- * command can forget to ask. Whoever runs commands (`../commands/run.ts`) catches it, and nobody else.
+ * As in Redis, a command finds out only midway that a key holds the wrong type. A refusal is thrown rather than
+ * returned, so that no command can forget to check for it. The code that runs commands (`../commands/run.ts`) catches
+ * it; commands do not.
  */
 import { fault } from '../../common/fault.ts';
 import { Failure } from '../../common/reply.ts';

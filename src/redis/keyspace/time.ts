@@ -7,18 +7,20 @@ export interface Time {
   /** The clock of the partition, by which entries expire. */
   readonly now: Stamp;
   /**
-   * How far it is ahead of the wall clock, by which clients name instants. It never goes back, so if a clock was wrong once,
-   * it can be ahead for long.
+   * How far the partition's clock is ahead of the wall clock, by which clients give instants. The partition's clock
+   * never goes back, so after a wall clock was wrong once, it can stay ahead for a long time.
    */
   readonly aheadMs: number;
 }
 
 export const NEVER = 0;
 
-/** Nothing has expired by then. */
+/** A time at which nothing has expired yet. */
 export const NO_TIME = stamp(0);
 
-/** Smaller differences are taken for none, so that clients read the instants that they have written. */
+/**
+ * A smaller lead over the wall clock is treated as 0, so that clients read back exactly the instants that they wrote.
+ */
 const AHEAD_MS_MIN = 100;
 
 export function timeOf(now: Stamp, wall: Stamp): Time {

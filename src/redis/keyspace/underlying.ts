@@ -1,4 +1,4 @@
-/** What a write set lies on: the data of a partition, or another write set. */
+/** The layer underneath a write set: the data of a partition, or another write set. */
 import type { Key } from '../../common/ids.ts';
 import type { Prng } from '../../common/util/prng.ts';
 import type { DumpedKeys } from '../migrate/dumped-keys.ts';
@@ -7,20 +7,25 @@ import type { Changed, Committed, Entry } from './entry.ts';
 import type { Time } from './time.ts';
 
 export interface Underlying extends Time, Conditions {
-  /** For commands whose answer is left to chance. */
+  /** The source of randomness for commands such as SRANDMEMBER. */
   readonly random: Prng;
-  /** A command has taken a field for gone that expired at this time. */
+  /** Reports that a command treated a hash field as absent because it expired at `time`. */
   noteLapse?(time: number): void;
-  /** Also finds what has expired. */
+  /** Looks up an entry, even if it has expired. */
   find(key: Key): Entry | undefined;
-  /** Whether the key is in the partition of this data. Left out: every key is. */
+  /** Whether the key belongs to this partition. If omitted, every key does. */
   holds?(key: Key): boolean;
-  /** A script or a pattern asks for a key that its command does not name. */
+  /** Called when a script or a SORT pattern accesses a key that its command does not name. */
   stray?(): void;
-  /** For a command that comes upon many keys: from now on it says whether they take too long. */
+  /** Starts the time limit for a command that visits many keys. The returned function says whether the time is up. */
   timer?(): () => boolean;
-  /** The owner keeps these from the first MIGRATE on, which asks with `begins`. */
+  /**
+   * The keys that were dumped for MIGRATE. The owner tracks them only from the first MIGRATE on, which passes `begins`.
+   */
   dumpedKeys?(begins: boolean): DumpedKeys | undefined;
-  /** Adds what it has changed, unless that has changed again above it. Undefined, or left out: it has only some of all keys. */
+  /**
+   * Adds this layer's changes to `changed`, except for keys that a higher layer has changed again, and returns the
+   * committed keys. Omitted, or returns undefined, if the partition does not hold all keys.
+   */
   below?(changed: Changed): Committed | undefined;
 }

@@ -1,11 +1,12 @@
 /**
- * What a record counts for `maxmemory` and MEMORY USAGE: about what its data would take in the memory of Valkey, so that a bound
- * which is copied from there holds as much.
+ * The *weight* of a record is what it counts for `maxmemory` and MEMORY USAGE: about the memory that its data would
+ * take in Valkey, so that a limit copied from Valkey holds as much data.
  *
- * It follows from the bytes of one record alone, and is stored nowhere. A page does not say of which type it is. So it counts as
- * a listpack of its texts, and the key of a large collection adds what each element takes beyond that.
+ * The weight is computed from the bytes of one record alone, and is not stored. A page does not say which type it
+ * belongs to. So it counts as a listpack of its texts, and the key of a large collection adds the remaining overhead of
+ * each element.
  *
- * Any bytes have a weight above 0, also those of a later version.
+ * Every record has a weight above 0, even a record from a later version of Piazza.
  */
 import { databaseOf, isHidden, type Key, PAGES } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
@@ -16,7 +17,7 @@ import { isLarge, type Large, sizeOfLarge } from './pages/large.ts';
 import { heightOf } from './pages/page.ts';
 import { hasTimes, HEAD_BYTES, isOutgrown, lengthAt, SCORE_BYTES } from './record.ts';
 
-/** The object of a key, its place in the table of keys, and what the allocator rounds up. */
+/** The overhead of a key in Valkey: its object, its slot in the table of keys, and the allocator's rounding. */
 export const KEY_BYTES = 44;
 const LISTPACK_BYTES = 16;
 const PAGE_BYTES = 8;
@@ -30,19 +31,25 @@ const STREAM = 5;
 /** What an element takes in a hash table or a skip list, beyond its bytes in a listpack. */
 const TABLE_BYTES: Readonly<Record<number, number>> = { [HASH]: 18, [SET]: 15, [ZSET]: 64 };
 
-/** The same beyond what it counts on pages, where it has a checksum, and in a sorted set is there twice. */
+/**
+ * Like `TABLE_BYTES`, for an element on pages. It is less because the pages already count a checksum, and a sorted
+ * set's members twice.
+ */
 const PAGED_TABLE_BYTES: Readonly<Record<number, number>> = { [HASH]: 14, [SET]: 11, [ZSET]: 28 };
 
-/** A set of texts with more members is a hash table. */
+/** A set of strings with more members than this is a hash table. */
 const SET_LISTPACK_MAX = 128;
 
-/** Most scores are whole numbers, or times. */
+/** The typical size of a score in a listpack. Most scores are whole numbers, or times. */
 const LISTPACK_SCORE_BYTES = 5;
 
-/** The row of a stream's entry (`types/stream/layout.ts`), and what its id, flags and count take in a listpack. */
+/**
+ * The first byte and the length of a stream entry's key (`types/stream/layout.ts`), and the listpack bytes of its id,
+ * flags and count.
+ */
 const ENTRY = { row: 5, keyBytes: 17, bytes: 10 };
 
-/** A stream takes the room for its last listpack at once. */
+/** The minimum weight of a stream, since Valkey allocates its last listpack at full size. */
 const STREAM_BYTES = 4_300;
 
 export function weightOf(key: Key, { value, isCollection }: Pick<Entry, 'value' | 'isCollection'>): number {
@@ -62,7 +69,7 @@ function collectionWeight(record: Buffer): number {
   return LISTPACK_BYTES + bytes + count * overheadPerElement(record, code, count);
 }
 
-/** A large collection without its pages. */
+/** The weight of a large collection without its pages. */
 function headWeight(record: Buffer, code: number): number {
   if (code === STREAM) return STREAM_BYTES / 2;
   const isTable = isOutgrown(record) && record.length >= HEAD_BYTES + 4;
@@ -75,7 +82,10 @@ function overheadPerElement(record: Buffer, code: number, count: number): number
   return code === ZSET ? LISTPACK_SCORE_BYTES : 0;
 }
 
-/** The elements from this place on, as a listpack: its bytes, how many they are, and the bytes of the largest text. */
+/**
+ * Weighs the elements from offset `from` on as a listpack. Returns its size, the number of elements, and the size of
+ * the largest text.
+ */
 function textsWeight(bytes: Buffer, from: number, fixedBytes: number, width: number) {
   noteProgress();
   const found = { bytes: 0, count: 0, widest: 0 };
@@ -95,7 +105,7 @@ function textsWeight(bytes: Buffer, from: number, fixedBytes: number, width: num
   return found;
 }
 
-/** Moves `place` behind the text, and returns where that begins. */
+/** Advances `place` past a text, and returns the offset at which the text begins. */
 function nextText(bytes: Buffer, place: { at: number }): number {
   const length = lengthAt(bytes, place) ?? 0;
   const start = Math.min(place.at, bytes.length);
@@ -103,7 +113,7 @@ function nextText(bytes: Buffer, place: { at: number }): number {
   return start;
 }
 
-/** The fields of a stream's entry. Valkey keeps their names once for a hundred entries. */
+/** The weight of a stream entry. Valkey stores field names only once for a hundred entries. */
 function entryWeight(bytes: Buffer, from: number, to: number, hasNames: boolean): number {
   let weight = ENTRY.bytes;
   for (let place = { at: from }, isName = true; place.at < to; isName = !isName) {
@@ -117,11 +127,14 @@ function entryWeight(bytes: Buffer, from: number, to: number, hasNames: boolean)
 const ZERO = 0x30;
 const NINE = 0x39;
 
-/** What a whole number with so many digits usually takes in a listpack. */
+/** The usual size of a whole number in a listpack, indexed by its number of digits. */
 const NUMBER_BYTES = [2, 2, 2, 3, 3, 4, 5, 5, 6, 6, 6, 10, 10, 10, 10, 10, 10, 10, 10, 10];
 const DIGITS_MAX = NUMBER_BYTES.length - 1;
 
-/** An intset is on pages only if its numbers are so long. There each stands behind a checksum (`pages/names.ts`). */
+/**
+ * An intset is large enough for pages only if its numbers have this many digits. On a page each follows a checksum
+ * (`pages/names.ts`).
+ */
 const LONG_DIGITS = 8;
 const CHECKSUM_BYTES = 4;
 
@@ -140,7 +153,7 @@ const isDigit = (byte = 0): boolean => byte >= ZERO && byte <= NINE;
 
 const isAscii = (fourBytes: number): boolean => (fourBytes & 0x8080_8080) === 0;
 
-/** What the pages of a large collection count, estimated from so many of its last elements. */
+/** Estimates the weight of a large collection's pages from its last `samples` elements. */
 export function pagesWeightOf({ type, elements }: Large, samples: number): number {
   const { size } = elements;
   const last = elements.slice(Math.max(0, size - samples), size);

@@ -24,7 +24,7 @@ interface Keys extends Conditions {
   delete(name: Key): boolean;
 }
 
-/** @throws Refusal if it is a collection. */
+/** @throws Refusal if the entry is a collection. */
 export function wholeStringOf(found: Entry | undefined, writeSet: Keys): Entry | undefined {
   if (found?.isCollection !== true) return found;
   if (!isPagedString(found)) throw WRONG_TYPE;

@@ -3,17 +3,19 @@
  *
  *     a command's write set ─► that of its transaction or script ─► uncommitted writes ─► committed ones ─► the store
  *
- * A command is a function of its arguments (its name first) and a write set. It reads through the write set, changes the write set, and
- * returns its answer. Nobody else sees the changes until whoever runs it takes the effects. Only these are logged and sent to
- * replicas. So replicas never evaluate a command, and relative times have already been turned into instants.
+ * A command is a function of its arguments (its name first) and a write set. It reads and writes through the write set,
+ * and returns its reply. The changes stay private until the command's caller takes the effects. Only effects are logged
+ * and sent to replicas. So replicas never evaluate a command, and relative times have already been turned into
+ * instants.
  *
  *     writeSet.get(name)          a string                              writeSet.set(name, value, expiresAt)
  *     writeSet.open(name, Hash)   a hash, or an empty one               is changed itself, and written when the command ends
  *     writeSet.entry(name)        whatever is there, to look at it      writeSet.put(name, entry), writeSet.delete(name)
  *
- * The commands of a transaction or a script change its open collections themselves (`opened.ts`), not copies of them.
+ * Each command of a transaction or a script gets a nested write set, called a *part*. Parts borrow their parent's open
+ * collections (`opened.ts`), and change them in place.
  *
- * What is of another type than the command needs refuses the command (`refusal.ts`). A command is run by `../commands/run.ts` alone.
+ * A key of the wrong type throws a `Refusal` (`refusal.ts`). Commands are run only by `../commands/run.ts`.
  *
  * Invariants
  *   1. A command that fails has changed nothing: it checks first.
@@ -71,10 +73,10 @@ export interface Scripts {
   run(args: readonly Buffer[], writeSet: WriteSet): Reply;
 }
 
-/** What a write set lies on, and who runs its scripts. */
+/** The data underneath a write set, with the runners for its scripts and searches. */
 export interface ReadView extends Underlying {
   readonly scripts?: Scripts | undefined;
-  /** Runs a command of search on a write set that lies on this view. */
+  /** Runs a search command (`FT.*`) on a write set on top of this view. */
   search?(args: readonly Buffer[], writeSet: WriteSet): Reply;
 }
 
@@ -88,34 +90,40 @@ const asTheyAre = (changes: readonly KeyChange[]): readonly KeyChange[] => chang
 
 const noScripts = new Failure('ERR there are no scripts here');
 
-/** Names are those of the write set's database, unless they say otherwise (`keyElsewhere`). */
+/** Key names refer to the write set's database, unless they were made with `keyElsewhere`. */
 export class WriteSet implements Data, ReadView {
   readonly database: number;
-  /** Whose scripts may do only what the user may. Undefined: they may do everything. */
+  /** The ACL user, whose permissions limit scripts. Without a user, scripts may do everything. */
   readonly user: User | undefined;
-  /** Only for the command itself, not for those that it calls. */
+  /** The requested part of a long reply. It applies only to the command itself, not to commands that it calls. */
   answerPart: AnswerPart | undefined = undefined;
   isInScript = false;
-  /** Shared with its parts. */
+  /** Shared with nested write sets. */
   lookups: Lookups | undefined = undefined;
-  /** Its commands come from the source of a move, which says when keys and fields have expired (protocol T2). */
+  /**
+   * Whether the commands come from the source Redis of a move, which then decides when keys and fields expire (protocol
+   * T2).
+   */
   isFromSource: boolean;
-  /** The latest time of a field that it took for gone. No later owner's clock may be behind that (protocol, H1). */
+  /**
+   * The latest expiry time of a hash field that was treated as expired. No later owner's clock may be behind it
+   * (protocol, H1).
+   */
   lapsedAt = NEVER;
-  /** How many fields it has removed because their time had come. */
+  /** The number of hash fields that were removed because they had expired. */
   expiredFields = 0;
-  /** How many keys it has deleted by giving them a time that has passed. */
+  /** The number of keys that were deleted by an expiry time in the past. */
   expiredKeys = 0;
-  /** The size of its effects. */
+  /** The total size of the effects. */
   writtenBytes = 0;
   readonly wantsChanges: boolean;
-  /** Whoever changes it writes its record, too. */
+  /** Code that replaces this map must also write the map's record. */
   databaseMap: DatabaseMap;
   readonly #readView: ReadView;
   /** The last effect on each key. */
   #effects: KeyMap<Effect> | undefined;
   #opened: Opened | undefined;
-  /** The transaction or script whose collections it uses, and those that it has used. */
+  /** The parent write set whose open collections this command borrows, and the collections borrowed so far. */
   #lender: WriteSet | undefined;
   #borrowed: KeyMap<Borrowed> | undefined;
   #changed: ChangedKeys | undefined;
@@ -174,7 +182,10 @@ export class WriteSet implements Data, ReadView {
     return Math.max(this.#readView.writtenBytesMax ?? WRITTEN_BYTES_MAX, this.#wholeBytesMax);
   }
 
-  /** The command writes a whole string or collection, which may be larger than what can be sent. */
+  /**
+   * Raises the write limit for a command that writes a whole string or collection, which may be larger than any
+   * request.
+   */
   writeWhole(): void {
     this.#wholeBytesMax = wholeWrittenBytesMaxOf(this);
   }
@@ -203,22 +214,26 @@ export class WriteSet implements Data, ReadView {
     return this.#effects === undefined ? NOTHING : this.#effects.list();
   }
 
-  /** The keys that it found expired. A client that is told that they are gone must not see them again (protocol, W4). */
+  /**
+   * The keys that were found expired. A client that is told that they are gone must not see them again (protocol, W4).
+   */
   get expired(): readonly Key[] {
     return this.#expired === undefined ? NOTHING : this.#expired.list();
   }
 
-  /** What its parts did, in order. Undefined if it had none: then the command's name tells. */
+  /**
+   * The keyspace events from nested write sets and `tell`, in order. If undefined, the command table names the events.
+   */
   get changes(): readonly KeyChange[] | undefined {
     return this.#changes;
   }
 
-  /** What scripts publish. It is sent when their effects are committed. */
+  /** The messages that scripts have published. They are sent when the effects are committed. */
   get messages(): readonly Message[] {
     return this.#messages ?? NOTHING;
   }
 
-  /** Where the collections begin that it has moved to pages. Not all of them need be there in the end. */
+  /** The root pages of the collections that were moved to pages. Some may have been deleted again since. */
   get planted(): readonly PageId[] {
     return this.#opened?.planted ?? NOTHING;
   }
@@ -248,7 +263,10 @@ export class WriteSet implements Data, ReadView {
     return new kind(held);
   }
 
-  /** Undefined where writing it could be refused, which the command itself must hear. */
+  /**
+   * Borrows an open collection from the parent write set. Returns undefined if writing it could be refused, because
+   * that refusal must reach this command.
+   */
   #borrow(key: Key, kind: Kind<Elements>): Open | undefined {
     const lender = this.#lender;
     if (lender === undefined || this.#effects?.has(key) === true) return undefined;
@@ -260,7 +278,10 @@ export class WriteSet implements Data, ReadView {
     return open;
   }
 
-  /** Whether it has changed a collection of its transaction or script. That cannot be undone for it alone. */
+  /**
+   * Whether this command has changed a collection borrowed from its transaction or script. Such a change cannot be
+   * undone by itself.
+   */
   get hasChangedBorrowed(): boolean {
     return (this.#borrowed?.list() ?? NOTHING).some(({ open, changes }) => open.held.changes > changes);
   }
@@ -269,7 +290,7 @@ export class WriteSet implements Data, ReadView {
     return wholeOf(found, this);
   }
 
-  /** What a second key can hold beside this one. */
+  /** Copies an entry for another key. A large value gets its own copy of the pages. */
   copyOf(entry: Entry): Entry {
     if (!isLargeEntry(entry)) return entry;
     this.writeWhole();
@@ -279,7 +300,7 @@ export class WriteSet implements Data, ReadView {
   }
 
   beside(name: Key): Entry | undefined {
-    // No key is so long, and no store could look for it.
+    // No key can be this long, and the store could not look it up.
     if (name.length > KEY_BYTES_MAX) return undefined;
     const key = this.keyOf(name);
     if (!this.holds(key)) throw ELSEWHERE;
@@ -299,7 +320,10 @@ export class WriteSet implements Data, ReadView {
     return { committed, changed, writtenFrom, database, isVisible, isLate: this.timer() };
   }
 
-  /** For its commands. What it lies on does not change while they run. */
+  /**
+   * The changed keys, cached for this transaction's or script's commands. The underlying data does not change while
+   * they run.
+   */
   #keptChanged(): ChangedKeys {
     this.#opened?.writeAll();
     return (this.#changed ??= changedKeysOf(this));
@@ -312,7 +336,7 @@ export class WriteSet implements Data, ReadView {
     return this.#readView.below?.(changed);
   }
 
-  /** Removes pages to which nothing leads any more (`abandonment`). Returns how many records that changes. */
+  /** Removes the abandoned page that `note` names (see `abandonment`). Returns the number of changed records. */
   removePage(note: Key): number {
     return removePage(note, this.#under);
   }
@@ -329,7 +353,7 @@ export class WriteSet implements Data, ReadView {
     return (this.#opened ??= new Opened(this.#under, this));
   }
 
-  /** What has expired is absent. */
+  /** Looks up a stored key. An expired entry counts as absent. */
   find(key: Key): Entry | undefined {
     noteProgress();
     this.#opened?.write(key);
@@ -354,14 +378,14 @@ export class WriteSet implements Data, ReadView {
     this.put(name, { value, isCollection: false, expiresAt });
   }
 
-  /** The same for one that differs little from what is there. */
+  /** Like `set`, for a string that differs little from the key's current value. */
   edit(name: Key, value: Buffer, expiresAt: number = NEVER): void {
     this.set(name, value, expiresAt);
     const effect = this.#effects?.get(this.keyOf(name));
     if (effect?.kind === 'put') this.#effects?.set(effect.key, { isEdit: true, ...effect });
   }
 
-  /** Deletes all that its partition has, but for these records. The command does nothing else. */
+  /** Deletes everything in the partition except the records in `kept`. The command must do nothing else. */
   flush(kept: readonly Effect[]): void {
     for (const effect of [{ kind: 'delete', key: FLUSH_KEY } as const, ...kept]) this.#add(effect);
   }
@@ -380,14 +404,14 @@ export class WriteSet implements Data, ReadView {
     });
   }
 
-  /** Puts what was changed on its pages, or moved there, without `open`. */
+  /** Saves a paged value that was changed or created without `open`, and puts it at the key. */
   putLarge(name: Key, large: Large, expiresAt: number): void {
     const value = save(large);
     if (large.version === 0) this.#collections.notePlanted(rootsOf(value));
     this.put(name, { value, isCollection: true, expiresAt });
   }
 
-  /** Replaces whatever is there. */
+  /** Replaces the key's value with a collection. */
   store(name: Key, collection: Collection): void {
     storeWhole(name, collection, this);
   }
@@ -401,7 +425,7 @@ export class WriteSet implements Data, ReadView {
     return isThere;
   }
 
-  /** The key was given a time that has passed. */
+  /** Deletes a key that was given an expiry time in the past. */
   expire(name: Key): void {
     if (this.delete(name)) this.expiredKeys += 1;
   }
@@ -410,7 +434,10 @@ export class WriteSet implements Data, ReadView {
     return this.#readView.supports?.(feature) ?? true;
   }
 
-  /** Names the events of a key where they depend on the data. The command's row then names none, for any key. */
+  /**
+   * Sets a key's keyspace events, for when they depend on the data. The events in the command table then apply to none
+   * of the command's keys.
+   */
   tell(name: Key, events: readonly string[]): void {
     (this.#changes ??= []).push({ key: keyIn(this.database, name), events });
   }
@@ -432,12 +459,12 @@ export class WriteSet implements Data, ReadView {
     return this.#readView.dumpedKeys?.(begins);
   }
 
-  /** Its parts have no more time together. */
+  /** Starts the time limit for long searches, which all nested write sets share. */
   timer(): () => boolean {
     return (this.#isLate ??= this.#readView.timer?.() ?? never);
   }
 
-  /** This says from now on whether its parts have searched for too long. */
+  /** Replaces the time limit for long searches, also for nested write sets. */
   limitTo(isLate: () => boolean): void {
     this.#isLate = isLate;
   }
@@ -455,12 +482,12 @@ export class WriteSet implements Data, ReadView {
     return this.#readView.search?.(args, writeSet);
   }
 
-  /** Whether its command is part of a transaction or a script. */
+  /** Whether this write set's command runs inside a transaction or a script. */
   get isPart(): boolean {
     return this.#lender !== undefined;
   }
 
-  /** A write set for a script that this one runs. It can be dropped, whatever it has done. */
+  /** Creates a nested write set for a script. It can be discarded, whatever the script has done. */
   begin(): WriteSet {
     const part = new WriteSet(this, this.database, this.user);
     part.isInScript = true;
@@ -468,7 +495,9 @@ export class WriteSet implements Data, ReadView {
     return part;
   }
 
-  /** A write set for a command of this transaction or script. It must be adopted. */
+  /**
+   * Creates a nested write set for a command of this transaction or script. It must be passed to `adopt` afterwards.
+   */
   beginCommand(database: number): WriteSet {
     const part = new WriteSet(this, database, this.user);
     part.isInScript = this.isInScript;
@@ -478,15 +507,15 @@ export class WriteSet implements Data, ReadView {
   }
 
   /**
-   * The command has ended: what it changed in collections becomes effects.
-   * @throws Refusal if these are more than can be written at once.
+   * Ends the command: its changes to open collections become effects.
+   * @throws Refusal if the effects exceed the write limit.
    */
   end(): void {
     this.#opened?.writeAll();
     this.#checkBytes();
   }
 
-  /** The command was refused. What it found expired remains so. */
+  /** Discards the changes of a refused command. The keys that it found expired stay listed in `expired`. */
   undo(): void {
     this.#effects = this.#opened = this.#changed = this.#changes = this.#messages = undefined;
     this.writtenBytes = this.expiredFields = this.expiredKeys = 0;
@@ -494,9 +523,9 @@ export class WriteSet implements Data, ReadView {
   }
 
   /**
-   * Takes over what such a part did. `changesIn` says what its effects were for clients who want to know, if it had no parts of
-   * its own. `completed` adds to that.
-   * @throws Refusal if all parts together write too much.
+   * Merges a nested write set into this one. `changesIn` derives keyspace events from the part's effects, unless the
+   * part has recorded its own. `completed` may add further events.
+   * @throws Refusal if all parts together exceed the write limit.
    */
   adopt(
     part: WriteSet,
@@ -535,10 +564,10 @@ export class WriteSet implements Data, ReadView {
     if (bytes > this.writtenBytesMax) throw TOO_MUCH;
   }
 
-  /** What the key of a collection is to hold. */
+  /** The value to store for a collection's record. A long record is first moved to pages. */
   #stored(record: Buffer): Buffer {
     const type = typeOfRecord(record);
-    // A short record is what it would become again.
+    // A short record would come out of `Held` unchanged.
     const isShort = record.length <= Math.min(this.recordBytes, RECORD_BYTES_MAX);
     if (type === undefined || isShort || isLarge(record)) return record;
     this.#checkBytes(record.length);

@@ -1,6 +1,7 @@
 /**
- * A huge element has a page of its own, which is never the root, and no other is put on that page. So it is written once, whatever
- * happens beside it. In a sorted tree its neighbours' bounds are drawn close to it, so it is not read for them either.
+ * A huge element has a page to itself, which is never the root. So it is written only once, however its neighbours
+ * change. In a sorted tree the separator keys lie close around it, so searches for other keys do not read its page
+ * either.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { PART_BYTES_MAX } from '../../commands/limits.ts';
@@ -10,19 +11,22 @@ import { countAt, countIn, insertBranch, type Page, setCount, setId } from './pa
 import type { Step } from './path.ts';
 import { lowBetween, split } from './rebalancing.ts';
 
-/** A longer key makes no close bound, since every change below a page writes its bounds again. */
+/** The maximum length of a close separator key, since every change below a page rewrites that page's separators. */
 const CLOSE_BYTES_MAX = 256;
 
 export const isHuge = (bytes: number): boolean => bytes > PART_BYTES_MAX;
 
-/** The elements of the root go to the only page below it. */
+/** Moves the root's elements to a new leaf, which becomes the root's only child. */
 export function sink(pages: OpenPages, root: Page): void {
   const only = pages.add(0);
   only.items = root.items;
   insertBranch(pages.add(1, root.id).items, 0, { id: only.id, count: countIn(only), low: EMPTY });
 }
 
-/** Puts it on a new page beside the one at the end of the way, whose place is before or behind all elements. That page does not change. */
+/**
+ * Puts an element on a new page beside the leaf at the end of a path. The path must point before or after all elements
+ * of that leaf, which does not change.
+ */
 export function putBeside(
   pages: OpenPages,
   isSorted: boolean,

@@ -1,12 +1,13 @@
 /**
- * In which order the elements of a hash or a set came, while Redis would keep it as a listpack. Its pages have them by their
- * checksums (`names.ts`). So a second tree has a short row for each, at the same place: a number that grows with each new element.
+ * The insertion order of a hash or a set that Redis would keep as a listpack. The pages sort its elements by checksum
+ * (`names.ts`). So a second tree has a short row for each element, at the same position: a number that grows with each
+ * new element.
  *
  *     elements    b   c   a
  *     arrivals    1   5   0        listed as a, b, c
  *
- * A new value for a field changes no row. Earlier versions have no such tree, and drop it when they change the collection. Then its
- * order is that of the pages, and new elements come behind those.
+ * A new value for a field changes no row. Earlier versions of Piazza do not know this tree, and drop it when they
+ * change the collection. The elements are then listed in page order, followed by those that are added later.
  *
  * Invariant: both trees have the same size.
  */
@@ -21,7 +22,10 @@ import type { Tree } from './tree.ts';
 
 const BYTE = 256;
 
-/** A row is this byte, and its number in as few bytes as that takes. By the first one, `../weight.ts` knows what not to count. */
+/**
+ * A row is the byte `mark`, then its number in as few bytes as possible. `../weight.ts` recognizes rows by the mark,
+ * and does not count them.
+ */
 const ROW = { mark: 0xff, bytesMax: 7 };
 
 export const isArrivalRow = (bytes: Buffer, from: number, length: number): boolean =>
@@ -42,7 +46,7 @@ export const ARRIVALS: TreeForm = {
   elementsOf: (record) => placesByName(record).map(rowOf),
 };
 
-/** The rows for elements that came in the order of these places. */
+/** Builds the rows from the elements' positions, which are given in insertion order. */
 export function arrivalRows(places: readonly number[]): readonly Element[] {
   const rows = new Array<Element>(places.length);
   for (const [arrival, place] of places.entries()) rows[place] = rowOf(arrival);
@@ -65,7 +69,7 @@ function numbersIn(arrivals: Tree): readonly number[] {
   return numbers;
 }
 
-/** The element with this key has just been added. */
+/** Adds the row for the element with this key, which has just been added. */
 export function addArrival(
   large: Trees & { nextArrival: number | undefined },
   arrivals: Tree,

@@ -1,4 +1,7 @@
-/** The elements of a collection in their order, also if most of them are on pages that nobody has read. An array is such items. */
+/**
+ * An array-like view of a collection's elements, which reads pages only on demand. A plain array also implements
+ * `Items`.
+ */
 import { noteProgress } from '../../../common/progress.ts';
 import { answerBytesMax, Gathering, TOO_LONG_AN_ANSWER } from '../../types/gathering.ts';
 import type { Packed } from '../packed.ts';
@@ -7,20 +10,23 @@ import type { Span, Tree, Visit } from './tree.ts';
 
 export interface Items<Item> {
   readonly length: number;
-  /** Below 0: counted from the end. */
+  /** A negative index counts from the end. */
   at(index: number): Item | undefined;
   /**
-   * Ends below 0 are counted from the end; without any it is everything.
-   * @throws Refusal if no answer could hold them.
+   * Like `Array.slice`: negative ends count from the end, and the default is all items.
+   * @throws Refusal if the items are too large for a reply.
    */
   slice(from?: number, to?: number): readonly Item[];
-  /** Shows one after the other, and keeps none, until `goesOn` returns false. They must not change meanwhile. */
+  /**
+   * Passes each item to `goesOn`, without keeping any, until it returns false. The collection must not change
+   * meanwhile.
+   */
   every(goesOn: (item: Item) => boolean): boolean;
 }
 
 /** A part of a collection, as its elements are scanned. */
 export interface Part<Item> {
-  /** Where to go on; 0: that was the last part. */
+  /** The cursor for the next part, or 0 after the last part. */
   readonly next: number;
   readonly items: readonly Item[];
 }
@@ -35,7 +41,7 @@ export const asOnePage = (record: Packed): Visited => ({
   },
 });
 
-/** Neighbours on a page. `to` is not included. */
+/** Consecutive elements on one page; `to` is exclusive. */
 export interface Run {
   readonly page: Packed;
   readonly from: number;
@@ -110,13 +116,19 @@ export class ItemsOn<Item> implements Items<Item> {
   }
 }
 
-/** Whoever has gathered so much weighs the rest first: what is refused must not have filled the memory. */
+/**
+ * Once a slice has collected this many bytes, its total size is checked, so that it is refused before it fills the
+ * memory.
+ */
 const UNWEIGHED_BYTES_MAX = 16 << 20;
 
-/** So many bytes are a sample. */
+/** The bytes to read before the total size is extrapolated from them. */
 const SAMPLE_BYTES = 1 << 20;
 
-/** Whether these elements have more bytes. It keeps none of them, and says no if a sample is far from that. */
+/**
+ * Whether a span has more than `bytesMax` bytes. Keeps no elements, and returns false early if a sample predicts far
+ * less.
+ */
 export function isHeavier(elements: Visited, span: Span, bytesMax: number): boolean {
   let bytes = 0;
   let count = 0;
@@ -130,9 +142,9 @@ export function isHeavier(elements: Visited, span: Span, bytesMax: number): bool
 }
 
 export interface Scan {
-  /** A checksum. */
+  /** The cursor: the checksum at which to start. */
   readonly from: number;
-  /** How many are wanted. There can be more, because those with the same checksum come together. */
+  /** The number of elements wanted. More may be returned, because elements with the same checksum stay together. */
   readonly count: number;
 }
 
@@ -146,7 +158,7 @@ export function partOn<Item>(tree: Tree, { from, count }: Scan, itemAt: ItemAt<I
   return { next: end < tree.size ? checksumAt(end) : 0, items: new ItemsOn(tree, itemAt).slice(start, end) };
 }
 
-/** The same for a record, with the same cursors: it may move to pages during a scan. */
+/** Like `partOn`, for a record. The cursors are the same, because a record may move to pages during a scan. */
 export function partIn<Item>(record: Packed, { from, count }: Scan, itemAt: ItemAt<Item>): Part<Item> {
   const sums = checksumsOf(record);
   const left = sums.filter((sum) => sum >= from).sort();

@@ -5,9 +5,9 @@
  *
  *     times, of a hash that has any:   u32 rows of the index │ f64 when the first field expires │ f64 when the hash does
  *
- * The type and the form are those of a record (`../record.ts`), but the lowest bit of the form is set. The elements are on pages
- * (`tree.ts`), as their type says. Each change makes a new version: whoever watches the key, or reads it at a replica, need look at
- * this record alone.
+ * The type and the form are those of a record (`../record.ts`), but the lowest bit of the form is set. The elements are
+ * on pages (`tree.ts`), laid out as their type says. Each change increments the version, so WATCH and reads at a
+ * replica need to check only this record.
  */
 import { hasTimes, HEAD_BYTES, isOutgrown, isTable, markTable, putHead } from '../record.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
@@ -38,10 +38,10 @@ const VERSIONS = 2 ** 32;
 
 export const isLarge = (record: Buffer): boolean => ((record[1] ?? 0) & ON_PAGES) > 0;
 
-/** How many elements it has. */
+/** The number of elements of a large collection. */
 export const sizeOfLarge = (record: Buffer): number => record.readUInt32BE(SIZE_AT);
 
-/** Of a hash with times. */
+/** The first and last expiry time of a large hash, which must have times. */
 export const lifetimeOfLarge = (record: Buffer): Lifetime => ({
   first: record.readDoubleBE(FIRST_AT),
   last: record.readDoubleBE(LAST_AT),
@@ -49,11 +49,11 @@ export const lifetimeOfLarge = (record: Buffer): Lifetime => ({
 
 export const isLargeEntry = ({ isCollection, value }: Entry): boolean => isCollection && isLarge(value);
 
-/** Where the pages of what a key holds begin. */
+/** The root pages of an entry; empty if it is not on pages. */
 export const rootsAt = (entry: Entry | undefined): readonly PageId[] =>
   entry !== undefined && isLargeEntry(entry) ? rootsOf(entry.value) : [];
 
-/** For entries without expiry times of fields. Also true if neither has pages. */
+/** Whether two entries have the same root pages, or neither has pages. Not valid for hashes with expiry times. */
 export function haveSameRoots(one: Entry | undefined, other: Entry | undefined): boolean {
   const first = one !== undefined && isLargeEntry(one) ? one.value : EMPTY;
   const second = other !== undefined && isLargeEntry(other) ? other.value : EMPTY;
@@ -73,11 +73,11 @@ export interface Large extends Trees {
   readonly type: TypeDescriptor;
   isTable: boolean;
   readonly version: number;
-  /** The number for the next element that comes, once somebody has looked for it (`arrivals.ts`). */
+  /** The insertion number for the next new element, cached once it has been computed (`arrivals.ts`). */
   nextArrival: number | undefined;
 }
 
-/** @throws Refusal if it is damaged. */
+/** @throws Refusal if the collection is damaged. */
 export function largeIn(record: Buffer, pages: Pages): Large {
   const type = typeOfRecord(record);
   if (type === undefined) throw DAMAGED;
@@ -87,7 +87,8 @@ export function largeIn(record: Buffer, pages: Pages): Large {
   const rows = hasTimes(record) ? record.readUInt32BE(ROWS_AT) : size;
   const index =
     form.index && indexRoot !== undefined ? new Tree(pages, form.index, indexRoot, rows) : undefined;
-  // The keys of other trees begin with a checksum, so their lows are short.
+  // Only an index can have an overflowed height (`open-pages.ts`). The keys of other trees begin with a checksum, so
+  // their separator keys are short.
   index?.checkHeight();
   return {
     type,
@@ -104,10 +105,10 @@ export function largeIn(record: Buffer, pages: Pages): Large {
 export const listedTreeOf = ({ type, elements, index }: Large): Tree =>
   type.pages.isListedByIndex ? (index ?? elements) : elements;
 
-/** Its elements in the order in which clients see them. */
+/** A collection's elements in the order in which clients see them. */
 export const listedOf = (large: Large): Visited => large.type.pages.listedOf?.(large) ?? listedTreeOf(large);
 
-/** Undefined unless it is a hash or a set that knows in which order its elements came (`arrivals.ts`). */
+/** The index of insertion order (`arrivals.ts`). Only some hashes and sets have one. */
 export const arrivalsOf = ({ type, index }: Large): Tree | undefined =>
   type.keepsArrivals === undefined ? undefined : index;
 
@@ -128,7 +129,7 @@ export function planted(type: TypeDescriptor, record: Packed, pages: Pages, hasI
 export const treesOf = ({ elements, index }: Large): readonly Tree[] =>
   index === undefined ? [elements] : [elements, index];
 
-/** Writes its pages, and returns what its key is to hold. */
+/** Writes a collection's pages, and returns the value for its key. */
 export function save(large: Large): Buffer {
   const trees = treesOf(large);
   for (const tree of trees) tree.save();
@@ -138,7 +139,7 @@ export function save(large: Large): Buffer {
   );
 }
 
-/** What a key holds whose pages begin at these roots. */
+/** Encodes the value for a collection's key, with these root pages. */
 export function recordOf(large: Large, roots: readonly PageId[]): Buffer {
   const { type, isOutgrown, elements, version } = large;
   const times = timesOf(large);
@@ -158,6 +159,6 @@ export function recordOf(large: Large, roots: readonly PageId[]): Buffer {
   return record;
 }
 
-/** Undefined unless it is a hash with times. */
+/** The index of expiry times. Only a hash with such times has one. */
 export const timesOf = ({ type, index }: Large): TimeIndex | undefined =>
   type.hasTimes === true ? index && new TimeIndex(index) : undefined;

@@ -20,7 +20,7 @@ export function namedKey(name: Buffer): Buffer {
 
 export const nameIn = (key: Buffer): Buffer => key.subarray(CHECKSUM_BYTES);
 
-/** Of the names in a record. */
+/** The checksums of the names in a record. */
 export function checksumsOf(record: Packed): Uint32Array {
   const sums = new Uint32Array(record.size);
   for (let place = 0; place < record.size; place += 1) {
@@ -30,7 +30,7 @@ export function checksumsOf(record: Packed): Uint32Array {
   return sums;
 }
 
-/** The places of a record, in the order of such a tree. */
+/** The positions of a record's elements, sorted as in a tree of names. */
 export function placesByName(record: Packed): readonly number[] {
   // Numbers are compared faster than the keys that begin with them.
   const sums = checksumsOf(record);
@@ -40,7 +40,10 @@ export function placesByName(record: Packed): readonly number[] {
   });
 }
 
-/** The elements of a record as such a tree has them. `valueAt`: the second text of each, if they have one. */
+/**
+ * Converts a record's elements to those of a tree of names, in order. `valueAt` gives each element's second text, if it
+ * has one.
+ */
 export function* byName(record: Packed, valueAt?: (place: number) => Buffer): Iterable<Element> {
   for (const place of placesByName(record)) {
     const name = namedKey(record.textAt(place));

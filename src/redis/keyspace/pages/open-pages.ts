@@ -1,8 +1,8 @@
 /**
  * The pages of one tree that were read or changed. Nothing is written before `save`, so a tree that is dropped has changed nothing.
  *
- * A page is checked against what the one above it says. An earlier version has let the height of some sorted sets overflow its
- * byte, and their branches would be taken for elements.
+ * Each page is checked against the height and count that its parent expects. An earlier version of Piazza let the
+ * height of some sorted sets overflow its byte, and without the check their branches would be read as elements.
  */
 import { noteProgress } from '../../../common/progress.ts';
 import { DAMAGED } from '../refusal.ts';
@@ -15,11 +15,11 @@ export interface Pages {
   read(id: PageId): Buffer;
   write(id: PageId, bytes: Buffer): void;
   delete(id: PageId): void;
-  /** Deletes this page and all below it, by and by. */
+  /** Schedules this page and all pages below it for deletion in the background. */
   abandon(id: PageId): void;
 }
 
-/** Beyond so many bytes, pages with elements are kept only if they change. Whoever goes through a whole tree keeps fewer. */
+/** The cache size beyond which leaf pages are kept only if they change. Scans over many pages use the lower limit. */
 const KEPT_BYTES_MAX = 32 << 20;
 const PASSED_BYTES_MAX = 4 << 20;
 
@@ -28,7 +28,7 @@ export class OpenPages {
   readonly #width: number;
   readonly #known = new Map<PageId, Page>();
   #keptBytes = 0;
-  /** Undefined: it is deleted. */
+  /** The changed pages. A deleted page maps to undefined. */
   #changed: Map<PageId, Page | undefined> | undefined;
   #abandoned: PageId[] | undefined;
 
@@ -38,12 +38,12 @@ export class OpenPages {
     this.#width = width;
   }
 
-  /** @throws Refusal if it has not so many elements below it. */
+  /** @throws Refusal if the root does not have `count` elements below it. */
   root(id: PageId, count: number): Page {
     return this.#known.get(id) ?? this.#keep(this.#read(id, count), Infinity);
   }
 
-  /** @throws Refusal if it is not what its branch says. */
+  /** The child page at a branch. @throws Refusal if the child's height or count does not match the branch. */
   below(above: Page, place: number, keptBytesMax = KEPT_BYTES_MAX): Page {
     const { height, items } = above;
     const last = above.open?.[place];
@@ -56,7 +56,7 @@ export class OpenPages {
     return this.#keep(page, keptBytesMax);
   }
 
-  /** The same for a page that is one of many. */
+  /** Like `below`, for a scan over many pages, of which fewer are cached. */
   passed(above: Page, place: number): Page {
     return this.below(above, place, PASSED_BYTES_MAX);
   }
@@ -67,7 +67,7 @@ export class OpenPages {
     return page;
   }
 
-  /** To be called before the page is asked for again. */
+  /** Marks a page as changed. Must be called before the page is fetched again. */
   change(page: Page): void {
     if (page.isChanged) return;
     page.isChanged = true;
@@ -80,7 +80,7 @@ export class OpenPages {
     (this.#changed ??= new Map<PageId, Page | undefined>()).set(id, undefined);
   }
 
-  /** What has changed below it is still written, so that all of it is found later. */
+  /** Abandons a subtree. Its changed pages are still written, so that the later removal finds all of them. */
   abandon(id: PageId): void {
     (this.#abandoned ??= []).push(id);
   }

@@ -4,8 +4,8 @@
  *     u8 0 │ text …                                          elements, each as many texts as the tree says
  *     u8 height │ u64 id, u32 elements below it, text low …  branches: other pages, which are this much lower
  *
- * Texts are written as in `keyspace/record.ts`. No key in a page lies below its `low`, and every key in the page before it does.
- * That of the first page says nothing.
+ * Texts are written as in `keyspace/record.ts`. `low` is a separator key: all keys under its branch are at least `low`,
+ * and all keys under the previous branch are less. The `low` of the first branch is ignored.
  */
 import { invariant } from '../../../common/invariant.ts';
 import { putText } from '../../../common/util/short-copy.ts';
@@ -17,36 +17,42 @@ export type PageId = string;
 
 export const PAGE_ID_BYTES = 8;
 
-/** A larger page is divided. */
+/** A page is split when it exceeds this size. */
 export const PAGE_BYTES_MAX = 1_024;
 
-/** A smaller page is united with its neighbour, if both have room on one. */
+/** A page this small is merged with its neighbour, if both fit on one page. */
 export const PAGE_BYTES_MIN = PAGE_BYTES_MAX / 4;
 
-/** Keys that begin alike have long lows. A page takes so many branches all the same, or the tree would grow in height alone. */
+/**
+ * A page may have this many branches even if it is too large. Keys with a long common prefix have long separators, and
+ * the tree would otherwise grow only in height.
+ */
 const BRANCHES_MIN = 8;
 
-/** Each half of a divided page keeps so many branches. That keeps the height logarithmic. */
+/** The minimum number of branches in each half of a split page, which keeps the height logarithmic. */
 export const HALF_MIN = 2;
 
-/** Every change below a page writes it. So beyond this size it is divided as soon as there are branches for two. */
+/**
+ * Every change below a page rewrites it. So beyond this size, a page is split as soon as it has enough branches for
+ * two.
+ */
 const HUGE_BYTES = 256 * 1_024;
 
-/** It has one byte. */
+/** The height is stored in one byte. */
 export const HEIGHT_MAX = 255;
 
 export interface Page {
   readonly id: PageId;
-  /** 0: it has elements, and otherwise branches. */
+  /** 0 for a leaf, which has elements. Higher pages have branches. */
   readonly height: number;
   items: Packed;
-  /** Whether it is to be written (`open-pages.ts`). */
+  /** Whether the page needs to be written (`open-pages.ts`). */
   isChanged: boolean;
-  /** Open pages that were last found at its places. Branches move, so each must be checked (`leadsTo`). */
+  /** A cache of the child page last found at each position. Branches move, so a hit must be checked with `leadsTo`. */
   open: (Page | undefined)[] | undefined;
 }
 
-/** A page, as the one above it knows it. */
+/** A parent's reference to a child page. */
 export interface Branch {
   readonly id: PageId;
   readonly count: number;
@@ -74,14 +80,14 @@ export function emptyPage(id: PageId, height: number, width: number): Page {
   };
 }
 
-/** Undefined if the bytes are no page. */
+/** Returns undefined if the bytes are not a valid page. */
 export function pageIn(id: PageId, bytes: Buffer, width: number): Page | undefined {
   const height = heightOf(bytes);
   const items = Packed.of(bytes, layoutOf(height, width));
   return items && { id, height, items, isChanged: false, open: undefined };
 }
 
-/** Whether so many items with so many bytes are too much for one page. */
+/** Whether `size` items with a total of `bytes` bytes are too much for one page. */
 export function isOverfull(height: number, size: number, bytes: number): boolean {
   if (bytes <= PAGE_BYTES_MAX) return false;
   if (height === 0) return size > 1;
@@ -95,11 +101,11 @@ export function idAt(branches: Packed, place: number): PageId {
   const { bytes } = branches;
   const at = branches.startOf(place);
   const byte = (index: number): number => bytes[at + index] ?? 0;
-  // A fifth of the time of `toString`.
+  // Five times as fast as `toString`.
   return String.fromCharCode(byte(0), byte(1), byte(2), byte(3), byte(4), byte(5), byte(6), byte(7));
 }
 
-/** Whether this branch has that id. It makes no string, which a map would have to hash. */
+/** Whether a branch points to the page `id`. This avoids creating a string, and hashing it for a map. */
 export function leadsTo(branches: Packed, place: number, id: PageId): boolean {
   const { bytes } = branches;
   const at = branches.startOf(place);
@@ -134,7 +140,7 @@ export function setId(branches: Packed, place: number, id: PageId): void {
   putText(branches.writable(), branches.startOf(place), id);
 }
 
-/** Before the one that is at this place now. */
+/** Inserts before the branch that is now at `place`. */
 export function insertBranch(branches: Packed, place: number, { id, count, low }: Branch): void {
   branches.put(place, place, [low]);
   setId(branches, place, id);
@@ -147,11 +153,13 @@ export function setLow(branches: Packed, place: number, low: Buffer): void {
   insertBranch(branches, place, branch);
 }
 
-/** What the branches of a page lead to, whatever its height says; nothing if they are none. */
+/**
+ * Parses a page as branches, whatever its height, and returns their page ids. Empty if it does not parse as branches.
+ */
 export function idsIn(bytes: Buffer): readonly PageId[] {
   const branches = Packed.of(bytes, BRANCHES);
   return branches ? Array.from({ length: branches.size }, (_, place) => idAt(branches, place)) : [];
 }
 
-/** The pages below this one, for whoever removes it. */
+/** The ids of a page's children, which are needed to remove it. */
 export const idsBelow = (bytes: Buffer): readonly PageId[] => (heightOf(bytes) === 0 ? [] : idsIn(bytes));

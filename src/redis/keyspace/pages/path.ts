@@ -11,7 +11,7 @@ export interface Step {
   readonly above: Step | undefined;
 }
 
-/** To the element with this key, or to the one before which there is room for it. */
+/** The path to the element with this key, or to the position where it would be inserted. */
 export function pathToKey(pages: OpenPages, root: Page, key: Buffer): Step {
   noteProgress();
   let above: Step | undefined;
@@ -23,7 +23,10 @@ export function pathToKey(pages: OpenPages, root: Page, key: Buffer): Step {
   return { page, place: countBelow(page.items, key), above };
 }
 
-/** To the element at this place; `isRoom`: to the room before it, so also behind the last one. */
+/**
+ * The path to the element at `index`. With `isRoom`, the path to that insertion point, which may also be after the last
+ * element.
+ */
 export function pathToPlace(pages: OpenPages, root: Page, index: number, isRoom: boolean): Step {
   noteProgress();
   let above: Step | undefined;
@@ -45,7 +48,7 @@ export function pathToPlace(pages: OpenPages, root: Page, index: number, isRoom:
 export const isAt = ({ page: { items }, place }: Step, key: Buffer): boolean =>
   place < items.size && items.isAt(place, key);
 
-/** How many elements are before the end of this way. */
+/** The number of elements in the tree before the position to which a path leads. */
 export function placeAt({ place, above }: Step): number {
   let before = place;
   for (let step = above; step !== undefined; step = step.above)
@@ -53,7 +56,7 @@ export function placeAt({ place, above }: Step): number {
   return before;
 }
 
-/** The last one whose low is not above the key. */
+/** The last branch whose separator key (`low`) is not above `key`. */
 const branchFor = (branches: Packed, key: Buffer): number =>
   countWhile(branches.size - 1, (place) => branches.compareAt(place + 1, key) <= 0);
 

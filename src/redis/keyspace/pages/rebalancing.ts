@@ -17,7 +17,10 @@ import {
 } from './page.ts';
 import type { Step } from './path.ts';
 
-/** Splits a page that has grown too much at this place. At an end it will go on there, so the others keep a full page. */
+/**
+ * Splits a page if an insertion at `place` has made it overfull. After an insertion at either end, more are likely
+ * there, so the split is at that end and leaves the other page full.
+ */
 export function split(pages: OpenPages, isSorted: boolean, { page, place, above }: Step): void {
   const { height, items } = page;
   if (!isOverfull(height, items.size, items.length)) return;
@@ -26,7 +29,7 @@ export function split(pages: OpenPages, isSorted: boolean, { page, place, above 
   splitAt(pages, isSorted, { page, place: middle, above });
 }
 
-/** The items from this place on go to a new page. The page must count as changed. */
+/** Moves the items from `place` on to a new page. The old page must already be marked as changed. */
 export function splitAt(pages: OpenPages, isSorted: boolean, { page, place: middle, above }: Step): void {
   const { height, items } = page;
   const low = lowAt(isSorted, page, middle);
@@ -42,13 +45,13 @@ export function splitAt(pages: OpenPages, isSorted: boolean, { page, place: midd
   split(pages, isSorted, { page: above.page, place: above.place + 1, above: above.above });
 }
 
-/** Of a page that is to begin with this item. */
+/** The separator key for a new page that begins with the item at `place`. */
 function lowAt(isSorted: boolean, { height, items }: Page, place: number): Buffer {
   if (height > 0) return items.textAt(place);
   return isSorted ? lowBetween(items.textAt(place - 1), items.textAt(place)) : EMPTY;
 }
 
-/** The root was split: what it has left goes to a new page below it. */
+/** Adds a level after the root was split: the root's remaining items move to a new child page. */
 function raise(pages: OpenPages, root: Page, right: Branch): void {
   const left = pages.add(root.height);
   left.items = root.items;
@@ -57,7 +60,7 @@ function raise(pages: OpenPages, root: Page, right: Branch): void {
   insertBranch(items, 1, right);
 }
 
-/** Removes the elements between these places. Pages of which nothing stays are not read. */
+/** Removes the elements between these places. Pages that are removed entirely are not read. */
 export function cutBelow(pages: OpenPages, page: Page, from: number, to: number): void {
   const { height, items } = page;
   pages.change(page);
@@ -101,7 +104,7 @@ function merge(pages: OpenPages, above: Page, small: number): void {
   const low = height > 0 ? branches.textAt(place) : EMPTY;
   if (isOverfull(height, size + right.items.size, items.length + right.items.length + low.length)) return;
   items.append(right.items, 0);
-  // The low of a first branch says nothing. No key below it is lower than that of its page.
+  // The first branch of the right page had no valid `low`. It gets that page's own, since no key under it is lower.
   if (height > 0) setLow(items, size, low);
   setCount(branches, place - 1, countIn(left));
   branches.cut(place, place + 1);
@@ -109,7 +112,7 @@ function merge(pages: OpenPages, above: Page, small: number): void {
   pages.delete(right.id);
 }
 
-/** The root takes the place of the only page below it. */
+/** Removes a level: the root takes over the contents of its only child. */
 export function lower(pages: OpenPages, root: Page): void {
   if (root.items.size === 0) return void pages.add(0, root.id);
   const only = pages.below(root, 0);
@@ -117,7 +120,7 @@ export function lower(pages: OpenPages, root: Page): void {
   pages.delete(only.id);
 }
 
-/** The shortest text that is above the first one, and not above the second. */
+/** The shortest separator key that is above `last`, and not above `first`. */
 export function lowBetween(last: Buffer, first: Buffer): Buffer {
   let same = 0;
   while (same < last.length && last[same] === first[same]) same += 1;

@@ -4,7 +4,7 @@ import type { Packed } from '../packed.ts';
 import type { Visited } from './items.ts';
 import type { Visit } from './tree.ts';
 
-/** The places of these values, from that of the lowest on. */
+/** The indices of these values, in ascending order of value. */
 export const placesBy = <Value>(
   values: readonly Value[],
   compare: (one: Value, other: Value) => number,
@@ -28,7 +28,7 @@ export function reordered(elements: Visited, placesOf: () => readonly number[]):
   };
 }
 
-/** One walk finds them all. */
+/** Visits all elements in the new order, after locating them in a single pass. */
 function visitAll(elements: Visited, places: readonly number[], visit: Visit): void {
   const pages: Packed[] = [];
   const onPage: number[] = [];
@@ -45,7 +45,10 @@ function visitAll(elements: Visited, places: readonly number[], visit: Visit): v
   });
 }
 
-/** A part of a long answer reads only its own pages. `first`: where the part begins. */
+/**
+ * Looks up each element separately, so that a part of a long reply reads only its own pages. `first` is where the part
+ * begins.
+ */
 function visitEach(elements: Visited, places: readonly number[], first: number, visit: Visit): void {
   let goesOn = true;
   places.every((stored, at) => {

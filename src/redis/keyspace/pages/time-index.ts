@@ -4,7 +4,8 @@
  *     00 key      → f64 time            `key`: of the field among the elements (`names.ts`)
  *     01 f64 key  → nothing             positive doubles sort as their bytes do
  *
- * So the first time in a million fields rewrites none of them, and those that have expired are counted by one search.
+ * So setting the first expiry time in a hash of a million fields rewrites none of them, and one search counts the
+ * expired fields.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { putBytes, roomFor } from '../../../common/util/short-copy.ts';
@@ -18,9 +19,9 @@ const BY_TIME = 1;
 
 /** When the fields of a hash expire. */
 export interface Lifetime {
-  /** The first of them; NEVER if none does. */
+  /** When the first field expires; NEVER if none does. */
   readonly first: number;
-  /** The last of them, and so the hash; NEVER if one stays. */
+  /** When the last field expires, and the hash with it; NEVER if any field has no expiry time. */
   readonly last: number;
 }
 
@@ -86,20 +87,20 @@ export class TimeIndex {
     return this.#rows.placeOf(timeRow(Math.floor(time) + 1, EMPTY)) - this.size;
   }
 
-  /** Of the field that has this place in the order of expiry. */
+  /** The expiry time of the field at this position in the order of expiry. */
   timeAt(place: number): number {
     return this.#rows.at(this.size + place)?.[0]?.readDoubleBE(1) ?? NEVER;
   }
 
-  /** The keys of so many fields that expire first. */
+  /** The keys of the `count` fields that expire first. */
   earliest(count: number): readonly Buffer[] {
     const rows = this.#rows.slice(this.size, this.size + count);
     return rows.map(([row = EMPTY]) => row.subarray(1 + TIME_BYTES));
   }
 
   /**
-   * The keys of up to so many fields that expire up to this time. Where such fields are common, they are neighbours, which share
-   * their pages; the earliest is among them. Undefined: they are rare.
+   * The keys of up to `countMax` fields that have expired by `time`. They are the earliest one and its neighbours by
+   * name, so they share pages. Returns undefined if expired fields are too rare for that.
    */
   neighboursUpTo(time: number, countMax: number): readonly Buffer[] | undefined {
     const [first] = this.earliest(1);
@@ -131,7 +132,7 @@ export class TimeIndex {
     return places.sort((one, other) => one - other);
   }
 
-  /** Both trees have the names in the same order. */
+  /** Finds the positions by walking both trees together, which have the names in the same order. */
   #placesByWalk(time: number, elements: Tree): readonly number[] {
     const places: number[] = [];
     let from = 0;
@@ -150,8 +151,8 @@ export class TimeIndex {
   }
 }
 
-/** To search for one field costs as much as to walk past so many. */
+/** Looking up one field costs as much as scanning this many. */
 const FIELDS_PER_SEARCH = 16;
 
-/** With it, a key is the next one that there can be. */
+/** Appending this byte to a key gives the next possible key. */
 const ZERO = Buffer.of(0);

@@ -15,8 +15,8 @@ import { pagedStringIn } from '../../types/string/paged-string.ts';
 import { isPagedString } from '../../types/string/paged-type.ts';
 
 /**
- * Some of its elements, as a record has them; by default all of them.
- * @throws Refusal if no answer could hold them.
+ * Encodes a range of a large collection as a record; by default all of it.
+ * @throws Refusal if the elements are too large for a reply.
  */
 export function asRecord(large: Large, from = 0, to = large.elements.size): Buffer {
   const { type } = large;
@@ -32,8 +32,8 @@ export function asRecord(large: Large, from = 0, to = large.elements.size): Buff
 }
 
 /**
- * Writes all its pages once more, and returns what the key of the copy is to hold.
- * @throws Refusal if they have more bytes than this.
+ * Copies all pages of a collection, and returns the value for the copy's key.
+ * @throws Refusal if the pages have more than `bytesMax` bytes.
  */
 export function copyOf(large: Large, pages: Pages, bytesMax: number): Buffer {
   const trees = treesOf(large);
@@ -60,11 +60,14 @@ export interface EntryPart {
 export interface WantedPart {
   readonly from: number;
   readonly bytes: number;
-  /** A string of this length comes whole, and so many bytes of long elements come besides `bytes`. They are quick to read. */
+  /**
+   * An extra allowance for long values, which are quick to read. A string up to this length is returned whole, and this
+   * many bytes of long elements do not count towards `bytes`.
+   */
   readonly valueBytes?: number;
 }
 
-/** What a key holds from this element on, up to about so many bytes. `find`: what is below a key. */
+/** Reads a part of an entry: about `bytes` bytes, starting at element `from`. `find` looks up the entry's pages. */
 export function partOfEntry(...asked: Parameters<typeof wholePartOf>): EntryPart | Failure {
   try {
     return wholePartOf(...asked);
@@ -82,7 +85,7 @@ function wholePartOf(
   if (!isLargeEntry(entry)) return { entry, next: 0 };
   const pages = pagesOf({ find, random: prng(0), add: () => invariant(false, 'it is only read') });
   const string = isPagedString(entry) ? pagedStringIn(entry, pages) : undefined;
-  // Only a string that no record could hold comes as its pieces.
+  // A string is returned as pieces only if it is too long for one record.
   if (string !== undefined && string.length <= Math.max(bytes, valueBytes, PART_BYTES_MAX))
     return { entry: { ...entry, value: string.slice(0, Infinity, Infinity), isCollection: false }, next: 0 };
   const large = largeIn(entry.value, pages);

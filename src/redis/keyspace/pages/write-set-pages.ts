@@ -1,4 +1,4 @@
-/** Pages as a write set sees them: those that it has changed, and those below. They are keys that no client can name. */
+/** Reads and writes pages through a write set. Each page is stored under a key that no client can name. */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { ABANDONED, type Key, keyElsewhere, nameOf, PAGES } from '../../../common/ids.ts';
 import { invariant } from '../../../common/invariant.ts';
@@ -7,14 +7,17 @@ import type { Effect, Entry } from '../entry.ts';
 import { HEIGHT_MAX, heightOf, idsBelow, idsIn, PAGE_ID_BYTES, type PageId } from './page.ts';
 import type { Pages } from './open-pages.ts';
 
-export const pageKey = (id: PageId): Key => keyElsewhere(PAGES, id as Key); // It has one character for each byte.
+export const pageKey = (id: PageId): Key => keyElsewhere(PAGES, id as Key); // Both have one character per byte.
 
 const abandonedKey = (id: PageId): Key => keyElsewhere(ABANDONED, id as Key);
 
-/** Before any time that there is. */
+/** An expiry time that is always in the past. */
 export const LONG_AGO = 1;
 
-/** Notes that a page and all below it are to be removed. It has expired: so its owner soon comes upon it, and calls `removePage`. */
+/**
+ * Writes a note that a page and all below it are to be removed. The note is an already expired key, so the owner's
+ * expiry sweep soon finds it, and calls `removePage`.
+ */
 export const abandonment = (id: PageId): Effect => ({
   kind: 'put',
   key: abandonedKey(id),
@@ -24,8 +27,8 @@ export const abandonment = (id: PageId): Effect => ({
 });
 
 /**
- * Removes an abandoned page. Those below it are removed with it if they are the lowest, and otherwise abandoned. Returns how many
- * records that changes.
+ * Removes an abandoned page. Its children are removed with it if they are leaves, and are otherwise abandoned in turn.
+ * Returns the number of changed records.
  */
 export function removePage(note: Key, under: Pick<Under, 'find' | 'add'>): number {
   const id = nameOf(note);
@@ -41,7 +44,7 @@ export function removePage(note: Key, under: Pick<Under, 'find' | 'add'>): numbe
   return 2 + below.length;
 }
 
-/** A page whose height has overflowed its byte seems to have elements, but leads to pages (`open-pages.ts`). */
+/** The children of a page whose height has overflowed its byte, so that it looks like a leaf (`open-pages.ts`). */
 function idsBelowOverflow(page: Buffer, find: Under['find']): readonly PageId[] {
   const ids = idsIn(page);
   const isHighest = (id: PageId): boolean => heightOf(find(pageKey(id))?.value ?? EMPTY) === HEIGHT_MAX;
@@ -58,7 +61,7 @@ export interface Under {
 }
 
 export const pagesOf = ({ random, find, add }: Under, given = new Set<PageId>()): Pages => ({
-  // An id that was given may not be written yet (D3).
+  // Ids that were handed out are remembered in `given`, because their pages may not have been written yet (D3).
   fresh() {
     for (;;) {
       const id = String.fromCharCode(...Array.from({ length: PAGE_ID_BYTES }, () => below(random, 256)));
