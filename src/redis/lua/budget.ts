@@ -1,20 +1,20 @@
 /**
- * What a script may still use. Whoever runs the script makes the budget, and may run several scripts on one.
+ * The time and memory that a script may still use. The caller creates the budget, and may share it among several
+ * scripts.
  *
  *     work ─► steps ─► every few thousand: `isOver`, which looks at a clock ─► Exhausted
  *
- * A step is a call, a turn of a loop, or some tens of bytes that are copied: a fraction of a microsecond. So there is
- * little time between two looks at the clock, whatever the script does. Memory is counted when it is taken. This
- * count knows nothing of garbage, so whoever can measure the heap may grant more.
- * This file knows no clock.
+ * A step is a call, a loop iteration, or copying some tens of bytes: a fraction of a microsecond. So the clock is
+ * checked often, whatever the script does. Memory is counted when it is allocated. The count ignores garbage
+ * collection, so a caller that can measure the heap may grant more. The clock is also the caller's.
  */
 import { noteProgress } from '../../common/progress.ts';
 
-/** The script has used up what it may use. The script itself cannot catch this. */
+/** Thrown when a script has used up its budget. The script itself cannot catch this. */
 export class Exhausted extends Error {
   override readonly name = 'Exhausted';
   readonly what: 'time' | 'memory';
-  /** `limit` says which limit it has met. */
+  /** `limit` names the limit that was exceeded. */
   constructor(what: 'time' | 'memory', limit?: string) {
     super(`the script takes too much ${what}${limit === undefined ? '' : ` (${limit})`}`);
     this.what = what;
@@ -22,25 +22,25 @@ export class Exhausted extends Error {
 }
 
 export interface Limits {
-  /** The limit where the clock stands still, as in the simulation. */
+  /** The maximum number of steps, which ends a script even if the clock stands still, as in the simulation. */
   readonly steps: number;
   readonly bytes: number;
-  /** Is asked when `bytes` are used up, and returns how many more the script may take. Left out: none. */
+  /** Called when `bytes` are used up; returns how many more the script may take. By default it gets no more. */
   readonly moreBytes?: (() => number) | undefined;
-  /** The length of the longest string. */
+  /** The maximum length of a string. */
   readonly stringBytes: number;
   /** Whether the time is over. */
   readonly isOver: () => boolean;
   readonly stepsBetweenLooks?: number;
 }
 
-/** Some 50 µs. */
+/** The steps between checks of the clock, which take about 50 µs. */
 const STEPS_BETWEEN_LOOKS = 2_000;
 
-/** Copying so many bytes takes as long as a step. */
+/** Copying this many bytes takes as long as a step. */
 const BYTES_A_STEP = 64;
 
-/** What V8 keeps for two strings that are joined. */
+/** The size of the node that V8 allocates to concatenate two strings. */
 const JOINT_BYTES = 32;
 
 export class Budget {
@@ -48,7 +48,7 @@ export class Budget {
   readonly #slice: number;
   #steps: number;
   #bytes: number;
-  /** What is left until the next look at the clock. */
+  /** The steps left until the next check of the clock. */
   #left = 0;
 
   constructor(limits: Limits) {
@@ -63,12 +63,12 @@ export class Budget {
     if (this.#left < 0) this.#look();
   }
 
-  /** For work on bytes that needs no new memory, such as a comparison. */
+  /** Charges for work on bytes that needs no new memory, such as a comparison. */
   read(bytes: number): void {
     if (bytes >= BYTES_A_STEP) this.spend(bytes / BYTES_A_STEP);
   }
 
-  /** For new memory. */
+  /** Charges for newly allocated memory. */
   take(bytes: number): void {
     this.#bytes -= bytes;
     if (this.#bytes < 0) this.#bytes += this.#limits.moreBytes?.() ?? 0;
@@ -76,20 +76,20 @@ export class Budget {
     this.read(bytes);
   }
 
-  /** For a new string. Must be called before the string is made. */
+  /** Charges for a new string. Must be called before the string is made. */
   takeString(length: number): void {
     if (length > this.#limits.stringBytes) throw new Exhausted('memory');
     this.take(length);
   }
 
-  /** For a string that is joined of two: the longer one is not copied into new memory. */
+  /** Charges for concatenating two strings. The longer one is not copied into new memory. */
   joinString(shorter: number, length: number): void {
     if (length > this.#limits.stringBytes) throw new Exhausted('memory');
     this.take(JOINT_BYTES + shorter);
     this.read(length);
   }
 
-  /** After work whose cost is not counted in steps, such as a command. */
+  /** Checks the time limit now. Call this after work that is not counted in steps, such as a Redis command. */
   lookAtClock(): void {
     noteProgress();
     if (this.#limits.isOver()) throw new Exhausted('time');

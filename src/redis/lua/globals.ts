@@ -1,7 +1,7 @@
 /**
- * The global variables. One set is for all scripts, and none of them can change it. `KEYS`, `ARGV` and `_G`, which has these
- * two, belong to the run. A library that is loaded has only `redis`, and that is another one.
- * `server` is Valkey's name for `redis`.
+ * The global variables. All scripts share one read-only set. Only `KEYS`, `ARGV` and `_G`, which contains those two,
+ * belong to a run. While a function library is being loaded, it sees only a reduced `redis` table
+ * (`libraries/registrar.ts`). `server` is Valkey's name for `redis`.
  */
 import { functionAt, textAt, wrong } from './libraries/arguments.ts';
 import { basics, stringMeta } from './libraries/basics.ts';
@@ -94,12 +94,15 @@ export const globals: Globals = {
   ofRun: (name) => (Object.hasOwn(OF_RUN, name) ? OF_RUN[name] : undefined),
 };
 
-/** What a library finds while it is loaded. */
+/** The globals that a function library sees while it is being loaded. */
 const loading = tableOf({ redis: shared(registrar), server: shared(registrar) });
 registrar.meta = loading.meta = meta;
 shared(loading);
 
-/** Those of a library: when its functions are called later, they find what scripts do, but for `KEYS` and `ARGV`. */
+/**
+ * The globals of a function library. After loading, its functions see the same globals as scripts, except `KEYS` and
+ * `ARGV`.
+ */
 export const libraryGlobals: Globals = {
   shared: common,
   ofRun: (name) => {
@@ -112,7 +115,9 @@ export const libraryGlobals: Globals = {
   },
 };
 
-/** A script that makes a program of a text waits for the compiler, and nobody looks at the clock meanwhile. */
+/**
+ * The maximum length of a text for `load` and `loadstring`, because the time limit is not checked while it compiles.
+ */
 const LOADED_BYTES_MAX = 32 * 1024;
 const COMPILED_BYTES_A_BYTE = 50;
 const COMPILED_STEPS_A_BYTE = 5;

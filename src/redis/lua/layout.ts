@@ -1,9 +1,10 @@
 /**
- * Where Lua 5.1 would keep the keys of a table (its `ltable.c`). No value is kept here.
+ * Models where Lua 5.1 would keep the keys of a table (its `ltable.c`), so that `#t` gives the same result. It stores
+ * no values.
  *
- * If a table has gaps, `#t` depends on the size of its array part. Lua chooses that size when a new key finds no free node in
- * the hash part: the largest power of two of which more than half is used. A key that is set to nil keeps its node, until
- * another key with the same main position takes it. So the nodes are followed one by one.
+ * If a table has gaps, `#t` depends on the size of its array part. Lua chooses that size when a new key finds no free
+ * node in the hash part: the largest power of two of which more than half is used. A key that is set to nil keeps its
+ * node, until another key with the same main position takes it. So the model tracks every node.
  *
  * Lua places tables and functions by their addresses. With such keys the size is one that Lua might have chosen.
  */
@@ -15,16 +16,16 @@ const BITS_MAX = 26;
 
 const NO_NODE = -1;
 
-/** So many nodes or places are looked at in the time of a step. */
+/** Examining this many nodes or array slots costs one step. */
 const LOOKS_A_STEP = 4;
 
 /** The exponent of the smallest power of two that is not below this. */
 const bitsOf = (count: number): number => 32 - Math.clz32(count - 1);
 
-/** The size of a part that has grown to hold so many keys. */
+/** The size of an array or hash part that has grown to hold `count` keys. */
 export const grownSizeOf = (count: number): number => (count === 0 ? 0 : 1 << bitsOf(count));
 
-/** The size for which a constructor with so many entries asks: Lua keeps four bits of it, and rounds up. */
+/** The size that a table constructor with `count` entries requests: Lua rounds it up to four significant bits. */
 export function announcedSizeOf(count: number): number {
   let rest = count;
   let shift = 0;
@@ -35,7 +36,7 @@ export function announcedSizeOf(count: number): number {
   return rest << shift;
 }
 
-/** A whole number from 1 on. What is none may still be a number. */
+/** A positive integer. The type is branded, so that a key for which `isIndex` is false can still be a `number`. */
 type Index = number & { readonly isIndex: true };
 
 export const isIndex = (key: unknown, max: number): key is Index =>
@@ -74,7 +75,10 @@ function hashOfNumber(value: number): number {
   return ((halves[0] ?? 0) + (halves[1] ?? 0)) >>> 0;
 }
 
-/** Of a longer text only so many bytes are hashed, evenly spread. The size is then one that Lua might have chosen. */
+/**
+ * The most bytes of a string that are hashed, evenly spread. With longer keys, the array size is only one that Lua
+ * might have chosen.
+ */
 const HASHED_BYTES_MAX = 256;
 
 const rotated = (bits: number, by: number): number => (bits << by) | (bits >>> (32 - by));
@@ -113,13 +117,13 @@ export class Layout {
     this.#clear(hashSize);
   }
 
-  /** Before a key that has no value is assigned one, or nil. */
+  /** Must be called before any assignment, even of nil, to a key that has no value. */
   add(key: unknown, budget: Budget): void {
     if (isIndex(key, this.arraySize) || this.#hasNode(key, budget)) return;
     while (!isIndex(key, this.arraySize) && !this.#place(key, budget)) this.#rehash(key, budget);
   }
 
-  /** After a key has been assigned nil. */
+  /** Must be called after a key has been assigned nil. */
   noteNil(): void {
     this.#hasNil = true;
   }
@@ -188,9 +192,9 @@ export class Layout {
     return true;
   }
 
-  /** Chooses new sizes for the keys that have a value, and one more. */
+  /** Chooses new sizes for both parts, to hold the keys that have a value and the key `added`. */
   #rehash(added: unknown, budget: Budget): void {
-    // By the smallest power of two that is not below them.
+    // Integer keys are counted in buckets, by the smallest power of two that is not below them.
     const counts = new Array<number>(BITS_MAX + 1).fill(0);
     let total = 0;
     const count = (key: unknown): void => {

@@ -22,12 +22,12 @@ import { type Chunk, type Host, LuaError, type Registered } from './values.ts';
 const CHUNK: Chunk = { name: 'user_function', source: '@user_function' };
 
 /**
- * What a library may use while it is loaded. No clock limits it: what one server can load, all others must be able to. So many
- * steps take some milliseconds.
+ * The limits for loading a library. There is no time limit: what one server can load, all others must be able to. This
+ * many steps take a few milliseconds.
  */
 const LIMITS = { steps: 200_000, bytes: 8 << 20, stringBytes: 1 << 20, isOver: () => false };
 
-/** It is loaded for nobody. */
+/** The host while a library is being loaded, which allows no commands. */
 const NOBODY: Host = {
   call: () => new Failure('ERR no command can be called while a library is loaded'),
   mayCall: () => undefined,
@@ -54,7 +54,7 @@ export class LibraryFunction {
     this.#library = library;
   }
 
-  /** @throws CoroutineLost, and then the library is as new: the call must be undone, and made again. */
+  /** @throws CoroutineLost after resetting the library. The caller must then undo the call, and retry it. */
   run(task: Task): Ending {
     const library = this.#library;
     const callback = library.registered.get(this.name)?.callback;

@@ -35,7 +35,7 @@ export function fixed(value: number, digits: number): string {
   return Object.is(value, -0) ? `-${written}` : written;
 }
 
-/** A whole number that needs no other form. */
+/** Whether a value is an integer that `%.14g` prints as plain digits. */
 const isShort = (value: number): boolean =>
   Number.isInteger(value) && Math.abs(value) < 1e14 && !Object.is(value, -0);
 
@@ -54,8 +54,9 @@ export function general(value: number, digits: number, isWhole = false): string 
 const WHOLE_MAX = 2 ** 62;
 
 /**
- * As Redis writes scores, and the numbers that scripts give to commands: with the fewest digits that mean this double.
- * It takes an exponent for more than seven zeros at the end, and for more than six decimals outside 0.001 to 10,000.
+ * Formats a double with the fewest digits that read back as the same value, as Redis does for scores and for numbers
+ * that scripts pass to commands. An exponent is used for more than seven trailing zeros, and for more than six decimals
+ * outside 0.001 to 10,000.
  */
 export function doubleText(value: number): string {
   if (Number.isSafeInteger(value)) return Object.is(value, -0) ? '-0' : String(value);
@@ -73,7 +74,9 @@ export function doubleText(value: number): string {
 const NUMERAL =
   /^[ \t-\r]*([-+]?)(?:0[xX]([0-9a-fA-F]*)(?:\.([0-9a-fA-F]*))?(?:[pP]([-+]?\d+))?|((?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?)|(inf(?:inity)?)|nan)[ \t-\r]*(?:\0|$)/i;
 
-/** No number is written longer. A longer text would only keep the pattern busy. */
+/**
+ * The maximum length of a numeral. No number needs more, and a longer text would only keep the regular expression busy.
+ */
 const NUMERAL_BYTES_MAX = 1_100;
 
 /** What a text means as a number, or nothing. */

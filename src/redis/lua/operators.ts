@@ -1,4 +1,4 @@
-/** What Lua's operators do with values, and how values become each other. Errors have the texts of Lua, because clients see them. */
+/** Lua's operators and type coercions. Errors have the same texts as in Lua, because clients see them. */
 import { general, numberIn } from './numbers.ts';
 import { power } from './power.ts';
 import {
@@ -27,14 +27,17 @@ export function textOf(value: Value): string | undefined {
   return typeof value === 'number' ? general(value, DIGITS) : undefined;
 }
 
-/** `What` is how errors name a value: by the variable or the field that it came from. */
+/** Describes a value for an error message. `what` names the variable or the field that it came from. */
 export const named = (value: Value, what: string | undefined): string =>
   what === undefined ? `a ${typeOf(value)} value` : `${what} (a ${typeOf(value)} value)`;
 
 export const metaOf = (value: Value, event: string): Value =>
   value instanceof Table ? value.meta?.get(event) : undefined;
 
-/** The function behind a value that is called, with the value itself as first argument if it is a table that acts as one. */
+/**
+ * The function to call for a value. For a table with `__call`, that is the metamethod with the table as its first
+ * argument.
+ */
 export function callableOf(run: Run, callee: Value, what?: string): LuaFunction {
   if (typeof callee === 'function') return callee;
   const handler = metaOf(callee, '__call');
@@ -42,7 +45,7 @@ export function callableOf(run: Run, callee: Value, what?: string): LuaFunction 
   return (same, ...args) => applied(same, handler, [callee, ...args]);
 }
 
-/** So many arguments take as much of the stack as a level of the tree. */
+/** This many arguments take as much stack as one level of the syntax tree. */
 const ARGUMENTS_A_LEVEL = 16;
 
 /** Calls a function with any number of arguments. */
@@ -54,10 +57,10 @@ export function applied(run: Run, called: LuaFunction, args: readonly Value[]): 
   return result;
 }
 
-/** The frames of our own functions between one function of the script and the next. */
+/** The stack levels that built-in code takes between one Lua function and the next. */
 const LEVELS_BETWEEN = 10;
 
-/** Calls a function of the script from one of ours. */
+/** Calls a Lua value from a built-in function. */
 export function invoke(run: Run, callee: Value, ...args: readonly Value[]): Result {
   const { site } = run;
   run.budget.spend(1);
@@ -71,7 +74,7 @@ export function invoke(run: Run, callee: Value, ...args: readonly Value[]): Resu
   return result;
 }
 
-/** As in Lua: after so many tables that refer to the next one they probably go round in a circle. */
+/** The longest chain of `__index` or `__newindex` tables. As in Lua, a longer one is taken for a cycle. */
 const REFERENCES_MAX = 100;
 
 export function index(run: Run, object: Value, key: Value, what?: string): Value {
@@ -142,7 +145,7 @@ export interface Pair {
   readonly whats?: readonly (string | undefined)[];
 }
 
-/** For operands that are not both numbers. */
+/** The slow path of arithmetic, for operands that are not both numbers. */
 export function arithmetic(run: Run, operator: Arithmetic, { left, right, whats }: Pair): Value {
   const a = numberOf(left);
   const b = numberOf(right);
@@ -165,7 +168,7 @@ export function concat(run: Run, { left, right, whats }: Pair): Value {
   const a = textOf(left);
   const b = textOf(right);
   if (a !== undefined && b !== undefined) {
-    // V8 joins strings without copying the longer one at first. It does so as soon as somebody looks into the result.
+    // V8 concatenates lazily: the longer string is copied only when the result is read.
     run.budget.joinString(Math.min(a.length, b.length), a.length + b.length);
     return a + b;
   }
@@ -200,13 +203,13 @@ export function isLess(run: Run, left: Value, right: Value): boolean {
 export function isAtMost(run: Run, left: Value, right: Value): boolean {
   if (typeof left === 'number' && typeof right === 'number') return left <= right;
   if (typeof left === 'string' && typeof right === 'string') return !isLess(run, right, left);
-  // Without a comparison of its own, `a <= b` is `not (b < a)`.
+  // Without an `__le` metamethod, `a <= b` is `not (b < a)`.
   return (
     ordered(run, '__le', left, right) ?? !(ordered(run, '__lt', right, left) ?? refuseOrder(run, left, right))
   );
 }
 
-/** What the metatable that both have says, if it says anything. */
+/** Calls the comparison metamethod that both operands share. Returns undefined if they share none. */
 function ordered(run: Run, event: string, left: Value, right: Value): boolean | undefined {
   const handler = metaOf(left, event);
   if (handler === undefined || handler !== metaOf(right, event)) return undefined;

@@ -6,7 +6,7 @@
  */
 import { noteProgress } from '../../common/progress.ts';
 
-/** A number, and what it lacks of the value that is meant. */
+/** A double-double number: the nearest double, and the remaining error. */
 type Wide = readonly [high: number, low: number];
 
 const ONE: Wide = [1, 0];
@@ -14,17 +14,20 @@ const LN2: Wide = [Math.LN2, 2.3190468138462996e-17];
 
 const factorialOf = (count: number): number => (count === 0 ? 1 : count * factorialOf(count - 1));
 
-/** Of the two series below, the last first. What these leave out is less than 2^-100. */
+/** The coefficients of the series for ln and exp, the highest term first. The omitted terms are less than 2^-100. */
 const LOG_FACTORS = Array.from({ length: 20 }, (_, term) => quotient([2, 0], [2 * term + 1, 0])).reverse();
 const EXP_FACTORS = Array.from({ length: 23 }, (_, term) => quotient(ONE, [factorialOf(term), 0])).reverse();
 
-/** Beyond e to the power of this, and its inverse, there are only infinity and 0. */
+/** A power whose natural logarithm exceeds this in magnitude overflows to infinity, or underflows to 0. */
 const LOG_MAX = 750;
 
-/** Whole exponents up to this are multiplied out, which is exact wherever the power lies midway between two numbers. */
+/**
+ * Integer exponents up to this use repeated multiplication, which is exact even if the power lies midway between two
+ * doubles.
+ */
 const FACTORS_MAX = 64;
 
-/** So many factors in this range are far from the ends of the numbers. */
+/** The range of bases for repeated multiplication. `FACTORS_MAX` such factors stay far from overflow and underflow. */
 const FACTOR_MIN = 1 / 4_096;
 const FACTOR_MAX = 4_096;
 
@@ -32,7 +35,7 @@ const EXPONENT_MIN = -1_022;
 
 export function power(base: number, exponent: number): number {
   if (base === 1 || exponent === 0 || (base === -1 && Math.abs(exponent) === Infinity)) return 1;
-  // All that is left of these is 0, infinite or no number, and JavaScript agrees with C.
+  // In these cases the result is 0, infinite or NaN, and JavaScript agrees with C.
   if (base === 0 || !Number.isFinite(base) || !Number.isFinite(exponent)) return base ** exponent;
   if (base > 0) return positivePower(base, exponent);
   if (!Number.isInteger(exponent)) return NaN;
@@ -83,7 +86,8 @@ function exponentialOf(value: Wide): number {
   const rest = sum(value, product(LN2, [-twos, 0]));
   let series: Wide = [0, 0];
   for (const factor of EXP_FACTORS) series = sum(product(series, rest), factor);
-  // The smallest numbers have fewer bits. Adding the first that has all of them rounds to these, and only once.
+  // Subnormal results have fewer bits. Adding and subtracting the smallest normal number rounds to those bits, without
+  // double rounding.
   const first = twos > EXPONENT_MIN ? 0 : scaled(1, EXPONENT_MIN - twos);
   return scaled(series[0] < first ? sum(series, [first, 0])[0] - first : series[0], twos);
 }
@@ -95,7 +99,7 @@ function twoTo(exponent: number): number {
   return bits.getFloat64(0);
 }
 
-/** In two halves, since 2 to the power of the whole may be no number. */
+/** Multiplies by 2^twos in two steps, since 2^twos itself may not fit in a double. */
 const scaled = (value: number, twos: number): number => value * twoTo(twos >> 1) * twoTo(twos - (twos >> 1));
 
 function exactSum(a: number, b: number): Wide {

@@ -1,5 +1,5 @@
 /**
- * Replies of commands to values of Lua, and back, for both versions of the protocol.
+ * Converts replies of commands to Lua values and back, for RESP2 and RESP3.
  *
  *     reply   5   "x"   OK          error        null            [1, 2]
  *     value   5   'x'   {ok='OK'}   {err='…'}    false, or nil   {1, 2}
@@ -40,7 +40,7 @@ export function statusTable(text: string): Table {
 /** Nested replies take some of the stack. */
 const LEVELS_A_REPLY = 3;
 
-/** Our texts are Unicode, and those of Lua bytes. */
+/** Converts a Unicode string to a Lua string, which has one character for each UTF-8 byte. */
 const bytesOf = (text: string): string => Buffer.from(text, 'utf8').toString('latin1');
 
 export function valueOf(run: Run, reply: Reply): Value {
@@ -82,7 +82,7 @@ function valueOfSet(run: Run, { elements }: Members): Table {
 function valueOfList(run: Run, replies: readonly Reply[]): Table {
   run.descend(LEVELS_A_REPLY);
   const values = replies.map((reply) => valueOf(run, reply));
-  // With nil among them, the length depends on the size of the array part, which Valkey makes to measure.
+  // If the values include nil, `#` depends on the size of the array part, which Valkey allocates to fit exactly.
   const table = newTable(run, values, values.length);
   run.levels -= LEVELS_A_REPLY;
   return table;
@@ -99,7 +99,10 @@ function valueOfPairs(run: Run, { entries, isNested }: Pairs): Table {
   return tableOf({ map });
 }
 
-/** A gateway takes a line of more than 64 KiB for a broken link. A byte that is no UTF-8 becomes three. */
+/**
+ * The maximum length of a status or error line. A gateway treats a line above 64 KiB as a broken link, and each byte
+ * that is not valid UTF-8 grows to three.
+ */
 const LINE_CHARACTERS_MAX = 21_000;
 
 /** Line breaks would end a simple reply. */
@@ -109,8 +112,9 @@ const line = (text: string): string =>
 export const failureOf = (text: string): Failure => new Failure(line(text));
 
 /**
- * Deeper replies would be taken for nonsense by whoever passes them on (`protocol/sign.ts`), and they may be in the list of a
- * transaction. A table can also be in itself: then the text of Redis stands where this ends.
+ * The maximum nesting of a script's reply. A server that forwards a deeper reply would reject it (`protocol/sign.ts`),
+ * and a transaction adds a level. A table can also contain itself. At this depth, Redis's error text replaces the
+ * table.
  */
 const DEPTH_MAX = 152;
 const EARLIER_DEPTH_MAX = 24;
@@ -123,20 +127,23 @@ const inThree = (encoded: string, plain: Reply): Encoded =>
 const TRUE = inThree('#t', 1);
 const FALSE = inThree('#f', 0);
 
-/** Clients and gateways take anything but digits for a broken connection. */
+/**
+ * A RESP3 big number. Anything but digits becomes a bulk string, because clients and gateways would treat it as a
+ * protocol error.
+ */
 function bigNumberOf(text: string): Reply {
   const plain = Buffer.from(text.replace(/[\r\n]/g, ' '), 'latin1');
   return text.length <= LINE_CHARACTERS_MAX && /^[+-]?\d+$/.test(text) ? inThree(`(${text}`, plain) : plain;
 }
 
-/** A format has three letters. */
+/** A RESP3 verbatim string. Its format is cut or padded to three characters. */
 function verbatimOf(run: Run, format: string, text: string): Reply {
   run.budget.take(2 * text.length);
   const named = `${format.slice(0, 3).padEnd(3)}:${text}`;
   return inThree(`=${named.length}\r\n${named}`, Buffer.from(text, 'latin1'));
 }
 
-/** The reply that a script returns. `depth`: in how many others it is. */
+/** Converts a script's return value to a reply. `depth` is the number of enclosing replies. */
 export function replyOf(run: Run, value: Value, depth = 0): Reply {
   run.budget.spend(1);
   if (typeof value === 'string') {
@@ -175,7 +182,7 @@ function replyOfTable(run: Run, table: Table, depth: number): Reply {
   return isVerbatim ? verbatimOf(run, format, text) : replyOfList(run, table, depth);
 }
 
-/** Up to the first nil. */
+/** An array reply with a table's items, up to the first nil. */
 function replyOfList(run: Run, table: Table, depth: number): Reply {
   const replies: Reply[] = [];
   for (let at = 1, item = table.get(1); item !== undefined; at += 1, item = table.get(at)) {
@@ -185,7 +192,7 @@ function replyOfList(run: Run, table: Table, depth: number): Reply {
   return replies;
 }
 
-/** Names in our maps are texts or bytes. */
+/** A map reply. Its keys are converted to strings, because `Pairs` allows no other keys. */
 function replyOfMap(run: Run, map: Table, depth: number): Reply {
   const nameOf = (name: Value): Buffer => {
     const found = replyOf(run, name, depth);

@@ -4,13 +4,13 @@
  *     compile(text) ─► Script ─► run({ keys, args, budget, call … }) ─► redis.call ─► call ─► … ─► reply
  *
  * A compiled script never changes, so it can be kept and run any number of times. No run leaves anything for the next one.
- * What becomes of the commands that a script calls is the business of whoever runs it: this folder knows no commands, no
- * stores and no clients. `test/redis/lua/answers.json` has what a real Valkey answers.
+ * The caller executes the commands that a script calls: this folder knows no commands, no stores and no clients.
+ * `test/redis/lua/answers.json` has what a real Valkey answers.
  *
- * A compiled script takes some 40 bytes of memory for each byte of its text, so whoever keeps scripts needs a limit.
+ * A compiled script takes some 40 bytes of memory for each byte of its text, so a script cache needs a limit.
  *
  * Left out on purpose: `cjson.new`.
- * Fields of a table come in the order in which they were set, which in Redis is another one.
+ * The fields of a table are iterated in insertion order, which differs from their order in Redis.
  */
 import { Failure } from '../../common/reply.ts';
 import { globals } from './globals.ts';
@@ -22,15 +22,18 @@ import { type Ending, endingOf, listOfTexts, runOf, type Task } from './task.ts'
 import { SyntaxFaultError } from './syntax/tokens.ts';
 import type { Chunk } from './values.ts';
 
-/** The compiler takes some 60 ms for such a text, and its server does nothing else meanwhile. */
+/** The maximum length of a script. Compiling this much takes about 60 ms, during which the server does nothing else. */
 const TEXT_BYTES_MAX = 1 << 20;
 
 const CHUNK: Chunk = { name: 'user_script', source: '@user_script' };
 
 export class Script {
-  /** By which clients name the script. */
+  /** The SHA-1 by which clients name the script. */
   readonly sha: string;
-  /** What its first line says. Undefined without such a line: then its command alone says what it may do. */
+  /**
+   * The flags in the script's `#!` line. Undefined without such a line: then only the calling command decides what the
+   * script may do.
+   */
   readonly flags: readonly string[] | undefined;
   readonly #program: Program;
 
@@ -67,7 +70,7 @@ function flagsIn(text: string): readonly string[] | undefined | Failure {
   return unknown === undefined ? flags : failureOf(`ERR Unexpected flag in script shebang: ${unknown}`);
 }
 
-/** The script, or why the text is none. */
+/** Returns the compiled script, or the error if the text is invalid. */
 export function compile(text: Buffer): Script | Failure {
   if (text.length > TEXT_BYTES_MAX) return new Failure(`ERR a script has at most ${TEXT_BYTES_MAX} bytes`);
   const source = text.toString('latin1');

@@ -20,13 +20,16 @@ export interface Task extends Host {
   readonly keys: readonly Buffer[];
   readonly args: readonly Buffer[];
   readonly budget: Budget;
-  /** Where `math.random` begins. */
+  /** The seed of `math.random`. */
   readonly seed: number;
 }
 
 export interface Ending {
   readonly reply: Reply;
-  /** An error that a script returns is its answer. `limit`: it has taken too much time or memory. */
+  /**
+   * Why the run ended. An error that is returned rather than raised counts as `return`. `limit` means too much time or
+   * memory.
+   */
   readonly cause: 'return' | 'error' | 'limit';
 }
 
@@ -36,7 +39,10 @@ export const listOfTexts = (run: Run, words: readonly Buffer[]): Table =>
 export const runOf = (host: Host & Pick<Task, 'budget' | 'seed'>, chunk: Chunk): Run =>
   new Run({ budget: host.budget, host, strings, seed: host.seed, site: { chunk, line: 0, name: '?' } });
 
-/** `name`: how errors call what runs. */
+/**
+ * Runs `action`, and converts its result or error to a reply. `name` identifies the script or function in error
+ * messages.
+ */
 export function endingOf(run: Run, name: string, action: () => Result): Ending {
   try {
     return { reply: replyOf(run, first(action())), cause: 'return' };

@@ -26,7 +26,7 @@ export interface Resumable {
 
 export class Coroutine {
   readonly calls: Resumable;
-  /** `normal`: it has resumed another one. `lost`: its run was broken off from outside, to begin anew. */
+  /** `normal`: the coroutine has resumed another one. `lost`: the host aborted its run, in order to retry it. */
   status: 'suspended' | 'running' | 'normal' | 'dead' | 'lost' = 'suspended';
 
   constructor(calls: Resumable) {
@@ -36,7 +36,10 @@ export class Coroutine {
 
 export type Value = undefined | boolean | number | string | Table | LuaFunction | Coroutine | Null;
 
-/** One value as it is, and none or several as an array, which nobody changes. No array is a value of Lua. */
+/**
+ * A function's results: a single value as itself, or any number of values as an immutable array. A Lua value is never
+ * an array.
+ */
 export type Result = Value | readonly Value[];
 
 export type LuaFunction = (run: Run, ...args: readonly Value[]) => Result;
@@ -70,14 +73,14 @@ export interface Site {
   /** How the script names the function that it calls. */
   readonly name: string;
   readonly isMethod?: boolean;
-  /** A function of ours is called by another one, so an error has no place to name. */
+  /** Set when a built-in function makes the call, so that an error has no source position. */
   readonly isInside?: boolean;
 }
 
-/** Where a function was called whose caller is gone, after a tail call. */
+/** The call site after a tail call, when the caller is gone. */
 export const NOWHERE: Site = { chunk: { name: '?', source: '?' }, line: 0, name: '?' };
 
-/** What a script asks of whoever runs it. */
+/** The services that a script needs from the code that runs it. */
 export interface Host {
   /** Runs a command of `redis.call`, and replies as to a client of this protocol. What it throws ends the script, and cannot be caught there. */
   readonly call: (args: readonly Buffer[], protocol: 2 | 3) => Reply;
@@ -87,7 +90,10 @@ export interface Host {
   readonly log: (level: number, text: string) => void;
   /** The processor time so far, for `os.clock`. */
   readonly processorMs: () => number;
-  /** Whether a server of an earlier version may pass the script's reply on. Those take fewer levels. */
+  /**
+   * Whether a server of an earlier version may forward the script's reply. Such servers accept less deeply nested
+   * replies.
+   */
   readonly hasEarlierServers?: boolean;
 }
 
@@ -113,8 +119,9 @@ export interface Registered {
 }
 
 /**
- * The nesting of calls on the stack, in levels of the syntax tree. Each takes up to 180 bytes of the stack, of which Node has 984 KiB. The
- * rest is for the commands that a script calls: if these ran out of stack, they could leave something half done.
+ * The maximum stack depth of a run, in levels of the syntax tree. Each level takes up to 180 bytes of Node's 984 KiB
+ * stack. The rest is for the commands that a script calls: if these ran out of stack, they could leave something half
+ * done.
  */
 const LEVELS_MAX = 4_000;
 
@@ -128,7 +135,7 @@ export class Run {
   /** The library `string`: what `("x"):rep(3)` looks in. */
   readonly strings: Table;
   site: Site;
-  /** Where the function that runs was called. */
+  /** The call site of the running function. */
   caller: Site;
   levels = 0;
   /** Calls whose frames are not on the stack (`deep-calls.ts`), and the values that they hold. */
@@ -137,17 +144,17 @@ export class Run {
   /** The call that is handed over to an outer loop (`CALL` in `code.ts`). */
   callee: LuaFunction | undefined;
   given = NONE;
-  /** The one that runs. */
+  /** The running coroutine, if any. */
   coroutine: Coroutine | undefined;
   protocol: 2 | 3 = 2;
-  /** Where `math.random` begins, or its state once it was used. */
+  /** The seed of `math.random`, or its state once it has been used. */
   seed: number | bigint;
   json: JsonSettings | undefined;
-  /** By name, while a library is loaded. Undefined in every other run. */
+  /** The functions registered so far, by name, while a library is being loaded. Undefined in every other run. */
   registered: Map<string, Registered> | undefined;
   /** `_G`, once the script has asked for it. */
   globals: Table | undefined;
-  /** What `tostring` has said of tables and functions, if it was asked. */
+  /** The made-up addresses that `tostring` has given to tables and functions. */
   addresses: Map<Value, string> | undefined;
 
   constructor(of: Pick<Run, 'budget' | 'host' | 'strings' | 'site' | 'seed'>) {
@@ -159,14 +166,17 @@ export class Run {
     this.seed = of.seed;
   }
 
-  /** Whoever calls it goes back by the same number of levels, unless there was an error: `pcall` sees to that. */
+  /**
+   * Adds to the stack depth. The caller must subtract the levels again, except after an error, when `pcall` restores
+   * the depth.
+   */
   descend(levels: number): void {
     this.levels += levels;
     if (this.levels > LEVELS_MAX) fail(this, 'stack overflow');
   }
 }
 
-/** A text with its place, if it has one. */
+/** Prefixes an error message with its source position, if there is one. */
 export const placed = ({ chunk, line, isInside }: Site, text: string): string =>
   isInside === true || line === 0 ? text : `${chunk.name}:${line}: ${text}`;
 
@@ -174,7 +184,9 @@ export function fail(run: Run, text: string): never {
   throw new LuaError(placed(run.site, text));
 }
 
-/** For errors that Lua finds while a function of ours works on values: they name no place. */
+/**
+ * Raises an error without a source position, as Lua does when an operation on values fails inside a built-in function.
+ */
 export function failInside(run: Run, text: string): never {
   run.site = { ...run.site, isInside: true };
   return fail(run, text);
@@ -189,22 +201,28 @@ const LAYOUT_BYTES = 128;
 
 const GAPS = -1;
 
-/** V8 tells longer strings of the same length apart only by comparing them. */
+/**
+ * V8 can tell very long strings of equal length apart only by comparing them. Keys above this length are charged for
+ * that.
+ */
 const HASHED_BYTES_MAX = 8_192;
 
 export class Table {
   /** The values of 1, 2, 3 …, with gaps where they were removed. The key after the last one is never among the fields. */
   readonly items: Value[];
-  /** The place of each other key in the two lists. Removed keys stay, so that a loop over the table finds its way. */
+  /**
+   * The index of each other key in `#names` and `#fields`. Removed keys stay, so that an iteration can continue from
+   * them.
+   */
   #places: Map<Value, number> | undefined;
   #names: Value[] = [];
   #fields: Value[] = [];
   #removed = 0;
-  /** Its length while its only numbers have been 1, 2, 3 … without a gap; otherwise `GAPS`. */
+  /** The table's length, as long as its numeric keys have only been 1, 2, 3 … without a gap; otherwise `GAPS`. */
   #dense: number;
   /**
-   * The sizes of Lua's two parts, which say what the length is otherwise. There is a layout as soon as the size of the array
-   * part can depend on the other keys.
+   * The sizes that the array part and the hash part would have in Lua, which determine the length of a table with gaps.
+   * `#layout` is created as soon as the size of the array part can depend on the other keys.
    */
   #arraySize: number;
   readonly #hashSize: number;
@@ -212,7 +230,7 @@ export class Table {
   meta: Table | undefined;
   isReadOnly = false;
 
-  /** Without sizes it is as if the items had been added one by one. */
+  /** The default sizes are those of a table whose items were added one by one. */
   constructor(items: Value[] = [], arraySize = grownSizeOf(items.length), hashSize = 0) {
     this.items = items;
     this.#dense = items.length > 0 && items.includes(undefined) ? GAPS : items.length;
@@ -230,7 +248,7 @@ export class Table {
   }
 
   set(run: Run, key: Value, value: Value): void {
-    // Here, so that no function of a library gets around it: what one script leaves in a shared table, the next one sees.
+    // Checked here so that no library function can bypass it: the next script would see any change to a shared table.
     if (this.isReadOnly) fail(run, READ_ONLY);
     const { items } = this;
     if (isIndex(key, items.length)) {
@@ -247,13 +265,13 @@ export class Table {
     if (value === undefined) this.#layout?.noteNil();
   }
 
-  /** An item comes or goes. */
+  /** Updates `#dense` when an item is added or removed. */
   #count(key: number, value: Value): void {
     if (value === undefined) this.#dense = key === this.#dense ? key - 1 : GAPS;
     else this.#dense = key === this.#dense + 1 ? key : GAPS;
   }
 
-  /** For tables of ours, before a script sees them. */
+  /** Sets a field without checks or charges. Only for built-in tables, before a script sees them. */
   define(name: string, value: Value): void {
     this.#put(name, value);
   }
@@ -275,7 +293,7 @@ export class Table {
     }
   }
 
-  /** Before a key outside the array part, which has no value, is assigned one, or nil. */
+  /** Updates the layout. Must be called before any assignment, even of nil, to an unset key outside the array part. */
   #lay({ budget }: Run, key: Value): void {
     if (this.#layout === undefined) {
       const names = this.#names;
@@ -287,7 +305,7 @@ export class Table {
       budget.take(LAYOUT_BYTES);
       const hashed = names.filter((name) => !isIndex(name, this.#arraySize));
       const hashSize = Math.max(this.#hashSize, grownSizeOf(hashed.length));
-      // It is only given keys of this table.
+      // The cast is safe, because the layout is given only keys of this table.
       this.#layout = new Layout(this.#arraySize, hashSize, (each) => this.get(each as Value) !== undefined);
       for (const name of hashed) if (this.get(name) !== undefined) this.#layout.add(name, budget);
     }
@@ -334,7 +352,7 @@ export class Table {
     return this.#names.length;
   }
 
-  /** Some n where n is there and n + 1 is not: the one that Lua finds. */
+  /** `#t`: an n such that t[n] is set and t[n + 1] is nil. If there are several, the one that Lua would find. */
   get length(): number {
     if (this.#dense !== GAPS) return this.#dense;
     return borderOf(this.#arraySize, (key) => this.get(key) !== undefined);
@@ -372,19 +390,22 @@ export class Table {
   }
 }
 
-/** Long strings of one length all fall into one place of a hash table, and are compared there one after the other. */
+/**
+ * Charges for looking up a long string key. In V8, long strings of equal length share a hash bucket, and are compared
+ * one by one.
+ */
 export function chargeSearch(run: Run, table: Table, key: Value): void {
   if (typeof key === 'string' && key.length > HASHED_BYTES_MAX)
     run.budget.read(key.length * (table.fieldsMax + 1));
 }
 
-/** A new table of a script. */
+/** Creates a table for a script, and charges the budget for it. */
 export function newTable(run: Run, items: Value[] = [], arraySize?: number, hashSize?: number): Table {
   run.budget.take(TABLE_BYTES + ITEM_BYTES * items.length);
   return new Table(items, arraySize, hashSize);
 }
 
-/** A table of ours. It becomes read-only when it is shared. */
+/** Creates a built-in table. `shared` makes it read-only. */
 export function tableOf(fields: Readonly<Record<string, Value>>): Table {
   const table = new Table();
   for (const [name, value] of Object.entries(fields)) table.define(name, value);

@@ -1,4 +1,4 @@
-/** Code that calls functions, and that makes them. */
+/** The compiled code for function calls and function definitions. */
 import {
   type Body,
   type Box,
@@ -32,7 +32,7 @@ function begun(run: Run, callee: Value, { site, what }: Calling): LuaFunction {
   return callableOf(run, callee, what);
 }
 
-/** For the most frequent numbers of arguments, which then need no list. */
+/** A call with up to two arguments, the common case, which needs no argument array. Returns undefined for more. */
 export function callCode(callee: Code, args: readonly Code[], calling: Calling): ManyCode | undefined {
   const { site } = calling;
   const [a, b] = args;
@@ -84,7 +84,10 @@ export function methodCode(object: Code, name: string, args: ListCode, { site, w
   };
 }
 
-/** A function of ours is called at once. For one of the script it returns `CALL`, so that the caller leaves the stack first. */
+/**
+ * Calls a built-in function directly. For a Lua function, returns `CALL` instead, so that the caller leaves the stack
+ * first.
+ */
 function tailCall(run: Run, callee: Value, given: readonly Value[], calling: Calling): ReturnType<Step> {
   const handler = metaOf(callee, '__call');
   if (typeof handler === 'function') return tailCall(run, handler, [callee, ...given], calling);
@@ -101,7 +104,7 @@ export const tailCallCode =
   (frame) =>
     tailCall(frame.run, callee(frame), args(frame), calling);
 
-/** The same for `object:name(…)`. `found`: the function, if it has been looked up. */
+/** Like `tailCallCode`, for `object:name(…)`. `found` gives the method if it has already been looked up. */
 export function tailCallMethodCode(object: Code, found: Code | undefined, args: ListCode, of: Calling): Step {
   const { site, what } = of;
   const calling = { site, what: `method '${site.name}'` };
@@ -116,10 +119,13 @@ export function tailCallMethodCode(object: Code, found: Code | undefined, args: 
 /** What a function of a script takes in memory. */
 const FUNCTION_BYTES = 140;
 
-/** Deeper calls leave the rest of the stack to functions of ours. This is after about a hundred. */
+/**
+ * The stack depth, about a hundred calls, beyond which calls run in `deep-calls.ts`. The rest of the stack is left for
+ * built-in functions.
+ */
 const DIRECT_LEVELS_MAX = 1_000;
 
-/** Only instructions save anything. */
+/** A shared, empty `Frame.saved`. Only flattened functions (`flattener.ts`) write to theirs. */
 const NOTHING_SAVED: Result[] = [];
 
 export function functionCode(body: Body, captures: readonly Capture[]): Code {
@@ -155,11 +161,13 @@ function endOf(run: Run, closure: Closure, args: Value[]): ReturnType<Step> {
   return end;
 }
 
-/** A box is there as soon as its variable is declared, and that is before any function that uses it. */
+/**
+ * The box of a captured variable. It always exists, because a variable is declared before any function that uses it.
+ */
 const boxOf = (frame: Frame, { from, slot }: Capture): Box =>
   (from === 'local' ? frame.boxes[slot] : frame.outer[slot]) ?? { value: undefined };
 
-/** What a function returns if its last expression may give several values. */
+/** The code for `return` with one expression, which may give several values. */
 export const ending =
   (code: ManyCode): Step =>
   (frame) => {

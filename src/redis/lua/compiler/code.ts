@@ -1,7 +1,8 @@
 /**
- * What the syntax tree becomes: each node a function that computes it. Nothing of a script's text is ever run as JavaScript.
+ * The compiled form of a script: each node of the syntax tree becomes a closure that evaluates it. No part of a
+ * script's text is ever run as JavaScript.
  *
- * This code never changes, so any number of runs may use it. All that changes is in the frame, one for each call.
+ * Compiled code is immutable, so any number of runs may use it. All mutable state is in frames, one for each call.
  */
 import { invariant } from '../../../common/invariant.ts';
 import { type LuaFunction, NONE, type Result, type Run, type Value } from '../values.ts';
@@ -12,18 +13,18 @@ export interface Box {
 }
 
 export interface Frame {
-  /** It changes if a library keeps a coroutine, and a later run resumes that. */
+  /** The current run. It changes if a function library keeps a coroutine, and a later run resumes it. */
   run: Run;
   readonly locals: Value[];
   /** The local variables that are shared, at their slots. */
   readonly boxes: Box[];
   readonly outer: readonly Box[];
   readonly varargs: readonly Value[];
-  /** What instructions have computed for later ones. */
+  /** Intermediate results that instructions (`flattener.ts`) have saved for later instructions. */
   readonly saved: Result[];
 }
 
-/** One value. */
+/** A compiled expression that gives one value. */
 export type Code = (frame: Frame) => Value;
 
 /** A call or `...`, which may give several values. */
@@ -36,13 +37,13 @@ export const BREAK = Symbol('break');
 /** What `return nil` gives, since `undefined` means that the function goes on. */
 export const NIL: readonly Value[] = [undefined];
 
-/** A function of the script is to be called, by whoever runs this code: `Run.callee` with `Run.given`. */
+/** Tells the caller of this code to call the Lua function `Run.callee` with the arguments `Run.given`. */
 export const CALL = Symbol('call');
 
 /** A statement: `undefined` to go on, `BREAK` to leave the loop, `CALL` for a tail call, or what the function returns. */
 export type Step = (frame: Frame) => Result | typeof BREAK | typeof CALL;
 
-/** A place among instructions. */
+/** A jump target in a list of instructions. */
 export interface Label {
   at: number;
 }
@@ -52,20 +53,23 @@ export interface Instruction {
   readonly steps: number;
   /** Where `BREAK` goes. */
   readonly target: Label | undefined;
-  /** Only of a call that is no tail call: where in `Frame.saved` its result goes. */
+  /** The slot in `Frame.saved` for a call's result. Undefined for tail calls and all other instructions. */
   readonly slot: number | undefined;
 }
 
 export interface FlatBody {
   readonly instructions: readonly Instruction[];
-  /** How deep the deepest of them is. */
+  /** The depth of the deepest instruction's syntax tree. */
   readonly levels: number;
 }
 
-/** The text of a script, and what has been made of its functions, by their numbers. */
+/** The text of a script, and its compiled functions by index. */
 export interface Source {
   readonly text: string;
-  /** Each is compiled once, although the instructions of every function around it have it, too. */
+  /**
+   * A cache, so that each function is compiled once, although it also occurs in the instructions of every enclosing
+   * function.
+   */
   readonly functions: Map<number, Code>;
   readonly flatBodyOf: (run: Run, index: number) => FlatBody;
 }
@@ -73,14 +77,14 @@ export interface Source {
 /** What is known of a function before the script runs. */
 export interface Body {
   readonly run: Step;
-  /** How deep its tree is, and so how much of the stack it needs. */
+  /** The depth of the function's syntax tree, which determines how much stack it needs. */
   readonly levels: number;
   readonly steps: number;
-  /** How many parameters stand before `...`; undefined without that. */
+  /** The number of parameters before `...`, or undefined if the function has no `...`. */
   readonly varargsAt: number | undefined;
   /** The parameters that inner functions use. */
   readonly sharedSlots: readonly number[];
-  /** Its number among the functions of its text. */
+  /** The function's index among all functions in the script's text. */
   readonly index: number;
   readonly source: Source;
 }
@@ -90,10 +94,10 @@ export interface Closure {
   readonly outer: readonly Box[];
 }
 
-/** Functions of the script have a closure, and ours have none. */
+/** Lua functions have a `closure`; built-in functions do not. */
 export type Callee = LuaFunction & { closure?: Closure };
 
-/** So many arguments are passed in the time of a step. */
+/** Passing this many arguments costs one step. */
 const ARGUMENTS_A_STEP = 16;
 
 /** The arguments become the first local variables. */
@@ -106,7 +110,7 @@ export function frameOf(run: Run, { body, outer }: Closure, args: Value[], saved
   return frame;
 }
 
-/** What `CALL` stands for. */
+/** The function and the arguments of the call that `CALL` has requested. */
 export function takeCall({ callee, given }: Run): readonly [Closure, Value[]] {
   const called: Callee | undefined = callee;
   invariant(called?.closure !== undefined, 'only functions of the script are handed over');

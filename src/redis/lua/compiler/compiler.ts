@@ -1,4 +1,4 @@
-/** The syntax tree of a script to code (`code.ts`): its statements. */
+/** Compiles the statements in a script's syntax tree to code (`code.ts`). */
 import { unreachable } from '../../../common/invariant.ts';
 import { ending } from './calls.ts';
 import { BREAK, type Frame, type ManyCode, type Source, type Step } from './code.ts';
@@ -130,7 +130,7 @@ export class Compiler {
     };
   }
 
-  /** The function can call itself, so its variable is there before it. */
+  /** A local function can call itself, so its variable is declared before the function is created. */
   #localFunction(variable: Variable, node: FunctionNode): Step {
     const declare = putting(variable);
     const code = this.expressions.function(node);
@@ -157,7 +157,8 @@ export class Compiler {
         return undefined;
       };
     }
-    // As in Lua, tables and keys are computed before the values, and all values before the last one is stored first.
+    // As in Lua, first the targets' tables and keys are evaluated, then all values, and then these are assigned from
+    // right to left.
     const targets = places.map((each) => this.#target(each, line));
     const all = this.expressions.list(values);
     return (frame) => {
@@ -168,7 +169,7 @@ export class Compiler {
     };
   }
 
-  /** Computes where a value goes, and gives what puts it there. */
+  /** Compiles an assignment target. The code evaluates the target, and returns a function that stores a value there. */
   #target(node: AssignmentTarget, line: number): (frame: Frame) => Put {
     const site = this.expressions.site(line);
     if (node.kind !== 'index') {
@@ -215,7 +216,9 @@ const ignoring =
     return undefined;
   };
 
-/** Declares a variable, anew in each turn of a loop: a function that keeps it must not see the next one. */
+/**
+ * Declares a variable. Each loop iteration gets a new one, so that a closure does not see the next iteration's value.
+ */
 export function putting({ slot, isShared }: Variable): Put {
   if (isShared) return (frame, value) => void (frame.boxes[slot] = { value });
   return (frame, value) => void (frame.locals[slot] = value);

@@ -2,8 +2,8 @@
  * Calls that are nested too deeply for the stack of the process, and those of a coroutine. Their frames are kept in a list, and one
  * loop runs the instructions of all of them (`flattener.ts`).
  *
- * A function of ours that calls one of the script, such as `pcall`, still takes some of the stack, and begins another such
- * loop. Lua has a low limit for these, too.
+ * A built-in function that calls a Lua function, such as `pcall`, still uses the stack, and starts another such loop.
+ * Real Lua has a low limit for these nested calls, too.
  */
 import {
   BREAK,
@@ -30,28 +30,28 @@ import {
 /** The limit of Lua 5.1 (`LUAI_MAXCALLS`). */
 const CALLS_MAX = 20_000;
 
-/** The variables and arguments of all these calls: 200 for each, and some 32 MB. */
+/** The limit for the variables and arguments of all deep calls together: 200 per call, or about 32 MB. */
 const VALUES_MAX = 4_000_000;
 
-/** What a call that waits takes in memory, and each of its values. */
+/** The memory of a suspended call, and of each value that it holds. */
 const CALL_BYTES = 400;
 const VALUE_BYTES = 16;
 
-/** What the loop takes of the stack. */
+/** The stack levels that the instruction loop takes. */
 const LOOP_LEVELS = 4;
 
-/** Behind the last instruction of each function. */
+/** The implicit return after the last instruction of each function. */
 const RETURN: Instruction = { run: () => NONE, steps: 0, target: undefined, slot: undefined };
 
 interface Activation {
   readonly instructions: readonly Instruction[];
   readonly frame: Frame;
   readonly caller: Site;
-  /** What it takes of the stack while it runs. */
+  /** The stack levels that this call takes while it runs. */
   readonly levels: number;
   /** The next instruction. */
   at: number;
-  /** While it waits for a call: where the result goes, and how many values it holds. */
+  /** While this call waits for a callee: the slot for the result, and the number of values in its frame. */
   slot: number;
   weight: number;
 }
@@ -61,7 +61,10 @@ export const refuseYield = (run: Run): never =>
 
 const REFUSAL: Instruction = { ...RETURN, run: ({ run }) => refuseYield(run) };
 
-/** The closure of `coroutine.yield`. Having one, its calls are handed over to the loop. Only that of a coroutine does not run it. */
+/**
+ * A dummy closure for `coroutine.yield`, so that its calls are handed to the instruction loop. A coroutine's loop then
+ * yields. Anywhere else the body runs, and raises an error.
+ */
 export const YIELD: Closure = {
   body: {
     run: REFUSAL.run,
@@ -75,7 +78,7 @@ export const YIELD: Closure = {
   outer: [],
 };
 
-/** Undefined unless it is a function of a script. */
+/** The closure of a Lua function, or undefined for any other value. */
 export function closureOf(value: Value): Closure | undefined {
   const called: Callee | undefined = typeof value === 'function' ? value : undefined;
   return called?.closure === YIELD ? undefined : called?.closure;
@@ -90,7 +93,7 @@ export class DeepCalls implements Resumable {
   readonly #closure: Closure;
   readonly #isCoroutine: boolean;
   readonly #waiting: Activation[] = [];
-  /** `Run.levels` below the loop. */
+  /** The value of `Run.levels` when the loop was entered. */
   #levels = 0;
   /** The values that the waiting calls hold. */
   #weight = 0;
@@ -144,7 +147,10 @@ export class DeepCalls implements Resumable {
     }
   }
 
-  /** Without a place for the result it is a tail call, which takes the place of its caller. Undefined: it yields. */
+  /**
+   * Starts a requested call, or returns undefined if it is a yield. Without a `slot` for the result it is a tail call,
+   * which replaces its caller.
+   */
   #onCall(run: Run, current: Activation, slot: number | undefined): Activation | undefined {
     if (slot !== undefined) this.#suspend(run, current, slot);
     const [closure, args] = takeCall(run);
@@ -189,7 +195,10 @@ export class DeepCalls implements Resumable {
     return activation;
   }
 
-  /** Until it is resumed, its calls do not count for the limits of the run, but take memory from the budget. */
+  /**
+   * Suspends the coroutine. Until it is resumed, its calls are charged as memory instead of counting towards the run's
+   * call limits.
+   */
   #yield(run: Run, values: Result): Result {
     const bytes = CALL_BYTES * this.#waiting.length + VALUE_BYTES * this.#weight;
     if (bytes > this.#chargedBytes) run.budget.take(bytes - this.#chargedBytes);
@@ -198,14 +207,20 @@ export class DeepCalls implements Resumable {
     return values;
   }
 
-  /** Undefined if the `yield` was a tail call of the first function. */
+  /**
+   * Returns the call that waits at the `yield`, or undefined if the `yield` was a tail call of the coroutine's main
+   * function.
+   */
   #wake(run: Run, results: Result): Activation | undefined {
     run.deepCalls += this.#waiting.length;
     run.deepValues += this.#weight;
     return this.#returnTo(run, results);
   }
 
-  /** A script may keep a coroutine that has failed, and the budget has not been charged for its calls. */
+  /**
+   * Drops the frames of a call that has ended. A script may keep a failed coroutine, whose frames were never charged to
+   * the budget.
+   */
   #forgetIfOver(): void {
     if (!this.hasYielded) this.#waiting.length = 0;
   }

@@ -1,8 +1,8 @@
 /**
- * Expressions to code. A function among them has statements, which `compiler.ts` compiles: it passes itself in.
+ * Compiles expressions to code. The statements of a function expression are compiled by a callback from `compiler.ts`.
  *
- * The code keeps nothing of the tree, because scripts stay in memory for long. It knows the global variables, which never
- * change, and finds those of the run (`KEYS`, `ARGV`, `_G`) there.
+ * The code keeps no reference to the syntax tree, because scripts stay in memory for a long time. Global variables
+ * never change, so they are resolved at compile time. Only `KEYS`, `ARGV` and `_G` are looked up in the run.
  */
 import { unreachable } from '../../../common/invariant.ts';
 import { noteProgress } from '../../../common/progress.ts';
@@ -47,26 +47,26 @@ import {
 
 export interface Globals {
   readonly shared: Table;
-  /** A global variable that is not the same in every run, or no such function. */
+  /** Returns a getter for a global variable that differs between runs, or undefined for any other name. */
   ofRun(name: string): ((run: Run) => Value) | undefined;
 }
 
 /** Deeper trees would use up the stack. Only a sum of hundreds of operands, or the like, can get there. */
 const LEVELS_MAX = 1_000;
 
-/** The code of a table, and of a statement with others in it, takes more of the stack than that of an operator. */
+/** The stack levels of a table constructor or a compound statement, whose code takes more stack than an operator's. */
 export const LARGE = 3;
 
-/** So many nodes take as long as a step. */
+/** Evaluating this many nodes costs one step. */
 export const NODES_A_STEP = 4;
 
-/** A function that calls itself can return ever more values. */
+/** The maximum length of a list of values. A recursive function could otherwise return ever more values. */
 const VALUES_MAX = 1 << 20;
 
 const isMany = (node: Expression): boolean =>
   isCall(node) || node.kind === 'varargs' || (node.kind === 'saved' && isCall(node.of));
 
-/** What is left of an expression when its parentheses are gone, and each `and` and `or` that is settled before the run. */
+/** Strips an expression of parentheses, and of each `and` or `or` whose constant left side selects the right side. */
 function bareOf(node: Expression): Expression {
   if (node.kind === 'single') return bareOf(node.inner);
   if (node.kind === 'saved') return bareOf(node.of);
@@ -98,7 +98,7 @@ export class ExpressionCompiler {
   readonly #globals: Globals;
   readonly #block: (nodes: readonly Statement[]) => Step;
   readonly #source: Source;
-  // Scripts stay in memory for long, so what is the same in many places is there once.
+  // Scripts stay in memory for a long time, so equal sites, constants and variable reads are shared.
   readonly #sites = new Map<string, Site>();
   readonly #constants = new Map<Constant, Code>();
   readonly #locals: Code[] = [];
@@ -115,7 +115,7 @@ export class ExpressionCompiler {
     this.#block = block;
   }
 
-  /** One for all that has this name and is on this line. */
+  /** Returns a `Site`, shared by all uses of this name on this line. */
   site(line: number, name = '?'): Site {
     const last = this.#sites.get(name);
     if (last?.line === line) return last;
@@ -175,7 +175,10 @@ export class ExpressionCompiler {
     return functionCode(body, captures);
   }
 
-  /** Code that runs again and again. It costs as many steps as were compiled since `before`. */
+  /**
+   * Compiles the body of a loop or a function. Each execution is charged for the nodes compiled since the count
+   * `before`.
+   */
   turn(nodes: readonly Statement[], before = this.nodes): Iteration {
     const run = this.#block(nodes);
     return { run, steps: 1 + Math.floor((this.nodes - before) / NODES_A_STEP) };
@@ -372,7 +375,7 @@ export class ExpressionCompiler {
       const table = made(run, isOpen ? items.concat(rest(frame)) : items);
       const { length } = table.items;
       run.site = site;
-      // An item wins over a field with its number.
+      // A positional item overrides an explicit key with the same index.
       for (let at = 0; at < fields.length; at += 2)
         if (!isIndex(fields[at], length)) table.set(run, fields[at], fields[at + 1]);
       return table;

@@ -1,10 +1,10 @@
 /**
- * The syntax tree of a function to a list of instructions, for deep calls and coroutines (`deep-calls.ts`). Each call is an
- * instruction of its own, so nothing of its caller is on the stack while it runs:
+ * Compiles a function's syntax tree to a list of instructions, for deep calls and coroutines (`deep-calls.ts`). Each
+ * call is an instruction of its own, so nothing of its caller is on the stack while it runs:
  *
  *     return t[1] + f(n - 1)     ─►     saved[0] = t[1]  ·  saved[1] = f(n - 1)  ·  return saved[0] + saved[1]
  *
- * What is left without calls is compiled as always.
+ * The remaining expressions, which contain no calls, are compiled as usual.
  */
 import { unreachable } from '../../../common/invariant.ts';
 import { BREAK, type FlatBody, type Instruction, type Label, type Step } from './code.ts';
@@ -56,7 +56,7 @@ class Flattener {
     this.#nodes = nodes;
   }
 
-  /** The label stands before the next instruction. */
+  /** Points a label at the next instruction. */
   #mark(label: Label = { at: 0 }): Label {
     label.at = this.#instructions.length;
     return label;
@@ -119,7 +119,7 @@ class Flattener {
     this.#mark(exit);
   }
 
-  /** Returns where each turn begins. */
+  /** Emits the head of a loop. Returns the label at which each iteration begins. */
   #head(node: Loop, exit: Label): Label {
     const expressions = this.#expressions;
     switch (node.kind) {
@@ -167,7 +167,7 @@ class Flattener {
     return has;
   }
 
-  /** Adds instructions for the calls in it, and returns what is left to compute. */
+  /** Emits instructions for the calls in an expression, and returns the expression that remains. */
   #value(node: Expression): Expression {
     if (!this.#hasCall(node)) return node;
     if (isCall(node)) {
@@ -182,19 +182,19 @@ class Flattener {
     return withParts(node, this.#taker(partsOf(node)));
   }
 
-  /** The same for several, in their order: what stands before a call is computed before it. */
+  /** Like `#value`, for several expressions. Any that precede a call are evaluated before it. */
   #values(nodes: readonly Expression[]): readonly Expression[] {
     const last = nodes.findLastIndex((node) => this.#hasCall(node));
     return nodes.map((node, at) => (at < last ? this.#saved(this.#value(node)) : this.#value(node)));
   }
 
-  /** The same, as a function that gives one after the other. */
+  /** Like `#values`, but returns a function that gives the results one by one. */
   #taker(nodes: readonly Expression[]): () => Expression {
     const values = this.#values(nodes).values();
     return () => values.next().value ?? NIL;
   }
 
-  /** Adds an instruction that computes it now. */
+  /** Emits an instruction that evaluates an expression now, and returns a reference to the saved result. */
   #saved(node: Expression): Expression {
     if (node.kind === 'constant' || node.kind === 'saved') return node;
     const slot = this.#slot();
@@ -207,7 +207,7 @@ class Flattener {
     this.#add((frame) => void (frame.saved[slot] = code(frame)));
   }
 
-  /** `and` and `or` */
+  /** Emits the short-circuit evaluation of `and` or `or`. */
   #choice(node: Binary): Expression {
     const slot = this.#slot();
     const end = { at: 0 };
@@ -223,7 +223,7 @@ class Flattener {
     return result;
   }
 
-  /** The same call without calls in its function and arguments. */
+  /** Emits the calls nested in a call's function and arguments, and returns the call without them. */
   #prepared(node: Call | MethodCall): Call | MethodCall {
     if (node.kind === 'call') {
       const next = this.#taker([node.callee, ...node.args]);
@@ -238,7 +238,7 @@ class Flattener {
 
 const NIL: Expression = { kind: 'constant', value: undefined };
 
-/** The expressions in one that is no call, in the order in which they are computed. */
+/** The subexpressions of any expression but a call, in evaluation order. */
 function partsOf(node: Expression): readonly Expression[] {
   if (node.kind === 'index') return [node.object, node.key];
   if (node.kind === 'binary') return [node.left, node.right];

@@ -1,4 +1,4 @@
-/** Code of the loops. Each turn costs steps, also when nothing is called in it. */
+/** The compiled code for loops. Each iteration costs steps, even if it calls nothing. */
 import { BREAK, type Code, type Frame, type ListCode, type Step } from './code.ts';
 import { callableOf, isTrue, numberOf } from '../operators.ts';
 import { fail, first, listOf, type LuaFunction, type Run, type Site, type Value } from '../values.ts';
@@ -96,7 +96,9 @@ export function eachCode(
   };
 }
 
-/** For instructions: begins a loop, and gives a function that begins its next turn and says whether there is one. */
+/**
+ * Starts a loop in flattened code. Returns a function that begins the next iteration, and says whether there is one.
+ */
 export type Iterations = (frame: Frame) => LuaFunction;
 
 export const countTurns =

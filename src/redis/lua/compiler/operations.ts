@@ -1,4 +1,4 @@
-/** Code of the operators. Numbers take the short way; everything else goes to `operators.ts`. */
+/** The compiled code for operators. Numbers take a fast path; everything else goes to `operators.ts`. */
 import type { Code, Frame } from './code.ts';
 import {
   type Arithmetic,
@@ -78,7 +78,7 @@ function calculating(operator: Arithmetic, { left, right, whats, site }: Operand
     frame.run.site = site;
     return arithmetic(frame.run, operator, { left: a, right: b, whats });
   };
-  // Each operator has a function of its own, which V8 can then make fast.
+  // `+` and `-` have closures of their own, so that V8 can optimize them.
   if (operator === '+') {
     return (frame) => {
       const a = left(frame);

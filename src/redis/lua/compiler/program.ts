@@ -1,6 +1,7 @@
 /**
- * A text to code. Few scripts have coroutines or such deep calls that they need instructions (`flattener.ts`), and the syntax tree
- * would take much memory. So the text is kept, and read again for them.
+ * Compiles a script's text to code. Few scripts have coroutines, or calls so deep that they need instructions
+ * (`flattener.ts`), and keeping the syntax tree for them would take much memory. So the text is kept, and parsed again
+ * on demand.
  */
 import { invariant } from '../../../common/invariant.ts';
 import type { FlatBody, Source } from './code.ts';
@@ -11,10 +12,10 @@ import { parse } from '../syntax/parser.ts';
 import type { FunctionNode } from '../syntax/tree.ts';
 import { type Chunk, fail, NONE, type Run, type Value } from '../values.ts';
 
-/** Makes the function that the text is the body of. */
+/** Creates the script's main function, whose body is the whole text. */
 export type Program = (run: Run) => Value;
 
-/** Throws a `SyntaxFaultError` if the text is no program. */
+/** Throws a `SyntaxFaultError` if the text is not valid Lua. */
 export function programOf(text: string, chunk: Chunk, globals: Globals): Program {
   const known = new Map<number, FlatBody>();
   let functions: readonly FunctionNode[] | undefined;
@@ -35,7 +36,10 @@ export function programOf(text: string, chunk: Chunk, globals: Globals): Program
   return (run) => code({ run, locals: [], boxes: [], outer: [], varargs: NONE, saved: [] });
 }
 
-/** For compiling while a script runs, which may have left too little of the stack. The compiler leaves nothing half done. */
+/**
+ * Compiles while a script is running, and turns a JavaScript stack overflow into a Lua error. That is safe, because the
+ * compiler leaves nothing half done.
+ */
 export function withinStack<T>(run: Run, compile: () => T): T {
   try {
     return compile();

@@ -1,4 +1,4 @@
-/** The arguments of our functions, with Lua's errors about wrong ones. Places count from 1. */
+/** Checks the arguments of built-in functions, with Lua's error messages. Positions count from 1. */
 import { numberOf, textOf } from '../operators.ts';
 import { fail, type Run, Table, typeOf, type Value } from '../values.ts';
 
@@ -21,7 +21,7 @@ export const numberAt = (run: Run, args: readonly Value[], place: number): numbe
 
 const LONG = 2 ** 63;
 
-/** A number without what follows the point, as C cuts it off: what does not fit becomes the lowest one. */
+/** Truncates a number like a C cast to a 64-bit integer: a value out of range becomes the lowest integer. */
 export function wholeOf(value: number): number {
   return value >= -LONG && value < LONG ? Math.trunc(value) + 0 : -LONG;
 }
@@ -50,8 +50,8 @@ export function anyAt(run: Run, args: readonly Value[], place: number): Value {
   return args[place - 1];
 }
 
-/** Values that a function may give back at once. Each takes some of the stack. */
+/** The maximum number of values that a function may return at once. Each takes some of the stack. */
 export const RESULTS_MAX = 7_990;
 
-/** In Lua all arguments and results of a function have so many places. */
+/** Lua's limit for the arguments and results of a built-in function together. */
 export const STACK_MAX = 8_000;

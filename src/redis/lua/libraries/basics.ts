@@ -30,7 +30,7 @@ export function tostring(run: Run, value: Value): Value {
   return typeof value === 'boolean' ? String(value) : addressOf(run, value);
 }
 
-/** No address of this process: it would help attackers, and differ in each run. */
+/** A made-up address for `tostring`. A real address would help attackers, and differ in each run. */
 function addressOf(run: Run, value: Value): string {
   const addresses = (run.addresses ??= new Map<Value, string>());
   const known = addresses.get(value);
@@ -56,10 +56,10 @@ const nextItem: LuaFunction = (_run, table, at) => {
   return value === undefined ? undefined : [place, value];
 };
 
-/** An error takes much longer than a call: V8 notes where it came from. */
+/** The cost of a caught error. It takes much longer than a call, because V8 captures a stack trace. */
 const CATCH_STEPS = 200;
 
-/** Runs something whose errors the script catches. That the budget is used up is no such error. */
+/** Runs `action` in protected mode, like `pcall`. An exhausted budget is not caught. */
 export function guarded(run: Run, action: () => Result, onError: (value: Value) => readonly Value[]): Result {
   const { levels, caller, site } = run;
   try {
@@ -72,7 +72,10 @@ export function guarded(run: Run, action: () => Result, onError: (value: Value) 
   }
 }
 
-/** Of an error that a command gave `pcall` shows the text. Other tables have the nil behind them that was found there. */
+/**
+ * What `pcall` returns after `false`. A command's error table is replaced by its text. Any other table is followed by
+ * its `err` field, usually nil.
+ */
 function caught(run: Run, value: Value): readonly Value[] {
   if (!(value instanceof Table)) return [value];
   const found = index(run, value, 'err');
@@ -81,7 +84,7 @@ function caught(run: Run, value: Value): readonly Value[] {
 }
 
 const pcall: LuaFunction = (run, ...args) => {
-  // Without arguments, Redis finds the place of its own result there.
+  // Without arguments, Redis's `pcall` tries to call the slot of its own result, a boolean.
   const callee = args.length === 0 ? true : args[0];
   return guarded(
     run,
@@ -105,7 +108,7 @@ const error: LuaFunction = (run, ...args) => {
   const level = wholeOr(run, args, 2, 1);
   const text = textOf(value);
   if (text === undefined || level < 1) throw new LuaError(value);
-  // Only the two nearest places are kept.
+  // Source positions are known only for levels 1 and 2.
   if (level > 2) throw new LuaError(text);
   throw new LuaError(placed(level === 1 ? run.site : run.caller, text));
 };

@@ -2,7 +2,7 @@
 import { numberAt } from './arguments.ts';
 import { type LuaFunction, type Run, tableOf, type Value } from '../values.ts';
 
-/** Added to a double, it moves the lowest bits of the whole number to the end. */
+/** Adding this to a double puts the low bits of its rounded integer value into the low bits of the mantissa. */
 const SHIFT = 2 ** 52 + 2 ** 51;
 
 /** The lowest 32 bits, as the library of Redis finds them: also in fractions, and in numbers that are too large. */
@@ -37,7 +37,7 @@ const one =
 const swapped = (word: number): number =>
   (word << 24) | ((word & 0xff00) << 8) | ((word >>> 8) & 0xff00) | (word >>> 24);
 
-/** With so many digits; in capitals if the number is negative. */
+/** `bit.tohex(value, digits)`. A negative number of digits gives upper case. */
 const tohex: LuaFunction = (run, ...args) => {
   const word = wordAt(run, args, 1);
   const digits = args.length < 2 ? 8 : wordAt(run, args, 2);

@@ -21,14 +21,17 @@ import {
   type Value,
 } from '../values.ts';
 
-/** What one takes in memory before it has run. */
+/** The memory of a coroutine that has not run yet. */
 const COROUTINE_BYTES = 400;
 
-/** What resuming takes of the stack. */
+/** The stack levels that resuming takes. */
 const RESUME_LEVELS = 12;
 const RESUME_STEPS = 4;
 
-/** A run needs a coroutine that was lost with an earlier run. In Redis no run is broken off, so no script expects that. */
+/**
+ * Thrown when a run needs a coroutine that was lost when an earlier run was aborted. Redis never aborts a run like
+ * this, so no script expects it.
+ */
 export class CoroutineLost extends Error {
   override readonly name = 'CoroutineLost';
   constructor() {
@@ -50,7 +53,7 @@ function created(run: Run, args: readonly Value[]): Coroutine {
 const coroutineIn = (run: Run, [value]: readonly Value[]): Coroutine =>
   value instanceof Coroutine ? value : wrong(run, 1, 'coroutine expected');
 
-/** `true` and what it yields or returns, or `false` and its error. */
+/** Resumes a coroutine. Returns `true` and the values that it yields or returns, or `false` and its error. */
 function resumed(run: Run, coroutine: Coroutine, args: Value[]): readonly Value[] {
   const status = statusOf(coroutine);
   if (status !== 'suspended') return [false, `cannot resume ${status} coroutine`];
@@ -92,7 +95,10 @@ const wrap: LuaFunction = (creator, ...given) => {
   };
 };
 
-/** A call that can yield never gets here, since the loop of the coroutine takes it. */
+/**
+ * `coroutine.yield`. This body runs only where yielding is not allowed; otherwise the coroutine's loop intercepts the
+ * call.
+ */
 const yielding: Callee = (run) => refuseYield(run);
 yielding.closure = YIELD;
 

@@ -64,7 +64,9 @@ function converted(run: Run, conversion: Conversion, args: readonly Value[], pla
   return padded(signed(real(value, conversion), conversion), conversion, Number.isFinite(value));
 }
 
-/** A zero byte ends a text of C. Longer texts are not given to C, unless they are to be cut. */
+/**
+ * C strings end at a zero byte. Lua bypasses C for strings of `WHOLE_BYTES_MIN` or more, unless there is a precision.
+ */
 const upToZero = (text: string): string => text.replace(/\0[^]*/, '');
 const WHOLE_BYTES_MIN = 100;
 
@@ -74,7 +76,7 @@ const charOf = (value: number): string => String.fromCharCode(Number(BigInt.asUi
 const wholeOf = (value: number): bigint =>
   Math.abs(value) < 2 ** 63 ? BigInt(Math.trunc(value)) : -(2n ** 63n);
 
-/** Without a sign, what is too large becomes 0. */
+/** Converts to an unsigned 64-bit integer. A value that is too large becomes 0. */
 function unsignedOf(value: number): bigint {
   if (value >= 2 ** 64) return 0n;
   return value >= 2 ** 63 ? BigInt(value) : BigInt.asUintN(64, wholeOf(value));

@@ -1,4 +1,4 @@
-/** `cjson.encode`. Fields come in the order in which the table got them, which in Redis is another one. */
+/** `cjson.encode`. Fields are written in insertion order, which differs from their order in Redis. */
 import { general } from '../numbers.ts';
 import { replaced } from './replacing.ts';
 import { fail, type JsonSettings, Null, type Run, Table, typeOf, type Value } from '../values.ts';
@@ -17,7 +17,7 @@ const QUOTED: Readonly<Record<string, string>> = {
 const escaped = (char: string): string =>
   QUOTED[char] ?? `\\u00${char.charCodeAt(0).toString(16).padStart(2, '0')}`;
 
-/** The frames that each table in another one takes. */
+/** The stack levels that each nested table takes. */
 const LEVELS_A_TABLE = 2;
 
 export class JsonWriter {

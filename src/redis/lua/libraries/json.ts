@@ -1,4 +1,4 @@
-/** The library `cjson`. What a script sets in it is forgotten with the script. */
+/** The library `cjson`. Settings that a script changes last only for that run. */
 import { textAt, wholeAt, wrong } from './arguments.ts';
 import { JsonReader } from './json-reader.ts';
 import { JsonWriter } from './json-writer.ts';

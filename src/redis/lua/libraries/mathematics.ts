@@ -1,4 +1,4 @@
-/** The library `math`. Its random numbers are those of Redis, and go on only within a run. */
+/** The library `math`. Its random number generator is that of Redis, but keeps its state only within a run. */
 import { numberAt, wholeAt, wrong } from './arguments.ts';
 import { power } from '../power.ts';
 import { fail, type LuaFunction, NONE, tableOf, type Value } from '../values.ts';
@@ -11,7 +11,7 @@ const one =
 const two =
   (compute: (a: number, b: number) => number): LuaFunction =>
   (run, ...args) => {
-    // In this order, so that of two wrong arguments the error names the same one.
+    // The second argument is checked first, so that if both are wrong, the error names the same one as in Redis.
     const second = numberAt(run, args, 2);
     return compute(numberAt(run, args, 1), second);
   };
@@ -30,7 +30,7 @@ const most =
 const frexp: LuaFunction = (run, ...args) => {
   const value = numberAt(run, args, 1);
   if (value === 0 || !Number.isFinite(value)) return [value, 0];
-  // Beyond 2^-1022 numbers lose digits, so the exponent is found for a larger one.
+  // Numbers below 2^-1022 lose precision, so a tiny number is scaled up first.
   const isSmall = Math.abs(value) < 2 ** -1000;
   let [part, exponent] = isSmall ? [value * 2 ** 200, -200] : [value, 0];
   while (Math.abs(part) >= 1) {
@@ -49,7 +49,7 @@ const modf: LuaFunction = (run, ...args) => {
   return [Math.trunc(value), Number.isFinite(value) ? value % 1 : Number.isNaN(value) ? value : 0];
 };
 
-/** What `lrand48` of C and of Redis gives after a seed. */
+/** The state of the `lrand48` generator of C and Redis after seeding. */
 const seeded = (value: number): bigint => (BigInt.asUintN(32, BigInt(value)) << 16n) | 0x330en;
 
 const RANDOM_MAX = 0x7fffffff;

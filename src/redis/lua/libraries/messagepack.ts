@@ -2,10 +2,13 @@
 import { RESULTS_MAX, textAt, wholeAt, wholeOr, wrong } from './arguments.ts';
 import { fail, type LuaFunction, newTable, type Run, Table, tableOf, type Value } from '../values.ts';
 
-/** As in Redis: what lies deeper is packed as nil. */
+/** As in Redis, tables that are nested deeper than this are packed as nil. */
 const DEPTH_MAX = 16;
 
-/** The heads of something with a length: up to `fixMax` in the head itself, then with one, two or four bytes. */
+/**
+ * The type bytes of a string, array or map. A length up to `fixMax` is in the type byte; a longer one follows in one,
+ * two or four bytes.
+ */
 interface Heads {
   readonly fix: number;
   readonly fixMax: number;
@@ -17,7 +20,7 @@ const TEXT: Heads = { fix: 0xa0, fixMax: 31, one: 0xd9, two: 0xda };
 const ARRAY: Heads = { fix: 0x90, fixMax: 15, two: 0xdc };
 const MAP: Heads = { fix: 0x80, fixMax: 15, two: 0xde };
 
-/** A byte, and a number in as many bytes as follow it. */
+/** A type byte, followed by `value` in `size` bytes. */
 function numbered(head: number, size: 1 | 2 | 4, value: number): Buffer {
   const bytes = Buffer.alloc(1 + size);
   bytes[0] = head;
@@ -159,7 +162,7 @@ class Unpacker {
     return type === 0xc0 ? undefined : fail(this.#run, 'Bad data format in input.');
   }
 
-  /** What has its length, or its number, in the bytes after its type. */
+  /** Reads a value whose length or number follows its type byte. */
   #long(type: number): Value {
     if (type <= 0xd3) return this.#number(type);
     if (type < 0xd9) return this.#word(type);
@@ -186,7 +189,7 @@ const pack: LuaFunction = (run, ...values) => {
   return packer.bytes();
 };
 
-/** The place after the values that were read, -1 at the end, and the values. */
+/** Unpacks up to `limit` values. Returns the next offset (-1 at the end of the input), followed by the values. */
 function some(run: Run, text: string, limit: number, from: number): readonly Value[] {
   const { length } = text;
   if (from < 0 || limit < 0)

@@ -9,13 +9,13 @@ import { fail, type Run, type Value } from '../values.ts';
 export interface Match {
   readonly start: number;
   readonly end: number;
-  /** What is captured, or only the first ones. An error, if one of these has no end. */
+  /** Returns the captures, or only the first `most`. Raises an error if one of them is unfinished. */
   readonly captures: (most?: number) => readonly Value[];
 }
 
 interface Capture {
   readonly start: number;
-  /** The length, or one of these. */
+  /** The length, or `OPEN` or `POSITION`. */
   length: number;
 }
 
@@ -23,7 +23,7 @@ const OPEN = -1;
 const POSITION = -2;
 const CAPTURES_MAX = 32;
 
-/** No pattern of people has so many parts that repeat. */
+/** The maximum recursion depth. No hand-written pattern has this many repetitions. */
 const DEPTH_MAX = 200;
 const LEVELS_A_MATCH = 4;
 
@@ -88,7 +88,7 @@ export class Matcher {
     return length === POSITION ? start + 1 : this.#text.slice(start, start + length);
   }
 
-  /** Where the rest of the pattern ends that begins at `part`, or -1. */
+  /** Matches the pattern from offset `part` against the text from offset `at`. Returns the end of the match, or -1. */
   #match(at: number, part: number): number {
     this.#run.budget.spend(1);
     this.#depth += 1;
@@ -151,7 +151,10 @@ export class Matcher {
     }
   }
 
-  /** `%b()`, `%f[set]` and `%1`: where the text and the pattern go on. */
+  /**
+   * Matches `%b()`, `%f[set]` or `%1`. Returns the next offsets in the text and the pattern, or undefined for any other
+   * item.
+   */
   #special(at: number, part: number): readonly [number, number] | undefined {
     if (this.#pattern[part] !== '%') return undefined;
     const char = this.#pattern[part + 1] ?? '';
@@ -215,7 +218,7 @@ export class Matcher {
     return end;
   }
 
-  /** Where the part ends, without what repeats it. */
+  /** The end of the pattern item at `part`, not including its quantifier. */
   #itemEnd(part: number): number {
     const pattern = this.#pattern;
     if (pattern[part] === '%') {

@@ -1,4 +1,4 @@
-/** The library `redis`, as far as it needs no commands. `redis.call` asks whoever runs the script. */
+/** The library `redis`. It knows no commands: `redis.call` passes them to the script's `Host`. */
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { wholeAt } from './arguments.ts';
 import { REDIS_VERSION, REDIS_VERSION_NUMBER } from '../../../common/redis-version.ts';
@@ -8,7 +8,7 @@ import { errorTable, statusTable, valueOf } from '../replies.ts';
 import { sha1 } from '../sha1.ts';
 import { LuaError, type LuaFunction, NONE, type Run, tableOf, type Value } from '../values.ts';
 
-/** These errors are tables, and name no place. */
+/** Raises an error of the `redis` library, which is a table and has no source position. */
 export function refuse(text: string): never {
   throw new LuaError(errorTable(`ERR ${text}`));
 }
@@ -19,13 +19,13 @@ const NO_ARGUMENT = 'Command arguments must be strings or integers';
 /** What a command costs at least, in steps. */
 const CALL_STEPS = 20;
 
-/** The words of a command, or why there are none. */
+/** Converts Lua arguments to the words of a command, or returns an error message. */
 function wordsOf(run: Run, args: readonly Value[]): readonly Buffer[] | string {
   if (args.length === 0) return NOTHING_CALLED;
   const words: Buffer[] = [];
   run.budget.spend(CALL_STEPS);
   for (const arg of args) {
-    // Adding 0 takes the sign from a zero.
+    // Adding 0 turns -0 into 0.
     const text = typeof arg === 'number' ? doubleText(arg + 0) : arg;
     if (typeof text !== 'string') return NO_ARGUMENT;
     run.budget.take(text.length);
@@ -45,7 +45,7 @@ const call: LuaFunction = (run, ...args) => {
   return valueOf(run, reply);
 };
 
-/** With an error code before it, as every error of Redis has one. */
+/** Prefixes `ERR` to a text without an error code, since every Redis error has one. */
 function coded(text: string): string {
   const bare = text.replace(/^-/, '');
   return bare.includes(' ') ? bare : `ERR ${bare}`;
@@ -91,7 +91,7 @@ const setresp: LuaFunction = (run, ...args) => {
 
 const REPLICATION = { REPL_ALL: 3, REPL_AOF: 1, REPL_NONE: 0, REPL_REPLICA: 2, REPL_SLAVE: 2 };
 
-/** Changes nothing: every write is on every copy. */
+/** `redis.set_repl` has no effect: every write goes to every replica. */
 const setRepl: LuaFunction = (_run, ...args) => {
   if (args.length !== 1) refuse('server.set_repl() requires one argument.');
   const flags = numberOf(args[0]) ?? 0;
@@ -107,7 +107,7 @@ const mayCall: LuaFunction = (run, ...args) => {
   return run.host.mayCall(words) ?? refuse('Invalid command passed to server.acl_check_cmd()');
 };
 
-/** What libraries have, too, while they are loaded. */
+/** The fields that are also available while a function library is being loaded. */
 export const always: Readonly<Record<string, Value>> = {
   ...LEVELS,
   REDIS_VERSION,

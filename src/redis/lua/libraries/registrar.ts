@@ -8,7 +8,7 @@ import { textOf } from '../operators.ts';
 import { always, refuse } from './redis-library.ts';
 import { type LuaFunction, NONE, type Registered, type Run, Table, tableOf, type Value } from '../values.ts';
 
-/** Of functions and scripts, in the order in which Redis lists them. */
+/** The flags of functions and scripts, in the order in which Redis lists them. */
 export const FLAGS: readonly string[] = [
   'no-writes',
   'allow-oom',
@@ -78,7 +78,7 @@ function withNames(run: Run, given: Value): Registered {
 export const badName = (of: 'Library' | 'Function'): string =>
   `${of} names can only contain letters, numbers, or underscores(_) and must be at least one character long`;
 
-/** Of a library or a function. */
+/** Whether a text is a valid name for a library or a function. */
 export const isName = (text: string): boolean => /^\w+$/.test(text);
 
 const register: LuaFunction = (run, ...args) => {

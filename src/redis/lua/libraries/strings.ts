@@ -21,7 +21,7 @@ import {
 const placeOf = (place: number, length: number): number =>
   place < 0 ? Math.max(length + place + 1, 0) : place;
 
-/** The first place and the last one, which may lie before it. */
+/** The first and the last position, from arguments 2 and 3. The last may be before the first. */
 function span(
   run: Run,
   args: readonly Value[],
@@ -75,7 +75,10 @@ const find: LuaFunction = (run, ...args) => {
   return found && [found.start + 1, found.end, ...found.captures()];
 };
 
-/** At worst, V8 compares each place with the whole text that is wanted. So many bytes take half a millisecond. */
+/**
+ * The most bytes that one `indexOf` may compare, which takes half a millisecond. At worst, V8 compares the whole search
+ * string at every position.
+ */
 const COMPARED_AT_ONCE = 1 << 20;
 
 function plainly(run: Run, text: string, wanted: string, from: number): number {
@@ -174,7 +177,7 @@ const gsub: LuaFunction = (run, ...args) => {
   return [parts.join('') + text.slice(at), count];
 };
 
-/** For what makes a new string of the same length. */
+/** Wraps a function that makes a new string of the same length, and charges the budget for it. */
 const remade =
   (make: (text: string) => string): LuaFunction =>
   (run, ...args) => {
@@ -200,7 +203,10 @@ const sub: LuaFunction = (run, ...args) => {
 /** How compiled Lua 5.1 begins on a little-endian machine of 64 bits. */
 const DUMP_HEADER = '\x1bLuaQ\x00\x01\x04\x08\x04\x08\x00';
 
-/** There is no bytecode here, so the function is told by its number in the text of its script. As in Valkey, no dump can be loaded. */
+/**
+ * `string.dump`. There is no bytecode, so a dump holds the function's index and its script's text. As in Valkey, no
+ * dump can be loaded.
+ */
 const dump: LuaFunction = (run, ...args) => {
   const closure = closureOf(functionAt(run, args, 1)) ?? fail(run, 'unable to dump given function');
   const { index: number, source } = closure.body;
@@ -221,7 +227,7 @@ export const strings = tableOf({
   gmatch,
   gsub,
   len: (run: Run, ...args: readonly Value[]): Result => textAt(run, args, 1).length,
-  // Only ASCII letters: the others are bytes of something else.
+  // Only ASCII letters change case, since other bytes may be parts of multi-byte characters.
   lower: remade((text) => replaced(text, /[A-Z]+/g, (part) => part.toLowerCase())),
   match,
   rep,

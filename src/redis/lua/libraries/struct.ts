@@ -4,10 +4,10 @@ import { fail, type LuaFunction, type Run, tableOf, type Value } from '../values
 
 interface Item {
   readonly letter: string;
-  /** 0: what the value or the number before it says. */
+  /** The size in bytes. 0 for `s` and `c0`, whose size comes from the value, or from the number before it. */
   readonly size: number;
   readonly isLittle: boolean;
-  /** Where a value of this size may begin: at a multiple of this. */
+  /** The item must begin at a multiple of this offset. */
   readonly align: number;
 }
 
@@ -62,14 +62,14 @@ function sizeOf(run: Run, letter: string, digits: string): number {
   return size;
 }
 
-/** As Redis computes it, which for a size like 3 is no multiple of it. */
+/** The padding before an item, computed as in Redis. For a size such as 3, that does not really align the item. */
 const gap = (at: number, { align }: Item): number =>
   align === 0 ? 0 : (align - (at & (align - 1))) & (align - 1);
 
 const ordered = (bytes: Buffer, { isLittle }: Item): Buffer => (isLittle ? bytes : bytes.reverse());
 
 const pack: LuaFunction = (run, ...given) => {
-  // The nil is what Redis has behind the arguments, and names in errors.
+  // Redis pushes a nil after the arguments, so the error for a missing argument says "nil".
   const args = [...given, undefined];
   const parts: Buffer[] = [];
   let at = 0;
@@ -119,7 +119,10 @@ const unpack: LuaFunction = (run, ...args) => {
   return [...values, at + 1];
 };
 
-/** The size of an item in a text. `c0` takes the number before it for its length, and puts itself there. */
+/**
+ * The size of an item that is being unpacked. `c0` takes the previous value as its length, and replaces it in the
+ * results.
+ */
 function sizeIn(run: Run, { letter, size }: Item, text: string, so: { at: number; values: Value[] }): number {
   if (letter === 's') {
     const end = text.indexOf('\0', so.at);

@@ -1,4 +1,4 @@
-/** The library `table`. What costs time in a loop of ours costs steps. */
+/** The library `table`. The loops in its functions are charged to the script's budget. */
 import { noteProgress } from '../../../common/progress.ts';
 import { functionAt, tableAt, textAt, wholeAt, wholeOr } from './arguments.ts';
 import { invoke, isLess, isTrue, textOf } from '../operators.ts';
@@ -16,7 +16,7 @@ import {
   type Value,
 } from '../values.ts';
 
-/** So many values are moved in the time of a step. */
+/** Moving this many values costs one step. */
 const MOVED_A_STEP = 8;
 
 const concat: LuaFunction = (run, ...args) => {
@@ -93,7 +93,8 @@ const sort: LuaFunction = (run, ...args) => {
   };
   const { length } = values;
   run.budget.take(16 * length);
-  // A copy, so that a comparison that looks into the table finds it whole. Gaps are compared as in Lua, and so refused.
+  // Sort a copy, so that a comparison function that reads the table finds it intact. Gaps are compared as nil, which is
+  // an error, as in Lua.
   const sorted = Array.from({ length }, (_, at) => {
     noteProgress();
     return { value: values.get(at + 1) };

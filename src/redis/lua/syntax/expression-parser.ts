@@ -1,7 +1,7 @@
 /**
- * Reads expressions. A function in an expression has statements, which `parser.ts` reads: it passes itself in.
+ * Parses expressions. The statements of a function expression are parsed by a callback from `parser.ts`.
  *
- * It knows no values and no limits but the nesting of the text.
+ * The parser knows no run-time values, and its only limit is the nesting depth of the text.
  */
 import { FunctionScope } from './scope.ts';
 import type { Tokens } from './tokens.ts';
@@ -37,13 +37,13 @@ const POWERS: Readonly<Record<Operator, readonly [number, number]>> = {
 };
 const UNARY_POWER = 8;
 
-/** As in Lua. Deeper trees would use up the stack. */
+/** The maximum nesting depth, as in Lua. Deeper trees would use up the stack. */
 const LEVELS_MAX = 200;
 
 const isOperator = (kind: string): kind is Operator => Object.hasOwn(POWERS, kind);
 const isUnary = (kind: string): kind is Unary['operator'] => kind === 'not' || kind === '-' || kind === '#';
 
-/** What is known before the run, as Lua finds it. */
+/** Folds a unary operator on a constant where Lua does, and otherwise returns undefined. */
 function settled(operator: Unary['operator'], value: Constant): Constant {
   if (operator === 'not') return value === undefined || value === false;
   return operator === '-' && typeof value === 'number' && value !== 0 ? -value : undefined;
@@ -59,7 +59,7 @@ export class ExpressionParser {
   readonly #tokens: Tokens;
   readonly #block: () => readonly Statement[];
   scope = new FunctionScope(undefined);
-  /** Those that have been read, by their number. */
+  /** The functions parsed so far, by index. */
   readonly functions: FunctionNode[] = [];
   #levels = 0;
 
@@ -68,7 +68,7 @@ export class ExpressionParser {
     this.#block = block;
   }
 
-  /** Reads something that may contain itself. */
+  /** Parses a recursive construct, and enforces the nesting limit. */
   deeper<T>(read: () => T): T {
     this.#levels += 1;
     if (this.#levels > LEVELS_MAX) this.#tokens.fail('chunk has too many syntax levels', '');
@@ -142,7 +142,7 @@ export class ExpressionParser {
     return { kind: 'constant', value };
   }
 
-  /** A name or something in parentheses, with all that is called or looked up in it. */
+  /** Parses a name or a parenthesized expression, with all the calls and index operations that follow it. */
   suffixed(): Expression {
     const tokens = this.#tokens;
     let left = this.#primary();

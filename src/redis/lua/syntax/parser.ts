@@ -1,4 +1,4 @@
-/** The text of a script to its syntax tree, in one pass. */
+/** Parses the text of a script into its syntax tree, in one pass. */
 import { ExpressionParser } from './expression-parser.ts';
 import { Tokens } from './tokens.ts';
 import {
@@ -13,7 +13,7 @@ const ENDS: ReadonlySet<string> = new Set(['end', 'else', 'elseif', 'until', '<e
 
 interface Parsed {
   readonly main: FunctionNode;
-  /** All, by their number. */
+  /** All functions in the text, by index. */
   readonly functions: readonly FunctionNode[];
 }
 
@@ -40,7 +40,7 @@ class Parser {
     return { main, functions: this.#expressions.functions };
   }
 
-  /** Variables that are declared while this reads are forgotten afterwards. */
+  /** Runs `read` in a new block scope, whose variables are forgotten afterwards. */
   #scoped<T>(read: () => T): T {
     const { scope } = this.#expressions;
     const { count } = scope;
@@ -215,5 +215,5 @@ class Parser {
   }
 }
 
-/** Throws a `SyntaxFaultError` if the text is no program. */
+/** Throws a `SyntaxFaultError` if the text is not valid Lua. */
 export const parse = (source: string, chunk: string): Parsed => new Parser(source, chunk).text();

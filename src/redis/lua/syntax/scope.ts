@@ -1,4 +1,4 @@
-/** Which variable a name means, while the text is read. */
+/** Resolves names to local variables, upvalues or globals during parsing. */
 import type { Capture, AssignmentTarget, Variable } from './tree.ts';
 
 export class FunctionScope {
@@ -6,7 +6,7 @@ export class FunctionScope {
   readonly captures: Capture[] = [];
   readonly parameters: Variable[] = [];
   isVararg: boolean;
-  /** The variable that a function with `...` has besides its parameters, and whether its text names it. */
+  /** The implicit variable `arg` of a function with `...`, and whether the function uses it. */
   arg: Variable | undefined;
   usesArg = false;
   usesVarargs = false;

@@ -6,7 +6,7 @@
 import { noteProgress } from '../../../common/progress.ts';
 import { numberIn } from '../numbers.ts';
 
-/** The text is no program. */
+/** Thrown if a text is not valid Lua. */
 export class SyntaxFaultError extends Error {}
 
 const KEYWORDS: ReadonlySet<string> = new Set([
@@ -127,7 +127,7 @@ export class Tokens {
     return text;
   }
 
-  /** Takes what matches here, which is never empty. */
+  /** Consumes and returns the match of `pattern` at the current position. No pattern matches the empty string. */
   #take(pattern: RegExp): string | undefined {
     pattern.lastIndex = this.#at;
     if (!pattern.test(this.#source)) return undefined;
@@ -137,7 +137,7 @@ export class Tokens {
   }
 
   #skip(): void {
-    // Blanks and `-` come before all letters, and most tokens have nothing to skip before them.
+    // White space and `-` have lower character codes than all letters, so one comparison rules out most tokens.
     while (this.#source.charCodeAt(this.#at) <= MINUS) {
       if (this.#take(NEWLINE) !== undefined) this.line += 1;
       else if (this.#source.startsWith('--', this.#at)) this.#comment();
@@ -172,11 +172,11 @@ export class Tokens {
     const symbol = this.#take(SYMBOL);
     if (symbol !== undefined) return symbol;
     this.#at += 1;
-    // Lua takes any character for a token, which then fits nowhere.
+    // As in Lua, any other character becomes a token, which the parser then rejects.
     return char;
   }
 
-  /** Every line break in a long text is one `\n`, and the first one does not belong to it. */
+  /** Reads a long string or comment, `[[…]]`. Every line break becomes `\n`, and a leading one is dropped. */
   #long(open: string, what: string): string {
     const close = open.replaceAll('[', ']');
     const from = this.#at;

@@ -4,11 +4,11 @@ import type { Arithmetic } from '../operators.ts';
 export interface Variable {
   readonly name: string;
   readonly slot: number;
-  /** An inner function uses it, too. */
+  /** Whether an inner function captures this variable. */
   isShared: boolean;
 }
 
-/** What an inner function takes from the function around it: a variable there, or what that one has taken itself. */
+/** An upvalue: a local variable of the enclosing function, or one of that function's own upvalues. */
 export interface Capture {
   readonly name: string;
   readonly from: 'local' | 'outer';
@@ -21,7 +21,7 @@ export type Operator = Arithmetic | '..' | '==' | '~=' | '<' | '<=' | '>' | '>='
 
 export interface FunctionNode {
   readonly kind: 'function';
-  /** Its number among the functions of its text. */
+  /** The function's index among all functions in the script's text. */
   readonly index: number;
   readonly parameters: readonly Variable[];
   readonly isVararg: boolean;
@@ -41,7 +41,7 @@ export interface MethodCall {
   readonly kind: 'method';
   readonly object: Expression;
   readonly name: string;
-  /** The function, if an instruction has looked it up. */
+  /** The method, if an earlier instruction has already looked it up (`compiler/flattener.ts`). */
   readonly callee?: Expression;
   readonly args: readonly Expression[];
   readonly line: number;
@@ -64,7 +64,7 @@ export interface Unary {
 
 export interface TableNode {
   readonly kind: 'table';
-  /** In the order of the text. An item has no key. */
+  /** The entries in source order. A positional item has no key. */
   readonly entries: readonly { readonly key: Expression | undefined; readonly value: Expression }[];
   readonly line: number;
 }
@@ -87,9 +87,9 @@ export type Expression =
   | { readonly kind: 'constant'; readonly value: Constant }
   | { readonly kind: 'single'; readonly inner: Expression }
   | { readonly kind: 'varargs' }
-  /** What an instruction has computed of this expression (`flattener.ts`). */
+  /** The result of the expression `of`, which an earlier instruction has saved (`flattener.ts`). */
   | { readonly kind: 'saved'; readonly slot: number; readonly of: Expression }
-  /** What `...` stands for, as a table with their number in `n`. */
+  /** The implicit table `arg`: the values of `...`, with their count in `n`. */
   | { readonly kind: 'arg' };
 
 export interface Counting {
