@@ -27,7 +27,7 @@ import { type Plan, Snapshots } from './snapshot/snapshots.ts';
 /** The version of Redis whose commands Piazza has. */
 const REDIS_VERSION = '7.0.0';
 
-/** How often it begins anew if something changes hands that must be of one instant. */
+/** The maximum number of attempts. A backup starts over if a change of owner tears a snapshot. */
 const TRIES = 3;
 
 export interface BackupOptions {
@@ -54,18 +54,18 @@ export interface Backup extends Made {
   readonly lost: LostPartitions;
   /** How many partitions may lack keys. */
   readonly salvaged: number;
-  /** A line for each thing that it lacks. None: it is complete. */
+  /** A line for each thing that the backup lacks. Empty if it is complete. */
   readonly lacks: readonly string[];
 }
 
-/** The cluster records the time of one that is complete. */
+/** Writes a backup. If it is complete, the cluster records its time. */
 export async function backUp(context: Context, path: string, options: BackupOptions): Promise<Backup> {
   const backup = await saveDump(context, path, options);
   if (backup.lacks.length === 0) await reportDone(context);
   return backup;
 }
 
-/** The same, but it does not count as a backup. A server saves such a dump beside its data. */
+/** Like `backUp`, but the cluster does not record a backup. A server saves such a dump beside its data. */
 export async function saveDump(context: Context, path: string, options: BackupOptions): Promise<Backup> {
   const lost = new LostPartitions(context, options.mayMiss);
   const damaged = options.maySalvage ? new Set<number>() : undefined;
@@ -126,7 +126,7 @@ async function make(
   }
 }
 
-/** What the dump says about itself. Redis skips the fields of Piazza. */
+/** The dump's auxiliary fields. Redis ignores the `piazza-` fields. */
 export const aboutOf = (nowMs: number, partitions: number): Readonly<Record<string, string>> => ({
   'redis-ver': REDIS_VERSION,
   ctime: `${Math.floor(nowMs / 1_000)}`,

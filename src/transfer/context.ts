@@ -22,9 +22,9 @@ export interface KeptSource {
 export interface Sink {
   /** Resolves when there is room for more. */
   write(bytes: Buffer): Promise<void>;
-  /** Goes on behind the first so many bytes. Pipes and devices cannot. */
+  /** Truncates to this length, and continues writing there. Absent for pipes and devices. */
   truncate?(bytes: number): Promise<void>;
-  /** Writes these bytes over the first ones. Pipes and devices cannot. */
+  /** Overwrites the start of the file. Absent for pipes and devices. */
   overwrite?(bytes: Buffer): Promise<void>;
   finish(): Promise<void>;
   abandon(): Promise<void>;
@@ -50,7 +50,7 @@ export interface World extends Pick<Connector, 'repliesTo'> {
   openSink(path: string, isPrivate?: boolean): Promise<Sink>;
 }
 
-/** Takes the outcome of a transfer, for programs and for people. */
+/** Reports the outcome of a transfer: `figures` for programs, and `line` for people. */
 export type Report = (figures: object, line: string) => Promise<void> | void;
 
 export interface Context {
@@ -58,7 +58,7 @@ export interface Context {
   readonly cluster: Cluster;
   /** Print JSON. */
   readonly json: boolean;
-  /** For a command that needs a connection of its own. */
+  /** The addresses and credentials, for a command that needs a connection of its own. */
   readonly target: ConnectionTarget;
   /** Pass this to every call: the program's signal and the command's timeout. */
   readonly call: CallOptions & { readonly timeoutMs: number; readonly signal: AbortSignal };

@@ -43,7 +43,10 @@ export async function exportKeys(context: Context, path: string): Promise<number
   }
 }
 
-/** Only snapshots give large values in parts. Where they are refused, as on a full disk, it scans. */
+/**
+ * Prefers snapshots, since only they return large values in parts. Falls back to a scan if they are refused, as on a
+ * full disk.
+ */
 async function* recordsOf(context: Context, words: SnapshotWords): AsyncGenerator<RecordBatch> {
   let hasBegun = false;
   try {
@@ -56,7 +59,7 @@ async function* recordsOf(context: Context, words: SnapshotWords): AsyncGenerato
     }
   } catch (error) {
     if (!(error instanceof RefusedError) || error.code === 'CLUSTERDOWN') throw error;
-    // It has named a database that cannot be read.
+    // The snapshot has a database that a disabled command makes unreadable.
     if (hasBegun && isDisabled(error.message)) throw error;
     if (hasBegun) context.world.complain(`${error.message}; the export goes on by scan, and repeats keys`);
     yield 'torn';

@@ -1,8 +1,8 @@
 /**
  * Stores every line of an NDJSON file.
  *
- * It stops at the first line that cannot be read or stored, waits for the writes under way, and reports how far it
- * came. What it writes may be repeated, so an import that stopped may be run again.
+ * The import stops at the first line that cannot be read or stored, waits for the writes in flight, and reports how far
+ * it got. Its writes are idempotent, so an import that stopped may be run again.
  */
 import { PiazzaError, RefusedError } from '../client/errors.ts';
 import type { Key } from '../common/ids.ts';
@@ -19,10 +19,13 @@ import { TOO_EARLY } from './misfits.ts';
 import { Progress } from './progress.ts';
 import type { CatalogItem } from '../redis/rdb/indexes/catalog-item.ts';
 
-/** So many lines of search are loaded together, because each load reads all indexes of the cluster. */
+/**
+ * The maximum number of `search` lines loaded together. They are batched because each load reads all indexes of the
+ * cluster.
+ */
 const SEARCH_LINES_MAX = 256;
 
-/** Resolves with whether all is stored. It has complained otherwise, and throws the error of a write that has failed. */
+/** Resolves with whether everything was stored, and prints the reason if not. Throws the error of a failed write. */
 export async function importKeys(context: Context, source: Source, report: Report): Promise<boolean> {
   const load = new Load(context, source);
   await load.run();
@@ -33,7 +36,7 @@ class Load {
   readonly #context: Context;
   readonly #source: Source;
   readonly #loader: Loader;
-  /** The lines of search that are read and not loaded yet. */
+  /** The `search` lines that have been read, but not loaded yet. */
   readonly #catalog: CatalogItem[] = [];
   readonly #progress: Progress;
   #line = 0;
@@ -42,9 +45,9 @@ class Load {
   /** Whether the value that is being read had expired at its first line. */
   #isExpired = false;
   #takesLarge: boolean | undefined;
-  /** What is wrong with the line at which it stopped. */
+  /** What is wrong with the line at which the import stopped. */
   #complaint: string | undefined;
-  /** The number of keys that were handed to be stored. */
+  /** The number of keys passed to the loader. */
   #taken = 0;
   /** The value in several lines that is being read, and the number of its next part. */
   #open: { readonly name: Key; readonly next: number } | undefined;
@@ -118,7 +121,7 @@ class Load {
     return this.#put([record]);
   }
 
-  /** One of the same name is replaced, as a key is. Returns false to stop. */
+  /** Loads a library, replacing any of the same name. Returns false to stop. */
   async #load(library: Buffer): Promise<boolean> {
     const { cluster, call } = this.#context;
     try {

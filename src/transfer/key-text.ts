@@ -2,7 +2,7 @@
 import { type Key, keyBytes } from '../common/ids.ts';
 import { quoted } from '../common/text/quoted.ts';
 
-/** Of a longer name, the middle is left out: names that are alike often differ at the end. */
+/** Longer names are shortened in the middle, since similar names often differ at the end. */
 const SHOWN_BYTES_MAX = 200;
 
 export function keyText(database: number, key: Key): string {

@@ -1,5 +1,5 @@
 /**
- * What a dump of Redis has that Piazza does not store, counted by its kind, with the names of the first:
+ * Collects what a Redis dump contains but Piazza cannot store, with a count for each kind, and the first few names:
  *
  *     3 arrays, 1 function library: "jobs", "mails", "todo", "mylib"
  */
@@ -12,10 +12,10 @@ import { KEY_BYTES_MAX } from '../redis/commands/limits.ts';
 
 const NAMES_MAX = 20;
 
-/** Of a longer name, only the start is shown. */
+/** Longer names are truncated. */
 const NAME_BYTES_MAX = 60;
 
-/** Servers of the version before would misread it. */
+/** Data that must wait for the end of an upgrade, because servers of the previous version would misread it. */
 export const TOO_EARLY = 'collection that is too large until piazza-client upgrade --finish';
 
 export const KEY_TOO_EARLY = 'key that is too long until piazza-client upgrade --finish';
@@ -24,12 +24,12 @@ export const TYPE_TOO_EARLY = 'key whose type must wait for piazza-client upgrad
 
 export const VALUE_TOO_EARLY = 'value that is too large until piazza-client upgrade --finish';
 
-/** Only who loads it knows (`dumped-libraries.ts`). */
+/** Only detected by loading the library (`dumped-libraries.ts`), not by `misfitOf`. */
 export const BAD_LIBRARY = 'function library that cannot be loaded';
 
 export const BAD_INDEX = 'search index that cannot be loaded';
 
-/** One and many of a kind. */
+/** Maps each kind to its plural. */
 const kinds = {
   'module value': 'module values',
   array: 'arrays',
@@ -49,7 +49,6 @@ const kinds = {
 
 export type Kind = keyof typeof kinds;
 
-/** Of a database that the cluster does not have. */
 export const MISSING = 'key of a missing database';
 
 /** Undefined if the record can be stored, as far as that does not depend on the cluster. */
@@ -60,7 +59,7 @@ export function misfitOf({ database, key, type, value, isKeyTooLong }: DumpRecor
   return value === undefined ? 'value of more than 128 MiB' : undefined;
 }
 
-/** Whether it is only too large: who asks for the strings does not want to lose one for that. */
+/** Whether the only problem is size. A restore of strings only must not drop a string for that reason. */
 export const isTooLarge = (kind: Kind): boolean =>
   kind === 'value of more than 128 MiB' ||
   kind === 'key of more than 64 KiB' ||
@@ -72,7 +71,7 @@ export class Misfits {
   readonly #names: string[] = [];
   #count = 0;
 
-  /** `why` says more than its kind. */
+  /** `why` is an optional detail, shown after the name. */
   add(kind: Kind, key: Buffer, why?: string): void {
     this.#count += 1;
     this.#counts.set(kind, (this.#counts.get(kind) ?? 0) + 1);

@@ -17,13 +17,16 @@ export type Unpacked =
   | { readonly kind: 'string'; readonly value: Buffer }
   /** Each part is decoded when its turn comes. */
   | { readonly kind: 'parts'; readonly count: number; readonly parts: Iterable<Part> }
-  /** Piazza cannot hold it. `what` is a noun. */
+  /** A value that Piazza cannot hold. `what` is a noun phrase for messages. */
   | { readonly kind: 'unknown'; readonly what: string };
 
-/** Each text of a decoded part is an object, and the owner takes some microseconds to store it. */
+/**
+ * The maximum number of texts in a part. Each is an object once decoded, and takes the owner some microseconds to
+ * store.
+ */
 export const TEXTS_MAX = 8_192;
 
-/** The first byte of its payload. */
+/** The first byte of a string's DUMP payload. */
 const STRING = 0;
 
 export function unpacked(payload: Buffer): Unpacked {

@@ -8,21 +8,23 @@ import type { CatalogItem } from '../redis/rdb/indexes/catalog-item.ts';
 /** Keys, or the search indexes that come before them. */
 export type Contents = readonly KeyRecord[] | { readonly catalog: readonly CatalogItem[] };
 
-/** Records; or that those since the last such word are a `whole` partition, or that its snapshot is `torn`. */
+/**
+ * Records, or a marker: the records since the previous marker are a `whole` partition, or come from a `torn` snapshot.
+ */
 export type RecordBatch = Contents | 'whole' | 'torn';
 
 export interface RecordSink {
   readonly keys: number;
-  /** All of them are in one database. The parts of a value follow each other, also from one call to the next. */
+  /** All records of a call are in one database. The parts of a value are consecutive, even across calls. */
   add(records: readonly KeyRecord[]): Promise<void>;
   addCatalog(items: readonly CatalogItem[]): Promise<void>;
-  /** What was added stays. */
+  /** Commits the records added so far. */
   keep(): Promise<void>;
-  /** Forgets what will come again. */
+  /** Discards the records that the source will send again after a torn snapshot. */
   takeBack(): Promise<void>;
 }
 
-/** `total`: about how many keys will come. */
+/** Copies all records from the source to the sink. `total` is the estimated number of keys. */
 export async function pour(
   source: AsyncIterable<RecordBatch>,
   sink: RecordSink,

@@ -30,7 +30,7 @@ export class Progress {
     this.draw((elapsedMs) => progressText(this.#name, step, elapsedMs));
   }
 
-  /** Draws another text instead. `text` is called only when it is needed. */
+  /** Draws a custom text in place of the bar. `text` is called only when a redraw is due. */
   draw(text: (elapsedMs: number) => string): void {
     if (!this.#world.terminal.err) return;
     const nowMs = this.#world.monotonicMs();

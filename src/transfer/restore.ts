@@ -42,12 +42,12 @@ import { fitting, withoutSkipped } from './indexes/fitness.ts';
 import { isIndex } from './indexes/differences.ts';
 
 export interface RestoreOptions {
-  /** Undefined: the cluster must be empty. */
+  /** What to do with existing keys. If undefined, the cluster must be empty. */
   readonly merge: 'keep' | 'replace' | undefined;
   /** Whether to leave out what cannot be stored, and to take a dump that lacks something. Otherwise that is a reason to stop. */
   readonly isPartly: boolean;
   readonly isStringsOnly: boolean;
-  /** Which keys to take, as in KEYS. Undefined: all. */
+  /** A pattern of the keys to restore, as in KEYS. By default, all keys. */
   readonly match: string | undefined;
   /** Patterns of the search indexes to leave out. */
   readonly skippedIndexes?: readonly string[];
@@ -64,7 +64,7 @@ const isUnwanted = ({ type }: DumpRecord, { isStringsOnly }: RestoreOptions): bo
 const mayLeaveOut = (kind: Kind, { isPartly, isStringsOnly }: RestoreOptions): boolean =>
   isPartly || (isStringsOnly && !isTooLarge(kind));
 
-/** Of a collection in several parts, only the last one says whether all of it could be read. */
+/** Only the last part of a collection tells whether the whole collection could be read. */
 const isLastPart = ({ goesOn }: DumpRecord): boolean => goesOn !== true;
 
 const hasValue = (record: DumpRecord): record is DumpRecord & { readonly value: Buffer } =>
@@ -72,12 +72,15 @@ const hasValue = (record: DumpRecord): record is DumpRecord & { readonly value: 
 
 const isLibrary = ({ type }: DumpRecord): boolean => type === 'function library';
 
-/** `run` and `check` resolve with whether all is well, and have complained otherwise. `run` throws the error of a write that has failed. */
+/**
+ * `run` and `check` resolve with whether they succeeded, and print the reason if not. `run` throws the error of a
+ * failed write.
+ */
 export class Restore {
   readonly #context: Context;
   readonly #name: string;
   readonly #source: KeptSource;
-  /** How to go on after an interruption. */
+  /** The `--merge` option to suggest after an interruption. */
   #again = 'replace';
   /** The number of keys and libraries that the check has found fit to be restored. */
   #fit = 0;
@@ -85,19 +88,19 @@ export class Restore {
   /** The search indexes that the check has found fit. */
   #catalog: readonly CatalogItem[] = [];
   #leftOut = 0;
-  /** Which databases the cluster has, as far as that was asked. */
+  /** Caches whether the cluster has each database. */
   readonly #databases = new Map<number, boolean>();
   #isWithoutCluster = false;
   #takesLarge: boolean | undefined;
   #takesLongKeys: boolean | undefined;
   readonly #features = new Map<Feature, boolean>();
-  /** That of the latest reading. */
+  /** The reader of the latest pass over the dump. */
   #reader = newReader();
   /** Collections of which only a late part shows that they cannot be stored. So not even their first part is written. */
   readonly #unfitLarge = new Set<string>();
   /** Whether the first part of what is being read was taken. */
   #isTaken = false;
-  /** To be added when all keys are there. */
+  /** The dump's users, which are added after all keys. */
   #users: Buffer | undefined;
   #expired = 0;
   /** Why the file cannot be read to its end, although it was checked. */
@@ -132,7 +135,7 @@ export class Restore {
     return isDone;
   }
 
-  /** Writes nothing. */
+  /** Checks the dump without writing anything. */
   async check(options: RestoreOptions, report: Report): Promise<boolean> {
     const { world } = this.#context;
     this.#isWithoutCluster = true;
@@ -173,7 +176,7 @@ export class Restore {
     return isTaken;
   }
 
-  /** Why this cluster cannot store it. */
+  /** Why this particular cluster cannot store the record. */
   async #misfitHere(record: DumpRecord): Promise<Kind | undefined> {
     const { database } = record;
     if (!(await this.#takesType(record))) return record.type === 'string' ? VALUE_TOO_EARLY : TYPE_TOO_EARLY;
@@ -218,7 +221,7 @@ export class Restore {
     return this.#verdict(options, stopping, leftOut);
   }
 
-  /** Whoever names keys, or wants only strings, wants no indexes. */
+  /** Indexes are not restored if only matching keys, or only strings, are wanted. */
   async #checkCatalog(
     { match, isStringsOnly, skippedIndexes = [] }: RestoreOptions,
     misfits: Misfits,
@@ -234,7 +237,7 @@ export class Restore {
     return counted(keys, 'key', 'keys') + (indexes === 0 ? '' : ` and ${indexesText(indexes)}`);
   }
 
-  /** Why a file that is whole cannot be restored. If it can, this says what will be missing. */
+  /** Returns why an intact file cannot be restored. If it can be, warns about what will be missing. */
   #verdict(options: RestoreOptions, stopping: Misfits, leftOut: Misfits): string | undefined {
     const { world } = this.#context;
     const { gap, unknown, hasChecksum } = this.#reader;
@@ -247,12 +250,15 @@ export class Restore {
     return undefined;
   }
 
-  /** Keys that are missing without having been named are a failure, also with --partly. */
+  /**
+   * False if the dump could not be read to its end. Losing keys that cannot even be named is a failure, also with
+   * --partly.
+   */
   get #done(): boolean {
     return this.#reader.unknown === undefined;
   }
 
-  /** Those that are wanted. Whoever names keys wants no functions. */
+  /** Yields the wanted records. With `match`, function libraries are left out. */
   async *#records(
     name: string,
     { match }: RestoreOptions,
@@ -287,7 +293,7 @@ export class Restore {
   /** Returns false to stop. */
   async #take(record: DumpRecord, options: RestoreOptions, loader: Loader): Promise<boolean> {
     if (record.isRest !== true) this.#isTaken = false;
-    else if (!this.#isTaken) return true; // Its first part was left out.
+    else if (!this.#isTaken) return true; // The value's first part was left out.
     if (!this.#isTaken && this.#isExpired(record)) this.#expired += 1;
     else if (record.goesOn === true && this.#unfitLarge.has(nameOf(record))) this.#leftOut += 1;
     else if (!hasValue(record) || isUnwanted(record, options) || (await this.#misfitOf(record)) !== undefined)

@@ -4,7 +4,7 @@ import { matchesExactly } from '../redis/commands/glob.ts';
 /** `key` has one character for each byte. */
 export type IsSkipped = (key: string) => boolean;
 
-/** A move keeps both kinds of patterns in one list. No argument of a program has this character. */
+/** Marks index patterns, which share a list with key patterns. No command-line argument can contain this character. */
 const INDEX_MARK = '\0';
 
 export const indexPattern = (pattern: string): string => INDEX_MARK + pattern;

@@ -4,10 +4,10 @@ import { setMaxListeners } from 'node:events';
 import type { Context } from './context.ts';
 import { AbortedError } from '../client/errors.ts';
 
-/** It must end soon after its signal aborts. */
+/** A task must end soon after its signal aborts. */
 export type Task<Result> = (signal: AbortSignal) => Promise<Result>;
 
-/** A controller that also aborts with any of these signals. Aborting it takes its listeners from them. */
+/** A controller that also aborts with any of these signals. Aborting the controller removes its listeners from them. */
 export function controllerWithin(...signals: readonly AbortSignal[]): AbortController {
   const controller = new AbortController();
   // Each master of a Redis Cluster has some listeners.
@@ -19,7 +19,9 @@ export function controllerWithin(...signals: readonly AbortSignal[]): AbortContr
   return controller;
 }
 
-/** For work whose connections must not outlast it: `body` gets a signal that aborts when it has ended, or when `outer` does. */
+/**
+ * Runs `body` with a signal that aborts when `body` ends or `outer` aborts, so that its connections do not outlive it.
+ */
 export async function inScope<Result>(
   outer: AbortSignal,
   body: (signal: AbortSignal) => Promise<Result>,
@@ -32,13 +34,13 @@ export async function inScope<Result>(
   }
 }
 
-/** The same context, for calls that end with another signal. */
+/** A copy of the context whose calls use another signal. */
 export const withSignal = (context: Context, signal: AbortSignal): Context => ({
   ...context,
   call: { ...context.call, signal },
 });
 
-/** Ends as the first task does, once all others have ended, too. */
+/** Settles like the first task to end, after aborting the others and waiting for them. */
 export async function firstOf<Result>(signal: AbortSignal, tasks: readonly Task<Result>[]): Promise<Result> {
   const all = controllerWithin(signal);
   const running = tasks.map((task) => task(all.signal));
@@ -50,7 +52,7 @@ export async function firstOf<Result>(signal: AbortSignal, tasks: readonly Task<
   }
 }
 
-/** For work that takes no signal, and does no harm if it goes on: rejects with an `AbortedError` when the signal aborts. */
+/** Rejects with an `AbortedError` when the signal aborts. The work itself continues, so that must be harmless. */
 export function unlessAborted<Result>(work: Promise<Result>, signal: AbortSignal): Promise<Result> {
   return new Promise((resolve, reject) => {
     const abort = (): void => reject(new AbortedError(true));

@@ -1,31 +1,30 @@
 /**
- * Limits the writes under way, by number and by bytes. There are never two of one key, because a repeated write could
- * otherwise overtake a later one.
+ * Limits the writes in flight, by number and by bytes. A key never has two in flight, because a retried write could
+ * otherwise overwrite a later one.
  *
- * After the first failure no more writes are accepted. Those under way are waited for.
+ * After the first failure no more writes are accepted, but those in flight are awaited.
  */
 import type { Key } from '../common/ids.ts';
 
 /**
- * Servers flush and send what comes together at once, so more writes at a time cost them less each. But they let all clients
- * together have about twice as many open.
+ * The maximum number of writes in flight. Servers batch concurrent writes, so more are cheaper, but they allow only
+ * about twice this number for all clients together.
  */
 const WRITES_MAX = 512;
 
-/** Other clients wait until slaves have stored what is under way. */
+/** The maximum number of keys in flight. Other clients wait while slaves store them. */
 const KEYS_MAX = 2_048;
 
 const WINDOW_BYTES_MAX = 32 * 1024 * 1024;
 
 export interface Write {
-  /** What it writes. */
   readonly keys: readonly Key[];
   readonly bytes: number;
-  /** Never rejects. False: it has failed. */
+  /** Resolves with false if the write failed. Never rejects. */
   readonly perform: () => Promise<boolean>;
 }
 
-/** For a single caller, which must wait for each `add` before the next. */
+/** Supports only a single caller, which must await each `add` before the next. */
 export class WriteWindow {
   readonly #keys = new Set<Key>();
   #writes = 0;

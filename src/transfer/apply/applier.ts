@@ -3,8 +3,8 @@
  *
  *     spool ─► `dump-passes.ts`, `stream-reader.ts` ─► `partition-queues.ts` ─► `batch-sender.ts` ─► PIAZZA APPLY
  *
- * It keeps nothing itself. A start reads the applied offsets, reads the spool from its resume point, and passes over what the applied
- * offsets cover.
+ * The applier stores no state itself. At each start it reads the applied offsets, reads the spool from its resume
+ * point, and skips what the applied offsets cover.
  *
  * Invariant: the resume point is at or below all applied offsets. So an applied offset below it shows that a partition has lost its data.
  */
@@ -35,7 +35,7 @@ import { type KeyCopier, StaleRounds } from './stale-rounds.ts';
 
 export interface ApplyOptions {
   readonly moveId: string;
-  /** The number of this source, from 0, and how many there are. They share the memory. */
+  /** The index of this source, and the number of sources. All sources share one memory budget. */
   readonly source: number;
   readonly sources: number;
   /** Patterns of keys to leave out, as in KEYS. */
@@ -44,24 +44,24 @@ export interface ApplyOptions {
   readonly onRefusal: StreamDeps['onRefusal'];
   /** Called when `progress.offset` has grown, or stale keys were copied. */
   readonly onCommit?: () => void;
-  /** By default they follow from the numbers of partitions and sources. */
+  /** By default, derived from the numbers of partitions and sources. */
   readonly limits?: QueueLimits;
-  /** The same at each start. */
+  /** The bytes in one sweep of `SlotOrder`. Must not change across restarts. */
   readonly sweepBytes?: number;
-  /** Of the spool. It decides which commands store a record, and so their positions. */
+  /** The spool's format decides which commands store a record, and so their positions. */
   readonly format?: SpoolFormat;
 }
 
-/** How often it looks for idle partitions whose applied offsets are due, and how often it lets the spool delete. */
+/** How often to check whether idle partitions need their applied offsets advanced, and how often to trim the spool. */
 const TICK_MS = 50;
 const RELEASE_MS = 1_000;
 
-/** How long a batch may take, at least. It comes behind megabytes of others, perhaps on a slow disk. */
+/** The minimum timeout of a batch, which may queue behind megabytes of other batches, perhaps on a slow disk. */
 const BATCH_MS = 30_000;
 
 const NO_COUNTS = { dumpBytes: 0, keys: 0, commands: 0, divided: 0, skipped: 0 };
 
-/** It runs once. */
+/** An applier can be run only once. */
 export class Applier {
   readonly #context: Context;
   readonly #spool: SpoolReader;
@@ -69,7 +69,7 @@ export class Applier {
   readonly #isSkipped: IsSkipped;
   /** Each master of a Redis Cluster has all search indexes, so they are taken from the first source alone. */
   readonly #isIndexSkipped: IsSkipped | undefined;
-  /** Its reason is the first failure. */
+  /** Aborted with the first failure as its reason. */
   readonly #halt = new AbortController();
   readonly #stale = new StaleKeys();
   readonly #rounds: StaleRounds;
@@ -80,7 +80,7 @@ export class Applier {
 
   constructor(context: Context, spool: SpoolReader, options: ApplyOptions) {
     const { signal } = this.#halt;
-    // Each batch that pauses between its attempts listens.
+    // Each batch that waits to be retried listens to this signal.
     setMaxListeners(0, signal);
     this.#context = { ...context, call: { signal, timeoutMs: Math.max(context.call.timeoutMs, BATCH_MS) } };
     this.#spool = spool;
@@ -100,7 +100,10 @@ export class Applier {
     return { phase, dumpBytes, offset, keys, commands, divided, skipped: keysSkipped + skipped };
   }
 
-  /** These are copied again and again, so the target may have only a part of one, whatever the offset says. */
+  /**
+   * The number of stale keys. They are copied repeatedly, so they may be incomplete at the target, whatever the offset
+   * says.
+   */
   get staleKeys(): number {
     return this.#stale.size;
   }
@@ -118,7 +121,7 @@ export class Applier {
     return { kind: 'failed', why: `cannot apply what ${this.#spool.name} has sent: ${reason.message}` };
   }
 
-  /** It ends only when it is halted, or throws. */
+  /** Runs until the applier is halted, or throws. */
   async #apply(): Promise<void> {
     const api = await MoveApi.open(this.#context);
     const { resumePoint } = this.#spool;
@@ -178,7 +181,7 @@ export class Applier {
       sweepBytes,
       splitsHeavy,
     };
-    // An earlier start has checked it before it wrote anything.
+    // If any offset is applied, an earlier run has already checked the dump.
     if (sender.queues.appliedOffsetMax === 0) await this.#checkDump(deps);
     this.#isChecked = true;
     this.#dump = new DumpPass(deps, newReader());
@@ -188,7 +191,10 @@ export class Applier {
     return { offset: this.#spool.dumpOffset, database };
   }
 
-  /** A skim takes a long string of packed items for one item that is too long. So only a full reading may refuse a dump. */
+  /**
+   * The fast, skimming reader mistakes a long string of packed items for one oversized item. So only a full read may
+   * refuse a dump.
+   */
   async #checkDump(deps: DumpDeps): Promise<void> {
     this.#dump = new DumpPass(deps, newSkimmingReader());
     if ((await this.#dump.check()) === undefined) return;
@@ -238,7 +244,10 @@ export class Applier {
     }
   }
 
-  /** All applied offsets come first, so that a later start repeats at most these commands, and no earlier ones. */
+  /**
+   * First waits for all applied offsets to catch up, so that a restart repeats at most these commands, and no earlier
+   * ones.
+   */
   async #onFunctions(
     api: MoveApi,
     sender: BatchSender,
@@ -253,7 +262,7 @@ export class Applier {
       await api.changeFunctions(this.#options.moveId, words);
     } catch (error) {
       if (!(error instanceof RefusedError)) throw error;
-      // An earlier attempt has deleted it.
+      // An earlier attempt has already deleted the library.
       if (isLibraryNotFound(error)) return;
       throw new ApplyError(`Piazza refuses FUNCTION ${String(words[0]).toUpperCase()}: ${error.message}`);
     }
@@ -269,7 +278,7 @@ export class Applier {
   }
 }
 
-/** An end that is no failure. */
+/** Thrown to end the applier without a failure. */
 class Ended extends Error {
   override readonly name = 'Ended';
   readonly end: ApplyEnd;
@@ -282,7 +291,7 @@ class Ended extends Error {
 
 const STOPPED = new Ended({ kind: 'stopped' });
 
-/** The words after FUNCTION, so that they have the same effect the second time. */
+/** Rewrites the arguments of a FUNCTION command to make it idempotent. */
 export function repeatable([, word = EMPTY, ...rest]: readonly Buffer[]): Words {
   if (isWord(word, 'load')) return [word, 'REPLACE', rest.at(-1) ?? EMPTY];
   const [payload = EMPTY, policy = EMPTY] = rest;

@@ -9,13 +9,13 @@ export class ApplyError extends Error {
   override readonly name = 'ApplyError';
 }
 
-/** Of a longer name, only the start is shown. */
+/** Longer names are truncated in messages. */
 const NAME_BYTES_MAX = 60;
 
 export const nameText = (name: Buffer): string =>
   quoted(name.subarray(0, NAME_BYTES_MAX)) + (name.length > NAME_BYTES_MAX ? '…' : '');
 
-/** `INCR of "visits" in database 3`. It never shows a value. */
+/** Describes a command, such as `INCR of "visits" in database 3`. Never shows a value. */
 export function commandText({ spec, args, database = 0 }: Part): string {
   const name = nameOf(spec, args).replace('|', ' ').toUpperCase();
   const [first] = keysOf(spec, args);

@@ -14,9 +14,12 @@ export interface Sending {
   /** While this holds, no batch is sent. */
   isHeld(): boolean;
   onAnswer(): void;
-  /** Takes a command that has undone its batch out of the queues. False: the move cannot do without it. */
+  /**
+   * Removes the command that made its batch fail from the queues. Returns false if the move cannot do without the
+   * command.
+   */
   onRefused(batch: Batch, index: number, error: string): boolean;
-  /** It must abort the signal. */
+  /** Must abort `signal`. */
   onFailure(error: unknown): void;
 }
 
@@ -49,7 +52,7 @@ export class BatchSender {
     return this.until(() => this.queues.isSettled);
   }
 
-  /** It looks at each answer, and throws when the signal aborts. */
+  /** Waits for a condition, which is checked after each reply. Throws when the signal aborts. */
   async until(isReached: () => boolean): Promise<void> {
     const { signal } = this.#sending;
     this.sendDue();
@@ -77,7 +80,7 @@ export class BatchSender {
       default:
         return unreachable(answer);
     }
-    // The slave has its next batch before the reader goes on.
+    // Send first, so that the slave has its next batch before the reader continues.
     this.sendDue();
     this.#sending.onAnswer();
     this.#answers.notify();
@@ -88,7 +91,7 @@ export class BatchSender {
   }
 }
 
-/** The source has done the command, so to go on without it would mean other data. */
+/** The source has executed the command, so skipping it would make the data diverge. */
 function refused({ commands }: Batch, index: number, error: string): ApplyError {
   const command = commands[index];
   invariant(command !== undefined, 'only a command of the batch can fail');

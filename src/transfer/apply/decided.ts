@@ -1,13 +1,13 @@
 /**
- * A source passes on only what it has done, but some commands keep the words of their conditions. Here they lose them: Piazza
- * need not know them, and must not decide otherwise.
+ * Strips conditions from replicated commands. A source replicates only what it has executed, but some commands keep
+ * their conditional options. Piazza need not support these, and must not evaluate them differently.
  */
 import { EMPTY } from '../../common/util/empty.ts';
 import { isWord } from '../../redis/commands/parse/word.ts';
 
 type Args = readonly Buffer[];
 
-/** How many words each option has, with its name. */
+/** The number of words in each option, including its name. */
 type Widths = Readonly<Record<string, number>>;
 
 const DEL = Buffer.from('DEL');
@@ -27,7 +27,7 @@ const OF_STREAMS: Widths = {
   idmpauto: 2,
 };
 
-/** `name`: in lower case. */
+/** Returns the command without its conditions. `name` must be in lower case. */
 export function decided(name: string, args: Args): Args {
   switch (name) {
     case 'set':
@@ -43,7 +43,7 @@ export function decided(name: string, args: Args): Args {
   }
 }
 
-/** A source replaces `~` by `=` and what its trimming has left, but keeps LIMIT. */
+/** Whether the trim uses `~`. A source replicates `~` as `=` with the result of its own trim, but keeps LIMIT. */
 function isApproximate(args: Args): boolean {
   for (const [at] of optionsIn(args, 2, OF_STREAMS)) if (hasSign(args, at, '~')) return true;
   return false;
@@ -56,7 +56,7 @@ function without(args: Args, from: number, dropped: Widths, kept: Widths): Args 
     : args.filter((_, at) => !places.some(([first, end]) => at >= first && at < end));
 }
 
-/** Up to the first word that is none. */
+/** Yields the options from index `from`, up to the first word that is not a known option. */
 function* optionsIn(
   args: Args,
   from: number,
@@ -79,7 +79,10 @@ function hasSign(args: Args, at: number, sign: string): boolean {
   return next.length === 1 && next.toString() === sign && (isWord(word, 'maxlen') || isWord(word, 'minid'));
 }
 
-/** They change nothing that Piazza keeps. Applications load their scripts again after NOSCRIPT, and PFCOUNT only caches its answer. */
+/**
+ * Commands that are skipped because they change nothing that Piazza stores. Applications reload their scripts after
+ * NOSCRIPT, and PFCOUNT only caches its answer.
+ */
 export const PASSED_OVER: ReadonlySet<string> = new Set([
   'ping',
   'replconf',

@@ -24,10 +24,10 @@ export interface DumpDeps {
   readonly spool: SpoolReader;
   readonly signal: AbortSignal;
   readonly isSkipped: IsSkipped;
-  /** Undefined: the search indexes come from another source. */
+  /** Undefined if the search indexes come from another source. */
   readonly isIndexSkipped: IsSkipped | undefined;
   readonly partitions: number;
-  /** How many the cluster has. */
+  /** The number of databases in the cluster. */
   readonly databases: number;
   readonly sweepBytes: number;
   readonly splitsHeavy: boolean;
@@ -48,7 +48,7 @@ export class DumpPass {
   }
 
   /**
-   * Returns why Piazza cannot hold all of it.
+   * Returns an error if Piazza cannot hold everything in the dump.
    *
    * @throws ApplyError if the dump is damaged.
    */
@@ -61,14 +61,14 @@ export class DumpPass {
     return obstacle === undefined ? undefined : new ApplyError(obstacle);
   }
 
-  /** Resolves when all of it is in the queues, with the database in which the stream begins. */
+  /** Queues the whole dump. Resolves with the database in which the stream begins. */
   async copy(sender: BatchSender, load: (library: Buffer) => Promise<void>): Promise<number> {
     const { queues } = sender;
-    // The stream may have replaced them since.
+    // If an earlier run reached the stream, do not reload the libraries: the stream may have replaced them.
     const hasLibraries = offsetAt(queues.appliedOffsetMax) !== undefined;
     const order = new SlotOrder(queues.partitions, this.#deps.sweepBytes);
     let position = 0;
-    /** False: the queues are full, and more may be due. */
+    /** Queues the commands that are due. Returns false if the queues filled up first. */
     const queueDue = (): boolean => {
       while (!queues.isFull) {
         const run = order.take();
@@ -108,7 +108,7 @@ export class DumpPass {
     return isIndexSkipped === undefined ? [] : withoutSkipped(this.#reader.catalog, isIndexSkipped);
   }
 
-  /** `take` gets the records of each chunk. A promise for each record would cost as much as to read it. */
+  /** `take` gets the records a chunk at a time, since a promise per record would cost as much as parsing it. */
   async #read(take: (records: Iterable<DumpRecord>) => Promise<void> | void): Promise<void> {
     const { spool, signal } = this.#deps;
     try {
@@ -126,7 +126,7 @@ export class DumpPass {
     if (lack !== undefined) throw new ApplyError(`the dump ${lack}`);
   }
 
-  /** It also counts the key. */
+  /** Also counts the key, as wanted or as skipped. */
   #isWanted(record: DumpRecord): boolean {
     if (isLibrary(record)) return true;
     const isSkipped = this.#deps.isSkipped(key(record.key));
@@ -134,7 +134,7 @@ export class DumpPass {
     return !isSkipped;
   }
 
-  /** It notes why not. */
+  /** Whether Piazza can hold the record. If not, the reason is added to `#misfits`. */
   #fits(record: DumpRecord): boolean {
     const refusal = this.#libraries.refusalOf(record);
     const kind = refusal === undefined ? this.#misfitOf(record) : BAD_LIBRARY;

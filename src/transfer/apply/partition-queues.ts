@@ -7,9 +7,10 @@
  * was moved by this batch, by an earlier attempt whose answer was lost, or by a late batch of an earlier start.
  *
  * Invariants (protocol T5)
- *   1. A queue has the commands of its partition that end behind its applied offset, up to the position that was read, unless they are withdrawn.
+ *   1. A queue has its partition's commands that end after its applied offset, up to the position that was read,
+ *      unless they are withdrawn.
  *   2. A batch has all commands of its partition between `from` and `to`. So those of one MULTI, which end together, stay together.
- *   3. A partition has at most one batch on its way.
+ *   3. A partition has at most one batch in flight.
  */
 import { invariant } from '../../common/invariant.ts';
 import { Deque } from '../../common/util/deque.ts';
@@ -26,11 +27,14 @@ export interface Batch {
 }
 
 export interface QueueLimits {
-  /** Of a batch, unless a single command or transaction has more. A slave runs a batch in one go, and others wait meanwhile. */
+  /**
+   * The limits of a batch, which only a single command or transaction may exceed. A slave runs a batch in one go, while
+   * other requests wait.
+   */
   readonly commandsMax: number;
-  /** As `weightOf` counts them. */
+  /** Weighted bytes: see `weightOf`. */
   readonly bytesMax: number;
-  /** On their way at once. The other partitions gather larger ones meanwhile. */
+  /** The maximum number of batches in flight. The other partitions accumulate larger batches meanwhile. */
   readonly batchesMax: number;
   /** The memory for all that was read since the oldest command that is not committed. Commands share buffers, so any of it may be held. */
   readonly windowBytes: number;
@@ -40,7 +44,8 @@ export interface QueueLimits {
 const COMMAND_BYTES = 160;
 
 /**
- * Empty batches are writes, too. A partition that only needs its applied offset advanced waits so long for each partition that there is.
+ * How long an idle partition waits before an empty batch advances its applied offset, multiplied by the number of
+ * partitions. Empty batches cost a write, too.
  */
 const IDLE_MS_PER_PARTITION = 4;
 
@@ -65,7 +70,7 @@ interface Queued {
   readonly partition: number;
   readonly command: Packed;
   readonly weight: number;
-  /** The position that was read, and the memory that was taken, before it came. */
+  /** The values of `#position` and `#taken` before this command was added. */
   readonly start: number;
   readonly takenBefore: number;
   end: number;
@@ -77,7 +82,7 @@ interface Queue {
   appliedOffset: number;
   isBusy: boolean;
   sentAtMs: number;
-  /** It is halved when a batch was too large, and grows again slowly. */
+  /** The current batch size limit: halved when a batch was too large, and then raised slowly. */
   commandsMax: number;
 }
 
@@ -85,11 +90,11 @@ export class PartitionQueues {
   readonly #limits: QueueLimits;
   readonly #queues: readonly Queue[];
   readonly #packer = new Packer();
-  /** Those whose end is not known yet. */
+  /** The commands whose end position is not known yet. */
   #open: Queued[] = [];
   #oldest: Queued | undefined;
   #position: number;
-  /** The memory of all commands so far. */
+  /** The total memory of all commands ever added. */
   #taken = 0;
   #busy = 0;
 
@@ -149,7 +154,7 @@ export class PartitionQueues {
       throw new ApplyError(`a transaction has more than ${TRANSACTION_BYTES_MAX / MIB} MiB`);
   }
 
-  /** The spool was read up to here, and this is where the commands end that were added since the last call. */
+  /** Records that the spool was read up to `position`, where all commands added since the last call end. */
   endAt(position: number): void {
     invariant(position >= this.#position, 'positions only grow');
     this.#position = position;
@@ -187,7 +192,10 @@ export class PartitionQueues {
     if (this.#oldest?.partition === partition) this.#oldest = this.#longestWaiting(true)?.commands.at(0);
   }
 
-  /** Nothing of the batch was done, since it takes too long or writes too much. False: it cannot be divided. */
+  /**
+   * Halves the batch size after a batch was rejected as too slow or too large. Returns false if the batch cannot be
+   * split.
+   */
   onTooLarge({ partition, commands }: Batch): boolean {
     const queue = this.#queueOf(partition);
     if (queue.commands.at(0)?.end === queue.commands.at(Math.max(0, commands.length - 1))?.end) return false;
@@ -197,12 +205,15 @@ export class PartitionQueues {
     return true;
   }
 
-  /** The position at which a command of a batch that is on its way begins, or its transaction. */
+  /** The start position of a command in an in-flight batch, or of the command's transaction. */
   startOf({ partition }: Batch, index: number): number {
     return this.#queueOf(partition).commands.at(index)?.start ?? 0;
   }
 
-  /** Nothing of the batch was done. From this command on, `isLeftOut` is asked in their order which of its partition shall go. */
+  /**
+   * Handles a rejected batch. Calls `isLeftOut` for the partition's commands from `index` on, in order, and drops those
+   * for which it returns true.
+   */
   withdraw({ partition }: Batch, index: number, isLeftOut: (command: Packed) => boolean): void {
     const queue = this.#queueOf(partition);
     const rest = [...queue.commands].slice(index);
@@ -214,7 +225,10 @@ export class PartitionQueues {
     this.#oldest = this.#longestWaiting(true)?.commands.at(0);
   }
 
-  /** Whether the partition's applied offset has reached a position that was read. If not, it does not wait until it has more to write. */
+  /**
+   * Whether the partition's applied offset has reached `position`, which must have been read. If not, a batch becomes
+   * due at once, even an empty one.
+   */
   advanceTo(partition: number, position: number): boolean {
     const queue = this.#queueOf(partition);
     if (queue.appliedOffset < position) queue.sentAtMs = -Infinity;
@@ -234,7 +248,10 @@ export class PartitionQueues {
     return found;
   }
 
-  /** One without commands whose applied offset is behind. Within the dump that does no harm, since it is only deleted as a whole. */
+  /**
+   * Finds an idle queue whose applied offset lags. A lag within the dump is harmless, since the dump is only deleted as
+   * a whole.
+   */
   #idleAndDue(nowMs: number): Queue | undefined {
     if (offsetAt(this.#position) === undefined) return undefined;
     const latestMs = nowMs - IDLE_MS_PER_PARTITION * this.#queues.length;
@@ -247,7 +264,7 @@ export class PartitionQueues {
     const { bytesMax } = this.#limits;
     const commands: Packed[] = [];
     let bytes = 0;
-    // So many commands end at or before `to`.
+    // The number of commands that end at or before `to`.
     let whole = 0;
     let to = from;
     for (let next = queued.at(0); next !== undefined; next = queued.at(commands.length)) {

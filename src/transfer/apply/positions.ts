@@ -7,20 +7,20 @@
  * which the spool is read. Those of the dump do depend on which keys are skipped, so a move with another `--skip` begins anew.
  */
 
-/** It leaves room for six petabytes of stream. */
+/** The first position of the stream. Leaves room for six petabytes of stream. */
 const STREAM_START = 2 ** 51;
 
-/** Behind the byte with this replication offset. */
+/** The position after the byte with this replication offset. */
 export const positionInStream = (offset: number): number => STREAM_START + offset;
 
-/** Undefined while it is in the dump. */
+/** The replication offset of a position, or undefined for a position in the dump. */
 export const offsetAt = (position: number): number | undefined =>
   position < STREAM_START ? undefined : position - STREAM_START;
 
 /** A place between two commands of the stream, and outside of MULTI. */
 export interface ResumePoint {
-  /** As the source counts: that of the last byte before this place. */
+  /** The source's replication offset of the last byte before this point. */
   readonly offset: number;
-  /** The one that is selected there. */
+  /** The database that is selected at this point. */
   readonly database: number;
 }

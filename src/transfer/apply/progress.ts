@@ -1,4 +1,4 @@
-/** What an applier says about itself. */
+/** The progress of an applier, and the ways in which it can end. */
 
 export interface ApplyProgress {
   /** The dump is read twice: nothing is written before all of it was checked. */
@@ -7,9 +7,9 @@ export interface ApplyProgress {
   readonly dumpBytes: number;
   /** All up to this replication offset is committed in all partitions. Undefined before `following`. */
   readonly offset: number | undefined;
-  /** Of the dump in this phase, with those that an earlier start has stored. */
+  /** Keys read from the dump in this phase, including those that an earlier run has stored. */
   readonly keys: number;
-  /** Of the stream, since this start. */
+  /** Commands read from the stream in this run. */
   readonly commands: number;
   /** Commands and transactions that were divided among partitions. */
   readonly divided: number;

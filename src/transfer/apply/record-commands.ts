@@ -16,10 +16,12 @@ import { isHeavy, isPart } from '../load/large-collection.ts';
 import { restoring } from '../load/restoring.ts';
 import type { Words } from '../../client/words.ts';
 
-/** `splitsHeavy`: also a collection that one RESTORE could store goes in steps, if that would take long. */
+/**
+ * With `splitsHeavy`, a collection that would fit one RESTORE is still stored in steps if the RESTORE would be slow.
+ */
 export function commandsOf(record: DumpRecord, splitsHeavy = false): Iterable<Words> {
   const { key, value = EMPTY, isCollection } = record;
-  // Commands take no instant before 1970.
+  // Commands accept no expiry time before 1970.
   const expiresAtMs = record.expiresAtMs === undefined ? undefined : Math.max(1, record.expiresAtMs);
   const isWhole = !isPart(record) && !(splitsHeavy && isHeavy({ value, isCollection }));
   if (isWhole) return [restoring({ key, value, isCollection, expiresAtMs })];
@@ -34,13 +36,16 @@ function* commandsOfPart(key: Buffer, value: Buffer, expiresAtMs: number | undef
   if (expiresAtMs !== undefined) yield ['PEXPIREAT', key, `${expiresAtMs}`];
 }
 
-/** They add these elements to the key. */
+/** The commands that add these elements to the key. */
 export function* commandsOfContents(key: Buffer, type: TypeDescriptor, part: Contents): Generator<Words> {
   if (type.hasTimes === true) yield* commandsOfTimedHash(key, part);
   else for (const { words } of type.restore.commands(key, part)) yield words;
 }
 
-/** `restore` uses a script for these, which a batch cannot have. Redis 7.4 lacks HSETEX, and Valkey's misreads a key named `fields`. */
+/**
+ * Stores a hash with expiring fields. `restore` uses a script for that, but a batch cannot contain scripts. HSETEX is
+ * no option: Redis 7.4 lacks it, and Valkey's misreads a key named `fields`.
+ */
 function* commandsOfTimedHash(key: Buffer, { texts, scores }: Contents): Generator<Words> {
   for (const { words } of hashType.restore.commands(key, { texts, scores: [] })) yield words;
   for (const [index, time] of scores.entries())

@@ -18,10 +18,13 @@ export interface Routing {
   readonly isSkipped: (key: Key) => boolean;
 }
 
-/** By partition. It is empty if the command is skipped. */
+/** The command to send to each partition. Empty if the command is skipped. */
 export type Routes = readonly (readonly [partition: number, command: Part])[];
 
-/** How many words each key has with it, and whether their number stands before them. Options may follow then. */
+/**
+ * Commands that can be split by key. `width` is the number of words per key. With `isCounted`, the number of keys
+ * precedes them, and options may follow.
+ */
 const DIVISIBLE: ReadonlyMap<string, { readonly width: number; readonly isCounted: boolean }> = new Map([
   ['del', { width: 1, isCounted: false }],
   ['unlink', { width: 1, isCounted: false }],
@@ -31,7 +34,10 @@ const DIVISIBLE: ReadonlyMap<string, { readonly width: number; readonly isCounte
 
 export const ACROSS_PARTITIONS = 'move into a piazza-server, or give such keys the same {tag}';
 
-/** If it can neither be applied nor be left out: why. @throws ApplyError if it names no key. */
+/**
+ * Returns the routes, or the reason why the command can be neither applied nor skipped.
+ * @throws ApplyError if the command names no key.
+ */
 export function routesOf(command: Part, routing: Routing): Routes | string {
   const { partitions, isSkipped } = routing;
   if (isSwapdb(command.spec)) return [[0, command]];
@@ -61,7 +67,7 @@ function divided({ spec, args, database = 0 }: Part, count: number, routing: Rou
   const to = from + count * width;
   const shares = new Map<number, Buffer[]>();
   for (let at = from; at < to; at += width) {
-    const name = key(args[at] as Buffer); // It was found as a key.
+    const name = key(args[at] as Buffer); // `keysOf` found a key here.
     if (routing.isSkipped(name)) continue;
     const partition = partitionOfKey(name, routing.partitions);
     const share = shares.get(partition) ?? args.slice(0, from);

@@ -15,8 +15,9 @@ import type { Part } from '../../redis/commands/part.ts';
 import { type Packed, Packer } from '../../redis/session/transactions/packed-commands.ts';
 
 /**
- * With many partitions a checkpoint takes about as many keys as a long sweep has, so that would gain nothing. Applied offsets count
- * commands in this order: other sizes are another format of the spool.
+ * The size of a sweep. With many partitions a checkpoint holds about as many keys as a long sweep, so a long sweep
+ * would gain nothing. Applied offsets count commands in sweep order, so changing these sizes changes the spool's
+ * format.
  */
 export const sweepBytesFor = (partitions: number, sources: number): number =>
   (partitions < 16 ? 64 << 20 : 1 << 20) / sources;
@@ -34,10 +35,10 @@ export class SlotOrder {
   readonly #partitions: number;
   readonly #bytesPerStep: number;
   readonly #packer = new Packer();
-  /** By their place in a sweep, in which the partitions take turns. */
+  /** The waiting commands, indexed by their slot's place in a sweep. The partitions take turns in a sweep. */
   readonly #waiting = new Array<Packed[] | undefined>(SLOTS).fill(undefined);
   #addedBytes = 0;
-  /** Of the cursor: those that it has made, and those that it has to. */
+  /** How many steps the cursor has made, and how many it should have made. */
   #steps = 0;
   #stepsDue = 0;
 
@@ -56,7 +57,7 @@ export class SlotOrder {
     this.#stepsDue = Math.floor(this.#addedBytes / this.#bytesPerStep);
   }
 
-  /** Nothing more is added, so all is due. */
+  /** Ends the input, which makes all waiting commands due. */
   end(): void {
     this.#stepsDue += SLOTS;
   }

@@ -6,22 +6,22 @@ import type { ResumePoint } from './positions.ts';
 export interface SpoolReader {
   /** The source's address, for messages. */
   readonly name: string;
-  /** The offset in `+FULLRESYNC`: the dump has all before it, and the stream all behind it. */
+  /** The offset in `+FULLRESYNC`: the dump has everything before it, and the stream everything after it. */
   readonly dumpOffset: number;
-  /** What was last given to `release`, also by an earlier start. Undefined: the dump is still there. */
+  /** The point last passed to `release`, even by an earlier run. Undefined if the dump has not been released yet. */
   readonly resumePoint: ResumePoint | undefined;
-  /** It changes with a failover of the source. */
+  /** Changes when the source fails over. */
   readonly replicationId: string;
   /** What was last given to `keepStaleKeys`, also by an earlier start. */
   staleKeys(): Promise<readonly Key[]>;
-  /** Resolves when they are durable. One call at a time. */
+  /** Stores the names of the stale keys, and resolves when they are durable. Calls must not overlap. */
   keepStaleKeys(keys: readonly Key[]): Promise<void>;
   /**
-   * The dump from its start, without `$…` or an end mark. It waits for what is missing, and ends when that is whole, or at
-   * the signal.
+   * Yields the dump from its start, without `$…` or an end mark. Waits for bytes that have not arrived yet, and ends
+   * when the dump is complete or the signal aborts.
    */
   readDump(signal: AbortSignal): AsyncIterable<Buffer>;
-  /** The stream behind this offset. It waits for more, and ends only at the signal. */
+  /** Yields the stream after this offset, waiting for more until the signal aborts. */
   readStream(offset: number, signal: AbortSignal): AsyncIterable<Buffer>;
   /** The dump and the stream up to here may be deleted, once the point itself is durable. Called about once a second at most. */
   release(point: ResumePoint): Promise<void>;

@@ -1,8 +1,8 @@
 /**
  * The keys that a move copies from the source, because a command of the stream on them was not applied.
  *
- * While a key is *stale*, no command that names it is applied, and the keys which such a command writes become stale, too. Like the
- * reports of a move by scan, a name stands for its key in every database.
+ * While a key is *stale*, no command that names it is applied, and the keys which such a command writes become stale,
+ * too. As in a move by scan, a key name stands for that key in every database.
  *
  *     the stream is read up to R ─► the applied offsets have passed R ─► copy ─► the source is at Q ─► the stream is read up to Q
  *
@@ -16,21 +16,21 @@ import { KeyMap } from '../../common/util/key-map.ts';
 import { weightOf } from '../scan/backlog.ts';
 import { ApplyError } from './apply-error.ts';
 
-/** Their names are rewritten in the spool whenever one is added. That is about 100,000. */
+/** Limits the stale keys to about 100,000, since the spool rewrites all their names whenever one is added. */
 const BYTES_MAX = 8 << 20;
 
-/** Replication offsets. */
+/** The state of a stale key, in replication offsets. */
 interface Staleness {
-  /** All that the source did to it up to here is at the target. */
+  /** The target has all of the source's writes to the key up to this offset. */
   since: number;
-  /** No command behind this that names it is in a queue. */
+  /** No queued command after this offset names the key. */
   readonly staleAt: number;
-  /** The end of the last command that has written it. */
+  /** The end of the last command that wrote the key. */
   writtenAt: number;
 }
 
 export class StaleKeys {
-  /** It grows whenever a name is added. */
+  /** Incremented whenever a key is added. */
   version = 0;
   readonly #keys = new KeyMap<Staleness>();
   #bytes = 0;
@@ -50,7 +50,8 @@ export class StaleKeys {
   }
 
   /**
-   * Those that may be copied once the applied offsets have passed this offset. Within a transaction, an earlier command may still read one.
+   * The keys that may be copied once the applied offsets have passed `offset`. A key that became stale later may still
+   * be read by an earlier command of the same transaction.
    */
   dueAt(offset: number): readonly Key[] {
     return [...this.#keys].filter(([, { staleAt }]) => staleAt <= offset).map(([key]) => key);
@@ -60,7 +61,10 @@ export class StaleKeys {
     return this.#keys.has(key);
   }
 
-  /** A command between these offsets has written them, and is not applied. @throws ApplyError if there are too many. */
+  /**
+   * Marks keys as stale: a command between these offsets wrote them, and is not applied.
+   * @throws ApplyError if there are too many stale keys.
+   */
   add(keys: readonly Key[], since: number, writtenAt: number): void {
     for (const key of keys) {
       const known = this.#keys.get(key);
@@ -75,7 +79,10 @@ export class StaleKeys {
       throw new ApplyError(`${this.size} keys are waiting to be copied from it: use --by scan`);
   }
 
-  /** These keys were read when the source had passed `offset`, and the stream is read up to where it was after that. */
+  /**
+   * Records a copy of the keys, which began after the source had passed `offset`. The stream must have been read up to
+   * the source's offset at the end of the copy.
+   */
   onCopied(keys: readonly Key[], offset: number): void {
     for (const key of keys) {
       const known = this.#keys.get(key);

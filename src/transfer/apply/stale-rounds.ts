@@ -1,8 +1,8 @@
 /**
  * Keeps the stale keys in the spool, and has them copied, round after round (`stale-keys.ts`).
  *
- * Invariant: a key is in the spool from before an applied offset passes a command on it that was left out, until a copy has made up for
- * that.
+ * Invariant: a stale key is recorded in the spool before an applied offset passes a skipped command on it, and stays
+ * there until a copy has made up for that command.
  */
 import type { Key } from '../../common/ids.ts';
 import { partitionOfKey } from '../../common/slot.ts';
@@ -14,14 +14,16 @@ import type { StreamReader } from './stream-reader.ts';
 import type { BatchSender } from './batch-sender.ts';
 import type { SpoolReader } from './spool-reader.ts';
 
-/** Between rounds. Meanwhile the writes of a busy key become one copy. */
+/** The pause between rounds, so that many writes to a busy key need only one copy. */
 const REST_MS = 100;
 
 /** What the applier needs of the source itself. Each call goes on through broken links, until its signal aborts. */
 export interface KeyCopier {
-  /** Of a command that Piazza does not know. None if the source does not say. */
+  /** Asks the source for the keys of a command that Piazza does not know. Empty if the source does not say. */
   keysOf(args: readonly Buffer[], signal: AbortSignal): Promise<readonly Key[]>;
-  /** Replaces or deletes them in every database. Resolves with the source's replication offset after the last read. */
+  /**
+   * Replaces or deletes the keys in every database. Resolves with the source's replication offset after the last read.
+   */
   copy(keys: readonly Key[], signal: AbortSignal): Promise<number>;
 }
 
@@ -36,7 +38,7 @@ export interface RoundDeps {
 export class StaleRounds {
   readonly #deps: RoundDeps;
   readonly #changes = new Changes();
-  /** Of the stale keys that are durable. */
+  /** The last `StaleKeys.version` that is durable in the spool. */
   #version = 0;
   #hasFewer = false;
 
@@ -60,7 +62,7 @@ export class StaleRounds {
     await this.#changes.until(() => this.isDurable, this.#deps.signal);
   }
 
-  /** Runs until the signal aborts. */
+  /** Saves the stale keys in the spool whenever they change, until the signal aborts. */
   async keep(sender: BatchSender): Promise<void> {
     const { stale, spool, signal } = this.#deps;
     while (await this.#changes.until(() => !this.isDurable || this.#hasFewer, signal)) {
@@ -73,7 +75,7 @@ export class StaleRounds {
     }
   }
 
-  /** Runs until the signal aborts. */
+  /** Copies the stale keys in rounds, until the signal aborts. */
   async copy(sender: BatchSender, stream: StreamReader, onCopied: () => void): Promise<void> {
     const { stale, world, signal } = this.#deps;
     while (await this.#changes.until(() => stale.size > 0, signal)) {
@@ -91,7 +93,7 @@ export class StaleRounds {
     const keys = stale.dueAt(offset);
     if (keys.length === 0) return;
     const partitions = [...new Set(keys.map((key) => partitionOfKey(key, queues.partitions)))];
-    // No command from before may come on top of the copy.
+    // Wait for earlier commands, which must not be applied on top of the copy.
     const areBehind = (): boolean =>
       partitions.filter((partition) => !queues.advanceTo(partition, positionInStream(offset))).length > 0;
     if (areBehind()) await sender.until(() => !areBehind());

@@ -1,9 +1,9 @@
 /**
- * Reads a replication stream into the partitions' queues. Every byte counts for the offset, also those of what is passed over.
+ * Reads a replication stream into the partitions' queues. Every byte counts for the offset, even in skipped commands.
  *
  * A command that cannot be applied, or would have another result here, makes its keys stale instead (`stale-keys.ts`).
  *
- * Invariant: where a command ends depends only on the bytes behind the resume point, not on the pieces in which they come.
+ * Invariant: where a command ends depends only on the bytes after the resume point, not on how they are chunked.
  */
 import { DATABASES_MAX, type Key, key } from '../../common/ids.ts';
 import { Failure } from '../../common/reply.ts';
@@ -31,11 +31,14 @@ import { isOnIndex, translated, type IndexRouting } from '../indexes/logged-comm
 
 /** Why the reader does not go on by itself. */
 export type Pause =
-  /** It has read all bytes, or the queues are full. */
+  /** The reader needs more bytes (`hungry`), or the queues are full. */
   | { readonly kind: 'hungry' | 'full' }
   /** These FUNCTION commands belong to no partition. Carry them out before reading on. */
   | { readonly kind: 'functions'; readonly commands: readonly (readonly Buffer[])[] }
-  /** Only the source knows the keys of this command. Pass them on before reading on, or none if it does not say. */
+  /**
+   * Only the source knows this command's keys. Call `onKeys` before reading on, with an empty list if the source does
+   * not say.
+   */
   | { readonly kind: 'unknown'; readonly args: readonly Buffer[]; onKeys(keys: readonly Key[]): void }
   | { readonly kind: 'flushed'; readonly command: string };
 
@@ -43,14 +46,14 @@ export interface StreamDeps {
   readonly queues: PartitionQueues;
   readonly stale: StaleKeys;
   readonly isSkipped: IsSkipped;
-  /** Undefined: the search indexes come from another source. */
+  /** Undefined if the search indexes come from another source. */
   readonly isIndexSkipped: IsSkipped | undefined;
   readonly canSwap: boolean;
-  /** Hears of each command that Piazza refuses, and whose keys are copied instead. */
+  /** Called for each command that Piazza refuses, and whose keys are copied instead. */
   readonly onRefusal: (name: string, why: string) => void;
 }
 
-/** What is too large for Piazza is read all the same, so that it can be named, or skipped by its key. */
+/** Commands that are too large for Piazza are still parsed, so that they can be reported, or skipped by key. */
 const LIMITS = {
   ...requestLimits,
   argumentBytesMax: STRING_BYTES_MAX,
@@ -62,7 +65,10 @@ const FLUSHING = new Set(['flushall', 'flushdb']);
 /** How Redis and Valkey replicate that keys come to a master of a cluster, or leave it. */
 const MIGRATING = new Set(['restore-asking', 'trimslots', 'cluster']);
 
-/** A script might do something else here. Redis 5 and 6 send its effects unless they are told otherwise, and later ones always. */
+/**
+ * A script might have a different result in Piazza. Redis 5 and 6 replicate its effects by default, and later versions
+ * always do.
+ */
 export const VERBATIM_SCRIPTS =
   'the source replicates scripts instead of their effects: set lua-replicate-commands to yes, or use --by scan';
 
@@ -75,16 +81,16 @@ export class StreamReader {
   readonly #stale: StaleKeys;
   readonly #onRefusal: StreamDeps['onRefusal'];
   readonly #parser = new RequestParser(LIMITS);
-  /** Behind the last byte that was pushed. */
+  /** The replication offset after the last byte that was pushed. */
   #pushed: number;
   #database: number;
   #point: ResumePoint;
   #isInMulti = false;
-  /** Of the current command or transaction: its first partition, whether it has others, and its FUNCTION commands. */
+  /** The current command or transaction: its first partition, whether it touches others, and its FUNCTION commands. */
   #partition: number | undefined;
   #isDivided = false;
   #functions: (readonly Buffer[])[] = [];
-  /** Whether it is read to its end, and only waits for its functions or its keys. */
+  /** Whether the current command or transaction is fully read, and only waits for a `functions` or `unknown` pause. */
   #isWaiting = false;
 
   constructor(
@@ -107,12 +113,12 @@ export class StreamReader {
     queues.endAt(positionInStream(from.offset));
   }
 
-  /** All before it is in the queues. */
+  /** Everything before this point has been queued. */
   get point(): ResumePoint {
     return this.#point;
   }
 
-  /** Only when it is hungry. */
+  /** Call only when the reader has consumed all earlier bytes (`hungry`). */
   push(chunk: Buffer): void {
     this.#parser.push(chunk);
     this.#pushed += chunk.length;
@@ -125,7 +131,7 @@ export class StreamReader {
       const parsed = this.#parser.next();
       if (parsed === undefined) return { kind: 'hungry' };
       if (parsed.kind !== 'request') throw this.#damaged(parsed.why);
-      // An inline command is shorter than its array. No server sends one.
+      // Detects an inline command, which is shorter than its RESP array. No server replicates inline commands.
       if (parsed.request.raw.length !== parsed.request.size)
         throw this.#damaged('it has text that is no command');
       const pause = this.#take(parsed.request.args) ?? (this.#isInMulti ? undefined : this.#endOrWait());
@@ -134,7 +140,10 @@ export class StreamReader {
     return { kind: 'full' };
   }
 
-  /** Nothing of the batch was done, because of this command. Returns false if it is not of the stream, or has no keys. */
+  /**
+   * Handles a batch that failed because of the command at `index`, by making its keys stale. Returns false if the
+   * command is not from the stream, or writes no keys.
+   */
   onRefused(batch: Batch, index: number, error: string): boolean {
     const culprit = batch.commands[index];
     const since = offsetAt(this.#queues.startOf(batch, index));
@@ -226,14 +235,20 @@ export class StreamReader {
     return routesOf(command, { partitions, isSkipped: (name) => isSkipped(name) || stale.has(name) });
   }
 
-  /** A command is not applied that has written these keys. If Piazza would refuse it from a client, too, `why` says so. */
+  /**
+   * Marks the keys written by an unapplied command as stale. `why` is given if Piazza would refuse the command from a
+   * client, too.
+   */
   #leaveOut(keys: readonly Key[], name = '', why?: string): void {
     const wanted = keys.filter((one) => !this.#routing.isSkipped(one));
     this.#stale.add(wanted, this.#point.offset, this.#offset);
     if (why !== undefined && wanted.length > 0) this.#onRefusal(name, why);
   }
 
-  /** Nearly all commands of modules have one key, in the first place. That is enough to skip them, and not enough to copy. */
+  /**
+   * Nearly all module commands have one key, as their first argument. This guess is good enough for `--skip`, but not
+   * for copying keys.
+   */
   #onUnknown(name: string, args: readonly Buffer[], failure: Failure | undefined): Pause | undefined {
     const keys = facts.get(name)?.keys.flatMap((search) => foundBy(search, args)) ?? args.slice(1, 2);
     if (keys.length > 0 && keys.map(key).every(this.#routing.isSkipped)) {
@@ -253,7 +268,10 @@ export class StreamReader {
     return { kind: 'unknown', args, onKeys };
   }
 
-  /** No applied offset passes functions before they are carried out. So if one has, an earlier start has done that. */
+  /**
+   * No applied offset passes FUNCTION commands before they have run. So if an offset is past them, an earlier run has
+   * executed them.
+   */
   #endOrWait(): Pause | undefined {
     this.#isWaiting =
       this.#functions.length > 0 && this.#queues.appliedOffsetMax < positionInStream(this.#offset);

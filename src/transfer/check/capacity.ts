@@ -7,14 +7,16 @@ import { type CheckFinding, type ClusterFacts, type SourceFacts, sumOf } from '.
 const KEYS_PER_SECOND = 12_000;
 const BYTES_PER_SECOND = 20 << 20;
 
-/** For each byte of Redis' memory. Short strings take 1.6 (`npm run bench -- holding`), and the log needs some. */
+/**
+ * Disk needed per byte of Redis' memory. Short strings take 1.6 (`npm run bench -- holding`), and the log needs some.
+ */
 const DISK_BYTES_PER_BYTE = 2;
 
-/** A minute of a megabyte of writes a second. */
+/** Enough for one minute of writes at a megabyte a second. */
 const BACKLOG_BYTES_MIN = 64 << 20;
 const BREAK_SECONDS = 60;
 
-/** `spoolFreeBytes`: undefined if there is no spool, or that is not known. */
+/** `spoolFreeBytes` is undefined if there is no spool, or its free space is unknown. */
 export function capacityFindings(
   sources: readonly SourceFacts[],
   cluster: ClusterFacts,
@@ -47,7 +49,7 @@ const otherFindings = (sources: readonly SourceFacts[], cluster: ClusterFacts): 
   ...sources.flatMap(backlogFindings),
 ];
 
-/** In bytes a second. Reads count, too, so the replication stream is rarely faster. */
+/** The sources' network input in bytes a second. It includes reads, so the replication stream is rarely faster. */
 const inputRateOf = (sources: readonly SourceFacts[]): number =>
   1_024 * sumOf(sources, 'instantaneous_input_kbps');
 

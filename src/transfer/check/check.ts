@@ -1,7 +1,7 @@
 /**
- * What can be said about a move before it begins. It writes nothing at either side.
+ * Checks a move before it begins, without writing to either side.
  *
- * Hosted services forbid one command or another. What could not be checked is said, and keeps no move from beginning.
+ * Hosted services forbid some commands. Whatever could not be checked is reported, but does not block the move.
  */
 import { isUnderWay } from '../../common/move.ts';
 import { isList, type Reply } from '../../common/reply.ts';
@@ -32,7 +32,7 @@ export type CheckedSource = Pick<Server, 'name' | 'ask' | 'demand' | 'info'>;
 export interface CheckOptions {
   readonly sources: readonly CheckedSource[];
   readonly skip: readonly string[];
-  /** Where the spool will be. Undefined: there is none, or that is not known. */
+  /** Free space on the spool's disk. Undefined if there is no spool, or the space is unknown. */
   readonly spoolFreeBytes: number | undefined;
 }
 
@@ -41,7 +41,7 @@ const BUILT_IN: ReadonlySet<string> = new Set(['lua', 'ReJSON', 'json', 'search'
 
 const SEVERITIES: readonly CheckFinding['severity'][] = ['obstacle', 'warning', 'note'];
 
-/** The worst come first. */
+/** Returns the findings, the most severe first. */
 export async function checkMove(context: Context, options: CheckOptions): Promise<readonly CheckFinding[]> {
   const api = await MoveApi.open(context);
   const isNew = !isUnderWay(await api.state());

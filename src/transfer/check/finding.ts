@@ -2,7 +2,7 @@
 import type { Status } from '../../common/message/admin.ts';
 
 export interface CheckFinding {
-  /** An `obstacle` keeps the move from beginning. Estimates, and what has only happened in the past, are never one. */
+  /** An `obstacle` blocks the move. Estimates and past events are never obstacles. */
   readonly severity: 'obstacle' | 'warning' | 'note';
   /** One line. */
   readonly text: string;
@@ -17,10 +17,10 @@ export interface SourceFacts {
   readonly name: string;
   /** The fields of INFO, with `commandstats`. */
   readonly info: ReadonlyMap<string, string>;
-  /** The number of keys by database, of those that have any. */
+  /** The number of keys in each non-empty database. */
   readonly keyCounts: ReadonlyMap<number, number>;
   readonly modules: readonly string[];
-  /** Whether it replicates scripts instead of their effects. */
+  /** Whether the source replicates scripts instead of their effects. */
   readonly sendsScripts: boolean;
 }
 
@@ -31,6 +31,6 @@ export interface ClusterFacts {
   readonly maxmemory: number;
 }
 
-/** Of a field of INFO in all sources. */
+/** Sums a field of INFO over all sources. */
 export const sumOf = (sources: readonly SourceFacts[], field: string): number =>
   sources.reduce((sum, { info }) => sum + (Number(info.get(field)) || 0), 0);

@@ -10,19 +10,19 @@ import type { Server } from '../remote/server.ts';
 
 export type SampledServer = Pick<Server, 'name' | 'demand'>;
 
-/** Of all databases of a source together. That costs it some tens of milliseconds. */
+/** The sample size over all databases of a source. Sampling costs the source some tens of milliseconds. */
 const KEYS_MAX = 20_000;
 const PAGE_KEYS = 500;
 
 export interface Sampling {
-  /** Those of the source that have keys, and how many the cluster has. */
+  /** The source's non-empty databases, and the number of databases in the cluster. */
   readonly used: readonly number[];
   readonly databases: number;
   readonly isSkipped: IsSkipped;
   readonly misfits: Misfits;
 }
 
-/** Returns whether it has seen all keys. The connection is left in database 0. */
+/** Returns whether the sample covered all keys. The connection is left in database 0. */
 export async function sampleKeys(server: SampledServer, sampling: Sampling): Promise<boolean> {
   let isAll = true;
   for (const database of sampling.used) {

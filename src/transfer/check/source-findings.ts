@@ -2,7 +2,7 @@
 import { VERBATIM_SCRIPTS } from '../apply/stream-reader.ts';
 import type { CheckFinding, SourceFacts } from './finding.ts';
 
-/** `databases`: how many the cluster has. */
+/** `databases` is the number of databases in the cluster. */
 export function sourceFindings(source: SourceFacts, databases: number): CheckFinding[] {
   const { name, info, modules, sendsScripts } = source;
   const findings: CheckFinding[] = [];

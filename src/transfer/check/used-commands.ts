@@ -32,7 +32,7 @@ export function commandFindings(
   return [...lackingFindings(lacking), ...(partitions > 1 ? ringFindings(callsAt(alone)) : [])];
 }
 
-/** The most frequent come first. */
+/** The number of calls of each command, the most frequent first. */
 export function callsAt(sources: readonly Pick<SourceFacts, 'info'>[]): Calls {
   const sums = new Map<string, number>();
   for (const [field, value] of sources.flatMap(({ info }) => [...info])) {
@@ -43,14 +43,14 @@ export function callsAt(sources: readonly Pick<SourceFacts, 'info'>[]): Calls {
   return [...sums].sort(([, one], [, other]) => other - one);
 }
 
-/** `name`: as `get` or `client|id`. */
+/** `name` has the form `get` or `client|id`. */
 function specOf(name: string): CommandSpec | undefined {
   const [command = '', subcommand] = name.split('|');
   const spec = commandOf(Buffer.from(command));
   return spec === undefined || subcommand === undefined ? spec : subcommandOf(spec, Buffer.from(subcommand));
 }
 
-/** One for each advice. */
+/** Groups unsupported commands with the same advice into one finding. */
 function lackingFindings(lacking: Calls): readonly CheckFinding[] {
   const byAdvice = new Map<string, Calls>();
   for (const used of lacking) {

@@ -8,10 +8,10 @@ const FIRST = '0';
 
 type Asking = Pick<Context, 'cluster' | 'call'>;
 
-/** Runs a question, perhaps several times. */
+/** Runs a request, possibly with retries. */
 type Attempting = <Answer>(question: () => Promise<Answer>) => Promise<Answer>;
 
-/** Database 0 is always among them. */
+/** The result always includes database 0. */
 export async function databasesWithKeys(context: Asking): Promise<readonly number[]> {
   const found = new Set([0]);
   for await (const database of usedDatabases(context)) found.add(database);
@@ -23,7 +23,10 @@ export async function hasKeys(context: Asking, attempt?: Attempting): Promise<bo
   return (await usedDatabases(context, attempt).next()).done !== true;
 }
 
-/** Looks into every partition until there is a key. Slaves refuse this, while they answer DBSIZE with only their own keys. */
+/**
+ * Scans all partitions until a key is found. Slaves refuse this scan, whereas they answer DBSIZE with only their own
+ * keys.
+ */
 export async function findsKeys({ cluster, call }: Asking): Promise<boolean> {
   let cursor = FIRST;
   do {
@@ -37,7 +40,7 @@ export async function findsKeys({ cluster, call }: Asking): Promise<boolean> {
 async function* usedDatabases(context: Asking, attempt: Attempting = (ask) => ask()): AsyncGenerator<number> {
   for await (const database of databasesToCount(() => attempt(() => listDatabases(context)))) {
     const keys = await attempt(() => keysIn(context, database));
-    // Database 0 is always there, so whatever was said of it was no count.
+    // Database 0 always exists, so for it undefined only means that the reply was not a number.
     if (keys === undefined && database > 0) return;
     if (keys !== 0) yield database;
   }
@@ -52,7 +55,7 @@ async function* databasesToCount(list: () => Promise<readonly number[]>): AsyncG
   yield* (await list()).filter((database) => database > EARLIER_DATABASES_MAX);
 }
 
-/** All that there can be, if the user may not ask. */
+/** Lists the databases in use, or all possible ones if the user may not ask. */
 async function listDatabases({ cluster, call }: Asking): Promise<readonly number[]> {
   try {
     const reply = await cluster.command(['PIAZZA', 'KEYSPACE'], { ...call, purpose: 'read' });
@@ -63,7 +66,7 @@ async function listDatabases({ cluster, call }: Asking): Promise<readonly number
   return Array.from({ length: DATABASES_MAX }, (_, database) => database);
 }
 
-/** By `rename-command`. */
+/** Whether the error says that `rename-command` has disabled the command. */
 export const isDisabled = (error: string): boolean => error.includes(HIDDEN_BY);
 
 export async function isWritable({ cluster, call }: Asking, database: number): Promise<boolean> {
@@ -76,7 +79,7 @@ export async function isWritable({ cluster, call }: Asking, database: number): P
   }
 }
 
-/** Undefined: there is no such database. */
+/** The number of keys in a database, or undefined if the database does not exist. */
 export async function keysIn({ cluster, call }: Asking, database: number): Promise<number | undefined> {
   try {
     const keys = await cluster.command(['DBSIZE'], { ...call, database, purpose: 'read' });

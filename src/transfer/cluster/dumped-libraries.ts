@@ -16,16 +16,16 @@ import { dumpOf, textsIn } from '../../redis/scripting/library-dump.ts';
 import { AnswerError, RefusedError } from '../../client/errors.ts';
 import type { Context } from '../context.ts';
 
-/** What becomes of those that the cluster has, too. Undefined: there may be none. */
+/** What to do with a library that the cluster already has. If undefined, such a conflict is an error. */
 type Merge = 'keep' | 'replace' | undefined;
 
-/** The texts for a new file. If this user may not see them, there are none, and the reason is said. */
+/** The libraries' source code for a backup or export. If this user may not see it, warns and returns none. */
 export async function librariesFor(file: 'backup' | 'export', context: Context): Promise<readonly Buffer[]> {
   try {
     return (await textsOf(context)).map((text) => Buffer.from(text, 'latin1'));
   } catch (error) {
     if (!(error instanceof RefusedError)) throw error;
-    // A server of a version that has none leaves nothing out.
+    // A server that does not support functions has none to miss, so no warning is needed.
     if (!error.message.includes('unknown command'))
       context.world.complain(`the ${file} is without functions: ${error.message}`);
     return [];
@@ -37,7 +37,7 @@ const EARLY = 'written by a release candidate of Redis 7.0';
 export const librariesText = (count: number): string =>
   counted(count, 'function library', 'function libraries');
 
-/** Those of a dump that can be loaded. */
+/** Collects the loadable function libraries of a dump. */
 export class DumpedLibraries {
   #found = noLibraries;
   #loaded = 0;
@@ -46,12 +46,15 @@ export class DumpedLibraries {
     return this.#found.all.size;
   }
 
-  /** How many the cluster has from here. */
+  /** The number of libraries that `load` has put into the cluster. */
   get loaded(): number {
     return this.#loaded;
   }
 
-  /** Why this record is a library that cannot be loaded with those before it. It may be asked about again. */
+  /**
+   * Adds the record if it is a library, or returns why it cannot be loaded with the earlier ones. May be called again
+   * for the same record.
+   */
   refusalOf({ type, value }: DumpRecord): string | undefined {
     if (type !== 'function library') return undefined;
     if (value === undefined) return EARLY;
@@ -62,7 +65,7 @@ export class DumpedLibraries {
     return undefined;
   }
 
-  /** Loads them all, or none: then it returns why. */
+  /** Loads all libraries or none. Returns the reason if it fails. */
   async load(context: Context, merge: Merge): Promise<string | undefined> {
     const all = [...this.#found.all.values()];
     try {

@@ -1,7 +1,7 @@
 /**
  * The users of a cluster in its backup: the lines of ACL LIST, in a field of the dump that Redis skips.
  *
- * A restore only adds users. Whoever restores is one that is there already, so nobody can lock himself out.
+ * A restore only adds users. The user who runs it already exists, and so cannot be locked out.
  */
 import { counted } from '../../common/text/amounts.ts';
 import { USERS_FIELD } from '../../redis/rdb/users-field.ts';
@@ -9,14 +9,17 @@ import type { Reply } from '../../common/reply.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { Context } from '../context.ts';
 
-/** The lines have hashes of passwords. redis-check-rdb prints each field up to its first zero byte, often into a log. */
+/**
+ * A prefix that hides the password hashes from redis-check-rdb, which prints each field up to its first zero byte,
+ * often into a log.
+ */
 const HIDDEN = '\0';
 
-/** As a dump has them. */
+/** The cluster's users, encoded for a dump. */
 export const usersOf = async (context: Context): Promise<Buffer> =>
   Buffer.from(HIDDEN + (await listOf(context, 'LIST')).join('\n'), 'latin1');
 
-/** The field for a new dump. If this user may not see the others, there is none, and the reason is said. */
+/** The users field for a new dump. If this user may not list users, warns and returns no field. */
 export async function usersField(context: Context): Promise<Readonly<Record<string, Buffer>>> {
   try {
     return { [USERS_FIELD]: await usersOf(context) };
@@ -27,7 +30,7 @@ export async function usersField(context: Context): Promise<Readonly<Record<stri
   }
 }
 
-/** Adds those that the cluster does not have. `field` is what a dump has. */
+/** Adds the users in a dump's users field that the cluster does not have yet. */
 export async function addUsers(context: Context, field: Buffer): Promise<void> {
   const { cluster, call, world, json } = context;
   const there = new Set(await listOf(context, 'USERS'));

@@ -3,7 +3,7 @@ import { type Feature, versionHas, featureVersionOf } from '../../common/feature
 import { RefusedError } from '../../client/errors.ts';
 import type { Context } from '../context.ts';
 
-/** A Redis has no level, and takes everything. */
+/** A Redis has no feature version, and counts as supporting everything. */
 export async function clusterSupports({ cluster, call }: Context, feature: Feature): Promise<boolean> {
   try {
     return versionHas(featureVersionOf(await cluster.status(call)), feature);

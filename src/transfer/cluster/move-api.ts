@@ -1,8 +1,8 @@
 /**
  * The cluster's side of a move, as typed calls (`common/move.ts`, protocol T1 to T4).
  *
- * Every call is idempotent. It is repeated here through failovers and lost replies, for a minute. What it throws is a `PiazzaError`
- * whose message can be shown as it is. After that, or after a crash, the same call goes on where it was.
+ * Every call is idempotent, and is retried here for a minute through failovers and lost replies. A call throws a
+ * `PiazzaError` whose message can be shown as it is. After an error or a crash, repeating the call resumes its work.
  */
 import { randomBytes, randomInt } from 'node:crypto';
 
@@ -27,7 +27,7 @@ import { addAll } from '../../common/util/add-to.ts';
 export type { Move };
 
 export interface Batch {
-  /** Of the move. */
+  /** The move's id. */
   readonly id: string;
   /** Any text of at most 256 bytes. Each source has its own applied offsets. */
   readonly source: string;
@@ -35,15 +35,18 @@ export interface Batch {
   /** Applied offsets are safe integers, 0 or more. At first each is 0. */
   readonly from: number;
   readonly to: number;
-  /** On keys that are all in the partition. No MULTI, SELECT or FUNCTION. A flush stands alone, and needs `write`. */
+  /**
+   * All keys must be in the partition. No MULTI, SELECT or FUNCTION. A flush must be alone in its batch, and sent with
+   * `write`.
+   */
   readonly commands: readonly (Packed | Unpacked)[];
 }
 
 /** Nothing of the batch was done. */
 export type Undone =
-  /** `index`: of the command, from 0. */
+  /** `index` is the failed command's index in the batch. */
   | { readonly kind: 'failed'; readonly index: number; readonly error: string }
-  /** It takes too long or writes too much: send it in halves. */
+  /** The batch takes too long or writes too much: send it in halves. */
   | { readonly kind: 'too-large'; readonly error: string };
 
 export type Applied =
@@ -57,7 +60,7 @@ type MoveApiDeps = Pick<Context, 'cluster' | 'call'> & {
   readonly world: Pick<Context['world'], 'monotonicMs' | 'sleep'>;
 };
 
-/** A failover takes less, and so does a restart. */
+/** How long to retry: longer than a failover or a restart takes. */
 const RETRY_MS_MAX = 60_000;
 const PAUSE_MS = 200;
 
@@ -75,7 +78,7 @@ export class MoveApi {
   /** Whether a batch may have SWAPDB. */
   readonly canSwap: boolean;
   readonly #deps: MoveApiDeps;
-  /** For `write`: the last applied offset that was heard of each partition. */
+  /** Each partition's last known applied offset, used by `write`. */
   readonly #appliedOffsets = new Map<number, number>();
 
   private constructor(deps: MoveApiDeps, partitions: number, canSwap: boolean) {
@@ -96,14 +99,15 @@ export class MoveApi {
     return new MoveApi(deps, status.partitions, canSwap);
   }
 
-  /** The move that is under way (`isUnderWay`), or else the last one. Undefined: there never was one. */
+  /** The move that is under way (`isUnderWay`), or else the last one. Undefined if there never was a move. */
   async state(): Promise<Move | undefined> {
     const reply = await this.#ask(['MOVE']);
     return isList(reply) && reply.length === 0 ? undefined : moveIn(reply);
   }
 
   /**
-   * Begins to move in, or goes on: when it returns, batches with this id are taken. An id is a name (`isName`), and is used once.
+   * Begins or resumes a move in. Afterwards, batches with this id are accepted. An id must satisfy `isName`, and is
+   * used once.
    *
    * @throws RefusedError if the cluster has keys, another move is under way, or this one is over.
    */
@@ -125,7 +129,10 @@ export class MoveApi {
     await this.begin(id);
   }
 
-  /** Cuts a move in over, or lifts a fence: clients write again, and keys expire. Before `onSend`, a failure has changed nothing. */
+  /**
+   * Completes a move in, or lifts a fence: clients write again, and keys expire. A failure before `onSend` has changed
+   * nothing.
+   */
   async end(id: string, onSend?: () => void): Promise<void> {
     const last = await this.state();
     const isGivenUp = last?.id === id && (last.stage === 'giving-up' || last.stage === 'given-up');
@@ -134,14 +141,17 @@ export class MoveApi {
     await this.#order({ step: 'end', id });
   }
 
-  /** Deletes what a move in has copied, and lets clients write again. Who has lost the id finds it with `state`. */
+  /** Deletes what a move in has copied, and lets clients write again. A lost id can be looked up with `state`. */
   async giveUp(id: string): Promise<void> {
     const { stage } = await this.#order({ step: 'giveup', id });
     if (stage === 'giving-up') await this.#empty(id);
     await this.#order({ step: 'end', id });
   }
 
-  /** For a move out: when it returns, no write of a client can commit any more. `end` lifts it; the next fence needs a new id. */
+  /**
+   * Blocks writes for a move out: afterwards, no client write can commit. `end` lifts the fence; the next one needs a
+   * new id.
+   */
   async fence(id: string): Promise<void> {
     await this.#order({ step: 'fence', id });
     await this.#awaitWrites(id);
@@ -154,7 +164,9 @@ export class MoveApi {
     );
   }
 
-  /** Does all commands and sets the applied offset, or nothing. A partition may have one batch of a source on its way. */
+  /**
+   * Atomically runs all commands and sets the applied offset. Each source may have one batch in flight per partition.
+   */
   async apply(batch: Batch): Promise<Applied> {
     try {
       const appliedOffset = await this.#appliedOffsetAfter(batch);
@@ -169,8 +181,8 @@ export class MoveApi {
   }
 
   /**
-   * The same for idempotent commands, whose sender needs no applied offsets. They are used all the same, so that a late attempt cannot
-   * write over what came after it. A partition may have one such call under way.
+   * Like `apply`, for idempotent commands whose sender tracks no applied offsets. Random offsets are used internally,
+   * so that a late attempt cannot overwrite later writes. A partition may have one such call in flight.
    */
   async write(
     batch: Pick<Batch, 'id' | 'partition' | 'commands'> & Partial<Pick<Batch, 'source'>>,
@@ -202,7 +214,7 @@ export class MoveApi {
     return isList(libraries) && libraries.length > 0;
   }
 
-  /** To be called before `beginAnew` and `giveUp`. It does nothing once they have begun. */
+  /** Call before `beginAnew` or `giveUp`. Does nothing once either has begun. */
   async deleteFunctions(id: string): Promise<void> {
     const last = await this.state();
     if (last?.id === id && last.stage === 'in') await this.changeFunctions(id, ['FLUSH']);
@@ -234,14 +246,14 @@ export class MoveApi {
     });
   }
 
-  /** Returns when all servers go by it. */
+  /** Orders a step of the move, and returns when it is in effect on all servers. */
   async #order(change: MoveChange): Promise<Move> {
     const { step, id, previous } = change;
     const words = ['MOVE', step.toUpperCase(), id, ...(previous === undefined ? [] : [previous])];
     const isAllowed = async (): Promise<boolean> => typeof moveAfter(await this.state(), change) !== 'string';
     const reply = await this.#withRetries(
       () => this.#send(words),
-      // If the step fits, then the leader has changed, or a server has not confirmed it in time.
+      // If the step is still allowed, the error means that the leader has changed, or a server did not confirm in time.
       async (error) => isPassing(error) || (error.code === 'ERR' && (await isAllowed())),
     );
     // Another order may have followed at once.
@@ -256,7 +268,7 @@ export class MoveApi {
 
   #send(words: Words): Promise<Reply> {
     const { cluster, call } = this.#deps;
-    // What is idempotent may be sent again like a read.
+    // These commands are idempotent, so they may be retried like reads.
     return cluster.command(['PIAZZA', ...words], { ...call, database: 0, purpose: 'read' });
   }
 

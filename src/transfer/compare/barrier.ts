@@ -16,13 +16,15 @@ import { inScope } from '../tasks.ts';
 const QUESTIONS = 'piazza:move:catch-up';
 const ANSWERS = 'piazza:move:caught-up';
 
-/** Before a question is repeated, or a broken subscription. */
+/** The pause before repeating a question, or reopening a broken subscription. */
 const PAUSE_MS = 1_000;
 
-/** Further questions are heard when they are repeated. */
+/** Questions beyond this limit are dropped, and answered when they are repeated. */
 const OPEN_QUESTIONS_MAX = 16;
 
-/** For a running move: lets `compare` wait for `catchUp`. Resolves when the signal aborts, and never rejects but for a bug. */
+/**
+ * Runs in a move, and lets `compare` wait for `catchUp`. Resolves when the signal aborts, and rejects only on a bug.
+ */
 export async function serveBarriers(
   context: Context,
   catchUp: () => Promise<void>,
@@ -73,7 +75,7 @@ export function awaitBarrier(context: Context, onSlow: () => void): Promise<bool
   });
 }
 
-/** Resolves with whether anybody listens. Who listens to a pattern does not count. */
+/** Publishes the token, and resolves with whether the channel has subscribers. Pattern subscribers do not count. */
 async function publish({ cluster, call }: Context, channel: string, token: string): Promise<boolean> {
   const options = { ...call, purpose: 'read' } as const;
   const counts = await cluster.command(['PUBSUB', 'NUMSUB', channel], options);
@@ -82,7 +84,7 @@ async function publish({ cluster, call }: Context, channel: string, token: strin
   return true;
 }
 
-/** First undefined, when the subscription is confirmed. */
+/** Yields undefined when the subscription is confirmed, and then the channel's messages. */
 async function* messagesOf(
   { target, world }: Context,
   channel: string,

@@ -11,24 +11,24 @@ import type { Store } from '../remote/store.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
 import { type Difference, type SidesDeps, Sides } from './sides.ts';
 
-/** More suspects are judged before the scan goes on. Each judgement waits for the move. */
+/** At these limits the scan pauses to judge the suspect keys. Each judgement waits for the move to catch up. */
 const SUSPECTS_MAX = 10_000;
 const SUSPECT_BYTES_MAX = 16 << 20;
 
-/** Further differences are only counted. */
+/** The maximum number of differences listed. Further ones are only counted. */
 const NAMED_MAX = 100;
 
 export interface Outcome {
-  /** How many were compared. A key that SCAN gives twice counts twice. */
+  /** The number of keys compared. A key that SCAN returns twice counts twice. */
   readonly keys: number;
   readonly different: number;
-  /** How many keys never held still. */
+  /** The number of keys that kept changing, and so could not be compared. */
   readonly changing: number;
-  /** The first of those that differ. */
+  /** The first `NAMED_MAX` differences. */
   readonly differences: readonly Difference[];
-  /** A line for each function library that differs. Undefined: they could not be compared. */
+  /** A line for each function library that differs. Undefined if libraries could not be compared. */
   readonly libraries: readonly string[] | undefined;
-  /** The same for search indexes and their aliases. */
+  /** Like `libraries`, for search indexes and their aliases. */
   readonly indexes: readonly string[] | undefined;
 }
 
@@ -44,7 +44,7 @@ export class Comparison {
   readonly #found = { keys: 0, different: 0, changing: 0, differences: [] as Difference[] };
   #suspects = new KeyMap<true>();
   #suspectBytes = 0;
-  /** Keys of both sides. */
+  /** The keys scanned so far and in total, on both sides together. */
   #scanned = 0;
   #inAll = 0;
 
@@ -110,7 +110,10 @@ export class Comparison {
   }
 }
 
-/** The SCAN of a Piazza hides what its user may not read. Only one who has all keys may read all of these. */
+/**
+ * Throws unless the user may read all keys, since Piazza's SCAN hides the unreadable ones. Probes random names that
+ * only such a user can all read.
+ */
 async function expectAllKeys({ main }: Store): Promise<void> {
   const middle = randomBytes(16).toString('hex');
   const ends = Array.from({ length: 256 }, (_, byte) => String.fromCharCode(byte));

@@ -3,17 +3,17 @@ import { counted } from '../../common/text/amounts.ts';
 
 export interface Counts {
   readonly database: number;
-  /** At the source, before the target has caught up, and after the target was counted. */
+  /** The source's key counts: `before` the target caught up, and `after` the target was counted. */
   readonly before: number;
   readonly after: number;
   readonly target: number;
-  /** So many keys of the source may be missing at the target: those that are skipped, or that it has let expire itself. */
+  /** How many keys the target may lack, because they were skipped or have already expired there. */
   readonly missingMax: number;
-  /** So many more it may have: those that have expired unnoticed. */
+  /** How many extra keys the target may have, because they have expired unnoticed. */
   readonly surplusMax: number;
 }
 
-/** Undefined if they agree. */
+/** Describes the mismatch, or returns undefined if the counts agree. */
 export function countDifference(counts: Counts): string | undefined {
   const { database, before, after, target, missingMax, surplusMax } = counts;
   if (target <= Math.max(before, after) + surplusMax && target >= Math.min(before, after) - missingMax)

@@ -4,7 +4,9 @@ import { libraryNameIn } from '../../redis/scripting/libraries.ts';
 import { jsonType } from '../../redis/types/json/type.ts';
 import type { Digest } from './digest.ts';
 
-/** Redis 6.2 tells only durations, and the clock of a partition may be a little ahead. */
+/**
+ * The tolerance for expiry times. Redis 6.2 reports only relative TTLs, and a partition's clock may be a little ahead.
+ */
 const TOLERANCE_MS = 1_000;
 
 /** Undefined stands for a side that has no such key. */
@@ -13,10 +15,13 @@ export interface Pair {
   readonly there: Digest | undefined;
 }
 
-/** Before 7.0, Redis sends its replicas durations. So keys live longer here, by whatever the lag was when they were written. */
+/**
+ * Before 7.0, Redis replicates relative TTLs. So keys live longer here, by the replication lag at the time of their
+ * write.
+ */
 export const sendsDurations = (version: string): boolean => Number.parseInt(version, 10) < 7;
 
-/** Undefined if they are equal. `mayLiveLonger`: a later expiry time here is no difference. */
+/** Returns undefined if both sides are equal. With `mayLiveLonger`, a later expiry time `here` is no difference. */
 export function differenceOf({ here, there }: Pair, mayLiveLonger = false): string | undefined {
   if (here === undefined) return there === undefined ? undefined : 'only there';
   if (there === undefined) return 'only here';
@@ -62,7 +67,7 @@ function timeDifference(here: Digest, there: Digest, mayLiveLonger: boolean): st
 const areNear = (one: number | undefined, other: number | undefined): boolean =>
   one === undefined || other === undefined ? one === other : Math.abs(one - other) < TOLERANCE_MS;
 
-/** As PEXPIRETIME says it. */
+/** Shows an expiry time in Unix milliseconds, like PEXPIRETIME. */
 const timeText = (ms: number | undefined): string => (ms === undefined ? 'never' : `at ${ms}`);
 
 /** One line for each function library that differs. Each list has the texts of one side. */

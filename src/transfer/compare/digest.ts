@@ -1,8 +1,9 @@
 /**
  * Sums up a value in a few numbers that do not depend on its encoding, or on the order and the parts in which it is read.
  *
- * What has expired counts as absent, because a cluster keeps it during a move. Of a stream it leaves out what sources do not always
- * pass on: consumers without pending ids, how often and when ids were delivered, and the counts of added and read entries.
+ * Expired data counts as absent, because a cluster keeps it during a move. A stream's digest omits what sources do not
+ * always replicate: consumers without pending ids, how often and when ids were delivered, and the counts of added and
+ * read entries.
  */
 import { checksum } from '../../common/util/checksum.ts';
 import { EMPTY } from '../../common/util/empty.ts';
@@ -16,7 +17,10 @@ import { decodeDelivery, decodePosition, HEAD_KEY, lastIdIn, ROW } from '../../r
 import { type Part, unpacked } from '../parts.ts';
 import { documentHashOf } from './document-hash.ts';
 
-/** The times of so many fields are kept, so that they can be compared with a tolerance. More must be equal. */
+/**
+ * Up to this many field expiry times are kept, to be compared with a tolerance. If there are more, they must match
+ * exactly.
+ */
 const KEPT_TIMES_MAX = 128;
 
 const SUM_MODULUS = 2 ** 48;
@@ -24,16 +28,18 @@ const SUM_MODULUS = 2 ** 48;
 const HYPERLOGLOG = Buffer.from('HYLL');
 
 export class Digest {
-  /** As TYPE says it. Undefined: nothing was added. */
+  /** The name that TYPE returns. Undefined until something is added. */
   type: string | undefined;
-  /** Elements, or the bytes of a string. */
+  /** The number of elements, or of bytes in a string. */
   size = 0;
   elements = 0;
-  /** Of a stream: its last id, the positions of its groups, and their pending ids. */
+  /** Checksums of a stream's last id, its groups' positions, and their pending ids. */
   lastId = 0;
   groups = 0;
   pending = 0;
-  /** Of a hash: all times of its fields, and each by the hash of its field while they are few. */
+  /**
+   * The expiry times of a hash's fields: a checksum of all, and while they are few, a map from field checksum to time.
+   */
   times = 0;
   keptTimes: Map<number, number> | undefined;
   readonly expiresAtMs: number | undefined;
@@ -57,14 +63,14 @@ export class Digest {
     else this.addChunk(registersOf(value.value) ?? value.value);
   }
 
-  /** Of a string, in their order. */
+  /** Adds the next chunk of a string. */
   addChunk(chunk: Buffer): void {
     this.type = 'string';
     this.size += chunk.length;
     if (chunk.length > 0) this.elements = checksum(chunk, this.elements);
   }
 
-  /** Those of a list must come in their order. */
+  /** Adds a part of a collection. A list's parts must come in order. */
   addPart(part: Part): void {
     const { type, texts } = part;
     if (type.name === 'stream') return this.#addRows(part);
@@ -95,7 +101,7 @@ export class Digest {
     this.size += 1;
   }
 
-  /** Returns whether the field is still there. */
+  /** Adds a field's expiry time. Returns false if the field has expired. */
   #addTime(field: Buffer, time: number): boolean {
     if (time === NEVER) return true;
     if (time <= this.#nowMs) return false;
@@ -129,7 +135,10 @@ const folded = (hash: number, text: Buffer): number =>
 
 const sum = (before: number, hash: number): number => (before + hash + 1) % SUM_MODULUS;
 
-/** Equal HyperLogLogs can differ in their encoding, and in their cached count. Undefined: the string is none. */
+/**
+ * A HyperLogLog's registers, or undefined for any other string. Equal HyperLogLogs can differ in their encoding and
+ * cached count.
+ */
 function registersOf(value: Buffer): Buffer | undefined {
   if (!value.subarray(0, HYPERLOGLOG.length).equals(HYPERLOGLOG)) return undefined;
   try {

@@ -17,7 +17,7 @@ export const documentHashOf = (text: Buffer): number => valueHash(text, { at: 0 
 
 const chained = (before: number, hash: number): number => finalise(finalise(before + 1) ^ hash);
 
-/** It leaves the place behind the value. */
+/** Hashes the value at `place`, and advances `place` past it. */
 function valueHash(text: Buffer, place: Place): number {
   const from = place.at;
   const first = text[from] ?? sign.END;

@@ -19,10 +19,10 @@ import { Sides } from './sides.ts';
 
 const SAMPLE_KEYS = 1_000;
 
-/** The smallest keys of the sample are taken, up to so much. Writers wait meanwhile. */
+/** The maximum bytes compared, smallest values first. Writers are waiting meanwhile. */
 const SAMPLE_BYTES_MAX = 2 << 20;
 
-/** So many keys of a Piazza are drawn from one place. */
+/** The number of consecutive keys sampled from each random slot of a Piazza. */
 const RUN_KEYS = 25;
 
 export interface SampleOptions {
@@ -95,7 +95,7 @@ async function countDifferences(
 const isReplica = async ({ main }: Store): Promise<boolean> =>
   (await main.first.info('replication')).get('role') === 'slave';
 
-/** `share`: that of this database in the keys of all, which are `inAll`. */
+/** `inAll` is the number of keys in all databases, and `share` this database's fraction of them. */
 async function sampleOf(
   source: Store,
   number: number,

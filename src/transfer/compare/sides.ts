@@ -20,7 +20,7 @@ import { withoutSkipped } from '../indexes/fitness.ts';
 import { catalogDifferences } from '../indexes/differences.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
 
-/** How often a key is given the time to hold still. */
+/** How many times a key that keeps changing is compared. */
 const TRIES = 3;
 
 export interface Difference {
@@ -31,7 +31,7 @@ export interface Difference {
 
 export interface Verdict {
   readonly differences: readonly Difference[];
-  /** Those that never held still. */
+  /** The keys that changed during every attempt. */
   readonly changing: readonly Key[];
 }
 
@@ -76,7 +76,7 @@ export class Sides {
     return { differences, changing };
   }
 
-  /** One line for each function library that differs. Undefined: a side does not show its libraries. */
+  /** One line for each function library that differs. Undefined if a side does not show its libraries. */
   libraries(): Promise<Lines> {
     const { here, there } = this.#deps;
     return this.#lasting(async () => {
@@ -85,7 +85,7 @@ export class Sides {
     });
   }
 
-  /** The same for search indexes and their aliases. */
+  /** Like `libraries`, for search indexes and their aliases. */
   indexes(isSkipped: IsSkipped): Promise<Lines> {
     const { here, there } = this.#deps;
     return this.#lasting(async () => {
@@ -144,7 +144,7 @@ export class Sides {
     return suspects;
   }
 
-  /** Of those keys that are there. */
+  /** The digests of the keys that exist. */
   async #digests(store: Store, number: number, keys: readonly Key[], nowMs: number): Promise<KeyMap<Digest>> {
     const digests = new KeyMap<Digest>();
     const database = await store.database(number);

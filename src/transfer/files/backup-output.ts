@@ -1,8 +1,8 @@
 /**
- * Writes the records of a backup as a dump, so that those of a partition can be taken back until it is whole.
+ * Writes the records of a backup as a dump. A partition's records can be rolled back until the partition is complete.
  *
- * A file is truncated for that. For a pipe they are held in memory. What is too large to be held is given out, and if that is
- * torn, the backup fails before the dump has its end.
+ * A file is rolled back by truncation. For a pipe, the records are held in memory. A partition that is too large for
+ * that is written anyway; if its snapshot is then torn, the backup fails without writing the dump's end marker.
  */
 import { DumpWriter } from '../../redis/rdb/writer.ts';
 import { type Family, VERSIONS } from '../../redis/rdb/opening.ts';
@@ -16,7 +16,7 @@ import type { CatalogItem } from '../../redis/rdb/indexes/catalog-item.ts';
 
 const HELD_BYTES_MAX = 64 * 1024 * 1024;
 
-/** So much is written at once. A slow pipe takes it well within the minute for which a snapshot waits. */
+/** The size of one write. Even a slow pipe accepts it well within a snapshot's one-minute idle timeout. */
 const SLICE_BYTES = 256 * 1024;
 
 const LATEST = { redis: VERSIONS.withFieldTimes, valkey: VERSIONS.valkey };
@@ -45,13 +45,14 @@ export class BackupOutput implements RecordSink {
   #mark: KeptEnd;
   #keys = 0;
   #bytes = 0;
-  /** How many of these bytes the sink has, and the others. */
+  /** How many of `#bytes` are written to the sink. The rest is in `#held`. */
   #written = 0;
   #held: Buffer[] = [];
 
   /**
-   * `begin` makes what comes before the keys. It is held with the first of them, so a backup that fails at once writes nothing.
-   * `family`: who is to load it. A pipe cannot name a later format afterwards, so it then gets the latest from the start.
+   * `begin` makes the dump's header, which is held back with the first keys, so a backup that fails at once writes
+   * nothing. `family` is the kind of server that will load the dump. In a pipe the format version cannot be raised
+   * afterwards, so the family's latest is used from the start.
    */
   constructor(sink: Sink, begin: (writer: DumpWriter) => Buffer, deps: OutputDeps, family?: Family) {
     const isFinal = family !== undefined && sink.overwrite === undefined;
@@ -83,7 +84,7 @@ export class BackupOutput implements RecordSink {
     return this.#put(this.#writer.catalog(items));
   }
 
-  /** Gives up a value that has not ended. */
+  /** Discards a large value whose last part has not arrived. */
   async close(): Promise<void> {
     await this.#large?.parts.close();
     this.#large = undefined;
@@ -163,7 +164,7 @@ export class BackupOutput implements RecordSink {
   }
 }
 
-/** Short pieces together, so that each need not be written alone. */
+/** Joins short pieces, to save writes. */
 function* joinedSlices(pieces: Iterable<Buffer>): Generator<Buffer> {
   let slice: Buffer[] = [];
   let bytes = 0;

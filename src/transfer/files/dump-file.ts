@@ -11,7 +11,7 @@ import {
 import { Progress } from '../progress.ts';
 import type { KeptSource, World } from '../context.ts';
 
-/** What is larger comes in parts. */
+/** The reader's limits. Larger values are yielded in parts. */
 export const LIMITS = {
   bytesMax: PART_BYTES_MAX,
   textBytesMax: VALUE_BYTES_MAX,
@@ -24,7 +24,7 @@ export const newReader = (): DumpReader => new DumpReader(LIMITS);
 export const newSkimmingReader = (): DumpReader => new DumpReader({ ...LIMITS, skims: true });
 
 /**
- * Every key, one after the other. `name` stands before the progress bar.
+ * Yields the dump's records in order. `name` labels the progress bar.
  *
  * @throws DumpError as soon as something is wrong. Before the end, it is not known whether the dump is whole.
  */
@@ -56,14 +56,14 @@ export async function* dumpRecords(
 export async function usersIn(source: KeptSource): Promise<Buffer | undefined> {
   const reader = newReader();
   for await (const chunk of source.read()) {
-    // They stand before the first key.
+    // The users precede the first key.
     const hasKey = reader.push(chunk).next().done !== true;
     if (hasKey) break;
   }
   return reader.users;
 }
 
-/** Goes on after the name of the file. Other errors are thrown again. */
+/** Describes a `DumpError`, in words that follow the file's name. Rethrows other errors. */
 export async function dumpComplaint(error: unknown, source: KeptSource): Promise<string> {
   if (!(error instanceof DumpError)) throw error;
   const isText = error.isDamaged && (await isTextMode(source));

@@ -12,14 +12,17 @@ import type { RecordSink } from '../pipeline.ts';
 import { libraryText, partText, recordText, searchText } from './ndjson.ts';
 import type { CatalogItem } from '../../redis/rdb/indexes/catalog-item.ts';
 
-/** Of a collection in one line. An element that is long by itself costs little, and counts as a string does. */
+/**
+ * The maximum size of a collection in one line. A single long element is cheap to join, and counts against the limit
+ * for strings instead.
+ */
 const JOINED_BYTES_MAX = 32 << 20;
 
 export class ExportOutput implements RecordSink {
   readonly #sink: Sink;
   readonly #onWritten: () => Promise<void>;
   #keys = 0;
-  /** Of the value that is coming: its parts that are not written, their size, and how many are written. */
+  /** The current value's unwritten parts, its size so far, and the number of its parts already written. */
   #parts: KeyRecord[] = [];
   #bytes = 0;
   #written = 0;
@@ -61,7 +64,7 @@ export class ExportOutput implements RecordSink {
     return Promise.resolve();
   }
 
-  /** The source goes on behind the last whole value. */
+  /** Drops the incomplete value. The source resumes after the last complete one. */
   takeBack(): Promise<void> {
     return Promise.resolve(this.#forgetValue());
   }

@@ -66,7 +66,7 @@ export async function openSink(path: string, isPrivate = false): Promise<Sink> {
   const target = there === undefined ? path : await realpath(path);
   const temporary = `${target}.tmp`;
   const file = await orUsage(temporary, open(temporary, APPENDED, isPrivate ? PRIVATE : undefined));
-  // It may be left from before.
+  // The file may be left over from an earlier run, with other permissions.
   if (isPrivate) await orUsage(temporary, file.chmod(PRIVATE));
   return renamedSink(file, temporary, target);
 }

@@ -1,8 +1,9 @@
 /**
  * Keeps the parts of one large value until its last has come, since a dump says how large a value is before its elements.
  *
- * The first stay in memory, and the others go to a temporary file. Who pipes a backup often does it to encrypt it, so that file has
- * no name, and is encrypted with a key that only this process knows. If the file cannot be written, the rest stays in memory, too.
+ * The first parts stay in memory, and the others go to a temporary file. Backups are often piped in order to encrypt
+ * them, so that file is unlinked, and encrypted with a key that only this process knows. If the file cannot be written,
+ * the rest stays in memory, too.
  */
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
 import type { FileHandle } from 'node:fs/promises';
@@ -34,7 +35,7 @@ export class KeptParts {
     this.#parts.push(this.#roomBytes < 0 && (await this.#write(part)) ? part.length : part);
   }
 
-  /** In the order in which they were added. */
+  /** Yields the parts in the order in which they were added. */
   async *read(): AsyncGenerator<Buffer> {
     const decipher = createDecipheriv(CIPHER, ...this.#secret);
     let at = 0;
@@ -48,7 +49,7 @@ export class KeptParts {
     await this.#file?.close();
   }
 
-  /** Returns whether it is in the file. */
+  /** Returns whether the part could be written to the file. */
   async #write(part: Buffer): Promise<boolean> {
     try {
       this.#file ??= await openTemporary();

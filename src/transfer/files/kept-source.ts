@@ -28,7 +28,7 @@ export async function openTemporary(): Promise<FileHandle> {
   return file;
 }
 
-/** The stream has no encoding. It is read only as far as it is asked for. */
+/** `stream` must have no encoding set. It is read on demand. */
 export async function keepStream(name: string, stream: AsyncIterable<unknown>): Promise<KeptSource> {
   const what = temporaryName();
   const file = await openTemporary();
@@ -39,7 +39,7 @@ export async function keepStream(name: string, stream: AsyncIterable<unknown>): 
     for (;;) {
       const next = await orUsage(name, coming.next());
       if (next.done === true) return;
-      const chunk = next.value as Buffer; // See above.
+      const chunk = next.value as Buffer; // No encoding is set.
       await orUsage(what, file.appendFile(chunk));
       kept += chunk.length;
       yield chunk;

@@ -4,7 +4,10 @@
  */
 import { PlainText } from '../../common/io/plain-text.ts';
 
-/** Enough for a collection of 32 MiB, the largest in an export, with each byte written as an escape of six letters, its key, and a value of 128 MiB in base64. */
+/**
+ * Enough for an export's largest collection (32 MiB) with each byte as a six-character escape, its key, and a value of
+ * 128 MiB in base64.
+ */
 export const LINE_BYTES_MAX = 400 * 1024 * 1024;
 
 const LF = 0x0a;

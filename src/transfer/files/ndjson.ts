@@ -18,10 +18,10 @@
  *
  *     {"key":"log","type":"stream","part":0,"record":"BQAA…","goesOn":true}
  *
- * Every line gives either a record or a complaint.
+ * Parsing a line gives either a record or an error message (a `complaint`).
  *
- * Other programs write such lines, too. What can only mean one thing is read: a number stands for its digits, and a comma may
- * follow the object, as in an array with an object on each line.
+ * Other programs write such lines, too, so unambiguous variants are accepted: a number stands for its digits, and a
+ * comma may follow the object, as in an array with an object on each line.
  */
 import { decodeContents } from '../../redis/keyspace/record.ts';
 import { type Collection, isKnown, typeOfCollection } from '../../redis/types/collection.ts';
@@ -48,14 +48,14 @@ import type { FoundKey } from '../../client/scan-page.ts';
 import { type CatalogItem, itemOf } from '../../redis/rdb/indexes/catalog-item.ts';
 
 export type ParsedRecord =
-  /** Several if it is a collection that is too large for one write. */
+  /** A value that is too large for one write has several records. */
   | { readonly kind: 'records'; readonly records: readonly Part[] }
   | { readonly kind: 'part'; readonly record: Part; readonly index: number }
   | { readonly kind: 'library'; readonly text: Buffer }
   | { readonly kind: 'search'; readonly item: CatalogItem }
   | { readonly kind: 'complaint'; readonly text: string };
 
-/** All but the last one say that the collection goes on, and all but the first that some of it was in the one before. */
+/** A part of a value. All parts but the last have `goesOn`, and all but the first have `isRest`. */
 type Part = KeyRecord & { readonly isRest?: boolean };
 
 type Encoding = 'utf8' | 'base64';
@@ -71,10 +71,10 @@ const FIELDS: ReadonlySet<string> = new Set([
   'type',
 ]);
 
-/** Half of a pair of UTF-16 units, such as `"\ud83d"`. There are no bytes for it. */
+/** Matches a lone UTF-16 surrogate, such as `"\ud83d"`, which has no UTF-8 encoding. */
 const HALF = /\p{Surrogate}/u;
 
-/** With an escape of six letters for each byte, a line with a longer text could not be read again. */
+/** Long texts always use base64: at up to six characters per escaped byte, their line could be too long to import. */
 const encodingOf = (bytes: Buffer): Encoding =>
   bytes.length <= PART_BYTES_MAX && isUtf8(bytes) ? 'utf8' : 'base64';
 
@@ -100,7 +100,7 @@ const keyFieldsOf = (key: Buffer): object =>
     ? { key: key.toString() }
     : { key: key.toString('base64'), keyEncoding: 'base64' };
 
-/** It has no `value`, so that no reader takes it for a whole one. */
+/** The line for one part of a large value. It has no `value` field, so that no reader mistakes it for a whole value. */
 export const partText = (
   { key, value, goesOn, expiresAtMs, database = 0 }: KeyRecord,
   index: number,
@@ -117,13 +117,13 @@ export const partText = (
 
 const hasTimes = ({ type, scores }: Collection): boolean => typeWith(type, scores).hasTimes === true;
 
-/** In a list, JSON has null for what is undefined. */
+/** The fields' expiry times. `JSON.stringify` writes each undefined as null. */
 const timesOf = ({ scores }: Collection): readonly (number | undefined)[] =>
   scores.map((time) => (time === NEVER ? undefined : time));
 
 type TextOf = (bytes: Buffer) => string;
 
-/** In UTF-8 if all its texts are, and else in base64. */
+/** Encodes a value as UTF-8 if all its texts are valid UTF-8, and otherwise as base64. */
 function encoded(write: (textOf: TextOf) => unknown): {
   readonly written: unknown;
   readonly encoding: Encoding;
@@ -151,7 +151,7 @@ export function searchText({ command }: CatalogItem): string {
   return JSON.stringify({ search: written, encoding });
 }
 
-/** The score of a member follows it. */
+/** A collection's texts as a flat list, with each score after its member. */
 const textsOf = ({ type, texts, scores }: Collection): readonly Buffer[] =>
   typeNamed(type).layout.fixedBytes === 0
     ? texts
@@ -249,7 +249,7 @@ function partIn(fields: ReadonlyMap<string, unknown>, index: number): readonly V
 
 type Value = Omit<Part, 'key' | 'expiresAtMs' | 'database'>;
 
-/** What is wrong, as a string, if it cannot be read. */
+/** Returns the line's value in one or more parts, or an error message. */
 function valuesIn(
   fields: ReadonlyMap<string, unknown>,
   written: readonly Field[],
@@ -282,7 +282,7 @@ function chained(parts: readonly Buffer[]): readonly Value[] {
   }));
 }
 
-/** The records of a collection, as it is restored from a dump. `fill` may say what is wrong with it. */
+/** The records of a collection, as if restored from a dump. Like `fill`, returns an error message on failure. */
 function partsOf(
   type: TypeDescriptor,
   fill: (items: Items) => string | undefined,
@@ -304,7 +304,7 @@ function partsOf(
   return records;
 }
 
-/** Each text may also be what is wrong with it. */
+/** Adds the texts to `items`. A string among `texts` is an error message, and is returned. */
 function addTexts(
   type: CollectionType,
   texts: readonly (Buffer | string)[],
@@ -326,7 +326,7 @@ function addTexts(
 const textOf = (value: unknown, source: string, encoding: unknown): Buffer | string =>
   bytesOf(typeof value === 'number' && encoding === 'utf8' ? source : value, encoding);
 
-/** Undefined: there can be no such database. */
+/** The line's database, or undefined if `db` is invalid. */
 function placeIn(fields: ReadonlyMap<string, unknown>): Pick<KeyRecord, 'database'> | undefined {
   const database = fields.get('db') ?? 0;
   const isOne = typeof database === 'number' && Number.isInteger(database) && database >= 0;
@@ -334,7 +334,9 @@ function placeIn(fields: ReadonlyMap<string, unknown>): Pick<KeyRecord, 'databas
   return database === 0 ? {} : { database };
 }
 
-/** None unless a field expires. Undefined: they are no times, or not one for each field. */
+/**
+ * The expiry times of a hash's fields: empty if none expires, and undefined if they are invalid, or not one per field.
+ */
 function timesIn(fields: ReadonlyMap<string, unknown>): readonly number[] | undefined {
   const [times, type, texts] = ['fieldsExpireAt', 'type', 'value'].map((name) => fields.get(name));
   if (times === undefined) return [];
@@ -348,7 +350,7 @@ function timesIn(fields: ReadonlyMap<string, unknown>): readonly number[] | unde
 const isInstant = (value: unknown): value is number =>
   typeof value === 'number' && Number.isSafeInteger(value) && value > 0;
 
-/** What is wrong, as a string, if they cannot be read without a loss. */
+/** Decodes a text. Returns an error message if it cannot be decoded without loss. */
 function bytesOf(text: unknown, encoding: unknown): Buffer | string {
   if (encoding !== 'utf8' && encoding !== 'base64') return 'must be in the encoding utf8 or base64';
   if (typeof text !== 'string') return 'must be a string in its encoding, utf8 or base64';

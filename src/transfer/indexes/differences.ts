@@ -8,7 +8,7 @@ import { definitionOf } from './fitness.ts';
 type Items = readonly CatalogItem[];
 type Command = readonly Buffer[];
 
-/** `search index "jobs"`. No two items of a catalog have the same. */
+/** A title such as `search index "jobs"`, which is unique within a catalog. */
 export const titleOf = ({ kind, name }: CatalogItem): string =>
   `search ${kind} ${quoted(Buffer.from(name, 'latin1'))}`;
 
@@ -50,7 +50,7 @@ export function catalogDifferences(here: Items, there: Items): readonly string[]
   });
 }
 
-/** RediSearch understands these commands too. */
+/** The commands that turn `before` into `after`. RediSearch understands them too. */
 export function changesBetween(before: Items, after: Items): readonly Command[] {
   const wanted = byTitle(after);
   const changed = new Set(before.filter((item) => !areEqual(item, wanted.get(titleOf(item)))));

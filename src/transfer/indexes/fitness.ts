@@ -20,7 +20,7 @@ export function definitionOf({ command, lack }: Pick<CatalogItem, 'command' | 'l
   }
 }
 
-/** An index takes its aliases with it. */
+/** Removes the skipped indexes, along with their aliases. */
 export const withoutSkipped = (items: readonly CatalogItem[], isSkipped: IsSkipped): readonly CatalogItem[] =>
   items.filter(({ index }) => index === undefined || !isSkipped(index));
 

@@ -94,11 +94,11 @@ function wordsOfVector(field: Entries): Word[] | undefined {
   return algorithm === '' ? undefined : listed(algorithm, parameters);
 }
 
-/** `names` has the entry for each option. */
+/** `names` maps each FT.CREATE option to the name of its FT.INFO entry. */
 const optionsOf = (entries: Entries, names: Readonly<Record<string, string>>): Word[] =>
   Object.entries(names).flatMap(([option, name]) => optional(option, textIn(entries.get(name)) || undefined));
 
-/** A flag stands alone in RediSearch, and has 0 or 1 behind it in valkey-search. */
+/** A flag stands alone in RediSearch, and is followed by 0 or 1 in valkey-search. */
 function entriesIn(reply: Reply): Entries {
   const list = listIn(reply);
   const entries = new Map<string, Reply>();

@@ -29,14 +29,17 @@ export async function catalogOf({ cluster, call }: Context): Promise<readonly Ca
   }
 }
 
-/** Returns why the items cannot be loaded. `merge` says what becomes of one that the cluster has in another form. */
+/**
+ * Loads the items, or returns why that failed. `merge` says what to do if the cluster has an item with a different
+ * definition.
+ */
 export async function loadCatalog(
   context: Context,
   items: readonly CatalogItem[],
   merge: 'keep' | 'replace' | undefined,
 ): Promise<string | undefined> {
   if (items.length === 0) return undefined;
-  // No index is dropped for a definition that the cluster would refuse.
+  // Validate first, so that no index is dropped for a definition that the cluster would refuse.
   const misfits = new Misfits();
   fitting(items, 1, misfits);
   if (misfits.count > 0) return misfits.text;

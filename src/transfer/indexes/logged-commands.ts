@@ -61,7 +61,7 @@ function indexIn(action: string, [, first = EMPTY, second = EMPTY]: Args): Buffe
   return action.startsWith('alias') ? second : first;
 }
 
-/** An alias that is turned to a skipped index is removed too. */
+/** The command for a removal. An alias that is pointed at a skipped index is removed too. */
 function removalOf(action: string, [, name = EMPTY, option = EMPTY]: Args): Args | undefined {
   if (action.startsWith('alias')) return [Buffer.from('FT._ALIASDELIFX'), name];
   if (!action.startsWith('drop')) return undefined;

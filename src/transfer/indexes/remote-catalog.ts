@@ -68,7 +68,9 @@ async function indexAt(server: Asked, name: string): Promise<Items> {
   ];
 }
 
-/** FT.INFO shows neither feature. The plan of a query marks the phonetic form of a word with `<`. */
+/**
+ * Detects synonyms and PHONETIC, which FT.INFO does not show. A query plan marks the phonetic form of a word with `<`.
+ */
 function lackIn(synonyms: Reply, plan: Reply): string | undefined {
   if (listIn(synonyms).length > 0) return 'synonyms are not supported';
   return /<\w+\(expanded\)/.test(textIn(plan)) ? 'PHONETIC is not supported' : undefined;

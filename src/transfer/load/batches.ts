@@ -14,17 +14,17 @@ import { partitionOfKey } from '../../common/slot.ts';
 export interface Item extends KeyRecord {
   /** Whether some of this collection was in the item before. */
   readonly isRest?: boolean;
-  /** Where it stands, if the file has lines. */
+  /** The item's line number, if the file has lines. */
   readonly line?: number | undefined;
 }
 
-/** A slave stores a batch in one go, and others wait meanwhile. */
+/** The maximum keys per batch. A slave stores a batch in one go, while other requests wait. */
 const BATCH_MAX = 32;
 
-/** To store a longer value costs more than to take a command for it. */
+/** Longer values are not batched: storing one costs more than the overhead of its command. */
 const VALUE_BYTES_MAX = 1_024;
 
-/** In all batches together. */
+/** The maximum number of items in all batches together. */
 const ITEMS_MAX = 8_192;
 
 export type Batch = ReadonlyMap<Key, Item>;
@@ -38,7 +38,7 @@ const copyOf = (bytes: Buffer): Buffer => copyOfPart(bytes, 0, bytes.length);
 
 export class Batches {
   readonly #partitions: number;
-  /** By database and partition. */
+  /** The open batches, by database and partition. */
   readonly #batches = new Map<number, Map<Key, Item>>();
   #count = 0;
 
@@ -46,7 +46,7 @@ export class Batches {
     this.#partitions = partitions;
   }
 
-  /** Takes a short value. Returns the batch that is due now: it is full, or has the same key. */
+  /** Adds a short value. Returns a batch that must be sent now, because it is full or already had this key. */
   add(name: Key, item: Item): Batch | undefined {
     const { database = 0, isCollection = false, expiresAtMs, line } = item;
     const place = this.#placeOf(name, database);
@@ -54,7 +54,7 @@ export class Batches {
     const due = before?.has(name) === true ? this.#take(place, before) : undefined;
     let batch = due === undefined ? before : undefined;
     if (batch === undefined) this.#batches.set(place, (batch = new Map<Key, Item>()));
-    // Copies, because the bytes are a part of what was read of the file. That would stay in memory with them.
+    // Copy the bytes, which would otherwise keep their whole chunk of the file in memory.
     const ownKey = copyOf(item.key);
     const value = copyOf(item.value);
     batch.set(name, { key: ownKey, value, isCollection, expiresAtMs, database, line });
@@ -62,7 +62,7 @@ export class Batches {
     return batch.size < BATCH_MAX ? due : this.#take(place, batch);
   }
 
-  /** The batch with this key. */
+  /** Removes and returns the batch that has this key, if any. */
   takeWith(name: Key, { database }: Item): Batch | undefined {
     const place = this.#placeOf(name, database);
     const batch = this.#batches.get(place);

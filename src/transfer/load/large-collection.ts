@@ -1,11 +1,11 @@
 /**
  * Stores a collection or a string that is too large for one write.
  *
- *     each part  ─► RPUSH, HSET, SADD, ZADD or SETRANGE, to a key beside its own, in the same slot
+ *     each part  ─► RPUSH, HSET, SADD, ZADD or SETRANGE, to a temporary key in the same slot
  *     at the end ─► does it have all elements? ─► RENAME, or RENAMENX to keep what is there
  *
- * Invariant: a key has the whole collection, or what it had before. So whoever is interrupted can begin anew, with another key
- * beside it. What the first one has left expires within a day.
+ * Invariant: a key has the whole collection, or what it had before. So an interrupted load can start over, with another
+ * temporary key. The abandoned one expires within a day.
  */
 import { randomBytes } from 'node:crypto';
 
@@ -28,10 +28,10 @@ import { typeOfRecord } from '../../redis/types/table.ts';
 
 const DAY_MS = 24 * 60 * 60 * 1_000;
 
-/** The cluster's clock may be so far ahead of ours. */
+/** How far the cluster's clock may be ahead of ours. */
 const SKEW_MS = 60_000;
 
-/** So much of its name is in that of the key beside it. */
+/** How much of a key's name is included in the name of its temporary key. */
 const NAME_BYTES_MAX = 64;
 
 /** Whether the cluster takes collections that are too large for one write. */
@@ -45,7 +45,7 @@ export const isOneText = ({
 }: Partial<Pick<DumpRecord, 'value' | 'isCollection'>>): boolean =>
   isCollection === true && typeOfRecord(value)?.asText !== undefined;
 
-/** Whether one write cannot store all of it. */
+/** Whether the record belongs to a value that is too large for one write. */
 export const isPart = ({
   value = EMPTY,
   isCollection = false,
@@ -56,7 +56,7 @@ export const isPart = ({
   isRest === true ||
   (value.length > PART_BYTES_MAX && !isOneText({ value, isCollection }));
 
-/** To RESTORE more would stop the owner for over 50 ms. */
+/** A larger RESTORE would block the owner for over 50 ms. */
 const RESTORED_BYTES_MAX = 2 << 20;
 
 /** Whether a collection that one write could store is better stored by several. */
@@ -80,9 +80,12 @@ export class LargeCollection {
   readonly #key: Buffer;
   readonly #beside: Buffer;
   #count = 0;
-  /** The fields that may have expired by the end, by their time in periods of `SKEW_MS`. Their key may go with them, and come again. */
+  /**
+   * Counts the fields that may expire during the load, per period of `SKEW_MS`. The temporary key may vanish with them,
+   * and be created again.
+   */
   readonly #expiringIn = new Map<number, number>();
-  /** Undefined until the first part. */
+  /** Whether the key exists already, and is left as it is. Undefined until the first part. */
   #isKept: boolean | undefined;
   #mayExpire = true;
 
@@ -123,14 +126,15 @@ export class LargeCollection {
 
   async #store({ name, restore, hasTimes }: TypeDescriptor, part: Contents): Promise<void> {
     const { send } = this.#to;
-    // With a field that stays, the key cannot go and come again. If it then has no expiry time, it was evicted.
+    // Once the key has a field that has not expired, it cannot vanish and be recreated. If it later has no expiry time,
+    // it was evicted.
     const earlier = { count: this.#count, times: new Map(this.#expiringIn) };
     const mayGo = (): boolean => earlier.count <= this.#expiredOf(earlier.times) && this.#mayBeGone;
     if (hasTimes === true && this.#mayExpire) this.#noteTimes(part.scores);
     for (const { words, added } of restore.commands(this.#beside, part)) {
       const reply = await send(words);
       if (mayGo()) await send(['PEXPIRE', this.#beside, `${DAY_MS}`]);
-      // Between two parts of a string may be zeros, which neither has.
+      // Use the length that SETRANGE returns: a string may have zeros between two parts, which neither part contains.
       this.#count = name === 'string' ? Number(reply) : this.#count + added;
     }
   }
@@ -175,7 +179,7 @@ export class LargeCollection {
     return undefined;
   }
 
-  /** The key, or its last fields, may expire just before. */
+  /** Renames the temporary key, and tolerates that the key or its last fields have just expired. */
   async #rename(expiresAtMs = Infinity): Promise<Reply> {
     const { send, keeps, wallMs } = this.#to;
     try {
@@ -190,7 +194,7 @@ export class LargeCollection {
   }
 }
 
-/** A key in the same slot, whose name says what it is. */
+/** A temporary key in the same slot as `key`, with a self-explanatory name. */
 export function keyBeside(key: Buffer, id: string): Buffer {
   const name = key.toString('latin1');
   const slot = slotOf(name);

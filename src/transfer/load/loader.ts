@@ -1,12 +1,12 @@
 /**
- * Stores the keys of a file. A command costs the servers several times as much as a short value in it, so one stores many.
+ * Stores the keys of a file. A command costs the servers several times as much as a short value, so values are batched.
  *
  *     short values                     ─► `batches.ts` ─► one command for many ─┐
  *     longer ones                      ─► a command for each ───────────────────┼─► `window.ts`
  *     what is too large for one step   ─► in parts ─────────────────────────────┘
  *
- * What it sends may be repeated. If a batch is refused, its keys are stored one by one, so that the refusal is that of a key. An
- * earlier server may refuse them all, and so may a Redis Cluster, which takes only keys of one slot together.
+ * All writes are idempotent. If a batch is refused, its keys are stored one by one, to find the key at fault. An older
+ * server may refuse all batches, and so may a Redis Cluster, which needs a command's keys in one slot.
  *
  * Invariant: the writes of a key take effect in the order of the file.
  */
@@ -20,28 +20,28 @@ import { isHeavy, isPart, LargeCollection } from './large-collection.ts';
 import { isThere, restoring, restoringAll } from './restoring.ts';
 import { WriteWindow } from '../window.ts';
 
-/** After so many refusals, no more batches are made. A single one may have come upon a busy moment. */
+/** Batching stops after this many refused batches. A single refusal may only mean that the server was busy. */
 const REFUSALS_MAX = 8;
 
 export interface Failed {
-  /** The first that was not acknowledged. */
+  /** The first item that was not acknowledged. */
   readonly item: Item;
   readonly error: unknown;
 }
 
 /**
- * How long a write may take, at least. It comes behind megabytes of others, perhaps on a slow disk, and nobody sits in front of
- * it. A numbered write is known for two minutes.
+ * The minimum timeout of a write. It may queue behind megabytes of other writes, perhaps on a slow disk, and no user is
+ * waiting for it. Servers remember a numbered write for two minutes.
  */
 const WRITE_MS = 60_000;
 
-/** A heavy collection is decoded while it is under way, and each of its texts is an object. */
+/** How many times its size a heavy collection takes in memory while it is written: each decoded text is an object. */
 const DECODED_TIMES = 64;
 
 const memoryOf = (item: Item): number =>
   item.key.length + item.value.length * (!isPart(item) && isHeavy(item) ? DECODED_TIMES : 1);
 
-/** For a single caller, which must wait for each call before the next. */
+/** Supports only a single caller, which must await each call before the next. */
 export class Loader {
   readonly #context: Context;
   readonly #keeps: boolean;
@@ -81,7 +81,7 @@ export class Loader {
     return this.#refusals < REFUSALS_MAX;
   }
 
-  /** Resolves when there is room for more. False: a write has failed, and no more are accepted. */
+  /** Resolves when there is room for more, or with false if a write has failed and no more are accepted. */
   async put(item: Item): Promise<boolean> {
     const batches = (this.#batches ??= new Batches(await partitionsOf(this.#context)));
     const name = nameOf(item);
@@ -128,7 +128,7 @@ export class Loader {
     }
   }
 
-  /** False: the cluster does not take them together. */
+  /** Returns false if the cluster refuses the batch. */
   async #storeTogether(items: readonly Item[]): Promise<boolean> {
     const [{ database }] = items as readonly [Item];
     try {
@@ -153,13 +153,16 @@ export class Loader {
         throw error;
       },
     );
-    // Of a collection in several parts, the last one counts.
+    // A collection in several parts is counted once, at its last part.
     if (item.goesOn === true) return;
     if (isKept) this.#kept += 1;
     else this.#stored += 1;
   }
 
-  /** The steps of a heavy one may be refused where RESTORE is not: by a Redis, an earlier Piazza, or the user's rights. */
+  /**
+   * Stores a heavy collection in steps, but falls back to RESTORE: a Redis, an older Piazza or the user's ACL may
+   * refuse the steps.
+   */
   #storeWhole(item: Item): Promise<Reply> {
     const atOnce = (): Promise<Reply> => this.#command(restoring(item, this.#keeps), item.database);
     return isHeavy(item) ? this.#largeOf(item).addWhole(item, atOnce) : atOnce();
@@ -178,7 +181,7 @@ export class Loader {
   }
 }
 
-/** A Redis has none, and takes any keys together. */
+/** A Redis has no partitions, and accepts any keys together, so it counts as one. */
 async function partitionsOf({ cluster, call }: Context): Promise<number> {
   try {
     const ranges = await cluster.keyRanges(call);

@@ -1,5 +1,5 @@
 /**
- * The writes that store keys of a file. They may be repeated: they say what a key has, and until when.
+ * The writes that store the keys of a file. They are idempotent: each sets a whole value and an absolute expiry time.
  *
  * A string is written with SET, which is the fastest of all commands, and a collection with RESTORE. Several strings that do not expire
  * go with MSET, and all else that is stored together is the work of a script.
@@ -20,7 +20,10 @@ export function restoring(record: KeyRecord, keeps = false): Words {
   return ['RESTORE', key, String(expiresAtMs ?? 0), payloadOf(record), ...options];
 }
 
-/** Each key has the number of words of its command besides the key, and these. Returns how many keys were there, and were kept. */
+/**
+ * Runs one command per key. ARGV has the merge mode, and then for each key a word count and the command's words without
+ * the key. Returns the number of existing keys that were kept.
+ */
 const SCRIPT = `
 local kept, at = 0, 2
 for _, key in ipairs(KEYS) do
@@ -31,7 +34,10 @@ for _, key in ipairs(KEYS) do
 end
 return kept`;
 
-/** The same for several keys of one partition. The answer to a script is the number of those that were kept. */
+/**
+ * Like `restoring`, for several keys of one partition. If the command is a script, it replies with the number of keys
+ * kept.
+ */
 export function restoringAll(records: readonly KeyRecord[], keeps: boolean): Words {
   const isPlain =
     !keeps && records.every((one) => one.isCollection !== true && one.expiresAtMs === undefined);
@@ -45,8 +51,8 @@ export function restoringAll(records: readonly KeyRecord[], keeps: boolean): Wor
 }
 
 /**
- * Whether RESTORE has found the key. If it was sent twice, this is uncertain, since the first time may have stored it. The key is
- * there either way.
+ * Whether RESTORE failed because the key exists. After a retry the error is uncertain, since the first attempt may have
+ * stored the key. The key exists either way.
  */
 export const isThere = (error: unknown): boolean =>
   (error instanceof RefusedError && error.code === 'BUSYKEY') ||

@@ -17,7 +17,10 @@ import { Replica } from './replica.ts';
 import { SourceFence } from './source-fence.ts';
 import { CountWriteDetector, StreamWriteDetector, type WriteDetector } from './write-detectors.ts';
 
-/** It may meet a failover of the cluster. If it gives up too early, the cluster may end the move although the fence is lifted. */
+/**
+ * The commit's timeout, which must outlast a failover of the cluster. If it is too short, the cluster may end the move
+ * after the fence was lifted.
+ */
 const COMMIT_MS_MAX = 10_000;
 const LISTEN_STEP_MS = 1_000;
 
@@ -38,7 +41,7 @@ interface Way {
 }
 
 export class Attempt {
-  /** Whether it came as far as to follow the source. */
+  /** Whether the attempt reached the phase `following`. */
   hasFollowed = false;
   readonly #deps: AttemptDeps;
   #isCutOver = false;

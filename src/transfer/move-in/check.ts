@@ -7,7 +7,7 @@ import { freeBytesAt } from '../spool/spool.ts';
 
 export interface CheckOptions {
   readonly skip: readonly string[];
-  /** Of the spool; undefined if there is none. */
+  /** The spool's directory, or undefined if there is no spool. */
   readonly dir: string | undefined;
 }
 

@@ -27,7 +27,7 @@ export const notInMove = ({ dir }: Spool): Error =>
     `this cluster is not in the move of ${dir}: name its cluster with --connect, or delete ${dir} if that is gone`,
   );
 
-/** Fences must have been lifted as far as possible. */
+/** The caller must first lift all fences that can be lifted. */
 export async function giveUp(spool: Spool, context: Context, say: Say): Promise<void> {
   const { id, previousId, stage, fences, hadFunctions } = spool.record;
   const api = await MoveApi.open(context);
@@ -43,7 +43,7 @@ export async function giveUp(spool: Spool, context: Context, say: Say): Promise<
   say('given up: what was copied is deleted, and the source is as it was');
 }
 
-/** For a move whose spool is lost. */
+/** Gives up a move whose spool is lost. */
 export async function giveUpWithoutSpool(context: Context, say: Say): Promise<void> {
   const api = await MoveApi.open(context);
   const state = await api.state();

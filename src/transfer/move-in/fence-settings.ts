@@ -13,19 +13,25 @@ export const MIN_REPLICAS = 'min-replicas-to-write';
 const MAX_LAG = 'min-replicas-max-lag';
 export const FENCED = { minReplicas: 1_000, maxLag: 10 };
 
-/** The connection may have broken with the cut-over, or the source may be busy with a script. */
+/**
+ * Lifting a fence is retried: the connection may have broken during the cut-over, or the source may be busy with a
+ * script.
+ */
 const LIFT_TRIES_MAX = 4;
 const LIFT_PAUSE_MS = 500;
 
 export interface FenceDeps {
-  /** For the log-in. */
+  /** Supplies the credentials. */
   readonly endpoint: Endpoint;
   readonly spool: Pick<Spool, 'record' | 'update'>;
   readonly world: Pick<World, 'sleep'>;
   readonly say: (line: string) => void;
 }
 
-/** Puts back all settings that are kept, over these connections if they are open. What it cannot put back stays kept, and is said. */
+/**
+ * Restores all settings recorded in the spool, reusing the `open` connections. A setting that cannot be restored stays
+ * recorded, and is reported.
+ */
 export async function liftFences(deps: FenceDeps, open: readonly Server[] = []): Promise<void> {
   const { spool, say } = deps;
   const lift = async (own: FenceRecord): Promise<readonly FenceRecord[]> => {
@@ -55,7 +61,7 @@ async function putBack(
   known: Server | undefined,
   { endpoint, world }: FenceDeps,
 ): Promise<void> {
-  // No interrupt ends this.
+  // A signal that never aborts: an interrupt must not stop this.
   const { signal } = new AbortController();
   for (let tries = 1, server = known; ; tries += 1, server = undefined) {
     try {
@@ -72,7 +78,7 @@ async function putBack(
   }
 }
 
-/** Whether all masters among these still refuse writes. `endpoint` is for the log-in. */
+/** Whether all fenced masters still refuse writes. `endpoint` supplies the credentials. */
 export async function areFenced(
   fences: readonly FenceRecord[],
   endpoint: Endpoint,
@@ -86,17 +92,17 @@ export async function areFenced(
   return !(await Promise.all(ofMasters.map(isFenced))).includes(false);
 }
 
-/** The command that lifts it by hand. */
+/** The command with which an operator can lift the fence. */
 export const liftingOf = ({ host, port, minReplicas }: FenceRecord): string =>
   `redis-cli -h ${host} -p ${port} CONFIG SET ${MIN_REPLICAS} ${minReplicas}`;
 
-/** Whether it has worked is seen afterwards. Redis 6.2 takes one setting at a time. */
+/** Ignores error replies: the caller checks the result. Redis 6.2 takes only one setting per CONFIG SET. */
 export async function change(server: Server, own: FenceRecord, to: typeof FENCED): Promise<void> {
   const set = (name: string, value: number) => server.ask(['CONFIG', 'SET', name, `${value}`]);
   await Promise.all([own.maxLag === 0 && set(MAX_LAG, to.maxLag), set(MIN_REPLICAS, to.minReplicas)]);
 }
 
-/** Undefined if it does not tell them. */
+/** The server's `min-replicas` settings, or undefined if it does not reveal them. */
 export async function settingsOf(server: Server): Promise<FenceRecord | undefined> {
   const get = async (name: string): Promise<number> => {
     const reply = await server.ask(['CONFIG', 'GET', name]);

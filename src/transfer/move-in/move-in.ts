@@ -22,26 +22,29 @@ import { findingsAbout } from './check.ts';
 import { giveUp, notInMove, wayBackOf } from './endings.ts';
 import { areFenced, liftFences } from './fence-settings.ts';
 
-/** Each costs the source a dump. After so many in a row that did not get to the stream, the next would not either. */
+/**
+ * The limit of consecutive restarts that never reach the stream. Each costs the source a dump, and another would fail
+ * too.
+ */
 const RESTARTS_MAX = 3;
 
-/** Writers may be held while the cluster is asked whether the move has ended. */
+/** The timeout for asking the cluster whether the move has ended. Short, since writers may be blocked meanwhile. */
 const STATE_MS_MAX = 2_000;
 
 const BOTH_OPEN =
   'the cluster has ended this move, but the source is not fenced, so writes may be missing: if compare finds any, empty the cluster, and begin again with another --dir';
 
 export interface MoveInOptions {
-  /** Reads the options. It is not called unless the source is needed. */
+  /** Reads the source's address and credentials from the options. Called only if the source is needed. */
   source(kept: Access | undefined): Promise<{ readonly endpoint: Endpoint; readonly access: Access }>;
-  /** Undefined: as in the spool. */
+  /** If undefined, `by` and `skip` are taken from the spool. */
   readonly by: MoveRecord['by'];
   readonly skip: readonly string[] | undefined;
   readonly order: OrderOptions | undefined;
   readonly listenMs: number;
 }
 
-/** For a move that is cut over. */
+/** Reports that the move is already cut over. */
 export function reportDone(
   record: MoveRecord,
   order: OrderOptions | undefined,
@@ -80,7 +83,9 @@ export class MoveIn {
     return outcome !== 'interrupted';
   }
 
-  /** After a process that died in a cut-over: returns whether that was committed, and otherwise lifts its fence. */
+  /**
+   * Recovers from a crash during a cut-over. Returns true if the cut-over was committed, and otherwise lifts its fence.
+   */
   async #recover(): Promise<boolean> {
     const { context, reporter } = this.#deps;
     const spool = this.#spool;
@@ -165,7 +170,7 @@ export class MoveIn {
     }
   }
 
-  /** Puts the cluster into the move of the spool, unless it is in it. */
+  /** Begins the spool's move at the cluster, unless it has already begun there. */
   async #enter(api: MoveApi): Promise<void> {
     const spool = this.#spool;
     const { id, previousId, stage, hadFunctions } = spool.record;

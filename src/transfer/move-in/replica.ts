@@ -24,11 +24,11 @@ import type { MoveRecord } from '../spool/records.ts';
 import { keysInAll, keyspaceOf } from '../remote/keyspace.ts';
 import { SourceCopier } from './source-copier.ts';
 
-/** How often a source is asked for its offset. The lag is too large by as much. */
+/** How often a source is asked for its offset. The lag is overestimated by up to this interval. */
 const SAMPLE_MS = 200;
 const SAMPLES_PER_SLOT_CHECK = 5;
 
-/** Further commands that Piazza refuses are not named. */
+/** The maximum number of refused command names that are reported. */
 const REFUSALS_MAX = 32;
 
 const PHASES = ['receiving', 'checking', 'copying', 'following'] as const;
@@ -93,7 +93,7 @@ export class Replica implements Mover {
     this.feeds = feeds;
   }
 
-  /** That of the slowest source. One that has left a phase behind counts with all its keys. */
+  /** The progress of the slowest source's phase. A source that is past that phase counts with all its keys. */
   get progress(): MoveProgress {
     const nowMs = this.#deps.context.world.monotonicMs();
     const phase = PHASES.find((one) => this.feeds.some((feed) => phaseOf(feed) === one)) ?? 'following';
@@ -108,7 +108,10 @@ export class Replica implements Mover {
     };
   }
 
-  /** Whether the next start can go on. Not with a part of a dump, or with one that has failed its check: another may pass. */
+  /**
+   * Whether the next run can resume. Not with an incomplete dump, or one that failed its check, since a new dump may
+   * pass.
+   */
   get isResumable(): boolean {
     return !this.#hasBadDump && this.feeds.every(({ link }) => link.spool?.hasWholeDump === true);
   }
@@ -118,7 +121,10 @@ export class Replica implements Mover {
     return this.feeds.reduce((all, { applier }) => all + (applier?.progress.divided ?? 0), 0);
   }
 
-  /** A line for each command whose keys were copied since this start, and which applications may send again. */
+  /**
+   * A line for each refused command whose keys were copied instead in this run. Applications may send such commands
+   * again.
+   */
   get refusals(): readonly string[] {
     return [...this.#refusals.values()];
   }
@@ -223,7 +229,7 @@ export function offsetIn(info: ReadonlyMap<string, string>, { source, link }: Fe
   return offset;
 }
 
-/** Without its offset, nobody can tell when all is copied. */
+/** Throws if the source hides its replication offset, which is needed to tell when everything is copied. */
 async function expectOffset(server: Server): Promise<void> {
   if (!(await server.info('replication')).has('master_repl_offset'))
     throw new RestartError(`${server.name} does not tell its replication offset`, true);

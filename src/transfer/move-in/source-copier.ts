@@ -21,9 +21,9 @@ export interface CopierDeps {
   readonly context: Context;
   readonly source: Source;
   readonly moveId: string;
-  /** Of this source, from 0. */
+  /** The index of this source. */
   readonly index: number;
-  /** That of the stream in the spool. */
+  /** The replication id of the stream in the spool. */
   readonly replicationId: () => string;
   readonly say: (line: string) => void;
 }
@@ -65,7 +65,10 @@ export class SourceCopier implements KeyCopier {
     });
   }
 
-  /** A replica hides a key by its own clock, although its master may just have prolonged it. So the master is read. */
+  /**
+   * Connects to the master: a replica hides an expired key by its own clock, although the master may just have extended
+   * its TTL.
+   */
   async #open(outer: AbortSignal): Promise<Connections> {
     const { context, source, moveId, index } = this.#deps;
     const { signal } = (this.#closing = controllerWithin(outer));
@@ -95,7 +98,7 @@ export class SourceCopier implements KeyCopier {
     return offset;
   }
 
-  /** A server closes connections that were idle, so the first failure is not said. */
+  /** Retries on transient errors. The first failure is not reported, since servers close idle connections. */
   async #repeat<Result>(signal: AbortSignal, attempt: () => Promise<Result>): Promise<Result> {
     const { context, say } = this.#deps;
     for (let failures = 0; !signal.aborted; failures += 1) {

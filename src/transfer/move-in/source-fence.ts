@@ -1,6 +1,7 @@
 /**
- * Keeps writers from the masters of a source: with `min-replicas-to-write` too high they get `NOREPLICAS`, and readers go on.
- * `CLIENT PAUSE` would end by itself, and release writes that nobody copies. Replicas get the same setting, for a later failover.
+ * Blocks writes at the masters of a source: with `min-replicas-to-write` too high, writers get `NOREPLICAS`, and
+ * readers go on. `CLIENT PAUSE` would end by itself, and release writes that nobody copies. Replicas get the same
+ * setting, for a later failover.
  *
  * Invariants
  *   1. A server's own settings are in the spool before they are changed, and until they are put back.
@@ -27,7 +28,7 @@ import {
 import { replicasOf, type SourceReplica } from './source-replicas.ts';
 import type { Observation, WriteDetector } from './write-detectors.ts';
 
-/** Without a fence, the source must have taken no write for so long. */
+/** How long a source without a fence must be seen to take no writes. */
 const STILL_MS = 1_000;
 
 /** `unknown`: the setting may be changed, but nothing shows that it works. */
@@ -40,7 +41,7 @@ export class SourceFence implements Fence {
   #masters: readonly Server[] = [];
   #replicas: readonly SourceReplica[] = [];
   #options: CutOverOptions | undefined;
-  /** By the name of each master and replica. */
+  /** The result of raising the fence at each master and replica, by name. */
   #raisings = new Map<string, Raising>();
   #isFenced = false;
   /** Resolves when a source without a fence was watched long enough. The rest is copied meanwhile. */
@@ -53,7 +54,7 @@ export class SourceFence implements Fence {
     this.#writeDetector = writeDetector;
   }
 
-  /** Those that the last cut-over has found. */
+  /** The masters that the last cut-over found. */
   get masters(): readonly Server[] {
     return this.#masters;
   }
@@ -122,7 +123,7 @@ export class SourceFence implements Fence {
     await liftFences(this.#deps, [...this.#masters, ...this.#replicas.flatMap(({ server }) => server ?? [])]);
   }
 
-  /** It sends before it waits, so that a `lift` on the same connection comes later. */
+  /** Sends CONFIG SET before its first await, so that a `lift` on the same connection is ordered after it. */
   async #raiseAt(server: Server, isMaster: boolean): Promise<Raising> {
     const own = this.#recordOf(server);
     if (own === undefined) return 'unchanged';
@@ -133,7 +134,7 @@ export class SourceFence implements Fence {
     return now?.minReplicas === own.minReplicas && now.maxLag === own.maxLag ? 'unchanged' : 'unknown';
   }
 
-  /** It takes no writes now, so it keeps no cut-over from going on. */
+  /** A replica takes no writes now, so failing to fence it does not stop the cut-over. */
   async #raiseAtReplica({ server }: SourceReplica): Promise<Raising> {
     return (server && (await this.#raiseAt(server, false).catch(withoutAnswer))) ?? 'unknown';
   }

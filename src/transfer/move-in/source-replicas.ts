@@ -5,18 +5,18 @@ import { withoutAnswer } from '../remote/sources.ts';
 import type { FenceRecord } from '../spool/records.ts';
 import { settingsOf } from './fence-settings.ts';
 
-/** One that answers later stays unfenced: writers may be waiting. */
+/** A replica that takes longer to answer stays unfenced, since writers may be waiting. */
 const ANSWER_MS_MAX = 1_000;
 
 export interface SourceReplica {
   readonly name: string;
-  /** Undefined: it cannot be reached. */
+  /** Undefined if the replica is unreachable. */
   readonly server: Server | undefined;
-  /** Its own settings. Undefined: it does not tell them. */
+  /** The replica's original settings, or undefined if it does not reveal them. */
   readonly own: FenceRecord | undefined;
 }
 
-/** The signal closes their connections. */
+/** Connects to a master's replicas. The signal closes the connections. */
 export async function replicasOf(master: Server, signal: AbortSignal): Promise<readonly SourceReplica[]> {
   const open = async (address: Address): Promise<SourceReplica> => {
     const endpoint = { ...master.endpoint, ...address, timeoutMs: ANSWER_MS_MAX };

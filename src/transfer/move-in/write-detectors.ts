@@ -7,22 +7,22 @@ import { type Feed, offsetIn } from './replica.ts';
 
 export interface Observation {
   readonly line: string;
-  /** False: the source does not show whether there was one. */
+  /** False if the source does not show whether there was a write. */
   readonly isWrite: boolean;
 }
 
 export interface WriteDetector {
-  /** Begins to look, from this moment on. */
+  /** Starts watching for writes. */
   begin(masters: readonly Server[]): Promise<void>;
   /** The first writes since the last call. `isFenced`: the masters have refused writes all that time. */
   observe(isFenced: boolean, signal: AbortSignal): Promise<readonly Observation[]>;
   end(): void;
 }
 
-/** Reads the stream. */
+/** Detects writes by reading the replication stream. */
 export class StreamWriteDetector implements WriteDetector {
   readonly #feeds: readonly Feed[];
-  /** Up to where each stream was read. */
+  /** Each source's counts of expired and evicted data, at the offset up to which its stream was read. */
   readonly #removed = new Map<Feed, Removed | undefined>();
 
   constructor(feeds: readonly Feed[]) {
@@ -61,13 +61,16 @@ export class StreamWriteDetector implements WriteDetector {
     ];
   }
 
-  /** The present offset, and what the source has removed by itself since the last one. One INFO has both of the same instant. */
+  /**
+   * The source's current offset, and what it has expired or evicted since the last call. A single INFO gives both for
+   * the same instant.
+   */
   async #advance(feed: Feed): Promise<{ offset: number; bySource: Removed | undefined }> {
     const info = await (await feed.source.server()).info();
     const before = this.#removed.get(feed);
     const now = removedIn(info);
     this.#removed.set(feed, now);
-    // CONFIG RESETSTAT lowers them.
+    // CONFIG RESETSTAT may have reset the counters.
     const isKnown = before && now && now.keys >= before.keys && now.fields >= before.fields;
     return {
       offset: offsetIn(info, feed),
@@ -93,14 +96,17 @@ async function writesUpTo(end: number, { link: { spool } }: Feed, signal: AbortS
 type Counted = Pick<Server, 'name' | 'info'>;
 
 interface ChangeCount {
-  /** NaN: the server does not say. */
+  /** NaN if the server does not report the count. */
   readonly changes: number;
   readonly savedAt: string | undefined;
   /** Before Redis 7, scripts pass the fence. */
   readonly obeysFence: boolean;
 }
 
-/** Without a stream there is only a count of changes. Expiry does not raise it, but some reads do, so a fence is trusted more. */
+/**
+ * Detects writes by INFO's count of changes, when there is no stream. Expiry does not raise the count, but some reads
+ * do, so a fence is trusted more.
+ */
 export class CountWriteDetector implements WriteDetector {
   #counts = new Map<Counted, ChangeCount>();
 

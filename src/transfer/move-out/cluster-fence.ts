@@ -1,5 +1,5 @@
 /**
- * Keeps writers from this cluster during the cut-over of a move out: they get `READONLY`, and readers go on.
+ * Blocks writes to this cluster during the cut-over of a move out: writers get `READONLY`, and readers go on.
  *
  * Invariant: the id of a fence is in the directory before it is raised, so the next start lifts it after a crash.
  */
@@ -12,7 +12,7 @@ import type { OutDirectory } from './record.ts';
 export const LIFTING = 'piazza-client move-out --give-up';
 
 export class ClusterFence implements Fence {
-  /** From when it stands until it is being lifted. */
+  /** The fence's id, from when the fence is in effect until lifting begins. */
   raisedId: string | undefined;
   readonly #cluster: MoveApi;
   readonly #directory: OutDirectory;
@@ -27,7 +27,7 @@ export class ClusterFence implements Fence {
   }
 
   async prepare(): Promise<void> {
-    // An earlier one that could not be lifted must not be forgotten.
+    // First lift any earlier fence that is left, since its id is about to be overwritten.
     await this.liftKept();
     await this.#directory.update({ fenceId: newMoveId() });
     this.#say('fencing the writers of the source; if this process dies now, run it again at once');
@@ -47,7 +47,7 @@ export class ClusterFence implements Fence {
 
   async lift(): Promise<void> {
     this.raisedId = undefined;
-    // A fence that is still on its way would come after its end.
+    // Wait for a fence request in flight, which could otherwise arrive after the lift.
     await Promise.allSettled([this.#raising]);
     try {
       await this.liftKept();
@@ -57,13 +57,13 @@ export class ClusterFence implements Fence {
     }
   }
 
-  /** Lifts the one that the directory names, if it stands. */
+  /** Lifts the fence recorded in the directory, if it is in effect. */
   async liftKept(): Promise<void> {
     const { fenceId } = this.#directory.record;
     if (fenceId !== undefined && (await this.stands())) await this.#cluster.end(fenceId);
   }
 
-  /** Of the one that the directory names. */
+  /** Whether the fence recorded in the directory is in effect. */
   async stands(): Promise<boolean> {
     const state = await this.#cluster.state();
     return state?.stage === 'out' && state.id === this.#directory.record.fenceId;

@@ -4,7 +4,7 @@ import type { CheckFinding } from '../check/finding.ts';
 import { type Calls, callsText } from '../check/used-commands.ts';
 import { SKIP_ADVICE } from '../indexes/fitness.ts';
 
-/** The first that has streams and functions as Piazza writes them. */
+/** The first Redis version that has streams and functions as Piazza writes them. */
 const VERSION_MIN = 7;
 
 const CLOCK_AHEAD_MS_MAX = 1_000;
@@ -14,32 +14,32 @@ export interface OutFacts {
   readonly isPiazza: boolean;
   readonly version: string;
   readonly isReplica: boolean;
-  /** Whether it has several partitions or shards, and the source only one. */
+  /** Whether the target has several partitions or shards, and the source only one. */
   readonly dividesKeys: boolean;
   readonly keys: number;
   readonly libraries: number;
   readonly indexes: number;
   /** The quoted names of the search indexes of the source, if the target has no search. */
   readonly unfitIndexes: readonly string[];
-  /** Those in which the source has keys. */
+  /** The databases that have keys at the source, but do not exist at the target. */
   readonly missingDatabases: readonly number[];
-  /** Its `maxmemory-policy`, if it evicts. */
+  /** The target's `maxmemory-policy`, if it can evict keys. */
   readonly evictsBy: string | undefined;
-  /** Whether its INFO tells if it has evicted keys. */
+  /** Whether the target's INFO counts evicted keys. */
   readonly countsEvictions: boolean;
-  /** Of its clock before that of the source, at least. Undefined: it does not tell the time. */
+  /** A lower bound on how far the target's clock is ahead of the source's. Undefined if TIME is not answered. */
   readonly aheadMs: number | undefined;
-  /** Commands that the source has been sent. */
+  /** Commands that were used at the source, and that the target lacks. */
   readonly lacking: Calls;
-  /** Whether the source is known to have fields that expire, which this cannot hold. */
+  /** Whether the source is known to have expiring hash fields, and the target does not support them. */
   readonly lacksFieldTimes: boolean;
-  /** Whether `--skip` may leave out what it cannot hold. */
+  /** Whether `--skip` is given, which may leave out what the target cannot hold. */
   readonly skips: boolean;
 }
 
 type Rule = readonly [applies: boolean, severity: CheckFinding['severity'], text: string];
 
-/** The worst come first. */
+/** Returns the findings, the most severe first. */
 export function outFindings(facts: OutFacts): readonly CheckFinding[] {
   return [...obstaclesOf(facts), ...misfitsOf(facts), ...warningsOf(facts)]
     .filter(([applies]) => applies)

@@ -1,8 +1,8 @@
 /**
  * A move out of this cluster, from its start or from where an earlier process has left it.
  *
- * Invariant: once it is cut over, nothing is written to the target any more. A Piazza sees to that itself. For a Redis the directory
- * does, so writing `isCutOver` is the commit.
+ * Invariant: once the move is cut over, it writes nothing more to the target. A Piazza target enforces that itself. For
+ * a Redis target the move's directory does, so writing `isCutOver` is the commit.
  */
 import { isDeepStrictEqual } from 'node:util';
 
@@ -24,20 +24,20 @@ import { FORMAT, type OutDirectory } from './record.ts';
 import { checkMoveOut } from './check.ts';
 import { ClusterFence, LIFTING } from './cluster-fence.ts';
 
-/** Writers are held while the target is told to take writes, or asked whether it does. */
+/** The timeout for telling the target to take writes, or asking whether it does. Writers are blocked meanwhile. */
 const COMMIT_MS_MAX = 5_000;
 
 const WAY_BACK = `the source stays fenced; to let it take writes again: ${LIFTING}`;
 
 export interface MoveOutOptions {
-  /** Reads the options. */
+  /** Reads the target's address and credentials from the options. */
   target(kept: Access | undefined): Promise<{ readonly endpoint: Endpoint; readonly access: Access }>;
-  /** Undefined: as in the directory. */
+  /** If undefined, taken from the move's directory. */
   readonly skip: readonly string[] | undefined;
   readonly order: OrderOptions | undefined;
 }
 
-/** For a move that is cut over. */
+/** Reports that the move is already cut over. */
 export function reportDone(order: OrderOptions | undefined, say: (line: string) => void): void {
   say(WAY_BACK);
   if (order?.kind === 'give-up')
@@ -45,7 +45,7 @@ export function reportDone(order: OrderOptions | undefined, say: (line: string) 
   say('cut over already');
 }
 
-/** For a fence whose directory is lost, or whose move is cut over. */
+/** Lifts a fence whose directory is lost, or whose move is cut over. */
 export async function liftAnyFence(context: Context, say: (line: string) => void): Promise<void> {
   const cluster = await MoveApi.open(context);
   const state = await cluster.state();
@@ -108,7 +108,10 @@ export class MoveOut {
     });
   }
 
-  /** Only the first start checks that the target is empty, and each deletes there what the source lacks. */
+  /**
+   * Insists on the same source and target: only the first run checks that the target is empty, and every run deletes
+   * the keys there that the source lacks.
+   */
   async #resume(to: Access): Promise<void> {
     const directory = this.#directory;
     const { addresses } = this.#deps.context.target;
@@ -126,7 +129,9 @@ export class MoveOut {
     if (!isDeepStrictEqual(to, record.to)) await directory.update({ to });
   }
 
-  /** After a process that died in a cut-over: returns whether that was committed, and otherwise lifts its fence. */
+  /**
+   * Recovers from a crash during a cut-over. Returns true if the cut-over was committed, and otherwise lifts its fence.
+   */
   async #recover(fence: ClusterFence, piazza: Context | undefined): Promise<boolean> {
     const directory = this.#directory;
     const { id, isCutOver } = directory.record;
@@ -152,7 +157,8 @@ export class MoveOut {
         other: to,
         direction: 'out',
         skip,
-        // Keys go on expiring. A Piazza keeps each until that is reported, and a Redis counts it until it comes upon it.
+        // Keys go on expiring. A Piazza target keeps an expired key until the source reports it, and a Redis counts it
+        // until it notices the expiry.
         catchUp: () => (piazza === undefined ? mover.catchUp() : mover.finish()),
         mayKeepExpired: piazza === undefined || mover.mayKeepExpired,
       });
@@ -168,7 +174,7 @@ export class MoveOut {
     const { id } = this.#directory.record;
     const api = piazza && (await MoveApi.open(piazza));
     const state = await api?.state();
-    // It had none before.
+    // The target had no functions before the move.
     await api?.deleteFunctions(id);
     if (state?.id === id) await api?.giveUp(id);
     await this.#directory.deleteRecord();
@@ -195,7 +201,7 @@ async function isPiazza(endpoint: Endpoint, signal: AbortSignal): Promise<boolea
     .finally(() => server.close());
 }
 
-/** The same context, for the Piazza at that endpoint. */
+/** A copy of the context that connects to the Piazza at `endpoint`. */
 async function contextAt(endpoint: Endpoint, context: Context): Promise<Context> {
   const { user, password } = endpoint;
   const options = { addresses: [formatAddress(endpoint)], user, password, tls: tlsOf(endpoint), lazy: true };

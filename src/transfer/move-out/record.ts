@@ -1,4 +1,4 @@
-/** What the directory of a move out says about it, as JSON. No password is in it. */
+/** The state of a move out, stored as JSON in its directory. It contains no password. */
 import { flag, list, oneOf, optional, record, text } from '../../common/wire/shape.ts';
 import type { MoveDirectory, RecordFile } from '../spool/move-directory.ts';
 import { type Access, accessShape, parsed } from '../spool/records.ts';
@@ -8,12 +8,14 @@ export const FORMAT = 'piazza move-out 1';
 export interface OutRecord {
   readonly format: typeof FORMAT;
   readonly id: string;
-  /** The addresses of the cluster. With another one, a start would make the target a copy of that. */
+  /**
+   * The source cluster's addresses. Resuming with another cluster would overwrite the target with that cluster's data.
+   */
   readonly from: readonly string[];
   readonly to: Access;
   readonly isToPiazza: boolean;
   readonly skip: readonly string[];
-  /** That of the last cut-over. It is written before the fence is raised. */
+  /** The fence id of the last cut-over, written before the fence is raised. */
   readonly fenceId?: string | undefined;
   readonly isCutOver: boolean;
 }
@@ -39,5 +41,5 @@ export const OUT_RECORD: RecordFile<OutRecord> = {
   advice: 'move-out --give-up without --dir lifts its fence',
 };
 
-/** It has no data. */
+/** Unlike a spool, this directory holds no data. */
 export type OutDirectory = MoveDirectory<OutRecord>;

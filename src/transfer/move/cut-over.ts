@@ -12,11 +12,11 @@ import type { Mover, Plan } from './plan.ts';
 import { percentText, type Reporter } from './reporter.ts';
 import { controllerWithin, unlessAborted } from '../tasks.ts';
 
-/** A move that has come no nearer for so long does not catch up while somebody waits. */
+/** The cut-over fails if the move makes no progress towards catching up for this long. */
 const STALLED_MS = 60_000;
 const LOOK_MS = 50;
 
-/** Of the pause, so much is left for the commit, or for lifting the fence. */
+/** The fraction of the allowed pause that is reserved for the commit, or for lifting the fence. */
 const COMMIT_SHARE = 0.15;
 
 export interface CutOverDeps {
@@ -56,7 +56,7 @@ async function copyRest(plan: Plan, signal: AbortSignal): Promise<void> {
   await unlessAborted(plan.fence.raise(signal), signal);
   await unlessAborted(plan.mover.finish(), signal);
   const [first, ...others] = await unlessAborted(plan.differences(signal), signal);
-  // A write that has passed explains any difference.
+  // Verify first: a write that got past the fence would explain any difference.
   await unlessAborted(plan.fence.verify(signal), signal);
   if (first !== undefined)
     throw moveError(
@@ -86,6 +86,6 @@ async function untilCaughtUp(
   }
 }
 
-/** The same error, as the outcome of an order. */
+/** Rewords an error as the outcome of a cut-over order. */
 export const notCutOver = (error: PiazzaError): PiazzaError =>
   moveError(`not cut over: ${error instanceof AbortedError ? 'interrupted' : error.message}`);

@@ -13,7 +13,7 @@ export interface Launch<Record> {
   readonly dir: string;
   readonly file: RecordFile<Record>;
   readonly order: OrderOptions | undefined;
-  /** The complaint if another process has the directory, and there is no order for it. */
+  /** The error message if another process holds the directory, and there is no order to send to that process. */
   readonly running: string;
   /** Returns false if it was interrupted. */
   run(deps: SupervisorDeps, directory: MoveDirectory<Record>): Promise<boolean>;

@@ -1,6 +1,7 @@
 /**
- * `--cut-over` and `--give-up` are carried out by the process that runs the move. Another process sends them over the socket of the
- * lock, as a line of JSON. It gets such lines back: what to print, and at last the outcome. If it goes away, its order is withdrawn.
+ * `--cut-over` and `--give-up` are *orders*, carried out by the process that runs the move. Another process sends an
+ * order over the lock's socket, as a line of JSON, and gets JSON lines back: what to print, and finally the outcome. If
+ * the sender disconnects, its order is withdrawn.
  */
 import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
@@ -14,9 +15,9 @@ import type { Reporter } from './reporter.ts';
 
 export interface CutOverOptions {
   readonly kind: 'cut-over';
-  /** The operator has stopped the writers, so it needs no fence, and may take any time. */
+  /** The operator has stopped the writers, so the cut-over needs no fence, and has no time limit. */
   readonly areWritersStopped: boolean;
-  /** The operator attests that, where the source does not show it. */
+  /** Trust the operator that the writers are stopped, even if the source cannot show it. */
   readonly isUnverified?: boolean | undefined;
   /** How long writers may be held. */
   readonly pauseMs: number;
@@ -26,16 +27,16 @@ export type OrderOptions = CutOverOptions | { readonly kind: 'give-up' };
 
 export interface Order {
   readonly options: OrderOptions;
-  /** It is on the command line of this process, which ends with it. */
+  /** Whether the order comes from this process's own command line. The process then ends with the order. */
   readonly isOwn: boolean;
-  /** Aborts when it is withdrawn. */
+  /** Aborts when the order is withdrawn. */
   readonly signal: AbortSignal;
 }
 
 interface Answer {
   readonly line?: string | undefined;
   readonly isDone?: boolean | undefined;
-  /** With the line of an error. */
+  /** The error code, if `line` is an error. */
   readonly code?: string | undefined;
 }
 
@@ -61,7 +62,7 @@ export class Orders {
     this.#current = own && { options: own, isOwn: true, signal: new AbortController().signal };
   }
 
-  /** Takes a connection to the lock. */
+  /** Handles a connection to the lock's socket. */
   readonly accept = (socket: Socket): void => {
     const gone = new AbortController();
     socket.unref().on('close', () => gone.abort());
@@ -77,12 +78,14 @@ export class Orders {
     });
   };
 
-  /** The same until it has ended. Undefined when the signal aborts. */
+  /**
+   * Waits for an order, and keeps returning it until `end` is called. Resolves with undefined when the signal aborts.
+   */
   async next(signal: AbortSignal): Promise<Order | undefined> {
     return (await this.#changes.until(() => this.#current !== undefined, signal)) ? this.#current : undefined;
   }
 
-  /** Tells the sender of the order, if there is one. */
+  /** Ends the current order, and tells its sender, if any, the outcome. */
   end(error?: PiazzaError): void {
     const socket = this.#current?.socket;
     this.#current = this.#reporter.echo = undefined;
@@ -90,7 +93,10 @@ export class Orders {
   }
 }
 
-/** Resolves when the holder of the lock has carried it out. The signal withdraws it, and the answer says what has come of it. */
+/**
+ * Resolves when the lock's holder has carried out the order. The signal withdraws the order; the running move then
+ * reports the outcome.
+ */
 export async function sendOrder(
   holder: Socket,
   options: OrderOptions,
@@ -124,7 +130,7 @@ function answer(socket: Socket, error: PiazzaError | undefined): void {
   socket.end(jsonLine(error === undefined ? { isDone: true } : { code: error.code, line: error.message }));
 }
 
-/** They end with the connection, however that ends. */
+/** The lines from a socket, until it closes or fails. */
 function linesFrom(socket: Socket): ReturnType<typeof createInterface> {
   const lines = createInterface({ input: socket });
   const close = (): void => lines.close();

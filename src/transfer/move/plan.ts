@@ -8,18 +8,21 @@ export interface Mover {
   run(signal: AbortSignal): Promise<void>;
   /** While it runs: resolves when all that the source has done before this call is copied. */
   catchUp(): Promise<void>;
-  /** The same once writers stand still, with whatever is copied only then. */
+  /** Like `catchUp`, once writers are stopped. Also copies whatever is left until the cut-over. */
   finish(): Promise<void>;
 }
 
-/** Keeps writers from the source. Each cut-over calls these in this order, up to the first that fails; `lift` only then. */
+/**
+ * Blocks writes at the source. A cut-over calls `prepare`, `raise` and `verify` in order, and `lift` only after a
+ * failure.
+ */
 export interface Fence {
-  /** All that can be done before writers are held. It makes durable what `lift` needs after a crash. */
+  /** Does everything that can be done before writers are blocked, and persists what `lift` needs after a crash. */
   prepare(options: CutOverOptions, signal: AbortSignal): Promise<void>;
   raise(signal: AbortSignal): Promise<void>;
-  /** Just before the commit: rejects if a write has passed, or could have. */
+  /** Called just before the commit. Rejects if a write got past the fence, or could have. */
   verify(signal: AbortSignal): Promise<void>;
-  /** The step before may still be under way. It never rejects: what it cannot undo, it says. */
+  /** May be called while the previous step is still running. Never rejects, but reports what it cannot undo. */
   lift(): Promise<void>;
 }
 

@@ -8,10 +8,10 @@ import { durationText } from '../../common/text/amounts.ts';
 export interface MoveProgress {
   /** `receiving` and `checking` are for a dump. `waiting`: the source reports no changes, so the one copy is made at the cut-over. */
   readonly phase: 'receiving' | 'checking' | 'copying' | 'following' | 'waiting';
-  /** Done in this phase, and about how many the source has. */
+  /** The keys done in this phase, and the estimated number at the source. */
   readonly keys: number;
   readonly keysInAll: number;
-  /** All that the source had so long ago is copied. Undefined unless it is following. */
+  /** Everything that the source had this long ago is copied. Undefined outside the phase `following`. */
   readonly lagMs: number | undefined;
 }
 

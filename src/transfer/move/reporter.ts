@@ -5,14 +5,18 @@ import { barText, Progress } from '../progress.ts';
 import { isCaughtUp, leftOf, type MoveProgress, progressLine, secondsText } from './progress.ts';
 
 const LOOK_MS = 100;
-/** The lag rises between two measurements, which is not to be taken for a trend. */
+/**
+ * How often the pace is sampled. The lag rises between two of its measurements, which must not be mistaken for a trend.
+ */
 const PACE_MS = 1_000;
 const PLAIN_LINE_MS = 10_000;
-/** Well above the lag that counts as caught up, so that the two lines do not alternate. */
+/**
+ * The lag that is reported as `behind`. Well above the lag for `caught up`, so that the two messages do not alternate.
+ */
 const BEHIND_MS = 5_000;
 
 export class Reporter {
-  /** Also gets every line: the terminal that waits for its order. */
+  /** Receives a copy of every line, for the process that is waiting for its order. */
   echo: ((line: string) => void) | undefined;
   readonly #context: Pick<Context, 'world' | 'json'>;
   readonly #bar: Progress;
@@ -56,7 +60,7 @@ export class Reporter {
     this.#bar.end();
   }
 
-  /** Returns whether the last word is `caught up`. */
+  /** Announces `caught up` or `behind`, and returns whether the move now counts as caught up. */
   #noteLag(progress: MoveProgress, was: boolean): boolean {
     const { lagMs = Infinity } = progress;
     if (!was && isCaughtUp(progress)) this.say('caught up');
@@ -65,7 +69,7 @@ export class Reporter {
     return was ? lagMs < BEHIND_MS : isCaughtUp(progress);
   }
 
-  /** A line that wraps cannot be drawn over. */
+  /** Fits the progress line into the terminal, since a line that wraps cannot be redrawn. */
   #barLine(progress: MoveProgress, leftMs: number | undefined): string {
     const width = this.#context.world.terminal.columns() - 1;
     const line = progressLine(progress, leftMs, barText);

@@ -20,8 +20,8 @@ export interface SupervisorDeps {
 export type Outcome = 'cut-over' | 'give-up' | 'interrupted';
 
 /**
- * Rejects if the mover cannot go on, the outcome of a cut-over is unknown, or one fails that this process was started for. The mover
- * has stopped by then.
+ * Rejects if the mover cannot go on, if the outcome of a cut-over is unknown, or if a cut-over from this process's own
+ * command line fails. The mover has stopped by then.
  */
 export async function supervise(plan: Plan, deps: SupervisorDeps, signal: AbortSignal): Promise<Outcome> {
   const { mover } = plan;

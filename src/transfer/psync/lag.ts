@@ -1,6 +1,9 @@
-/** The lag behind one source: the age of the last moment of which all writes are committed here. It is never too small. */
+/**
+ * The lag behind one source: the time since the latest moment whose writes are all committed here. Never an
+ * underestimate.
+ */
 
-/** With more, every other sample is dropped. */
+/** At this limit, every other sample is dropped. */
 const SAMPLES_MAX = 2_048;
 
 interface Sample {
@@ -12,12 +15,12 @@ export class Lag {
   #samples: Sample[] = [];
   #reachedMs: number;
 
-  /** Until a sample is reached, the lag counts from this moment, but never as caught up. */
+  /** Until a sample is reached, the lag counts from a second before `startMs`, so that it never looks caught up. */
   constructor(startMs: number) {
     this.#reachedMs = startMs - 1_000;
   }
 
-  /** The source had this replication offset when it was asked at that time, or later. */
+  /** Records the replication offset that the source returned to a request sent at `atMs`. */
   add(atMs: number, offset: number): void {
     if (this.#samples.length >= SAMPLES_MAX)
       this.#samples = this.#samples.filter((_, index) => index % 2 === 0);

@@ -1,8 +1,8 @@
 /**
- * Names the writes in a stream that a source whose writers stand still does not make by itself.
+ * Finds client writes in the replication stream of a source whose writers should be stopped.
  *
- * Keys and fields go on expiring, and the stream has that as DEL, UNLINK and HDEL. So removals are counted, and held against what the
- * source has counted as expired or evicted.
+ * Keys and fields go on expiring, which appears in the stream as DEL, UNLINK and HDEL. So removals are counted, and
+ * compared with the source's own counts of expired and evicted data.
  */
 import { counted } from '../../common/text/amounts.ts';
 import { quoted } from '../../common/text/quoted.ts';
@@ -14,7 +14,7 @@ const HARMLESS = /^(?:PFCOUNT|PING|REPLCONF|SELECT|MULTI|EXEC|S?PUBLISH)$/;
 
 const KEY_BYTES_MAX = 60;
 
-/** Of each kind. */
+/** The maximum number of writes named, per kind. */
 const NAMED_MAX = 5;
 
 export interface Removed {
@@ -22,10 +22,10 @@ export interface Removed {
   readonly fields: number;
 }
 
-/** What a server has removed by itself since its start. Undefined: its INFO does not say. */
+/** What a server has expired or evicted since its start. Undefined if its INFO does not say. */
 export function removedIn(info: ReadonlyMap<string, string>): Removed | undefined {
   const keys = Number(info.get('expired_keys')) + Number(info.get('evicted_keys'));
-  // Redis and Valkey have their own names, and neither where fields cannot expire.
+  // Redis and Valkey name this counter differently, and versions without field expiry lack it.
   const fields = Number(info.get('expired_subkeys') ?? info.get('expired_fields') ?? 0);
   return Number.isNaN(keys) ? undefined : { keys, fields };
 }

@@ -1,6 +1,6 @@
 /**
- * Acts as a replica of one source, and writes what arrives to its spool. A link that breaks is opened again, and goes on behind the
- * last byte in the spool.
+ * Acts as a replica of one source, and writes what arrives to its spool. A link that breaks is reopened, and resumes
+ * after the last byte in the spool.
  *
  * It announces no port, so that no Sentinel takes it for a replica to promote, and no second channel for the dump. It acknowledges
  * only what the cluster has committed, so that `WAIT` at the source stays true.
@@ -25,7 +25,10 @@ const ACK_MS = 1_000;
 const GATHER_MS = 5;
 const GATHERED_BYTES = 64 * 1024;
 
-/** While the disk is full, the source keeps the stream in its memory. Room comes as the spool is applied, or by the operator. */
+/**
+ * How long to wait on a full disk, while the source buffers the stream in memory. Applying the spool frees space, and
+ * so can the operator.
+ */
 const FULL_DISK_MS_MAX = 30_000;
 
 /** Valkey closes the link of a replica that names no version which can read its dump. Redis refuses this command. */
@@ -35,11 +38,11 @@ const PASSING =
   /^(?:LOADING|BUSY|NOMASTERLINK|MASTERDOWN|TRYAGAIN)\b|^ERR (?:max number of clients|Can't SYNC|BGSAVE|Unable to perform|Replication not)/;
 
 export interface LinkDeps {
-  /** Its endpoint changes with a failover in a Redis Cluster. */
+  /** The source's endpoint changes with a failover in a Redis Cluster. */
   readonly source: { readonly endpoint: Endpoint };
-  /** For the spool. */
+  /** The folder of this source's spool. */
   readonly folder: string;
-  /** The highest replication offset in the cluster at the start. */
+  /** The highest replication offset that the cluster had applied when this run began. */
   readonly appliedOffset: number;
   readonly world: Pick<World, 'monotonicMs' | 'sleep'>;
   readonly say: (line: string) => void;
@@ -48,7 +51,7 @@ export interface LinkDeps {
 export class Link {
   readonly #deps: LinkDeps;
   #spool: SourceSpool | undefined;
-  /** From when the source takes acknowledgements. */
+  /** The socket, once the source accepts acknowledgements on it. */
   #online: ReplicaSocket | undefined;
   #committed = 0;
   #isBroken = false;
@@ -123,7 +126,7 @@ export class Link {
     this.#expectOk(await socket.next(), String(greeting[0]), endpoint);
     this.#expectOk(await socket.next(), 'REPLCONF', endpoint);
     await socket.next();
-    // A source refuses this while it still has replies to send.
+    // A source refuses PSYNC while it still has replies to send, so it is not pipelined.
     socket.send(
       spool === undefined ? ['PSYNC', '?', '-1'] : ['PSYNC', spool.replicationId, `${spool.end + 1}`],
     );
@@ -144,7 +147,10 @@ export class Link {
     return this.#spool;
   }
 
-  /** A spool that has lost its end gets the same bytes again, unless a failover has changed the history behind that end. */
+  /**
+   * Accepts a new replication id. A spool that has lost its tail normally gets the same bytes again, but a failover may
+   * have changed them.
+   */
   async #adopt(spool: SourceSpool, replicationId: string): Promise<void> {
     if (replicationId === spool.replicationId) return;
     if (spool.end < this.#deps.appliedOffset)

@@ -10,10 +10,13 @@ import type { Words } from '../../client/words.ts';
 import { type Received, SyncReader } from './sync-reader.ts';
 import { type Endpoint, KEEP_ALIVE_MS, tlsOf } from '../remote/server.ts';
 
-/** So much is read ahead, and then written to the spool with one fsync. */
+/** How much is read ahead, and then written to the spool with one fsync. */
 const READ_AHEAD_BYTES = 1024 * 1024;
 
-/** A source pings every 10 s. With the usual timeout, this gives the minute after which its own replicas give up. */
+/**
+ * How many timeouts the source may stay silent. It pings every 10 s. The default gives a minute, after which its own
+ * replicas give up, too.
+ */
 const SILENCE_TIMEOUTS = 2;
 
 export class ReplicaSocket {
@@ -32,13 +35,13 @@ export class ReplicaSocket {
     this.#signal = signal;
     this.#socket = tls === undefined ? connect(options) : connectSecurely({ ...tls, ...options });
     this.#socket.on('connect', () => this.#socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_MS));
-    // `next` throws it.
+    // Errors are thrown by `next`.
     this.#socket.on('error', () => undefined);
     this.#chunks = this.#socket[Symbol.asyncIterator]();
     signal.addEventListener('abort', this.#onAbort);
   }
 
-  /** Left out while the source has not taken what was sent before: a later `ACK` says more. */
+  /** Drops the command if the socket's buffer is full: a later `ACK` supersedes it. */
   send(words: Words): void {
     if (!this.#socket.writableNeedDrain) this.#socket.write(encodeCommand(words));
   }

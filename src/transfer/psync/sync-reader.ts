@@ -18,7 +18,7 @@ export type Received =
   | { readonly kind: 'dump'; readonly bytes: Buffer }
   | { readonly kind: 'dump-end' }
   | { readonly kind: 'stream'; readonly bytes: Buffer }
-  /** Nothing follows. `line` is quoted. */
+  /** Unparsable input, which ends the reading. `line` is quoted. */
   | { readonly kind: 'unknown'; readonly line: string };
 
 type State =

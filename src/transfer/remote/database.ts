@@ -11,7 +11,7 @@ import type { Master, Server } from './server.ts';
 export interface Abilities {
   /** MEMORY USAGE. */
   readonly hasSizes: boolean;
-  /** That says little about a string, because runs of zeros take no room. */
+  /** Whether MEMORY USAGE can understate a string's length, because runs of zeros take no space. */
   readonly hasSparseStrings: boolean;
   /** DUMP takes some microseconds for each element, while other clients wait. */
   readonly hasSlowDumps: boolean;
@@ -21,10 +21,10 @@ export interface Abilities {
   readonly hasFieldTimes: boolean;
 }
 
-/** For a question that only shows whether a server takes a command. */
+/** The key used to probe whether a server supports a command. */
 export const NO_KEY = 'piazza:no-such-key';
 
-/** So many keys are asked about in one pipeline. */
+/** The number of keys per pipeline. */
 export const BATCH_KEYS = 500;
 
 export const FIRST_CURSOR = '0';
@@ -33,7 +33,7 @@ export class Database {
   readonly number: number;
   readonly servers: readonly Server[];
   readonly abilities: Abilities;
-  /** For each slot, the index of its server. That of a slot without a master refuses it. */
+  /** For each slot, the index of its server. A slot without a master maps to server 0, which refuses its commands. */
   readonly #places = new Uint16Array(SLOTS);
 
   /** `servers` are in the order of the masters. */
@@ -62,7 +62,7 @@ export class Database {
     return this.serverOf(key).demand([command, keyBytes(key), ...rest]);
   }
 
-  /** Every key that is there all the time, perhaps twice. `options` are those of SCAN. */
+  /** Yields every key that exists throughout the scan, possibly twice. `options` are passed to SCAN. */
   async *scan(...options: readonly string[]): AsyncGenerator<readonly Key[]> {
     for (const server of this.servers) {
       let cursor = FIRST_CURSOR;
@@ -77,7 +77,7 @@ export class Database {
     }
   }
 
-  /** Those of the keys that it does not have. */
+  /** Returns the given keys that the database does not have. */
   async missing(keys: readonly Key[]): Promise<readonly Key[]> {
     const counts = await Promise.all(keys.map((key) => this.demand('EXISTS', key)));
     return keys.filter((_, index) => counts[index] === 0);

@@ -9,16 +9,16 @@ import { Failure, type Reply } from '../../common/reply.ts';
 import { moveError } from '../move-error.ts';
 import type { Server } from './server.ts';
 
-/** So many databases are counted together: as many as a server has by default, and one more. */
+/** The number of databases counted in one pipeline: the default 16, and one more. */
 export const COUNTED_TOGETHER = 17;
 
 export interface KeyCount {
   readonly keys: number;
-  /** How many of them can expire. Undefined: the server does not say. */
+  /** The number of keys that can expire. Undefined if the server does not say. */
   readonly expiring: number | undefined;
 }
 
-/** By database. Those without keys are left out. */
+/** Key counts by database. Empty databases are left out. */
 export type Keyspace = ReadonlyMap<number, KeyCount>;
 
 type Counted = Pick<Server, 'name' | 'ask' | 'info'>;
@@ -42,7 +42,7 @@ export async function keyspaceOf(server: Counted): Promise<Keyspace> {
   return new Map([...counts, ...listed].filter(([, { keys }]) => keys > 0));
 }
 
-/** Of the masters of a Redis Cluster together. */
+/** Adds up the key counts of a Redis Cluster's masters. */
 export function sumOfKeyspaces(keyspaces: readonly Keyspace[]): Keyspace {
   const sums = new Map<number, KeyCount>();
   for (const [database, { keys, expiring }] of keyspaces.flatMap((keyspace) => [...keyspace])) {
@@ -68,7 +68,10 @@ function listedIn(info: ReadonlyMap<string, string>): Keyspace {
   return counts;
 }
 
-/** Up to the first database that does not exist. All is sent at once, so no other command finds another database selected. */
+/**
+ * Counts a group of databases, up to the first that does not exist. Everything is sent at once, so no other command
+ * runs in the wrong database.
+ */
 async function countsFrom(first: number, server: Counted): Promise<readonly KeyCount[]> {
   const asked = Array.from({ length: COUNTED_TOGETHER }, (_, index) =>
     Promise.all([server.ask(['SELECT', `${first + index}`]), server.ask(['DBSIZE'])]),

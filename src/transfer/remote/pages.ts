@@ -24,12 +24,12 @@ interface Collection {
   readonly database: Database;
   readonly key: Key;
   readonly type: PagedType;
-  /** About so many it takes. */
+  /** The collection's approximate size. */
   readonly bytes: number;
 }
 
 interface Reading extends Collection {
-  /** Its elements at first, and how many of them make a page. */
+  /** The number of elements when reading began, and the number per page. */
   readonly size: number;
   readonly count: number;
 }
@@ -37,7 +37,7 @@ interface Reading extends Collection {
 export const elementsPerPage = (size: number, bytes: number): number =>
   Math.max(1, Math.min(PAGE_ELEMENTS_MAX, Math.floor((size * PAGE_BYTES) / bytes)));
 
-/** It ends early if the key gets another type. */
+/** Yields a collection page by page. Ends early if the key changes its type. */
 export async function* pagesOf(collection: Collection): AsyncGenerator<Part> {
   const { database, key, type, bytes } = collection;
   try {
@@ -50,7 +50,7 @@ export async function* pagesOf(collection: Collection): AsyncGenerator<Part> {
   }
 }
 
-/** The same for a string. */
+/** Like `pagesOf`, for a string. */
 export async function* chunksOf(database: Database, key: Key): AsyncGenerator<Buffer> {
   try {
     const length = Number(await database.demand('STRLEN', key));
@@ -67,7 +67,7 @@ export async function* chunksOf(database: Database, key: Key): AsyncGenerator<Bu
 export const isOfOtherType = (error: unknown): boolean =>
   error instanceof RefusedError && error.code === 'WRONGTYPE';
 
-/** Of a reply to PEXPIRETIME or a relative. The latest exact number stands for all later instants. */
+/** The expiry time in a reply to PEXPIRETIME or a similar command, capped at the largest safe integer. */
 export function instantIn(reply: Reply): number | undefined {
   if (typeof reply !== 'number') return Number.MAX_SAFE_INTEGER;
   return reply < 0 ? undefined : Math.max(1, reply);

@@ -1,8 +1,8 @@
 /**
  * A pipelined connection to a Redis that is not this cluster: the source of a move, or its destination.
  *
- * It is never opened again: after its end, every command fails. Every error is one line that names the server, and never has a
- * password in it. The caller bounds how many commands wait for their replies.
+ * The connection is never reopened: once it has ended, every command fails. Every error is one line that names the
+ * server, and never contains a password. The caller bounds how many commands wait for their replies.
  */
 import { isIP } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
@@ -22,12 +22,12 @@ import { shardsIn, type SlotRange } from './slots.ts';
 
 export const KEEP_ALIVE_MS = 10_000;
 
-/** Where a server is, and how to get in. */
+/** A server's address and credentials. */
 export interface Endpoint extends Address {
-  /** Undefined: the default user. */
+  /** Undefined for the default user. */
   readonly user?: string | undefined;
   readonly password?: string | Buffer | undefined;
-  /** Undefined: the connection is not encrypted. */
+  /** Undefined for an unencrypted connection. */
   readonly tls?: ConnectionOptions | undefined;
   /** How long the server may be silent while a reply is due. */
   readonly timeoutMs: number;
@@ -36,7 +36,7 @@ export interface Endpoint extends Address {
 export interface Opening {
   /** Closes the connection; commands then fail with an `AbortedError`. */
   readonly signal: AbortSignal;
-  /** With this, the connection speaks RESP3. A push is passed on before the caller of any later reply goes on. */
+  /** If given, the connection speaks RESP3. A push is delivered before any later reply. */
   readonly onPush?: (push: readonly Reply[]) => void;
 }
 
@@ -114,14 +114,14 @@ export class Server {
     return new Promise((resolve, reject) => this.#waiting.push({ resolve, reject }));
   }
 
-  /** The same, but an error reply is thrown as a `RefusedError`. */
+  /** Like `ask`, but throws an error reply as a `RefusedError`. */
   async demand(words: Words): Promise<Reply> {
     const reply = await this.ask(words);
     if (reply instanceof Failure) throw refusalOf(this.endpoint, String(words[0]), reply.text);
     return reply;
   }
 
-  /** The fields of a section of `INFO`, or of the usual ones. */
+  /** The fields of one section of `INFO`, or of the default sections. */
   async info(section?: string): Promise<ReadonlyMap<string, string>> {
     const reply = await this.demand(section === undefined ? ['INFO'] : ['INFO', section]);
     if (!(reply instanceof Buffer)) throw moveError(`${this.name} does not answer INFO as Redis does`);
@@ -172,7 +172,7 @@ export function greetingOf({ user, password }: Endpoint): Words {
   return password === undefined ? ['PING'] : ['AUTH', password];
 }
 
-/** Hosted services choose their certificate by the name that is asked for. */
+/** Adds the server name (SNI), by which hosted services choose their certificate. */
 export const tlsOf = ({ host, tls }: Endpoint): ConnectionOptions | undefined =>
   tls === undefined || isIP(host) !== 0 ? tls : { servername: host, ...tls };
 
@@ -187,7 +187,7 @@ export function refusalOf(address: Address, command: string, text: string): Comm
 }
 
 export class CommandRefusedError extends RefusedError {
-  /** With its subcommand, if it has one. */
+  /** The refused command, including any subcommand. */
   readonly command: string;
 
   constructor(code: string, message: string, command: string) {
@@ -196,7 +196,10 @@ export class CommandRefusedError extends RefusedError {
   }
 }
 
-/** The section `server` of its INFO. @throws if it is a Sentinel, which would pass for a server without keys. */
+/**
+ * Returns `INFO server`.
+ * @throws if the server is a Sentinel, which would otherwise look like a server without keys.
+ */
 export async function aboutDataServer(
   server: Pick<Server, 'name' | 'info'>,
 ): Promise<ReadonlyMap<string, string>> {
@@ -212,12 +215,15 @@ export async function aboutDataServer(
 
 export interface Master {
   readonly endpoint: Endpoint;
-  /** Undefined: the server is not part of a Redis Cluster. */
+  /** Undefined if the server is not part of a Redis Cluster. */
   readonly slots: readonly SlotRange[] | undefined;
   readonly replicas: readonly Address[];
 }
 
-/** A node that passed for a single server would give only its own keys. So if INFO does not say, CLUSTER must. */
+/**
+ * A cluster node that is mistaken for a standalone server would give only its own keys. So if INFO does not say,
+ * CLUSTER is tried.
+ */
 async function isInCluster(server: Server): Promise<boolean> {
   const enabled = (await server.info('cluster')).get('cluster_enabled');
   if (enabled !== undefined) return enabled === '1';

@@ -8,11 +8,11 @@ export type SlotRange = readonly [number, number];
 export interface Shard {
   readonly master: Address;
   readonly replicas: readonly Address[];
-  /** In ascending order, and no two touch each other. */
+  /** Ascending ranges, with adjacent ones merged. */
   readonly slots: readonly SlotRange[];
 }
 
-/** In the order of their first slots; undefined if the reply is none to this command. `asked`: the host that gave it. */
+/** The shards, ordered by first slot, or undefined if the reply is malformed. `asked` is the host that replied. */
 export function shardsIn(reply: Reply, asked: string): readonly Shard[] | undefined {
   if (!isList(reply)) return undefined;
   const rows = reply.map((row) => rowOf(row, asked)).filter((row) => row !== undefined);
@@ -45,7 +45,7 @@ function rowOf(
   return { range: [first, last], master, replicas: replicas.filter((replica) => replica !== undefined) };
 }
 
-/** A node without a host is at the one that was asked. */
+/** A node without a host name is on the host that was asked. */
 function addressOf(node: Reply, asked: string): Address | undefined {
   if (!isList(node)) return undefined;
   const [name, port] = node;

@@ -10,13 +10,13 @@ import { controllerWithin } from '../tasks.ts';
 import { slotsText } from './slots.ts';
 import { aboutDataServer, type Endpoint, type Master, mastersOf, Server } from './server.ts';
 
-/** Replicas of replicas are rare. */
+/** The longest replication chain that is followed to its master. Replicas of replicas are rare. */
 const CHAIN_MAX = 4;
 
 export interface Replication {
   readonly id: string;
   readonly offset: number;
-  /** Undefined: it is a master. */
+  /** Undefined if the server is itself a master. */
   readonly master: Address | undefined;
 }
 
@@ -56,7 +56,7 @@ export class Source {
     return this.#server ?? this.#use(Server.open(this.endpoint, { signal: this.#signal }));
   }
 
-  /** The master, also if the source is a replica of it. From now on, `server` is that one. */
+  /** Finds the master, even if the source is a replica. From then on, `server` returns that master. */
   async master(): Promise<Server> {
     for (let step = 0; step < CHAIN_MAX; step += 1) {
       const server = await this.server();
@@ -74,7 +74,9 @@ export class Source {
     throw this.#noMaster();
   }
 
-  /** The same for a move that cannot tell when a replica has all that its master has. */
+  /**
+   * Like `master`, but throws if the source is a replica. Used by moves that cannot tell when a replica has caught up.
+   */
   async ownMaster(): Promise<Server> {
     const server = await this.server();
     if ((await server.info('replication')).has('master_host')) throw this.#noMaster();
@@ -110,7 +112,7 @@ const slotsOf = (masters: readonly Master[]): readonly string[] =>
 
 export class Sources {
   readonly all: readonly Source[];
-  /** Of each source, as they were at the start. */
+  /** Each source's slots at the start. */
   readonly slots: readonly string[];
   readonly #closing: AbortController;
 
@@ -177,7 +179,9 @@ async function mastersAt(endpoint: Endpoint, signal: AbortSignal): Promise<reado
   }
 }
 
-/** For a question that is asked again soon. The link says when a source is away. */
+/**
+ * Ignores the failure of a request that is soon repeated. The replication link already reports an unreachable source.
+ */
 export function withoutAnswer(error: unknown): undefined {
   if (!(error instanceof PiazzaError)) throw error;
   return undefined;

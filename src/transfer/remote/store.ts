@@ -1,7 +1,7 @@
 /**
  * One side of a comparison or of a move by scan: a Redis, a Redis Cluster, or a Piazza through its gateway.
  *
- * Its connections are never opened again. Whoever goes on after an error opens another store.
+ * A store's connections are never reopened. To continue after an error, open a new store.
  */
 import { askTheGateway } from '../../common/fault.ts';
 import { parseRedisAddress } from '../../common/address.ts';
@@ -19,10 +19,10 @@ import type { CatalogItem } from '../../redis/rdb/indexes/catalog-item.ts';
 import { byTitle } from '../indexes/differences.ts';
 import { catalogOfPiazza, catalogOfRedis } from '../indexes/remote-catalog.ts';
 
-/** A gateway answers late during a failover. */
+/** The minimum timeout, since a gateway answers late during a failover. */
 const SILENCE_MS_MIN = 30_000;
 
-/** Those of the cluster that the command line names. */
+/** The endpoints of the cluster named on the command line. */
 export function ownEndpoints({ target }: Pick<Context, 'target'>): readonly Endpoint[] {
   const { addresses, user, password, tls } = target;
   const login = password === undefined ? {} : { user, password };
@@ -33,7 +33,7 @@ export function ownEndpoints({ target }: Pick<Context, 'target'>): readonly Endp
   });
 }
 
-/** Opens the first that can be reached. */
+/** Connects to the first reachable endpoint. */
 export async function firstOpened(
   endpoints: readonly Endpoint[],
   opening: Parameters<typeof Server.open>[1],
@@ -49,7 +49,7 @@ export async function firstOpened(
 }
 
 interface Facts {
-  /** The section `server` of its INFO. */
+  /** The fields of `INFO server`. */
   readonly about: ReadonlyMap<string, string>;
   readonly masters: readonly Master[];
   readonly abilities: Abilities;
@@ -59,7 +59,7 @@ export class Store {
   /** `host:port`, as it was reached. */
   readonly name: string;
   readonly isPiazza: boolean;
-  /** That of the Redis which it is, or stands for. */
+  /** The Redis version that the store reports. */
   readonly version: string;
   readonly masters: readonly Master[];
   /** Database 0, which every store has. */
@@ -67,10 +67,10 @@ export class Store {
   readonly #abilities: Abilities;
   readonly #signal: AbortSignal;
   readonly #databases = new Map<number, Promise<Database | undefined>>();
-  /** Those that had keys when they were counted. So they exist, whatever SELECT says. */
+  /** The databases that had keys when counted, and therefore exist, whatever SELECT says. */
   readonly #counted = new Set<number>();
 
-  /** `endpoints` are tried in turn. Only the signal closes it, also if this fails. */
+  /** Tries `endpoints` in turn. Only the signal closes the connections, even if opening fails. */
   static async open(endpoints: readonly Endpoint[], signal: AbortSignal): Promise<Store> {
     const first = await firstOpened(endpoints, { signal });
     const about = await aboutDataServer(first);
@@ -96,7 +96,7 @@ export class Store {
     this.main = new Database(0, servers, facts);
   }
 
-  /** Undefined if it has no such database. */
+  /** Undefined if the store has no such database. */
   database(number: number): Promise<Database | undefined> {
     if (number === 0) return Promise.resolve(this.main);
     const database = this.#databases.get(number) ?? this.#select(number);
@@ -104,24 +104,24 @@ export class Store {
     return database;
   }
 
-  /** Every key that is in a database all the time, perhaps twice. */
+  /** Yields every key that exists in a database throughout the scan, possibly twice. */
   async *scan(number: number, type?: string): AsyncGenerator<readonly Key[]> {
     yield* (await this.database(number))?.scan(...(type === undefined ? [] : ['TYPE', type])) ?? [];
   }
 
-  /** Those of the keys that a database does not have. */
+  /** Returns the given keys that a database does not have. */
   async missing(number: number, keys: readonly Key[]): Promise<readonly Key[]> {
     return (await this.database(number))?.missing(keys) ?? keys;
   }
 
-  /** Each database that has keys. */
+  /** The key counts of the non-empty databases. */
   counts(): Promise<Keyspace> {
     return this.isPiazza ? this.#countsOfPiazza() : this.#countsOfRedis();
   }
 
   /**
-   * The sum of a number in a section of INFO, over all masters. A field may go on behind its number, as in `calls=3,…`.
-   * Undefined: one leaves it out. `absent`: what it means if a section has only other fields.
+   * Sums the first number of an INFO field, such as the 3 in `calls=3,…`, over all masters. `absent` is the default if
+   * a section has only other fields. Returns undefined if a master gives no value.
    */
   async sumOf(section: string, field: string, absent?: number): Promise<number | undefined> {
     let sum = 0;
@@ -133,7 +133,7 @@ export class Store {
     return sum;
   }
 
-  /** The texts of its function libraries, sorted. Undefined: this user may not see them. */
+  /** The source code of the store's function libraries, sorted. Undefined if this user may not see them. */
   async libraries(): Promise<readonly string[] | undefined> {
     const reply = await this.main.first.ask(['FUNCTION', 'DUMP']);
     if (reply instanceof Failure && reply.text.includes('unknown command')) return [];
@@ -145,7 +145,7 @@ export class Store {
     return [...texts].sort();
   }
 
-  /** The search indexes and aliases of all masters. `others`: those of the other side. */
+  /** The search indexes and aliases of all masters. `others` is the other side's catalog. */
   async catalog(others: readonly CatalogItem[] = []): Promise<readonly CatalogItem[]> {
     if (this.isPiazza) return catalogOfPiazza(this.main.first);
     const all = await Promise.all(this.main.servers.map((server) => catalogOfRedis(server, others)));
@@ -186,7 +186,7 @@ export class Store {
     return counts;
   }
 
-  /** The INFO of a gateway has only what the slaves last reported. */
+  /** Uses DBSIZE, since a gateway's INFO has only what the slaves last reported. */
   async #countsOfPiazza(): Promise<Keyspace> {
     const { first } = this.main;
     const counts = new Map<number, KeyCount>();
@@ -215,7 +215,10 @@ async function endsDatabases(gateway: Server, reply: Reply): Promise<boolean> {
   );
 }
 
-/** Some at a time, until one does not exist. Only a Piazza with more than 256 can list those that have keys. */
+/**
+ * Yields database numbers in groups; the caller stops at the first that does not exist. Only a Piazza with more than
+ * 256 databases is sure to support listing the non-empty ones.
+ */
 async function* databasesOf(gateway: Server): AsyncGenerator<readonly number[]> {
   for (let from = 0; from <= EARLIER_DATABASES_MAX; from += COUNTED_TOGETHER)
     yield Array.from({ length: COUNTED_TOGETHER }, (_, index) => from + index);

@@ -33,7 +33,10 @@ import { refusalOf, type Server } from './server.ts';
 
 const PENDING_PER_PAGE = 4_096;
 
-/** What XPENDING says of an id that XNACK has given back. No command tells in which order those came. */
+/**
+ * The idle time that XPENDING shows for an id released by XNACK. No command shows the order in which such ids were
+ * released.
+ */
 const NACKED_IDLE = -1;
 
 /** Between two commands, the key or a group has gone or changed its type. */
@@ -41,13 +44,13 @@ const GONE = /^(NOGROUP|WRONGTYPE|ERR no such key)/;
 
 export interface PagedStream {
   readonly pages: AsyncIterable<Part>;
-  /** It changes with the groups, whose changes Redis does not report. */
+  /** Detects changes to the consumer groups, which Redis does not report. */
   readonly groupsChecksum: number;
 }
 
 type Facts = ReadonlyMap<string, Reply>;
 
-/** Undefined if only DUMP shows all of it, as with idempotent producers, or if XINFO is refused. */
+/** Returns undefined if the stream needs DUMP: it has idempotent producers, or XINFO is refused. */
 export async function pagedStreamOf(
   database: Database,
   key: Key,
@@ -135,7 +138,10 @@ class StreamPages {
       );
   }
 
-  /** The consumers of a group, and then its pending ids. Those of a consumer that has come meanwhile are left out. */
+  /**
+   * The rows of a group's consumers, and then of its pending ids. The ids of a consumer that was created meanwhile are
+   * left out.
+   */
   async #membersOf(group: Buffer): Promise<readonly StreamRow[]> {
     const rows: StreamRow[] = [];
     const names = new Set<string>();
@@ -143,7 +149,7 @@ class StreamPages {
       const consumer = this.#factsIn(reply);
       const name = this.#textIn(consumer.get('name'));
       const seenAt = this.#timeBefore(consumer.get('idle'));
-      // Redis tells this since 7.2.
+      // Redis reports `inactive` since 7.2.
       const inactive = consumer.get('inactive') ?? consumer.get('idle');
       const activeAt = inactive === NEVER_ACTIVE ? NEVER_ACTIVE : this.#timeBefore(inactive);
       names.add(name.toString('latin1'));
@@ -164,7 +170,7 @@ class StreamPages {
     return rows;
   }
 
-  /** Pages of lists that begin with their ids. */
+  /** Pages through a range command whose items each begin with an id. */
   async *#byId(
     read: (from: Buffer) => Promise<readonly Reply[]>,
     count: number,
@@ -177,7 +183,10 @@ class StreamPages {
     }
   }
 
-  /** What has gone meanwhile is empty. The caller hears of that change, and reads the key again. */
+  /**
+   * Returns an empty list if the key or group has gone meanwhile. The caller is notified of that change, and reads the
+   * key again.
+   */
   async #list(...words: readonly (string | Buffer)[]): Promise<readonly Reply[]> {
     const reply = await this.#server.ask(words);
     if (isList(reply)) return reply;

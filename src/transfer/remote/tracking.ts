@@ -13,7 +13,10 @@ export interface Listener {
 export class Tracking {
   readonly #servers: readonly Server[];
 
-  /** All changes after this has resolved are reported, until the signal aborts. Undefined: the store does not allow it. */
+  /**
+   * Once this resolves, all changes are reported until the signal aborts. Resolves with undefined if the store forbids
+   * tracking.
+   */
   static async open(store: Store, listener: Listener, signal: AbortSignal): Promise<Tracking | undefined> {
     const onPush = ([kind, keys]: readonly Reply[]): void => {
       if (!(kind instanceof Buffer) || kind.toString() !== 'invalidate') return;
@@ -45,7 +48,7 @@ export class Tracking {
    * @throws ConnectionError if a link has broken, so that reports may be lost.
    */
   async flush(): Promise<void> {
-    // Redis reports at the end of a turn of its event loop, so behind the first reply.
+    // Two round trips: Redis sends invalidations at the end of an event-loop turn, so they may follow the first reply.
     await Promise.all(this.#servers.map((server) => server.demand(['PING'])));
     await Promise.all(this.#servers.map((server) => server.demand(['PING'])));
   }
@@ -55,7 +58,10 @@ export class Tracking {
   }
 }
 
-/** A server that has too many clients says `ERR`, too, but may take one later. */
+/**
+ * Checks the command as well as the code: a server with too many clients also says `ERR`, but may accept a connection
+ * later.
+ */
 const isForbidden = (error: unknown): boolean =>
   error instanceof CommandRefusedError &&
   ['ERR', 'NOPERM', 'NOPROTO'].includes(error.code) &&

@@ -18,13 +18,13 @@ import { type Database, strange } from './database.ts';
 import { chunksOf, instantIn, isOfOtherType, isPaged, pagesOf } from './pages.ts';
 import { pagedStreamOf } from './stream-pages.ts';
 
-/** Of the values that are read together, and of a value that is not large. */
+/** The maximum size of the values that are read together. A single value above it counts as large. */
 const GROUP_BYTES_MAX = 4 << 20;
 
-/** Where dumps are slow, a byte of a collection counts so many times. */
+/** The factor by which a collection's size is weighted on servers whose DUMP is slow. */
 const SLOW_TIMES = 32;
 
-/** What a value is taken to need if the server does not say. */
+/** The assumed size of a value if the server does not say. */
 const UNKNOWN_BYTES = 64 << 10;
 
 const ABSENT = -2;
@@ -40,11 +40,11 @@ export type Value = {
 
 export interface RemoteKey {
   readonly key: Key;
-  /** Undefined: there is no such key. */
+  /** Undefined if the key does not exist. */
   readonly value: Value | undefined;
 }
 
-/** About how many bytes each takes; undefined for a key that is not there. */
+/** The approximate size of each key's value, or undefined for a key that does not exist. */
 export async function sizesOf(
   database: Database,
   keys: readonly Key[],
@@ -54,7 +54,7 @@ export async function sizesOf(
 
 interface Size {
   readonly bytes: number;
-  /** What it counts against the bound of a group. */
+  /** How much the value counts against `GROUP_BYTES_MAX`. */
   readonly weight: number;
 }
 
@@ -79,7 +79,7 @@ async function typeOf(database: Database, key: Key): Promise<string> {
   return reply.text;
 }
 
-/** Each key once, in groups, and in no order. Be done with a group before you ask for the next. */
+/** Yields each key once, in groups, in no particular order. Finish with a group before requesting the next. */
 export async function* valuesOf(
   database: Database,
   keys: readonly Key[],
@@ -90,7 +90,7 @@ export async function* valuesOf(
     if (size === undefined) return Promise.resolve({ key, value: undefined });
     if (size.weight > GROUP_BYTES_MAX) return large(database, key, size.bytes, wallMs);
     return dumped(database, key, wallMs).catch((error: unknown) => {
-      // It has grown meanwhile, beyond what Piazza dumps.
+      // The value has meanwhile grown too large for Piazza's DUMP.
       if (!(error instanceof RefusedError && error.code === 'LIMIT')) throw error;
       return large(database, key, PART_BYTES_MAX, wallMs);
     });

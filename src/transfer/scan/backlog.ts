@@ -3,25 +3,32 @@
  *
  *     hear all reports so far ─► take the reported keys ─► read each at the source, and replace or delete it at the target
  *
- * Invariant: a key whose value at the target is not that of the source is reported here, or on its way in the present round, or its
- * report is still to come, or a scan of both sides is due or has not passed it yet. So a key that is reported while it is on its way
- * waits for the next round, and once a round ends with no scan due, all that the source did before that round is copied.
+ * Invariant: if a key differs between source and target, then it is in this backlog, or being copied in the current
+ * round, or its report is still to come, or a scan of both sides is due or has not passed it yet. So a key that is
+ * reported while being copied waits for the next round, and once a round ends with no scan due, all that the source did
+ * before that round is copied.
  */
 import type { Key } from '../../common/ids.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 
-/** What a remembered key takes besides its name. */
+/** The memory overhead of a remembered key. */
 const KEY_BYTES = 64;
 
 export const weightOf = (key: Key): number => KEY_BYTES + key.length;
 
-/** More reports are dropped, and a scan makes up for them. That is about a million keys. */
+/** Room for about a million reported keys. Beyond that, reports are dropped, and a scan makes up for them. */
 const REPORTED_BYTES_MAX = 96 << 20;
 
-/** During a scan, reported keys wait until they fill this share of their room: the busy ones would be copied again and again. */
+/**
+ * During a scan, reported keys wait until they fill this share of the limit. Otherwise busy keys would be copied again
+ * and again.
+ */
 const CROWDED_SHARE = 1 / 8;
 
-/** Keys that a scan has found wait until they take this share: about 20,000, so that each partition gets many at once. */
+/**
+ * Scanned keys are collected up to this share of the limit, about 20,000 keys, so that each partition gets many at
+ * once.
+ */
 const SCANNED_SHARE = 1 / 64;
 
 export class Backlog {
@@ -55,7 +62,7 @@ export class Backlog {
     if (this.#bytes > this.#bytesMax) this.miss();
   }
 
-  /** Any key may have changed. */
+  /** Records that reports were missed, so any key may have changed. */
   miss(): void {
     this.take();
     this.#isScanDue = true;
@@ -66,7 +73,7 @@ export class Backlog {
     this.#isScanDue = false;
   }
 
-  /** Whoever fails to copy them must call `miss`. */
+  /** Removes and returns the reported keys. If copying them fails, the caller must call `miss`. */
   take(): readonly Key[] {
     const keys = [...this.#reported.keys()];
     this.#reported = new KeyMap();

@@ -8,20 +8,23 @@ import type { CatalogItem } from '../../redis/rdb/indexes/catalog-item.ts';
 export type Pages = AsyncIterable<readonly Key[]>;
 
 interface End {
-  /** Each database that has keys. */
+  /** The key counts of the non-empty databases. */
   counts(): Promise<Keyspace>;
-  /** Every key that is there all the time, perhaps twice. */
+  /** Yields every key that exists throughout the scan, possibly twice. */
   scan(database: number, type?: 'stream'): Pages;
 }
 
 export interface Source extends End {
-  /** Which changes it reports. */
+  /** Which changes the source reports. `not-groups`: all except changes to consumer groups. */
   readonly reports: 'all' | 'not-groups' | 'none';
-  /** Resolves when all changes before the call have been reported. `isLast`: writers stand still, and it must be certain. */
+  /**
+   * Resolves when all changes before the call have been reported. With `isLast`, writers are stopped, and no report may
+   * be missed.
+   */
   flush(isLast: boolean): Promise<void>;
   missing(database: number, keys: readonly Key[]): Promise<readonly Key[]>;
   read(database: number, keys: readonly Key[]): AsyncIterable<readonly RemoteKey[]>;
-  /** Undefined: it does not show them. */
+  /** The function libraries, or undefined if the source does not show them. */
   libraries(): Promise<readonly string[] | undefined>;
   /** The search indexes and aliases that are to be moved. */
   catalog(): Promise<readonly CatalogItem[]>;
@@ -32,7 +35,7 @@ export interface Destination extends End {
   write(database: number, found: readonly RemoteKey[]): Promise<void>;
   setLibraries(texts: readonly string[]): Promise<void>;
   setCatalog(items: readonly CatalogItem[]): Promise<void>;
-  /** Rejects if a link has broken, or if it has lost keys. */
+  /** Rejects if a link has broken, or the target has lost keys. */
   check(): Promise<void>;
 }
 
@@ -41,5 +44,8 @@ export interface Ends {
   readonly target: Destination;
 }
 
-/** When it resolves, changes are reported, and no write of earlier ends can take effect any more. The signal closes them. */
+/**
+ * Connects to source and target. From then on, changes are reported, and no write from earlier connections can take
+ * effect. The signal closes the connections.
+ */
 export type OpenEnds = (listener: Listener, signal: AbortSignal) => Promise<Ends>;

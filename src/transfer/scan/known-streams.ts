@@ -6,7 +6,7 @@ import type { Key } from '../../common/ids.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import { weightOf } from './backlog.ts';
 
-/** With more names, streams must be searched for. That is about 300,000. */
+/** Room for about 300,000 names. With more streams, they must be found by a scan. */
 const BYTES_MAX = 32 << 20;
 
 export class KnownStreams {
@@ -19,7 +19,7 @@ export class KnownStreams {
     this.#bytesMax = bytesMax;
   }
 
-  /** `checksum`: of what is being written to this key; undefined if that is no stream. */
+  /** Records the checksum of the stream that is being written to a key. Pass undefined for any other value. */
   note(database: number, key: Key, checksum: number | undefined): void {
     const known = this.#byDatabase.get(database) ?? new KeyMap<number>();
     this.#byDatabase.set(database, known);
@@ -36,7 +36,7 @@ export class KnownStreams {
     return this.#byDatabase.get(database)?.get(key);
   }
 
-  /** Undefined: there may be more than are known. */
+  /** The streams in a database, or undefined if there were too many to remember. */
   keysIn(database: number): readonly Key[] | undefined {
     return this.#isComplete ? [...(this.#byDatabase.get(database)?.keys() ?? [])] : undefined;
   }

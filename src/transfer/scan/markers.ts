@@ -11,10 +11,10 @@ import type { MoveApi } from '../cluster/move-api.ts';
 import { Changes } from '../changes.ts';
 import type { Listener } from '../remote/tracking.ts';
 
-/** A gateway that loses a link says so much sooner. */
+/** How long to wait for the markers' reports. A gateway reports a lost link much sooner. */
 const REPORTS_MS_MAX = 10_000;
 
-/** It stands between the store and the listener, which hears of no marker. */
+/** Wraps a listener, and hides the markers from it. */
 export class Markers implements Listener {
   readonly #listener: Listener;
   readonly #cluster: MoveApi;

@@ -1,7 +1,8 @@
 /**
  * Moves data by reading keys, in either direction: it hears of changes first, then scans, and then copies what is reported.
  *
- * It keeps nothing. After a start, a broken link, a failover or a flush it scans both sides again, which may be repeated at will.
+ * The mover persists no state. After a start, a broken link, a failover or a flush it scans both sides again, which is
+ * idempotent.
  */
 import type { Key } from '../../common/ids.ts';
 import type { World } from '../context.ts';
@@ -15,11 +16,14 @@ import { Backlog } from './backlog.ts';
 import type { Ends, OpenEnds } from './ends.ts';
 import { Rounds, type Tally } from './rounds.ts';
 
-/** Between rounds it rests as long as the last one took, within these bounds. Meanwhile the reports of a busy key become one. */
+/**
+ * The pause between rounds is as long as the last round, within these bounds. Meanwhile the reports of a busy key are
+ * merged.
+ */
 const REST_MS_MIN = 100;
 const REST_MS_MAX = 300;
 
-/** Before it connects again. The pause doubles while that fails. */
+/** The pause before reconnecting, which doubles with each failure. */
 const PAUSE_MS_MIN = 100;
 const PAUSE_MS_MAX = 2_000;
 
@@ -30,7 +34,7 @@ export interface MoverDeps {
   readonly open: OpenEnds;
   readonly world: Pick<World, 'monotonicMs' | 'sleep'>;
   readonly isSkipped: IsSkipped;
-  /** Takes a line for the operator. */
+  /** Prints a line for the operator. */
   readonly say: (line: string) => void;
   readonly backlog?: Backlog;
 }
@@ -53,7 +57,7 @@ export class ScanMover implements Mover {
   #rest = new AbortController();
   #hasOpened = false;
   #isUntracked = false;
-  /** Since the last whole round. */
+  /** The failures since the last complete round. */
   #failures = 0;
   #end: { readonly error: unknown } | undefined;
 
@@ -157,7 +161,7 @@ export class ScanMover implements Mover {
     this.#said.add(line);
   }
 
-  /** Returns whether all is copied that the source had done before it. */
+  /** Returns whether everything that the source did before this round has been copied. */
   async #round({ source, target }: Ends, rounds: Rounds, waiters: readonly Waiter[]): Promise<boolean> {
     const backlog = this.#backlog;
     const isScanDue = (): boolean => backlog.isScanDue;

@@ -1,4 +1,4 @@
-/** The scan mover with its ends, for a move in and for a move out. */
+/** Builds the scan mover with its source and target, for a move in and for a move out. */
 import type { Context } from '../context.ts';
 import { MoveApi } from '../cluster/move-api.ts';
 import { withSignal } from '../tasks.ts';
@@ -18,7 +18,7 @@ interface MoversOptions {
   readonly moveId: string;
   /** Patterns of keys to leave out, as in KEYS. */
   readonly skip: readonly string[];
-  /** Takes a line for the operator. */
+  /** Prints a line for the operator. */
   readonly say: (line: string) => void;
 }
 
@@ -30,9 +30,9 @@ export interface MoveInOptions extends MoversOptions {
 export interface MoveOutOptions extends MoversOptions {
   /** Any node of the target. */
   readonly to: Endpoint;
-  /** If that is a Piazza. */
+  /** The target's context, if the target is a Piazza. */
   readonly piazza: Context | undefined;
-  /** That of the fence, whenever `finish` is called. */
+  /** Returns the id of the fence that is in effect when `finish` is called. */
   readonly fenceId: () => string | undefined;
 }
 
@@ -78,7 +78,7 @@ export function scanMoverOut(context: Context, options: MoveOutOptions): ScanMov
 const moverOf = ({ world }: Context, { skip, say }: MoversOptions, open: OpenEnds): ScanMover =>
   new ScanMover({ open, world, say, isSkipped: skipping(skip) });
 
-/** It repeats no write after the signal, so none can overtake those of the next ends. */
+/** The API retries no write after the signal aborts, so no old write can land after those of the next connections. */
 const targetOf = (context: Context, signal: AbortSignal): Promise<MoveApi> =>
   MoveApi.open(withSignal(context, signal));
 

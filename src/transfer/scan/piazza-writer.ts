@@ -14,8 +14,8 @@ export class PiazzaWriter implements Writer {
   readonly #batches: BatchWriter<KeyCommand>;
 
   /**
-   * Afterwards no batch of an earlier writer can be done, since each partition has a new applied offset. Writers beside it need another
-   * `source`.
+   * Gives each partition a new applied offset, so that no batch of an earlier writer can still be applied. Concurrent
+   * writers each need their own `source`.
    */
   static async open(api: MoveApi, id: string, source = ''): Promise<PiazzaWriter> {
     const partitions = Array.from({ length: api.partitions }, (_, partition) => partition);
@@ -59,7 +59,7 @@ export class PiazzaWriter implements Writer {
     return outcome.kind === 'done' ? undefined : outcome.error;
   }
 
-  /** It evicts nothing during a move. */
+  /** Nothing to check: a Piazza evicts no keys during a move. */
   check(): Promise<void> {
     return Promise.resolve();
   }

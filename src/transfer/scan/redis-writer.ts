@@ -9,13 +9,15 @@ import { type KeyCommand, notStored, type Writer } from './store-destination.ts'
 export class RedisWriter implements Writer {
   readonly dialect = 'redis';
   readonly #store: Store;
-  /** Of the connections that write. */
+  /** The client name of the connections that write. */
   readonly #name: string;
   readonly #named = new WeakSet<Server>();
-  /** How many keys it had evicted at first. Undefined: it does not say; the check warns of that. */
+  /**
+   * The target's count of evicted keys at the start. Undefined if it gives none, which the move's check warns about.
+   */
   readonly #evicted: number | undefined;
 
-  /** It closes the connections of earlier writers of this move, whose last commands may still be on their way. */
+  /** Kills the connections of this move's earlier writers, whose last commands may still be in flight. */
   static async open(store: Store, id: string): Promise<RedisWriter> {
     const name = `piazza-move-${id}`;
     await Promise.all(store.main.servers.map((server) => closeNamed(server, name)));

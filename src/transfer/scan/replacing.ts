@@ -1,8 +1,8 @@
 /**
  * The commands that give a key at the target the value that was read. They may be repeated from the first one on.
  *
- * A key gets its expiry time with its value. If it expires at the target while the source prolongs it, nothing is lost: that change is
- * reported, and the whole value is written again.
+ * A key gets its expiry time with its value. If it expires at the target while the source extends its TTL, nothing is
+ * lost: that change is reported, and the whole value is written again.
  */
 import { keyBytes } from '../../common/ids.ts';
 import { slicesOf } from '../../common/util/slices.ts';
@@ -17,13 +17,16 @@ import { keyText } from '../key-text.ts';
 import { isStream, type Part, unpacked } from '../parts.ts';
 import { addingStream } from './stream-commands.ts';
 
-/** However well it is compressed, a shorter payload fits into one write of Piazza. */
+/** A payload up to this size fits into one Piazza write, however well it is compressed. */
 const SURE_BYTES_MAX = 32 << 10;
 
-/** The RESTORE of Piazza takes every format, up to a size. That of Redis and Valkey takes every size, up to a format. */
+/**
+ * Piazza's RESTORE accepts every format, but limits the size. Redis and Valkey accept any size, but no format newer
+ * than their own.
+ */
 export type Dialect = 'piazza' | 'redis';
 
-/** One command, or the steps of a longer way. Each step is read when the one before is written. */
+/** One command, or several steps. Each step is read from the source after the previous one is written. */
 export type Replacement = { readonly words: Words } | { readonly steps: AsyncIterable<readonly Words[]> };
 
 export function replacementOf(database: number, { key, value }: RemoteKey, dialect: Dialect): Replacement {

@@ -1,4 +1,7 @@
-/** The rounds of a move by scan over one pair of ends (`backlog.ts`). After an error they are not used again. */
+/**
+ * Runs the rounds of a move by scan (`backlog.ts`) on one pair of connections to source and target. Not reusable after
+ * an error.
+ */
 import type { Key } from '../../common/ids.ts';
 import { slotOf } from '../../common/slot.ts';
 import { addAll } from '../../common/util/add-to.ts';
@@ -15,12 +18,12 @@ import { type Backlog, weightOf } from './backlog.ts';
 import { KnownStreams } from './known-streams.ts';
 import type { Ends } from './ends.ts';
 
-/** What the rounds tell of themselves. */
+/** The progress of the rounds. */
 export interface Tally {
-  /** Found by the present scan, and how many the source had at its start. */
+  /** The keys found by the current scan, and the number that the source had when it began. */
   keys: number;
   keysInAll: number;
-  /** Whether a scan has found keys at the target. It does not find those that have expired, and that a Piazza keeps. */
+  /** Whether a scan began with keys at the target. A scan cannot find the expired keys that a Piazza keeps. */
   hasRescanned: boolean;
 }
 
@@ -39,7 +42,7 @@ export class Rounds {
   /** Database 0, and all in which either side has had keys. */
   readonly #databases = new Set([0]);
   #streams = new KnownStreams();
-  /** As they were last copied. */
+  /** The function libraries as last copied, in JSON. */
   #libraries: string | undefined;
   #failure: { readonly error: unknown } | undefined;
 
@@ -169,7 +172,7 @@ export class Rounds {
   }
 }
 
-/** So a batch goes to few partitions, each of which writes its keys together. */
+/** Sorts keys by slot, so that a batch goes to few partitions, each of which writes its keys together. */
 const bySlot = (keys: readonly Key[]): readonly Key[] =>
   keys
     .map((key) => ({ key, slot: slotOf(key) }))

@@ -22,9 +22,9 @@ export interface KeyCommand {
 
 export interface Writer {
   readonly dialect: Dialect;
-  /** Those of one key are done in their order. @throws RefusedError that names the key if one fails. */
+  /** The commands on each key run in order. @throws RefusedError that names the key if a command fails. */
   send(database: number, commands: readonly KeyCommand[]): Promise<void>;
-  /** `dump`: as of FUNCTION DUMP. It replaces all libraries. */
+  /** Replaces all libraries with those in a FUNCTION DUMP payload. */
   restoreFunctions(dump: Buffer): Promise<void>;
   /** Runs a command on a search index, and returns its error. */
   changeIndex(command: readonly Buffer[]): Promise<string | undefined>;
@@ -78,7 +78,7 @@ export class StoreDestination implements Destination {
 
   async setCatalog(items: readonly CatalogItem[]): Promise<void> {
     const before = await this.#store.catalog([...this.#copied, ...items]);
-    // Of a target that does not list its indexes, only what was copied is known.
+    // If the target does not list its indexes, assume that it has what was last copied.
     const isHidden = before.some((item) => isUnread(item) && item.name === ALL_INDEXES);
     for (const command of changesBetween(isHidden ? this.#copied : before, items)) {
       const error = await this.#writer.changeIndex(command);

@@ -16,7 +16,7 @@ export interface SourceOptions {
   readonly isIndexSkipped: IsSkipped;
   readonly wallMs: () => number;
   readonly signal: AbortSignal;
-  /** For a store whose replies do not prove that all changes are reported. */
+  /** Waits for the final change reports, at a store whose replies do not prove that all have arrived. */
   readonly awaitLastReports?: () => Promise<void>;
 }
 
@@ -24,7 +24,10 @@ export class StoreSource implements Source {
   readonly reports: Source['reports'];
   readonly #options: SourceOptions;
   readonly #tracking: Tracking | undefined;
-  /** How often SWAPDB was called there, which Redis does not report. Undefined: it does not say; the check warns of that. */
+  /**
+   * The source's count of SWAPDB calls, which tracking does not report. Undefined if INFO lacks it, which the move's
+   * check warns about.
+   */
   #swaps: number | undefined;
 
   static async open(options: SourceOptions): Promise<StoreSource> {

@@ -21,7 +21,10 @@ import {
 import { streamType } from '../../redis/types/stream/type.ts';
 import type { Part } from '../parts.ts';
 
-/** Redis refuses a group that has read more than was added. So this is the count until the real one is known. */
+/**
+ * A placeholder for the count of added entries, until the real one is known. Redis refuses a group that has read more
+ * than was added.
+ */
 const ADDED_MEANWHILE = 2n ** 62n;
 
 /** `pages`: as `remote/stream-pages.ts` gives them. */

@@ -1,8 +1,8 @@
-/** Waits longer and longer while nothing comes, and gives up in the end. */
+/** Exponential backoff while a snapshot makes no progress, with a time limit. */
 import { RefusedError } from '../../client/errors.ts';
 import type { Context } from '../context.ts';
 
-/** A failover takes less. */
+/** How long to retry without an answer: longer than a failover takes. */
 const RETRY_MS_MAX = 30_000;
 
 /** A snapshot waits for up to two checkpoints. In a large store, each reads and writes tens of thousands of scattered pages. */
@@ -14,7 +14,7 @@ const PAUSE_MAX_MS = 200;
 export class Backoff {
   readonly #context: Context;
   #pauseMs = PAUSE_FIRST_MS;
-  /** Of the first pause since something has come. */
+  /** The time of the first pause since the last progress. */
   #sinceMs: number | undefined;
   /** When a slave last said WAIT. */
   #answeredMs = -Infinity;
@@ -23,13 +23,13 @@ export class Backoff {
     this.#context = context;
   }
 
-  /** Something has come. */
+  /** Resets the backoff after progress. */
   renew(): void {
     this.#sinceMs = undefined;
     this.#pauseMs = PAUSE_FIRST_MS;
   }
 
-  /** Nobody has answered. `index`: the partition that it waits for. */
+  /** Pauses because no slave has answered for partition `index`. */
   async pause(index: number): Promise<void> {
     const nowMs = this.#context.world.monotonicMs();
     this.#sinceMs ??= nowMs;
@@ -37,7 +37,7 @@ export class Backoff {
     await this.#sleep();
   }
 
-  /** Its owner has answered WAIT. */
+  /** Pauses because the owner of partition `index` has answered WAIT. */
   async awaitCheckpoint(index: number): Promise<void> {
     this.#answeredMs = this.#context.world.monotonicMs();
     this.#sinceMs ??= this.#answeredMs;

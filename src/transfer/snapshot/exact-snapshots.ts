@@ -5,8 +5,9 @@
  *       ▲                                             └───────── a slave says no ◄──────┘          │
  *       └──────────── close all ◄─────────────────────────────────────┘   TornSnapshot ◄── GONE ───┘
  *
- * The rule (W8): TAKE is said only when *all* slaves have answered HELD. Each has held its writes back since then if it takes its
- * snapshot, so at the instant at which the last HELD arrived, all did. `slave/serving/backup/pause.ts` has the slaves' side.
+ * The rule (W8): TAKE is sent only when *all* slaves have answered HELD. A slave takes its snapshot only if it has held
+ * its writes back ever since, so all were holding when the last HELD arrived. `slave/serving/backup/pause.ts` has the
+ * slaves' side.
  *
  * All snapshots are open until the end. If one is gone, nothing can take its place, and everything must be read again.
  */
@@ -27,12 +28,12 @@ const REST_MS = 300;
 interface Share {
   readonly owner: string;
   readonly partitions: readonly number[];
-  /** One of them, by which the slave is found. */
+  /** The partition by which commands are routed to this slave. */
   readonly first: number;
   readonly name: Buffer;
 }
 
-/** Before the name of a slave, and its reason. */
+/** The prefix of a refusal, which continues with the slave's name and reason. */
 const NO = 'NO ';
 
 export class ExactSnapshots {
@@ -47,12 +48,12 @@ export class ExactSnapshots {
     this.#plan = plan;
   }
 
-  /** @throws RefusedError before anything is given if there is no such instant. */
+  /** @throws RefusedError, before yielding anything, if the slaves cannot take their snapshots at one instant. */
   async *records(): AsyncGenerator<Contents> {
     try {
       await this.#takeAll();
       const lanes = this.#shares.map((share) => this.#pages(share));
-      // By turns, so that no slave has all the work at once. Nothing comes between the parts of a value.
+      // Read round-robin, so that no slave has all the work at once, but keep the parts of a value together.
       let isInValue = false;
       for (let lane = lanes.shift(); lane !== undefined; lane = lanes.shift()) {
         const page = await lane.next();
@@ -106,7 +107,7 @@ export class ExactSnapshots {
     return { owned, awaited: ownerless.find((index) => !lost.has(index)) };
   }
 
-  /** Returns whether it has succeeded. If not, somebody else owns a partition by now. */
+  /** Opens and fills a snapshot at each owner. Returns false if a partition has changed owner meanwhile. */
   async #openThese(owned: ReadonlyMap<string, readonly number[]>): Promise<boolean> {
     await allOf(
       Array.from(owned, async ([owner, partitions]) => {
@@ -128,7 +129,7 @@ export class ExactSnapshots {
     }
   }
 
-  /** Returns why a slave has given another answer; undefined: all have given this one. */
+  /** Returns undefined if all slaves answer `wanted`, and otherwise the reason why one did not. */
   async #sayToAll(word: 'HOLD' | 'TAKE', wanted: string): Promise<string | undefined> {
     const answers = await allOf(this.#shares.map(({ first, name }) => this.#words.say(word, first, name)));
     const place = answers.findIndex((answer) => answer !== wanted);
@@ -151,7 +152,7 @@ export class ExactSnapshots {
   }
 }
 
-/** Waits for all of them, also if one fails: what they have opened must be closed. */
+/** Like `Promise.all`, but waits for all promises even if one fails, so that what they opened can be closed. */
 async function allOf<Value>(works: readonly Promise<Value>[]): Promise<readonly Value[]> {
   await Promise.allSettled(works);
   return Promise.all(works);

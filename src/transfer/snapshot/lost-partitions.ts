@@ -1,4 +1,7 @@
-/** Partitions that a backup cannot have: no live slave has all of their data. It fails, unless it is to do without them. */
+/**
+ * Tracks lost partitions, for which no live slave has all the data. They make a backup fail, unless it may leave them
+ * out.
+ */
 import { counted } from '../../common/text/amounts.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { Context } from '../context.ts';
@@ -6,10 +9,10 @@ import type { Context } from '../context.ts';
 export class LostPartitions {
   readonly #context: Context;
   readonly #mayMiss: boolean | undefined;
-  /** By partition: the slaves that could bring it back. */
+  /** For each lost partition, the slaves that could bring it back. */
   readonly #missing = new Map<number, readonly string[]>();
 
-  /** `mayMiss`: undefined where no option allows that. */
+  /** `mayMiss`: whether lost partitions may be left out. Undefined if the command has no such option. */
   constructor(context: Context, mayMiss?: boolean) {
     this.#context = context;
     this.#mayMiss = mayMiss;
@@ -19,7 +22,7 @@ export class LostPartitions {
     return this.#missing.size;
   }
 
-  /** Each of them could bring back some. */
+  /** The slaves that could bring back some lost partition. */
   get slaves(): readonly string[] {
     return [...new Set([...this.#missing.values()].flat())].sort();
   }
@@ -30,7 +33,7 @@ export class LostPartitions {
   }
 
   /**
-   * Looks whether partitions without an owner are lost, or will soon have another one. Returns those that will never come.
+   * Returns the ownerless partitions that are lost, as opposed to about to get a new owner.
    *
    * @throws RefusedError if there are any, and the backup is to be whole.
    */
@@ -49,7 +52,7 @@ export class LostPartitions {
     return found.map(({ partition }) => partition);
   }
 
-  /** Whether a part of the backup failed because something was lost meanwhile, and it may do without that. */
+  /** Whether the error was caused by a newly lost partition that the backup may leave out. */
   async isBehind(error: unknown, partitions: number): Promise<boolean> {
     if (this.#mayMiss !== true || !(error instanceof RefusedError) || error.code !== 'CLUSTERDOWN')
       return false;
@@ -58,7 +61,7 @@ export class LostPartitions {
     return this.count > before;
   }
 
-  /** The backup begins anew. What was lost may be back. */
+  /** Call when the backup starts over, since lost partitions may be back. */
   forget(): void {
     this.#missing.clear();
   }

@@ -19,12 +19,12 @@ export class TornSnapshot extends Error {
 
 interface Source {
   readonly words: Pick<SnapshotWords, 'read'>;
-  /** Which partition, and how many there are. */
+  /** The partition's index, and the number of partitions. */
   readonly index: number;
   readonly partitions: number;
-  /** Of the snapshot. */
+  /** The snapshot's name. */
   readonly name: Buffer;
-  /** Only what comes behind this key is wanted. */
+  /** If given, reading resumes after this key. */
   readonly after?: KeyRecord | undefined;
 }
 
@@ -46,7 +46,10 @@ export async function* pagesOf(
   }
 }
 
-/** Of a database that is done, only the last page is needed, which may name the others. */
+/**
+ * Where to start reading a database. If it is already done, only its last page is needed, which may name the other
+ * databases.
+ */
 function startOf({ index, partitions, after }: Source, database: number): Words {
   const { first, last } = slotsOf(partition(index), partitions);
   const begun = after?.database ?? 0;

@@ -1,7 +1,7 @@
 /**
- * What a backup says to slaves, through the gateway (`slave/serving/backup/snapshots.ts`).
+ * The snapshot commands that a backup sends to slaves, through the gateway (`slave/serving/backup/snapshots.ts`).
  *
- * Each word goes to the owner of a partition. It does not know in which order they are said.
+ * Each command goes to the owner of a partition. The caller decides their order.
  */
 import { admin } from '../../common/message/admin.ts';
 import { type Reply, Simple } from '../../common/reply.ts';
@@ -18,30 +18,30 @@ import { type CatalogItem, itemsIn } from '../../redis/rdb/indexes/catalog-item.
 
 const SNAPSHOT = [admin.word, admin.snapshot] as const;
 
-/** For words whose answer does not matter. */
+/** The timeout of commands whose reply does not matter. */
 const TELL_MS = 1_000;
 
-/** A slave ends a snapshot of which it has not heard for a minute. */
+/** How often snapshots are renewed. A slave closes a snapshot that is idle for a minute. */
 const RENEW_MS = 10_000;
 
 /**
- * A slave asks for rests of twelve times its work (`rests.ts`), with which gigabytes would take hours, and their before-images much
- * disk. So after a minute they become shorter, down to this share.
+ * A slave asks for pauses twelve times as long as its work (`rests.ts`). At that pace gigabytes would take hours, and
+ * their before-images much disk. So after a minute the pauses shrink, down to `REST_SHARE_MIN` of what is asked.
  */
 const FULL_RESTS_MS = 60_000;
 const REST_SHARE_MIN = 1 / 6;
 
-/** In place of an answer that has not come in time. */
+/** Stands for a reply that timed out. */
 const LATE = new Simple('LATE');
 
-/** How servers refuse a word that they do not know. */
+/** The errors with which servers refuse an unknown subcommand. */
 const UNKNOWN = /^(unknown subcommand|slaves do not support|wrong number of arguments)/;
 
 export interface Page {
-  /** The words that ask for the next page. Undefined: the database ends here. */
+  /** The arguments that request the next page. Undefined on a database's last page. */
   readonly rest: readonly (string | Buffer)[] | undefined;
   readonly records: readonly KeyRecord[];
-  /** The last page of database 0 tells which others the partition has. */
+  /** The partition's other databases, listed on the last page of database 0. */
   readonly others: readonly number[];
   /** The first page of a partition has its search indexes. */
   readonly catalog: readonly CatalogItem[];
@@ -50,7 +50,7 @@ export interface Page {
 export class SnapshotWords {
   readonly #context: Context;
   readonly #throttle: Throttle;
-  /** The snapshots that are open, each with a partition by which its slave is found. */
+  /** The open snapshots, each with a partition by which commands are routed to its slave. */
   readonly #open = new Map<Buffer, number>();
   readonly #beganMs: number;
   #renewedMs: number;
@@ -70,7 +70,10 @@ export class SnapshotWords {
     return name;
   }
 
-  /** A page, when the slave is ready and the rate allows it. Undefined: the snapshot is gone, or has not this partition. */
+  /**
+   * Reads a page, once the slave is ready and the rate allows it. Undefined if the snapshot is gone, or lacks this
+   * partition.
+   */
   async read(index: number, name: Buffer, from: Words, database: number): Promise<Page | undefined> {
     this.#open.set(name, index);
     const backoff = new Backoff(this.#context);
@@ -84,7 +87,7 @@ export class SnapshotWords {
     }
   }
 
-  /** The slave has had time for its clients before. */
+  /** Reads after the pause that the slave asks for, in which it serves its clients. */
   async #readRested(index: number, name: Buffer, from: Words, database: number): Promise<Reply> {
     const { world, call } = this.#context;
     const restMs = Number(await this.#ask('REST', index, name));
@@ -101,7 +104,7 @@ export class SnapshotWords {
     return page;
   }
 
-  /** Keeps the snapshots open. To be called often while the backup gets on. If one has ended, its next page says so. */
+  /** Keeps the snapshots open; call it often. A snapshot that has ended is noticed when its next page is read. */
   async renew(): Promise<void> {
     const now = this.#context.world.monotonicMs();
     if (now - this.#renewedMs < RENEW_MS) return;
@@ -109,13 +112,13 @@ export class SnapshotWords {
     await Promise.all(Array.from(this.#open, ([name, index]) => this.#tell('REST', index, name)));
   }
 
-  /** For a word that is answered with words. */
+  /** Sends a subcommand whose reply is a simple string. */
   async say(word: 'FILL' | 'HOLD' | 'TAKE' | 'SALVAGE', index: number, name: Buffer): Promise<string> {
     const reply = await this.#ask(word, index, name);
     return reply instanceof Simple ? reply.text : strange(word);
   }
 
-  /** Also after an interruption. If it does not succeed, the snapshot ends by itself in a minute. */
+  /** Works even after an interrupt. If closing fails, the snapshot expires in a minute. */
   async close(index: number, name: Buffer): Promise<void> {
     this.#open.delete(name);
     await this.#tell('CLOSE', index, name);
@@ -179,7 +182,10 @@ export function pageOf(reply: Reply): Page | undefined {
   };
 }
 
-/** If the last record of the page is a part of a collection, it says from which element on the next one is. */
+/**
+ * The arguments for the next page. If this page ends within a collection, its last record says at which element to
+ * continue.
+ */
 function restOf(next: Buffer, flat: readonly Reply[]): readonly (string | Buffer)[] {
   const told = flat.at(-2);
   const element = Array.isArray(told) ? (told as readonly Reply[])[1] : undefined; // Array.isArray loses the type.

@@ -16,11 +16,14 @@ import { Backoff } from './backoff.ts';
 import { pagesOf, TornSnapshot } from './snapshot-pages.ts';
 import type { SnapshotWords } from './snapshot-words.ts';
 
-/** A snapshot keeps its slave from reusing space. So it has a share of all partitions at most, and none is begun in an old one. */
+/**
+ * A snapshot keeps its slave from reusing space. So it covers at most this share of all partitions, and no further
+ * partition is read from it after `AGE_MS_MAX`.
+ */
 const SHARE_MAX = 1 / 8;
 const AGE_MS_MAX = 600_000;
 
-/** How often a partition is begun. Then the backup fails, since it might never end. */
+/** The maximum number of attempts per partition. After that the backup fails, since it might never end. */
 const TRIES = 5;
 
 /** What a backup consists of. */
@@ -30,9 +33,9 @@ export interface Plan {
   readonly partitions: number;
   readonly lost: LostPartitions;
   readonly words: SnapshotWords;
-  /** With --salvage: it is told the partitions of which only what is intact was read. */
+  /** With --salvage, collects the damaged partitions, from which only the intact data was read. */
   readonly salvaged?: Set<number> | undefined;
-  /** Whether a torn partition goes on behind its last whole key. Then it is not of one instant. */
+  /** Whether a torn partition resumes after its last complete key, in which case it is no longer from one instant. */
   readonly resumes?: boolean;
 }
 
@@ -42,7 +45,7 @@ export class Snapshots {
   readonly #plan: Plan;
   /** The partitions that are not done, each with how often it was torn. */
   readonly #left: Map<number, number>;
-  /** Where those go on that resume. */
+  /** With `resumes`, the last complete key of each unfinished partition. */
   readonly #lastKeys = new Map<number, KeyRecord>();
 
   constructor(context: Context, plan: Plan) {
@@ -65,7 +68,7 @@ export class Snapshots {
     }
   }
 
-  /** Partitions of one owner. */
+  /** Reads some partitions of one owner from one snapshot. */
   async *#group(group: readonly number[]): AsyncGenerator<RecordBatch> {
     const { world } = this.#context;
     const { words, backup } = this.#plan;
@@ -121,7 +124,10 @@ const tornTooOften = (index: number): RefusedError =>
     `partition ${index} changed its owner or its snapshot ended while it was read, ${TRIES} times: begin again`,
   );
 
-/** Partitions by their owner, not too many together. Those without an owner are left out. `owners`: of all partitions. */
+/**
+ * Groups the remaining partitions by owner, in groups of limited size, and omits ownerless ones. `owners` is indexed by
+ * partition.
+ */
 function groupsOf(owners: readonly number[], left: ReadonlyMap<number, unknown>): readonly number[][] {
   const most = Math.max(1, owners.length * SHARE_MAX);
   const groups: number[][] = [];

@@ -1,4 +1,4 @@
-/** Keeps a backup from reading more than so many bytes per second. */
+/** Limits the rate at which a backup reads. */
 import type { Context } from '../context.ts';
 
 export class Throttle {
@@ -14,7 +14,7 @@ export class Throttle {
     this.#freeMs = context.world.monotonicMs();
   }
 
-  /** To be called when so many bytes have been read. */
+  /** Call after each read, with its size. */
   async wait(bytes: number): Promise<void> {
     if (this.#rate === 0) return;
     const { world, call } = this.#context;

@@ -9,7 +9,7 @@ import { moveError } from '../move-error.ts';
 export const FILE_MODE = 0o600;
 export const FOLDER_MODE = 0o700;
 
-/** The ending of a file that is not whole yet. */
+/** The suffix of a file that is still being written. */
 export const UNFINISHED = '.tmp';
 
 export const isDiskFull = (error: unknown): boolean => ['ENOSPC', 'EDQUOT'].includes(codeOf(error) ?? '');
@@ -44,7 +44,7 @@ export async function withFile<Result>(
 /** After a power loss, a file is there only if its name is on the disk, too. */
 export const syncFolder = (path: string): Promise<void> => withFile(path, 'r', (folder) => folder.sync());
 
-/** A crash leaves the old text or the new one. */
+/** Replaces a file atomically: a crash leaves the old text or the new one. */
 export async function replaceFile(path: string, text: string): Promise<void> {
   await withFile(path + UNFINISHED, 'w', async (file) => {
     await file.writeFile(text);
@@ -63,7 +63,7 @@ export async function textIfThere(path: string): Promise<string | undefined> {
   }
 }
 
-/** Less than `length` at the end of the file. */
+/** Returns fewer than `length` bytes at the end of the file. */
 export async function readAt(file: FileHandle, at: number, length: number): Promise<Buffer> {
   const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(length), 0, length, at);
   return buffer.subarray(0, bytesRead);

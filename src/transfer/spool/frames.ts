@@ -3,7 +3,7 @@
  *
  *     checksum (4 bytes) │ length (4) │ bytes of the stream
  *
- * The checksum begins with the frame's replication offset, so a frame is valid only in its place.
+ * The checksum is seeded with the frame's replication offset, so a frame is valid only in its place.
  */
 import { checksum } from '../../common/util/checksum.ts';
 
@@ -14,7 +14,7 @@ export const FRAME_BYTES_MAX = HEAD_BYTES + PAYLOAD_BYTES_MAX;
 
 const checksumOf = (payload: Buffer, offset: number): number => checksum(payload, offset % 2 ** 32);
 
-/** The frames for the bytes behind this replication offset. */
+/** Frames the bytes that follow this replication offset. */
 export function framed(bytes: Buffer, offset: number): Buffer {
   const pieces: Buffer[] = [];
   for (let at = 0; at < bytes.length; at += PAYLOAD_BYTES_MAX) {
@@ -27,7 +27,10 @@ export function framed(bytes: Buffer, offset: number): Buffer {
   return Buffer.concat(pieces);
 }
 
-/** The stream in the frames at the start of a block, up to the first that is not whole; and the size of those frames. */
+/**
+ * Decodes a block's frames up to the first incomplete or damaged one. Returns their payload, and their size in the
+ * block.
+ */
 export function unframed(block: Buffer, offset: number): { readonly bytes: Buffer; readonly size: number } {
   const payloads: Buffer[] = [];
   let size = 0;

@@ -23,7 +23,7 @@ export const isLockName = (name: string): boolean => /^lock-[0-9a-f]{12}$/.test(
 
 export type Locking =
   | { readonly kind: 'held'; release(): Promise<void> }
-  /** With a connection to the holder. */
+  /** Another process has the lock, and `holder` is a connection to it. */
   | { readonly kind: 'taken'; readonly holder: Socket };
 
 /** `onConnection` gets the connections of other processes. */
@@ -53,7 +53,7 @@ export async function lockDirectory(dir: string, onConnection: (socket: Socket) 
   }
 }
 
-/** Removes the sockets of processes that are gone. */
+/** Connects to the lock's holder, if any, and removes the sockets of dead processes on the way. */
 async function holderAmong(place: string, own: string): Promise<Socket | undefined> {
   for (const name of (await readdir(place)).filter((name) => isLockName(name) && name !== own)) {
     const socket = connect(join(place, name));

@@ -11,13 +11,13 @@ import { isLockName, lockDirectory } from './lock.ts';
 
 export interface RecordFile<Record> {
   readonly name: string;
-  /** Undefined: it is damaged. */
+  /** Returns undefined if the record is damaged. */
   readonly parse: (json: string) => Record | undefined;
-  /** What to do then. */
+  /** What the operator should do about a damaged record. */
   readonly advice: string;
 }
 
-/** Undefined if there is no move yet. It needs no lock. */
+/** Reads the record without taking the lock. Undefined if there is no move yet. */
 export function recordIn<Record>(dir: string, file: RecordFile<Record>): Promise<Record | undefined> {
   return inSpool(dir, async () => {
     const path = join(dir, file.name);
@@ -35,7 +35,10 @@ export class MoveDirectory<Record> {
   readonly #path: string;
   #record: Record | undefined;
 
-  /** Makes the directory if it is missing. If another process has it open, this returns a connection to that. */
+  /**
+   * Creates the directory if needed, and locks it. If another process has the lock, returns a connection to that
+   * process.
+   */
   static open<Record>(
     dir: string,
     file: RecordFile<Record>,
@@ -82,7 +85,7 @@ export class MoveDirectory<Record> {
   }
 }
 
-/** A file system has the last at its top. */
+/** Whether a directory without a record may contain this name. `lost+found` exists at the root of a file system. */
 const isAllowedWithout = (recordFile: string, name: string): boolean =>
   isLockName(name) || name === recordFile + UNFINISHED || name === 'lost+found';
 
@@ -93,7 +96,7 @@ async function prepare(dir: string, recordFile: string): Promise<void> {
   // Another process may have made it a spool meanwhile.
   if (!names.includes(recordFile) && !names.every((name) => isAllowedWithout(recordFile, name)))
     throw new UsageError(`${dir} is no spool, and is not empty: name a new directory with --dir`);
-  // It may be a volume that belongs to another user. What is in it is private anyway.
+  // The directory may be a volume that belongs to another user. The files in it are private anyway.
   await chmod(dir, FOLDER_MODE).catch((error: unknown) => {
     if (codeOf(error) !== 'EPERM') throw error;
   });

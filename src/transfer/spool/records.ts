@@ -1,4 +1,4 @@
-/** What a spool says about its move and about each source, as JSON. No password is in it. */
+/** The JSON records in a spool, about its move and each source. They contain no password. */
 import { type Address, PORT_MAX } from '../../common/address.ts';
 import { type Key, key } from '../../common/ids.ts';
 import {
@@ -17,7 +17,7 @@ import type { ResumePoint } from '../apply/positions.ts';
 
 export const FORMAT = 'piazza spool 2';
 
-/** Its move stores each collection of up to 16 MiB with one command. */
+/** A move in this format stores each collection of up to 16 MiB with one command. */
 export const FIRST_FORMAT = 'piazza spool 1';
 
 export type SpoolFormat = typeof FORMAT | typeof FIRST_FORMAT;
@@ -42,12 +42,12 @@ export interface FenceRecord extends Address {
 export interface MoveRecord {
   readonly format: SpoolFormat;
   readonly id: string;
-  /** The move that this one replaces, while the cluster may still be in that. */
+  /** The id of the move that this one replaces, kept while the cluster may still be in the old move. */
   readonly previousId?: string | undefined;
   /** `beginning` is written before the cluster is told, and the others after it has confirmed. */
   readonly stage: 'beginning' | 'moving' | 'done';
   readonly from: Access;
-  /** Undefined: by PSYNC, unless that is refused. */
+  /** If undefined, the move uses PSYNC unless the source refuses it. */
   readonly by?: 'psync' | 'scan' | undefined;
   readonly skip: readonly string[];
   /** The slots of each master, as in `CLUSTER NODES`. One empty text for a server that is not in a Redis Cluster. */
@@ -60,7 +60,7 @@ export interface MoveRecord {
   readonly unfenced?: readonly string[] | undefined;
 }
 
-/** It exists from when the dump is whole. */
+/** Written once the dump is complete. */
 export interface SourceRecord {
   readonly replicationId: string;
   readonly dumpOffset: number;
@@ -73,7 +73,7 @@ const TEXT_MAX = 1024 * 1024;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 const anyText = text(TEXT_MAX);
-/** It is a part of the names of folders. */
+/** Only hex digits, since an id becomes part of folder names. */
 const id = such(anyText, (value) => /^[0-9a-f]+$/.test(value));
 
 export const accessShape = record<Access>({
@@ -118,11 +118,11 @@ const sourceShape = record<SourceRecord>({
 export const moveRecordIn = (json: string): MoveRecord | undefined => parsed(json, moveShape);
 export const sourceRecordIn = (json: string): SourceRecord | undefined => parsed(json, sourceShape);
 
-/** Each byte of a name is a character. */
+/** Key names are stored with one character per byte. */
 export const staleKeysIn = (json: string): readonly Key[] | undefined =>
   parsed(json, list(anyText, TEXT_MAX))?.map((name) => key(Buffer.from(name, 'latin1')));
 
-/** Undefined if it is no JSON, or has another shape. */
+/** Returns undefined if the text is not JSON, or does not match the shape. */
 export function parsed<Value>(json: string, shape: Shape<Value>): Value | undefined {
   try {
     const value = shape(JSON.parse(json));

@@ -33,25 +33,28 @@ const RECORD_FILE = 'source.json';
 const STALE_FILE = 'stale-keys.json';
 const DUMP_FILE = 'dump.rdb';
 
-/** The record is overwritten in place, within one sector: that is atomic, and works on a full disk, where it makes room. */
+/**
+ * The record is overwritten in place, within one sector. That is atomic, and works on a full disk, so `release` can
+ * still free space.
+ */
 const RECORD_BYTES = 256;
 
 const CHUNK_BYTES = 256 * 1024;
 
 export class SourceSpool implements SpoolReader {
   readonly name: string;
-  /** While it is set, the stream behind this offset is not deleted. */
+  /** While set, the stream after this offset is not deleted. */
   keptFrom: number | undefined;
   readonly #dir: string;
   #record: SourceRecord;
   readonly #stream: StreamFiles;
-  /** While the dump arrives. */
+  /** The dump's file, open while the dump is being received. */
   #dump: FileHandle | undefined;
   #isWhole: boolean;
   #saved: Promise<unknown> = Promise.resolve();
   readonly #changes = new Changes();
 
-  /** What an earlier start has left; undefined if that has not received the whole dump. */
+  /** Opens the spool of an earlier run. Undefined if that run did not receive the whole dump. */
   static open(dir: string, name: string): Promise<SourceSpool | undefined> {
     return inSpool(dirname(dir), async () => {
       const text = await textIfThere(join(dir, RECORD_FILE));
@@ -63,7 +66,7 @@ export class SourceSpool implements SpoolReader {
     });
   }
 
-  /** For the dump that follows `+FULLRESYNC`. */
+  /** Creates a spool for the dump that follows `+FULLRESYNC`. */
   static create(dir: string, name: string, start: Omit<SourceRecord, 'dumpBytes'>): Promise<SourceSpool> {
     return inSpool(dirname(dir), async () => {
       await mkdir(dir, { mode: FOLDER_MODE });
@@ -95,7 +98,7 @@ export class SourceSpool implements SpoolReader {
     return this.#record.dumpOffset;
   }
 
-  /** As far as it has arrived. */
+  /** The bytes of the dump received so far. */
   get dumpBytes(): number {
     return this.#record.dumpBytes;
   }
@@ -132,12 +135,12 @@ export class SourceSpool implements SpoolReader {
     });
   }
 
-  /** Resolves when it is durable. After an error nothing of it is kept, and it may be repeated. */
+  /** Resolves when the bytes are durable. After an error none of them are kept, and the call may be repeated. */
   appendStream(bytes: Buffer): Promise<void> {
     return this.#work(() => this.#stream.append(bytes));
   }
 
-  /** After a failover of the source. */
+  /** Called after a failover of the source. */
   changeReplicationId(replicationId: string): Promise<void> {
     return this.#save({ replicationId });
   }
@@ -199,7 +202,7 @@ export class SourceSpool implements SpoolReader {
     await this.#work(() => Promise.all([dump?.close(), this.#stream.close()]));
   }
 
-  /** The link and the applier both change the record, one after the other. */
+  /** Serializes changes to the record, which come from both the link and the applier. */
   #save(change: Partial<SourceRecord>): Promise<void> {
     const write = async (file: FileHandle): Promise<void> => {
       const record = { ...this.#record, ...change };

@@ -28,7 +28,7 @@ export const sourceFolderOf = ({ dir }: Spool, id: string, source: number): stri
 
 const isSourceFolder = (name: string): boolean => /^[0-9a-f]{16}-\d+$/.test(name);
 
-/** Deletes the folders of all sources, except those of this move. */
+/** Deletes the folders of all sources, except those of the move `keptId`. */
 export function deleteSources({ dir }: Spool, keptId?: string): Promise<void> {
   return inSpool(dir, async () => {
     const names = (await readdir(dir)).filter(isSourceFolder);
@@ -37,7 +37,7 @@ export function deleteSources({ dir }: Spool, keptId?: string): Promise<void> {
   });
 }
 
-/** On the disk where this directory is, or will be. */
+/** The free space on the disk where this directory is, or will be. */
 export function freeBytesAt(dir: string): Promise<number> {
   return inSpool(dir, async () => {
     try {

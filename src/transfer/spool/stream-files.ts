@@ -1,5 +1,5 @@
 /**
- * The stream of one source on disk: files of frames, each named by the replication offset behind which it begins.
+ * The stream of one source on disk: files of frames, each named by the replication offset after which it begins.
  *
  * Invariants
  *   1. Readers get only what is durable. So the cluster is never ahead of what a power loss leaves here, and what a source sends
@@ -14,24 +14,24 @@ import { Changes } from '../changes.ts';
 import { FRAME_BYTES_MAX, framed, unframed } from './frames.ts';
 import { damaged, FILE_MODE, readAt, syncFolder, withFile } from './files.ts';
 
-/** Space comes back a file at a time. */
+/** Disk space is freed one file at a time. */
 const FILE_BYTES_MAX = 16 * 1024 * 1024;
 
 const BLOCK_BYTES = 4 * FRAME_BYTES_MAX;
 
 interface Segment {
   readonly path: string;
-  /** It has the stream behind `start`, up to `end`. */
+  /** The segment holds the stream after `start`, up to `end`. */
   readonly start: number;
   end: number;
-  /** Of its durable frames. */
+  /** The size of the segment's durable frames. */
   size: number;
 }
 
 export class StreamFiles {
   readonly #dir: string;
   #segments: Segment[];
-  /** The last segment, while it takes more. */
+  /** The last segment, while it is open for appending. */
   #open: { readonly segment: Segment; readonly file: FileHandle } | undefined;
   #end: number;
   readonly #changes = new Changes();
@@ -64,7 +64,7 @@ export class StreamFiles {
     return this.#end;
   }
 
-  /** One call at a time. After an error nothing of it is kept, and it may be repeated. */
+  /** Calls must not overlap. After an error none of the bytes are kept, and the call may be repeated. */
   async append(bytes: Buffer): Promise<void> {
     const { segment, file } = (this.#open ??= await this.#begin());
     const frames = framed(bytes, this.#end);
@@ -72,7 +72,7 @@ export class StreamFiles {
       await file.appendFile(frames);
       await file.datasync();
     } catch (error) {
-      // Once it is closed, it can be deleted to make room.
+      // Close the segment, so that it can be deleted to make room.
       await file.truncate(segment.size).finally(() => this.close());
       throw error;
     }
@@ -82,7 +82,7 @@ export class StreamFiles {
     if (segment.size >= FILE_BYTES_MAX) await this.close();
   }
 
-  /** The stream behind this offset. It waits for more, and ends only at the signal. */
+  /** Yields the stream after this offset, waiting for more until the signal aborts. */
   async *read(offset: number, signal: AbortSignal): AsyncGenerator<Buffer> {
     let at = offset;
     const hasMore = (): boolean => this.#end > at;
@@ -113,7 +113,7 @@ export class StreamFiles {
 
   async #begin(): Promise<{ readonly segment: Segment; readonly file: FileHandle }> {
     const segment = { path: pathOf(this.#dir, this.#end), start: this.#end, end: this.#end, size: 0 };
-    // A file of this name is empty.
+    // An existing file of this name can only be empty, so it is reused.
     this.#segments = this.#segments.filter(({ start }) => start !== segment.start);
     const file = await open(segment.path, 'a', FILE_MODE);
     try {
@@ -152,7 +152,7 @@ export class StreamFiles {
 
 const pathOf = (dir: string, start: number): string => join(dir, `stream-${start}`);
 
-/** What a killed process has written may not be durable yet. */
+/** Truncates a segment to its last whole frame, and syncs it: what a killed process wrote may not be durable yet. */
 const repair = (segment: Segment): Promise<void> =>
   withFile(segment.path, 'r+', async (file) => {
     segment.size = 0;
