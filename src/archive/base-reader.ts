@@ -1,6 +1,7 @@
 /**
- * Reads a base backup: all records, in parts of different moments. The log since before the first part makes them consistent, as it
- * does for a learner (A4). So it needs no snapshot, and goes on at the next owner after a failover.
+ * Reads a base backup: all records, in parts that are read at different moments. Replaying the log from before the
+ * first part makes them consistent, as for a learner (A4). So no snapshot is needed, and reading continues at the next
+ * owner after a failover.
  */
 import type { Question } from '../common/message/archive.ts';
 import { entriesIn } from './entries.ts';
@@ -9,18 +10,18 @@ import type { Exchange, Follower } from './follower.ts';
 import type { Track } from './objects.ts';
 
 export class BaseReader {
-  /** Where its log begins. */
+  /** Where the base backup's log begins in each partition. */
   readonly tracks: readonly Track[];
   /** For each partition, the latest entry at which a part was read. */
   readonly highest: number[];
-  /** The one that is being read. */
+  /** The partition being read. */
   partition = 0;
   readonly #follower: Follower;
   #after: string | undefined;
   /** When the last part came. */
   #readAt = 0;
 
-  /** To be made right after a cut. */
+  /** Must be constructed right after a segment is cut. */
   constructor(follower: Follower) {
     this.#follower = follower;
     this.tracks = [...follower.tracks];
@@ -31,16 +32,16 @@ export class BaseReader {
     return this.partition === this.tracks.length;
   }
 
-  /** From when on it can be restored. Undefined until the log has come as far as all parts. */
+  /** The earliest time that this base backup can restore. Undefined until the log has caught up with all parts. */
   get usableAt(): number | undefined {
     const { tracks } = this.#follower;
     if (!this.isRead || tracks.some(({ seq }, at) => seq < (this.highest[at] ?? 0))) return undefined;
-    // A forfeit behind a part shows only in an answer that was asked for later.
+    // A forfeit after a part was read shows only in the answer to a later request.
     if (tracks.some(({ complete }) => complete < this.#readAt)) return undefined;
     return tracks.reduce((latest, { time }) => Math.max(latest, time), this.#readAt);
   }
 
-  /** Undefined: there is nobody to ask now. */
+  /** The next request, or undefined if there is no slave to ask now. */
   next(): { readonly slave: string; readonly question: Question } | undefined {
     const { partition } = this;
     const { cluster, tracks, routes } = this.#follower;
@@ -51,7 +52,7 @@ export class BaseReader {
     return { slave, question: { cluster, part: { from, after: this.#after } } };
   }
 
-  /** Of the last question. Returns whether its entries are a part. */
+  /** Handles the answer to the last request. Returns whether it contains a part. */
   onAnswer({ answer: { part }, entries, heardAt }: Exchange): boolean {
     if (part === undefined) return false;
     const { partition } = this;

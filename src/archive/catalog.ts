@@ -2,7 +2,7 @@
 import { NO_PARENT, type Segment, SegmentTree } from './segment-tree.ts';
 
 export interface Base {
-  /** It can restore this time and later ones. */
+  /** The earliest time that this base backup can restore. */
   readonly usableAt: number;
   readonly id: number;
   /** The id of the segment with which its log begins. */
@@ -48,7 +48,7 @@ export class Catalog {
     this.cold = { count: (this.cold?.count ?? 0) + 1, storageClass };
   }
 
-  /** Oldest first. */
+  /** The usable base backups, oldest first. */
   usable(): readonly Usable[] {
     const found = this.bases.flatMap((base) => {
       const parts = this.parts.get(base.id);
@@ -66,7 +66,7 @@ export class Catalog {
     return undefined;
   }
 
-  /** What can be restored, oldest first. Between two is a gap. */
+  /** The periods that can be restored, oldest first, separated by gaps. */
   intervals(): readonly Interval[] {
     const merged: Interval[] = [];
     for (const { from, to } of this.usable()) {

@@ -9,22 +9,25 @@ import type { Segment, SegmentTree } from './segment-tree.ts';
 
 const SECOND_MS = 1_000;
 
-/** A dump at this time has nothing of the row. */
+/** The changes within one second. A dump as of `at` contains none of them. */
 export interface Row {
   readonly at: number;
   written: number;
-  /** Also by expiry and eviction. */
+  /** Includes expired and evicted keys. */
   deleted: number;
   /** Partitions or databases that were emptied at once. Their keys are not counted. */
   flushed: number;
-  /** By SWAPDB. */
+  /** The number of SWAPDBs. */
   swaps: number;
 }
 
 /** A segment, and the times for which it counts. */
 export type Counted = readonly [Segment, Interval];
 
-/** Two archivers have the same entries. So each time is taken from one branch, the latest that has it. */
+/**
+ * The segments that cover a period. Two archivers store the same entries, so each time is taken from only the latest
+ * branch that has it.
+ */
 export function segmentsWithin(tree: SegmentTree, { from, to }: Interval): readonly Counted[] {
   const found: Counted[] = [];
   let end = to;
@@ -34,7 +37,7 @@ export function segmentsWithin(tree: SegmentTree, { from, to }: Interval): reado
       const segment = tree.at(index);
       const parent = tree.parentOf(index);
       if (segment.cutAt <= from) break;
-      // Its entries are later than the time up to which its parent is complete.
+      // A segment's entries are later than the time up to which its parent is complete.
       const begin = parent?.complete ?? segment.complete;
       if (begin < within.to) found.push([segment, within]);
       end = Math.min(end, begin);
@@ -48,7 +51,7 @@ const emptyRow = (at: number): Row => ({ at, written: 0, deleted: 0, flushed: 0,
 
 export class Changes {
   readonly #rows = new Map<number, Row>();
-  /** The last one in the log. Only a single partition has one. */
+  /** The latest database map in the log. Only a cluster with a single partition has such a map. */
   #map = UNSWAPPED;
 
   get rows(): readonly Row[] {
@@ -61,7 +64,7 @@ export class Changes {
       let time = 0;
       for (const entry of entriesIn(bytes)) {
         time = Math.max(time, timeOfEntry(entry, frame));
-        // Entries before `from` are read too, into no row: they may have discarded a database.
+        // Entries before `from` are counted into a throwaway row, since they may have discarded a database.
         if (time <= to) this.#count(time > from ? this.#rowOf(time) : emptyRow(0), entry);
       }
     }
@@ -85,7 +88,10 @@ export class Changes {
     }
   }
 
-  /** The map also changes when the keys of a discarded database are gone, which is no news. */
+  /**
+   * Counts a change of the database map as a flush or a swap. The map also changes once a discarded database's keys are
+   * gone, which is not counted.
+   */
   #countMap(row: Row, { isDeleted, buffer, from, to }: EffectReader): void {
     const before = this.#map;
     this.#map = isDeleted ? UNSWAPPED : new DatabaseMap(Buffer.from(buffer.subarray(from, to)));

@@ -1,9 +1,10 @@
 /**
- * The archiver's time: the median of its own wall clock and those of the slaves. So one wrong clock, wherever it is, dates no entry
- * wrongly (A5). If most go back, it does not, since what is complete must stay so. It runs at half speed until they have caught up.
+ * The archiver's time: the median of its own wall clock and those of the slaves. So one wrong clock, wherever it is,
+ * misdates no entry (A5). If most clocks go back, the archiver's time does not, since a time that was declared complete
+ * must stay so. Instead it runs at half speed until the clocks have caught up.
  */
 
-/** For so long a slave's clock counts. */
+/** How long a reading of a slave's clock counts towards the median. */
 const HEARD_MS = 10_000;
 
 /** This machine's clocks, in milliseconds. */
@@ -12,7 +13,7 @@ export interface Reading {
   readonly wall: number;
 }
 
-/** Where a slave's wall clock minus our monotonic one lies. */
+/** Bounds on a slave's wall clock minus our monotonic clock. */
 interface Bounds {
   readonly min: number;
   readonly max: number;
@@ -27,7 +28,7 @@ export class ArchiveClock {
   #offset: number | undefined;
   #last: { readonly time: number; readonly monotonic: number } | undefined;
 
-  /** To be called when all slaves were heard. From now on it does not go back, nor is it before this time. */
+  /** Call once the slaves' clocks have been read. From then on the time never goes back, and is never before `time`. */
   begin(time: number, { monotonic }: Reading): void {
     this.#last = { time, monotonic };
   }
@@ -53,7 +54,7 @@ export class ArchiveClock {
     for (const [name, bounds] of this.#slaves) if (at - bounds.at > HEARD_MS) this.#slaves.delete(name);
     const own = heard.wall - at;
     const votes = Array.from(this.#slaves.values(), ({ min, max }) => clamped(own, min, max));
-    // In a tie the time stays what it was, and at first it is the cluster's.
+    // The previous offset breaks a tie. Before there is one, the slaves' clocks decide.
     if (votes.length % 2 === 0) votes.push(own);
     else if (this.#offset !== undefined) votes.push(own, this.#offset);
     this.#offset = votes.sort((a, b) => a - b)[votes.length >> 1];

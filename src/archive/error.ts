@@ -10,5 +10,5 @@ export class ArchiveError extends Error {
   }
 }
 
-/** The place no longer says whose archive it is. Its other objects may be gone too. */
+/** The archive's `archive.json`, which names its cluster, is missing. Other objects may be gone too. */
 export class LostArchiveError extends ArchiveError {}

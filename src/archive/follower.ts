@@ -3,7 +3,8 @@
  *
  *     locating: each owner names the end of its log ──► following ──► a gap: nobody has a position, or a partition was forfeited
  *
- * It makes questions and takes answers, which may be late, repeated or missing. When to ask is not known here.
+ * The follower builds requests and handles their answers, which may be late, repeated or missing. The caller decides
+ * when to ask.
  *
  * Invariants
  *   1. Each entry that is taken continues the one before (A1).
@@ -35,7 +36,7 @@ export interface Exchange {
   readonly heardAt: number;
 }
 
-/** What has come since the cut before. */
+/** What has arrived since the previous cut. */
 export interface Cut {
   readonly frames: readonly Frame[];
   readonly payload: readonly Buffer[];
@@ -51,21 +52,21 @@ export const positionsOf = (tracks: readonly Track[]): readonly LogPosition[] =>
 export class Follower {
   readonly cluster: string;
   readonly routes: Routes;
-  /** Why it has ended, if it has. */
+  /** The reason for the gap that has ended this follower, if any. */
   gap: string | undefined;
-  /** Of the entries since the last cut. */
+  /** The size of the entries since the last cut. */
   bytes = 0;
-  /** It has every entry after this time. */
+  /** The follower gets every entry after this time. */
   locatedAt = 0;
   readonly #tracks: Track[];
   #unlocated: number;
   #frames: Frame[] = [];
   #payload: Buffer[] = [];
   #misdated: Interval | undefined;
-  /** By slave. */
+  /** For each slave, the index of the partition that came first in its last request. */
   readonly #asked = new Map<string, number>();
 
-  /** `tracks`: where to go on. Without them it begins at the present. */
+  /** Resumes from `tracks`, or without them begins at the current end of the logs. */
   constructor(view: ArchiveView, tracks?: readonly Track[]) {
     this.cluster = view.cluster;
     this.routes = new Routes(view);
@@ -81,11 +82,11 @@ export class Follower {
     return this.#tracks;
   }
 
-  /** Undefined: nothing is wanted of this slave now. */
+  /** The next request for a slave, or undefined if nothing is needed from it now. */
   questionFor(slave: string): Question | undefined {
     const all = positionsOf(this.#tracks).filter(({ partition }) => this.routes.slaveOf(partition) === slave);
     if (all.length === 0 || this.gap !== undefined) return undefined;
-    // The first ones may fill the answer, so they take turns.
+    // Rotate the partitions, since the first ones may fill the answer.
     const first = ((this.#asked.get(slave) ?? 0) + 1) % all.length;
     this.#asked.set(slave, first);
     const after = [...all.slice(first), ...all.slice(0, first)];
@@ -133,7 +134,9 @@ export class Follower {
     return cut;
   }
 
-  /** Until all have a position, each moves on with its log. */
+  /**
+   * Records the end of a partition's log as its starting position, and keeps updating it until all partitions have one.
+   */
   #locate({ slave, askedAt, heardAt }: Exchange, { partition, head }: LogAnswer): void {
     if (head === undefined) return this.routes.onFailure(slave, partition);
     if (this.isLocated) return;
@@ -165,7 +168,8 @@ export class Follower {
       time = Math.max(time, timeOfEntry(entry, frame));
       last = entry;
     }
-    // Nobody knows which of the entries came before the jump. Their error is within the frame.
+    // If the clock has jumped, it is unknown which entries came before the jump. Their true times are still within the
+    // frame's period.
     const jumpMs = Math.abs(frame.shiftMs - (track.shiftMs ?? frame.shiftMs));
     if (Math.min(jumpMs, frame.to - frame.from) > CLOCK_ERROR_MS_MAX)
       this.#misdated = spanning(this.#misdated, frame);

@@ -17,16 +17,16 @@ import type { Interval } from './catalog.ts';
 export interface Track {
   readonly epoch: number;
   readonly seq: number;
-  /** The epoch of its last forfeit or forced quorum, or 0. */
+  /** The epoch of the partition's last forfeit or forced quorum, or 0. */
   readonly since: number;
   /** Every entry of this time or earlier is archived (A2). */
   readonly complete: number;
-  /** Of its last entry. */
+  /** The time of the last archived entry. */
   readonly time: number;
   /** How far the partition's clock was ahead at `complete`. */
   readonly aheadMs: number;
   readonly checksum?: Checksum | undefined;
-  /** What a frame would have had at `complete`. */
+  /** The partition's clock shift (`Frame.shiftMs`) at `complete`. */
   readonly shiftMs?: number | undefined;
 }
 
@@ -42,13 +42,13 @@ export const spanning = (one: Interval | undefined, { from, to }: Interval): Int
 export interface Frame {
   readonly partition: number;
   readonly bytes: number;
-  /** From an entry's stamp to its time, which is within `from` and `to` (A5). */
+  /** Added to an entry's stamp to give its time, which is then clamped between `from` and `to` (A5). */
   readonly shiftMs: number;
   readonly from: number;
   readonly to: number;
 }
 
-/** What a cluster has beside its keys, with a character for each byte. Each is left out if the archiver may not read it. */
+/** A cluster's users and functions, with one character per byte. Either is absent if the archiver may not read it. */
 export interface Settings {
   readonly time: number;
   readonly users?: string | undefined;
@@ -57,24 +57,24 @@ export interface Settings {
 
 export interface Head {
   readonly cluster: string;
-  /** The feature version of the servers, by which the entries are written. */
+  /** The feature version of the servers that wrote the entries. */
   readonly level: number;
 }
 
 export interface SegmentHead extends Head {
   readonly frames: readonly Frame[];
-  /** At its end. */
+  /** The partitions' positions at the end of the segment. */
   readonly tracks: readonly Track[];
-  /** After a change, and now and then. */
+  /** Present after a change of the settings, and repeated periodically. */
   readonly settings?: Settings | undefined;
-  /** Changes before that one which no segment could take yet, oldest first. */
+  /** Changes before `settings` that no segment could take yet, oldest first. */
   readonly earlierSettings?: readonly Settings[] | undefined;
   /** A clock has jumped, so entries of this period may have wrong times. */
   readonly misdated?: Interval | undefined;
 }
 
 export interface Manifest extends Head {
-  /** Before its first segment. */
+  /** The partitions' positions before the base backup's first segment. */
   readonly tracks: readonly Track[];
   /** For each partition, the latest entry at which a part was read (A4). */
   readonly highest: readonly number[];

@@ -1,7 +1,8 @@
 /**
  * Rebuilds all partitions as of one time: the parts of a base backup, and then its log.
  *
- * Records are stored as a slave stores them. So their count and digest can be held against those of the owners' checkpoints (A9).
+ * Records are stored as a slave stores them. So their count and digest can be compared with the owners' checkpoints
+ * (A9).
  */
 import { type Key, partition as partitionAt } from '../common/ids.ts';
 import type { Checksum } from '../common/message/archive.ts';
@@ -26,7 +27,9 @@ import type { StoreSnapshot, WritableTree } from '../storage/table-store.ts';
 
 export type Scratch = Pick<StoreSnapshot, 'get' | 'range'> & WritableTree;
 
-/** An owner names a checkpoint seconds after its entry. So many checksums of all partitions are remembered for that. */
+/**
+ * The number of checksums remembered over all partitions, since an owner reports a checkpoint seconds after its entry.
+ */
 const CHECKSUMS_MAX = 1 << 19;
 
 const CLEARED_AT_ONCE = { records: 4_096, bytes: 4 << 20 };
@@ -35,16 +38,16 @@ class Table {
   readonly id: TableId;
   position: Pick<Track, 'epoch' | 'seq'>;
   aheadMs: number;
-  /** Of the latest entry, by the partition's clock. */
+  /** The stamp of the latest entry, by the partition's clock. */
   stamp = 0;
-  /** That of the entry at its position, if that was replayed; and a time at which that entry existed. */
+  /** The stamp of the entry at `position`, if it was replayed; and a time at which that entry existed. */
   lastStamp: number | undefined;
   time: number;
-  /** An entry after the time has come. */
+  /** Whether the log has passed the target time. */
   isOver = false;
   count = 0;
   digest = 0;
-  /** Those after the last entries, from the first at which the table is exact. */
+  /** The table's checksum after each recent entry, starting when the log has caught up with the base backup's parts. */
   readonly checksums = new Deque<Checksum>();
 
   constructor(partition: number, track: Track) {
@@ -63,7 +66,7 @@ class Table {
 export class Replay {
   readonly tables: readonly Pick<Table, 'id' | 'aheadMs' | 'stamp' | 'position' | 'count' | 'digest'>[];
   settings: Settings;
-  /** Whether a clock has jumped around the time. */
+  /** Whether a clock jumped around the target time. */
   isMisdated = false;
   /** The partitions that were compared with a checkpoint, and those that differed from one. */
   readonly compared = new Set<number>();
@@ -86,10 +89,7 @@ export class Replay {
     for (const entry of entriesIn(payload)) this.#apply(this.#tableOf(entry.partition), entry);
   }
 
-  /**
-   * What an earlier segment has had is passed over.
-   * @throws ArchiveError if the rest does not continue that.
-   */
+  /** Skips the entries that an earlier segment had. @throws ArchiveError if the rest do not continue the log. */
   takeSegment(
     { frames, tracks, settings, earlierSettings = [], misdated }: SegmentHead,
     payload: Buffer,
@@ -197,11 +197,11 @@ export class Replay {
   }
 }
 
-/** As after a forced quorum, which takes a log back. */
+/** Logs can diverge after a forced quorum, for example, which rolls a log back. */
 const diverged = (partition: number): ArchiveError =>
   new ArchiveError(`two archivers have different logs of partition ${partition}`);
 
-/** @throws ArchiveError if it is another entry than the one that was replayed there. */
+/** Whether the entry was replayed already. @throws ArchiveError if a different entry was replayed at its position. */
 function isRepeated(entry: Entry, { position, lastStamp = entry.stamp }: Table): boolean {
   if (entry.seq > position.seq) return false;
   const isSame = entry.epoch === position.epoch && entry.stamp === lastStamp;

@@ -1,8 +1,9 @@
 /**
- * Which objects an archive no longer needs (A10). The window ends at the latest time that can be restored, not now.
+ * Which objects an archive no longer needs (A10). The retention window ends at the latest time that can be restored,
+ * not now.
  *
- * It keeps the newest base backup from before the window with all its log, and for each branch that reaches into the window
- * everything back to such a base backup. So it deletes nothing that a second archiver goes on from.
+ * Retention keeps the newest base backup from before the window with all its log, and for each branch that reaches into
+ * the window everything back to such a base backup. So nothing is deleted that a second archiver builds on.
  */
 import type { Base, Catalog, Parts } from './catalog.ts';
 import type { Segment } from './segment-tree.ts';
@@ -14,7 +15,7 @@ export interface Expired {
   readonly segments: Iterable<Segment>;
 }
 
-/** `basesMin`: so many stay whatever their age, since all clocks may have jumped ahead. */
+/** At least `basesMin` base backups are kept whatever their age, since all clocks may have jumped ahead. */
 export function expiredIn(catalog: Catalog, keepMs: number, basesMin = 1): Expired {
   const { segments } = catalog;
   const usable = catalog.usable();
@@ -24,7 +25,7 @@ export function expiredIn(catalog: Catalog, keepMs: number, basesMin = 1): Expir
   const isNeeded = ({ first, usableAt }: Base): boolean =>
     usableAt > start || isKept[segments.indexOf(first) ?? -1] === 1;
   const needed = new Set(catalog.bases.filter(isNeeded).map(({ id }) => id));
-  // Parts without a manifest may still be written.
+  // Parts without a manifest may belong to a base backup in progress.
   const abandonedAt = segments.at(segments.size - 1).cutAt - keepMs;
   return {
     bases: catalog.bases.filter(({ id }) => !needed.has(id)),

@@ -7,12 +7,12 @@
  */
 import { aliveIn, type ArchiveView, type LogAnswer } from '../common/message/archive.ts';
 
-/** After the owner has lacked a position, slaves that are dead or silent have so long to bring it. */
+/** Once the owner lacks a log position, how long to wait for dead or silent slaves that might still have it. */
 const GONE_MS = 20_000;
 
 interface Route {
   slave: string | undefined;
-  /** Who does not have the present position, and since when an owner is among them. */
+  /** The slaves that lack the current log position, and when an owner was first found to lack it. */
   readonly lackedBy: Set<string>;
   goneAt: number | undefined;
 }
@@ -41,7 +41,10 @@ export class Routes {
     return this.#routes[partition]?.slave;
   }
 
-  /** It is only about the present position. Returns whether nobody has that any more. */
+  /**
+   * Handles an answer, which must be about the current log position. Returns true if no slave has that position any
+   * more.
+   */
   onAnswer(slave: string, { partition, isFound, hasMore, bytes, head }: LogAnswer, now: number): boolean {
     const route = this.#routes[partition];
     if (route === undefined) return false;

@@ -5,14 +5,14 @@
  *            ╲                          and a second archiver a branch (A8)
  *             ○──○
  *
- * A week has 600,000 of them, so they are kept in columns, and known by their index, which is their order in time.
+ * A week has 600,000 segments, so they are stored in columns, and identified by their index in time order.
  */
 import { ArchiveError } from './error.ts';
 
 export interface Segment {
-  /** Its end: later than its parent's, and no earlier than any of its entries. */
+  /** The segment's end time: later than its parent's, and no earlier than any of its entries. */
   readonly cutAt: number;
-  /** It and its ancestors have every entry up to this time. */
+  /** The segment and its ancestors have every entry up to this time. */
   readonly complete: number;
   readonly id: number;
   readonly parent: number;
@@ -23,10 +23,16 @@ export const NO_PARENT = 0;
 
 const NONE = -1;
 
-/** A tree has every entry after its root, by its own archiver's clock. */
+/**
+ * A margin for clock skew between archivers: a tree has every entry after its root, but only by its own archiver's
+ * clock.
+ */
 const CLOCKS_APART_MS = 2_000;
 
-/** Where one branch takes over from another, so much is read from both: it may have read users and functions earlier. */
+/**
+ * How much is read from both branches where one takes over from another, since the new one may have read users and
+ * functions earlier.
+ */
 const OVERLAP_MS = 10_000;
 
 export class SegmentTree {
@@ -34,12 +40,12 @@ export class SegmentTree {
   readonly #completes: number[] = [];
   readonly #ids: number[] = [];
   readonly #parents: number[] = [];
-  /** For each: the end of its root. */
+  /** For each segment, the end time of its root. */
   readonly #begins: number[] = [];
-  /** The ids that roots name as their parents, by their index. */
+  /** Maps each root's index to the parent id that it names. */
   readonly roots = new Map<number, number>();
   readonly leaves = new Set<number>();
-  /** For each: the child on the way to the latest complete time. */
+  /** For each segment, its child on the path to the latest complete time. */
   #heirs: Int32Array | undefined;
 
   get size(): number {
@@ -79,14 +85,14 @@ export class SegmentTree {
     return this.roots.has(index) ? undefined : this.at(this.#parents[index] ?? NONE);
   }
 
-  /** From this one to its root. */
+  /** Yields this segment and its ancestors, up to the root. */
   *ancestorsOf(index: number): Generator<number> {
     for (let at = index; at !== NONE; at = this.#parents[at] ?? NONE) yield at;
   }
 
   /**
-   * From this one to the descendant that is complete up to the latest time, and on through each other branch that began before
-   * and goes further. Such a branch repeats the last entries of the one before.
+   * Yields the path from this segment to the descendant with the latest complete time, and on through any other branch
+   * that began before that time and goes further. Such a branch repeats the last entries of the previous one.
    */
   *pathFrom(index: number): Generator<number> {
     const heirs = (this.#heirs ??= this.#findHeirs());
@@ -97,7 +103,7 @@ export class SegmentTree {
     }
   }
 
-  /** That time. */
+  /** The time up to which the path from this segment is complete. */
   reachOf(index: number): number {
     let last = index;
     for (last of this.pathFrom(index));

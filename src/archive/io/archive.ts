@@ -1,4 +1,4 @@
-/** An archive in its bucket, with its key: whose it is, what it has, and its objects. */
+/** Access to an archive in its bucket: which cluster it belongs to, its catalog, and its decrypted objects. */
 import { decoderOf } from '../../common/message/json.ts';
 import { integer, optional, record, type Shape, text } from '../../common/wire/shape.ts';
 import { Catalog } from '../catalog.ts';
@@ -9,13 +9,13 @@ import type { Bucket } from './bucket.ts';
 import { type ArchiveKey, FORMAT, LATER_VERSION, type Opened, unseal } from './envelope.ts';
 import { ABOUT, baseIn, FOLDERS, logFrom, partIn, segmentIn } from './names.ts';
 
-/** So many objects are fetched while an earlier one is used. */
+/** The number of objects that are prefetched. */
 const AHEAD = 8;
 
 export interface About {
   readonly format: number;
   readonly cluster: string;
-  /** `check` of the key. Left out if the archive is not encrypted. */
+  /** The key's `ArchiveKey.check`. Absent if the archive is not encrypted. */
   readonly key?: string | undefined;
 }
 
@@ -24,7 +24,7 @@ export const decodeAbout = decoderOf(
 );
 
 interface CatalogOptions {
-  /** Hears of names that are not those of objects. */
+  /** Called for each listed name that is not an archive object's. */
   readonly onOther?: (name: string) => Promise<void>;
   readonly withCold?: boolean;
 }
@@ -39,7 +39,7 @@ export class Archive {
   }
 
   /**
-   * Undefined if there is none yet.
+   * Reads `archive.json`. Undefined if it does not exist.
    * @throws ArchiveError if this program or this key cannot read the archive.
    */
   async about(): Promise<About | undefined> {
@@ -55,7 +55,9 @@ export class Archive {
     );
   }
 
-  /** Makes sure that it is this cluster's (A11). `mayCreate`: a place without any object becomes that. */
+  /**
+   * Checks that the archive belongs to this cluster (A11). With `mayCreate`, creates the archive if the place is empty.
+   */
   async claim(cluster: string, mayCreate: boolean): Promise<void> {
     if (mayCreate && (await this.about()) === undefined && (await this.catalog()).isEmpty) {
       const about: About = { format: FORMAT, cluster, key: this.key?.check };
@@ -73,8 +75,8 @@ export class Archive {
   }
 
   /**
-   * Manifests are listed first, and written last. So none is found without its other objects. Cold objects restore nothing, and
-   * are left out unless they are asked for.
+   * Manifests are written last and listed first, so no manifest is found without its other objects. Objects in cold
+   * storage cannot be read, and are left out unless `withCold` is set.
    */
   async catalog({ onOther, withCold = false }: CatalogOptions = {}): Promise<Catalog> {
     const catalog = new Catalog();
@@ -86,7 +88,7 @@ export class Archive {
     return catalog;
   }
 
-  /** Among those from this time on that can be read. */
+  /** The newest readable segment that ends at `from` or later. */
   async newestSegment(from: number): Promise<Segment | undefined> {
     let newest: Segment | undefined;
     for await (const { name, coldClass } of this.bucket.list(FOLDERS.log, logFrom(from)))
@@ -98,7 +100,7 @@ export class Archive {
     return this.#open(name, await this.bucket.get(name), shape);
   }
 
-  /** In their order, each with its index. */
+  /** Yields the objects in order, each with its index. */
   async *readAll<Its extends Head>(
     names: readonly string[],
     shape: Shape<Its>,
@@ -107,7 +109,7 @@ export class Archive {
     for (const [index, name] of names.entries()) {
       for (const later of names.slice(index + coming.length, index + AHEAD)) {
         const bytes = this.bucket.get(later);
-        // Its failure counts when its turn comes.
+        // A failed prefetch is reported later, when it is awaited.
         bytes.catch(() => undefined);
         coming.push(bytes);
       }
@@ -125,7 +127,7 @@ export class Archive {
   }
 }
 
-/** Returns whether it is the name of an object. */
+/** Adds an object to the catalog. Returns false if the name is not an archive object's. */
 function enter(catalog: Catalog, name: string): boolean {
   const segment = segmentIn(name);
   if (segment !== undefined) catalog.segments.add(segment);

@@ -27,17 +27,23 @@ const REPORT_MS = 1_000;
 const SETTINGS_MS = 5_000;
 const BUCKET_RULES_MS = 300_000;
 
-/** Unchanged settings are repeated, since a replay may come from another archiver's branch, which has seen other ones. */
+/**
+ * How often unchanged settings are written again. A replay may come from another archiver's branch, which has seen
+ * different settings.
+ */
 const REPEAT_MS_MIN = 30_000;
 const REPEAT_MS_PER_BYTE = 1;
 
-/** Without a spool, the segments of this time are listed first, since all may be many. */
+/** Without a spool, a start first lists only the segments this recent, since the full list may be long. */
 const RECENT_MS = 3_600_000;
 
-/** After so long a start goes on from the spool. The uploads then say what is wrong with the bucket. */
+/**
+ * How long a start waits for the bucket before it resumes from the spool. The uploads then report what is wrong with
+ * the bucket.
+ */
 const BUCKET_MS = 2_000;
 
-/** A stop waits so long for the bucket to have everything. The rest stays in the spool. */
+/** How long a stop waits for the uploads. The rest stays in the spool. */
 const STOP_MS = 5_000;
 
 const SETTINGS = 'reading users and functions';
@@ -70,7 +76,7 @@ export class Archiver {
     this.#deps = deps;
   }
 
-  /** Rejects if it cannot begin. From then on the loops say how it ends. */
+  /** Rejects if the archiver cannot start. Later failures are reported by `Loops.ended`. */
   async start(): Promise<void> {
     const { archive, spool, loops, log } = this.#deps;
     const before = await spool.open();
@@ -93,7 +99,7 @@ export class Archiver {
       uploaded: () => this.#uploaded,
       settings: () => this.#settings,
     });
-    // First, since the recorder waits for most slaves, which may be lost for good.
+    // Start uploading first, since the recorder waits for a majority of the slaves, which may be lost for good.
     loops.start('uploading the log', () => this.#upload(view.cluster, () => upkeep.doubt()));
     await recorder.start();
     this.#recorder = recorder;
@@ -136,7 +142,7 @@ export class Archiver {
     }
   }
 
-  /** From the spool, or from the bucket if that has something newer (A7). */
+  /** Finds the segment to resume from: the spool's last, or the bucket's if that is newer (A7). */
   async #resume({ cluster }: ArchiveView, isKnown: boolean): Promise<Resumed | undefined> {
     const { archive, spool, loops, log } = this.#deps;
     const owner = { cluster, archive: archive.bucket.place, key: archive.key?.check };
@@ -168,7 +174,7 @@ export class Archiver {
     return undefined;
   }
 
-  /** Undefined unless there is one after `spooled`. */
+  /** The bucket's newest segment, if it is newer than `spooled`. */
   async #lastUploaded(cluster: string, spooled: Segment | undefined): Promise<Resumed | undefined> {
     const { archive, gateways, log } = this.#deps;
     const segment =

@@ -1,6 +1,6 @@
 /**
- * Takes a base backup while the log is followed. Its parts go straight to the bucket, and no faster than that takes them. One that
- * is broken off is begun again.
+ * Takes a base backup while the log is followed. Its parts go straight to the bucket, and are read no faster than they
+ * are uploaded. An interrupted base backup starts over.
  */
 import type { Log } from '../../common/io/log.ts';
 import { bytesText, counted, durationText } from '../../common/text/amounts.ts';
@@ -32,7 +32,7 @@ export interface BaseDeps {
 }
 
 export class BaseBackup {
-  /** The parts to which no manifest can lead. */
+  /** The uploaded parts that no manifest can refer to yet. */
   readonly orphans: string[] = [];
   readonly #deps: BaseDeps;
   readonly #follower: Follower;
@@ -46,7 +46,7 @@ export class BaseBackup {
   #bytes = 0;
   #shownAt: number;
 
-  /** The recorder must be located. */
+  /** The recorder's follower must have a position in every log (`isLocated`). */
   constructor(deps: BaseDeps, settings: Settings) {
     const { recorder, gateways } = deps;
     recorder.cut();
@@ -62,7 +62,7 @@ export class BaseBackup {
     return this.#deps.loops.signal.aborted || this.#deps.recorder.follower !== this.#follower;
   }
 
-  /** Resolves with whether it is complete, and was not ended by a gap or a stop. */
+  /** Resolves with true if the backup is complete, or false if a gap or a stop ended it. */
   async take(): Promise<boolean> {
     const { loops, log, recorder, gateways } = this.#deps;
     log.info('a base backup begins');
@@ -79,7 +79,7 @@ export class BaseBackup {
     const base: Base = { usableAt, id: this.#id, first: this.#first, parts: this.orphans.length };
     const { tracks, highest } = this.#reader;
     const manifest: Manifest = { ...recorder.head, tracks, highest, settings: this.#settings };
-    // A manifest may be stored though its answer is lost.
+    // Keep the parts from here on: the manifest may be stored even if the reply is lost.
     if (!this.#isGivenUp) this.orphans.length = 0;
     if (!(await this.#put(baseName(base), manifest, []))) return false;
     log.info(
@@ -107,7 +107,7 @@ export class BaseBackup {
     this.#heldBytes = 0;
   }
 
-  /** Tries until it succeeds, or is given up. */
+  /** Retries the upload until it succeeds, or the backup is given up. */
   async #put(name: string, head: Head, payload: readonly Buffer[]): Promise<boolean> {
     const { archive, loops } = this.#deps;
     const bytes = await seal(name, { head, payload }, archive.key);

@@ -1,16 +1,22 @@
-/** Where an archive lies. Every failure is an `ArchiveError`, and is never taken for an absent object or an empty list (A11). */
+/**
+ * The storage of an archive. Every failure is an `ArchiveError`, and is never taken for an absent object or an empty
+ * list (A11).
+ */
 export interface Bucket {
-  /** As the operator knows it. */
+  /** The bucket's URL or path, as the operator knows it. */
   readonly place: string;
-  /** Undefined: the bucket is there, and has no such object. */
+  /** Resolves with undefined if the bucket exists, but has no such object. */
   get(name: string): Promise<Buffer | undefined>;
   /** The object appears whole or not at all, and is durable when this resolves. */
   put(name: string, bytes: Buffer): Promise<void>;
-  /** It need not be there. */
+  /** Succeeds even if the object does not exist. */
   remove(name: string): Promise<void>;
-  /** The objects below a folder, which ends in a slash, in order; only those behind `after`. */
+  /** Lists the objects below `folder`, which ends in a slash, in order, starting after the name `after`. */
   list(folder: string, after?: string): AsyncIterable<Listed>;
-  /** What in its settings harms an archive that needs each object for so long. Left out if it has no settings. */
+  /**
+   * Describes the bucket settings that harm an archive which needs each object for `neededMs`. Absent if the bucket has
+   * no settings.
+   */
   troubles?(neededMs: number): Promise<readonly string[]>;
 }
 

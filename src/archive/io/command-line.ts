@@ -61,7 +61,7 @@ const CHANGES_OPTIONS = {
 
 const VERIFY_OPTIONS = { at: valued('only what a dump of this time needs'), dir: SCRATCH } as const;
 
-/** It is told the lines that say what is wrong. */
+/** Receives a line for each problem that a command has found. */
 type Verdict = (wrong: readonly string[]) => void;
 
 export async function runCommandLine(argv: readonly string[], world: World): Promise<ExitStatus> {

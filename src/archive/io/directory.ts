@@ -35,7 +35,7 @@ export class Directory implements Bucket {
 
   put(name: string, bytes: Buffer): Promise<void> {
     return this.#work(async () => {
-      // Otherwise the objects would go to the mount point of a volume that is away.
+      // Check that the archive is there, or objects would be written to the mount point of an unmounted volume.
       if (name !== ABOUT) await stat(join(this.place, ABOUT));
       await writeDurably(join(this.place, name), bytes);
     });

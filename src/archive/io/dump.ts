@@ -13,16 +13,16 @@ import { timeText } from './times.ts';
 
 export interface DumpOptions {
   readonly path: string;
-  /** Undefined: the latest time. */
+  /** The time to restore. By default, the latest. */
   readonly at: number | undefined;
-  /** For the replay. */
+  /** The directory for the replay's scratch store. */
   readonly dir: string;
   readonly family: Family | undefined;
 }
 
 export interface Dump extends Made {
   readonly at: number;
-  /** A line for each reason to doubt it. */
+  /** A line for each reason to doubt the dump. */
   readonly doubts: readonly string[];
 }
 
@@ -35,7 +35,7 @@ interface Replayed {
 export async function dump(reader: Reader, options: DumpOptions): Promise<Dump> {
   const catalog = await catalogOf(reader);
   const { at, bases } = basesFor(catalog, options.at);
-  // Before the long part, so that a wrong path is said at once.
+  // Open the output before the long replay, so that a wrong path is reported at once.
   const sink = await reader.world.openSink(options.path, true);
   try {
     for (const [index, usable] of bases.entries()) {
@@ -53,7 +53,7 @@ export async function dump(reader: Reader, options: DumpOptions): Promise<Dump> 
       });
       if (made === undefined) continue;
       await sink.finish();
-      // The latest time may have been a later one.
+      // The latest time was wanted, but the log may go on beyond what can be restored.
       const isCutShort = options.at === undefined && catalog.endsEarly(at);
       const missing = isCutShort
         ? [`the log goes on after ${timeText(at)}, but cannot be restored`, ...missingIn(catalog)]

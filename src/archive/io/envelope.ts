@@ -32,7 +32,7 @@ export const LATER_VERSION = 'is of a later version of Piazza: use its piazza-ar
 
 export interface ArchiveKey {
   readonly bytes: Buffer;
-  /** It tells keys apart, and gives none away. */
+  /** A fingerprint that tells keys apart without revealing them. */
   readonly check: string;
 }
 
@@ -70,12 +70,12 @@ function encrypted(name: string, body: Buffer, key: ArchiveKey): readonly Buffer
   return [nonce, cipher.update(body), cipher.final(), cipher.getAuthTag()];
 }
 
-/** It needs no key. */
+/** Verifies an object's checksum, which needs no key. */
 export const isIntact = (name: string, bytes: Buffer): boolean =>
   bytes.length >= LEAD_BYTES + HASH_BYTES &&
   hashOf(name, [bytes.subarray(0, -HASH_BYTES)]).equals(bytes.subarray(-HASH_BYTES));
 
-/** @throws ArchiveError, which begins with the name. */
+/** @throws ArchiveError, whose message begins with the object's name. */
 export async function unseal<Its extends Head>(
   name: string,
   bytes: Buffer,

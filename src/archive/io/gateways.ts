@@ -22,13 +22,13 @@ const ARCHIVE = [admin.word, admin.archive] as const;
 
 const ONCE = 'once';
 
-/** How earlier versions, slaves and Redis refuse it. */
+/** The errors with which earlier versions, slaves and Redis refuse `PIAZZA ARCHIVE`. */
 const UNKNOWN =
   /^(unknown (sub)?command|slaves do not support|only servers|syntax error|this is another slave)/;
 
 export interface Reach extends Pick<Context, 'world' | 'target' | 'call'> {
   readonly addresses: readonly string[];
-  /** `hasFailed`: the connection before it. */
+  /** `hasFailed`: whether the task's previous connection failed. */
   connect(address: string, hasFailed: boolean): Promise<Cluster>;
 }
 
@@ -51,12 +51,12 @@ export class Gateways {
     return this.#clock.timeAt(this.#reading());
   }
 
-  /** How far that is ahead, after clocks have gone back. */
+  /** How far the archive's time is ahead of the clocks, after they have gone back. */
   get aheadMs(): number {
     return this.#clock.aheadMsAt(this.#reading());
   }
 
-  /** The time is never before this one. */
+  /** Ensures that the archive's time is never before `time`. */
   beginAt(time: number): void {
     this.#clock.begin(time, this.#reading());
   }
@@ -66,8 +66,8 @@ export class Gateways {
   }
 
   /**
-   * Only one call of a task may be under way. The work is begun again at the next address if one cannot be reached, at once:
-   * meanwhile nothing is archived.
+   * Runs work on a task's connection, one call at a time. If an address is unreachable, the next is tried at once,
+   * since nothing is archived meanwhile.
    */
   async use<Result>(task: string, work: (context: Context) => Promise<Result>): Promise<Result> {
     const others = task === ONCE ? 0 : this.#reach.addresses.length - 1;
@@ -93,7 +93,7 @@ export class Gateways {
     return { world, target, cluster, json: false, call: { failFast, ...call } };
   }
 
-  /** For a call that is made once: tries each address. */
+  /** Makes a one-off call, trying each address in turn. */
   async atAny<Result>(call: (task: string) => Promise<Result>): Promise<Result> {
     const attempt = (left: number): Promise<Result> =>
       call(ONCE).catch((error: unknown) => {
@@ -141,7 +141,7 @@ export class Gateways {
       const asked = this.#reading();
       const askedAt = this.#clock.timeAt(asked);
       const reply = await said(context, ['READ', slave, JSON.stringify(question)]);
-      const [json, bytes, name, first] = Array.isArray(reply) ? (reply as readonly Reply[]) : []; // It is a list.
+      const [json, bytes, name, first] = Array.isArray(reply) ? (reply as readonly Reply[]) : []; // isArray loses the type.
       const answer = Buffer.isBuffer(json) ? decodeAnswer(json.toString()) : undefined;
       if (answer === undefined || typeof bytes !== 'number' || !Buffer.isBuffer(name)) throw strange();
       this.#clock.hear(slave, answer.wall, asked, this.#reading());

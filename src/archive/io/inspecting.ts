@@ -19,7 +19,7 @@ import {
 import { withScratch } from './scratch.ts';
 import { intervalText, timeText } from './times.ts';
 
-/** Without `--since`, so much before the end is shown. */
+/** Without `--since`, how far back from the end `changes` begins. */
 const CHANGES_MS = 600_000;
 
 const print = ({ world, json }: Reader, figures: object, lines: readonly string[]): Promise<void> =>

@@ -33,12 +33,12 @@ export class Login {
     return new Login(settings, () => settingsOf(words, { ...world, readText, complain: () => undefined }));
   }
 
-  /** What cannot be used now stays as it was, and TLS is never turned off. */
+  /** Reads the credentials again. If the new ones are unusable, the old ones stay. TLS is never turned off. */
   async renew(): Promise<void> {
     try {
       const { password, spacedPassword, tls = this.settings.tls } = await this.#readAgain();
       if (tls !== undefined) createSecureContext(tls);
-      // That takes a truncated authority.
+      // `createSecureContext` accepts a truncated CA certificate, so parse it too.
       if (typeof tls?.ca === 'string' && tls.ca !== this.settings.tls?.ca) new X509Certificate(tls.ca);
       this.settings = { ...this.settings, password, spacedPassword, tls };
     } catch (error) {

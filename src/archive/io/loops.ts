@@ -1,4 +1,7 @@
-/** The archiver's tasks. Each goes on through failures that may pass, and says when they begin and end. Any other ends all. */
+/**
+ * Runs the archiver's tasks. Each retries after transient failures, and logs when they begin and end. Any other failure
+ * stops all tasks.
+ */
 import { PiazzaError } from '../../client/errors.ts';
 import type { Log } from '../../common/io/log.ts';
 import type { World } from '../../transfer/context.ts';
@@ -6,7 +9,7 @@ import { ArchiveError } from '../error.ts';
 
 const RETRY_MS = 1_000;
 
-/** A failure that lasts is said again after so long. */
+/** How often a lasting failure is logged again. */
 const REMIND_MS = 60_000;
 
 export const isPassing = (error: unknown): error is Error =>
@@ -17,7 +20,7 @@ export class Loops {
   readonly #log: Log;
   readonly #ending = new AbortController();
   readonly #running = new Set<Promise<void>>();
-  /** By task: its failure, and when that was last said. */
+  /** Each failing task's error, and when it was last logged. */
   readonly #failing = new Map<string, { readonly why: string; readonly saidAt: number }>();
   #failure: { readonly error: unknown } | undefined;
 
@@ -40,7 +43,7 @@ export class Loops {
     void running.then(() => this.#running.delete(running));
   }
 
-  /** Resolves with undefined after a failure that may pass, and a pause. */
+  /** Runs the work once. After a transient failure, pauses and resolves with undefined. */
   async attempt<Result>(task: string, work: () => Promise<Result>): Promise<{ result: Result } | undefined> {
     try {
       const result = await work();
@@ -67,7 +70,7 @@ export class Loops {
     this.#ending.abort();
   }
 
-  /** Resolves when all have ended after `stop`, or rejects with what has stopped them. */
+  /** Resolves when all tasks have ended after `stop`, or rejects with the error that stopped them. */
   async ended(): Promise<void> {
     while (this.#running.size > 0) await Promise.all(this.#running);
     if (this.#failure !== undefined) throw this.#failure.error;

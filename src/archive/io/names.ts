@@ -37,7 +37,7 @@ const textOf = (time: number): string => new Date(time).toISOString().replaceAll
 
 const timeIn = (text = ''): number => Date.parse(text.replace(/T(\d\d)\/?(\d\d)/, 'T$1:$2:'));
 
-/** The names of the segments of this time and later sort behind it. */
+/** A name that sorts just before all segments of this time or later. */
 export function logFrom(time: number): string {
   const text = textOf(time);
   return `${FOLDERS.log}${text.slice(0, HOUR_LENGTH)}/${text.slice(HOUR_LENGTH)}`;
@@ -52,7 +52,7 @@ export const partName = ({ begunAt, id }: Omit<Parts, 'numbers'>, number: number
 export const baseName = ({ usableAt, id, first, parts }: Base): string =>
   `${FOLDERS.base}${textOf(usableAt)}-${idText(id)}-${idText(first)}-${parts}`;
 
-/** Each of these is undefined for any other name. */
+/** Like `partIn` and `baseIn`, returns undefined for a name of another kind. */
 export function segmentIn(name: string): Segment | undefined {
   const [, time, lag, id, parent] = SEGMENT.exec(name) ?? [];
   const cutAt = timeIn(time);

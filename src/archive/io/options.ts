@@ -79,7 +79,7 @@ function bucketAt(place: string, words: BucketWords, { env, signal, sleep, compl
 
 type S3Server = Pick<S3Options, 'region' | 'endpoint' | 'addressingStyle' | 'ca'>;
 
-/** As in the tools of AWS, an option goes before a variable, and that before the profile. */
+/** As in the AWS tools, an option overrides an environment variable, which overrides the profile. */
 function serverOf(words: BucketWords, env: Env): S3Server {
   const profile = profileOf(env);
   const setting = (option: keyof BucketWords, name: string, ...variables: readonly string[]) =>
@@ -114,7 +114,7 @@ function endpointIn(text: string | undefined): URL | undefined {
 }
 
 function keyIn(file: string): ArchiveKey {
-  // To make a new one, as for a secret, would not open an archive.
+  // Unlike a missing secret, a missing key is not generated: a new key could not open an existing archive.
   if (!existsSync(file)) throw new UsageError(`--key-file: there is no file ${file}`);
   let lines: readonly string[];
   try {

@@ -34,23 +34,30 @@ const LOOK_MS = 50;
 /** How often the view is asked for, and each slave is told what is stored. */
 const VIEW_MS = 1_000;
 
-/** A gateway that is cut off has an old view. Another is asked if the logs are not complete for so long. */
+/**
+ * If the logs lag by this much, the view is fetched from another gateway, since an isolated gateway has a stale view.
+ */
 const STALLED_MS = 3_000;
 
 const SEGMENT_MS = 1_000;
 const IDLE_SEGMENT_MS = 10_000;
 const SEGMENT_BYTES = 8 << 20;
 
-/** While segments wait, the next one grows up to so many times as large. */
+/** While segments wait for upload, the next may grow to this multiple of `SEGMENT_BYTES`. */
 const GROWTH_MAX = 4;
 
-/** So many segments may wait in memory for the spool. */
+/** The maximum number of segments that wait in memory for the spool. */
 const UNWRITTEN_MAX = 2;
 
-/** A small volume has hardly more inodes, and a start needs one for its lock. */
+/**
+ * The maximum number of segments in the spool. A small volume has hardly more inodes, and a start needs one for its
+ * lock.
+ */
 const SPOOLED_MAX = 100_000;
 
-/** Of changes of users and functions that wait for a segment. Beyond that, the latest is replaced. */
+/**
+ * The maximum number of changes to users and functions that wait for a segment. Beyond that, the latest is replaced.
+ */
 const NOTES_MAX = 100;
 
 const VIEW = 'asking for the view';
@@ -82,9 +89,9 @@ export const completeOf = (tracks: readonly Track[]): number =>
   tracks.reduce((earliest, { complete }) => Math.min(earliest, complete), Infinity);
 
 export class Recorder {
-  /** A gap replaces it. */
+  /** Replaced after a gap. */
   follower: Follower;
-  /** The first segment of that follower, once it is cut. */
+  /** The end time of the current follower's first segment, once it is cut. */
   firstCutAt: number | undefined;
   /** The id of the next segment. */
   nextId = newId();
@@ -98,7 +105,10 @@ export class Recorder {
   /** The archive's time minus the monotonic one, at the last cut. */
   #offsetMs: number | undefined;
   #parent: number;
-  /** Oldest first. Each is in all segments up to the one that ends after it, where a replay from another branch looks for it. */
+  /**
+   * Pending settings, oldest first. Each is repeated in every segment up to the first that ends after its time, where a
+   * replay from another branch looks for it.
+   */
   #notes: readonly Settings[] = [];
   #stored: readonly Track[];
   readonly #unwritten: Unwritten[] = [];
@@ -129,7 +139,7 @@ export class Recorder {
     loops.start('writing the spool', () => this.#write());
   }
 
-  /** The archiver stops, so the spool is to have everything up to this time at once. */
+  /** Called when the archiver stops, to get everything up to this time into the spool without delay. */
   hurry(upTo: number): void {
     this.wantedUpTo = upTo;
     this.#isHurried = true;
@@ -140,7 +150,7 @@ export class Recorder {
     return this.#notes.length > 0;
   }
 
-  /** They go into the next segment. */
+  /** Queues the settings for the next segment. */
   note(settings: Settings): void {
     this.#notes = [...this.#notes.slice(0, NOTES_MAX - 1), settings];
     this.wantedUpTo = Math.max(this.wantedUpTo, settings.time);
@@ -180,7 +190,10 @@ export class Recorder {
     return Math.max(jumpMs, gateways.aheadMs) > CLOCK_ERROR_MS_MAX;
   }
 
-  /** Most must be heard before anything gets a time, since that never goes back. */
+  /**
+   * Reads the slaves' clocks. A majority must answer before anything is dated, since the archive's time never goes
+   * back.
+   */
   async #hearClocks(): Promise<void> {
     const answers = await Promise.allSettled(aliveIn(this.#view).map((slave) => this.#tellStored(slave)));
     const failures = answers.filter((answer) => answer.status === 'rejected');
@@ -265,12 +278,12 @@ export class Recorder {
     return this.#deps.gateways.monotonicMs() - this.#lastCutMs >= everyMs;
   }
 
-  /** The segments in the spool, but at least one. */
+  /** The number of segments waiting in the spool, but at least 1. */
   get #waiting(): number {
     return this.#isHurried ? 1 : Math.max(1, this.#deps.spool.waiting.length);
   }
 
-  /** With a segment behind the one that is being uploaded, the next is not needed for the time of an upload. */
+  /** Delays the next cut by the duration of an upload, if a segment is already queued behind the one being uploaded. */
   get #lagMs(): number {
     return this.#waiting > 1 ? this.#deps.uploadMs() : 0;
   }

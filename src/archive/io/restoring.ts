@@ -14,7 +14,7 @@ import { ABOUT, baseName, idText, partName, segmentName } from './names.ts';
 import type { DiskScratch } from './scratch.ts';
 import { intervalText, timeText } from './times.ts';
 
-/** Without a terminal, long work says so often how far it is. */
+/** How often progress is printed when there is no terminal. */
 const LINE_MS = 30_000;
 
 export interface Reader {
@@ -24,7 +24,7 @@ export interface Reader {
   readonly json: boolean;
 }
 
-/** Who sees the progress, and may interrupt it. */
+/** What is needed to show progress, and to be interrupted. */
 export type Onlooker = Pick<Reader, 'world' | 'signal'>;
 
 export async function catalogOf({ archive, world }: Reader): Promise<Catalog> {
@@ -32,7 +32,7 @@ export async function catalogOf({ archive, world }: Reader): Promise<Catalog> {
   const catalog = await archive.catalog();
   if (about === undefined && catalog.isEmpty)
     throw new ArchiveError(`there is no archive at ${archive.bucket.place}`);
-  // Each object says enough by itself.
+  // Only a warning, since each object is self-describing.
   if (about === undefined) world.complain(`piazza-archive: ${ABOUT} is missing`);
   return catalog;
 }
@@ -88,7 +88,7 @@ export function basesFor(
   throw new ArchiveError(missing === undefined ? why : `${why}; ${missing}`);
 }
 
-/** Shows how far a long work is: as a bar at a terminal, and otherwise in lines. */
+/** Shows the progress of long work: as a bar on a terminal, and otherwise in lines. */
 export class Meter {
   readonly #reader: Onlooker;
   readonly #name: string;
@@ -117,7 +117,7 @@ export class Meter {
   }
 }
 
-/** Reads these objects in order. What is wrong with the contents of one is said with its name. */
+/** Reads these objects in order. An error about an object's contents is prefixed with its name. */
 export async function readEach<Its extends Head>(
   reader: Reader,
   {

@@ -42,7 +42,7 @@ export async function run(words: RunWords, world: World): Promise<void> {
   const log = createLog({ format: words['log-format'], level: 'info' });
   const loops = new Loops(world, log);
   const { signal } = loops;
-  // Each slave has its task.
+  // Each slave has a task that listens to this signal.
   setMaxListeners(0, signal);
   const spool = new Spool(words.dir);
   const schedule = {

@@ -1,4 +1,7 @@
-/** A temporary store on disk for a replay, which may be larger than memory. Nothing is flushed, and nothing is left of it. */
+/**
+ * A temporary store on disk for a replay, which may be larger than memory. It is never synced, and is deleted
+ * afterwards.
+ */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
@@ -45,7 +48,7 @@ export class DiskScratch implements Scratch {
     this.#db.removeSync(key);
   }
 
-  /** All changes belong in one. */
+  /** All writes must be made inside this transaction. */
   transact(work: () => void): void {
     try {
       this.#db.transactionSync(work);
@@ -72,7 +75,7 @@ export async function withScratch<Result>(
   let scratch: DiskScratch | undefined;
   try {
     scratch = new DiskScratch(dir);
-    // It stays open. So not even a kill leaves the data behind.
+    // Unlink the open file, so that not even a kill leaves the data behind.
     await rm(join(dir, 'data.mdb'));
     return await work(scratch);
   } finally {

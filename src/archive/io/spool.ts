@@ -15,13 +15,13 @@ import type { Segment } from '../segment-tree.ts';
 import { writeDurably } from './directory.ts';
 import { segmentIn, segmentName } from './names.ts';
 
-/** It says for which archive the segments are. */
+/** The file that names the archive to which the segments belong. */
 const OWNER = 'spool.json';
 
 export interface Owner {
   readonly cluster: string;
   readonly archive: string;
-  /** Its check value. */
+  /** The key's `ArchiveKey.check`. */
   readonly key?: string | undefined;
 }
 
@@ -45,12 +45,12 @@ export class Spool {
     this.dir = resolve(dir);
   }
 
-  /** Of the segments that wait. */
+  /** The total size of the waiting segments. */
   get bytes(): number {
     return this.#bytes;
   }
 
-  /** Returns whose the segments are, if any wait. */
+  /** Locks the spool. If segments are waiting, returns the cluster and archive that they belong to. */
   open(): Promise<Owner | undefined> {
     return this.#work(async () => {
       await mkdir(this.dir, { recursive: true, mode: FOLDER_MODE });
@@ -77,7 +77,7 @@ export class Spool {
     this.#bytes += bytes.length;
   }
 
-  /** Undefined if somebody has removed it. */
+  /** Undefined if the segment's file was removed. */
   read(segment: Segment): Promise<Buffer | undefined> {
     return this.#work(() =>
       readFile(this.#pathOf(segment)).catch((error: unknown) => {
@@ -87,7 +87,7 @@ export class Spool {
     );
   }
 
-  /** The first one waits no longer. */
+  /** Removes the first segment from the queue. Its file stays until the next call. */
   async shift(): Promise<void> {
     const before = this.#uploaded;
     if (before !== undefined) await this.#work(() => rm(this.#pathOf(before), { force: true }));

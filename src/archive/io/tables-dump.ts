@@ -41,7 +41,7 @@ export async function writeTables(onlooker: Onlooker, sink: Sink, dumped: Tables
   const records = tables.reduce((sum, { count }) => sum + count, 0);
   try {
     for (const [index, table] of tables.entries()) {
-      // Each table is read over all slots, so it need not be known which ones it has.
+      // Each table is read over all slots, so its own slot range need not be known.
       const words = pagesIn(store, table, index);
       for await (const page of pagesOf({ words, index: 0, partitions: 1, name: Buffer.alloc(0) })) {
         await ('catalog' in page ? output.addCatalog(page.catalog) : output.add(page));
@@ -59,7 +59,8 @@ export async function writeTables(onlooker: Onlooker, sink: Sink, dumped: Tables
 function pagesIn(store: Scratch, table: ScratchTable, index: number): Pick<SnapshotWords, 'read'> {
   const { id, aheadMs } = table;
   const part = { store, id, databases: new StoredDatabases(store, id), check: undefined };
-  // The archive's time may be ahead of the partition's. What has expired since this entry is dropped by whoever loads it.
+  // Expiry goes by the last entry's stamp, since the archive's time may be ahead of the partition's. Keys that have
+  // expired since are dropped when the dump is loaded.
   const time = { now: stamp(table.stamp), aheadMs };
   return {
     read(_index, _name, from, database) {

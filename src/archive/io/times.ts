@@ -6,12 +6,12 @@ const TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)(:\d\d(?:[.,]\d{1,9})?)? ?(Z|UTC|
 
 const UNIT_MS: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
-/** It needs a zone: that of a machine is seldom the one that its operator thinks of. */
+/** Parses a time. The zone is required, since a machine's zone is seldom the one that its operator has in mind. */
 export function timeIn(option: string, text: string): number {
   const [, day = '', minute = '', second = ':00', zone = ''] = TIME.exec(text.trim()) ?? [];
   const offset = /^[+-]/.test(zone) ? `${zone.slice(0, 3)}:${zone.length > 3 ? zone.slice(-2) : '00'}` : 'Z';
   const time = Date.parse(`${day}T${minute}${second.replace(',', '.')}${offset}`);
-  // The parser takes the 30th of February.
+  // `Date.parse` accepts dates such as February 30.
   if (day !== '' && time >= 0 && new Date(`${day}T00:00Z`).toISOString().startsWith(day)) return time;
   throw new UsageError(
     `--${option} must be a time with a zone, such as 2026-12-26T14:03:11Z or 2026-12-26T15:03+01:00, not ${JSON.stringify(text)}`,
@@ -27,7 +27,7 @@ export function durationIn(option: string, text: string): number {
 
 export const timeText = (time: number): string => new Date(time).toISOString().replace('.000Z', 'Z');
 
-/** In whole seconds, if both ends can be restored as they are printed. */
+/** Rounds inwards to whole seconds where possible, so that both ends can be restored as printed. */
 export function intervalText({ from, to }: Interval): string {
   const first = Math.ceil(from / 1_000) * 1_000;
   const last = Math.floor(to / 1_000) * 1_000;

@@ -27,10 +27,10 @@ const DELETED_AT_ONCE = 16;
 
 const RETENTION = 'retention';
 
-/** As many base backups as the window should have stay at any age, up to this number. */
+/** As many base backups as fit the retention window are kept at any age, but no more than this number. */
 const KEPT_BASES_MAX = 7;
 
-/** After each base backup that a gap has ended in a row, the next waits so much longer. */
+/** The extra delay before the next base backup, for each consecutive one that a gap has aborted. */
 const BACK_OFF_MS = 10_000;
 const BACK_OFF_MS_MAX = 600_000;
 
@@ -42,17 +42,17 @@ export interface Schedule {
 export interface UpkeepDeps extends Omit<BaseDeps, 'uploadedUpTo'>, Schedule {
   /** The last segment that the bucket has taken. */
   uploaded(): Segment | undefined;
-  /** Undefined until they are read. */
+  /** The cluster's users and functions. Undefined until they have been read. */
   settings(): Settings | undefined;
 }
 
 export class Upkeep {
   readonly #deps: UpkeepDeps;
-  /** Whose log was last looked at, and whether it has a base backup. */
+  /** The follower at the last listing, and whether its log has a base backup. */
   #seen: { readonly follower: Follower; readonly hasBase: boolean } | undefined;
   #intervals: readonly Interval[] = [];
   #upTo = 0;
-  /** The highest that it has ever been. */
+  /** The highest value that `#upTo` has ever had. */
   #everUpTo = 0;
   #dueAt = 0;
   #doubts = 0;
@@ -60,16 +60,19 @@ export class Upkeep {
   #hasPruned = false;
   #roomDueAt = 0;
   #cold: readonly string[] = [];
-  /** Why the bucket has refused the last look. */
+  /** Why the bucket refused the last listing. */
   #refusal: string | undefined;
-  /** The remains of a lost archive: whether they lack the latest writes, and when to list their objects again. */
+  /**
+   * Set while `archive.json` is lost: whether the remaining objects lack the latest writes, and when to list them
+   * again.
+   */
   #remains: { readonly endsEarly: boolean; readonly dueAt: number } | undefined;
 
   constructor(deps: UpkeepDeps) {
     this.#deps = deps;
   }
 
-  /** A segment has not reached the bucket, so the log leads nowhere. */
+  /** Called when a segment was lost before its upload, which breaks the log. Forces a new listing. */
   doubt(): void {
     this.#doubts += 1;
     this.#seen = undefined;
@@ -92,7 +95,7 @@ export class Upkeep {
     return { upTo, gap: this.#openGap() };
   }
 
-  /** Only a list of the objects shows one. */
+  /** The gap that lasts up to now, if a listing of the objects has shown one. */
   #openGap(): ArchiveGap | undefined {
     const from = this.#upTo || this.#everUpTo;
     const isShown = this.#seen !== undefined || this.#remains?.endsEarly === true;
@@ -143,7 +146,7 @@ export class Upkeep {
     this.#upTo = 0;
   }
 
-  /** A full bucket takes no segment until something has expired. */
+  /** Runs retention without waiting for an upload, since a full bucket takes no segment until something is deleted. */
   async #makeRoom(): Promise<number> {
     const { gateways } = this.#deps;
     if (this.#hasPruned || gateways.now() < this.#roomDueAt) return WAIT_MS;
@@ -152,7 +155,7 @@ export class Upkeep {
     return WAIT_MS;
   }
 
-  /** What cannot be looked at does not count as restorable. */
+  /** Lists the archive. If that fails, it does not count as restorable. */
   async #look(): Promise<Catalog> {
     const { archive, recorder } = this.#deps;
     try {
@@ -194,7 +197,7 @@ export class Upkeep {
       this.#abandoned = 0;
       return deps.gateways.use('recording the backup', reportDone);
     }
-    // A locked bucket keeps them, and retention finds them later.
+    // A locked bucket refuses to delete these parts. Retention then finds them later.
     await deps.loops.attempt(RETENTION, () => this.#removeAll(backup.orphans.values(), (name) => name));
     await deps.loops.sleep(Math.min(BACK_OFF_MS_MAX, BACK_OFF_MS * this.#abandoned));
     this.#abandoned += 1;

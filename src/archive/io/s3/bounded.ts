@@ -11,7 +11,7 @@ interface Limit {
   readonly signal: AbortSignal;
 }
 
-/** Also holds for a renewal that the chain begins in the background. */
+/** The limit of the current async context, which also covers a renewal that the chain begins in the background. */
 const limits = new AsyncLocalStorage<Limit>();
 
 subscribe('child_process', (message) => {
@@ -40,7 +40,7 @@ export function bounded<Result>(limit: Limit, work: () => Promise<Result>): Prom
   });
 }
 
-/** Returns what cancels the call. */
+/** Calls `then` at the timeout or the signal. Returns a function that cancels this. */
 function whenOver({ ms, signal }: Limit, then: () => void): () => void {
   const cancel = (): void => {
     clearTimeout(timer);

@@ -6,7 +6,7 @@ const DAY_MS = 86_400_000;
 /** Objects of these storage classes must be restored before they can be read, which takes up to hours. */
 export const COLD_CLASSES: readonly string[] = ['GLACIER', 'DEEP_ARCHIVE'];
 
-/** Each is the XML that the bucket has answered with. Undefined: it has none, or does not tell us. */
+/** The bucket's settings as XML. A setting is undefined if the bucket has none, or does not reveal it. */
 export interface BucketRules {
   readonly lifecycle?: string | undefined;
   readonly lock?: string | undefined;
@@ -15,7 +15,7 @@ export interface BucketRules {
 
 export interface ArchiveNeeds {
   readonly prefix: string;
-  /** For so long an object may be needed. */
+  /** How long an object may be needed. */
   readonly neededMs: number;
 }
 
@@ -43,7 +43,7 @@ export function troublesOf(rules: BucketRules, { prefix, neededMs }: ArchiveNeed
   ].filter((line) => line !== false);
 }
 
-/** The archive's objects have no tags. */
+/** A rule that filters by tag never applies, since the archive's objects have no tags. */
 function appliesTo(rule: string, prefix: string): boolean {
   const its = textOf('Prefix', rule) ?? '';
   const overlaps = prefix.startsWith(its) || ['log/', 'part/', 'base/'].some((one) => its === prefix + one);

@@ -16,7 +16,7 @@ import { elementsOf, textOf } from './xml.ts';
 /** Lists have been seen to take two minutes behind many delete markers. */
 const LIST_SILENCE_MS = 300_000;
 
-/** Has a list say which cold objects can be read for now. */
+/** Makes a listing show which cold objects are temporarily restored, and so readable. */
 const WITH_RESTORE_STATUS = { 'x-amz-optional-object-attributes': 'RestoreStatus' };
 
 interface Page {
@@ -47,7 +47,7 @@ export class S3Bucket implements Bucket {
     }
   }
 
-  /** False if that cannot be told. */
+  /** Whether a listing shows that the object is absent. False if listing is refused. */
   async #isUnlisted(name: string): Promise<boolean> {
     try {
       for await (const found of this.list(name)) if (found.name === name) return false;
@@ -64,7 +64,7 @@ export class S3Bucket implements Bucket {
       await this.#calls.make({ method: 'PUT', key: this.#prefix + name, body }, () => true);
     } catch (error) {
       if (!isRefusal(error)) throw error;
-      // The refusal of the PUT says more than a failure of this.
+      // Ignore a failure of this GET: the refusal of the PUT is more informative.
       const stored = await this.get(name).catch(() => undefined);
       if (stored?.equals(body) !== true) throw error;
     }
@@ -113,7 +113,10 @@ export class S3Bucket implements Bucket {
     return troublesOf(rules, { prefix: this.#prefix, neededMs });
   }
 
-  /** Undefined if the bucket has none, does not know the question, or refuses it: an archiver needs no right to ask. */
+  /**
+   * Reads a bucket setting. Undefined if it is absent, unsupported or forbidden: an archiver does not need this
+   * permission.
+   */
   async #setting(name: string): Promise<string | undefined> {
     try {
       const call = { method: 'GET', key: '', query: { [name]: '' } } as const;
@@ -130,7 +133,7 @@ function pageIn(xml: string): Page | undefined {
   const token = textOf('NextContinuationToken', xml);
   if (!/<\/ListBucket(V2)?Result>$/.test(xml)) return undefined;
   const objects = elementsOf('Contents', xml).map(listedIn);
-  // Contents that were not understood must not pass for none.
+  // A listing that was not understood must not be taken for an empty one.
   if (objects.length !== elementsOf('Key', xml).length) return undefined;
   if (isTruncated === 'false') return { objects, token: undefined };
   return isTruncated === 'true' && token !== undefined ? { objects, token } : undefined;

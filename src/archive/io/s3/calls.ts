@@ -1,8 +1,8 @@
 /**
- * Calls of S3: signed, and repeated while they fail for a reason that may pass.
+ * Requests to S3: signed, and retried after transient failures.
  *
  * What the API's reference says, and this relies on:
- *   - `InternalError`, `SlowDown` (503) and `RequestTimeout` (400) are to be tried again, later and later.
+ *   - `InternalError`, `SlowDown` (503) and `RequestTimeout` (400) are to be retried with backoff.
  *   - A bucket with Object Lock takes no object without `Content-MD5` or another checksum.
  */
 import { createHash } from 'node:crypto';
@@ -18,20 +18,20 @@ import { Http, type HttpResponse, SILENT } from './http.ts';
 import type { Env } from './profile.ts';
 import { textOf } from './xml.ts';
 
-/** Together the pauses between them take about 13 s. */
+/** The pauses between the tries add up to about 13 s. */
 const TRIES = 8;
 const PAUSE_FIRST_MS = 100;
 
-/** A server may be silent for so long, and longer while it takes an object at this rate. */
+/** How long a server may be silent. An upload gets extra time, at `UPLOAD_BYTES_PER_MS`. */
 const SILENCE_MS = 20_000;
 const UPLOAD_BYTES_PER_MS = 100;
 
 const SHOWN_MAX = 200;
 
-/** The signer remembers a key for each secret, and those of roles change. */
+/** Bounds the signer's cache, which has a key for each secret: the secrets of roles rotate. */
 const SIGNING_KEYS_MAX = 16;
 
-/** New credentials may help. */
+/** Error codes after which new credentials may help. */
 const EXPIRED = ['ExpiredToken', 'TokenRefreshRequired', 'InvalidToken', 'InvalidTokenId'];
 
 const HINTS: Readonly<Record<string, string>> = {
@@ -46,12 +46,12 @@ export interface S3Options {
   readonly bucket: string;
   /** Empty, or ending in a slash. */
   readonly prefix: string;
-  /** Undefined: that of AWS. */
+  /** Undefined for AWS itself. */
   readonly endpoint: URL | undefined;
   readonly region: string;
-  /** Whether the bucket stands in the path, or in the host's name. Left out: `auto`. */
+  /** Whether the bucket's name goes in the path or in the host name. The default is `auto`. */
   readonly addressingStyle?: (typeof ADDRESSING_STYLES)[number] | undefined;
-  /** Left out: the usual authorities. */
+  /** Certificate authorities that replace the default ones. */
   readonly ca?: Buffer | undefined;
   readonly env: Env;
   readonly signal: AbortSignal;
@@ -61,7 +61,7 @@ export interface S3Options {
 
 export interface Call {
   readonly method: 'GET' | 'PUT' | 'DELETE';
-  /** Empty: the bucket itself. */
+  /** Empty for a request on the bucket itself. */
   readonly key: string;
   readonly query?: Readonly<Record<string, string>>;
   readonly headers?: Readonly<Record<string, string>>;
@@ -89,7 +89,7 @@ export class Calls {
     this.place = `s3://${bucket}/${prefix}`.replace(/\/$/, '');
   }
 
-  /** Undefined: there is no such key. */
+  /** Resolves with undefined if there is no such key. */
   async make<Result>(call: Call, read: Read<Result>): Promise<Result | undefined> {
     const { signal } = this.#options;
     for (let tries = 1; ; tries += 1) {
@@ -98,7 +98,7 @@ export class Calls {
       } catch (error) {
         if (!(error instanceof ArchiveError) || error.kind !== 'transient') throw error;
         if (tries === TRIES || signal.aborted) throw error;
-        // All tries together would take minutes.
+        // Report a timeout at once, since all tries together would take minutes.
         if (tries === 1 && error.message.endsWith(SILENT))
           this.#options.complain(`${error.message}; trying again`);
       }
@@ -164,7 +164,7 @@ export class Calls {
   }
 }
 
-/** 501 is the answer of many servers to a question that they do not know. */
+/** 501 is not transient: many servers answer unsupported requests with it. */
 const isTransient = (status: number, code: string): boolean =>
   (status >= 500 && status !== 501) ||
   [408, 429].includes(status) ||

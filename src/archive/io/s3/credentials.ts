@@ -24,10 +24,13 @@ interface CredentialsDeps {
   /** AWS' chain reads `process.env` itself. */
   readonly env: Env;
   readonly region: string;
-  /** For STS and SSO. The endpoints of containers and instances are local, and the chain calls them directly. */
+  /**
+   * The HTTP client for STS and SSO. The endpoints of containers and instances are local, and the chain calls them
+   * directly.
+   */
   readonly http: Http;
   readonly signal: AbortSignal;
-  /** Left out: `FETCH_MS_MAX`. */
+  /** Defaults to `FETCH_MS_MAX`. */
   readonly fetchMsMax?: number;
   complain(line: string): void;
 }
@@ -64,7 +67,10 @@ export class Credentials {
     return keysOf((name) => variableIn(env, name.toUpperCase())) ?? keysOfProfile(env) ?? this.#fromChain();
   }
 
-  /** S3 has refused them. After one failed renewal, the chain would go on giving the old ones for a minute or more. */
+  /**
+   * Drops credentials that S3 has refused. After one failed renewal, the chain would keep returning them for a minute
+   * or more.
+   */
   forget(): void {
     this.#chain = undefined;
   }
@@ -81,7 +87,7 @@ export class Credentials {
     }
   }
 
-  /** The library takes long to load, and fixed keys do not need it. */
+  /** Imports the library lazily: it is slow to load, and fixed keys do not need it. */
   async #newChain(): Promise<Chain> {
     const { env, region, http } = this.#deps;
     const library = await import('@aws-sdk/credential-provider-node');
@@ -113,7 +119,7 @@ async function relay(http: Http, request: SdkRequest): Promise<{ readonly respon
   };
 }
 
-/** The keys of a profile with a role only serve to assume that. */
+/** If the profile has a role, its keys serve only to assume that role, and are not used directly. */
 function keysOfProfile(env: Env): Keys | undefined {
   const profile = profileOf(env);
   return profile.has('role_arn') ? undefined : keysOf((name) => profile.get(name));

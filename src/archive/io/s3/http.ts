@@ -17,7 +17,7 @@ const POOL = { keepAlive: true, timeout: 4_000 };
 const NO_TLS = 'it does not speak TLS: try http://';
 const UNTRUSTED = 'its certificate is of an unknown authority: name that in AWS_CA_BUNDLE or --ca-bundle';
 
-/** For failures that do not say what to do. */
+/** Advice for errors whose own message does not say what to do. */
 const HINTS: Readonly<Record<string, string>> = {
   EPROTO: NO_TLS,
   ERR_SSL_WRONG_VERSION_NUMBER: NO_TLS,
@@ -33,7 +33,7 @@ export interface HttpRequest {
   readonly url: URL;
   readonly headers: Readonly<Record<string, string>>;
   readonly body?: Buffer | undefined;
-  /** The server may be silent for so long. */
+  /** How long the server may be silent. */
   readonly silenceMs: number;
 }
 
@@ -84,7 +84,7 @@ export class Http {
     const isSecure = url.protocol === 'https:';
     const options = { method, headers, signal, agent: this.#agentFor(isSecure, proxy), ...this.#trust };
     return new Promise<IncomingMessage>((resolve, reject) => {
-      // A request that waits for the proxy's tunnel has no socket yet, and would not notice.
+      // A request that waits for the proxy's tunnel has no socket yet, and would not notice the abort.
       signal.addEventListener('abort', () => reject(new Error('aborted')));
       (isSecure ? requestSecurely : request)(url, options, resolve).on('error', reject).end(body);
     });

@@ -9,13 +9,13 @@ import { ArchiveError } from '../../error.ts';
 
 export type Env = Readonly<Record<string, string | undefined>>;
 
-/** By lower-case name. The settings nested below `s3` stand beside the others. */
+/** Settings by lower-case name. Those nested under `s3` are flattened into the same map. */
 export type Profile = ReadonlyMap<string, string>;
 
 /** A service user often has no home, or may not look into it. */
 const ABSENT = ['ENOENT', 'ENOTDIR', 'EACCES'];
 
-/** A variable that is empty counts as absent. One from a Secret often ends in a line break. */
+/** The first non-empty variable, trimmed: a value from a Kubernetes Secret often ends in a line break. */
 export function variableIn(env: Env, ...names: readonly string[]): string | undefined {
   return names.map((name) => env[name]?.trim()).find((value) => value !== undefined && value !== '');
 }

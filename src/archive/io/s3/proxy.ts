@@ -4,7 +4,7 @@ import { BlockList, isIP } from 'node:net';
 import { isLoopback } from '../../../common/address.ts';
 import { type Env, variableIn } from './profile.ts';
 
-/** Empty: none. A server on this machine is always reached directly. */
+/** The proxy's URL, or an empty string for none. A loopback address is always reached directly. */
 export function proxyFor(url: URL, env: Env): string {
   const valueOf = (name: string): string => variableIn(env, name, name.toUpperCase()) ?? '';
   const host = url.hostname.replace(/^\[|\]$/g, '');
