@@ -1,8 +1,9 @@
 /**
  * Finds the server if no port was given: the gateway of a coordination server, or else a `piazza-server`.
  *
- * These are different clusters, and what is at the port of Redis is often a Redis. So it is chosen once, only if nobody listens at
- * the first port, and only if it is Piazza. Nobody is sent a password before that.
+ * The two ports belong to different clusters, and the server at Redis' port often is a Redis. So the choice is made
+ * once, and falls on that port only if nobody listens at the first, and only if its server is Piazza. No password is
+ * sent before then.
  */
 import { admin } from '../common/message/admin.ts';
 import { wrongArity } from '../redis/commands/errors.ts';
@@ -12,7 +13,7 @@ import { replyOf } from '../client/io/own-connection.ts';
 import type { Settings } from './settings.ts';
 import type { World } from './world.ts';
 
-/** A server that is slower is not passed over, and not taken for a `piazza-server` either. */
+/** The probe's timeout. A slower server at the first port is still used, but a slower one at Redis' port is not. */
 const ANSWER_MS_MAX = 1_000;
 
 export async function withServer(settings: Settings, world: World): Promise<Settings> {
@@ -29,6 +30,9 @@ export async function withServer(settings: Settings, world: World): Promise<Sett
   return isOfPiazza(await ask([fallback])) ? { ...settings, addresses: [fallback] } : settings;
 }
 
-/** Only Piazza misses the rest of this command, and says so before a log-in. Redis does not know it, and Valkey wants the log-in. */
+/**
+ * Only Piazza answers a bare `PIAZZA` with an arity error, even before login. Redis does not know the command, and
+ * Valkey demands a login.
+ */
 const isOfPiazza = (answer: unknown): boolean =>
   answer instanceof PiazzaError && `${answer.code} ${answer.message}` === wrongArity('piazza').text;

@@ -5,10 +5,10 @@ import type { ClusterEvent, Status } from '../common/message/admin.ts';
 import { RefusedError } from '../client/errors.ts';
 import type { Context } from './commands/command.ts';
 
-/** As many as a server keeps. */
+/** The number of events that a server keeps. */
 const EVENTS_MAX = 1_000;
 
-/** Undefined if the user may not ask that. */
+/** Resolves with undefined if the user lacks permission for the request. */
 export async function ifAllowed<Answer>(asked: Promise<Answer>): Promise<Answer | undefined> {
   try {
     return await asked;
@@ -20,7 +20,9 @@ export async function ifAllowed<Answer>(asked: Promise<Answer>): Promise<Answer 
 
 export class Diagnostician {
   readonly #context: Context;
-  /** Undefined once they were refused: each further refusal would stand in the ACL LOG. */
+  /**
+   * Undefined once reading events was refused. It is not tried again, since each refusal would appear in the ACL LOG.
+   */
   #events: readonly ClusterEvent[] | undefined = [];
 
   constructor(context: Context) {

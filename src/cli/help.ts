@@ -12,13 +12,13 @@ const TASKS: readonly (readonly [heading: string, names: readonly string[]])[] =
 
 const OTHER = 'Other';
 
-/** Up to the empty line. */
+/** Matches the help's list of commands, up to the next empty line. */
 const SECTION = /^Commands:\n((?:.+\n)+)/m;
 
 /** One command, with the lines into which its description wraps. */
 const ENTRY = /^ {2}piazza-client +(\S+).*\n(?:(?! {2}piazza-client).+\n)*/gm;
 
-/** Any other text stays as it is. */
+/** Regroups the list of commands, and leaves any other text unchanged. */
 export const groupedByTask = (help: string): string =>
   help.replace(SECTION, (section, list: string) => {
     const entries = new Map(Array.from(list.matchAll(ENTRY), ([entry, name = '']) => [name, entry]));

@@ -3,7 +3,7 @@ import { clientSettings } from '../common/config/client-settings.ts';
 import { type Setting, variableOf } from '../common/config/setting.ts';
 import { presetText } from '../common/config/setting-text.ts';
 
-/** The short ones are those of redis-cli. */
+/** The short aliases are the same as in redis-cli. */
 export const OPTIONS = {
   connect: { array: true, ...valued(clientSettings.connect) },
   url: { alias: 'u', ...valued('redis://[[USER:]PASSWORD@]HOST[:PORT][/DATABASE], or rediss:// for TLS') },

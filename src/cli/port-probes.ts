@@ -10,7 +10,7 @@ import type { Probe, Reach } from '../status/diagnosis/observations.ts';
 /** Long enough for TCP to repeat a first packet that was lost. */
 const ANSWER_MS_MAX = 1_500;
 
-/** A few lost datagrams are no blocked port. */
+/** The UDP probe is repeated, so that a few lost datagrams are not taken for a blocked port. */
 const REPEAT_MS = 100;
 
 export const reachOf = (probe: Probe): Promise<Reach> =>
@@ -25,7 +25,7 @@ async function echoAt({ host, port }: Probe): Promise<Reach> {
   socket.on('message', (bytes) => {
     if (bytes.equals(ECHO_REPLY)) reach = 'open';
   });
-  // What cannot be sent gets no reply, and that is the result.
+  // Ignore send errors: no reply comes, so the result is `silent`.
   socket.on('error', () => undefined);
   const isSilent = (): boolean => reach === 'silent';
   for (let waitedMs = 0; isSilent() && waitedMs < ANSWER_MS_MAX; waitedMs += REPEAT_MS) {

@@ -21,7 +21,7 @@ import { hideSecretArguments } from '../common/io/process.ts';
 
 const HISTORY_FILE = '.piazza_history';
 
-/** The size of a terminal that does not tell it. */
+/** The default size of a terminal that does not report its own. */
 const COLUMNS = 80;
 const ROWS = 24;
 

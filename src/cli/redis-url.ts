@@ -3,7 +3,7 @@
  *
  *     redis://[[USER:]PASSWORD@]HOST[:PORT][/DATABASE]        rediss:// with TLS
  *
- * A complaint never quotes a URL, because it may have a password in it.
+ * An error message never quotes a URL, because it may contain a password.
  */
 import { UsageError } from '../client/errors.ts';
 
@@ -12,13 +12,13 @@ export const OWN_HOST = '127.0.0.1';
 
 const FORM = 'redis://[[USER:]PASSWORD@]HOST[:PORT][/DATABASE], or the same with rediss://';
 
-/** The log-in reaches to the last `@`, so that a password works whose `/`, `#` or `@` is not encoded. */
+/** The credentials extend to the last `@`, so that a password may contain an unencoded `/`, `#` or `@`. */
 const URL = /^redis(s?):\/\/(?:(.*)@)?(\[[^\]]+\]|[^:@/?#[\]]*)(?::(\d+))?(?:\/(\d*))?$/is;
 
 /** Settings by their options, as they would be typed. */
 type Options = Readonly<Record<string, string>>;
 
-/** The addresses in a list that may have URLs in it, and what else these say. */
+/** Splits a list of addresses and URLs into plain addresses, and the other settings in the URLs. */
 export function withoutUrls(texts: readonly string[]): {
   readonly connect: readonly string[];
   readonly options: Options;

@@ -2,7 +2,7 @@
 import { PiazzaError, UsageError } from '../client/errors.ts';
 import { exit, type ExitStatus, type World } from './world.ts';
 
-/** The words are not a valid command. For this the parser throws a plain error, which looks like a bug. */
+/** An invalid command line. Used instead of the parser's plain error, which would look like a bug. */
 export class Misuse extends Error {
   override readonly name = 'Misuse';
 }

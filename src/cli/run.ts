@@ -26,7 +26,7 @@ import { exit, type ExitStatus, type World } from './world.ts';
 
 const HELP_COLUMNS_MAX = 100;
 
-/** Those that the next word belongs to. */
+/** The options that take the next word as their value. */
 const VALUED: ReadonlySet<string> = new Set(
   Object.entries<Options>(OPTIONS).flatMap(([name, { requiresArg, alias }]) =>
     requiresArg === true ? [`--${name}`, ...(typeof alias === 'string' ? [`-${alias}`] : [])] : [],
@@ -39,7 +39,7 @@ export async function run(argv: readonly string[], world: World): Promise<ExitSt
   return runCommand(argv, world, (global) => converse(global, world, runCommand));
 }
 
-/** Prints what the last of the words may become. Its parser cannot run a command, whatever the words are. */
+/** Prints the completions of the last word. The parser used here cannot run a command, whatever the words are. */
 async function complete(words: readonly string[], world: World): Promise<ExitStatus> {
   // Without candidates, the shell offers files.
   if (VALUED.has(words.at(-2) ?? '')) return exit.done;

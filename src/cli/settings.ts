@@ -1,6 +1,6 @@
 /**
- * The settings of the command line. Options come first, then the environment, then the file given with --config, then
- * the defaults, as for the servers. What the URL of the server says comes right behind the options.
+ * The settings of the command line. In order of precedence: options, the server's URL, and then, as for the servers,
+ * the environment, the file given with --config, and the defaults.
  */
 import type { ConnectionOptions } from 'node:tls';
 
@@ -25,7 +25,10 @@ export interface Settings {
   readonly json: boolean;
   readonly user: string;
   readonly password: string | Buffer | undefined;
-  /** The password with the blanks around it in its file, if there are any. They are seldom a part of it, but can be. */
+  /**
+   * The untrimmed password, if it has blanks around it in its file. Such blanks are seldom part of a password, but can
+   * be.
+   */
   readonly spacedPassword: Buffer | undefined;
   /** Undefined: the connection is not encrypted. */
   readonly tls: ConnectionOptions | undefined;
@@ -101,7 +104,7 @@ function serverOf({ connect = [], url = [], host, port }: Global, otherwise: unk
   if (typedTexts.length > 0) return serverAmong(typedTexts);
   if (otherwise === undefined) return serverAt(OWN_HOST, undefined);
   const texts = [otherwise].flat().map(String);
-  // Plain addresses stay where they are, so that a complaint can name that place.
+  // Plain addresses are left to `resolve`, so that an error can say where they were set.
   return texts.some((text) => text.includes('://')) ? serverAmong(texts) : { options: {} };
 }
 
@@ -126,10 +129,10 @@ function serverAt(host: string | readonly string[], port: string | readonly stri
     : { options };
 }
 
-/** What is wrong with the file is said when all settings are resolved. */
+/** Ignores invalid JSON, which is reported later, when all settings are resolved. */
 function connectIn(file: Sources['file']): unknown {
   try {
-    return file && Reflect.get(Object(JSON.parse(file.text)) as object, clientSettings.connect.option); // It is one now.
+    return file && Reflect.get(Object(JSON.parse(file.text)) as object, clientSettings.connect.option); // Object() returns an object.
   } catch (error) {
     if (error instanceof SyntaxError) return undefined;
     throw error;

@@ -13,10 +13,13 @@ const MARK = '\0';
 
 const isMisread = (word: string): boolean => word === '-' || word.startsWith(MARK) || /^-\.?\d/.test(word);
 
-/** As in `-inf`. One letter is an option, as in `-n`. The parser would drop a last `help`, and print ours. */
+/**
+ * Redis arguments that the parser would misread: `-inf` and the like (a single letter, as in `-n`, is an option), and
+ * `help`, which as the last word would print our help.
+ */
 const isRedisValue = (word: string): boolean => /^-[^-]./s.test(word) || word === 'help';
 
-/** The same words, safe to parse. The `--` itself is removed. `isRedis`: they are a Redis command. */
+/** Makes the arguments safe to parse, and removes the `--`. `isRedis`: whether they are a Redis command. */
 export function shielded(argv: readonly string[], isRedis = false): readonly string[] {
   const end = argv.indexOf('--');
   const before = end === -1 ? argv : argv.slice(0, end);

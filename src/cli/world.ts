@@ -14,7 +14,7 @@ export const exit = {
   refused: 1,
   usage: 2,
   unreachable: 3,
-  /** It may or may not have taken effect. */
+  /** The operation may or may not have taken effect. */
   uncertain: 4,
 } as const;
 
@@ -87,7 +87,10 @@ export interface World extends TransferWorld {
   exists?(path: string): boolean;
   /** '-' is standard input. Rejects with a `UsageError` if it cannot be opened. */
   openSource(path: string): Promise<Source>;
-  /** The same for what is read more than once. Standard input and pipes are kept in a temporary file meanwhile. */
+  /**
+   * Like `openSource`, for input that is read more than once. Standard input and pipes are buffered in a temporary
+   * file.
+   */
   keepSource(path: string): Promise<KeptSource>;
   converse(given: ConversationOptions): Conversation;
 }

@@ -1,3 +1,4 @@
+/** backup FILE: writes every key to a Redis dump. */
 import type { Family } from '../../redis/rdb/opening.ts';
 import { backUp, type BackupOptions } from '../../transfer/backup.ts';
 import { UsageError } from '../../client/errors.ts';
@@ -7,7 +8,7 @@ import { type Command, type Context, ofAllDatabases, printJson } from './command
 
 const STDOUT = '-';
 
-/** A snapshot that nobody reads for a minute ends. So not even the largest value may take as long. */
+/** The lowest rate allowed. A snapshot that is not read for a minute ends, so even the largest value must take less. */
 const RATE_MIN = 1 << 20;
 
 export const backup: Command = (parser, run) =>

@@ -9,7 +9,7 @@ import { type Cluster, exit, type ExitStatus, type World } from '../world.ts';
 export interface Context extends TransferContext {
   readonly world: World;
   readonly cluster: Cluster;
-  /** For commands on keys. */
+  /** The database that commands on keys use. */
   readonly database: number;
 }
 
@@ -21,7 +21,7 @@ export type Run = (
 
 export type Command = (parser: Argv<Global>, run: Run) => Argv<Global>;
 
-/** For a command that takes all databases. Whoever names one expects something else. */
+/** Rejects `-n` for a command that works on all databases, since the user would expect it to be limited to one. */
 export function ofAllDatabases(global: Global): Global {
   if (global.database !== undefined)
     throw new Misuse('this command takes all databases, so -n cannot be given');
@@ -36,7 +36,7 @@ export const reportOf =
   (figures, line) =>
     context.json ? printJson(context, figures) : context.world.complain(line);
 
-/** For an order that cannot be taken back: nothing is done before it is given with this confirmation. */
+/** Refuses an irreversible command that lacks its confirmation, and shows how to confirm it. */
 export function unconfirmed(
   { world }: Context,
   why: string,

@@ -7,7 +7,7 @@
 import { exit } from '../world.ts';
 import type { Command } from './command.ts';
 
-/** The words of the line follow it, up to the one that is being typed. */
+/** This option is followed by the words of the command line, up to the one being typed. */
 export const COMPLETIONS_OPTION = '--get-yargs-completions';
 
 const SCRIPTS = {

@@ -62,7 +62,9 @@ class Drain {
     return exit.uncertain;
   }
 
-  /** Undefined: it goes on. Empty: it is done. Otherwise the reason why it failed. */
+  /**
+   * Returns undefined while the drain goes on, an empty string when it is done, and otherwise the reason why it failed.
+   */
   async #look(): Promise<string | undefined> {
     const { world, cluster, call } = this.#context;
     try {

@@ -1,3 +1,4 @@
+/** export FILE: writes every key as a line of NDJSON. */
 import { exportKeys } from '../../transfer/export.ts';
 import { plainWord } from '../shield.ts';
 import { exit } from '../world.ts';

@@ -1,3 +1,4 @@
+/** import FILE: stores every line of an NDJSON file. */
 import { watchingEviction } from '../../transfer/cluster/eviction.ts';
 import { importKeys } from '../../transfer/import.ts';
 import { plainWord } from '../shield.ts';

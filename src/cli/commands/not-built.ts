@@ -1,4 +1,4 @@
-/** `bench` was announced and never built. Help does not list it, but scripts that call it get the answer that they always got. */
+/** bench: a hidden placeholder, which tells scripts that call it that the command is not available. */
 import { exit } from '../world.ts';
 import type { Command } from './command.ts';
 

@@ -31,7 +31,7 @@ async function explain(context: Context): Promise<ExitStatus> {
 }
 
 async function force(context: Context): Promise<ExitStatus> {
-  // Afterwards the server leads, and so is in contact again.
+  // Ask first: afterwards the server leads, so its status no longer shows when it lost contact.
   const { text, since, missing } = await lossOf(context);
   await context.cluster.rescue({ ...context.call, othersAreGone: true });
   context.world.complain(
@@ -47,7 +47,7 @@ async function force(context: Context): Promise<ExitStatus> {
 /** What may be missing after a forced quorum. */
 interface Loss {
   readonly text: string;
-  /** In milliseconds since 1970. Left out if it is not known. */
+  /** The time after which writes may be missing, in milliseconds since 1970. Absent if unknown. */
   readonly since?: number;
   /** What the survivors have no replica of. */
   readonly missing?: string;
@@ -64,7 +64,10 @@ function recentLossOf({ journal }: Status): Loss {
   return { text, since };
 }
 
-/** If the machines that still answer have too few replicas for all partitions, by this server's metadata log. */
+/**
+ * Describes the loss if, by this server's metadata log, the live machines have too few replicas to cover all
+ * partitions.
+ */
 function missingDataOf(status: Status): string | undefined {
   const holders = processReportsOf(status).flatMap(({ machine, isAlive, slave }) =>
     slave === undefined || replicasAt(slave) === 0 ? [] : { machine, isAlive, replicas: replicasAt(slave) },
@@ -78,7 +81,7 @@ function missingDataOf(status: Status): string | undefined {
   return `${what} is missing here: by this server's metadata log, complete replicas are only on ${listed([...missing])}. A forced quorum does not bring it back`;
 }
 
-/** A status that fails must not stand in the way of the order. */
+/** Tolerates a failure to get the status, which must not block forcing the quorum. */
 async function lossOf({ cluster, call }: Context): Promise<Loss> {
   try {
     const status = await cluster.status(call);

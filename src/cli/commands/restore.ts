@@ -1,3 +1,4 @@
+/** restore FILE: stores every key of a Redis dump, or with --check only checks the dump. */
 import { watchingEviction } from '../../transfer/cluster/eviction.ts';
 import { Restore } from '../../transfer/restore.ts';
 import { UsageError } from '../../client/errors.ts';
@@ -62,7 +63,7 @@ export const restore: Command = (parser, run) =>
           const { isDone, evicts } = await watchingEviction(context, () =>
             work.run(options, reportOf(context)),
           );
-          // With a merge, the keys that go may be older ones.
+          // With --merge, evictions are no failure: the evicted keys may be older than the restored ones.
           return isDone && !(evicts && merge === undefined) ? exit.done : exit.refused;
         } finally {
           await source.close();

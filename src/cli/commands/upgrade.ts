@@ -1,4 +1,4 @@
-/** upgrade --finish: what is new can be used from now on, and nobody can go back. */
+/** upgrade --finish: ends a rolling upgrade, which enables the new features and rules out a downgrade. */
 import { FEATURE_VERSION, featureVersionOf } from '../../common/feature-version.ts';
 import { processReportsOf } from '../../common/message/process-reports.ts';
 import { RefusedError } from '../../client/errors.ts';
@@ -30,7 +30,10 @@ export const upgrade: Command = (parser, run) =>
       }),
   );
 
-/** A leader of the earlier version knows of no upgrade, and agrees. A user who may not see the status must believe it. */
+/**
+ * Verifies the upgrade, since a leader of the earlier version knows of none, and just answers OK. Skipped if the user
+ * may not see the status.
+ */
 async function isStillMixed({ cluster, call }: Context): Promise<boolean> {
   try {
     const status = await cluster.status(call);

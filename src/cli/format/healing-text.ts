@@ -3,7 +3,7 @@
  *
  *     [#############.................]   45%  115 of 256 partitions settled  12.3 MiB copied  4.1 MiB/s  about 20 s
  *
- * The remaining time can only be estimated from several looks, which `pace` holds.
+ * The remaining time can only be estimated from several samples, which `pace` holds.
  */
 import { lacksSlaves } from '../../status/diagnosis/availability.ts';
 import { isLed } from '../../status/diagnosis/machines.ts';
@@ -29,7 +29,7 @@ export function healingText(status: Status, pace?: Pace): string | undefined {
   return parts.join('  ') || undefined;
 }
 
-/** Not before partitions have owners, and not while there is nowhere to copy them. */
+/** False before partitions have owners, and while there is no slave to copy them to. */
 function isHealing(status: Status): boolean {
   const { healing, state, lost } = status;
   if (healing.partitions === 0 || !isLed(status) || (state === 'unavailable' && lost === undefined))

@@ -6,8 +6,7 @@
  *       └ s2               ├────────────────────┤    1.9 ms
  *         · on its disk    ├────────────┤            1.2 ms
  *
- * How long a message was on its way is only known for both ways together. So a span is drawn in the middle of the one
- * around it.
+ * Only round-trip times are known, not one-way latencies. So each span is centred within its parent.
  */
 import type { Span } from '../../common/message/trace.ts';
 import { columns } from '../../status/text/table.ts';

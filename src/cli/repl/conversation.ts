@@ -91,7 +91,7 @@ export class ReadlineConversation implements Conversation {
     return Promise.resolve();
   }
 
-  /** Readline must listen later than this, so that it is known when a line is complete. */
+  /** Must be attached before readline's listener, so that `#isGarbled` is up to date when a line is complete. */
   #watchBytes(): void {
     const decoder = new StringDecoder('utf8');
     this.#place.input.on('data', (chunk: Buffer) => {
@@ -99,7 +99,7 @@ export class ReadlineConversation implements Conversation {
     });
   }
 
-  /** Whether the line is not what was typed. Then it is not run. */
+  /** Refuses a line that was garbled by invalid UTF-8, and tells the user. */
   #refuses(line: string): boolean {
     const isWrong = this.#isGarbled && line.includes(REPLACED);
     this.#isGarbled = false;

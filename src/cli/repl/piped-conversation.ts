@@ -26,7 +26,7 @@ export class PipedConversation implements Conversation {
     }
   }
 
-  /** Only a terminal has a key for this. */
+  /** Does nothing: only a terminal has Ctrl-C. */
   onInterrupt(): () => void {
     return () => undefined;
   }

@@ -146,7 +146,7 @@ class Prompt {
     return exit.done;
   }
 
-  /** Each command names its database, so the server is only asked whether there is such a one for this user. */
+  /** Each command names its own database, so SELECT is sent only to check that this user can use the database. */
   async #select(args: readonly Buffer[], signal: AbortSignal): Promise<ExitStatus> {
     const { world, settings } = this.#parts;
     await replyOf(args, settings, { ...world, signal });

@@ -6,11 +6,12 @@ import { facts } from '../../redis/commands/facts.ts';
 import { piazzaSubcommandOf } from '../../redis/commands/piazza/subcommands.ts';
 import { commandOf, commands, subcommandOf } from '../../redis/commands/registry.ts';
 
-/** Their replies go on until the user has had enough. */
+/** Commands whose replies continue until the user interrupts them. */
 const ENDLESS: readonly string[] = ['SUBSCRIBE', 'PSUBSCRIBE', 'SSUBSCRIBE', 'MONITOR'];
 
 /**
- * These change the state of a connection. The client shares its connections, may reopen them, and needs them in RESP2.
+ * Commands that change a connection's state. The client shares its connections, may reopen them, and needs them in
+ * RESP2.
  */
 const NOT_HERE: ReadonlySet<string> = new Set([
   ...ENDLESS, 'HELLO', 'SYNC', 'PSYNC', 'RESET', 'MULTI', 'WATCH', 'READONLY', 'READWRITE', 'SELECT', 'AUTH',
@@ -28,7 +29,7 @@ export function isRead([first = '', second = '']: readonly string[]): boolean {
   return spec !== undefined && spec.kind !== 'write' && !ORDERS.some((flag) => spec.flags.includes(flag));
 }
 
-/** Also if Piazza lacks it: then the server says what to do instead. */
+/** True even for Redis commands that Piazza lacks, so that the server can say what to use instead. */
 export const isRedisWord = (word: string): boolean =>
   word.toUpperCase() === 'PIAZZA' || facts.has(word.toLowerCase());
 

@@ -15,7 +15,7 @@ import { Progress } from '../../../transfer/progress.ts';
 import { exit, type ExitStatus } from '../../world.ts';
 import { type Command, type Context, ofAllDatabases, printJson } from '../command.ts';
 
-/** Without a move to wait for, a key that is being written gets so long to show that. */
+/** If no move is running, the pause between two reads of a key, so that ongoing writes to it can show. */
 const SETTLE_MS = 200;
 
 export const compare: Command = (parser, run) =>
@@ -92,7 +92,7 @@ async function report(context: Context, outcome: Outcome): Promise<ExitStatus> {
   return different + libraries.length + indexes.length === 0 ? exit.done : exit.refused;
 }
 
-/** As in `export`. */
+/** Encodes a key's name as `export` does. */
 function nameOf(bytes: Buffer): { readonly key: string; readonly keyEncoding?: 'base64' } {
   const key = bytes.toString();
   return Buffer.from(key).equals(bytes) ? { key } : { key: bytes.toString('base64'), keyEncoding: 'base64' };

@@ -13,7 +13,7 @@ import { UsageError } from '../../../client/errors.ts';
 import type { Access } from '../../../transfer/spool/records.ts';
 import type { Endpoint } from '../../../transfer/remote/server.ts';
 
-/** A Redis answers nothing while it forks for a dump, or deletes a large key. */
+/** The minimum timeout, since a Redis is silent while it forks for a dump, or deletes a large key. */
 const SILENCE_MS_MIN = 30_000;
 
 const FILES = {
@@ -26,7 +26,7 @@ const FILES = {
 type FileName = keyof typeof FILES;
 type Read = (file: FileName) => Promise<string | undefined>;
 
-/** For yargs: `--NAME URL`, described by `what`, and the options for its files. */
+/** The yargs options for a server: `--NAME URL`, described by `what`, and the options for its files. */
 export function endpointOptions(name: string, what: string) {
   const option = (describe: string) => ({ type: 'string', requiresArg: true, describe }) as const;
   const files = Object.entries(FILES).map(
@@ -92,7 +92,10 @@ async function tlsIn(name: string, read: Read, host: string, isWanted: boolean):
     : undefined;
 }
 
-/** Nodes announce IP addresses, while hosted clusters have one certificate for their name. So such a node may show that of `named`. */
+/**
+ * A node reached by IP address may present the certificate of the host `named`: nodes announce IP addresses, but a
+ * hosted cluster has one certificate, for its name.
+ */
 const identityCheckFor =
   (named: string) =>
   (host: string, certificate: PeerCertificate): Error | undefined => {
@@ -105,7 +108,7 @@ function filesOf(
   words: Readonly<Record<string, unknown>>,
   kept: Access | undefined,
 ): Pick<Access, FileName> {
-  const names = Object.keys(FILES) as FileName[]; // These are its keys.
+  const names = Object.keys(FILES) as FileName[]; // Object.keys loses the type.
   return Object.fromEntries(
     names.flatMap((file) => {
       const path = textOf(words, `${name}-${file}`) ?? kept?.[file];

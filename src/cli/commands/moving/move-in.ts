@@ -1,3 +1,4 @@
+/** move-in --from URL --dir DIR: copies a running Redis into this cluster, and follows it until the cut-over. */
 import { UsageError } from '../../../client/errors.ts';
 import { giveUpWithoutSpool } from '../../../transfer/move-in/endings.ts';
 import { MoveIn, type MoveInOptions, reportDone } from '../../../transfer/move-in/move-in.ts';
@@ -88,7 +89,7 @@ async function move(context: Context, dir: string, options: MoveInOptions): Prom
   const { order } = options;
   const record = await recordIn(dir, SPOOL_RECORD);
   if (record === undefined && order !== undefined) throw new UsageError(`there is no move in ${dir}`);
-  // Wrong options leave no directory behind.
+  // Validate the options first, so that wrong ones leave no directory behind.
   if (record === undefined) await options.source(undefined);
   if (record?.stage === 'done') reportDone(record, order, new Reporter(context).say);
   else

@@ -65,7 +65,7 @@ async function move(context: Context, dir: string, options: MoveOutOptions): Pro
   const { order } = options;
   const record = await recordIn(dir, OUT_RECORD);
   if (record === undefined && order !== undefined) throw new UsageError(`there is no move in ${dir}`);
-  // Wrong options leave no directory behind.
+  // Validate the options first, so that wrong ones leave no directory behind.
   if (record === undefined) await options.target(undefined);
   if (record?.isCutOver === true) reportDone(order, new Reporter(context).say);
   else
