@@ -45,7 +45,10 @@ import { type ScanPage, scanPageOf } from './scan-page.ts';
 /** The longest time that `setTimeout` accepts: 24 days, which is as good as for ever. */
 const TIMEOUT_MAX_MS = 2 ** 31 - 1;
 
-/** Partitions have clocks of their own, which may be far apart after one was wrong. */
+/**
+ * A numbered write gets a second try with the server's time. Partitions have their own clocks, which may be far apart
+ * after a machine's clock was wrong.
+ */
 const NUMBERED_TRIES = 2;
 
 const COPIED_BYTES_MAX = 32 * 1024;
@@ -55,7 +58,7 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
   /** Milliseconds that this call may take; by default the client's timeout. */
   readonly timeoutMs?: number | undefined;
-  /** In which database the call works; by default in 0. Only Piazza knows this. */
+  /** The database for this call; by default 0. Only Piazza supports this option. */
   readonly database?: number | undefined;
   /** True: ends with an `UnreachableError` once each contact point has failed, not at the timeout. */
   readonly failFast?: boolean | undefined;
@@ -64,12 +67,12 @@ export interface CallOptions {
 export interface ConnectOptions extends CallOptions {
   /** Contact points, `host:port`, tried in turn: the gateway, or any slaves. */
   readonly addresses?: readonly string[] | undefined;
-  /** As whom to log in. With a password alone it is `default`. */
+  /** The user to log in as; by default `default`. */
   readonly user?: string | undefined;
   readonly password?: string | Buffer | undefined;
   /** How to encrypt connections, as for `tls.connect` of Node; by default they are not encrypted. */
   readonly tls?: ConnectionOptions | undefined;
-  /** True: connect with the first call. */
+  /** If true, connecting is deferred until the first call. */
   readonly lazy?: boolean | undefined;
 }
 
@@ -98,7 +101,7 @@ export interface CommandOptions extends CallOptions {
   readonly purpose?: Purpose | undefined;
 }
 
-/** What limits a call, however many questions it takes. */
+/** The limits of one call, shared by all its requests. */
 interface Call {
   readonly signal: AbortSignal | undefined;
   /** By `performance.now()`. */
@@ -253,8 +256,8 @@ export class PiazzaClient implements AsyncDisposable {
   }
 
   /**
-   * Lets the coordination server go on with the newest journal that is here, when a majority of those who keep it is gone
-   * for good. They must never come back.
+   * Forces a new quorum: the coordination server continues with the newest journal available, after a majority of the
+   * voters is gone for good. The missing voters must never come back.
    *
    * @throws RefusedError with the reason if the order is refused.
    */
@@ -263,7 +266,7 @@ export class PiazzaClient implements AsyncDisposable {
   }
 
   /**
-   * All servers have the new version, and what is new can be used from now on. Earlier versions are refused.
+   * Finishes an upgrade once all servers run the new version: enables the new features, and refuses earlier versions.
    *
    * @throws RefusedError with the servers that must be upgraded first.
    */
@@ -272,8 +275,7 @@ export class PiazzaClient implements AsyncDisposable {
   }
 
   /**
-   * One page of all keys, ordered by partition. Begin with the cursor "0". When it comes back, you have seen
-   * everything.
+   * One page of all keys, ordered by partition. Begin with the cursor "0". The scan is complete when "0" is returned.
    */
   async scan(cursor: string, count: number, options: CallOptions = {}): Promise<ScanPage> {
     const reply = await this.command([admin.word, admin.scan, cursor, String(count)], {
@@ -329,7 +331,10 @@ export class PiazzaClient implements AsyncDisposable {
     return outcome;
   }
 
-  /** Asks whether the cluster numbers writes, and what time it is there. Returns what went wrong if none has answered. */
+  /**
+   * Asks whether the cluster numbers writes, and what time it is there. Returns what went wrong if no server has
+   * answered.
+   */
   async #greet(call: Call): Promise<Trouble | undefined> {
     const outcome = await this.#run([admin.word, admin.once], 'read', { ...call, database: 0 });
     // A server that refuses this can be reached, and may accept other commands.
@@ -338,7 +343,7 @@ export class PiazzaClient implements AsyncDisposable {
     return isReached ? undefined : outcome;
   }
 
-  /** Sends a write under a number. Undefined: it cannot be numbered, and nothing was done. */
+  /** Sends a numbered write. Returns undefined, with nothing done, if the write cannot be numbered. */
   async #writeOnce(words: Words, call: Call): Promise<Outcome | undefined> {
     const numbering = this.#numbering;
     if (numbering.isPlain(words)) return undefined;

@@ -12,24 +12,27 @@ import { isNotNumbered } from '../redis/commands/piazza/once.ts';
 import type { Reply } from '../common/reply.ts';
 import type { Words } from './words.ts';
 
-/** Has one write on its way at a time. */
+/** A source of sequence numbers, with one write in flight at a time. */
 export interface Writer {
   readonly id: string;
   number: number;
 }
 
-/** Clocks may differ by a part of this, and the last attempt may take as long. */
+/** Added to a write's deadline, to allow for clock skew and for the duration of the last attempt. */
 const MARGIN_MS = 30_000;
 
-/** With the margin on both sides, this is what a server accepts. */
+/** The longest retry period. With `MARGIN_MS` on both sides, it is the most that a server accepts. */
 const RETRY_MS_MAX = 60_000;
 
 export class Numbering {
   readonly #newId: () => string;
   readonly #idle: Writer[] = [];
-  /** Commands that are not numbered, in small letters. */
+  /** The lower-case names of commands that are not numbered. */
   readonly #plain = new Set(['piazza']);
-  /** How far the server's clock is ahead of ours. Undefined: not asked yet. `never`: the server numbers nothing. */
+  /**
+   * How far the server's clock is ahead of ours. Undefined until asked, and `never` if the server does not number
+   * writes.
+   */
   #aheadMs: number | 'never' | undefined;
 
   constructor(newId: () => string) {
@@ -40,19 +43,19 @@ export class Numbering {
     return this.#aheadMs !== undefined;
   }
 
-  /** Takes the answer to `PIAZZA ONCE` without arguments. An error is not one. */
+  /** Learns the server's time from the reply to a bare `PIAZZA ONCE`. Any reply but a number turns numbering off. */
   learn(reply: Reply, now: number): void {
     this.#aheadMs = typeof reply === 'number' ? reply - now : 'never';
   }
 
   /**
-   * A server has refused to number a write. Returns whether it may do so at the next try: clocks have changed, and the server
-   * has told the time.
+   * Handles a server's refusal to number a write. Returns true if a retry may succeed, because the cause was clock
+   * skew, and the server has sent its time.
    */
   mayGoOn(refusal: string, words: Words, now: number): boolean {
     const time = /^NOTONCE (\d+) /.exec(refusal)?.[1];
     if (time !== undefined) this.learn(Number(time), now);
-    // Any other reason may be over soon.
+    // Only this refusal is remembered; any other may be temporary.
     if (isNotNumbered(refusal)) this.#plain.add(nameOf(words));
     return time !== undefined;
   }
@@ -61,7 +64,7 @@ export class Numbering {
     return this.#aheadMs === 'never' || this.#plain.has(nameOf(words));
   }
 
-  /** A writer for one write. It must be given back when that has ended. */
+  /** Borrows a writer for one write. Call `giveBack` when the write has ended. */
   take(): Writer {
     const writer = this.#idle.pop() ?? { id: this.#newId(), number: 0 };
     writer.number += 1;

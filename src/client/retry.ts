@@ -39,7 +39,7 @@ export function judge(trouble: Trouble, manner: Manner): Verdict {
   if (trouble.kind === 'silence') return manner === 'write' ? 'uncertain' : 'again';
 
   const cause = causeOf(trouble.text);
-  // The server knows that the write was done, and not what it was answered. To ask again would not help.
+  // The server knows that the write was done, but has lost its reply, so a retry would not help.
   if (cause === 'answer-lost') return 'uncertain';
   if (cause !== undefined) return manner === 'write' ? 'uncertain' : 'again';
   const code = codeOf(trouble.text);
@@ -48,7 +48,7 @@ export function judge(trouble: Trouble, manner: Manner): Verdict {
     : 'give-up';
 }
 
-/** Why a write may have been done that ended like this. Undefined: it was not. */
+/** Why a write that failed like this may still have taken effect. Undefined if it certainly did not. */
 export function doubtIn(trouble: Trouble): UncertainReason | undefined {
   if (trouble.kind === 'not-sent') return undefined;
   if (trouble.kind === 'refused') return causeOf(trouble.text);
@@ -64,7 +64,8 @@ export const detailOf = (text: string): string => text.slice(codeOf(text).length
 const isFaultCode = (word: string): word is FaultCode => Object.hasOwn(faults, word);
 
 /**
- * Short enough to notice the end of a failover that takes a second, long enough not to overload a server in trouble.
+ * The bounds of the back-off: short enough to notice the end of a one-second failover, long enough not to overload a
+ * server in trouble.
  */
 const BACK_OFF_FIRST_MS = 20;
 const BACK_OFF_MAX_MS = 200;

@@ -13,7 +13,7 @@ export type FoundKey = Pick<KeyRecord, 'key' | 'expiresAtMs'> &
     | { readonly value?: undefined; readonly collection: Collection }
   );
 
-/** Another name for what a page consists of. */
+/** An alias of `FoundKey`. */
 export type ScanRecord = FoundKey;
 
 export interface ScanPage {
@@ -55,7 +55,7 @@ export function recordOfFound(collection: Collection): Buffer {
   return encodeCollection({ ...collection, texts: elements ?? texts });
 }
 
-/** Each record takes three replies. Undefined if these are no records. */
+/** Parses a flat list with three elements per record. Undefined if it is malformed. */
 export function recordsOf(flat: readonly Reply[]): readonly KeyRecord[] | undefined {
   const records: KeyRecord[] = [];
   for (let index = 0; index < flat.length; index += 3) {
@@ -68,7 +68,7 @@ export function recordsOf(flat: readonly Reply[]): readonly KeyRecord[] | undefi
 
 function recordOf([key, told, expiry]: readonly Reply[]): KeyRecord | undefined {
   const expiresAtMs = instantIn(expiry);
-  // The record of a collection is in a list of its own. If there is more of it, the list says where that begins.
+  // A collection's record is wrapped in a list. If more parts follow, a second element says where the next one begins.
   const isCollection = Array.isArray(told) && (told.length === 1 || told.length === 2);
   const [value, next] = isCollection ? (told as readonly Reply[]) : [told]; // Array.isArray loses the type.
   if (!Buffer.isBuffer(key) || !Buffer.isBuffer(value) || expiresAtMs === undefined) return undefined;

@@ -11,14 +11,14 @@
  * Contact points are tried in turn. If none could be reached, the session waits before the next round. There is one
  * deadline for everything. `retry.ts` says what may be repeated.
  *
- * The shell must report `sent` before it hands over the first byte of a command. Otherwise a write that was sent could
- * be taken for one that was not, and be repeated.
+ * The I/O layer must report `sent` before it hands over the first byte of a command. Otherwise a write that was sent
+ * could be taken for one that was not, and be repeated.
  *
  * Invariants
  *   1. At most one attempt is under way. Later news of an earlier one is ignored.
  *   2. `settle` happens exactly once, no later than the first tick at or after the deadline.
- *   3. If a byte of a write was sent that is not numbered, it is tried again only after a refusal that says that nothing
- *      was done.
+ *   3. Once any byte of an unnumbered write was sent, the write is retried only after a refusal that says that
+ *      nothing was done.
  */
 import type { UncertainReason } from '../common/fault.ts';
 import { invariant, unreachable } from '../common/invariant.ts';
@@ -85,7 +85,10 @@ export interface State {
   silences: number;
   /** The outcome if the time runs out between two attempts. */
   last: Outcome;
-  /** Why an earlier attempt may have been done. Then only an answer tells what has become of the write. */
+  /**
+   * Set if an earlier attempt may have taken effect. From then on, only a successful reply makes the write's outcome
+   * certain.
+   */
   doubt: UncertainReason | undefined;
 }
 
@@ -93,8 +96,8 @@ export interface State {
 const CONNECT_TIMEOUT_MS = 1_000;
 
 /**
- * How long a server may be silent, if another one can be asked: longer than most failovers. The next one gets twice as long, for
- * answers that take their time.
+ * How long a server may be silent, if another one can be asked: longer than most failovers. The timeout doubles for
+ * each further server, to allow for slow commands.
  */
 const ANSWER_TIMEOUT_MS = 2_000;
 

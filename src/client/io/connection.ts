@@ -23,7 +23,7 @@ import type { Words } from '../words.ts';
 /** If ten thousand commands are unanswered on one socket, the server hangs, or the caller does not wait for answers. */
 const EXCHANGES_MAX = 10_000;
 
-/** So much may wait in memory, besides the last command. */
+/** The maximum bytes buffered for sending, not counting the last command. */
 const UNSENT_BYTES_MAX = 80 * 1024 * 1024;
 
 /** Idle connections are probed after this time, so that a peer that has vanished is noticed without traffic. */
@@ -63,7 +63,7 @@ export class Connection {
     );
   }
 
-  /** Whether it takes new exchanges. */
+  /** Whether the connection accepts new exchanges. */
   get usable(): boolean {
     return this.#stage !== 'closed' && !this.#retired;
   }
@@ -125,7 +125,7 @@ export class Connection {
     for (let index = 0; index < waiting; index += 1) {
       const next = this.#pending.shift();
       invariant(next, 'a queue holds as many as it says');
-      // Its caller gave up before it was sent.
+      // The caller gave up before the command was sent.
       if (next.exchange === undefined) continue;
       this.#pending.push(next);
       this.#write(next);
@@ -149,7 +149,7 @@ export class Connection {
       return false;
     }
     const { exchange } = pending;
-    // Its caller has given up, but the reply still belongs to this command.
+    // The caller has given up, but the reply still belongs to this command.
     if (exchange === undefined) return true;
     pending.exchange = undefined;
     exchange.answered(decodeReply(raw));

@@ -57,7 +57,7 @@ function unlessRefused(reply: Reply): Reply {
   return reply;
 }
 
-/** The same for a command with one reply. */
+/** Like `repliesOf`, for a command with a single reply. */
 export async function replyOf(words: Words, target: ConnectionTarget, world: Connector): Promise<Reply> {
   for await (const reply of repliesOf(words, target, world)) return reply;
   throw new AbortedError(true);

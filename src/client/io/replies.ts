@@ -11,14 +11,14 @@ import { encodeCommand } from '../../redis/protocol/writer.ts';
 import { UnreachableError } from '../errors.ts';
 import type { Words } from '../words.ts';
 
-/** A reader that is further behind is cut off, as by a server. */
+/** The connection is closed if more bytes than this are unread, as a server would do. */
 const UNREAD_BYTES_MAX = 64 * 1024 * 1024;
 
 const KEEP_ALIVE_MS = 10_000;
 
 export interface Dial extends Address, Entry {
   readonly signal: AbortSignal;
-  /** For the first reply. */
+  /** The timeout for the first reply. */
   readonly timeoutMs: number;
 }
 
