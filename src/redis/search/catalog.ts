@@ -46,7 +46,7 @@ export const commandIn = (value: Buffer): readonly Buffer[] => decodeReply(value
 
 /** The commands that recreate these records, in an order in which they can run. RediSearch takes one setting at a time. */
 export function commandsIn(records: Iterable<CatalogRecord>): (readonly Buffer[])[] {
-  const all = [...records];
+  const all = [...records].sort(([a], [b]) => (a < b ? -1 : 1));
   const commandsOf = (isWanted: (key: Key) => boolean): (readonly Buffer[])[] =>
     all.filter(([key]) => isWanted(key)).map(([, { value }]) => commandIn(value));
   const settings = commandsOf((key) => key === SETTINGS_KEY).flatMap((words) =>

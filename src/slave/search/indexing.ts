@@ -5,7 +5,6 @@ import { StoreFailure } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { nowhere } from '../../redis/keyspace/nowhere.ts';
 import { NO_TIME } from '../../redis/keyspace/time.ts';
-import { isDefinitionKey, nameIn } from '../../redis/search/catalog.ts';
 import { SLICE_MS } from '../../redis/search/commands/running.ts';
 import { SearchState } from '../../redis/search/commands/search-state.ts';
 import { Indexes, type IndexSource } from '../../redis/search/index/indexes.ts';
@@ -15,6 +14,7 @@ import { unlessBroken } from '../replication/table-damage.ts';
 import { committedOf } from '../serving/scan.ts';
 import type { State } from '../state.ts';
 import { checkComplete, databaseMapOf, lookup } from '../tables/tables.ts';
+import { noteRecord, type TableIndexes } from './table-indexes.ts';
 
 export const searchStateOf = (state: State): SearchState =>
   (state.search ??= new SearchState({
@@ -36,9 +36,15 @@ export function indexesOf(state: State, replica: Replica): Indexes {
   if (table.search !== undefined) return table.search.indexes;
   const { created } = searchStateOf(state);
   const indexes = new Indexes(sourceOf(state, replica));
+  const search: TableIndexes = {
+    indexes,
+    catalog: new Map(),
+    database: databaseMapOf(table).stored(0),
+    created,
+  };
   for (const [key, { value }] of committedOf(state, replica).entriesIn(INDEXES, 0))
-    if (isDefinitionKey(key)) indexes.define(nameIn(key), value, created.delete(nameIn(key)));
-  table.search = { indexes, database: databaseMapOf(table).stored(0), created };
+    noteRecord(search, key, value);
+  table.search = search;
   return indexes;
 }
 

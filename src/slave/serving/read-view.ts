@@ -14,7 +14,7 @@ import type { Time } from '../../redis/keyspace/time.ts';
 import { EARLIER_WRITTEN_BYTES_MAX, WRITTEN_BYTES_MAX } from '../../redis/commands/limits.ts';
 import { DumpedKeys } from '../../redis/migrate/dumped-keys.ts';
 import { scriptTimeLimitMsFor } from '../../common/busy.ts';
-import { isHidden, type Key } from '../../common/ids.ts';
+import { isHidden, type Key, databaseOf, INDEXES } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { Prng } from '../../common/util/prng.ts';
 import type { Failure, Reply } from '../../common/reply.ts';
@@ -156,6 +156,7 @@ export class PartitionReadView implements ReadView {
     const latest = this.#isCommitted ? undefined : prepared.get(key);
     if (latest !== undefined) return latest.stored;
     if (table.isDamaged) return this.#findInDamaged(key);
+    if (table.search !== undefined && databaseOf(key) === INDEXES) return table.search.catalog.get(key);
     this.dryRun?.beforeFind(key);
     const { cache, tables } = this.#state.host;
     const stored = cache.read(tables, table, key);

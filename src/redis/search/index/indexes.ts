@@ -87,7 +87,7 @@ export class Indexes {
     const old = this.byName.get(name);
     if (old !== undefined) this.#drop(old);
     if (record === undefined) return;
-    const index = new SearchIndex(parseDefinition(commandIn(record)), Buffer.from(record), this.#pool);
+    const index = new SearchIndex(parseDefinition(commandIn(record)), record, this.#pool);
     index.isNew = isNew;
     this.byName.set(name, index);
     this.#tree.add(index);
