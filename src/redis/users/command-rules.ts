@@ -153,6 +153,6 @@ function troubleWith(rule: string): Trouble | undefined {
 }
 
 /** Rules from Redis 8 may name these, too. */
-const OF_REDIS_8 = 'array bloom cms cuckoo search tdigest timeseries topk'.split(' ');
+const OF_REDIS_8 = 'array bloom cms cuckoo tdigest timeseries topk'.split(' ');
 
 const isCategory = (name: string): boolean => [...CATEGORIES, ...OF_REDIS_8].includes(name);

@@ -136,14 +136,14 @@ export type Makers = Readonly<Record<string, () => Args>>;
 
 /**
  * OBJECT, MEMORY and DUMP tell how a value is kept, which is not as in Redis. Scripts have texts of their own, and a real Redis
- * would wait. Valkey has no JSON.
+ * would wait. Valkey has no JSON or search.
  */
 const isCompared = ({ name, kind, group, subcommands, blocks }: CommandSpec): boolean =>
   ['read', 'write'].includes(kind) &&
   subcommands === undefined &&
   !(
     blocks !== undefined ||
-    ['scripting', 'stream', 'json'].includes(group) ||
+    ['scripting', 'stream', 'json', 'search'].includes(group) ||
     ['dump', 'migrate', 'swapdb'].includes(name) ||
     ONLY_IN_REDIS.has(name)
   );

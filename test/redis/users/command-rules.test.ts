@@ -49,3 +49,18 @@ describe('rules about JSON', () => {
     expect(linesIn(false)).to.equal('+@all -json.del -json.nonesuch -json.debug|memory -@json +json.get');
   });
 });
+
+describe('rules about search', () => {
+  it('stay valid as earlier versions took them, also about commands that are not built', () => {
+    const rules = '+@all -ft.dropindex -ft.sugadd -ft.config|set -@search +ft.search';
+    const users = usersIn(`user u ${rules}`, 'users.acl', HASHED);
+    expect(users instanceof Mistake ? users.text : linesOf(users).join()).to.include(rules);
+  });
+
+  it('allow a command by its name or its category', () => {
+    const tries = ['FT.SEARCH i *', 'FT.DROPINDEX i'];
+    expect(allowedFor('~* +@search', tries)).to.deep.equal(tries);
+    expect(allowedFor('~* +@all -@search +ft.search', tries)).to.deep.equal([tries[0]]);
+    expect(allowedFor('~* +@read', tries)).to.deep.equal([tries[0]]);
+  });
+});

@@ -373,11 +373,11 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
       b: {
         usage: {
           errors: [{ name: 'ERR', count: 900 }],
-          unknownCommands: [{ name: 'ft.search', count: 900 }],
+          unknownCommands: [{ name: 'bf.exists', count: 900 }],
         },
       },
     },
-    /^warning unknown-commands: .*ft.search \(900\), json.get \(1\)/,
+    /^warning unknown-commands: .*bf.exists \(900\), json.get \(1\)/,
   ],
   'frequent errors, and rare ones as a note': [
     { a: errors('WRONGTYPE', 100), b: errors('NOAUTH', 600) },

@@ -8,6 +8,7 @@
  *     ;          the next command
  *
  * The keys `string`, `hash`, `list`, `set`, `zset`, `geo`, `stream`, `hyperloglog` and `json` hold such a value, with the element `1`.
+ * The search index `index` has one hash. Its fields begin with `_`, before which `@` stands for itself.
  */
 import { commands, type CommandSpec } from '../../../src/redis/commands/registry.ts';
 
@@ -22,6 +23,8 @@ export const SEEDS: readonly string[] = [
   'XGROUP CREATE stream 1 0',
   'PFADD hyperloglog 1',
   'JSON.SET json $ {"1":1,"a":[1],"s":"1"}',
+  'FT.CREATE index PREFIX 1 indexed SCHEMA _text TEXT _tag TAG _n NUMERIC _v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2',
+  'HSET indexed _text 1 _tag 1 _n 1 _v 1111',
 ];
 
 /** Those that `plainFormOf` would get wrong, and those with several ways to grow. */
@@ -106,6 +109,28 @@ json.strappend json $.s "@"
 json.arrappend json $.a [#]
 json.arrinsert json $.a 0 [#]
 json.arrindex json $.a 1 0 1
+ft.create new SCHEMA [@ TAG]
+ft.create new PREFIX N [@] FILTER 1 SCHEMA 1 TEXT WEIGHT 1
+ft.create new ON JSON STOPWORDS N [@] SCHEMA $.a AS a TEXT
+ft.alter index SCHEMA ADD [@ NUMERIC]
+ft.aliasadd @ index
+ft.aliasupdate @ index
+ft.config SET TIMEOUT 1
+ft.config GET @
+ft.tagvals index _tag
+ft.search index @ [VERBATIM] SORTBY _n LIMIT 0 1
+ft.search index * INKEYS N [@]
+ft.search index 1 INFIELDS N [_text]
+ft.search index * RETURN N [@]
+ft.search index * [FILTER _n 0 #]
+ft.search index 1 HIGHLIGHT FIELDS N [_text] TAGS @ @
+ft.search index $a|@_tag:{$a} PARAMS 2 a @ DIALECT 2
+ft.aggregate index * LOAD N [@]
+ft.aggregate index * [APPLY 1 AS @]
+ft.aggregate index * GROUPBY N [@_tag]
+ft.aggregate index * GROUPBY 0 [REDUCE COUNT 0 AS @]
+ft.aggregate index * SORTBY N [@_n] WITHCURSOR COUNT 1
+ft.cursor READ index 1 COUNT 1
 expire string 100 [NX]
 copy string to [REPLACE]
 sort list [GET @]

@@ -33,7 +33,7 @@ const repeatedIn = (part: string): readonly string[] =>
 function filled(command: string, { times, textOf, numberOf }: Filling): Buffer[] {
   const wordOf = (word: string, index: number): Buffer => {
     if (word === 'N' || word === '#') return Buffer.from(`${word === 'N' ? times : numberOf(index)}`);
-    return Buffer.from(word.replace(/@(?!read|all)/, () => textOf(index)));
+    return Buffer.from(word.replace(/@(?!read|all|_)/, () => textOf(index)));
   };
   const words: Buffer[] = [];
   for (const part of partsOf(command)) {

@@ -21,8 +21,8 @@ const hasRedis = spawnSync('redis-server', ['--version']).status === 0;
 const name = 'users beside a real Redis';
 const RANDOM = 3_000;
 
-/** That Redis has no JSON. */
-const SHARED_CATEGORIES = CATEGORIES.filter((category) => category !== 'json');
+/** That Redis has no JSON or search. */
+const SHARED_CATEGORIES = CATEGORIES.filter((category) => !['json', 'search'].includes(category));
 
 type Words = readonly Buffer[];
 
@@ -129,7 +129,7 @@ const asOfRedis7 = (answer: string): string =>
       /^-NOPERM No permissions to access a (\w+)/,
       '-NOPERM this user has no permissions to access one of the $1s used as arguments',
     )
-    .replace(/^\*22 (\$8 keyspace .*) \$4 json$/, '*21 $1')
+    .replace(/^\*23 (\$8 keyspace .*) \$4 json \$6 search$/, '*21 $1')
     .replace(/^\*14 (\$5 flags)/, '*12 $1')
     .replaceAll('*8 $8 commands', '*6 $8 commands')
     .replaceAll(' $9 databases $6 alldbs', '');

@@ -16,6 +16,7 @@
  *     format-12   commit c4ba6560: `format-11` with two discarded databases, of which one was not swept yet
  *     format-13   commit 86b18915: `format-12` with the order of a paged hash, a set's encoding, XNACK and a rule about databases
  *     format-14   commit c1462dc3: `format-13` with JSON documents: short, in one long piece, and on pages
+ *     format-15   commit a75222e0: `format-14` with search indexes, their documents, aliases and settings
  *
  * Commit dcd115b2 has format 8, too:
  *
@@ -298,6 +299,27 @@ async function checkDocuments(redis: Redis): Promise<void> {
     }
 }
 
+/** The documents of the indexes, which cover only database 0. */
+const INDEXED = ['stored:1', 'stored:2', 'logged:1', 'logged:2'];
+
+/** The index `stored` has hashes, and `logged` JSON. Only the log says that `changed` was altered, and `dropped` dropped. */
+async function checkIndexes(redis: Redis): Promise<void> {
+  await redis.select(0);
+  const keysOf = async (...words: readonly (string | Buffer)[]): Promise<unknown> =>
+    JSON.stringify(await redis.call('FT.SEARCH', ...words, 'NOCONTENT')).match(/\w+:\d/g);
+  expect(await redis.call('FT._LIST')).to.have.members(['stored', 'logged', 'changed']);
+  const vector = Buffer.from(Float32Array.of(0, 1).buffer);
+  for (const name of ['stored', 'logged']) {
+    const query = 'invoice @owner:{ada} @price:[1 1] @place:[13 52 1 km]';
+    expect(await keysOf(name, query)).to.deep.equal([`${name}:1`]);
+    // KNN needs the stored setting DEFAULT_DIALECT 2.
+    expect(await keysOf(`${name}-alias`, '*=>[KNN 1 @v $q]', 'PARAMS', '2', 'q', vector)).to.deep.equal([
+      `${name}:2`,
+    ]);
+  }
+  expect(await keysOf('changed', '@price:[2 2]')).to.deep.equal(['stored:2']);
+}
+
 /** The collections `changed:…` are in the tables, and the removal of their first elements is only in the log. */
 async function checkChanged(redis: Redis): Promise<void> {
   await redis.select(5);
@@ -322,6 +344,7 @@ const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)
   'format-12.tar.gz': [checkPatched, checkDiscarded],
   'format-13.tar.gz': [checkPatched, checkDiscarded, checkLevel9],
   'format-14.tar.gz': [checkPatched, checkDiscarded, checkLevel9, checkDocuments],
+  'format-15.tar.gz': [checkPatched, checkDiscarded, checkLevel9, checkDocuments, checkIndexes],
   'format-11-0.2.0.tar.gz': [
     checkPatched,
     checkLevel5,
@@ -388,7 +411,8 @@ describe('data of a released version', function () {
       const names = Object.keys(VALUES);
       await untilKeysAnswer(redis, names);
       expect(await redis.mget(...names)).to.deep.equal(Object.values(VALUES));
-      expect(await redis.dbsize()).to.equal(names.length);
+      const indexed = CHECKS[archive]?.includes(checkIndexes) ? INDEXED : [];
+      expect(await redis.dbsize()).to.equal(names.length + indexed.length);
       expect(await redis.pexpiretime('dated')).to.equal(4_102_444_800_000);
       expect(await redis.ttl('lasting')).to.be.within(1_900_000_000, 2_000_000_000);
       expect(await redis.call('AUTH', 'ada', 'lovelace')).to.equal('OK');

@@ -25,13 +25,13 @@ describe('what clients of a process do', () => {
   beforeEach(() => (figures = new CommandFigures()));
 
   it('names unknown commands, but nothing that may be a value', () => {
-    for (const name of ['FT.SEARCH', 'TS.GET', 'ts.get', 'TS.get', 'p@ss word', 'x'.repeat(500)])
+    for (const name of ['FT.SUGGET', 'TS.GET', 'ts.get', 'TS.get', 'p@ss word', 'x'.repeat(500)])
       refuse(name);
     refuse('nonesuch', new Failure('NOAUTH Authentication required.'));
     expect(usage().unknownCommands).to.deep.equal([
       { name: 'ts.get', count: 3 },
       { name: '(other)', count: 2 },
-      { name: 'ft.search', count: 1 },
+      { name: 'ft.sugget', count: 1 },
     ]);
   });
 
