@@ -4,6 +4,7 @@
  * They are unknown commands to clients: the error begins with the words of Redis, on which programs fall back to older commands,
  * and COMMAND does not list them.
  */
+import { facts } from './facts.ts';
 
 /** The names, with `|` before a subcommand, and the advice for them. */
 const GROUPS: readonly (readonly [names: string, advice: string])[] = [
@@ -55,6 +56,6 @@ const NO_SEARCH = 'this command of search is not supported';
 /** `name`: as `psync` or `cluster|meet`, in any case. Undefined if Redis has no such command either. */
 export function adviceFor(name: string): string | undefined {
   const lower = name.toLowerCase();
-  if (lower.startsWith('ft.')) return NO_SEARCH;
+  if (lower.startsWith('ft.')) return facts.has(lower) ? undefined : NO_SEARCH;
   return advices.get(lower) ?? (isOfModule(lower) ? NO_MODULE : undefined);
 }

@@ -67,11 +67,13 @@ describe('the registry', () => {
   });
 
   it('says which kind each command is, as its flags do', () => {
-    for (const { name, kind, flags, keys, subcommands } of commands) {
+    for (const { name, kind, flags, keys, group, subcommands } of commands) {
       if (kind === 'transaction' || kind === 'pubsub' || subcommands !== undefined) continue;
       const mayWrite = flags.includes('write') || /^(eval(sha)?|fcall)$/.test(name);
       if (kind !== 'ring') expect(kind === 'write', name).to.equal(mayWrite);
-      expect(kind === 'read' || kind === 'write', name).to.equal(keys.length > 0 || name === 'swapdb');
+      expect(kind === 'read' || kind === 'write', name).to.equal(
+        keys.length > 0 || name === 'swapdb' || group === 'search',
+      );
     }
   });
 });

@@ -117,6 +117,10 @@ ft.aliasadd @ index
 ft.aliasupdate @ index
 ft.config SET TIMEOUT 1
 ft.config GET @
+ft.info index [@]
+ft.mget index [@]
+ft.mget index [indexed]
+ft.dropindex index DD
 ft.tagvals index _tag
 ft.search index @ [VERBATIM] SORTBY _n LIMIT 0 1
 ft.search index * INKEYS N [@]
