@@ -9,7 +9,7 @@ describe('sorting results', () => {
     forSeeds(100, (draw) => {
       const keys = upTo(draw(2 ** draw(12))).map(() => draw(20));
       const count = draw(keys.length + 3);
-      const compare = (a: number, b: number): number => keys[a] - keys[b];
+      const compare = (a: number, b: number): number => (keys[a] ?? 0) - (keys[b] ?? 0);
       const places = finished(sortedPlaces(keys.length, count, compare, accountOf()));
       expect(places.join()).to.equal(upTo(keys.length).sort(compare).slice(0, count).join());
     });
@@ -18,7 +18,7 @@ describe('sorting results', () => {
   it('makes a bounded number of comparisons in each step', () => {
     const steps = [0];
     const compare = (a: number, b: number): number => {
-      steps[0] += 1;
+      steps[0] = (steps[0] ?? 0) + 1;
       return (a % 97) - (b % 97);
     };
     finished(sortedPlaces(20_000, 5_000, compare, accountOf()), () => steps.unshift(0));
