@@ -6,7 +6,7 @@ import type { Lines } from './processes/three-machines.ts';
 export function readmeLines(): Lines & { readonly machine: string } {
   const readme = readFileSync('README.md', 'utf8');
   const [secret = ''] = /\(umask 077.*/.exec(readme) ?? [];
-  const manual = readFileSync('docs/operating.md', 'utf8');
+  const manual = readFileSync('docs/deploying.md', 'utf8');
   const [servers = '', coordination = '', slave = ''] = blockBelow('### Separate programs', manual);
   const [machine = ''] = blockBelow('### On three machines', readme);
   return { secret, servers, coordination, slave, machine };

@@ -5,6 +5,7 @@
 import { expect } from 'chai';
 
 import type { Status } from '../../src/common/message/admin.ts';
+import { manualStep } from '../support/manual-step.ts';
 import { type ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
 import { loadedCluster } from '../support/processes/loaded-cluster.ts';
 import { pause, Program } from '../support/processes/program.ts';
@@ -13,16 +14,18 @@ import { isWhole } from '../support/wholeness.ts';
 /** Long enough that the load has met every slave. */
 const STEADY_MS = 1_000;
 
+const LOST = 'emergencies.md#Lost partitions';
+
 const stageOf = ({ slaves }: Status, id: string): string | undefined =>
   slaves.find((slave) => slave.id === id)?.state;
 
 async function order(
   { ports }: ClusterProcesses,
   ...argv: readonly string[]
-): Promise<{ readonly status: number | null | undefined; readonly errors: string }> {
+): Promise<{ readonly status: number | null | undefined; readonly out: string; readonly errors: string }> {
   const program = new Program('piazza-client', ['--connect', `${HOST}:${ports.port}`, ...argv]);
   const { status } = await program.ended;
-  return { status, errors: program.errors.join('\n') };
+  return { status, out: program.lines.join('\n'), errors: program.errors.join('\n') };
 }
 
 describe('an elastic cluster under load', function () {
@@ -40,7 +43,11 @@ describe('an elastic cluster under load', function () {
     expect(owned).to.be.above(0);
     await pause(STEADY_MS);
     const leaving = cluster.slave('s2');
-    expect(await order(cluster, 'drain', 's2')).to.include({ status: 0 });
+    const drain = manualStep('operating.md#Removing a slave', 'drain');
+    expect(await order(cluster, ...drain.args))
+      .to.include({ status: 0 })
+      .and.property('out')
+      .to.match(drain.output);
     expect(await leaving.ended).to.include({ status: 0 });
     expect(stageOf(await cluster.status(), 's2')).to.equal(undefined);
     await cluster.reach('healthy with four', isWhole(4));
@@ -82,9 +89,17 @@ describe('an elastic cluster under load', function () {
     expect(refused.status).to.equal(1);
     expect(refused.errors).to.contain('may hold the last replica');
     expect(await order(cluster, 'drain', 's3')).to.include({ status: 1 });
+    expect((await order(cluster, 'status')).out).to.match(manualStep(LOST, 'status').output);
     const { lost = [] } = await cluster.status();
     const gone = lost.map(({ partition }) => String(partition));
-    expect(await order(cluster, 'forfeit', ...gone, '--yes-lose-data')).to.include({ status: 0 });
+    for (const [{ args, output }, status] of [
+      [manualStep(LOST, 'forfeit', { 17: gone }), 2],
+      [manualStep(LOST, '--yes', { 17: gone }), 0],
+    ] as const) {
+      const end = await order(cluster, ...args);
+      expect(end.status, end.errors).to.equal(status);
+      expect(end.out + end.errors).to.match(output);
+    }
     await cluster.reach('degraded', ({ state }) => state === 'degraded');
     const { errors } = await load.readEach();
     expect(errors).to.deep.equal([]);

@@ -38,4 +38,4 @@ export const isAheadOfForced = (one: EpochHistory, forced: EpochHistory): boolea
 export const supersedes = (forced: EpochHistory, other: EpochHistory): boolean =>
   forced.isIdle !== true && other.last < forced.last && isAheadOfForced(other, forced);
 
-export const LOST_QUORUM = 'see "a lost quorum" in docs/troubleshooting.md';
+export const LOST_QUORUM = 'see "a lost quorum" in docs/emergencies.md';

@@ -107,7 +107,7 @@ export function failureLine({ config: { dir }, isOnlyMachine }: SlaveOptions, er
   }
   const advice =
     isOnlyMachine === true
-      ? 'No other machine has it: restore a backup into an empty directory, or save what is readable with --salvage yes (docs/troubleshooting.md)'
+      ? 'No other machine has it: restore a backup into an empty directory, or save what is readable with --salvage yes (docs/emergencies.md)'
       : 'Check the disk, then start this slave again: it sets this data aside, and the cluster copies it anew';
   return `the data in ${dir} can no longer be trusted: ${error.message}. ${advice}`;
 }

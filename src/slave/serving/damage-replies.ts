@@ -31,7 +31,7 @@ export function refusalForDamage(state: State, replica: Replica | undefined): Fa
   return fault(
     'DAMAGED',
     `the data on the disk of ${state.host.self.slave} is damaged, and no sound replica can take over: ` +
-      'save what is intact with piazza-client backup --salvage (docs/troubleshooting.md)',
+      'save what is intact with piazza-client backup --salvage (docs/emergencies.md)',
   );
 }
 

@@ -22,7 +22,7 @@ import { named } from '../../common/text/phrase.ts';
 const FLAPPING_DEATHS = 3;
 
 const NEW_CLUSTER =
-  'If your keys are missing here, stop the clients, and see "a new cluster" in docs/troubleshooting.md';
+  'If your keys are missing here, stop the clients, and see "a new cluster" in docs/emergencies.md';
 
 /** The events that say whether a slave is in the cluster. */
 const MEMBERSHIP = [

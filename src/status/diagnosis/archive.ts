@@ -25,7 +25,7 @@ export function archivedText({ status: { archive }, now }: Observations): string
 
 export function archiveFindings(seen: Observations): readonly Finding[] {
   const trouble = seen.status.archive?.trouble;
-  const ofBucket = trouble === undefined ? [] : [warning(trouble, 'see "Buckets" in docs/operating.md')];
+  const ofBucket = trouble === undefined ? [] : [warning(trouble, 'see "Buckets" in docs/backups.md')];
   return [...reachFindings(seen), ...ofBucket];
 }
 

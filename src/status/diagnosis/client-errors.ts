@@ -21,10 +21,7 @@ const ADVICE: ReadonlyMap<string, string> = new Map([
   ['UNCERTAIN', 'look up the second word of the error in the manual: it names the cause'],
   ['NOREPLICAS', 'too few replicas were alive for writes: start the machines that are down'],
   ['NOSPACE', 'a disk was almost full: free space, or delete keys'],
-  [
-    'DAMAGED',
-    'a slave had damaged data, and no sound replica: see "Damaged data" in docs/troubleshooting.md',
-  ],
+  ['DAMAGED', 'a slave had damaged data, and no sound replica: see "salvage" in docs/emergencies.md'],
   ['OOM', 'the data has reached maxmemory: raise it, or delete keys'],
   ['LIMIT', 'keys, values or commands are too large: split them'],
   [

@@ -28,7 +28,7 @@ function damaged(report: NamedReport): Finding | undefined {
     text: `${nameOf(report)} has damaged data: ${slave.damage.why}`,
     advice:
       'it is rebuilt by itself from sound replicas: start the machines that are down. ' +
-      'If there are none, save what is intact with piazza-client backup --salvage (docs/troubleshooting.md)',
+      'If there are none, save what is intact with piazza-client backup --salvage (docs/emergencies.md)',
     machine,
     ...(slave.own.partitions > 0 && { impact: { condition: 'read-only', effect } }),
   };

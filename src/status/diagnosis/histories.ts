@@ -7,7 +7,7 @@ import { nameOf, type NamedReport, namedReportsOf, type Observations, whenText }
 const FORGOTTEN_SHOWN_MS = 7 * 24 * 3_600_000;
 
 const ADVICE =
-  'keep its directory, which may have the only copy, and see "two histories" in docs/troubleshooting.md';
+  'keep its directory, which may have the only copy, and see "two histories" in docs/emergencies.md';
 
 /** By slave, the refusals for another history that no registration has followed. */
 function historyRefusalsIn(events: readonly ClusterEvent[]): ReadonlyMap<string, ClusterEvent> {

@@ -10,7 +10,7 @@ const NOT_KNOWN: Impact = {
   effect: 'nothing fails over, and it is not known whether commands succeed',
 };
 
-const SEE_HISTORIES = 'keep all directories, and see "two histories" in docs/troubleshooting.md';
+const SEE_HISTORIES = 'keep all directories, and see "two histories" in docs/emergencies.md';
 
 export const STARTING: Impact = { condition: 'starting', effect: 'commands wait, or fail' };
 

@@ -19,6 +19,7 @@ import {
   untilArchived,
 } from '../../support/archive/programs.ts';
 import { digestOfDump, withDump, writeEveryType } from '../../support/archive/contents.ts';
+import { manualStep } from '../../support/manual-step.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { freePort } from '../../support/processes/free-port.ts';
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
@@ -48,6 +49,21 @@ describeWith(redis8(), 'an archive in a directory', function (redis) {
     until('spooled', () =>
       readdirSync(at(spool)).some((name) => segmentIn(name.replaceAll('_', '/'))?.complete > after),
     );
+
+  async function runStep(
+    heading: string,
+    command: string,
+    actual: Record<string, string>,
+    status = 0,
+  ): Promise<void> {
+    const step = manualStep(`emergencies.md#${heading}`, command, {
+      ...actual,
+      's3://backups/shop': at('archive'),
+    });
+    const end = await runArchive(...step.args, '--key-file', at('key'));
+    expect(end.status, end.err).to.equal(status);
+    expect(end.err).to.match(step.output);
+  }
 
   before(async () => {
     dir = mkdtempSync(join(tmpdir(), 'piazza-archive-'));
@@ -80,9 +96,15 @@ describeWith(redis8(), 'an archive in a directory', function (redis) {
     expect(await intervalsOf(from())).to.have.length(1);
     const [, time] = /^(\S+) .*1 partition flushed$/m.exec(await archiveOutput('changes', ...from()));
     moment = Date.parse(time);
-    await archiveOutput('dump', at('before.rdb'), '--at', time, ...from());
+    await runStep('Undo a mistake', 'dump', { 'before.rdb': at('before.rdb'), '2026-12-26T14:03:11Z': time });
     expect(await digestOfDump(redis, at('before.rdb'))).to.equal(await digestOfDump(redis, at('backup.rdb')));
-    await client(address, 'restore', '--merge', 'keep', at('before.rdb'));
+    const restore = manualStep('emergencies.md#Undo a mistake', 'restore', {
+      'before.rdb': at('before.rdb'),
+    });
+    expect(await server.client(...restore.args))
+      .to.include({ status: 0 })
+      .and.property('err')
+      .to.match(restore.output);
     expect(await piazza.exists('in the log counter')).to.equal(1);
     expect(await client(address, 'status')).to.match(/^archived up to \d+ s ago$/m);
   });
@@ -191,8 +213,8 @@ describeWith(redis8(), 'an archive in a directory', function (redis) {
     await untilSpooled('second spool');
     await Promise.all([archiver.kill(), server.kill()]);
     renameSync(at('away'), at('archive'));
-    expect(await start('second spool').ended).to.include({ status: 3 });
-    await archiveOutput('dump', at('last.rdb'), ...from());
+    await runStep('A lost site', 'run', { '10.0.0.1:6379': address, spool: at('second spool') }, 3);
+    await runStep('A lost site', 'dump', { 'last.rdb': at('last.rdb') });
     expect(await withDump(redis, at('last.rdb'), (one) => one.get('only in the spool'))).to.equal('yes');
   });
 });

@@ -5,9 +5,11 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
+import { manualStep } from '../../support/manual-step.ts';
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
-import { programFile, until } from '../../support/processes/program.ts';
-import { runTool } from '../../support/processes/tools.ts';
+import { until } from '../../support/processes/program.ts';
+
+const STEPS = 'emergencies.md#A lost quorum';
 
 const at = async ({ host, port }: PiazzaServer, ...words: [string, ...string[]]): Promise<unknown> => {
   const client = new Redis({ host, port, retryStrategy: () => undefined }).on('error', () => undefined);
@@ -47,14 +49,6 @@ describe('a forced quorum at a machine that was restarted', function () {
     const begunAt = Date.now();
     servers = await startPiazzaServers(3);
     const [first, second, survivor] = servers as [PiazzaServer, PiazzaServer, PiazzaServer];
-    const force = (...args: readonly string[]) =>
-      runTool(process.execPath, [
-        programFile('piazza-client'),
-        '--connect',
-        `${survivor.host}:${survivor.port}`,
-        'force-quorum',
-        ...args,
-      ]);
     const contact = join(survivor.dir, 'piazza-server/coordination/last-contact');
     // The file is made before it is written.
     await until('a contact', () => (statSync(contact, { throwIfNoEntry: false })?.size ?? 0) > 0);
@@ -65,10 +59,13 @@ describe('a forced quorum at a machine that was restarted', function () {
     await Promise.all([first.kill(), second.kill()]);
     await survivor.start();
 
-    const dry = await force();
+    const status = manualStep(STEPS, 'status');
+    await until('no quorum', async () => status.output.test(await survivor.statusText()));
+    const ask = manualStep(STEPS, 'force-quorum');
+    const dry = await survivor.client(...ask.args);
     expect(dry.status).to.equal(2);
-    expect(dry.err, dry.err).to.match(/writes acknowledged after [\d :.-]+ may be missing/);
-    const { out, err } = await force('--yes-the-others-are-gone', '--json');
+    expect(dry.err, dry.err).to.match(ask.output);
+    const { out, err } = await survivor.client(...manualStep(STEPS, '--yes').args, '--json');
     const { writesMayBeMissingSince } = JSON.parse(out) as { writesMayBeMissingSince: number };
     expect(writesMayBeMissingSince, err).to.be.within(begunAt, stoppedAt);
 
@@ -83,7 +80,8 @@ describe('a forced quorum at a machine that was restarted', function () {
     const [first, second, survivor] = servers as [PiazzaServer, PiazzaServer, PiazzaServer];
     await leaveThirdBehind(servers);
     await survivor.start();
-    await forceAt(survivor);
+    const force = manualStep(STEPS, '--yes');
+    await until('forced', async () => force.output.test((await survivor.client(...force.args)).out));
     await setAt(survivor, 'forced');
     await Promise.all([first, second].map(startToBeRefused));
     await hasAt(survivor, 'forced');

@@ -5,6 +5,7 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import { collections } from '../../support/every-encoding.ts';
+import { type ManualStep, manualStep } from '../../support/manual-step.ts';
 import { travel } from '../../support/moving/journey.ts';
 import { OldRedis } from '../../support/moving/old-redis.ts';
 import { startClient } from '../../support/moving/trial.ts';
@@ -12,6 +13,7 @@ import { ClusterProcesses, HOST } from '../../support/processes/cluster-processe
 import type { Program } from '../../support/processes/program.ts';
 import { describeWith, redis7, redis8, valkey9 } from '../../support/processes/real-redis.ts';
 
+const GOING_BACK = 'moving.md#Going back while applications run';
 const LATER = 4_000_000_000_000;
 
 const library = (answer: number): string =>
@@ -74,6 +76,13 @@ describeWith(VALKEY.program === undefined ? VALKEY : redis8(), 'a move by scan',
     expect(printed).to.contain(text);
     expect(ended, printed).to.equal(status);
   };
+  const expectStep = async ({ args, output }: ManualStep, ...more: readonly string[]): Promise<void> => {
+    const [ended, printed] = await client(...args, ...more);
+    expect(printed).to.match(output);
+    expect(ended, printed).to.equal(0);
+  };
+  const target = () => ({ 'redis://new:6379': valkey.optionsAs('to').slice(1) });
+  const out = () => ({ out: join(cluster.dir, 'out') });
   const dir = (name: string): readonly string[] => ['--dir', join(cluster.dir, name)];
   const caughtUp = async (...args: readonly string[]): Promise<void> => {
     await move?.kill();
@@ -160,19 +169,19 @@ describeWith(VALKEY.program === undefined ? VALKEY : redis8(), 'a move by scan',
   });
 
   it('lifts its fence if the target differs', async () => {
-    await caughtUp('move-out', ...dir('out'), ...valkey.optionsAs('to'));
+    await caughtUp(...manualStep(GOING_BACK, '--to', { ...target(), ...out() }).args);
     await valkey.first.set('session', 'overwritten');
     await expectRun(1, '"session": another value', 'move-out', ...dir('out'), '--cut-over', '--pause', '20');
     expect(await piazza.set('session', 'renewed')).to.equal('OK');
   });
 
   it('leads out to Valkey, and never writes there again', async () => {
-    await expectRun(0, 'cut over in', 'move-out', ...dir('out'), '--cut-over', '--pause', '20');
-    await expectRun(0, 'none differs', 'compare', ...valkey.optionsAs('with'));
+    await expectStep(manualStep(GOING_BACK, '--cut-over', out()), '--pause', '20');
+    await expectStep(manualStep(GOING_BACK, 'compare', target()));
     expect(await piazza.set('late', 1).catch(String)).to.contain('READONLY');
     await valkey.first.set('new there', 1);
     await expectRun(0, 'cut over already', 'move-out', ...dir('out'));
-    await expectRun(0, 'takes writes again', 'move-out', '--give-up');
+    await expectStep(manualStep(GOING_BACK, '--give-up'));
     expect([await valkey.first.get('new there'), await piazza.set('late', 1)]).to.deep.equal(['1', 'OK']);
   });
 });

@@ -1,11 +1,13 @@
-/** The way back for a sole `slave-server` whose store is given up, as docs/troubleshooting.md has it (K8). */
-import { cpSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+/** The way back for a sole `slave-server` whose store is given up, as docs/emergencies.md has it (K8). */
+import { execSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import { flipAt, placeOf } from '../../support/damaged-stores.ts';
+import { manualStep } from '../../support/manual-step.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { programFile } from '../../support/processes/program.ts';
 import { runTool } from '../../support/processes/tools.ts';
@@ -37,17 +39,17 @@ describe('a sole slave-server with an unreadable WAL', function () {
     await cluster.startSlave('s1');
     cluster.slave('s1').signal('SIGTERM');
     await cluster.slave('s1').ended;
-    for (const name of readdirSync(dir))
-      if (/^(data\.mdb|log\..*|flushed)$/.test(name)) rmSync(join(dir, name));
-    cpSync(join(dir, 'damaged.1'), dir, { recursive: true });
+    execSync(manualStep('emergencies.md#Salvage', 'damaged.1').line, { cwd: dir });
     options.push('--salvage', 'yes');
     await cluster.startSlave('s1');
     await cluster.reach('available', ({ state }) => state !== 'unavailable');
     expect(await ask('SET', 'late', 'again')).to.match(/DAMAGED/);
     const file = join(cluster.dir, 'saved.rdb');
-    const words = ['--connect', `${HOST}:${cluster.ports.port}`, 'backup', '--salvage', file];
+    const backup = manualStep('emergencies.md#Salvage', 'backup', { 'saved.rdb': file });
+    const words = ['--connect', `${HOST}:${cluster.ports.port}`, ...backup.args];
     const { status, err } = await runTool(process.execPath, [programFile('piazza-client'), ...words]);
     expect(status, err).to.equal(1);
+    expect(err).to.match(backup.output);
     expect(readFileSync(file).includes('written-early'), err).to.equal(true);
   });
 });

@@ -6,10 +6,12 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { archiveOutput, runArchive } from '../../support/archive/programs.ts';
+import { runArchive } from '../../support/archive/programs.ts';
+import { manualStep } from '../../support/manual-step.ts';
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
 import { until } from '../../support/processes/program.ts';
 
+const STEPS = 'emergencies.md#Two histories';
 const LATE = Array.from({ length: 200 }, (_, number) => `late ${number}`);
 
 describe('two histories', function () {
@@ -61,15 +63,23 @@ describe('two histories', function () {
     for (const _ of ['is refused', 'refuses to start']) {
       await complete.start().catch(String);
       await until('ended', () => complete.program.isOver);
-      expect(complete.program.tail).to.include('see "two histories" in docs/troubleshooting.md');
+      expect(complete.program.tail).to.include('see "two histories" in docs/emergencies.md');
     }
-    expect(await reverted.statusText()).to.include('there are two histories');
+    expect(await reverted.statusText()).to.match(manualStep(STEPS, 'status').output);
     expect(await reverted.client('forget', `${complete.host}:${complete.port}`)).to.include({ status: 0 });
     expect(await reverted.statusText()).to.include('there are two histories: the forgotten machine');
 
     const dump = join(dir, 'lost.rdb');
-    await archiveOutput('extract', complete.dir, dump);
-    expect(await reverted.client('restore', '--merge', 'keep', dump)).to.include({ status: 0 });
+    const extract = manualStep(STEPS, 'extract', { '/var/lib/piazza': complete.dir, 'lost.rdb': dump });
+    expect(await runArchive(...extract.args))
+      .to.include({ status: 0 })
+      .and.property('err')
+      .to.match(extract.output);
+    const restore = manualStep(STEPS, 'restore', { 'lost.rdb': dump });
+    expect(await reverted.client(...restore.args))
+      .to.include({ status: 0 })
+      .and.property('err')
+      .to.match(restore.output);
     await using(reverted, async (redis) => {
       expect(await redis.mget(LATE)).to.deep.equal(LATE);
       expect([await redis.llen('list'), await redis.get('of the second history')]).to.deep.equal([
