@@ -47,6 +47,26 @@ file, too. \`--help\` lists the directives that it follows. The log lists those 
 - \`port 0\` without \`unixsocket\` or \`tls-port\` lets the system choose.
 `;
 
+const ARCHIVE = `## piazza-archive
+
+[The archiver](backups.md#the-archive) takes options on its command line. \`piazza-archive COMMAND --help\` lists them
+with their defaults and environment variables. \`run\` and \`forget\` connect with the options of \`piazza-client\`.
+
+| option | commands | what it sets |
+| --- | --- | --- |
+| \`--to\` | \`run\` | The archive to write: \`s3://BUCKET/PREFIX\`, or a directory. |
+| \`--from\` | \`list\`, \`changes\`, \`dump\`, \`verify\` | The archive to read. These commands also take \`--json\`. |
+| \`--key-file\` | all that name an archive | A file with the key that encrypts the archive. |
+| \`--endpoint\`, \`--region\`, \`--addressing-style\`, \`--ca-bundle\` | all that name an archive | How to reach [the bucket](backups.md#buckets). |
+| \`--dir\`, \`--spool-max\` | \`run\` | The spool's directory, and how much may wait there. |
+| \`--keep\`, \`--base-every\` | \`run\` | How far back the archive can restore, and the time between base backups. |
+| \`--log-format\` | \`run\` | \`text\` or \`json\`. |
+| \`--dir\` | \`dump\`, \`extract\`, \`verify\` | A directory with room for twice the data. |
+| \`--at\` | \`dump\`, \`verify\` | The time to restore or verify. |
+| \`--since\`, \`--until\` | \`changes\` | The period to show. |
+| \`--for\` | \`dump\`, \`extract\` | \`redis\` or \`valkey\`: who is to load the dump, if hash fields expire. |
+`;
+
 const settingsOf = (name: keyof typeof programs): readonly Setting[] =>
   Object.values(programs[name].settings);
 
@@ -80,6 +100,7 @@ export const configPage = (): string =>
     section('coordination-server', coordination.filter(isOwn)),
     section('slave-server', slave.filter(isOwn)),
     section('piazza-client', client),
+    ARCHIVE,
   ].join('\n');
 
 function section(title: string, settings: readonly Setting[]): string {
